@@ -20,9 +20,9 @@ import {
   findUser,
   hasEnded,
   isInContainer,
-  KERNEL_LOCKS,
   lockThroughKernel,
   readKernelLocks,
+  readKernelLocksAside,
   userHere,
 } from './lock-holder.ts';
 import { makeDirectories } from './make-directories.ts';
@@ -85,7 +85,9 @@ export async function lockDirectories(
 export class DirectoryLocks {
   readonly held: HeldLock[] = [];
   private timer: NodeJS.Timeout | null = null;
-  private seenAtMs = 0;
+  /** When it has last looked whether they are its own, and what the kernel had then. Nobody has locked a new file. */
+  private seenAtMs: number = wallMs();
+  private kernelLocks = '';
   private onLost: (error: HaltError) => void = () => {};
 
   /** From now on the locks are touched; `onLost` is called once when somebody else has one of them. */
@@ -97,17 +99,29 @@ export class DirectoryLocks {
 
   /** To be called before anything is written: throws when somebody else has got a lock while this machine slept. */
   check(nowWallMs: number): void {
-    if (this.timer === null || Math.abs(nowWallMs - this.seenAtMs) <= UNSEEN_MS_MAX) return;
-    this.seenAtMs = nowWallMs;
-    const lost = this.held.find((one) => !one.isOwn());
+    if (this.timer === null || !this.lookIfUnseen(nowWallMs)) return;
+    const lost = this.held.find((one) => !one.isOwn(this.kernelLocks));
     if (lost === undefined) return;
     this.stop();
     throw lostError(lost);
   }
 
+  /**
+   * Leaves the files that somebody else has taken. What is recent enough to write by is so for this, too: to ask the
+   * kernel again would take as long as all the rest of a stop.
+   */
   release(): void {
     this.stop();
-    for (const one of this.held.splice(0)) one.release();
+    if (this.held.length > 0) this.lookIfUnseen(wallMs());
+    for (const one of this.held.splice(0)) one.release(this.kernelLocks);
+  }
+
+  /** False: the last look still counts. */
+  private lookIfUnseen(nowWallMs: number): boolean {
+    if (Math.abs(nowWallMs - this.seenAtMs) <= UNSEEN_MS_MAX) return false;
+    this.seenAtMs = nowWallMs;
+    this.kernelLocks = readKernelLocks();
+    return true;
   }
 
   private stop(): void {
@@ -123,7 +137,8 @@ export class DirectoryLocks {
 
   private async touch(): Promise<void> {
     const { held } = this;
-    const areOwn = await Promise.all(held.map((one) => one.touch()));
+    this.kernelLocks = await readKernelLocksAside();
+    const areOwn = await Promise.all(held.map((one) => one.touch(this.kernelLocks)));
     const lost = held[areOwn.indexOf(false)];
     if (this.timer === null) return;
     this.seenAtMs = wallMs();
@@ -157,18 +172,17 @@ class HeldLock {
   }
 
   /** Where it cannot be read the disk has failed, or the directory is gone: who writes there finds out. */
-  isOwn(): boolean {
+  isOwn(kernelLocks: string): boolean {
     try {
-      return this.isOwnAs(readFileSync(this.path, 'utf8'), readKernelLocks());
+      return this.isOwnAs(readFileSync(this.path, 'utf8'), kernelLocks);
     } catch {
       return true;
     }
   }
 
   /** Returns whether it is still its own. */
-  async touch(): Promise<boolean> {
+  async touch(kernelLocks: string): Promise<boolean> {
     try {
-      const kernelLocks = await readFile(KERNEL_LOCKS, 'utf8').catch(() => '');
       if (!this.isOwnAs(await readFile(this.path, 'utf8'), kernelLocks)) return false;
       const now = new Date(wallMs());
       await utimes(this.path, now, now);
@@ -177,8 +191,8 @@ class HeldLock {
     return true;
   }
 
-  release(): void {
-    const isOwn = this.isOwn();
+  release(kernelLocks: string): void {
+    const isOwn = this.isOwn(kernelLocks);
     this.isReleased = true;
     heldHere.delete(this.path);
     closeSync(this.lock.file);

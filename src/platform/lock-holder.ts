@@ -1,5 +1,6 @@
 /** Whether the one whom a lock names lives, as far as this process can tell. */
 import { closeSync, fstatSync, openSync, readdirSync, statfsSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { loadPackage } from '../base/load-package.ts';
 import {
@@ -30,12 +31,14 @@ const LOCAL_FILE_SYSTEMS: ReadonlySet<number> = new Set([
   0xef53, 0x58465342, 0x9123683e, 0x01021994, 0x794c7630, 0x2fc12fc1, 0xf2f52010,
 ]);
 
-/** On a busy machine Linux may take 40 ms to list them: whoever serves others does not wait for that. */
-export const KERNEL_LOCKS = '/proc/locks';
-
-/** '' off Linux. */
+/** Linux waits for all processors before it lists them: 10 ms, and 40 on a busy machine. '' off Linux. */
 export function readKernelLocks(): string {
   return fromProc('locks');
+}
+
+/** The same for whoever serves others meanwhile. */
+export function readKernelLocksAside(): Promise<string> {
+  return readFile('/proc/locks', 'utf8').catch(() => '');
 }
 
 export function isInContainer(): boolean {
@@ -43,10 +46,17 @@ export function isInContainer(): boolean {
   return pidNamespace !== '' && pidNamespace !== FIRST_PID_NAMESPACE;
 }
 
-/** Null: whoever it names has ended, or uses another directory, of which this one is a copy. */
+/** Null: nobody. Apache Kafka locks the file as it finds it, so that may still name a broker before. */
 export function findUser(path: string, lock: FoundLock): LockUser | null {
+  const named = findNamed(path, lock);
+  if (named?.isCertain === true) return named;
+  return findKafka(lock, readKernelLocks()) ?? named;
+}
+
+/** Null: whoever it names has ended, or uses another directory, of which this one is a copy. */
+function findNamed(path: string, lock: FoundLock): LockUser | null {
   const holder = parseHolder(lock.text);
-  if (holder === null) return findKafka(lock, readKernelLocks());
+  if (holder === null) return null;
   const { processId, processStart, place, isGuarded } = holder;
   if (place === null) return isRunning(holder, lock) ? userHere(processId, true) : null;
   const here = thisPlace();
@@ -102,7 +112,7 @@ function isLocal(path: string): boolean {
 
 /**
  * The Apache Kafka broker that uses the directory, if its process can be seen from here: it locks the file.
- * `kernelLocks`: the file KERNEL_LOCKS.
+ * `kernelLocks`: of `readKernelLocks`.
  */
 export function findKafka({ device, inode }: LockInode, kernelLocks: string): LockUser | null {
   const major = ((device >>> 8) & 0xfff).toString(16).padStart(2, '0');

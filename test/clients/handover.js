@@ -1,14 +1,24 @@
 // A data directory that moves between this broker and Apache Kafka, there and back and there again, and is lived in at every stay: what a stay
 // does and checks is in java/Handover.java. Between two stays the broker is stopped, and one transaction is turned back to where it was
 // prepared, as a crash at that moment leaves it: its last records are cut off, so the next start also has to recover.
-import { spawnSync } from 'node:child_process';
-import { closeSync, ftruncateSync, openSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { execFileSync, spawnSync } from 'node:child_process';
+import {
+  accessSync,
+  closeSync,
+  ftruncateSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { launcher, startTarget } from './target.js';
 
 const BATCH_OVERHEAD_BYTES = 12;
 const ATTRIBUTES_AT = 21;
 const CONTROL_BIT = 0x20;
+/** The second one with Apache Kafka. */
+const STAY_AFTER_KILL = 3;
 
 const configs = {
   'log.retention.check.interval.ms': '300',
@@ -44,6 +54,14 @@ function turnBackToPrepared(dataDir) {
   rmSync(join(dataDir, '.kafka_cleanshutdown'));
 }
 
+/** As a broker that is killed does. Apache Kafka takes that file, and leaves in it what it says. */
+function leaveLock(dataDir) {
+  const locking = new URL('../../dist/platform/directory-lock.js', import.meta.url);
+  const program = `(await import('${locking}')).lockDirectories([process.argv[1]])`;
+  execFileSync(process.execPath, ['--input-type=module', '-e', program, dataDir]);
+  accessSync(join(dataDir, '.lock'));
+}
+
 /** Two at a time would write over each other's records. */
 function checkRefused(dataDir) {
   const args = [launcher, 'start', '--port', '0', '--data-dir', dataDir];
@@ -60,6 +78,7 @@ export async function runHandoverSuite(context, javaProgram) {
   const other = 'kafka';
   const stays = [context.target, other, context.target, other, context.target];
   for (const [stay, kind] of stays.entries()) {
+    if (stay === STAY_AFTER_KILL) leaveLock(dataDir);
     const server = await startTarget(kind, dataDir, { configs });
     context.server = server;
     if (kind === other) checkRefused(dataDir);
