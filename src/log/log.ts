@@ -368,7 +368,7 @@ export class Log extends LogState {
     for (const completed of append.completed) {
       if (completed.isAborted) {
         const lastStableOffset = this.producers.lastStableOffsetAfter(completed);
-        segment.txnIndex.append({ ...completed, lastStableOffset });
+        segment.txnIndex.append({ lastStableOffset, ...completed });
       }
       this.producers.completeTransaction(completed);
     }

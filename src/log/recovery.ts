@@ -105,7 +105,7 @@ function recoverBatch(
   for (const completed of append.completed) {
     if (completed.isAborted) {
       const lastStableOffset = producers.lastStableOffsetAfter(completed);
-      segment.txnIndex.append({ ...completed, lastStableOffset });
+      segment.txnIndex.append({ lastStableOffset, ...completed });
     }
     producers.completeTransaction(completed);
   }

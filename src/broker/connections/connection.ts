@@ -76,7 +76,13 @@ export class Connection {
   ) {
     this.session = session;
     this.requester = {
-      ...info,
+      connectionId: info.connectionId,
+      listenerName: info.listenerName,
+      localAddress: info.localAddress,
+      localPort: info.localPort,
+      remoteAddress: info.remoteAddress,
+      remotePort: info.remotePort,
+      certificateSubject: info.certificateSubject,
       isController,
       principal: ANONYMOUS_PRINCIPAL,
       isByToken: false,

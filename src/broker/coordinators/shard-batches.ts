@@ -48,7 +48,7 @@ export function buildBatches(
   const batchBytesMax = Math.min(BATCH_BYTES_MAX, maxMessageBytes);
   const batches: Buffer[] = [];
   const own = BATCH_OPTIONS[compressionType]!;
-  const options = producer === null ? own : { ...own, ...producer, isTransactional: true };
+  const options = producer === null ? own : { isTransactional: true, ...own, ...producer };
   let builder = new RecordBatchBuilder(options);
   for (const { key, value } of records) {
     const sizeBytes = builder.sizeOfRecordBytes(wallMs, key, value);

@@ -33,13 +33,13 @@ export function serve<Ports, Request extends object, Response extends object>(
   listeners: readonly ListenerKind[] = knownApis[api.key]!.listeners,
 ): ServedApi<Ports> {
   return {
-    // The one place where the types of all messages meet: what is read is what the handler takes.
-    ...(api as unknown as Api<object, object>),
     handle: handle as ServedApi<Ports>['handle'],
     refuse: null,
     rule,
     listeners,
     isForwardable: knownApis[api.key]!.forwardable,
+    // The one place where the types of all messages meet: what is read is what the handler takes.
+    ...(api as unknown as Api<object, object>),
   };
 }
 

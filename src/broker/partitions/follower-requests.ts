@@ -83,7 +83,7 @@ export class FollowerRequests {
     const minVersion = FETCH_VERSION_MIN;
     const apiKey = ApiKey.Fetch;
     const asked = { address, role: 'broker', lane: LANE, apiKey, request, minVersion } as const;
-    this.peers.send({ ...asked, timeoutMs, tag }, nowMs);
+    this.peers.send({ timeoutMs, tag, ...asked }, nowMs);
   }
 
   /** `startOffset` null: where its log starts, else where it ends. False: nobody knows where the leader is. */
@@ -132,11 +132,11 @@ export class FollowerRequests {
         topics.set(topicId, topic);
       }
       topic.partitions.push({
-        ...asked,
         partition: partitionIndex,
         partitionMaxBytes,
         replicaDirectoryId: log === null ? ZERO_UUID : log.logDirectory.directoryId,
         highWatermark: log === null ? -1 : log.highWatermark,
+        ...asked,
       });
     }
     return [...topics.values()];

@@ -37,7 +37,7 @@ export function quorumPorts(
       const timeoutMs = node.config.int('controller.quorum.request.timeout.ms') + waitMs + SLACK_MS;
       const tag = { kind: 'raft', correlationId, request } as const;
       const to = { address, role: 'controller', lane: laneOf(request) } as const;
-      peers.send({ ...to, apiKey, request: body, minVersion, timeoutMs, tag }, node.nowMs);
+      peers.send({ apiKey, request: body, minVersion, timeoutMs, tag, ...to }, node.nowMs);
     },
     reply(
       ticket: number,

@@ -147,7 +147,7 @@ export class ShareStateClient {
     if (brokerId === node.nodeId) {
       const ticket = this.tickets.open(asked.ticket, { kind: 'shareStateAnswered', asked });
       const partitionCount = node.image.topicsById.get(topicId)?.partitions.length ?? 0;
-      host.submit({ ...question, ticket, isKnown: partition < partitionCount });
+      host.submit({ ticket, isKnown: partition < partitionCount, ...question });
       return;
     }
     const address = findPeer(node, brokerId);

@@ -65,7 +65,7 @@ export class MarkerSender {
   start(send: WriteMarkers): void {
     const coordinator = this.ports.findCoordinator(send.transactionalId);
     if (coordinator === undefined) return;
-    const started = { ...send, firstEpoch: coordinator.firstEpoch };
+    const started = { firstEpoch: coordinator.firstEpoch, ...send };
     for (const { topic, partitions } of send.topics) this.route(started, topic, partitions);
   }
 
@@ -133,7 +133,7 @@ export class MarkerSender {
       }
     }
     if (here.length > 0) {
-      const marker = { ...send, coordinatorEpoch };
+      const marker = { coordinatorEpoch, ...send };
       this.writer.write(topic, here, marker, { kind: 'transaction', send });
     }
     for (const brokerId of elsewhere) this.flush(brokerId, this.destinationOf(brokerId));

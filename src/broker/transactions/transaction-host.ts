@@ -374,7 +374,7 @@ export class TransactionHost implements Coordinator {
       markerDone: (send, topic, partition, outcome) => {
         const { transactionalId, producerId, producerEpoch } = send;
         const done = { kind: 'markerDone', topic, partition, outcome } as const;
-        this.notify(transactionalId, { ...done, transactionalId, producerId, producerEpoch });
+        this.notify(transactionalId, { transactionalId, producerId, producerEpoch, ...done });
       },
       retryMarker: (send, topic, partition, atMs) =>
         this.schedule(atMs, { kind: 'retryMarker', send, topic, partition }),

@@ -61,7 +61,7 @@ export class TransactionCore
   decide(command: TransactionCommand, nowMs: number, wallMs: number, out: Outbox): void {
     const { hard, soft, sends } = this;
     soft.config = this.config();
-    decide(hard, soft, command, nowMs, wallMs, { ...out, sends });
+    decide(hard, soft, command, nowMs, wallMs, { sends, ...out });
   }
 
   committed(
@@ -71,7 +71,7 @@ export class TransactionCore
     out: Outbox,
   ): void {
     const { hard, soft, sends } = this;
-    committed(hard, soft, continuation, nowMs, wallMs, { ...out, sends });
+    committed(hard, soft, continuation, nowMs, wallMs, { sends, ...out });
   }
 
   countTransactions(byState: Map<string, number>): void {

@@ -146,9 +146,9 @@ function requestOf(verifications: Iterable<Verification>): AddPartitionsToTxnReq
   };
   for (const { producer, topics, mode } of verifications) {
     request.transactions.push({
-      ...producer,
       verifyOnly: mode !== 'add',
       topics: topics.map(({ topic, partitions }) => ({ name: topic, partitions: [...partitions] })),
+      ...producer,
     });
   }
   return request;

@@ -107,7 +107,7 @@ function isForFiltersOnly(creation: CreateAclsRequestAclCreation): boolean {
 
 function bindingOf(creation: CreateAclsRequestAclCreation): AclBinding {
   const { resourcePatternType, ...rest } = creation;
-  return { ...rest, patternType: resourcePatternType };
+  return { patternType: resourcePatternType, ...rest };
 }
 
 function bindingError(acl: AclBinding): ApiError | null {

@@ -164,7 +164,7 @@ export function replay(hard: GroupHard, record: GroupRecord, recordOffset: numbe
         removeOffset(hard, groupId, topic, partition);
         removePending(hard, pendingKey(groupId, topic, partition));
       } else if (producerId === NO_PRODUCER_ID) {
-        putOffset(hard, groupId, topic, partition, { ...value, recordOffset });
+        putOffset(hard, groupId, topic, partition, storedAt(value, recordOffset));
       } else {
         let pending = hard.pendingByProducer.get(producerId);
         if (pending === undefined) {
@@ -172,7 +172,7 @@ export function replay(hard: GroupHard, record: GroupRecord, recordOffset: numbe
           hard.pendingByProducer.set(producerId, pending);
         }
         const key = pendingKey(groupId, topic, partition);
-        pending.set(key, { groupId, topic, partition, value: { ...value, recordOffset } });
+        pending.set(key, { groupId, topic, partition, value: storedAt(value, recordOffset) });
       }
       return;
     }
@@ -261,4 +261,18 @@ export function* pendingOffsetsOf(hard: GroupHardView, groupId: string): Iterabl
 export function hasPendingOffsetsOf(hard: GroupHardView, groupId: string): boolean {
   for (const _ of pendingOffsetsOf(hard, groupId)) return true;
   return false;
+}
+
+/** Field by field: there are many, and a spread would make each larger. */
+function storedAt(value: CommittedOffset, recordOffset: number): StoredOffset {
+  const { offset, leaderEpoch, metadata, commitTimestampMs, expireTimestampMs, topicId } = value;
+  return {
+    offset,
+    leaderEpoch,
+    metadata,
+    commitTimestampMs,
+    expireTimestampMs,
+    topicId,
+    recordOffset,
+  };
 }

@@ -37,7 +37,7 @@ export function commitTxnOffsets(d: Decision, command: TxnOffsetCommitCommand): 
         partitionIndex: partition.partitionIndex,
         errorCode:
           findCommitError(partition, groupError) ??
-          commitPartition(d, { ...common, topic, partition }),
+          commitPartition(d, { topic, partition, ...common }),
       })),
     })),
   };

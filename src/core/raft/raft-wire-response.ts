@@ -73,7 +73,7 @@ function around(
 function toFetch(response: Of<'Fetch'>, records: WireRecords): fetch.FetchResponse {
   const { errorCode, leaderId, leaderEpoch, divergingEpoch, snapshotId } = response;
   const whole = { throttleTimeMs: 0, sessionId: 0 };
-  if (WHOLE.has(errorCode)) return { ...whole, errorCode, responses: [], nodeEndpoints: [] };
+  if (WHOLE.has(errorCode)) return { errorCode, responses: [], nodeEndpoints: [], ...whole };
   const partition: fetch.FetchResponsePartitionData = {
     partitionIndex: 0,
     errorCode,
@@ -88,8 +88,8 @@ function toFetch(response: Of<'Fetch'>, records: WireRecords): fetch.FetchRespon
     records: records ?? Buffer.alloc(0),
   };
   const responses = [{ topic: NAME, topicId: METADATA_TOPIC_ID, partitions: [partition] }];
-  const nodeEndpoints = response.nodeEndpoints.map((it) => ({ ...it, rack: null }));
-  return { ...whole, errorCode: ErrorCode.NONE, responses, nodeEndpoints };
+  const nodeEndpoints = response.nodeEndpoints.map((it) => ({ rack: null, ...it }));
+  return { errorCode: ErrorCode.NONE, responses, nodeEndpoints, ...whole };
 }
 
 function toFetchSnapshot(

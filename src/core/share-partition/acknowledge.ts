@@ -86,7 +86,7 @@ function* rangesOf({
   for (let at = 1; at < acknowledgeTypes.length; at++) {
     if (acknowledgeTypes[at] === acknowledgeTypes[from]) continue;
     const range = { firstOffset: firstOffset + from, lastOffset: firstOffset + at - 1 };
-    yield { ...range, type: acknowledgeTypes[from]! };
+    yield { type: acknowledgeTypes[from]!, ...range };
     from = at;
   }
   yield { firstOffset: firstOffset + from, lastOffset, type: acknowledgeTypes[from]! };

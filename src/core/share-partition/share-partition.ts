@@ -50,12 +50,12 @@ export function newSharePartition(
   const add = (firstOffset: number, lastOffset: number, state: number, count: number): void => {
     const batchRecords = lastOffset - firstOffset + 1;
     addRun(runs, {
-      ...FREE,
       firstOffset,
       lastOffset,
       state: state as DeliveryState,
       deliveryCount: count,
       batchRecords,
+      ...FREE,
     });
   };
   for (const { firstOffset, lastOffset, deliveryState, deliveryCount } of stateBatches) {

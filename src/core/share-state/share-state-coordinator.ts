@@ -213,7 +213,7 @@ function recordFor(
         writeTimestampMs: wallMs,
         stateBatches: [],
       };
-      return { ...at, kind: 'snapshot', value };
+      return { kind: 'snapshot', ...at, value };
     }
     case 'write': {
       const { snapshotEpoch, leaderEpoch } = state!.snapshot;
@@ -247,7 +247,7 @@ function recordFor(
       return changed(state!, update, soft.config, wallMs);
     }
     case 'delete':
-      return state === undefined ? null : { ...at, kind: 'tombstone' };
+      return state === undefined ? null : { kind: 'tombstone', ...at };
     case 'summarize':
       return null;
     default:
@@ -262,14 +262,14 @@ function changed(
   wallMs: number,
 ): ShareStateRecord {
   const at = { groupId, topicId, partition };
-  if (updateCount < updatesPerSnapshot) return { ...at, kind: 'update', value: update };
+  if (updateCount < updatesPerSnapshot) return { kind: 'update', ...at, value: update };
   const value = {
     ...applyUpdate(snapshot, update),
     snapshotEpoch: snapshot.snapshotEpoch + 1,
     createTimestampMs: wallMs,
     writeTimestampMs: wallMs,
   };
-  return { ...at, kind: 'snapshot', value };
+  return { kind: 'snapshot', ...at, value };
 }
 
 function resultOf(

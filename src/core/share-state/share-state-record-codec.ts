@@ -58,15 +58,15 @@ export function decodeShareStateRecord(
   const type = r.int16();
   if (type === KEY_TYPE_SNAPSHOT) {
     const key = readShareSnapshotKey(r, 0);
-    if (valueBytes === null) return { ...key, kind: 'tombstone' };
+    if (valueBytes === null) return { kind: 'tombstone', ...key };
     const value = readShareSnapshotValue(valueReader(valueBytes), VALUE_VERSION);
     const { createTimestamp: createTimestampMs, writeTimestamp: writeTimestampMs } = value;
-    return { ...key, kind: 'snapshot', value: { ...value, createTimestampMs, writeTimestampMs } };
+    return { kind: 'snapshot', ...key, value: { createTimestampMs, writeTimestampMs, ...value } };
   }
   if (type !== KEY_TYPE_UPDATE || valueBytes === null) return undefined;
   const key = readShareUpdateKey(r, 0);
   const value = readShareUpdateValue(valueReader(valueBytes), VALUE_VERSION);
-  return { ...key, kind: 'update', value };
+  return { kind: 'update', ...key, value };
 }
 
 function valueReader(bytes: Buffer): WireReader {

@@ -162,9 +162,9 @@ export class BatchFilter {
     const roomBytes = HEADER_SIZE_BYTES + cursor.bytes.length;
     if (this.room.length < roomBytes) this.room = Buffer.allocUnsafeSlow(roomBytes);
     const options = {
-      ...optionsOf(buffer, at),
       compressionType: compressionType(buffer, at) as CompressionType,
       deleteHorizonMs: horizonMs < 0 ? null : horizonMs,
+      ...optionsOf(buffer, at),
     };
     const builder = new RecordBatchBuilder(options, this.room);
     for (let i = 0; i < keptCount; i++) {

@@ -58,7 +58,7 @@ function buildControlBatch(
   timestamp: number,
   options: RecordBatchOptions,
 ): Buffer {
-  const builder = new RecordBatchBuilder({ ...options, isControlBatch: true });
+  const builder = new RecordBatchBuilder({ isControlBatch: true, ...options });
   builder.append(timestamp, encodeControlRecordKey(type), value);
   return builder.build();
 }

@@ -109,9 +109,9 @@ function describeTopic(
   for (let index = first; index < end; index++) {
     const partition = topic!.partitions[index]!;
     partitions.push({
-      ...viewPartition(broker.image, partition, index, options),
       eligibleLeaderReplicas: [...partition.elr],
       lastKnownElr: [...partition.lastKnownElr],
+      ...viewPartition(broker.image, partition, index, options),
     });
   }
   return {

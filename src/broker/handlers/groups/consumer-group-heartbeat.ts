@@ -17,13 +17,13 @@ export function handleConsumerGroupHeartbeat(
   const { ticket } = context;
   const { groupId } = request;
   const command = {
-    ...request,
     kind: 'consumerHeartbeat',
     ticket,
     apiVersion: context.apiVersion,
     principal: context.requester.principal,
     clientId: context.clientId ?? '',
     clientHost: javaAddress(context.requester.remoteAddress),
+    ...request,
   } as const;
   if (!isConsumerProtocolEnabled(broker)) {
     broker.reply(ticket, groupErrorResponse(command, ErrorCode.UNSUPPORTED_VERSION));

@@ -44,6 +44,6 @@ export function describeEach(
       ? broker.access.allowedGroupOperations(requester, groupId)
       : OPERATIONS_NOT_ASKED;
     const ticket = tickets[i]!;
-    broker.groups.submit(groupId, { ...questionFor(groupId), ticket, authorizedOperations });
+    broker.groups.submit(groupId, { ticket, authorizedOperations, ...questionFor(groupId) });
   });
 }

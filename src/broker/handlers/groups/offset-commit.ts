@@ -72,11 +72,11 @@ function checkTopic(
     // Also of older clients, who name no id: the offsets are not those of a later topic of that name.
     topicId: image?.topicId ?? ZERO_UUID,
     partitions: topic.partitions.map((partition) => ({
-      ...partition,
       errorCode:
         image?.partitions[partition.partitionIndex] === undefined
           ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
           : ErrorCode.NONE,
+      ...partition,
     })),
   };
 }
@@ -89,6 +89,6 @@ function failedTopic(
   return {
     name: topic.name,
     topicId: usesTopicIds ? topic.topicId : ZERO_UUID,
-    partitions: topic.partitions.map((partition) => ({ ...partition, errorCode })),
+    partitions: topic.partitions.map((partition) => ({ errorCode, ...partition })),
   };
 }

@@ -34,11 +34,11 @@ export function handleShareGroupHeartbeat(
   const clientId = context.clientId ?? '';
   const clientHost = javaAddress(context.requester.remoteAddress);
   broker.groups.submit(groupId, {
-    ...request,
     kind: 'shareHeartbeat',
     ticket,
     clientId,
     clientHost,
+    ...request,
   });
 }
 

@@ -44,11 +44,11 @@ export function handleStreamsGroupHeartbeat(
   const clientId = context.clientId ?? '';
   const clientHost = javaAddress(context.requester.remoteAddress);
   broker.groups.submit(groupId, {
-    ...request,
     kind: 'streamsHeartbeat',
     ticket,
     clientId,
     clientHost,
+    ...request,
   });
 }
 

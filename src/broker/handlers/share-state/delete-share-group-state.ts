@@ -9,5 +9,5 @@ export function handleDeleteShareGroupState(
   context: RequestContext,
   request: DeleteShareGroupStateRequest,
 ): void {
-  askShareState(broker, context, request, (asked) => ({ ...asked, kind: 'delete' }));
+  askShareState(broker, context, request, (asked) => ({ kind: 'delete', ...asked }));
 }

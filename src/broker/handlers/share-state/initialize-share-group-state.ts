@@ -10,9 +10,9 @@ export function handleInitializeShareGroupState(
   request: InitializeShareGroupStateRequest,
 ): void {
   askShareState(broker, context, request, (asked, { stateEpoch, startOffset }) => ({
-    ...asked,
     kind: 'initialize',
     stateEpoch,
     startOffset,
+    ...asked,
   }));
 }

@@ -9,5 +9,5 @@ export function handleReadShareGroupStateSummary(
   context: RequestContext,
   request: ReadShareGroupStateSummaryRequest,
 ): void {
-  askShareState(broker, context, request, (asked) => ({ ...asked, kind: 'summarize' }));
+  askShareState(broker, context, request, (asked) => ({ kind: 'summarize', ...asked }));
 }

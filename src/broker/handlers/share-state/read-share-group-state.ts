@@ -10,8 +10,8 @@ export function handleReadShareGroupState(
   request: ReadShareGroupStateRequest,
 ): void {
   askShareState(broker, context, request, (asked, { leaderEpoch }) => ({
-    ...asked,
     kind: 'read',
     leaderEpoch,
+    ...asked,
   }));
 }

@@ -10,8 +10,8 @@ export function handleWriteShareGroupState(
   request: WriteShareGroupStateRequest,
 ): void {
   askShareState(broker, context, request, (asked, written) => ({
+    kind: 'write',
     ...written,
     ...asked,
-    kind: 'write',
   }));
 }

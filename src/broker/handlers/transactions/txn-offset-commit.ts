@@ -86,11 +86,11 @@ function commandOf(
       name,
       topicId: ZERO_UUID,
       partitions: partitions.map((partition) => ({
-        ...partition,
         errorCode:
           denied === ErrorCode.NONE
             ? partitionError(broker, requester, name, partition.partitionIndex)
             : denied,
+        ...partition,
       })),
     })),
   };

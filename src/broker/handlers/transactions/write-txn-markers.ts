@@ -24,7 +24,7 @@ export function handleWriteTxnMarkers(
       broker.transactions.markerWriter.write(
         name,
         partitionIndexes,
-        { ...marker, isCommit: transactionResult },
+        { isCommit: transactionResult, ...marker },
         { kind: 'request', pending, answers },
       );
       return { name, partitions: answers };
