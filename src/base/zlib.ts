@@ -55,6 +55,39 @@ export function zstdDecompress(input: Buffer, sizeBytesMax: number, boundBytes: 
   });
 }
 
+/** What `zstdDecompressSync` itself works with, by Node's inner names. */
+type ZstdStream = Zlib.ZstdDecompress & {
+  readonly _handle?: {
+    readonly writeSync?: (flush: number, ...inputThenOutput: (Buffer | number)[]) => void;
+  } | null;
+  /** After a write: how much room is left in the output, and how much of the input. */
+  readonly _writeState?: Uint32Array;
+};
+
+/** Between two frames whenever nobody is in `zstdDecompressInto`. */
+let keptStream: ZstdStream | null = null;
+
+/**
+ * Decompresses into memory of the caller's, with a context that is kept. `zstdDecompress` gets a new context, window and
+ * output each time: 30 us for the smallest frame, and with large ones a full garbage collection for every dozen.
+ *
+ * `frame` must be exactly one, with all its blocks and its checksum. Returns how many bytes it has become. 0: this way gives no
+ * answer, because the frame is damaged, fills the output, or this Node has other names; `zstdDecompress` then says what it is.
+ */
+export function zstdDecompressInto(frame: Buffer, output: Buffer): number {
+  const { createZstdDecompress, constants } = zlib();
+  keptStream ??= createZstdDecompress().on('error', () => {});
+  const { _handle: handle, _writeState: left } = keptStream;
+  if (typeof handle?.writeSync !== 'function' || left === undefined) return 0;
+  handle.writeSync(constants.ZSTD_e_continue, frame, 0, frame.length, output, 0, output.length);
+  const roomBytes = left[0]!;
+  const hasEnded = !keptStream.destroyed && roomBytes > 0 && left[1] === 0;
+  if (hasEnded && roomBytes < output.length) return output.length - roomBytes;
+  keptStream.destroy();
+  keptStream = null;
+  return 0;
+}
+
 /** True for the error zlib throws when the output would pass the bound. */
 export function isTooLargeError(error: unknown): boolean {
   return error instanceof Error && 'code' in error && error.code === 'ERR_BUFFER_TOO_LARGE';

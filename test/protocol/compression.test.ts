@@ -271,4 +271,41 @@ describe('zstd', () => {
     expect(kindOf(() => decompressZstdWasm(packed, 999))).toBe('tooLarge');
     expect(kindOf(() => decompressZstdWasm(packed.subarray(0, 8), 999))).toBe('malformed');
   });
+
+  it('gives into scratch memory what it gives without, whatever frame came before', () => {
+    const prng = new Prng(12);
+    const pick = <T>(all: readonly T[]): T => all[prng.below(all.length)]!;
+    const scratch = new Scratch();
+    const outcomeOf = (frame: Buffer, bytesMax: number, into: Scratch | null): string => {
+      try {
+        return decompressZstd(frame, bytesMax, into).toString('latin1');
+      } catch (error) {
+        if (!(error instanceof CompressionError)) throw error;
+        return error.kind;
+      }
+    };
+    const harms: readonly ((frame: Buffer) => Buffer)[] = [
+      (frame) => frame,
+      (frame) => frame.subarray(0, -1),
+      (frame) => Buffer.concat([frame, frame.subarray(0, 5)]),
+      // It promises a checksum, and has none, or a wrong one.
+      (frame) => Buffer.from(frame).fill(frame[4]! | 4, 4, 5),
+      (frame) => Buffer.concat([frame, Buffer.alloc(4)]).fill(frame[4]! | 4, 4, 5),
+      (frame) => {
+        const at = prng.below(frame.length);
+        return Buffer.from(frame).fill(frame[at]! ^ (1 << prng.below(8)), at, at + 1);
+      },
+    ];
+    for (let i = 0; i < 300; i++) {
+      const input = words(prng, pick([0, 1, 100, 5000, 131_072, 300_000]));
+      const frame = compress(ZSTD, input, 1);
+      const harmed = pick(harms)(frame);
+      const bytesMax = pick([input.length >> 1, input.length, 2 ** 30]);
+      const isSame = outcomeOf(harmed, bytesMax, scratch) === outcomeOf(harmed, bytesMax, null);
+      expect(isSame, `frame ${i}`).toBe(true);
+      const output = decompressZstd(frame, input.length, scratch);
+      expect(output.equals(input), `after frame ${i}`).toBe(true);
+      if (input.length > 0) expect(output.buffer === scratch.take(1).buffer).toBe(true);
+    }
+  });
 });

@@ -6,7 +6,7 @@
 import type { Lz4Memory } from './lz4-memory.ts';
 
 /** More than that, for a single large batch, is not kept. */
-const KEPT_BYTES_MAX = 4 * 1024 * 1024;
+export const SCRATCH_BYTES_MAX: number = 4 * 1024 * 1024;
 const SIZE_BYTES_MIN = 64 * 1024;
 
 export class Scratch {
@@ -21,7 +21,7 @@ export class Scratch {
 
   /** Valid until the next call. */
   take(sizeBytes: number): Buffer {
-    if (sizeBytes > KEPT_BYTES_MAX) return Buffer.allocUnsafeSlow(sizeBytes);
+    if (sizeBytes > SCRATCH_BYTES_MAX) return Buffer.allocUnsafeSlow(sizeBytes);
     if (this.kept === null || this.kept.length < sizeBytes) {
       let capacityBytes = SIZE_BYTES_MIN;
       while (capacityBytes < sizeBytes) capacityBytes *= 2;
