@@ -1,6 +1,10 @@
+/** Of every queue that has had no item yet: each connection has three. Nothing is written into it. */
+const NO_ITEMS: undefined[] = new Array(0).fill(undefined);
+const FIRST_CAPACITY = 4;
+
 /** A queue without a shift of the whole array: a power-of-two ring that grows when it is full. */
 export class RingQueue<T> {
-  private items: (T | undefined)[] = new Array(8).fill(undefined);
+  private items: (T | undefined)[] = NO_ITEMS;
   private head = 0;
   private count = 0;
 
@@ -36,13 +40,14 @@ export class RingQueue<T> {
   }
 
   clear(): void {
-    this.items = new Array(8).fill(undefined);
+    this.items = NO_ITEMS;
     this.head = 0;
     this.count = 0;
   }
 
   private grow(): void {
-    const grown: (T | undefined)[] = new Array(this.items.length * 2).fill(undefined);
+    const capacity = Math.max(FIRST_CAPACITY, this.items.length * 2);
+    const grown: (T | undefined)[] = new Array(capacity).fill(undefined);
     for (let i = 0; i < this.count; i++) {
       grown[i] = this.items[(this.head + i) & (this.items.length - 1)];
     }

@@ -11,31 +11,43 @@ import type { Socket } from 'node:net';
 
 type Receiver = {
   /** Where the next bytes go. */
-  target(): Buffer;
+  readonly target: () => Buffer;
   /** That many bytes are there now. */
-  received(sizeBytes: number): void;
+  readonly received: (sizeBytes: number) => void;
 };
 
 type StreamHandle = { useUserBuffer?: (buffer: Buffer) => void };
 
+type InnerNames = {
+  readonly buffer: symbol;
+  readonly nextBuffer: symbol;
+  readonly onBytes: symbol;
+};
+
+/** The same for all of Node's sockets. */
+let innerNames: InnerNames | null = null;
+
 /** Only for a socket that has not been read from. */
-export function receiveDirectly(socket: Socket, receiver: Receiver): boolean {
+export function receiveDirectly(socket: Socket, { target, received }: Receiver): boolean {
   const { _handle: handle } = socket as unknown as { _handle: StreamHandle | null };
   if (process.platform === 'win32' || typeof handle?.useUserBuffer !== 'function') return false;
-  const symbols = Object.getOwnPropertySymbols(socket);
-  const find = (name: string): symbol | undefined =>
-    symbols.find(({ description }) => description === name);
-  const buffer = find('kBuffer');
-  const nextBuffer = find('kBufferGen');
-  const onBytes = find('kBufferCb');
-  if (buffer === undefined || nextBuffer === undefined || onBytes === undefined) return false;
-  const first = receiver.target();
-  Object.assign(socket, {
-    [buffer]: first,
-    [nextBuffer]: () => receiver.target(),
-    // Anything but false: read on.
-    [onBytes]: (sizeBytes: number) => receiver.received(sizeBytes),
-  });
+  innerNames ??= findInnerNames(socket);
+  if (innerNames === null || !(innerNames.buffer in socket)) return false;
+  const inner = socket as unknown as Record<symbol, unknown>;
+  const first = target();
+  inner[innerNames.buffer] = first;
+  inner[innerNames.nextBuffer] = target;
+  // Node reads on unless this returns false.
+  inner[innerNames.onBytes] = received;
   handle.useUserBuffer(first);
   return true;
+}
+
+function findInnerNames(socket: Socket): InnerNames | null {
+  const symbols = Object.getOwnPropertySymbols(socket);
+  const [buffer, nextBuffer, onBytes] = ['kBuffer', 'kBufferGen', 'kBufferCb'].map((name) =>
+    symbols.find(({ description }) => description === name),
+  );
+  if (buffer === undefined || nextBuffer === undefined || onBytes === undefined) return null;
+  return { buffer, nextBuffer, onBytes };
 }

@@ -71,8 +71,11 @@ type OpenSocket = {
   /** After a TLS handshake another one: what was accepted is below it. */
   socket: Socket;
   readonly listener: ListenAddress;
+  readonly ip: string;
   readonly leaving: ChunksLeaving;
-  /** Null until it is admitted. */
+  /** It counts against `max.connections`. */
+  isAdmitted: boolean;
+  /** Null until it is connected. */
   splitter: FrameSplitter | null;
   certificateSubject: string | null;
 };
@@ -283,7 +286,7 @@ export class TcpServer {
   }
 
   private accept(socket: Socket, listener: ListenAddress): void {
-    socket.on('error', () => {});
+    socket.on('error', ignoreError);
     if (this.options.unref) socket.unref();
     const ip = hostAddress(socket.remoteAddress ?? '');
     const slots = this.slotsOf(listener);
@@ -295,9 +298,17 @@ export class TcpServer {
       socket.destroy();
       return;
     }
-    socket.once('close', () => slots.releaseIp(ip));
-    const leaving = new ChunksLeaving(this.leavingByMemory);
-    const open = { socket, listener, leaving, splitter: null, certificateSubject: null };
+    const open: OpenSocket = {
+      socket,
+      listener,
+      ip,
+      leaving: new ChunksLeaving(this.leavingByMemory),
+      isAdmitted: false,
+      splitter: null,
+      certificateSubject: null,
+    };
+    // It comes only once, and `once` would keep three more objects for each connection.
+    socket.on('close', () => this.releasePlaces(open));
     if (this.canAdmit(open)) {
       this.admit(open);
     } else if (this.held.length < HELD_CONNECTIONS_MAX) {
@@ -305,6 +316,15 @@ export class TcpServer {
     } else {
       socket.destroy();
     }
+  }
+
+  private releasePlaces(open: OpenSocket): void {
+    const slots = this.slotsOf(open.listener);
+    slots.releaseIp(open.ip);
+    if (!open.isAdmitted) return;
+    slots.release(open.listener.name);
+    this.handshaking.delete(open);
+    this.admitHeld();
   }
 
   private canAdmit({ listener }: OpenSocket): boolean {
@@ -321,32 +341,29 @@ export class TcpServer {
   }
 
   private admit(open: OpenSocket): void {
-    const { socket, listener } = open;
+    const { listener } = open;
     const slots = this.slotsOf(listener);
     slots.take(listener.name);
+    open.isAdmitted = true;
     if (slots.excess > 0) this.wake();
-    socket.once('close', () => {
-      slots.release(listener.name);
-      this.handshaking.delete(open);
-      this.admitHeld();
-    });
     const handshakes = this.handshakesByListener.get(listener.name);
-    if (handshakes === undefined) {
-      this.connect(open);
-      return;
-    }
+    if (handshakes === undefined) this.connect(open);
+    else this.shakeHands(open, handshakes);
+  }
+
+  private shakeHands(open: OpenSocket, handshakes: Handshakes): void {
+    const { socket, listener, ip } = open;
     const client = `${socket.remoteAddress}:${socket.remotePort}`;
-    const host = hostAddress(socket.remoteAddress ?? '');
     this.handshaking.add(open);
     const onDone = ({ socket: secure, subject }: Handshaken): void => {
       this.handshaking.delete(open);
-      secure.on('error', () => {});
+      secure.on('error', ignoreError);
       this.connect(Object.assign(open, { socket: secure, certificateSubject: subject }));
     };
     handshakes.begin(socket, onDone, (reason) => {
       const fields = { client, listener: listener.name };
       this.refusals.warn(nowMs(), `closing connection: ${reason}`, fields);
-      this.events?.onTurnedAway(host, listener.name, reason);
+      this.events?.onTurnedAway(ip, listener.name, reason);
     });
   }
 
@@ -372,29 +389,15 @@ export class TcpServer {
     open.splitter = splitter;
     if (listener.logins !== null)
       splitter.limitFrames(listener.logins.frameBytesMax, this.strangers);
-    const receive = (take: () => void): void => {
-      try {
-        take();
-      } catch (error) {
-        if (!(error instanceof FrameTooLargeError)) throw error;
-        this.refusals.warn(nowMs(), `closing connection: ${error.message}`, {
-          client: `${socket.remoteAddress}:${socket.remotePort}`,
-          listener: listener.name,
-        });
-        events.onTurnedAway(hostAddress(socket.remoteAddress ?? ''), listener.name, error.message);
-        destroyLater(socket, listener.logins?.failureDelayMs ?? 0);
-      }
-      this.wake();
-    };
     const isDirect = receiveDirectly(socket, {
       target: () => splitter.target(),
-      received: (sizeBytes) => receive(() => splitter.received(sizeBytes)),
+      received: (sizeBytes) => this.receive(open, sizeBytes),
     });
-    if (!isDirect) socket.on('data', (chunk: Buffer) => receive(() => splitter.push(chunk)));
+    if (!isDirect) socket.on('data', (chunk: Buffer) => this.receive(open, chunk));
     socket.on('drain', () => {
       if (events.onDrained(connectionId)) this.wake();
     });
-    socket.once('close', () => {
+    socket.on('close', () => {
       this.sockets.delete(connectionId);
       leaving.clear();
       splitter.close();
@@ -403,7 +406,27 @@ export class TcpServer {
     });
     socket.resume();
   }
+
+  /** A number: so many bytes have come to where the splitter wanted them. */
+  private receive({ socket, listener, ip, splitter }: OpenSocket, bytes: Buffer | number): void {
+    try {
+      if (typeof bytes === 'number') splitter!.received(bytes);
+      else splitter!.push(bytes);
+    } catch (error) {
+      if (!(error instanceof FrameTooLargeError)) throw error;
+      this.refusals.warn(nowMs(), `closing connection: ${error.message}`, {
+        client: `${socket.remoteAddress}:${socket.remotePort}`,
+        listener: listener.name,
+      });
+      this.events!.onTurnedAway(ip, listener.name, error.message);
+      destroyLater(socket, listener.logins?.failureDelayMs ?? 0);
+    }
+    this.wake();
+  }
 }
+
+/** `close` follows. */
+function ignoreError(): void {}
 
 /** Nothing more is read from it. */
 function destroyLater(socket: Socket, delayMs: number): void {
