@@ -24,8 +24,11 @@ async function measureConnections(report, broker) {
   report.add(broker.kind, 'idle', 'MB', idle, { goal: { max: 90 } });
   const sockets = await openIdle(broker.port);
   await pause(SETTLE_MS);
-  const label = `more with ${CONNECTIONS} idle connections`;
-  report.add(broker.kind, label, 'MB', broker.residentMegabytes() - idle);
+  const label = `with ${CONNECTIONS} idle connections`;
+  const connected = broker.residentMegabytes();
+  report.add(broker.kind, label, 'MB', connected);
+  // With the pages of its compiler that a runtime reads when code first gets hot, unless its start has done that.
+  report.add(broker.kind, `more ${label}`, 'MB', connected - idle);
   for (const socket of sockets) socket.destroy();
 }
 
