@@ -2,6 +2,7 @@
  * Keeps two brokers off one log directory, also where they cannot see each other's processes: in containers
  * and on hosts that share a volume. A holder touches its lock all the time and looks whether it is still its
  * own. Who finds a lock asks in this order: does its process run here, does the kernel guard it, is it touched?
+ * And before it takes over: has Apache Kafka locked the file?
  */
 import { closeSync, readFileSync, unlinkSync } from 'node:fs';
 import { readFile, utimes } from 'node:fs/promises';
@@ -85,8 +86,9 @@ export async function lockDirectories(
 export class DirectoryLocks {
   readonly held: HeldLock[] = [];
   private timer: NodeJS.Timeout | null = null;
-  /** When it has last looked whether they are its own, and what the kernel had then. Nobody has locked a new file. */
+  /** When it has last looked whether they are its own. To make them counts as a look. */
   private seenAtMs: number = wallMs();
+  /** As of that look. */
   private kernelLocks = '';
   private onLost: (error: HaltError) => void = () => {};
 
@@ -107,8 +109,8 @@ export class DirectoryLocks {
   }
 
   /**
-   * Leaves the files that somebody else has taken. What is recent enough to write by is so for this, too: to ask the
-   * kernel again would take as long as all the rest of a stop.
+   * Removes the files, but for those that somebody else has taken. Of Apache Kafka it knows by the last look, as it does
+   * when it writes: to ask the kernel again would take as long as all the rest of a stop.
    */
   release(): void {
     this.stop();
@@ -230,10 +232,11 @@ async function lock(directory: string, options: LockOptions): Promise<HeldLock> 
     }
     const user = await watch.findUser(found);
     if (user === null) {
+      checkNoKafka(directory, found);
       removeLock(path, found);
       continue;
     }
-    const message = `${directory} is in use by ${user.who}`;
+    const message = inUseMessage(directory, user);
     const isOver = user.lives && (user.isHere || watch.waitedMs >= (options.waitMs ?? 0));
     if (isOver) throw new DirectoryInUseError(message);
     if (watch.polls++ === 0) options.onWait?.(`${message}: waiting for its end`);
@@ -248,8 +251,18 @@ export function checkNotInUse(directory: string): void {
   const found = readLock(path);
   if (found === null) return;
   const user = heldHere.has(path) ? userHere(process.pid, true) : findUser(path, found);
-  if (user === null || (!user.isCertain && ageMs(found) > SILENCE_MS)) return;
-  throw new DirectoryInUseError(`${directory} is in use by ${user.who}`);
+  const isStale = user === null || (!user.isCertain && ageMs(found) > SILENCE_MS);
+  if (!isStale) throw new DirectoryInUseError(inUseMessage(directory, user));
+  checkNoKafka(directory, found);
+}
+
+function checkNoKafka(directory: string, found: FoundLock): void {
+  const kafka = findKafka(found, readKernelLocks());
+  if (kafka !== null) throw new DirectoryInUseError(inUseMessage(directory, kafka));
+}
+
+function inUseMessage(directory: string, { who }: { readonly who: string }): string {
+  return `${directory} is in use by ${who}`;
 }
 
 function ageMs({ modifiedMs }: FoundLock): number {

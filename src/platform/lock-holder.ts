@@ -46,15 +46,8 @@ export function isInContainer(): boolean {
   return pidNamespace !== '' && pidNamespace !== FIRST_PID_NAMESPACE;
 }
 
-/** Null: nobody. Apache Kafka locks the file as it finds it, so that may still name a broker before. */
+/** Null: it names nobody, or one that has ended, or one in another directory, of which this one is a copy. */
 export function findUser(path: string, lock: FoundLock): LockUser | null {
-  const named = findNamed(path, lock);
-  if (named?.isCertain === true) return named;
-  return findKafka(lock, readKernelLocks()) ?? named;
-}
-
-/** Null: whoever it names has ended, or uses another directory, of which this one is a copy. */
-function findNamed(path: string, lock: FoundLock): LockUser | null {
   const holder = parseHolder(lock.text);
   if (holder === null) return null;
   const { processId, processStart, place, isGuarded } = holder;
@@ -111,8 +104,8 @@ function isLocal(path: string): boolean {
 }
 
 /**
- * The Apache Kafka broker that uses the directory, if its process can be seen from here: it locks the file.
- * `kernelLocks`: of `readKernelLocks`.
+ * The Apache Kafka broker that uses the directory, if its process can be seen from here: it locks the file,
+ * and leaves in it what a broker before has written. `kernelLocks`: of `readKernelLocks`.
  */
 export function findKafka({ device, inode }: LockInode, kernelLocks: string): LockUser | null {
   const major = ((device >>> 8) & 0xfff).toString(16).padStart(2, '0');

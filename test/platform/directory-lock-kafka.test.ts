@@ -2,7 +2,7 @@
  * Apache Kafka locks `.lock` through the kernel, which Node cannot: here the kernel's list is written by the test. The real
  * one is met in test/clients/handover.js.
  */
-import { existsSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
@@ -66,6 +66,7 @@ describe('a directory in which Apache Kafka runs', () => {
     ['a broker in a container has left', () => writeLock(1, { pidNamespace: 'pid:[1]' })],
   ])('is refused, with a lock that %s', async (_, write) => {
     write();
+    utimesSync(path, 0, 0);
     startKafka();
     const why = `${directory} is in use by process ${KAFKA_PROCESS_ID}`;
     await expect(lockDirectories([directory])).rejects.toThrow(why);
