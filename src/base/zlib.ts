@@ -64,22 +64,37 @@ type ZstdStream = Zlib.ZstdDecompress & {
   readonly _writeState?: Uint32Array;
 };
 
-/** Between two frames whenever nobody is in `zstdDecompressInto`. */
+/** It has finished its last frame: one that has not is thrown away. */
 let keptStream: ZstdStream | null = null;
 
 /**
  * Decompresses into memory of the caller's, with a context that is kept. `zstdDecompress` gets a new context, window and
  * output each time: 30 us for the smallest frame, and with large ones a full garbage collection for every dozen.
  *
- * `frame` must be exactly one, with all its blocks and its checksum. Returns how many bytes it has become. 0: this way gives no
- * answer, because the frame is damaged, fills the output, or this Node has other names; `zstdDecompress` then says what it is.
+ * `frame` must be exactly one, with all its blocks and its checksum, and must not become more than its window: else it could
+ * reach further back than it may, into the larger window that an earlier one has left.
+ *
+ * Returns how many bytes it has become. 0: ask `zstdDecompress`, for the frame is empty or damaged, or fills the output, or
+ * this Node has other names.
  */
 export function zstdDecompressInto(frame: Buffer, output: Buffer): number {
   const { createZstdDecompress, constants } = zlib();
   keptStream ??= createZstdDecompress().on('error', () => {});
   const { _handle: handle, _writeState: left } = keptStream;
   if (typeof handle?.writeSync !== 'function' || left === undefined) return 0;
-  handle.writeSync(constants.ZSTD_e_continue, frame, 0, frame.length, output, 0, output.length);
+  // In two pieces: with a whole frame zstd takes a shortcut that checks less than the streams of consumers do.
+  handle.writeSync(constants.ZSTD_e_continue, frame, 0, 1, output, 0, output.length);
+  if (!keptStream.destroyed) {
+    handle.writeSync(
+      constants.ZSTD_e_continue,
+      frame,
+      1,
+      frame.length - 1,
+      output,
+      0,
+      output.length,
+    );
+  }
   const roomBytes = left[0]!;
   const hasEnded = !keptStream.destroyed && roomBytes > 0 && left[1] === 0;
   if (hasEnded && roomBytes < output.length) return output.length - roomBytes;

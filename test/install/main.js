@@ -8,6 +8,7 @@
 import { rmSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { installingCases } from './installing.js';
+import { newerNodeCases } from './newer-node.js';
 import { newDirectory, temporary } from './project.js';
 import { runnerCases } from './runners.js';
 import { typeCases } from './types.js';
@@ -20,10 +21,12 @@ const { values: options } = parseArgs({
   },
 });
 
-const cases = [...typeCases, ...runnerCases, ...installingCases].filter((one) => {
-  if (options.case !== undefined) return new RegExp(options.case).test(nameOf(one));
-  return options.all || one.isQuick;
-});
+const cases = [...typeCases, ...runnerCases, ...newerNodeCases, ...installingCases].filter(
+  (one) => {
+    if (options.case !== undefined) return new RegExp(options.case).test(nameOf(one));
+    return options.all || one.isQuick;
+  },
+);
 
 if (options.list) for (const one of cases) console.log(nameOf(one));
 else await runAll();

@@ -257,6 +257,32 @@ describe('lz4 frames', () => {
   });
 });
 
+/** What it becomes, or the kind of error. */
+function outcomeOf(frame: Buffer, bytesMax: number, scratch: Scratch | null): string {
+  try {
+    return decompressZstd(frame, bytesMax, scratch).toString('latin1');
+  } catch (error) {
+    if (!(error instanceof CompressionError)) throw error;
+    return error.kind;
+  }
+}
+
+type ZstdBlock = readonly [type: number, sizeBytes: number, hex: string];
+
+/** `header` is what follows the magic number. Types of blocks: 0 raw, 1 one byte repeated, 2 compressed. */
+function zstdFrameOf(header: string, ...blocks: readonly ZstdBlock[]): Buffer {
+  const parts = blocks.map(([type, sizeBytes, hex], at) => {
+    const blockHeader = Buffer.alloc(3);
+    blockHeader.writeUIntLE(
+      (sizeBytes << 3) | (type << 1) | Number(at === blocks.length - 1),
+      0,
+      3,
+    );
+    return blockHeader.toString('hex') + hex;
+  });
+  return Buffer.from(`28b52ffd${header}${parts.join('')}`, 'hex');
+}
+
 describe('zstd', () => {
   it('is the same in WebAssembly, both ways', () => {
     const prng = new Prng(11);
@@ -272,18 +298,24 @@ describe('zstd', () => {
     expect(kindOf(() => decompressZstdWasm(packed.subarray(0, 8), 999))).toBe('malformed');
   });
 
+  // A produce is checked with scratch memory: what it lets pass, the cleaner has to read without.
+  it.each([
+    [
+      'a match from 8 KB back in a window of 1 KB',
+      zstdFrameOf('0000', ...new Array(8).fill([1, 1024, '61']), [2, 8, '000154000d000020']),
+    ],
+    ['a window of 256 MB', zstdFrameOf('8090204e0000', [1, 20_000, '61'])],
+    ['a block of 200 KB', zstdFrameOf('a0400d0300', [1, 200_000, '61'])],
+  ])('judges %s the same with scratch memory, after a frame with a large window', (_, frame) => {
+    const scratch = new Scratch();
+    expect(outcomeOf(zstdFrameOf('0058', [1, 3, '61']), 2 ** 30, scratch)).toBe('aaa');
+    expect(outcomeOf(frame, 2 ** 30, scratch) === outcomeOf(frame, 2 ** 30, null)).toBe(true);
+  });
+
   it('gives into scratch memory what it gives without, whatever frame came before', () => {
     const prng = new Prng(12);
     const pick = <T>(all: readonly T[]): T => all[prng.below(all.length)]!;
     const scratch = new Scratch();
-    const outcomeOf = (frame: Buffer, bytesMax: number, into: Scratch | null): string => {
-      try {
-        return decompressZstd(frame, bytesMax, into).toString('latin1');
-      } catch (error) {
-        if (!(error instanceof CompressionError)) throw error;
-        return error.kind;
-      }
-    };
     const harms: readonly ((frame: Buffer) => Buffer)[] = [
       (frame) => frame,
       (frame) => frame.subarray(0, -1),

@@ -18,11 +18,9 @@ import {
 } from '../../base/zlib.ts';
 import { CompressionError } from './compression-error.ts';
 import { outputOf, SCRATCH_BYTES_MAX, type Scratch } from './scratch.ts';
+import { measureZstdFrame } from './zstd-frame.ts';
 
 const PACKAGE = '@bokuweb/zstd-wasm';
-const FRAME_MAGIC = 0xfd2fb528;
-const BLOCK_SIZE_BYTES_MAX = 128 * 1024;
-const CHECKSUM_BYTES = 4;
 /** ZSTD_error_dstSize_tooSmall, as the negative number that a size_t of 32 bits shows it as. */
 const DESTINATION_TOO_SMALL = -70;
 
@@ -77,42 +75,13 @@ function tooLarge(maxOutputBytes: number): CompressionError {
   return new CompressionError('tooLarge', `zstd: more than ${maxOutputBytes} bytes`);
 }
 
-type FrameSizes = {
-  /** With its checksum, which the input may lack. */
-  readonly frameBytes: number;
-  /** The most that it can become. */
-  readonly boundBytes: number;
-};
-
-/** Of the first frame, from its headers alone (RFC 8878, 3.1.1). */
-function measureFrame(input: Buffer): FrameSizes {
-  if (input.length < 6 || input.readUInt32LE(0) !== FRAME_MAGIC) throw malformed('not a frame');
-  const descriptor = input[4] as number;
-  const singleSegment = (descriptor & 0x20) !== 0;
-  const dictionaryIdBytes = [0, 1, 2, 4][descriptor & 3] as number;
-  const contentSizeBytes = [singleSegment ? 1 : 0, 2, 4, 8][descriptor >>> 6] as number;
-  let position = 5 + (singleSegment ? 0 : 1) + dictionaryIdBytes + contentSizeBytes;
-  const checksumBytes = (descriptor & 0x04) !== 0 ? CHECKSUM_BYTES : 0;
-  let boundBytes = 0;
-  for (;;) {
-    if (position + 3 > input.length) throw malformed('a block header is cut off');
-    const header = input.readUIntLE(position, 3);
-    const type = (header >>> 1) & 3;
-    const size = header >>> 3;
-    position += 3 + (type === 1 ? 1 : size);
-    if (position > input.length || type === 3) throw malformed('a block is cut off');
-    boundBytes += type === 2 ? BLOCK_SIZE_BYTES_MAX : size;
-    if ((header & 1) !== 0) return { frameBytes: position + checksumBytes, boundBytes };
-  }
-}
-
 /** Only for tests where Node has its own. */
 export function decompressZstdWasm(
   input: Buffer,
   maxOutputBytes: number,
   scratch: Scratch | null = null,
 ): Buffer {
-  const capacity = Math.min(measureFrame(input).boundBytes, maxOutputBytes);
+  const capacity = Math.min(measureZstdFrame(input).boundBytes, maxOutputBytes);
   const zstd = getWasm();
   const source = allocate(zstd, input.length);
   const target = allocate(zstd, capacity);
@@ -157,10 +126,11 @@ export function decompressZstd(
 ): Buffer {
   if (!hasZstd()) return decompressZstdWasm(input, maxOutputBytes, scratch);
   // Also finds frames that are cut off, which a decompressor of streams takes as not yet complete.
-  const { frameBytes, boundBytes } = measureFrame(input);
+  const { frameBytes, boundBytes, fitsWindow } = measureZstdFrame(input);
   // One more: an output that is full may not be all.
   const roomBytes = Math.min(boundBytes, maxOutputBytes) + 1;
-  if (scratch !== null && frameBytes === input.length && roomBytes <= SCRATCH_BYTES_MAX) {
+  const isUsual = frameBytes === input.length && fitsWindow && roomBytes <= SCRATCH_BYTES_MAX;
+  if (scratch !== null && isUsual) {
     const output = scratch.take(roomBytes);
     const sizeBytes = zstdDecompressInto(input, output);
     if (sizeBytes > 0) return output.subarray(0, sizeBytes);

@@ -1,0 +1,21 @@
+// The project's own tests of what uses Node's inner names, with the Nodes that users have. Node 20 has no zstd: on it alone that code
+// would never run.
+import { join } from 'node:path';
+import { here, nodeOf, nodes, ownNode, run } from './project.js';
+
+const root = join(here, '..', '..');
+const FILES = ['protocol/compression', 'platform/direct-receive', 'platform/listen-quickly'];
+const VITEST = ['node_modules/vitest/vitest.mjs', 'run', '--config', 'config/vitest.config.ts'];
+
+export const newerNodeCases = nodes
+  .filter((major) => major !== ownNode)
+  .map((major) => ({
+    table: 'Own tests',
+    row: "Node's inner names",
+    column: `Node ${major}`,
+    isQuick: major === nodes.at(-1),
+    run: async () => {
+      const node = await nodeOf(major);
+      await run(node, [...VITEST, ...FILES], { cwd: root, node });
+    },
+  }));
