@@ -27,7 +27,7 @@ async function measureConnections(report, broker) {
   const label = `with ${CONNECTIONS} idle connections`;
   const connected = broker.residentMegabytes();
   report.add(broker.kind, label, 'MB', connected);
-  // With the pages of its compiler that a runtime reads when code first gets hot, unless its start has done that.
+  // This counts 4 MB of Node's own program, its optimizing compiler, if the idle broker has not needed that yet.
   report.add(broker.kind, `more ${label}`, 'MB', connected - idle);
   for (const socket of sockets) socket.destroy();
 }
