@@ -298,6 +298,30 @@ describe('zstd', () => {
     expect(kindOf(() => decompressZstdWasm(packed.subarray(0, 8), 999))).toBe('malformed');
   });
 
+  it('reads several frames, and skippable ones, as Apache Kafka does', () => {
+    const [one, two] = ['one', 'two'].map((text) => compress(ZSTD, Buffer.from(text)));
+    const skippable = Buffer.from('5f2a4d1802000000abcd', 'hex');
+    for (const scratch of [null, new Scratch()]) {
+      expect(outcomeOf(Buffer.concat([one!, two!]), 6, scratch)).toBe('onetwo');
+      expect(outcomeOf(Buffer.concat([one!, two!]), 5, scratch)).toBe('tooLarge');
+      expect(outcomeOf(Buffer.concat([skippable, one!, skippable]), 6, scratch)).toBe('one');
+    }
+  });
+
+  it.each([
+    ['text', Buffer.from('garbage!')],
+    ['zeros', Buffer.alloc(8)],
+    ['one byte', Buffer.alloc(1)],
+    ['a frame that is cut off', zstdFrameOf('0000', [0, 3, '616263']).subarray(0, -1)],
+    ['a frame without its checksum', zstdFrameOf('0400', [0, 3, '616263'])],
+    ['a skippable frame that is cut off', Buffer.from('502a4d1802000000ab', 'hex')],
+  ])('refuses %s behind a frame, where consumers would stop', (_, more) => {
+    const input = Buffer.concat([compress(ZSTD, Buffer.from('one')), more]);
+    for (const scratch of [null, new Scratch()]) {
+      expect(outcomeOf(input, 100, scratch)).toBe('malformed');
+    }
+  });
+
   // A produce is checked with scratch memory: what it lets pass, the cleaner has to read without.
   it.each([
     [

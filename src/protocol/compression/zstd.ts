@@ -18,7 +18,7 @@ import {
 } from '../../base/zlib.ts';
 import { CompressionError } from './compression-error.ts';
 import { outputOf, SCRATCH_BYTES_MAX, type Scratch } from './scratch.ts';
-import { measureZstdFrame } from './zstd-frame.ts';
+import { measureZstd } from './zstd-frame.ts';
 
 const PACKAGE = '@bokuweb/zstd-wasm';
 /** ZSTD_error_dstSize_tooSmall, as the negative number that a size_t of 32 bits shows it as. */
@@ -75,13 +75,13 @@ function tooLarge(maxOutputBytes: number): CompressionError {
   return new CompressionError('tooLarge', `zstd: more than ${maxOutputBytes} bytes`);
 }
 
-/** Only for tests where Node has its own. */
+/** Exported for tests where Node has its own. */
 export function decompressZstdWasm(
   input: Buffer,
   maxOutputBytes: number,
   scratch: Scratch | null = null,
 ): Buffer {
-  const capacity = Math.min(measureZstdFrame(input).boundBytes, maxOutputBytes);
+  const capacity = Math.min(measureZstd(input).boundBytes, maxOutputBytes);
   const zstd = getWasm();
   const source = allocate(zstd, input.length);
   const target = allocate(zstd, capacity);
@@ -125,12 +125,13 @@ export function decompressZstd(
   scratch: Scratch | null = null,
 ): Buffer {
   if (!hasZstd()) return decompressZstdWasm(input, maxOutputBytes, scratch);
-  // Also finds frames that are cut off, which a decompressor of streams takes as not yet complete.
-  const { frameBytes, boundBytes, fitsWindow } = measureZstdFrame(input);
+  // Also finds what Node lets pass: a frame that is cut off, and other bytes behind one.
+  const { isOneFrame, boundBytes, fitsWindow } = measureZstd(input);
+  // What Node does with more than one depends on its version.
+  if (!isOneFrame) return decompressZstdWasm(input, maxOutputBytes, scratch);
   // One more: an output that is full may not be all.
   const roomBytes = Math.min(boundBytes, maxOutputBytes) + 1;
-  const isUsual = frameBytes === input.length && fitsWindow && roomBytes <= SCRATCH_BYTES_MAX;
-  if (scratch !== null && isUsual) {
+  if (scratch !== null && fitsWindow && roomBytes <= SCRATCH_BYTES_MAX) {
     const output = scratch.take(roomBytes);
     const sizeBytes = zstdDecompressInto(input, output);
     if (sizeBytes > 0) return output.subarray(0, sizeBytes);
