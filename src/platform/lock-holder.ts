@@ -112,7 +112,8 @@ export function findKafka({ device, inode }: LockInode, kernelLocks: string): Lo
   const minor = ((device & 0xff) | ((device >>> 12) & 0xfff00)).toString(16).padStart(2, '0');
   const line = new RegExp(`POSIX .* (\\d+) ${major}:${minor}:${inode} `);
   const [, processId] = line.exec(kernelLocks) ?? [];
-  return processId === undefined ? null : userHere(Number(processId), true);
+  if (processId === undefined) return null;
+  return { ...userHere(Number(processId), true), who: `process ${processId} (Apache Kafka)` };
 }
 
 /**

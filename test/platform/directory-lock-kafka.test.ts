@@ -68,7 +68,7 @@ describe('a directory in which Apache Kafka runs', () => {
     write();
     utimesSync(path, 0, 0);
     startKafka();
-    const why = `${directory} is in use by process ${KAFKA_PROCESS_ID}`;
+    const why = `${directory} is in use by process ${KAFKA_PROCESS_ID} (Apache Kafka)`;
     await expect(lockDirectories([directory])).rejects.toThrow(why);
     expect(() => checkNotInUse(directory)).toThrow(why);
     expect(existsSync(path)).toBe(true);
