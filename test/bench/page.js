@@ -72,15 +72,24 @@ export function inShort(reports) {
   }
   const goals = reports.flatMap(goalsOf);
   const metCount = goals.filter(({ isMet }) => isMet).length;
-  lines.push('', `${metCount} of ${goals.length} goals are met.`);
+  const ticks = `Those for the [longest ticks](${anchorOf(TICKS_TITLE)}) are counted apart.`;
+  lines.push('', `${metCount} of ${goals.length} goals are met. ${ticks}`);
+  lines.push('', machinesOf(reports).trim());
   return `${lines.join('\n')}\n`;
 }
+
+const BEHIND_NOTE =
+  "The ratio is Odradek's figure divided by Apache Kafka's. \"x\" in a goal is that ratio; other goals are for Odradek's own figure, in its " +
+  'unit. "Ahead of each" is about two fakes for tests, kfake and librdkafka\'s mock, whose figures stand in the table of `suite`. "Warm": ' +
+  'after all the other loads of its bench, when a JVM has compiled its code.';
 
 /** `missing`: rows that are behind, and nobody has said why. */
 export function behind(reports) {
   const rows = reports.flatMap(goalsOf).filter(({ isMet }) => !isMet);
   if (rows.length === 0) return { text: 'Nothing is.\n', missing: [] };
   const lines = [
+    BEHIND_NOTE,
+    '',
     '| | Odradek | Apache Kafka | ratio | goal | why |',
     '|---|---:|---:|---:|---|---|',
   ];
@@ -151,8 +160,6 @@ export function figures(reports, profiles, plots) {
   const lines = [
     `Of commit ${reports[0].commit}, written by \`npm run bench -- publish\`. "x" in a goal is a ratio to Apache Kafka's figure, other ` +
       "goals are for Odradek's own.",
-    '',
-    machinesOf(reports).trim(),
     '',
     ...contents(reports),
     '',
