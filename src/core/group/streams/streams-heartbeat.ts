@@ -124,7 +124,9 @@ function stay(d: Decision, command: StreamsHeartbeatCommand): StreamsHeartbeatRe
   if (group.topology === null) records.push({ kind: 'streamsTopology', groupId, value: topology });
   const facts = epochFacts(d, groupId, lookedAt);
   const mustBump = hasChanged || !isSameEpochFacts(group, facts);
-  const epoch = { groupEpoch: group.groupEpoch + (mustBump ? 1 : 0), ...facts };
+  const { metadataHash, validatedTopologyEpoch, assignmentConfigs } = facts;
+  const groupEpoch = group.groupEpoch + (mustBump ? 1 : 0);
+  const epoch = { metadataHash, validatedTopologyEpoch, assignmentConfigs, groupEpoch };
   if (mustBump) records.push({ kind: 'streamsGroup', groupId, value: epoch });
 
   if (group.memberById.size === 0) startInitialDelay(d, groupId);
