@@ -27,14 +27,14 @@ const REASONS = [
     bench: 'produce',
     row: /^100 B.*throughput$/,
     reason:
-      'The producer is the limit: the broker works for a quarter of the time, as CPU time and throughput say.',
+      'The producer is the limit: the broker works for a third of the time, as CPU time and throughput say.',
   },
   {
     bench: 'produce',
     row: /zstd/,
     reason:
-      'Each batch is decompressed to be checked, as Apache Kafka does. Node sets its zstd up anew for each: for a small batch that takes ' +
-      'longer than to decompress it.',
+      'The producer, which compresses in one thread, is the limit: the broker works for a third of the time, as CPU time and throughput ' +
+      'say. It decompresses each batch to check it, as Apache Kafka does.',
   },
   {
     bench: 'produce',
@@ -46,11 +46,24 @@ const REASONS = [
   { bench: 'consume', row: /CPU$/, reason: TWO_COPIES },
   { bench: 'consume', row: /^catch-up.*throughput$/, reason: TWO_COPIES },
   {
+    bench: 'tls',
+    row: /^catch-up: throughput/,
+    reason:
+      'The broker encrypts in [one thread](performance.md), and its consumer decrypts on the other of two cores.',
+  },
+  {
+    bench: 'recording',
+    row: /^consume:/,
+    reason:
+      'Of a catch-up a recording has only the requests. The figure is the difference of two short catch-ups, and falls on either side of ' +
+      'zero from run to run.',
+  },
+  {
     bench: 'recording',
     row: /^produce:/,
     reason:
       'A recording has every byte that came: the kernel copies each once more, into the memory that the file gets. The driver leaves no ' +
-      'core idle for that. Of a catch-up a recording has the requests, and costs next to nothing.',
+      'core idle for that.',
   },
   {
     bench: 'recording',
