@@ -81,7 +81,7 @@ export function inShort(reports) {
 const BEHIND_NOTE =
   "The ratio is Odradek's figure divided by Apache Kafka's. \"x\" in a goal is that ratio; other goals are for Odradek's own figure, in its " +
   'unit. "Ahead of each" is about two fakes for tests, kfake and librdkafka\'s mock, whose figures stand in the table of `suite`. "Warm": ' +
-  'after all the other loads of its bench, when a JVM has compiled its code.';
+  'after gigabytes of other load, when a JVM has compiled its code.';
 
 /** `missing`: rows that are behind, and nobody has said why. */
 export function behind(reports) {

@@ -72,6 +72,6 @@ function windowBytes(frame: Buffer): number {
   return baseBytes + (baseBytes / 8) * (windowDescriptor & 7);
 }
 
-function malformed(message: string): CompressionError {
+export function malformed(message: string): CompressionError {
   return new CompressionError('malformed', `zstd: ${message}`);
 }

@@ -18,7 +18,7 @@ import {
 } from '../../base/zlib.ts';
 import { CompressionError } from './compression-error.ts';
 import { outputOf, SCRATCH_BYTES_MAX, type Scratch } from './scratch.ts';
-import { measureZstd } from './zstd-frame.ts';
+import { malformed, measureZstd } from './zstd-frame.ts';
 
 const PACKAGE = '@bokuweb/zstd-wasm';
 /** ZSTD_error_dstSize_tooSmall, as the negative number that a size_t of 32 bits shows it as. */
@@ -65,10 +65,6 @@ function allocate(zstd: ZstdModule, sizeBytes: number): number {
   const pointer = zstd._malloc(Math.max(1, sizeBytes));
   if (pointer === 0) throw new CompressionError('tooLarge', 'zstd: no memory');
   return pointer;
-}
-
-function malformed(message: string): CompressionError {
-  return new CompressionError('malformed', `zstd: ${message}`);
 }
 
 function tooLarge(maxOutputBytes: number): CompressionError {
