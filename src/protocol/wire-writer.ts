@@ -315,12 +315,38 @@ export class WireWriter {
     this.unsignedVarint(present ? 1 : 0);
   }
 
-  /** A value written by itself, because its size goes in front of it. */
-  taggedField(tag: number, value: WireWriter): void {
+  /** Its value is written next, and then `endTaggedField` is given the answer. Fields may lie in each other. */
+  beginTaggedField(tag: number): number {
     this.unsignedVarint(tag);
-    this.unsignedVarint(value.sizeBytes);
-    const chunks = value.chunks();
-    for (let i = 0; i < chunks.length; i++) this.raw(chunks[i]!);
+    // For the size, of which one byte is nearly always enough.
+    this.room(1);
+    return this.sizeBytes;
+  }
+
+  endTaggedField(valueAtBytes: number): void {
+    const sizeBytes = this.sizeBytes - valueAtBytes;
+    const sizeAtBytes = valueAtBytes - 1;
+    if (sizeBytes < 0x80 && sizeAtBytes >= this.doneBytes) {
+      this.chunk[this.position - sizeBytes - 1] = sizeBytes;
+      return;
+    }
+    const size = new WireWriter(unsignedVarintSizeBytes(sizeBytes));
+    size.unsignedVarint(sizeBytes);
+    this.replaceByte(sizeAtBytes, size.toBuffer());
+  }
+
+  /** The chunk that has the byte is split; nothing is copied. */
+  private replaceByte(atBytes: number, bytes: Buffer): void {
+    this.flushChunk();
+    const { done } = this;
+    let index = done.length;
+    let startBytes = this.doneBytes;
+    while (startBytes > atBytes) startBytes -= done[--index]!.length;
+    const chunk = done[index]!;
+    const at = atBytes - startBytes;
+    const pieces = [chunk.subarray(0, at), bytes, chunk.subarray(at + 1)];
+    done.splice(index, 1, ...pieces.filter(({ length }) => length > 0));
+    this.doneBytes += bytes.length - 1;
   }
 }
 

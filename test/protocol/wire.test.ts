@@ -179,6 +179,37 @@ describe('the writer', () => {
     expect(r.remaining).toBe(0);
   });
 
+  // Around the sizes of one, two and three bytes, and bytes that are kept by reference.
+  it.each([0, 1, 124, 125, 126, 127, 128, 511, 512, 16_383, 16_384])(
+    'puts the size before a tagged field of %i bytes in another one, wherever chunks end',
+    (sizeBytes) => {
+      const value = Buffer.from(Array.from({ length: sizeBytes }, (_, index) => index));
+      const field = (tag: number, content: Buffer): Buffer => {
+        const head = new WireWriter();
+        head.unsignedVarint(tag);
+        head.unsignedVarint(content.length);
+        return Buffer.concat([head.toBuffer(), content]);
+      };
+      const expected = Buffer.concat([field(1, field(2, value)), field(3, value), Buffer.of(9)]);
+      for (const firstChunkBytes of [4, 5, 6, 7, 8, 9, 10, 133, 512, 2048]) {
+        const w = new WireWriter(firstChunkBytes);
+        w.beginFrame();
+        const outer = w.beginTaggedField(1);
+        const inner = w.beginTaggedField(2);
+        w.raw(value);
+        w.endTaggedField(inner);
+        w.endTaggedField(outer);
+        const next = w.beginTaggedField(3);
+        for (const byte of value) w.raw(Buffer.of(byte));
+        w.endTaggedField(next);
+        w.int8(9);
+        const frame = Buffer.concat(w.endFrame());
+        expect(frame.readInt32BE()).toBe(expected.length);
+        expect(frame.toString('hex', 4)).toBe(expected.toString('hex'));
+      }
+    },
+  );
+
   it('grows over many chunks', () => {
     const w = new WireWriter(16);
     w.beginFrame();

@@ -1,7 +1,7 @@
 // Generated from ../schema/api-versions.schema by ../generator, do not edit.
 import type { Api } from '../api.ts';
 import type { WireReader } from '../wire-reader.ts';
-import { WireWriter } from '../wire-writer.ts';
+import type { WireWriter } from '../wire-writer.ts';
 
 export type ApiVersionsRequest = {
   clientSoftwareName: string;
@@ -168,26 +168,26 @@ export function writeApiVersionsResponse(w: WireWriter, m: ApiVersionsResponse, 
     const hasZkMigrationReady = m.zkMigrationReady;
     w.unsignedVarint((hasSupportedFeatures ? 1 : 0) + (hasFinalizedFeaturesEpoch ? 1 : 0) + (hasFinalizedFeatures ? 1 : 0) + (hasZkMigrationReady ? 1 : 0));
     if (hasSupportedFeatures) {
-      const t = new WireWriter(64);
-      t.compactArrayCount(m.supportedFeatures.length);
-      for (let i = 0; i < m.supportedFeatures.length; i++) writeApiVersionsResponseSupportedFeatureKey(t, m.supportedFeatures[i]!);
-      w.taggedField(0, t);
+      const at = w.beginTaggedField(0);
+      w.compactArrayCount(m.supportedFeatures.length);
+      for (let i = 0; i < m.supportedFeatures.length; i++) writeApiVersionsResponseSupportedFeatureKey(w, m.supportedFeatures[i]!);
+      w.endTaggedField(at);
     }
     if (hasFinalizedFeaturesEpoch) {
-      const t = new WireWriter(64);
-      t.int64(m.finalizedFeaturesEpoch);
-      w.taggedField(1, t);
+      const at = w.beginTaggedField(1);
+      w.int64(m.finalizedFeaturesEpoch);
+      w.endTaggedField(at);
     }
     if (hasFinalizedFeatures) {
-      const t = new WireWriter(64);
-      t.compactArrayCount(m.finalizedFeatures.length);
-      for (let i = 0; i < m.finalizedFeatures.length; i++) writeApiVersionsResponseFinalizedFeatureKey(t, m.finalizedFeatures[i]!);
-      w.taggedField(2, t);
+      const at = w.beginTaggedField(2);
+      w.compactArrayCount(m.finalizedFeatures.length);
+      for (let i = 0; i < m.finalizedFeatures.length; i++) writeApiVersionsResponseFinalizedFeatureKey(w, m.finalizedFeatures[i]!);
+      w.endTaggedField(at);
     }
     if (hasZkMigrationReady) {
-      const t = new WireWriter(64);
-      t.bool(m.zkMigrationReady);
-      w.taggedField(3, t);
+      const at = w.beginTaggedField(3);
+      w.bool(m.zkMigrationReady);
+      w.endTaggedField(at);
     }
   }
 }

@@ -1,7 +1,7 @@
 // Generated from ../schema/broker-heartbeat.schema by ../generator, do not edit.
 import type { Api } from '../api.ts';
 import type { WireReader } from '../wire-reader.ts';
-import { WireWriter } from '../wire-writer.ts';
+import type { WireWriter } from '../wire-writer.ts';
 
 export type BrokerHeartbeatRequest = {
   brokerId: number;
@@ -61,16 +61,16 @@ export function writeBrokerHeartbeatRequest(w: WireWriter, m: BrokerHeartbeatReq
   const hasCordonedLogDirs = version >= 2 && m.cordonedLogDirs !== null;
   w.unsignedVarint((hasOfflineLogDirs ? 1 : 0) + (hasCordonedLogDirs ? 1 : 0));
   if (hasOfflineLogDirs) {
-    const t = new WireWriter(64);
-    t.compactArrayCount(m.offlineLogDirs.length);
-    t.uuidArray(m.offlineLogDirs);
-    w.taggedField(0, t);
+    const at = w.beginTaggedField(0);
+    w.compactArrayCount(m.offlineLogDirs.length);
+    w.uuidArray(m.offlineLogDirs);
+    w.endTaggedField(at);
   }
   if (hasCordonedLogDirs) {
-    const t = new WireWriter(64);
-    t.compactArrayCount(m.cordonedLogDirs === null ? -1 : m.cordonedLogDirs.length);
-    if (m.cordonedLogDirs !== null) t.uuidArray(m.cordonedLogDirs);
-    w.taggedField(1, t);
+    const at = w.beginTaggedField(1);
+    w.compactArrayCount(m.cordonedLogDirs === null ? -1 : m.cordonedLogDirs.length);
+    if (m.cordonedLogDirs !== null) w.uuidArray(m.cordonedLogDirs);
+    w.endTaggedField(at);
   }
 }
 

@@ -1,7 +1,7 @@
 // Generated from ../schema/classic-group-records.schema by ../generator, do not edit.
 import { ZERO_UUID } from '../../base/uuid.ts';
 import type { WireReader } from '../wire-reader.ts';
-import { WireWriter } from '../wire-writer.ts';
+import type { WireWriter } from '../wire-writer.ts';
 
 export type LegacyOffsetCommitKey = {
   group: string;
@@ -126,9 +126,9 @@ export function writeOffsetCommitValue(w: WireWriter, m: OffsetCommitValue, vers
     const hasTopicId = m.topicId !== ZERO_UUID;
     w.unsignedVarint((hasTopicId ? 1 : 0));
     if (hasTopicId) {
-      const t = new WireWriter(64);
-      t.uuid(m.topicId);
-      w.taggedField(0, t);
+      const at = w.beginTaggedField(0);
+      w.uuid(m.topicId);
+      w.endTaggedField(at);
     }
   }
 }

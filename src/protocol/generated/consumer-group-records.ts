@@ -1,6 +1,6 @@
 // Generated from ../schema/consumer-group-records.schema by ../generator, do not edit.
 import type { WireReader } from '../wire-reader.ts';
-import { WireWriter } from '../wire-writer.ts';
+import type { WireWriter } from '../wire-writer.ts';
 
 export type ConsumerGroupMetadataKey = {
   groupId: string;
@@ -139,9 +139,9 @@ export function writeConsumerGroupMetadataValue(w: WireWriter, m: ConsumerGroupM
   const hasMetadataHash = m.metadataHash !== 0;
   w.unsignedVarint((hasMetadataHash ? 1 : 0));
   if (hasMetadataHash) {
-    const t = new WireWriter(64);
-    t.int64(m.metadataHash);
-    w.taggedField(0, t);
+    const at = w.beginTaggedField(0);
+    w.int64(m.metadataHash);
+    w.endTaggedField(at);
   }
 }
 
@@ -298,10 +298,10 @@ export function writeConsumerGroupMemberMetadataValue(w: WireWriter, m: Consumer
   const hasClassicMemberMetadata = m.classicMemberMetadata === null || !isDefaultConsumerGroupMemberMetadataValueClassicMemberMetadata(m.classicMemberMetadata);
   w.unsignedVarint((hasClassicMemberMetadata ? 1 : 0));
   if (hasClassicMemberMetadata) {
-    const t = new WireWriter(64);
-    t.taggedStructIsPresent(m.classicMemberMetadata !== null);
-    if (m.classicMemberMetadata !== null) writeConsumerGroupMemberMetadataValueClassicMemberMetadata(t, m.classicMemberMetadata);
-    w.taggedField(0, t);
+    const at = w.beginTaggedField(0);
+    w.taggedStructIsPresent(m.classicMemberMetadata !== null);
+    if (m.classicMemberMetadata !== null) writeConsumerGroupMemberMetadataValueClassicMemberMetadata(w, m.classicMemberMetadata);
+    w.endTaggedField(at);
   }
 }
 
@@ -347,9 +347,9 @@ export function writeConsumerGroupTargetAssignmentMetadataValue(w: WireWriter, m
   const hasAssignmentTimestamp = m.assignmentTimestamp !== 0;
   w.unsignedVarint((hasAssignmentTimestamp ? 1 : 0));
   if (hasAssignmentTimestamp) {
-    const t = new WireWriter(64);
-    t.int64(m.assignmentTimestamp);
-    w.taggedField(0, t);
+    const at = w.beginTaggedField(0);
+    w.int64(m.assignmentTimestamp);
+    w.endTaggedField(at);
   }
 }
 
@@ -452,10 +452,10 @@ function writeConsumerGroupCurrentMemberAssignmentValueTopicPartitions(w: WireWr
   const hasAssignmentEpochs = m.assignmentEpochs === null || m.assignmentEpochs.length > 0;
   w.unsignedVarint((hasAssignmentEpochs ? 1 : 0));
   if (hasAssignmentEpochs) {
-    const t = new WireWriter(64);
-    t.compactArrayCount(m.assignmentEpochs === null ? -1 : m.assignmentEpochs.length);
-    if (m.assignmentEpochs !== null) t.int32Array(m.assignmentEpochs);
-    w.taggedField(0, t);
+    const at = w.beginTaggedField(0);
+    w.compactArrayCount(m.assignmentEpochs === null ? -1 : m.assignmentEpochs.length);
+    if (m.assignmentEpochs !== null) w.int32Array(m.assignmentEpochs);
+    w.endTaggedField(at);
   }
 }
 

@@ -2,7 +2,7 @@
 import type { Api } from '../api.ts';
 import { ZERO_UUID } from '../../base/uuid.ts';
 import type { WireReader } from '../wire-reader.ts';
-import { WireWriter } from '../wire-writer.ts';
+import type { WireWriter } from '../wire-writer.ts';
 
 export type CreateTopicsRequest = {
   topics: CreateTopicsRequestCreatableTopic[];
@@ -243,9 +243,9 @@ function writeCreateTopicsResponseCreatableTopicResult(w: WireWriter, m: CreateT
     const hasTopicConfigErrorCode = m.topicConfigErrorCode !== 0;
     w.unsignedVarint((hasTopicConfigErrorCode ? 1 : 0));
     if (hasTopicConfigErrorCode) {
-      const t = new WireWriter(64);
-      t.int16(m.topicConfigErrorCode);
-      w.taggedField(0, t);
+      const at = w.beginTaggedField(0);
+      w.int16(m.topicConfigErrorCode);
+      w.endTaggedField(at);
     }
   }
 }

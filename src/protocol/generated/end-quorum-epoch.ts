@@ -1,7 +1,7 @@
 // Generated from ../schema/end-quorum-epoch.schema by ../generator, do not edit.
 import type { Api } from '../api.ts';
 import type { WireReader } from '../wire-reader.ts';
-import { WireWriter } from '../wire-writer.ts';
+import type { WireWriter } from '../wire-writer.ts';
 
 export type EndQuorumEpochRequest = {
   clusterId: string | null;
@@ -277,10 +277,10 @@ export function writeEndQuorumEpochResponse(w: WireWriter, m: EndQuorumEpochResp
     const hasNodeEndpoints = m.nodeEndpoints.length > 0;
     w.unsignedVarint((hasNodeEndpoints ? 1 : 0));
     if (hasNodeEndpoints) {
-      const t = new WireWriter(64);
-      t.compactArrayCount(m.nodeEndpoints.length);
-      for (let i = 0; i < m.nodeEndpoints.length; i++) writeEndQuorumEpochResponseNodeEndpoint(t, m.nodeEndpoints[i]!);
-      w.taggedField(0, t);
+      const at = w.beginTaggedField(0);
+      w.compactArrayCount(m.nodeEndpoints.length);
+      for (let i = 0; i < m.nodeEndpoints.length; i++) writeEndQuorumEpochResponseNodeEndpoint(w, m.nodeEndpoints[i]!);
+      w.endTaggedField(at);
     }
   }
 }

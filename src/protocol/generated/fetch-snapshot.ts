@@ -2,7 +2,7 @@
 import type { Api } from '../api.ts';
 import { ZERO_UUID } from '../../base/uuid.ts';
 import type { WireReader } from '../wire-reader.ts';
-import { type RecordsData, WireWriter } from '../wire-writer.ts';
+import type { RecordsData, WireWriter } from '../wire-writer.ts';
 
 export type FetchSnapshotRequest = {
   clusterId: string | null;
@@ -140,9 +140,9 @@ function writeFetchSnapshotRequestPartitionSnapshot(w: WireWriter, m: FetchSnaps
   const hasReplicaDirectoryId = version >= 1 && m.replicaDirectoryId !== ZERO_UUID;
   w.unsignedVarint((hasReplicaDirectoryId ? 1 : 0));
   if (hasReplicaDirectoryId) {
-    const t = new WireWriter(64);
-    t.uuid(m.replicaDirectoryId);
-    w.taggedField(0, t);
+    const at = w.beginTaggedField(0);
+    w.uuid(m.replicaDirectoryId);
+    w.endTaggedField(at);
   }
 }
 
@@ -161,9 +161,9 @@ export function writeFetchSnapshotRequest(w: WireWriter, m: FetchSnapshotRequest
   const hasClusterId = m.clusterId !== null;
   w.unsignedVarint((hasClusterId ? 1 : 0));
   if (hasClusterId) {
-    const t = new WireWriter(64);
-    t.compactNullableString(m.clusterId);
-    w.taggedField(0, t);
+    const at = w.beginTaggedField(0);
+    w.compactNullableString(m.clusterId);
+    w.endTaggedField(at);
   }
 }
 
@@ -273,9 +273,9 @@ function writeFetchSnapshotResponsePartitionSnapshot(w: WireWriter, m: FetchSnap
   const hasCurrentLeader = !isDefaultFetchSnapshotResponseLeaderIdAndEpoch(m.currentLeader);
   w.unsignedVarint((hasCurrentLeader ? 1 : 0));
   if (hasCurrentLeader) {
-    const t = new WireWriter(64);
-    writeFetchSnapshotResponseLeaderIdAndEpoch(t, m.currentLeader);
-    w.taggedField(0, t);
+    const at = w.beginTaggedField(0);
+    writeFetchSnapshotResponseLeaderIdAndEpoch(w, m.currentLeader);
+    w.endTaggedField(at);
   }
 }
 
@@ -301,10 +301,10 @@ export function writeFetchSnapshotResponse(w: WireWriter, m: FetchSnapshotRespon
   const hasNodeEndpoints = version >= 1 && m.nodeEndpoints.length > 0;
   w.unsignedVarint((hasNodeEndpoints ? 1 : 0));
   if (hasNodeEndpoints) {
-    const t = new WireWriter(64);
-    t.compactArrayCount(m.nodeEndpoints.length);
-    for (let i = 0; i < m.nodeEndpoints.length; i++) writeFetchSnapshotResponseNodeEndpoint(t, m.nodeEndpoints[i]!);
-    w.taggedField(0, t);
+    const at = w.beginTaggedField(0);
+    w.compactArrayCount(m.nodeEndpoints.length);
+    for (let i = 0; i < m.nodeEndpoints.length; i++) writeFetchSnapshotResponseNodeEndpoint(w, m.nodeEndpoints[i]!);
+    w.endTaggedField(at);
   }
 }
 

@@ -2,7 +2,7 @@
 import type { Api } from '../api.ts';
 import { ZERO_UUID } from '../../base/uuid.ts';
 import type { WireReader } from '../wire-reader.ts';
-import { type RecordsData, WireWriter } from '../wire-writer.ts';
+import type { RecordsData, WireWriter } from '../wire-writer.ts';
 
 export type FetchRequest = {
   clusterId: string | null;
@@ -240,14 +240,14 @@ function writeFetchRequestFetchPartition(w: WireWriter, m: FetchRequestFetchPart
     const hasHighWatermark = version >= 18 && m.highWatermark !== 9223372036854775807;
     w.unsignedVarint((hasReplicaDirectoryId ? 1 : 0) + (hasHighWatermark ? 1 : 0));
     if (hasReplicaDirectoryId) {
-      const t = new WireWriter(64);
-      t.uuid(m.replicaDirectoryId);
-      w.taggedField(0, t);
+      const at = w.beginTaggedField(0);
+      w.uuid(m.replicaDirectoryId);
+      w.endTaggedField(at);
     }
     if (hasHighWatermark) {
-      const t = new WireWriter(64);
-      t.int64(m.highWatermark);
-      w.taggedField(1, t);
+      const at = w.beginTaggedField(1);
+      w.int64(m.highWatermark);
+      w.endTaggedField(at);
     }
   }
 }
@@ -304,14 +304,14 @@ export function writeFetchRequest(w: WireWriter, m: FetchRequest, version: numbe
     const hasReplicaState = version >= 15 && !isDefaultFetchRequestReplicaState(m.replicaState);
     w.unsignedVarint((hasClusterId ? 1 : 0) + (hasReplicaState ? 1 : 0));
     if (hasClusterId) {
-      const t = new WireWriter(64);
-      t.compactNullableString(m.clusterId);
-      w.taggedField(0, t);
+      const at = w.beginTaggedField(0);
+      w.compactNullableString(m.clusterId);
+      w.endTaggedField(at);
     }
     if (hasReplicaState) {
-      const t = new WireWriter(64);
-      writeFetchRequestReplicaState(t, m.replicaState);
-      w.taggedField(1, t);
+      const at = w.beginTaggedField(1);
+      writeFetchRequestReplicaState(w, m.replicaState);
+      w.endTaggedField(at);
     }
   }
 }
@@ -512,19 +512,19 @@ function writeFetchResponsePartitionData(w: WireWriter, m: FetchResponsePartitio
     const hasSnapshotId = !isDefaultFetchResponseSnapshotId(m.snapshotId);
     w.unsignedVarint((hasDivergingEpoch ? 1 : 0) + (hasCurrentLeader ? 1 : 0) + (hasSnapshotId ? 1 : 0));
     if (hasDivergingEpoch) {
-      const t = new WireWriter(64);
-      writeFetchResponseEpochEndOffset(t, m.divergingEpoch);
-      w.taggedField(0, t);
+      const at = w.beginTaggedField(0);
+      writeFetchResponseEpochEndOffset(w, m.divergingEpoch);
+      w.endTaggedField(at);
     }
     if (hasCurrentLeader) {
-      const t = new WireWriter(64);
-      writeFetchResponseLeaderIdAndEpoch(t, m.currentLeader);
-      w.taggedField(1, t);
+      const at = w.beginTaggedField(1);
+      writeFetchResponseLeaderIdAndEpoch(w, m.currentLeader);
+      w.endTaggedField(at);
     }
     if (hasSnapshotId) {
-      const t = new WireWriter(64);
-      writeFetchResponseSnapshotId(t, m.snapshotId);
-      w.taggedField(2, t);
+      const at = w.beginTaggedField(2);
+      writeFetchResponseSnapshotId(w, m.snapshotId);
+      w.endTaggedField(at);
     }
   }
 }
@@ -562,10 +562,10 @@ export function writeFetchResponse(w: WireWriter, m: FetchResponse, version: num
     const hasNodeEndpoints = version >= 16 && m.nodeEndpoints.length > 0;
     w.unsignedVarint((hasNodeEndpoints ? 1 : 0));
     if (hasNodeEndpoints) {
-      const t = new WireWriter(64);
-      t.compactArrayCount(m.nodeEndpoints.length);
-      for (let i = 0; i < m.nodeEndpoints.length; i++) writeFetchResponseNodeEndpoint(t, m.nodeEndpoints[i]!);
-      w.taggedField(0, t);
+      const at = w.beginTaggedField(0);
+      w.compactArrayCount(m.nodeEndpoints.length);
+      for (let i = 0; i < m.nodeEndpoints.length; i++) writeFetchResponseNodeEndpoint(w, m.nodeEndpoints[i]!);
+      w.endTaggedField(at);
     }
   }
 }

@@ -1,6 +1,6 @@
 // Generated from ../schema/metadata-records.schema by ../generator, do not edit.
 import type { WireReader } from '../wire-reader.ts';
-import { WireWriter } from '../wire-writer.ts';
+import type { WireWriter } from '../wire-writer.ts';
 
 export type RegisterBrokerRecord = {
   brokerId: number;
@@ -304,16 +304,16 @@ export function writeRegisterBrokerRecord(w: WireWriter, m: RegisterBrokerRecord
   const hasCordonedLogDirs = version >= 4 && m.cordonedLogDirs !== null;
   w.unsignedVarint((hasLogDirs ? 1 : 0) + (hasCordonedLogDirs ? 1 : 0));
   if (hasLogDirs) {
-    const t = new WireWriter(64);
-    t.compactArrayCount(m.logDirs.length);
-    t.uuidArray(m.logDirs);
-    w.taggedField(0, t);
+    const at = w.beginTaggedField(0);
+    w.compactArrayCount(m.logDirs.length);
+    w.uuidArray(m.logDirs);
+    w.endTaggedField(at);
   }
   if (hasCordonedLogDirs) {
-    const t = new WireWriter(64);
-    t.compactArrayCount(m.cordonedLogDirs === null ? -1 : m.cordonedLogDirs.length);
-    if (m.cordonedLogDirs !== null) t.uuidArray(m.cordonedLogDirs);
-    w.taggedField(1, t);
+    const at = w.beginTaggedField(1);
+    w.compactArrayCount(m.cordonedLogDirs === null ? -1 : m.cordonedLogDirs.length);
+    if (m.cordonedLogDirs !== null) w.uuidArray(m.cordonedLogDirs);
+    w.endTaggedField(at);
   }
 }
 
@@ -411,21 +411,21 @@ export function writePartitionRecord(w: WireWriter, m: PartitionRecord, version:
   const hasLastKnownElr = version >= 2 && m.lastKnownElr !== null;
   w.unsignedVarint((hasLeaderRecoveryState ? 1 : 0) + (hasEligibleLeaderReplicas ? 1 : 0) + (hasLastKnownElr ? 1 : 0));
   if (hasLeaderRecoveryState) {
-    const t = new WireWriter(64);
-    t.int8(m.leaderRecoveryState);
-    w.taggedField(0, t);
+    const at = w.beginTaggedField(0);
+    w.int8(m.leaderRecoveryState);
+    w.endTaggedField(at);
   }
   if (hasEligibleLeaderReplicas) {
-    const t = new WireWriter(64);
-    t.compactArrayCount(m.eligibleLeaderReplicas === null ? -1 : m.eligibleLeaderReplicas.length);
-    if (m.eligibleLeaderReplicas !== null) t.int32Array(m.eligibleLeaderReplicas);
-    w.taggedField(1, t);
+    const at = w.beginTaggedField(1);
+    w.compactArrayCount(m.eligibleLeaderReplicas === null ? -1 : m.eligibleLeaderReplicas.length);
+    if (m.eligibleLeaderReplicas !== null) w.int32Array(m.eligibleLeaderReplicas);
+    w.endTaggedField(at);
   }
   if (hasLastKnownElr) {
-    const t = new WireWriter(64);
-    t.compactArrayCount(m.lastKnownElr === null ? -1 : m.lastKnownElr.length);
-    if (m.lastKnownElr !== null) t.int32Array(m.lastKnownElr);
-    w.taggedField(2, t);
+    const at = w.beginTaggedField(2);
+    w.compactArrayCount(m.lastKnownElr === null ? -1 : m.lastKnownElr.length);
+    if (m.lastKnownElr !== null) w.int32Array(m.lastKnownElr);
+    w.endTaggedField(at);
   }
 }
 
@@ -518,56 +518,56 @@ export function writePartitionChangeRecord(w: WireWriter, m: PartitionChangeReco
   const hasDirectories = version >= 1 && m.directories !== null;
   w.unsignedVarint((hasIsr ? 1 : 0) + (hasLeader ? 1 : 0) + (hasReplicas ? 1 : 0) + (hasRemovingReplicas ? 1 : 0) + (hasAddingReplicas ? 1 : 0) + (hasLeaderRecoveryState ? 1 : 0) + (hasEligibleLeaderReplicas ? 1 : 0) + (hasLastKnownElr ? 1 : 0) + (hasDirectories ? 1 : 0));
   if (hasIsr) {
-    const t = new WireWriter(64);
-    t.compactArrayCount(m.isr === null ? -1 : m.isr.length);
-    if (m.isr !== null) t.int32Array(m.isr);
-    w.taggedField(0, t);
+    const at = w.beginTaggedField(0);
+    w.compactArrayCount(m.isr === null ? -1 : m.isr.length);
+    if (m.isr !== null) w.int32Array(m.isr);
+    w.endTaggedField(at);
   }
   if (hasLeader) {
-    const t = new WireWriter(64);
-    t.int32(m.leader);
-    w.taggedField(1, t);
+    const at = w.beginTaggedField(1);
+    w.int32(m.leader);
+    w.endTaggedField(at);
   }
   if (hasReplicas) {
-    const t = new WireWriter(64);
-    t.compactArrayCount(m.replicas === null ? -1 : m.replicas.length);
-    if (m.replicas !== null) t.int32Array(m.replicas);
-    w.taggedField(2, t);
+    const at = w.beginTaggedField(2);
+    w.compactArrayCount(m.replicas === null ? -1 : m.replicas.length);
+    if (m.replicas !== null) w.int32Array(m.replicas);
+    w.endTaggedField(at);
   }
   if (hasRemovingReplicas) {
-    const t = new WireWriter(64);
-    t.compactArrayCount(m.removingReplicas === null ? -1 : m.removingReplicas.length);
-    if (m.removingReplicas !== null) t.int32Array(m.removingReplicas);
-    w.taggedField(3, t);
+    const at = w.beginTaggedField(3);
+    w.compactArrayCount(m.removingReplicas === null ? -1 : m.removingReplicas.length);
+    if (m.removingReplicas !== null) w.int32Array(m.removingReplicas);
+    w.endTaggedField(at);
   }
   if (hasAddingReplicas) {
-    const t = new WireWriter(64);
-    t.compactArrayCount(m.addingReplicas === null ? -1 : m.addingReplicas.length);
-    if (m.addingReplicas !== null) t.int32Array(m.addingReplicas);
-    w.taggedField(4, t);
+    const at = w.beginTaggedField(4);
+    w.compactArrayCount(m.addingReplicas === null ? -1 : m.addingReplicas.length);
+    if (m.addingReplicas !== null) w.int32Array(m.addingReplicas);
+    w.endTaggedField(at);
   }
   if (hasLeaderRecoveryState) {
-    const t = new WireWriter(64);
-    t.int8(m.leaderRecoveryState);
-    w.taggedField(5, t);
+    const at = w.beginTaggedField(5);
+    w.int8(m.leaderRecoveryState);
+    w.endTaggedField(at);
   }
   if (hasEligibleLeaderReplicas) {
-    const t = new WireWriter(64);
-    t.compactArrayCount(m.eligibleLeaderReplicas === null ? -1 : m.eligibleLeaderReplicas.length);
-    if (m.eligibleLeaderReplicas !== null) t.int32Array(m.eligibleLeaderReplicas);
-    w.taggedField(6, t);
+    const at = w.beginTaggedField(6);
+    w.compactArrayCount(m.eligibleLeaderReplicas === null ? -1 : m.eligibleLeaderReplicas.length);
+    if (m.eligibleLeaderReplicas !== null) w.int32Array(m.eligibleLeaderReplicas);
+    w.endTaggedField(at);
   }
   if (hasLastKnownElr) {
-    const t = new WireWriter(64);
-    t.compactArrayCount(m.lastKnownElr === null ? -1 : m.lastKnownElr.length);
-    if (m.lastKnownElr !== null) t.int32Array(m.lastKnownElr);
-    w.taggedField(7, t);
+    const at = w.beginTaggedField(7);
+    w.compactArrayCount(m.lastKnownElr === null ? -1 : m.lastKnownElr.length);
+    if (m.lastKnownElr !== null) w.int32Array(m.lastKnownElr);
+    w.endTaggedField(at);
   }
   if (hasDirectories) {
-    const t = new WireWriter(64);
-    t.compactArrayCount(m.directories === null ? -1 : m.directories.length);
-    if (m.directories !== null) t.uuidArray(m.directories);
-    w.taggedField(8, t);
+    const at = w.beginTaggedField(8);
+    w.compactArrayCount(m.directories === null ? -1 : m.directories.length);
+    if (m.directories !== null) w.uuidArray(m.directories);
+    w.endTaggedField(at);
   }
 }
 
@@ -752,26 +752,26 @@ export function writeBrokerRegistrationChangeRecord(w: WireWriter, m: BrokerRegi
   const hasCordonedLogDirs = version >= 3 && m.cordonedLogDirs !== null;
   w.unsignedVarint((hasFenced ? 1 : 0) + (hasInControlledShutdown ? 1 : 0) + (hasLogDirs ? 1 : 0) + (hasCordonedLogDirs ? 1 : 0));
   if (hasFenced) {
-    const t = new WireWriter(64);
-    t.int8(m.fenced);
-    w.taggedField(0, t);
+    const at = w.beginTaggedField(0);
+    w.int8(m.fenced);
+    w.endTaggedField(at);
   }
   if (hasInControlledShutdown) {
-    const t = new WireWriter(64);
-    t.int8(m.inControlledShutdown);
-    w.taggedField(1, t);
+    const at = w.beginTaggedField(1);
+    w.int8(m.inControlledShutdown);
+    w.endTaggedField(at);
   }
   if (hasLogDirs) {
-    const t = new WireWriter(64);
-    t.compactArrayCount(m.logDirs.length);
-    t.uuidArray(m.logDirs);
-    w.taggedField(2, t);
+    const at = w.beginTaggedField(2);
+    w.compactArrayCount(m.logDirs.length);
+    w.uuidArray(m.logDirs);
+    w.endTaggedField(at);
   }
   if (hasCordonedLogDirs) {
-    const t = new WireWriter(64);
-    t.compactArrayCount(m.cordonedLogDirs === null ? -1 : m.cordonedLogDirs.length);
-    if (m.cordonedLogDirs !== null) t.uuidArray(m.cordonedLogDirs);
-    w.taggedField(3, t);
+    const at = w.beginTaggedField(3);
+    w.compactArrayCount(m.cordonedLogDirs === null ? -1 : m.cordonedLogDirs.length);
+    if (m.cordonedLogDirs !== null) w.uuidArray(m.cordonedLogDirs);
+    w.endTaggedField(at);
   }
 }
 
@@ -870,9 +870,9 @@ export function writeBeginTransactionRecord(w: WireWriter, m: BeginTransactionRe
   const hasName = m.name !== null;
   w.unsignedVarint((hasName ? 1 : 0));
   if (hasName) {
-    const t = new WireWriter(64);
-    t.compactNullableString(m.name);
-    w.taggedField(0, t);
+    const at = w.beginTaggedField(0);
+    w.compactNullableString(m.name);
+    w.endTaggedField(at);
   }
 }
 
@@ -902,9 +902,9 @@ export function writeAbortTransactionRecord(w: WireWriter, m: AbortTransactionRe
   const hasReason = m.reason !== null;
   w.unsignedVarint((hasReason ? 1 : 0));
   if (hasReason) {
-    const t = new WireWriter(64);
-    t.compactNullableString(m.reason);
-    w.taggedField(0, t);
+    const at = w.beginTaggedField(0);
+    w.compactNullableString(m.reason);
+    w.endTaggedField(at);
   }
 }
 

@@ -2,7 +2,7 @@
 import type { Api } from '../api.ts';
 import { ZERO_UUID } from '../../base/uuid.ts';
 import type { WireReader } from '../wire-reader.ts';
-import { WireWriter } from '../wire-writer.ts';
+import type { WireWriter } from '../wire-writer.ts';
 
 export type ProduceRequest = {
   transactionalId: string | null;
@@ -277,9 +277,9 @@ function writeProduceResponsePartitionProduceResponse(w: WireWriter, m: ProduceR
     const hasCurrentLeader = version >= 10 && !isDefaultProduceResponseLeaderIdAndEpoch(m.currentLeader);
     w.unsignedVarint((hasCurrentLeader ? 1 : 0));
     if (hasCurrentLeader) {
-      const t = new WireWriter(64);
-      writeProduceResponseLeaderIdAndEpoch(t, m.currentLeader);
-      w.taggedField(0, t);
+      const at = w.beginTaggedField(0);
+      writeProduceResponseLeaderIdAndEpoch(w, m.currentLeader);
+      w.endTaggedField(at);
     }
   }
 }
@@ -315,10 +315,10 @@ export function writeProduceResponse(w: WireWriter, m: ProduceResponse, version:
     const hasNodeEndpoints = version >= 10 && m.nodeEndpoints.length > 0;
     w.unsignedVarint((hasNodeEndpoints ? 1 : 0));
     if (hasNodeEndpoints) {
-      const t = new WireWriter(64);
-      t.compactArrayCount(m.nodeEndpoints.length);
-      for (let i = 0; i < m.nodeEndpoints.length; i++) writeProduceResponseNodeEndpoint(t, m.nodeEndpoints[i]!);
-      w.taggedField(0, t);
+      const at = w.beginTaggedField(0);
+      w.compactArrayCount(m.nodeEndpoints.length);
+      for (let i = 0; i < m.nodeEndpoints.length; i++) writeProduceResponseNodeEndpoint(w, m.nodeEndpoints[i]!);
+      w.endTaggedField(at);
     }
   }
 }

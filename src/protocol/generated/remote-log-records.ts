@@ -1,6 +1,6 @@
 // Generated from ../schema/remote-log-records.schema by ../generator, do not edit.
 import type { WireReader } from '../wire-reader.ts';
-import { WireWriter } from '../wire-writer.ts';
+import type { WireWriter } from '../wire-writer.ts';
 
 export type RemoteLogSegmentMetadataRecord = {
   remoteLogSegmentId: RemoteLogSegmentMetadataRecordRemoteLogSegmentIdEntry;
@@ -180,9 +180,9 @@ export function writeRemoteLogSegmentMetadataRecord(w: WireWriter, m: RemoteLogS
   const hasTxnIndexEmpty = m.txnIndexEmpty;
   w.unsignedVarint((hasTxnIndexEmpty ? 1 : 0));
   if (hasTxnIndexEmpty) {
-    const t = new WireWriter(64);
-    t.bool(m.txnIndexEmpty);
-    w.taggedField(0, t);
+    const at = w.beginTaggedField(0);
+    w.bool(m.txnIndexEmpty);
+    w.endTaggedField(at);
   }
 }
 
@@ -334,8 +334,8 @@ export function writeRemoteLogSegmentMetadataSnapshotRecord(w: WireWriter, m: Re
   const hasTxnIndexEmpty = m.txnIndexEmpty;
   w.unsignedVarint((hasTxnIndexEmpty ? 1 : 0));
   if (hasTxnIndexEmpty) {
-    const t = new WireWriter(64);
-    t.bool(m.txnIndexEmpty);
-    w.taggedField(0, t);
+    const at = w.beginTaggedField(0);
+    w.bool(m.txnIndexEmpty);
+    w.endTaggedField(at);
   }
 }

@@ -1,6 +1,6 @@
 // Generated from ../schema/share-group-records.schema by ../generator, do not edit.
 import type { WireReader } from '../wire-reader.ts';
-import { WireWriter } from '../wire-writer.ts';
+import type { WireWriter } from '../wire-writer.ts';
 
 export type ShareGroupMemberMetadataKey = {
   groupId: string;
@@ -163,9 +163,9 @@ export function writeShareGroupTargetAssignmentMetadataValue(w: WireWriter, m: S
   const hasAssignmentTimestamp = m.assignmentTimestamp !== 0;
   w.unsignedVarint((hasAssignmentTimestamp ? 1 : 0));
   if (hasAssignmentTimestamp) {
-    const t = new WireWriter(64);
-    t.int64(m.assignmentTimestamp);
-    w.taggedField(0, t);
+    const at = w.beginTaggedField(0);
+    w.int64(m.assignmentTimestamp);
+    w.endTaggedField(at);
   }
 }
 

@@ -1,6 +1,6 @@
 // Generated from ../schema/share-state-records.schema by ../generator, do not edit.
 import type { WireReader } from '../wire-reader.ts';
-import { WireWriter } from '../wire-writer.ts';
+import type { WireWriter } from '../wire-writer.ts';
 
 export type ShareSnapshotKey = {
   groupId: string;
@@ -124,9 +124,9 @@ export function writeShareSnapshotValue(w: WireWriter, m: ShareSnapshotValue, _v
   const hasDeliveryCompleteCount = m.deliveryCompleteCount !== -1;
   w.unsignedVarint((hasDeliveryCompleteCount ? 1 : 0));
   if (hasDeliveryCompleteCount) {
-    const t = new WireWriter(64);
-    t.int32(m.deliveryCompleteCount);
-    w.taggedField(0, t);
+    const at = w.beginTaggedField(0);
+    w.int32(m.deliveryCompleteCount);
+    w.endTaggedField(at);
   }
 }
 
@@ -192,8 +192,8 @@ export function writeShareUpdateValue(w: WireWriter, m: ShareUpdateValue, _versi
   const hasDeliveryCompleteCount = m.deliveryCompleteCount !== -1;
   w.unsignedVarint((hasDeliveryCompleteCount ? 1 : 0));
   if (hasDeliveryCompleteCount) {
-    const t = new WireWriter(64);
-    t.int32(m.deliveryCompleteCount);
-    w.taggedField(0, t);
+    const at = w.beginTaggedField(0);
+    w.int32(m.deliveryCompleteCount);
+    w.endTaggedField(at);
   }
 }

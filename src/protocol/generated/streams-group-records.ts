@@ -1,6 +1,6 @@
 // Generated from ../schema/streams-group-records.schema by ../generator, do not edit.
 import type { WireReader } from '../wire-reader.ts';
-import { WireWriter } from '../wire-writer.ts';
+import type { WireWriter } from '../wire-writer.ts';
 
 export type StreamsGroupMetadataKey = {
   groupId: string;
@@ -184,17 +184,17 @@ export function writeStreamsGroupMetadataValue(w: WireWriter, m: StreamsGroupMet
   const hasLastAssignmentConfigs = m.lastAssignmentConfigs === null || m.lastAssignmentConfigs.length > 0;
   w.unsignedVarint((hasValidatedTopologyEpoch ? 1 : 0) + (hasLastAssignmentConfigs ? 1 : 0));
   if (hasValidatedTopologyEpoch) {
-    const t = new WireWriter(64);
-    t.int32(m.validatedTopologyEpoch);
-    w.taggedField(0, t);
+    const at = w.beginTaggedField(0);
+    w.int32(m.validatedTopologyEpoch);
+    w.endTaggedField(at);
   }
   if (hasLastAssignmentConfigs) {
-    const t = new WireWriter(64);
-    t.compactArrayCount(m.lastAssignmentConfigs === null ? -1 : m.lastAssignmentConfigs.length);
+    const at = w.beginTaggedField(1);
+    w.compactArrayCount(m.lastAssignmentConfigs === null ? -1 : m.lastAssignmentConfigs.length);
     if (m.lastAssignmentConfigs !== null) {
-      for (let i = 0; i < m.lastAssignmentConfigs.length; i++) writeStreamsGroupMetadataValueLastAssignmentConfig(t, m.lastAssignmentConfigs[i]!);
+      for (let i = 0; i < m.lastAssignmentConfigs.length; i++) writeStreamsGroupMetadataValueLastAssignmentConfig(w, m.lastAssignmentConfigs[i]!);
     }
-    w.taggedField(1, t);
+    w.endTaggedField(at);
   }
 }
 
@@ -308,9 +308,9 @@ export function writeStreamsGroupTargetAssignmentMetadataValue(w: WireWriter, m:
   const hasAssignmentTimestamp = m.assignmentTimestamp !== 0;
   w.unsignedVarint((hasAssignmentTimestamp ? 1 : 0));
   if (hasAssignmentTimestamp) {
-    const t = new WireWriter(64);
-    t.int64(m.assignmentTimestamp);
-    w.taggedField(0, t);
+    const at = w.beginTaggedField(0);
+    w.int64(m.assignmentTimestamp);
+    w.endTaggedField(at);
   }
 }
 
@@ -427,10 +427,10 @@ function writeStreamsGroupCurrentMemberAssignmentValueTaskIds(w: WireWriter, m: 
   const hasAssignmentEpochs = m.assignmentEpochs === null || m.assignmentEpochs.length > 0;
   w.unsignedVarint((hasAssignmentEpochs ? 1 : 0));
   if (hasAssignmentEpochs) {
-    const t = new WireWriter(64);
-    t.compactArrayCount(m.assignmentEpochs === null ? -1 : m.assignmentEpochs.length);
-    if (m.assignmentEpochs !== null) t.int32Array(m.assignmentEpochs);
-    w.taggedField(0, t);
+    const at = w.beginTaggedField(0);
+    w.compactArrayCount(m.assignmentEpochs === null ? -1 : m.assignmentEpochs.length);
+    if (m.assignmentEpochs !== null) w.int32Array(m.assignmentEpochs);
+    w.endTaggedField(at);
   }
 }
 

@@ -1,6 +1,6 @@
 // Generated from ../schema/transaction-records.schema by ../generator, do not edit.
 import type { WireReader } from '../wire-reader.ts';
-import { WireWriter } from '../wire-writer.ts';
+import type { WireWriter } from '../wire-writer.ts';
 
 export type TransactionLogKey = {
   transactionalId: string;
@@ -123,24 +123,24 @@ export function writeTransactionLogValue(w: WireWriter, m: TransactionLogValue, 
     const hasNextProducerEpoch = m.nextProducerEpoch !== -1;
     w.unsignedVarint((hasPreviousProducerId ? 1 : 0) + (hasNextProducerId ? 1 : 0) + (hasClientTransactionVersion ? 1 : 0) + (hasNextProducerEpoch ? 1 : 0));
     if (hasPreviousProducerId) {
-      const t = new WireWriter(64);
-      t.int64(m.previousProducerId);
-      w.taggedField(0, t);
+      const at = w.beginTaggedField(0);
+      w.int64(m.previousProducerId);
+      w.endTaggedField(at);
     }
     if (hasNextProducerId) {
-      const t = new WireWriter(64);
-      t.int64(m.nextProducerId);
-      w.taggedField(1, t);
+      const at = w.beginTaggedField(1);
+      w.int64(m.nextProducerId);
+      w.endTaggedField(at);
     }
     if (hasClientTransactionVersion) {
-      const t = new WireWriter(64);
-      t.int16(m.clientTransactionVersion);
-      w.taggedField(2, t);
+      const at = w.beginTaggedField(2);
+      w.int16(m.clientTransactionVersion);
+      w.endTaggedField(at);
     }
     if (hasNextProducerEpoch) {
-      const t = new WireWriter(64);
-      t.int16(m.nextProducerEpoch);
-      w.taggedField(3, t);
+      const at = w.beginTaggedField(3);
+      w.int16(m.nextProducerEpoch);
+      w.endTaggedField(at);
     }
   }
 }

@@ -1,7 +1,7 @@
 // Generated from ../schema/update-raft-voter.schema by ../generator, do not edit.
 import type { Api } from '../api.ts';
 import type { WireReader } from '../wire-reader.ts';
-import { WireWriter } from '../wire-writer.ts';
+import type { WireWriter } from '../wire-writer.ts';
 
 export type UpdateRaftVoterRequest = {
   clusterId: string | null;
@@ -139,9 +139,9 @@ export function writeUpdateRaftVoterResponse(w: WireWriter, m: UpdateRaftVoterRe
   const hasCurrentLeader = !isDefaultUpdateRaftVoterResponseCurrentLeader(m.currentLeader);
   w.unsignedVarint((hasCurrentLeader ? 1 : 0));
   if (hasCurrentLeader) {
-    const t = new WireWriter(64);
-    writeUpdateRaftVoterResponseCurrentLeader(t, m.currentLeader);
-    w.taggedField(0, t);
+    const at = w.beginTaggedField(0);
+    writeUpdateRaftVoterResponseCurrentLeader(w, m.currentLeader);
+    w.endTaggedField(at);
   }
 }
 

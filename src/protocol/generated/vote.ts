@@ -2,7 +2,7 @@
 import type { Api } from '../api.ts';
 import { ZERO_UUID } from '../../base/uuid.ts';
 import type { WireReader } from '../wire-reader.ts';
-import { WireWriter } from '../wire-writer.ts';
+import type { WireWriter } from '../wire-writer.ts';
 
 export type VoteRequest = {
   clusterId: string | null;
@@ -217,10 +217,10 @@ export function writeVoteResponse(w: WireWriter, m: VoteResponse, version: numbe
   const hasNodeEndpoints = version >= 1 && m.nodeEndpoints.length > 0;
   w.unsignedVarint((hasNodeEndpoints ? 1 : 0));
   if (hasNodeEndpoints) {
-    const t = new WireWriter(64);
-    t.compactArrayCount(m.nodeEndpoints.length);
-    for (let i = 0; i < m.nodeEndpoints.length; i++) writeVoteResponseNodeEndpoint(t, m.nodeEndpoints[i]!);
-    w.taggedField(0, t);
+    const at = w.beginTaggedField(0);
+    w.compactArrayCount(m.nodeEndpoints.length);
+    for (let i = 0; i < m.nodeEndpoints.length; i++) writeVoteResponseNodeEndpoint(w, m.nodeEndpoints[i]!);
+    w.endTaggedField(at);
   }
 }
 

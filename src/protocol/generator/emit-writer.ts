@@ -99,7 +99,7 @@ class WriterEmitter {
     for (const field of struct.fields) {
       const present = intersect(field.versions, struct.range);
       if (field.tag !== null || isEmpty(present)) continue;
-      const lines = this.emitValue(field, present, 'w');
+      const lines = this.emitValue(field, present);
       if (when(field.versions, struct.range) === 'always') body.push(...lines);
       else body.push(...ifElse(condition(field.versions, struct.range), lines, []));
     }
@@ -132,34 +132,34 @@ class WriterEmitter {
     return ifElse(condition(field.nullableVersions, present), of(true), of(false));
   }
 
-  private structCall(struct: Struct, w: string, value: string): string {
+  private structCall(struct: Struct, value: string): string {
     const version = this.takesVersion.get(struct.typeName) ? ', version' : '';
-    return `write${struct.typeName}(${w}, ${value}${version});`;
+    return `write${struct.typeName}(w, ${value}${version});`;
   }
 
-  private emitValue(field: Field, present: Versions, w: string): string[] {
+  private emitValue(field: Field, present: Versions): string[] {
     const value = `m.${field.name}`;
-    if (field.isArray) return this.emitArray(field, present, w);
+    if (field.isArray) return this.emitArray(field, present);
     if (field.struct !== null) {
-      const call = this.structCall(field.struct, w, value);
+      const call = this.structCall(field.struct, value);
       if (!isNullable(field)) return [call];
       const mark = field.tag === null ? 'structIsPresent' : 'taggedStructIsPresent';
-      return [`${w}.${mark}(${value} !== null);`, `if (${value} !== null) ${call}`];
+      return [`w.${mark}(${value} !== null);`, `if (${value} !== null) ${call}`];
     }
     if (field.type === 'records') {
-      return this.pick(field, present, `${w}.compactRecords(${value});`, `${w}.records(${value});`);
+      return this.pick(field, present, `w.compactRecords(${value});`, `w.records(${value});`);
     }
-    if (field.type !== 'string' && field.type !== 'bytes') return [`${w}.${field.type}(${value});`];
+    if (field.type !== 'string' && field.type !== 'bytes') return [`w.${field.type}(${value});`];
     const empty = field.type === 'string' ? "''" : 'EMPTY_BYTES';
     return this.pickNullable(field, present, (nullable) => {
       const name = nullable ? `nullable${capitalized(field.type)}` : field.type;
       const given = nullable || !isNullable(field) ? value : `${value} ?? ${empty}`;
-      const compact = `${w}.compact${capitalized(name)}(${given});`;
-      return this.pick(field, present, compact, `${w}.${name}(${given});`);
+      const compact = `w.compact${capitalized(name)}(${given});`;
+      return this.pick(field, present, compact, `w.${name}(${given});`);
     });
   }
 
-  private emitArray(field: Field, present: Versions, w: string): string[] {
+  private emitArray(field: Field, present: Versions): string[] {
     const value = `m.${field.name}`;
     const nullable = isNullable(field);
     const out = this.pickNullable(field, present, (mayBeNull) => {
@@ -167,17 +167,17 @@ class WriterEmitter {
       const count = nullable
         ? `${value} === null ? ${missing} : ${value}.length`
         : `${value}.length`;
-      const compact = `${w}.compactArrayCount(${count});`;
-      return this.pick(field, present, compact, `${w}.arrayCount(${count});`);
+      const compact = `w.compactArrayCount(${count});`;
+      return this.pick(field, present, compact, `w.arrayCount(${count});`);
     });
     let lines: string[];
     if (field.struct !== null) {
-      const call = this.structCall(field.struct, w, `${value}[i]!`);
+      const call = this.structCall(field.struct, `${value}[i]!`);
       lines = [`for (let i = 0; i < ${value}.length; i++) ${call}`];
     } else if (field.type === 'string') {
-      const compact = `${w}.compactStringArray(${value});`;
-      lines = this.pick(field, present, compact, `${w}.stringArray(${value});`);
-    } else lines = [`${w}.${field.type}Array(${value});`];
+      const compact = `w.compactStringArray(${value});`;
+      lines = this.pick(field, present, compact, `w.stringArray(${value});`);
+    } else lines = [`w.${field.type}Array(${value});`];
     out.push(...(nullable ? ifElse(`${value} !== null`, lines, []) : lines));
     return out;
   }
@@ -198,9 +198,10 @@ class WriterEmitter {
     const count = tagged.map((field) => `(has${capitalized(field.name)} ? 1 : 0)`).join(' + ');
     out.push(`w.unsignedVarint(${count});`);
     for (const field of tagged) {
-      out.push(`if (has${capitalized(field.name)}) {`, '  const t = new WireWriter(64);');
-      out.push(...indented(this.emitValue(field, intersect(field.versions, range), 't')));
-      out.push(`  w.taggedField(${field.tag}, t);`, '}');
+      out.push(`if (has${capitalized(field.name)}) {`);
+      out.push(`  const at = w.beginTaggedField(${field.tag});`);
+      out.push(...indented(this.emitValue(field, intersect(field.versions, range))));
+      out.push('  w.endTaggedField(at);', '}');
     }
     return out;
   }

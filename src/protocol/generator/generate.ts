@@ -60,9 +60,8 @@ function emitFile(name: string, messages: readonly Message[], apis: readonly Api
   const empty = /\bEMPTY_BYTES\b/.test(text) ? 'EMPTY_BYTES, ' : '';
   const reader = empty === '' ? 'import type { WireReader }' : `import { ${empty}type WireReader }`;
   out.push(`${reader} from '../wire-reader.ts';`);
-  const constructs = /new WireWriter\b/.test(text);
-  const records = /\bRecordsData\b/.test(text) ? `${constructs ? 'type ' : ''}RecordsData, ` : '';
-  out.push(`import ${constructs ? '' : 'type '}{ ${records}WireWriter } from '../wire-writer.ts';`);
+  const records = /\bRecordsData\b/.test(text) ? 'RecordsData, ' : '';
+  out.push(`import type { ${records}WireWriter } from '../wire-writer.ts';`);
   return `${out.join('\n')}\n\n${text.trimEnd()}\n`;
 }
 
