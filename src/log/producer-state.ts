@@ -38,10 +38,11 @@ export class ProducerState {
   /** How much of the log may still be read to know more. */
   recallBytesLeft: number;
   private readonly producers: Map<number, ProducerEntry>;
-  private readonly verifications: Map<number, ProducerVerification>;
+  /** These three are null until they are needed: most partitions see no transaction, and an empty map takes 200 bytes. */
+  private verifications: Map<number, ProducerVerification> | null;
   /** By first offset. Appends come in offset order, so insertion order is offset order. */
-  private readonly ongoing: Map<number, TransactionState>;
-  private readonly unreplicated: Map<number, TransactionState>;
+  private ongoing: Map<number, TransactionState> | null;
+  private unreplicated: Map<number, TransactionState> | null;
   private firstUnstable: number;
 
   constructor(expirationMs: number) {
@@ -51,9 +52,9 @@ export class ProducerState {
     this.recalledFromOffset = 0;
     this.recallBytesLeft = 0;
     this.producers = new Map();
-    this.verifications = new Map();
-    this.ongoing = new Map();
-    this.unreplicated = new Map();
+    this.verifications = null;
+    this.ongoing = null;
+    this.unreplicated = null;
     this.firstUnstable = -1;
   }
 
@@ -64,12 +65,11 @@ export class ProducerState {
 
   /** The first offset of the oldest open transaction; -1 when none is open. */
   get firstUndecidedOffset(): number {
-    for (const firstOffset of this.ongoing.keys()) return firstOffset;
-    return -1;
+    return this.ongoing?.keys().next().value ?? -1;
   }
 
   get isEmpty(): boolean {
-    return this.producers.size === 0 && this.unreplicated.size === 0;
+    return this.producers.size === 0 && (this.unreplicated?.size ?? 0) === 0;
   }
 
   find(producerId: number): ProducerEntry | undefined {
@@ -101,6 +101,7 @@ export class ProducerState {
     const entry = this.producers.get(producerId);
     if (entry !== undefined && producerEpoch < entry.producerEpoch) return null;
     if (this.hasOngoingTransaction(producerId, producerEpoch)) return null;
+    this.verifications ??= new Map();
     let verification = this.verifications.get(producerId);
     if (verification === undefined) {
       verification = new ProducerVerification(
@@ -125,15 +126,15 @@ export class ProducerState {
     verification: ProducerVerification | undefined,
   ): boolean {
     if (this.hasOngoingTransaction(producerId, producerEpoch)) return true;
-    return verification !== undefined && this.verifications.get(producerId) === verification;
+    return verification !== undefined && this.findVerification(producerId) === verification;
   }
 
   findVerification(producerId: number): ProducerVerification | undefined {
-    return this.verifications.get(producerId);
+    return this.verifications?.get(producerId);
   }
 
   endVerification(producerId: number): void {
-    this.verifications.delete(producerId);
+    this.verifications?.delete(producerId);
   }
 
   /** Takes over what an append has built; the log has the bytes now. */
@@ -142,6 +143,7 @@ export class ProducerState {
     if (current === undefined) this.producers.set(next.producerId, next);
     else current.update(next);
     if (startedTxnFirstOffset >= 0) {
+      this.ongoing ??= new Map();
       this.ongoing.set(startedTxnFirstOffset, {
         producerId: next.producerId,
         firstOffset: startedTxnFirstOffset,
@@ -153,23 +155,24 @@ export class ProducerState {
 
   /** What the last stable offset will be once this transaction has ended. */
   lastStableOffsetAfter(completed: CompletedTransaction): number {
-    for (const txn of this.ongoing.values()) {
+    for (const txn of this.ongoing?.values() ?? []) {
       if (txn.producerId !== completed.producerId) return txn.firstOffset;
     }
     return completed.lastOffset + 1;
   }
 
   completeTransaction(completed: CompletedTransaction): void {
-    const txn = this.ongoing.get(completed.firstOffset);
+    const txn = this.ongoing?.get(completed.firstOffset);
     if (txn === undefined) return;
-    this.ongoing.delete(completed.firstOffset);
+    this.ongoing?.delete(completed.firstOffset);
     txn.lastOffset = completed.lastOffset;
+    this.unreplicated ??= new Map();
     this.unreplicated.set(completed.firstOffset, txn);
     this.findFirstUnstable();
   }
 
   onHighWatermark(highWatermark: number): void {
-    if (this.unreplicated.size === 0) return;
+    if (this.unreplicated === null || this.unreplicated.size === 0) return;
     for (const [firstOffset, txn] of this.unreplicated) {
       if (txn.lastOffset < highWatermark) this.unreplicated.delete(firstOffset);
     }
@@ -187,8 +190,8 @@ export class ProducerState {
   /** Forgets everything; the caller loads a snapshot or replays from `offset`. */
   reset(offset: number): void {
     this.producers.clear();
-    this.ongoing.clear();
-    this.unreplicated.clear();
+    this.ongoing = null;
+    this.unreplicated = null;
     this.firstUnstable = -1;
     this.mapEndOffset = offset;
     this.lastSnapshotOffset = offset;
@@ -207,6 +210,7 @@ export class ProducerState {
     }
     open.sort((a, b) => a.currentTxnFirstOffset - b.currentTxnFirstOffset);
     for (const { producerId, currentTxnFirstOffset: firstOffset } of open) {
+      this.ongoing ??= new Map();
       this.ongoing.set(firstOffset, { producerId, firstOffset, lastOffset: -1 });
     }
     this.findFirstUnstable();
@@ -217,6 +221,7 @@ export class ProducerState {
     for (const entry of this.producers.values()) {
       if (this.isExpired(entry, wallMs)) this.producers.delete(entry.producerId);
     }
+    if (this.verifications === null) return;
     for (const [producerId, { startedAtMs }] of this.verifications) {
       if (wallMs - startedAtMs >= this.expirationMs) this.verifications.delete(producerId);
     }
@@ -228,7 +233,7 @@ export class ProducerState {
 
   private findFirstUnstable(): void {
     let first = this.firstUndecidedOffset;
-    for (const firstOffset of this.unreplicated.keys()) {
+    for (const firstOffset of this.unreplicated?.keys() ?? []) {
       if (first < 0 || firstOffset < first) first = firstOffset;
     }
     this.firstUnstable = first;
