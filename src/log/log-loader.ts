@@ -254,33 +254,33 @@ class LogLoader {
   private loadSegments(files: readonly FileInfo[]): void {
     const { disk, files: pool } = this.store;
     const { directory, wallMs } = this.request;
-    const names = new Set(files.map((file) => file.name));
+    const byName = new Map(files.map((file) => [file.name, file]));
     const logs = files
       .filter((file) => file.name.endsWith(LOG_SUFFIX) && offsetOfName(file.name) >= 0)
       .sort((a, b) => (a.name < b.name ? -1 : 1));
     for (const file of files) {
       const base = offsetOfName(file.name);
-      if (base < 0 || names.has(offsetName(base) + LOG_SUFFIX)) continue;
+      if (base < 0 || byName.has(offsetName(base) + LOG_SUFFIX)) continue;
       if (/\.(index|timeindex|txnindex)$/.test(file.name)) disk.remove(`${directory}/${file.name}`);
     }
-    for (const file of logs) {
+    for (let i = 0; i < logs.length; i++) {
+      const file = logs[i]!;
       const base = offsetOfName(file.name);
       const segment = new Segment(disk, pool, directory, base, file.sizeBytes, wallMs);
       if (file.modifiedAtMs >= 0) segment.modifiedAtMs = file.modifiedAtMs;
       this.segments.add(segment);
-      const name = offsetName(base);
-      if (!names.has(name + TXN_INDEX_SUFFIX)) segment.startWithoutAborted();
-      const next = logs[logs.indexOf(file) + 1];
-      if (!this.request.isClean && next !== undefined && this.isBelowStart(next)) {
+      if (!byName.has(offsetName(base) + TXN_INDEX_SUFFIX)) segment.startWithoutAborted();
+      const next = logs[i + 1];
+      const isActive = next === undefined;
+      if (!this.request.isClean && !isActive && this.isBelowStart(next)) {
         this.dropSegment(segment);
         continue;
       }
       // What is recovered anyway need not be looked at first.
-      if (!this.request.isClean && this.isUnflushed(segment, logs)) continue;
-      segment.isFlushedWhole = file !== logs.at(-1);
-      const isWhole = names.has(name + INDEX_SUFFIX) && names.has(name + TIME_INDEX_SUFFIX);
-      const isActive = file === logs.at(-1);
-      const isSane = isWhole && this.hasSaneIndexes(segment, files, isActive);
+      const isUnflushed = isActive || offsetOfName(next.name) > this.recoveryPoint;
+      if (!this.request.isClean && isUnflushed) continue;
+      segment.isFlushedWhole = !isActive;
+      const isSane = this.hasSaneIndexes(segment, byName, isActive);
       if (!isSane || (isActive && !this.leadsToBatch(segment))) this.rebuildIndexes(segment);
     }
   }
@@ -290,20 +290,17 @@ class LogLoader {
     return offsetOfName(next.name) <= this.request.logStartOffset;
   }
 
-  private isUnflushed(segment: Segment, logs: readonly FileInfo[]): boolean {
-    const next = logs.find((file) => offsetOfName(file.name) > segment.baseOffset);
-    return next === undefined || offsetOfName(next.name) > this.recoveryPoint;
-  }
-
-  private hasSaneIndexes(segment: Segment, files: readonly FileInfo[], isActive: boolean): boolean {
+  private hasSaneIndexes(
+    segment: Segment,
+    byName: ReadonlyMap<string, FileInfo>,
+    isActive: boolean,
+  ): boolean {
     const name = offsetName(segment.baseOffset);
-    for (const file of files) {
-      if (!file.name.startsWith(name)) continue;
-      if (file.name.endsWith(TXN_INDEX_SUFFIX) && file.sizeBytes % 34 !== 0) return false;
-      // `.timeindex` ends with `index` too, but not with `.index`.
-      if (file.name.endsWith(INDEX_SUFFIX) && file.sizeBytes % 8 !== 0) return false;
-      if (file.name.endsWith(TIME_INDEX_SUFFIX) && file.sizeBytes % 12 !== 0) return false;
-    }
+    const offsets = byName.get(name + INDEX_SUFFIX);
+    const times = byName.get(name + TIME_INDEX_SUFFIX);
+    if (offsets === undefined || times === undefined) return false;
+    if (offsets.sizeBytes % 8 !== 0 || times.sizeBytes % 12 !== 0) return false;
+    if ((byName.get(name + TXN_INDEX_SUFFIX)?.sizeBytes ?? 0) % 34 !== 0) return false;
     if (segment.sizeBytes === 0) return true;
     return isActive ? segment.areIndexesSane() : segment.areIndexEndsSane();
   }
@@ -341,14 +338,13 @@ class LogLoader {
     let endOffset = -1;
     for (let i = 0; i < unflushed.length; i++) {
       const segment = unflushed[i]!;
-      const rest = unflushed.slice(i + 1);
       const { config } = request;
       const beforeCut = (): void => {
         // Older ones first: a later one may not be on the disk before them.
         for (const older of unflushed.slice(0, i)) {
           store.disk.flushSync(store.files.use(older.file));
         }
-        this.dropForGood(rest);
+        this.dropForGood(unflushed.slice(i + 1));
       };
       const checked = this.checked?.get(offsetName(segment.baseOffset) + LOG_SUFFIX);
       const { epochs } = this;
@@ -360,7 +356,7 @@ class LogLoader {
       this.warn(
         `segment ${segment.baseOffset} was cut at byte ${segment.sizeBytes}, offset ` +
           `${result.nextOffset}: the batch there is bad (${result.reason}); ` +
-          `${result.truncatedBytes} bytes and ${rest.length} later segment(s) are dropped`,
+          `${result.truncatedBytes} bytes and ${unflushed.length - i - 1} later segment(s) are dropped`,
       );
       break;
     }

@@ -81,7 +81,8 @@ export class ProducerSnapshots {
    */
   removeStray(baseOffsets: readonly number[]): void {
     const lastBase = baseOffsets.at(-1) ?? -1;
-    const stray = this.offsets.filter((offset) => !baseOffsets.includes(offset));
+    const bases = new Set(baseOffsets);
+    const stray = this.offsets.filter((offset) => !bases.has(offset));
     const newest = stray.at(-1) ?? -1;
     for (const offset of stray) {
       if (offset !== newest || offset < lastBase) this.remove(offset);
