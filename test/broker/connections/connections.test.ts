@@ -104,7 +104,7 @@ class Queue {
     this.connections = new Connections(transport as unknown as Transport, limits, 0);
   }
 
-  open(connectionId: number): Connection {
+  open(connectionId: number, nowMs = 0): Connection {
     const address = {
       localAddress: '',
       localPort: 0,
@@ -113,7 +113,7 @@ class Queue {
       certificateSubject: null,
     };
     const info = { connectionId, listenerName: 'PLAINTEXT', ...address };
-    return this.connections.open(info, false, null, 0);
+    return this.connections.open(info, false, null, nowMs);
   }
 
   send(connectionId: number, sizeBytes: number): void {
@@ -147,6 +147,27 @@ describe('requests that wait', () => {
     expect(queue.paused).toEqual(new Set([1]));
     for (let i = 0; i < 2; i++) queue.connections.takeFrame(connection);
     expect(queue.paused).toEqual(new Set());
+  });
+});
+
+describe('connections.max.idle.ms', () => {
+  it('closes each connection in the second in which it has been idle for so long', () => {
+    const queue = new Queue({ requestsMax: 500, bytesMax: 1000 });
+    const active = queue.open(1);
+    queue.open(2);
+    const closedAtMs = new Map<number, number>();
+    for (let nowMs = 0; nowMs <= 40_000; nowMs += 1000) {
+      if (nowMs === 3000) active.lastActiveAtMs = nowMs;
+      if (nowMs === 7000) queue.open(3, nowMs);
+      if (nowMs === 25_000) queue.open(4, nowMs);
+      queue.connections.closeIdle(10_000, nowMs);
+      for (const { isClosing, requester } of queue.connections.values()) {
+        if (!isClosing) continue;
+        closedAtMs.set(requester.connectionId, nowMs);
+        queue.connections.onGone(requester.connectionId);
+      }
+    }
+    expect(Object.fromEntries(closedAtMs)).toEqual({ 1: 13_000, 2: 10_000, 3: 17_000, 4: 35_000 });
   });
 });
 
