@@ -8,9 +8,9 @@ export function javaAddress(address: string): string {
 
 /** The same without the slash (InetAddress.getHostAddress): what ACLs name a host by. */
 export function hostAddress(address: string): string {
+  if (!address.includes(':')) return address;
   const mapped = /^::ffff:(\d+\.\d+\.\d+\.\d+)$/i.exec(address);
   if (mapped !== null) return mapped[1]!;
-  if (!address.includes(':')) return address;
   const [plain = '', scope] = address.split('%');
   const [left = '', right] = plain.split('::');
   const leftGroups = left === '' ? [] : left.split(':');

@@ -9,12 +9,12 @@
  */
 import type { Socket } from 'node:net';
 
-type Receiver = {
+export interface Receiver {
   /** Where the next bytes go. */
-  readonly target: () => Buffer;
+  target(): Buffer;
   /** That many bytes are there now. */
-  readonly received: (sizeBytes: number) => void;
-};
+  received(sizeBytes: number): void;
+}
 
 type StreamHandle = { useUserBuffer?: (buffer: Buffer) => void };
 
@@ -27,19 +27,21 @@ type InnerNames = {
 /** The same for all of Node's sockets. */
 let innerNames: InnerNames | null = null;
 
-/** Only for a socket that has not been read from. */
-export function receiveDirectly(socket: Socket, { target, received }: Receiver): boolean {
+/** Begins to read, if the answer is true. Only for a socket that has not been read from. */
+export function receiveDirectly(socket: Socket, receiver: Receiver): boolean {
   const { _handle: handle } = socket as unknown as { _handle: StreamHandle | null };
   if (process.platform === 'win32' || typeof handle?.useUserBuffer !== 'function') return false;
   innerNames ??= findInnerNames(socket);
   if (innerNames === null || !(innerNames.buffer in socket)) return false;
   const inner = socket as unknown as Record<symbol, unknown>;
-  const first = target();
+  const first = receiver.target();
   inner[innerNames.buffer] = first;
-  inner[innerNames.nextBuffer] = target;
+  inner[innerNames.nextBuffer] = receiver.target.bind(receiver);
   // Node reads on unless this returns false.
-  inner[innerNames.onBytes] = received;
+  inner[innerNames.onBytes] = receiver.received.bind(receiver);
   handle.useUserBuffer(first);
+  // Not `resume`, which has the stream flow, too, at the price of a turn of Node's queue: no bytes go through the stream.
+  socket.read(0);
   return true;
 }
 

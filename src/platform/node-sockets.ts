@@ -2,8 +2,9 @@
 import type { BrokerLogger } from '../base/logger.ts';
 import type { KafkaConfig } from '../core/metadata/kafka-config.ts';
 import { ListenerConfig } from '../core/metadata/listener-config.ts';
+import type { LoginLimits } from './served-socket.ts';
 import { TcpClient } from './tcp-client.ts';
-import { type LoginLimits, TcpServer } from './tcp-server.ts';
+import { TcpServer } from './tcp-server.ts';
 
 const LISTEN_BACKLOG = 511;
 

@@ -1,5 +1,5 @@
 /**
- * The server's end of TCP sockets. It knows frames and connections, nothing of what is in them.
+ * The server's end of TCP: the listeners, and which of the sockets that they accept are served (`ServedSocket`).
  *
  * A connection above `max.connections` waits, unread, until another one closes; one above
  * `max.connections.per.ip` is closed at once. Controllers have places of their own.
@@ -12,14 +12,12 @@ import { hostAddress } from '../base/java-address.ts';
 import { LimitedWarnings } from '../base/limited-warnings.ts';
 import type { BrokerLogger } from '../base/logger.ts';
 import type { TransportEvents } from '../broker/connections/transport.ts';
-import { ChunksLeaving } from './chunks-leaving.ts';
 import { type ConnectionLimits, ConnectionSlots } from './connection-slots.ts';
-import { receiveDirectly } from './direct-receive.ts';
 import { FrameBuffers } from './frame-buffers.ts';
-import { FrameSplitter, FrameTooLargeError, StrangersMemory } from './frame-splitter.ts';
-import { joinSmall } from './join-small.ts';
+import { StrangersMemory } from './frame-splitter.ts';
 import { listenQuickly } from './listen-quickly.ts';
-import { clearTimeout, nowMs, setTimeout } from './real-time.ts';
+import { nowMs } from './real-time.ts';
+import { type LoginLimits, ServedSocket, type SocketCommons } from './served-socket.ts';
 import type { Handshaken, Handshakes } from './tls/handshakes.ts';
 
 export type ListenAddress = {
@@ -31,13 +29,6 @@ export type ListenAddress = {
   readonly isController: boolean;
   /** Null: nobody has to log in. */
   readonly logins: LoginLimits | null;
-};
-
-export type LoginLimits = {
-  /** Of a frame before the login (`sasl.server.max.receive.size`). */
-  readonly frameBytesMax: number;
-  /** A connection that breaks it closes after as long as one with a wrong password. */
-  readonly failureDelayMs: number;
 };
 
 export type TcpServerOptions = {
@@ -63,21 +54,15 @@ export class ListenError extends Error {
 
 /** More connections than this above the limit are not even held. */
 const HELD_CONNECTIONS_MAX = 1024;
-/** A closing connection whose peer does not read is cut after this. */
-const CLOSE_TIMEOUT_MS = 10_000;
 const STRANGERS_BYTES_MAX = 16 * 1024 * 1024;
 
-type OpenSocket = {
-  /** After a TLS handshake another one: what was accepted is below it. */
-  socket: Socket;
+type AcceptedSocket = {
+  /** With TLS, the one below that which is served. */
+  readonly socket: Socket;
   readonly listener: ListenAddress;
   readonly ip: string;
-  readonly leaving: ChunksLeaving;
   /** It counts against `max.connections`. */
   isAdmitted: boolean;
-  /** Null until it is connected. */
-  splitter: FrameSplitter | null;
-  certificateSubject: string | null;
 };
 
 export class TcpServer {
@@ -85,17 +70,17 @@ export class TcpServer {
   private readonly refusals: LimitedWarnings;
   private readonly servers: Map<string, Server> = new Map();
   private readonly boundPorts: Map<string, number> = new Map();
-  private readonly sockets: Map<number, OpenSocket> = new Map();
-  private readonly held: OpenSocket[] = [];
+  private readonly served: Map<number, ServedSocket> = new Map();
+  private readonly commonsByListener: Map<ListenAddress, SocketCommons> = new Map();
+  private readonly held: AcceptedSocket[] = [];
   private readonly clientSlots: ConnectionSlots;
   private readonly controllerSlots: ConnectionSlots;
   /** They have places, and nobody above has heard of them. */
-  private readonly handshaking: Set<OpenSocket> = new Set();
+  private readonly handshaking: Set<AcceptedSocket> = new Set();
   /** Of the listeners with TLS. */
   private readonly handshakesByListener: Map<string, Handshakes> = new Map();
   private readonly frameBuffers: FrameBuffers = new FrameBuffers();
   private readonly strangers: StrangersMemory = new StrangersMemory(STRANGERS_BYTES_MAX);
-  /** How many chunks that have not left yet lie in a piece of memory. */
   private readonly leavingByMemory: Map<ArrayBufferLike, number> = new Map();
   private nextConnectionId = 1;
   private servesClients = false;
@@ -183,17 +168,17 @@ export class TcpServer {
   /** Ends the connections of one kind of listener once what was sent has left. */
   async closeAll(isController: boolean): Promise<void> {
     const ended: Promise<void>[] = [];
-    for (const [connectionId, { socket, listener }] of [...this.sockets]) {
-      if (listener.isController !== isController) continue;
-      ended.push(new Promise((resolve) => socket.once('close', () => resolve())));
-      this.close(connectionId);
+    for (const served of [...this.served.values()]) {
+      if (served.isController !== isController) continue;
+      ended.push(new Promise((resolve) => served.socket.once('close', () => resolve())));
+      served.close();
     }
     await Promise.all(ended);
   }
 
   /** Ends every connection at once, whatever is still to be sent. */
   async destroyAll(): Promise<void> {
-    const ended = [...this.sockets.values()].map(({ socket }) => {
+    const ended = [...this.served.values()].map(({ socket }) => {
       return new Promise<void>((resolve) => {
         socket.once('close', () => resolve());
         socket.destroy();
@@ -203,20 +188,7 @@ export class TcpServer {
   }
 
   send(connectionId: number, chunks: readonly Uint8Array[]): void {
-    const open = this.sockets.get(connectionId);
-    if (open === undefined || open.socket.destroyed) return;
-    const { socket } = open;
-    const small = joinSmall(chunks);
-    if (small !== null) {
-      socket.write(small);
-      return;
-    }
-    const last = chunks.length - 1;
-    const onLeft = open.leaving.add(chunks);
-    if (last > 0) socket.cork();
-    for (let i = 0; i < last; i++) socket.write(chunks[i]!);
-    socket.write(chunks[last]!, onLeft);
-    if (last > 0) socket.uncork();
+    this.served.get(connectionId)?.send(chunks);
   }
 
   holds(memory: ArrayBufferLike): boolean {
@@ -224,29 +196,23 @@ export class TcpServer {
   }
 
   close(connectionId: number): void {
-    const socket = this.sockets.get(connectionId)?.socket;
-    if (socket === undefined || socket.destroyed) return;
-    socket.destroySoon();
-    if (socket.writableLength === 0) return;
-    const timer = setTimeout(() => socket.destroy(), CLOSE_TIMEOUT_MS);
-    if (this.options.unref) timer.unref();
-    socket.once('close', () => clearTimeout(timer));
+    this.served.get(connectionId)?.close();
   }
 
   pause(connectionId: number): void {
-    this.sockets.get(connectionId)?.socket.pause();
+    this.served.get(connectionId)?.socket.pause();
   }
 
   resume(connectionId: number): void {
-    this.sockets.get(connectionId)?.socket.resume();
+    this.served.get(connectionId)?.socket.resume();
   }
 
   onLoggedIn(connectionId: number): void {
-    this.sockets.get(connectionId)?.splitter?.limitFrames(this.options.frameBytesMax, null);
+    this.served.get(connectionId)?.onLoggedIn();
   }
 
   unsentBytes(connectionId: number): number {
-    return this.sockets.get(connectionId)?.socket.writableLength ?? 0;
+    return this.served.get(connectionId)?.socket.writableLength ?? 0;
   }
 
   /** What is kept to receive into. */
@@ -298,67 +264,59 @@ export class TcpServer {
       socket.destroy();
       return;
     }
-    const open: OpenSocket = {
-      socket,
-      listener,
-      ip,
-      leaving: new ChunksLeaving(this.leavingByMemory),
-      isAdmitted: false,
-      splitter: null,
-      certificateSubject: null,
-    };
+    const accepted: AcceptedSocket = { socket, listener, ip, isAdmitted: false };
     // It comes only once, and `once` would keep three more objects for each connection.
-    socket.on('close', () => this.releasePlaces(open));
-    if (this.canAdmit(open)) {
-      this.admit(open);
+    socket.on('close', this.releasePlaces.bind(this, accepted));
+    if (this.canAdmit(accepted)) {
+      this.admit(accepted);
     } else if (this.held.length < HELD_CONNECTIONS_MAX) {
-      this.held.push(open);
+      this.held.push(accepted);
     } else {
       socket.destroy();
     }
   }
 
-  private releasePlaces(open: OpenSocket): void {
-    const slots = this.slotsOf(open.listener);
-    slots.releaseIp(open.ip);
-    if (!open.isAdmitted) return;
-    slots.release(open.listener.name);
-    this.handshaking.delete(open);
+  private releasePlaces(accepted: AcceptedSocket): void {
+    const slots = this.slotsOf(accepted.listener);
+    slots.releaseIp(accepted.ip);
+    if (!accepted.isAdmitted) return;
+    slots.release(accepted.listener.name);
+    this.handshaking.delete(accepted);
     this.admitHeld();
   }
 
-  private canAdmit({ listener }: OpenSocket): boolean {
+  private canAdmit({ listener }: AcceptedSocket): boolean {
     if (this.events === null || !this.slotsOf(listener).hasFree(listener.name)) return false;
     return this.servesClients || listener.isController;
   }
 
   private admitHeld(): void {
-    for (const open of this.held.splice(0)) {
-      if (open.socket.destroyed) continue;
-      if (this.canAdmit(open)) this.admit(open);
-      else this.held.push(open);
+    for (const accepted of this.held.splice(0)) {
+      if (accepted.socket.destroyed) continue;
+      if (this.canAdmit(accepted)) this.admit(accepted);
+      else this.held.push(accepted);
     }
   }
 
-  private admit(open: OpenSocket): void {
-    const { listener } = open;
+  private admit(accepted: AcceptedSocket): void {
+    const { listener } = accepted;
     const slots = this.slotsOf(listener);
     slots.take(listener.name);
-    open.isAdmitted = true;
+    accepted.isAdmitted = true;
     if (slots.excess > 0) this.wake();
     const handshakes = this.handshakesByListener.get(listener.name);
-    if (handshakes === undefined) this.connect(open);
-    else this.shakeHands(open, handshakes);
+    if (handshakes === undefined) this.connect(accepted.socket, listener, null);
+    else this.shakeHands(accepted, handshakes);
   }
 
-  private shakeHands(open: OpenSocket, handshakes: Handshakes): void {
-    const { socket, listener, ip } = open;
+  private shakeHands(accepted: AcceptedSocket, handshakes: Handshakes): void {
+    const { socket, listener, ip } = accepted;
     const client = `${socket.remoteAddress}:${socket.remotePort}`;
-    this.handshaking.add(open);
+    this.handshaking.add(accepted);
     const onDone = ({ socket: secure, subject }: Handshaken): void => {
-      this.handshaking.delete(open);
+      this.handshaking.delete(accepted);
       secure.on('error', ignoreError);
-      this.connect(Object.assign(open, { socket: secure, certificateSubject: subject }));
+      this.connect(secure, listener, subject);
     };
     handshakes.begin(socket, onDone, (reason) => {
       const fields = { client, listener: listener.name };
@@ -367,12 +325,15 @@ export class TcpServer {
     });
   }
 
-  private connect(open: OpenSocket): void {
-    const { socket, listener, leaving, certificateSubject } = open;
-    const events = this.events!;
+  private connect(
+    socket: Socket,
+    listener: ListenAddress,
+    certificateSubject: string | null,
+  ): void {
     const connectionId = this.nextConnectionId++;
-    this.sockets.set(connectionId, open);
-    events.onConnected({
+    const commons = this.commonsByListener.get(listener) ?? this.makeCommons(listener);
+    this.served.set(connectionId, new ServedSocket(connectionId, socket, commons));
+    commons.events.onConnected({
       connectionId,
       listenerName: listener.name,
       localAddress: socket.localAddress ?? '',
@@ -381,60 +342,32 @@ export class TcpServer {
       remotePort: socket.remotePort ?? 0,
       certificateSubject,
     });
-    const splitter = new FrameSplitter(
-      this.options.frameBytesMax,
-      (frame) => events.onFrame(connectionId, frame),
-      this.frameBuffers,
-    );
-    open.splitter = splitter;
-    if (listener.logins !== null)
-      splitter.limitFrames(listener.logins.frameBytesMax, this.strangers);
-    const isDirect = receiveDirectly(socket, {
-      target: () => splitter.target(),
-      received: (sizeBytes) => this.receive(open, sizeBytes),
-    });
-    if (!isDirect) socket.on('data', (chunk: Buffer) => this.receive(open, chunk));
-    socket.on('drain', () => {
-      if (events.onDrained(connectionId)) this.wake();
-    });
-    socket.on('close', () => {
-      this.sockets.delete(connectionId);
-      leaving.clear();
-      splitter.close();
-      events.onClosed(connectionId);
-      this.wake();
-    });
-    socket.resume();
   }
 
-  /** A number: so many bytes have come to where the splitter wanted them. */
-  private receive({ socket, listener, ip, splitter }: OpenSocket, bytes: Buffer | number): void {
-    try {
-      if (typeof bytes === 'number') splitter!.received(bytes);
-      else splitter!.push(bytes);
-    } catch (error) {
-      if (!(error instanceof FrameTooLargeError)) throw error;
-      this.refusals.warn(nowMs(), `closing connection: ${error.message}`, {
-        client: `${socket.remoteAddress}:${socket.remotePort}`,
-        listener: listener.name,
-      });
-      this.events!.onTurnedAway(ip, listener.name, error.message);
-      destroyLater(socket, listener.logins?.failureDelayMs ?? 0);
-    }
-    this.wake();
+  /** Not before there is somebody to tell of connections. */
+  private makeCommons(listener: ListenAddress): SocketCommons {
+    const events = this.events!;
+    const commons: SocketCommons = {
+      isController: listener.isController,
+      logins: listener.logins,
+      frameBytesMax: this.options.frameBytesMax,
+      frameBuffers: this.frameBuffers,
+      strangers: this.strangers,
+      leavingByMemory: this.leavingByMemory,
+      unref: this.options.unref,
+      events,
+      wake: this.wake,
+      onRefused: ({ remoteAddress = '', remotePort }, reason) => {
+        const fields = { client: `${remoteAddress}:${remotePort}`, listener: listener.name };
+        this.refusals.warn(nowMs(), `closing connection: ${reason}`, fields);
+        events.onTurnedAway(hostAddress(remoteAddress), listener.name, reason);
+      },
+      onClosed: (connectionId) => this.served.delete(connectionId),
+    };
+    this.commonsByListener.set(listener, commons);
+    return commons;
   }
 }
 
 /** `close` follows. */
 function ignoreError(): void {}
-
-/** Nothing more is read from it. */
-function destroyLater(socket: Socket, delayMs: number): void {
-  if (delayMs === 0) {
-    socket.destroy();
-    return;
-  }
-  socket.pause();
-  const timer = setTimeout(() => socket.destroy(), delayMs);
-  socket.once('close', () => clearTimeout(timer));
-}

@@ -32,7 +32,6 @@ describe('receiveDirectly', () => {
       });
       expect(isDirect).toBe(true);
     });
-    accepted.resume();
     client.write('0123456789');
     await all;
     expect(target.toString()).toBe('0123456789');
@@ -44,7 +43,6 @@ describe('receiveDirectly', () => {
     const target = Buffer.alloc(10);
     receiveDirectly(accepted, { target: () => target, received: () => {} });
     const ended = new Promise<void>((resolve) => accepted.once('close', () => resolve()));
-    accepted.resume();
     client.end('bye');
     await ended;
     expect(target.toString('utf8', 0, 3)).toBe('bye');
