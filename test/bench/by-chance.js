@@ -1,5 +1,26 @@
 // Whether one of two sets of samples is higher than the other, or only looks so: the rank test of Mann and Whitney, exact.
 // It asks nothing of how samples are spread, which on a busy machine nobody knows.
+import { median } from './median.js';
+
+/** Fewer can tell nothing. */
+export const ROUNDS_MIN = 5;
+/** Of a dozen rows, one run in twenty calls one worse that is not. Five rounds can just show it. */
+const CHANCE_MAX = 0.004;
+/** Less is no reason to stop anybody. */
+const DIFFERENCE_MIN = 0.03;
+
+/** 'worse' or 'better' if `ours` are so beyond chance, else ''. `better`: which figures are good, 'lower' or 'higher' ones. */
+export function compareBuilds(better, ours, theirs) {
+  const [high, low] = better === 'lower' ? [ours, theirs] : [theirs, ours];
+  if (isHigher(high, low)) return 'worse';
+  return isHigher(low, high) ? 'better' : '';
+}
+
+function isHigher(samples, others) {
+  const base = median(others);
+  const isEnough = median(samples) - base > Math.abs(base) * DIFFERENCE_MIN;
+  return isEnough && chanceOfHigher(samples, others) < CHANCE_MAX;
+}
 
 /**
  * How likely `samples` would win over `others` as often as they do, pair by pair, if both came from the same. 1 of 252 is the

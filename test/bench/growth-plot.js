@@ -1,8 +1,8 @@
 // What one more of something takes as there are more, as one SVG: a small plot for each thing, with lines that should not rise. All are
 // relative to what it takes when there are a hundred.
 
+import { median } from './median.js';
 import { svg, textAt } from './plot-style.js';
-import { median } from './report.js';
 
 const COLUMNS = 4;
 const PANEL_WIDTH = 208;

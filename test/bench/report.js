@@ -1,4 +1,6 @@
 // Samples by row and kind; medians and ratios of them; a Markdown table for people and JSON for the page and its plots.
+import { compareBuilds, ROUNDS_MIN } from './by-chance.js';
+import { median } from './median.js';
 
 /** Nobody should wait longer for a tick, in CPU time. */
 export const TICK_GOAL_MS = 20;
@@ -10,13 +12,6 @@ export const kindNames = {
   kfake: 'kfake',
   mock: "librdkafka's mock",
 };
-
-/** Of an even number of samples the mean of the middle two, which favours nobody. */
-export function median(values) {
-  const sorted = values.toSorted((a, b) => a - b);
-  const middle = sorted.length / 2;
-  return (sorted[Math.ceil(middle) - 1] + sorted[Math.floor(middle)]) / 2;
-}
 
 /** `sorted`: ascending. The smallest value that at least this fraction of all is not above. */
 export function quantile(sorted, fraction) {
@@ -164,15 +159,22 @@ function rowLines({ kinds, rows }) {
   // They are about what others have, or one build on its own.
   const hasGoal = !isOfBuilds && rows.some(({ goal }) => goal !== undefined);
   const names = [...kinds.map((kind) => kindNames[kind]), ...(hasRatio ? ['ratio'] : [])];
-  const lines = [tableLine(['', 'unit', ...names, ...(hasGoal ? ['goal'] : [])])];
-  lines.push(`|---|---|${'---:|'.repeat(names.length)}${hasGoal ? '---|' : ''}`);
+  const last = [...(hasGoal ? ['goal'] : []), ...(isOfBuilds ? ['beyond chance'] : [])];
+  const lines = [tableLine(['', 'unit', ...names, ...last])];
+  lines.push(`|---|---|${'---:|'.repeat(names.length)}${'---|'.repeat(last.length)}`);
   for (const row of rows) {
     const figures = kinds.map((kind) => formatNumber(row.medians[kind]));
     if (hasRatio) figures.push(formatNumber(row.ratio));
-    const goal = hasGoal ? [goalText(row.goal) + verdictText(row.isMet)] : [];
-    lines.push(tableLine([row.label, row.unit, ...figures, ...goal]));
+    if (hasGoal) figures.push(goalText(row.goal) + verdictText(row.isMet));
+    if (isOfBuilds) figures.push(comparisonText(row));
+    lines.push(tableLine([row.label, row.unit, ...figures]));
   }
   return lines;
+}
+
+function comparisonText({ better, samples: { odradek = [], other = [] } }) {
+  if (Math.min(odradek.length, other.length) < ROUNDS_MIN) return `needs ${ROUNDS_MIN} rounds`;
+  return compareBuilds(better, odradek, other);
 }
 
 export function verdictText(isGoalMet) {

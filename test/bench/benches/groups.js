@@ -3,9 +3,10 @@
 import { fileURLToPath } from 'node:url';
 import { classPath } from '../broker.js';
 import { runClient } from '../load.js';
+import { median } from '../median.js';
 import { beat, ClassicMember, ConsumerMember, joinMembers } from '../members.js';
 import { pace } from '../pace.js';
-import { median, quantile } from '../report.js';
+import { quantile } from '../report.js';
 import { buildBatch, pause, randomText, WireClient } from '../wire.js';
 
 const GROUPS = 200;

@@ -1,21 +1,15 @@
 // npm run bench -- guard [COMMIT]: this build and another commit's in turn, each time from a fresh start, and which rows are worse than
 // chance allows. CPU time says most: on a busy machine it changes least.
-import { chanceOfHigher } from '../by-chance.js';
+import { compareBuilds, ROUNDS_MIN } from '../by-chance.js';
 import { describeHead } from '../commits.js';
 import { runLoad } from '../load.js';
 import { exactCpuSeconds } from '../machine.js';
+import { median } from '../median.js';
 import { buildCommit } from '../other-build.js';
-import { median } from '../report.js';
 import { pause, WireClient } from '../wire.js';
 
 /** No round begins that would end later. */
 const SECONDS_MAX = 165;
-/** Fewer can tell nothing. */
-const ROUNDS_MIN = 5;
-/** For each row: of twenty runs one at most calls something worse that is not. Five rounds can just show it. */
-const CHANCE_MAX = 0.004;
-/** Less is no reason to stop anybody. */
-const DIFFERENCE_MIN = 0.03;
 
 const PARTITIONS = 6;
 const TOPIC = 'guarded';
@@ -82,22 +76,12 @@ async function measure(bench, launcher) {
   return [...starts, ...produced, smallCpu, ...consumed, all.p50, all.p99, latencyCpu, peak];
 }
 
-function verdictOf(better, ours, theirs) {
-  const isHigherWorse = better === 'lower';
-  const ratio = median(ours) / median(theirs);
-  const difference = isHigherWorse ? ratio - 1 : 1 / ratio - 1;
-  const worse = isHigherWorse ? [ours, theirs] : [theirs, ours];
-  if (difference > DIFFERENCE_MIN && chanceOfHigher(...worse) < CHANCE_MAX) return 'worse';
-  const isBetter = chanceOfHigher(...worse.reverse()) < CHANCE_MAX;
-  return difference < -DIFFERENCE_MIN && isBetter ? 'better' : '';
-}
-
 function print(samples, [thisName, otherName]) {
   const worse = [];
   const lines = [`| | unit | ${thisName} | ${otherName} | | |`, '|---|---|---:|---:|---:|---|'];
   Object.entries(ROWS).forEach(([label, [unit, better]], index) => {
     const [ours, theirs] = samples.map((rounds) => rounds.map((figures) => figures[index]));
-    const verdict = verdictOf(better, ours, theirs);
+    const verdict = compareBuilds(better, ours, theirs);
     if (verdict === 'worse') worse.push(label);
     const medians = [median(ours), median(theirs)];
     const change = ((medians[0] / medians[1] - 1) * 100).toFixed(1);

@@ -2,7 +2,7 @@
 // a driver that leaves no core idle, and produce with Apache Kafka's own producer, as programs meet it.
 import { join } from 'node:path';
 import { runLoad, runPerfTool } from '../load.js';
-import { median } from '../report.js';
+import { median } from '../median.js';
 import { WireClient } from '../wire.js';
 
 const RECORD_BYTES = 1000;

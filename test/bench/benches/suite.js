@@ -7,7 +7,8 @@ import { classPath, ENVIRONMENT } from '../broker.js';
 import { root } from '../commits.js';
 import { driverPath, runClient } from '../load.js';
 import { treeMegabytes } from '../machine.js';
-import { kindNames, median } from '../report.js';
+import { median } from '../median.js';
+import { kindNames } from '../report.js';
 import { startServer } from '../server.js';
 import { pause, WireClient } from '../wire.js';
 

@@ -5,7 +5,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { driverPath } from '../load.js';
-import { median } from '../report.js';
+import { median } from '../median.js';
 
 const root = join(import.meta.dirname, '..', '..', '..');
 const vitest = join(root, 'node_modules', 'vitest', 'vitest.mjs');
