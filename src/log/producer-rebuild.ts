@@ -58,7 +58,7 @@ export function rebuildProducers(
 
 /** Kafka leaves snapshots at the start of the last two segments only. */
 function isNearEnd(segments: Segments, segment: Segment): boolean {
-  return segments.all.indexOf(segment) >= segments.count - 2;
+  return segments.floorIndex(segment.baseOffset) >= segments.count - 2;
 }
 
 function replaySegment(

@@ -33,7 +33,9 @@ export class ProducerSnapshots {
     if (offset <= state.lastSnapshotOffset) return;
     const content = formatProducerSnapshot(state.activeProducers());
     this.disk.writeFileAtomic(this.pathOf(offset), content, durable);
-    if (!this.offsets.includes(offset)) {
+    if (offset > this.newestOffset) {
+      this.offsets.push(offset);
+    } else if (!this.offsets.includes(offset)) {
       this.offsets.push(offset);
       this.offsets.sort((a, b) => a - b);
     }
