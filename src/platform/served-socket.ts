@@ -36,8 +36,8 @@ export type SocketCommons = {
   readonly wake: () => void;
   /** Called before a socket is closed for what came on it. */
   readonly onRefused: (socket: Socket, reason: string) => void;
-  /** Called before `events` hears of it. */
-  readonly onClosed: (connectionId: number) => void;
+  /** Called for a socket that has closed, before `events` hears of it. */
+  readonly forget: (connectionId: number) => void;
 };
 
 /** A closing connection whose peer does not read is cut after this. */
@@ -50,6 +50,8 @@ export class ServedSocket implements Receiver {
   private readonly splitter: FrameSplitter;
   /** Null until a large reply is sent, which most connections never get. */
   private leaving: ChunksLeaving | null = null;
+  /** It is about to be closed for what came on it. */
+  private isRefused = false;
 
   /** Begins to read `socket`, which nobody has read from. No frame comes before this returns. */
   constructor(connectionId: number, socket: Socket, commons: SocketCommons) {
@@ -106,6 +108,8 @@ export class ServedSocket implements Receiver {
 
   /** A number: so many bytes have come to where `target` has said. */
   received(bytes: Buffer | number): void {
+    // TLS reads on when something is written, and `resume` does.
+    if (this.isRefused) return;
     try {
       if (typeof bytes === 'number') this.splitter.received(bytes);
       else this.splitter.push(bytes);
@@ -116,9 +120,9 @@ export class ServedSocket implements Receiver {
     this.commons.wake();
   }
 
-  /** Nothing more is read from it. */
   private refuse(reason: string): void {
     const { socket, commons } = this;
+    this.isRefused = true;
     commons.onRefused(socket, reason);
     const delayMs = commons.logins?.failureDelayMs ?? 0;
     if (delayMs === 0) socket.destroy();
@@ -131,7 +135,7 @@ export class ServedSocket implements Receiver {
 
   private onClosed(): void {
     const { commons, connectionId } = this;
-    commons.onClosed(connectionId);
+    commons.forget(connectionId);
     this.leaving?.clear();
     this.splitter.close();
     commons.events.onClosed(connectionId);

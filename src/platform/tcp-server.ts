@@ -362,7 +362,7 @@ export class TcpServer {
         this.refusals.warn(nowMs(), `closing connection: ${reason}`, fields);
         events.onTurnedAway(hostAddress(remoteAddress), listener.name, reason);
       },
-      onClosed: (connectionId) => this.served.delete(connectionId),
+      forget: (connectionId) => this.served.delete(connectionId),
     };
     this.commonsByListener.set(listener, commons);
     return commons;
