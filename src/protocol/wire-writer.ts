@@ -315,7 +315,7 @@ export class WireWriter {
     this.unsignedVarint(present ? 1 : 0);
   }
 
-  /** Its value is written next, and then `endTaggedField` is given the answer. Fields may lie in each other. */
+  /** Returns where the value begins, which `endTaggedField` takes once that is written. Fields may lie in each other. */
   beginTaggedField(tag: number): number {
     this.unsignedVarint(tag);
     // For the size, of which one byte is nearly always enough.

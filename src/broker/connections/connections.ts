@@ -69,8 +69,8 @@ export class Connections {
   private readonly withUnsent: Set<Connection> = new Set();
 
   private nextIdleCheckAtMs: number;
-  /** No connection has been idle since before this, so none is looked at before it could have expired. */
-  private idleSinceMinMs: number;
+  /** No `lastActiveAtMs` is before this: connections are not looked through until one can have expired. */
+  private oldestActiveAtMs: number;
   private readonly limits: QueueLimits;
   private queuedBytes = 0;
   /** Those that are not read for what all of them hold together. */
@@ -80,7 +80,7 @@ export class Connections {
     this.transport = transport;
     this.limits = limits;
     this.nextIdleCheckAtMs = nowMs;
-    this.idleSinceMinMs = nowMs;
+    this.oldestActiveAtMs = nowMs;
   }
 
   get size(): number {
@@ -324,7 +324,7 @@ export class Connections {
     this.transport.close(connection.requester.connectionId);
   }
 
-  /** When `closeIdle` looks again. */
+  /** When `closeIdle` is due again. */
   nextDeadlineMs(): number {
     return this.byId.size === 0 ? Infinity : this.nextIdleCheckAtMs;
   }
@@ -333,10 +333,10 @@ export class Connections {
   closeIdle(idleMsMax: number, nowMs: number): void {
     if (nowMs < this.nextIdleCheckAtMs) return;
     this.nextIdleCheckAtMs = nowMs + IDLE_CHECK_INTERVAL_MS;
-    if (idleMsMax < 0 || nowMs - this.idleSinceMinMs < idleMsMax) return;
-    this.idleSinceMinMs = nowMs;
+    if (idleMsMax < 0 || nowMs - this.oldestActiveAtMs < idleMsMax) return;
+    this.oldestActiveAtMs = nowMs;
     for (const connection of this.byId.values()) {
-      this.idleSinceMinMs = Math.min(this.idleSinceMinMs, connection.lastActiveAtMs);
+      this.oldestActiveAtMs = Math.min(this.oldestActiveAtMs, connection.lastActiveAtMs);
       const isIdle = nowMs - connection.lastActiveAtMs >= idleMsMax;
       if (!isIdle || connection.isGone || connection.isClosing || connection.slots.size > 0) {
         continue;
