@@ -26,6 +26,7 @@ function panelsOf({ curves }) {
   const panels = new Map();
   for (const { label, samplesBySize } of curves) {
     const [thing, what] = label.split(': ');
+    if (!(what in LINES)) continue;
     const points = Object.entries(samplesBySize).map(([size, samples]) => {
       return { size: Number(size), value: median(samples) };
     });

@@ -22,7 +22,7 @@ export const PLAN = {
   transactions: { rounds: [1, 2], seconds: [0, 80] },
   metadata: { rounds: [1, 2], seconds: [0, 70] },
   checksums: { rounds: [3, 5], seconds: [0, 3] },
-  growth: { rounds: [1, 2], seconds: [0, 170] },
+  growth: { rounds: [1, 2], seconds: [0, 180] },
   disk: { rounds: [1, 3], seconds: [0, 110] },
   cores: { rounds: [1, 3], seconds: [0, 45], megabytes: 500 },
   tls: { rounds: [1, 3], seconds: [0, 40], megabytes: 500 },

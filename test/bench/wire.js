@@ -222,10 +222,9 @@ export function check(what, { errorCode, errorMessage }) {
 }
 
 /** A batch of records without keys, all of one value. */
-export function buildBatch(recordCount, value, options = {}) {
+export function buildBatch(recordCount, value, { timestampMs = Date.now(), ...options } = {}) {
   const builder = new RecordBatchBuilder(options);
-  const nowMs = Date.now();
-  for (let i = 0; i < recordCount; i++) builder.append(nowMs, null, value);
+  for (let i = 0; i < recordCount; i++) builder.append(timestampMs, null, value);
   return builder.build();
 }
 

@@ -207,9 +207,32 @@ async function measureSizes(broker, sizes, report, name, { add, isKept = true },
   client.close();
 }
 
-async function measure(bench, report, name, thing) {
+/** What segments take is taken when their log is loaded. A record that is 2 ms younger than the last begins a new one. */
+async function measureSegments(bench, sizes, report) {
+  const options = { directory: bench.newDirectory('odradek'), configs: { 'log.roll.ms': '1' } };
+  const firstMs = Date.now();
+  let broker = await bench.start('odradek', options);
+  let count = 0;
+  for (const size of sizes) {
+    bench.progress(`${size} segments`);
+    const client = await WireClient.open(broker.port);
+    if (count === 0) await client.createTopic(TOPIC, 1);
+    await client.waitForLeaders([TOPIC], 1);
+    for (; count < size; count++) {
+      const batch = buildBatch(1, randomText(100), { timestampMs: firstMs + 2 * count });
+      await client.fill(TOPIC, [[0, batch]]);
+    }
+    client.close();
+    await broker.stop();
+    broker = await bench.start('odradek', options);
+    const micros = exactCpuSeconds(broker.pid) * 1e6;
+    report.addAt(size, 'segments of a partition: CPU of a start, for each', 'us', micros / size);
+  }
+  await broker.discard();
+}
+
+async function measure(bench, sizes, report, name, thing) {
   const { configs = {} } = thing;
-  const sizes = bench.isQuick ? SIZES.slice(0, 3) : SIZES;
   const broker = await bench.start('odradek', { configs });
   await measureSizes(broker, sizes, report, name, thing, (text) => bench.progress(text));
   await broker.discard();
@@ -219,8 +242,12 @@ export async function run(bench) {
   const report = bench.report('growth', 'cost as work grows', ['odradek']);
   report.columns = 'how many';
   report.riseMax = RISE_MAX;
+  const sizes = bench.isQuick ? SIZES.slice(0, 3) : SIZES;
   for (let round = 0; round < bench.rounds(3); round++) {
-    for (const [name, thing] of Object.entries(THINGS)) await measure(bench, report, name, thing);
+    for (const [name, thing] of Object.entries(THINGS)) {
+      await measure(bench, sizes, report, name, thing);
+    }
+    await measureSegments(bench, sizes, report);
   }
   return report;
 }
