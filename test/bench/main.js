@@ -110,7 +110,10 @@ function keepReport(name, options, run, report) {
   const machine = `${whole.machine}; data on ${run.storage}. ${whole.touchedNote}`.trim();
   const markdown = `${markdownTable(whole)}\n${ticks}${machine}\n`;
   console.log(markdown);
-  if (options.other !== undefined) return;
+  if (options.other !== undefined) {
+    console.log(`The other build is of ${options.other.name}.\n`);
+    return;
+  }
   keep(name, 'md', markdown);
   keep(name, 'json', `${JSON.stringify(whole, null, 1)}\n`);
 }

@@ -159,7 +159,10 @@ function rowLines({ kinds, rows }) {
   // They are about what others have, or one build on its own.
   const hasGoal = !isOfBuilds && rows.some(({ goal }) => goal !== undefined);
   const names = [...kinds.map((kind) => kindNames[kind]), ...(hasRatio ? ['ratio'] : [])];
-  const last = [...(hasGoal ? ['goal'] : []), ...(isOfBuilds ? ['beyond chance'] : [])];
+  const last = [
+    ...(hasGoal ? ['goal'] : []),
+    ...(isOfBuilds ? ['beyond chance (the range of each)'] : []),
+  ];
   const lines = [tableLine(['', 'unit', ...names, ...last])];
   lines.push(`|---|---|${'---:|'.repeat(names.length)}${'---|'.repeat(last.length)}`);
   for (const row of rows) {
@@ -173,8 +176,14 @@ function rowLines({ kinds, rows }) {
 }
 
 function comparisonText({ better, samples: { odradek = [], other = [] } }) {
-  if (Math.min(odradek.length, other.length) < ROUNDS_MIN) return `needs ${ROUNDS_MIN} rounds`;
-  return compareBuilds(better, odradek, other);
+  const [ours, theirs] = [odradek, other].map((samples) => samples.filter(Number.isFinite));
+  if (Math.min(ours.length, theirs.length) < ROUNDS_MIN) return 'too few samples';
+  const verdict = compareBuilds(better, ours, theirs) || 'cannot tell';
+  return `${verdict} (${rangeText(ours)}; ${rangeText(theirs)})`;
+}
+
+function rangeText(samples) {
+  return `${formatNumber(Math.min(...samples))} to ${formatNumber(Math.max(...samples))}`;
 }
 
 export function verdictText(isGoalMet) {

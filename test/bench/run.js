@@ -73,11 +73,16 @@ export class BenchRun {
     return this.options.rounds ?? (this.isQuick ? quick : usual);
   }
 
-  /** Each kind in turn, round by round: A B A B. Two builds differ so little that who goes first would count: A B B A. */
+  /** A B, A B. Two builds differ so little that who goes first would count: A B, B A. */
+  kindsOf(round) {
+    const isTurned = round % 2 === 1 && this.kinds.includes('other');
+    return isTurned ? this.kinds.toReversed() : this.kinds;
+  }
+
+  /** Each kind in turn, round by round. */
   async alternate(rounds, measure) {
     for (let round = 0; round < rounds; round++) {
-      const isTurned = round % 2 === 1 && this.kinds.includes('other');
-      for (const kind of isTurned ? this.kinds.toReversed() : this.kinds) {
+      for (const kind of this.kindsOf(round)) {
         this.progress(`${kind}, round ${round + 1} of ${rounds}`);
         await measure(kind, round);
       }

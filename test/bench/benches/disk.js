@@ -41,7 +41,7 @@ export async function run(bench) {
   const report = bench.report('disk', title);
   for (let round = 0; round < bench.rounds(3); round++) {
     for (const setting of SETTINGS) {
-      for (const kind of bench.kinds) {
+      for (const kind of bench.kindsOf(round)) {
         if (setting.isOurs && kind === 'kafka') continue;
         bench.progress(`${kind}, ${setting.name}`);
         const broker = await bench.start(kind, { configs: setting.configs });

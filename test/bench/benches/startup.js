@@ -29,7 +29,7 @@ export async function run(bench) {
     const second = await bench.start(kind, { directory });
     report.add(kind, 'exec to ApiVersions, old directory', 'ms', second.readyMs, { goal });
     report.add(kind, 'CPU until then', 's', second.cpuSeconds());
-    if (round < 3) {
+    if (round < 3 || bench.kinds.includes('other')) {
       await pause(IDLE_MS);
       const memory = second.residentMegabytes();
       report.add(kind, 'resident memory, idle', 'MB', memory, { goal: { max: 90 } });
