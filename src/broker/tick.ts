@@ -10,6 +10,7 @@ import { type Connection, isFetchNext, isProduce } from './connections/connectio
 import { applyCommitted } from './follow-metadata.ts';
 import { serveFetch } from './handlers/records/fetch.ts';
 import { serveShareFetch } from './handlers/share-records/share-fetch-read.ts';
+import type { ParkedFetch } from './partitions/waiting.ts';
 import type { Parts } from './parts.ts';
 import { onRaftOutcome } from './quorum/quorum-ports.ts';
 import { deliver, deliverDue, nextDueMs } from './requests/deliver.ts';
@@ -257,8 +258,7 @@ function settle(broker: Parts, repliedBytesMax: number): void {
       // to leaves the others waiting while the kernel wakes it: 68 us, then 22 us (`profile latency`).
       if (broker.connections.repliedBytes < repliedBytesMax) {
         for (const fetch of waiting.takeWokenFetches()) {
-          serveFetch(broker, fetch);
-          deliver(broker);
+          serveWoken(broker, fetch);
           if (broker.connections.repliedBytes >= repliedBytesMax) break;
         }
       }
@@ -269,6 +269,14 @@ function settle(broker: Parts, repliedBytesMax: number): void {
     if (!hasMoved && !broker.logs.hasQueued) break;
   }
   broker.logs.startFlushes();
+}
+
+/** Its reply leaves at once: a record on its way to a consumer does not wait for the rest of the tick. */
+function serveWoken(broker: Parts, fetch: ParkedFetch): void {
+  const slot = broker.connections.findSlot(fetch.ticket);
+  serveFetch(broker, fetch);
+  deliver(broker);
+  if (slot !== undefined) broker.connections.sendNow(slot.connectionId, broker.nowMs);
 }
 
 function nextDeadlineMs(broker: Parts): number {

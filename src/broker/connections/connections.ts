@@ -259,7 +259,7 @@ export class Connections {
     this.withReplies.clear();
   }
 
-  /** Not only at the end of the tick: for a large reply, while it is in the processor's cache. */
+  /** Not only at the end of the tick: for a fetch that has waited, and for a large reply while it is in the processor's cache. */
   sendNow(connectionId: number, nowMs: number): void {
     const connection = this.byId.get(connectionId);
     if (connection !== undefined) this.sendRepliesOf(connection, nowMs);
