@@ -1,6 +1,7 @@
 /**
  * One tick of a broker. The order of the steps is its determinism (docs/design.md): completions,
- * frames, deadlines, then settle, write and advance until nothing moves, then send.
+ * frames, deadlines, then settle, write and advance until nothing moves, then send. Only large replies and
+ * those to woken fetches leave earlier.
  *
  * A tick takes at most a fixed number of frames and bytes, by count, never by clock: one busy
  * connection does not make the others wait for more than that.
@@ -254,7 +255,7 @@ function settle(broker: Parts, repliedBytesMax: number): void {
     }
     const { waiting } = broker;
     if (waiting.hasWoken) {
-      // In this order they are sent. A fetch has waited for longer, and the first one of a tick that is sent
+      // Fetches first: they have waited for longer, and the first one of a tick that is sent
       // to leaves the others waiting while the kernel wakes it: 68 us, then 22 us (`profile latency`).
       if (broker.connections.repliedBytes < repliedBytesMax) {
         for (const fetch of waiting.takeWokenFetches()) {

@@ -38,6 +38,7 @@ import type { LogConfig } from './log-config.ts';
 import { jitterMs } from './log-roll.ts';
 import type { LogParts } from './log-state.ts';
 import type { LogStore } from './log-store.ts';
+import { OFFSET_ENTRY_BYTES } from './offset-index.ts';
 import { OLD_HEADER_BYTES, OldFormatError, oldMessageBytes } from './old-format.ts';
 import { rebuildProducers } from './producer-rebuild.ts';
 import { ProducerSnapshots } from './producer-snapshots.ts';
@@ -45,6 +46,8 @@ import { ProducerState } from './producer-state.ts';
 import { recoverSegment } from './recovery.ts';
 import { findPositionSync, Segment } from './segment.ts';
 import { Segments } from './segments.ts';
+import { TIME_ENTRY_BYTES } from './time-index.ts';
+import { ABORTED_ENTRY_BYTES } from './transaction-index.ts';
 
 export type LoadRequest = {
   readonly directory: string;
@@ -299,8 +302,10 @@ class LogLoader {
     const offsets = byName.get(name + INDEX_SUFFIX);
     const times = byName.get(name + TIME_INDEX_SUFFIX);
     if (offsets === undefined || times === undefined) return false;
-    if (offsets.sizeBytes % 8 !== 0 || times.sizeBytes % 12 !== 0) return false;
-    if ((byName.get(name + TXN_INDEX_SUFFIX)?.sizeBytes ?? 0) % 34 !== 0) return false;
+    if (offsets.sizeBytes % OFFSET_ENTRY_BYTES !== 0) return false;
+    if (times.sizeBytes % TIME_ENTRY_BYTES !== 0) return false;
+    const abortedBytes = byName.get(name + TXN_INDEX_SUFFIX)?.sizeBytes ?? 0;
+    if (abortedBytes % ABORTED_ENTRY_BYTES !== 0) return false;
     if (segment.sizeBytes === 0) return true;
     return isActive ? segment.areIndexesSane() : segment.areIndexEndsSane();
   }

@@ -257,10 +257,8 @@ export class TcpServer {
     const ip = hostAddress(socket.remoteAddress ?? '');
     const slots = this.slotsOf(listener);
     if (!slots.takeIp(ip)) {
-      const why = 'max.connections.per.ip is reached';
       const limit = slots.ipMax(ip);
-      this.refusals.warn(nowMs(), `closing connection: ${why}`, { ip, limit });
-      this.events?.onTurnedAway(ip, listener.name, why);
+      this.noteTurnedAway(ip, listener, 'max.connections.per.ip is reached', { ip, limit });
       socket.destroy();
       return;
     }
@@ -274,6 +272,17 @@ export class TcpServer {
     } else {
       socket.destroy();
     }
+  }
+
+  /** `fields`: of the line in the log. */
+  private noteTurnedAway(
+    ip: string,
+    listener: ListenAddress,
+    reason: string,
+    fields: Record<string, string | number>,
+  ): void {
+    this.refusals.warn(nowMs(), `closing connection: ${reason}`, fields);
+    this.events?.onTurnedAway(ip, listener.name, reason);
   }
 
   private releasePlaces(accepted: AcceptedSocket): void {
@@ -319,9 +328,7 @@ export class TcpServer {
       this.connect(secure, listener, subject);
     };
     handshakes.begin(socket, onDone, (reason) => {
-      const fields = { client, listener: listener.name };
-      this.refusals.warn(nowMs(), `closing connection: ${reason}`, fields);
-      this.events?.onTurnedAway(ip, listener.name, reason);
+      this.noteTurnedAway(ip, listener, reason, { client, listener: listener.name });
     });
   }
 
@@ -346,7 +353,6 @@ export class TcpServer {
 
   /** Not before there is somebody to tell of connections. */
   private makeCommons(listener: ListenAddress): SocketCommons {
-    const events = this.events!;
     const commons: SocketCommons = {
       isController: listener.isController,
       logins: listener.logins,
@@ -355,12 +361,11 @@ export class TcpServer {
       strangers: this.strangers,
       leavingByMemory: this.leavingByMemory,
       unref: this.options.unref,
-      events,
+      events: this.events!,
       wake: this.wake,
       onRefused: ({ remoteAddress = '', remotePort }, reason) => {
         const fields = { client: `${remoteAddress}:${remotePort}`, listener: listener.name };
-        this.refusals.warn(nowMs(), `closing connection: ${reason}`, fields);
-        events.onTurnedAway(hostAddress(remoteAddress), listener.name, reason);
+        this.noteTurnedAway(hostAddress(remoteAddress), listener, reason, fields);
       },
       forget: (connectionId) => this.served.delete(connectionId),
     };
