@@ -15,7 +15,7 @@ export type LogManagerOptions = {
   }[];
   readonly logger: BrokerLogger;
   readonly prng: Prng;
-  /** The in-memory tail of all partitions together; default 24 MiB. */
+  /** The in-memory tail of all partitions together; default 12 MiB. */
   readonly tailBytesMax?: number;
   /**
    * Cold reads under way and kept; default 16 MiB each. Groups that share what they read may have more of it

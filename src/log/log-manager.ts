@@ -65,7 +65,7 @@ export class LogManager {
       return { isForTopics: true, isCordoned: false, error: null, ...directory };
     });
     const storeOptions = {
-      tailBytesMax: options.tailBytesMax ?? 24 * mebibyte,
+      tailBytesMax: options.tailBytesMax ?? 12 * mebibyte,
       coldReadBytesMax: options.coldReadBytesMax ?? 16 * mebibyte,
       openFilesMax: options.openFilesMax ?? disk.openFilesMax,
       isHeld: options.isHeld ?? (() => true),

@@ -474,5 +474,5 @@ export const configRows: readonly ConfigRow[] = [
   ["odradek","odradek.lock.timeout.ms","INT","10000","[0,...]","MEDIUM","","acts"],
   ["odradek","odradek.memory","BOOLEAN","false","","MEDIUM","","acts"],
   ["odradek","odradek.scram.for.plain.users","BOOLEAN","false","","LOW","","acts"],
-  ["odradek","odradek.tail.bytes","LONG","25165824","[1048576,...]","MEDIUM","","acts"],
+  ["odradek","odradek.tail.bytes","LONG","12582912","[1048576,...]","MEDIUM","","acts"],
 ];
