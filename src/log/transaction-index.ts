@@ -54,13 +54,28 @@ export class TransactionIndex {
   }
 
   /**
+   * The first entry whose marker is at or after `offset`; `count` when there is none. Apache Kafka reads a segment's entries
+   * from the first at every fetch.
+   */
+  ceilingEntry(offset: number): number {
+    let low = 0;
+    let high = this.count;
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if (this.entryAt(middle).lastOffset < offset) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+
+  /**
    * Adds what overlaps [startOffset, endOffset) to `out`. True: no later entry can matter, the
    * search over the segments may stop.
    */
   collect(startOffset: number, endOffset: number, out: AbortedTransaction[]): boolean {
-    for (let i = 0; i < this.count; i++) {
+    for (let i = this.ceilingEntry(startOffset); i < this.count; i++) {
       const entry = this.entryAt(i);
-      if (entry.lastOffset >= startOffset && entry.firstOffset < endOffset) {
+      if (entry.firstOffset < endOffset) {
         out.push({ producerId: entry.producerId, firstOffset: entry.firstOffset });
       }
       if (entry.lastStableOffset >= endOffset) return true;
@@ -69,15 +84,16 @@ export class TransactionIndex {
   }
 
   truncateTo(offset: number): void {
-    let count = this.count;
-    while (count > 0 && this.entryAt(count - 1).lastOffset >= offset) count--;
-    this.entries.truncate(count);
+    this.entries.truncate(this.ceilingEntry(offset));
   }
 
   isSane(baseOffset: number): boolean {
+    let offsetMin = baseOffset;
     for (let i = 0; i < this.count; i++) {
       if (this.entries.buffer.readInt16BE(i * ABORTED_ENTRY_BYTES) !== 0) return false;
-      if (this.entryAt(i).lastOffset < baseOffset) return false;
+      const { lastOffset } = this.entryAt(i);
+      if (lastOffset < offsetMin) return false;
+      offsetMin = lastOffset + 1;
     }
     return true;
   }

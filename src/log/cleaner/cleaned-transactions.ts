@@ -88,9 +88,9 @@ export function collectAborted(log: Log, startOffset: number, endOffset: number)
   for (let segment = log.segments.at(i); segment; segment = log.segments.at(++i)) {
     const from = segment;
     const index = run(() => from.txnIndex);
-    for (let j = 0; j < index.count; j++) {
+    for (let j = index.ceilingEntry(startOffset); j < index.count; j++) {
       const entry = index.entryAt(j);
-      if (entry.lastOffset >= startOffset && entry.firstOffset < endOffset) found.push(entry);
+      if (entry.firstOffset < endOffset) found.push(entry);
       if (entry.lastStableOffset >= endOffset) return found;
     }
   }
