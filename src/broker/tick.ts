@@ -1,7 +1,7 @@
 /**
  * One tick of a broker. The order of the steps is its determinism (docs/design.md): completions,
- * frames, deadlines, then settle, write and advance until nothing moves, then send. Only large replies and
- * those to woken fetches leave earlier.
+ * frames, deadlines, then settle, write and advance until nothing moves, then send. A large reply, and that
+ * to a woken Fetch, leave earlier, with what else is ready on their connection.
  *
  * A tick takes at most a fixed number of frames and bytes, by count, never by clock: one busy
  * connection does not make the others wait for more than that.
@@ -255,11 +255,9 @@ function settle(broker: Parts, repliedBytesMax: number): void {
     }
     const { waiting } = broker;
     if (waiting.hasWoken) {
-      // Fetches first: they have waited for longer, and the first one of a tick that is sent
-      // to leaves the others waiting while the kernel wakes it: 68 us, then 22 us (`profile latency`).
       if (broker.connections.repliedBytes < repliedBytesMax) {
         for (const fetch of waiting.takeWokenFetches()) {
-          serveWoken(broker, fetch);
+          serveWokenFetch(broker, fetch);
           if (broker.connections.repliedBytes >= repliedBytesMax) break;
         }
       }
@@ -272,8 +270,11 @@ function settle(broker: Parts, repliedBytesMax: number): void {
   broker.logs.startFlushes();
 }
 
-/** Its reply leaves at once: a record on its way to a consumer does not wait for the rest of the tick. */
-function serveWoken(broker: Parts, fetch: ParkedFetch): void {
+/**
+ * Its reply leaves at once, and before the producer's: a record on its way to a consumer waits neither for the rest of the tick
+ * nor for another send, of which a tick's first takes 68 us and a later one 22 us (`profile latency`).
+ */
+function serveWokenFetch(broker: Parts, fetch: ParkedFetch): void {
   const slot = broker.connections.findSlot(fetch.ticket);
   serveFetch(broker, fetch);
   deliver(broker);
