@@ -253,6 +253,11 @@ describe('what the receiving broker checks', () => {
     ],
     [change(BROKER, '1', ['nope', SET, '5']), 'ask the controller'],
     [
+      change(BROKER, '1', ['odradek.flush.before.ack', SET, 'true']),
+      '42 Cannot update these configs dynamically: [odradek.flush.before.ack]',
+    ],
+    [change(BROKER, '', ['odradek.client.metrics', SET, 'true']), 'ask the controller'],
+    [
       change(BROKER, '1', ['log.retention.ms', SET, 'abc']),
       '42 Invalid value abc for configuration log.retention.ms: Not a number of type LONG',
     ],
@@ -312,6 +317,12 @@ describe('what the receiving broker checks', () => {
     const wanted = change(BROKER, '1', ['log.cleaner.threads', SET, `${next}`]);
     const [error] = configChangeErrors([wanted], node, loggers, true, () => null);
     expect(error?.errorMessage ?? 'ask the controller').toContain(expected);
+  });
+
+  it('lets other configs change beside a stored one of ours that only a start reads', () => {
+    const node = config.withDynamic(new Map(), new Map([['odradek.tail.bytes', '2000000']]));
+    const wanted = change(BROKER, '1', ['log.retention.ms', SET, '5000']);
+    expect(configChangeErrors([wanted], node, loggers, true, () => null)).toEqual([null]);
   });
 
   it('refuses a resource that is there twice, in both places', () => {
