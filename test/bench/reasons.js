@@ -42,6 +42,13 @@ const REASONS = [
     reason:
       'The producer compresses on one of two cores. On the other the broker decompresses each batch to check it, as Apache Kafka does.',
   },
+  {
+    bench: 'produce',
+    row: /^1 KB, 6 partitions, acks=all: /,
+    reason:
+      `${ONE_THREAD} See the [profile](#profile-of-produce). This case is measured first after the warm-up, and takes both brokers ` +
+      'more CPU time than `acks=1`, which is the same work for a single broker; why is not known.',
+  },
   { bench: 'produce', row: /8 producers/, reason: ONE_THREAD },
   { bench: 'consume', row: /CPU$/, reason: TWO_COPIES },
   { bench: 'consume', row: /^catch-up.*throughput$/, reason: TWO_COPIES },
