@@ -287,6 +287,14 @@ export class QuorumCluster {
     });
   }
 
+  /** Waits until the records that the log begins with, the voters among them, can no longer be truncated. */
+  firstCommit() {
+    return until('the first commit of the quorum', startTimeoutMs, async () => {
+      const status = await this.status(this.controllers[0]).catch(() => null);
+      return Number(status?.HighWatermark) > 0;
+    });
+  }
+
   /** At once: with one gone, the others would go on to elect and to write for as long as they live. */
   async killAll() {
     await Promise.all([...this.nodes.values()].map((node) => node.kill()));

@@ -187,7 +187,10 @@ class Registered {
     this.ours = await cluster.addNode(1, 'odradek', 'broker', quickSessions);
     this.theirs = await cluster.addNode(2, 'kafka', 'broker', quickSessions);
     await cluster.formatAll();
-    for (const node of cluster.nodes.values()) node.start();
+    for (const node of [...cluster.controllers, this.ours]) node.start();
+    // Their broker forgets the voters for good when a first leader's records are truncated (`docs/clusters.md`); ours need not wait.
+    await cluster.firstCommit();
+    this.theirs.start();
     for (const node of this.brokers) {
       await until('two brokers', startTimeoutMs, async () => {
         const ids = await this.tools.run('brokers', node.bootstrap).catch(() => '');
