@@ -38,7 +38,7 @@ import {
   findOffsetByTimestamp,
   findOffsetOfMaxTimestamp,
 } from './time-look-up.ts';
-import type { AbortedTransaction } from './transaction-index.ts';
+import type { AbortedEntry, AbortedTransaction } from './transaction-index.ts';
 import { WriteQueue } from './write-queue.ts';
 
 export type { LogRead } from './log-read.ts';
@@ -214,14 +214,15 @@ export class Log extends LogState {
 
   /** Null: an index could not be read, so nobody may take the records for committed. */
   findAbortedTransactions(startOffset: number, endOffset: number): AbortedTransaction[] | null {
-    const found: AbortedTransaction[] = [];
+    const found: AbortedEntry[] = [];
     let i = Math.max(0, this.segments.floorIndex(startOffset));
     const isWhole = this.store.attempt(this.logDirectory, `reading ${this.directory}`, () => {
       for (let segment = this.segments.at(i); segment; segment = this.segments.at(++i)) {
         if (segment.txnIndex.collect(startOffset, endOffset, found)) break;
       }
     });
-    return isWhole ? found : null;
+    if (!isWhole) return null;
+    return found.map(({ producerId, firstOffset }) => ({ producerId, firstOffset }));
   }
 
   endOffsetForEpoch(leaderEpoch: number): EpochEndOffset {

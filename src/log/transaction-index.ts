@@ -72,12 +72,10 @@ export class TransactionIndex {
    * Adds what overlaps [startOffset, endOffset) to `out`. True: no later entry can matter, the
    * search over the segments may stop.
    */
-  collect(startOffset: number, endOffset: number, out: AbortedTransaction[]): boolean {
+  collect(startOffset: number, endOffset: number, out: AbortedEntry[]): boolean {
     for (let i = this.ceilingEntry(startOffset); i < this.count; i++) {
       const entry = this.entryAt(i);
-      if (entry.firstOffset < endOffset) {
-        out.push({ producerId: entry.producerId, firstOffset: entry.firstOffset });
-      }
+      if (entry.firstOffset < endOffset) out.push(entry);
       if (entry.lastStableOffset >= endOffset) return true;
     }
     return false;

@@ -1,10 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
 import { Prng } from '../../src/base/prng.ts';
-import {
-  type AbortedEntry,
-  type AbortedTransaction,
-  TransactionIndex,
-} from '../../src/log/transaction-index.ts';
+import { type AbortedEntry, TransactionIndex } from '../../src/log/transaction-index.ts';
 
 /** Of producers that take turns by chance with one record or marker each; half of their transactions abort. */
 function abortedOf(prng: Prng, endOffset: number): AbortedEntry[] {
@@ -29,8 +25,8 @@ function indexOf(entries: readonly AbortedEntry[]): TransactionIndex {
   return index;
 }
 
-function collect(index: TransactionIndex, start: number, end: number): AbortedTransaction[] {
-  const found: AbortedTransaction[] = [];
+function collect(index: TransactionIndex, start: number, end: number): AbortedEntry[] {
+  const found: AbortedEntry[] = [];
   index.collect(start, end, found);
   return found;
 }
@@ -43,9 +39,9 @@ describe('the index of aborted transactions', () => {
     expect(entries.length).toBeGreaterThan(5);
     for (let start = 0; start <= endOffset; start++) {
       for (let end = start; end <= endOffset; end++) {
-        const overlapping = entries
-          .filter((entry) => entry.lastOffset >= start && entry.firstOffset < end)
-          .map(({ producerId, firstOffset }) => ({ producerId, firstOffset }));
+        const overlapping = entries.filter(
+          (entry) => entry.lastOffset >= start && entry.firstOffset < end,
+        );
         expect(collect(index, start, end)).toEqual(overlapping);
       }
     }
@@ -54,9 +50,9 @@ describe('the index of aborted transactions', () => {
   it('reads a few of many entries for a fetch at the end', () => {
     const entries = abortedOf(new Prng(4), 100_000);
     const index = indexOf(entries);
-    const { producerId, firstOffset, lastOffset } = entries.at(-1)!;
+    const last = entries.at(-1)!;
     const reads = vi.spyOn(index, 'entryAt');
-    expect(collect(index, lastOffset, lastOffset + 1)).toEqual([{ producerId, firstOffset }]);
+    expect(collect(index, last.lastOffset, last.lastOffset + 1)).toEqual([last]);
     expect(entries.length).toBeGreaterThan(10_000);
     expect(reads.mock.calls.length).toBeLessThan(20);
   });

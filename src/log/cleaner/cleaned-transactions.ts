@@ -87,12 +87,7 @@ export function collectAborted(log: Log, startOffset: number, endOffset: number)
   let i = Math.max(0, log.segments.floorIndex(startOffset));
   for (let segment = log.segments.at(i); segment; segment = log.segments.at(++i)) {
     const from = segment;
-    const index = run(() => from.txnIndex);
-    for (let j = index.ceilingEntry(startOffset); j < index.count; j++) {
-      const entry = index.entryAt(j);
-      if (entry.firstOffset < endOffset) found.push(entry);
-      if (entry.lastStableOffset >= endOffset) return found;
-    }
+    if (run(() => from.txnIndex).collect(startOffset, endOffset, found)) break;
   }
   return found;
 }
