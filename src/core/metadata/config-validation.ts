@@ -240,17 +240,6 @@ const CLUSTER_LEVEL_LISTENER_CONFIGS = [
   'num.network.threads',
 ];
 
-/** Those of Odradek's own configs that only a start reads. */
-const OWN_READ_ONLY_CONFIGS = [
-  'odradek.admin.listener',
-  'odradek.cluster.id',
-  'odradek.console',
-  'odradek.flush.before.ack',
-  'odradek.lock.timeout.ms',
-  'odradek.memory',
-  'odradek.tail.bytes',
-];
-
 /**
  * `perBroker`: the change names one broker; otherwise it is the cluster's default. The values must
  * also fit together with what this broker runs with.
@@ -262,10 +251,11 @@ export function validateBrokerConfig(
 ): ConfigRefusal | null {
   const names = [...overrides.keys()];
   const definitions = configDefinitions('broker');
+  const own = configDefinitions('odradek');
   const stored = perBroker ? broker.dynamicForBroker : broker.dynamicDefaults;
   const fixed = names.filter((name) => {
     // Apache Kafka's nodes store any name that they do not know; that must not block other changes.
-    if (OWN_READ_ONLY_CONFIGS.includes(name)) return overrides.get(name) !== stored.get(name);
+    if (own.get(name)?.updateMode === 'readOnly') return overrides.get(name) !== stored.get(name);
     return definitions.get(name)?.updateMode === 'readOnly';
   });
   if (fixed.length > 0) {

@@ -256,7 +256,12 @@ describe('what the receiving broker checks', () => {
       change(BROKER, '1', ['odradek.flush.before.ack', SET, 'true']),
       '42 Cannot update these configs dynamically: [odradek.flush.before.ack]',
     ],
+    [
+      change(BROKER, '', ['odradek.scram.for.plain.users', SET, 'true']),
+      '42 Cannot update these configs dynamically: [odradek.scram.for.plain.users]',
+    ],
     [change(BROKER, '', ['odradek.client.metrics', SET, 'true']), 'ask the controller'],
+    [change(BROKER, '1', ['odradek.group.evict.on.disconnect', SET, 'true']), 'ask the controller'],
     [
       change(BROKER, '1', ['log.retention.ms', SET, 'abc']),
       '42 Invalid value abc for configuration log.retention.ms: Not a number of type LONG',
