@@ -2,6 +2,7 @@
 
 import { CliError } from '../base/user-error.ts';
 import { type Client, checkReply } from '../client/client.ts';
+import { configDefinitions } from '../core/metadata/config-definitions.ts';
 import { unknownConfigText } from '../core/metadata/config-effects.ts';
 import {
   type DescribeConfigsResponseDescribeConfigsResult,
@@ -171,10 +172,19 @@ export async function alterResource(client: Client, options: AlterResourceOption
   }
   const unknown = await findUnknown(client, resource, options.delete);
   await alterConfigs(client, resource.type, resource.name, changes, resource.brokerId);
-  for (const note of unknown.values()) printNote(note);
+  for (const note of [...unknown.values(), ...slipNotes(resource, changes)]) printNote(note);
   const altered = changes.map(({ name }) => name).filter((name) => !unknown.has(name));
   if (options.json) printJson({ altered });
   else printLine(`altered ${altered.join(', ') || 'nothing'}`);
+}
+
+/** A broker stores any name, since a plug-in may read it. No plug-in has names that begin as Odradek's own. */
+function slipNotes(resource: Resource, changes: readonly ConfigChange[]): string[] {
+  if (resource.type !== ResourceType.broker) return [];
+  const own = configDefinitions('odradek');
+  return changes
+    .filter(({ name, value }) => value !== null && name.startsWith('odradek.') && !own.has(name))
+    .map(({ name }) => unknownConfigText(name));
 }
 
 /** Notes by name: brokers take the deletion of what is not there, and a slip leaves the config as it was. */

@@ -266,6 +266,28 @@ describe('commands against one broker', { shuffle: false }, () => {
       );
     });
 
+    it("of Odradek's own are described while they are altered", async () => {
+      const name = 'odradek.client.metrics';
+      const described = () => runJson('configs', 'describe', '--broker', '1');
+      const altered = expect.objectContaining({ name, value: 'true', readOnly: false });
+      await run('configs', 'alter', '--broker', '1', '--set', `${name}=true`);
+      await expect.poll(described).toContainEqual(altered);
+      expect(await run('configs', 'alter', '--broker', '1', '--delete', name)).toBe(
+        `altered ${name}\n`,
+      );
+      await expect.poll(described).not.toContainEqual(expect.objectContaining({ name }));
+    });
+
+    it("that only look like Odradek's own are stored with a note", async () => {
+      const slip = 'odradek.client.metric';
+      expect(await run('configs', 'alter', '--broker-defaults', '--set', `${slip}=true`)).toBe(
+        `altered ${slip}\nunknown config ${slip} is ignored: did you mean odradek.client.metrics?\n`,
+      );
+      expect(await run('configs', 'alter', '--broker-defaults', '--delete', slip)).toBe(
+        `altered ${slip}\n`,
+      );
+    });
+
     it('that are invalid are refused at once', async () => {
       await expect(
         run('configs', 'alter', '--topic', 'configured', '--set', 'retention.ms=-5'),

@@ -154,7 +154,10 @@ function brokerSynonyms(broker: KafkaConfig, name: string): ConfigSynonym[] {
   return first < 0 ? [] : found.slice(first);
 }
 
-/** All of this broker's configs, and what else it was given that is no config of Kafka's. */
+/**
+ * All of this broker's configs, and what else it was given that is no config of Kafka's. Of Odradek's own only those
+ * that were altered: a broker of Apache Kafka in the same cluster lists these, too.
+ */
 export function describeBrokerConfigs(
   broker: KafkaConfig,
   names: ConfigNames,
@@ -169,12 +172,12 @@ export function describeBrokerConfigs(
   }
   const own = configDefinitions('odradek');
   const given = new Map([
-    ...broker.staticProperties,
+    ...[...broker.staticProperties].filter(([name]) => !own.has(name)),
     ...broker.dynamicDefaults,
     ...broker.dynamicForBroker,
   ]);
   for (const [name, text] of given) {
-    if (configDefinitions('broker').has(name) || own.has(name) || !isWanted(names, name)) continue;
+    if (configDefinitions('broker').has(name) || !isWanted(names, name)) continue;
     described.push(describeBrokerConfig(broker, name, text));
   }
   return described;
@@ -196,7 +199,9 @@ export function describeDefaultBrokerConfigs(
 }
 
 function isReadOnly(name: string): boolean {
-  return (configDefinitions('broker').get(name)?.updateMode ?? 'readOnly') === 'readOnly';
+  const definition =
+    configDefinitions('broker').get(name) ?? configDefinitions('odradek').get(name);
+  return (definition?.updateMode ?? 'readOnly') === 'readOnly';
 }
 
 function describeBrokerConfig(

@@ -324,10 +324,15 @@ describe('what the receiving broker checks', () => {
     expect(error?.errorMessage ?? 'ask the controller').toContain(expected);
   });
 
-  it('lets other configs change beside a stored one of ours that only a start reads', () => {
+  it('lets a stored config of ours that only a start reads stay or go, but not change', () => {
     const node = config.withDynamic(new Map(), new Map([['odradek.tail.bytes', '2000000']]));
-    const wanted = change(BROKER, '1', ['log.retention.ms', SET, '5000']);
-    expect(configChangeErrors([wanted], node, loggers, true, () => null)).toEqual([null]);
+    const refusalOf = (wanted: ReturnType<typeof change>) =>
+      configChangeErrors([wanted], node, loggers, true, () => null)[0]?.errorMessage ?? null;
+    expect(refusalOf(change(BROKER, '1', ['log.retention.ms', SET, '5000']))).toBeNull();
+    expect(refusalOf(change(BROKER, '1', ['odradek.tail.bytes', DELETE, null]))).toBeNull();
+    expect(refusalOf(change(BROKER, '1', ['odradek.tail.bytes', SET, '3000000']))).toBe(
+      'Cannot update these configs dynamically: [odradek.tail.bytes]',
+    );
   });
 
   it('refuses a resource that is there twice, in both places', () => {

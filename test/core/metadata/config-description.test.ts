@@ -111,4 +111,12 @@ describe('configs are described as Apache Kafka describes them', () => {
     );
     expect(JSON.stringify(describeBrokerConfigs(secret, null))).not.toContain('hunter2');
   });
+
+  it("without Odradek's own, unless they were altered", () => {
+    const properties = new Map([...broker.staticProperties, ['odradek.tail.bytes', '2000000']]);
+    const altered = new Map([['odradek.client.metrics', 'true']]);
+    const node = new KafkaConfig(properties, 'localhost', new Map(), altered);
+    const names = describeBrokerConfigs(node, null).map(({ name }) => name);
+    expect(names.filter((name) => name.startsWith('odradek.'))).toEqual([...altered.keys()]);
+  });
 });
