@@ -289,9 +289,11 @@ export class QuorumCluster {
 
   /** Waits until the records that the log begins with, the voters among them, can no longer be truncated. */
   firstCommit() {
-    return until('the first commit of the quorum', startTimeoutMs, async () => {
-      const status = await this.status(this.controllers[0]).catch(() => null);
-      return Number(status?.HighWatermark) > 0;
+    let seen = {};
+    const what = () => `the first commit of the quorum: ${JSON.stringify(seen)}`;
+    return until(what, startTimeoutMs, async () => {
+      seen = await this.status(this.controllers[0]).catch((error) => ({ error: error.message }));
+      return Number(seen.HighWatermark) > 0;
     });
   }
 
