@@ -1,7 +1,7 @@
 /**
  * One tick of a broker. The order of the steps is its determinism (docs/design.md): completions,
- * frames, deadlines, then settle, write and advance until nothing moves, then send. A large reply, and that
- * to a woken Fetch, leave earlier, with what else is ready on their connection.
+ * frames, deadlines, then settle, write and advance until nothing moves, then send. Two kinds of reply leave
+ * earlier, with whatever else is ready on their connection: a large one, and the reply to a woken Fetch.
  *
  * A tick takes at most a fixed number of frames and bytes, by count, never by clock: one busy
  * connection does not make the others wait for more than that.
@@ -272,7 +272,7 @@ function settle(broker: Parts, repliedBytesMax: number): void {
 
 /**
  * Its reply leaves at once, and before the producer's: a record on its way to a consumer waits neither for the rest of the tick
- * nor for another send, of which a tick's first takes 68 us and a later one 22 us (`profile latency`).
+ * nor for another send. The first send of a tick takes 68 us, a later one 22 us (`profile latency`).
  */
 function serveWokenFetch(broker: Parts, fetch: ParkedFetch): void {
   const slot = broker.connections.findSlot(fetch.ticket);

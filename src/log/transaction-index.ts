@@ -53,10 +53,7 @@ export class TransactionIndex {
     };
   }
 
-  /**
-   * The first entry whose marker is at or after `offset`; `count` when there is none. Apache Kafka reads a segment's entries
-   * from the first at every fetch.
-   */
+  /** The first entry whose marker is at or after `offset`; `count` when there is none. */
   ceilingEntry(offset: number): number {
     let low = 0;
     let high = this.count;
