@@ -29,6 +29,7 @@ class MemberProcess extends TestProcess {
   constructor(options: BrokerProcessOptions, clock: TestClock, network: TestNetwork) {
     super(options, clock);
     this.network = network;
+    network.expect(this.nodeId, this.ports);
   }
 
   override start(): Promise<void> {
@@ -43,6 +44,10 @@ class MemberProcess extends TestProcess {
 
   get nodeId(): number {
     return this.config.nodeId;
+  }
+
+  get ports(): readonly number[] {
+    return this.config.listeners.map(({ port }) => port);
   }
 
   /** What one that has ended has left, on a disk that its next life will have. */
@@ -66,8 +71,7 @@ class MemberProcess extends TestProcess {
   }
 
   protected override newTransport(): Transport {
-    const ports = this.config.listeners.map(({ port }) => port);
-    return this.network.join(this.config.nodeId, ports, super.newTransport());
+    return this.network.join(this.nodeId, super.newTransport());
   }
 }
 
@@ -106,6 +110,9 @@ export class ClusterMembers implements Timed {
   /** Once they have started; nobody has their addresses yet. */
   async follow(brokers: readonly ClusterBroker[]): Promise<void> {
     this.brokers = brokers;
+    await waitFor('the new addresses', RESTORE_TIMEOUT_MS, async () =>
+      lookForAddresses(this.running()),
+    );
     if (this.first !== null) await this.forgetClients({ leaderEpoch: -1, nextProducerId: 0 });
   }
 
@@ -209,6 +216,19 @@ export class ClusterMembers implements Timed {
       await life.forgetMembers();
     }
   }
+}
+
+/** None sends clients to where a broker was when its data was saved: another cluster may be there. */
+function lookForAddresses(running: readonly MemberProcess[]): Look<void> {
+  for (const { nodeId, broker } of running) {
+    for (const other of running) {
+      const endPoints = broker!.image.brokers.get(other.nodeId)?.endPoints ?? [];
+      const old = endPoints.find(({ port }) => !other.ports.includes(port));
+      if (old === undefined) continue;
+      return { instead: `broker ${nodeId} looks for broker ${other.nodeId} on port ${old.port}` };
+    }
+  }
+  return { found: undefined };
 }
 
 /** All brokers know the same, and all replicas that could be in sync are. */

@@ -1,17 +1,26 @@
-/** The connections among the nodes of a test's cluster, which it can cut. Clients reach every node all the time. */
+/**
+ * The connections among the nodes of a test's cluster, which it can cut. Clients reach every node all the time.
+ *
+ * Nodes reach only each other. A copy of a cluster has the addresses of the original in its metadata until its own brokers
+ * have registered, and the original would serve a follower of the copy: ids and epochs are the same.
+ */
 import type { Transport } from '../broker/connections/transport.ts';
 import type { PeerRole } from '../core/metadata/config-listeners.ts';
 
 export class TestNetwork {
-  private readonly nodeByPort: Map<number, number> = new Map();
+  private readonly portsByNode: Map<number, readonly number[]> = new Map();
   /** Of the present life of each node. */
   private readonly endByNode: Map<number, NetworkEnd> = new Map();
   /** Null: the network is whole. */
   private sideByNode: ReadonlyMap<number, number> | null = null;
 
-  /** A node has started, with these ports. */
-  join(nodeId: number, ports: readonly number[], transport: Transport): Transport {
-    for (const port of ports) this.nodeByPort.set(port, nodeId);
+  /** A node is about to start. Known from now on, so that one which is quicker is not kept from it. */
+  expect(nodeId: number, ports: readonly number[]): void {
+    this.portsByNode.set(nodeId, ports);
+  }
+
+  /** A node has started. */
+  join(nodeId: number, transport: Transport): Transport {
     const end = new NetworkEnd(transport, (port) => this.reaches(nodeId, port));
     this.endByNode.set(nodeId, end);
     return end;
@@ -52,9 +61,10 @@ export class TestNetwork {
 
   private reaches(nodeId: number, port: number): boolean {
     const { sideByNode } = this;
-    const other = this.nodeByPort.get(port);
-    if (sideByNode === null || other === undefined) return true;
-    return sideByNode.get(nodeId) === sideByNode.get(other);
+    for (const [other, ports] of this.portsByNode) {
+      if (ports.includes(port)) return sideByNode?.get(nodeId) === sideByNode?.get(other);
+    }
+    return false;
   }
 }
 
