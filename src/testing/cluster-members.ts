@@ -110,9 +110,7 @@ export class ClusterMembers implements Timed {
   /** Once they have started; nobody has their addresses yet. */
   async follow(brokers: readonly ClusterBroker[]): Promise<void> {
     this.brokers = brokers;
-    await waitFor('the new addresses', RESTORE_TIMEOUT_MS, async () =>
-      lookForAddresses(this.running()),
-    );
+    await this.untilOwnAddresses();
     if (this.first !== null) await this.forgetClients({ leaderEpoch: -1, nextProducerId: 0 });
   }
 
@@ -173,7 +171,15 @@ export class ClusterMembers implements Timed {
     this.standstills = snapshot.of(1).standstillsUntil(this.clock.nowMs());
     this.network.heal();
     await Promise.all(running.map((broker) => broker.restart()));
+    await this.untilOwnAddresses();
     await this.forgetClients(remembered);
+  }
+
+  /** Saved metadata has the addresses of the cluster that it was saved of, which may still run: no client is to be sent there. */
+  private untilOwnAddresses(): Promise<void> {
+    return waitFor('the addresses of this cluster', RESTORE_TIMEOUT_MS, async () => {
+      return lookForAddresses(this.running(), [...this.lives.values()]);
+    });
   }
 
   expireSessions(durationMs: number): void {
@@ -218,12 +224,16 @@ export class ClusterMembers implements Timed {
   }
 }
 
-/** None sends clients to where a broker was when its data was saved: another cluster may be there. */
-function lookForAddresses(running: readonly MemberProcess[]): Look<void> {
+/** No broker that runs names another one on a port that is not that one's. Those that are fenced are named to nobody. */
+function lookForAddresses(
+  running: readonly MemberProcess[],
+  all: readonly MemberProcess[],
+): Look<void> {
   for (const { nodeId, broker } of running) {
-    for (const other of running) {
-      const endPoints = broker!.image.brokers.get(other.nodeId)?.endPoints ?? [];
-      const old = endPoints.find(({ port }) => !other.ports.includes(port));
+    for (const other of all) {
+      const registered = broker!.image.brokers.get(other.nodeId);
+      if (registered === undefined || registered.fenced) continue;
+      const old = registered.endPoints.find(({ port }) => !other.ports.includes(port));
       if (old === undefined) continue;
       return { instead: `broker ${nodeId} looks for broker ${other.nodeId} on port ${old.port}` };
     }

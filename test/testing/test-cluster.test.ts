@@ -160,6 +160,19 @@ it('copies begin with a snapshot, also with one that was saved', async () => {
   rmSync(directory, { recursive: true });
 });
 
+it('a copy that goes back without one of its brokers sends nobody to that of the original', async () => {
+  // Without partitions, so that going back has no replicas to wait for.
+  await using original = await startTestCluster();
+  const before = await original.snapshot();
+  await using copy = await startTestCluster({ from: before });
+  const [dead, second] = copy.brokers;
+  await dead!.kill();
+  await copy.restore(before);
+  const asking = new Client(second!);
+  const nodeIds = await asking.fetchNodeIds().finally(() => asking.close());
+  expect(nodeIds.sort()).toEqual([2, 3]);
+});
+
 it('has one time of day', async () => {
   await kafka.produce('week', { value: 'old' });
   await kafka.time.advance('8d');
