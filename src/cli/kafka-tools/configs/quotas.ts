@@ -1,10 +1,10 @@
 /** Prints and alters quotas for `odradek kafka-configs`. */
 
+import { javaNumberText } from '../../../base/text/java-number.ts';
 import { CliError } from '../../../base/user-error.ts';
 import type { Admin } from '../../../client/admin/admin.ts';
 import type { QuotaEntityType } from '../../../client/admin/quotas.ts';
 import { printLine } from '../../output.ts';
-import { javaNumberText } from '../java-number.ts';
 import type { ConfigChanges, Entity, EntityType } from './config-entities.ts';
 
 const ENTITY_TYPES: { readonly [type in EntityType]?: QuotaEntityType } = {

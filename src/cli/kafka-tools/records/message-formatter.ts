@@ -1,11 +1,12 @@
 /** Formats records as the console consumer's DefaultMessageFormatter does. */
+
+import { javaNumberText, shortestFloat } from '../../../base/text/java-number.ts';
 import { CliError } from '../../../base/user-error.ts';
 import type { FetchedRecord } from '../../../client/consumer/fetched-batch.ts';
 import { TimestampType } from '../../../protocol/records/record-batch.ts';
 import type { RecordPrinter } from '../../records/record-printer.ts';
 import { type ByteText, toByteText } from '../../records/record-text.ts';
 import { isTrue } from '../client-properties.ts';
-import { javaNumberText, shortestFloat } from '../java-number.ts';
 
 const SERIALIZATION = 'org.apache.kafka.common.serialization.';
 

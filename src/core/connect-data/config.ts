@@ -1,0 +1,278 @@
+/**
+ * Typed definitions of plug-in settings, with the parsing rules, messages and metadata of Java's `ConfigDef`.
+ *
+ * @example
+ * const config = defineConfig({
+ *   topic: setting.string({ doc: 'The topic to write to.' }),               // string, required
+ *   'batch.size': setting.int({ default: 2000, check: atLeast(1) }),        // number
+ *   file: setting.string({ default: null }),                                // string | null
+ *   mode: setting.choice(['insert', 'upsert'], { default: 'insert' }),      // 'insert' | 'upsert'
+ *   'buffer.bytes': tuning(setting.int({ default: 1024 })),                 // accepted, has no effect
+ *   'ssl.keystore': unsupported(setting.string({ default: null })),         // any other value is an error
+ * });
+ * type Config = ConfigOf<typeof config>;
+ */
+import { javaNumberText } from '../../base/text/java-number.ts';
+import { ConnectConfigError } from './errors.ts';
+
+/** A config as the user wrote it. */
+export type RawConfig = Readonly<Record<string, string | null>>;
+
+export type SettingType =
+  | 'BOOLEAN'
+  | 'STRING'
+  | 'INT'
+  | 'SHORT'
+  | 'LONG'
+  | 'DOUBLE'
+  | 'LIST'
+  | 'CLASS'
+  | 'PASSWORD';
+export type SettingValue = boolean | string | number | readonly string[] | null;
+
+/** Returns why a value is invalid, or undefined. `ifNull` is the reason to report for a missing or unparsable value. */
+export type Check<T> = ((value: T) => string | undefined) & { readonly ifNull?: string };
+
+/** What the REST API reports about a setting. */
+export type SettingMetadata = {
+  readonly doc?: string;
+  /** Default: MEDIUM. */
+  readonly importance?: 'HIGH' | 'MEDIUM' | 'LOW';
+  readonly group?: string;
+  readonly orderInGroup?: number;
+  readonly width?: 'NONE' | 'SHORT' | 'MEDIUM' | 'LONG';
+  readonly displayName?: string;
+  readonly dependents?: readonly string[];
+  readonly recommended?: readonly string[];
+};
+
+export type Setting<T = SettingValue> = SettingMetadata & {
+  readonly type: SettingType;
+  /** Undefined if the setting is required. */
+  readonly default: T | undefined;
+  readonly check?: Check<never>;
+  /** The canonical spellings of a case-insensitive choice. */
+  readonly spellings?: readonly string[];
+  /** Absent for an implemented setting: see `tuning` and `unsupported`. */
+  readonly support?: 'tuning' | 'unsupported';
+};
+
+type Options<T> = SettingMetadata & { readonly check?: Check<T> };
+type Builder<T> = {
+  (options: Options<T> & { readonly default: null }): Setting<T | null>;
+  (options?: Options<T> & { readonly default?: T }): Setting<T>;
+};
+
+function builder<T>(type: SettingType): Builder<T> {
+  return ((options = {}) => ({ default: undefined, ...options, type })) as Builder<T>;
+}
+
+type ChoiceOptions = SettingMetadata & { readonly ignoreCase?: boolean };
+
+function choice<const T extends string>(
+  values: readonly T[],
+  options: ChoiceOptions & { readonly default: null },
+): Setting<T | null>;
+function choice<const T extends string>(
+  values: readonly T[],
+  options?: ChoiceOptions & { readonly default?: NoInfer<T> },
+): Setting<T>;
+function choice(
+  values: readonly string[],
+  { ignoreCase = false, ...options }: ChoiceOptions & { readonly default?: string | null } = {},
+): Setting<string | null> {
+  const reason = `String must be one of${ignoreCase ? ' (case insensitive)' : ''}: ${values.join(', ')}`;
+  const check = Object.assign((value: string) => (values.includes(value) ? undefined : reason), {
+    ifNull: reason,
+  });
+  return {
+    default: undefined,
+    ...options,
+    type: 'STRING',
+    check,
+    spellings: ignoreCase ? values : [],
+  };
+}
+
+/** Builds settings. A setting without `default` is required; `default: null` makes it nullable. */
+export const setting: {
+  readonly boolean: Builder<boolean>;
+  readonly string: Builder<string>;
+  /** A string that validation responses hide. */
+  readonly password: Builder<string>;
+  /** The name of a Java class. */
+  readonly className: Builder<string>;
+  readonly short: Builder<number>;
+  readonly int: Builder<number>;
+  /** Values beyond 2^53 are rounded. */
+  readonly long: Builder<number>;
+  readonly double: Builder<number>;
+  /** Comma-separated strings. */
+  readonly list: Builder<readonly string[]>;
+  /** One of the given strings. With `ignoreCase`, the parsed value has the spelling given here. */
+  readonly choice: typeof choice;
+} = {
+  boolean: builder('BOOLEAN'),
+  string: builder('STRING'),
+  password: builder('PASSWORD'),
+  className: builder('CLASS'),
+  short: builder('SHORT'),
+  int: builder('INT'),
+  long: builder('LONG'),
+  double: builder('DOUBLE'),
+  list: builder('LIST'),
+  choice,
+};
+
+/** Marks a setting that only tunes the Java implementation. It is parsed and accepted, and has no effect. */
+export function tuning<T>(base: Setting<T>): Setting<T> {
+  return { ...base, support: 'tuning' };
+}
+
+/** Marks a setting that changes the data and is not implemented. Any value but its default fails validation. */
+export function unsupported<T extends SettingValue>(base: Setting<T>, advice?: string): Setting<T> {
+  const fallback = formatSetting(base.type, base.default ?? null) ?? '';
+  const check = (value: SettingValue): string | undefined => {
+    if (formatSetting(base.type === 'PASSWORD' ? 'STRING' : base.type, value) === fallback)
+      return undefined;
+    const remedy =
+      advice ?? (fallback === '' ? 'Remove it.' : `Remove it, or set it to ${fallback}.`);
+    return `Odradek does not implement this setting. ${remedy}`;
+  };
+  return { ...base, support: 'unsupported', check };
+}
+
+/** Checks that a number is in a range. Both ends are included. */
+export function between(min: number, max: number): Check<number> {
+  const check = (value: number): string | undefined => {
+    if (value < min) return `Value must be at least ${min}`;
+    return value > max ? `Value must be no more than ${max}` : undefined;
+  };
+  return Object.assign(check, { ifNull: 'Value must be non-null' });
+}
+
+export function atLeast(min: number): Check<number> {
+  return between(min, Infinity);
+}
+
+export function nonEmpty(value: string | readonly string[]): string | undefined {
+  if (value.length > 0) return undefined;
+  return typeof value === 'string' ? 'String must be non-empty' : 'Empty list';
+}
+
+/** A validation error of one setting. */
+export type Problem = { readonly key: string; readonly message: string };
+
+export type ConfigDefinition<Config = unknown> = {
+  /** The settings by name, in the order in which the REST API lists them. */
+  readonly settings: Readonly<Record<string, Setting>>;
+  /** Parses a config and ignores undefined keys. Throws `ConnectConfigError` for the first invalid setting. */
+  parse(raw: RawConfig): Config;
+};
+
+/** The parsed values by name. `originals` is the unparsed config, for settings with a free prefix. */
+export type ParsedConfig<Settings> = {
+  readonly [Name in keyof Settings]: Settings[Name] extends Setting<infer T> ? T : never;
+} & { readonly originals: RawConfig };
+
+export type ConfigOf<Definition> =
+  Definition extends ConfigDefinition<infer Config> ? Config : never;
+
+/** Defines a plug-in's settings. The type of the parsed config is inferred from them. */
+export function defineConfig<Settings extends Readonly<Record<string, Setting>>>(
+  settings: Settings,
+): ConfigDefinition<ParsedConfig<Settings>> {
+  return {
+    settings,
+    parse(raw) {
+      const config: Record<string, unknown> = { originals: raw };
+      for (const [name, definition] of Object.entries(settings)) {
+        const { value, errors } = validateSetting(name, definition, raw);
+        if (errors[0] !== undefined) throw new ConnectConfigError(errors[0], name);
+        config[name] = value;
+      }
+      return config as ParsedConfig<Settings>;
+    },
+  };
+}
+
+/** Parses one setting and collects its errors, as `ConfigDef.validate` does. An unparsable value is returned as null. */
+export function validateSetting(
+  name: string,
+  definition: Setting,
+  raw: RawConfig,
+): { readonly value: SettingValue; readonly errors: readonly string[] } {
+  const errors: string[] = [];
+  const text = Object.hasOwn(raw, name) ? raw[name] : undefined;
+  let value = definition.default ?? null;
+  if (typeof text === 'string') {
+    const parsed = parseSetting(definition, text.trim());
+    value = parsed ?? null;
+    if (parsed === undefined) errors.push(invalidValue(name, text, parseFailure(definition.type)));
+  } else if (definition.default === undefined) {
+    errors.push(`Missing required configuration "${name}" which has no default value.`);
+  }
+  const check = definition.check as Check<SettingValue> | undefined;
+  const reason =
+    value !== null ? check?.(value) : definition.default === null ? undefined : check?.ifNull;
+  if (reason !== undefined) {
+    const shown = Array.isArray(value)
+      ? `[${value.join(', ')}]`
+      : formatSetting(definition.type, value);
+    errors.push(invalidValue(name, shown, reason));
+  }
+  return { value, errors };
+}
+
+/** Returns Java's message for an invalid setting. */
+export function invalidValue(name: string, value: string | null, reason: string): string {
+  return `Invalid value ${value} for configuration ${name}: ${reason}`;
+}
+
+/** Formats a parsed value or a default as the REST API shows it. */
+export function formatSetting(type: SettingType, value: SettingValue): string | null {
+  if (value === null) return null;
+  if (type === 'PASSWORD') return '[hidden]';
+  if (typeof value !== 'number') return String(value);
+  if (type === 'DOUBLE') return javaNumberText(value);
+  // Long.MAX_VALUE is rounded up to 2^63 as a number.
+  return String(value === 2 ** 63 ? 2n ** 63n - 1n : BigInt(value));
+}
+
+/** Returns the settings that start with `prefix`, without the prefix. */
+export function withPrefix(raw: RawConfig, prefix: string): RawConfig {
+  const entries = Object.entries(raw).filter(
+    ([name]) => name.startsWith(prefix) && name !== prefix,
+  );
+  return Object.fromEntries(entries.map(([name, value]) => [name.slice(prefix.length), value]));
+}
+
+const INTEGER_BITS = { SHORT: 16, INT: 32, LONG: 64 } as const;
+
+function parseSetting({ type, spellings }: Setting, text: string): SettingValue | undefined {
+  switch (type) {
+    case 'BOOLEAN':
+      return /^(true|false)$/i.test(text) ? text.toLowerCase() === 'true' : undefined;
+    case 'SHORT':
+    case 'INT':
+    case 'LONG':
+      if (!/^[+-]?\d{1,30}$/.test(text)) return undefined;
+      return BigInt.asIntN(INTEGER_BITS[type], BigInt(text)) === BigInt(text)
+        ? Number(text)
+        : undefined;
+    case 'DOUBLE':
+      return /^[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d+)?$/i.test(text) ? Number(text) : undefined;
+    case 'LIST':
+      return text === '' ? [] : text.split(',').map((item) => item.trim());
+    case 'STRING':
+    case 'CLASS':
+    case 'PASSWORD':
+      return spellings?.find((spelling) => spelling.toLowerCase() === text.toLowerCase()) ?? text;
+  }
+}
+
+function parseFailure(type: SettingType): string {
+  return type === 'BOOLEAN'
+    ? 'Expected value to be either true or false'
+    : `Not a number of type ${type}`;
+}
