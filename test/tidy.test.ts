@@ -50,7 +50,10 @@ const layers: Record<string, readonly string[]> = {
     ...['core/schema-registry', 'core/why', 'broker', 'platform', 'client', 'http'],
   ],
   streams: ['base', 'protocol', 'core/streams', 'core/schema', 'client', 'platform', 'http'],
-  connect: ['base', 'protocol', 'core/connect', 'core/connect-data', 'platform', 'client', 'http'],
+  connect: [
+    ...['base', 'protocol', 'core/connect', 'core/connect-data', 'platform', 'client', 'http'],
+    'connectors',
+  ],
   connectors: ['base', 'core/connect-data', 'core/schema', 'platform', 'client'],
   start: [
     ...['base', 'protocol', 'core/config', 'core/authentication', 'broker', 'platform', 'client'],
