@@ -1,0 +1,19 @@
+import { fileURLToPath } from 'node:url';
+import { defineConfig, type ViteUserConfig } from 'vitest/config';
+
+/** The config of `npm run test:connect`, which tests connectors against real servers. */
+const config: ViteUserConfig = defineConfig({
+  test: {
+    root: fileURLToPath(new URL('../..', import.meta.url)),
+    include: ['test/connect/suite/*.suite.ts'],
+    // The timeouts only catch hangs. A hook may have to install a server first.
+    testTimeout: 300_000,
+    hookTimeout: 900_000,
+    expect: { poll: { timeout: 120_000 } },
+    // Two suites must not install the same server at the same time.
+    fileParallelism: false,
+    experimental: { fsModuleCache: true },
+  },
+});
+
+export default config;

@@ -1,0 +1,77 @@
+import { spawnSync } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import mysql from 'mysql2/promise';
+import type { DatabaseServer } from './database-server.ts';
+import { findProgram, installFromCondaForge, isRoot } from './install.ts';
+import { freePort, ServerProcess } from './server-process.ts';
+
+/** Starts MySQL, with the default database `test`. */
+export async function startMysql(): Promise<DatabaseServer> {
+  const mysqld = findMysql() ?? join(installFromCondaForge('mysql-server'), 'bin', 'mysqld');
+  const server = new ServerProcess('mysql');
+  const login = { port: await freePort(), user: 'root', password: 'test-password' };
+  const inDirectory = (name: string): string => join(server.directory, name);
+  const common = [
+    ...['--no-defaults', `--datadir=${inDirectory('data')}`, ...(isRoot ? ['--user=root'] : [])],
+    ...['--skip-log-bin', '--performance-schema=OFF', '--innodb-doublewrite=OFF'],
+  ];
+  writeFileSync(
+    inDirectory('init.sql'),
+    `alter user root@localhost identified by '${login.password}';\ncreate database test;\n`,
+  );
+  server.run(mysqld, [
+    ...common,
+    '--initialize-insecure',
+    `--init-file=${inDirectory('init.sql')}`,
+  ]);
+  const sql: DatabaseServer['sql'] = async (text, database = 'test') => {
+    const connection = await mysql.createConnection({
+      ...login,
+      host: '127.0.0.1',
+      database,
+      multipleStatements: true,
+      ssl: { rejectUnauthorized: false },
+      typeCast: (field) => field.string('utf8'),
+    });
+    try {
+      // The leading statement makes the result a list with an entry for each statement.
+      const [results] = await connection.query(`do 0; ${text}`);
+      const last = (results as unknown[]).at(-1);
+      return Array.isArray(last) ? last : [];
+    } finally {
+      await connection.end();
+    }
+  };
+  const start = (): Promise<void> =>
+    server.start({
+      command: mysqld,
+      args: [
+        ...common,
+        ...[
+          '--bind-address=127.0.0.1',
+          `--port=${login.port}`,
+          `--socket=${inDirectory('socket')}`,
+        ],
+        ...['--mysqlx=OFF', '--default-time-zone=+00:00', '--innodb-flush-log-at-trx-commit=2'],
+      ],
+      probe: () => sql('select 1'),
+    });
+  await start();
+  return {
+    ...login,
+    jdbcUrl: (database = 'test') => `jdbc:mysql://127.0.0.1:${login.port}/${database}`,
+    sql,
+    start,
+    stop: () => server.stop(),
+    close: () => server.close(),
+  };
+}
+
+/** Returns the `mysqld` on the PATH, unless it is MariaDB's, which is initialized differently. */
+function findMysql(): string | undefined {
+  const path = findProgram('mysqld');
+  if (path === undefined) return undefined;
+  const version = spawnSync(path, ['--version'], { encoding: 'utf8' }).stdout ?? '';
+  return /Ver (8|9|\d\d)\./.test(version) && !version.includes('MariaDB') ? path : undefined;
+}

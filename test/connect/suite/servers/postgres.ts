@@ -1,0 +1,74 @@
+import { existsSync, readdirSync, realpathSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import pg from 'pg';
+import type { DatabaseServer } from './database-server.ts';
+import { findProgram, installFromCondaForge, installFromDebian } from './install.ts';
+import { freePort, ServerProcess } from './server-process.ts';
+
+const DEBIAN_VERSIONS = '/usr/lib/postgresql';
+
+/** Starts PostgreSQL with logical replication and SCRAM authentication. Its default database is `postgres`. */
+export async function startPostgres(): Promise<DatabaseServer> {
+  const bin = findPostgres() ?? installPostgres();
+  const server = new ServerProcess('postgres', { unprivileged: true });
+  const login = { port: await freePort(), user: 'postgres', password: 'test-password' };
+  writeFileSync(join(server.directory, 'password'), login.password);
+  server.run(join(bin, 'initdb'), [
+    ...['-D', 'data', '-U', login.user, '--pwfile=password', '-A', 'scram-sha-256'],
+    ...['-E', 'UTF8', '--locale=C', '--no-sync'],
+  ]);
+  const sql: DatabaseServer['sql'] = async (text, database = 'postgres') => {
+    const types = { getTypeParser: () => String };
+    const client = new pg.Client({ ...login, host: '127.0.0.1', database, ssl: false, types });
+    await client.connect();
+    try {
+      return [await client.query(text)].flat().at(-1)!.rows;
+    } finally {
+      await client.end();
+    }
+  };
+  const settings = [
+    ...[`port=${login.port}`, 'listen_addresses=127.0.0.1', 'unix_socket_directories='],
+    ...['wal_level=logical', 'max_replication_slots=64', 'max_wal_senders=32'],
+    ...['fsync=off', 'timezone=UTC'],
+  ];
+  const start = (): Promise<void> =>
+    server.start({
+      command: join(bin, 'postgres'),
+      args: ['-D', 'data', ...settings.flatMap((it) => ['-c', it])],
+      probe: () => sql('select 1'),
+      // An immediate shutdown, which also ends the server's child processes.
+      stopSignal: 'SIGQUIT',
+    });
+  await start();
+  return {
+    ...login,
+    jdbcUrl: (database = 'postgres') => `jdbc:postgresql://127.0.0.1:${login.port}/${database}`,
+    sql,
+    start,
+    stop: () => server.stop(),
+    close: () => server.close(),
+  };
+}
+
+/** Returns the directory of an installed server's programs. Debian does not put them on the PATH. */
+function findPostgres(): string | undefined {
+  const onPath = findProgram('initdb');
+  const versions = existsSync(DEBIAN_VERSIONS) ? readdirSync(DEBIAN_VERSIONS) : [];
+  return [
+    ...(onPath === undefined ? [] : [dirname(realpathSync(onPath))]),
+    ...versions.map((version) => join(DEBIAN_VERSIONS, version, 'bin')),
+  ].find((bin) => existsSync(join(bin, 'postgres')));
+}
+
+function installPostgres(): string {
+  // conda-forge comes first, because Debian's package also creates and starts a system-wide server.
+  if (findProgram('micromamba') !== undefined) {
+    return join(installFromCondaForge('postgresql'), 'bin');
+  }
+  const bin = installFromDebian('postgresql') ? findPostgres() : undefined;
+  if (bin !== undefined) return bin;
+  throw new Error(
+    'cannot install PostgreSQL: put initdb and postgres (version 14 or newer), or micromamba, on the PATH',
+  );
+}

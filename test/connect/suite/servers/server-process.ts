@@ -1,0 +1,107 @@
+/** Runs a server for a suite: in a temporary directory, on free ports of 127.0.0.1, and no longer than this process. */
+import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { chownSync, mkdtempSync, rmSync } from 'node:fs';
+import { type AddressInfo, createServer } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { findProgram, isRoot } from './install.ts';
+
+const START_TIMEOUT_MS = 240_000;
+const OUTPUT_KEPT = 8000;
+/** The user `nobody`, for servers that refuse to run as root. */
+const NOBODY = 65_534;
+
+export async function freePort(): Promise<number> {
+  const server = createServer().listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const { port } = server.address() as AddressInfo;
+  await once(server.close(), 'close');
+  return port;
+}
+
+type Launch = {
+  readonly command: string;
+  readonly args: readonly string[];
+  readonly env?: Readonly<Record<string, string>>;
+  /** Resolves if the server accepts requests. It is called again while it rejects. */
+  readonly probe: () => Promise<unknown>;
+  /** Default: SIGKILL. */
+  readonly stopSignal?: NodeJS.Signals;
+};
+
+/** A server's directory and process. `stop` keeps the directory, so that `start` can simulate the end of an outage. */
+export class ServerProcess {
+  readonly directory: string;
+  private readonly user: { uid?: number; gid?: number };
+  private running: { child: ChildProcess; kill(): void } | null = null;
+
+  /** With `unprivileged`, root runs the server's programs as `nobody`, who then owns the directory. */
+  constructor(name: string, { unprivileged = false }: { unprivileged?: boolean } = {}) {
+    this.directory = mkdtempSync(join(tmpdir(), `odradek-${name}-`));
+    this.user = unprivileged && isRoot ? { uid: NOBODY, gid: NOBODY } : {};
+    if (this.user.uid !== undefined) chownSync(this.directory, NOBODY, NOBODY);
+  }
+
+  /** Runs a set-up command, such as `initdb`, to its end as the server's user. */
+  run(command: string, args: readonly string[]): void {
+    const options = { ...this.user, cwd: this.directory, encoding: 'utf8' } as const;
+    const { error, status, stderr } = spawnSync(command, args, options);
+    if (error !== undefined) throw error;
+    if (status !== 0) throw new Error(`${command} failed: ${stderr.trim()}`);
+  }
+
+  /** Starts the server and resolves when it is ready. If it exits first, the error contains its last output. */
+  async start({ command, args, env, probe, stopSignal = 'SIGKILL' }: Launch): Promise<void> {
+    // setpriv makes Linux stop the server even if this process is killed.
+    const guard = findProgram('setpriv') ? ['setpriv', '--pdeathsig', stopSignal] : [];
+    const [program, ...words] = [...guard, command, ...args];
+    const child = spawn(program!, words, {
+      ...this.user,
+      cwd: this.directory,
+      env: { ...process.env, ...env },
+      stdio: ['ignore', 'pipe', 'pipe'],
+    });
+    let output = '';
+    const keep = (text: unknown): void => {
+      output = `${output}${text}`.slice(-OUTPUT_KEPT);
+    };
+    child.on('error', keep);
+    for (const stream of [child.stdout, child.stderr]) stream.on('data', keep);
+    const kill = (): void => void child.kill(stopSignal);
+    process.once('exit', kill);
+    this.running = { child, kill };
+
+    for (const deadline = Date.now() + START_TIMEOUT_MS; ; await delay(50)) {
+      try {
+        await probe();
+        return;
+      } catch (cause) {
+        if (isAlive(child) && Date.now() < deadline) continue;
+        await this.close();
+        throw new Error(`${command} did not start:\n${output}`, { cause });
+      }
+    }
+  }
+
+  async stop(): Promise<void> {
+    if (this.running === null) return;
+    const { child, kill } = this.running;
+    this.running = null;
+    process.off('exit', kill);
+    if (!isAlive(child)) return;
+    kill();
+    await once(child, 'exit');
+  }
+
+  /** Stops the server and deletes its directory. */
+  async close(): Promise<void> {
+    await this.stop();
+    rmSync(this.directory, { recursive: true, force: true, maxRetries: 5 });
+  }
+}
+
+function isAlive(child: ChildProcess): boolean {
+  return child.exitCode === null && child.signalCode === null;
+}
