@@ -1,4 +1,6 @@
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import type { InternalCodec } from '../../src/core/streams/codec.ts';
+import { RegistryClient } from '../../src/http/registry-client.ts';
 import { bytes, json, schemaRegistry, streams, text, topic } from '../../src/streams/index.ts';
 import { startTestBroker } from '../../src/testing/index.ts';
 
@@ -78,4 +80,18 @@ it('loads a schema that was registered after the start, and treats an unknown on
     { value: Buffer.from('000000006402', 'hex') },
   ]);
   expect(test.skipped[0]?.message).toMatch(/schema 100 cannot be used/);
+});
+
+it('decodes records of more than 10,000 valid schema ids', async () => {
+  const { registry } = await startRegistry();
+  const codec = (await registry.codec('a', avro(id))) as InternalCodec;
+  const load = vi.spyOn(RegistryClient.prototype, 'load');
+  onTestFinished(() => load.mockRestore());
+  load.mockResolvedValue({ stored: avro(id), references: [] } as never);
+  const record = Buffer.from(codec.encode({ id: 7 }));
+  for (let schemaId = 2; schemaId <= 10_002; schemaId++) {
+    record.writeInt32BE(schemaId, 1);
+    await codec.prepare!(record);
+  }
+  expect(codec.decode(record)).toEqual({ id: 7 });
 });

@@ -24,8 +24,8 @@ type Schema = { readonly type: string; readonly data: DataCodec; readonly avro: 
 
 const ID_BYTES = 5;
 /**
- * The maximum number of cached schema ids. It bounds memory when a topic has arbitrary bytes that look like many
- * different ids.
+ * The maximum number of cached ids that have no usable schema. It bounds memory and registry requests when a topic has
+ * arbitrary bytes that look like many different ids. Valid schemas do not count: the registry bounds their number.
  */
 const INVALID_IDS_MAX = 10_000;
 
@@ -80,6 +80,7 @@ class Schemas {
   private readonly own: Schema;
   /** The loaded schemas by id. For an id without a usable schema, the value is the error message. */
   private readonly schemaById: Map<number, Schema | string>;
+  private invalidCount = 0;
 
   constructor(client: RegistryClient, ownId: number, own: Schema) {
     this.client = client;
@@ -118,12 +119,13 @@ class Schemas {
         (error instanceof RegistryResponseError && error.status === 404);
       if (!isInvalid) throw error;
       this.schemaById.set(id, error.message);
+      this.invalidCount++;
     }
   }
 
-  /** Returns true if an id needs no lookup: it is cached, it is too large to be a schema id, or the cache is full. */
+  /** Returns true if an id needs no lookup: it is cached, it is too large to be a schema id, or too many ids were invalid. */
   private isKnown(id: number): boolean {
-    return this.schemaById.has(id) || id >= 2 ** 31 || this.schemaById.size >= INVALID_IDS_MAX;
+    return this.schemaById.has(id) || id >= 2 ** 31 || this.invalidCount >= INVALID_IDS_MAX;
   }
 
   private decode(bytes: Buffer): unknown {
