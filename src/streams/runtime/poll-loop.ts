@@ -37,9 +37,6 @@ export abstract class PollLoop {
   constructor(client: Client, events: LoopEvents) {
     this.consumer = new Consumer(client, {
       isCommittedOnly: true,
-      // Disable fetch sessions: incremental responses omit unchanged partitions, so a restarted task would never learn
-      // that an input has no more records, and would wait for it.
-      usesFetchSessions: false,
       maxWaitMs: FETCH_WAIT_MS,
       maxBytes: FETCH_BYTES_MAX,
     });
