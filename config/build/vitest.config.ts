@@ -29,7 +29,7 @@ export const ALONE: readonly string[] = [
   ...LONG,
   'test/{cli,client,http,manual,platform,rest,start,testing}/**/*.test.ts',
   'test/schema-registry/http/*.test.ts',
-  'test/streams/{runtime,registry,examples,lmdb-engine}.test.{js,ts}',
+  'test/streams/{runtime,registry,examples,lmdb-engine,simulation,streams-group}.test.{js,ts}',
   'test/broker/requests/hostile-requests.test.ts',
   'test/protocol/{compression,wire-budget,wire-dense-frames}.test.ts',
 ];

@@ -5,76 +5,26 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { Prng } from '../../src/base/prng.ts';
 import {
-  type Application,
   int64,
   json,
   RecordError,
-  type RunningApplication,
-  type StartOptions,
   streams,
   text,
   topic,
   tumbling,
 } from '../../src/streams/index.ts';
-import { startTestBroker, type TestBroker } from '../../src/testing/index.ts';
-
-const input = topic('input', { key: text, value: text });
-const output = topic('output', { key: text, value: text });
-const WAIT = { timeout: 120_000, interval: 20 };
-
-async function startKafka(
-  topics: Record<string, { partitions?: number }> = {},
-): Promise<TestBroker> {
-  const kafka = await startTestBroker({
-    timeoutMs: WAIT.timeout,
-    topics: { input: { partitions: 4 }, output: { partitions: 2 }, ...topics },
-  });
-  onTestFinished(() => kafka.stop());
-  return kafka;
-}
-
-async function start(
-  app: Application,
-  kafka: TestBroker,
-  options: Partial<StartOptions> = {},
-): Promise<RunningApplication> {
-  const logger = { info: () => {}, warn: () => {} };
-  const running = await app.start({
-    bootstrapServers: kafka.bootstrapServers,
-    commitInterval: 20,
-    logger,
-    ...options,
-  });
-  onTestFinished(() => running.close());
-  return running;
-}
-
-function wordCount(name = 'words') {
-  const app = streams('app');
-  const words = app
-    .stream(input)
-    .flatMapValues((line) => line.split(' '))
-    .groupBy((word) => word, { key: text })
-    .count({ name });
-  words.toStream().mapValues(String).to(output);
-  return { app, words };
-}
-
-const lines = (...values: string[]) => values.map((value, at) => ({ key: `k${at}`, value }));
-const metric = (running: RunningApplication, name: string): number =>
-  Number(new RegExp(`^odradek_streams_${name}\\S* (.*)$`, 'm').exec(running.metrics())?.[1]);
-const tasksOf = (running: RunningApplication, role: string): string[] =>
-  running
-    .status()
-    .tasks.filter((task) => task.role === role && task.state === 'running')
-    .map((task) => task.id);
-
-async function latest(kafka: TestBroker): Promise<Record<string, unknown>> {
-  const records = await kafka.records('output', { decode: String });
-  return Object.fromEntries(
-    records.sort((a, b) => a.offset - b.offset).map(({ key, value }) => [key, value]),
-  );
-}
+import {
+  input,
+  latest,
+  lines,
+  metric,
+  output,
+  start,
+  startKafka,
+  tasksOf,
+  WAIT,
+  wordCount,
+} from './instances.ts';
 
 describe.each([false, true])('with exactlyOnce: %s', (exactlyOnce) => {
   it('counts, and continues from its changelogs and offsets after a restart', async () => {
@@ -317,8 +267,8 @@ it('refuses to start with topics or options that do not fit', async () => {
   const missing = streams('missing');
   missing.stream(topic('absent', { value: text }));
   await expect(start(missing, kafka)).rejects.toThrow(/input topic "absent" does not exist/);
-  await expect(start(missing, kafka, { groupProtocol: 'streams' } as never)).rejects.toThrow(
-    /no option "groupProtocol"/,
+  await expect(start(missing, kafka, { numThreads: 2 } as never)).rejects.toThrow(
+    /no option "numThreads"/,
   );
 
   await (await start(wordCount().app, kafka)).close();

@@ -1,4 +1,4 @@
-/** What members of classic groups and of KIP-848 groups have in common: owned partitions and their offsets. */
+/** What members of classic, consumer and streams groups have in common: owned partitions and their offsets. */
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { Client } from '../client.ts';
 import { askToCommit, type Membership } from '../commit-offsets.ts';

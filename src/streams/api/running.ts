@@ -17,6 +17,12 @@ export type Logger = { info(message: string): void; warn(message: string): void 
 
 /** The options of `app.start()`. */
 export type StartOptions = ConnectionOptions & {
+  /**
+   * `group.protocol`. With `'streams'` (KIP-1071), the broker assigns the tasks, without warm-up, and the options
+   * `standbyReplicas`, `sessionTimeout` and `instanceId` are rejected. Default: `'classic'`, which works on every
+   * cluster.
+   */
+  readonly groupProtocol?: 'classic' | 'streams';
   /** Commits outputs, state and offsets in one transaction. Default: false, which is at-least-once. */
   readonly exactlyOnce?: boolean;
   /** The time between commits. Default: 100 ms with `exactlyOnce`, otherwise 1 s. */

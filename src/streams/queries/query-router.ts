@@ -130,16 +130,17 @@ export class QueryRouter {
   }
 
   private async gather(request: QueryRequest, deadlineMs: number): Promise<Row[]> {
-    const { assignment, tasks: hosted } = this.instance;
+    const { membership, tasks: hosted } = this.instance;
     const isLocal = (id: string): boolean =>
       id === GLOBAL_TASK_ID || hosted.hostedById.get(id)?.role === 'active';
     const remote = request.tasks.filter((id) => !isLocal(id));
-    const owners = assignment?.owners ?? [];
-    const unassigned = remote.find(
-      (id) => assignment?.active.includes(id) || !owners.some((it) => it.tasks.includes(id)),
-    );
-    if (unassigned !== undefined)
-      throw new PartitionUnavailableError(`task ${unassigned} is moving`);
+    const { owners } = membership;
+    const unassigned = remote.find((id) => !owners.some((it) => it.tasks.includes(id)));
+    if (unassigned !== undefined) {
+      throw new PartitionUnavailableError(
+        `task ${unassigned} is moving, or runs on an instance without the option "queries"`,
+      );
+    }
     const local = answerLocally(this.instance, {
       ...request,
       tasks: request.tasks.filter(isLocal),

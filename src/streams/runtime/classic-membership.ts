@@ -7,53 +7,37 @@ import type { Client } from '../../client/client.ts';
 import type { GroupAssignment, MemberSubscription } from '../../client/group/assignor.ts';
 import { GroupMember } from '../../client/group/group-member.ts';
 import { KafkaError } from '../../client/kafka-error.ts';
-import { type TopicPartition, topicPartitionKey } from '../../client/partition-offsets.ts';
+import { topicPartitionKey } from '../../client/partition-offsets.ts';
 import {
   assignTasks,
   type InstanceAssignment,
 } from '../../core/streams/assignment/task-assignor.ts';
 import { StreamsError } from '../../core/streams/errors.ts';
-import type { Layout, TaskSpec } from '../../core/streams/plan/partition-counts.ts';
+import type { Layout } from '../../core/streams/plan/partition-counts.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
+import {
+  type Endpoint,
+  inputPartitions,
+  type LocalTasks,
+  type Membership,
+  type MembershipEvents,
+  type Owner,
+} from './membership.ts';
 import type { Settings } from './settings.ts';
-
-export type Endpoint = { readonly host: string; readonly port: number };
-
-/**
- * The tasks for which an instance has local state: up-to-date standby copies (`caughtUp`), and state of any age
- * (`stored`).
- */
-export type LocalTasks = {
-  readonly caughtUp: readonly string[];
-  readonly stored: readonly string[];
-};
 
 /** The user data of a subscription, as JSON. */
 type Report = LocalTasks & { readonly fingerprint: string; readonly endpoint: Endpoint | null };
 
 /** The user data of an assignment, as JSON. */
-export type Assignment = InstanceAssignment & {
+type Assignment = InstanceAssignment & {
   readonly fingerprint: string;
-  /** The active tasks of every instance. */
-  readonly owners: readonly {
-    readonly endpoint: Endpoint | null;
-    readonly tasks: readonly string[];
-  }[];
+  readonly owners: readonly Owner[];
 };
 
-export type MembershipEvents = {
-  readonly localTasks: () => LocalTasks;
-  /** Called when the group has removed this instance, so that other instances may already have run its tasks. */
-  readonly onLost: () => void;
-};
-
-export function inputPartitions({ inputTopics, partition }: TaskSpec): TopicPartition[] {
-  return inputTopics.map((topic) => ({ topic, partition }));
-}
-
-export class Membership {
+export class ClassicMembership implements Membership {
   readonly member: GroupMember;
   endpoint: Endpoint | null = null;
+  owners: readonly Owner[] = [];
   private readonly groupId: string;
   private readonly layout: Layout;
   private readonly settings: Settings;
@@ -103,31 +87,38 @@ export class Membership {
           onAssigned: (_partitions, userData) => {
             this.userData = userData;
           },
-          onRevoked: (_partitions, isLost) => (isLost ? events.onLost() : undefined),
+          onRevoked: (_partitions, isLost) => {
+            if (!isLost) return;
+            this.owners = [];
+            events.onLost();
+          },
         },
       },
     );
   }
 
-  async join(): Promise<Assignment> {
+  async join(): Promise<InstanceAssignment> {
     try {
       await this.member.join();
     } catch (cause) {
       if (!(cause instanceof KafkaError) || cause.code !== ErrorCode.INCONSISTENT_GROUP_PROTOCOL)
         throw cause;
       throw new StreamsError(
-        `group "${this.groupId}" has members of another kind, such as Java instances or plain consumers: stop them first`,
+        `group "${this.groupId}" has members of another kind, such as Java instances, plain consumers or ` +
+          'instances with another "groupProtocol": stop them first',
         { cause },
       );
     }
     const assignment = parse<Assignment>(this.userData);
-    if (assignment?.fingerprint === this.fingerprint) return assignment;
+    const isCompatible = assignment?.fingerprint === this.fingerprint;
+    this.owners = isCompatible ? assignment.owners : [];
+    if (isCompatible) return assignment;
     this.settings.logger.warn(
       "the group's leader runs another topology: this instance is idle until that one stops",
     );
     // A restarted static member can inherit an assignment for the old topology. Rejoin to report the new one.
     if (assignment?.active.length) this.member.requestRejoin();
-    return { active: [], standby: [], warmup: [], owners: [], fingerprint: this.fingerprint };
+    return { active: [], standby: [], warmup: [] };
   }
 
   private assign(members: readonly MemberSubscription[]): GroupAssignment {

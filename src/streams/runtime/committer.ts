@@ -1,5 +1,4 @@
 /** Produces the tasks' records and commits their offsets, with or without transactions. */
-import { randomUUID } from 'node:crypto';
 import type { Client } from '../../client/client.ts';
 import type { NewOffset } from '../../client/commit-offsets.ts';
 import type { Member } from '../../client/group/member.ts';
@@ -11,6 +10,7 @@ import {
   ProducerFencedError,
 } from '../../client/producer/producer-types.ts';
 import { withRetries } from '../../client/retries.ts';
+import { newUuid } from '../../platform/new-uuid.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { partitionOf } from './partitioning.ts';
 import type { Settings } from './settings.ts';
@@ -51,7 +51,7 @@ export function isRecoverable(error: unknown): boolean {
  * aborts an open transaction at once.
  */
 export function transactionalIdOf(applicationId: string, { instanceId }: Settings): string {
-  return `${applicationId}-${instanceId ?? randomUUID()}`;
+  return `${applicationId}-${instanceId ?? newUuid()}`;
 }
 
 const LINGER_MS = 20;

@@ -14,11 +14,13 @@ import type { Topology } from '../../core/streams/plan/topology.ts';
 import type { Engine } from '../../core/streams/stores/engine.ts';
 import { nowMs, wallMs } from '../../platform/real-time.ts';
 import { ChangelogReader } from './changelog-reader.ts';
+import { ClassicMembership } from './classic-membership.ts';
 import { Committer, isRecoverable, transactionalIdOf } from './committer.ts';
 import { InputReader } from './input-reader.ts';
-import { type Assignment, Membership } from './membership.ts';
+import type { Membership } from './membership.ts';
 import type { Settings } from './settings.ts';
 import { Signal, SLICE_MS, yieldToEventLoop } from './signal.ts';
+import { StreamsMembership } from './streams-membership.ts';
 import { type RunningTask, TaskSet } from './task-set.ts';
 import { TopicMonitor } from './topic-monitor.ts';
 import { Warnings } from './warnings.ts';
@@ -58,7 +60,6 @@ export class Instance {
     ...{ processed: 0, produced: 0, commits: 0, commitMs: 0, rebalances: 0, recoveries: 0 },
     droppedByReason: new Map(),
   };
-  assignment: Assignment | null = null;
   phase: 'rebalancing' | 'processing' | 'recovering' | 'closed' | 'failed' = 'rebalancing';
   lastError: string | null = null;
   private readonly settings: Settings;
@@ -115,10 +116,14 @@ export class Instance {
       changelogs,
       events,
     });
-    this.membership = new Membership(this.clients.group, groupId, layout, settings, {
+    const groupEvents = {
       localTasks: () => this.tasks.localTasks(),
       onLost: () => this.tasks.rollBack(true),
-    });
+    };
+    this.membership =
+      settings.groupProtocol === 'streams'
+        ? new StreamsMembership(this.clients.group, topology, layout, settings, groupEvents)
+        : new ClassicMembership(this.clients.group, groupId, layout, settings, groupEvents);
     const ids = { groupId, transactionalId: transactionalIdOf(groupId, settings) };
     this.newCommitter = () => new Committer(client, ids, settings, layout.partitionCounts);
   }
@@ -259,7 +264,6 @@ export class Instance {
     this.phase = 'rebalancing';
     await this.commit(true);
     const assignment = await this.unlessInterrupted(this.membership.join());
-    this.assignment = assignment;
     this.tasks.reassign(assignment);
     this.counters.rebalances++;
     this.dueMs.opening = 0;

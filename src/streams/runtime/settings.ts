@@ -16,6 +16,7 @@ export type QuerySettings = {
 
 export type Settings = {
   readonly client: ClientOptions;
+  readonly groupProtocol: 'classic' | 'streams';
   readonly isExactlyOnce: boolean;
   readonly commitIntervalMs: number;
   readonly hasCache: boolean;
@@ -40,8 +41,15 @@ const START_OPTIONS: readonly string[] = [
   ...CONNECTION_OPTIONS,
   ...['exactlyOnce', 'commitInterval', 'cache', 'bufferBytes', 'stateDir', 'standbyReplicas'],
   ...['replicationFactor', 'compression', 'maxTaskIdle', 'sessionTimeout', 'transactionTimeout'],
-  ...['instanceId', 'ignoreUnusedChangelogs', 'queries', 'logger'],
+  ...['instanceId', 'ignoreUnusedChangelogs', 'queries', 'logger', 'groupProtocol'],
 ];
+
+/** The options that have no effect in a streams group, each with what to do instead. */
+const CLASSIC_OPTIONS: Readonly<Record<string, string>> = {
+  standbyReplicas: 'set the group config streams.num.standby.replicas instead',
+  sessionTimeout: 'set the group config streams.session.timeout.ms instead',
+  instanceId: 'streams groups have no static membership',
+};
 
 const COMPRESSION_TYPES = {
   none: CompressionType.NONE,
@@ -93,6 +101,7 @@ export function readSettings(topology: Topology, given: unknown): Settings {
   const compressions = Object.keys(COMPRESSION_TYPES) as (keyof typeof COMPRESSION_TYPES)[];
   return {
     client: clientOptions(options, topology.applicationId),
+    groupProtocol: readGroupProtocol(options),
     isExactlyOnce,
     commitIntervalMs,
     hasCache: options.flag('cache') ?? true,
@@ -110,6 +119,15 @@ export function readSettings(topology: Topology, given: unknown): Settings {
     queries: options.read('queries', querySettings),
     logger: options.read('logger', requireLogger) ?? defaultLogger(topology.applicationId),
   };
+}
+
+function readGroupProtocol(options: Options): Settings['groupProtocol'] {
+  const protocol = options.oneOf('groupProtocol', ['classic', 'streams']) ?? 'classic';
+  for (const [name, advice] of Object.entries(CLASSIC_OPTIONS)) {
+    if (protocol === 'classic' || options.raw(name) === undefined) continue;
+    throw new TopologyError(`the option "${name}" needs the classic group protocol: ${advice}`);
+  }
+  return protocol;
 }
 
 function querySettings(what: string, value: unknown): QuerySettings {

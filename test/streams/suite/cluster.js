@@ -97,6 +97,12 @@ function propertiesOf({ id, port, controllerPort }, nodes, directory) {
     'transaction.state.log.min.isr': Math.min(2, replicas),
     'transaction.abort.timed.out.transaction.cleanup.interval.ms': 1000,
     'group.initial.rebalance.delay.ms': 0,
+    'group.streams.initial.rebalance.delay.ms': 0,
+    'group.streams.num.standby.replicas': 1,
+    'group.streams.min.session.timeout.ms': 6000,
+    'group.streams.session.timeout.ms': 6000,
+    'group.streams.min.heartbeat.interval.ms': 500,
+    'group.streams.heartbeat.interval.ms': 500,
   })
     .map(([name, value]) => `${name}=${value}\n`)
     .join('');

@@ -32,7 +32,8 @@ class Run {
   seenCount = 0;
   duplicates = [];
 
-  constructor(cluster, directory, count, seed) {
+  constructor(cluster, directory, { count, seed, protocol }) {
+    this.protocol = protocol;
     this.cluster = cluster;
     this.directory = directory;
     this.prng = new Prng(seed);
@@ -49,6 +50,7 @@ class Run {
     const args = [
       join(import.meta.dirname, 'sales-instance.js'),
       this.cluster.bootstrapServers,
+      this.protocol,
       ...stateDir,
     ];
     return new Program(`instance ${at}`, [process.execPath, args], {}, () => false);
@@ -87,7 +89,7 @@ class Run {
 }
 
 /** Each fault begins while a share of the records is being processed, and lasts until that share is done. */
-export async function checkExactlyOnce(cluster, directory, { count, faults, seed, log }) {
+export async function checkExactlyOnce(cluster, directory, { count, faults, protocol, seed, log }) {
   const { client } = cluster;
   await createTopics(client, ['sales', 'regions', 'seen', 'revenue'], PARTITIONS);
   await produce(
@@ -95,7 +97,7 @@ export async function checkExactlyOnce(cluster, directory, { count, faults, seed
     'regions',
     range(0, USERS, (user) => [`user-${user}`, regionOf(user), START_MS - 1]),
   );
-  const run = new Run(cluster, directory, count, seed);
+  const run = new Run(cluster, directory, { count, seed, protocol });
   const send = (from, to) =>
     produce(
       client,

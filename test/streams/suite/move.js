@@ -1,4 +1,5 @@
-// A windowed count runs in Java, then in TypeScript, then in Java again. Each adds to the same windows.
+// A windowed count runs in Java, then in TypeScript with each group protocol, then in Java again. Each adds to the same
+// windows.
 import { deepStrictEqual } from 'node:assert';
 import { join } from 'node:path';
 import { streams, text, topic, tumbling } from 'odradek/streams';
@@ -8,9 +9,15 @@ import { createTopics, follow, kafkaScript, produce, TIMEOUT_MS } from './cluste
 
 const PARTITIONS = 2;
 const CLICKS_PER_ROUND = 3000;
+const ROUNDS = [
+  ['Java', 'classic'],
+  ['TypeScript', 'classic'],
+  ['TypeScript', 'streams'],
+  ['Java', 'classic'],
+];
 const START_MS = Date.now() - (Date.now() % 60_000) - 600_000;
 
-function startTypeScript(bootstrapServers) {
+function startTypeScript(bootstrapServers, groupProtocol) {
   const app = streams('moving', { names: 'java', defaultCodecs: { key: text, value: text } });
   app
     .stream(topic('clicks', { key: text, value: text }))
@@ -20,7 +27,7 @@ function startTypeScript(bootstrapServers) {
     .toStream()
     .map((count, window) => [`${window.key}@${window.start}`, String(count)])
     .to(topic('counts', { key: text, value: text }));
-  return app.start({ bootstrapServers, exactlyOnce: true });
+  return app.start({ bootstrapServers, groupProtocol, exactlyOnce: true });
 }
 
 function startJava(bootstrapServers, stateDir) {
@@ -47,7 +54,7 @@ export async function checkMove({ client, bootstrapServers }, directory, { log }
     actual.set(String(key), Number(value)),
   );
   try {
-    for (const language of ['Java', 'TypeScript', 'Java']) {
+    for (const [language, groupProtocol] of ROUNDS) {
       const clicks = Array.from({ length: CLICKS_PER_ROUND }, (_, at) => [
         `${at}`,
         `user-${at % 11}`,
@@ -61,7 +68,7 @@ export async function checkMove({ client, bootstrapServers }, directory, { log }
       const running =
         language === 'Java'
           ? startJava(bootstrapServers, join(directory, 'java'))
-          : await startTypeScript(bootstrapServers);
+          : await startTypeScript(bootstrapServers, groupProtocol);
       try {
         await until(`the counts of ${language}`, TIMEOUT_MS, () => {
           running.program?.assertAlive();
@@ -72,7 +79,7 @@ export async function checkMove({ client, bootstrapServers }, directory, { log }
       }
       await output.drain();
       deepStrictEqual(actual, expected);
-      log(`${language} has counted`);
+      log(`${language} has counted in a ${groupProtocol} group`);
     }
   } finally {
     await output.stop();

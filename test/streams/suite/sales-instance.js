@@ -1,7 +1,8 @@
-// node sales-instance.js BOOTSTRAP [STATE_DIR]: an exactly-once instance with a repartition, a join and a window.
+// node sales-instance.js BOOTSTRAP GROUP_PROTOCOL [STATE_DIR]: an exactly-once instance with a repartition, a join and
+// a window.
 import { json, streams, text, timeWindowed, topic, tumbling } from 'odradek/streams';
 
-const [bootstrapServers, stateDir] = process.argv.slice(2);
+const [bootstrapServers, groupProtocol, stateDir] = process.argv.slice(2);
 
 const app = streams('sales');
 const regions = app.table(topic('regions', { key: text, value: text }));
@@ -23,7 +24,9 @@ sales
   .to(topic('revenue', { key: timeWindowed(text, '10s'), value: json() }));
 
 const running = await app.start({
-  ...{ bootstrapServers, stateDir, exactlyOnce: true, standbyReplicas: 1, sessionTimeout: '6s' },
+  ...{ bootstrapServers, stateDir, groupProtocol, exactlyOnce: true },
+  // A streams group takes these two settings from the brokers' configuration.
+  ...(groupProtocol === 'classic' ? { standbyReplicas: 1, sessionTimeout: '6s' } : {}),
   logger: { info: console.log, warn: console.log },
 });
 process.once('SIGTERM', () => running.close());

@@ -8,7 +8,6 @@ import { topicNameError } from '../../../core/controller/topics/topic-names.ts';
 import type { StreamsHeartbeatReply } from '../../../core/group/streams/streams-command.ts';
 import { streamsHeartbeatError } from '../../../core/group/streams/streams-heartbeat.ts';
 import { namedTopics } from '../../../core/group/streams/streams-validation.ts';
-import { StreamsStatus } from '../../../core/group/streams/topology.ts';
 import { AclOperation } from '../../../protocol/acl.ts';
 import { ApiKey } from '../../../protocol/api-keys.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
@@ -17,6 +16,7 @@ import type {
   StreamsGroupHeartbeatRequest,
   StreamsGroupHeartbeatResponseStatus,
 } from '../../../protocol/generated/streams-group-heartbeat.ts';
+import { StreamsStatus } from '../../../protocol/streams-status.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
 import { NO_TICKET } from '../../node/answers.ts';
 import type { FollowUpOf } from '../../node/own-tickets.ts';

@@ -2,6 +2,7 @@
  * Resolves a streams group's topology against the cluster's topics, determines when the group epoch is bumped, and
  * computes the target assignment (GroupMetadataManager.streamsGroupHeartbeat, TargetAssignmentBuilder).
  */
+import { StreamsStatus } from '../../../protocol/streams-status.ts';
 import { hashOfTopics, isTooSoon } from '../consumer/consumer-epochs.ts';
 import { consumerTimersOf } from '../consumer/consumer-timers.ts';
 import type { Decision, ResolvedTopology } from '../group-state.ts';
@@ -24,7 +25,6 @@ import {
   type ConfiguredTopology,
   configureTopology,
   requiredTopics,
-  StreamsStatus,
   type Topology,
   type TopologyStatus,
 } from './topology.ts';

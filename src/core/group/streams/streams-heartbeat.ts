@@ -2,8 +2,10 @@
  * Handles StreamsGroupHeartbeat (KIP-1071; GroupMetadataManager.streamsGroupHeartbeat). With this one request a Kafka
  * Streams client joins, reports its topology, receives its tasks, and leaves.
  */
+
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { StreamsGroupHeartbeatResponse } from '../../../protocol/generated/streams-group-heartbeat.ts';
+import { StreamsStatus } from '../../../protocol/streams-status.ts';
 import { JOIN_GROUP_EPOCH, LEAVE_GROUP_EPOCH } from '../consumer/consumer-hard.ts';
 import { isRefusal, type Refusal, refusal } from '../consumer/consumer-membership.ts';
 import { dropClassicGroup } from '../consumer/consumer-migration.ts';
@@ -46,12 +48,7 @@ import {
 import { encodeStreamsValue, wireTasks } from './streams-record-codec.ts';
 import { streamsSoftOf } from './streams-soft.ts';
 import { findInvalidHeartbeat, findInvalidTask } from './streams-validation.ts';
-import {
-  type ConfiguredTopology,
-  StreamsStatus,
-  type Topology,
-  type TopologyStatus,
-} from './topology.ts';
+import type { ConfiguredTopology, Topology, TopologyStatus } from './topology.ts';
 
 /** A shortened heartbeat interval for a member that is about to receive tasks. */
 const SOON_MS = 250;

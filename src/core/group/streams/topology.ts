@@ -3,11 +3,13 @@
  * and its resolution against the cluster's topics: the number of tasks and the internal topics to create (KIP-1071,
  * StreamsTopology and ConfiguredTopology).
  */
+
 import type { CreateTopicsRequestCreatableTopic } from '../../../protocol/generated/create-topics.ts';
 import type {
   StreamsGroupTopologyValue,
   StreamsGroupTopologyValueSubtopology,
 } from '../../../protocol/generated/streams-group-records.ts';
+import { StreamsStatus } from '../../../protocol/streams-status.ts';
 import { inHashOrder } from './java-order.ts';
 import {
   countInternalPartitions,
@@ -22,16 +24,6 @@ export type Subtopology = Readonly<StreamsGroupTopologyValueSubtopology>;
 
 /** Returns a topic's partition count, or `undefined` if the topic does not exist. */
 export type FindPartitionCount = (topic: string) => number | undefined;
-
-/** The status codes that a successful heartbeat response can carry (Kafka's StreamsGroupHeartbeatResponse.Status). */
-export const StreamsStatus = {
-  STALE_TOPOLOGY: 0,
-  MISSING_SOURCE_TOPICS: 1,
-  INCORRECTLY_PARTITIONED_TOPICS: 2,
-  MISSING_INTERNAL_TOPICS: 3,
-  SHUTDOWN_APPLICATION: 4,
-  ASSIGNMENT_DELAYED: 5,
-} as const;
 
 export type TopologyStatus = { readonly statusCode: number; readonly statusDetail: string };
 

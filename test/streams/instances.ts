@@ -1,0 +1,72 @@
+/** Starts a broker and instances of a word count in the test's process. */
+import { onTestFinished } from 'vitest';
+import {
+  type Application,
+  type KTable,
+  type RunningApplication,
+  type StartOptions,
+  streams,
+  type Topic,
+  text,
+  topic,
+} from '../../src/streams/index.ts';
+import { startTestBroker, type TestBroker } from '../../src/testing/index.ts';
+
+export const input: Topic<string, string> = topic('input', { key: text, value: text });
+export const output: Topic<string, string> = topic('output', { key: text, value: text });
+export const WAIT = { timeout: 120_000, interval: 20 };
+
+export async function startKafka(
+  topics: Record<string, { partitions?: number }> = {},
+): Promise<TestBroker> {
+  const kafka = await startTestBroker({
+    timeoutMs: WAIT.timeout,
+    topics: { input: { partitions: 4 }, output: { partitions: 2 }, ...topics },
+  });
+  onTestFinished(() => kafka.stop());
+  return kafka;
+}
+
+export async function start(
+  app: Application,
+  kafka: TestBroker,
+  options: Partial<StartOptions> = {},
+): Promise<RunningApplication> {
+  const logger = { info: () => {}, warn: () => {} };
+  const running = await app.start({
+    bootstrapServers: kafka.bootstrapServers,
+    commitInterval: 20,
+    logger,
+    ...options,
+  });
+  onTestFinished(() => running.close());
+  return running;
+}
+
+export function wordCount(name = 'words'): { app: Application; words: KTable<string, number> } {
+  const app = streams('app');
+  const words = app
+    .stream(input)
+    .flatMapValues((line) => line.split(' '))
+    .groupBy((word) => word, { key: text })
+    .count({ name });
+  words.toStream().mapValues(String).to(output);
+  return { app, words };
+}
+
+export const lines = (...values: string[]): { key: string; value: string }[] =>
+  values.map((value, at) => ({ key: `k${at}`, value }));
+export const metric = (running: RunningApplication, name: string): number =>
+  Number(new RegExp(`^odradek_streams_${name}\\S* (.*)$`, 'm').exec(running.metrics())?.[1]);
+export const tasksOf = (running: RunningApplication, role: string): string[] =>
+  running
+    .status()
+    .tasks.filter((task) => task.role === role && task.state === 'running')
+    .map((task) => task.id);
+
+export async function latest(kafka: TestBroker): Promise<Record<string, unknown>> {
+  const records = await kafka.records('output', { decode: String });
+  return Object.fromEntries(
+    records.sort((a, b) => a.offset - b.offset).map(({ key, value }) => [key, value]),
+  );
+}
