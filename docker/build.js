@@ -63,7 +63,7 @@ function install(packed, architecture) {
   const bundle = inPackage('dist/bundle');
   for (const name of readdirSync(bundle)) {
     // The worker threads of the services load ES modules, although the command itself is CommonJS.
-    const isUnused = /\.map$|^(?!service-).*\.js$/.test(name);
+    const isUnused = /^(?!service-).*\.js$/.test(name);
     if (isUnused) rmSync(join(bundle, name));
   }
 }

@@ -61,7 +61,7 @@ const own = await build({
   ...common,
   input: entries,
   plugins: [findLazyPackages, takeBuiltins],
-  output: { ...output, ...modules, sourcemap: true },
+  output: { ...output, ...modules },
 });
 // The CommonJS build. The CLI needs it because V8's code cache works only for scripts (bin/compiled.cjs). Jest needs it
 // because its `require`, unlike Node's, cannot load the ES modules above. The Jest entry points exist only in this

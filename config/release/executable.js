@@ -1,0 +1,109 @@
+// Builds the stand-alone command: a Node single executable application for Linux and Windows, and an archive for macOS.
+// Injecting into Node for macOS would break its code signature, and Node does not support injection on Intel Macs.
+import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { below, indexOf, root, run, textEntry, version } from './files.js';
+import { nodeBuild } from './node-build.js';
+import { hostPlatform } from './platforms.js';
+
+/** @import { Entry } from './files.js' */
+/** @import { Runtime } from './runtime.js' */
+
+/** The marker in Node's executable that postject flips to announce an injected application. */
+const SEA_FUSE = 'NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2';
+
+/**
+ * Resolves to the name of the file that it has written to `out`.
+ * @param {Runtime} runtime
+ * @param {string} out
+ * @param {string} work
+ */
+export function buildExecutable(runtime, out, work) {
+  const build = runtime.platform.os === 'darwin' ? buildArchive : buildSingleFile;
+  const name = `odradek-${version}-${runtime.platform.name}`;
+  return build(runtime, name, out, mkdtempSync(join(work, 'executable-')));
+}
+
+/**
+ * @param {Runtime} runtime
+ * @param {string} name
+ * @param {string} out
+ * @param {string} work
+ */
+async function buildSingleFile({ platform, node, app, licenses }, name, out, work) {
+  const assets = [indexOf([...app, licenses]), ...app, licenses];
+  writeTree(work, assets);
+  // Relative paths keep the directories of the build machine out of the executable.
+  const config = {
+    main: 'config/release/launcher.cjs',
+    output: join(work, 'blob'),
+    disableExperimentalSEAWarning: true,
+    assets: Object.fromEntries(assets.map(({ path }) => [path, join(work, path)])),
+  };
+  writeFileSync(join(work, 'sea.json'), JSON.stringify(config));
+  // The blob is portable between platforms, but not between Node versions.
+  const hostNode = await nodeBuild(hostPlatform());
+  await run(hostNode.path, ['--experimental-sea-config', join(work, 'sea.json')], root);
+  const isWindows = platform.os === 'win32';
+  const file = isWindows ? `${name}.exe` : name;
+  const content = isWindows ? withoutSignature(node.content) : node.content;
+  writeFileSync(join(out, file), content, { mode: 0o755 });
+  const postject = join(root, 'node_modules/postject/dist/cli.js');
+  const args = [join(out, file), 'NODE_SEA_BLOB', config.output, '--sentinel-fuse', SEA_FUSE];
+  await run(process.execPath, [postject, ...args], root);
+  return file;
+}
+
+/**
+ * Removes the Authenticode signature from a 64-bit Windows executable. Injection invalidates the signature, and Windows
+ * treats an invalid one as tampering.
+ * @param {Buffer} executable
+ */
+function withoutSignature(executable) {
+  const optionalHeader = executable.readUInt32LE(0x3c) + 24;
+  // The certificate table is the fifth data directory: a file offset and a size. The table itself ends the file.
+  const directory = optionalHeader + 112 + 4 * 8;
+  const unsigned = Buffer.from(
+    executable.subarray(0, executable.readUInt32LE(directory) || undefined),
+  );
+  return unsigned.fill(0, directory, directory + 8);
+}
+
+/**
+ * @param {Runtime} runtime
+ * @param {string} name
+ * @param {string} out
+ * @param {string} work
+ */
+async function buildArchive({ node, app, licenses }, name, out, work) {
+  const command = textEntry('bin/odradek', [
+    '#!/bin/sh',
+    '# Follows symbolic links to this script. `readlink -f` requires macOS 12.3.',
+    'script=$0',
+    'while [ -L "$script" ]; do',
+    '  target=$(readlink "$script")',
+    '  case $target in /*) script=$target ;; *) script=$(dirname "$script")/$target ;; esac',
+    'done',
+    'libexec=$(dirname "$script")/../libexec',
+    'exec "$libexec/node" "$libexec/app/bin/odradek.js" "$@"',
+  ]);
+  const entries = [
+    { ...command, isExecutable: true },
+    licenses,
+    ...below('libexec', [node, ...app]),
+  ];
+  writeTree(join(work, name), entries);
+  await run('tar', ['czf', join(out, `${name}.tar.gz`), name], work);
+  return `${name}.tar.gz`;
+}
+
+/**
+ * @param {string} directory
+ * @param {readonly Entry[]} entries
+ */
+function writeTree(directory, entries) {
+  for (const { path, content, isExecutable } of entries) {
+    mkdirSync(dirname(join(directory, path)), { recursive: true });
+    writeFileSync(join(directory, path), content, { mode: isExecutable ? 0o755 : 0o644 });
+  }
+}

@@ -1,0 +1,79 @@
+// Assembles what every Node-free form of Odradek contains: Node, the npm package with the native addons of one
+// platform, and the licences of both.
+import { copyFileSync, existsSync, mkdtempSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { below, readTree, root, run, version } from './files.js';
+import { nodeBuild } from './node-build.js';
+import { hostPlatform, NODE_VERSION, nodeFileName } from './platforms.js';
+
+/** @import { Entry } from './files.js' */
+/** @import { Platform } from './platforms.js' */
+/** @typedef {{ platform: Platform, node: Entry, app: Entry[], licenses: Entry }} Runtime */
+
+/** Files that the command never loads: type declarations, documents, and zstd as WebAssembly, which Node 22 has built in. */
+const UNUSED = /\.d\.[cm]?ts$|\.md$|^package-lock\.json$|^node_modules\/(@bokuweb\/|\.)/;
+
+/**
+ * @param {Platform} platform
+ * @param {string} packedFile The npm package.
+ * @param {string} work A directory for temporary files.
+ * @returns {Promise<Runtime>}
+ */
+export async function buildRuntime(platform, packedFile, work) {
+  const directory = mkdtempSync(join(work, 'app-'));
+  // The package of the Windows build lacks Node's licence, which is the same for all platforms.
+  const hostNode = await nodeBuild(hostPlatform());
+  const [node] = await Promise.all([nodeBuild(platform), install(platform, packedFile, directory)]);
+  const app = readTree(directory).filter(({ path }) => !UNUSED.test(path));
+  const texts = [
+    `Odradek ${version} (Apache-2.0)\n\n${readFileSync(join(root, 'LICENSE'), 'utf8')}`,
+    `Node.js ${NODE_VERSION} (MIT)\n\n${readFileSync(join(hostNode.directory, 'LICENSE'), 'utf8')}`,
+    ...app
+      .filter(({ path }) => /^node_modules\/(@[^/]+\/)?[^/]+\/package\.json$/.test(path))
+      .map(({ path }) => licenseOf(join(directory, path, '..'))),
+    readFileSync(join(directory, 'dist/bundle/LICENSES.txt'), 'utf8'),
+  ];
+  return {
+    platform,
+    node: { path: nodeFileName(platform), content: node.content, isExecutable: true },
+    app: below('app', app),
+    licenses: { path: 'LICENSES.txt', content: Buffer.from(texts.join(`\n${'-'.repeat(80)}\n\n`)) },
+  };
+}
+
+/**
+ * Unpacks the package, and installs its dependencies for the platform with the versions and checksums of the lock file.
+ * @param {Platform} platform
+ * @param {string} packedFile
+ * @param {string} directory
+ */
+async function install({ name, os, cpu }, packedFile, directory) {
+  await run('tar', ['xzf', packedFile, '--strip-components=1'], directory);
+  const lockFile = join(directory, 'package-lock.json');
+  copyFileSync(join(root, 'package-lock.json'), lockFile);
+  const machine = [`--os=${os}`, `--cpu=${cpu}`, ...(os === 'linux' ? ['--libc=glibc'] : [])];
+  const quiet = ['--ignore-scripts', '--prefer-offline', '--no-audit', '--no-fund'];
+  await run('npm', ['ci', '--omit=dev', '--omit=peer', ...machine, ...quiet], directory);
+  // npm skips an optional package that it cannot download, which would produce a release without a codec.
+  const { packages } = JSON.parse(readFileSync(lockFile, 'utf8'));
+  for (const [path, locked] of Object.entries(packages)) {
+    const isNeeded = !locked.dev && !locked.devOptional && !locked.peer && !path.endsWith('-musl');
+    const isForPlatform = locked.os?.includes(os) && locked.cpu?.includes(cpu);
+    if (isNeeded && isForPlatform && !existsSync(join(directory, path))) {
+      throw new Error(`npm did not install ${path} for ${name}`);
+    }
+  }
+}
+
+/**
+ * Returns a package's name and licence. The package of a prebuilt addon has no licence file: its parent package has it.
+ * @param {string} directory
+ */
+function licenseOf(directory) {
+  const { name, version, license } = JSON.parse(
+    readFileSync(join(directory, 'package.json'), 'utf8'),
+  );
+  const file = readdirSync(directory).find((it) => /^licen[cs]e/i.test(it));
+  const text = file === undefined ? '' : `\n${readFileSync(join(directory, file), 'utf8')}`;
+  return `${name} ${version} (${license})\n${text}`;
+}

@@ -1,0 +1,69 @@
+// Builds the Python wheel of one platform: src/sdk/python, with Node and the npm package as plain files. A wheel is a
+// zip file with four metadata files, so a Python build backend would only add a toolchain to the release.
+import { join } from 'node:path';
+import { below, readTree, root, sha256, textEntry, version, writeZip } from './files.js';
+
+/** @import { Runtime } from './runtime.js' */
+
+/**
+ * Resolves to the name of the file that it has written to `out`.
+ * @param {Runtime} runtime
+ * @param {string} out
+ */
+export async function buildWheel({ platform, node, app, licenses }, out) {
+  const name = `odradek-${pythonVersion()}`;
+  const tag = `py3-none-${platform.wheelTag}`;
+  const sources = readTree(join(root, 'src/sdk/python/odradek')).filter(({ path }) =>
+    /\.py$|^py\.typed$/.test(path),
+  );
+  const entries = [
+    ...below('odradek', [...sources, ...below('_runtime', [node, ...app])]),
+    ...below(`${name}.dist-info`, [...metadata(tag), ...below('licenses', [licenses])]),
+  ];
+  const recordPath = `${name}.dist-info/RECORD`;
+  const record = textEntry(recordPath, [
+    ...entries.map(({ path, content }) => {
+      return `${path},sha256=${sha256(content, 'base64url')},${content.length}`;
+    }),
+    `${recordPath},,`,
+  ]);
+  const file = `${name}-${tag}.whl`;
+  await writeZip(join(out, file), [...entries, record]);
+  return file;
+}
+
+/** Returns the version in the form of PEP 440: `1.0.0-rc.1` becomes `1.0.0rc1`. */
+function pythonVersion() {
+  const found = /^([\d.]+)(?:-(?:(a)lpha|(b)eta|(rc))\.(\d+))?$/.exec(version);
+  if (found !== null) return found.slice(1).join('');
+  throw new Error(`version ${version} has no Python form: use -alpha.N, -beta.N or -rc.N`);
+}
+
+/** @param {string} tag */
+function metadata(tag) {
+  return [
+    textEntry('METADATA', [
+      'Metadata-Version: 2.4',
+      'Name: odradek',
+      `Version: ${pythonVersion()}`,
+      'Summary: An Apache-Kafka-compatible broker for tests, with a pytest plug-in',
+      'License-File: LICENSES.txt',
+      'Classifier: Framework :: Pytest',
+      'Classifier: Typing :: Typed',
+      'Requires-Python: >=3.10',
+    ]),
+    textEntry('WHEEL', [
+      'Wheel-Version: 1.0',
+      'Generator: odradek',
+      'Root-Is-Purelib: false',
+      `Tag: ${tag}`,
+    ]),
+    textEntry('entry_points.txt', [
+      '[console_scripts]',
+      'odradek = odradek.__main__:main',
+      '',
+      '[pytest11]',
+      'odradek = odradek.pytest_plugin',
+    ]),
+  ];
+}
