@@ -118,3 +118,9 @@ export function defaultWorkerSettings(client: ClientOptions): WorkerSettings {
 function storageTopic(name: string, partitions: number): StorageTopic {
   return { name, partitions, replicationFactor: undefined, configs: NONE };
 }
+
+/** Returns the properties that start with `prefix`, without the prefix. */
+export function propertiesWithPrefix(properties: Properties, prefix: string): Map<string, string> {
+  const found = [...properties].filter(([name]) => name.startsWith(prefix));
+  return new Map(found.map(([name, value]) => [name.slice(prefix.length), value]));
+}
