@@ -3,17 +3,28 @@
 /** Formats a number as Java's `Double.toString` does: 3.0, 1.0E7, 1.5E-4. */
 export function javaNumberText(value: number): string {
   if (!Number.isFinite(value)) return String(value);
+  if (Object.is(value, -0)) return '-0.0';
+  // Java prints at least two digits, which matters only for the smallest number.
+  if (Math.abs(value) === Number.MIN_VALUE) return value < 0 ? '-4.9E-324' : '4.9E-324';
   const isPlain = value === 0 || (Math.abs(value) >= 1e-3 && Math.abs(value) < 1e7);
   const [digits = '', exponent] = (isPlain ? String(value) : value.toExponential()).split('e');
   const withPoint = digits.includes('.') ? digits : `${digits}.0`;
   return exponent === undefined ? withPoint : `${withPoint}E${exponent.replace('+', '')}`;
 }
 
-/** Returns the number with the fewest digits that rounds to the same 32-bit float. */
+/** Returns the number with the fewest digits, but at least two, that rounds to the same 32-bit float. */
 export function shortestFloat(value: number): number {
-  for (let digits = 1; digits < 9; digits++) {
-    const short = Number(value.toPrecision(digits));
+  if (value === 0 || !Number.isFinite(value)) return value;
+  for (let digits = 2; digits <= 9; digits++) {
+    const short = roundHalfEven(value, digits);
     if (Math.fround(short) === value) return short;
   }
   return value;
+}
+
+/** Rounds to significant digits. `toPrecision` alone would round a tie away from zero. */
+function roundHalfEven(value: number, digits: number): number {
+  const longer = value.toExponential(digits);
+  const isTieAfterEven = Number(longer) === value && /[02468]5e/.test(longer);
+  return Number(isTieAfterEven ? longer.replace('5e', 'e') : value.toPrecision(digits));
 }

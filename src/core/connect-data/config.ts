@@ -14,6 +14,7 @@
  */
 import { javaNumberText } from '../../base/text/java-number.ts';
 import { ConnectConfigError } from './errors.ts';
+import { javaTrim } from './text/java-trim.ts';
 
 /** A config as the user wrote it. */
 export type RawConfig = Readonly<Record<string, string | null>>;
@@ -206,7 +207,7 @@ export function validateSetting(
   const text = Object.hasOwn(raw, name) ? raw[name] : undefined;
   let value = definition.default ?? null;
   if (typeof text === 'string') {
-    const parsed = parseSetting(definition, text.trim());
+    const parsed = parseSetting(definition, javaTrim(text));
     value = parsed ?? null;
     if (parsed === undefined) errors.push(invalidValue(name, text, parseFailure(definition.type)));
   } else if (definition.default === undefined) {
@@ -263,7 +264,7 @@ function parseSetting({ type, spellings }: Setting, text: string): SettingValue 
     case 'DOUBLE':
       return /^[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d+)?$/i.test(text) ? Number(text) : undefined;
     case 'LIST':
-      return text === '' ? [] : text.split(',').map((item) => item.trim());
+      return text === '' ? [] : text.split(',').map(javaTrim);
     case 'STRING':
     case 'CLASS':
     case 'PASSWORD':

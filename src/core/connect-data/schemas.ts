@@ -11,6 +11,7 @@ import {
   type StructSchema,
   typeNameOf,
   type Value,
+  validateValue,
 } from './data.ts';
 import { Decimal } from './decimal.ts';
 import { DataError } from './errors.ts';
@@ -78,12 +79,65 @@ export function scaleOf(schema: Schema): number {
   return Number(text);
 }
 
-/** Returns the `Date` of an epoch time. Throws `DataError` if the time is outside the range of `Date`. */
-export function dateOf(epochMs: number | bigint): Date {
-  if (!(Math.abs(Number(epochMs)) <= DATE_MS_MAX)) {
-    throw new DataError(`The timestamp ${epochMs} is more than 100,000,000 days from 1970`);
+/** A timestamp that fits an int64 but not a JavaScript `Date`. Only `getTime` and `epochMsOf` work on it. */
+class DistantDate extends Date {
+  readonly epochMs: bigint;
+
+  constructor(epochMs: bigint) {
+    super(Number.NaN);
+    this.epochMs = epochMs;
   }
-  return new Date(Number(epochMs));
+
+  override getTime(): number {
+    return Number(this.epochMs);
+  }
+}
+
+/** Returns the `Date` of an epoch time. Any int64 survives the round trip through `epochMsOf`. */
+export function dateOf(epochMs: number | bigint): Date {
+  const rounded = Number(epochMs);
+  return Math.abs(rounded) <= DATE_MS_MAX ? new Date(rounded) : new DistantDate(BigInt(epochMs));
+}
+
+/** Returns the exact epoch time of a `Date`. Throws `DataError` for an invalid date. */
+export function epochMsOf(date: Date): bigint {
+  if (date instanceof DistantDate) return date.epochMs;
+  if (Number.isNaN(date.getTime())) throw new DataError('Invalid Date');
+  return BigInt(date.getTime());
+}
+
+/** Splits a `Date` into days since 1970 and milliseconds since midnight UTC. */
+export function splitDate(date: Date): { readonly days: number; readonly msOfDay: number } {
+  const epochMs = epochMsOf(date);
+  const msOfDay = (Number(epochMs % BigInt(DAY_MS)) + DAY_MS) % DAY_MS;
+  return { days: Number((epochMs - BigInt(msOfDay)) / BigInt(DAY_MS)), msOfDay };
+}
+
+/** The schema of the items, keys or values of a parsed header that have no common type. Java has null there. */
+export const MIXED_SCHEMA: Schema = { type: 'string', optional: true };
+
+/** Returns the schema of the items of an array or the values of a map, or null if there is none. */
+export function itemSchemaOf(schema: Schema | null): Schema | null {
+  const hasItems = schema?.type === 'array' || schema?.type === 'map';
+  return hasItems && schema.values !== MIXED_SCHEMA ? schema.values : null;
+}
+
+/** Returns the schema of the keys of a map, or null if there is none. */
+export function keySchemaOf(schema: Schema | null): Schema | null {
+  return schema?.type === 'map' && schema.keys !== MIXED_SCHEMA ? schema.keys : null;
+}
+
+/** Returns a function that computes its result once for each schema object. */
+export function cachedBySchema<S extends Schema, T>(compute: (schema: S) => T): (schema: S) => T {
+  const results = new WeakMap<S, T>();
+  return (schema) => {
+    let result = results.get(schema);
+    if (result === undefined) {
+      result = compute(schema);
+      results.set(schema, result);
+    }
+    return result;
+  };
 }
 
 /** Converts a value of a logical type to bytes, days or milliseconds. Other values and null are returned unchanged. */
@@ -98,21 +152,21 @@ export function toPhysical(schema: Schema, value: Value): Value {
           `Schema has scale ${scaleOf(schema)}, value has scale ${value.scale}.`,
       );
     case LogicalName.date: {
-      const ms = epochMsOf(schema, value);
-      if (ms % DAY_MS === 0) return ms / DAY_MS;
+      const { days, msOfDay } = splitDate(requireDate(schema, value));
+      if (msOfDay === 0) return days | 0;
       throw new DataError(
         'Kafka Connect Date type should not have any time fields set to non-zero values.',
       );
     }
     case LogicalName.time: {
-      const ms = epochMsOf(schema, value);
+      const ms = requireDate(schema, value).getTime();
       if (ms >= 0 && ms <= DAY_MS) return ms;
       throw new DataError(
         'Kafka Connect Time type should not have any date fields set to non-zero values.',
       );
     }
     case LogicalName.timestamp:
-      return BigInt(epochMsOf(schema, value));
+      return epochMsOf(requireDate(schema, value));
     default:
       return value;
   }
@@ -126,7 +180,7 @@ export function fromPhysical(schema: Schema, value: Value): Value {
       if (!(value instanceof Uint8Array)) throw invalidLogical(schema, value);
       return Decimal.fromBytes(value, scaleOf(schema));
     case LogicalName.date:
-      return dateOf(integerOf(schema, value) * DAY_MS);
+      return dateOf(integerOf(schema, value) * BigInt(DAY_MS));
     case LogicalName.time: {
       const ms = integerOf(schema, value);
       if (ms >= 0 && ms <= DAY_MS) return dateOf(ms);
@@ -141,16 +195,45 @@ export function fromPhysical(schema: Schema, value: Value): Value {
   }
 }
 
-function epochMsOf(schema: Schema, value: Value): number {
-  if (value instanceof Date && !Number.isNaN(value.getTime())) return value.getTime();
+function requireDate(schema: Schema, value: Value): Date {
+  if (value instanceof Date) return value;
   throw invalidLogical(schema, value);
 }
 
-function integerOf(schema: Schema, value: Value): number {
-  if (typeof value === 'number' || typeof value === 'bigint') return Number(value);
+function integerOf(schema: Schema, value: Value): bigint {
+  if (typeof value === 'bigint') return value;
+  if (typeof value === 'number' && Number.isInteger(value)) return BigInt(value);
   throw invalidLogical(schema, value);
 }
 
 function invalidLogical(schema: Schema, value: Value): DataError {
   return new DataError(`Invalid type for ${schema.name}: ${typeNameOf(value)}`);
+}
+
+const entriesByParameters = new WeakMap<object, readonly (readonly [string, string])[]>();
+
+/** Builds the `parameters` of a schema and remembers their order, which an object loses for a name such as `7`. */
+export function orderedParameters(
+  entries: readonly (readonly [string, string])[],
+): Readonly<Record<string, string>> {
+  const parameters = Object.fromEntries(entries);
+  entriesByParameters.set(parameters, entries);
+  return parameters;
+}
+
+export function parameterEntries(
+  parameters: Readonly<Record<string, string>>,
+): readonly (readonly [string, string])[] {
+  return entriesByParameters.get(parameters) ?? Object.entries(parameters);
+}
+
+/** Returns the schema with a default value. Throws `DataError` if the value does not match the schema. */
+export function withDefault<S extends Schema>(schema: S, value: Value): S {
+  if (value === null) return schema;
+  try {
+    validateValue(schema, value);
+  } catch (cause) {
+    throw new DataError('Invalid default value', { cause });
+  }
+  return { ...schema, default: value };
 }

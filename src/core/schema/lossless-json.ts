@@ -25,18 +25,35 @@ const QUOTE = 0x22;
 const SLASH = 0x2f;
 const BACKSLASH = 0x5c;
 
-const space = /(?:[ \t\r\n]+|\/\/[^\n]*|\/\*[\s\S]*?\*\/)*/y;
-const scalar = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?|true|false|null/y;
+type Dialect = { readonly space: RegExp; readonly scalar: RegExp };
+
+const WITH_COMMENTS: Dialect = {
+  space: /(?:[ \t\r\n]+|\/\/[^\n]*|\/\*[\s\S]*?\*\/)*/y,
+  scalar: /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?|true|false|null/y,
+};
+const WITH_LEADING_ZEROS: Dialect = {
+  space: /[ \t\r\n]*/y,
+  scalar: /-?\d{1,1000}(?:\.\d{1,1000})?(?:[eE][+-]?\d{1,9})?|true|false|null/y,
+};
 
 /**
  * Parses JSON text.
  * @throws InvalidSchemaError with the line and column of the error.
  */
 export function parseJson(text: string): Json {
-  const reader = new JsonReader(text.startsWith('\ufeff') ? text.slice(1) : text);
+  const reader = new JsonReader(text.startsWith('\ufeff') ? text.slice(1) : text, WITH_COMMENTS);
   const value = reader.value(0);
   reader.end();
   return value;
+}
+
+/**
+ * Parses the first JSON value of a text as Kafka Connect's `JsonConverter` does: it allows leading zeros but no
+ * comments, ignores the text after the value, and returns null for a blank text.
+ * @throws InvalidSchemaError with the line and column of the error.
+ */
+export function parseFirstJson(text: string): Json {
+  return new JsonReader(text, WITH_LEADING_ZEROS).first();
 }
 
 /** Prints compact JSON, keeping the member order and the digits of numbers. */
@@ -66,10 +83,20 @@ export function isJsonObject(value: Json | undefined): value is JsonObject {
 
 class JsonReader {
   private readonly text: string;
+  private readonly dialect: Dialect;
   private at = 0;
 
-  constructor(text: string) {
+  constructor(text: string, dialect: Dialect) {
     this.text = text;
+    this.dialect = dialect;
+  }
+
+  first(): Json {
+    this.skipSpace();
+    if (this.at === this.text.length) return null;
+    const value = this.value(0);
+    if (value instanceof JsonNumber && /\S/.test(this.text[this.at] ?? '')) this.fail('the end');
+    return value;
   }
 
   value(level: number): Json {
@@ -149,6 +176,7 @@ class JsonReader {
   }
 
   private scalar(): Json {
+    const { scalar } = this.dialect;
     scalar.lastIndex = this.at;
     const found = scalar.exec(this.text)?.[0];
     if (
@@ -171,6 +199,7 @@ class JsonReader {
   private skipSpace(): void {
     const code = this.text.charCodeAt(this.at);
     if (code > SPACE && code !== SLASH) return;
+    const { space } = this.dialect;
     space.lastIndex = this.at;
     this.at += space.exec(this.text)![0].length;
   }

@@ -32,6 +32,8 @@ export function compileJavaLinear(pattern: string, mode: 'whole' | 'search'): Re
 /** One part of a parsed replacement string: literal text, or the number of the capturing group to insert. */
 type ReplacementPart = string | number;
 
+const REPLACEMENT_TOKEN = /\\(.)|\$(\d+)|\$\{(\w+)\}|./gs;
+
 export class JavaRegex {
   /** The pattern anchored at both ends, so that it must match the whole text, as with Java's `Matcher.matches`. */
   readonly whole: RegExp;
@@ -56,7 +58,24 @@ export class JavaRegex {
    * @throws {JavaRegexError}
    */
   replacer(replacement: string): (text: string) => string {
-    const tokens = replacement.matchAll(/\\(.)|\$(\d+)|\$\{(\w+)\}|./gs);
+    return this.replacerFor(this.everywhere, replacement);
+  }
+
+  /**
+   * Returns a function that behaves as `String.replaceFirst` with this replacement.
+   * @throws {JavaRegexError} Also for a `$9` without such a group.
+   */
+  firstReplacer(replacement: string): (text: string) => string {
+    for (const [, , digits] of replacement.matchAll(REPLACEMENT_TOKEN)) {
+      if (digits !== undefined && Number(digits[0]) > this.groups.length) {
+        throw new JavaRegexError(`the pattern has no group ${digits[0]}`);
+      }
+    }
+    return this.replacerFor(new RegExp(this.everywhere.source, 'u'), replacement);
+  }
+
+  private replacerFor(pattern: RegExp, replacement: string): (text: string) => string {
+    const tokens = replacement.matchAll(REPLACEMENT_TOKEN);
     const parts = [...tokens].flatMap((token) => this.partsOf(token));
     const differing = parts.find(
       (part) => typeof part === 'number' && this.groups[part - 1]?.mayDiffer,
@@ -65,7 +84,7 @@ export class JavaRegex {
       throw unsupported(`group ${differing}, which a repetition may skip or leave empty,`);
     }
     return (text) =>
-      text.replace(this.everywhere, (match: string, ...rest: unknown[]) => {
+      text.replace(pattern, (match: string, ...rest: unknown[]) => {
         const captures = rest.at(-1) as Record<string, string | undefined>;
         const captured = (number: number): string =>
           number === 0 ? match : (captures[`g${number}`] ?? '');
