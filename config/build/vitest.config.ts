@@ -27,7 +27,7 @@ const LONG = [
  */
 export const ALONE: readonly string[] = [
   ...LONG,
-  'test/{cli,client,http,manual,platform,rest,start,testing}/**/*.test.ts',
+  'test/{cli,client,connect,http,manual,platform,rest,start,testing}/**/*.test.ts',
   'test/schema-registry/http/*.test.ts',
   'test/streams/{runtime,registry,examples,lmdb-engine,simulation,streams-group}.test.{js,ts}',
   'test/broker/requests/hostile-requests.test.ts',

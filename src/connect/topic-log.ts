@@ -55,6 +55,11 @@ export class TopicLog {
     this.producer = new Producer(this.client);
   }
 
+  /** The offset after the last record that has been read, by partition. */
+  get positions(): ReadonlyMap<number, number> {
+    return this.nextOffsets;
+  }
+
   /**
    * Creates the topic if it is missing, and resolves when all its records have been read. After a failure, the caller
    * must call `close`.

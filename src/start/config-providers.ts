@@ -76,11 +76,7 @@ export function resolveProviders(
   properties: ReadonlyMap<string, string>,
   sources: ConfigSources,
 ): Map<string, string> {
-  const names = (properties.get('config.providers') ?? '').split(',').map((name) => name.trim());
-  const providers = new Map<string, Provider>();
-  for (const name of names.filter((one) => one !== '')) {
-    providers.set(name, findProvider(name, properties, sources));
-  }
+  const providers = findProviders(properties, sources);
   const resolved = new Map<string, string>();
   for (const [config, text] of properties) {
     const value = text.replace(VARIABLE, (variable, name: string, path: string = '', key) => {
@@ -97,6 +93,36 @@ export function resolveProviders(
     resolved.set(config, value);
   }
   return resolved;
+}
+
+/**
+ * Returns a function that resolves the variables in a value of a connector's config, with the providers that a Connect
+ * worker's `properties` configure. A variable that names no configured provider is kept, because some connectors have
+ * placeholders of their own. The function throws a `CliError` if a provider has no value.
+ */
+export function variableResolver(
+  properties: ReadonlyMap<string, string>,
+): (text: string) => string {
+  const providers = findProviders(properties, {});
+  return (text) =>
+    text.replace(VARIABLE, (variable, name: string, path: string = '', key) => {
+      const provider = providers.get(name);
+      const found = provider === undefined ? variable : provider(path, key as string);
+      if (found === undefined) throw new CliError(`no value was found for ${variable}`);
+      return found;
+    });
+}
+
+function findProviders(
+  properties: ReadonlyMap<string, string>,
+  sources: ConfigSources,
+): Map<string, Provider> {
+  const names = (properties.get('config.providers') ?? '').split(',').map((name) => name.trim());
+  return new Map(
+    names
+      .filter((name) => name !== '')
+      .map((name) => [name, findProvider(name, properties, sources)]),
+  );
 }
 
 function findProvider(

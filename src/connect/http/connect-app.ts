@@ -1,0 +1,190 @@
+/** A Connect worker with the REST API of Apache Kafka 4.3. */
+import type { FastifyInstance } from 'fastify';
+import type { BrokerLogger } from '../../base/logger.ts';
+import { UserError } from '../../base/user-error.ts';
+import { Client } from '../../client/client.ts';
+import {
+  encodeConfigRecord,
+  haveSameEntries,
+  type Properties,
+} from '../../core/connect/config-records.ts';
+import { decide } from '../../core/connect/decide.ts';
+import { ConnectError } from '../../core/connect-data/errors.ts';
+import { unroutedStatus } from '../../http/allowed-methods.ts';
+import { basicAuthentication, type CheckPassword } from '../../http/basic-authentication.ts';
+import { allowCrossOrigin, type CorsSettings } from '../../http/cors.ts';
+import { newApp, type Reply, type Request, type Url } from '../../http/fastify.ts';
+import { apiGuard } from '../../http/request-guard.ts';
+import { ApiError } from '../herder/api-error.ts';
+import { ConnectorAdmin } from '../herder/connector-admin.ts';
+import { Herder, type HerderOptions } from '../herder/herder.ts';
+import { checkConnector } from '../herder/validate.ts';
+import { InvalidOffsetsError } from '../offsets/positions.ts';
+import { CONNECTOR_ROUTES } from './connector-routes.ts';
+import { dispatch } from './dispatch.ts';
+import { PLUGIN_ROUTES } from './plugin-routes.ts';
+import type { Response, Route, Worker } from './routes.ts';
+import { WORKER_ROUTES } from './worker-routes.ts';
+
+export type ConnectAppOptions = Omit<HerderOptions, 'url'> & {
+  /** The address at which clients and other workers reach this worker. */
+  readonly address: {
+    readonly scheme: 'http' | 'https';
+    readonly host: string;
+    readonly port: number;
+  };
+  /** The address that the server listens on. */
+  readonly listenHost: string;
+  /** The configs of connectors to create or update at startup. Each has a `name`. */
+  readonly connectors: readonly Properties[];
+  /** Enables Basic authentication. Without it, all callers are admitted, and a Host check prevents DNS rebinding. */
+  readonly checkPassword?: CheckPassword | undefined;
+  /** Default: cross-origin requests are not allowed. */
+  readonly cors?: CorsSettings | undefined;
+  /** The CA that signed the other workers' certificates, in PEM format. */
+  readonly ca?: string | undefined;
+};
+
+const ROUTES: readonly Route[] = [...WORKER_ROUTES, ...PLUGIN_ROUTES, ...CONNECTOR_ROUTES];
+
+/** A config is stored in one record, which holds about 1 MB by default. */
+const BODY_BYTES_MAX = 1024 * 1024;
+
+/**
+ * Starts a worker, and resolves when it has joined its group and stored `connectors`. Closing the app stops the tasks
+ * and leaves the group, but does not close the runtime.
+ *
+ * @throws {UserError} If the cluster is unavailable, the group has Java workers, or a connector's config is invalid.
+ */
+export async function openConnectApp(options: ConnectAppOptions): Promise<FastifyInstance> {
+  const { scheme, host, port } = options.address;
+  const herder = new Herder({
+    ...options,
+    url: `${scheme}://${host.includes(':') ? `[${host}]` : host}:${port}`,
+  });
+  const client = new Client(options.settings.client);
+  let clusterId: string | null = null;
+  const worker: Worker = {
+    herder,
+    admin: new ConnectorAdmin(herder),
+    scheme,
+    fetchClusterId: async () => (clusterId ??= (await client.fetchMetadata([])).clusterId),
+  };
+  const app = newConnectApp(worker, options);
+  app.addHook('onClose', () => Promise.all([herder.close(), client.close()]));
+  try {
+    for (const config of options.connectors) await checkInitial(herder, config);
+    await herder.open();
+    for (const config of options.connectors) await storeInitial(herder, config);
+    await app.ready();
+  } catch (error) {
+    await app.close();
+    throw error;
+  }
+  return app;
+}
+
+async function checkInitial(
+  { settings, runtime, resolveVariables }: Herder,
+  config: Properties,
+): Promise<void> {
+  try {
+    await checkConnector(config, { settings, plugins: runtime.plugins, resolveVariables });
+  } catch (error) {
+    if (!(error instanceof ApiError)) throw error;
+    const reason = error.message.replace(/\nYou can also find .*$/, '');
+    throw new UserError(`connector ${config.get('name') ?? 'without a name'}: ${reason}`, {
+      cause: error,
+    });
+  }
+}
+
+/**
+ * Stores a connector from a file, unless it is unchanged. A follower has no credentials for the leader's REST API, so
+ * the worker writes the record itself. That is safe: the leader acts on a connector's config whoever has written it.
+ */
+async function storeInitial({ core, configStore }: Herder, config: Properties): Promise<void> {
+  const connector = config.get('name')!;
+  const stored = core.config.connectors.get(connector);
+  if (stored !== undefined && haveSameEntries(stored.config, config)) return;
+  await configStore.write(
+    decide(core.config, { type: 'put', connector, config }).map(encodeConfigRecord),
+  );
+}
+
+function newConnectApp(worker: Worker, options: ConnectAppOptions): FastifyInstance {
+  const { checkPassword, address, listenHost, ca } = options;
+  const app = newApp({ bodyBytesMax: BODY_BYTES_MAX, ignoresTrailingSlash: true });
+  allowCrossOrigin(app, options.cors);
+  if (checkPassword !== undefined) {
+    app.addHook<Url>('onRequest', basicAuthentication('connect', checkPassword));
+  } else if (address.scheme === 'http') {
+    app.addHook<Url>('onRequest', apiGuard({ host: listenHost, advertisedHost: address.host }));
+  }
+  // Routes parse the body themselves, because Strimzi sends a JSON content type with requests that have no body.
+  app.removeAllContentTypeParsers();
+  app.addContentTypeParser('*', { parseAs: 'buffer' }, (_request, body, done) => done(null, body));
+  handleErrors(app, worker.herder.logger);
+  for (const route of ROUTES) {
+    app.route<Url>({
+      method: route.method,
+      url: route.path,
+      handler: async (request, reply) => {
+        checkHeaders(request, reply);
+        return send(worker, reply, await dispatch(route, worker, request, ca));
+      },
+    });
+  }
+  return app;
+}
+
+function checkHeaders({ method, headers }: Request, reply: Reply): void {
+  const { accept = '', origin, host } = headers;
+  if (accept.trim() !== '' && !/(^|,)\s*(\*\/\*|application\/(\*|json))\s*(;|,|$)/i.test(accept)) {
+    throw new ApiError(406, 'HTTP 406 Not Acceptable');
+  }
+  // A POST without a body, such as a restart, needs no CORS preflight, so any web page could send it.
+  const isForeign =
+    origin !== undefined && !(URL.canParse(origin) && new URL(origin).host === host?.toLowerCase());
+  if (method === 'POST' && isForeign && !reply.raw.hasHeader('access-control-allow-origin')) {
+    throw new ApiError(403, `a cross-origin request from ${origin} is refused`);
+  }
+}
+
+function send({ scheme, herder }: Worker, reply: Reply, response: Response): Reply {
+  const { status = 200, json, jsonText = JSON.stringify(json), createdName } = response;
+  if (createdName !== undefined) {
+    const host = reply.request.headers.host ?? herder.core.workerId;
+    const segment = encodeURIComponent(createdName).replaceAll('%3A', ':');
+    reply.header('location', `${scheme}://${host}/connectors/${segment}`);
+  }
+  reply.code(status);
+  // Fastify would add a charset to the content type of a string.
+  return jsonText === undefined
+    ? reply.send()
+    : reply.type('application/json').send(Buffer.from(jsonText));
+}
+
+function handleErrors(app: FastifyInstance, logger: BrokerLogger): void {
+  const refuse = (reply: Reply, status: number, message: string): Reply => {
+    const body = Buffer.from(JSON.stringify({ error_code: status, message }));
+    return reply.code(status).type('application/json').send(body);
+  };
+  app.setNotFoundHandler<Url>((_request, reply) => {
+    const status = unroutedStatus(reply);
+    return refuse(
+      reply,
+      status,
+      `HTTP ${status} ${status === 404 ? 'Not Found' : 'Method Not Allowed'}`,
+    );
+  });
+  app.setErrorHandler<Error & { readonly statusCode?: number }, Url>((error, _request, reply) => {
+    const { statusCode = 500, message, stack } = error;
+    if (error instanceof ApiError) return refuse(reply, error.status, message);
+    if (error instanceof InvalidOffsetsError) return refuse(reply, 400, message);
+    const isExpected =
+      statusCode < 500 || error instanceof UserError || error instanceof ConnectError;
+    if (!isExpected) logger.error('a request to the Connect REST API failed', { stack });
+    return refuse(reply, statusCode, message);
+  });
+}

@@ -1,0 +1,148 @@
+/** The routes below `/connector-plugins`. */
+import type { ReportedSetting } from '../../core/connect/config-report.ts';
+import { frameworkSettings } from '../../core/connect/framework-config.ts';
+import { checkPluginVersion } from '../../core/connect/plugin-version.ts';
+import { formatSetting, type Setting } from '../../core/connect-data/config.ts';
+import type { Plugin } from '../../core/connect-data/plugin.ts';
+import type { Request } from '../../http/fastify.ts';
+import { ApiError } from '../herder/api-error.ts';
+import { validateConnector } from '../herder/validate.ts';
+import { hasRole } from '../herder/validate-plugins.ts';
+import { type PluginCatalog, UnknownPluginError } from '../plugins/catalog.ts';
+import { bodyOf, configOf } from './request-body.ts';
+import { queryFlag, queryValues, type Response, type Route, type Worker } from './routes.ts';
+
+type PluginJson = { readonly class: string; readonly type: string; readonly version: string };
+
+export const PLUGIN_ROUTES: readonly Route[] = [
+  { method: 'GET', path: '/connector-plugins', handle: listPlugins },
+  { method: 'GET', path: '/connector-plugins/:plugin/config', handle: describePlugin },
+  { method: 'PUT', path: '/connector-plugins/:plugin/config/validate', handle: validate },
+];
+
+const CONNECTOR_TYPES = ['sink', 'source'];
+/** The types of plug-ins, in the order in which Apache Kafka lists them. */
+const TYPES = [...CONNECTOR_TYPES, 'transformation', 'predicate', 'converter', 'header_converter'];
+
+/** The settings that name a plug-in, and the plug-in's type. */
+const CLASS_SETTINGS: readonly (readonly [RegExp, string])[] = [
+  [/^(key|value)\.converter$/, 'converter'],
+  [/^header\.converter$/, 'header_converter'],
+  [/^transforms\..*\.type$/, 'transformation'],
+  [/^predicates\..*\.type$/, 'predicate'],
+];
+
+async function listPlugins({ herder }: Worker, request: Request): Promise<Response> {
+  const all = await pluginsJson(herder.runtime.plugins);
+  const isConnectorsOnly = queryFlag(request, 'connectorsOnly', true);
+  return { json: all.filter(({ type }) => !isConnectorsOnly || CONNECTOR_TYPES.includes(type)) };
+}
+
+async function pluginsJson(catalog: PluginCatalog): Promise<PluginJson[]> {
+  const plugins = await catalog.list();
+  const hasType = (plugin: Plugin, type: string): boolean => {
+    if (plugin.kind !== 'converter') return plugin.kind === type;
+    if (type === 'header_converter') return hasRole(plugin, 'header');
+    return type === 'converter' && (hasRole(plugin, 'value') || hasRole(plugin, 'key'));
+  };
+  return TYPES.flatMap((type) =>
+    plugins
+      .filter((plugin) => hasType(plugin, type))
+      .map(({ className, version }) => ({ class: className, type, version })),
+  );
+}
+
+async function describePlugin({ herder }: Worker, request: Request): Promise<Response> {
+  const name = request.params['plugin']!;
+  const plugin = await findPlugin(herder.runtime.plugins, name);
+  if (plugin === null) throw new ApiError(404, `Unknown plugin ${name}.`);
+  const problem = checkPluginVersion(plugin, queryValues(request, 'version')[0] ?? '');
+  if (problem !== undefined) throw new ApiError(400, problem);
+  const own = plugin.config.settings;
+  const isConnector = plugin.kind === 'source' || plugin.kind === 'sink';
+  const settings = { ...own, ...(isConnector && frameworkSettings(plugin)), ...own };
+  return {
+    json: Object.entries(settings).map(([key, definition]) => definitionJson(key, key, definition)),
+  };
+}
+
+async function validate({ herder }: Worker, request: Request): Promise<Response> {
+  const { settings, runtime, resolveVariables } = herder;
+  const config = configOf(bodyOf(request));
+  const className = config.get('connector.class') ?? '';
+  const pathName = request.params['plugin']!;
+  const [inBody, inPath] = await Promise.all(
+    [className, pathName].map((it) => findPlugin(runtime.plugins, it)),
+  );
+  if (inBody !== null && inBody !== inPath) {
+    throw new ApiError(
+      400,
+      `Included connector type ${className} does not match request type ${pathName}`,
+    );
+  }
+  const { report, errors } = await validateConnector(config, {
+    settings,
+    plugins: runtime.plugins,
+    resolveVariables,
+  });
+  const plugins = await pluginsJson(runtime.plugins);
+  const configs = [...report.settings].map(([name, reported]) => {
+    const { definition, localName } = reported;
+    const given = config.get(name);
+    // A value from a config provider may be a secret, so its variable is shown.
+    const isProvided = typeof given === 'string' && given !== report.raw[name];
+    const value = {
+      name,
+      value: isProvided ? given : formatSetting(definition?.type ?? 'STRING', reported.value),
+      recommended_values: recommendedValues(name, reported, plugins),
+      errors:
+        reported.errors.length === 0
+          ? []
+          : errors.filter((it) => it.name === name).map((it) => it.message),
+      visible: true,
+    };
+    return { definition: definition && definitionJson(name, localName, definition), value };
+  });
+  const groups = new Set(
+    [...report.settings.values()].flatMap(({ definition }) => definition?.group ?? []),
+  );
+  return { json: { name: className, error_count: errors.length, groups: [...groups], configs } };
+}
+
+function recommendedValues(
+  name: string,
+  { definition }: ReportedSetting,
+  plugins: readonly PluginJson[],
+): readonly string[] {
+  if (name.endsWith('.plugin.version'))
+    return typeof definition?.default === 'string' ? [definition.default] : [];
+  const [, type] =
+    CLASS_SETTINGS.find(([pattern]) => definition?.type === 'CLASS' && pattern.test(name)) ?? [];
+  if (type === undefined) return definition?.recommended ?? [];
+  return plugins.filter((plugin) => plugin.type === type).map((plugin) => plugin.class);
+}
+
+function definitionJson(name: string, localName: string, definition: Setting): object {
+  return {
+    name,
+    type: definition.type,
+    required: definition.default === undefined,
+    default_value: formatSetting(definition.type, definition.default ?? null),
+    importance: definition.importance ?? 'MEDIUM',
+    documentation: definition.doc ?? '',
+    group: definition.group ?? null,
+    order_in_group: definition.orderInGroup ?? -1,
+    width: definition.width ?? 'NONE',
+    display_name: definition.displayName ?? localName,
+    dependents: definition.dependents ?? [],
+  };
+}
+
+async function findPlugin(catalog: PluginCatalog, name: string): Promise<Plugin | null> {
+  try {
+    return await catalog.findAny(name);
+  } catch (error) {
+    if (error instanceof UnknownPluginError) return null;
+    throw error;
+  }
+}

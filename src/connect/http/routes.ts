@@ -1,0 +1,45 @@
+/** The form of a route of the Connect REST API. */
+import type { Request } from '../../http/fastify.ts';
+import type { ConnectorAdmin } from '../herder/connector-admin.ts';
+import type { Destination, Herder } from '../herder/herder.ts';
+
+export type Worker = {
+  readonly herder: Herder;
+  readonly admin: ConnectorAdmin;
+  /** The scheme of the REST listener. */
+  readonly scheme: 'http' | 'https';
+  fetchClusterId(): Promise<string | null>;
+};
+
+export type Response = {
+  /** Default: 200. */
+  readonly status?: number;
+  /** The body, as a value or as JSON text. Default: none. */
+  readonly json?: unknown;
+  readonly jsonText?: string;
+  /** The name of a connector that the request has created. */
+  readonly createdName?: string;
+};
+
+export type Route = {
+  readonly method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
+  readonly path: string;
+  /** Returns the worker that must handle the request. Default: the one that received it. */
+  destination?(worker: Worker, request: Request): Destination | Promise<Destination>;
+  handle(worker: Worker, request: Request): Response | Promise<Response>;
+};
+
+export function atLeader({ herder }: Worker): Destination {
+  return herder.findLeader();
+}
+
+/** Returns the values of a query parameter. */
+export function queryValues({ query }: Request, name: string): string[] {
+  return [query[name] ?? []].flat().map(String);
+}
+
+/** Parses a query parameter as Java does: every value but `true` is false. */
+export function queryFlag(request: Request, name: string, fallback: boolean = false): boolean {
+  const [text] = queryValues(request, name);
+  return text === undefined ? fallback : text.toLowerCase() === 'true';
+}

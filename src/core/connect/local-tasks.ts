@@ -1,0 +1,122 @@
+/** The tasks on this worker: which to start, stop, pause and resume so that they match the config and the assignment. */
+import type { StoredConnector } from './config-state.ts';
+import { truncateTrace } from './status-records.ts';
+import { parseTaskId, type TaskId } from './task-id.ts';
+import type { Effect, OwnState, WorkerView } from './worker-view.ts';
+
+type LocalTask = {
+  /** The commit record that the task's config came from. */
+  readonly tasksOffset: number;
+  /** The config position at which the task started. A restart request at or after it applies to the task. */
+  readonly startPosition: number;
+  /** The config position at which the task failed, or Infinity. */
+  failurePosition: number;
+  isPaused: boolean;
+  isStopping: boolean;
+  own: OwnState;
+};
+
+const UNASSIGNED: OwnState = { state: 'UNASSIGNED', trace: null };
+const RESTARTING: OwnState = { state: 'RESTARTING', trace: null };
+
+export class LocalTasks {
+  private readonly view: WorkerView;
+  private readonly taskById: Map<TaskId, LocalTask> = new Map();
+  /** The tasks that are stopped in order to start again. */
+  private readonly restarting: Set<TaskId> = new Set();
+
+  constructor(view: WorkerView) {
+    this.view = view;
+  }
+
+  /** Whether a task has been told to stop and may still be running. */
+  get isStopping(): boolean {
+    return [...this.taskById.values()].some(({ isStopping }) => isStopping);
+  }
+
+  has(id: TaskId): boolean {
+    return this.taskById.has(id);
+  }
+
+  /** Returns the state of a task that is assigned to this worker. */
+  stateOf(id: TaskId): OwnState {
+    return this.restarting.has(id) ? RESTARTING : (this.taskById.get(id)?.own ?? UNASSIGNED);
+  }
+
+  onState(id: TaskId, { state, trace }: OwnState): void {
+    const task = this.taskById.get(id);
+    if (task === undefined || task.isStopping) return;
+    this.restarting.delete(id);
+    task.own = { state, trace: trace && truncateTrace(trace) };
+    if (state === 'FAILED') task.failurePosition = this.view.config.position;
+  }
+
+  onStopped(id: TaskId): void {
+    this.taskById.delete(id);
+  }
+
+  /** Stops a task. `reconcile` starts it again once it has stopped. */
+  requestRestart(id: TaskId): Effect[] {
+    const task = this.taskById.get(id);
+    if (task === undefined || task.isStopping) return [];
+    this.restarting.add(id);
+    return [stop(id, task)];
+  }
+
+  reconcile(): Effect[] {
+    const effects: Effect[] = [];
+    const assigned = this.view.membership?.tasks ?? new Set<TaskId>();
+    for (const [id, task] of this.taskById) {
+      if (!task.isStopping) effects.push(...this.update(id, task, assigned.has(id)));
+    }
+    for (const id of this.restarting) if (!assigned.has(id)) this.restarting.delete(id);
+    for (const id of assigned) if (!this.taskById.has(id)) effects.push(...this.start(id));
+    return effects;
+  }
+
+  private update(id: TaskId, task: LocalTask, isAssigned: boolean): Effect[] {
+    const { config } = this.view;
+    const stored = config.connectors.get(parseTaskId(id).connector);
+    if (!isAssigned || stored?.tasksOffset !== task.tasksOffset) return [stop(id, task)];
+    const { all, failed } = stored.taskRestarts;
+    if (all >= task.startPosition || failed >= task.failurePosition) return this.requestRestart(id);
+    const isPaused = config.targetState(stored.name) !== 'STARTED';
+    if (isPaused === task.isPaused) return [];
+    task.isPaused = isPaused;
+    return [{ type: isPaused ? 'pause-task' : 'resume-task', id }];
+  }
+
+  private start(id: TaskId): Effect[] {
+    const { config } = this.view;
+    const { connector, task } = parseTaskId(id);
+    const stored = config.connectors.get(connector);
+    const taskConfig = stored?.tasks[task];
+    if (stored === undefined || taskConfig === undefined || !this.mayStart(stored)) return [];
+    const { tasksOffset } = stored;
+    const isPaused = config.targetState(connector) !== 'STARTED';
+    this.taskById.set(id, {
+      tasksOffset,
+      startPosition: config.position,
+      failurePosition: Infinity,
+      isPaused,
+      isStopping: false,
+      own: UNASSIGNED,
+    });
+    const connectorConfig = stored.config;
+    return [{ type: 'start-task', id, connectorConfig, taskConfig, tasksOffset, isPaused }];
+  }
+
+  /** New tasks start only after their predecessors have stopped on every worker or, failing that, have been fenced. */
+  private mayStart(stored: StoredConnector): boolean {
+    const { config, membership } = this.view;
+    if (membership === null || stored.tasksOffset >= membership.barrier) return false;
+    if (this.view.classOf(stored.config) === undefined) return false;
+    return !this.view.isExactlyOnce(stored.config) || !config.needsFencing(stored);
+  }
+}
+
+function stop(id: TaskId, task: LocalTask): Effect {
+  task.isStopping = true;
+  task.own = UNASSIGNED;
+  return { type: 'stop-task', id };
+}

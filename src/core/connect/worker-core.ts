@@ -1,0 +1,202 @@
+/**
+ * The state machine of one Connect worker. The host feeds it the records of the config and status topics, the group's
+ * assignments and the outcomes of earlier effects, and then calls `reconcile`, which returns what to do next.
+ *
+ * `reconcile` compares what should be with what is, and does not react to single events. It is therefore safe to call
+ * at any time, and a worker that takes over as the leader completes whatever its predecessor left unfinished.
+ */
+import type { GroupAssignment, Subscription } from './assignment.ts';
+import { classNameOf, type Properties } from './config-records.ts';
+import { ConfigState } from './config-state.ts';
+import { LedConnectors } from './led-connectors.ts';
+import { LocalTasks } from './local-tasks.ts';
+import type { InstanceRecord, Status, StatusRecord, TopicUse } from './status-records.ts';
+import { StatusState } from './status-state.ts';
+import { parseTaskId, type TaskId } from './task-id.ts';
+import type { ConnectorClass, Effect, Membership, WorkerView } from './worker-view.ts';
+
+export type WorkerCoreOptions = {
+  /** The URL of this worker's REST API. */
+  readonly url: string;
+  /** Whether `exactly.once.source.support` is `enabled`. */
+  readonly hasExactlyOnceSources: boolean;
+};
+
+type InstanceType = InstanceRecord['type'];
+type TopicRecord = Extract<StatusRecord, { type: 'topic' }>;
+
+const INSTANCE_TYPES: readonly InstanceType[] = ['connector', 'task'];
+
+export class WorkerCore implements WorkerView {
+  config = new ConfigState();
+  statuses = new StatusState();
+  membership: Membership | null = null;
+  readonly tasks: LocalTasks = new LocalTasks(this);
+  readonly connectors: LedConnectors = new LedConnectors(this);
+  /** The `host:port` that identifies this worker in statuses. */
+  readonly workerId: string;
+  private readonly options: WorkerCoreOptions;
+  private readonly classes: Map<string, ConnectorClass | null> = new Map();
+  /** The last generation that this worker was a member of. */
+  private generation = -1;
+  /** Whether a status from a later generation shows that the group has moved on without this worker. */
+  private isSuperseded = false;
+  private isWritingStatuses = false;
+  private unwrittenTopics: TopicRecord[] = [];
+
+  constructor(options: WorkerCoreOptions) {
+    this.options = options;
+    this.workerId = options.url.replace(/^https?:\/\//, '');
+  }
+
+  isExactlyOnce(config: Properties): boolean {
+    return this.options.hasExactlyOnceSources && this.classOf(config)?.kind === 'source';
+  }
+
+  classOf(config: Properties): ConnectorClass | null | undefined {
+    return this.classes.get(classNameOf(config));
+  }
+
+  /** Whether the assignment is incomplete or outdated. */
+  get needsRebalance(): boolean {
+    if (this.membership === null) return true;
+    const { hasPendingMoves, barrier } = this.membership;
+    return hasPendingMoves || this.isSuperseded || this.config.taskChangeOffset >= barrier;
+  }
+
+  /** Whether all tasks have stopped that should, and all statuses are written. Valid after `reconcile`. */
+  get isIdle(): boolean {
+    return !this.tasks.isStopping && !this.isWritingStatuses;
+  }
+
+  /** Returns the metadata for JoinGroup. Call it after `reconcile`, when `tasks.isStopping` is false. */
+  subscription(): Subscription {
+    const ownedTasks = [...(this.membership?.tasks ?? [])];
+    const { generation, config } = this;
+    return { url: this.options.url, configPosition: config.position, ownedTasks, generation };
+  }
+
+  onAssignment(assignment: GroupAssignment, memberId: string, generation: number): void {
+    const { leaderId, workers, barrier, hasPendingMoves } = assignment;
+    const tasks = new Set(workers.find((worker) => worker.memberId === memberId)?.tasks);
+    const isLeader = leaderId === memberId;
+    this.membership = { generation, isLeader, tasks, barrier, hasPendingMoves };
+    this.generation = generation;
+    this.isSuperseded = false;
+  }
+
+  /** Gives up all tasks and the leadership, because the session has expired or the worker is shutting down. */
+  onMembershipLost(): void {
+    this.membership = null;
+  }
+
+  /** Reports the plug-in that a `connector.class` names, or null if this worker does not have it. */
+  onClassLoaded(name: string, found: ConnectorClass | null): void {
+    this.classes.set(name, found);
+  }
+
+  onStatusRecord(record: StatusRecord): void {
+    this.statuses.replay(record);
+    if (record.type === 'topic' || record.status === null) return;
+    if (record.status.generation > this.generation) this.isSuperseded = true;
+  }
+
+  onTopicUsed(connector: string, topic: string, use: TopicUse): void {
+    this.unwrittenTopics.push({ type: 'topic', connector, topic, use });
+  }
+
+  onStatusesWritten(): void {
+    this.isWritingStatuses = false;
+  }
+
+  /** Returns a status as the REST API shows it: this worker's own states are visible before they are written. */
+  statusOf(type: InstanceType, id: string): Status | undefined {
+    return this.ownStatus(type, id) ?? this.statuses.of(type).get(id);
+  }
+
+  reconcile(nowMs: number): Effect[] {
+    const effects = [...this.tasks.reconcile(), ...this.connectors.reconcile(nowMs)];
+    if (this.isWritingStatuses) return effects;
+    const records = [...this.changedStatuses(), ...this.changedTopics()];
+    if (records.length === 0) return effects;
+    this.isWritingStatuses = true;
+    return [...effects, { type: 'write-statuses', records }];
+  }
+
+  /** Returns the status of a connector or task that exists and that this worker is responsible for. */
+  private ownStatus(type: InstanceType, id: string): Status | undefined {
+    const { membership, workerId, generation } = this;
+    const isOwn = type === 'task' ? membership?.tasks.has(id) : membership?.isLeader;
+    if (isOwn !== true || !this.exists(type, id)) return undefined;
+    const stored = this.config.connectors.get(type === 'task' ? parseTaskId(id).connector : id)!;
+    const own = type === 'task' ? this.tasks.stateOf(id) : this.connectors.stateOf(stored);
+    return { ...own, workerId, generation, version: this.classOf(stored.config)?.version ?? null };
+  }
+
+  private exists(type: InstanceType, id: string | TaskId): boolean {
+    if (type === 'connector') return this.config.connectors.has(id);
+    const { connector, task } = parseTaskId(id);
+    return task < (this.config.connectors.get(connector)?.tasks.length ?? 0);
+  }
+
+  /**
+   * Returns the records that make the status topic agree with this worker. The owner of a status writes it again if
+   * another worker overwrites it. A superseded worker writes nothing, so two workers never take turns.
+   */
+  private changedStatuses(): InstanceRecord[] {
+    const { membership, generation } = this;
+    const records: InstanceRecord[] = [];
+    if (this.isSuperseded) return records;
+    for (const type of INSTANCE_TYPES) {
+      const written = this.statuses.of(type);
+      const candidates = type === 'task' ? membership?.tasks : this.config.connectors.keys();
+      for (const id of new Set([...(candidates ?? []), ...written.keys()])) {
+        const own = this.ownStatus(type, id);
+        const status = written.get(id);
+        if (own !== undefined) {
+          if (!isSameStatus(own, status)) records.push({ type, id, status: own });
+        } else if (status !== undefined && !this.exists(type, id)) {
+          if (membership?.isLeader) records.push({ type, id, status: null });
+        } else if (status !== undefined && this.isLeftOver(status)) {
+          const released = { ...status, state: 'UNASSIGNED', trace: null, generation } as const;
+          records.push({ type, id, status: released });
+        }
+      }
+    }
+    return records;
+  }
+
+  /** Returns whether the status says that this worker runs an instance that it has given up. */
+  private isLeftOver({ workerId, state, generation }: Status): boolean {
+    if (workerId !== this.workerId || state === 'UNASSIGNED') return false;
+    // A status of the current generation is from another worker that advertises the same address.
+    return this.membership === null || generation !== this.generation;
+  }
+
+  /** Returns the topics that are new, and on the leader the tombstones for the topics of deleted connectors. */
+  private changedTopics(): TopicRecord[] {
+    const { topics } = this.statuses;
+    const records = this.unwrittenTopics.filter(({ connector, topic }) => {
+      return this.config.connectors.has(connector) && !topics.get(connector)?.has(topic);
+    });
+    // A topic stays in the list until its record has been read back, so a failed write is repeated.
+    this.unwrittenTopics = [...records];
+    if (!this.membership?.isLeader || this.isSuperseded) return records;
+    for (const connector of topics.keys()) {
+      if (!this.config.connectors.has(connector)) records.push(...this.topicTombstones(connector));
+    }
+    return records;
+  }
+
+  /** Returns the records that reset a connector's set of active topics. */
+  topicTombstones(connector: string): TopicRecord[] {
+    const topics = [...(this.statuses.topics.get(connector) ?? [])];
+    return topics.map((topic) => ({ type: 'topic', connector, topic, use: null }));
+  }
+}
+
+function isSameStatus(own: Status, written: Status | undefined): boolean {
+  if (written === undefined) return false;
+  const names = ['state', 'trace', 'workerId', 'version'] as const;
+  return names.every((name) => own[name] === written[name]);
+}

@@ -1,0 +1,104 @@
+/** Starts Connect workers in the test's process, each with its REST API on a free port. */
+import { request as httpRequest } from 'node:http';
+import type { FastifyInstance } from 'fastify';
+import { expect } from 'vitest';
+import { type ConnectAppOptions, openConnectApp } from '../../../src/connect/http/connect-app.ts';
+import { PluginCatalog } from '../../../src/connect/plugins/catalog.ts';
+import {
+  DEFAULT_MODE,
+  type DistributedMode,
+  defaultWorkerSettings,
+  type WorkerSettings,
+} from '../../../src/connect/settings/worker-settings.ts';
+import { openTaskRuntime } from '../../../src/connect/tasks/open-runtime.ts';
+import type { Plugin } from '../../../src/core/connect-data/plugin.ts';
+import { listenLazily } from '../../../src/http/lazy-server.ts';
+import { variableResolver } from '../../../src/start/config-providers.ts';
+
+export type TestWorkerOptions = Partial<
+  Pick<ConnectAppOptions, 'connectors' | 'checkPassword' | 'cors'>
+> & {
+  mode?: Partial<DistributedMode>;
+  settings?: Partial<WorkerSettings>;
+  plugins?: Plugin[];
+};
+
+export type TestWorker = Awaited<ReturnType<typeof startWorker>>;
+
+/** Only a test that fails waits this long. */
+export const POLL = { timeout: Number(process.env['POLL_TIMEOUT_MS'] ?? 120_000), interval: 20 };
+
+export async function startWorker(bootstrapServers: string, options: TestWorkerOptions = {}) {
+  const settings: WorkerSettings = {
+    ...defaultWorkerSettings({ bootstrapServers }),
+    mode: { ...DEFAULT_MODE, heartbeatIntervalMs: 100, sessionTimeoutMs: 120_000, ...options.mode },
+    offsetFlushIntervalMs: 50,
+    offsetFlushTimeoutMs: 60_000,
+    taskShutdownTimeoutMs: 60_000,
+    ...options.settings,
+  };
+  const log: string[] = [];
+  const write = (message: string) => void log.push(message);
+  const logger = { level: 'warn', debug() {}, info() {}, warn: write, error: write };
+  const runtime = await openTaskRuntime(settings, logger, new PluginCatalog(options.plugins));
+  let opening: Promise<FastifyInstance>;
+  const server = await listenLazily('127.0.0.1', 0, () => opening);
+  const id = `127.0.0.1:${server.port}`;
+  const close = async () => {
+    await (await opening.catch(() => null))?.close();
+    await server.close();
+    await runtime.close();
+  };
+  opening = openConnectApp({
+    connectors: [],
+    ...options,
+    settings,
+    runtime,
+    logger,
+    address: { scheme: 'http', host: '127.0.0.1', port: server.port },
+    listenHost: '127.0.0.1',
+    resolveVariables: variableResolver(settings.configProviders),
+  });
+  await opening.catch(async (error) => {
+    await close();
+    throw error;
+  });
+  return { ...restClient(id), log, close };
+}
+
+export function restClient(id: string) {
+  const send = (method: string, path: string, body?: unknown, headers = {}) =>
+    sendTo(id, method, path, body, headers);
+  const get = async (path: string) => (await send('GET', path)).json;
+  /** Returns the connector's state, followed by the state of each task. */
+  const states = async (name: string): Promise<string[]> => {
+    const { connector, tasks = [] } = await get(`/connectors/${encodeURIComponent(name)}/status`);
+    return [connector, ...tasks].map((instance) => instance?.state);
+  };
+  const reaches = (name: string, ...expected: string[]) =>
+    expect.poll(() => states(name), POLL).toEqual(expected);
+  return { id, url: `http://${id}`, send, get, states, reaches };
+}
+
+// biome-ignore lint/suspicious/noExplicitAny: tests read arbitrary JSON
+export type Json = any;
+
+function sendTo(id: string, method: string, path: string, body: unknown, given: object) {
+  const text = body === undefined || typeof body === 'string' ? body : JSON.stringify(body);
+  const type = text !== undefined && {
+    'content-type': 'application/json',
+    'content-length': Buffer.byteLength(text),
+  };
+  const options = { method, headers: { ...type, ...given }, agent: false };
+  return new Promise<{ status: number; headers: Json; text: string; json: Json }>(
+    (resolve, reject) => {
+      httpRequest(`http://${id}${path}`, options, async (response) => {
+        const answer = Buffer.concat(await response.toArray()).toString();
+        const json = answer === '' ? undefined : JSON.parse(answer);
+        resolve({ status: response.statusCode!, headers: response.headers, text: answer, json });
+      })
+        .on('error', reject)
+        .end(text);
+    },
+  );
+}
