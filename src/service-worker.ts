@@ -2,6 +2,9 @@
 import { runService } from './start/worker/run-service.ts';
 
 runService({
+  connect: async () => (await import('./start/connect/connect-service.ts')).openConnectService,
+  'connect-check': async () =>
+    (await import('./start/connect/connect-service.ts')).openConnectCheck,
   console: async () => (await import('./console/console-app.ts')).openConsoleApp,
   rest: async () => (await import('./start/services/rest-app.ts')).openRestService,
   'schema-registry': async () => (await import('./start/registry-app.ts')).openRegistryService,

@@ -79,10 +79,11 @@ const scripts = await build({
   output: { ...output, ...commonJs, codeSplitting },
 });
 // The worker threads of the services. A build of their own keeps them from splitting the chunks that a broker loads.
+// `odradek/connect` is part of it, because a plug-in and the Connect worker must share classes such as `Struct`.
 const services = await build({
   ...common,
   checks: { ineffectiveDynamicImport: false },
-  input: { 'service-worker': 'dist/service-worker.js' },
+  input: { 'service-worker': 'dist/service-worker.js', connect: 'dist/connect/index.js' },
   plugins: [findLazyPackages, takeBuiltins],
   output: { ...output, ...modules, chunkFileNames: 'service-[name]-[hash].js' },
 });
@@ -98,6 +99,13 @@ for (const [format, ending] of [
     output: { ...output, ...format, chunkFileNames: `streams-[name]-[hash].${ending}` },
   });
 }
+// Jest cannot load the ES module of `odradek/connect`, so a plug-in's unit tests get a CommonJS copy.
+await build({
+  ...common,
+  input: { connect: 'dist/connect/index.js' },
+  plugins: [findLazyPackages, takeBuiltins],
+  output: { ...output, ...commonJs },
+});
 const others = await build({
   ...common,
   input: lazyPackages,

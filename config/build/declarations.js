@@ -14,8 +14,10 @@ for (const entry of ['index', 'testing/index', 'testing/vitest/index', 'testing/
   write(`${entry}.d.mts`, `export * from './${basename(entry)}.js';\n`);
 }
 
-copy('streams/index');
-write('streams/index.d.mts', "export * from './index.js';\n");
+for (const entry of ['streams/index', 'connect/index']) {
+  copy(entry);
+  write(`${entry}.d.mts`, "export * from './index.js';\n");
+}
 
 /** The Jest entry points are CommonJS only. */
 for (const entry of ['index', 'environment', 'setup']) copy(`testing/jest/${entry}`);

@@ -17,6 +17,7 @@ import {
   withAdmin,
 } from './client-command.ts';
 import { addQuorum } from './cluster/quorum-commands.ts';
+import { addConnect } from './connect/connect-command.ts';
 import { addGroups } from './groups/group-commands.ts';
 import { addConsume, addProduce } from './records/record-commands.ts';
 import { addReplay } from './replay/replay-command.ts';
@@ -63,6 +64,7 @@ export function newProgram(name?: string): Command {
   addTesting(program);
   addWhy(program);
   addRest(program);
+  addConnect(program);
   addReplay(program);
   return program;
 }

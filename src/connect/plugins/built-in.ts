@@ -9,7 +9,10 @@ export type PluginModule = {
 
 export const BUILT_IN_MODULES: readonly PluginModule[] = [
   {
-    classNames: ['org.apache.kafka.connect.file.FileStreamSourceConnector'],
+    classNames: [
+      'org.apache.kafka.connect.file.FileStreamSinkConnector',
+      'org.apache.kafka.connect.file.FileStreamSourceConnector',
+    ],
     load: () => import('../../connectors/file/index.ts'),
   },
 ];

@@ -15,6 +15,7 @@ import { RetriableError } from '../../core/connect-data/errors.ts';
 import type { SinkContext, SinkPlugin, SinkTask } from '../../core/connect-data/plugin.ts';
 import type { TopicPartition, TopicPartitionOffset } from '../../core/connect-data/record.ts';
 import { clearTimeout, nowMs, setTimeout } from '../../platform/real-time.ts';
+import { evictPredecessors } from '../evict-predecessors.ts';
 import type { SinkConsumerOptions } from '../settings/client-settings.ts';
 import { DeadLetterQueue } from './dead-letters.ts';
 import { ErrorPolicy } from './error-policy.ts';
@@ -32,6 +33,7 @@ export class SinkRunner {
   private readonly parts: TaskParts<SinkPlugin>;
   private readonly control: TaskControl;
   private readonly options: SinkConsumerOptions;
+  private readonly defaultClientId: string;
   private readonly client: Client;
   private readonly consumer: Consumer;
   private readonly deadLetters: DeadLetterQueue | null;
@@ -53,9 +55,8 @@ export class SinkRunner {
     this.parts = parts;
     this.control = control;
     this.options = clients.consumer(name);
-    this.client = control.newClient(
-      clients.client('consumer', `connector-consumer-${name}-${spec.task}`),
-    );
+    this.defaultClientId = `connector-consumer-${name}-${spec.task}`;
+    this.client = control.newClient(clients.client('consumer', this.defaultClientId));
     this.consumer = new Consumer(this.client, {
       ...this.options,
       listener: {
@@ -110,7 +111,10 @@ export class SinkRunner {
 
   private async loop(): Promise<void> {
     const { control } = this;
-    await this.subscribe();
+    await Promise.all([
+      this.subscribe(),
+      evictPredecessors(this.client, this.options.groupId, this.defaultClientId, control.log),
+    ]);
     this.commitDueAtMs = nowMs() + this.parts.worker.offsetFlushIntervalMs;
     for (let failures = 0; !control.isStopping; ) {
       try {

@@ -49,7 +49,10 @@ export function readServerProperties(
 }
 
 function readCertificate(properties: ServiceProperties): ServerCertificate {
-  const config = readClientTlsConfig(new ClientProperties(properties.withPrefix('', KEY_STORE)));
+  // Connect has a prefix for its listener's key store, because the names without it also configure its Kafka client.
+  const prefixed = properties.withPrefix('listeners.https.', KEY_STORE);
+  const keyStore = prefixed.size > 0 ? prefixed : properties.withPrefix('', KEY_STORE);
+  const config = readClientTlsConfig(new ClientProperties(keyStore));
   const { key, cert } = loadTlsOptions(config, true).context;
   return { key: String([key].flat()[0]), cert: String([cert].flat()[0]) };
 }

@@ -5,7 +5,7 @@
 import { nearestWord } from '../../base/text/nearest-word.ts';
 import { CliError } from '../../base/user-error.ts';
 import { configNameOf } from '../../platform/process/environment.ts';
-import { readPropertiesFile } from '../config-providers.ts';
+import { readPropertiesFile, resolveProviders } from '../config-providers.ts';
 import type { Environment } from '../config-sources.ts';
 
 export type ServiceSources = {
@@ -29,12 +29,12 @@ export class ServiceProperties {
   private readonly notes: string[] = [];
 
   /**
-   * Reads the settings from the file and from the environment variables that start with `prefix` (`SCHEMA_REGISTRY_` or
-   * `KAFKA_REST_`). A variable overrides the file.
+   * Reads the settings from the file and from the environment variables that start with `prefix` (`SCHEMA_REGISTRY_`,
+   * `KAFKA_REST_` or `CONNECT_`). A variable overrides the file.
    */
   constructor(prefix: string, { environment, configFile }: ServiceSources) {
     for (const [name, value] of configFile === undefined ? [] : readPropertiesFile(configFile)) {
-      if (name.startsWith('config.providers.')) continue;
+      if (name.startsWith('config.providers.')) this.known.add(name);
       this.entries.set(name, { value: value.trim(), origin: `${name} in ${configFile}` });
     }
     for (const [variable, value] of Object.entries(environment)) {
@@ -42,6 +42,15 @@ export class ServiceProperties {
       const rest = variable.slice(prefix.length);
       if (NOT_A_SETTING.test(rest) || (rest === 'PORT' && value.includes('://'))) continue;
       this.entries.set(configNameOf(`KAFKA_${rest}`), { value: value.trim(), origin: variable });
+    }
+  }
+
+  /** Resolves `${provider:…}` in the values of environment variables, as it is resolved in the file. */
+  resolveVariables(environment: Environment): void {
+    if (!this.entries.has('config.providers')) return;
+    const values = new Map(Array.from(this.entries, ([name, { value }]) => [name, value]));
+    for (const [name, value] of resolveProviders(values, { environment })) {
+      this.entries.set(name, { ...this.entries.get(name)!, value });
     }
   }
 

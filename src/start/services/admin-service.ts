@@ -48,11 +48,11 @@ export function adminService<Settings>(
   settings: () => Promise<Settings>,
 ): LazyApp {
   return new LazyApp(async () => {
-    const { ServiceWorker } = await import('../worker/service-worker.ts');
+    const { ServiceWorker, HEAP_CONFIG } = await import('../worker/service-worker.ts');
     return new ServiceWorker({
       ...options,
       settings: await settings(),
-      config: view.config,
+      heapMegabytes: view.config.int(HEAP_CONFIG),
       logger: view.broker!.logger,
       errorBody: (_status, message) => ({ error: message }),
     });

@@ -79,12 +79,12 @@ export async function startEmbeddedService<Settings>(
   const load = async (): Promise<HttpApp> => {
     if (clientListener === null) return refusingApp(refusal);
     const endpoint = { host, port: server.port, advertisedHost, certificate, clientListener };
-    const { ServiceWorker } = await import('../worker/service-worker.ts');
+    const { ServiceWorker, HEAP_CONFIG } = await import('../worker/service-worker.ts');
     return new ServiceWorker({
       name,
       settings: await settings(endpoint),
       epoch: options.epoch,
-      config,
+      heapMegabytes: config.int(HEAP_CONFIG),
       logger,
       errorBody,
     });

@@ -2,7 +2,13 @@
 import type { IncomingHttpHeaders, OutgoingHttpHeaders } from 'node:http';
 
 /** The name of a service that runs in a worker thread. `src/service-worker.ts` maps each name to the service's code. */
-export type ServiceName = 'console' | 'rest' | 'schema-registry' | 'testing';
+export type ServiceName =
+  | 'connect'
+  | 'connect-check'
+  | 'console'
+  | 'rest'
+  | 'schema-registry'
+  | 'testing';
 
 export type WorkerData = { readonly name: ServiceName; readonly settings: unknown };
 
@@ -29,6 +35,8 @@ export type ToWorker =
   | { readonly kind: 'request'; readonly id: number; readonly head: RequestHead }
   | { readonly kind: 'return'; readonly callId: number; readonly value: unknown }
   | { readonly kind: 'throw'; readonly callId: number; readonly message: string }
+  /** Tells the worker to open the service without waiting for a request. It responds with `opened`. */
+  | { readonly kind: 'open' }
   /** Tells the worker to close the service's HTTP app. The next request opens a new one. */
   | { readonly kind: 'reopen' }
   | { readonly kind: 'close' };
@@ -45,6 +53,8 @@ export type FromWorker =
       /** Whether the headers must be sent to the HTTP client at once, because the body follows later. */
       readonly isFlushed: boolean;
     }
+  /** The response to `open`. `failure` is the error message, or null if the service is open. */
+  | { readonly kind: 'opened'; readonly failure: string | null }
   /** The service could not be opened for this request. The next request tries again. */
   | { readonly kind: 'unopened'; readonly id: number; readonly message: string }
   | {

@@ -62,6 +62,11 @@ class ServiceThread {
       this.calls.delete(message.callId);
       if (message.kind === 'return') call.resolve(message.value);
       else call.reject(new Error(message.message));
+    } else if (message.kind === 'open') {
+      void this.app.make().then(
+        () => this.post({ kind: 'opened', failure: null }),
+        (error: Error) => this.post({ kind: 'opened', failure: error.message }),
+      );
     } else if (message.kind === 'reopen') {
       const closing = this.app.close();
       this.app = new LazyApp(() => closing.then(this.open));

@@ -3,15 +3,16 @@
  * loop nor exhaust its heap. The broker's thread keeps the listening socket and relays each request over a message port.
  *
  * The thread starts at the first request. If it fails, its open requests get 503, and the next request starts a new one.
+ * A service with background work is started with `start` instead, and is restarted without waiting for a request.
  */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { TLSSocket } from 'node:tls';
 import { fileURLToPath } from 'node:url';
 import { Worker } from 'node:worker_threads';
 import type { BrokerLogger } from '../../base/logger.ts';
-import type { KafkaConfig } from '../../core/config/kafka-config.ts';
+import { CliError } from '../../base/user-error.ts';
 import type { HttpApp } from '../../http/lazy-server.ts';
-import { clearTimeout, setTimeout } from '../../platform/real-time.ts';
+import { clearTimeout, nowMs, setTimeout } from '../../platform/real-time.ts';
 import type { FromWorker, Post, ServiceName, ToWorker, WorkerData } from './messages.ts';
 import { deliver, type Exchange, PortReader, PortWriter } from './port-streams.ts';
 
@@ -26,20 +27,29 @@ export type ServiceWorkerOptions<Settings> = {
    * next request.
    */
   readonly epoch?: (() => number) | undefined;
-  readonly config: KafkaConfig;
+  /** The limit of the thread's heap. Default: Node's limit for a process. */
+  readonly heapMegabytes?: number | undefined;
+  /** How long the service may take to shut down before its thread is terminated. Default: 10 s. */
+  readonly closeTimeoutMs?: number;
   readonly logger: BrokerLogger;
   /** Returns the JSON body of an error response in the format of the service. */
   readonly errorBody: (status: number, message: string) => object;
 };
 
-const HEAP_CONFIG = 'odradek.service.heap.megabytes';
-/** How long a service may take to shut down before its worker thread is terminated. */
+export const HEAP_CONFIG = 'odradek.service.heap.megabytes';
 const CLOSE_TIMEOUT_MS = 10_000;
+/** A service that keeps failing is restarted after a delay, which doubles from the first value to the second. */
+const RESTART_DELAY_MIN_MS = 250;
+const RESTART_DELAY_MAX_MS = 30_000;
 
 export class ServiceWorker<Settings> implements HttpApp {
   private readonly options: ServiceWorkerOptions<Settings>;
   private thread: WorkerThread | null;
   private isClosed: boolean;
+  private keepsRunning = false;
+  private restartTimer: NodeJS.Timeout | null = null;
+  private restartDelayMs = 0;
+  private restartedAtMs = -Infinity;
 
   constructor(options: ServiceWorkerOptions<Settings>) {
     this.options = options;
@@ -53,13 +63,64 @@ export class ServiceWorker<Settings> implements HttpApp {
       response.destroy();
       return;
     }
-    if (this.thread === null || this.thread.hasEnded) this.thread = new WorkerThread(this.options);
-    this.thread.relay(request, response);
+    this.runningThread().relay(request, response);
   }
 
-  async close(): Promise<void> {
-    this.isClosed = true;
+  /**
+   * Opens the service now, and keeps it running from then on.
+   *
+   * @throws {CliError} If the service cannot be opened.
+   */
+  async start(): Promise<void> {
+    await this.runningThread().open();
+    this.keepsRunning = true;
+  }
+
+  /** Shuts the service down until the next `start` or request. */
+  async stop(): Promise<void> {
+    this.keepsRunning = false;
+    if (this.restartTimer !== null) clearTimeout(this.restartTimer);
     await this.thread?.close();
+  }
+
+  close(): Promise<void> {
+    this.isClosed = true;
+    return this.stop();
+  }
+
+  private runningThread(): WorkerThread {
+    if (this.thread === null || this.thread.hasEnded) {
+      this.thread = new WorkerThread(this.options, () => this.scheduleRestart());
+    }
+    return this.thread;
+  }
+
+  /** Restarts a started service, at once unless it has failed recently. Returns false if it is not restarted. */
+  private scheduleRestart(): boolean {
+    if (!this.keepsRunning) return false;
+    const isRepeated = nowMs() - this.restartedAtMs < 2 * RESTART_DELAY_MAX_MS;
+    const doubledMs = Math.min(
+      Math.max(2 * this.restartDelayMs, RESTART_DELAY_MIN_MS),
+      RESTART_DELAY_MAX_MS,
+    );
+    this.restartDelayMs = isRepeated ? doubledMs : 0;
+    if (this.restartTimer !== null) clearTimeout(this.restartTimer);
+    this.restartTimer = setTimeout(() => void this.restart(), this.restartDelayMs).unref();
+    return true;
+  }
+
+  private async restart(): Promise<void> {
+    this.restartedAtMs = nowMs();
+    const thread = this.runningThread();
+    try {
+      await thread.open();
+    } catch (error) {
+      // A thread that has ended has already logged its failure and scheduled a restart.
+      if (thread.hasEnded || !this.scheduleRestart()) return;
+      this.options.logger.warn(
+        `the ${this.options.name} service cannot start: ${(error as Error).message}`,
+      );
+    }
   }
 }
 
@@ -75,14 +136,18 @@ class WorkerThread {
   private lastId: number;
   private epoch: number | undefined;
   private onEnded: () => void;
+  private onOpened: (failure: string | null) => void = () => {};
+  private readonly onFailure: () => boolean;
 
-  constructor(options: ServiceWorkerOptions<unknown>) {
-    const { name, settings, config } = options;
+  /** `onFailure` is called if the thread fails, and returns whether a restart is scheduled. */
+  constructor(options: ServiceWorkerOptions<unknown>, onFailure: () => boolean) {
+    const { name, settings, heapMegabytes } = options;
+    this.onFailure = onFailure;
     this.hasEnded = false;
     this.options = options;
     this.worker = new Worker(entryPath(), {
       workerData: { name, settings } satisfies WorkerData,
-      resourceLimits: { maxOldGenerationSizeMb: config.int(HEAP_CONFIG) },
+      resourceLimits: heapMegabytes === undefined ? {} : { maxOldGenerationSizeMb: heapMegabytes },
       // Do not inherit Node options, such as `--input-type`, that are meant for the embedding program's entry file.
       execArgv: [],
     });
@@ -96,6 +161,16 @@ class WorkerThread {
     this.worker.on('exit', (code) => this.fail(new Error(`its thread exited with code ${code}`)));
     // The worker thread must not keep the process alive. Only the HTTP server does that.
     this.worker.unref();
+  }
+
+  async open(): Promise<void> {
+    this.worker.ref();
+    const failure = await new Promise<string | null>((resolve) => {
+      this.onOpened = resolve;
+      this.post({ kind: 'open' });
+    });
+    this.worker.unref();
+    if (failure !== null) throw new CliError(failure);
   }
 
   relay(request: IncomingMessage, response: ServerResponse): void {
@@ -125,8 +200,9 @@ class WorkerThread {
       const ended = new Promise<void>((resolve) => {
         this.onEnded = resolve;
       });
-      const late = new Error(`it did not shut down within ${CLOSE_TIMEOUT_MS} ms`);
-      const timer = setTimeout(() => this.fail(late), CLOSE_TIMEOUT_MS);
+      const { closeTimeoutMs = CLOSE_TIMEOUT_MS } = this.options;
+      const late = new Error(`it did not shut down within ${closeTimeoutMs} ms`);
+      const timer = setTimeout(() => this.fail(late), closeTimeoutMs);
       this.post({ kind: 'close' });
       await ended;
       clearTimeout(timer);
@@ -141,6 +217,8 @@ class WorkerThread {
       void this.call(message.callId, message.name, message.args);
     } else if (message.kind === 'closed') {
       this.end('the service is shutting down');
+    } else if (message.kind === 'opened') {
+      this.onOpened(message.failure);
     } else if (message.kind === 'response') {
       this.respond(message);
     } else if (message.kind === 'unopened') {
@@ -182,7 +260,8 @@ class WorkerThread {
     const isOutOfMemory = error?.code === 'ERR_WORKER_OUT_OF_MEMORY';
     // `error` may be null or not an Error, because a thread can throw any value.
     const cause = isOutOfMemory ? `out of memory (${HEAP_CONFIG})` : (error?.message ?? error);
-    const message = `the ${this.options.name} service failed and restarts at the next request: ${cause}`;
+    const when = this.onFailure() ? 'now' : 'at the next request';
+    const message = `the ${this.options.name} service failed and restarts ${when}: ${cause}`;
     this.options.logger.error(message, isOutOfMemory ? {} : { stack: error?.stack });
     this.end(message);
   }
@@ -190,6 +269,7 @@ class WorkerThread {
   private end(message: string): void {
     this.hasEnded = true;
     for (const exchange of [...this.exchanges.values()]) this.refuse(exchange, 503, message);
+    this.onOpened(message);
     this.onEnded();
   }
 

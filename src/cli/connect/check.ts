@@ -1,0 +1,58 @@
+/** `odradek connect check`: validates connector files and worker properties. It does not connect to Kafka. */
+import { CliError } from '../../base/user-error.ts';
+import { LazyPinoLogger } from '../../platform/process/pino-logger.ts';
+import type { Environment } from '../../start/config-sources.ts';
+import type { CheckHost, CheckSettings } from '../../start/connect/connect-service.ts';
+import { readConnectorFiles } from '../../start/connect/connector-files.ts';
+import { ServiceWorker } from '../../start/worker/service-worker.ts';
+import { printLine, printNote } from '../output.ts';
+import { type ConnectArguments, readWorkerArguments } from './worker-arguments.ts';
+
+export async function checkConnect(
+  args: ConnectArguments,
+  environment: Environment,
+): Promise<void> {
+  if (args.files.length === 0 && args.worker === undefined) {
+    throw new CliError(
+      'nothing to check: name connector files, or worker properties with --worker',
+    );
+  }
+  const { server, warnings } = readWorkerArguments(args, environment);
+  const connectors = readConnectorFiles(args.files);
+  for (const warning of warnings) printNote(`odradek: ${warning}`);
+  const errors = await validate({
+    worker: server.worker,
+    connectors: connectors.map(({ config }) => config),
+  });
+  if (args.worker !== undefined) printLine(`${args.worker}: valid`);
+  for (const [at, { origin, config }] of connectors.entries()) {
+    const messages = errors[at]!;
+    const verdict =
+      messages.length === 0
+        ? 'is valid'
+        : `has ${messages.length} error${messages.length === 1 ? '' : 's'}`;
+    printLine(`${origin}: connector ${config.get('name')} ${verdict}`);
+    for (const message of messages) printLine(`  ${message}`);
+    if (messages.length > 0) process.exitCode = 1;
+  }
+}
+
+/** Validates in Connect's thread, where the plug-ins are. */
+async function validate(settings: CheckSettings): Promise<readonly (readonly string[])[]> {
+  let errors: readonly (readonly string[])[] = [];
+  const host: CheckHost = {
+    report: async (reported) => {
+      errors = reported;
+    },
+  };
+  const logger = new LazyPinoLogger({ level: 'silent', fd: 2, pretty: false });
+  const thread = new ServiceWorker({
+    name: 'connect-check',
+    settings,
+    host,
+    logger,
+    errorBody: () => ({}),
+  });
+  await thread.start().finally(() => thread.close());
+  return errors;
+}

@@ -1,0 +1,82 @@
+/** Defines `odradek connect`, its drop-in forms, and the options of `odradek start` that run Connect beside the broker. */
+import { type Command, Option } from 'commander';
+import {
+  collect,
+  commandConfigOption,
+  connectionOptions,
+  logLevelOption,
+  wholeNumber,
+} from '../client-command.ts';
+import { DEFAULT_CONNECT_PORT } from '../service-ports.ts';
+
+const PORT = wholeNumber(0, 65535);
+const PLUGIN_HELP = 'load plug-ins from this JavaScript module; may be repeated';
+
+export function connectStartOptions(): Option[] {
+  return [
+    new Option(
+      '--connect [files...]',
+      'also run Kafka Connect, with the connectors of these files',
+    ),
+    new Option(
+      '--connect-port <port>',
+      `port of Connect's REST API (default: ${DEFAULT_CONNECT_PORT})`,
+    ).argParser(PORT),
+    new Option('--connect-worker <file>', "Connect's worker properties"),
+    new Option('--connect-plugin <file>', PLUGIN_HELP).argParser((file, files: string[] = []) =>
+      collect(file, files),
+    ),
+  ].map((option, at) => (at === 0 ? option : option.implies({ connect: true })));
+}
+
+export function addConnect(program: Command): void {
+  const command = program
+    .command('connect')
+    .description('Run a Kafka Connect worker for any Kafka cluster.')
+    .argument('[files...]', 'connector configs, as properties or JSON');
+  connectionOptions(command)
+    .addOption(commandConfigOption())
+    .option('--worker <file>', 'worker properties, such as connect-distributed.properties')
+    .option('--group-id <id>', 'run in distributed mode, in this group of workers')
+    .option('--plugin <file>', PLUGIN_HELP, collect, [])
+    .option(
+      '-p, --port <port>',
+      `port of the REST API; 0 picks a free port (default: ${DEFAULT_CONNECT_PORT})`,
+      PORT,
+    )
+    .option('--host <host>', 'address to listen on (default: 127.0.0.1)')
+    .option('--certificate <file>', 'serve HTTPS with this certificate (PEM)')
+    .option('--key <file>', 'private key of --certificate (PEM)')
+    .option('--container', 'replace cp-kafka-connect: see docker/README.md')
+    .addOption(logLevelOption())
+    .addHelpText('after', '\nCONNECT_* environment variables override the settings of --worker.')
+    .action(async (files, options) => {
+      const { runConnect } = await import('./connect.ts');
+      await runConnect({ ...options, files }, process.env);
+    });
+  command
+    .command('check')
+    .description(
+      'Report invalid and unsupported settings, without starting anything. Takes --worker and --plugin.',
+    )
+    .argument('[files...]', 'connector configs, as properties or JSON')
+    .action(async (files, _options, check: Command) => {
+      const { checkConnect } = await import('./check.ts');
+      await checkConnect({ ...check.optsWithGlobals(), files }, process.env);
+    });
+  for (const mode of ['standalone', 'distributed'] as const) addDropIn(program, mode);
+}
+
+function addDropIn(program: Command, mode: 'standalone' | 'distributed'): void {
+  const name = `connect-${mode}`;
+  const command = program
+    .command(name, { hidden: true })
+    .aliases([`${name}.sh`, `${name}.bat`])
+    .description(`Run a Kafka Connect worker in ${mode} mode, as Apache Kafka's ${name}.sh does.`)
+    .argument('<worker>', 'worker properties')
+    .argument('[files...]', 'connector configs, as properties or JSON');
+  command.action(async (worker, files) => {
+    const { runConnect } = await import('./connect.ts');
+    await runConnect({ worker, files, mode, logLevel: 'info' }, process.env);
+  });
+}

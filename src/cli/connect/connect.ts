@@ -1,0 +1,38 @@
+/** `odradek connect`: a Connect worker for any cluster. */
+import { NonBlockingOutput } from '../../platform/process/non-blocking-output.ts';
+import { LazyPinoLogger } from '../../platform/process/pino-logger.ts';
+import type { Environment } from '../../start/config-sources.ts';
+import { startConnectServer } from '../../start/connect/connect-server.ts';
+import { readConnectorFiles } from '../../start/connect/connector-files.ts';
+import { serveUntilSignal } from '../standalone-service.ts';
+import { type ConnectArguments, readWorkerArguments } from './worker-arguments.ts';
+
+export async function runConnect(args: ConnectArguments, environment: Environment): Promise<void> {
+  const { server, logLevel, warnings } = readWorkerArguments(args, environment);
+  const connectors = readConnectorFiles(args.files).map(({ config }) => config);
+  const logger = new LazyPinoLogger({
+    level: logLevel,
+    fd: 2,
+    pretty: process.stderr.isTTY === true,
+  });
+  for (const warning of warnings) logger.warn(warning);
+  const { mode, client } = server.worker;
+  const state =
+    mode.kind === 'distributed'
+      ? `group ${mode.groupId}`
+      : `standalone, offsets in ${mode.offsetFile}`;
+  try {
+    await serveUntilSignal(args, async () => {
+      const running = await startConnectServer({ ...server, connectors, logger });
+      const line = `odradek: Connect on ${running.url}, for ${client.bootstrapServers} (${state})`;
+      // Testcontainers set-ups wait for one of these lines of Java's worker.
+      const started = args.container
+        ? '\nKafka Connect started\nFinished starting connectors and tasks'
+        : '';
+      new NonBlockingOutput(1).write(`${line}${started}\n`);
+      return running;
+    });
+  } finally {
+    logger.flush();
+  }
+}

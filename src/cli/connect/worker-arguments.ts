@@ -1,0 +1,80 @@
+/** Turns the arguments of `odradek connect`, the worker properties and the environment into a worker's options. */
+import type { LogLevel } from '../../platform/process/pino-logger.ts';
+import type { Environment } from '../../start/config-sources.ts';
+import { readCors } from '../../start/confluent/server-properties.ts';
+import type { ConnectServerOptions } from '../../start/connect/connect-server.ts';
+import {
+  connectProperties,
+  type ModeKind,
+  readWorkerBehavior,
+} from '../../start/connect/worker-properties.ts';
+import { rootLogLevel } from '../../start/container/root-log-level.ts';
+import { readUserText } from '../../start/user-file.ts';
+import { DEFAULT_CONNECT_PORT } from '../service-ports.ts';
+import { resolveEndpoints, type ServiceArguments } from '../standalone-service.ts';
+
+export type ConnectArguments = ServiceArguments & {
+  readonly files: readonly string[];
+  readonly worker?: string | undefined;
+  readonly groupId?: string | undefined;
+  readonly plugin?: readonly string[] | undefined;
+  /** Set by `connect-standalone` and `connect-distributed`. */
+  readonly mode?: ModeKind | undefined;
+  readonly logLevel?: LogLevel;
+};
+
+export type WorkerArguments = {
+  readonly server: Omit<ConnectServerOptions, 'logger' | 'connectors'>;
+  readonly logLevel: LogLevel;
+  readonly warnings: readonly string[];
+};
+
+/** How long a worker in a container waits for its brokers. Docker Compose starts them at the same time. */
+const CONTAINER_INIT_TIMEOUT_MS = 60_000;
+
+export function readWorkerArguments(
+  args: ConnectArguments,
+  environment: Environment,
+): WorkerArguments {
+  const properties = connectProperties({ environment, configFile: args.worker });
+  // Kafka 3.0 removed these two settings, but Confluent's image still accepts them.
+  const legacyHost = properties.text('rest.host.name');
+  const legacyPort = properties.integer('rest.port', 0, 65_535);
+  const hasListeners = properties.text('listeners') !== undefined;
+  const host = args.host ?? (hasListeners ? undefined : legacyHost);
+  const { client, ...endpoints } = resolveEndpoints(
+    { ...args, host },
+    properties,
+    '',
+    legacyPort ?? DEFAULT_CONNECT_PORT,
+  );
+  properties.acceptIf(
+    'rest.advertised.listener',
+    endpoints.certificate === undefined ? 'http' : 'https',
+  );
+  const behavior = readWorkerBehavior(properties, {
+    mode: args.mode ?? (args.container ? 'distributed' : 'standalone'),
+    isModeFixed: args.mode !== undefined,
+    groupId: args.groupId,
+    pluginFiles: args.plugin,
+  });
+  const authenticates = client.properties?.get('security.protocol')?.startsWith('SASL_') === true;
+  const level = properties.parsed(['log4j.root.loglevel'], (text, origin) => {
+    return rootLogLevel(text, (message) => properties.warn(message), origin);
+  });
+  const { logLevel = 'info' } = args;
+  return {
+    server: {
+      ...endpoints,
+      worker: { ...behavior, client },
+      advertisedHost: properties.text('rest.advertised.host.name'),
+      advertisedPort: properties.integer('rest.advertised.port', 1, 65_535),
+      ca: args.tlsCa === undefined ? undefined : readUserText(args.tlsCa),
+      cors: readCors(properties),
+      callers: { client, authenticates },
+      initTimeoutMs: args.container ? CONTAINER_INIT_TIMEOUT_MS : 0,
+    },
+    logLevel: logLevel === 'info' ? (level ?? 'info') : logLevel,
+    warnings: properties.warnings(),
+  };
+}

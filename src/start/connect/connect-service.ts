@@ -1,0 +1,100 @@
+/** What runs in Connect's thread: the worker, or the checks of `odradek connect check`. */
+import type { BrokerLogger } from '../../base/logger.ts';
+import { UserError } from '../../base/user-error.ts';
+import { BrokerPasswords } from '../../client/broker-passwords.ts';
+import { Client } from '../../client/client.ts';
+import { withRetries } from '../../client/retries.ts';
+import { evictPredecessors } from '../../connect/evict-predecessors.ts';
+import { validateConnector } from '../../connect/herder/validate.ts';
+import { openConnectApp } from '../../connect/http/connect-app.ts';
+import { PluginCatalog } from '../../connect/plugins/catalog.ts';
+import { loadPluginFiles } from '../../connect/plugins/plugin-files.ts';
+import { checkClientSettings } from '../../connect/settings/client-settings.ts';
+import type { Properties, WorkerSettings } from '../../connect/settings/worker-settings.ts';
+import { checkWorkerConverters, openTaskRuntime } from '../../connect/tasks/open-runtime.ts';
+import type { HttpApp } from '../../http/lazy-server.ts';
+import { variableResolver } from '../config-providers.ts';
+import type { ConnectHost, ConnectSettings } from './connect-server.ts';
+
+export async function openConnectService(
+  { worker, callers, initTimeoutMs, ...options }: ConnectSettings,
+  logger: BrokerLogger,
+  host: ConnectHost,
+): Promise<HttpApp> {
+  const resolveVariables = variableResolver(worker.configProviders);
+  const runtime = await openTaskRuntime(worker, logger, await loadPlugins(worker));
+  try {
+    await reachCluster(worker, initTimeoutMs, logger);
+    const passwords = callers.authenticates ? new BrokerPasswords(callers.client) : null;
+    const app = await openConnectApp({
+      ...options,
+      settings: worker,
+      runtime,
+      logger,
+      connectors: await host.initialConnectors(),
+      resolveVariables,
+      checkPassword: passwords === null ? undefined : (...login) => passwords.check(...login),
+    });
+    return {
+      routing: (request, response) => app.routing(request, response),
+      close: () => app.close().then(() => runtime.close()),
+    };
+  } catch (error) {
+    await runtime.close();
+    throw error;
+  }
+}
+
+export type CheckSettings = {
+  readonly worker: WorkerSettings;
+  readonly connectors: readonly Properties[];
+};
+/** `errors` has a list of messages for each connector. */
+export type CheckHost = { report(errors: readonly (readonly string[])[]): Promise<void> };
+
+/** Validates the worker's settings and the connectors, and reports the result to the host. It serves no requests. */
+export async function openConnectCheck(
+  { worker, connectors }: CheckSettings,
+  _logger: BrokerLogger,
+  host: CheckHost,
+): Promise<HttpApp> {
+  const plugins = await loadPlugins(worker);
+  await checkWorkerConverters(worker, plugins);
+  const context = {
+    settings: worker,
+    plugins,
+    resolveVariables: variableResolver(worker.configProviders),
+  };
+  const check = (config: Properties): Promise<string[]> =>
+    validateConnector(config, context).then(
+      ({ errors }) => errors.map(({ name, message }) => `${name}: ${message}`),
+      (error: Error) => [error.message],
+    );
+  await host.report(await Promise.all(connectors.map(check)));
+  return { routing: (_request, response) => response.destroy(), close: async () => {} };
+}
+
+async function loadPlugins(worker: WorkerSettings): Promise<PluginCatalog> {
+  for (const kind of ['producer', 'consumer', 'admin'] as const) {
+    const [problem] = checkClientSettings(kind, worker[kind]);
+    if (problem !== undefined)
+      throw new UserError(`the worker's ${kind}.${problem.key}: ${problem.message}`);
+  }
+  return new PluginCatalog(await loadPluginFiles(worker.pluginFiles));
+}
+
+/** Fails startup if the cluster stays unavailable, and removes this worker's predecessor from the group. */
+async function reachCluster(
+  { client: options, mode }: WorkerSettings,
+  timeoutMs: number,
+  logger: BrokerLogger,
+): Promise<void> {
+  const client = new Client(options);
+  try {
+    await withRetries(client, () => client.fetchMetadata([]), timeoutMs);
+    if (mode.kind === 'distributed')
+      await evictPredecessors(client, mode.groupId, options.clientId!, logger);
+  } finally {
+    await client.close();
+  }
+}
