@@ -60,7 +60,8 @@ export class SourceRunner {
     control.markRunning();
     const fail = (error: unknown): void => control.fail(error);
     await Promise.all([this.pollLoop(task).catch(fail), this.commitLoop(task).catch(fail)]);
-    await control.attempt('committing the last offsets', () => this.commit(task));
+    const committing = control.attempt('committing the last offsets', () => this.commit(task));
+    await within(committing, parts.worker.offsetFlushTimeoutMs);
     await within(this.lastPoll.catch(fail), LAST_POLL_MS);
     await control.attempt('closing the task', () => task.close());
   }
