@@ -33,7 +33,7 @@ export class ConfigState {
   /** The offset after the last record that was read. */
   position = 0;
   /** The offset of the last record that changed the set of tasks or their configs. */
-  taskChangeOffset = NO_OFFSET;
+  taskChangeOffset: number = NO_OFFSET;
   private readonly connectorByName: Map<string, StoredConnector> = new Map();
   /** Kept apart from the connectors, because an initial state is written before the connector's config. */
   private readonly targetStateByName: Map<string, TargetState> = new Map();

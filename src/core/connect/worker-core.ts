@@ -28,8 +28,8 @@ type TopicRecord = Extract<StatusRecord, { type: 'topic' }>;
 const INSTANCE_TYPES: readonly InstanceType[] = ['connector', 'task'];
 
 export class WorkerCore implements WorkerView {
-  config = new ConfigState();
-  statuses = new StatusState();
+  config: ConfigState = new ConfigState();
+  statuses: StatusState = new StatusState();
   membership: Membership | null = null;
   readonly tasks: LocalTasks = new LocalTasks(this);
   readonly connectors: LedConnectors = new LedConnectors(this);
