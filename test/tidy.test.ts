@@ -62,7 +62,7 @@ const layers: Record<string, readonly string[]> = {
   ],
   testing: [
     ...['base', 'protocol', 'core/config', 'core/controller', 'broker', 'platform', 'client'],
-    ...['http', 'console', 'start'],
+    ...['core/schema', 'http', 'console', 'start'],
   ],
   cli: [
     ...['base', 'protocol', 'core/*', 'log', 'broker', 'platform', 'client', 'http', 'rest'],

@@ -2,30 +2,18 @@
  * Defines the commands and their options. Each command imports its code lazily, so that `start` does not load the
  * client and client commands do not load the broker.
  */
-import { Command, Option, type OptionValues } from 'commander';
-import { CliError } from '../base/user-error.ts';
+import { Command, Option } from 'commander';
 import { VERSION } from '../base/version.ts';
-import { BROKERS_MAX } from '../start/cluster-size.ts';
-import type { NodeOptions } from '../start/node-properties.ts';
 import { addAdminCommands } from './access/admin-commands.ts';
-import {
-  clientCommand,
-  collect,
-  collectNumber,
-  logLevelOption,
-  wholeNumber,
-  withAdmin,
-} from './client-command.ts';
+import { clientCommand, collect, collectNumber, wholeNumber, withAdmin } from './client-command.ts';
 import { addQuorum } from './cluster/quorum-commands.ts';
 import { addConnect } from './connect/connect-command.ts';
 import { addGroups } from './groups/group-commands.ts';
 import { addConsume, addProduce } from './records/record-commands.ts';
 import { addReplay } from './replay/replay-command.ts';
-import { addRest, restOption } from './rest/rest-command.ts';
-import { addSchemaRegistry, addSchemas, registryOption } from './schemas/registry-commands.ts';
-import type { ServiceStarter } from './start/service-group.ts';
-import type { StartOptions } from './start/start.ts';
-import type { SecuredStart } from './start/start-security.ts';
+import { addRest } from './rest/rest-command.ts';
+import { addSchemaRegistry, addSchemas } from './schemas/registry-commands.ts';
+import { addStart } from './start/start-command.ts';
 import { addTesting } from './testing/testing-commands.ts';
 import { addTopics } from './topics/topic-commands.ts';
 import { addWhy } from './why/why-command.ts';
@@ -67,157 +55,6 @@ export function newProgram(name?: string): Command {
   addConnect(program);
   addReplay(program);
   return program;
-}
-
-const PORT = wholeNumber(0, 65535);
-
-function addStart(program: Command): void {
-  program
-    .command('start')
-    .description('Start a broker. Without --config, it runs as a single-node cluster.')
-    .option('-p, --port <port>', 'client port; 0 picks a free port (default: 9092)', PORT)
-    .option('--host <host>', 'address to listen on (default: 127.0.0.1)')
-    .option('--admin-port <port>', 'serve the HTTP admin API (health, metrics) on 127.0.0.1', PORT)
-    .option('--console', 'serve the web console on the admin port (default: 9644)')
-    .option('--registry <url>', 'with --console: URL of an external schema registry')
-    .addOption(registryOption())
-    .addOption(restOption())
-    .option('-d, --data-dir <dir>', 'data directory (default: ./odradek-data)')
-    .option('--memory', 'keep all data in memory and write nothing to disk')
-    .option('-c, --config <file>', 'read configs from a server.properties file')
-    .option(
-      '-n, --brokers <count>',
-      'start a local cluster of this many brokers',
-      wholeNumber(1, BROKERS_MAX),
-    )
-    .option(
-      '-u, --user <name:password>',
-      'require SASL authentication and add this user; may be repeated',
-      collect,
-      [],
-    )
-    .option('--tls', 'require TLS, with a generated CA whose path is printed at startup')
-    .addOption(
-      new Option('--member <log>', 'run as a child of --brokers')
-        .choices(['pretty', 'json'])
-        .hideHelp(),
-    )
-    .option('-o, --override <key=value>', 'set a broker config; may be repeated', collect, [])
-    .addOption(logLevelOption())
-    .option('--testing', 'enable the HTTP API for fault injection and request inspection')
-    .option('--with-parent', 'shut down when the parent process exits')
-    .option('--record <file>', 'record all input of the broker, for odradek replay')
-    .option(
-      '--record-megabytes <count>',
-      'with --record: keep only the last <count> MB, in <file> and <file>.before',
-      wholeNumber(1, 1e9),
-    )
-    .option('--container', 'accept the settings of Kafka container images: see docker/README.md')
-    .option('--print-config', 'with --container: print the config, including passwords, and exit')
-    .argument('[settings...]', 'with --container: environment variables or configs, as KEY=VALUE')
-    .addHelpText('after', '\nKAFKA_* environment variables set configs: KAFKA_NUM_PARTITIONS=3.')
-    .action(async (settings, options) => {
-      const [{ start }, { splitKeyValue }] = await Promise.all([
-        import('./start/start.ts'),
-        import('./key-values.ts'),
-      ]);
-      const startOptions = startOptionsOf(
-        options,
-        (options.override as string[]).map(splitKeyValue),
-      );
-      const secured = await secure(startOptions, options);
-      const services = await servicesOf(options, secured);
-      if (options.container === true || options.printConfig === true || settings.length > 0) {
-        const { runContainer } = await import('./start/container.ts');
-        await runContainer({ ...startOptions, ...secured, services }, settings, options);
-      } else if (options.brokers === undefined) {
-        await start({ ...startOptions, ...secured, services });
-      } else {
-        checkForCluster(options);
-        const { startCluster } = await import('./start/start-cluster.ts');
-        await startCluster(startOptions, options.brokers);
-      }
-    });
-}
-
-type OneBrokerOptions = {
-  readonly testing?: boolean;
-  readonly withParent?: boolean;
-  readonly recordMegabytes?: number;
-  readonly schemaRegistry?: number;
-  readonly rest?: number;
-};
-
-function checkForCluster(options: OneBrokerOptions): void {
-  const { testing, withParent, recordMegabytes, schemaRegistry, rest } = options;
-  if (recordMegabytes !== undefined) {
-    throw new CliError('--record-megabytes cannot be combined with --brokers');
-  }
-  if (testing === true || withParent === true) {
-    throw new CliError('--testing and --with-parent cannot be combined with --brokers');
-  }
-  if (schemaRegistry !== undefined) {
-    const remedy = 'run odradek schema-registry separately';
-    throw new CliError(`--schema-registry cannot be combined with --brokers: ${remedy}`);
-  }
-  if (rest !== undefined) {
-    throw new CliError('--rest cannot be combined with --brokers: run odradek rest separately');
-  }
-}
-
-async function servicesOf(
-  { schemaRegistry, rest }: OneBrokerOptions,
-  secured: SecuredStart | undefined,
-): Promise<ServiceStarter[]> {
-  const services: ServiceStarter[] = [];
-  if (schemaRegistry !== undefined) {
-    const { registryService } = await import('./start/registry-service.ts');
-    services.push(registryService({ port: schemaRegistry, secured }));
-  }
-  // The REST proxy uses the schema registry, so it starts after the registry.
-  if (rest !== undefined) {
-    const { restService } = await import('./start/rest-service.ts');
-    services.push(restService({ port: rest, secured }));
-  }
-  return services;
-}
-
-/** Converts the parsed options to `StartOptions`, except for `--user` and `--tls`. */
-function startOptionsOf(
-  options: OptionValues,
-  overrides: readonly (readonly [string, string])[],
-): StartOptions {
-  return {
-    host: options['host'],
-    port: options['port'],
-    dataDir: options['dataDir'],
-    memory: options['memory'],
-    adminPort: options['adminPort'],
-    console: options['console'],
-    registry: options['registry'],
-    configFile: options['config'],
-    overrides: new Map(overrides),
-    environment: process.env,
-    logLevel: options['logLevel'],
-    testing: options['testing'],
-    withParent: options['withParent'],
-    servicePorts: { 'schema registry': options['schemaRegistry'], 'REST proxy': options['rest'] },
-    record: options['record'],
-    recordMegabytes: options['recordMegabytes'],
-    member: options['member'] && { isLogPretty: options['member'] === 'pretty' },
-  };
-}
-
-async function secure(
-  options: NodeOptions,
-  { user, tls, brokers }: { user: string[]; tls?: boolean; brokers?: number },
-): Promise<SecuredStart | undefined> {
-  if (user.length === 0 && tls !== true) return undefined;
-  if (brokers !== undefined) {
-    throw new CliError('--user and --tls cannot be combined with --brokers');
-  }
-  const { secureStart } = await import('./start/start-security.ts');
-  return secureStart(options, user, tls === true);
 }
 
 function addFormat(program: Command): void {

@@ -2,9 +2,11 @@
  * The properties of the nodes of a local cluster (`odradek start --brokers 3` and `startCluster`). All nodes run on one
  * host, and the first ones are also controllers, so that a cluster of three survives the loss of any node.
  */
+import { CliError } from '../base/user-error.ts';
 import { ANONYMOUS_PRINCIPAL } from '../broker/connections/request-context.ts';
 import { hostAndPortText, isAnyHost, parseAdminListener } from '../core/config/config-listeners.ts';
 import { ConfigError } from '../core/config/config-value.ts';
+import { findFreePorts } from '../platform/net/free-ports.ts';
 import { controllerCountOf } from './cluster-size.ts';
 import { ANY_HOST_REACHED_AT } from './node-properties.ts';
 import { quickHeartbeats } from './quick-heartbeats.ts';
@@ -21,6 +23,21 @@ export type ClusterMember = {
   /** The port of the controller listener. Null if the node is only a broker. */
   readonly controllerPort: number | null;
 };
+
+/** Returns the ports for `layOut`: consecutive ones from `firstPort`, or free ones if that is 0. */
+export async function clusterPorts(
+  host: string,
+  firstPort: number,
+  brokers: number,
+): Promise<number[]> {
+  const count = brokers + controllerCountOf(brokers);
+  if (firstPort === 0) return findFreePorts(host, count);
+  const lastPort = firstPort + count - 1;
+  if (lastPort <= 65_535) return Array.from({ length: count }, (_, at) => firstPort + at);
+  throw new CliError(
+    `the cluster needs ports ${firstPort} to ${lastPort}, but the highest port is 65535`,
+  );
+}
 
 /** Assigns node ids and ports. `ports` has one port per broker, followed by one per controller. */
 export function layOut(

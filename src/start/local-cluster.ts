@@ -8,7 +8,6 @@ import { hostAndPortText } from '../core/config/config-listeners.ts';
 import { KafkaConfig } from '../core/config/kafka-config.ts';
 import type { BrokerProcess, BrokerProcessOptions } from '../platform/broker-process.ts';
 import { MemoryDisk } from '../platform/disk/memory-disk.ts';
-import { findFreePorts } from '../platform/net/free-ports.ts';
 import { newUuid } from '../platform/new-uuid.ts';
 import { LazyPinoLogger, LOG_LEVELS, type LogLevel } from '../platform/process/pino-logger.ts';
 import { isPortTaken } from '../platform/start-errors.ts';
@@ -19,9 +18,9 @@ import {
   makeClusterDirectories,
 } from './cluster-directories.ts';
 import type { Cluster, ClusterBroker, StartClusterOptions } from './cluster-options.ts';
-import { layOut, memberProperties } from './cluster-properties.ts';
-import { BROKERS_MAX, controllerCountOf } from './cluster-size.ts';
-import { givenProperties, overridesFrom } from './node-properties.ts';
+import { clusterPorts, layOut, memberProperties } from './cluster-properties.ts';
+import { BROKERS_MAX } from './cluster-size.ts';
+import { DEFAULT_HOST, givenProperties, overridesFrom } from './node-properties.ts';
 import { type OptionTypes, warnOfConfigs } from './program-options.ts';
 
 /** The option types of `startCluster`. */
@@ -44,11 +43,12 @@ const PORT_ATTEMPTS = 5;
 
 /**
  * Starts a local cluster, and resolves when all brokers are running. On failure, no broker is left running. Throws a
- * `RangeError` for an invalid number of brokers.
+ * `RangeError` for an invalid number of brokers. The ports are consecutive from `firstPort`, or free ones if that is 0.
  */
 export async function launchCluster(
   options: StartClusterOptions,
   newProcess: NewProcess,
+  firstPort: number = 0,
 ): Promise<Cluster> {
   const { brokers = 3, dataDir } = options;
   if (!Number.isInteger(brokers) || brokers < 1 || brokers > BROKERS_MAX) {
@@ -57,25 +57,27 @@ export async function launchCluster(
   }
   const directories = dataDir === undefined ? null : findClusterDirectories(dataDir, brokers);
   for (let attempt = 1; ; attempt++) {
-    const members = await layOutMembers(options, brokers, directories, newProcess);
+    const ports = await clusterPorts(options.host ?? DEFAULT_HOST, firstPort, brokers);
+    const members = layOutMembers(options, brokers, ports, directories, newProcess);
     try {
       await Promise.all(members.map((member) => member.restart()));
       return clusterOf(members);
     } catch (error) {
       await Promise.all(members.map((member) => member.kill()));
-      if (!isPortTaken(error) || attempt === PORT_ATTEMPTS) throw error;
+      if (!isPortTaken(error) || firstPort !== 0 || attempt === PORT_ATTEMPTS) throw error;
     }
   }
 }
 
-async function layOutMembers(
+function layOutMembers(
   options: StartClusterOptions,
   brokers: number,
+  ports: readonly number[],
   directories: ClusterDirectories | null,
   newProcess: NewProcess,
-): Promise<Member[]> {
+): Member[] {
   const {
-    host = '127.0.0.1',
+    host = DEFAULT_HOST,
     config = {},
     logLevel = 'silent',
     adminPort,
@@ -83,7 +85,6 @@ async function layOutMembers(
     record,
   } = options;
   const given = givenProperties({ adminPort, overrides: overridesFrom(config) });
-  const ports = await findFreePorts(host, brokers + controllerCountOf(brokers));
   const clusterId = directories?.clusterId ?? newUuid();
   const layout = layOut(host, clusterId, brokers, ports);
   const configs = layout.members.map((member, at) => {

@@ -1,6 +1,7 @@
 /** Polls brokers that may be temporarily unavailable. */
 import type { Client } from '../client/client.ts';
 import { UnavailableError } from '../client/kafka-error.ts';
+import type { Deadline } from './deadline.ts';
 import type { Look } from './wait.ts';
 
 /**
@@ -9,11 +10,11 @@ import type { Look } from './wait.ts';
  */
 export function despiteOutages<Thing>(
   client: Client,
-  look: () => Promise<Look<Thing>>,
-): () => Promise<Look<Thing>> {
-  return async () => {
+  look: (deadline: Deadline) => Promise<Look<Thing>>,
+): (deadline: Deadline) => Promise<Look<Thing>> {
+  return async (deadline) => {
     try {
-      return await look();
+      return await look(deadline);
     } catch (error) {
       if (!(error instanceof UnavailableError)) throw error;
       client.checkIsOpen();

@@ -3,11 +3,8 @@
  */
 
 export { ConfigError } from '../core/config/config-value.ts';
-export {
-  startTestCluster,
-  type TestCluster,
-  type TestClusterOptions,
-} from './cluster/test-cluster.ts';
+export type { TestCluster, TestClusterOptions } from './cluster/cluster-types.ts';
+export { startTestCluster } from './cluster/test-cluster.ts';
 export { FaultError } from './faults/fault-fields.ts';
 export type {
   ErrorName,
@@ -27,15 +24,29 @@ export type {
 export { openRecording } from './recording.ts';
 export type { Recording } from './recording-types.ts';
 export type { Snapshot } from './snapshot-type.ts';
-export { startTestBroker, type TestBroker, type TestBrokerOptions } from './test-broker.ts';
+export {
+  type RegistryUrl,
+  startTestBroker,
+  type TestBroker,
+  type TestBrokerOptions,
+  type WithRegistry,
+} from './test-broker.ts';
 export type { AdvanceOptions, Duration, TestTime } from './time/time-types.ts';
 export type {
   HeaderValue,
   NewRecord,
+  ProduceOptions,
   ReadOptions,
   RecordHeaders,
   RecordValue,
+  SchemaRecord,
   TestRecord,
 } from './topics/record-types.ts';
-export type { TestTopic, TestTopics, TopicAccess, TopicValues } from './topics/topic-types.ts';
+export type {
+  TestSchema,
+  TestTopic,
+  TestTopics,
+  TopicAccess,
+  TopicValues,
+} from './topics/topic-types.ts';
 export { WaitError, type WaitOptions } from './wait.ts';

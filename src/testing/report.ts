@@ -1,5 +1,6 @@
 /** Formats the report for a failed test: the recent client requests, and what each pending request waits for. */
 import { openRequests } from '../broker/inspect/open-requests.ts';
+import type { ProcessView } from '../broker/inspect/process-view.ts';
 import type { Parts } from '../broker/parts.ts';
 import type { SentRequest } from './faults/types.ts';
 
@@ -14,6 +15,20 @@ const LINES_MAX = 20;
 const LINE_COLUMNS_MAX = 160;
 /** Fields that the report omits. Deadlines are in the broker's monotonic time, and a request's age is more useful. */
 const OMITTED_FIELDS: ReadonlySet<string> = new Set(['kind', 'deadlineMs', 'dueInMs', 'replicaId']);
+
+/** Returns the failure report of the brokers in this process. */
+export function reportOf(
+  requests: readonly SentRequest[],
+  brokers: readonly ProcessView[],
+): string {
+  const waiting = brokers.flatMap((it) =>
+    it.broker === null ? [] : waitingIn(it.broker, it.nowMs()),
+  );
+  return reportText(
+    requests,
+    waiting.sort((a, b) => b.ageMs - a.ageMs),
+  );
+}
 
 export function waitingIn(broker: Parts, nowMs: number): WaitingRequest[] {
   return openRequests(broker).map(({ api, takenAtMs, place }) => {

@@ -13,9 +13,11 @@ import { checkOptions, type OptionTypes } from '../start/program-options.ts';
 import { CLIENT_ID } from './client-id.ts';
 import type { SentRequest } from './faults/types.ts';
 import { freePort } from './free-port.ts';
-import { whyAt } from './groups/why-group.ts';
+import { insightAt } from './groups/group-insight.ts';
 import { reportText, type WaitingRequest } from './report.ts';
-import { checkName, seed, topicAccess } from './topics/topic-access.ts';
+import type { RegistryAddress } from './topics/registry-records.ts';
+import { checkName, topicAccess } from './topics/topic-access.ts';
+import { seed, TopicState } from './topics/topic-helpers.ts';
 import type { TestTopics, TopicAccess, TopicValues } from './topics/topic-types.ts';
 import { checkTimeout, WAIT_TIMEOUT_MS } from './wait.ts';
 
@@ -23,7 +25,12 @@ import { checkTimeout, WAIT_TIMEOUT_MS } from './wait.ts';
  * The address of the shared broker, which the runner passes to the test processes. `adminUrl` serves the `/testing`
  * HTTP API.
  */
-export type SharedAddress = { readonly bootstrapServers: string; readonly adminUrl: string };
+export type SharedAddress = {
+  readonly bootstrapServers: string;
+  readonly adminUrl: string;
+  /** The URL of the built-in schema registry. Null or absent if the shared broker runs without it. */
+  readonly schemaRegistryUrl?: string | null;
+};
 
 /**
  * The options of `sharedBroker`: those of `startBroker`, except `users` and `tls`. `port` and `adminPort` default to 0.
@@ -42,7 +49,12 @@ export type OwnTopicsOptions<Values extends TopicValues = TopicValues> = {
 
 /** One test's view of the broker that all tests share, as provided by `ownTopics`. */
 export type SharedKafka = TopicAccess &
-  SharedAddress & {
+  Omit<SharedAddress, 'schemaRegistryUrl'> & {
+    /**
+     * The base URL of the built-in schema registry, which `sharedBroker({ schemaRegistry: true })` enables. Without it,
+     * the URL is empty.
+     */
+    readonly schemaRegistryUrl: string;
     /**
      * Returns `base` with a suffix that is unique to this test, for use as a topic name, group id or transactional id.
      * Topics with such a name are deleted after the test.
@@ -71,16 +83,20 @@ export async function startSharedBroker(options: SharedBrokerOptions): Promise<B
   checkOptions('sharedBroker', options, SHARED_OPTION_TYPES);
   const { newTestingProcess } = await import('./http/testing-process.ts');
   const ports = { ...freePort(options), adminPort: options.adminPort ?? 0 };
-  const { broker } = await launchBroker({ ...options, ...ports }, async (processOptions) => {
-    const running = newTestingProcess(processOptions);
-    await running.start();
-    return running;
-  });
+  const findRegistry = (): RegistryAddress | null => registryAt(broker.schemaRegistryUrl);
+  const { broker }: { broker: Broker } = await launchBroker(
+    { ...options, ...ports },
+    async (processOptions) => {
+      const running = newTestingProcess({ ...processOptions, findRegistry });
+      await running.start();
+      return running;
+    },
+  );
   return broker;
 }
 
 export async function openShared(
-  { bootstrapServers, adminUrl }: SharedAddress,
+  { bootstrapServers, adminUrl, schemaRegistryUrl = null }: SharedAddress,
   options: OwnTopicsOptions,
 ): Promise<OpenedKafka> {
   checkOptions('ownTopics', options, OWN_OPTION_TYPES);
@@ -92,7 +108,12 @@ export async function openShared(
     return `${base}${ending}`;
   };
   const client = new Client({ bootstrapServers, clientId: CLIENT_ID });
-  const turns = new Map<string, number>();
+  const context = {
+    client,
+    state: new TopicState(),
+    registry: registryAt(schemaRegistryUrl),
+    wallMs,
+  };
   const close = async (): Promise<void> => {
     try {
       await deleteOwnTopics(client, ending);
@@ -102,19 +123,24 @@ export async function openShared(
   };
   const named = Object.entries(topics).map(([base, topic]) => [name(base), topic]);
   try {
-    await seed(client, Object.fromEntries(named), turns, wallMs(), true);
+    await seed(context, Object.fromEntries(named), true);
   } catch (error) {
     await close();
     throw error;
   }
   return {
-    ...topicAccess(client, timeoutMs, turns, wallMs, whyAt(adminUrl)),
+    ...topicAccess(context, timeoutMs, insightAt(adminUrl)),
     bootstrapServers,
     adminUrl,
+    schemaRegistryUrl: schemaRegistryUrl ?? '',
     name,
     report: () => reportOf(adminUrl, ending),
     close,
   };
+}
+
+function registryAt(url: string | null): RegistryAddress | null {
+  return url === null ? null : { url };
 }
 
 async function deleteOwnTopics(client: Client, ending: string): Promise<void> {

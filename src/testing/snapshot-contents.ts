@@ -36,14 +36,14 @@ export const CONTENTS_FILE = 'odradek-snapshot.json';
 const RECORDS = /\.(log|checkpoint)$/;
 const METADATA_RECORDS = new RegExp(`^${CLUSTER_METADATA_TOPIC_NAME}-0/.*${RECORDS.source}`);
 
-/** Writes the manifest. `files` lists all files of the snapshot. */
-export async function writeContents(
-  directory: string,
-  { files, ...age }: SnapshotContents,
-): Promise<void> {
+/** Returns the text of the manifest. `files` lists all files of the snapshot. */
+export function contentsText({ files, ...age }: SnapshotContents): string {
   const contents = { ...age, files: files.filter(({ path }) => RECORDS.test(path)) };
-  const text = `${JSON.stringify(contents, null, 2)}\n`;
-  await writeFile(join(directory, CONTENTS_FILE), text);
+  return `${JSON.stringify(contents, null, 2)}\n`;
+}
+
+export async function writeContents(directory: string, contents: SnapshotContents): Promise<void> {
+  await writeFile(join(directory, CONTENTS_FILE), contentsText(contents));
 }
 
 /** Throws if a file is missing or shorter than the manifest says. `present` lists the files that exist now. */

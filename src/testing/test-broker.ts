@@ -10,16 +10,16 @@ import { CLIENT_ID } from './client-id.ts';
 import { TestFaults } from './faults/faults.ts';
 import type { Faults, RequestFilter, SentRequest } from './faults/types.ts';
 import { freePort } from './free-port.ts';
-import { whyIn } from './groups/why-group.ts';
-import { reportText, waitingIn } from './report.ts';
+import { insightIn } from './groups/group-insight.ts';
+import { reportOf } from './report.ts';
 import { MemorySnapshot, readSnapshot } from './snapshot.ts';
 import type { Snapshot } from './snapshot-type.ts';
-import { endText, startTestProcess, type TestProcess } from './test-process.ts';
+import { endText, TestProcess } from './test-process.ts';
 import { testTime } from './time/time.ts';
 import type { TestTime } from './time/time-types.ts';
-import { seed, topicAccess } from './topics/topic-access.ts';
+import { topicAccess } from './topics/topic-access.ts';
+import { seed, type TopicContext, TopicState } from './topics/topic-helpers.ts';
 import type { TestTopics, TopicAccess, TopicValues } from './topics/topic-types.ts';
-import type { Turns } from './topics/topics.ts';
 import { checkTimeout, WAIT_TIMEOUT_MS } from './wait.ts';
 
 /** The options of `startTestBroker`: all those of `startBroker`, and the following. */
@@ -87,6 +87,15 @@ export type TestBroker<Values extends TopicValues = TopicValues> = Broker &
     cutPower(): Promise<void>;
   };
 
+/** Options that enable the built-in schema registry. */
+export type WithRegistry = { readonly schemaRegistry: true | number };
+
+/** The property of a broker that was started with the `schemaRegistry` option. */
+export type RegistryUrl = {
+  /** The base URL of the built-in schema registry. */
+  readonly schemaRegistryUrl: string;
+};
+
 const OPTION_TYPES: OptionTypes<TestBrokerOptions> = {
   ...BROKER_OPTION_TYPES,
   topics: 'object',
@@ -109,20 +118,29 @@ const OPTION_TYPES: OptionTypes<TestBrokerOptions> = {
  * const [bill] = await kafka.records('bills', { count: 1 });
  * ```
  */
+export function startTestBroker<Values extends TopicValues = TopicValues>(
+  options: TestBrokerOptions<Values> & WithRegistry,
+): Promise<TestBroker<Values> & RegistryUrl>;
+/** Starts a test broker. Without the `schemaRegistry` option, its `schemaRegistryUrl` is null. */
+export function startTestBroker<Values extends TopicValues = TopicValues>(
+  options?: TestBrokerOptions<Values>,
+): Promise<TestBroker<Values>>;
 export async function startTestBroker<Values extends TopicValues = TopicValues>(
   options: TestBrokerOptions<Values> = {},
 ): Promise<TestBroker<Values>> {
   checkOptions('startTestBroker', options, OPTION_TYPES);
-  const { topics = {}, timeoutMs = WAIT_TIMEOUT_MS, from, ...brokerOptions } = options;
+  const { topics = {}, timeoutMs = WAIT_TIMEOUT_MS, from: source, ...brokerOptions } = options;
   checkTimeout(timeoutMs);
-  const snapshot = await snapshotOf(from);
+  const from = await snapshotOf(source);
   const isInMemory = options.memory ?? options.dataDir === undefined;
   const faults = new TestFaults(timeoutMs, isInMemory);
   const adminPort = options.console === true ? { adminPort: 0 } : {};
   const launched = { ...adminPort, ...brokerOptions, ...freePort(options) };
-  const opened = await launchBroker(launched, (process) => {
+  const opened = await launchBroker(launched, async (process) => {
     const newFaultPort = (): FaultPort => faults.newPort(process.config.nodeId);
-    return startTestProcess({ ...process, newFaultPort, diskFaults: faults.disk }, snapshot);
+    const started = new TestProcess({ ...process, newFaultPort, diskFaults: faults.disk, from });
+    await started.start();
+    return started;
   });
   const { broker } = opened;
   const running = (): TestProcess => {
@@ -133,7 +151,12 @@ export async function startTestBroker<Values extends TopicValues = TopicValues>(
   const client = newClient(running(), broker, options);
   // If the broker fails, close the client with that error, so that pending helper calls report the real cause.
   running().closed.catch((error: Error) => client.close(endText(error)));
-  const turns: Turns = new Map();
+  const context: TopicContext = {
+    client,
+    state: new TopicState(),
+    registry: registryOf(broker, options),
+    wallMs: () => running().wallMs(),
+  };
   const stopBroker = broker.stop;
   const stop = async (): Promise<void> => {
     await client.close('the broker has stopped');
@@ -144,20 +167,13 @@ export async function startTestBroker<Values extends TopicValues = TopicValues>(
   };
   const testBroker: TestBroker<Values> = Object.assign(broker, {
     ...topicAccess<Values>(
-      client,
+      context,
       timeoutMs,
-      turns,
-      () => running().wallMs(),
-      whyIn(() => [running()]),
+      insightIn(() => [running()], faults.positions),
     ),
     faults: faults.whileServing(running),
     requests: (filter?: RequestFilter): SentRequest[] => faults.requests(filter),
-    report: () => {
-      const process = opened.running;
-      const parts = process?.broker ?? null;
-      const waiting = parts === null ? [] : waitingIn(parts, process!.nowMs());
-      return reportText(faults.requests(), waiting);
-    },
+    report: () => reportOf(faults.requests(), opened.running === null ? [] : [opened.running]),
     time: testTime(running().clock, running),
     snapshot: async () => running().snapshot(),
     cutPower: async () => holdProcess(running().cutPower()),
@@ -167,7 +183,7 @@ export async function startTestBroker<Values extends TopicValues = TopicValues>(
   });
   try {
     // Produce the initial records without idempotence: no response is lost in-process, and any error fails startup.
-    await seed(client, topics, turns, running().wallMs(), false);
+    await seed(context, topics, false);
     if (options.unref === true) client.unref();
   } catch (error) {
     await stop();
@@ -187,6 +203,12 @@ async function snapshotOf(
 function ownSnapshot(snapshot: Snapshot): MemorySnapshot {
   if (snapshot instanceof MemorySnapshot) return snapshot;
   throw new TypeError('expected a snapshot of a test broker');
+}
+
+function registryOf(broker: Broker, { users = {} }: StartBrokerOptions): TopicContext['registry'] {
+  if (broker.schemaRegistryUrl === null) return null;
+  const [login] = Object.entries(users).map(([name, password]) => ({ name, password }));
+  return { url: broker.schemaRegistryUrl, login, ca: broker.tls?.ca };
 }
 
 function newClient(

@@ -23,6 +23,11 @@ const READY_TIMEOUT_MS = 60_000;
 /** A duration that exceeds every session timeout. */
 const LONGEST_SESSION_MS = 3600_000;
 
+export type TestProcessOptions = BrokerProcessOptions & {
+  /** The snapshot that the broker starts from. Default: an empty broker. */
+  readonly from?: MemorySnapshot | undefined;
+};
+
 export class TestProcess extends BrokerProcess implements ClockFollower, Timed {
   readonly clock: TestClock;
   tickCount: number;
@@ -38,18 +43,28 @@ export class TestProcess extends BrokerProcess implements ClockFollower, Timed {
   private trial: { error: unknown } | null;
   /** The error that ended the broker, such as a full disk. Null if it has not failed. */
   private endedBy: Error | null;
+  private readonly from: MemorySnapshot | undefined;
 
-  constructor(options: BrokerProcessOptions, clock: TestClock = new TestClock()) {
-    super(options);
+  constructor(options: TestProcessOptions, clock: TestClock = new TestClock()) {
+    super(withDiskOf(options));
+    this.from = options.from;
     this.clock = clock;
     this.tickCount = 0;
     this.restoreCount = 0;
-    this.standstills = [];
+    this.standstills = options.from?.standstillsUntil(clock.nowMs()) ?? [];
     this.trial = null;
     this.endedBy = null;
     this.closed.catch((error: Error) => {
       this.endedBy = error;
     });
+  }
+
+  override async start(): Promise<void> {
+    const { from } = this;
+    await super.start().catch((error: unknown) => {
+      throw from?.explain(error, this.config) ?? error;
+    });
+    if (from !== undefined) await this.forgetMembers();
   }
 
   /** Returns a copy of the disk as a clean shutdown would leave it. The broker keeps running. */
@@ -230,28 +245,15 @@ export class TestProcess extends BrokerProcess implements ClockFollower, Timed {
   }
 }
 
-/** Starts a test process, from a snapshot if one is given. */
-export async function startTestProcess(
-  options: BrokerProcessOptions,
-  snapshot: MemorySnapshot | undefined,
-): Promise<TestProcess> {
-  if (snapshot === undefined) {
-    const process = new TestProcess(options);
-    await process.start();
-    return process;
+/** Returns the options with a disk that holds the snapshot `from`, if there is one. */
+function withDiskOf({ from, ...options }: TestProcessOptions): BrokerProcessOptions {
+  if (from === undefined) return options;
+  if (options.config.boolean('odradek.memory')) {
+    return { ...options, memoryDisk: from.diskFor(options.config) };
   }
-  if (!options.config.boolean('odradek.memory')) {
-    throw new Error(
-      'from cannot be combined with dataDir: a broker that starts from a snapshot runs in memory',
-    );
-  }
-  const process = new TestProcess({ ...options, memoryDisk: snapshot.diskFor(options.config) });
-  process.standstills = snapshot.standstillsUntil(process.wallMs());
-  await process.start().catch((error: unknown) => {
-    throw snapshot.explain(error, options.config);
-  });
-  await process.forgetMembers();
-  return process;
+  throw new Error(
+    'from cannot be combined with dataDir: a broker that starts from a snapshot runs in memory',
+  );
 }
 
 /** Returns the error message for calls to a broker that has failed. */

@@ -1,8 +1,8 @@
 /** Polls for a condition until a timeout. The timeout error describes the last state that was seen. */
 import { pause } from '../client/client.ts';
 import { holdProcess } from '../platform/process/hold-process.ts';
-import { nowMs } from '../platform/real-time.ts';
 import type { OptionTypes } from '../start/program-options.ts';
+import { Deadline, TIMED_OUT } from './deadline.ts';
 
 /** The options of every test helper that waits. */
 export type WaitOptions = {
@@ -21,12 +21,18 @@ export class WaitError extends Error {
   }
 }
 
+/** Reports the state of an operation that has reached its deadline. The caller of a helper gets a `WaitError`. */
+export class NotReadyError extends Error {}
+
 /** The result of one poll: the awaited value, or a description of the current state. */
 export type Look<Thing> = { readonly found: Thing } | { readonly instead: string };
 
 export const WAIT_OPTION_TYPES: OptionTypes<WaitOptions> = { timeoutMs: 'number' };
 export const WAIT_TIMEOUT_MS = 4000;
+/** The default timeout for creating topics with their initial records. */
+export const SEED_TIMEOUT_MS = 30_000;
 const LOOK_INTERVAL_MS = 10;
+const NO_RESPONSE = 'the brokers did not respond';
 
 /**
  * Polls `look` until it finds a value, and resolves to that value. Rejects with a `WaitError` after `timeoutMs`. The
@@ -35,10 +41,44 @@ const LOOK_INTERVAL_MS = 10;
 export function waitFor<Thing>(
   wanted: string,
   timeoutMs: number,
-  look: () => Promise<Look<Thing>>,
+  look: (deadline: Deadline) => Promise<Look<Thing>>,
   why: () => Promise<string> = async () => '',
 ): Promise<Thing> {
   return holdProcess(lookUntil(wanted, timeoutMs, look, why));
+}
+
+/**
+ * Runs `work` once, and rejects with a `WaitError` if it has not finished at the timeout. The work reports its own
+ * timeout with a `NotReadyError`.
+ */
+export async function withinTimeout<Result>(
+  wanted: string,
+  timeoutMs: number,
+  work: (deadline: Deadline) => Promise<Result>,
+): Promise<Result> {
+  checkTimeout(timeoutMs);
+  const deadline = new Deadline(timeoutMs);
+  const result = await deadline.race(work(deadline)).catch((error: unknown) => {
+    throw error instanceof NotReadyError ? waitError(wanted, timeoutMs, error.message) : error;
+  });
+  if (result === TIMED_OUT) throw waitError(wanted, timeoutMs, NO_RESPONSE);
+  return result;
+}
+
+/** Polls `look` until it finds a value. Throws a `NotReadyError` with the last state if the deadline passes first. */
+export async function poll<Thing>(
+  deadline: Deadline,
+  look: (deadline: Deadline) => Promise<Look<Thing>>,
+): Promise<Thing> {
+  for (;;) {
+    // The last poll starts after the deadline, because on a busy machine the condition may have come true since the
+    // previous one.
+    const isLast = deadline.remainingMs === 0;
+    const seen = await look(deadline);
+    if ('found' in seen) return seen.found;
+    if (isLast || deadline.isAbandoned) throw new NotReadyError(seen.instead);
+    await pause(LOOK_INTERVAL_MS);
+  }
 }
 
 /** Throws a `TypeError` unless `timeoutMs` is a non-negative number. A JavaScript caller can pass any type. */
@@ -56,20 +96,26 @@ export function checkCount(name: string, count: number | undefined): void {
 async function lookUntil<Thing>(
   wanted: string,
   timeoutMs: number,
-  look: () => Promise<Look<Thing>>,
+  look: (deadline: Deadline) => Promise<Look<Thing>>,
   why: () => Promise<string>,
 ): Promise<Thing> {
   checkTimeout(timeoutMs);
-  const deadlineMs = nowMs() + timeoutMs;
-  for (;;) {
-    // The last poll starts after the deadline, because on a busy machine the condition may have come true since the
-    // previous one.
-    const isLast = nowMs() >= deadlineMs;
-    const seen = await look();
-    if ('found' in seen) return seen.found;
-    if (isLast) {
-      throw new WaitError(`waited ${timeoutMs} ms for ${wanted}: ${seen.instead}${await why()}`);
-    }
-    await pause(LOOK_INTERVAL_MS);
+  const deadline = new Deadline(timeoutMs);
+  let lastState = NO_RESPONSE;
+  const polling = poll(deadline, async () => {
+    const seen = await look(deadline);
+    if ('instead' in seen) lastState = seen.instead;
+    return seen;
+  });
+  try {
+    const found = await deadline.race(polling);
+    if (found !== TIMED_OUT) return found;
+  } catch (error) {
+    if (!(error instanceof NotReadyError)) throw error;
   }
+  throw waitError(wanted, timeoutMs, `${lastState}${await why()}`);
+}
+
+function waitError(wanted: string, timeoutMs: number, state: string): WaitError {
+  return new WaitError(`waited ${timeoutMs} ms for ${wanted}: ${state}`);
 }

@@ -110,12 +110,20 @@ const TESTING: readonly Row[] = [
   ['POST /testing/records/:topic', 'acl', { query: 'timeoutMs=60000', body: { value: 'a' } }],
   ['GET /testing/records/:topic', 'acl', { query: 'timeoutMs=60000' }],
   ['GET /testing/groups/:group', 'acl', { query: 'timeoutMs=60000' }],
+  ['POST /testing/groups/:group/reset', 'acl', { query: 'timeoutMs=60000' }],
   ['POST /testing/snapshots', 'acl'],
   ['GET /testing/snapshots', 'acl'],
   ['GET /testing/snapshots/:id', 'acl'],
   ['GET /testing/snapshots/:id/files', 'acl', { query: 'path=meta.properties' }],
   ['POST /testing/snapshots/:id', 'acl'],
   ['DELETE /testing/snapshots/:id', 'acl'],
+  ['GET /testing/report', 'open'],
+  ['GET /testing/positions', 'open', { query: 'group=billing' }],
+  ['GET /testing/brokers', 'open'],
+  ...[
+    ...['kill', 'stop', 'restart'].map((it) => `brokers/:nodeId/${it}`),
+    ...['partition', 'heal', 'move-leader'],
+  ].map((path): Row => [`POST /testing/${path}`, 'open', { params: { nodeId: '1' }, status: 400 }]),
   ['POST /testing/power-cut', 'open'],
 ];
 

@@ -245,7 +245,10 @@ describe('options', () => {
         () => kafka.produce('slips', { value: 3 as never }),
         'must be an object, text, bytes or null',
       ],
-      [() => kafka.produce('slips', { value: { a: 1n } }), 'cannot be written as JSON'],
+      [
+        () => kafka.produce('slips', { value: { toJSON: () => JSON.parse('') } }),
+        'cannot be written as JSON',
+      ],
       [() => kafka.produce('slips', { value: new Map() }), 'a Map, pass Object.fromEntries(map)'],
       [() => kafka.produce('slips', { value: new Set() }), 'instead of a Set, pass [...set]'],
       [() => kafka.produce('slips', { value: Promise.resolve() }), 'await the Promise first'],
@@ -421,7 +424,7 @@ describe('groups', () => {
       'waited 20 ms for members of group billing with a stable assignment: there is no such group',
     );
     await expect(group.reset()).rejects.toThrow('group billing has no committed offsets');
-    const ready = group.ready({ members: 1 });
+    const ready = group.ready({ members: 1, positions: false });
     const own = new Client(broker);
     const member = new GroupMember(own, 'billing', ['bills']);
     await member.join();
@@ -488,7 +491,7 @@ describe('groups', () => {
     const own = new Client(broker);
     const consumer = new ShareConsumer(own, 'sharing', ['bills']);
     await consumer.join();
-    const [member] = await group.ready({ members: 1 });
+    const [member] = await group.ready({ members: 1, positions: false });
     expect(member!.assignment).toEqual({ bills: [0] });
     await expect(group.caughtUp({ timeoutMs: 20 })).rejects.toThrow(
       'no committed offset and end offset 2',

@@ -36,11 +36,36 @@ export function isForegroundScript(environment: Environment): boolean {
   return ODRADEK_COMMAND.test(script) && !BACKGROUND_OPERATOR.test(script);
 }
 
+export type Ownership = {
+  /** Shuts the broker down when its parent process exits. */
+  readonly withParent?: boolean | undefined;
+  /** Shuts the broker down when its standard input closes. */
+  readonly withStdin?: boolean | undefined;
+};
+
+/** Calls `onExit` as `--with-parent` and `--with-stdin` ask. Returns false if neither is set. */
+export function onOwnerExit({ withParent, withStdin }: Ownership, onExit: () => void): boolean {
+  if (withParent === true) onParentExit(onExit);
+  if (withStdin === true) onStdinClose(onExit);
+  return withParent === true || withStdin === true;
+}
+
+/**
+ * Calls `onClose` at the end of standard input. The operating system closes a pipe however its owner ends, so this also
+ * detects a parent that died before the broker could look it up, or whose process id Windows has reused.
+ */
+function onStdinClose(onClose: () => void): void {
+  const { stdin } = process;
+  stdin.once('end', onClose).on('error', onClose).resume();
+  // Standard input must not keep the process alive after a shutdown. It has no `unref` if it is a file.
+  if ('unref' in stdin) stdin.unref();
+}
+
 /**
  * Calls `onExit` once, when the process that started the broker exits, or any shell or package manager between that
  * process and the broker.
  */
-export function onParentExit(onExit: () => void): void {
+function onParentExit(onExit: () => void): void {
   watchAncestors(
     ({ commandLine }) => SHELL.test(commandLine) || PACKAGE_MANAGER.test(commandLine),
     onExit,

@@ -12,7 +12,7 @@ export function registryService(options: ServiceStartOptions): ServiceStarter {
   const properties = registryProperties({ environment });
   const behavior = readRegistryBehavior(properties);
   return async (running, config, logger) => {
-    const broker = { config, listeners: running.listeners };
+    const broker = { config, listeners: running.listeners, clusterServers: running.clusterServers };
     const epoch = (): number => running.restoreCount ?? 0;
     const user = secured?.connection.user;
     for (const warning of properties.embeddedWarnings(host !== undefined)) logger.warn(warning);
@@ -21,6 +21,6 @@ export function registryService(options: ServiceStartOptions): ServiceStarter {
       user === undefined ? null : parseUser(user, process.env),
       behavior,
     );
-    return { line: `odradek: schema registry on ${url}`, schemaRegistryUrl: url, close };
+    return { line: `odradek: schema registry on ${url}`, urls: { schemaRegistryUrl: url }, close };
   };
 }

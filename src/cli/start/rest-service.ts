@@ -7,13 +7,19 @@ export function restService(options: ServiceStartOptions): ServiceStarter {
   const { port, host, secured, environment = process.env } = options;
   const properties = restProperties({ environment });
   const behavior = readRestBehavior(properties);
-  return async ({ listeners }, config, logger, others) => {
+  return async ({ listeners, clusterServers }, config, logger, others) => {
     for (const warning of properties.embeddedWarnings(host !== undefined)) logger.warn(warning);
     const { url, close } = await startEmbeddedRest(
-      { broker: { config, listeners }, logger, host, port, certificate: secured?.certificate },
-      others.find((it) => it.schemaRegistryUrl !== undefined)?.schemaRegistryUrl,
+      {
+        broker: { config, listeners, clusterServers },
+        logger,
+        host,
+        port,
+        certificate: secured?.certificate,
+      },
+      others.schemaRegistryUrl,
       behavior,
     );
-    return { line: `odradek: REST proxy on ${url}`, close };
+    return { line: `odradek: REST proxy on ${url}`, urls: { restUrl: url }, close };
   };
 }

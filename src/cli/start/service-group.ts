@@ -6,6 +6,9 @@ import type { BrokerLogger } from '../../base/logger.ts';
 import type { KafkaConfig } from '../../core/config/kafka-config.ts';
 import type { RunningBroker } from '../../platform/broker-process.ts';
 import type { Environment } from '../../start/config-sources.ts';
+import type { ListeningBroker } from '../../start/services/client-listener.ts';
+import type { RegistryAddress } from '../../testing/topics/registry-records.ts';
+import type { ServiceUrls } from './announce.ts';
 import type { SecuredStart } from './start-security.ts';
 
 export type ServiceStartOptions = {
@@ -18,30 +21,43 @@ export type ServiceStartOptions = {
   readonly environment?: Environment | undefined;
 };
 
+/** The broker, or the in-process cluster, beside which the services run. */
+type ServedBroker = Pick<RunningBroker, 'restoreCount' | 'stop'> & Omit<ListeningBroker, 'config'>;
+
 export type RunningService = {
   /** The line that announces the service on standard output. */
   readonly line: string;
-  /** The URL of the service if it is a schema registry. Services that start later use it. */
-  readonly schemaRegistryUrl?: string;
+  /** The service's URL, under its name in the output of `--json`. Services that start later use it too. */
+  readonly urls?: ServiceUrls;
   close(): Promise<void>;
 };
 
 export type ServiceStarter = (
-  broker: RunningBroker,
+  broker: ServedBroker,
   config: KafkaConfig,
   logger: BrokerLogger,
-  /** The services that are already running. */
-  others: readonly RunningService[],
+  /** The URLs of the services that are already running. */
+  others: ServiceUrls,
 ) => Promise<RunningService>;
 
 /** A broker and its embedded services, which shut down together. */
 export class ServiceGroup {
-  private readonly broker: RunningBroker;
+  private readonly broker: ServedBroker;
   private readonly services: RunningService[];
 
-  constructor(broker: RunningBroker) {
+  constructor(broker: ServedBroker) {
     this.broker = broker;
     this.services = [];
+  }
+
+  get urls(): ServiceUrls {
+    return Object.assign({}, ...this.services.map(({ urls }) => urls).reverse());
+  }
+
+  /** Returns the schema registry for the testing API, or null if none is running. `ca` is its CA, with `--tls`. */
+  findRegistry(ca?: string): RegistryAddress | null {
+    const { schemaRegistryUrl: url } = this.urls;
+    return url === undefined ? null : { url, ca };
   }
 
   /** Starts the services in order and returns their announcement lines. If one fails, everything is shut down. */
@@ -52,7 +68,7 @@ export class ServiceGroup {
   ): Promise<string[]> {
     try {
       for (const start of starts) {
-        this.services.push(await start(this.broker, config, logger, this.services));
+        this.services.push(await start(this.broker, config, logger, this.urls));
       }
     } catch (error) {
       await this.stop();

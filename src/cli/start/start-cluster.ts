@@ -9,43 +9,58 @@ import { CliError } from '../../base/user-error.ts';
 import { configWarnings } from '../../core/config/config-effects.ts';
 import { DEFAULT_PORT } from '../../core/config/config-listeners.ts';
 import { KafkaConfig } from '../../core/config/kafka-config.ts';
-import { checkListenersFree, findFreePorts } from '../../platform/net/free-ports.ts';
+import { checkListenersFree } from '../../platform/net/free-ports.ts';
 import { newUuid } from '../../platform/new-uuid.ts';
 import {
   exitIfOutputIsStuck,
   NonBlockingOutput,
 } from '../../platform/process/non-blocking-output.ts';
 import { findClusterDirectories, makeClusterDirectories } from '../../start/cluster-directories.ts';
-import { layOut, memberProperties } from '../../start/cluster-properties.ts';
-import { controllerCountOf } from '../../start/cluster-size.ts';
+import { clusterPorts, layOut, memberProperties } from '../../start/cluster-properties.ts';
 import { DEFAULT_DATA_DIR, DEFAULT_HOST, givenProperties } from '../../start/node-properties.ts';
+import { announce } from './announce.ts';
 import {
   toCliError,
   unknownConfigWarning,
   unusedDataDirWarnings,
   valueMistakeWarnings,
 } from './node-config.ts';
-import { isForegroundScript, onPackageManagerExit } from './parent.ts';
+import { isForegroundScript, onOwnerExit, onPackageManagerExit } from './parent.ts';
 import { onStopSignal } from './signals.ts';
 import type { StartOptions } from './start.ts';
 
 /** The exit code after a second signal, the same as for a single broker. */
 const EXIT_CODE_INTERRUPTED = 130;
-const SERVING = /^odradek: serving on (\S+)/;
+
+/** A broker that has announced its addresses. */
+type ServingBroker = {
+  readonly nodeId: number;
+  readonly bootstrapServers: string;
+  readonly adminUrl: string | null;
+};
 
 export async function startCluster(options: StartOptions, brokers: number): Promise<void> {
   const dataDir = options.memory === true ? null : (options.dataDir ?? DEFAULT_DATA_DIR);
   const members = await layOutMembers(options, brokers, dataDir);
   const cluster = new ChildCluster(members, options);
   onStopSignal(() => cluster.onSignal());
-  if (isForegroundScript(process.env)) onPackageManagerExit(() => cluster.stop());
-  const bootstrapServers = await cluster.serving;
-  if (bootstrapServers !== null) {
-    const place = dataDir === null ? 'in memory' : `in ${resolve(dataDir)}`;
-    const lines = [`odradek: serving on ${bootstrapServers} (data ${place})`];
-    const admin = members[0]?.get('odradek.admin.listener');
-    if (options.console === true && admin !== undefined) lines.push(`console: http://${admin}`);
-    new NonBlockingOutput(1).write(`${lines.join('\n')}\n`);
+  const stop = (): void => cluster.stop();
+  if (!onOwnerExit(options, stop) && isForegroundScript(process.env)) onPackageManagerExit(stop);
+  const serving = await cluster.serving;
+  if (serving !== null) {
+    const isJson = options.json === true;
+    const { adminUrl } = serving[0]!;
+    announce(
+      {
+        brokers: serving,
+        dataDirs: dataDir === null ? null : [resolve(dataDir)],
+        // Each broker has its own admin server, so the text names none. The JSON has that of broker 1.
+        adminUrl: isJson ? adminUrl : null,
+        consoleUrl: options.console === true ? adminUrl : null,
+        lines: [],
+      },
+      isJson,
+    );
   }
   await cluster.closed.finally(exitIfOutputIsStuck);
 }
@@ -57,15 +72,7 @@ async function layOutMembers(
 ): Promise<Map<string, string>[]> {
   try {
     const { host = DEFAULT_HOST, port = DEFAULT_PORT } = options;
-    const count = brokers + controllerCountOf(brokers);
-    if (port + count > 65_536)
-      throw new CliError(
-        `the cluster needs ports ${port} to ${port + count - 1}, but the highest port is 65535`,
-      );
-    const ports =
-      port === 0
-        ? await findFreePorts(host, count)
-        : Array.from({ length: count }, (_, at) => port + at);
+    const ports = await clusterPorts(host, port, brokers);
     const given = givenProperties(options);
     const directories = dataDir === null ? null : findClusterDirectories(dataDir, brokers);
     const layout = layOut(host, directories?.clusterId ?? newUuid(), brokers, ports);
@@ -98,18 +105,18 @@ async function layOutMembers(
 }
 
 class ChildCluster {
-  /** Resolves to the bootstrap servers once all brokers are ready, or to null if the cluster stops before that. */
-  readonly serving: Promise<string | null>;
+  /** Resolves to the brokers once all are ready, or to null if the cluster stops before that. */
+  readonly serving: Promise<readonly ServingBroker[] | null>;
   /** Settles when all brokers have exited. Rejects with a `CliError` if one exited unexpectedly. */
   readonly closed: Promise<void>;
   private readonly children: ReadonlyMap<number, ChildProcess>;
-  private readonly addresses: Map<number, string>;
+  private readonly addresses: Map<number, ServingBroker>;
   private readonly log: NonBlockingOutput;
   private isStopping: boolean;
   /** Describes the first broker that exited unexpectedly. Null if none has. */
   private lost: string | null;
   private readonly runningIds: Set<number>;
-  private resolveServing: (bootstrapServers: string | null) => void = () => {};
+  private resolveServing: (brokers: readonly ServingBroker[] | null) => void = () => {};
   private resolveClosed: () => void = () => {};
   private rejectClosed: (error: Error) => void = () => {};
 
@@ -150,8 +157,9 @@ class ChildCluster {
       this.log.write(`broker ${brokerId} | ${line}\n`);
     });
     createInterface({ input: child.stdout! }).on('line', (line) => {
-      const address = SERVING.exec(line)?.[1];
-      if (address !== undefined) this.onServing(brokerId, address);
+      // A preloaded module may print lines of its own.
+      if (!line.startsWith('{"bootstrapServers"')) return;
+      this.onServing({ ...JSON.parse(line), nodeId: brokerId });
     });
     child.on('error', (error) => this.onEnd(brokerId, error.message));
     child.once('close', (code, signal) => {
@@ -159,11 +167,11 @@ class ChildCluster {
     });
   }
 
-  private onServing(brokerId: number, address: string): void {
-    this.addresses.set(brokerId, address);
+  private onServing(broker: ServingBroker): void {
+    this.addresses.set(broker.nodeId, broker);
     if (this.addresses.size < this.children.size) return;
     const ids = [...this.children.keys()];
-    this.resolveServing(ids.map((id) => this.addresses.get(id)).join(','));
+    this.resolveServing(ids.map((id) => this.addresses.get(id)!));
   }
 
   private onEnd(brokerId: number, how: string): void {
@@ -189,7 +197,7 @@ function spawnMember(
   const [, launcher = ''] = process.argv;
   const format = process.stderr.isTTY === true ? 'pretty' : 'json';
   const args = [...process.execArgv, launcher, 'start', '--member', format];
-  args.push('--log-level', logLevel);
+  args.push('--json', '--log-level', logLevel);
   if (record !== undefined) args.push('--record', `${record}.${brokerId}`);
   for (const [key, value] of properties) args.push('--override', `${key}=${value}`);
   // Do not pass the `KAFKA_*` variables to the child process: they have already been applied to `properties`.

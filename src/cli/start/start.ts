@@ -10,14 +10,14 @@ import type { KafkaConfig } from '../../core/config/kafka-config.ts';
 import { BrokerProcess, StoppedAtStartError } from '../../platform/broker-process.ts';
 import { isUnformatted } from '../../platform/is-unformatted.ts';
 import { checkPortFree } from '../../platform/net/free-ports.ts';
-import {
-  exitIfOutputIsStuck,
-  NonBlockingOutput,
-} from '../../platform/process/non-blocking-output.ts';
+import { exitIfOutputIsStuck } from '../../platform/process/non-blocking-output.ts';
 import { LazyPinoLogger, type LogLevel } from '../../platform/process/pino-logger.ts';
 import type { RecordingOptions } from '../../platform/recorder/open-recorder.ts';
 import { startAdmin } from '../../start/admin.ts';
 import { ANY_HOST_REACHED_AT, type NodeOptions } from '../../start/node-properties.ts';
+import type { FindRegistry } from '../../testing/http/test-target.ts';
+import type { MemorySnapshot } from '../../testing/snapshot.ts';
+import { announce } from './announce.ts';
 import {
   readNodeConfig,
   toCliError,
@@ -25,12 +25,15 @@ import {
   unusedDataDirWarnings,
   valueMistakeWarnings,
 } from './node-config.ts';
-import { isForegroundScript, onPackageManagerExit, onParentExit } from './parent.ts';
+import type { Ownership } from './parent.ts';
 import { ServiceGroup, type ServiceStarter } from './service-group.ts';
-import { onStopSignal } from './signals.ts';
+import { stopOnSignals, stopWithCluster, stopWithOwner } from './shutdown.ts';
+import type { SecuredStart } from './start-security.ts';
 
 export type StartOptions = NodeOptions &
-  RecordingOptions & {
+  RecordingOptions &
+  Ownership &
+  Partial<Pick<SecuredStart, 'certificate' | 'connection'>> & {
     readonly logLevel: LogLevel;
     /** Returns an example client command, which is printed after the broker's address. */
     readonly invitation?: (bootstrapServers: string) => string;
@@ -38,8 +41,10 @@ export type StartOptions = NodeOptions &
     readonly member?: { readonly isLogPretty: boolean } | undefined;
     /** Enables the testing API (fault injection and request inspection) on the admin port. */
     readonly testing?: boolean | undefined;
-    /** Shuts the broker down when its parent process exits. */
-    readonly withParent?: boolean | undefined;
+    /** Prints the addresses as one line of JSON. */
+    readonly json?: boolean | undefined;
+    /** The snapshot that a single broker starts from. */
+    readonly from?: MemorySnapshot | undefined;
     /** The embedded services, such as the schema registry. They connect to the broker as clients. */
     readonly services?: readonly ServiceStarter[];
     /** The ports of `services` by server name. They are checked before a data directory is formatted. */
@@ -47,16 +52,6 @@ export type StartOptions = NodeOptions &
     /** Called once the broker accepts clients. Resolves to additional lines for standard output. */
     readonly onReady?: (broker: BrokerProcess, config: KafkaConfig) => Promise<readonly string[]>;
   };
-
-/**
- * The upper bound for a graceful shutdown. It exceeds the total of the steps that wait for other nodes and for the
- * disk.
- */
-const STOP_MS_MAX = 120_000;
-/**
- * The upper bound for a shutdown after the parent has died. It is short, so that ports and directories are freed soon.
- */
-const ORPHAN_STOP_MS_MAX = 10_000;
 
 export async function start(options: StartOptions): Promise<void> {
   const config = readStartConfig(options);
@@ -69,13 +64,11 @@ export async function start(options: StartOptions): Promise<void> {
     ...unusedDataDirWarnings(options),
   ];
   for (const warning of warnings) logger.warn(warning);
-  const broker = await newBroker(config, logger, options);
-  const serviceGroup = new ServiceGroup(broker);
-  if (options.member !== undefined) stopWithParent(serviceGroup);
-  else if (options.withParent === true)
-    onParentExit(() => stopWithin(ORPHAN_STOP_MS_MAX, serviceGroup));
-  else if (isForegroundScript(process.env))
-    onPackageManagerExit(() => stopWithin(STOP_MS_MAX, serviceGroup, false));
+  const findRegistry: FindRegistry = () => serviceGroup.findRegistry(options.certificate?.ca);
+  const broker = await newBroker(config, logger, options, findRegistry);
+  const serviceGroup: ServiceGroup = new ServiceGroup(broker);
+  if (options.member !== undefined) stopWithCluster(serviceGroup);
+  else stopWithOwner(serviceGroup, options);
   const forgetSignals = stopOnSignals(serviceGroup, logger);
   try {
     if (isUnformatted(config)) await checkServicePorts(config, options);
@@ -87,19 +80,22 @@ export async function start(options: StartOptions): Promise<void> {
     if (error instanceof StoppedAtStartError) return;
     throw toCliError(error, options);
   }
-  const place = config.boolean('odradek.memory')
-    ? 'in memory'
-    : `in ${config.logDirs.map((directory) => resolve(directory)).join(', ')}`;
-  const { adminUrl } = broker;
-  const admin = adminUrl === null ? '' : `, admin on ${adminUrl}`;
-  const output = new NonBlockingOutput(1);
-  const lines = [`odradek: serving on ${broker.bootstrapServers} (data ${place})${admin}`];
-  if (adminUrl !== null && config.boolean('odradek.console')) lines.push(`console: ${adminUrl}`);
-  // Nothing is printed until every server has bound its port, because scripts treat the first line as success.
-  lines.push(...(await serviceGroup.start(options.services ?? [], config, logger)));
-  if (options.invitation !== undefined) lines.push(options.invitation(broker.bootstrapServers));
+  const lines = await serviceGroup.start(options.services ?? [], config, logger);
+  const { adminUrl, bootstrapServers } = broker;
+  if (options.invitation !== undefined) lines.push(options.invitation(bootstrapServers));
   if (options.onReady !== undefined) lines.push(...(await options.onReady(broker, config)));
-  output.write(`${lines.join('\n')}\n`);
+  announce(
+    {
+      ...serviceGroup.urls,
+      brokers: [{ nodeId: config.nodeId, bootstrapServers }],
+      dataDirs: config.boolean('odradek.memory') ? null : config.logDirs.map((it) => resolve(it)),
+      adminUrl,
+      consoleUrl: config.boolean('odradek.console') ? adminUrl : null,
+      caFile: options.connection?.tlsCa,
+      lines,
+    },
+    options.json === true,
+  );
   const advertisesLocalhost = config.advertisedListeners.every(
     ({ host }) => host === ANY_HOST_REACHED_AT,
   );
@@ -141,66 +137,25 @@ async function newBroker(
   config: KafkaConfig,
   logger: LazyPinoLogger,
   options: StartOptions,
+  findRegistry: FindRegistry,
 ): Promise<BrokerProcess> {
-  const testing =
-    options.testing === true ? await import('../../testing/http/testing-process.ts') : null;
+  const { record, recordMegabytes, from } = options;
+  const processOptions = { config, logger, record, recordMegabytes, startAdmin };
   try {
-    const { record, recordMegabytes } = options;
-    const processOptions = { config, logger, record, recordMegabytes };
-    return (
-      testing?.newTestingProcess(processOptions) ??
-      new BrokerProcess({ ...processOptions, startAdmin })
-    );
+    if (options.testing === true) {
+      const { newTestingProcess } = await import('../../testing/http/testing-process.ts');
+      return newTestingProcess({ ...processOptions, from, findRegistry });
+    }
+    if (from === undefined) return new BrokerProcess(processOptions);
+    const { TestProcess } = await import('../../testing/test-process.ts');
+    return new TestProcess({ ...processOptions, from });
   } catch (error) {
     throw toCliError(error, options);
   }
-}
-
-/** Shuts down a broker of a local cluster when the parent sends a message or disconnects. */
-function stopWithParent(group: ServiceGroup): void {
-  process.on('message', () => stopWithin(STOP_MS_MAX, group));
-  process.on('disconnect', () => stopWithin(ORPHAN_STOP_MS_MAX, group));
-}
-
-function stopWithin(
-  timeoutMs: number,
-  group: ServiceGroup,
-  stopsWholeCluster: boolean = true,
-): void {
-  killAfter(timeoutMs);
-  // Ignore the rejection: the broker logs a failed shutdown itself.
-  group.stop(stopsWholeCluster).catch(() => {});
-}
-
-/** Kills this process if it is still running after the timeout. The next startup then recovers as after a crash. */
-function killAfter(timeoutMs: number): void {
-  setTimeout(() => process.kill(process.pid, 'SIGKILL'), timeoutMs).unref();
 }
 
 /** Closes the IPC channel to the parent, which would otherwise keep this process alive. */
 function disconnectFromParent(): void {
   process.removeAllListeners('disconnect');
   if (process.connected) process.disconnect();
-}
-
-/** Shuts down gracefully on the first signal and exits on the second. Returns a function that removes the listeners. */
-function stopOnSignals(group: ServiceGroup, logger: LazyPinoLogger): () => void {
-  let isStopping = false;
-  const onSignal = (signal: NodeJS.Signals): void => {
-    if (isStopping) {
-      logger.flush();
-      process.exit(130);
-    }
-    isStopping = true;
-    killAfter(STOP_MS_MAX);
-    logger.info(`shutting down on ${signal}; send the signal again to exit immediately`);
-    group.stop().then(
-      () => logger.flush(),
-      (error: unknown) => {
-        logger.error('shutdown failed', { error: String(error) });
-        process.exit(1);
-      },
-    );
-  };
-  return onStopSignal(onSignal);
 }

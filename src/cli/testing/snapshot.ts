@@ -6,7 +6,11 @@ import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { CliError } from '../../base/user-error.ts';
 import { makeEmptyDirectory } from '../../testing/empty-directory.ts';
-import { type SnapshotContents, writeContents } from '../../testing/snapshot-contents.ts';
+import {
+  CONTENTS_FILE,
+  type SnapshotContents,
+  writeContents,
+} from '../../testing/snapshot-contents.ts';
 import { printJson, printLine } from '../output.ts';
 import { ask, request, type TestingOptions } from './testing.ts';
 
@@ -24,7 +28,9 @@ export async function saveSnapshot(directory: string, options: TestingOptions): 
   try {
     const contents = (await ask(options, 'GET', `snapshots/${id}`)) as SnapshotContents;
     const { files } = contents;
-    await writeContents(directory, contents);
+    // Brokers of earlier releases do not list the manifest among the files.
+    if (!files.some(({ path }) => path.endsWith(CONTENTS_FILE)))
+      await writeContents(directory, contents);
     for (const { path } of files) {
       if (!PATH.test(path))
         throw new CliError(`the snapshot contains an invalid file path: ${path}`);

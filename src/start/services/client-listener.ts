@@ -9,7 +9,10 @@ import { hostAndPortText, isAnyHost, type Listener } from '../../core/config/con
 import type { KafkaConfig } from '../../core/config/kafka-config.ts';
 import { readTlsConfig } from '../../core/config/tls-config.ts';
 
-export type ListeningBroker = Pick<ReachableProcess, 'config' | 'listeners'>;
+export type ListeningBroker = Pick<ReachableProcess, 'config' | 'listeners'> & {
+  /** The addresses of all brokers, if the service must keep working while this broker is down. */
+  readonly clusterServers?: string | undefined;
+};
 
 export type ClientListener = {
   /** The Kafka listener that determines the permissions of the service's HTTP callers. */
@@ -76,7 +79,7 @@ export async function callerAccess(
  * address, because the advertised address may not be reachable from here.
  */
 export async function clientOptionsOf(
-  { config, listeners }: ListeningBroker,
+  { config, listeners, clusterServers }: ListeningBroker,
   { name, securityProtocol }: Listener,
 ): Promise<ClientOptions> {
   const bound = listeners.find((it) => it.name === name)!;
@@ -87,7 +90,7 @@ export async function clientOptionsOf(
   const address = { host: tls?.host ?? boundHost, port: bound.port };
   const properties = new Map([['security.protocol', securityProtocol], ...(tls?.properties ?? [])]);
   return {
-    bootstrapServers: hostAndPortText(address.host, address.port),
+    bootstrapServers: clusterServers ?? hostAndPortText(address.host, address.port),
     properties: securityProtocol === 'PLAINTEXT' ? undefined : properties,
     addressById: new Map([[config.nodeId, address]]),
   };

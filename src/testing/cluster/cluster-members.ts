@@ -16,6 +16,7 @@ import { TestClock } from '../time/test-clock.ts';
 import type { Timed } from '../time/time.ts';
 import { type Look, waitFor } from '../wait.ts';
 import { ClusterSnapshot, findClusterSnapshot } from './cluster-snapshot.ts';
+import { hasMajority } from './majority.ts';
 import { TestNetwork } from './network.ts';
 
 /** The time that a starting cluster gets for elections, broker registration and replicas catching up. */
@@ -164,11 +165,32 @@ export class ClusterMembers implements Timed {
   restore(from: Snapshot): Promise<void> {
     return this.serialQueue.run(async () => {
       const snapshot = await findClusterSnapshot(from);
+      // A starting broker would wait forever for a missing majority, so check before and after waiting for it.
+      this.checkMajority();
       await Promise.all([...this.lives.values()].map((life) => life.untilStarted()));
-      this.checkNotStopped();
+      this.checkMajority();
       const serve = this.faults.refuseClients();
       await this.restoreSnapshot(snapshot).finally(serve);
     });
+  }
+
+  /** Throws if brokers are running that could not start again. With none running, a restore only replaces the data. */
+  private checkMajority(): void {
+    this.checkNotStopped();
+    const down = this.brokers.filter(({ isRunning }) => !isRunning).map(({ nodeId }) => nodeId);
+    if (down.length === this.brokers.length || hasMajority(this.brokers, (it) => it.isRunning))
+      return;
+    throw new Error(
+      'cannot restore the snapshot without a majority of the controllers: ' +
+        `restart the brokers that are down (${down.join(', ')}) first`,
+    );
+  }
+
+  /** Returns the address of a running broker on the largest side of the network partition, or null if there is none. */
+  preferredServer(): string | null {
+    const largest = this.network.largestSide() ?? [];
+    const first = this.brokers.find((it) => it.isRunning && largest.includes(it.nodeId));
+    return first?.bootstrapServers ?? null;
   }
 
   private async restoreSnapshot(snapshot: ClusterSnapshot): Promise<void> {
@@ -278,6 +300,8 @@ function lookForSync(running: readonly MemberProcess[]): Look<void> {
   for (const { name, partitions } of images[0]!.topicsByName.values()) {
     for (const [index, { replicas, isr, leader }] of partitions.entries()) {
       const missing = replicas.filter((it) => nodeIds.includes(it) && !isr.includes(it));
+      // A partition whose replicas are all down cannot get a leader.
+      if (!replicas.some((it) => nodeIds.includes(it))) continue;
       if (leader >= 0 && missing.length === 0) continue;
       return { instead: `${name}-${index} has leader ${leader} and ISR [${isr.join(', ')}]` };
     }

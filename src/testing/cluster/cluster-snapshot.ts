@@ -48,7 +48,7 @@ export async function findClusterSnapshot(from: Snapshot | string): Promise<Clus
   }
   const byNode = new Map<number, MemorySnapshot>();
   const names: string[] = await readdir(from).catch(() => []);
-  while (names.includes(`broker-${byNode.size + 1}`)) {
+  while (names.includes(memberDirectory(byNode.size + 1))) {
     const nodeId = byNode.size + 1;
     byNode.set(nodeId, await readSnapshot(directoryOf(from, nodeId)));
   }
@@ -56,6 +56,11 @@ export async function findClusterSnapshot(from: Snapshot | string): Promise<Clus
   throw new Error(`${from} is not the data directory of a cluster: it has no broker-1`);
 }
 
+/** Returns the name of one broker's directory in a saved snapshot. */
+export function memberDirectory(nodeId: number): string {
+  return `broker-${nodeId}`;
+}
+
 function directoryOf(directory: string, nodeId: number): string {
-  return join(directory, `broker-${nodeId}`);
+  return join(directory, memberDirectory(nodeId));
 }

@@ -5,6 +5,7 @@ import { checkResponse } from '../../client/kafka-error.ts';
 import { noPartitionText } from '../../client/partition-offsets.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { MetadataResponseTopic } from '../../protocol/generated/metadata.ts';
+import type { Deadline } from '../deadline.ts';
 import { despiteOutages } from '../despite-outages.ts';
 import { type Look, waitFor } from '../wait.ts';
 
@@ -16,21 +17,21 @@ export async function moveLeader(
   timeoutMs: number,
 ): Promise<void> {
   const admin = new Admin(client);
-  const { replicaNodes, leaderId } = partitionOf(await admin.topics.withLeaders(topic), partition);
-  if (leaderId === nodeId) return;
-  const others = replicaNodes.filter((it) => it !== nodeId);
-  const replicas = [nodeId, ...others].slice(0, replicaNodes.length);
-  const { errorCode, errorMessage } = await admin.partitions.reassign(
-    { topic, partition },
-    replicas,
-  );
-  checkResponse(`moving ${topic}-${partition}`, errorCode, errorMessage);
-  const look = async (): Promise<Look<void>> => {
-    const now = partitionOf(await admin.topics.withLeaders(topic), partition);
-    if (now.leaderId === nodeId) return { found: undefined };
-    if (now.isrNodes.includes(nodeId)) await electPreferred(admin, topic, partition);
-    const inSync = now.isrNodes.join(', ');
-    return { instead: `the leader is broker ${now.leaderId}, and the ISR is [${inSync}]` };
+  let isReassigned = false;
+  // Every step is part of the poll, because any of them can fail while the cluster elects a new controller.
+  const look = async (deadline: Deadline): Promise<Look<void>> => {
+    const [described] = await client.lookUpTopics([topic]);
+    const { leaderId, replicaNodes, isrNodes } = partitionOf(described!, partition);
+    if (leaderId === nodeId || deadline.isAbandoned) return { found: undefined };
+    if (!isReassigned) {
+      const others = replicaNodes.filter((it) => it !== nodeId);
+      const replicas = [nodeId, ...others].slice(0, replicaNodes.length);
+      const result = await admin.partitions.reassign({ topic, partition }, replicas);
+      checkResponse(`moving ${topic}-${partition}`, result.errorCode, result.errorMessage);
+      isReassigned = true;
+    }
+    if (isrNodes.includes(nodeId)) await electPreferred(admin, topic, partition);
+    return { instead: `the leader is broker ${leaderId}, and the ISR is [${isrNodes.join(', ')}]` };
   };
   await waitFor(
     `broker ${nodeId} to lead ${topic}-${partition}`,

@@ -47,6 +47,13 @@ export class TestNetwork {
     }
     this.sideByNode = sideByNode;
     for (const end of this.endByNode.values()) end.closeUnreachable();
+    return this.largestSide()!;
+  }
+
+  /** Returns the nodes on the largest side, or null if the network is not partitioned. */
+  largestSide(): readonly number[] | null {
+    const { sideByNode } = this;
+    if (sideByNode === null) return null;
     const nodeIds = [...this.endByNode.keys()];
     const sideOf = (nodeId: number): readonly number[] => {
       return nodeIds.filter((it) => sideByNode.get(it) === sideByNode.get(nodeId));

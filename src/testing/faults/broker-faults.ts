@@ -12,6 +12,7 @@ import type {
 } from '../../broker/requests/fault-port.ts';
 import { ApiKey } from '../../protocol/api-keys.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
+import type { PositionTracker, ResponseListener } from '../groups/position-tracker.ts';
 import { editAnswer, emptyMessage, mergeAnswers, splitRequest } from './error-answer.ts';
 import { shapesOf } from './fault-options.ts';
 import type { FaultRule, VersionPlace } from './fault-rule.ts';
@@ -20,6 +21,8 @@ import { type Fields, isSelected, type Subject, subjectOf, type TopicNames } fro
 
 /** Applies a fault to a response. Returns null if the response contains nothing that the fault selects. */
 type Change = (answer: Answer) => ResponseDelivery | null;
+
+type Unanswered = { readonly sent: KeptRequest; readonly listener: ResponseListener | null };
 
 type Plan = {
   /**
@@ -47,15 +50,17 @@ const NO_SESSION = { sessionId: 0, sessionEpoch: -1 } as const;
 export class BrokerFaults implements FaultPort {
   private readonly rules: readonly FaultRule[];
   private readonly sent: SentRequests;
+  private readonly positions: PositionTracker;
   private readonly planByTicket: Map<number, Plan>;
   /** The request log entries that have no response yet, by ticket (the broker's id for an in-flight request). */
-  private readonly unansweredByTicket: Map<number, KeptRequest>;
+  private readonly unansweredByTicket: Map<number, Unanswered>;
   private kept: { readonly leaving: ResponseDelivery; readonly dueAtMs: number }[];
 
   /** Creates the fault port. `rules` is not copied, so faults that the caller adds later apply too. */
-  constructor(rules: readonly FaultRule[], sent: SentRequests) {
+  constructor(rules: readonly FaultRule[], sent: SentRequests, positions: PositionTracker) {
     this.rules = rules;
     this.sent = sent;
+    this.positions = positions;
     this.planByTicket = new Map();
     this.unansweredByTicket = new Map();
     this.kept = [];
@@ -64,7 +69,10 @@ export class BrokerFaults implements FaultPort {
   onRequest(taken: TakenRequest): object | null {
     const { node, context } = taken;
     const sent = this.sent.note(taken);
-    if (sent !== null) this.unansweredByTicket.set(context.ticket, sent);
+    if (sent !== null) {
+      const listener = this.positions.observe(taken);
+      this.unansweredByTicket.set(context.ticket, { sent, listener });
+    }
     let request = taken.request as Fields;
     for (const rule of this.rules) {
       if (rule.isOver || !rule.concerns(node.nodeId, context)) continue;
@@ -144,7 +152,7 @@ export class BrokerFaults implements FaultPort {
     const { rule, isDone } = plan;
     const isOver = isDone && rule?.isRemoved === true;
     const leaving = isOver ? null : plan.change(answer);
-    this.noteAnswer(ticket, leaving?.answer ?? answer);
+    this.noteAnswer(ticket, leaving?.answer ?? answer, (leaving?.arrives ?? 'whole') === 'whole');
     if (rule === null) return leaving;
     if (leaving === null) {
       rule.takenCount--;
@@ -159,11 +167,12 @@ export class BrokerFaults implements FaultPort {
     return null;
   }
 
-  private noteAnswer(ticket: number, answer: Answer): void {
-    const sent = this.unansweredByTicket.get(ticket);
-    if (sent === undefined) return;
+  private noteAnswer(ticket: number, answer: Answer, isReceived: boolean = true): void {
+    const unanswered = this.unansweredByTicket.get(ticket);
+    if (unanswered === undefined) return;
     this.unansweredByTicket.delete(ticket);
-    this.sent.noteAnswer(sent, answer);
+    this.sent.noteAnswer(unanswered.sent, answer);
+    if (answer.kind === 'response' && isReceived) unanswered.listener?.(answer.response as never);
   }
 
   takeDue(nowMs: number): readonly ResponseDelivery[] {

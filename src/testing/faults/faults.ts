@@ -2,6 +2,7 @@
 import type { FaultPort } from '../../broker/requests/fault-port.ts';
 import { ApiKey } from '../../protocol/api-keys.ts';
 import { checkOptions, type OptionTypes } from '../../start/program-options.ts';
+import { PositionTracker } from '../groups/position-tracker.ts';
 import { checkCount, WAIT_TIMEOUT_MS, waitFor } from '../wait.ts';
 import { BrokenDisk } from './broken-disk.ts';
 import { BrokerFaults } from './broker-faults.ts';
@@ -29,6 +30,8 @@ export type ListedFault = FaultOptions & { readonly id: number; readonly hits: n
 export class TestFaults implements Faults {
   private readonly rules: FaultRule[];
   readonly disk: BrokenDisk;
+  /** The positions of group members, which the fault ports derive from the requests that they see. */
+  readonly positions: PositionTracker = new PositionTracker();
   private readonly isInMemory: boolean;
   private readonly sent: SentRequests;
   private readonly timeoutMs: number;
@@ -55,7 +58,7 @@ export class TestFaults implements Faults {
    */
   newPort(nodeId?: number): FaultPort {
     if (nodeId !== undefined) this.brokers.add(nodeId);
-    return new BrokerFaults(this.rules, this.sent);
+    return new BrokerFaults(this.rules, this.sent, this.positions);
   }
 
   /** Adds a fault and returns its handle. `checkServing` throws when no broker is running that the fault could hit. */

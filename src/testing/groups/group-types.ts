@@ -25,6 +25,12 @@ export type GroupOffset = {
 export type ReadyOptions = WaitOptions & {
   /** The exact number of members to wait for. Default: at least one. */
   readonly members?: number;
+  /**
+   * Whether to wait until the group has a position in every assigned partition. By default `ready` does, but gives up on
+   * a member that does not poll: one that has not asked for its offsets within half the timeout (2 to 10 s) of its
+   * assignment. With true it waits for such a member too, and with false for none.
+   */
+  readonly positions?: boolean;
 };
 
 /** The options of `TestGroup.reset`. */
@@ -35,11 +41,12 @@ export type ResetOptions = WaitOptions & {
   readonly topics?: readonly string[];
 };
 
-/** Helpers for one classic, consumer or share group, as returned by `kafka.group(id)`. */
+/** Helpers for one classic, consumer, share or streams group, as returned by `kafka.group(id)`. */
 export type TestGroup = {
   /**
-   * Waits until the group is stable and has the expected number of members, and returns the members with their
-   * assignments.
+   * Waits until the group is stable, has the expected number of members, and has a position in every assigned
+   * partition. A record that is produced afterwards reaches the group, even with `auto.offset.reset=latest`. Returns
+   * the members with their assignments.
    *
    * @throws {WaitError} On timeout, with the group's state and the reason why it is not ready.
    * @example

@@ -30,6 +30,8 @@ export type Progress = TopicPartition & {
   readonly isBehind: boolean;
 };
 
+const SHOWN_GROUPS_MAX = 20;
+
 export async function viewGroup(client: Client, groupId: string): Promise<GroupView> {
   const group = await new Admin(client).groups.describe(groupId);
   const { state, type } = group;
@@ -37,6 +39,18 @@ export async function viewGroup(client: Client, groupId: string): Promise<GroupV
     return { memberId, clientId, assignment: byTopic(assignment) };
   });
   return { groupId, isShareGroup: type === 'share', state, members };
+}
+
+/** Returns the error text for a missing group. It lists the existing groups, because the id is often misspelled. */
+export async function noSuchGroupText(client: Client): Promise<string> {
+  const text = 'there is no such group';
+  // The list is only a hint, so the text is returned without it if a broker is down.
+  const groups = await new Admin(client).groups.list().catch(() => null);
+  if (groups === null) return text;
+  if (groups.length === 0) return `${text} (no groups exist)`;
+  const shown = groups.slice(0, SHOWN_GROUPS_MAX).map(({ groupId }) => groupId);
+  if (groups.length > shown.length) shown.push(`and ${groups.length - shown.length} more`);
+  return `${text} (existing groups: ${shown.join(', ')})`;
 }
 
 function byTopic(

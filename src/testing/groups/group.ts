@@ -1,67 +1,81 @@
-/** Implements `kafka.group` for consumer and share groups: waits for members and for progress, and resets offsets. */
+/** Implements `kafka.group` for all group types: waits for members and for progress, and resets offsets. */
 import type { Client } from '../../client/client.ts';
 import { topicPartitionKey } from '../../client/partition-offsets.ts';
 import { checkOptions, type OptionTypes } from '../../start/program-options.ts';
+import type { Deadline } from '../deadline.ts';
 import { despiteOutages } from '../despite-outages.ts';
 import { checkCount, type Look, WAIT_OPTION_TYPES, waitFor } from '../wait.ts';
-import type { ReadyOptions, ResetOptions, TestGroup } from './group-types.ts';
-import { type GroupView, type Progress, readProgress, viewGroup } from './group-view.ts';
-import { resetGroup } from './reset-group.ts';
-import { reasonsOf, type WhyGroup } from './why-group.ts';
+import { type GroupInsight, withoutPosition } from './group-insight.ts';
+import type { GroupMember, ReadyOptions, ResetOptions, TestGroup } from './group-types.ts';
+import {
+  type GroupView,
+  noSuchGroupText,
+  type Progress,
+  readProgress,
+  viewGroup,
+} from './group-view.ts';
+import { checkReset, resetGroup } from './reset-group.ts';
+import { reasonsOf } from './why-group.ts';
 
-const READY_OPTION_TYPES: OptionTypes<ReadyOptions> = { ...WAIT_OPTION_TYPES, members: 'number' };
+const READY_OPTION_TYPES: OptionTypes<ReadyOptions> = {
+  ...WAIT_OPTION_TYPES,
+  members: 'number',
+  positions: 'boolean',
+};
 const RESET_OPTION_TYPES: OptionTypes<ResetOptions> = {
   ...WAIT_OPTION_TYPES,
   to: 'any',
   topics: 'any',
 };
 
+/**
+ * The bounds for how long `ready` waits by default for a member that makes no attempt to get a position. Such a member
+ * does not poll, typically because the test polls it later from the thread that is waiting.
+ */
+const IDLE_MS = { min: 2000, max: 10_000 } as const;
+
 export function testGroup(
   client: Client,
   groupId: string,
   defaultTimeoutMs: number,
-  why: WhyGroup,
+  insight: GroupInsight,
 ): TestGroup {
   const wait = <Thing>(
     wanted: string,
-    timeoutMs: number,
-    look: () => Promise<Look<Thing>>,
+    timeoutMs: number = defaultTimeoutMs,
+    look: (group: GroupView, deadline: Deadline) => Promise<Look<Thing>>,
   ): Promise<Thing> => {
-    return waitFor(wanted, timeoutMs, despiteOutages(client, look), () => reasonsOf(why, groupId));
+    const lookAtGroup = despiteOutages(client, async (deadline) => {
+      return look(await viewGroup(client, groupId), deadline);
+    });
+    return waitFor(wanted, timeoutMs, lookAtGroup, () => reasonsOf(insight.why, groupId));
   };
   return {
     ready: async (options = {}) => {
       checkOptions('ready', options, READY_OPTION_TYPES);
-      const { members, timeoutMs = defaultTimeoutMs } = options;
-      checkCount('members', members);
-      const wanted = members === undefined ? 'members' : countOf(members);
-      return wait(`${wanted} of group ${groupId} with a stable assignment`, timeoutMs, async () => {
-        const group = await viewGroup(client, groupId);
-        const { length } = group.members;
-        const isFull = members === undefined ? length > 0 : length === members;
-        const isReady = isFull && (length === 0 || hasSettled(group));
-        return isReady ? { found: group.members } : { instead: describe(group) };
-      });
+      checkCount('members', options.members);
+      const count = options.members === undefined ? 'members' : countOf(options.members);
+      const wanted = `${count} of group ${groupId} with a stable assignment`;
+      const { timeoutMs = defaultTimeoutMs } = options;
+      return wait(wanted, timeoutMs, (it) => lookForReady(client, insight, it, options, timeoutMs));
     },
     caughtUp: async (options = {}) => {
       checkOptions('caughtUp', options, WAIT_OPTION_TYPES);
-      const { timeoutMs = defaultTimeoutMs } = options;
-      await wait(`group ${groupId} to catch up`, timeoutMs, async () => {
-        const group = await viewGroup(client, groupId);
+      await wait(`group ${groupId} to catch up`, options.timeoutMs, async (group) => {
         const behind = await readProgress(client, group);
-        if (behind === null)
-          return {
-            instead: `${describe(group)}, and it has no committed offsets or assigned partitions`,
-          };
+        if (behind === null) {
+          const state = await describe(client, group);
+          if (group.state === 'Dead') return { instead: state };
+          return { instead: `${state}, and it has no committed offsets or assigned partitions` };
+        }
         const left = behind.filter(({ isBehind }) => isBehind);
         return left.length === 0 ? { found: true } : { instead: left.map(lagText).join(', ') };
       });
     },
     offsets: async (options = {}) => {
       checkOptions('offsets', options, WAIT_OPTION_TYPES);
-      const { timeoutMs = defaultTimeoutMs } = options;
-      return wait(`the offsets of group ${groupId}`, timeoutMs, async () => {
-        const progress = (await readProgress(client, await viewGroup(client, groupId))) ?? [];
+      return wait(`the offsets of group ${groupId}`, options.timeoutMs, async (group) => {
+        const progress = (await readProgress(client, group)) ?? [];
         const committed = progress.flatMap(({ topic, partition, offset, end }) => {
           return offset === null ? [] : [{ topic, partition, offset, end }];
         });
@@ -70,20 +84,37 @@ export function testGroup(
     },
     reset: async (options = {}) => {
       checkOptions('reset', options, RESET_OPTION_TYPES);
-      const { timeoutMs = defaultTimeoutMs, to = 'earliest', topics } = options;
-      const untilLeft = (): Promise<GroupView> => {
-        return wait(`all members of group ${groupId} to leave`, timeoutMs, async () => {
-          const group = await viewGroup(client, groupId);
-          return group.members.length === 0 ? { found: group } : { instead: describe(group) };
-        });
-      };
-      // The reset is retried, because a partition may be changing its leader.
-      await wait(`group ${groupId} to be reset`, timeoutMs, async () => {
-        await resetGroup(client, groupId, to, topics ?? null, untilLeft);
+      checkReset(options);
+      const wanted = `all members of group ${groupId} to leave`;
+      // The reset is part of the poll, so that it is retried while a partition changes its leader.
+      await wait(wanted, options.timeoutMs, async (group, deadline) => {
+        if (group.members.length > 0) return { instead: await describe(client, group) };
+        await resetGroup(client, group, options, deadline);
         return { found: true };
       });
     },
   };
+}
+
+async function lookForReady(
+  client: Client,
+  insight: GroupInsight,
+  group: GroupView,
+  { members, positions }: ReadyOptions,
+  timeoutMs: number,
+): Promise<Look<readonly GroupMember[]>> {
+  const { length } = group.members;
+  const isFull = members === undefined ? length > 0 : length === members;
+  const isAssigned = isFull && (length === 0 || hasSettled(group));
+  if (!isAssigned) return { instead: await describe(client, group) };
+  if (positions === false || length === 0) return { found: group.members };
+  const patienceMs = Math.min(Math.max(timeoutMs / 2, IDLE_MS.min), IDLE_MS.max);
+  const known = await insight.positions(group.groupId);
+  const missing = withoutPosition(group, known, positions === true ? Infinity : patienceMs);
+  if (missing.length === 0) return { found: group.members };
+  const advice = 'for a consumer that is paused or does not poll, set positions to false';
+  const state = await describe(client, group);
+  return { instead: `${state}, but it has no position in ${missing.join(', ')} (${advice})` };
 }
 
 /**
@@ -99,8 +130,8 @@ function countOf(members: number): string {
   return members === 1 ? '1 member' : `${members} members`;
 }
 
-function describe({ state, members }: GroupView): string {
-  if (state === 'Dead') return 'there is no such group';
+async function describe(client: Client, { state, members }: GroupView): Promise<string> {
+  if (state === 'Dead') return noSuchGroupText(client);
   const named = members.map(({ clientId, assignment }) => {
     const topics = Object.entries(assignment).map(([topic, partitions]) => {
       return `${topic}(${partitions.join(',')})`;

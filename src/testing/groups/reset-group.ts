@@ -1,29 +1,35 @@
-/** Resets the offsets of a group once its members have left. */
+/** Resets the offsets of a group that has no members. */
 
 import { types } from 'node:util';
 import { Admin } from '../../client/admin/admin.ts';
 import type { ResetTarget } from '../../client/admin/offset-resets.ts';
 import type { Client } from '../../client/client.ts';
-import { type GroupView, readProgress } from './group-view.ts';
+import type { Deadline } from '../deadline.ts';
+import type { ResetOptions } from './group-types.ts';
+import { type GroupView, noSuchGroupText, readProgress } from './group-view.ts';
 
-export async function resetGroup(
-  client: Client,
-  groupId: string,
-  to: 'earliest' | 'latest' | Date,
-  named: readonly string[] | null,
-  untilLeft: () => Promise<GroupView>,
-): Promise<void> {
+/** Throws a `TypeError` for invalid options. A JavaScript caller can pass any type. */
+export function checkReset({ to = 'earliest', topics }: ResetOptions): void {
   if (to !== 'earliest' && to !== 'latest' && !isTime(to)) {
     throw new TypeError(`reset: to must be 'earliest', 'latest' or a Date, not ${String(to)}`);
   }
   // Reject a single string for `topics`: it is iterable, so each letter would count as a topic.
-  if (typeof named === 'string') {
-    throw new TypeError(`reset: topics must be an array, not ${named}`);
+  if (typeof topics === 'string') {
+    throw new TypeError(`reset: topics must be an array, not ${topics}`);
   }
-  const group = await untilLeft();
+}
+
+export async function resetGroup(
+  client: Client,
+  group: GroupView,
+  { to = 'earliest', topics: named }: ResetOptions,
+  deadline: Deadline,
+): Promise<void> {
+  const { groupId } = group;
   const topics = named ?? (await topicsOf(client, group));
   if (topics.length === 0) {
-    throw new Error(`group ${groupId} has no committed offsets: name the topics to reset`);
+    const hint = group.state === 'Dead' ? `; ${await noSuchGroupText(client)}` : '';
+    throw new Error(`group ${groupId} has no committed offsets: name the topics to reset${hint}`);
   }
   const target: ResetTarget = isTime(to)
     ? { kind: 'time', timestampMs: to.getTime() }
@@ -31,7 +37,8 @@ export async function resetGroup(
   const { offsetResets } = new Admin(client);
   const inactive = { groupId, isShareGroup: group.isShareGroup, offsets: new Map() };
   const allPartitions = topics.map((topic) => [topic, null] as const);
-  await offsetResets.execute(await offsetResets.plan(inactive, allPartitions, target));
+  const plan = await offsetResets.plan(inactive, allPartitions, target);
+  if (!deadline.isAbandoned) await offsetResets.execute(plan);
 }
 
 /** Returns true for a valid `Date`. `instanceof` would miss the Dates of jest, which come from another realm. */

@@ -3,26 +3,15 @@ import { Readable } from 'node:stream';
 import type { FastifyInstance } from 'fastify';
 import type { Request, Url } from '../../http/fastify.ts';
 import { BadRequestError, NotFoundError, wholeNumber, word } from '../../http/query.ts';
-import type { MemorySnapshot } from '../snapshot.ts';
-import type { TestProcess } from '../test-process.ts';
-import { testTime } from '../time/time.ts';
+import type { Snapshot } from '../snapshot-type.ts';
 import type { Duration } from '../time/time-types.ts';
 import type { DataAccess } from './data-access.ts';
 import { objectOf } from './json-object.ts';
+import { snapshotDownload } from './snapshot-download.ts';
+import type { TestTarget } from './test-target.ts';
 import { waited } from './waits.ts';
 
 const SNAPSHOTS_MAX = 100;
-
-export const BROKER_PATHS: readonly string[] = [
-  '/testing/topics',
-  '/testing/records/:topic',
-  '/testing/groups/:group',
-  '/testing/time',
-  '/testing/snapshots',
-  '/testing/snapshots/:id',
-  '/testing/snapshots/:id/files',
-  '/testing/power-cut',
-];
 
 type TimeBody = {
   readonly advance?: Duration;
@@ -35,22 +24,21 @@ const TIME_FIELDS: readonly string[] = ['advance', 'expireSessions', 'set', 'fro
 
 export function addBrokerRoutes(
   app: FastifyInstance,
-  process: TestProcess,
+  target: TestTarget,
   access: DataAccess,
 ): void {
-  addTimeRoutes(app, process);
+  addTimeRoutes(app, target);
   app.post('/testing/power-cut', async (_request, reply) => {
-    await waited(() => process.cutPower());
+    await waited(() => target.cutPower());
     return reply.code(204).send();
   });
   app.register(async (scope) => {
     scope.addHook('onRequest', (request, reply) => access.authorizeSnapshots(request, reply));
-    addSnapshotRoutes(scope, process);
+    addSnapshotRoutes(scope, target);
   });
 }
 
-function addTimeRoutes(app: FastifyInstance, process: TestProcess): void {
-  const time = testTime(process.clock, () => process);
+function addTimeRoutes(app: FastifyInstance, { time }: TestTarget): void {
   app.get('/testing/time', () => ({ now: time.now() }));
   app.post('/testing/time', async (request) => {
     const {
@@ -93,12 +81,12 @@ function timeOf(set: string | number): Date | string | number {
 }
 
 /** A snapshot taken over HTTP. `timestamp` is the broker's time when it was taken. */
-type KeptSnapshot = { readonly snapshot: MemorySnapshot; readonly timestamp: number };
+type KeptSnapshot = { readonly snapshot: Snapshot; readonly timestamp: number };
 
-function addSnapshotRoutes(app: FastifyInstance, process: TestProcess): void {
+function addSnapshotRoutes(app: FastifyInstance, target: TestTarget): void {
   const snapshots = new Map<number, KeptSnapshot>();
   let lastId = 0;
-  const find = (request: Request): MemorySnapshot => {
+  const find = (request: Request): Snapshot => {
     const kept = snapshots.get(wholeNumber('id', request.params['id']));
     if (kept !== undefined) return kept.snapshot;
     throw new NotFoundError(`there is no snapshot ${request.params['id']}`);
@@ -112,25 +100,25 @@ function addSnapshotRoutes(app: FastifyInstance, process: TestProcess): void {
         `the limit of ${SNAPSHOTS_MAX} snapshots has been reached: delete some first`,
       );
     }
-    const snapshot = await waited(async () => process.snapshot());
-    snapshots.set(++lastId, { snapshot, timestamp: process.wallMs() });
+    const snapshot = await waited(() => target.snapshot());
+    snapshots.set(++lastId, { snapshot, timestamp: target.time.now().getTime() });
     return reply.code(201).send({ id: lastId });
   });
   app.post<Url>('/testing/snapshots/:id', async (request, reply) => {
     const snapshot = find(request);
-    await waited(() => process.restore(snapshot));
+    await waited(() => target.restore(snapshot));
     return reply.code(204).send();
   });
   app.get<Url>('/testing/snapshots/:id', (request) => {
-    const snapshot = find(request);
-    return { ...snapshot.age, files: snapshot.files() };
+    const { files, ...age } = snapshotDownload(find(request));
+    return { ...age, files: files.map(({ path, sizeBytes }) => ({ path, sizeBytes })) };
   });
   app.get<Url>('/testing/snapshots/:id/files', (request, reply) => {
     const snapshot = find(request);
     const path = word('path', request.query['path']);
-    const file = snapshot.files().find((it) => it.path === path);
+    const file = snapshotDownload(snapshot).files.find((it) => it.path === path);
     if (file === undefined) throw new NotFoundError(`the snapshot has no file ${path}`);
-    const content = Readable.from(snapshot.contentOf(file));
+    const content = Readable.from(file.content());
     return reply.type('application/octet-stream').send(content);
   });
   app.delete<Url>('/testing/snapshots/:id', (request, reply) => {

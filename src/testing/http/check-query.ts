@@ -4,22 +4,15 @@
  */
 import type { FastifyRequest } from 'fastify';
 import { BadRequestError } from '../../http/query.ts';
+import { OPERATIONS } from './operations.ts';
 
-/** The query parameters of each route. A route that is not listed accepts none. */
-const NAMES: Readonly<Record<string, readonly string[]>> = {
-  'GET /testing/faults/:id': ['hits', 'timeoutMs'],
-  'GET /testing/records/:topic': ['count', 'partition', 'timeoutMs'],
-  'POST /testing/records/:topic': ['timeoutMs'],
-  'GET /testing/groups/:group': ['members', 'caughtUp', 'timeoutMs'],
-  'GET /testing/snapshots/:id/files': ['path'],
-};
-/** The route that `checkQuery` skips, because its handler validates the query itself. */
-const CHECKED_ELSEWHERE = '/testing/requests';
+/** The route that `checkQuery` skips, because its handler validates the query itself and suggests corrections. */
+const CHECKED_ELSEWHERE = 'GET /testing/requests';
 
 export function checkQuery({ method, query, routeOptions }: FastifyRequest): void {
-  const { url = '' } = routeOptions;
-  if (!url.startsWith('/testing/') || url === CHECKED_ELSEWHERE) return;
-  const names = NAMES[`${method} ${url}`] ?? [];
+  const route = `${method === 'HEAD' ? 'GET' : method} ${routeOptions.url}`;
+  if (route === CHECKED_ELSEWHERE) return;
+  const names = Object.keys(OPERATIONS[route]?.query ?? {});
   const unknown = Object.keys(query as object).find((name) => !names.includes(name));
   if (unknown === undefined) return;
   const known = names.length === 0 ? 'none' : names.join(', ');

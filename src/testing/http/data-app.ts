@@ -10,39 +10,48 @@ import type { Client } from '../../client/client.ts';
 import { sendErrorsAsJson } from '../../http/admin/json-errors.ts';
 import { parseCredentials } from '../../http/basic-authentication.ts';
 import { newApp, type Request, type Url } from '../../http/fastify.ts';
-import { BadRequestError, flag, wholeNumber, word } from '../../http/query.ts';
-import type { ConfigOptions } from '../../start/node-properties.ts';
+import { BadRequestError, flag, wholeNumber } from '../../http/query.ts';
+import { nowMs } from '../../platform/real-time.ts';
 import { testGroup } from '../groups/group.ts';
-import type { TestGroup } from '../groups/group-types.ts';
-import type { WhyGroup } from '../groups/why-group.ts';
-import { readRecords } from '../topics/read-records.ts';
-import type { NewRecord } from '../topics/record-types.ts';
-import { checkRecord } from '../topics/records.ts';
-import { checkTopic } from '../topics/topic-access.ts';
+import type { GroupInsight } from '../groups/group-insight.ts';
+import type { ResetOptions, TestGroup } from '../groups/group-types.ts';
+import { JsonText } from '../topics/json-numbers.ts';
+import type { RegistryAddress } from '../topics/registry-records.ts';
+import { produce, read, seed, type TopicContext, TopicState } from '../topics/topic-helpers.ts';
 import type { TestTopic } from '../topics/topic-types.ts';
-import { makeTopics, produceRecords, type Turns } from '../topics/topics.ts';
-import { WAIT_TIMEOUT_MS } from '../wait.ts';
+import { SEED_TIMEOUT_MS } from '../wait.ts';
+import { acceptJsonBodies, bodyText } from './json-bodies.ts';
 import { objectOf } from './json-object.ts';
-import { refuseOtherTypes } from './refuse-other-types.ts';
+import { memberTexts, recordFromJson, recordsFromJson, recordToJson } from './json-records.ts';
 import { timeoutOf, waited } from './waits.ts';
 
 /** The functions in the broker's thread that the worker thread of the `/testing` routes can call. */
-export type DataHost = {
-  /** Returns the broker's virtual time. */
-  readonly wallMs: () => Promise<number>;
-  readonly why: WhyGroup;
+export type DataHost = GroupInsight & { readonly status: () => Promise<HostStatus> };
+
+type HostStatus = {
+  /** The broker's virtual time. */
+  readonly wallMs: number;
+  readonly registry: RegistryAddress | null;
+  /** The broker with the best metadata during a network partition, or null if any broker will do. */
+  readonly preferredServer: string | null;
 };
 
-type TopicBody = {
-  readonly name?: unknown;
-  readonly partitions?: number;
-  readonly config?: ConfigOptions;
-  readonly records?: readonly NewRecord[];
-};
+/** Runs the work of one request with a Kafka client that has the caller's rights. */
+type WithContext = <Result>(
+  request: Request,
+  work: (context: TopicContext) => Promise<Result>,
+) => Promise<Result>;
 
 /** The maximum total size of the records in one HTTP request or response. */
 const RECORDS_BYTES_MAX = 16 * 1024 * 1024;
-const TOPIC_FIELDS: readonly string[] = ['name', 'partitions', 'config', 'records'];
+const SCHEMA_FIELDS = ['keySchema', 'valueSchema'] as const;
+const TOPIC_FIELDS: readonly string[] = [
+  'name',
+  'partitions',
+  'config',
+  'records',
+  ...SCHEMA_FIELDS,
+];
 
 export async function openDataApp(
   access: CallerAccess,
@@ -51,97 +60,151 @@ export async function openDataApp(
 ): Promise<FastifyInstance> {
   const app = newApp({ bodyBytesMax: RECORDS_BYTES_MAX });
   sendErrorsAsJson(app, (stack) => logger.error('the testing API failed', { stack }));
-  refuseOtherTypes(app);
+  acceptJsonBodies(app);
   const anonymous = access.authenticates ? null : callerClient(access, null);
   app.addHook('onClose', async () => anonymous?.close());
-  const withClient = <Result>({ headers }: Request, work: (client: Client) => Promise<Result>) =>
-    waited(() => {
-      if (anonymous !== null) return work(anonymous);
-      return asCaller(access, parseCredentials(headers.authorization), work);
+  const state = new TopicState();
+  const withContext: WithContext = ({ headers }, work) =>
+    waited(async () => {
+      const { wallMs, registry, preferredServer } = await host.status();
+      const login = parseCredentials(headers.authorization);
+      const run = (client: Client): ReturnType<typeof work> => {
+        if (preferredServer !== null) client.askFirst(preferredServer);
+        const asUser = registry && { ...registry, login: login ?? undefined };
+        return work({ client, state, registry: asUser, wallMs: () => wallMs });
+      };
+      return anonymous === null ? asCaller(access, login, run) : run(anonymous);
     });
-  const turns: Turns = new Map();
-  const produce = async (
-    client: Client,
-    topic: string,
-    records: readonly NewRecord[],
-    timeoutMs: number,
-  ) => produceRecords(client, topic, records, turns, await host.wallMs(), timeoutMs);
+  addTopicRoutes(app, withContext);
+  addGroupRoutes(app, withContext, host);
+  await app.ready();
+  return app;
+}
+
+function addTopicRoutes(app: FastifyInstance, withContext: WithContext): void {
   app.post<Url>('/testing/topics', async (request, reply) => {
-    const body = objectOf<TopicBody>(request.body, TOPIC_FIELDS);
-    const { name, partitions, config, records = [] } = body;
-    if (typeof name !== 'string')
+    const { name, ...topic } = objectOf<TestTopic & { name?: unknown }>(request.body, TOPIC_FIELDS);
+    if (typeof name !== 'string') {
       throw new BadRequestError('name is required and must be a string');
-    await withClient(request, async (client) => {
-      checkTopic(name, { partitions, config, records } as TestTopic);
-      // Validate the records before creating the topic. Otherwise a corrected retry would fail because the topic
-      // exists.
-      for (const record of records) checkRecord(record);
-      const topic = { ...(partitions !== undefined && { partitions }), ...(config && { config }) };
-      await makeTopics(client, { [name]: topic });
-      if (records.length > 0) await produce(client, name, records, WAIT_TIMEOUT_MS);
+    }
+    const timeoutMs = timeoutOf(request.query, SEED_TIMEOUT_MS);
+    await withContext(request, (context) => {
+      return seed(context, { [name]: topicFromJson(topic, bodyText(request)) }, true, timeoutMs);
     });
     return reply.code(201).send({ name });
   });
   app.post<Url>('/testing/records/:topic', async (request, reply) => {
     const { body, params, query } = request;
-    const records = (Array.isArray(body) ? body : [objectOf(body, null)]) as NewRecord[];
-    const timeoutMs = timeoutOf(query);
-    await withClient(request, (client) => produce(client, params['topic']!, records, timeoutMs));
-    return reply.code(201).send({ count: records.length });
+    const count = await withContext(request, async (context) => {
+      const records = Array.isArray(body)
+        ? recordsFromJson(body, bodyText(request))
+        : [recordFromJson(objectOf(body, null), bodyText(request))];
+      await produce(
+        context,
+        params['topic']!,
+        records,
+        flagIn(query, 'schema').schema,
+        timeoutOf(query),
+      );
+      return records.length;
+    });
+    return reply.code(201).send({ count });
   });
-  app.get<Url>('/testing/records/:topic', (request) =>
-    withClient(request, (client) => recordsReply(client, request)),
-  );
-  app.get<Url>('/testing/groups/:group', (request) =>
-    withClient(request, (client) => {
-      const { params, query } = request;
-      return groupReply(testGroup(client, params['group']!, timeoutOf(query), host.why), request);
-    }),
-  );
-  await app.ready();
-  return app;
+  app.get<Url>('/testing/records/:topic', async (request, reply) => {
+    const { params, query } = request;
+    const options = {
+      ...numberIn(query, 'count'),
+      ...numberIn(query, 'partition'),
+      ...flagIn(query, 'schema'),
+      timeoutMs: timeoutOf(query),
+    };
+    const records = await withContext(request, (context) => {
+      return read(context, params['topic']!, options, RECORDS_BYTES_MAX);
+    });
+    const json = `{"items":[${records.map(recordToJson).join(',')}]}`;
+    return reply.type('application/json; charset=utf-8').send(json);
+  });
 }
 
-async function recordsReply(client: Client, { params, query }: Request): Promise<object> {
-  const number = (name: string): number | undefined =>
-    query[name] === undefined ? undefined : wholeNumber(name, query[name]);
-  const [count, partition] = [number('count'), number('partition')];
-  const wanted = {
-    ...(count !== undefined && { count }),
-    ...(partition !== undefined && { partition }),
+function addGroupRoutes(app: FastifyInstance, withContext: WithContext, host: DataHost): void {
+  const groupOf = ({ client }: TopicContext, { params, query }: Request): TestGroup => {
+    return testGroup(client, params['group']!, timeoutOf(query), host);
   };
-  const topic = params['topic']!;
-  const items = await readRecords<unknown>(
-    client,
-    topic,
-    wanted,
-    timeoutOf(query),
-    RECORDS_BYTES_MAX,
+  app.get<Url>('/testing/groups/:group', (request) =>
+    withContext(request, (context) => groupReply(groupOf(context, request), request)),
   );
-  return { items: items.map((record) => withText(record)) };
+  app.post<Url>('/testing/groups/:group/reset', async (request, reply) => {
+    const options = resetOptionsOf(request.body ?? {});
+    await withContext(request, (context) => groupOf(context, request).reset(options));
+    return reply.code(204).send();
+  });
+}
+
+/** Replaces the parts of a topic whose digits matter with their source text. `json` is the topic's source text. */
+function topicFromJson(topic: TestTopic, json: string): TestTopic {
+  const texts = memberTexts(json);
+  const exact = { ...topic };
+  const { records } = topic;
+  if (Array.isArray(records)) exact.records = recordsFromJson(records, texts.get('records')!);
+  for (const field of SCHEMA_FIELDS) {
+    const given = topic[field];
+    if (typeof given?.schema !== 'object') continue;
+    const schema = new JsonText(memberTexts(texts.get(field)!).get('schema')!);
+    exact[field] = { ...given, schema };
+  }
+  return exact;
 }
 
 /**
- * Returns the response body for a group. With the query parameter `members`, it first waits until the group has that
- * many members. With `caughtUp=true`, it waits until the group has committed every end offset.
+ * Returns the response body for a group, after the waits that the query asks for. They share the timeout, so that the
+ * request as a whole takes no longer.
  */
 async function groupReply(group: TestGroup, { query }: Request): Promise<object> {
-  const members = word('members', query['members']);
-  const present =
-    members === undefined
-      ? undefined
-      : await group.ready({ members: wholeNumber('members', members) });
-  if (flag('caughtUp', query['caughtUp'])) await group.caughtUp();
-  return { ...(present && { members: present }), offsets: await group.offsets() };
+  const endMs = nowMs() + timeoutOf(query);
+  const remaining = (): { timeoutMs: number } => {
+    return { timeoutMs: Math.max(0, Math.ceil(endMs - nowMs())) };
+  };
+  const waitsForReady = flag('ready', query['ready']) || query['members'] !== undefined;
+  const waitsForOffsets = flag('caughtUp', query['caughtUp']);
+  if (query['positions'] !== undefined && !waitsForReady) {
+    throw new BadRequestError('positions requires ready or members');
+  }
+  const members =
+    waitsForReady &&
+    (await group.ready({ ...numberIn(query, 'members'), ...flagIn(query, 'positions') }));
+  if (waitsForOffsets) await group.caughtUp(waitsForReady ? remaining() : {});
+  const offsets = await group.offsets(waitsForReady || waitsForOffsets ? remaining() : {});
+  return { ...(members && { members }), offsets };
 }
 
-/** Returns a copy of the record for a JSON response, with each buffer replaced by `{ "base64": … }`. */
-function withText(record: object): object {
-  return JSON.parse(
-    JSON.stringify(record, (_name, value) =>
-      value?.type === 'Buffer' && Array.isArray(value.data)
-        ? { base64: Buffer.from(value.data).toString('base64') }
-        : value,
-    ),
-  );
+function resetOptionsOf(body: unknown): ResetOptions {
+  const { to = 'earliest', topics } = objectOf<Record<string, unknown>>(body, ['to', 'topics']);
+  if (to !== 'earliest' && to !== 'latest' && typeof to !== 'number') {
+    const valid = 'earliest, latest or milliseconds since the Unix epoch';
+    throw new BadRequestError(`to must be ${valid}, not ${JSON.stringify(to)}`);
+  }
+  const target = typeof to === 'number' ? new Date(to) : to;
+  if (topics === undefined) return { to: target };
+  if (Array.isArray(topics) && topics.every((it) => typeof it === 'string')) {
+    return { to: target, topics };
+  }
+  throw new BadRequestError('topics must be an array of names');
+}
+
+/** Like `numberIn`, for a boolean parameter. */
+function flagIn<Name extends string>(
+  query: Request['query'],
+  name: Name,
+): Partial<Record<Name, boolean>> {
+  if (query[name] === undefined) return {};
+  return { [name]: flag(name, query[name]) } as Record<Name, boolean>;
+}
+
+/** Returns an object with the numeric parameter `name`, or an empty object if the query does not have it. */
+function numberIn<Name extends string>(
+  query: Request['query'],
+  name: Name,
+): Partial<Record<Name, number>> {
+  if (query[name] === undefined) return {};
+  return { [name]: wholeNumber(name, query[name]) } as Record<Name, number>;
 }

@@ -7,25 +7,15 @@ import type { Request, Url } from '../../http/fastify.ts';
 import { BadRequestError, NotFoundError, wholeNumber } from '../../http/query.ts';
 import { FaultError, fieldsFromText, REQUEST_FIELDS } from '../faults/fault-fields.ts';
 import type { ListedFault, TestFaults } from '../faults/faults.ts';
-import { openApi } from './open-api.ts';
 import { timeoutOf, waited } from './waits.ts';
 
 /** The maximum size of a request body. It is low because a fault is a small JSON object. */
 const BODY_BYTES_MAX = 16 * 1024;
 
-/** The paths of the fault routes. A 404 response lists them as a hint. */
-export const FAULT_PATHS: readonly string[] = [
-  '/testing/faults',
-  '/testing/faults/:id',
-  '/testing/requests',
-  '/testing/openapi.json',
-];
-
 export function addFaultRoutes(app: FastifyInstance, faults: TestFaults): void {
   const options = { bodyLimit: BODY_BYTES_MAX };
   // Clearing the faults ends pending waits for hits, which would otherwise keep the process alive until their timeout.
   app.addHook('onClose', async () => faults.clear());
-  app.get('/testing/openapi.json', () => openApi());
   app.get('/testing/faults', () => ({ items: faults.list() }));
   app.post('/testing/faults', options, (request, reply) => {
     const { id } = explained(() => faults.addRule(request.body));

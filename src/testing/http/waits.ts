@@ -3,14 +3,14 @@ import type { Request } from '../../http/fastify.ts';
 import { BadRequestError, wholeNumber } from '../../http/query.ts';
 import { WAIT_TIMEOUT_MS, WaitError } from '../wait.ts';
 
-const WAIT_MS_MAX = 60_000;
+export const WAIT_MS_MAX = 60_000;
 
 class WaitTimeoutError extends Error {
   readonly statusCode = 408;
 }
 
-export function timeoutOf(query: Request['query']): number {
-  const timeoutMs = wholeNumber('timeoutMs', query['timeoutMs'], WAIT_TIMEOUT_MS);
+export function timeoutOf(query: Request['query'], defaultMs: number = WAIT_TIMEOUT_MS): number {
+  const timeoutMs = wholeNumber('timeoutMs', query['timeoutMs'], defaultMs);
   if (timeoutMs > WAIT_MS_MAX)
     throw new BadRequestError(`timeoutMs must be at most ${WAIT_MS_MAX}`);
   return timeoutMs;

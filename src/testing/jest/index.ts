@@ -3,7 +3,13 @@
  * pending ones.
  */
 import { type OwnTopicsOptions, openShared, type SharedKafka } from '../shared-broker.ts';
-import { startTestBroker, type TestBroker, type TestBrokerOptions } from '../test-broker.ts';
+import {
+  type RegistryUrl,
+  startTestBroker,
+  type TestBroker,
+  type TestBrokerOptions,
+  type WithRegistry,
+} from '../test-broker.ts';
 import type { TopicValues } from '../topics/topic-types.ts';
 import { forEachTest } from './each-test.ts';
 import { sharedAddress } from './shared.ts';
@@ -29,6 +35,13 @@ export { sharedBroker } from './shared.ts';
  * });
  * ```
  */
+export function ownBroker<Values extends TopicValues = TopicValues>(
+  options: TestBrokerOptions<Values> & WithRegistry,
+): TestBroker<Values> & RegistryUrl;
+/** Provides a broker for each test. Without the `schemaRegistry` option, its `schemaRegistryUrl` is null. */
+export function ownBroker<Values extends TopicValues = TopicValues>(
+  options?: TestBrokerOptions<Values>,
+): TestBroker<Values>;
 export function ownBroker<Values extends TopicValues = TopicValues>(
   options: TestBrokerOptions<Values> = {},
 ): TestBroker<Values> {

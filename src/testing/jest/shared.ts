@@ -26,8 +26,12 @@ export function sharedBroker(options: SharedBrokerOptions = {}): () => Promise<v
   let broker: Broker | undefined;
   return async () => {
     broker ??= await startSharedBroker({ unref: true, ...options });
-    const { bootstrapServers, adminUrl } = broker;
-    process.env[ADDRESS_VARIABLE] = JSON.stringify({ bootstrapServers, adminUrl });
+    const { bootstrapServers, adminUrl, schemaRegistryUrl } = broker;
+    process.env[ADDRESS_VARIABLE] = JSON.stringify({
+      bootstrapServers,
+      adminUrl,
+      schemaRegistryUrl,
+    });
   };
 }
 

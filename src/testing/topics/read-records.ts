@@ -9,36 +9,38 @@ import { UnavailableError } from '../../client/kafka-error.ts';
 import { fetchOffsets, noPartitionText } from '../../client/partition-offsets.ts';
 import type { MetadataResponseTopic } from '../../protocol/generated/metadata.ts';
 import { EARLIEST_TIMESTAMP, LATEST_TIMESTAMP } from '../../protocol/list-offsets-timestamps.ts';
+import type { Deadline } from '../deadline.ts';
 import { despiteOutages } from '../despite-outages.ts';
 import { checkCount, type Look, waitFor } from '../wait.ts';
 import type { ReadOptions, TestRecord } from './record-types.ts';
-import { decodeRecord, decodeValue } from './records.ts';
+import { decodeRecords, type ReadRecord } from './records.ts';
 import { findTopic } from './topics.ts';
 
 /** The number of records that a timeout error shows. */
 const SHOWN_RECORDS_MAX = 10;
 
-/** Implements `kafka.records`. It throws a `RangeError` if the keys and values exceed `bytesMax`. */
-export async function readRecords<Value>(
+/**
+ * Waits for the wanted records, and returns them as `decode` converts them. Throws a `RangeError` if the keys and
+ * values exceed `bytesMax`.
+ */
+export async function readRecords(
   client: Client,
   topic: string,
-  options: ReadOptions<Value>,
-  defaultTimeoutMs: number,
-  bytesMax: number = Infinity,
-): Promise<TestRecord<Value>[]> {
-  const { count, partition, timeoutMs = defaultTimeoutMs } = options;
+  options: ReadOptions & { readonly timeoutMs: number },
+  decode: (records: readonly FetchedRecord[]) => Promise<ReadRecord[]>,
+  bytesMax: number,
+): Promise<ReadRecord[]> {
+  const { count, partition, timeoutMs } = options;
   checkCount('count', count);
-  const decode = options.decode ?? (decodeValue as (bytes: Buffer) => Value);
   const reader = new TopicReader(client, topic, partition, bytesMax);
-  const decoded = (): TestRecord<Value>[] => {
-    return inOrder(reader.recordsByPartition).map((record) => decodeRecord(record, decode));
-  };
   const place = partition === undefined ? topic : `${topic}-${partition}`;
-  const look = async (): Promise<Look<TestRecord<Value>[]>> => {
-    await reader.readToEnd(count);
-    if (count === undefined) return { found: decoded() };
-    if (reader.recordCount >= count) return { found: decoded().slice(0, count) };
-    return { instead: reader.exists ? describe(decoded()) : 'there is no such topic' };
+  const look = async (deadline: Deadline): Promise<Look<ReadRecord[]>> => {
+    await reader.readToEnd(deadline, count);
+    const records = inOrder(reader.recordsByPartition);
+    if (records.length >= (count ?? 0)) return { found: await decode(records.slice(0, count)) };
+    if (!reader.exists) return { instead: 'there is no such topic' };
+    const first = await decode(records.slice(0, SHOWN_RECORDS_MAX));
+    return { instead: describe(await decodeRecords(first, options.decode), records.length) };
   };
   const wanted = count === undefined ? 'the records' : countOf(count);
   return waitFor(`${wanted} in ${place}`, timeoutMs, despiteOutages(client, look));
@@ -48,13 +50,13 @@ function countOf(count: number): string {
   return count === 1 ? '1 record' : `${count} records`;
 }
 
-function describe(records: readonly TestRecord[]): string {
-  if (records.length === 0) return 'there are none';
-  const shown = records.slice(0, SHOWN_RECORDS_MAX).map(({ partition, offset, key, value }) => {
+function describe(first: readonly TestRecord[], count: number): string {
+  if (count === 0) return 'there are none';
+  const shown = first.map(({ partition, offset, key, value }) => {
     return inspect({ partition, offset, key, value }, { breakLength: Infinity, depth: 4 });
   });
-  if (records.length > shown.length) shown.push('…');
-  return `there ${records.length === 1 ? 'is' : 'are'} ${countOf(records.length)}\n  ${shown.join('\n  ')}`;
+  if (count > shown.length) shown.push('…');
+  return `there ${count === 1 ? 'is' : 'are'} ${countOf(count)}\n  ${shown.join('\n  ')}`;
 }
 
 /**
@@ -88,9 +90,9 @@ class TopicReader {
    * Reads the records that have arrived since the last call. With a single partition, it stops once it has `count`
    * records.
    */
-  async readToEnd(count: number = Infinity): Promise<void> {
+  async readToEnd(deadline: Deadline, count: number = Infinity): Promise<void> {
     try {
-      await this.fetchMore(count);
+      await this.fetchMore(deadline, count);
     } catch (error) {
       if (!(error instanceof OutOfRangeError)) throw error;
       // The offset is out of range, because records were deleted or the log was truncated. The next call starts over.
@@ -99,7 +101,7 @@ class TopicReader {
     }
   }
 
-  private async fetchMore(count: number): Promise<void> {
+  private async fetchMore(deadline: Deadline, count: number): Promise<void> {
     const topic = await findTopic(this.client, this.name);
     this.exists = topic !== undefined;
     if (topic === undefined) {
@@ -129,6 +131,8 @@ class TopicReader {
       for (const record of records) this.take(record);
       // After an empty poll, fetch the end offsets again: restoring a snapshot may have truncated the log.
       if (records.length === 0) lower(ends, await findEnds());
+      else deadline.noteProgress();
+      if (deadline.isAbandoned) return;
       if (read.length === 1 && this.recordCount >= count) return;
     }
   }

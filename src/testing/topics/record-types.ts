@@ -10,20 +10,32 @@ export type RecordHeaders = { readonly [name: string]: HeaderValue | readonly He
 export type HeaderValue = string | Uint8Array | null;
 
 /** A record to produce. */
-export type NewRecord<Value = RecordValue> = {
+export type NewRecord<Value = RecordValue, Key = string | Uint8Array | null> = {
   /** The value. A string is written as UTF-8, an object or array as JSON, and null as a tombstone. */
   readonly value: Value;
   /**
    * The key. It selects the partition as in the Java client (murmur2). Records without a key are distributed
    * round-robin.
    */
-  readonly key?: string | Uint8Array | null;
+  readonly key?: Key;
   /** The headers. Default: none. */
   readonly headers?: RecordHeaders;
   /** The partition. Default: chosen by `key`. */
   readonly partition?: number;
   /** The timestamp, as ms since the epoch or a `Date`. Default: the broker's current time. */
   readonly timestamp?: number | Date;
+};
+
+/** A record for a topic with a schema, where the key and the value can be any JSON that the schemas allow. */
+export type SchemaRecord<Value = unknown> = NewRecord<Value, unknown>;
+
+/** The options of `kafka.produce`. */
+export type ProduceOptions = WaitOptions & {
+  /**
+   * Encodes keys and values with the latest schemas of the subjects `<topic>-key` and `<topic>-value` in the built-in
+   * registry. Bytes and null are written as they are. Default: true if the topic was created with a schema.
+   */
+  readonly schema?: boolean;
 };
 
 /** A record returned by `kafka.records`. */
@@ -33,7 +45,10 @@ export type TestRecord<Value = unknown> = {
   readonly offset: number;
   /** The timestamp in ms since the epoch. */
   readonly timestamp: number;
-  /** The key: a string if it is UTF-8 text, otherwise a `Buffer`. Null if the record has no key. */
+  /**
+   * The key: a string if it is UTF-8 text, otherwise a `Buffer`. Null if the record has no key. A key that is decoded
+   * with a schema has that schema's type.
+   */
   readonly key: string | Uint8Array | null;
   /** The decoded value (see `ReadOptions.decode`). Null for a tombstone. */
   readonly value: Value;
@@ -50,8 +65,16 @@ export type ReadOptions<Value = unknown> = WaitOptions & {
   /** Reads only this partition. Default: all partitions, merged by timestamp. */
   readonly partition?: number;
   /**
-   * Decodes each value that is not null. By default, JSON objects and arrays are parsed, other UTF-8 text becomes a
-   * string, and binary data a `Buffer`. Pass `String` to read all values as text.
+   * Decodes each key and value that has a schema id, with the built-in registry. Default: true if the topic was created
+   * with a schema.
    */
-  decode?(bytes: Uint8Array): Value;
+  readonly schema?: boolean;
+  /**
+   * Decodes each value that is not null, and may return a promise. Pass `String` to read all values as text.
+   *
+   * By default, JSON objects and arrays are parsed, other UTF-8 text becomes a string, and binary data a `Buffer`. No
+   * number is rounded: an integer outside the safe range becomes a `bigint`, and a decimal with more digits than a
+   * double holds becomes a string.
+   */
+  decode?(bytes: Uint8Array): Value | PromiseLike<Value>;
 };

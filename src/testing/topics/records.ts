@@ -7,7 +7,24 @@ import { inspect, types } from 'node:util';
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
 import type { ProducerRecord } from '../../client/producer/producer-types.ts';
 import type { RecordHeader } from '../../protocol/records/record-cursor.ts';
-import type { HeaderValue, NewRecord, RecordHeaders, TestRecord } from './record-types.ts';
+import { JsonText, parseExactly, stringifyExactly } from './json-numbers.ts';
+import type {
+  HeaderValue,
+  NewRecord,
+  ReadOptions,
+  RecordHeaders,
+  TestRecord,
+} from './record-types.ts';
+
+/** A key or value as JSON text, and the id of its schema. The id is undefined if a header names the schema by GUID. */
+export type DecodedPart = { readonly json: string; readonly schemaId: number | undefined };
+
+/** A stored record. `key` and `value` are null unless that part has been decoded with its schema. */
+export type ReadRecord = {
+  readonly stored: FetchedRecord;
+  readonly key: DecodedPart | null;
+  readonly value: DecodedPart | null;
+};
 
 /**
  * The allowed fields of a record. `topic` and `offset` are ignored, so that a record that was read can be produced
@@ -73,15 +90,20 @@ export function bytesOf(what: string, value: unknown, others: string = 'text'): 
     return Buffer.from(value.buffer, value.byteOffset, value.byteLength);
   }
   throw new TypeError(
-    `the ${what} of a record must be ${others}, bytes or null, not ${typeof value}`,
+    `the ${what} of a record must be ${others}, bytes or null, not ${typeOf(value)}`,
   );
+}
+
+function typeOf(value: unknown): string {
+  return typeof (value instanceof JsonText ? JSON.parse(value.text) : value);
 }
 
 function valueBytes(value: unknown): Buffer | null {
   if (value === undefined)
     throw new TypeError('a record requires a value: use null for a tombstone');
   const isJson = typeof value === 'object' && value !== null && !(value instanceof Uint8Array);
-  if (isJson) return Buffer.from(jsonOf(value));
+  const isScalar = value instanceof JsonText && !/^[[{]/.test(value.text);
+  if (isJson && !isScalar) return Buffer.from(jsonOf(value));
   return bytesOf('value', value, 'an object, text');
 }
 
@@ -105,7 +127,7 @@ function jsonOf(value: object): string {
   if (advice !== null)
     throw new TypeError(`the value of a record cannot be written as JSON: ${advice}`);
   try {
-    return JSON.stringify(value);
+    return stringifyExactly(value);
   } catch (error) {
     const { message } = error as Error;
     throw new TypeError(`the value of a record cannot be written as JSON: ${message}`);
@@ -123,24 +145,36 @@ function headersOf(headers: RecordHeaders): RecordHeader[] {
   });
 }
 
-export function decodeRecord<Value>(
-  record: FetchedRecord,
-  decode: (bytes: Buffer) => Value,
-): TestRecord<Value> {
-  const { topic, partition, offset, timestamp, key, value } = record;
-  return {
-    topic,
-    partition,
-    offset,
-    timestamp,
-    key: key === null ? null : textOf(key),
-    // A tombstone is null, whatever the value type is.
-    value: value === null ? (null as Value) : decode(value),
-    headers: headersByName(record.headers),
-  };
+/** Converts records to JavaScript values. `decode` replaces the default conversion of values. */
+export async function decodeRecords<Value>(
+  records: readonly ReadRecord[],
+  decode: ReadOptions<Value>['decode'],
+): Promise<TestRecord<Value>[]> {
+  const decoded: TestRecord<Value>[] = [];
+  for (const { stored, key, value } of records) {
+    const { topic, partition, offset, timestamp } = stored;
+    let data: unknown = null;
+    if (value !== null) data = parseExactly(value.json);
+    else if (stored.value !== null) data = (decode ?? decodeValue)(stored.value);
+    decoded.push({
+      topic,
+      partition,
+      offset,
+      timestamp,
+      key: key === null ? stored.key && textOf(stored.key) : (parseExactly(key.json) as string),
+      // Await only a promise: awaiting every value would slow down large reads.
+      value: (isThenable(data) ? await data : data) as Value,
+      headers: headersByName(stored.headers),
+    });
+  }
+  return decoded;
 }
 
-function headersByName(headers: readonly RecordHeader[]): RecordHeaders {
+function isThenable(value: unknown): boolean {
+  return typeof (value as Partial<PromiseLike<unknown>> | null)?.then === 'function';
+}
+
+export function headersByName(headers: readonly RecordHeader[]): RecordHeaders {
   const byName = new Map<string, HeaderValue | HeaderValue[]>();
   for (const { key, value } of headers) {
     const read = value === null ? null : textOf(value);
@@ -152,11 +186,11 @@ function headersByName(headers: readonly RecordHeader[]): RecordHeaders {
   return Object.fromEntries(byName);
 }
 
-export function decodeValue(bytes: Buffer): unknown {
+function decodeValue(bytes: Buffer): unknown {
   const text = textOf(bytes);
   if (typeof text !== 'string' || !/^\s*[[{]/.test(text)) return text;
   try {
-    return JSON.parse(text);
+    return parseExactly(text);
   } catch {
     return text;
   }
@@ -166,6 +200,6 @@ export function decodeValue(bytes: Buffer): unknown {
  * Returns a string for UTF-8 without NUL, and otherwise the bytes. Serializer headers, such as a schema id, usually
  * contain NUL.
  */
-function textOf(bytes: Buffer): string | Buffer {
+export function textOf(bytes: Buffer): string | Buffer {
   return isUtf8(bytes) && !bytes.includes(0) ? bytes.toString() : bytes;
 }

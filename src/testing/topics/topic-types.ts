@@ -1,11 +1,32 @@
 /** The public types of a test's topics and of the helpers for their records and groups. */
 import type { ConfigOptions } from '../../start/node-properties.ts';
 import type { TestGroup } from '../groups/group-types.ts';
-import type { WaitOptions } from '../wait.ts';
-import type { NewRecord, ReadOptions, RecordValue, TestRecord } from './record-types.ts';
+import type {
+  ProduceOptions,
+  ReadOptions,
+  RecordValue,
+  SchemaRecord,
+  TestRecord,
+} from './record-types.ts';
 
 /** Maps each topic name to the type of its record values. */
 export type TopicValues = { readonly [topic: string]: unknown };
+
+/** A schema that is registered in the built-in schema registry when its topic is created. */
+export type TestSchema = {
+  /** The schema type. Default: `'AVRO'`. */
+  readonly type?: 'AVRO' | 'JSON' | 'PROTOBUF';
+  /** The text of the schema. An Avro schema or a JSON Schema can also be an object. */
+  readonly schema: string | object;
+  /** The registered schemas that this one imports. Default: none. */
+  readonly references?: readonly {
+    readonly name: string;
+    readonly subject: string;
+    readonly version: number;
+  }[];
+  /** The full name of the Protobuf message type to write. Default: the first message of the schema. */
+  readonly message?: string;
+};
 
 /** A topic that is created before a test starts. */
 export type TestTopic<Value = unknown> = {
@@ -14,7 +35,14 @@ export type TestTopic<Value = unknown> = {
   /** Kafka topic configs, such as `{ 'cleanup.policy': 'compact' }`. Default: none. */
   readonly config?: ConfigOptions;
   /** The initial records. Default: none. */
-  readonly records?: readonly NewRecord<Value & RecordValue>[];
+  readonly records?: readonly SchemaRecord<Value & RecordValue>[];
+  /**
+   * The schema of the values, which is registered as `<topic>-value`. The initial records, `produce` and `records` then
+   * use the wire format of Confluent's serializers. Requires the `schemaRegistry` option. Default: none.
+   */
+  readonly valueSchema?: TestSchema;
+  /** The schema of the keys, which is registered as `<topic>-key`. It works like `valueSchema`. Default: none. */
+  readonly keySchema?: TestSchema;
 };
 
 /** The topics to create, by name. */
@@ -28,7 +56,7 @@ export type TopicAccess<Values extends TopicValues = TopicValues> = {
    * Produces one record or an array of records, and resolves when all are acknowledged. Creates the topic if it does
    * not exist. Retriable errors, such as a missing leader, are retried until the timeout.
    *
-   * @throws {TypeError} If a record is invalid. No record is sent in that case.
+   * @throws {TypeError} If a record is invalid or does not match its schema. No record is sent in that case.
    * @throws {WaitError} If the records are not acknowledged within the timeout.
    * @example
    * ```ts
@@ -37,8 +65,8 @@ export type TopicAccess<Values extends TopicValues = TopicValues> = {
    */
   produce(
     topic: string,
-    records: NewRecord | readonly NewRecord[],
-    options?: WaitOptions,
+    records: SchemaRecord<RecordValue> | readonly SchemaRecord<RecordValue>[],
+    options?: ProduceOptions,
   ): Promise<void>;
   /**
    * Reads a topic from its beginning, with `read_committed` isolation. Partitions are merged by timestamp, and each
@@ -73,6 +101,6 @@ export type TopicAccess<Values extends TopicValues = TopicValues> = {
    * @throws {WaitError} If fewer than `count` records exist at the timeout.
    */
   records<Value>(topic: string, options?: ReadOptions<Value>): Promise<TestRecord<Value>[]>;
-  /** Returns helpers for a classic, consumer or share group. The group does not have to exist yet. */
+  /** Returns helpers for a classic, consumer, share or streams group. The group does not have to exist yet. */
   group(groupId: string): TestGroup;
 };

@@ -8,8 +8,9 @@ import type { ProducerOptions } from '../../client/producer/producer-types.ts';
 import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
 import type { MetadataResponseTopic } from '../../protocol/generated/metadata.ts';
 import { type ConfigOptions, overridesFrom } from '../../start/node-properties.ts';
+import type { Deadline } from '../deadline.ts';
 import { despiteOutages } from '../despite-outages.ts';
-import { type Look, WaitError, waitFor } from '../wait.ts';
+import { type Look, NotReadyError, poll } from '../wait.ts';
 import type { NewRecord } from './record-types.ts';
 import { bytesOf, checkIsRecord, encodeRecord } from './records.ts';
 
@@ -18,7 +19,6 @@ export type TopicOptions = {
   readonly config?: ConfigOptions;
 };
 
-const TIMEOUT_MS = 30_000;
 /**
  * The timeout of a Produce request. It is short because a leader that is cut off from its followers holds the request
  * until the timeout, although a new leader may already exist.
@@ -61,6 +61,7 @@ function inOrder(topic: MetadataResponseTopic): MetadataResponseTopic {
 export async function makeTopics(
   client: Client,
   topics: Readonly<Record<string, TopicOptions>>,
+  deadline: Deadline,
   mayExist: boolean = false,
 ): Promise<MetadataResponseTopic[]> {
   const results = await new Admin(client).topics.create(
@@ -81,7 +82,7 @@ export async function makeTopics(
       instead: `the metadata of ${missing.name} has error code ${errorName(missing.errorCode)}`,
     };
   };
-  return waitFor(`leaders of ${names.join(', ')}`, TIMEOUT_MS, despiteOutages(client, look));
+  return poll(deadline, despiteOutages(client, look));
 }
 
 /**
@@ -90,34 +91,32 @@ export async function makeTopics(
  */
 export type Turns = Map<string, number>;
 
+export type Writing = {
+  readonly turns: Turns;
+  /** The default timestamp of the records. */
+  readonly wallMs: number;
+  readonly deadline: Deadline;
+};
+
 /**
  * Produces records, creating the topic if needed, and resolves when all are acknowledged. Retriable errors are retried
- * for `timeoutMs`.
+ * until the deadline.
  */
 export async function produceRecords(
   client: Client,
   name: string,
   records: readonly NewRecord[],
-  turns: Turns,
-  wallMs: number,
-  timeoutMs: number,
+  writing: Writing,
 ): Promise<void> {
+  const { deadline } = writing;
   // Find or create the topic, which another client may be creating too. The producer waits for its leaders later.
   const find = despiteOutages(client, async () => {
     const known = await findTopic(client, name, false);
-    return { found: known ?? (await makeTopics(client, { [name]: {} }, true))[0]! };
+    return { found: known ?? (await makeTopics(client, { [name]: {} }, deadline, true))[0]! };
   });
-  const found = await waitFor(`topic ${name}`, timeoutMs, find);
+  const found = await poll(deadline, find);
   const topic = records.some(isKeyless) ? await withoutStoppedLeaders(client, found) : found;
-  const options = { retryMs: timeoutMs, timeoutMs: LEADER_TIMEOUT_MS };
-  try {
-    await produceInto(client, topic, records, turns, wallMs, options);
-  } catch (error) {
-    if (!(error instanceof UnavailableError)) throw error;
-    client.checkIsOpen();
-    const { message } = error;
-    throw new WaitError(`waited ${timeoutMs} ms for records to be acknowledged: ${message}`);
-  }
+  await produceInto(client, topic, records, writing, { timeoutMs: LEADER_TIMEOUT_MS });
 }
 
 /**
@@ -152,23 +151,34 @@ export async function produceInto(
   client: Client,
   topic: MetadataResponseTopic,
   records: readonly NewRecord[],
-  turns: Turns,
-  wallMs: number,
-  producerOptions: Partial<Pick<ProducerOptions, 'retryMs' | 'timeoutMs' | 'isIdempotent'>>,
+  { turns, wallMs, deadline }: Writing,
+  producerOptions: Partial<Pick<ProducerOptions, 'timeoutMs' | 'isIdempotent'>>,
 ): Promise<void> {
-  const producer = new Producer(client, { ...producerOptions, lingerMs: Infinity });
-  producer.setTopic(topic);
   // Encode all records first, so that nothing is sent if one of them is invalid.
   const encoded = records.map((record) => {
     checkIsRecord(record);
     return encodeRecord(record, partitionFor(record, topic, turns), wallMs);
   });
-  try {
+  // The caller has been told of a timeout, and does not expect the records to appear later.
+  if (deadline.isAbandoned) return;
+  const retryMs = deadline.remainingMs;
+  const producer = new Producer(client, { ...producerOptions, retryMs, lingerMs: Infinity });
+  producer.setTopic(topic);
+  const send = async (): Promise<void> => {
     for (const record of encoded) {
       producer.append(topic.name!, record);
-      if (producer.isFull) await producer.waitForRoom();
+      if (!producer.isFull) continue;
+      await producer.waitForRoom();
+      deadline.noteProgress();
     }
     await producer.flush();
+  };
+  try {
+    await Promise.race([send(), deadline.abandoned]);
+  } catch (error) {
+    if (!(error instanceof UnavailableError)) throw error;
+    client.checkIsOpen();
+    throw new NotReadyError(error.message);
   } finally {
     await producer.close();
   }

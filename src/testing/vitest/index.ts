@@ -8,7 +8,13 @@ import {
   type SharedAddress,
   type SharedKafka,
 } from '../shared-broker.ts';
-import { startTestBroker, type TestBroker, type TestBrokerOptions } from '../test-broker.ts';
+import {
+  type RegistryUrl,
+  startTestBroker,
+  type TestBroker,
+  type TestBrokerOptions,
+  type WithRegistry,
+} from '../test-broker.ts';
 import type { TopicValues } from '../topics/topic-types.ts';
 import { type FixtureTask, watchAttempt } from './fixture-task.ts';
 import { PROVIDED_KEY } from './provided-key.ts';
@@ -54,6 +60,13 @@ const remembered: object[] = [];
  * });
  * ```
  */
+export function ownBroker<Values extends TopicValues = TopicValues>(
+  options: TestBrokerOptions<Values> & WithRegistry,
+): Fixture<TestBroker<Values> & RegistryUrl>;
+/** Provides a broker for each test. Without the `schemaRegistry` option, its `schemaRegistryUrl` is null. */
+export function ownBroker<Values extends TopicValues = TopicValues>(
+  options?: TestBrokerOptions<Values>,
+): Fixture<TestBroker<Values>>;
 export function ownBroker<Values extends TopicValues = TopicValues>(
   options: TestBrokerOptions<Values> = {},
 ): Fixture<TestBroker<Values>> {

@@ -26,8 +26,8 @@ export type Setup = (project: SetupProject) => Promise<() => Promise<void>>;
 export function sharedBroker(options: SharedBrokerOptions = {}): Setup {
   return async (project) => {
     const broker = await startSharedBroker(options);
-    const { bootstrapServers, adminUrl } = broker;
-    project.provide(PROVIDED_KEY, { bootstrapServers, adminUrl } as never);
+    const { bootstrapServers, adminUrl, schemaRegistryUrl } = broker;
+    project.provide(PROVIDED_KEY, { bootstrapServers, adminUrl, schemaRegistryUrl } as never);
     return () => broker.stop();
   };
 }

@@ -1,0 +1,173 @@
+/** Defines `odradek start` and its options, and selects what it runs: a broker, a cluster or a container's entry point. */
+import { type Command, Option, type OptionValues } from 'commander';
+import { CliError } from '../../base/user-error.ts';
+import { BROKERS_MAX } from '../../start/cluster-size.ts';
+import type { NodeOptions } from '../../start/node-properties.ts';
+import { collect, logLevelOption, wholeNumber } from '../client-command.ts';
+import { restOption } from '../rest/rest-command.ts';
+import { registryOption } from '../schemas/registry-commands.ts';
+import type { LoadedSnapshot } from './from-snapshot.ts';
+import type { ServiceStarter } from './service-group.ts';
+import type { StartOptions } from './start.ts';
+import type { SecuredStart } from './start-security.ts';
+
+const PORT = wholeNumber(0, 65535);
+
+export function addStart(program: Command): void {
+  program
+    .command('start')
+    .description('Start a broker. Without --config, it runs as a single-node cluster.')
+    .option('-p, --port <port>', 'client port; 0 picks a free port (default: 9092)', PORT)
+    .option('--host <host>', 'address to listen on (default: 127.0.0.1)')
+    .option('--admin-port <port>', 'serve the HTTP admin API (health, metrics) on 127.0.0.1', PORT)
+    .option('--console', 'serve the web console on the admin port (default: 9644)')
+    .option('--registry <url>', 'with --console: URL of an external schema registry')
+    .addOption(registryOption())
+    .addOption(restOption())
+    .option('-d, --data-dir <dir>', 'data directory (default: ./odradek-data)')
+    .option('--memory', 'keep all data in memory and write nothing to disk')
+    .option('--from <dir>', 'load a saved snapshot into memory; the directory is not modified')
+    .option('-c, --config <file>', 'read configs from a server.properties file')
+    .option(
+      '-n, --brokers <count>',
+      'start a local cluster of this many brokers',
+      wholeNumber(1, BROKERS_MAX),
+    )
+    .option(
+      '-u, --user <name:password>',
+      'require SASL authentication and add this user; may be repeated',
+      collect,
+      [],
+    )
+    .option('--tls', 'require TLS, with a generated CA whose path is printed at startup')
+    .addOption(
+      new Option('--member <log>', 'run as a child of --brokers')
+        .choices(['pretty', 'json'])
+        .hideHelp(),
+    )
+    .option('-o, --override <key=value>', 'set a broker config; may be repeated', collect, [])
+    .addOption(logLevelOption())
+    .option('--testing', 'enable the HTTP API for fault injection and request inspection')
+    .option('--with-parent', 'shut down when the parent process exits')
+    .option('--with-stdin', 'shut down when standard input closes')
+    .option('--json', 'print all addresses as one line of JSON')
+    .option('--record <file>', 'record all input of the broker, for odradek replay')
+    .option(
+      '--record-megabytes <count>',
+      'with --record: keep only the last <count> MB, in <file> and <file>.before',
+      wholeNumber(1, 1e9),
+    )
+    .option('--container', 'accept the settings of Kafka container images: see docker/README.md')
+    .option('--print-config', 'with --container: print the config, including passwords, and exit')
+    .argument('[settings...]', 'with --container: environment variables or configs, as KEY=VALUE')
+    .addHelpText('after', '\nKAFKA_* environment variables set configs: KAFKA_NUM_PARTITIONS=3.')
+    .action(runStart);
+}
+
+async function runStart(settings: string[], options: OptionValues): Promise<void> {
+  const [{ start }, { splitKeyValue }] = await Promise.all([
+    import('./start.ts'),
+    import('../key-values.ts'),
+  ]);
+  const snapshot = await findSnapshot(options);
+  const brokers: number | undefined = snapshot?.cluster?.brokerCount ?? options['brokers'];
+  const given = startOptionsOf(options, (options['override'] as string[]).map(splitKeyValue));
+  const secured = await secure(given, { user: options['user'], tls: options['tls'], brokers });
+  const services = await servicesOf(options, secured);
+  const startOptions = { ...given, ...secured, services, from: snapshot?.broker };
+  if (options['container'] === true || options['printConfig'] === true || settings.length > 0) {
+    const { runContainer } = await import('./container.ts');
+    await runContainer(startOptions, settings, options);
+  } else if (brokers === undefined) {
+    await start(startOptions);
+  } else if (options['recordMegabytes'] !== undefined) {
+    throw new CliError('--record-megabytes cannot be combined with --brokers');
+  } else if (options['testing'] === true) {
+    const { runTestingCluster } = await import('./start-testing-cluster.ts');
+    await runTestingCluster(startOptions, brokers, snapshot?.cluster);
+  } else {
+    checkForProcessCluster(options);
+    await (await import('./start-cluster.ts')).startCluster(startOptions, brokers);
+  }
+}
+
+async function findSnapshot(options: OptionValues): Promise<LoadedSnapshot | null> {
+  const { from, brokers, dataDir, container } = options;
+  if (from === undefined) return null;
+  if (dataDir !== undefined || container === true) {
+    const other = container === true ? '--container' : '--data-dir';
+    throw new CliError(`--from cannot be combined with ${other}: a snapshot is loaded into memory`);
+  }
+  return (await import('./from-snapshot.ts')).loadSnapshot(from, brokers);
+}
+
+type ServiceOptions = { readonly schemaRegistry?: number; readonly rest?: number };
+
+/** Rejects what a cluster with one process per broker does not support. */
+function checkForProcessCluster({ from, schemaRegistry, rest }: OptionValues): void {
+  if (from !== undefined) throw new CliError('--from requires --testing for a cluster');
+  if (schemaRegistry !== undefined) {
+    const remedy = 'run odradek schema-registry separately';
+    throw new CliError(`--schema-registry cannot be combined with --brokers: ${remedy}`);
+  }
+  if (rest !== undefined) {
+    throw new CliError('--rest cannot be combined with --brokers: run odradek rest separately');
+  }
+}
+
+async function servicesOf(
+  { schemaRegistry, rest }: ServiceOptions,
+  secured: SecuredStart | undefined,
+): Promise<ServiceStarter[]> {
+  const services: ServiceStarter[] = [];
+  if (schemaRegistry !== undefined) {
+    const { registryService } = await import('./registry-service.ts');
+    services.push(registryService({ port: schemaRegistry, secured }));
+  }
+  // The REST proxy uses the schema registry, so it starts after the registry.
+  if (rest !== undefined) {
+    const { restService } = await import('./rest-service.ts');
+    services.push(restService({ port: rest, secured }));
+  }
+  return services;
+}
+
+/** Converts the parsed options to `StartOptions`, except for `--user` and `--tls`. */
+function startOptionsOf(
+  options: OptionValues,
+  overrides: readonly (readonly [string, string])[],
+): StartOptions {
+  return {
+    host: options['host'],
+    port: options['port'],
+    dataDir: options['dataDir'],
+    memory: options['from'] === undefined ? options['memory'] : true,
+    adminPort: options['adminPort'],
+    console: options['console'],
+    registry: options['registry'],
+    configFile: options['config'],
+    overrides: new Map(overrides),
+    environment: process.env,
+    logLevel: options['logLevel'],
+    testing: options['testing'],
+    withParent: options['withParent'],
+    withStdin: options['withStdin'],
+    json: options['json'],
+    servicePorts: { 'schema registry': options['schemaRegistry'], 'REST proxy': options['rest'] },
+    record: options['record'],
+    recordMegabytes: options['recordMegabytes'],
+    member: options['member'] && { isLogPretty: options['member'] === 'pretty' },
+  };
+}
+
+async function secure(
+  options: NodeOptions,
+  { user, tls, brokers }: { user: string[]; tls: boolean | undefined; brokers: number | undefined },
+): Promise<SecuredStart | undefined> {
+  if (user.length === 0 && tls !== true) return undefined;
+  if (brokers !== undefined) {
+    throw new CliError('--user and --tls cannot be combined with --brokers');
+  }
+  const { secureStart } = await import('./start-security.ts');
+  return secureStart(options, user, tls === true);
+}

@@ -1,0 +1,85 @@
+/** `odradek start --brokers 3 --testing`: runs a cluster in this process, with one admin server for the testing API. */
+import { resolve } from 'node:path';
+import { DEFAULT_PORT } from '../../core/config/config-listeners.ts';
+import { exitIfOutputIsStuck } from '../../platform/process/non-blocking-output.ts';
+import { LazyPinoLogger } from '../../platform/process/pino-logger.ts';
+import { DEFAULT_DATA_DIR, givenProperties } from '../../start/node-properties.ts';
+import type { ClusterSnapshot } from '../../testing/cluster/cluster-snapshot.ts';
+import type { FindRegistry } from '../../testing/http/test-target.ts';
+import { startTestingCluster, type TestingCluster } from '../../testing/http/testing-cluster.ts';
+import { announce } from './announce.ts';
+import { toCliError, unusedDataDirWarnings } from './node-config.ts';
+import { ServiceGroup } from './service-group.ts';
+import { stopOnSignals, stopWithOwner } from './shutdown.ts';
+import type { StartOptions } from './start.ts';
+
+export async function runTestingCluster(
+  options: StartOptions,
+  brokers: number,
+  from: ClusterSnapshot | undefined,
+): Promise<void> {
+  const logger = new LazyPinoLogger({ level: options.logLevel, fd: 2, pretty: false });
+  for (const warning of unusedDataDirWarnings(options)) logger.warn(warning);
+  const dataDir = options.memory === true ? undefined : (options.dataDir ?? DEFAULT_DATA_DIR);
+  let group: ServiceGroup | null = null;
+  const findRegistry: FindRegistry = () => group?.findRegistry() ?? null;
+  const starting = launch(options, { brokers, dataDir, from, findRegistry }).then(
+    async (cluster) => {
+      group = new ServiceGroup(cluster);
+      const lines = await group.start(options.services ?? [], cluster.config, logger);
+      return { cluster, lines, services: group };
+    },
+  );
+  let stopping: Promise<void> | null = null;
+  const owned = {
+    // A shutdown that is requested during startup waits for it. A failed startup has nothing to stop.
+    stop: (): Promise<void> => {
+      stopping ??= starting.then(
+        ({ services }) => services.stop().finally(exitIfOutputIsStuck),
+        () => {},
+      );
+      return stopping;
+    },
+  };
+  stopWithOwner(owned, options);
+  stopOnSignals(owned, logger);
+  const { cluster, lines, services } = await starting;
+  const { adminUrl, config } = cluster;
+  announce(
+    {
+      ...services.urls,
+      brokers: cluster.brokers,
+      dataDirs: dataDir === undefined ? null : [resolve(dataDir)],
+      adminUrl,
+      consoleUrl: config.boolean('odradek.console') ? adminUrl : null,
+      lines,
+    },
+    options.json === true,
+  );
+}
+
+type Layout = {
+  readonly brokers: number;
+  readonly dataDir: string | undefined;
+  readonly from: ClusterSnapshot | undefined;
+  readonly findRegistry: FindRegistry;
+};
+
+async function launch(options: StartOptions, layout: Layout): Promise<TestingCluster> {
+  const { host, port: firstPort = DEFAULT_PORT, logLevel, record } = options;
+  const { dataDir, from, ...rest } = layout;
+  try {
+    return await startTestingCluster({
+      ...rest,
+      ...(host !== undefined && { host }),
+      ...(dataDir !== undefined && { dataDir }),
+      ...(from !== undefined && { from }),
+      ...(record !== undefined && { record }),
+      logLevel,
+      firstPort,
+      properties: givenProperties(options),
+    });
+  } catch (error) {
+    throw toCliError(error, options);
+  }
+}

@@ -1,0 +1,113 @@
+/** Assembles a test cluster, for `startTestCluster` and for `odradek start --brokers 3 --testing`. */
+import { Client } from '../../client/client.ts';
+import { holdProcess } from '../../platform/process/hold-process.ts';
+import type { StartClusterOptions } from '../../start/cluster-options.ts';
+import { launchCluster } from '../../start/local-cluster.ts';
+import { checkOptions } from '../../start/program-options.ts';
+import { CLIENT_ID } from '../client-id.ts';
+import { TestFaults } from '../faults/faults.ts';
+import type { RequestFilter, SentRequest } from '../faults/types.ts';
+import { insightIn } from '../groups/group-insight.ts';
+import type { Snapshot } from '../snapshot-type.ts';
+import { testTime } from '../time/time.ts';
+import { topicAccess } from '../topics/topic-access.ts';
+import { seed, TopicState } from '../topics/topic-helpers.ts';
+import type { TopicValues } from '../topics/topic-types.ts';
+import { checkTimeout, WAIT_OPTION_TYPES, WAIT_TIMEOUT_MS, type WaitOptions } from '../wait.ts';
+import { ClusterMembers } from './cluster-members.ts';
+import { type ClusterSnapshot, findClusterSnapshot } from './cluster-snapshot.ts';
+import type { TestCluster, TestClusterOptions } from './cluster-types.ts';
+import { moveLeader } from './move-leader.ts';
+
+/** A test cluster with the parts that the HTTP API also uses. */
+export type LaunchedTestCluster<Values extends TopicValues = TopicValues> = {
+  readonly cluster: TestCluster<Values>;
+  readonly members: ClusterMembers;
+  readonly faults: TestFaults;
+};
+
+/** Starts a test cluster on consecutive ports from `firstPort`, or on free ports if that is 0. */
+export async function launchTestCluster<Values extends TopicValues>(
+  options: TestClusterOptions<Values>,
+  firstPort: number,
+): Promise<LaunchedTestCluster<Values>> {
+  const { topics = {}, timeoutMs = WAIT_TIMEOUT_MS, from, ...clusterOptions } = options;
+  checkTimeout(timeoutMs);
+  const snapshot = from === undefined ? null : await findClusterSnapshot(from);
+  const faults = new TestFaults(timeoutMs);
+  const members = new ClusterMembers(faults, snapshot);
+  const cluster = await launchCluster(
+    optionsFor(snapshot, clusterOptions),
+    (process) => members.newProcess(process),
+    firstPort,
+  );
+  const { bootstrapServers } = cluster;
+  const client = new Client({ bootstrapServers, clientId: CLIENT_ID });
+  const wallMs = (): number => members.clock.nowMs();
+  const context = { client, state: new TopicState(), registry: null, wallMs };
+  const stopCluster = cluster.stop;
+  const stop = async (): Promise<void> => {
+    await client.close('the cluster has stopped');
+    await stopCluster();
+    members.releaseMemory();
+  };
+  const testCluster: TestCluster<Values> = Object.assign(cluster, {
+    ...topicAccess<Values>(
+      context,
+      timeoutMs,
+      insightIn(() => members.running(), faults.positions),
+    ),
+    faults: faults.whileServing(() => members.present()),
+    requests: (filter?: RequestFilter): SentRequest[] => faults.requests(filter),
+    partition: (...sides: readonly (readonly number[])[]) => {
+      members.present().network.partition(sides);
+      // Point the helpers' client at the largest side of a network partition: an isolated broker has stale metadata.
+      const preferred = members.preferredServer();
+      if (preferred !== null) client.askFirst(preferred);
+    },
+    heal: () => members.network.heal(),
+    time: testTime(members.clock, () => members.present()),
+    snapshot: () => holdProcess(members.snapshot()),
+    restore: (earlier: Snapshot) => holdProcess(members.restore(earlier)),
+    moveLeader: async (
+      topic: string,
+      partition: number,
+      nodeId: number,
+      wait: WaitOptions = {},
+    ) => {
+      checkOptions('moveLeader', wait, WAIT_OPTION_TYPES);
+      await moveLeader(client, topic, partition, nodeId, wait.timeoutMs ?? timeoutMs);
+    },
+    stop,
+    [Symbol.asyncDispose]: stop,
+  });
+  try {
+    await members.follow(cluster.brokers);
+    await seed(context, topics, true);
+    if (options.unref === true) client.unref();
+  } catch (error) {
+    await stop();
+    throw error;
+  }
+  return { cluster: testCluster, members, faults };
+}
+
+function optionsFor(
+  snapshot: ClusterSnapshot | null,
+  options: StartClusterOptions,
+): StartClusterOptions {
+  if (snapshot === null) return options;
+  const { brokerCount, clusterId } = snapshot;
+  const { brokers = brokerCount, dataDir, config } = options;
+  if (brokers !== brokerCount) {
+    throw new RangeError(
+      `the snapshot contains ${brokerCount} brokers, but the brokers option is ${brokers}`,
+    );
+  }
+  if (dataDir !== undefined) {
+    throw new TypeError(
+      'from cannot be combined with dataDir: a cluster that starts from a snapshot runs in memory',
+    );
+  }
+  return { ...options, brokers, config: { ...config, 'odradek.cluster.id': clusterId } };
+}

@@ -1,0 +1,228 @@
+/** The JSON schemas of the request and response bodies of the testing API. */
+import { FAULT_FIELDS, type FieldRule, type FieldRules } from '../faults/fault-fields.ts';
+
+export type Schema = { readonly [keyword: string]: unknown };
+export type Properties = { readonly [name: string]: Schema };
+
+export const TEXT: Schema = { type: 'string' };
+export const FLAG: Schema = { type: 'boolean' };
+export const WHOLE_NUMBER: Schema = { type: 'integer', minimum: 0 };
+const INT64: Schema = { type: 'integer', format: 'int64' };
+const NULLABLE_TEXT: Schema = { type: ['string', 'null'] };
+const BASE64: Schema = { ...NULLABLE_TEXT, contentEncoding: 'base64' };
+const TIMESTAMP: Schema = { ...INT64, description: 'Milliseconds since the Unix epoch' };
+const HEADER_VALUE: Schema = { oneOf: [NULLABLE_TEXT, ref('Bytes')] };
+const HEADERS: Schema = {
+  ...mapOf({ oneOf: [HEADER_VALUE, arrayOf(HEADER_VALUE)] }),
+  description: 'An array stands for a header that occurs more than once',
+};
+
+export function ref(name: string): Schema {
+  return { $ref: `#/components/schemas/${name}` };
+}
+
+export function arrayOf(items: Schema): Schema {
+  return { type: 'array', items };
+}
+
+export function described(schema: Schema, description: string): Schema {
+  return { ...schema, description };
+}
+
+export function propertiesOf(rules: FieldRules): Properties {
+  return Object.fromEntries(Object.entries(rules).map(([name, rule]) => [name, schemaOf(rule)]));
+}
+
+function schemaOf({ kind, meaning: description }: FieldRule): Schema {
+  if (typeof kind === 'object') return { type: 'string', enum: kind, description };
+  if (kind === 'text') return { type: 'string', description };
+  return { type: kind === 'number' ? 'number' : 'integer', minimum: 0, description };
+}
+
+function objectOf(required: Properties, optional: Properties = {}): Schema {
+  const properties = { ...required, ...optional };
+  return { type: 'object', required: Object.keys(required), properties };
+}
+
+function mapOf(values: Schema): Schema {
+  return { type: 'object', additionalProperties: values };
+}
+
+function listOf(name: string): Schema {
+  return objectOf({ items: arrayOf(ref(name)) });
+}
+
+const COUNTER: Schema = { ...WHOLE_NUMBER, readOnly: true };
+
+const FAULT_SCHEMAS: Properties = {
+  Fault: objectOf({}, { id: COUNTER, hits: COUNTER, ...propertiesOf(FAULT_FIELDS) }),
+  FaultList: listOf('Fault'),
+  SentRequest: objectOf(
+    {
+      api: TEXT,
+      version: WHOLE_NUMBER,
+      clientId: NULLABLE_TEXT,
+      software: TEXT,
+      principal: TEXT,
+      broker: WHOLE_NUMBER,
+      timestamp: TIMESTAMP,
+      topics: arrayOf(objectOf({ topic: TEXT, partitions: arrayOf({ type: 'integer' }) })),
+      groups: arrayOf(TEXT),
+      transactionalId: NULLABLE_TEXT,
+    },
+    {
+      errors: described(
+        arrayOf(TEXT),
+        'The errors in the response. Omitted until there is a response, and for forwarded requests.',
+      ),
+      acks: {
+        type: 'integer',
+        description: 'Only for Produce requests, like codec and recordCount',
+      },
+      codec: { type: 'string', enum: ['none', 'gzip', 'snappy', 'lz4', 'zstd'] },
+      recordCount: WHOLE_NUMBER,
+    },
+  ),
+  SentRequestList: listOf('SentRequest'),
+  Report: objectOf({ report: TEXT }),
+};
+
+const RECORD_SCHEMAS: Properties = {
+  Bytes: described(objectOf({ base64: TEXT }), 'Data that is not UTF-8 text'),
+  NewRecord: objectOf(
+    {},
+    {
+      value: {
+        description:
+          'A string (written as UTF-8), an object or array (written as JSON with all its digits), null (a ' +
+          'tombstone), or any JSON that the schema allows. Either value or valueBase64 is required.',
+      },
+      valueBase64: described(BASE64, 'The bytes of the value, which no schema changes'),
+      key: { description: 'A string, null, or any JSON that the key schema allows' },
+      keyBase64: described(BASE64, 'The bytes of the key, which no schema changes'),
+      headers: HEADERS,
+      partition: WHOLE_NUMBER,
+      timestamp: TIMESTAMP,
+    },
+  ),
+  Record: objectOf(
+    {
+      topic: TEXT,
+      partition: WHOLE_NUMBER,
+      offset: INT64,
+      timestamp: TIMESTAMP,
+      key: { description: 'A string, Bytes, null, or the JSON that its schema decodes' },
+      value: { description: 'JSON with all its digits, a string, Bytes, or null' },
+      headers: HEADERS,
+      keyBase64: described(BASE64, 'The stored bytes of the key'),
+      valueBase64: described(BASE64, 'The stored bytes of the value'),
+    },
+    { keySchemaId: WHOLE_NUMBER, valueSchemaId: WHOLE_NUMBER },
+  ),
+  RecordList: listOf('Record'),
+  RecordCount: objectOf({ count: WHOLE_NUMBER }),
+  TopicSchema: objectOf(
+    { schema: { type: ['string', 'object', 'array'] } },
+    {
+      type: { type: 'string', enum: ['AVRO', 'JSON', 'PROTOBUF'], default: 'AVRO' },
+      references: arrayOf(objectOf({ name: TEXT, subject: TEXT, version: WHOLE_NUMBER })),
+      message: described(TEXT, 'The Protobuf message type to write. Default: the first one.'),
+    },
+  ),
+  NewTopic: objectOf(
+    { name: TEXT },
+    {
+      partitions: WHOLE_NUMBER,
+      config: mapOf({ type: ['string', 'number', 'boolean'] }),
+      records: arrayOf(ref('NewRecord')),
+      keySchema: ref('TopicSchema'),
+      valueSchema: ref('TopicSchema'),
+    },
+  ),
+  Topic: objectOf({ name: TEXT }),
+};
+
+const GROUP_SCHEMAS: Properties = {
+  GroupMember: objectOf({
+    memberId: TEXT,
+    clientId: TEXT,
+    assignment: mapOf(arrayOf(WHOLE_NUMBER)),
+  }),
+  GroupOffset: objectOf({ topic: TEXT, partition: WHOLE_NUMBER, offset: INT64, end: INT64 }),
+  Group: objectOf(
+    { offsets: arrayOf(ref('GroupOffset')) },
+    { members: described(arrayOf(ref('GroupMember')), 'Only with ready or members') },
+  ),
+  GroupReset: objectOf(
+    {},
+    {
+      to: {
+        type: ['string', 'integer'],
+        default: 'earliest',
+        description: 'earliest, latest, or milliseconds since the Unix epoch',
+      },
+      topics: described(
+        arrayOf(TEXT),
+        'Default: the topics in which the group has committed offsets',
+      ),
+    },
+  ),
+  GroupPositions: objectOf({
+    members: arrayOf(
+      objectOf({
+        memberId: TEXT,
+        hasAssignment: FLAG,
+        withoutPosition: arrayOf(TEXT),
+        idleMs: WHOLE_NUMBER,
+      }),
+    ),
+    sharePartitions: described(
+      arrayOf(TEXT),
+      'The partitions in which a share group has a start offset',
+    ),
+  }),
+};
+
+const BROKER_SCHEMAS: Properties = {
+  Time: objectOf({ now: { type: 'string', format: 'date-time' } }),
+  TimeChange: objectOf(
+    {},
+    {
+      advance: {
+        type: ['string', 'number'],
+        description: 'Milliseconds, or a duration such as 90s, 1h30m or 8d',
+      },
+      expireSessions: FLAG,
+      set: {
+        type: ['string', 'number'],
+        description: 'Milliseconds since the Unix epoch, or an ISO 8601 time',
+      },
+      frozen: FLAG,
+    },
+  ),
+  SnapshotId: objectOf({ id: WHOLE_NUMBER }),
+  Snapshot: objectOf({ id: WHOLE_NUMBER, timestamp: { type: 'number' } }),
+  SnapshotList: listOf('Snapshot'),
+  SnapshotContents: objectOf({
+    takenAtMs: { type: 'number' },
+    standstills: described(
+      arrayOf(objectOf({ fromMs: { type: 'number' }, toMs: { type: 'number' } })),
+      'The periods that the data has spent in earlier snapshots',
+    ),
+    files: arrayOf(objectOf({ path: TEXT, sizeBytes: INT64 })),
+  }),
+  Broker: objectOf({ nodeId: WHOLE_NUMBER, bootstrapServers: TEXT, isRunning: FLAG }),
+  BrokerList: listOf('Broker'),
+  NetworkPartition: objectOf({
+    sides: described(arrayOf(arrayOf(WHOLE_NUMBER)), 'Unlisted brokers form one more side'),
+  }),
+  LeaderMove: objectOf({ topic: TEXT, partition: WHOLE_NUMBER, nodeId: WHOLE_NUMBER }),
+};
+
+export const SCHEMAS: Properties = {
+  ...FAULT_SCHEMAS,
+  ...RECORD_SCHEMAS,
+  ...GROUP_SCHEMAS,
+  ...BROKER_SCHEMAS,
+  Error: objectOf({ error: TEXT }),
+};

@@ -1,0 +1,123 @@
+/**
+ * Converts between the records of the HTTP API and those of the test helpers. JSON values pass through as text in both
+ * directions, so that no digit changes.
+ */
+import { inspect, isDeepStrictEqual } from 'node:util';
+import { compactJson, jsonMembers } from '../../base/text/json-members.ts';
+import { parseJson, printJson } from '../../core/schema/lossless-json.ts';
+import { JsonText } from '../topics/json-numbers.ts';
+import type { NewRecord } from '../topics/record-types.ts';
+import { checkIsRecord, headersByName, type ReadRecord, textOf } from '../topics/records.ts';
+
+type Fields = { [name: string]: unknown };
+
+/** Matches base64 in the standard or the URL-safe alphabet. Node's decoder would skip other characters silently. */
+const BASE64 = /^[\w+/-]*={0,2}$/;
+
+/** Returns the source text of each member of a JSON object. As in `JSON.parse`, the last of duplicate names counts. */
+export function memberTexts(json: string): Map<string, string> {
+  return new Map(jsonMembers(json).map(({ name, text }) => [name, text]));
+}
+
+/** Converts a JSON array of records. `json` is its source text. */
+export function recordsFromJson(records: readonly unknown[], json: string): NewRecord[] {
+  return jsonMembers(json).map(({ text }, at) => recordFromJson(records[at], text));
+}
+
+/** Converts one record. `json` is its source text. The test helpers validate the fields that both APIs share. */
+export function recordFromJson(record: unknown, json: string): NewRecord {
+  checkIsRecord(record);
+  const given = record as Fields;
+  const { keyBase64: _key, valueBase64: _value, ...rest } = given;
+  const { keySchemaId: _keyId, valueSchemaId: _valueId, ...fields } = rest;
+  const texts = memberTexts(json);
+  fields['key'] = partOf(given, 'key', texts.get('key'));
+  fields['value'] = partOf(given, 'value', texts.get('value'));
+  const { headers } = given;
+  if (isObject(headers)) {
+    const entries = Object.entries(headers).map(([name, value]) => {
+      const convert = (one: unknown): unknown => bytesIn(one, `header ${name}`) ?? one;
+      return [name, Array.isArray(value) ? value.map(convert) : convert(value)];
+    });
+    fields['headers'] = Object.fromEntries(entries);
+  }
+  return fields as NewRecord;
+}
+
+/** Returns a record as JSON text. */
+export function recordToJson({ stored, key, value }: ReadRecord): string {
+  const { topic, partition, offset, timestamp } = stored;
+  const headers = Object.entries(headersByName(stored.headers)).map(([name, it]) => {
+    return [name, Array.isArray(it) ? it.map(shown) : shown(it)];
+  });
+  const head = JSON.stringify({ topic, partition, offset, timestamp });
+  const tail = JSON.stringify({
+    headers: Object.fromEntries(headers),
+    keyBase64: stored.key?.toString('base64') ?? null,
+    valueBase64: stored.value?.toString('base64') ?? null,
+    keySchemaId: key?.schemaId,
+    valueSchemaId: value?.schemaId,
+  });
+  const keyJson = key?.json ?? partToJson('key', stored.key);
+  const valueJson = value?.json ?? partToJson('value', stored.value);
+  return `${head.slice(0, -1)},"key":${keyJson},"value":${valueJson},${tail.slice(1)}`;
+}
+
+/** Returns a key or value for the test helpers: bytes, a string, JSON text, null, or undefined if it is absent. */
+function partOf(record: Fields, part: 'key' | 'value', json: string | undefined): unknown {
+  const data = record[part];
+  const base64 = record[`${part}Base64`] ?? null;
+  if (base64 !== null) {
+    const bytes = decodeBase64(base64, `${part}Base64`);
+    if (json === undefined || isDeepStrictEqual(data, JSON.parse(partToJson(part, bytes)))) {
+      return bytes;
+    }
+    // A record that was read has both fields and an offset. Its `value` counts if the test has changed that.
+    if (record['offset'] === undefined) {
+      throw new TypeError(`a record has both ${part} and ${part}Base64, and they differ`);
+    }
+  }
+  if (json === undefined) return record[`${part}Base64`];
+  if (data === null || typeof data === 'string') return data;
+  return new JsonText(printJson(parseJson(json)));
+}
+
+function partToJson(part: 'key' | 'value', bytes: Buffer | null): string {
+  const text = bytes && textOf(bytes);
+  if (part === 'value' && typeof text === 'string' && isJsonDocument(text))
+    return compactJson(text);
+  return JSON.stringify(shown(text));
+}
+
+function isJsonDocument(text: string): boolean {
+  if (!/^\s*[[{]/.test(text)) return false;
+  try {
+    JSON.parse(text);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** Returns bytes as `{ "base64": … }`, and anything else unchanged. */
+function shown(data: unknown): unknown {
+  return Buffer.isBuffer(data) ? { base64: data.toString('base64') } : data;
+}
+
+/** Returns the bytes of `{ "base64": … }`, or null for any other value. */
+function bytesIn(data: unknown, what: string): Buffer | null {
+  return isObject(data) && 'base64' in data ? decodeBase64(data['base64'], what) : null;
+}
+
+function decodeBase64(text: unknown, what: string): Buffer {
+  // Some encoders wrap their output in lines.
+  const joined = typeof text === 'string' ? text.replace(/\r?\n/g, '') : null;
+  if (joined !== null && BASE64.test(joined) && joined.replace(/=/g, '').length % 4 !== 1) {
+    return Buffer.from(joined, 'base64');
+  }
+  throw new TypeError(`${what} must be base64, not ${inspect(text, { maxStringLength: 40 })}`);
+}
+
+function isObject(value: unknown): value is Fields {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}

@@ -1,0 +1,204 @@
+/** The routes of the testing API. The OpenAPI document, the query check and the hints of a 404 response use this table. */
+import { REQUEST_FIELDS } from '../faults/fault-fields.ts';
+import { SEED_TIMEOUT_MS, WAIT_TIMEOUT_MS } from '../wait.ts';
+import {
+  arrayOf,
+  described,
+  FLAG,
+  type Properties,
+  propertiesOf,
+  ref,
+  type Schema,
+  TEXT,
+  WHOLE_NUMBER,
+} from './api-schemas.ts';
+import { WAIT_MS_MAX } from './waits.ts';
+
+export type Operation = {
+  /** The OpenAPI `operationId`. */
+  readonly id: string;
+  readonly summary: string;
+  readonly query?: Properties;
+  readonly body?: Schema;
+  readonly isBodyOptional?: true;
+  /** The JSON body of a successful response, or `bytes` for a download. Default: no body, with status 204. */
+  readonly returns?: Schema | 'bytes';
+  /** The status of a successful response with a body. Default: 200. */
+  readonly status?: 201;
+};
+
+/** Operations by method and fastify path, such as `GET /testing/faults/:id`. */
+type Operations = { readonly [route: string]: Operation };
+
+function timeout(defaultMs: number = WAIT_TIMEOUT_MS): Properties {
+  return { timeoutMs: { ...WHOLE_NUMBER, default: defaultMs, maximum: WAIT_MS_MAX } };
+}
+
+const USES_SCHEMA = described(
+  FLAG,
+  'Use the built-in schema registry. Default: true if the topic was created with a schema.',
+);
+
+const FAULTS: Operations = {
+  'GET /testing/faults': { id: 'listFaults', summary: 'List faults', returns: ref('FaultList') },
+  'POST /testing/faults': {
+    id: 'addFault',
+    summary: 'Add a fault',
+    body: ref('Fault'),
+    returns: ref('Fault'),
+    status: 201,
+  },
+  'DELETE /testing/faults': { id: 'clearFaults', summary: 'Remove all faults' },
+  'GET /testing/faults/:id': {
+    id: 'getFault',
+    summary: 'Get a fault. With hits, wait until it has hit that many requests.',
+    query: { hits: WHOLE_NUMBER, ...timeout() },
+    returns: ref('Fault'),
+  },
+  'DELETE /testing/faults/:id': { id: 'removeFault', summary: 'Remove a fault' },
+  'GET /testing/requests': {
+    id: 'listRequests',
+    summary: 'List recent client requests, oldest first',
+    query: propertiesOf(REQUEST_FIELDS),
+    returns: ref('SentRequestList'),
+  },
+  'DELETE /testing/requests': { id: 'clearRequests', summary: 'Clear the request log' },
+  'GET /testing/report': {
+    id: 'getReport',
+    summary: 'Get the text for a failed test: recent client requests, and pending ones',
+    returns: ref('Report'),
+  },
+  'GET /testing/positions': {
+    id: 'getPositions',
+    summary: 'Get the partitions in which the members of a group have no position yet',
+    query: { group: TEXT },
+    returns: ref('GroupPositions'),
+  },
+};
+
+/** The routes that act as a Kafka client. `data-app.ts` serves them in a worker thread. */
+export const DATA_OPERATIONS: Operations = {
+  'POST /testing/topics': {
+    id: 'createTopic',
+    summary: 'Create a topic, optionally with schemas and records',
+    query: timeout(SEED_TIMEOUT_MS),
+    body: ref('NewTopic'),
+    returns: ref('Topic'),
+    status: 201,
+  },
+  'GET /testing/records/:topic': {
+    id: 'readRecords',
+    summary: 'Read the records of a topic. With count, wait for that many.',
+    query: { count: WHOLE_NUMBER, partition: WHOLE_NUMBER, schema: USES_SCHEMA, ...timeout() },
+    returns: ref('RecordList'),
+  },
+  'POST /testing/records/:topic': {
+    id: 'produceRecords',
+    summary: 'Produce one record or an array of records',
+    query: { schema: USES_SCHEMA, ...timeout() },
+    body: { oneOf: [ref('NewRecord'), arrayOf(ref('NewRecord'))] },
+    returns: ref('RecordCount'),
+    status: 201,
+  },
+  'GET /testing/groups/:group': {
+    id: 'getGroup',
+    summary: 'Get the offsets of a group. With ready, members or caughtUp, wait for that first.',
+    query: {
+      ready: described(FLAG, 'Wait until the group is stable, has members, and has its positions'),
+      members: described(WHOLE_NUMBER, 'Like ready, for exactly this many members'),
+      positions: described(
+        FLAG,
+        'With true, also wait for members that do not poll. With false, do not wait for positions.',
+      ),
+      caughtUp: described(FLAG, 'Wait until the group has committed every end offset'),
+      ...timeout(),
+    },
+    returns: ref('Group'),
+  },
+  'POST /testing/groups/:group/reset': {
+    id: 'resetGroup',
+    summary: 'Wait until all members have left a group, and reset its offsets',
+    query: timeout(),
+    body: ref('GroupReset'),
+    isBodyOptional: true,
+  },
+};
+
+const TIME_AND_SNAPSHOTS: Operations = {
+  'GET /testing/time': { id: 'getTime', summary: 'Get the virtual time', returns: ref('Time') },
+  'POST /testing/time': {
+    id: 'changeTime',
+    summary: 'Advance, set, freeze or resume the virtual time',
+    body: ref('TimeChange'),
+    returns: ref('Time'),
+  },
+  'GET /testing/snapshots': {
+    id: 'listSnapshots',
+    summary: 'List snapshots',
+    returns: ref('SnapshotList'),
+  },
+  'POST /testing/snapshots': {
+    id: 'takeSnapshot',
+    summary: 'Take a snapshot',
+    returns: ref('SnapshotId'),
+    status: 201,
+  },
+  'GET /testing/snapshots/:id': {
+    id: 'getSnapshot',
+    summary: 'List the files of a snapshot, which form a directory for odradek start --from',
+    returns: ref('SnapshotContents'),
+  },
+  'POST /testing/snapshots/:id': { id: 'restoreSnapshot', summary: 'Restore a snapshot' },
+  'DELETE /testing/snapshots/:id': { id: 'deleteSnapshot', summary: 'Delete a snapshot' },
+  'GET /testing/snapshots/:id/files': {
+    id: 'downloadSnapshotFile',
+    summary: 'Download one file of a snapshot',
+    query: { path: TEXT },
+    returns: 'bytes',
+  },
+  'POST /testing/power-cut': {
+    id: 'cutPower',
+    summary: 'Simulate a power loss of a single broker: discard unflushed data and restart',
+  },
+};
+
+const CLUSTER: Operations = {
+  'GET /testing/brokers': {
+    id: 'listBrokers',
+    summary: 'List brokers',
+    returns: ref('BrokerList'),
+  },
+  'POST /testing/brokers/:nodeId/kill': {
+    id: 'killBroker',
+    summary: 'Stop a broker of a cluster immediately, like SIGKILL',
+  },
+  'POST /testing/brokers/:nodeId/stop': {
+    id: 'stopBroker',
+    summary: 'Perform a controlled shutdown of a broker of a cluster',
+    query: timeout(WAIT_MS_MAX),
+  },
+  'POST /testing/brokers/:nodeId/restart': {
+    id: 'restartBroker',
+    summary: 'Start a broker of a cluster again. With a controller majority, wait until it serves.',
+    query: timeout(WAIT_MS_MAX),
+  },
+  'POST /testing/partition': {
+    id: 'partitionNetwork',
+    summary: 'Partition the network between the brokers of a cluster',
+    body: ref('NetworkPartition'),
+  },
+  'POST /testing/heal': { id: 'healNetwork', summary: 'End the network partition' },
+  'POST /testing/move-leader': {
+    id: 'moveLeader',
+    summary: 'Make a broker of a cluster the leader of a partition',
+    query: timeout(),
+    body: ref('LeaderMove'),
+  },
+};
+
+export const OPERATIONS: Operations = {
+  ...FAULTS,
+  ...DATA_OPERATIONS,
+  ...TIME_AND_SNAPSHOTS,
+  ...CLUSTER,
+};

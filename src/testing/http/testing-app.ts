@@ -1,0 +1,80 @@
+/** The admin server of `odradek start --testing`: a node's usual routes, and the testing API under `/testing`. */
+import type { FastifyInstance, FastifyRequest } from 'fastify';
+import type { ConsoleRoutes } from '../../console/console-routes.ts';
+import { newAdminApp } from '../../http/admin/admin-server.ts';
+import type { Url } from '../../http/fastify.ts';
+import { BadRequestError, ForbiddenError, word } from '../../http/query.ts';
+import { addRelayRoute } from '../../http/relay-route.ts';
+import { adminPolicy, guardRequest } from '../../http/request-guard.ts';
+import { routesOfConsole } from '../../start/admin.ts';
+import { adminCallerAccess, adminService } from '../../start/services/admin-service.ts';
+import { CLIENT_ID } from '../client-id.ts';
+import { insightIn } from '../groups/group-insight.ts';
+import { reportOf } from '../report.ts';
+import { addBrokerRoutes } from './broker-routes.ts';
+import { checkQuery } from './check-query.ts';
+import { addClusterRoutes } from './cluster-routes.ts';
+import { DataAccess } from './data-access.ts';
+import type { DataHost } from './data-app.ts';
+import { addFaultRoutes } from './fault-routes.ts';
+import { acceptJsonBodies } from './json-bodies.ts';
+import { openApi } from './open-api.ts';
+import { DATA_OPERATIONS, OPERATIONS } from './operations.ts';
+import type { TestTarget } from './test-target.ts';
+
+const OPEN_API_PATH = '/testing/openapi.json';
+
+export async function newTestingApp(target: TestTarget, host: string): Promise<FastifyInstance> {
+  const consoles = await routesOfConsole(target.view, host, true);
+  const paths = new Set(Object.keys(OPERATIONS).map((route) => route.split(' ')[1]!));
+  const add = (app: FastifyInstance): void => {
+    app.register(async (scope) => addRoutes(scope, target, host, consoles[0]));
+  };
+  return newAdminApp(target.view, [{ paths: [...paths, OPEN_API_PATH], add }, ...consoles]);
+}
+
+function addRoutes(
+  app: FastifyInstance,
+  target: TestTarget,
+  adminHost: string,
+  console: ConsoleRoutes | undefined,
+): void {
+  const { view, faults } = target;
+  const policy = adminPolicy('local', view, adminHost);
+  app.addHook('onRequest', async (request: FastifyRequest) => {
+    const { method, headers } = request;
+    guardRequest(headers, policy);
+    const isFromPage = console?.isFromPage(headers) ?? false;
+    if (!isFromPage && method !== 'GET' && headers.origin !== undefined) {
+      throw new ForbiddenError("no web page other than the console's may change the broker");
+    }
+    checkQuery(request);
+  });
+  acceptJsonBodies(app);
+  const insight = insightIn(target.running, faults.positions);
+  app.get(OPEN_API_PATH, () => openApi());
+  app.get('/testing/report', () => ({ report: reportOf(faults.requests(), target.running()) }));
+  app.get<Url>('/testing/positions', ({ query }) => {
+    const groupId = word('group', query['group']);
+    if (groupId === undefined) throw new BadRequestError('group is required');
+    return insight.positions(groupId);
+  });
+  addFaultRoutes(app, faults);
+  addClusterRoutes(app, target);
+  const findAccess = adminCallerAccess(view, adminHost, CLIENT_ID);
+  const access = new DataAccess(view.config, findAccess, console);
+  addBrokerRoutes(app, target, access);
+  const host: DataHost = {
+    ...insight,
+    status: async () => ({
+      wallMs: target.time.now().getTime(),
+      registry: target.findRegistry(),
+      preferredServer: target.cluster?.preferredServer() ?? null,
+    }),
+  };
+  const data = adminService(view, { name: 'testing', host }, findAccess);
+  for (const route of Object.keys(DATA_OPERATIONS)) {
+    addRelayRoute(app, route, data, (request, reply) => access.authenticate(request, reply));
+  }
+  app.addHook('onClose', () => data.close());
+}

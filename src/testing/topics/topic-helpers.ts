@@ -1,0 +1,181 @@
+/** Creates topics, and writes and reads their records. The JavaScript API and the HTTP API share these operations. */
+import type { Client } from '../../client/client.ts';
+import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
+import { framedKey, framedValue } from '../../core/schema/schema-id.ts';
+import { checkOptions, type OptionTypes } from '../../start/program-options.ts';
+import { SEED_TIMEOUT_MS, withinTimeout } from '../wait.ts';
+import { readRecords } from './read-records.ts';
+import type { NewRecord, ReadOptions } from './record-types.ts';
+import { checkRecord, type ReadRecord } from './records.ts';
+import type { MessageNames, RegistryAddress, RegistryRecords } from './registry-records.ts';
+import type { TestSchema, TestTopic } from './topic-types.ts';
+import { makeTopics, produceInto, produceRecords, type Turns } from './topics.ts';
+
+/** What the helpers remember between calls. */
+export class TopicState {
+  readonly turns: Turns = new Map();
+  /** The topics that were created with a schema. Their records are encoded and decoded by default. */
+  readonly withSchema: Map<string, MessageNames> = new Map();
+}
+
+export type TopicContext = {
+  readonly client: Client;
+  readonly state: TopicState;
+  /** The built-in schema registry, or null if it is not running. */
+  readonly registry: RegistryAddress | null;
+  /** Returns the broker's time. */
+  readonly wallMs: () => number;
+};
+
+const TOPIC_TYPES: OptionTypes<TestTopic> = {
+  partitions: 'number',
+  config: 'object',
+  records: 'any',
+  keySchema: 'object',
+  valueSchema: 'object',
+};
+const SCHEMA_TYPES: OptionTypes<TestSchema> = {
+  type: ['AVRO', 'JSON', 'PROTOBUF'],
+  schema: 'any',
+  references: 'any',
+  message: 'string',
+};
+
+/**
+ * Creates topics, registers their schemas and produces their initial records. The records are validated before a topic
+ * is created, so that a corrected retry does not fail because the topic exists.
+ *
+ * Callers can turn `isIdempotent` off, because obtaining the first producer id takes longer than producing the records.
+ */
+export async function seed(
+  context: TopicContext,
+  topics: Readonly<Record<string, TestTopic>>,
+  isIdempotent: boolean,
+  timeoutMs: number = SEED_TIMEOUT_MS,
+): Promise<void> {
+  const { client, state } = context;
+  const entries = Object.entries(topics);
+  if (entries.length === 0) return;
+  for (const [name, topic] of entries) checkTopic(name, topic);
+  const wanted = `${entries.length === 1 ? 'topic' : 'topics'} ${Object.keys(topics).join(', ')}`;
+  await withinTimeout(`${wanted} to be created`, timeoutMs, async (deadline) => {
+    const recordsByTopic = new Map<string, readonly NewRecord[]>();
+    for (const [name, topic] of entries) {
+      recordsByTopic.set(name, await prepareRecords(context, name, topic));
+    }
+    for (const created of await makeTopics(client, topics, deadline)) {
+      const name = created.name!;
+      const messages = messageNamesOf(topics[name]!);
+      if (messages === null) state.withSchema.delete(name);
+      else state.withSchema.set(name, messages);
+      const records = recordsByTopic.get(name)!;
+      if (records.length === 0) continue;
+      const writing = { turns: state.turns, wallMs: context.wallMs(), deadline };
+      await produceInto(client, created, records, writing, { isIdempotent });
+    }
+  });
+}
+
+/** Produces records, creating the topic if needed, and resolves when all are acknowledged. */
+export function produce(
+  context: TopicContext,
+  topic: string,
+  records: readonly NewRecord[],
+  schema: boolean | undefined,
+  timeoutMs: number,
+): Promise<void> {
+  const { client, state } = context;
+  return withinTimeout('records to be acknowledged', timeoutMs, async (deadline) => {
+    const messages = state.withSchema.get(topic);
+    const registry = (schema ?? messages !== undefined) ? await openRegistry(context) : null;
+    const encoded = await registry?.encode(topic, records, messages ?? {}, schema === true);
+    const writing = { turns: state.turns, wallMs: context.wallMs(), deadline };
+    await produceRecords(client, topic, encoded ?? records, writing);
+  });
+}
+
+/** Reads a topic. Throws a `RangeError` if the keys and values exceed `bytesMax`. */
+export async function read(
+  context: TopicContext,
+  topic: string,
+  options: ReadOptions & { readonly timeoutMs: number },
+  bytesMax: number = Infinity,
+): Promise<ReadRecord[]> {
+  const usesSchema = options.schema ?? context.state.withSchema.has(topic);
+  const registry = usesSchema ? await openRegistry(context) : null;
+  const decode = async (records: readonly FetchedRecord[]): Promise<ReadRecord[]> => {
+    const decoded: ReadRecord[] = [];
+    for (const stored of records) {
+      const key = registry && framedKey(stored);
+      // A `decode` function takes precedence over the value's schema.
+      const value = options.decode === undefined ? registry && framedValue(stored) : null;
+      decoded.push({
+        stored,
+        key: key && (await registry!.decode(stored, 'key', key)),
+        value: value && (await registry!.decode(stored, 'value', value)),
+      });
+    }
+    return decoded;
+  };
+  return readRecords(context.client, topic, options, decode, bytesMax);
+}
+
+async function prepareRecords(
+  context: TopicContext,
+  name: string,
+  topic: TestTopic,
+): Promise<readonly NewRecord[]> {
+  let records = (topic.records ?? []) as readonly NewRecord[];
+  const messages = messageNamesOf(topic);
+  if (messages !== null) {
+    const registry = await openRegistry(context);
+    if (topic.keySchema !== undefined) await registry.register(name, 'key', topic.keySchema);
+    if (topic.valueSchema !== undefined) await registry.register(name, 'value', topic.valueSchema);
+    records = await registry.encode(name, records, messages, true);
+  }
+  for (const record of records) checkRecord(record);
+  return records;
+}
+
+/** Returns null if the topic has no schema. */
+function messageNamesOf({ keySchema, valueSchema }: TestTopic): MessageNames | null {
+  if (keySchema === undefined && valueSchema === undefined) return null;
+  return { key: keySchema?.message, value: valueSchema?.message };
+}
+
+async function openRegistry({ registry }: TopicContext): Promise<RegistryRecords> {
+  if (registry === null) {
+    throw new TypeError(
+      'schemas require the built-in schema registry: start the broker with schemaRegistry: true, ' +
+        'or with --schema-registry on the command line',
+    );
+  }
+  return new (await import('./registry-records.ts')).RegistryRecords(registry);
+}
+
+/** Validates a topic from JavaScript or JSON. Throws a `TypeError` for fields that would otherwise be ignored. */
+function checkTopic(name: string, topic: TestTopic): void {
+  if (typeof topic !== 'object' || topic === null) {
+    throw new TypeError(
+      `topic ${name} must be an object: use {} for an empty topic with the defaults`,
+    );
+  }
+  checkOptions(`topic ${name}`, topic, TOPIC_TYPES);
+  const { partitions = 1, keySchema, valueSchema } = topic;
+  if (!Number.isInteger(partitions)) {
+    throw new TypeError(`topic ${name}: partitions must be an integer, not ${partitions}`);
+  }
+  if (keySchema !== undefined) checkSchema(`keySchema of topic ${name}`, keySchema);
+  if (valueSchema !== undefined) checkSchema(`valueSchema of topic ${name}`, valueSchema);
+  if (topic.records === undefined || Array.isArray(topic.records)) return;
+  throw new TypeError(`topic ${name}: records must be an array`);
+}
+
+function checkSchema(what: string, given: TestSchema): void {
+  if (given?.schema === undefined) {
+    throw new TypeError(`${what} requires the field schema, as in { type: 'AVRO', schema: … }`);
+  }
+  checkOptions(what, given, SCHEMA_TYPES);
+  if (given.message === undefined || given.type === 'PROTOBUF') return;
+  throw new TypeError(`${what}: message requires the type PROTOBUF`);
+}

@@ -1,0 +1,106 @@
+/**
+ * `group().ready()` waits for the positions of the members. The members here look up their offsets only when the test
+ * says so. `test/clients/ready.js` checks the same promise with real clients.
+ */
+import { afterAll, beforeAll, expect, it } from 'vitest';
+
+import { Client } from '../../src/client/client.ts';
+import { fetchCommittedOffsets } from '../../src/client/committed-offsets.ts';
+import { GroupMember } from '../../src/client/group/group-member.ts';
+import { fetchOffsets } from '../../src/client/partition-offsets.ts';
+import { ShareConsumer } from '../../src/client/share/share-consumer.ts';
+import { LATEST_TIMESTAMP } from '../../src/protocol/list-offsets-timestamps.ts';
+import { startTestBroker, type TestBroker } from '../../src/testing/index.ts';
+
+const NOW = { timeoutMs: 0, positions: true };
+const clients: Client[] = [];
+let kafka: TestBroker;
+
+beforeAll(async () => {
+  const topics = { eager: { partitions: 2 }, twice: {}, idle: {}, jobs: {} };
+  const config = {
+    'offsets.topic.num.partitions': 1,
+    'share.coordinator.state.topic.num.partitions': 1,
+  };
+  kafka = await startTestBroker({ topics, config, timeoutMs: 60_000 });
+});
+
+afterAll(async () => {
+  await Promise.all(clients.map((client) => client.close()));
+  await kafka.stop();
+});
+
+function newClient(): Client {
+  clients.push(new Client(kafka));
+  return clients.at(-1)!;
+}
+
+async function join(groupId: string, topic: string) {
+  const client = newClient();
+  const member = new GroupMember(client, groupId, [topic]);
+  await member.join();
+  const listOffsets = async (partitions: number[]) => {
+    await fetchOffsets(
+      client,
+      await client.getTopic(topic, false),
+      partitions,
+      LATEST_TIMESTAMP,
+      false,
+    );
+  };
+  return { member, listOffsets };
+}
+
+it('waits for a position in every partition, and again after an eager rebalance', async () => {
+  const group = kafka.group('eager');
+  const { member, listOffsets } = await join('eager', 'eager');
+  await expect(group.ready(NOW)).rejects.toThrow('no position in eager-0, eager-1');
+  await listOffsets([0]);
+  await expect(group.ready(NOW)).rejects.toThrow('no position in eager-1 (');
+  await listOffsets([1]);
+  expect(await group.ready(NOW)).toHaveLength(1);
+  await member.leave();
+  await join('eager', 'eager');
+  await expect(group.ready(NOW)).rejects.toThrow('no position in eager-0, eager-1');
+});
+
+it('does not mistake another group with the same client id for the member', async () => {
+  const first = await join('first', 'twice');
+  await first.listOffsets([0]);
+  const second = await join('second', 'twice');
+  await expect(kafka.group('second').ready(NOW)).rejects.toThrow('no position in twice-0');
+  expect(await kafka.group('first').ready(NOW)).toHaveLength(1);
+  await second.listOffsets([0]);
+  expect(await kafka.group('second').ready(NOW)).toHaveLength(1);
+});
+
+it('gives up on a member that does not poll, but not on one that has begun to look up its offsets', async () => {
+  const group = kafka.group('idle');
+  await join('idle', 'idle');
+  expect(await group.ready({ timeoutMs: 4000 })).toHaveLength(1);
+  await expect(group.ready(NOW)).rejects.toThrow('no position in idle-0');
+  await fetchCommittedOffsets(newClient(), 'idle', [{ topic: 'idle', partition: 0 }]);
+  await expect(group.ready({ timeoutMs: 0 })).rejects.toThrow('no position in idle-0');
+});
+
+it('waits until the leader has fixed the start offset of a share group', async () => {
+  const group = kafka.group('workers');
+  const consumer = new ShareConsumer(newClient(), 'workers', ['jobs']);
+  await consumer.join();
+  await group.ready({ positions: false });
+  await expect(group.ready(NOW)).rejects.toThrow('no position in jobs-0');
+  const received = (async () => {
+    for (;;) if ((await consumer.poll()).length > 0) return;
+  })();
+  await group.ready({ positions: true });
+  await kafka.produce('jobs', { value: 'a' });
+  await received;
+});
+
+it('lists the existing groups when a group does not exist', async () => {
+  const listed = 'there is no such group (existing groups: eager, first, idle, second, workers)';
+  const group = kafka.group('eagre');
+  await expect(group.ready({ timeoutMs: 0 })).rejects.toThrow(listed);
+  await expect(group.caughtUp({ timeoutMs: 0 })).rejects.toThrow(listed);
+  await expect(group.reset()).rejects.toThrow(listed);
+});
