@@ -44,6 +44,12 @@ export function ledPartitions(
     }));
 }
 
+/** Orders partitions by topic name and then by partition number. */
+export function compareTopicPartitions(a: TopicPartition, b: TopicPartition): number {
+  if (a.topic === b.topic) return a.partition - b.partition;
+  return a.topic < b.topic ? -1 : 1;
+}
+
 export function groupByTopic<Place extends TopicPartition>(
   places: readonly Place[],
 ): Map<string, Place[]> {

@@ -1,20 +1,30 @@
-/** Moves the replicas of partitions (KIP-455) and elects their leaders (KIP-183). */
+/** Moves the replicas of partitions between brokers (KIP-455) and log directories (KIP-113), and elects leaders (KIP-183). */
+import { ErrorCode } from '../../protocol/error-codes.ts';
 import { alterPartitionReassignments } from '../../protocol/generated/alter-partition-reassignments.ts';
+import { alterReplicaLogDirs } from '../../protocol/generated/alter-replica-log-dirs.ts';
 import { electLeaders } from '../../protocol/generated/elect-leaders.ts';
 import { listPartitionReassignments } from '../../protocol/generated/list-partition-reassignments.ts';
 import type { Client } from '../client.ts';
-import type { TopicPartition } from '../partition-offsets.ts';
+import { groupByTopic, type TopicPartition } from '../partition-offsets.ts';
 import { OPERATION_TIMEOUT_MS } from './requests.ts';
 import type { Result } from './result.ts';
 
-/** The wire code of Kafka's ElectionType.PREFERRED. */
-const PREFERRED_ELECTION = 0;
+/** The wire codes of Kafka's ElectionType. */
+const ELECTION_TYPES = { preferred: 0, unclean: 1 } as const;
+
+export type ElectionType = keyof typeof ELECTION_TYPES;
 
 export type Reassignment = TopicPartition & {
+  /** The replicas that are kept, added and removed. */
   readonly replicas: readonly number[];
   readonly addingReplicas: readonly number[];
   readonly removingReplicas: readonly number[];
 };
+
+/** The wanted replicas of a partition, with the preferred leader first. Null cancels the partition's reassignment. */
+export type ReassignmentTarget = TopicPartition & { readonly replicas: readonly number[] | null };
+
+export type PartitionResult = TopicPartition & Result;
 
 export class PartitionAdmin {
   private readonly client: Client;
@@ -43,22 +53,85 @@ export class PartitionAdmin {
   }
 
   /** Starts a reassignment. The first of `replicas` becomes the preferred leader. */
-  async reassign({ topic, partition }: TopicPartition, replicas: number[]): Promise<Result> {
-    const response = await this.client.request(alterPartitionReassignments, {
-      timeoutMs: OPERATION_TIMEOUT_MS,
-      allowReplicationFactorChange: true,
-      topics: [{ name: topic, partitions: [{ partitionIndex: partition, replicas }] }],
+  async reassign(partition: TopicPartition, replicas: readonly number[]): Promise<Result> {
+    return (await this.alterReassignments([{ ...partition, replicas }]))[0]!;
+  }
+
+  /** Starts or cancels reassignments, and returns a result for each partition. */
+  async alterReassignments(
+    targets: readonly ReassignmentTarget[],
+    { allowReplicationFactorChange = true }: { allowReplicationFactorChange?: boolean } = {},
+  ): Promise<PartitionResult[]> {
+    const { errorCode, errorMessage, responses } = await this.client.request(
+      alterPartitionReassignments,
+      {
+        timeoutMs: OPERATION_TIMEOUT_MS,
+        allowReplicationFactorChange,
+        topics: Array.from(groupByTopic(targets), ([name, ofTopic]) => ({
+          name,
+          partitions: ofTopic.map(({ partition, replicas }) => {
+            return { partitionIndex: partition, replicas: replicas && [...replicas] };
+          }),
+        })),
+      },
+    );
+    if (errorCode !== ErrorCode.NONE) {
+      return targets.map(({ topic, partition }) => ({ topic, partition, errorCode, errorMessage }));
+    }
+    return responses.flatMap(({ name: topic, partitions }) =>
+      partitions.map(({ partitionIndex, ...result }) => {
+        return { topic, partition: partitionIndex, ...result };
+      }),
+    );
+  }
+
+  /** Starts moving replicas of one broker to another of its log directories, and returns a result for each. */
+  async moveToLogDir(
+    brokerId: number,
+    path: string,
+    partitions: readonly TopicPartition[],
+  ): Promise<PartitionResult[]> {
+    const topics = Array.from(groupByTopic(partitions), ([name, ofTopic]) => {
+      return { name, partitions: ofTopic.map(({ partition }) => partition) };
     });
-    return response.responses[0]?.partitions[0] ?? response;
+    const { results } = await this.client.requestFrom(brokerId, alterReplicaLogDirs, {
+      dirs: [{ path, topics }],
+    });
+    return results.flatMap(({ topicName: topic, partitions: ofTopic }) =>
+      ofTopic.map(({ partitionIndex, errorCode }) => {
+        return { topic, partition: partitionIndex, errorCode, errorMessage: null };
+      }),
+    );
   }
 
   /** Makes the first replica the leader, if it is in the ISR. */
-  async electPreferredLeader({ topic, partition }: TopicPartition): Promise<Result> {
+  async electPreferredLeader(partition: TopicPartition): Promise<Result> {
+    const elected = await this.electLeaders('preferred', [partition]);
+    return elected.results[0] ?? elected;
+  }
+
+  /**
+   * Holds leader elections. If `partitions` is null, it holds one for every partition that needs it, and `results` has
+   * only those partitions.
+   */
+  async electLeaders(
+    type: ElectionType,
+    partitions: readonly TopicPartition[] | null,
+  ): Promise<Result & { readonly results: PartitionResult[] }> {
     const { errorCode, replicaElectionResults } = await this.client.request(electLeaders, {
-      electionType: PREFERRED_ELECTION,
-      topicPartitions: [{ topic, partitions: [partition] }],
+      electionType: ELECTION_TYPES[type],
+      topicPartitions:
+        partitions &&
+        Array.from(groupByTopic(partitions), ([topic, ofTopic]) => {
+          return { topic, partitions: ofTopic.map(({ partition }) => partition) };
+        }),
       timeoutMs: OPERATION_TIMEOUT_MS,
     });
-    return replicaElectionResults[0]?.partitionResult[0] ?? { errorCode, errorMessage: null };
+    const results = replicaElectionResults.flatMap(({ topic, partitionResult }) =>
+      partitionResult.map(({ partitionId, ...result }) => {
+        return { topic, partition: partitionId, ...result };
+      }),
+    );
+    return { errorCode, errorMessage: null, results };
   }
 }

@@ -37,7 +37,9 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.common.utils.Exit;
 import org.apache.kafka.tools.FeatureCommand;
+import org.apache.kafka.tools.LeaderElectionCommand;
 import org.apache.kafka.tools.MetadataQuorumCommand;
+import org.apache.kafka.tools.reassign.ReassignPartitionsCommand;
 
 public final class QuorumTools {
     static final Map<String, Admin> ADMINS = new ConcurrentHashMap<>();
@@ -92,6 +94,25 @@ public final class QuorumTools {
         String text = printed.toString(StandardCharsets.UTF_8);
         if (status != 0) throw new IllegalStateException(text);
         return text;
+    }
+
+    /** Runs a tool, and returns its exit code, standard output and standard error, separated by NUL characters. */
+    static synchronized String transcript(Tool tool, List<String> args) throws Exception {
+        var original = System.out;
+        var out = new ByteArrayOutputStream();
+        var err = new ByteArrayOutputStream();
+        int status = 0;
+        try {
+            System.setOut(new PrintStream(out, true, StandardCharsets.UTF_8));
+            System.setErr(new PrintStream(err, true, StandardCharsets.UTF_8));
+            tool.main(args.toArray(new String[0]));
+        } catch (Exited exited) {
+            status = exited.status;
+        } finally {
+            System.setOut(original);
+            System.setErr(original);
+        }
+        return status + "\0" + out.toString(StandardCharsets.UTF_8) + "\0" + err.toString(StandardCharsets.UTF_8);
     }
 
     static synchronized String format(List<String> args) {
@@ -226,6 +247,8 @@ public final class QuorumTools {
         return switch (command) {
             case "format" -> format(args);
             case "quorum" -> said(MetadataQuorumCommand::main, args);
+            case "kafka-reassign-partitions" -> transcript(ReassignPartitionsCommand::main, args);
+            case "kafka-leader-election" -> transcript(LeaderElectionCommand::main, args);
             case "features" -> said(FeatureCommand::main, args);
             case "create" -> create(args.get(0), args.get(1), args.get(2), args.get(3));
             case "topics" -> topics(args.get(0));

@@ -1,0 +1,9 @@
+/** What the actions of kafka-reassign-partitions share in their output. */
+import { CliError } from '../../../base/user-error.ts';
+
+/** A failure that the tool prints as it is. It prints any other error after `Error: `. */
+export class ReassignmentFailure extends CliError {}
+
+export function plural(noun: string, items: readonly unknown[]): string {
+  return items.length === 1 ? noun : `${noun}s`;
+}
