@@ -9,9 +9,9 @@ TOOLS='awk basename bash cat chmod chown cp cut dash date dirname du env expr fa
   ln ls mkdir mktemp mv printenv printf pwd readlink realpath rm rmdir sed seq sleep sort stat tail tee test timeout touch
   tr true uname uniq wc xargs'
 KAFKA_TOOLS='acls broker-api-versions client-metrics cluster configs console-consumer console-producer console-share-consumer
-  consumer-groups delegation-tokens delete-records dump-log features get-offsets groups leader-election log-dirs
-  metadata-quorum reassign-partitions share-consumer-perf-test share-groups storage streams-groups topics
-  transactions'
+  consumer-groups consumer-perf-test delegation-tokens delete-records dump-log features get-offsets groups
+  leader-election log-dirs metadata-quorum producer-perf-test reassign-partitions share-consumer-perf-test share-groups
+  storage streams-groups topics transactions'
 
 mkdir -p "$image/usr/bin" "$image/usr/sbin" "$image/usr/lib" "$image/usr/lib64" "$image/usr/local/bin"
 for name in bin sbin lib lib64; do ln -s "usr/$name" "$image/$name"; done

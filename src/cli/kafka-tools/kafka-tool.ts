@@ -125,7 +125,13 @@ export function withToolAdmin(
 
 export function connectionOf(options: ToolOptions, user: string | null): ConnectionOptions {
   // Some tools have older names for `--command-config`.
-  const files = ['command-config', 'producer.config', 'consumer.config', 'consumer-config'];
+  const files = [
+    'command-config',
+    'producer.config',
+    'consumer.config',
+    'consumer-config',
+    'admin.config',
+  ];
   const commandConfig = files.map((name) => options.find(name)).find((file) => file !== undefined);
   return {
     bootstrapServer: options.find('bootstrap-controller') ?? options.find('bootstrap-server'),

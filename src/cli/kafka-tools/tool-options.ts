@@ -10,7 +10,8 @@ export class UsageError extends CliError {}
 
 /**
  * The options of a tool, by name. The entry of a flag is its description. The entry of an option that takes a value is
- * `[argument, description]`, where `argument` is in square brackets if the value is optional.
+ * `[argument, description]`, where `argument` is in square brackets if the value is optional, and ends with `...` if the
+ * option takes several values.
  */
 export type OptionTable = { readonly [name: string]: string | readonly [string, string] };
 
@@ -74,6 +75,9 @@ export class ToolOptions {
       else {
         given.push([name, next]);
         at++;
+      }
+      while (option[0].endsWith('...') && words[at + 1]?.startsWith('-') === false) {
+        given.push([name, words[++at]!]);
       }
     }
     return new ToolOptions(words, given, rest);

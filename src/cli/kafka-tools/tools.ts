@@ -15,11 +15,19 @@ const TOOLS: { readonly [name: string]: () => Promise<KafkaTool> } = {
     (await import('./records/console-share-consumer.ts')).consoleShareConsumerTool,
   'kafka-consumer-groups': async () =>
     (await import('./groups/consumer-groups.ts')).consumerGroupsTool,
+  'kafka-consumer-perf-test': async () =>
+    (await import('./records/consumer-perf.ts')).consumerPerfTool,
   'kafka-delete-records': async () =>
     (await import('./records/delete-records.ts')).deleteRecordsTool,
   'kafka-get-offsets': async () => (await import('./records/get-offsets.ts')).getOffsetsTool,
+  'kafka-leader-election': async () =>
+    (await import('./replication/leader-election.ts')).leaderElectionTool,
   'kafka-log-dirs': async () => (await import('./log-dirs.ts')).logDirsTool,
   'kafka-metadata-quorum': async () => (await import('./metadata-quorum.ts')).metadataQuorumTool,
+  'kafka-producer-perf-test': async () =>
+    (await import('./records/producer-perf.ts')).producerPerfTool,
+  'kafka-reassign-partitions': async () =>
+    (await import('./replication/reassign-partitions.ts')).reassignPartitionsTool,
   'kafka-share-consumer-perf-test': async () =>
     (await import('./records/share-consumer-perf.ts')).shareConsumerPerfTool,
   'kafka-share-groups': async () => (await import('./groups/share-groups.ts')).shareGroupsTool,
@@ -29,6 +37,8 @@ const TOOLS: { readonly [name: string]: () => Promise<KafkaTool> } = {
   'kafka-topics': async () => (await import('./topics.ts')).topicsTool,
   'kafka-transactions': async () => (await import('./transactions.ts')).transactionsTool,
 };
+
+export const KAFKA_TOOL_NAMES: readonly string[] = Object.keys(TOOLS);
 
 /** Kafka tools without a drop-in replacement, each with the `odradek` command to use instead. */
 const OWN_COMMANDS: { readonly [tool: string]: string } = {
@@ -66,7 +76,7 @@ export async function loadKafkaTool(name: string): Promise<KafkaTool> {
   const own = OWN_COMMANDS[name];
   const known =
     own === undefined
-      ? `the available tools are ${Object.keys(TOOLS).join(', ')}`
+      ? `the available tools are ${KAFKA_TOOL_NAMES.join(', ')}`
       : `use odradek ${own}`;
   throw new CliError(`${name} is not supported: ${known}`);
 }

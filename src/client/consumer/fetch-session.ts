@@ -27,13 +27,15 @@ const PARTITION_BYTES_MAX = 1024 * 1024;
 
 export class FetchSession {
   private readonly isEnabled: boolean;
+  private readonly partitionMaxBytes: number;
   private id: number = NO_SESSION;
   private epoch: number = INITIAL_EPOCH;
   /** The partitions that the broker has in the session, by `topicPartitionKey`. */
   private known: ReadonlyMap<string, PartitionFetch> = new Map();
 
   /** If `isEnabled` is false, every request is a full fetch, and the broker creates no session. */
-  constructor(isEnabled: boolean) {
+  constructor(isEnabled: boolean, partitionMaxBytes: number = PARTITION_BYTES_MAX) {
+    this.partitionMaxBytes = partitionMaxBytes;
     this.isEnabled = isEnabled;
   }
 
@@ -51,7 +53,10 @@ export class FetchSession {
     return {
       sessionId: this.id,
       sessionEpoch: this.isEnabled ? this.epoch : FINAL_EPOCH,
-      topics: topicsOf(changed.map(([, it]) => it)),
+      topics: topicsOf(
+        changed.map(([, it]) => it),
+        this.partitionMaxBytes,
+      ),
       forgottenTopicsData: [...groupByTopic(dropped.map(([, it]) => it))].map(([topic, all]) => {
         return { topic, topicId: all[0]!.topicId, partitions: all.map((it) => it.partition) };
       }),
@@ -94,7 +99,10 @@ function isSame(fetch: PartitionFetch, known: PartitionFetch | undefined): boole
  * Builds the `topics` of a fetch request. It keeps the order of the partitions, in which the leader fills its response,
  * so a topic may appear twice.
  */
-function topicsOf(fetches: readonly PartitionFetch[]): FetchRequest['topics'] {
+function topicsOf(
+  fetches: readonly PartitionFetch[],
+  partitionMaxBytes: number,
+): FetchRequest['topics'] {
   const topics: FetchRequest['topics'] = [];
   for (const fetch of fetches) {
     const { topic, topicId, partition, fetchOffset, currentLeaderEpoch, lastFetchedEpoch } = fetch;
@@ -105,7 +113,7 @@ function topicsOf(fetches: readonly PartitionFetch[]): FetchRequest['topics'] {
       currentLeaderEpoch,
       lastFetchedEpoch,
       logStartOffset: -1,
-      partitionMaxBytes: PARTITION_BYTES_MAX,
+      partitionMaxBytes,
       replicaDirectoryId: ZERO_UUID,
       highWatermark: Number.MAX_SAFE_INTEGER,
     });

@@ -32,6 +32,8 @@ export type FetchOptions = {
   readonly maxWaitMs?: number;
   /** `fetch.max.bytes` per leader. A larger first batch is still returned. Default: 16 MiB. */
   readonly maxBytes?: number;
+  /** `max.partition.fetch.bytes`. Default: 1 MiB. */
+  readonly partitionMaxBytes?: number | undefined;
   /**
    * Whether the consumer keeps reading the other partitions while a partition has no leader. If false, `poll` throws
    * instead. Default: true.
@@ -253,8 +255,9 @@ export class Fetcher {
   }
 
   private async request(leaderId: number, requested: Reply['requested']): Promise<void> {
-    const { maxWaitMs = MAX_WAIT_MS, usesFetchSessions = true } = this.options;
-    const session = this.sessionByLeader.get(leaderId) ?? new FetchSession(usesFetchSessions);
+    const { maxWaitMs = MAX_WAIT_MS, usesFetchSessions = true, partitionMaxBytes } = this.options;
+    const session =
+      this.sessionByLeader.get(leaderId) ?? new FetchSession(usesFetchSessions, partitionMaxBytes);
     this.sessionByLeader.set(leaderId, session);
     this.busyLeaders.add(leaderId);
     // Force a full fetch if a partition's watermarks are unknown, because incremental responses omit idle partitions.

@@ -1,11 +1,7 @@
 /** `odradek kafka-console-producer`: ConsoleProducer of Apache Kafka. */
 import { CliError } from '../../../base/user-error.ts';
 import type { ProducerOptions } from '../../../client/producer/producer-types.ts';
-import {
-  type CompressionType,
-  findCompressionType,
-} from '../../../protocol/compression/compression.ts';
-import { openProducer, parseAcks } from '../../records/produce.ts';
+import { openProducer } from '../../records/produce.ts';
 import { produceInput } from '../../records/produce-input.ts';
 import { readClientProperties } from '../client-properties.ts';
 import {
@@ -16,6 +12,7 @@ import {
 } from '../kafka-tool.ts';
 import { type ToolOptions, UsageError } from '../tool-options.ts';
 import { newLineReader, READER_PROPERTIES } from './line-reader.ts';
+import { DELIVERY_CHECKS, deliveryOptions } from './producer-properties.ts';
 
 const TIMEOUT_MS = 30_000;
 const TUNING_OPTIONS = [
@@ -23,7 +20,7 @@ const TUNING_OPTIONS = [
   ...['metadata-expiry-ms', 'max-block-ms', 'max-memory-bytes', 'max-partition-memory-bytes'],
   'socket-buffer-size',
 ];
-const PRODUCER_PROPERTIES: readonly string[] = ['acks', 'compression.type', 'enable.idempotence'];
+const PRODUCER_PROPERTIES: readonly string[] = Object.keys(DELIVERY_CHECKS);
 const LINE_READER = 'org.apache.kafka.tools.LineMessageReader';
 const TUNING = 'Ignored. Accepted for compatibility.';
 
@@ -99,39 +96,15 @@ function readProducerOptions(options: ToolOptions): ProducerOptions {
     config: 'command-config',
     oldConfig: 'producer.config',
     known: PRODUCER_PROPERTIES,
-    checks: {
-      acks: parseAcks,
-      'compression.type': parseCodec,
-      'enable.idempotence': parseBoolean,
-    },
+    checks: DELIVERY_CHECKS,
   });
-  const codec = options.has('compression-codec')
-    ? (options.find('compression-codec') ?? 'gzip')
-    : (properties.get('compression.type') ?? 'none');
-  const compressionType = parseCodec(codec);
-  const acks = parseAcks(options.find('request-required-acks') ?? properties.get('acks') ?? '-1');
-  const idempotence = properties.get('enable.idempotence');
-  const isIdempotent = idempotence === undefined ? acks === -1 : parseBoolean(idempotence);
-  if (isIdempotent && acks !== -1) {
-    throw new CliError(
-      'Must set acks to all in order to use the idempotent producer. Otherwise we cannot guarantee idempotence.',
-    );
-  }
+  if (options.has('compression-codec'))
+    properties.set('compression.type', options.find('compression-codec') ?? 'gzip');
+  if (options.has('request-required-acks'))
+    properties.set('acks', options.find('request-required-acks')!);
+  const delivery = deliveryOptions(properties);
   const timeoutMs = options.findNumber('request-timeout-ms') ?? TIMEOUT_MS;
   if (timeoutMs < 1)
     throw new CliError(`--request-timeout-ms must be at least 1, got ${timeoutMs}`);
-  return { acks, compressionType, timeoutMs, isIdempotent };
-}
-
-function parseCodec(name: string): CompressionType {
-  const type = findCompressionType(name);
-  if (type === undefined) throw new CliError(`Unknown compression name: ${name}`);
-  return type;
-}
-
-/** Parses a boolean as Kafka's ConfigDef does. */
-function parseBoolean(text: string): boolean {
-  const value = text.trim().toLowerCase();
-  if (value === 'true' || value === 'false') return value === 'true';
-  throw new CliError(`must be true or false, got ${text}`);
+  return { ...delivery, timeoutMs };
 }

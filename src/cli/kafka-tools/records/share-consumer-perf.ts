@@ -2,54 +2,35 @@
 import type { Client } from '../../../client/client.ts';
 import { ShareConsumer } from '../../../client/share/share-consumer.ts';
 import { AcknowledgeType } from '../../../protocol/acknowledge-type.ts';
-import { printLine, printNote } from '../../output.ts';
+import { printLine } from '../../output.ts';
 import { useClient } from '../../use-client.ts';
-import { javaDateFormat } from '../java-date.ts';
-import {
-  CONNECTION_OPTIONS,
-  checkConnection,
-  connectionOf,
-  type KafkaTool,
-} from '../kafka-tool.ts';
+import { CONNECTION_OPTIONS, connectionOf, type KafkaTool } from '../kafka-tool.ts';
 import { type ToolOptions, UsageError } from '../tool-options.ts';
+import {
+  BYTES_PER_MB,
+  type Consumed,
+  PERF_OPTIONS,
+  type PerfLimits,
+  readPerfLimits,
+  warnIfIncomplete,
+} from './perf-options.ts';
 
 const HEADER =
   'start.time, end.time, data.consumed.in.MB, MB.sec, nMsg.sec, data.consumed.in.nMsg, fetch.time.ms';
-const BYTES_PER_MB = 1024 * 1024;
 
-type PerfPlan = {
-  readonly topic: string;
-  readonly group: string;
-  readonly recordsMax: number;
-  readonly idleMsMax: number;
-  /** The interval of the detailed statistics. Null prints only the totals. */
-  readonly reportIntervalMs: number | null;
-  readonly dateText: (wallMs: number) => string;
-};
-
-/** The records and bytes consumed so far. */
-type Consumed = { records: number; bytes: number };
+type PerfPlan = PerfLimits & { readonly topic: string; readonly group: string };
 
 export const shareConsumerPerfTool: KafkaTool = {
   about: 'This tool is used to verify the share consumer performance.',
   options: {
     ...CONNECTION_OPTIONS,
+    ...PERF_OPTIONS,
     topic: ['topic', 'The topic to consume from.'],
     group: ['group', 'The share group (default: perf-share-consumer).'],
-    'num-records': ['count', 'How many records to consume.'],
-    messages: ['count', 'Deprecated alias of --num-records.'],
-    timeout: ['ms', 'Exit when no record arrives for this long (default: 10000).'],
     threads: ['count', 'Number of share consumers (default: 1).'],
     'show-consumer-stats': 'Also print the statistics of each share consumer.',
-    'show-detailed-stats': 'Also print statistics for each --reporting-interval.',
-    'reporting-interval': ['ms', 'Interval of the detailed statistics (default: 5000).'],
-    'date-format': ['format', 'Format of timestamps (default: yyyy-MM-dd HH:mm:ss:SSS).'],
-    'hide-header': 'Do not print the header line.',
-    'consumer.config': ['file', 'Deprecated alias of --command-config.'],
     'fetch-size': ['bytes', 'Ignored. Accepted for compatibility.'],
-    'socket-buffer-size': ['bytes', 'Ignored. Accepted for compatibility.'],
     'command-property': ['key=value', 'Ignored. Accepted for compatibility.'],
-    'print-metrics': 'Ignored: the client has no metrics.',
   },
   actionsByOption: {
     'reporting-interval': ['show-detailed-stats'],
@@ -86,12 +67,7 @@ export const shareConsumerPerfTool: KafkaTool = {
         printLine(who + figures(plan, consumed, startMs, endMs));
       });
     }
-    if (total.records < plan.recordsMax) {
-      printLine(
-        `WARNING: Exiting before consuming the expected number of records: timeout (${plan.idleMsMax} ms) exceeded. ` +
-          'You can use the --timeout option to increase the timeout.',
-      );
-    }
+    warnIfIncomplete(total, plan);
     printLine(figures(plan, total, startMs, endMs));
     return 0;
   },
@@ -99,26 +75,8 @@ export const shareConsumerPerfTool: KafkaTool = {
 
 function readPlan(options: ToolOptions): PerfPlan {
   options.require('topic');
-  checkConnection(options);
-  if (options.has('num-records') === options.has('messages')) {
-    throw new UsageError(
-      'Exactly one of the following arguments is required: [messages], [num-records]',
-    );
-  }
-  options.checkExclusive('consumer.config', ['command-config']);
-  if (options.has('messages')) {
-    printNote('Warning: --messages is deprecated. Use --num-records instead.');
-  }
-  const intervalMs = options.findNumber('reporting-interval') ?? 5000;
-  if (intervalMs <= 0) throw new UsageError('Reporting interval must be greater than 0.');
-  return {
-    topic: options.find('topic')!,
-    group: options.find('group') ?? 'perf-share-consumer',
-    recordsMax: options.findNumber('num-records') ?? options.findNumber('messages')!,
-    idleMsMax: options.findNumber('timeout') ?? 10_000,
-    reportIntervalMs: options.has('show-detailed-stats') ? intervalMs : null,
-    dateText: javaDateFormat(options.find('date-format') ?? 'yyyy-MM-dd HH:mm:ss:SSS'),
-  };
+  const group = options.find('group') ?? 'perf-share-consumer';
+  return { ...readPerfLimits(options), topic: options.find('topic')!, group };
 }
 
 /**
