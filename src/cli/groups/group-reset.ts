@@ -1,12 +1,20 @@
 /** `odradek groups reset-offsets`: prints the new offsets of groups, and commits them with `--execute`. */
 
+import { nearestWord } from '../../base/text/nearest-word.ts';
 import { CliError } from '../../base/user-error.ts';
 import type { Admin } from '../../client/admin/admin.ts';
 import type { ResetPlan, ResetTarget } from '../../client/admin/offset-resets.ts';
 import type { Offsets } from '../../client/admin/offsets.ts';
 import { inputTopics } from '../../client/admin/streams-groups.ts';
 import { readUserText } from '../../start/user-file.ts';
-import { type OutputOptions, printJson, printLine, printNote, printTable } from '../output.ts';
+import {
+  type OutputOptions,
+  printableText,
+  printJson,
+  printLine,
+  printNote,
+  printTable,
+} from '../output.ts';
 import { parseDatetime, parseDuration } from '../times.ts';
 import { type GroupSelection, resolvePartitions, selectGroups } from './group-arguments.ts';
 import { deleteInternalTopics, findInternalTopics } from './internal-topics.ts';
@@ -70,19 +78,42 @@ export async function resetOffsets(
   for (const groupId of hasTopics ? groupIds : []) {
     for (const topic of await findInternalTopics(admin, groupId, options)) topics.add(topic);
   }
-  print(await runReset(admin, groupIds, options), groupIds.length > 1, options);
+  const onMissing = (groupId: string): Promise<void> => noteMissing(admin, groupId, options);
+  print(await runReset(admin, groupIds, options, onMissing), groupIds.length > 1, options);
   await deleteInternalTopics(admin, [...topics]);
 }
 
-/** Computes the new offsets of the groups, and commits them if `options.execute` is set. */
+/** Resetting the offsets of a new group is how a start position is set in advance, but it is more often a typo. */
+async function noteMissing(
+  admin: Admin,
+  groupId: string,
+  { execute }: ResetOptions,
+): Promise<void> {
+  const near = nearestWord(
+    groupId,
+    (await admin.groups.list()).map((group) => group.groupId),
+  );
+  const effect = execute ? 'this reset creates it' : '--execute would create it';
+  const guess = near === null ? '' : `. Did you mean ${near}?`;
+  printNote(
+    printableText(`odradek: warning: group ${groupId} does not exist, and ${effect}${guess}`),
+  );
+}
+
+/**
+ * Computes the new offsets of the groups, and commits them if `options.execute` is set. Before that, it calls `onMissing`
+ * for each group that does not exist.
+ */
 export async function runReset(
   admin: Admin,
   groupIds: readonly string[],
   options: ResetOptions,
+  onMissing?: (groupId: string) => Promise<void>,
 ): Promise<Reset[]> {
   const target = targetOf(options, groupIds, Date.now());
   const plans: ResetPlan[] = [];
   for (const groupId of groupIds) plans.push(await planGroup(admin, groupId, target, options));
+  for (const { group } of plans) if (group.exists === false) await onMissing?.(group.groupId);
   // No offset is committed until every group has a valid plan.
   if (options.execute) for (const plan of plans) await admin.offsetResets.execute(plan);
   return plans.flatMap(({ group, resets }) =>

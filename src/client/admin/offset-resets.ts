@@ -25,6 +25,8 @@ export type ResetTarget =
 export type InactiveGroup = {
   readonly groupId: string;
   readonly isShareGroup: boolean;
+  /** False if the group does not exist, so that a reset creates it. */
+  readonly exists?: boolean;
   /** The committed offsets, or the start offsets of a share group. */
   readonly offsets: Offsets;
   readonly streams?: StreamsGroup | undefined;
@@ -69,16 +71,18 @@ export class OffsetResetAdmin {
     if (shareGroup !== null) {
       checkInactive(fromShareGroup(shareGroup));
       const offsets = startOffsets(await shareGroups.offsets(groupId));
-      return { groupId, isShareGroup: true, offsets };
+      return { groupId, isShareGroup: true, exists: true, offsets };
     }
     const group = await groups.describeCommitting(groupId);
     if (isShareGroup) {
-      if (group.state === 'Dead') return { groupId, isShareGroup, offsets: new Map() };
+      if (group.state === 'Dead')
+        return { groupId, isShareGroup, exists: false, offsets: new Map() };
       throw new KafkaError(`group ${groupId} is a ${group.type} group, not a share group`);
     }
     checkInactive(group);
     const offsets = await groups.offsetsByTopic(groupId);
-    return { groupId, isShareGroup: false, offsets, streams: group.streams };
+    const exists = group.state !== 'Dead' || offsets.size > 0;
+    return { groupId, isShareGroup: false, exists, offsets, streams: group.streams };
   }
 
   /**
