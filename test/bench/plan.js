@@ -34,6 +34,7 @@ export const PLAN = {
   recording: { rounds: [2, 5], seconds: [0, 30], megabytes: 500 },
   beside: { rounds: [5, 9], seconds: [0, 13] },
   client: { rounds: [3, 5], seconds: [10, 40] },
+  sql: { rounds: [1, 5], seconds: [30, 45] },
   stalls: { rounds: [1, 3], seconds: [0, 60] },
   'groups-large': { rounds: [1, 1], seconds: [12, 0] },
 };

@@ -24,7 +24,7 @@ const record: FetchedRecord = {
 
 describe('records as text', () => {
   it('in the format of kcat', () => {
-    const format = withEscapes('%t %p %o %k=%s [%h] %T %K %S %% %x\\t\\x41\\n');
+    const format = withEscapes('%t %p %o %k=%s [%h] %T %K %S %% %%x\\t\\x41\\n');
     expect(recordFormatter(format, 'utf8')(record)).toBe(
       toByteText('topic 2 41 k=välue [a=1,b=NULL] 1700000000000 1 6 % %x\tA\n'),
     );
@@ -32,6 +32,7 @@ describe('records as text', () => {
 
   it('preserve arbitrary bytes', () => {
     const value = Buffer.from([0x63, 0xe9, 0x00, 0xff]);
+    expect(() => recordFormatter('%q', 'utf8')).toThrow('unknown token %q in --format');
     const format = withEscapes(toByteText('é\\xff%s'));
     const text = recordFormatter(format, 'utf8')({ ...record, value });
     expect(Buffer.from(text, 'latin1').toString('hex')).toBe('c3a9ff63e900ff');

@@ -35,6 +35,8 @@ export type ConsumePlan = {
   /** Loads what `print` needs for these records, such as their schemas. */
   readonly prepare?: (records: readonly FetchedRecord[]) => Promise<void>;
   readonly print: RecordPrinter;
+  /** The progress line of a command that prints no records. It is shown even if standard output is a terminal. */
+  readonly progressText?: (recordCount: number) => string;
 };
 
 const MAX_WAIT_MS = 500;
@@ -69,7 +71,7 @@ export async function consume(client: Client, plan: ConsumePlan): Promise<number
 
 class ConsumeLoop {
   recordCount = 0;
-  readonly progress: Progress = new Progress(process.stdout.isTTY === true);
+  readonly progress: Progress;
   private readonly client: Client;
   private readonly plan: ConsumePlan;
   private readonly topics: ConsumeTopics;
@@ -96,6 +98,7 @@ class ConsumeLoop {
   constructor(client: Client, plan: ConsumePlan) {
     this.client = client;
     this.plan = plan;
+    this.progress = new Progress(process.stdout.isTTY === true && plan.progressText === undefined);
     this.topics = new ConsumeTopics(client, plan.topics, plan.partitions);
     this.isStopped = plan.maxRecords === 0;
     this.consumer = new Consumer(client, {
@@ -322,7 +325,9 @@ class ConsumeLoop {
       text += print(record);
     }
     if (text !== '') await writeOut(Buffer.from(text, 'latin1'));
-    this.progress.update(() => `${this.recordCount} records`);
+    this.progress.update(
+      () => this.plan.progressText?.(this.recordCount) ?? `${this.recordCount} records`,
+    );
     if (records.length > 0) this.lastRecordAtMs = Date.now();
     const isFull = this.recordCount === maxRecords;
     for (const position of group === null ? [] : reached) {

@@ -1,5 +1,6 @@
 /** `odradek produce`: produces records from the arguments, from a file, or from the lines of standard input. */
 
+import { statSync } from 'node:fs';
 import { CliError } from '../../base/user-error.ts';
 import type { Client } from '../../client/client.ts';
 import { UnavailableError } from '../../client/kafka-error.ts';
@@ -13,13 +14,15 @@ import type { RecordHeader } from '../../protocol/records/record-cursor.ts';
 import { readUserFile, readUserText } from '../../start/user-file.ts';
 import { splitKeyValue } from '../key-values.ts';
 import { type OutputOptions, printJson, printNote } from '../output.ts';
+import type { CsvOptions } from './csv/csv-table.ts';
 import { type LineParser, produceInput } from './produce-input.ts';
 import { parseRecordJson } from './record-json.ts';
 import { decodeBytes, decodeText, type Encoding, toByteText, withEscapes } from './record-text.ts';
 import type { RecordEncoder, SchemaOptions } from './schema-encoder.ts';
 
 export type ProduceOptions = OutputOptions &
-  SchemaOptions & {
+  SchemaOptions &
+  CsvOptions & {
     readonly key?: string | undefined;
     readonly keySeparator?: string | undefined;
     readonly header: readonly string[];
@@ -33,6 +36,7 @@ export type ProduceOptions = OutputOptions &
     /** A file whose whole content is produced as one value. */
     readonly file?: string | undefined;
     readonly jsonInput?: boolean | undefined;
+    readonly csv?: boolean | undefined;
     /** Whether keys and values are JSON that is encoded with the topic's registered schemas. */
     readonly schema?: boolean | undefined;
     readonly quiet?: boolean | undefined;
@@ -49,15 +53,56 @@ export async function produceRecords(
   options: ProduceOptions,
 ): Promise<void> {
   checkOptions(values, options);
+  checkCsvOptions(options);
   const producerOptions = {
     acks: parseAcks(options.acks),
     compressionType: parseCompression(options.compression),
     timeoutMs: TIMEOUT_MS,
   };
+  const open = (): Promise<Producer> => openProducer(client, topicName, producerOptions);
+  const producer = await (options.csv === true ? appendRows : appendValues)(
+    topicName,
+    values,
+    options,
+    open,
+  );
+  await producer.flush();
+  report(producer, topicName, options);
+}
+
+/** With `--csv`, the values are the names of files. */
+async function appendRows(
+  topic: string,
+  paths: readonly string[],
+  options: ProduceOptions,
+  open: () => Promise<Producer>,
+): Promise<Producer> {
+  const { produceCsv } = await import('./csv/produce-csv.ts');
+  const encode = await loadEncoder(topic, options);
+  const common = recordOf(options);
+  return produceCsv(options.file === undefined ? paths : [options.file], options, {
+    topic,
+    recordOf(key, value) {
+      const timestampMs = options.timestamp ?? Date.now();
+      const record = { ...common, key: key === undefined ? common.key : key, value, timestampMs };
+      return encode === null ? record : encode(record);
+    },
+    canRefuse: encode !== null,
+    openProducer: open,
+  });
+}
+
+async function appendValues(
+  topicName: string,
+  values: readonly string[],
+  options: ProduceOptions,
+  open: () => Promise<Producer>,
+): Promise<Producer> {
   const file = options.file === undefined ? null : readValue(options.file, options);
+  warnOfFileName(values);
   const encode = await loadEncoder(topicName, options);
   const parse = encode === null ? lineParser(options) : encodingParser(options, encode);
-  const producer = await openProducer(client, topicName, producerOptions);
+  const producer = await open();
   if (file !== null) {
     const record = { ...recordOf(options), value: file };
     producer.append(topicName, encode === null ? record : encode(record));
@@ -71,8 +116,54 @@ export async function produceRecords(
       report(producer, topicName, options),
     );
   }
-  await producer.flush();
-  report(producer, topicName, options);
+  return producer;
+}
+
+function warnOfFileName(values: readonly string[]): void {
+  const name = values.find(isFile);
+  if (name === undefined) return;
+  const remedy = /\.[ct]sv$/i.test(name)
+    ? 'add --csv to produce its rows'
+    : `use --file, or < ${name} for its lines`;
+  printNote(
+    `odradek: warning: the value is the text "${name}", not the content of that file: ${remedy}`,
+  );
+}
+
+function isFile(path: string): boolean {
+  try {
+    return statSync(path).isFile();
+  } catch {
+    return false;
+  }
+}
+
+function checkCsvOptions(options: ProduceOptions): void {
+  const given = (...names: readonly (keyof ProduceOptions)[]): string | undefined =>
+    names
+      .find(
+        (name) =>
+          options[name] !== undefined && (name !== 'textColumn' || options[name].length > 0),
+      )
+      ?.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
+  if (options.csv !== true) {
+    const idle = given(
+      'keyColumn',
+      'textColumn',
+      'delimiter',
+      'charset',
+      'headerLine',
+      'decimal',
+      'dateOrder',
+    );
+    if (idle !== undefined) throw new CliError(`--${idle} requires --csv`);
+    return;
+  }
+  const conflict = options.encoding === 'utf8' ? given('jsonInput', 'keySeparator') : 'encoding';
+  if (conflict !== undefined) throw new CliError(`--csv cannot be combined with --${conflict}`);
+  if (options.key !== undefined && options.keyColumn !== undefined) {
+    throw new CliError('specify either --key or --key-column, not both');
+  }
 }
 
 function checkOptions(values: readonly string[], options: ProduceOptions): void {

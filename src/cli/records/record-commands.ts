@@ -2,21 +2,55 @@
 import { type Command, Option } from 'commander';
 import { clientCommand, collect, wholeNumber, withClient } from '../client-command.ts';
 
-function encodingOption(): Option {
+export function encodingOption(): Option {
   return new Option('-e, --encoding <encoding>', 'encoding of keys, values and headers')
     .choices(['utf8', 'base64', 'hex'])
     .default('utf8');
 }
 
-function registryOption(): Option {
+export function registryOption(): Option {
   return new Option(
     '--registry <url>',
     'with --schema: schema registry URL (default: $SCHEMA_REGISTRY_URL, then http://127.0.0.1:8081)',
   );
 }
 
+function csvOptions(command: Command): Command {
+  return command
+    .option(
+      '--csv',
+      'read CSV from the named files or standard input, and produce each row as a JSON object',
+    )
+    .option('--key-column <name>', 'with --csv: the column that supplies the key')
+    .option(
+      '--text-column <name>',
+      "with --csv: keep this column as text, or '*' for all; may be repeated",
+      collect,
+      [],
+    )
+    .option('--delimiter <text>', 'with --csv: the delimiter (default: detected)')
+    .option('--charset <name>', 'with --csv: the character encoding (default: detected)')
+    .option(
+      '--header-line <line>',
+      'with --csv: the line that names the columns (default: detected)',
+      wholeNumber(1),
+    )
+    .addOption(
+      new Option('--decimal <mark>', 'with --csv: the decimal mark (default: detected)').choices([
+        'point',
+        'comma',
+      ]),
+    )
+    .addOption(
+      new Option(
+        '--date-order <order>',
+        'with --csv: how to read 01/02/2026 (default: detected)',
+      ).choices(['day-first', 'month-first']),
+    );
+}
+
 export function addProduce(program: Command): void {
-  clientCommand(
+  const produce = clientCommand(
     program,
     'produce <topic> [values...]',
     'Produce the given values, or the lines of standard input.',
@@ -56,11 +90,11 @@ export function addProduce(program: Command): void {
       'with --schema: Protobuf message type of keys (default: the first)',
     )
     .option('-q, --quiet', 'do not print the offsets of the produced records')
-    .addOption(encodingOption())
-    .action(async (topic, values, options) => {
-      const { produceRecords } = await import('./produce.ts');
-      await withClient(options, (client) => produceRecords(client, topic, values, options));
-    });
+    .addOption(encodingOption());
+  csvOptions(produce).action(async (topic, values, options) => {
+    const { produceRecords } = await import('./produce.ts');
+    await withClient(options, (client) => produceRecords(client, topic, values, options));
+  });
 }
 
 export function addConsume(program: Command): void {

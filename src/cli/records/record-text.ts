@@ -69,7 +69,7 @@ type RecordText = (record: FetchedRecord) => ByteText;
  */
 export function recordFormatter(format: ByteText, encoding: Encoding): RecordText {
   // After the split, literal text is at the even indexes and tokens are at the odd ones.
-  const parts = format.split(/%([tpokshTKS%])/).map((part, at): ByteText | RecordText => {
+  const parts = format.split(/%([a-zA-Z%])/).map((part, at): ByteText | RecordText => {
     return at % 2 === 0 || part === '%' ? part : tokenText(part, encoding);
   });
   return (record) => {
@@ -97,8 +97,12 @@ function tokenText(token: string, encoding: Encoding): RecordText {
       return ({ timestamp }) => String(timestamp);
     case 'K':
       return ({ key }) => String(key?.length ?? -1);
-    default:
+    case 'S':
       return ({ value }) => String(value?.length ?? -1);
+    default:
+      throw new CliError(
+        `unknown token %${token} in --format: the tokens are %t %p %o %k %s %h %T %K %S, and %% for a percent sign`,
+      );
   }
 }
 

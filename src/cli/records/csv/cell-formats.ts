@@ -1,0 +1,83 @@
+/** The ways in which spreadsheets write numbers, booleans and dates, and their conversion to one spelling. */
+
+export type CellFormat = {
+  readonly type: 'number' | 'boolean' | 'date';
+  /** The option that selects this format if a column also fits another format of the same type. */
+  readonly option: string;
+  /** Returns the cell's standard spelling: a JSON number, `true`, `false` or an ISO date. Null if the cell does not fit. */
+  convert(cell: string): string | null;
+};
+
+function numberFormat(option: string, decimalMark: string, groupMark: string): CellFormat {
+  const whole = `0|[1-9]\\d*|[1-9]\\d{0,2}(?:[${groupMark} '’]\\d{3})+`;
+  const pattern = new RegExp(
+    `^([-−]?)(?=[${decimalMark}]?\\d)(${whole})?(?:[${decimalMark}](\\d+))?([eE][+-]?\\d{1,3})?$`,
+  );
+  return {
+    type: 'number',
+    option,
+    convert(cell) {
+      // NFKC turns full-width digits into ASCII, and no-break spaces into spaces.
+      const found = pattern.exec(
+        /[\u00a0\u202f\uff0c-\uff19]/.test(cell) ? cell.normalize('NFKC') : cell,
+      );
+      if (found === null) return null;
+      const [, sign, digits = '0', fraction, exponent = ''] = found;
+      return `${sign ? '-' : ''}${digits.replace(/\D/g, '')}${fraction === undefined ? '' : `.${fraction}`}${exponent}`;
+    },
+  };
+}
+
+const MONTHS = 'jan feb mar apr may jun jul aug sep oct nov dec'.split(' ');
+const TIME = '(?<time>[ T]\\d\\d?:\\d\\d(?::\\d\\d(?:\\.\\d+)?)?(?: ?[AP]M)?)?';
+
+function dateFormat(option: string, ...patterns: readonly string[]): CellFormat {
+  const expressions = patterns.map((pattern) => new RegExp(`^${pattern}${TIME}$`, 'i'));
+  return {
+    type: 'date',
+    option,
+    convert(cell) {
+      const parts = expressions.map((it) => it.exec(cell)?.groups).find((it) => it !== undefined);
+      if (parts === undefined) return null;
+      const { year, month = '', day = '', time = '' } = parts;
+      const monthNumber = Number(month) || MONTHS.indexOf(month.toLowerCase()) + 1;
+      if (monthNumber < 1 || monthNumber > 12 || Number(day) < 1 || Number(day) > 31) return null;
+      return `${year}-${String(monthNumber).padStart(2, '0')}-${day.padStart(2, '0')}${isoTime(time)}`;
+    },
+  };
+}
+
+/** Converts ` 1:05 PM` to ` 13:05`. The first character separates the time from the date. */
+function isoTime(time: string): string {
+  const [, separator, hourText, rest, half] = /^(.)(\d+)(:[\d:.]+) ?([AP]?)M?$/i.exec(time) ?? [];
+  if (separator === undefined) return '';
+  const hour = half
+    ? (Number(hourText) % 12) + (half.toUpperCase() === 'P' ? 12 : 0)
+    : Number(hourText);
+  return `${separator}${String(hour).padStart(2, '0')}${rest}`;
+}
+
+const YEAR = '(?<year>[12]\\d{3})';
+const MONTH = '(?<month>\\d\\d?)';
+const DAY = '(?<day>\\d\\d?)';
+/** The dates whose day and month cannot be confused. */
+const PLAIN_DATES = [
+  `${YEAR}[-/]${MONTH}[-/]${DAY}`,
+  `${DAY}\\.${MONTH}\\.${YEAR}`,
+  `${DAY}[ -](?<month>[a-z]{3})[ -]${YEAR}`,
+  `(?<month>[a-z]{3}) ${DAY}, ${YEAR}`,
+];
+
+export const DECIMAL_POINT: CellFormat = numberFormat('--decimal point', '.', ',');
+
+export const CELL_FORMATS: readonly CellFormat[] = [
+  DECIMAL_POINT,
+  numberFormat('--decimal comma', ',', '.'),
+  {
+    type: 'boolean',
+    option: '',
+    convert: (cell) => (/^(?:true|false)$/i.test(cell) ? cell.toLowerCase() : null),
+  },
+  dateFormat('--date-order day-first', ...PLAIN_DATES, `${DAY}[-/]${MONTH}[-/]${YEAR}`),
+  dateFormat('--date-order month-first', ...PLAIN_DATES, `${MONTH}[-/]${DAY}[-/]${YEAR}`),
+];

@@ -1,0 +1,118 @@
+/**
+ * Determines the type of a CSV column from all its cells. A column has one format throughout, so that a field has the
+ * same JSON type in every record. Where two readings are possible and nothing in the file decides, it throws.
+ */
+import { CliError } from '../../../base/user-error.ts';
+import type { CellFormat } from './cell-formats.ts';
+
+type Cell = { readonly line: number; readonly text: string };
+
+/** Matches codes that consist of digits but are not quantities, such as `007` and `+4930123456`. */
+const CODE = /^(?:0\d|\+\d)[\d ]*$/;
+
+/** Matches the days since 1900 that spreadsheets store for the dates of 1982 to 2064. */
+const DATE_SERIAL = /^[3-5]\d{4}(?:[.,]\d+)?$/;
+const DATE_NAME = /(?:^|[\W_])(?:date|datum|fecha)(?:$|[\W_])/i;
+
+/** How well the cells of a column fit one format. */
+type Fit = {
+  readonly format: CellFormat;
+  count: number;
+  firstMisfit: Cell | null;
+  /** The first cell that this format changes. */
+  firstChange: Cell | null;
+};
+
+export class ColumnSurvey {
+  readonly name: string;
+  /** The number of cells that have a value. */
+  cellCount = 0;
+  private readonly fits: readonly Fit[];
+  /** The first cell to which two formats give different values. */
+  private firstAmbiguous: Cell | null = null;
+  private hasCodes = false;
+  private hasOnlyDateSerials: boolean;
+
+  constructor(name: string, formats: readonly CellFormat[]) {
+    this.name = name;
+    this.hasOnlyDateSerials = DATE_NAME.test(name);
+    this.fits = formats.map((format) => ({
+      format,
+      count: 0,
+      firstMisfit: null,
+      firstChange: null,
+    }));
+  }
+
+  add(text: string, line: number): void {
+    this.cellCount++;
+    this.hasCodes ||= CODE.test(text);
+    this.hasOnlyDateSerials &&= DATE_SERIAL.test(text);
+    let previous: string | null = null;
+    for (const fit of this.fits) {
+      // A format that has fit less than half of a thousand cells no longer affects the result.
+      if (this.cellCount > 1000 && 2 * fit.count < this.cellCount) continue;
+      const value = fit.format.convert(text);
+      if (value === null) fit.firstMisfit ??= { line, text };
+      else {
+        fit.count++;
+        if (value !== text) fit.firstChange ??= { line, text };
+        if (previous !== null && previous !== value) this.firstAmbiguous ??= { line, text };
+        previous = value;
+      }
+    }
+  }
+
+  /** The formats that every cell fits. */
+  get formats(): CellFormat[] {
+    return this.fits
+      .filter(({ count }) => count > 0 && count === this.cellCount)
+      .map(({ format }) => format);
+  }
+
+  /**
+   * Returns the column's format, or null for text.
+   *
+   * @param likely The formats that the rest of the file suggests.
+   */
+  decide(likely: readonly CellFormat[]): CellFormat | null {
+    const { formats, firstAmbiguous } = this;
+    if (formats.length === 0) {
+      this.checkNotMixed();
+      return null;
+    }
+    if (this.hasOnlyDateSerials) {
+      throw new CliError(
+        `column ${this.name} holds a spreadsheet's serial numbers instead of dates: ` +
+          'format the column as dates and save the file again, or keep the digits with --text-column',
+      );
+    }
+    if (formats.length === 1 || firstAmbiguous === null) return formats[0]!;
+    const suggested = formats.filter((format) => likely.includes(format));
+    if (suggested.length === 1) return suggested[0]!;
+    const { line, text } = firstAmbiguous;
+    const readings = formats.map((format) => `${format.convert(text)} (${format.option})`);
+    throw new CliError(
+      `line ${line}: "${text}" in column ${this.name} is ambiguous: it is ${readings.join(' or ')}`,
+    );
+  }
+
+  /** Returns an example of how `format` rewrites this column, or null if it keeps every cell as it is. */
+  changeText(format: CellFormat): string | null {
+    const change = this.fits.find((fit) => fit.format === format)!.firstChange;
+    return change && `"${change.text}" becomes ${format.convert(change.text)}`;
+  }
+
+  /** Throws if most cells are numbers. The others are then probably a units row, a totals row or `n/a`. */
+  private checkNotMixed(): void {
+    const [best] = this.fits
+      .filter(({ format }) => format.type === 'number')
+      .sort((a, b) => b.count - a.count);
+    if (best === undefined || this.hasCodes || 2 * best.count <= this.cellCount) return;
+    const { line, text } = best.firstMisfit!;
+    throw new CliError(
+      `line ${line}: column ${this.name} has numbers, but "${text.slice(0, 100)}" is not one: correct or remove the line, ` +
+        'name a missing value with --null-value, or read the column as text with --text-column',
+    );
+  }
+}

@@ -1,0 +1,191 @@
+/**
+ * `odradek sql`: runs a query in DuckDB, in a temporary database into which the topics of the query are loaded.
+ *
+ * A topic is loaded when DuckDB reports its table as missing. DuckDB's `getTableNames` cannot be used for that, because it
+ * returns nothing for a query with USING, NATURAL JOIN, ASOF JOIN or PIVOT.
+ */
+import { availableParallelism } from 'node:os';
+import { join } from 'node:path';
+import type * as DuckDb from '@duckdb/node-api';
+import { nearestWord } from '../../base/text/nearest-word.ts';
+import { CliError, UserError } from '../../base/user-error.ts';
+import { Admin } from '../../client/admin/admin.ts';
+import type { Client } from '../../client/client.ts';
+import { loadOptionalPackage } from '../../platform/optional-package.ts';
+import type { OutputOptions } from '../output.ts';
+import { Progress } from '../progress.ts';
+import { parseStart } from '../records/consume-start.ts';
+import type { Encoding } from '../records/record-text.ts';
+import type { RegistryOptions } from '../schemas/registry-client.ts';
+import { withTemporaryDirectory } from '../temporary-directory.ts';
+import { loadTopic, type Reading } from './load-topic.ts';
+import { printResult, type ResultFormat } from './print-result.ts';
+import { quoteName, RECORDS_SCHEMA } from './topic-view.ts';
+
+type SqlOptions = OutputOptions &
+  RegistryOptions & {
+    readonly csv?: boolean | undefined;
+    readonly since?: string | undefined;
+    readonly readUncommitted?: boolean | undefined;
+    readonly schema?: boolean | undefined;
+    readonly encoding: Encoding;
+    readonly memoryMb: number;
+  };
+
+const MISSING_TABLE =
+  /^(?:Failed to extract statements: )?Catalog Error: Table with name "?(.+?)"? does not exist/;
+/** DuckDB treats a table name such as `orders.json` as a file if no table has that name. */
+const MISSING_FILE = /^IO Error: No files found that match the pattern "([\w.-]+)"/;
+/** Each thread of DuckDB needs about this much memory to work when the data does not fit. */
+const MEMORY_MB_PER_THREAD = 128;
+const PROGRESS_INTERVAL_MS = 250;
+
+export async function runSql(client: Client, query: string, options: SqlOptions): Promise<void> {
+  if (/^[\s;]*$/.test(query)) throw new CliError('the query is empty');
+  const reading = await readingOf(options);
+  const duckDb = loadOptionalPackage<typeof DuckDb>('@duckdb/node-api', 'odradek sql');
+  await withTemporaryDirectory(async (directory) => {
+    const instance = await duckDb.DuckDBInstance.create(
+      join(directory, 'odradek.duckdb'),
+      settingsOf(directory, options),
+    );
+    const connection = await instance.connect();
+    try {
+      await connection.run(
+        `CREATE SCHEMA ${RECORDS_SCHEMA}; SET enable_progress_bar_print = false; SET enable_progress_bar = true`,
+      );
+      await connection.run("SET TimeZone = 'UTC'; SET lock_configuration = true");
+      const format = options.csv ? 'csv' : options.json ? 'json' : 'table';
+      await withTopics(client, queryRunner(duckDb, connection, query, format), (topic) =>
+        loadTopic(client, connection, topic, reading),
+      );
+    } catch (error) {
+      throw explained(error, query);
+    } finally {
+      connection.closeSync();
+      instance.closeSync();
+    }
+  });
+}
+
+/**
+ * Returns a function that runs the statements of `query` and prints the result of the last. If it is called again after a
+ * failure, it resumes at the statement that failed.
+ */
+function queryRunner(
+  { StatementType }: typeof DuckDb,
+  connection: DuckDb.DuckDBConnection,
+  query: string,
+  format: ResultFormat,
+): () => Promise<void> {
+  let next = 0;
+  return async () => {
+    // An extracted statement can be prepared only once, even if that fails.
+    const statements = await connection.extractStatements(query);
+    for (; next < statements.count; next++) {
+      const statement = await statements.prepare(next);
+      if (/LOAD|EXTENSION/.test(StatementType[statement.statementType])) {
+        throw new CliError('odradek sql does not install or load extensions');
+      }
+      await withProgress(connection, async () => {
+        if (next < statements.count - 1) await statement.run();
+        else await printResult(await statement.stream(), format);
+      });
+    }
+  };
+}
+
+async function readingOf(options: SqlOptions): Promise<Reading> {
+  const { schema, registry, encoding, since } = options;
+  if (schema !== true && registry !== undefined) throw new CliError('--registry requires --schema');
+  if (schema === true && encoding !== 'utf8')
+    throw new CliError('--encoding cannot be combined with --schema');
+  return {
+    start: parseStart({ since, exit: true }, Date.now()),
+    isCommittedOnly: options.readUncommitted !== true,
+    encoding,
+    schemas:
+      schema === true
+        ? new (await import('../records/schema-records.ts')).SchemaRecords(options, 'readable')
+        : null,
+  };
+}
+
+function settingsOf(directory: string, { memoryMb }: SqlOptions): Record<string, string> {
+  return {
+    memory_limit: `${memoryMb}MiB`,
+    threads: String(Math.min(availableParallelism(), Math.floor(memoryMb / MEMORY_MB_PER_THREAD))),
+    temp_directory: join(directory, 'spill'),
+    autoinstall_known_extensions: 'false',
+    autoload_known_extensions: 'false',
+  };
+}
+
+/** Calls `run` until it succeeds, and after each failure loads the topic that was missing. */
+async function withTopics(
+  client: Client,
+  run: () => Promise<void>,
+  load: (topic: string) => Promise<void>,
+): Promise<void> {
+  const loaded = new Set<string>();
+  for (;;) {
+    try {
+      return await run();
+    } catch (error) {
+      const { message } = error as Error;
+      const table = (MISSING_TABLE.exec(message) ?? MISSING_FILE.exec(message))?.[1];
+      if (table === undefined || loaded.has(table)) throw error;
+      if (message.includes('because schema')) {
+        throw new CliError(`a topic name with a dot needs double quotes: ${quoteName(table)}`);
+      }
+      loaded.add(table);
+      await load(findTopic(table, await new Admin(client).topics.names()));
+    }
+  }
+}
+
+/** Returns the topic of a table. As in SQL, the case of the name matters only if it has to. */
+function findTopic(table: string, topics: readonly string[]): string {
+  if (topics.includes(table)) return table;
+  const alike = topics.filter((topic) => topic.toLowerCase() === table.toLowerCase());
+  if (alike.length === 1) return alike[0]!;
+  const near = topics.find((topic) => topic.endsWith(`.${table}`)) ?? nearestWord(table, topics);
+  const advice =
+    near === null
+      ? 'list the topics with "odradek topics list"'
+      : `did you mean ${quoteName(near)}?`;
+  throw new CliError(`topic ${table} does not exist: ${advice}`);
+}
+
+async function withProgress(
+  connection: DuckDb.DuckDBConnection,
+  work: () => Promise<void>,
+): Promise<void> {
+  const progress = new Progress(false);
+  const text = (): string =>
+    `running the query: ${Math.max(0, connection.progress.percentage).toFixed(0)} %`;
+  const timer = setInterval(() => progress.update(text), PROGRESS_INTERVAL_MS);
+  try {
+    await work();
+  } finally {
+    clearInterval(timer);
+    progress.clear();
+  }
+}
+
+/** Turns an error of DuckDB into a message for the user, with advice for the mistakes that topics invite. */
+function explained(error: unknown, query: string): unknown {
+  if (error instanceof UserError || !(error instanceof Error) || error.name !== 'Error')
+    return error;
+  const message = error.message.replace(/^Failed to extract statements: /, '');
+  if (message.includes('Out of Memory Error')) {
+    return new CliError(
+      `the query needs more memory, even with data on disk: raise --memory-mb\n${message.split('\n')[0]}`,
+    );
+  }
+  const needsQuotes =
+    message.startsWith('Parser Error') && /\bfrom\s+[\w.]+-|(?<!")\boffset\b(?!\s+\d)/i.test(query);
+  const advice =
+    '\nThe column "offset", and topic names with a hyphen or a dot, need double quotes.';
+  return new CliError(message.trimEnd() + (needsQuotes ? advice : ''));
+}

@@ -1,0 +1,39 @@
+/** Provides a private temporary directory for the duration of a command. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { constants, tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { CliError } from '../base/user-error.ts';
+
+const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+
+/**
+ * Runs `work` with a new directory, and deletes it afterwards. A signal also deletes it, and then ends the process with
+ * the exit code that a shell reports for that signal.
+ */
+export async function withTemporaryDirectory<Result>(
+  work: (directory: string) => Promise<Result>,
+): Promise<Result> {
+  const directory = create();
+  const remove = (): void => rmSync(directory, { recursive: true, force: true });
+  const exit = (signal: (typeof SIGNALS)[number]): void =>
+    process.exit(128 + constants.signals[signal]);
+  process.once('exit', remove);
+  for (const signal of SIGNALS) process.once(signal, exit);
+  try {
+    return await work(directory);
+  } finally {
+    for (const signal of SIGNALS) process.off(signal, exit);
+    process.off('exit', remove);
+    remove();
+  }
+}
+
+function create(): string {
+  try {
+    return mkdtempSync(join(tmpdir(), 'odradek-'));
+  } catch (error) {
+    throw new CliError(
+      `cannot create a temporary directory; set TMPDIR to a writable one: ${(error as Error).message}`,
+    );
+  }
+}

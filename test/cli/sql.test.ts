@@ -1,0 +1,156 @@
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import { Client } from '../../src/client/client.ts';
+import { Producer } from '../../src/client/producer/producer.ts';
+import { startTestBroker, type TestBroker } from '../../src/testing/index.ts';
+import { runCommand } from './run-command.ts';
+
+const directory = mkdtempSync(join(tmpdir(), 'odradek-'));
+let kafka: TestBroker;
+
+async function odradek(...words: string[]) {
+  const { stdout, stderr } = await runCommand([...words, '-b', kafka.bootstrapServers]);
+  return { out: stdout.toString(), notes: stderr };
+}
+
+const sql = async (...words: string[]) => (await odradek('sql', ...words)).out;
+
+beforeAll(async () => {
+  kafka = await startTestBroker({ schemaRegistry: true });
+  const orders = [
+    '{"id":9007199254740993,"city":"Oslo","total":10,"items":[{"sku":"a","n":2}],"by":{"name":"Ann"}}',
+    '{"id":2,"city":"Oslo","total":2.5,"items":[]}',
+    '{"id":3,"city":"=Rome","total":1e1,"by":null}',
+  ];
+  await odradek('produce', 'orders', ...orders, '-k', 'k', '-H', 'trace=t1', '-t', '1767225600123');
+  await odradek('produce', 'eu.Cities', '{"city":"Oslo","land":"NO"}');
+});
+
+afterAll(async () => {
+  await kafka.stop();
+  rmSync(directory, { recursive: true });
+});
+
+it('prints a table, JSON and CSV', async () => {
+  const query = 'select city, sum(total) from orders group by 1 order by 2';
+  expect(await sql(query)).toBe('city   sum(total)\n=Rome          10\nOslo         12.5\n');
+  expect(await sql(query, '--json')).toBe(
+    '{"city":"=Rome","sum(total)":10}\n{"city":"Oslo","sum(total)":12.5}\n',
+  );
+  expect(await sql(query, '--csv')).toBe('"city","sum(total)"\n"\'=Rome",10\n"Oslo",12.5\n');
+  expect(await sql('select city from orders where false')).toBe('city\n');
+  expect((await sql('from range(5000)', '--csv')).split('\n')).toHaveLength(5002);
+});
+
+it('has the metadata of records and nested fields as columns, and keeps every digit', async () => {
+  const query = `select id, items, "by".name, key, headers, partition, "offset", timestamp, 1.50 as d, 1.1::float as f from orders limit 1`;
+  expect(await sql(query, '--json')).toBe(
+    '{"id":9007199254740993,"items":[{"sku":"a","n":2}],"name":"Ann","key":"k","headers":{"trace":"t1"},' +
+      '"partition":0,"offset":0,"timestamp":"2026-01-01 00:00:00.123","d":1.50,"f":1.1}\n',
+  );
+});
+
+it('finds the topics of joins, pivots and several statements, and joins local files', async () => {
+  const file = join(directory, 'rates.csv');
+  writeFileSync(file, 'land,rate\nNO,25\n');
+  const joined = `select count(*) as n, max(rate) as r from orders join "eu.cities" using (city) natural join '${file}'`;
+  expect(await sql(`create table t as select 1; ${joined};`, '--json')).toBe('{"n":2,"r":25}\n');
+  expect(
+    await sql('pivot (select city, total from orders) on city using sum(total)', '--json'),
+  ).toBe('{"=Rome":10,"Oslo":12.5}\n');
+});
+
+it('gives every field a type that all its values fit, whatever its name', async () => {
+  const values = [
+    '{"mixed":1,"shape":{"a":1},"big":18446744073709551616,"timestamp":5,"a/b\\"\'~":"x","twins":{"x":1,"X":2},"Big":true}',
+    '{"mixed":"one","shape":[1],"big":-1}',
+    'not JSON',
+    '{"lone":"\\ud800"}',
+  ];
+  await odradek('produce', 'odd', ...values);
+  const { out, notes } = await odradek(
+    'sql',
+    'select * exclude (key, value, headers, partition, "offset", _timestamp) from odd limit 2',
+    '--json',
+  );
+  expect(out.split('\n')).toEqual([
+    '{"mixed":"1","shape":{"a":1},"big":18446744073709551616,"timestamp":5,"a/b\\"\'~":"x","twins":{"x":1,"X":2},"_Big":true}',
+    '{"mixed":"one","shape":[1],"big":-1,"timestamp":null,"a/b\\"\'~":null,"twins":null,"_Big":null}',
+    '',
+  ]);
+  expect(notes).toContain('odd: 2 of the values are not JSON objects');
+  expect(notes).toContain('the other column of that name is _timestamp');
+  expect(await sql('select count(mixed) as n from odd', '--json')).toBe('{"n":2}\n');
+});
+
+it('decodes Avro with its nullable fields, and says so if --schema is missing', async () => {
+  const schema = join(directory, 'bill.avsc');
+  writeFileSync(
+    schema,
+    '{"type":"record","name":"Bill","fields":[{"name":"sum","type":["null","long"]}]}',
+  );
+  const registry = ['--registry', kafka.schemaRegistryUrl!];
+  await runCommand(['schemas', 'register', 'bills-value', schema, ...registry]);
+  await odradek(
+    'produce',
+    'bills',
+    '{"sum":{"long":3}}',
+    '{"sum":null}',
+    '{"sum":{"long":4}}',
+    '--schema',
+    ...registry,
+  );
+  expect(await sql('select sum(sum) as s from bills', '--json', '--schema', ...registry)).toBe(
+    '{"s":7}\n',
+  );
+  expect((await odradek('sql', 'select count(*) from bills')).notes).toContain(
+    '--schema decodes them',
+  );
+});
+
+it('leaves out aborted transactions and records before --since', async () => {
+  const client = new Client(kafka);
+  const producer = new Producer(client, { transactionalId: 'sql', allowAutoTopicCreation: true });
+  await producer.initTransactions();
+  for (const end of ['abortTransaction', 'commitTransaction'] as const) {
+    producer.beginTransaction();
+    await producer.send('paid', {
+      key: null,
+      value: Buffer.from(end),
+      headers: [],
+      timestampMs: 1,
+      partition: null,
+    });
+    await producer[end]();
+  }
+  await client.close();
+  await vi.waitFor(
+    async () => expect(await sql('select value from paid')).toBe('value\ncommitTransaction\n'),
+    30_000,
+  );
+  expect(await sql('select count(*) as n from paid', '--json', '--read-uncommitted')).toBe(
+    '{"n":2}\n',
+  );
+  expect(
+    await sql('select count(*) as n from orders', '--json', '--since', '2026-01-02T00:00:00Z'),
+  ).toBe('{"n":0}\n');
+});
+
+it.each([
+  ['', 'the query is empty'],
+  ['from order_s', 'topic order_s does not exist: did you mean "orders"?'],
+  ['from eu.Cities', 'needs double quotes: "eu.Cities"'],
+  ['select offset from orders', 'need double quotes'],
+  ['select nothing_like_it from orders', 'Binder Error'],
+  ['install httpfs', 'does not install or load extensions'],
+  ['set autoinstall_known_extensions = true', 'locked'],
+])('rejects %j and leaves no file behind', async (query, message) => {
+  const temporary = mkdtempSync(join(directory, 'tmp-'));
+  for (const name of ['TMPDIR', 'TEMP']) vi.stubEnv(name, temporary);
+  const error = await sql(query).catch((it: Error) => it);
+  vi.unstubAllEnvs();
+  expect(error).toMatchObject({ name: 'CliError', message: expect.stringContaining(message) });
+  expect(readdirSync(temporary)).toEqual([]);
+});
