@@ -7,12 +7,15 @@ import { VERSION } from '../base/version.ts';
 import { addAdminCommands } from './access/admin-commands.ts';
 import { clientCommand, collect, collectNumber, wholeNumber, withAdmin } from './client-command.ts';
 import { addQuorum } from './cluster/quorum-commands.ts';
+import { addCompletion } from './completion/completion-command.ts';
 import { addConnect } from './connect/connect-command.ts';
 import { addGroups } from './groups/group-commands.ts';
+import { addPartitions } from './partitions/partition-commands.ts';
 import { addConsume, addProduce } from './records/record-commands.ts';
 import { addReplay } from './replay/replay-command.ts';
 import { addRest } from './rest/rest-command.ts';
 import { addSchemaRegistry, addSchemas } from './schemas/registry-commands.ts';
+import { addSql } from './sql/sql-command.ts';
 import { addStart } from './start/start-command.ts';
 import { addTesting } from './testing/testing-commands.ts';
 import { addTopics } from './topics/topic-commands.ts';
@@ -38,8 +41,10 @@ export function newProgram(name?: string): Command {
   if (name === 'start') return program;
   addFormat(program);
   addTopics(program);
+  addPartitions(program);
   addProduce(program);
   addConsume(program);
+  addSql(program);
   addConfigs(program);
   addGroups(program);
   addQuorum(program);
@@ -54,6 +59,7 @@ export function newProgram(name?: string): Command {
   addRest(program);
   addConnect(program);
   addReplay(program);
+  addCompletion(program);
   return program;
 }
 

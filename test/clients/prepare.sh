@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Installs the suites' dependencies from package registries, into the cache directory and git-ignored folders here.
 #
-#   prepare.sh STEP...    steps: system java python node confluent-javascript go rust examples flink protoc
+#   prepare.sh STEP...    steps: system java python node confluent-javascript go rust examples flink protoc shells
 #
 # A step returns quickly if its result is already in place.
 set -euo pipefail
@@ -12,19 +12,30 @@ mkdir -p "$CLIENTS_CACHE"
 # Runs a command up to three times, because registries sometimes time out.
 retry() { "$@" || { sleep 2 && "$@"; } || { sleep 5 && "$@"; }; }
 
-# Debian packages: kcat, and the headers that librdkafka is built against.
-system() {
-  local missing=()
-  command -v kcat >/dev/null || missing+=(kcat)
-  local package
-  for package in zlib1g-dev libssl-dev libzstd-dev; do
+# Installs those of the named Debian packages that are missing.
+debian() {
+  local missing=() package
+  for package in "$@"; do
     dpkg -s "$package" >/dev/null 2>&1 || missing+=("$package")
   done
   [ ${#missing[@]} -eq 0 ] && return
   local as_root=()
   [ "$(id -u)" -eq 0 ] || as_root=(sudo -n)
   retry "${as_root[@]}" apt-get update -qq
-  DEBIAN_FRONTEND=noninteractive retry "${as_root[@]}" apt-get install -y -qq --no-install-recommends "${missing[@]}"
+  DEBIAN_FRONTEND=noninteractive retry "${as_root[@]}" apt-get -o DPkg::Lock::Timeout=600 install -y -qq --no-install-recommends "${missing[@]}"
+}
+
+# kcat, and the headers that librdkafka is built against.
+system() {
+  command -v kcat >/dev/null || debian kcat
+  debian zlib1g-dev libssl-dev libzstd-dev
+}
+
+# The shells of `odradek completion`. Debian has no PowerShell, so it comes from conda-forge.
+shells() {
+  debian zsh fish
+  [ -x "$CLIENTS_CACHE/powershell/bin/pwsh" ] ||
+    retry micromamba create -y -q -p "$CLIENTS_CACHE/powershell" --override-channels -c conda-forge powershell=7 >&2
 }
 
 java() {

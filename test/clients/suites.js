@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { runCheckersSuite } from './checkers.js';
 import { runClientMetricsSuite } from './client-metrics.js';
 import { runClusterKillSuite } from './cluster-kill.js';
+import { runCompletionSuite } from './completion.js';
 import { runConformanceSuite } from './conformance.js';
 import { runContainersSuite } from './containers.js';
 import { runEosSuite } from './eos-matrix.js';
@@ -20,6 +21,7 @@ import { runProtocSuite } from './protoc.js';
 import { runMixedSuite, runRegisteredSuite } from './quorum.js';
 import { runCombinedSuite } from './quorum-combined.js';
 import { runMovedSuite } from './quorum-moved.js';
+import { runReplicationToolsSuite } from './replication-tools.js';
 import { runRestSuite } from './rest.js';
 import { runSchemaRegistrySuite } from './schema-registry.js';
 import { runSecureClusterSuite } from './secure-cluster.js';
@@ -164,6 +166,12 @@ function mixedSuite(name, kinds, isStatic, targets) {
 
 const quorumSuites = [
   {
+    name: 'replication-tools',
+    needs: ['java'],
+    targets: ['odradek'],
+    run: (context) => runReplicationToolsSuite(context, smallJavaProgram),
+  },
+  {
     name: 'quorum-registered',
     needs: ['java'],
     targets: ['odradek'],
@@ -244,6 +252,7 @@ const all = [
     run: runLocalClusterSuite,
   },
   { name: 'containers', needs: [], waits: true, targets: ['odradek'], run: runContainersSuite },
+  { name: 'completion', needs: ['shells'], targets: ['odradek'], run: runCompletionSuite },
   { name: 'checkers', needs: [], run: runCheckersSuite },
   { name: 'conformance', needs: [], waits: true, run: runConformanceSuite },
   ...groupSuites,
