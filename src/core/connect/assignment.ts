@@ -34,6 +34,8 @@ export type GroupAssignment = {
    * the tasks that were committed before it may start.
    */
   readonly barrier: number;
+  /** The last change of the tasks that the leader had read. A member that has not read it must start no task. */
+  readonly taskChangeOffset: number;
   /** Whether tasks are waiting for their old worker to stop them, so that another rebalance must follow. */
   readonly hasPendingMoves: boolean;
 };
@@ -67,6 +69,7 @@ export function assignTasks(
     leaderId,
     workers: loads.map(({ member: { memberId, url }, tasks }) => ({ memberId, url, tasks })),
     barrier: Math.min(...members.map(({ configPosition }) => configPosition)),
+    taskChangeOffset: config.taskChangeOffset,
     hasPendingMoves: moving.length > 0,
   };
 }

@@ -110,6 +110,7 @@ export class LocalTasks {
   private mayStart(stored: StoredConnector): boolean {
     const { config, membership } = this.view;
     if (membership === null || stored.tasksOffset >= membership.barrier) return false;
+    if (config.position <= membership.taskChangeOffset) return false;
     if (this.view.classOf(stored.config) === undefined) return false;
     return !this.view.isExactlyOnce(stored.config) || !config.needsFencing(stored);
   }

@@ -77,10 +77,10 @@ export class WorkerCore implements WorkerView {
   }
 
   onAssignment(assignment: GroupAssignment, memberId: string, generation: number): void {
-    const { leaderId, workers, barrier, hasPendingMoves } = assignment;
+    const { leaderId, workers, ...shared } = assignment;
     const tasks = new Set(workers.find((worker) => worker.memberId === memberId)?.tasks);
     const isLeader = leaderId === memberId;
-    this.membership = { generation, isLeader, tasks, barrier, hasPendingMoves };
+    this.membership = { generation, isLeader, tasks, ...shared };
     this.generation = generation;
     this.isSuperseded = false;
   }

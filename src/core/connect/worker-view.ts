@@ -1,17 +1,15 @@
 /** What the parts of `WorkerCore` read, and the effects that they ask for. */
+import type { GroupAssignment } from './assignment.ts';
 import type { Properties } from './config-records.ts';
 import type { ConfigState } from './config-state.ts';
 import type { InstanceState, StatusRecord } from './status-records.ts';
 import type { TaskId } from './task-id.ts';
 
 /** This worker's part of the group's current assignment. */
-export type Membership = {
+export type Membership = Omit<GroupAssignment, 'leaderId' | 'workers'> & {
   readonly generation: number;
   readonly isLeader: boolean;
   readonly tasks: ReadonlySet<TaskId>;
-  /** See `GroupAssignment.barrier`. */
-  readonly barrier: number;
-  readonly hasPendingMoves: boolean;
 };
 
 export type ConnectorClass = { readonly kind: 'source' | 'sink'; readonly version: string };
