@@ -2,6 +2,8 @@
 import type { FastifyInstance } from 'fastify';
 import type { BrokerLogger } from '../../base/logger.ts';
 import { UserError } from '../../base/user-error.ts';
+import { BrokerPasswords } from '../../client/broker-passwords.ts';
+import type { CallerAccess } from '../../client/caller-access.ts';
 import { Client } from '../../client/client.ts';
 import {
   encodeConfigRecord,
@@ -11,7 +13,7 @@ import {
 import { decide } from '../../core/connect/decide.ts';
 import { ConnectError } from '../../core/connect-data/errors.ts';
 import { unroutedStatus } from '../../http/allowed-methods.ts';
-import { basicAuthentication, type CheckPassword } from '../../http/basic-authentication.ts';
+import { basicAuthentication } from '../../http/basic-authentication.ts';
 import { allowCrossOrigin, type CorsSettings } from '../../http/cors.ts';
 import { newApp, type Reply, type Request, type Url } from '../../http/fastify.ts';
 import { apiGuard } from '../../http/request-guard.ts';
@@ -20,6 +22,7 @@ import { ConnectorAdmin } from '../herder/connector-admin.ts';
 import { Herder, type HerderOptions } from '../herder/herder.ts';
 import { checkConnector } from '../herder/validate.ts';
 import { InvalidOffsetsError } from '../offsets/positions.ts';
+import { authorize } from './authorization.ts';
 import { CONNECTOR_ROUTES } from './connector-routes.ts';
 import { dispatch } from './dispatch.ts';
 import { PLUGIN_ROUTES } from './plugin-routes.ts';
@@ -37,8 +40,11 @@ export type ConnectAppOptions = Omit<HerderOptions, 'url'> & {
   readonly listenHost: string;
   /** The configs of connectors to create or update at startup. Each has a `name`. */
   readonly connectors: readonly Properties[];
-  /** Enables Basic authentication. Without it, all callers are admitted, and a Host check prevents DNS rebinding. */
-  readonly checkPassword?: CheckPassword | undefined;
+  /**
+   * The Kafka listener that authenticates and authorizes callers, if it uses SASL. Otherwise all callers are admitted,
+   * and a Host check prevents DNS rebinding.
+   */
+  readonly callers?: CallerAccess | undefined;
   /** Default: cross-origin requests are not allowed. */
   readonly cors?: CorsSettings | undefined;
   /** The CA that signed the other workers' certificates, in PEM format. */
@@ -113,11 +119,15 @@ async function storeInitial({ core, configStore }: Herder, config: Properties): 
 }
 
 function newConnectApp(worker: Worker, options: ConnectAppOptions): FastifyInstance {
-  const { checkPassword, address, listenHost, ca } = options;
+  const { callers, address, listenHost, ca } = options;
   const app = newApp({ bodyBytesMax: BODY_BYTES_MAX, ignoresTrailingSlash: true });
   allowCrossOrigin(app, options.cors);
-  if (checkPassword !== undefined) {
-    app.addHook<Url>('onRequest', basicAuthentication('connect', checkPassword));
+  if (callers?.authenticates) {
+    const passwords = new BrokerPasswords(callers.client);
+    app.addHook<Url>(
+      'onRequest',
+      basicAuthentication('connect', (...login) => passwords.check(...login)),
+    );
   } else if (address.scheme === 'http') {
     app.addHook<Url>('onRequest', apiGuard({ host: listenHost, advertisedHost: address.host }));
   }
@@ -131,6 +141,8 @@ function newConnectApp(worker: Worker, options: ConnectAppOptions): FastifyInsta
       url: route.path,
       handler: async (request, reply) => {
         checkHeaders(request, reply);
+        if (callers?.authenticates && !route.isPublic)
+          await authorize(callers, options.settings, request);
         return send(worker, reply, await dispatch(route, worker, request, ca));
       },
     });

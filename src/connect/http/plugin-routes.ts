@@ -15,8 +15,13 @@ import { queryFlag, queryValues, type Response, type Route, type Worker } from '
 type PluginJson = { readonly class: string; readonly type: string; readonly version: string };
 
 export const PLUGIN_ROUTES: readonly Route[] = [
-  { method: 'GET', path: '/connector-plugins', handle: listPlugins },
-  { method: 'GET', path: '/connector-plugins/:plugin/config', handle: describePlugin },
+  { method: 'GET', path: '/connector-plugins', isPublic: true, handle: listPlugins },
+  {
+    method: 'GET',
+    path: '/connector-plugins/:plugin/config',
+    isPublic: true,
+    handle: describePlugin,
+  },
   { method: 'PUT', path: '/connector-plugins/:plugin/config/validate', handle: validate },
 ];
 

@@ -24,6 +24,8 @@ export type Response = {
 export type Route = {
   readonly method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
   readonly path: string;
+  /** Whether every authenticated caller may use the route. Default: the caller needs an ACL. */
+  readonly isPublic?: boolean;
   /** Returns the worker that must handle the request. Default: the one that received it. */
   destination?(worker: Worker, request: Request): Destination | Promise<Destination>;
   handle(worker: Worker, request: Request): Response | Promise<Response>;

@@ -9,8 +9,8 @@ import { bodyOf, textOf } from './request-body.ts';
 import { queryValues, type Response, type Route, type Worker } from './routes.ts';
 
 export const WORKER_ROUTES: readonly Route[] = [
-  { method: 'GET', path: '/', handle: getVersion },
-  { method: 'GET', path: '/health', handle: getHealth },
+  { method: 'GET', path: '/', isPublic: true, handle: getVersion },
+  { method: 'GET', path: '/health', isPublic: true, handle: getHealth },
   { method: 'GET', path: '/admin/loggers', handle: listLoggers },
   { method: 'GET', path: '/admin/loggers/:logger', handle: getLogger },
   { method: 'PUT', path: '/admin/loggers/:logger', handle: setLogger },

@@ -1,7 +1,6 @@
 /** What runs in Connect's thread: the worker, or the checks of `odradek connect check`. */
 import type { BrokerLogger } from '../../base/logger.ts';
 import { UserError } from '../../base/user-error.ts';
-import { BrokerPasswords } from '../../client/broker-passwords.ts';
 import { Client } from '../../client/client.ts';
 import { withRetries } from '../../client/retries.ts';
 import { evictPredecessors } from '../../connect/evict-predecessors.ts';
@@ -17,7 +16,7 @@ import { variableResolver } from '../config-providers.ts';
 import type { ConnectHost, ConnectSettings } from './connect-server.ts';
 
 export async function openConnectService(
-  { worker, callers, initTimeoutMs, ...options }: ConnectSettings,
+  { worker, initTimeoutMs, ...options }: ConnectSettings,
   logger: BrokerLogger,
   host: ConnectHost,
 ): Promise<HttpApp> {
@@ -25,7 +24,6 @@ export async function openConnectService(
   const runtime = await openTaskRuntime(worker, logger, await loadPlugins(worker));
   try {
     await reachCluster(worker, initTimeoutMs, logger);
-    const passwords = callers.authenticates ? new BrokerPasswords(callers.client) : null;
     const app = await openConnectApp({
       ...options,
       settings: worker,
@@ -33,7 +31,6 @@ export async function openConnectService(
       logger,
       connectors: await host.initialConnectors(),
       resolveVariables,
-      checkPassword: passwords === null ? undefined : (...login) => passwords.check(...login),
     });
     return {
       routing: (request, response) => app.routing(request, response),

@@ -16,19 +16,40 @@ import { listenLazily } from '../../../src/http/lazy-server.ts';
 import { variableResolver } from '../../../src/start/config-providers.ts';
 
 export type TestWorkerOptions = Partial<
-  Pick<ConnectAppOptions, 'connectors' | 'checkPassword' | 'cors'>
+  Pick<ConnectAppOptions, 'connectors' | 'callers' | 'cors'>
 > & {
   mode?: Partial<DistributedMode>;
   settings?: Partial<WorkerSettings>;
   plugins?: Plugin[];
 };
 
-export type TestWorker = Awaited<ReturnType<typeof startWorker>>;
+type Sent = { status: number; headers: Json; text: string; json: Json };
+
+export type RestClient = {
+  /** The worker's `host:port`. */
+  id: string;
+  url: string;
+  send(method: string, path: string, body?: unknown, headers?: object): Promise<Sent>;
+  get(path: string): Promise<Json>;
+  /** Returns the connector's state, followed by the state of each task. */
+  states(name: string): Promise<string[]>;
+  /** Waits until `states` returns the expected states. */
+  reaches(name: string, ...expected: string[]): Promise<void>;
+};
+
+/** `log` has the worker's warnings and errors. */
+export type TestWorker = RestClient & { log: string[]; close(): Promise<void> };
 
 /** Only a test that fails waits this long. */
-export const POLL = { timeout: Number(process.env['POLL_TIMEOUT_MS'] ?? 120_000), interval: 20 };
+export const POLL: { timeout: number; interval: number } = {
+  timeout: Number(process.env['POLL_TIMEOUT_MS'] ?? 120_000),
+  interval: 20,
+};
 
-export async function startWorker(bootstrapServers: string, options: TestWorkerOptions = {}) {
+export async function startWorker(
+  bootstrapServers: string,
+  options: TestWorkerOptions = {},
+): Promise<TestWorker> {
   const settings: WorkerSettings = {
     ...defaultWorkerSettings({ bootstrapServers }),
     mode: { ...DEFAULT_MODE, heartbeatIntervalMs: 100, sessionTimeoutMs: 120_000, ...options.mode },
@@ -66,11 +87,10 @@ export async function startWorker(bootstrapServers: string, options: TestWorkerO
   return { ...restClient(id), log, close };
 }
 
-export function restClient(id: string) {
+export function restClient(id: string): RestClient {
   const send = (method: string, path: string, body?: unknown, headers = {}) =>
     sendTo(id, method, path, body, headers);
   const get = async (path: string) => (await send('GET', path)).json;
-  /** Returns the connector's state, followed by the state of each task. */
   const states = async (name: string): Promise<string[]> => {
     const { connector, tasks = [] } = await get(`/connectors/${encodeURIComponent(name)}/status`);
     return [connector, ...tasks].map((instance) => instance?.state);
@@ -90,15 +110,13 @@ function sendTo(id: string, method: string, path: string, body: unknown, given: 
     'content-length': Buffer.byteLength(text),
   };
   const options = { method, headers: { ...type, ...given }, agent: false };
-  return new Promise<{ status: number; headers: Json; text: string; json: Json }>(
-    (resolve, reject) => {
-      httpRequest(`http://${id}${path}`, options, async (response) => {
-        const answer = Buffer.concat(await response.toArray()).toString();
-        const json = answer === '' ? undefined : JSON.parse(answer);
-        resolve({ status: response.statusCode!, headers: response.headers, text: answer, json });
-      })
-        .on('error', reject)
-        .end(text);
-    },
-  );
+  return new Promise<Sent>((resolve, reject) => {
+    httpRequest(`http://${id}${path}`, options, async (response) => {
+      const answer = Buffer.concat(await response.toArray()).toString();
+      const json = answer === '' ? undefined : JSON.parse(answer);
+      resolve({ status: response.statusCode!, headers: response.headers, text: answer, json });
+    })
+      .on('error', reject)
+      .end(text);
+  });
 }
