@@ -9,6 +9,7 @@ import { clientCommand, collect, collectNumber, wholeNumber, withAdmin } from '.
 import { addQuorum } from './cluster/quorum-commands.ts';
 import { addCompletion } from './completion/completion-command.ts';
 import { addConnect } from './connect/connect-command.ts';
+import { addConnectors } from './connect/connectors-command.ts';
 import { addGroups } from './groups/group-commands.ts';
 import { addPartitions } from './partitions/partition-commands.ts';
 import { addConsume, addProduce } from './records/record-commands.ts';
@@ -58,6 +59,7 @@ export function newProgram(name?: string): Command {
   addWhy(program);
   addRest(program);
   addConnect(program);
+  addConnectors(program);
   addReplay(program);
   addCompletion(program);
   return program;

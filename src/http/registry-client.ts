@@ -1,24 +1,8 @@
 /** An HTTP client for any schema registry that has Confluent's API. */
-import { percentDecoded } from '../base/text/percent-encoding.ts';
 import { CliError } from '../base/user-error.ts';
-import { ask } from './ask.ts';
-import type { Credentials } from './basic-authentication.ts';
+import { ServiceClient, type ServiceClientOptions } from './service-client.ts';
 
-export type RegistryClientOptions = {
-  /** The registry's URL, `http://host:port`. It may include credentials and a context path. */
-  readonly url: string;
-  /** The credentials for Basic authentication. Default: those in `url`. */
-  readonly login?: Credentials | undefined;
-  /**
-   * The text that is appended to the error message if the registry requires authentication and no credentials were
-   * given. It tells the user how to pass them.
-   */
-  readonly loginHint: string;
-  /** The CA to trust, in PEM format. Default: Node's root certificates. */
-  readonly ca?: string | undefined;
-  /** The timeout for each response from the registry. Default: 60 s. */
-  readonly timeoutMs?: number | undefined;
-};
+export type RegistryClientOptions = ServiceClientOptions;
 
 /** A schema as the registry's API returns it. */
 export type StoredSchema = {
@@ -42,8 +26,6 @@ export type LoadedSchema = {
 
 type NamedText = { readonly name: string; readonly text: string };
 
-/** Matches Node's codes for a certificate that fails verification. */
-const CERTIFICATE_ERROR = /CERT|^UNABLE_TO_VERIFY/;
 const MEDIA_TYPE = 'application/vnd.schemaregistry.v1+json';
 
 /** An error response of the registry, with the registry's own message. */
@@ -60,25 +42,14 @@ export class RegistryResponseError extends CliError {
 }
 
 export class RegistryClient {
-  private readonly origin: string;
-  private readonly base: string;
-  private readonly loginHint: string;
-  private readonly authorization: string | null;
-  private readonly ca: string | undefined;
-  private readonly timeoutMs: number | undefined;
+  private readonly service: ServiceClient;
 
   /**
    * Creates a client without connecting to the registry.
    * @throws CliError If the URL is invalid.
    */
-  constructor({ url, login, loginHint, ca, timeoutMs }: RegistryClientOptions) {
-    const address = parseAddress(url);
-    this.origin = address.origin;
-    this.base = address.base;
-    this.loginHint = loginHint;
-    this.authorization = authorizationOf(login ?? address.login);
-    this.ca = ca;
-    this.timeoutMs = timeoutMs;
+  constructor(options: RegistryClientOptions) {
+    this.service = new ServiceClient({ name: 'schema registry', mediaType: MEDIA_TYPE }, options);
   }
 
   /**
@@ -86,27 +57,8 @@ export class RegistryClient {
    * @throws CliError On any failure. It is a `RegistryResponseError` if the registry sent an error response.
    */
   async ask(method: string, path: string, body: object | null = null): Promise<unknown> {
-    const { origin, authorization, ca, timeoutMs } = this;
-    const headers = {
-      accept: MEDIA_TYPE,
-      ...(body !== null && { 'content-type': MEDIA_TYPE }),
-      ...(authorization !== null && { authorization }),
-    };
-    const bytes = body === null ? null : Buffer.from(JSON.stringify(body));
-    const question = { method, headers, body: bytes, ca };
-    const url = new URL(this.base + path);
-    const answer = await ask(url, question, timeoutMs).catch((error: Error) => {
-      throw connectionError(origin, error);
-    });
-    const { status } = answer;
-    if (status === 401) {
-      throw new CliError(
-        authorization === null
-          ? `the schema registry at ${origin} requires authentication: ${this.loginHint}`
-          : `the schema registry at ${origin} rejected the user name or password`,
-      );
-    }
-    const json = parseAnswer(origin, answer.body.toString());
+    const { origin } = this.service;
+    const { status, json } = await this.service.send(method, path, body && JSON.stringify(body));
     if (status < 300) return json;
     const { message = `${origin} returned HTTP ${status}`, error_code: code } = (json ?? {}) as {
       readonly message?: string;
@@ -137,46 +89,4 @@ export class RegistryClient {
       into.push({ name, text: found.schema });
     }
   }
-}
-
-type Address = { readonly origin: string; readonly base: string; readonly login: Credentials };
-
-function parseAddress(text: string): Address {
-  try {
-    const { protocol, origin, pathname, username, password } = new URL(text);
-    if (/^https?:$/.test(protocol)) {
-      const login = { name: percentDecoded(username), password: percentDecoded(password) };
-      return { origin, base: origin + pathname.replace(/\/+$/, ''), login };
-    }
-  } catch {
-    // An unparsable URL gets the same error as a wrong scheme, below.
-  }
-  throw new CliError(`invalid schema registry URL "${text}": expected http://host:port`);
-}
-
-function authorizationOf({ name, password }: Credentials): string | null {
-  if (name === '' && password === '') return null;
-  return `Basic ${Buffer.from(`${name}:${password}`).toString('base64')}`;
-}
-
-function parseAnswer(origin: string, text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    throw new CliError(`${origin} is not a schema registry: it returned ${text.slice(0, 100)}`);
-  }
-}
-
-function connectionError(
-  origin: string,
-  { message, code }: Error & { readonly code?: string },
-): CliError {
-  const registry = `the schema registry at ${origin}`;
-  if (CERTIFICATE_ERROR.test(code ?? '')) {
-    return new CliError(`the TLS certificate of ${registry} is not trusted: ${message}`);
-  }
-  // Fall back to the error code: Node's error has an empty message if every address of the host name fails.
-  const reason = message === '' ? (code ?? 'no connection') : message;
-  const hint = code === 'ECONNRESET' && origin.startsWith('http:') ? '; it may require https' : '';
-  return new CliError(`no response from ${registry} (${reason})${hint}`);
 }

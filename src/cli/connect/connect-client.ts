@@ -1,0 +1,82 @@
+/** A client for the REST API of any Kafka Connect worker. */
+import { CliError } from '../../base/user-error.ts';
+import { pause } from '../../client/client.ts';
+import { ServiceClient, type ServiceResponse } from '../../http/service-client.ts';
+import { readUserText } from '../../start/user-file.ts';
+import { parseUser } from '../access/user-argument.ts';
+import { DEFAULT_CONNECT_PORT } from '../service-ports.ts';
+
+export type WorkerOptions = {
+  readonly url?: string | undefined;
+  readonly user?: string | undefined;
+  readonly tlsCa?: string | undefined;
+};
+
+export class ConnectResponseError extends CliError {
+  readonly status: number;
+
+  constructor(message: string, status: number) {
+    super(message);
+    this.status = status;
+  }
+}
+
+/** Longer than the 90 seconds for which a worker holds a request. */
+const TIMEOUT_MS = 100_000;
+const REBALANCE_RETRIES = 60;
+const REBALANCE_BACKOFF_MS = 500;
+
+export class ConnectClient {
+  private readonly service: ServiceClient;
+
+  constructor({ url, user, tlsCa }: WorkerOptions) {
+    this.service = new ServiceClient(
+      { name: 'Connect worker', mediaType: 'application/json' },
+      {
+        url:
+          url ??
+          (process.env['KAFKA_CONNECT_URL']?.trim() || `http://127.0.0.1:${DEFAULT_CONNECT_PORT}`),
+        login: user === undefined ? undefined : parseUser(user, process.env),
+        loginHint: 'specify --user',
+        ca: tlsCa === undefined ? undefined : readUserText(tlsCa),
+        timeoutMs: TIMEOUT_MS,
+      },
+    );
+  }
+
+  /** Sends a request, and repeats it while a Java worker reports a rebalance. Throws for an error response. */
+  async send(method: string, path: string, body: string | null = null): Promise<ServiceResponse> {
+    for (let retries = 0; ; retries++) {
+      const response = await this.service.send(method, path, body);
+      const { status, json } = response;
+      if (status < 300) return response;
+      const { message = `${this.service.origin} returned HTTP ${status}` } = (json ?? {}) as {
+        message?: string;
+      };
+      const isRebalancing = status >= 409 && /rebalance|momentarily/.test(message);
+      if (!isRebalancing || retries === REBALANCE_RETRIES)
+        throw new ConnectResponseError(message, status);
+      await pause(REBALANCE_BACKOFF_MS);
+    }
+  }
+
+  async get<Json>(path: string): Promise<Json> {
+    return (await this.send('GET', path)).json as Json;
+  }
+
+  /** Like `get`, but returns null for status 404. */
+  async find<Json>(path: string): Promise<Json | null> {
+    try {
+      return await this.get<Json>(path);
+    } catch (error) {
+      if (error instanceof ConnectResponseError && error.status === 404) return null;
+      throw error;
+    }
+  }
+}
+
+export function connectorPath(name: string, rest: string = ''): string {
+  // A URL treats these as path segments even if they are percent-encoded, so the request would go to another route.
+  if (/^\.{0,2}$/.test(name)) throw new CliError(`invalid connector name "${name}"`);
+  return `/connectors/${encodeURIComponent(name)}${rest}`;
+}

@@ -1,0 +1,124 @@
+/** Sends requests to a JSON API with Basic authentication, and turns failures into errors that name the service. */
+import { percentDecoded } from '../base/text/percent-encoding.ts';
+import { CliError } from '../base/user-error.ts';
+import { ask } from './ask.ts';
+import type { Credentials } from './basic-authentication.ts';
+
+export type ServiceClientOptions = {
+  /** The service's URL, `http://host:port`. It may include credentials and a context path. */
+  readonly url: string;
+  /** The credentials for Basic authentication. Default: those in `url`. */
+  readonly login?: Credentials | undefined;
+  /**
+   * The text that is appended to the error message if the service requires authentication and no credentials were
+   * given. It tells the user how to pass them.
+   */
+  readonly loginHint: string;
+  /** The CA to trust, in PEM format. Default: Node's root certificates. */
+  readonly ca?: string | undefined;
+  /** The timeout for each response from the service. Default: 60 s. */
+  readonly timeoutMs?: number | undefined;
+};
+
+/** `name` is what messages call the service, such as `schema registry`. */
+type Service = { readonly name: string; readonly mediaType: string };
+
+/** `json` is `text` parsed, or null if the status is one that has no body. */
+export type ServiceResponse = {
+  readonly status: number;
+  readonly text: string;
+  readonly json: unknown;
+};
+
+/** Matches Node's codes for a certificate that fails verification. */
+const CERTIFICATE_ERROR = /CERT|^UNABLE_TO_VERIFY/;
+
+export class ServiceClient {
+  readonly origin: string;
+  private readonly service: Service;
+  private readonly options: ServiceClientOptions;
+  private readonly base: string;
+  private readonly authorization: string | null;
+
+  /** @throws CliError If the URL is invalid. */
+  constructor(service: Service, options: ServiceClientOptions) {
+    const address = parseAddress(service.name, options.url);
+    this.origin = address.origin;
+    this.service = service;
+    this.options = options;
+    this.base = address.base;
+    this.authorization = authorizationOf(options.login ?? address.login);
+  }
+
+  /** @throws CliError If the service is unreachable, rejects the credentials or does not return JSON. */
+  async send(method: string, path: string, body: string | null): Promise<ServiceResponse> {
+    const { origin, authorization } = this;
+    const { name, mediaType } = this.service;
+    const { ca, timeoutMs, loginHint } = this.options;
+    const headers = {
+      accept: mediaType,
+      ...(body !== null && { 'content-type': mediaType }),
+      ...(authorization !== null && { authorization }),
+    };
+    const question = { method, headers, body: body === null ? null : Buffer.from(body), ca };
+    const answer = await ask(new URL(this.base + path), question, timeoutMs).catch(
+      (error: Error) => {
+        throw connectionError(name, origin, error);
+      },
+    );
+    const { status } = answer;
+    if (status === 401) {
+      throw new CliError(
+        authorization === null
+          ? `the ${name} at ${origin} requires authentication: ${loginHint}`
+          : `the ${name} at ${origin} rejected the user name or password`,
+      );
+    }
+    const text = answer.body.toString();
+    const isEmpty = text === '' && (status === 202 || status === 204);
+    return { status, text, json: isEmpty ? null : parseAnswer(name, origin, text) };
+  }
+}
+
+type Address = { readonly origin: string; readonly base: string; readonly login: Credentials };
+
+function parseAddress(service: string, text: string): Address {
+  try {
+    const { protocol, origin, pathname, username, password } = new URL(text);
+    if (/^https?:$/.test(protocol)) {
+      const login = { name: percentDecoded(username), password: percentDecoded(password) };
+      return { origin, base: origin + pathname.replace(/\/+$/, ''), login };
+    }
+  } catch {
+    // An unparsable URL gets the same error as a wrong scheme, below.
+  }
+  throw new CliError(`invalid ${service} URL "${text}": expected http://host:port`);
+}
+
+function authorizationOf({ name, password }: Credentials): string | null {
+  if (name === '' && password === '') return null;
+  return `Basic ${Buffer.from(`${name}:${password}`).toString('base64')}`;
+}
+
+function parseAnswer(service: string, origin: string, text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    throw new CliError(`${origin} is not a ${service}: it returned ${text.slice(0, 100)}`);
+  }
+}
+
+function connectionError(
+  service: string,
+  origin: string,
+  { message, code }: Error & { readonly code?: string },
+): CliError {
+  const subject = `the ${service} at ${origin}`;
+  if (CERTIFICATE_ERROR.test(code ?? '')) {
+    return new CliError(`the TLS certificate of ${subject} is not trusted: ${message}`);
+  }
+  // Fall back to the error code: Node's error has an empty message if every address of the host name fails.
+  const reason = message === '' ? (code ?? 'no connection') : message;
+  const hint = code === 'ECONNRESET' && origin.startsWith('http:') ? '; it may require https' : '';
+  return new CliError(`no response from ${subject} (${reason})${hint}`);
+}
