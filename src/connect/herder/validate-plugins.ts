@@ -168,14 +168,16 @@ export function addFailure(
 }
 
 /** Returns the plug-in that a setting names, or null if the setting is absent or the plug-in is unknown. */
-async function findOrReport<Found>(
+async function findOrReport<Found extends Plugin>(
   report: ConfigReport,
   name: string,
   find: (className: string) => Promise<Found>,
 ): Promise<Found | null> {
   if (report.settings.get(name)?.value === null) return null;
   try {
-    return await find(report.text(name));
+    const plugin = await find(report.text(name));
+    report.setValue(name, plugin.className);
+    return plugin;
   } catch (error) {
     if (!(error instanceof UnknownPluginError)) throw error;
     report.addError(name, invalidValue(name, report.text(name), error.message));

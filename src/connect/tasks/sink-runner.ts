@@ -155,7 +155,9 @@ export class SinkRunner {
     if (control.isPaused) return control.sleep(IDLE_MS);
     if (backlog.isEmpty) {
       this.progress.catchUp((partition) => consumer.position(partition));
-      backlog.fill(await this.fetch());
+      const batches = await this.fetch();
+      for (const { topic } of batches) control.noteTopic(topic);
+      backlog.fill(batches);
       if (!backlog.isEmpty || nowMs() < this.idlePutDueAtMs || control.isPaused) return;
     }
     await this.put();
@@ -175,7 +177,6 @@ export class SinkRunner {
 
   private async put(): Promise<void> {
     const { records, spans } = await this.backlog.peek(this.options.recordsPerPut);
-    for (const { topic } of spans) this.control.noteTopic(topic);
     await this.callPlugin(() => this.task.put(records));
     this.backlog.shift();
     for (const span of spans) this.progress.accept(span, span.firstOffset, span.nextOffset);

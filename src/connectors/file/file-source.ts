@@ -2,13 +2,7 @@
 import { read } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
 import { promisify } from 'node:util';
-import {
-  atLeast,
-  type ConfigOf,
-  defineConfig,
-  nonEmpty,
-  setting,
-} from '../../core/connect-data/config.ts';
+import { type ConfigOf, defineConfig, nonEmpty, setting } from '../../core/connect-data/config.ts';
 import { NULL_DATA } from '../../core/connect-data/data.ts';
 import { ConnectError, DataError } from '../../core/connect-data/errors.ts';
 import {
@@ -30,7 +24,7 @@ const definition = defineConfig({
   topic: setting.string({ check: nonEmpty, importance: 'HIGH', doc: 'The topic to write to.' }),
   'batch.size': setting.int({
     default: 2000,
-    check: atLeast(1),
+    check: (size) => (size < 1 ? 'Value must be at least 1' : undefined),
     importance: 'LOW',
     doc: 'The maximum number of lines in one poll.',
   }),

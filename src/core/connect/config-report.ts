@@ -80,6 +80,11 @@ export class ConfigReport {
     if (!reported.errors.includes(message)) reported.errors.push(message);
   }
 
+  /** Replaces the reported value of a setting, such as an alias by its class name. */
+  setValue(name: string, value: SettingValue): void {
+    this.settingByName.set(name, { ...this.settingByName.get(name)!, value });
+  }
+
   /** Returns the parsed value of a setting as text, or the empty string if it has none. */
   text(name: string): string {
     const { definition, value = null } = this.settingByName.get(name) ?? {};

@@ -23,7 +23,9 @@ const range = (length: number) => Array.from({ length }, (_, seed) => seed);
 
 it('runs every task exactly once while workers are killed, frozen and added', () => {
   const counts = runSeeds(SEED === undefined ? range(Number(SEEDS)) : [Number(SEED)]);
-  for (const name of SEED === undefined ? (['starts', 'fencings', 'expulsions', 'staleWrites'] as const) : []) {
+  for (const name of SEED === undefined
+    ? (['starts', 'fencings', 'expulsions', 'staleWrites'] as const)
+    : []) {
     expect(counts.filter((count) => count[name] > 0).length, name).toBeGreaterThan(0);
   }
 });
@@ -35,7 +37,11 @@ describe('the simulation detects a worker that', () => {
       () => vi.spyOn(LocalTasks.prototype, 'isStopping', 'get').mockReturnValue(false),
       /two members|old and new member tasks/,
     ],
-    ['does not fence', () => vi.spyOn(ConfigState.prototype, 'taskCountToFence').mockReturnValue(0), /unfenced tasks/],
+    [
+      'does not fence',
+      () => vi.spyOn(ConfigState.prototype, 'taskCountToFence').mockReturnValue(0),
+      /unfenced tasks/,
+    ],
     [
       'keeps its tasks after it was removed from the group',
       () => vi.spyOn(WorkerCore.prototype, 'onMembershipLost').mockReturnValue(),

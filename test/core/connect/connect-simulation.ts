@@ -5,7 +5,11 @@
  */
 import { strict as assert } from 'node:assert';
 import { Prng } from '../../../src/base/prng.ts';
-import { assignTasks, type GroupAssignment, type Subscription } from '../../../src/core/connect/assignment.ts';
+import {
+  assignTasks,
+  type GroupAssignment,
+  type Subscription,
+} from '../../../src/core/connect/assignment.ts';
 import {
   type ConfigRecord,
   decodeConfigRecord,
@@ -16,7 +20,10 @@ import {
 import { ConfigState } from '../../../src/core/connect/config-state.ts';
 import { type Command, decide } from '../../../src/core/connect/decide.ts';
 import type { LogEntry } from '../../../src/core/connect/log-entry.ts';
-import { decodeStatusRecord, encodeStatusRecord } from '../../../src/core/connect/status-records.ts';
+import {
+  decodeStatusRecord,
+  encodeStatusRecord,
+} from '../../../src/core/connect/status-records.ts';
 import { StatusState } from '../../../src/core/connect/status-state.ts';
 import { parseTaskId, taskId } from '../../../src/core/connect/task-id.ts';
 import { WorkerCore } from '../../../src/core/connect/worker-core.ts';
@@ -94,7 +101,15 @@ export class ConnectSimulation {
     const core = new WorkerCore({ url: `http://${id}`, hasExactlyOnceSources: this.isExactlyOnce });
     core.onClassLoaded('Source', { kind: 'source', version: '1' });
     const flags = { isFrozen: false, isWriting: false, phase: 'preparing' } as const;
-    const worker: SimWorker = { id, core, tasks: new Map(), pending: [], commands: [], statusPosition: 0, ...flags };
+    const worker: SimWorker = {
+      id,
+      core,
+      tasks: new Map(),
+      pending: [],
+      commands: [],
+      statusPosition: 0,
+      ...flags,
+    };
     this.workers.push(worker);
     this.readConfigs(worker);
     this.readStatuses(worker);
@@ -108,7 +123,8 @@ export class ConnectSimulation {
       this.workers.splice(this.workers.indexOf(worker), 1);
       this.expel(worker);
     } else if (fault === 2) worker.isFrozen = true;
-    else if (fault === 3) for (const frozen of this.workers) if (frozen.isFrozen) this.expel(frozen);
+    else if (fault === 3)
+      for (const frozen of this.workers) if (frozen.isFrozen) this.expel(frozen);
     if (fault === 4 || fault === 5) for (const frozen of this.workers) frozen.isFrozen = false;
     if (fault === 6) this.compact();
     if (fault === 7) for (const [id, task] of worker.tasks) this.report(worker, id, task, 'failed');
@@ -124,16 +140,23 @@ export class ConnectSimulation {
   /** Removes the records that later ones replace, and tombstones, from the part that every worker has read. */
   private compact(): void {
     const end = Math.min(...this.workers.map(({ core }) => core.config.position));
-    const lastByKey = new Map(this.configLog.slice(0, end).map((entry, offset) => [entry?.key, offset]));
+    const lastByKey = new Map(
+      this.configLog.slice(0, end).map((entry, offset) => [entry?.key, offset]),
+    );
     for (let offset = 0; offset < end; offset++) {
       const entry = this.configLog[offset];
-      if (entry?.value === null || lastByKey.get(entry?.key) !== offset) this.configLog[offset] = null;
+      if (entry?.value === null || lastByKey.get(entry?.key) !== offset)
+        this.configLog[offset] = null;
     }
   }
 
   private sendRequest(): void {
     const connector = this.pick(NAMES);
-    const settings = { 'connector.class': 'Source', tasks: `${this.prng.below(5)}`, revision: `${this.prng.below(3)}` };
+    const settings = {
+      'connector.class': 'Source',
+      tasks: `${this.prng.below(5)}`,
+      revision: `${this.prng.below(3)}`,
+    };
     const put = { type: 'put', connector, config: new Map(Object.entries(settings)) } as const;
     const command = this.pick<Command>([
       put,
@@ -142,15 +165,23 @@ export class ConnectSimulation {
       { type: 'delete', connector },
       { type: 'set-target-state', connector, state: 'STARTED' },
       { type: 'set-target-state', connector, state: this.pick(TARGET_STATES) },
-      { type: 'restart', connector, includeTasks: this.prng.chance(0.7), onlyFailed: this.prng.chance(0.5) },
+      {
+        type: 'restart',
+        connector,
+        includeTasks: this.prng.chance(0.7),
+        onlyFailed: this.prng.chance(0.5),
+      },
     ]);
-    const leader = this.workers.find(({ core, isFrozen }) => core.membership?.isLeader && !isFrozen);
+    const leader = this.workers.find(
+      ({ core, isFrozen }) => core.membership?.isLeader && !isFrozen,
+    );
     if (leader) this.submit(leader, command, () => {});
   }
 
   /** Without transactions, a write can be partial, and can arrive after its worker has lost the leadership. */
   private submit(worker: SimWorker, command: Command, done: (trace: string | null) => void): void {
-    if (worker.isWriting) return void worker.commands.push(() => this.submit(worker, command, done));
+    if (worker.isWriting)
+      return void worker.commands.push(() => this.submit(worker, command, done));
     if (!worker.core.membership?.isLeader) return void done('not the leader');
     this.readConfigs(worker);
     const entries = decide(worker.core.config, command).map(encodeConfigRecord);
@@ -173,14 +204,19 @@ export class ConnectSimulation {
   }
 
   private readStatuses(worker: SimWorker): void {
-    for (const entry of this.statusLog.slice(worker.statusPosition)) worker.core.onStatusRecord(decodeStatusRecord(entry)!);
+    for (const entry of this.statusLog.slice(worker.statusPosition))
+      worker.core.onStatusRecord(decodeStatusRecord(entry)!);
     worker.statusPosition = this.statusLog.length;
   }
 
   private step(worker: SimWorker, action: number): void {
     const { core, pending } = worker;
     this.nowMs += 50;
-    if (action === 0) this.readConfigs(worker, Math.min(this.configLog.length, core.config.position + 1 + this.prng.below(4)));
+    if (action === 0)
+      this.readConfigs(
+        worker,
+        Math.min(this.configLog.length, core.config.position + 1 + this.prng.below(4)),
+      );
     else if (action === 1) this.readStatuses(worker);
     else if (action === 2) this.stepMembership(worker);
     else pending.splice(this.prng.below(pending.length), 1)[0]?.();
@@ -205,13 +241,17 @@ export class ConnectSimulation {
       this.members.set(worker, core.subscription());
       this.isRebalancing = true;
       worker.phase = 'joined';
-    } else if (worker.phase === 'joined' && ![...this.members.values()].includes(null)) this.completeRebalance();
+    } else if (worker.phase === 'joined' && ![...this.members.values()].includes(null))
+      this.completeRebalance();
   }
 
   private completeRebalance(): void {
     const [leader] = this.members.keys();
     if (leader!.isFrozen) return;
-    const members = [...this.members].map(([{ id }, subscription]) => ({ ...subscription!, memberId: id }));
+    const members = [...this.members].map(([{ id }, subscription]) => ({
+      ...subscription!,
+      memberId: id,
+    }));
     this.readConfigs(leader!, Math.max(...members.map(({ configPosition }) => configPosition)));
     const assignment: GroupAssignment = assignTasks(leader!.core.config, members, leader!.id);
     const generation = ++this.generation;
@@ -239,29 +279,44 @@ export class ConnectSimulation {
       });
     } else if (effect.type === 'write-statuses') {
       pending.push(() => {
-        if (!this.hasFaults || this.prng.chance(0.9)) this.statusLog.push(...effect.records.map(encodeStatusRecord));
+        if (!this.hasFaults || this.prng.chance(0.9))
+          this.statusLog.push(...effect.records.map(encodeStatusRecord));
         this.readStatuses(worker);
         core.onStatusesWritten();
       });
-    } else if (effect.type === 'configure' || effect.type === 'fence') pending.push(() => this.runJob(worker, effect));
+    } else if (effect.type === 'configure' || effect.type === 'fence')
+      pending.push(() => this.runJob(worker, effect));
     else {
       const task = tasks.get(effect.id)!;
       task.isPaused = effect.type === 'pause-task';
-      pending.push(() => task.state === 'working' && this.report(worker, effect.id, task, 'working'));
+      pending.push(
+        () => task.state === 'working' && this.report(worker, effect.id, task, 'working'),
+      );
     }
   }
 
   private runJob(worker: SimWorker, job: Extract<Effect, { type: 'configure' | 'fence' }>): void {
     const { connector } = job;
-    const done = (trace: string | null) => worker.core.connectors.onFinished(connector, trace, this.nowMs);
+    const done = (trace: string | null) =>
+      worker.core.connectors.onFinished(connector, trace, this.nowMs);
     if (this.hasFaults && this.prng.chance(0.1)) done('the database is down');
     else if (job.type === 'configure') {
       const tasks = job.isStopped ? [] : taskConfigsOf(job.config);
-      this.submit(worker, { type: 'put-tasks', connector, configOffset: job.configOffset, tasks }, done);
+      this.submit(
+        worker,
+        { type: 'put-tasks', connector, configOffset: job.configOffset, tasks },
+        done,
+      );
     } else {
       for (let task = 0; task < job.taskCount; task++) this.bumpEpoch(taskId(connector, task));
       this.counts.fencings += job.taskCount;
-      worker.pending.push(() => this.submit(worker, { type: 'record-fencing', connector, tasksOffset: job.tasksOffset }, done));
+      worker.pending.push(() =>
+        this.submit(
+          worker,
+          { type: 'record-fencing', connector, tasksOffset: job.tasksOffset },
+          done,
+        ),
+      );
     }
   }
 
@@ -280,7 +335,8 @@ export class ConnectSimulation {
       if (this.isExactlyOnce) this.readConfigs(worker);
       const isCurrent = worker.core.config.connectors.get(connector)?.tasksOffset === tasksOffset;
       this.report(worker, id, task, isCurrent ? 'working' : 'failed');
-      if (!task.isStopping) worker.core.onTopicUsed(connector, 'topic', { task: number, discoveredAtMs: 0 });
+      if (!task.isStopping)
+        worker.core.onTopicUsed(connector, 'topic', { task: number, discoveredAtMs: 0 });
     };
     worker.pending.push(() => {
       if (this.isExactlyOnce && !task.isStopping) task.epoch = this.bumpEpoch(id);
@@ -291,20 +347,32 @@ export class ConnectSimulation {
   private report(worker: SimWorker, id: string, task: SimTask, state: 'working' | 'failed'): void {
     if (task.isStopping || task.state === 'failed') return;
     task.state = state;
-    worker.core.tasks.onState(id, { state: stateOf(task), trace: state === 'failed' ? 'trace' : null });
+    worker.core.tasks.onState(id, {
+      state: stateOf(task),
+      trace: state === 'failed' ? 'trace' : null,
+    });
   }
 
   private checkSafety(): void {
     const owners = new Set<string>();
     const generations = { member: new Map<string, number>(), unfenced: new Map<string, number>() };
-    const checkGeneration = (kind: keyof typeof generations, id: string, { tasksOffset }: SimTask): void => {
+    const checkGeneration = (
+      kind: keyof typeof generations,
+      id: string,
+      { tasksOffset }: SimTask,
+    ): void => {
       const { connector } = parseTaskId(id);
-      assert.equal(generations[kind].get(connector) ?? tasksOffset, tasksOffset, `old and new ${kind} tasks of ${connector}`);
+      assert.equal(
+        generations[kind].get(connector) ?? tasksOffset,
+        tasksOffset,
+        `old and new ${kind} tasks of ${connector}`,
+      );
       generations[kind].set(connector, tasksOffset);
     };
     for (const worker of this.workers) {
       for (const [id, task] of worker.tasks) {
-        const canWrite = this.isExactlyOnce && task.state === 'working' && task.epoch === this.epochByTask.get(id);
+        const canWrite =
+          this.isExactlyOnce && task.state === 'working' && task.epoch === this.epochByTask.get(id);
         if (canWrite) checkGeneration('unfenced', id, task);
         if (!this.members.has(worker)) continue;
         assert(!owners.has(id), `${id} runs on two members`);
@@ -326,7 +394,9 @@ export class ConnectSimulation {
         for (const action of [1, 2, 3, 3, 3]) this.step(worker, action);
         this.checkSafety();
       }
-      quiet = this.workers.every(({ pending, phase }) => pending.length === 0 && phase === 'stable') ? quiet + 1 : 0;
+      quiet = this.workers.every(({ pending, phase }) => pending.length === 0 && phase === 'stable')
+        ? quiet + 1
+        : 0;
     }
   }
 
@@ -335,19 +405,34 @@ export class ConnectSimulation {
     const { config } = this.workers.find(({ core }) => core.membership?.isLeader)!.core;
     const statuses = new StatusState();
     for (const entry of this.statusLog) statuses.replay(decodeStatusRecord(entry)!);
-    const running = new Map(this.workers.flatMap((worker) => [...worker.tasks].map(([id, task]) => [id, { worker, task }])));
+    const running = new Map(
+      this.workers.flatMap((worker) =>
+        [...worker.tasks].map(([id, task]) => [id, { worker, task }]),
+      ),
+    );
     let taskCount = 0;
     for (const { name, config: properties, tasks } of config.connectors.values()) {
       const target = config.targetState(name);
       const hasNone = target === 'STOPPED' || (target === 'PAUSED' && tasks.length === 0);
-      assert.deepEqual(tasks, hasNone ? [] : taskConfigsOf(properties), `the task configs of ${name}`);
-      assert.equal(statuses.of('connector').get(name)?.state, target === 'STARTED' ? 'RUNNING' : target);
+      assert.deepEqual(
+        tasks,
+        hasNone ? [] : taskConfigsOf(properties),
+        `the task configs of ${name}`,
+      );
+      assert.equal(
+        statuses.of('connector').get(name)?.state,
+        target === 'STARTED' ? 'RUNNING' : target,
+      );
       for (const [number, expected] of tasks.entries()) {
         const id = taskId(name, number);
         const { worker, task } = running.get(id) ?? assert.fail(`${id} does not run`);
         const status = statuses.of('task').get(id);
         assert.deepEqual([task.config, task.isPaused], [expected, target === 'PAUSED']);
-        assert.deepEqual([status?.workerId, status?.state], [worker.id, stateOf(task)], `the status of ${id}`);
+        assert.deepEqual(
+          [status?.workerId, status?.state],
+          [worker.id, stateOf(task)],
+          `the status of ${id}`,
+        );
         taskCount++;
       }
     }
@@ -355,12 +440,22 @@ export class ConnectSimulation {
     assert(Math.max(...loads) - Math.min(...loads) <= 1, `uneven loads ${loads}`);
     assert.deepEqual([running.size, statuses.of('task').size], [taskCount, taskCount]);
     const fresh = replayConfigs(new ConfigState(), this.configLog, this.configLog.length);
-    assert.deepEqual([...statuses.of('connector').keys()].sort(), [...fresh.connectors.keys()].sort());
-    assert([...statuses.topics.keys()].every((name) => fresh.connectors.has(name)), 'topics of a deleted connector');
+    assert.deepEqual(
+      [...statuses.of('connector').keys()].sort(),
+      [...fresh.connectors.keys()].sort(),
+    );
+    assert(
+      [...statuses.topics.keys()].every((name) => fresh.connectors.has(name)),
+      'topics of a deleted connector',
+    );
   }
 }
 
-function replayConfigs(state: ConfigState, log: readonly (LogEntry | null)[], end: number): ConfigState {
+function replayConfigs(
+  state: ConfigState,
+  log: readonly (LogEntry | null)[],
+  end: number,
+): ConfigState {
   for (let offset = state.position; offset < end; offset++) {
     const entry = log[offset];
     if (entry) state.replay(decodeConfigRecord(entry) as ConfigRecord, offset);
@@ -370,7 +465,9 @@ function replayConfigs(state: ConfigState, log: readonly (LogEntry | null)[], en
 }
 
 function taskConfigsOf(config: Properties): Properties[] {
-  return Array.from({ length: Number(config.get('tasks')) }, (_, task) => new Map(config).set('task', `${task}`));
+  return Array.from({ length: Number(config.get('tasks')) }, (_, task) =>
+    new Map(config).set('task', `${task}`),
+  );
 }
 
 function stateOf({ state, isPaused }: SimTask): 'FAILED' | 'PAUSED' | 'RUNNING' {
