@@ -77,7 +77,9 @@ function codeOf(page: string): string[] {
 
 function prepare(command: Command): void {
   command.exitOverride().configureOutput({ writeErr: () => {}, writeOut: () => {} });
-  if (command.commands.length === 0) command.action(() => {});
+  // A command with arguments of its own runs an action even if it has subcommands, as `connect` does.
+  if (command.commands.length === 0 || command.registeredArguments.length > 0)
+    command.action(() => {});
   for (const child of command.commands) prepare(child);
 }
 
