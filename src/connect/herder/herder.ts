@@ -5,7 +5,6 @@
 import type { BrokerLogger } from '../../base/logger.ts';
 import { pause } from '../../client/client.ts';
 import { KafkaError } from '../../client/kafka-error.ts';
-import { ProducerFencedError } from '../../client/producer/producer-types.ts';
 import { assignTasks, type GroupAssignment } from '../../core/connect/assignment.ts';
 import {
   classNameOf,
@@ -150,15 +149,10 @@ export class Herder implements EffectPorts {
     };
     return this.commands.run(async () => {
       checkIsLeader();
-      try {
-        await this.configStore.update(() => {
-          checkIsLeader();
-          return decide(this.core.config, command).map(encodeConfigRecord);
-        });
-      } catch (error) {
-        // Another worker has been the leader since this one last wrote.
-        throw error instanceof ProducerFencedError ? new WrongWorkerError() : error;
-      }
+      await this.configStore.update(() => {
+        checkIsLeader();
+        return decide(this.core.config, command).map(encodeConfigRecord);
+      });
       this.reconcile();
     });
   }

@@ -2,9 +2,11 @@
 import type { BrokerLogger } from '../../base/logger.ts';
 import { UserError } from '../../base/user-error.ts';
 import { Client, type ClientOptions } from '../../client/client.ts';
+import { KafkaError } from '../../client/kafka-error.ts';
 import { Producer } from '../../client/producer/producer.ts';
 import type { LogEntry } from '../../core/connect/log-entry.ts';
 import { wallMs } from '../../platform/real-time.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { DistributedMode, StorageTopic } from '../settings/worker-settings.ts';
 import { TopicLog } from '../topic-log.ts';
 
@@ -96,6 +98,11 @@ export class TopicStore implements Store {
 
 /** Shorter than the timeout of `readToEnd`, which waits for the open transaction of a leader that has died. */
 const TRANSACTION_TIMEOUT_MS = 15_000;
+const FENCED_ERRORS: readonly (number | null)[] = [
+  ErrorCode.PRODUCER_FENCED,
+  ErrorCode.INVALID_PRODUCER_EPOCH,
+  ErrorCode.INVALID_PRODUCER_ID_MAPPING,
+];
 
 /**
  * The config topic. If exactly-once sources are enabled or being prepared, the leader writes in transactions, so that a
@@ -129,6 +136,20 @@ export class ConfigTopicStore extends TopicStore implements ConfigStore {
       await this.readToEnd();
       return this.write(decide());
     }
+    try {
+      await this.updateInTransaction(decide);
+    } catch (error) {
+      // Another worker has been the leader since this one last wrote, or the idle transactional id has expired.
+      if (!(error instanceof KafkaError && FENCED_ERRORS.includes(error.code))) throw error;
+      await this.updateInTransaction(decide);
+    }
+  }
+
+  override async close(): Promise<void> {
+    await Promise.all([super.close(), this.client.close()]);
+  }
+
+  private async updateInTransaction(decide: () => readonly LogEntry[]): Promise<void> {
     // The producer is initialized before the topic is read, so no other leader can write between reading and writing.
     this.leaderProducer ??= await this.newLeaderProducer();
     await this.readToEnd();
@@ -136,10 +157,6 @@ export class ConfigTopicStore extends TopicStore implements ConfigStore {
     if (entries.length === 0) return;
     await this.writeTransaction(this.leaderProducer, entries);
     await this.readToEnd();
-  }
-
-  override async close(): Promise<void> {
-    await Promise.all([super.close(), this.client.close()]);
   }
 
   private async newLeaderProducer(): Promise<Producer> {

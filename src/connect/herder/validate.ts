@@ -129,14 +129,15 @@ function resolveAll(
   return { resolved: Object.fromEntries(resolved), problems };
 }
 
-/** Keeps a caller from reading a provider's secrets by using them as invalid values. */
+/** Replaces a message that quotes a config provider's value, or an item of it, because the value may be a secret. */
 function hideResolved(
   { name, message }: SettingError,
   given: string | null | undefined,
   resolved: string | undefined,
 ): string {
   if (typeof given !== 'string' || resolved === undefined || given === resolved) return message;
-  // The reason can quote any part of the value, so it cannot be shown either.
+  const items = resolved.split(',').map((item) => item.trim());
+  if (!items.some((item) => item !== '' && message.includes(item))) return message;
   return invalidValue(
     name,
     given,

@@ -27,27 +27,7 @@ it('requires the ACLs of the config topic on every route, also when a follower f
     },
   });
   const { bootstrapServers } = broker;
-  const sasl = { mechanism: 'plain', username: 'root', password: 'root-secret' } as const;
-  const admin = new Kafka({
-    brokers: [bootstrapServers],
-    sasl,
-    logLevel: logLevel.NOTHING,
-  }).admin();
-  await admin.connect();
-  const resource = {
-    resourceType: AclResourceTypes.TOPIC,
-    resourceName: 'connect-configs',
-    resourcePatternType: ResourcePatternTypes.LITERAL,
-  };
-  const permission = {
-    operation: AclOperationTypes.READ,
-    permissionType: AclPermissionTypes.ALLOW,
-  };
-  await admin.createAcls({
-    acl: [{ principal: 'User:reader', host: '*', ...resource, ...permission }],
-  });
-  await admin.disconnect();
-
+  await allowReader(bootstrapServers);
   const properties = new Map([
     ['security.protocol', 'SASL_PLAINTEXT'],
     ['sasl.mechanism', 'PLAIN'],
@@ -93,3 +73,26 @@ it('requires the ACLs of the config topic on every route, also when a follower f
     await Promise.all(workers.map((worker) => worker.close()));
   }
 });
+
+async function allowReader(bootstrapServers: string): Promise<void> {
+  const sasl = { mechanism: 'plain', username: 'root', password: 'root-secret' } as const;
+  const admin = new Kafka({
+    brokers: [bootstrapServers],
+    sasl,
+    logLevel: logLevel.NOTHING,
+  }).admin();
+  await admin.connect();
+  const resource = {
+    resourceType: AclResourceTypes.TOPIC,
+    resourceName: 'connect-configs',
+    resourcePatternType: ResourcePatternTypes.LITERAL,
+  };
+  const permission = {
+    operation: AclOperationTypes.READ,
+    permissionType: AclPermissionTypes.ALLOW,
+  };
+  await admin.createAcls({
+    acl: [{ principal: 'User:reader', host: '*', ...resource, ...permission }],
+  });
+  await admin.disconnect();
+}

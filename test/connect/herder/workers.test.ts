@@ -51,7 +51,10 @@ let probe: Probe;
 let workers: TestWorker[];
 
 beforeEach(async () => {
-  kafka = await startTestBroker({ timeoutMs: POLL.timeout });
+  kafka = await startTestBroker({
+    timeoutMs: POLL.timeout,
+    config: { 'group.min.session.timeout.ms': '1000' },
+  });
   probe = new Probe();
   workers = [];
   return async () => {
@@ -161,6 +164,30 @@ describe('a group of workers', () => {
     probe.tables = 4;
     probe.running.get(`p-${task}`)!.reconfigure();
     await untilLoads(leader, 2, 2);
+  });
+
+  it('keeps writing configs after a former leader has fenced its producer', async () => {
+    const worker = await addWorker({ mode: { exactlyOnce: 'preparing' } });
+    await worker.send('PUT', '/connectors/p/config', probeConfig(1));
+    await worker.reaches('p', ...running(2));
+    const client = new Client({ bootstrapServers: kafka.bootstrapServers });
+    onTestFinished(() => client.close());
+    await new Admin(client).transactions.fence('connect-cluster-connect-cluster');
+    expect((await worker.send('PUT', '/connectors/p/pause')).status).toBe(202);
+    await worker.reaches('p', 'PAUSED', 'PAUSED');
+  });
+
+  it('stops its tasks when it cannot reach the cluster, and starts them again', async () => {
+    const worker = await addWorker({ mode: { sessionTimeoutMs: 1000 } });
+    await worker.send('PUT', '/connectors/p/config', probeConfig(1));
+    await worker.reaches('p', ...running(2));
+    const outage = kafka.faults.add({ api: 'Heartbeat', error: 'COORDINATOR_NOT_AVAILABLE' });
+    const refusal = kafka.faults.add({ api: 'JoinGroup', error: 'COORDINATOR_NOT_AVAILABLE' });
+    await expect.poll(() => probe.running.size, POLL).toBe(0);
+    await expect.poll(async () => (await worker.send('GET', '/health')).status, POLL).toBe(500);
+    for (const fault of [outage, refusal]) fault.remove();
+    await expect.poll(() => probe.running.size, POLL).toBe(1);
+    await worker.reaches('p', ...running(2));
   });
 
   it('refuses to join Java workers', async () => {
