@@ -130,7 +130,8 @@ export class WorkerCore implements WorkerView {
     if (isOwn !== true || !this.exists(type, id)) return undefined;
     const stored = this.config.connectors.get(type === 'task' ? parseTaskId(id).connector : id)!;
     const own = type === 'task' ? this.tasks.stateOf(id) : this.connectors.stateOf(stored);
-    return { ...own, workerId, generation, version: this.classOf(stored.config)?.version ?? null };
+    const version = this.classOf(stored.config)?.version ?? null;
+    return { state: own.state, trace: own.trace, workerId, generation, version };
   }
 
   private exists(type: InstanceType, id: string | TaskId): boolean {
@@ -197,6 +198,11 @@ export class WorkerCore implements WorkerView {
 
 function isSameStatus(own: Status, written: Status | undefined): boolean {
   if (written === undefined) return false;
-  const names = ['state', 'trace', 'workerId', 'version'] as const;
-  return names.every((name) => own[name] === written[name]);
+  const { state, trace, workerId, version } = written;
+  return (
+    own.state === state &&
+    own.trace === trace &&
+    own.workerId === workerId &&
+    own.version === version
+  );
 }
