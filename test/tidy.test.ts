@@ -54,7 +54,7 @@ const layers: Record<string, readonly string[]> = {
     ...['base', 'protocol', 'core/connect', 'core/connect-data', 'platform', 'client', 'http'],
     'connectors',
   ],
-  connectors: ['base', 'core/connect-data', 'core/schema', 'platform', 'client'],
+  connectors: ['base', 'core/connect-data', 'core/schema', 'platform', 'client', 'http'],
   start: [
     ...['base', 'protocol', 'core/config', 'core/authentication', 'broker', 'platform', 'client'],
     ...['core/schema-registry', 'http', 'rest', 'schema-registry', 'console'],
@@ -113,6 +113,7 @@ const bareImportsAllowed: Record<string, readonly string[]> = {
   'base/zlib.ts': ['node:zlib'],
   'core/schema/protobuf/packages.ts': [
     '@bufbuild/protobuf',
+    '@bufbuild/protobuf/reflect',
     '@bufbuild/protobuf/wkt',
     '@bufbuild/protobuf/txtpb',
   ],

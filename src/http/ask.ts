@@ -8,9 +8,16 @@ export type Question = {
   readonly body: Buffer | null;
   /** The CA to trust for HTTPS, in PEM format. Default: Node's root certificates. */
   readonly ca?: string | undefined;
+  /** Cancels the request. */
+  readonly signal?: AbortSignal | undefined;
 };
 
-export type Answer = { readonly status: number; readonly type: string; readonly body: Buffer };
+export type Answer = {
+  readonly status: number;
+  readonly type: string;
+  readonly headers: Http.IncomingHttpHeaders;
+  readonly body: Buffer;
+};
 
 /** The default timeout for the complete response. */
 const TIMEOUT_MS = 60_000;
@@ -19,7 +26,7 @@ const BODY_BYTES_MAX = 64 * 1024 * 1024;
 /** Sends a request. Rejects with the cause if no complete response arrives. */
 export function ask(
   url: URL,
-  { method, headers, body, ca }: Question,
+  { method, headers, body, ca, signal: cancellation }: Question,
   timeoutMs: number = TIMEOUT_MS,
 ): Promise<Answer> {
   const signal = AbortSignal.timeout(timeoutMs);
@@ -50,10 +57,19 @@ export function ask(
       answer.on('error', fail);
       answer.on('end', () => {
         const type = answer.headers['content-type'] ?? 'application/octet-stream';
-        resolve({ status: answer.statusCode ?? 502, type, body: Buffer.concat(chunks) });
+        resolve({
+          status: answer.statusCode ?? 502,
+          type,
+          headers: answer.headers,
+          body: Buffer.concat(chunks),
+        });
       });
     });
     asked.on('error', fail);
+    const cancel = (): void => void asked.destroy(new Error('the request was cancelled'));
+    if (cancellation?.aborted) cancel();
+    cancellation?.addEventListener('abort', cancel);
+    asked.on('close', () => cancellation?.removeEventListener('abort', cancel));
     asked.end(body ?? undefined);
   });
 }

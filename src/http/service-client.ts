@@ -33,6 +33,9 @@ export type ServiceResponse = {
 /** Matches Node's codes for a certificate that fails verification. */
 const CERTIFICATE_ERROR = /CERT|^UNABLE_TO_VERIFY/;
 
+/** The service did not respond. A later request may succeed. */
+export class ServiceUnreachableError extends CliError {}
+
 export class ServiceClient {
   readonly origin: string;
   private readonly service: Service;
@@ -120,5 +123,5 @@ function connectionError(
   // Fall back to the error code: Node's error has an empty message if every address of the host name fails.
   const reason = message === '' ? (code ?? 'no connection') : message;
   const hint = code === 'ECONNRESET' && origin.startsWith('http:') ? '; it may require https' : '';
-  return new CliError(`no response from ${subject} (${reason})${hint}`);
+  return new ServiceUnreachableError(`no response from ${subject} (${reason})${hint}`);
 }

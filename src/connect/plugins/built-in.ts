@@ -15,4 +15,27 @@ export const BUILT_IN_MODULES: readonly PluginModule[] = [
     ],
     load: () => import('../../connectors/file/index.ts'),
   },
+  {
+    classNames: [
+      'io.confluent.connect.avro.AvroConverter',
+      'io.confluent.connect.protobuf.ProtobufConverter',
+      'io.confluent.connect.json.JsonSchemaConverter',
+    ],
+    load: () => import('../../connectors/registry-converters/index.ts'),
+  },
+  {
+    classNames: ['io.confluent.connect.s3.S3SinkConnector'],
+    load: () => import('../../connectors/s3/index.ts'),
+  },
+  {
+    classNames: [
+      'io.confluent.connect.hdfs.HdfsSinkConnector',
+      'io.confluent.connect.hdfs3.Hdfs3SinkConnector',
+    ],
+    load: () => import('../../connectors/hdfs/index.ts'),
+  },
+  {
+    classNames: ['io.confluent.connect.elasticsearch.ElasticsearchSinkConnector'],
+    load: () => import('../../connectors/elasticsearch/index.ts'),
+  },
 ];

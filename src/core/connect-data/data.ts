@@ -236,7 +236,7 @@ export function schemasEqual(a: Schema | null, b: Schema | null): boolean {
   if (a.type === 'map' && b.type === 'map') {
     return schemasEqual(a.keys, b.keys) && schemasEqual(a.values, b.values);
   }
-  if (a.type !== 'struct' || b.type !== 'struct') return true;
+  if (a.type !== 'struct' || b.type !== 'struct' || a.fields === b.fields) return true;
   return (
     a.fields.length === b.fields.length &&
     a.fields.every(({ name, schema }, index) => {

@@ -24,8 +24,13 @@ import {
 import { base64Of, numberText } from '../text/value-text.ts';
 
 export type JsonWriterOptions = {
-  readonly decimalFormat: 'BASE64' | 'NUMERIC';
+  /** `DOUBLE` rounds a decimal to a float64. */
+  readonly decimalFormat: 'BASE64' | 'NUMERIC' | 'DOUBLE';
   readonly replaceNullWithDefault: boolean;
+  /** Selects the maps that are written as arrays of `{"key", "value"}` objects. Default: none. */
+  readonly hasEntryObjects?: (keys: Schema) => boolean;
+  /** The name of the structs that stand for a union. Only their field that is set is written. */
+  readonly unionName?: string;
 };
 
 const NEEDS_ESCAPE = /[^ !#-[\]-\ud7ff\ue000-\uffff]/;
@@ -66,6 +71,8 @@ export class JsonWriter {
     }
     if (value instanceof Decimal && this.#options.decimalFormat === 'NUMERIC')
       return value.toString();
+    if (value instanceof Decimal && this.#options.decimalFormat === 'DOUBLE')
+      return this.value(null, value.toNumber());
     if (!(value instanceof Decimal || value instanceof Date))
       return this.#physical(schema, schema.type, value);
     const physical = toPhysical(schema, value);
@@ -111,6 +118,12 @@ export class JsonWriter {
   #map(schema: Schema | null, map: ReadonlyMap<Value, Value>): string {
     const keys = keySchemaOf(schema);
     const items = itemSchemaOf(schema);
+    if (keys !== null && this.#options.hasEntryObjects?.(keys)) {
+      const entries = [...map].map(
+        ([key, item]) => `{"key":${this.value(keys, key)},"value":${this.value(items, item)}}`,
+      );
+      return `[${entries.join(',')}]`;
+    }
     const isObject = keys === null ? hasStringKeys(map) : keys.type === 'string';
     if (!isObject) {
       return `[${[...map].map(([key, item]) => `[${this.value(keys, key)},${this.value(items, item)}]`).join(',')}]`;
@@ -129,6 +142,10 @@ export class JsonWriter {
     if (!(struct instanceof Struct) || !schemasEqual(schema, struct.schema))
       throw new DataError('Mismatching schema.');
     const { fields } = struct.schema;
+    if (struct.schema.name !== undefined && struct.schema.name === this.#options.unionName) {
+      const index = struct.values.findIndex((value) => value !== null);
+      return index < 0 ? 'null' : this.value(fields[index]!.schema, struct.values[index]!);
+    }
     const prefixes = memberPrefixesOf(struct.schema);
     let text = '{';
     for (let index = 0; index < fields.length; index++) {

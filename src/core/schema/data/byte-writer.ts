@@ -9,12 +9,20 @@ export class ByteWriter {
   }
 
   byte(value: number): void {
-    this.reserve(1)[0] = value;
+    if (this.size < this.data.length) this.data[this.size++] = value;
+    else this.reserve(1)[0] = value;
   }
 
   /** Writes a zigzag varint, in which small numbers of either sign take few bytes. */
-  zigzag(value: bigint): void {
-    let left = BigInt.asUintN(64, (value << 1n) ^ (value >> 63n));
+  zigzag(value: bigint | number): void {
+    const number = Number(value);
+    if ((number | 0) === number) {
+      let bits = ((number << 1) ^ (number >> 31)) >>> 0;
+      for (; bits > 0x7f; bits >>>= 7) this.byte((bits & 0x7f) | 0x80);
+      this.byte(bits);
+      return;
+    }
+    let left = BigInt.asUintN(64, (BigInt(value) << 1n) ^ (BigInt(value) >> 63n));
     for (; left > 0x7fn; left >>= 7n) this.byte(Number(left & 0x7fn) | 0x80);
     this.byte(Number(left));
   }
@@ -33,7 +41,7 @@ export class ByteWriter {
 
   /** Writes bytes, prefixed with their length. */
   sized(value: Uint8Array): void {
-    this.zigzag(BigInt(value.length));
+    this.zigzag(value.length);
     this.bytes(value);
   }
 

@@ -1,0 +1,47 @@
+/** Stores the files of a Kafka partition as S3 objects. An object is visible as soon as it is complete. */
+import type { PendingFile } from '../storage/partition-writer.ts';
+import type { PartitionStore } from '../storage/storage-task.ts';
+import type { S3Client } from './s3-client.ts';
+
+type Upload = { readonly id: string; readonly etags: string[] };
+
+export class S3Store implements PartitionStore {
+  /** The consumer group has the offset. After a crash, files are written again under the same keys. */
+  readonly nextOffset: null = null;
+  readonly #client: S3Client;
+  readonly #keyOf: (file: PendingFile) => string;
+  readonly #uploads = new Map<PendingFile, Upload>();
+
+  constructor(client: S3Client, keyOf: (file: PendingFile) => string) {
+    this.#client = client;
+    this.#keyOf = keyOf;
+  }
+
+  async upload(file: PendingFile, bytes: Buffer, isLast: boolean): Promise<void> {
+    const key = this.#keyOf(file);
+    if (isLast && !this.#uploads.has(file)) return this.#client.putObject(key, bytes);
+    const upload = this.#uploads.get(file) ?? {
+      id: await this.#client.createUpload(key),
+      etags: [],
+    };
+    this.#uploads.set(file, upload);
+    const last =
+      bytes.length === 0
+        ? []
+        : [await this.#client.uploadPart(key, upload.id, upload.etags.length + 1, bytes)];
+    if (!isLast) {
+      upload.etags.push(...last);
+      return;
+    }
+    await this.#client.completeUpload(key, upload.id, [...upload.etags, ...last]);
+    this.#uploads.delete(file);
+  }
+
+  async commit(): Promise<void> {}
+
+  async discard(): Promise<void> {
+    await Promise.all(
+      [...this.#uploads].map(([file, { id }]) => this.#client.abortUpload(this.#keyOf(file), id)),
+    );
+  }
+}
