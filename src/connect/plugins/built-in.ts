@@ -9,6 +9,10 @@ export type PluginModule = {
 
 export const BUILT_IN_MODULES: readonly PluginModule[] = [
   {
+    classNames: ['io.confluent.kafka.connect.datagen.DatagenConnector'],
+    load: () => import('../../connectors/datagen/index.ts'),
+  },
+  {
     classNames: [
       'org.apache.kafka.connect.file.FileStreamSinkConnector',
       'org.apache.kafka.connect.file.FileStreamSourceConnector',

@@ -1,19 +1,16 @@
 /** `FileStreamSourceConnector`: writes each line of a growing file, or of standard input, to a topic. */
-import { read } from 'node:fs';
-import { type FileHandle, open } from 'node:fs/promises';
-import { promisify } from 'node:util';
 import { type ConfigOf, defineConfig, nonEmpty, setting } from '../../core/connect-data/config.ts';
 import { NULL_DATA } from '../../core/connect-data/data.ts';
-import { ConnectError, DataError } from '../../core/connect-data/errors.ts';
+import { ConnectError } from '../../core/connect-data/errors.ts';
 import {
   CONNECT_VERSION,
-  type SourceContext,
   type SourcePlugin,
   type SourceTask,
 } from '../../core/connect-data/plugin.ts';
 import type { Flat, Header, Position, SourceRecord } from '../../core/connect-data/record.ts';
 import { primitiveSchema } from '../../core/connect-data/schemas.ts';
-import { LineSplitter } from './line-splitter.ts';
+import { FileInput, type LineInput, StandardInput } from './line-input.ts';
+import { detectEncoding, LineSplitter } from './line-splitter.ts';
 
 const definition = defineConfig({
   file: setting.string({
@@ -53,7 +50,8 @@ const plugin: SourcePlugin<Config> = {
     const partition = { filename: config.file || null };
     const offset = config.file ? await context.offset(partition) : null;
     checkPosition({ partition, offset });
-    return new FileSourceTask(config, context, partition, Number(offset?.['position'] ?? 0));
+    const input = config.file ? new FileInput(config.file, context.log) : new StandardInput();
+    return new FileSourceTask(config, input, partition, Number(offset?.['position'] ?? 0));
   },
 };
 
@@ -77,44 +75,48 @@ function checkPosition({ partition, offset }: Position): void {
 
 class FileSourceTask implements SourceTask {
   private readonly config: Config;
-  private readonly context: SourceContext;
+  private readonly input: LineInput;
   private readonly partition: Flat;
-  private readonly lines: LineSplitter;
-  private readonly chunk: Buffer = Buffer.allocUnsafe(CHUNK_BYTES);
-  private file: FileHandle | null = null;
+  /** Null until the input's first bytes have shown its encoding. */
+  private lines: LineSplitter | null = null;
   private readPosition: number;
-  private hasWarned = false;
 
-  constructor(config: Config, context: SourceContext, partition: Flat, position: number) {
+  constructor(config: Config, input: LineInput, partition: Flat, position: number) {
     this.config = config;
-    this.context = context;
+    this.input = input;
     this.partition = partition;
-    this.lines = new LineSplitter(position);
     this.readPosition = position;
   }
 
   async poll(): Promise<SourceRecord[]> {
-    let records = this.takeLines();
+    this.lines ??= await this.newSplitter();
+    if (this.lines === null) return [];
+    let records = this.takeLines(this.lines);
     while (records.length === 0) {
-      const length = await this.read();
-      if (length === 0) break;
-      this.checkEncoding(length);
-      this.readPosition += length;
-      this.lines.push(Buffer.from(this.chunk.subarray(0, length)));
-      records = this.takeLines();
+      const chunk = await this.input.read(this.readPosition, CHUNK_BYTES);
+      if (chunk.length === 0) break;
+      this.readPosition += chunk.length;
+      this.lines.push(chunk);
+      records = this.takeLines(this.lines);
     }
     return records;
   }
 
-  async close(): Promise<void> {
-    await this.file?.close();
+  close(): Promise<void> {
+    return this.input.close();
   }
 
-  private takeLines(): SourceRecord[] {
+  private async newSplitter(): Promise<LineSplitter | null> {
+    const head = await this.input.read(0, 2);
+    const mayBeginMark = head.length === 0 || (head.length === 1 && head[0]! >= 0xfe);
+    return mayBeginMark ? null : new LineSplitter(detectEncoding(head), this.readPosition);
+  }
+
+  private takeLines(lines: LineSplitter): SourceRecord[] {
     const { topic, file, 'batch.size': batchSize } = this.config;
     const records: SourceRecord[] = [];
     while (records.length < batchSize) {
-      const line = this.lines.next();
+      const line = lines.next();
       if (line === null) break;
       records.push({
         topic,
@@ -130,34 +132,5 @@ class FileSourceTask implements SourceTask {
       });
     }
     return records;
-  }
-
-  /** Reads into `chunk`, and returns the number of bytes: 0 at the current end, and while the file does not exist. */
-  private async read(): Promise<number> {
-    const path = this.config.file;
-    try {
-      if (!path) return (await promisify(read)(0, this.chunk, 0, CHUNK_BYTES, null)).bytesRead;
-      this.file ??= await open(path, 'r');
-      return (await this.file.read(this.chunk, 0, CHUNK_BYTES, this.readPosition)).bytesRead;
-    } catch (cause) {
-      const { code, message } = cause as NodeJS.ErrnoException;
-      if (code === 'EAGAIN') return 0;
-      if (code !== 'ENOENT')
-        throw new ConnectError(`cannot read ${path || 'standard input'}: ${message}`, { cause });
-      if (!this.hasWarned)
-        this.context.log.warn(`${path} does not exist: waiting for it to be created`);
-      this.hasWarned = true;
-      return 0;
-    }
-  }
-
-  private checkEncoding(length: number): void {
-    if (
-      this.readPosition > 0 ||
-      length < 2 ||
-      ![0xfffe, 0xfeff].includes(this.chunk.readUInt16BE())
-    )
-      return;
-    throw new DataError(`${this.config.file || 'standard input'} is UTF-16: convert it to UTF-8`);
   }
 }
