@@ -3,7 +3,7 @@
 // Builds the container image. All network access happens here, before `docker build`: this script packs the package
 // and installs it with its dependencies for each architecture.
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -12,6 +12,8 @@ const here = fileURLToPath(new URL('.', import.meta.url));
 const root = join(here, '..');
 /** Maps Docker platforms to Node architectures. */
 const ARCHITECTURES = { 'linux/amd64': 'x64', 'linux/arm64': 'arm64' };
+/** The peer dependencies that only users of the JavaScript API need. */
+const LIBRARY_PEERS = ['jest-environment-node', 'lmdb', 'vitest'];
 
 const args = process.argv.slice(2);
 const context = mkdtempSync(join(tmpdir(), 'odradek-image-'));
@@ -55,7 +57,15 @@ function install(packed, architecture) {
   mkdirSync(prefix, { recursive: true });
   const machine = ['--os=linux', '--libc=glibc', `--cpu=${architecture}`];
   const quiet = ['--no-audit', '--no-fund', '--prefer-offline', '--loglevel=error'];
-  run('npm', ['install', '--global', `--prefix=${prefix}`, ...machine, ...quiet, packed]);
+  run('npm', [
+    'install',
+    '--global',
+    `--prefix=${prefix}`,
+    ...machine,
+    ...quiet,
+    packed,
+    ...connectorLibraries(),
+  ]);
   const inPackage = (path) => join(prefix, 'lib', 'node_modules', 'odradek', path);
   // npm's link in bin/ would search the PATH for Node. root/usr/local/bin/odradek uses a fixed path instead.
   const rest = [join(prefix, 'bin'), ...['dist/types', 'node_modules/@bokuweb'].map(inPackage)];
@@ -63,9 +73,18 @@ function install(packed, architecture) {
   const bundle = inPackage('dist/bundle');
   for (const name of readdirSync(bundle)) {
     // The worker threads of the services load ES modules, although the command itself is CommonJS.
-    const isUnused = /^(?!service-).*\.js$/.test(name);
+    const isUnused = /^(?!service-|connect\.js$).*\.js$/.test(name);
     if (isUnused) rmSync(join(bundle, name));
   }
+}
+
+/** Returns the optional peer dependencies that connectors need, at the versions that the tests use. */
+function connectorLibraries() {
+  const { peerDependencies, devDependencies } = JSON.parse(
+    readFileSync(join(root, 'package.json'), 'utf8'),
+  );
+  const names = Object.keys(peerDependencies).filter((name) => !LIBRARY_PEERS.includes(name));
+  return names.map((name) => `${name}@${devDependencies[name]}`);
 }
 
 function run(command, commandArgs, options = {}) {

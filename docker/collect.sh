@@ -48,6 +48,9 @@ for tool in $KAFKA_TOOLS; do
   ln -s /usr/local/bin/kafka-tool "$image/opt/kafka/bin/kafka-$tool.sh"
 done
 ln -s /usr/local/bin/kafka-server-start "$image/opt/kafka/bin/kafka-server-start.sh"
+for mode in standalone distributed; do
+  ln -s "/usr/local/bin/connect-$mode" "$image/opt/kafka/bin/connect-$mode.sh"
+done
 ln -s cub "$image/usr/local/bin/ub"
 ln -s /usr/local/bin/rpk "$image/usr/bin/rpk"
 

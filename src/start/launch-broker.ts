@@ -20,6 +20,7 @@ import {
   warnOfUnusedDataDir,
   withPortAdvice,
 } from './program-options.ts';
+import type { Embedding } from './services/embedded-service.ts';
 
 /** The option types of `startBroker`. */
 export const BROKER_OPTION_TYPES: OptionTypes<StartBrokerOptions> = {
@@ -44,6 +45,8 @@ export type LaunchedBroker<Running extends RunningBroker> = {
   readonly broker: Broker;
   /** The underlying process, for the test library. Null after the broker has stopped. */
   readonly running: Running | null;
+  /** For the further services of the test library. */
+  readonly embedding: Embedding;
 };
 
 /** Converts the options to a config, and calls `start` to run a broker process with it. */
@@ -82,10 +85,10 @@ export async function launchBroker<Running extends RunningBroker>(
     return clientSettings(bootstrapServers, protocol, tls, findLogin(passwords, user));
   };
   const open = new OpenBroker(running, tls);
+  const embedding = { broker: { config, listeners: running.listeners }, logger, certificate };
   try {
-    const broker = { config, listeners: running.listeners };
     const epoch = (): number => open.running?.restoreCount ?? 0;
-    open.registry = await openRegistry(options, { broker, epoch, logger, certificate });
+    open.registry = await openRegistry(options, { ...embedding, epoch });
   } catch (error) {
     await open.stop();
     throw error;
@@ -111,6 +114,7 @@ export async function launchBroker<Running extends RunningBroker>(
   };
   return {
     broker,
+    embedding,
     get running() {
       return open.running;
     },

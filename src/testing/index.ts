@@ -5,6 +5,14 @@
 export { ConfigError } from '../core/config/config-value.ts';
 export type { TestCluster, TestClusterOptions } from './cluster/cluster-types.ts';
 export { startTestCluster } from './cluster/test-cluster.ts';
+export type {
+  ConnectAccess,
+  ConnectConfig,
+  ConnectorStatus,
+  ConnectState,
+  TestConnectOptions,
+  TestConnector,
+} from './connect/connect-types.ts';
 export { FaultError } from './faults/fault-fields.ts';
 export type {
   ErrorName,

@@ -3,10 +3,12 @@ import type { FaultPort } from '../broker/requests/fault-port.ts';
 import { Client } from '../client/client.ts';
 import { holdProcess } from '../platform/process/hold-process.ts';
 import type { Broker, StartBrokerOptions } from '../start/broker-options.ts';
-import { BROKER_OPTION_TYPES, launchBroker } from '../start/launch-broker.ts';
+import { BROKER_OPTION_TYPES, type LaunchedBroker, launchBroker } from '../start/launch-broker.ts';
 import { checkOptions, type OptionTypes } from '../start/program-options.ts';
 import { localPlaintextClient } from './beside-broker.ts';
 import { CLIENT_ID } from './client-id.ts';
+import type { ConnectAccess, TestConnectOptions } from './connect/connect-types.ts';
+import { OptionalConnect } from './connect/optional-connect.ts';
 import { TestFaults } from './faults/faults.ts';
 import type { Faults, RequestFilter, SentRequest } from './faults/types.ts';
 import { freePort } from './free-port.ts';
@@ -31,12 +33,18 @@ export type TestBrokerOptions<Values extends TopicValues = TopicValues> = StartB
    * directory is copied into memory and not modified. Cannot be combined with `dataDir`. Default: an empty broker.
    */
   readonly from?: Snapshot | string;
+  /**
+   * Runs Kafka Connect, with `true` or with its connectors and settings. It starts after `topics` have been created.
+   * Default: false.
+   */
+  readonly connect?: boolean | TestConnectOptions;
   /** The default timeout in ms of every method that waits. Default: 4000. */
   readonly timeoutMs?: number;
 };
 
 /** A running test broker: a `Broker` with helpers for records, groups, faults, time and snapshots. */
 export type TestBroker<Values extends TopicValues = TopicValues> = Broker &
+  ConnectAccess &
   TopicAccess<Values> & {
     /** Fault injection: makes the broker return errors, delay responses, break connections or fail its disk. */
     readonly faults: Faults;
@@ -100,6 +108,7 @@ const OPTION_TYPES: OptionTypes<TestBrokerOptions> = {
   ...BROKER_OPTION_TYPES,
   topics: 'object',
   from: 'any',
+  connect: 'any',
   timeoutMs: 'number',
 };
 
@@ -129,19 +138,17 @@ export async function startTestBroker<Values extends TopicValues = TopicValues>(
   options: TestBrokerOptions<Values> = {},
 ): Promise<TestBroker<Values>> {
   checkOptions('startTestBroker', options, OPTION_TYPES);
-  const { topics = {}, timeoutMs = WAIT_TIMEOUT_MS, from: source, ...brokerOptions } = options;
+  const {
+    topics = {},
+    timeoutMs = WAIT_TIMEOUT_MS,
+    from: source,
+    connect: _connect,
+    ...brokerOptions
+  } = options;
   checkTimeout(timeoutMs);
   const from = await snapshotOf(source);
-  const isInMemory = options.memory ?? options.dataDir === undefined;
-  const faults = new TestFaults(timeoutMs, isInMemory);
-  const adminPort = options.console === true ? { adminPort: 0 } : {};
-  const launched = { ...adminPort, ...brokerOptions, ...freePort(options) };
-  const opened = await launchBroker(launched, async (process) => {
-    const newFaultPort = (): FaultPort => faults.newPort(process.config.nodeId);
-    const started = new TestProcess({ ...process, newFaultPort, diskFaults: faults.disk, from });
-    await started.start();
-    return started;
-  });
+  const faults = new TestFaults(timeoutMs, options.memory ?? options.dataDir === undefined);
+  const opened = await launch(brokerOptions, faults, from);
   const { broker } = opened;
   const running = (): TestProcess => {
     if (opened.running === null) throw new Error('the broker has stopped');
@@ -157,15 +164,26 @@ export async function startTestBroker<Values extends TopicValues = TopicValues>(
     registry: registryOf(broker, options),
     wallMs: () => running().wallMs(),
   };
+  const connect = new OptionalConnect();
   const stopBroker = broker.stop;
   const stop = async (): Promise<void> => {
+    await connect.close();
     await client.close('the broker has stopped');
     // `stop` rejects if the broker has already failed. That is expected when the test injected a disk fault.
     await stopBroker().catch((error: unknown) => {
       if (!faults.disk.hasFailed) throw error;
     });
   };
-  const testBroker: TestBroker<Values> = Object.assign(broker, {
+  try {
+    // Produce the initial records without idempotence: no response is lost in-process, and any error fails startup.
+    await seed(context, topics, false);
+    await connect.start(options, opened.embedding);
+    if (options.unref === true) client.unref();
+  } catch (error) {
+    await stop();
+    throw error;
+  }
+  return Object.assign(broker, {
     ...topicAccess<Values>(
       context,
       timeoutMs,
@@ -175,21 +193,29 @@ export async function startTestBroker<Values extends TopicValues = TopicValues>(
     requests: (filter?: RequestFilter): SentRequest[] => faults.requests(filter),
     report: () => reportOf(faults.requests(), opened.running === null ? [] : [opened.running]),
     time: testTime(running().clock, running),
-    snapshot: async () => running().snapshot(),
+    connectUrl: connect.url,
+    connector: (name: string) => connect.connector(name, timeoutMs),
+    snapshot: () => connect.whileStopped(async () => running().snapshot()),
     cutPower: async () => holdProcess(running().cutPower()),
-    restore: async (earlier: Snapshot) => holdProcess(running().restore(ownSnapshot(earlier))),
+    restore: (earlier: Snapshot) =>
+      connect.whileStopped(async () => holdProcess(running().restore(ownSnapshot(earlier)))),
     stop,
     [Symbol.asyncDispose]: stop,
   });
-  try {
-    // Produce the initial records without idempotence: no response is lost in-process, and any error fails startup.
-    await seed(context, topics, false);
-    if (options.unref === true) client.unref();
-  } catch (error) {
-    await stop();
-    throw error;
-  }
-  return testBroker;
+}
+
+function launch(
+  options: StartBrokerOptions,
+  faults: TestFaults,
+  from: MemorySnapshot | undefined,
+): Promise<LaunchedBroker<TestProcess>> {
+  const adminPort = options.console === true ? { adminPort: 0 } : {};
+  return launchBroker({ ...adminPort, ...options, ...freePort(options) }, async (process) => {
+    const newFaultPort = (): FaultPort => faults.newPort(process.config.nodeId);
+    const started = new TestProcess({ ...process, newFaultPort, diskFaults: faults.disk, from });
+    await started.start();
+    return started;
+  });
 }
 
 async function snapshotOf(

@@ -118,6 +118,7 @@ const TESTING: readonly Row[] = [
   ['POST /testing/snapshots/:id', 'acl'],
   ['DELETE /testing/snapshots/:id', 'acl'],
   ['GET /testing/report', 'open'],
+  ['GET /testing/connectors/:name', 'user', { status: 400 }],
   ['GET /testing/positions', 'open', { query: 'group=billing' }],
   ['GET /testing/brokers', 'open'],
   ...[

@@ -197,7 +197,12 @@ describe('a cluster', () => {
   let cluster: TestingCluster;
   beforeAll(async () => {
     const properties = new Map([['offsets.topic.num.partitions', '1']]);
-    cluster = await startTestingCluster({ properties, firstPort: 0, findRegistry: () => null });
+    cluster = await startTestingCluster({
+      properties,
+      firstPort: 0,
+      findRegistry: () => null,
+      findConnect: () => null,
+    });
     adminUrl = cluster.adminUrl;
   });
   afterAll(() => cluster.stop());

@@ -1,5 +1,5 @@
-/** Defines `odradek connect`, its drop-in forms, and the options of `odradek start` that run Connect beside the broker. */
-import { type Command, Option } from 'commander';
+/** Defines `odradek connect` and its drop-in forms. */
+import type { Command } from 'commander';
 import {
   collect,
   commandConfigOption,
@@ -11,23 +11,6 @@ import { DEFAULT_CONNECT_PORT } from '../service-ports.ts';
 
 const PORT = wholeNumber(0, 65535);
 const PLUGIN_HELP = 'load plug-ins from this JavaScript module; may be repeated';
-
-export function connectStartOptions(): Option[] {
-  return [
-    new Option(
-      '--connect [files...]',
-      'also run Kafka Connect, with the connectors of these files',
-    ),
-    new Option(
-      '--connect-port <port>',
-      `port of Connect's REST API (default: ${DEFAULT_CONNECT_PORT})`,
-    ).argParser(PORT),
-    new Option('--connect-worker <file>', "Connect's worker properties"),
-    new Option('--connect-plugin <file>', PLUGIN_HELP).argParser((file, files: string[] = []) =>
-      collect(file, files),
-    ),
-  ].map((option, at) => (at === 0 ? option : option.implies({ connect: true })));
-}
 
 export function addConnect(program: Command): void {
   const command = program

@@ -2,7 +2,11 @@
 import { NonBlockingOutput } from '../../platform/process/non-blocking-output.ts';
 
 /** The URLs of the embedded services. A service that is not running is absent. */
-export type ServiceUrls = { readonly schemaRegistryUrl?: string; readonly restUrl?: string };
+export type ServiceUrls = {
+  readonly schemaRegistryUrl?: string;
+  readonly restUrl?: string;
+  readonly connectUrl?: string;
+};
 
 export type Announcement = ServiceUrls & {
   readonly brokers: readonly { readonly nodeId: number; readonly bootstrapServers: string }[];
@@ -34,12 +38,18 @@ function textLines({ brokers, dataDirs, adminUrl, consoleUrl, lines }: Announcem
 
 function jsonLine(announcement: Announcement): string {
   const { brokers, adminUrl, consoleUrl } = announcement;
-  const { schemaRegistryUrl = null, restUrl = null, caFile = null } = announcement;
+  const {
+    schemaRegistryUrl = null,
+    restUrl = null,
+    connectUrl = null,
+    caFile = null,
+  } = announcement;
   return JSON.stringify({
     bootstrapServers: bootstrapServersOf(brokers),
     adminUrl,
     schemaRegistryUrl,
     restUrl,
+    connectUrl,
     consoleUrl,
     caFile,
     pid: process.pid,

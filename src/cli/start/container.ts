@@ -8,7 +8,11 @@ import { health } from '../../http/admin/health.ts';
 import type { BrokerProcess } from '../../platform/broker-process.ts';
 import type { Environment } from '../../start/config-sources.ts';
 import { type ContainerFiles, containerOptions } from '../../start/container/container-options.ts';
-import { containerRole } from '../../start/container/container-role.ts';
+import {
+  type ContainerRole,
+  containerRole,
+  debeziumVariables,
+} from '../../start/container/container-role.ts';
 import { parseHttpListeners } from '../../start/container/http-listeners.ts';
 import { openReadyPort, readyFile } from '../../start/container/ready-port.ts';
 import { redpandaOptions } from '../../start/container/redpanda-options.ts';
@@ -99,15 +103,21 @@ export async function runContainer(
   });
 }
 
-/** Runs only a service, in place of `cp-schema-registry` or `cp-kafka-rest`. */
+/** Runs only a service, in place of `cp-schema-registry`, `cp-kafka-rest` or `cp-kafka-connect`. */
 async function runService(
-  role: 'schema-registry' | 'rest',
+  role: Exclude<ContainerRole, 'broker'>,
   { logLevel }: StartOptions,
   variables: Environment,
 ): Promise<void> {
   if (role === 'rest') {
     const { serveRest } = await import('../rest/rest.ts');
     await serveRest({ container: true }, variables);
+  } else if (role === 'connect') {
+    const { runConnect } = await import('../connect/connect.ts');
+    await runConnect(
+      { container: true, files: [], logLevel },
+      { ...debeziumVariables(variables), ...variables },
+    );
   } else {
     const { runSchemaRegistry } = await import('../schemas/schema-registry.ts');
     await runSchemaRegistry({ container: true, logLevel }, variables);

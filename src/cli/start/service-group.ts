@@ -6,6 +6,7 @@ import type { BrokerLogger } from '../../base/logger.ts';
 import type { KafkaConfig } from '../../core/config/kafka-config.ts';
 import type { RunningBroker } from '../../platform/broker-process.ts';
 import type { Environment } from '../../start/config-sources.ts';
+import type { EmbeddedConnect } from '../../start/connect/embedded-connect.ts';
 import type { ListeningBroker } from '../../start/services/client-listener.ts';
 import type { RegistryAddress } from '../../testing/topics/registry-records.ts';
 import type { ServiceUrls } from './announce.ts';
@@ -29,6 +30,8 @@ export type RunningService = {
   readonly line: string;
   /** The service's URL, under its name in the output of `--json`. Services that start later use it too. */
   readonly urls?: ServiceUrls;
+  /** Set if the service is a Connect worker. */
+  readonly connect?: EmbeddedConnect;
   close(): Promise<void>;
 };
 
@@ -60,6 +63,10 @@ export class ServiceGroup {
     return url === undefined ? null : { url, ca };
   }
 
+  findConnect(): EmbeddedConnect | null {
+    return this.services.find(({ connect }) => connect !== undefined)?.connect ?? null;
+  }
+
   /** Starts the services in order and returns their announcement lines. If one fails, everything is shut down. */
   async start(
     starts: readonly ServiceStarter[],
@@ -84,6 +91,13 @@ export class ServiceGroup {
 
   /** Closes the services without stopping the broker, which may have halted already. */
   async closeServices(): Promise<void> {
-    await Promise.allSettled(this.services.splice(0).map((it) => it.close()));
+    const services = this.services.splice(0);
+    // Connect closes first, because its converters may still need the schema registry.
+    await Promise.allSettled(
+      services.filter((it) => it.connect !== undefined).map((it) => it.close()),
+    );
+    await Promise.allSettled(
+      services.filter((it) => it.connect === undefined).map((it) => it.close()),
+    );
   }
 }

@@ -24,6 +24,15 @@ export function addStart(program: Command): void {
     .option('--registry <url>', 'with --console: URL of an external schema registry')
     .addOption(registryOption())
     .addOption(restOption())
+    .option('--connect [files...]', 'also run Kafka Connect, with the connectors of these files')
+    .option('--connect-port <port>', "port of Connect's REST API (default: 8083)", PORT)
+    .option('--connect-worker <file>', "Connect's worker properties")
+    .option(
+      '--connect-plugin <file>',
+      'load Connect plug-ins from this module; may be repeated',
+      collect,
+      [],
+    )
     .option('-d, --data-dir <dir>', 'data directory (default: ./odradek-data)')
     .option('--memory', 'keep all data in memory and write nothing to disk')
     .option('--from <dir>', 'load a saved snapshot into memory; the directory is not modified')
@@ -101,10 +110,24 @@ async function findSnapshot(options: OptionValues): Promise<LoadedSnapshot | nul
   return (await import('./from-snapshot.ts')).loadSnapshot(from, brokers);
 }
 
-type ServiceOptions = { readonly schemaRegistry?: number; readonly rest?: number };
+/** Each option of Connect implies `--connect`. */
+function runsConnect({
+  connect,
+  connectPort,
+  connectWorker,
+  connectPlugin,
+}: OptionValues): boolean {
+  return [connect, connectPort, connectWorker, connectPlugin[0]].some((it) => it !== undefined);
+}
 
 /** Rejects what a cluster with one process per broker does not support. */
-function checkForProcessCluster({ from, schemaRegistry, rest }: OptionValues): void {
+function checkForProcessCluster(options: OptionValues): void {
+  const { from, schemaRegistry, rest } = options;
+  if (runsConnect(options)) {
+    throw new CliError(
+      '--connect cannot be combined with --brokers: run odradek connect separately',
+    );
+  }
   if (from !== undefined) throw new CliError('--from requires --testing for a cluster');
   if (schemaRegistry !== undefined) {
     const remedy = 'run odradek schema-registry separately';
@@ -116,9 +139,17 @@ function checkForProcessCluster({ from, schemaRegistry, rest }: OptionValues): v
 }
 
 async function servicesOf(
-  { schemaRegistry, rest }: ServiceOptions,
+  options: OptionValues,
   secured: SecuredStart | undefined,
 ): Promise<ServiceStarter[]> {
+  const {
+    schemaRegistry,
+    rest,
+    connect,
+    connectPort: port,
+    connectWorker,
+    connectPlugin,
+  } = options;
   const services: ServiceStarter[] = [];
   if (schemaRegistry !== undefined) {
     const { registryService } = await import('./registry-service.ts');
@@ -128,6 +159,19 @@ async function servicesOf(
   if (rest !== undefined) {
     const { restService } = await import('./rest-service.ts');
     services.push(restService({ port: rest, secured }));
+  }
+  if (runsConnect(options)) {
+    const { connectService } = await import('./connect-service.ts');
+    const files = Array.isArray(connect) ? connect : [];
+    services.push(
+      connectService({
+        files,
+        port,
+        workerFile: connectWorker,
+        pluginFiles: connectPlugin,
+        secured,
+      }),
+    );
   }
   return services;
 }
@@ -153,7 +197,11 @@ function startOptionsOf(
     withParent: options['withParent'],
     withStdin: options['withStdin'],
     json: options['json'],
-    servicePorts: { 'schema registry': options['schemaRegistry'], 'REST proxy': options['rest'] },
+    servicePorts: {
+      'schema registry': options['schemaRegistry'],
+      'REST proxy': options['rest'],
+      'Connect REST API': options['connectPort'],
+    },
     record: options['record'],
     recordMegabytes: options['recordMegabytes'],
     member: options['member'] && { isLogPretty: options['member'] === 'pretty' },

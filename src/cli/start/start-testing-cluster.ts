@@ -5,7 +5,7 @@ import { exitIfOutputIsStuck } from '../../platform/process/non-blocking-output.
 import { LazyPinoLogger } from '../../platform/process/pino-logger.ts';
 import { DEFAULT_DATA_DIR, givenProperties } from '../../start/node-properties.ts';
 import type { ClusterSnapshot } from '../../testing/cluster/cluster-snapshot.ts';
-import type { FindRegistry } from '../../testing/http/test-target.ts';
+import type { FindConnect, FindRegistry } from '../../testing/http/test-target.ts';
 import { startTestingCluster, type TestingCluster } from '../../testing/http/testing-cluster.ts';
 import { announce } from './announce.ts';
 import { toCliError, unusedDataDirWarnings } from './node-config.ts';
@@ -23,7 +23,8 @@ export async function runTestingCluster(
   const dataDir = options.memory === true ? undefined : (options.dataDir ?? DEFAULT_DATA_DIR);
   let group: ServiceGroup | null = null;
   const findRegistry: FindRegistry = () => group?.findRegistry() ?? null;
-  const starting = launch(options, { brokers, dataDir, from, findRegistry }).then(
+  const findConnect: FindConnect = () => group?.findConnect() ?? null;
+  const starting = launch(options, { brokers, dataDir, from, findRegistry, findConnect }).then(
     async (cluster) => {
       group = new ServiceGroup(cluster);
       const lines = await group.start(options.services ?? [], cluster.config, logger);
@@ -63,6 +64,7 @@ type Layout = {
   readonly dataDir: string | undefined;
   readonly from: ClusterSnapshot | undefined;
   readonly findRegistry: FindRegistry;
+  readonly findConnect: FindConnect;
 };
 
 async function launch(options: StartOptions, layout: Layout): Promise<TestingCluster> {

@@ -15,7 +15,7 @@ import { LazyPinoLogger, type LogLevel } from '../../platform/process/pino-logge
 import type { RecordingOptions } from '../../platform/recorder/open-recorder.ts';
 import { startAdmin } from '../../start/admin.ts';
 import { ANY_HOST_REACHED_AT, type NodeOptions } from '../../start/node-properties.ts';
-import type { FindRegistry } from '../../testing/http/test-target.ts';
+import type { FindConnect, FindRegistry } from '../../testing/http/test-target.ts';
 import type { MemorySnapshot } from '../../testing/snapshot.ts';
 import { announce } from './announce.ts';
 import {
@@ -65,7 +65,8 @@ export async function start(options: StartOptions): Promise<void> {
   ];
   for (const warning of warnings) logger.warn(warning);
   const findRegistry: FindRegistry = () => serviceGroup.findRegistry(options.certificate?.ca);
-  const broker = await newBroker(config, logger, options, findRegistry);
+  const findConnect: FindConnect = () => serviceGroup.findConnect();
+  const broker = await newBroker(config, logger, options, { findRegistry, findConnect });
   const serviceGroup: ServiceGroup = new ServiceGroup(broker);
   if (options.member !== undefined) stopWithCluster(serviceGroup);
   else stopWithOwner(serviceGroup, options);
@@ -137,14 +138,14 @@ async function newBroker(
   config: KafkaConfig,
   logger: LazyPinoLogger,
   options: StartOptions,
-  findRegistry: FindRegistry,
+  services: { readonly findRegistry: FindRegistry; readonly findConnect: FindConnect },
 ): Promise<BrokerProcess> {
   const { record, recordMegabytes, from } = options;
   const processOptions = { config, logger, record, recordMegabytes, startAdmin };
   try {
     if (options.testing === true) {
       const { newTestingProcess } = await import('../../testing/http/testing-process.ts');
-      return newTestingProcess({ ...processOptions, from, findRegistry });
+      return newTestingProcess({ ...processOptions, from, ...services });
     }
     if (from === undefined) return new BrokerProcess(processOptions);
     const { TestProcess } = await import('../../testing/test-process.ts');

@@ -11,6 +11,8 @@ import type { Environment } from '../config-sources.ts';
 export type ServiceSources = {
   readonly environment: Environment;
   readonly configFile?: string | undefined;
+  /** Settings from a program's options. They override the other sources. */
+  readonly given?: ReadonlyMap<string, string>;
 };
 
 /** The value of a setting. `origin` names its source in messages: the environment variable, or the key and the file. */
@@ -32,7 +34,7 @@ export class ServiceProperties {
    * Reads the settings from the file and from the environment variables that start with `prefix` (`SCHEMA_REGISTRY_`,
    * `KAFKA_REST_` or `CONNECT_`). A variable overrides the file.
    */
-  constructor(prefix: string, { environment, configFile }: ServiceSources) {
+  constructor(prefix: string, { environment, configFile, given }: ServiceSources) {
     for (const [name, value] of configFile === undefined ? [] : readPropertiesFile(configFile)) {
       if (name.startsWith('config.providers.')) this.known.add(name);
       this.entries.set(name, { value: value.trim(), origin: `${name} in ${configFile}` });
@@ -43,6 +45,8 @@ export class ServiceProperties {
       if (NOT_A_SETTING.test(rest) || (rest === 'PORT' && value.includes('://'))) continue;
       this.entries.set(configNameOf(`KAFKA_${rest}`), { value: value.trim(), origin: variable });
     }
+    for (const [name, value] of given ?? [])
+      this.entries.set(name, { value: value.trim(), origin: name });
   }
 
   /** Resolves `${provider:…}` in the values of environment variables, as it is resolved in the file. */

@@ -10,7 +10,8 @@ import type { Properties, WorkerSettings } from '../../connect/settings/worker-s
 import { hostAndPortText, isAnyHost } from '../../core/config/config-listeners.ts';
 import type { CorsSettings } from '../../http/cors.ts';
 import type { ServerCertificate } from '../../http/fastify.ts';
-import { listenLazily } from '../../http/lazy-server.ts';
+import { type HttpApp, listenLazily } from '../../http/lazy-server.ts';
+import { SerialQueue } from '../../platform/serial-queue.ts';
 import { listenError } from '../../platform/start-errors.ts';
 import { ServiceWorker } from '../worker/service-worker.ts';
 
@@ -51,8 +52,11 @@ export type ConnectHost = { initialConnectors(): Promise<readonly Properties[]> 
 
 export type ConnectServer = {
   readonly url: string;
-  /** Stops the worker while `change` replaces the broker's data, and then starts it again. */
-  restartAround<Result>(change: () => Promise<Result>): Promise<Result>;
+  /**
+   * Stops the worker, runs `change`, and starts the worker again. A snapshot that is taken meanwhile has the offsets of
+   * all its records, and after a restore no task continues from a position that it had in memory.
+   */
+  whileStopped<Result>(change: () => Promise<Result>): Promise<Result>;
   unref(): void;
   close(): Promise<void>;
 };
@@ -68,7 +72,7 @@ const CLOSE_MARGIN_MS = 10_000;
  */
 export async function startConnectServer(options: ConnectServerOptions): Promise<ConnectServer> {
   const { host, port, certificate } = options;
-  const server = await listenLazily(host, port, async () => thread, {
+  const server = await listenLazily(host, port, async () => app, {
     ...LIMITS,
     certificate,
   }).catch((error) => {
@@ -88,6 +92,16 @@ export async function startConnectServer(options: ConnectServerOptions): Promise
     logger: options.logger,
     errorBody: (status, message) => ({ error_code: status, message }),
   });
+  // Requests wait while the worker is stopped for a snapshot, because each would otherwise start it again.
+  const turns = new SerialQueue();
+  let isClosed = false;
+  const app: HttpApp = {
+    routing: (request, response) => void turns.run(async () => thread.routing(request, response)),
+    close() {
+      isClosed = true;
+      return turns.run(() => thread.close());
+    },
+  };
   try {
     await server.load();
     await thread.start();
@@ -98,14 +112,11 @@ export async function startConnectServer(options: ConnectServerOptions): Promise
   hasStarted = true;
   return {
     url: server.url,
-    async restartAround(change) {
-      await thread.stop();
-      try {
-        return await change();
-      } finally {
-        await thread.start();
-      }
-    },
+    whileStopped: (change) =>
+      turns.run(async () => {
+        await thread.stop();
+        return change().finally(() => (isClosed ? undefined : thread.start()));
+      }),
     unref: () => server.unref(),
     close: () => server.close(),
   };
@@ -118,9 +129,10 @@ function settingsOf(options: ConnectServerOptions, boundPort: number): ConnectSe
     host: options.advertisedHost ?? (isAnyHost(host) ? hostname() : host),
     port: options.advertisedPort ?? boundPort,
   };
+  // The client id identifies the worker across restarts, so that it can remove its predecessor from the group.
   const client = {
-    ...worker.client,
     clientId: `connect-${hostAndPortText(address.host, address.port)}`,
+    ...worker.client,
   };
   return {
     worker: { ...worker, client },

@@ -34,8 +34,18 @@ const ANY = /./;
 const NO_CLIENT: ClientOptions = { bootstrapServers: '' };
 const PRINCIPAL_SETTINGS = ['security.protocol', 'sasl.jaas.config', 'sasl.mechanism'];
 /** Settings that only concern the JVM, class loading, JMX, or timing that has no counterpart here. */
-const WITHOUT_EFFECT =
-  /^(?:plugin\.discovery|log4j\.|internal\.(?:key|value)\.converter|metrics?\.|worker\.(?:un)?sync\.|scheduled\.rebalance\.|connect\.protocol|inter\.worker\.|(?:retry|reconnect)\.backoff\.|request\.timeout\.ms|connections\.max\.idle\.ms|metadata\.max\.age\.ms|client\.dns\.lookup|(?:send|receive)\.buffer\.bytes)/;
+const PREFIXES_WITHOUT_EFFECT = [
+  ...['plugin.discovery', 'log4j.', 'internal.key.converter', 'internal.value.converter', 'metric'],
+  ...[
+    'worker.sync.',
+    'worker.unsync.',
+    'scheduled.rebalance.',
+    'connect.protocol',
+    'inter.worker.',
+  ],
+  ...['retry.backoff.', 'reconnect.backoff.', 'request.timeout.ms', 'connections.max.idle.ms'],
+  ...['metadata.max.age.ms', 'client.dns.lookup', 'send.buffer.bytes', 'receive.buffer.bytes'],
+];
 
 export function connectProperties(sources: ServiceSources): ServiceProperties {
   const properties = new ServiceProperties('CONNECT_', sources);
@@ -53,7 +63,7 @@ export function readWorkerBehavior(
   const users = "API clients authenticate with the credentials of the brokers' SASL users";
   properties.rejectUnless('rest.extension.classes', '', users);
   properties.rejectUnless('listeners.https.ssl.client.auth', 'none', users);
-  properties.withPrefix('', WITHOUT_EFFECT);
+  for (const prefix of PREFIXES_WITHOUT_EFFECT) properties.withPrefix(prefix, /^/);
   if (properties.text('plugin.path') !== undefined) {
     properties.warn(
       'plugin.path has no effect: Odradek has its connectors built in, and cannot load Java plug-ins',

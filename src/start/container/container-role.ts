@@ -1,8 +1,8 @@
-/** Decides from a container's variables which image it replaces: a broker's, `cp-schema-registry` or `cp-kafka-rest`. */
+/** Decides from a container's variables which image it replaces: a broker's, or that of one of the services. */
 import { CliError } from '../../base/user-error.ts';
 import type { Environment } from '../config-sources.ts';
 
-export type ContainerRole = 'broker' | 'schema-registry' | 'rest';
+export type ContainerRole = 'broker' | 'schema-registry' | 'rest' | 'connect';
 
 const BROKER_VARIABLE =
   /^KAFKA_(?:CFG_)?(?:(?:ADVERTISED_)?LISTENERS|PROCESS_ROLES|(?:NODE|BROKER)_ID|ZOOKEEPER_CONNECT|LOG_DIRS?)$/;
@@ -12,19 +12,39 @@ const BROKER_VARIABLE =
  */
 const REGISTRY_VARIABLE = /^SCHEMA_REGISTRY_KAFKASTORE_(?:BOOTSTRAP_SERVERS|CONNECTION_URL)$/;
 const REST_VARIABLE = /^KAFKA_REST_(?:(?:CLIENT_)?BOOTSTRAP_SERVERS|ZOOKEEPER_CONNECT)$/;
+const SERVICE_VARIABLES: readonly (readonly [ContainerRole, RegExp])[] = [
+  ['schema-registry', REGISTRY_VARIABLE],
+  ['rest', REST_VARIABLE],
+  ['connect', /^CONNECT_BOOTSTRAP_SERVERS$/],
+];
+const DEBEZIUM_VARIABLE =
+  /^(?:BOOTSTRAP_SERVERS|GROUP_ID|[A-Z]+_STORAGE_TOPIC|[A-Z]+_CONVERTER|OFFSET_FLUSH_\w+|ADVERTISED_\w+|REST_PORT)$/;
 
 /**
- * Returns what the container runs. It runs a standalone registry or REST proxy only if the variables name that
+ * Returns what the container runs. It runs a standalone registry, REST proxy or Connect worker only if the variables name that
  * service's brokers and configure no broker. `confluent-local` has both kinds of variables, and runs a broker.
  */
 export function containerRole(variables: Environment): ContainerRole {
   const names = Object.keys(variables).filter((name) => variables[name]);
   if (names.some((name) => BROKER_VARIABLE.test(name))) return 'broker';
-  const registry = names.find((name) => REGISTRY_VARIABLE.test(name));
-  const rest = names.find((name) => REST_VARIABLE.test(name));
-  if (registry !== undefined && rest !== undefined) {
-    throw new CliError(`${registry} and ${rest} are both set: use one container for each service`);
+  const allNames = [...names, ...Object.keys(debeziumVariables(variables))];
+  const [first, second] = SERVICE_VARIABLES.flatMap(([role, pattern]) => {
+    const name = allNames.find((it) => pattern.test(it));
+    return name === undefined ? [] : [{ role, name }];
+  });
+  if (first !== undefined && second !== undefined) {
+    throw new CliError(
+      `${first.name} and ${second.name} are both set: use one container for each service`,
+    );
   }
-  if (registry !== undefined) return 'schema-registry';
-  return rest === undefined ? 'broker' : 'rest';
+  return first?.role ?? 'broker';
+}
+
+/** Returns the variables of Debezium's Connect image, which have no prefix, under their `CONNECT_*` names. */
+export function debeziumVariables(variables: Environment): Environment {
+  if (!variables['BOOTSTRAP_SERVERS'] || !variables['CONFIG_STORAGE_TOPIC']) return {};
+  const found = Object.entries(variables).filter(([name]) => DEBEZIUM_VARIABLE.test(name));
+  return Object.fromEntries(
+    found.map(([name, value]) => [`CONNECT_${name.replace(/^ADVERTISED/, 'REST_$&')}`, value]),
+  );
 }

@@ -37,6 +37,9 @@ export type EmbeddedOptions = {
   readonly certificate?: LocalCertificate | null | undefined;
 };
 
+/** What a service needs from the broker whose process it runs in. */
+export type Embedding = Pick<EmbeddedOptions, 'broker' | 'logger' | 'certificate'>;
+
 /** Where a service listens, and how its callers reach the broker. */
 export type Endpoint = {
   readonly host: string;

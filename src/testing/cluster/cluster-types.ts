@@ -1,5 +1,6 @@
 /** The public types of `startTestCluster`. */
 import type { Cluster, StartClusterOptions } from '../../start/cluster-options.ts';
+import type { ConnectAccess, TestConnectOptions } from '../connect/connect-types.ts';
 import type { Faults, RequestFilter, SentRequest } from '../faults/types.ts';
 import type { Snapshot } from '../snapshot-type.ts';
 import type { TestTime } from '../time/time-types.ts';
@@ -15,12 +16,18 @@ export type TestClusterOptions<Values extends TopicValues = TopicValues> = Start
   readonly from?: Snapshot | string;
   /** Topics to create, and their initial records. They exist when the cluster is returned. Default: none. */
   readonly topics?: TestTopics<Values>;
+  /**
+   * Runs Kafka Connect, with `true` or with its connectors and settings. It starts after `topics` have been created.
+   * Default: false.
+   */
+  readonly connect?: boolean | TestConnectOptions;
   /** The default timeout in ms of every method that waits. Default: 4000. */
   readonly timeoutMs?: number;
 };
 
 /** A running test cluster: a `Cluster` with helpers for records, groups, faults, the network, time and snapshots. */
 export type TestCluster<Values extends TopicValues = TopicValues> = Cluster &
+  ConnectAccess &
   TopicAccess<Values> & {
     /**
      * Fault injection. A fault applies to all brokers unless it sets `broker`. Disk faults are not supported in a

@@ -1,10 +1,13 @@
 /** Assembles a test cluster, for `startTestCluster` and for `odradek start --brokers 3 --testing`. */
 import { Client } from '../../client/client.ts';
 import { holdProcess } from '../../platform/process/hold-process.ts';
+import { LazyPinoLogger } from '../../platform/process/pino-logger.ts';
 import type { StartClusterOptions } from '../../start/cluster-options.ts';
 import { launchCluster } from '../../start/local-cluster.ts';
 import { checkOptions } from '../../start/program-options.ts';
+import type { Embedding } from '../../start/services/embedded-service.ts';
 import { CLIENT_ID } from '../client-id.ts';
+import { OptionalConnect } from '../connect/optional-connect.ts';
 import { TestFaults } from '../faults/faults.ts';
 import type { RequestFilter, SentRequest } from '../faults/types.ts';
 import { insightIn } from '../groups/group-insight.ts';
@@ -31,7 +34,13 @@ export async function launchTestCluster<Values extends TopicValues>(
   options: TestClusterOptions<Values>,
   firstPort: number,
 ): Promise<LaunchedTestCluster<Values>> {
-  const { topics = {}, timeoutMs = WAIT_TIMEOUT_MS, from, ...clusterOptions } = options;
+  const {
+    topics = {},
+    timeoutMs = WAIT_TIMEOUT_MS,
+    from,
+    connect: _connect,
+    ...clusterOptions
+  } = options;
   checkTimeout(timeoutMs);
   const snapshot = from === undefined ? null : await findClusterSnapshot(from);
   const faults = new TestFaults(timeoutMs);
@@ -45,12 +54,23 @@ export async function launchTestCluster<Values extends TopicValues>(
   const client = new Client({ bootstrapServers, clientId: CLIENT_ID });
   const wallMs = (): number => members.clock.nowMs();
   const context = { client, state: new TopicState(), registry: null, wallMs };
+  const connect = new OptionalConnect();
   const stopCluster = cluster.stop;
   const stop = async (): Promise<void> => {
+    await connect.close();
     await client.close('the cluster has stopped');
     await stopCluster();
     members.releaseMemory();
   };
+  try {
+    await members.follow(cluster.brokers);
+    await seed(context, topics, true);
+    await connect.start(options, embeddingOf(members, bootstrapServers, options));
+    if (options.unref === true) client.unref();
+  } catch (error) {
+    await stop();
+    throw error;
+  }
   const testCluster: TestCluster<Values> = Object.assign(cluster, {
     ...topicAccess<Values>(
       context,
@@ -59,37 +79,48 @@ export async function launchTestCluster<Values extends TopicValues>(
     ),
     faults: faults.whileServing(() => members.present()),
     requests: (filter?: RequestFilter): SentRequest[] => faults.requests(filter),
-    partition: (...sides: readonly (readonly number[])[]) => {
-      members.present().network.partition(sides);
-      // Point the helpers' client at the largest side of a network partition: an isolated broker has stale metadata.
-      const preferred = members.preferredServer();
-      if (preferred !== null) client.askFirst(preferred);
-    },
+    partition: (...sides: readonly (readonly number[])[]) =>
+      partitionNetwork(members, client, sides),
     heal: () => members.network.heal(),
     time: testTime(members.clock, () => members.present()),
-    snapshot: () => holdProcess(members.snapshot()),
-    restore: (earlier: Snapshot) => holdProcess(members.restore(earlier)),
-    moveLeader: async (
-      topic: string,
-      partition: number,
-      nodeId: number,
-      wait: WaitOptions = {},
-    ) => {
-      checkOptions('moveLeader', wait, WAIT_OPTION_TYPES);
-      await moveLeader(client, topic, partition, nodeId, wait.timeoutMs ?? timeoutMs);
-    },
+    connectUrl: connect.url,
+    connector: (name: string) => connect.connector(name, timeoutMs),
+    snapshot: () => connect.whileStopped(() => holdProcess(members.snapshot())),
+    restore: (earlier: Snapshot) =>
+      connect.whileStopped(() => holdProcess(members.restore(earlier))),
+    moveLeader: leaderMover(client, timeoutMs),
     stop,
     [Symbol.asyncDispose]: stop,
   });
-  try {
-    await members.follow(cluster.brokers);
-    await seed(context, topics, true);
-    if (options.unref === true) client.unref();
-  } catch (error) {
-    await stop();
-    throw error;
-  }
   return { cluster: testCluster, members, faults };
+}
+
+function partitionNetwork(
+  members: ClusterMembers,
+  client: Client,
+  sides: readonly (readonly number[])[],
+): void {
+  members.present().network.partition(sides);
+  // Point the helpers' client at the largest side of a network partition: an isolated broker has stale metadata.
+  const preferred = members.preferredServer();
+  if (preferred !== null) client.askFirst(preferred);
+}
+
+function leaderMover(client: Client, defaultTimeoutMs: number): TestCluster['moveLeader'] {
+  return async (topic, partition, nodeId, wait: WaitOptions = {}) => {
+    checkOptions('moveLeader', wait, WAIT_OPTION_TYPES);
+    await moveLeader(client, topic, partition, nodeId, wait.timeoutMs ?? defaultTimeoutMs);
+  };
+}
+
+function embeddingOf(
+  members: ClusterMembers,
+  clusterServers: string,
+  { logLevel = 'silent' }: StartClusterOptions,
+): Embedding {
+  const { config, listeners } = members.running()[0]!;
+  const logger = new LazyPinoLogger({ level: logLevel, fd: 2, pretty: false });
+  return { broker: { config, listeners, clusterServers }, logger };
 }
 
 function optionsFor(

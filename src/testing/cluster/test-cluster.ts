@@ -9,6 +9,7 @@ const OPTION_TYPES: OptionTypes<TestClusterOptions> = {
   ...CLUSTER_OPTION_TYPES,
   topics: 'object',
   from: 'any',
+  connect: 'any',
   timeoutMs: 'number',
 };
 

@@ -85,6 +85,16 @@ const FAULT_SCHEMAS: Properties = {
   ),
   SentRequestList: listOf('SentRequest'),
   Report: objectOf({ report: TEXT }),
+  ConnectState: objectOf(
+    { state: TEXT, worker_id: TEXT },
+    { id: WHOLE_NUMBER, trace: TEXT, version: {} },
+  ),
+  ConnectorStatus: objectOf({
+    name: TEXT,
+    type: TEXT,
+    connector: ref('ConnectState'),
+    tasks: arrayOf(ref('ConnectState')),
+  }),
 };
 
 const RECORD_SCHEMAS: Properties = {

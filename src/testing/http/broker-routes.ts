@@ -86,6 +86,8 @@ type KeptSnapshot = { readonly snapshot: Snapshot; readonly timestamp: number };
 function addSnapshotRoutes(app: FastifyInstance, target: TestTarget): void {
   const snapshots = new Map<number, KeptSnapshot>();
   let lastId = 0;
+  const withoutConnect = <Result>(change: () => Promise<Result>): Promise<Result> =>
+    waited(() => target.findConnect()?.whileStopped(change) ?? change());
   const find = (request: Request): Snapshot => {
     const kept = snapshots.get(wholeNumber('id', request.params['id']));
     if (kept !== undefined) return kept.snapshot;
@@ -100,13 +102,13 @@ function addSnapshotRoutes(app: FastifyInstance, target: TestTarget): void {
         `the limit of ${SNAPSHOTS_MAX} snapshots has been reached: delete some first`,
       );
     }
-    const snapshot = await waited(() => target.snapshot());
+    const snapshot = await withoutConnect(() => target.snapshot());
     snapshots.set(++lastId, { snapshot, timestamp: target.time.now().getTime() });
     return reply.code(201).send({ id: lastId });
   });
   app.post<Url>('/testing/snapshots/:id', async (request, reply) => {
     const snapshot = find(request);
-    await waited(() => target.restore(snapshot));
+    await withoutConnect(() => target.restore(snapshot));
     return reply.code(204).send();
   });
   app.get<Url>('/testing/snapshots/:id', (request) => {

@@ -196,9 +196,19 @@ const CLUSTER: Operations = {
   },
 };
 
+const CONNECT: Operations = {
+  'GET /testing/connectors/:name': {
+    id: 'getConnector',
+    summary: "Get a connector's status. With ready, wait until it and all its tasks are RUNNING.",
+    query: { ready: FLAG, ...timeout() },
+    returns: ref('ConnectorStatus'),
+  },
+};
+
 export const OPERATIONS: Operations = {
   ...FAULTS,
   ...DATA_OPERATIONS,
   ...TIME_AND_SNAPSHOTS,
   ...CLUSTER,
+  ...CONNECT,
 };

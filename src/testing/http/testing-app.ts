@@ -14,6 +14,7 @@ import { reportOf } from '../report.ts';
 import { addBrokerRoutes } from './broker-routes.ts';
 import { checkQuery } from './check-query.ts';
 import { addClusterRoutes } from './cluster-routes.ts';
+import { addConnectRoutes } from './connect-routes.ts';
 import { DataAccess } from './data-access.ts';
 import type { DataHost } from './data-app.ts';
 import { addFaultRoutes } from './fault-routes.ts';
@@ -64,6 +65,7 @@ function addRoutes(
   const findAccess = adminCallerAccess(view, adminHost, CLIENT_ID);
   const access = new DataAccess(view.config, findAccess, console);
   addBrokerRoutes(app, target, access);
+  addConnectRoutes(app, target, access);
   const host: DataHost = {
     ...insight,
     status: async () => ({

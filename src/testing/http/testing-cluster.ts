@@ -13,7 +13,7 @@ import { DEFAULT_HOST } from '../../start/node-properties.ts';
 import type { ListeningBroker } from '../../start/services/client-listener.ts';
 import type { TestClusterOptions } from '../cluster/cluster-types.ts';
 import { type LaunchedTestCluster, launchTestCluster } from '../cluster/launch-test-cluster.ts';
-import type { FindRegistry, TestTarget } from './test-target.ts';
+import type { FindConnect, FindRegistry, TestTarget } from './test-target.ts';
 import { newTestingApp } from './testing-app.ts';
 
 export type TestingClusterOptions = Omit<TestClusterOptions, 'config'> & {
@@ -22,6 +22,7 @@ export type TestingClusterOptions = Omit<TestClusterOptions, 'config'> & {
   /** The client port of broker 1, which the other ports follow. Use 0 for any free ports. */
   readonly firstPort: number;
   readonly findRegistry: FindRegistry;
+  readonly findConnect: FindConnect;
 };
 
 export type TestingCluster = Pick<RunningBroker, 'bootstrapServers' | 'restoreCount' | 'stop'> &
@@ -34,6 +35,7 @@ export async function startTestingCluster({
   properties,
   firstPort,
   findRegistry,
+  findConnect,
   ...options
 }: TestingClusterOptions): Promise<TestingCluster> {
   const { host, port } = parseAdminListener(properties.get(ADMIN_LISTENER) ?? `${DEFAULT_HOST}:0`);
@@ -48,6 +50,7 @@ export async function startTestingCluster({
     time: cluster.time,
     cluster: { ...cluster, preferredServer: () => members.preferredServer() },
     findRegistry,
+    findConnect,
     running: () => members.running(),
     brokers: () => cluster.brokers,
     snapshot: cluster.snapshot,

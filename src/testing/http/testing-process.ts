@@ -5,15 +5,16 @@ import { TestFaults } from '../faults/faults.ts';
 import type { MemorySnapshot } from '../snapshot.ts';
 import { TestProcess, type TestProcessOptions } from '../test-process.ts';
 import { testTime } from '../time/time.ts';
-import type { FindRegistry, TestTarget } from './test-target.ts';
+import type { FindConnect, FindRegistry, TestTarget } from './test-target.ts';
 import { newTestingApp } from './testing-app.ts';
 
 export type TestingProcessOptions = Omit<TestProcessOptions, 'startAdmin'> & {
   readonly findRegistry?: FindRegistry;
+  readonly findConnect?: FindConnect;
 };
 
 export function newTestingProcess(options: TestingProcessOptions): BrokerProcess {
-  const { config, findRegistry = () => null } = options;
+  const { config, findRegistry = () => null, findConnect = () => null } = options;
   const faults = new TestFaults(undefined, config.boolean('odradek.memory'));
   const process = new TestProcess({
     ...options,
@@ -27,6 +28,7 @@ export function newTestingProcess(options: TestingProcessOptions): BrokerProcess
     time: testTime(process.clock, () => process),
     cluster: null,
     findRegistry,
+    findConnect,
     running: () => [process],
     brokers: () => {
       const { bootstrapServers, isStopping } = process;

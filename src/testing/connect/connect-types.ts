@@ -1,0 +1,77 @@
+/** The public types of Kafka Connect in a test broker. */
+import type { WaitOptions } from '../wait.ts';
+
+/** Settings as in a properties file. Numbers and booleans are converted to text. */
+export type ConnectConfig = Readonly<Record<string, string | number | boolean>>;
+
+/** The `connect` option of a test broker or cluster. */
+export type TestConnectOptions = {
+  /**
+   * The connectors to create at startup. Each is a config with `name` and `connector.class`, an object with `name` and
+   * `config` as in the REST API, or the path of a connector file. Default: none.
+   */
+  readonly connectors?: readonly (
+    | ConnectConfig
+    | { readonly name: string; readonly config: ConnectConfig }
+    | string
+  )[];
+  /** Worker properties, such as `value.converter`. Offsets are committed every 100 ms unless this changes it. */
+  readonly worker?: ConnectConfig;
+  /** The paths of plug-in modules. They run in Connect's thread, so the test runner does not transform them. */
+  readonly plugins?: readonly string[];
+  /** The port of the REST API. Default: any free port. */
+  readonly port?: number;
+};
+
+/** The state of a connector or of one of its tasks. */
+export type ConnectState = {
+  readonly state: 'UNASSIGNED' | 'RUNNING' | 'PAUSED' | 'STOPPED' | 'RESTARTING' | 'FAILED';
+  /** The error and its stack, in the state FAILED. */
+  readonly trace?: string;
+};
+
+/** A connector's status, as `GET /connectors/{name}/status` returns it. */
+export type ConnectorStatus = {
+  readonly name: string;
+  readonly connector: ConnectState;
+  readonly tasks: readonly (ConnectState & { readonly id: number })[];
+};
+
+/** A connector in a test broker's Connect worker. It need not exist yet. */
+export type TestConnector = {
+  /**
+   * Waits until the connector and all its tasks are RUNNING. A source has then connected to its system, and a sink has
+   * joined its consumer group.
+   *
+   * @throws {Error} At once if the connector or a task has failed, with its stack trace.
+   * @throws {WaitError} On timeout, with the states that it found.
+   * @example
+   * ```ts
+   * await kafka.connector('orders').ready();
+   * ```
+   */
+  ready(options?: WaitOptions): Promise<ConnectorStatus>;
+  /** Returns the status, or null if the connector does not exist. */
+  status(): Promise<ConnectorStatus | null>;
+  /**
+   * Creates the connector, or replaces its config. Use it for a config that depends on an address such as
+   * `schemaRegistryUrl`.
+   *
+   * @throws {Error} If the config is invalid, with every reason.
+   */
+  apply(config: ConnectConfig): Promise<void>;
+  /** Deletes the connector if it exists. Its offsets are kept. */
+  delete(): Promise<void>;
+};
+
+/** What a test broker or cluster offers for Kafka Connect. */
+export type ConnectAccess = {
+  /** The base URL of Connect's REST API, or null unless the `connect` option is set. */
+  readonly connectUrl: string | null;
+  /**
+   * Returns the helpers for a connector.
+   *
+   * @throws {Error} Unless the `connect` option is set.
+   */
+  connector(name: string): TestConnector;
+};

@@ -1,0 +1,64 @@
+/** The helpers of `kafka.connector(name)`, which use Connect's REST API. */
+import { ask } from '../../http/ask.ts';
+import type { EmbeddedConnect } from '../../start/connect/embedded-connect.ts';
+import { checkOptions } from '../../start/program-options.ts';
+import { WAIT_OPTION_TYPES, waitFor } from '../wait.ts';
+import type { ConnectorStatus, TestConnector } from './connect-types.ts';
+
+const NOT_FOUND = 404;
+
+export function testConnector(
+  connect: EmbeddedConnect,
+  name: string,
+  defaultTimeoutMs: number,
+): TestConnector {
+  if (typeof name !== 'string' || name === '')
+    throw new TypeError(`invalid connector name: ${String(name)}`);
+  const path = `/connectors/${encodeURIComponent(name)}`;
+  const status = (): Promise<ConnectorStatus | null> => request(connect, 'GET', `${path}/status`);
+  return {
+    status,
+    apply: async (config) => void (await request(connect, 'PUT', `${path}/config`, config)),
+    delete: async () => void (await request(connect, 'DELETE', path)),
+    async ready(options = {}) {
+      checkOptions('ready', options, WAIT_OPTION_TYPES);
+      return waitFor(
+        `connector ${name} to run`,
+        options.timeoutMs ?? defaultTimeoutMs,
+        async () => {
+          const found = await status();
+          if (found === null) return { instead: 'it does not exist' };
+          const parts = [
+            { what: 'the connector', ...found.connector },
+            ...found.tasks.map((it) => ({ what: `task ${it.id}`, ...it })),
+          ];
+          const failed = parts.find(({ state }) => state === 'FAILED');
+          if (failed !== undefined)
+            throw new Error(`connector ${name}: ${failed.what} has failed: ${failed.trace}`);
+          if (parts.every(({ state }) => state === 'RUNNING')) return { found };
+          return { instead: parts.map(({ what, state }) => `${what} is ${state}`).join(', ') };
+        },
+      );
+    },
+  };
+}
+
+/** Returns the response's JSON, or null if it has none or the connector does not exist. */
+async function request<Body>(
+  { url, login, ca }: EmbeddedConnect,
+  method: string,
+  path: string,
+  json?: object,
+): Promise<Body | null> {
+  const credentials = login && Buffer.from(`${login.name}:${login.password}`).toString('base64');
+  const headers = {
+    'content-type': 'application/json',
+    ...(credentials && { authorization: `Basic ${credentials}` }),
+  };
+  const body = json === undefined ? null : Buffer.from(JSON.stringify(json));
+  const response = await ask(new URL(`${url}${path}`), { method, headers, body, ca });
+  if (response.status === NOT_FOUND || response.body.length === 0) return null;
+  const parsed = JSON.parse(response.body.toString());
+  if (response.status >= 400) throw new Error(`${method} ${path} failed: ${parsed.message}`);
+  return parsed as Body;
+}

@@ -1,0 +1,114 @@
+import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { Prng } from '../../../src/base/prng.ts';
+import {
+  detectEncoding,
+  type Line,
+  LineSplitter,
+} from '../../../src/connectors/file/line-splitter.ts';
+import { broker, connectorOf, POLL, valuesIn, worker } from '../tasks/task-fixture.ts';
+
+const ENCODERS: Record<string, (text: string) => Buffer> = {
+  'UTF-8': (text) => Buffer.from(text),
+  'UTF-8 with a BOM': (text) => Buffer.from(`\ufeff${text}`),
+  'UTF-16LE': (text) => Buffer.from(`\ufeff${text}`, 'utf16le'),
+  'UTF-16BE': (text) => Buffer.from(`\ufeff${text}`, 'utf16le').swap16(),
+};
+
+function split(bytes: Buffer, position: number, chunkSize: () => number): Line[] {
+  const splitter = new LineSplitter(detectEncoding(bytes), position);
+  const lines: Line[] = [];
+  for (let at = position; at < bytes.length; ) {
+    const end = at + chunkSize();
+    splitter.push(bytes.subarray(at, end));
+    at = end;
+    for (let line = splitter.next(); line !== null; line = splitter.next()) lines.push(line);
+  }
+  return lines;
+}
+
+function temporaryDirectory(): string {
+  const directory = mkdtempSync(join(tmpdir(), 'odradek-file-stream-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  return directory;
+}
+
+describe('the line splitter', () => {
+  it.each(Object.keys(ENCODERS))(
+    'finds the same lines in %s, in any chunks and from any stored position',
+    (name) => {
+      const random = new Prng(1);
+      // U+010A and U+0D00 contain the bytes of LF and CR in UTF-16.
+      const alphabet = ['a', 'ü', '😀', '\u010a', '\u0d00', '\ufffd', '\n', '\r', '\r\n'];
+      for (let round = 0; round < 200; round++) {
+        const text = `${Array.from({ length: 30 }, () => alphabet[random.below(alphabet.length)]).join('')}\nunfinished`;
+        const bytes = ENCODERS[name]!(text);
+        const lines = split(bytes, 0, () => 1 + random.below(7));
+        expect(lines.map((line) => line.text)).toEqual(text.split(/\r\n|\r|\n/).slice(0, -1));
+        const at = random.below(lines.length);
+        expect(split(bytes, lines[at]!.endPosition, () => 1000)).toEqual(lines.slice(at + 1));
+      }
+    },
+  );
+
+  it('reads Latin-1, and refuses an endless line', () => {
+    expect(split(Buffer.from('grün\n', 'latin1'), 0, () => 9)).toEqual([
+      { text: 'grün', endPosition: 5 },
+    ]);
+    const splitter = new LineSplitter(detectEncoding(Buffer.alloc(0)), 0);
+    const chunk = Buffer.alloc(2 ** 20, 'a');
+    expect(() => Array.from({ length: 70 }, () => splitter.push(chunk))).toThrow(
+      'longer than 64 MiB',
+    );
+  });
+});
+
+describe('the FileStream connectors', () => {
+  it('wait for the file, follow it, and resume by bytes', async () => {
+    const kafka = await broker();
+    const directory = temporaryDirectory();
+    const [input, output] = [join(directory, 'in'), join(directory, 'out')];
+    const { start, log, runtime } = await worker(kafka);
+    const source = {
+      name: 'source',
+      'connector.class': 'FileStreamSource',
+      file: input,
+      topic: 'lines',
+    };
+    const first = start(source);
+    await expect
+      .poll(() => log, POLL)
+      .toEqual([expect.stringContaining('waiting for it to be created')]);
+    writeFileSync(input, 'grün\r\nunfini');
+    await kafka.records('lines', { count: 1 });
+    await first.stop();
+    expect(await runtime.readOffsets(connectorOf(source))).toEqual([
+      { partition: { filename: input }, offset: { position: 7 } },
+    ]);
+    appendFileSync(input, 'shed\n');
+    start(source);
+    expect(await valuesIn(kafka, 'lines', 2)).toEqual(['grün', 'unfinished']);
+    await kafka.produce('lines', { value: null });
+    writeFileSync(output, 'before\n');
+    start({ 'connector.class': 'FileStreamSinkConnector', file: output, topics: 'lines' });
+    await expect
+      .poll(() => readFileSync(output, 'utf8'), POLL)
+      .toBe('before\ngrün\nunfinished\nnull\n');
+  });
+
+  it('fail with the path that they cannot use', async () => {
+    const kafka = await broker();
+    const directory = temporaryDirectory();
+    const { start } = await worker(kafka);
+    const source = start({ 'connector.class': 'FileStreamSource', file: directory, topic: 't' });
+    const sink = start({
+      'connector.class': 'FileStreamSink',
+      file: join(directory, 'no', 'out'),
+      topics: 't',
+    });
+    expect(await source.failure()).toContain(`cannot read ${directory}`);
+    expect(await sink.failure()).toContain("Couldn't find or create file");
+  });
+});
