@@ -4,7 +4,6 @@ import { LazyPinoLogger } from '../../platform/process/pino-logger.ts';
 import type { Environment } from '../../start/config-sources.ts';
 import type { CheckHost, CheckSettings } from '../../start/connect/connect-service.ts';
 import { readConnectorFiles } from '../../start/connect/connector-files.ts';
-import { ServiceWorker } from '../../start/worker/service-worker.ts';
 import { printLine, printNote } from '../output.ts';
 import { type ConnectArguments, readWorkerArguments } from './worker-arguments.ts';
 
@@ -46,6 +45,7 @@ async function validate(settings: CheckSettings): Promise<readonly (readonly str
     },
   };
   const logger = new LazyPinoLogger({ level: 'silent', fd: 2, pretty: false });
+  const { ServiceWorker } = await import('../../start/worker/service-worker.ts');
   const thread = new ServiceWorker({
     name: 'connect-check',
     settings,

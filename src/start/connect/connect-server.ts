@@ -10,10 +10,9 @@ import type { Properties, WorkerSettings } from '../../connect/settings/worker-s
 import { hostAndPortText, isAnyHost } from '../../core/config/config-listeners.ts';
 import type { CorsSettings } from '../../http/cors.ts';
 import type { ServerCertificate } from '../../http/fastify.ts';
-import { type HttpApp, listenLazily } from '../../http/lazy-server.ts';
+import { type HttpApp, type LazyServer, listenLazily } from '../../http/lazy-server.ts';
 import { SerialQueue } from '../../platform/serial-queue.ts';
 import { listenError } from '../../platform/start-errors.ts';
-import { ServiceWorker } from '../worker/service-worker.ts';
 
 export type ConnectServerOptions = {
   readonly worker: WorkerSettings;
@@ -72,7 +71,8 @@ const CLOSE_MARGIN_MS = 10_000;
  */
 export async function startConnectServer(options: ConnectServerOptions): Promise<ConnectServer> {
   const { host, port, certificate } = options;
-  const server = await listenLazily(host, port, async () => app, {
+  const { ServiceWorker } = await import('../worker/service-worker.ts');
+  const server: LazyServer = await listenLazily(host, port, async () => app, {
     ...LIMITS,
     certificate,
   }).catch((error) => {
@@ -83,7 +83,7 @@ export async function startConnectServer(options: ConnectServerOptions): Promise
   // A distributed worker has stored its connectors. Storing them again would undo changes made through the API.
   const initialConnectors = async (): Promise<readonly Properties[]> =>
     hasStarted && options.worker.mode.kind === 'distributed' ? [] : options.connectors;
-  const thread: ServiceWorker<ConnectSettings> = new ServiceWorker({
+  const thread = new ServiceWorker({
     name: 'connect',
     settings: settingsOf(options, server.port),
     host: { initialConnectors } satisfies ConnectHost,

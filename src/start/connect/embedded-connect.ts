@@ -1,6 +1,5 @@
 /** A Connect worker in the broker's process. By default it is distributed, so its state is part of the broker's data. */
 import { CliError } from '../../base/user-error.ts';
-import { optionsOfUser } from '../../client/broker-passwords.ts';
 import type { Login } from '../../client/caller-access.ts';
 import type { Properties } from '../../connect/settings/worker-settings.ts';
 import type { CorsSettings } from '../../http/cors.ts';
@@ -15,7 +14,6 @@ import {
   NO_CLIENT_LISTENER,
 } from '../services/client-listener.ts';
 import type { EmbeddedOptions } from '../services/embedded-service.ts';
-import { HEAP_CONFIG } from '../worker/service-worker.ts';
 import { type ConnectServer, startConnectServer } from './connect-server.ts';
 import type { WorkerBehavior } from './worker-properties.ts';
 
@@ -66,6 +64,8 @@ export async function startEmbeddedConnect(
       "Connect's REST API accepts passwords over plain HTTP: put a TLS proxy in front of it",
     );
   }
+  const { optionsOfUser } = await import('../../client/broker-passwords.ts');
+  const { HEAP_CONFIG } = await import('../worker/service-worker.ts');
   const anonymous = {
     ...(await clientOptionsOf(broker, listener)),
     clientId: `connect-broker-${config.nodeId}`,

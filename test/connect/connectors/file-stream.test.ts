@@ -108,7 +108,7 @@ describe('the FileStream connectors', () => {
       file: join(directory, 'no', 'out'),
       topics: 't',
     });
-    expect(await source.failure()).toContain(`cannot read ${directory}`);
-    expect(await sink.failure()).toContain("Couldn't find or create file");
+    expect(await source.trace()).toContain(`cannot read ${directory}`);
+    expect(await sink.trace()).toContain("Couldn't find or create file");
   });
 });

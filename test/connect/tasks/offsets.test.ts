@@ -141,6 +141,6 @@ describe('the offsets API', () => {
   it('refuses an offsets topic that is not compacted', async () => {
     const kafka = await broker({ topics: { 'connect-offsets': {} } });
     const { start } = await worker(kafka, [listSource([]).plugin]);
-    expect(await start(SOURCE).failure()).toContain('connect-offsets has cleanup.policy=delete');
+    expect(await start(SOURCE).trace()).toContain('connect-offsets has cleanup.policy=delete');
   });
 });

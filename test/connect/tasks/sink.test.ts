@@ -128,7 +128,7 @@ describe('a sink task', () => {
       'errors.tolerance': 'all',
       'consumer.override.max.poll.records': '1',
     });
-    expect(await task.failure()).toMatch(/^Error: the table is gone\n\tat /);
+    expect(await task.trace()).toMatch(/^Error: the table is gone\n\tat /);
     expect([sink.closed, await committed(host)]).toEqual([1, []]);
   });
 
@@ -238,10 +238,10 @@ describe('the dead letter queue', () => {
       'value.converter': 'IntegerConverter',
       'errors.log.enable': 'true',
     };
-    expect(await host.start(config).failure()).toContain('failed for in-0 at offset 0');
+    expect(await host.start(config).trace()).toContain('failed for in-0 at offset 0');
     expect([await committed(host), (await kafka.records('dead')).length]).toEqual([[], 1]);
     expect(host.log.join()).not.toContain('secret text');
-    await host.start({ ...config, 'errors.log.include.messages': 'true' }).failure();
+    await host.start({ ...config, 'errors.log.include.messages': 'true' }).trace();
     expect(host.log.join()).toContain('secret text');
   });
 });

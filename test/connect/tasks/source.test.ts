@@ -92,7 +92,7 @@ describe('a source task', () => {
     const bad = { value: { schema: null, value: 'bad' }, position: shared };
     const source = listSource(['a', { position: shared }, bad, 'd']);
     const { start } = await worker(kafka, [source.plugin, rejectBad]);
-    const trace = await start(REJECT_BAD).failure();
+    const trace = await start(REJECT_BAD).trace();
     expect(trace).toMatch(
       /^org.apache.kafka.connect.errors.ConnectException: Tolerance exceeded in error handler\n/,
     );
@@ -116,7 +116,7 @@ describe('a source task', () => {
     const kafka = await broker({ topics: { out: { config: { 'max.message.bytes': 500 } } } });
     const source = listSource(['x'.repeat(1000), 'b']);
     const { start } = await worker(kafka, [source.plugin], { offsetFlushIntervalMs: 1e9 });
-    expect(await start(SOURCE).failure()).toContain('producing to out-0 failed');
+    expect(await start(SOURCE).trace()).toContain('producing to out-0 failed');
     expect(source.committed).toEqual([]);
   });
 
@@ -145,7 +145,7 @@ describe('a source task', () => {
       'value.converter': 'Flaky',
       'header.converter': 'Flaky',
     };
-    expect(await start(config).failure()).toContain('KEY_CONVERTER (Flaky)');
+    expect(await start(config).trace()).toContain('KEY_CONVERTER (Flaky)');
     start({ ...config, 'errors.retry.timeout': '-1', 'errors.retry.delay.max.ms': '1' });
     expect(await kafka.records('out', { count: 1 })).toMatchObject([
       { key: '<k>', value: '<v>', headers: { h: '<x>' }, timestamp: 7 },
@@ -213,7 +213,7 @@ describe('an exactly-once source task', () => {
     const kafka = await broker();
     const source = listSource(['a', 'b', 'c', 'bad'], 2);
     const { start } = await worker(kafka, [source.plugin, rejectBad], EXACTLY_ONCE);
-    await start(REJECT_BAD).failure();
+    await start(REJECT_BAD).trace();
     expect(source.committed).toEqual([2]);
     source.items[3] = 'd';
     start(REJECT_BAD);
@@ -230,7 +230,7 @@ describe('an exactly-once source task', () => {
     await expect.poll(() => source.committed, POLL).toEqual([1]);
     await runtime.fenceProducers(connectorOf(SOURCE), 1);
     source.items.push('b');
-    await zombie.failure();
+    await zombie.trace();
     start(SOURCE);
     await expect.poll(() => source.committed, POLL).toEqual([1, 2]);
     expect(await valuesIn(kafka, 'out', 2)).toEqual(['a', 'b']);
@@ -262,7 +262,7 @@ describe('an exactly-once source task', () => {
     const source = listSource(['a']);
     const { start } = await worker(kafka, [source.plugin], EXACTLY_ONCE);
     const task = start(SOURCE, { checkIsCurrent: () => Promise.reject(new Error('outdated')) });
-    expect(await task.failure()).toContain('outdated');
+    expect(await task.trace()).toContain('outdated');
     expect(source.polled).toBe(0);
   });
 });

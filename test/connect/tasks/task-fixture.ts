@@ -36,7 +36,7 @@ export type Config = Record<string, string>;
 export type RunningTask = TaskHandle & {
   states: string[];
   topics: string[];
-  failure(): Promise<string>;
+  trace(): Promise<string>;
 };
 export type Worker = {
   runtime: TaskRuntime;
@@ -101,7 +101,7 @@ export async function worker(
       await expect.poll(() => states.at(-1), POLL).toBe('FAILED');
       return trace;
     };
-    return Object.assign(handle, { states, topics, failure });
+    return Object.assign(handle, { states, topics, trace: failure });
   };
   return { runtime, log, start };
 }
