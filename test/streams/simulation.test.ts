@@ -1,0 +1,51 @@
+/** `SEED=n` runs one seed and prints its trace. `SEEDS=n` sets the number of seeds for each mode. */
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { STREAMS_MUTATIONS } from './simulation/mutations.ts';
+import { type Mode, StreamsSimulation } from './simulation/simulation.ts';
+
+const simulated = vi.hoisted(
+  () => async () => (await import('./simulation/world.ts')).simulatedModules,
+);
+vi.mock('../../src/platform/real-time.ts', async () => (await simulated()).time);
+vi.mock('../../src/platform/new-uuid.ts', async () => (await simulated()).uuid);
+vi.mock('node:net', async (original) => ({ ...(await original()), ...(await simulated()).net }));
+
+const ONLY_SEED = process.env['SEED'];
+const seeds =
+  ONLY_SEED === undefined
+    ? Array.from({ length: Number(process.env['SEEDS'] ?? 3) }, (_, at) => at + 1)
+    : [Number(ONLY_SEED)];
+const MUTATION_SEEDS_MAX = 40;
+
+const MODES: readonly Mode[] = [true, false].flatMap((exactlyOnce) => [
+  { exactlyOnce, groupProtocol: 'classic' as const },
+  { exactlyOnce, groupProtocol: 'streams' as const },
+]);
+
+describe.each(MODES)('a $groupProtocol group with exactlyOnce: $exactlyOnce', (mode) => {
+  it.each(seeds)('keeps its guarantee while instances and brokers fail, seed %i', async (seed) => {
+    const simulation = new StreamsSimulation(seed, mode);
+    if (ONLY_SEED !== undefined) onTestFinished(() => console.log(simulation.trace.join('\n')));
+    await simulation.run();
+    expect(simulation.trace.filter((line) => line.includes('fault:')).length).toBeGreaterThan(2);
+  });
+});
+
+it('repeats a run exactly for the same seed', async () => {
+  const [first, second] = [1, 2].map(() => new StreamsSimulation(4, MODES[0]!));
+  await first!.run();
+  await second!.run();
+  expect(second!.trace).toEqual(first!.trace);
+});
+
+it.each(STREAMS_MUTATIONS)(
+  'detects a deliberate bug: $bug',
+  async ({ apply, mode, firstSeed = 1 }) => {
+    onTestFinished(apply());
+    const search = async (): Promise<void> => {
+      for (let seed = firstSeed; seed < firstSeed + MUTATION_SEEDS_MAX; seed++)
+        await new StreamsSimulation(seed, mode).run();
+    };
+    await expect(search()).rejects.toThrow(/twice|went from|has lost order|waiting for the output/);
+  },
+);
