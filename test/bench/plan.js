@@ -21,7 +21,7 @@ export const PLAN = {
   'profile latency': { rounds: [1, 1], seconds: [20, 0] },
   'profile produce': { rounds: [1, 1], seconds: [12, 0] },
   'profile produce-small': { rounds: [1, 1], seconds: [15, 0], megabytes: 1000 },
-  streams: { rounds: [1, 5], seconds: [150, 90] },
+  streams: { rounds: [1, 5], seconds: [150, 50] },
   compaction: { rounds: [1, 3], seconds: [0, 80] },
   transactions: { rounds: [1, 2], seconds: [0, 80] },
   metadata: { rounds: [1, 2], seconds: [0, 70] },

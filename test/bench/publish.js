@@ -54,6 +54,7 @@ export function updatePage(page, reports) {
     summary: summary(reports),
     behind: behind(reports).text,
     snapshots: excerpt(reports, 'tests', /^restore a snapshot/),
+    streams: excerpt(reports, 'streams', /./),
     recording: excerpt(reports, 'recording', /lost to recording/),
   };
   return Object.entries(sections).reduce((text, it) => replaceSection(text, ...it), page);

@@ -106,6 +106,20 @@ const REASONS = [
     row: /test files/,
     reason: 'Each test file runs in its own process, in which Node has to load the package again.',
   },
+  {
+    bench: 'streams',
+    row: /warm/,
+    reason:
+      'The profile has no single hot spot. Parsing and writing JSON, with its UTF-8 conversion, take about 30 % of the time, and the store and its ' +
+      'record cache 20 %.',
+  },
+  {
+    bench: 'streams',
+    row: /^peak memory$/,
+    reason:
+      "Nearly half of the peak memory is V8's young generation, which Node 24 grows to 128 MB under sustained load, while the live heap is about " +
+      '15 MB. A library cannot limit it for its process, but [a Node option](/docs/streams/running.md#memory) can.',
+  },
 ];
 
 /** Returns the explanation of a row, with links relative to `folder`, or undefined if there is none. */

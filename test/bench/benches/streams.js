@@ -16,7 +16,11 @@ import { peakMegabytes } from '../machine.js';
 
 const programs = join(import.meta.dirname, '../streams');
 const KEYS = 10_000;
-const ORDER_BYTES = 160;
+/** The pipeline's records for each megabyte of the table: three million by default. */
+const ORDERS_PER_MEGABYTE = 3_000_000 / 640;
+/** Node 20's size of the young generation. Newer versions default to four times as much. */
+const SMALL_YOUNG_GENERATION = '--max-semi-space-size=16';
+const SMALL_YOUNG_LABEL = `peak memory with node ${SMALL_YOUNG_GENERATION}, one run`;
 /** By default, the table's state is ten times this heap. */
 const HEAP_MEGABYTES = 64;
 const ROW_BYTES = 1000;
@@ -62,10 +66,10 @@ async function measure(command, markCount) {
 }
 
 async function measurePipelines(bench, report, { client, bootstrapServers }, directory) {
-  const count = 2 * Math.round((megabytesOf(bench) * 1e6) / ORDER_BYTES / 2);
+  const count = 2 * Math.round((megabytesOf(bench) * ORDERS_PER_MEGABYTE) / 2);
   await produce(client, 'orders', orders(count));
   const java = bench.kinds.includes('kafka') ? await compileJava(directory) : [];
-  for (let round = 0; round < bench.rounds(5); round++) {
+  for (let round = 0; round < bench.rounds(2); round++) {
     for (const kind of bench.kinds) {
       const args = [bootstrapServers, `${kind}${round}`, String(count)];
       const command =
@@ -78,7 +82,23 @@ async function measurePipelines(bench, report, { client, bootstrapServers }, dir
         goal: { ratioMax: 0.6 },
       });
       report.add(kind, 'peak memory', 'MB', megabytes, { goal: { ratioMax: 0.5 } });
+      if (kind === 'kafka') report.add(kind, SMALL_YOUNG_LABEL, 'MB', megabytes);
     }
+  }
+  if (bench.kinds.includes('odradek')) {
+    const args = [
+      SMALL_YOUNG_GENERATION,
+      join(programs, 'pipeline.js'),
+      bootstrapServers,
+      'small',
+      String(count),
+    ];
+    report.add(
+      'odradek',
+      SMALL_YOUNG_LABEL,
+      'MB',
+      (await measure([process.execPath, args], 3)).megabytes,
+    );
   }
   report.note(
     `${count} JSON records, ${KEYS} keys, 4 partitions, state in memory. "Warm" is the second half. Java has a heap of 256 MB.`,
@@ -113,7 +133,10 @@ async function measureState(bench, report, { client, bootstrapServers }, directo
     ['restore into LMDB', onDisk('second')],
     ['restore into memory', table],
   ]) {
+    const startMs = performance.now();
     const { cpu } = await measure([process.execPath, args], 1);
+    const rowsPerSecond = (1000 * count) / (performance.now() - startMs);
+    report.add('odradek', `throughput: ${label}`, 'rows/s', rowsPerSecond, { better: 'higher' });
     report.add('odradek', `CPU per million rows: ${label}`, 's', (cpu[0] * 1e6) / count);
   }
   report.note(
