@@ -4,6 +4,8 @@
  */
 import type { SchemaType } from '../core/schema/parsed-schema.ts';
 
+export { CONSOLE_CLIENT_ID } from '../core/why/console-client.ts';
+
 /**
  * The routes below `/console/api/`. Topic and group names go in the query, because a browser would normalize `..` in a
  * path.
@@ -17,19 +19,29 @@ export const CONSOLE_ROUTES = [
   'DELETE topic/records',
   'GET records',
   'POST records',
+  'POST records/search',
+  'POST records/export',
+  'GET broker',
+  'PATCH broker',
   'GET groups',
   'GET group',
+  'DELETE group',
   'POST group/offsets',
   'GET flow',
   'GET schemas',
   'GET schema',
   'GET schema/comparison',
   'POST schema/check',
+  'POST schema',
+  'DELETE schema',
+  'GET connectors',
+  'GET connector',
+  'POST connector/action',
   'GET sheet',
   'POST sheet',
   'DELETE sheet',
 ] as const;
-export const CONSOLE_CLIENT_ID = 'odradek-console';
+export const DOWNLOAD_PATH = '/console/download';
 
 export type ConsoleRoute = (typeof CONSOLE_ROUTES)[number];
 
@@ -48,7 +60,7 @@ export type TopicSummary = {
 
 export type TopicList = {
   readonly topics: readonly TopicSummary[];
-  /** The number of topics that match the search. `topics` may hold only the first ones. */
+  /** The number of topics that match the search. `topics` holds the requested page of them. */
   readonly count: number;
 };
 
@@ -68,8 +80,29 @@ export type ConfigView = {
   readonly value: string | null;
   /** A display label for where the config's value comes from, such as the topic or the broker's default. */
   readonly source: string;
-  /** Whether the config is set on the topic itself. */
+  /** Whether the config is a dynamic override of this topic or broker, which can be removed. */
   readonly isOwn: boolean;
+  /** Set if the config cannot be changed while the broker runs. */
+  readonly isReadOnly?: boolean;
+  readonly isSensitive?: boolean;
+  /** Set if the value is the dynamic default of all brokers. */
+  readonly isClusterWide?: boolean;
+};
+
+/** New config values by name. A null value resets the config to its default. */
+export type ConfigChanges = Readonly<Record<string, string | null>>;
+
+export type BrokerView = {
+  readonly brokerId: number;
+  /** The ids of all live brokers. */
+  readonly brokerIds: readonly number[];
+  readonly configs: readonly ConfigView[];
+};
+
+export type BrokerChange = {
+  readonly configs: ConfigChanges;
+  /** Whether the change applies to the dynamic default of all brokers. */
+  readonly isClusterWide: boolean;
 };
 
 export type TopicView = {
@@ -84,13 +117,15 @@ export type NewTopic = {
   readonly name: string;
   /** The number of partitions, or null for the broker's default. */
   readonly partitions: number | null;
+  /** The replication factor. Default: the broker's. */
+  readonly replicas?: number | null;
   readonly configs: Readonly<Record<string, string>>;
 };
 
-/** A request to change a topic's partition count or configs. A config with a null value is reset to its default. */
+/** A request to change a topic's partition count or configs. */
 export type TopicChange = {
   readonly partitions?: number;
-  readonly configs?: Readonly<Record<string, string | null>>;
+  readonly configs?: ConfigChanges;
 };
 
 /** Bytes prepared for display: as text if they are text, otherwise in hexadecimal. */
@@ -100,12 +135,12 @@ export type ShownBytes = {
   readonly sizeBytes: number;
   /** Whether `text` is truncated. */
   readonly isCut: boolean;
-  /** The data decoded with its schema. Absent if the bytes carry no schema id. */
+  /** The data decoded with its schema or a chosen decoder. Absent if there is neither. */
   readonly decoded?: DecodedBytes;
 };
 
 export type DecodedBytes = {
-  /** The data as JSON, or null if it could not be decoded. */
+  /** The data as JSON, or as the text of a chosen decoder. Null if it could not be decoded. */
   readonly text: string | null;
   readonly isCut: boolean;
   /** Identifies the schema, or explains why decoding failed. */
@@ -143,6 +178,63 @@ export type RecordPage = {
   /** The number of records examined. In a search, it exceeds the number returned. */
   readonly scanned: number;
 };
+
+export const DECODER_NAMES = {
+  string: 'String (UTF-8)',
+  latin1: 'String (Latin-1)',
+  hex: 'Hex',
+  base64: 'Base64',
+  int16: 'Short (16 bits)',
+  int32: 'Integer (32 bits)',
+  int64: 'Long (64 bits)',
+  float: 'Float',
+  double: 'Double',
+  uuid: 'UUID (16 bytes)',
+} as const;
+
+export type DecoderName = keyof typeof DECODER_NAMES;
+
+/** The prefix of a decoder that applies a subject's latest schema to data without a schema id: `subject:orders-value`. */
+export const SUBJECT_DECODER = 'subject:';
+
+/** Selects records: the query of `GET records`, and the body of `POST records/search` and `POST records/export`. */
+export type RecordRequest = {
+  readonly topic: string;
+  readonly partition?: number | string;
+  /**
+   * `older`, the default, reads backwards from the cursor or the end. `newer` reads forwards from the cursor, an offset,
+   * a time or the beginning.
+   */
+  readonly direction?: 'older' | 'newer';
+  readonly cursor?: Cursor;
+  readonly offset?: number | string;
+  readonly time?: number;
+  /** Text to find in the key, the value or a header. */
+  readonly search?: string;
+  /** A filter expression, such as `value.total > 100`. */
+  readonly filter?: string;
+  readonly limit?: number;
+  /** A `DecoderName`, or `SUBJECT_DECODER` and a subject. Default: automatic detection. */
+  readonly keyDecoder?: string;
+  readonly valueDecoder?: string;
+};
+
+/** One line of the response to `POST records/search`. If the search fails, the last line is `{ "error": message }`. */
+export type ScanProgress = Omit<RecordPage, 'records'> & {
+  /** The matches since the previous line, in the direction of the search. */
+  readonly records: readonly RecordView[];
+  /** The number of offsets from the start of the search to the end of the topic in its direction. */
+  readonly total: number;
+  /** How many of those offsets have been searched. Unlike `scanned`, it includes the gaps of a compacted topic. */
+  readonly passed: number;
+  /** `full` if the search has reached its limit of matches, and `exhausted` if no records are left. */
+  readonly state: 'running' | 'full' | 'exhausted';
+};
+
+export type ExportFormat = 'csv' | 'json';
+
+/** The URL of an export. It can be downloaded once, within a minute. */
+export type Download = { readonly url: string };
 
 export type NewRecord = {
   readonly topic: string;
@@ -182,7 +274,7 @@ export type GroupSummary = {
 
 export type GroupList = {
   readonly groups: readonly GroupSummary[];
-  /** The number of groups that match the search. `groups` may hold only the first ones. */
+  /** The number of groups that match the search. `groups` holds the requested page of them. */
   readonly count: number;
 };
 
@@ -246,7 +338,7 @@ export type FlowView = {
 /** A generic table for the cluster page. */
 export type Sheet = {
   readonly columns: readonly { readonly name: string; readonly kind: ColumnKind }[];
-  /** The total number of rows. `rows` may hold only the first ones. */
+  /** The total number of rows. `rows` holds the requested page of them. */
   readonly count: number;
   readonly rows: readonly (readonly (string | number | null)[])[];
   /** For each row, the request body that removes it. Absent if rows cannot be removed. */
@@ -346,6 +438,42 @@ export type NewSchema = {
 
 /** The reasons why a schema cannot be registered as the next version. Empty if it can. */
 export type SchemaCheck = { readonly problems: readonly string[] };
+
+/** The state of a connector or a task, such as `RUNNING` or `FAILED`. */
+export type RunState = {
+  readonly state: string;
+  readonly worker: string;
+  /** The error with its stack trace, or null if there has been no failure. */
+  readonly trace: string | null;
+};
+
+export type ConnectorSummary = RunState & {
+  readonly name: string;
+  /** `source`, `sink` or `unknown`. */
+  readonly type: string;
+  readonly className: string;
+  readonly tasks: readonly (RunState & { readonly id: number })[];
+};
+
+export type ConnectorList = { readonly connectors: readonly ConnectorSummary[] };
+
+/** The position of a connector in one source partition or Kafka partition, as the names and values of its fields. */
+export type ConnectorOffset = {
+  readonly partition: readonly (readonly [name: string, value: string])[];
+  readonly offset: readonly (readonly [name: string, value: string])[];
+};
+
+export type ConnectorView = ConnectorSummary & {
+  readonly offsets: readonly ConnectorOffset[];
+  /** Why the offsets could not be read, or null if they were read. */
+  readonly offsetsError: string | null;
+};
+
+export type ConnectorAction = {
+  readonly action: 'pause' | 'resume' | 'restart';
+  /** The task to restart. Default: the connector and all its tasks. */
+  readonly task?: number;
+};
 
 export type NewLogin = { readonly user: string; readonly password: string };
 

@@ -1,37 +1,37 @@
 /** Validates the requests of the console's API and dispatches them to their handlers. */
 import { Admin } from '../client/admin/admin.ts';
 import type { Request } from '../http/fastify.ts';
-import { BadRequestError, flag, NotFoundError, wholeNumber, word } from '../http/query.ts';
+import { BadRequestError, flag, NotFoundError, word } from '../http/query.ts';
 import { ADDITIONS, type Change, REMOVALS } from './access.ts';
 import type {
+  BrokerChange,
+  BrokerView,
   ConsoleRoute,
   FlowView,
   GroupList,
   GroupView,
-  NewRecord,
   NewTopic,
   OffsetReset,
-  RecordPage,
   ResetView,
   Sheet,
   TopicChange,
   TopicList,
   TopicView,
-  WrittenRecord,
 } from './api-types.ts';
+import * as configs from './configs.ts';
+import * as connectors from './connectors.ts';
+import type { ConsoleContext } from './console-host.ts';
 import * as flow from './flow.ts';
-import type { ConsoleHost } from './flow-clients.ts';
 import * as groupList from './group-list.ts';
 import * as groups from './groups.ts';
 import type { OwnClient } from './own-client.ts';
-import * as producing from './produce-record.ts';
-import * as records from './records.ts';
-import { bodyOf, integerOf, nameOf } from './request-fields.ts';
+import * as records from './records/record-api.ts';
+import { bodyOf, integerOf, nameOf, pageOf } from './request-fields.ts';
 import * as schemas from './schemas/schema-api.ts';
 import { SHEETS } from './sheets.ts';
 import * as topics from './topics.ts';
 
-type Answer = (own: OwnClient, request: Request, host: ConsoleHost) => Promise<unknown>;
+type Answer = (own: OwnClient, request: Request, context: ConsoleContext) => Promise<unknown>;
 
 export const answers: { readonly [route in ConsoleRoute]: Answer } = {
   'GET topics': listTopics,
@@ -40,10 +40,15 @@ export const answers: { readonly [route in ConsoleRoute]: Answer } = {
   'PATCH topic': changeTopic,
   'DELETE topic': deleteTopic,
   'DELETE topic/records': emptyTopic,
-  'GET records': readRecords,
-  'POST records': produceRecord,
+  'GET records': records.readPage,
+  'POST records': records.produceRecord,
+  'POST records/search': records.searchRecords,
+  'POST records/export': records.prepareExport,
+  'GET broker': describeBroker,
+  'PATCH broker': changeBroker,
   'GET groups': listGroups,
   'GET group': describeGroup,
+  'DELETE group': deleteGroup,
   'POST group/offsets': resetGroup,
   'GET flow': readFlow,
   'GET sheet': readSheet,
@@ -53,24 +58,30 @@ export const answers: { readonly [route in ConsoleRoute]: Answer } = {
   'GET schema': schemas.describeSubject,
   'GET schema/comparison': schemas.compareVersions,
   'POST schema/check': schemas.checkSchema,
+  'POST schema': schemas.registerSchema,
+  'DELETE schema': schemas.deleteSchema,
+  'GET connectors': connectors.listConnectors,
+  'GET connector': connectors.describeConnector,
+  'POST connector/action': connectors.controlConnector,
 };
 
-const RECORDS_MAX = 500;
-const RECORDS_DEFAULT = 50;
+const TOPICS_DEFAULT = 200;
 
 function listTopics({ client }: OwnClient, { query }: Request): Promise<TopicList> {
   const search = word('search', query['search']) ?? '';
-  return topics.listTopics(new Admin(client), search, flag('internal', query['internal']));
+  const withInternal = flag('internal', query['internal']);
+  return topics.listTopics(new Admin(client), search, withInternal, pageOf(query, TOPICS_DEFAULT));
 }
 
 function createTopic({ client }: OwnClient, { body }: Request): Promise<void> {
-  const { name, partitions = null, configs = {} } = bodyOf<NewTopic>(body);
+  const { name, partitions = null, replicas = null, ...given } = bodyOf<NewTopic>(body);
   if (typeof name !== 'string' || name === '')
     throw new BadRequestError('name is required and must be a non-empty string');
   return topics.createTopic(new Admin(client), {
     name,
     partitions: partitions === null ? null : integerOf('partitions', partitions, 1),
-    configs: configsOf(configs) as NewTopic['configs'],
+    replicas: replicas === null ? null : integerOf('replicas', replicas, 1),
+    configs: configsOf(given.configs ?? {}) as NewTopic['configs'],
   });
 }
 
@@ -79,10 +90,10 @@ function describeTopic({ client }: OwnClient, request: Request): Promise<TopicVi
 }
 
 function changeTopic({ client }: OwnClient, request: Request): Promise<void> {
-  const { partitions, configs } = bodyOf<TopicChange>(request.body);
+  const { partitions, configs: changes } = bodyOf<TopicChange>(request.body);
   return topics.changeTopic(new Admin(client), nameOf(request), {
     ...(partitions !== undefined && { partitions: integerOf('partitions', partitions, 1) }),
-    ...(configs !== undefined && { configs: configsOf(configs) }),
+    ...(changes !== undefined && { configs: configsOf(changes) }),
   });
 }
 
@@ -94,63 +105,32 @@ function emptyTopic({ client }: OwnClient, request: Request): Promise<void> {
   return topics.emptyTopic(new Admin(client), nameOf(request));
 }
 
-function readRecords(own: OwnClient, { query }: Request): Promise<RecordPage> {
-  const number = (name: string): number | null =>
-    query[name] === undefined ? null : wholeNumber(name, query[name]);
-  const topic = word('topic', query['topic']);
-  if (topic === undefined) throw new BadRequestError('the query parameter topic is required');
-  const direction = word('direction', query['direction']) ?? 'older';
-  if (direction !== 'older' && direction !== 'newer') {
-    throw new BadRequestError(`direction must be older or newer, not ${direction}`);
-  }
-  const wanted: records.RecordQuery = {
-    topic,
-    direction,
-    partition: number('partition'),
-    cursor: word('cursor', query['cursor']) ?? null,
-    offset: number('offset'),
-    timestampMs: number('time'),
-    search: word('search', query['search']) ?? '',
-    filter: word('filter', query['filter']) ?? '',
-    limit: Math.min(RECORDS_MAX, Math.max(1, number('limit') ?? RECORDS_DEFAULT)),
-  };
-  return own.read((reader) => records.readPage(reader, own.schemasFor(reader), wanted));
+function describeBroker({ client }: OwnClient, { query }: Request): Promise<BrokerView> {
+  return configs.describeBroker(new Admin(client), word('name', query['name']) ?? '');
 }
 
-async function produceRecord(own: OwnClient, { body }: Request): Promise<WrittenRecord> {
-  const given = bodyOf<NewRecord>(body);
-  const { topic, partition = null, key = null, value, headers = [] } = given;
-  if (typeof topic !== 'string')
-    throw new BadRequestError('topic is required and must be a string');
-  // A missing value must not become a tombstone by accident.
-  if (value === undefined) throw new BadRequestError('value is required: use null for a tombstone');
-  if (!Array.isArray(headers))
-    throw new BadRequestError('headers must be an array of { key, value }');
-  const isText = (it: unknown): boolean => it === null || typeof it === 'string';
-  const isHeader = (it: NewRecord['headers'][number] | null): boolean =>
-    typeof it?.key === 'string' && isText(it.value);
-  if (!isText(key) || !isText(value) || !headers.every(isHeader)) {
-    throw new BadRequestError('keys, values and headers must be strings');
-  }
-  const index = partition === null ? null : integerOf('partition', partition);
-  return producing.produceRecord(own.client, topic, {
-    partition: index,
-    key: await schemas.bytesOf(own, key, given.keySubject, given.keyMessage),
-    value: await schemas.bytesOf(own, value, given.valueSubject, given.valueMessage),
-    headers: headers.map((it) => {
-      return { key: it.key, value: it.value === null ? null : Buffer.from(it.value) };
-    }),
+function changeBroker({ client }: OwnClient, request: Request): Promise<void> {
+  const change = bodyOf<BrokerChange>(request.body);
+  return configs.changeBroker(new Admin(client), nameOf(request), {
+    configs: configsOf(change.configs ?? {}),
+    isClusterWide: change.isClusterWide === true,
   });
 }
 
 function listGroups({ client }: OwnClient, { query }: Request): Promise<GroupList> {
   const topic = word('topic', query['topic']);
-  if (topic !== undefined) return groupList.listReaders(new Admin(client), topic);
-  return groupList.listGroups(new Admin(client), word('search', query['search']) ?? '');
+  const page = pageOf(query, groupList.GROUPS_DEFAULT);
+  const search = word('search', query['search']) ?? '';
+  if (topic !== undefined) return groupList.listReaders(new Admin(client), topic, search, page);
+  return groupList.listGroups(new Admin(client), search, page);
 }
 
 function describeGroup({ client }: OwnClient, request: Request): Promise<GroupView> {
   return groups.describeGroup(new Admin(client), nameOf(request));
+}
+
+function deleteGroup({ client }: OwnClient, request: Request): Promise<void> {
+  return groups.deleteGroup(new Admin(client), nameOf(request));
 }
 
 function resetGroup({ client }: OwnClient, request: Request): Promise<ResetView[]> {
@@ -170,7 +150,11 @@ function targetOf(to: unknown): OffsetReset['to'] {
   return { timeMs: integerOf('timeMs', (to as { readonly timeMs?: unknown }).timeMs) };
 }
 
-function readFlow({ client }: OwnClient, _request: Request, host: ConsoleHost): Promise<FlowView> {
+function readFlow(
+  { client }: OwnClient,
+  _request: Request,
+  { host }: ConsoleContext,
+): Promise<FlowView> {
   return flow.readFlow(client, host);
 }
 
@@ -196,8 +180,8 @@ function changeOf(changes: ReadonlyMap<string, Change>, table: string): Change {
   );
 }
 
-function configsOf(configs: unknown): Record<string, string | null> {
-  const all = bodyOf<Record<string, string | null>>(configs);
+function configsOf(changes: unknown): Record<string, string | null> {
+  const all = bodyOf<Record<string, string | null>>(changes);
   for (const [name, value] of Object.entries(all)) {
     if (value === null || typeof value === 'string') continue;
     throw new BadRequestError(

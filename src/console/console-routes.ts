@@ -12,7 +12,8 @@ import type { LazyApp } from '../http/lazy-server.ts';
 import { BadRequestError } from '../http/query.ts';
 import { addRelayRoute } from '../http/relay-route.ts';
 import { adminPolicy, guardRequest } from '../http/request-guard.ts';
-import { CONSOLE_ROUTES, type NewLogin } from './api-types.ts';
+import { CONSOLE_ROUTES, DOWNLOAD_PATH, type NewLogin } from './api-types.ts';
+import type { LocalService } from './console-host.ts';
 import { PAGE_HEADERS, type PageFileName, readPageFile } from './page-files.ts';
 import { PageToken, TOKEN_HEADER } from './page-token.ts';
 import { bodyOf } from './request-fields.ts';
@@ -23,6 +24,7 @@ const FILES: readonly (readonly [path: string, name: PageFileName])[] = [
   ['/console/console.js', 'console.js'],
   ['/console/console.css', 'console.css'],
 ];
+const SERVICES: readonly LocalService[] = ['schema-registry', 'connect'];
 const LOGIN_PATH = '/console/api/login';
 
 export type ConsoleOptions = {
@@ -30,6 +32,8 @@ export type ConsoleOptions = {
   readonly adminHost: string;
   /** Whether the `/testing` routes are enabled. If so, the console shows its Testing page. */
   readonly isTested: boolean;
+  /** Returns whether a service runs in the broker's process. The page offers only what is available. */
+  readonly hasService: (name: LocalService) => boolean;
   readonly access: () => Promise<CallerAccess>;
   readonly api: LazyApp;
 };
@@ -42,7 +46,7 @@ export type ConsoleRoutes = MoreRoutes & {
 };
 
 export function consoleRoutes(options: ConsoleOptions): ConsoleRoutes {
-  const { view, adminHost, isTested, access, api } = options;
+  const { view, adminHost, isTested, hasService, access, api } = options;
   const policy = adminPolicy('local', view, adminHost);
   const token = new PageToken();
   const sessions = new Sessions();
@@ -56,7 +60,8 @@ export function consoleRoutes(options: ConsoleOptions): ConsoleRoutes {
   };
   const filled = (page: Buffer): string => {
     const html = page.toString('utf8').replace('{{token}}', token.text);
-    return html.replace('{{isTested}}', String(isTested));
+    const services = SERVICES.filter(hasService).join(' ');
+    return html.replace('{{isTested}}', String(isTested)).replace('{{services}}', services);
   };
   const add = (app: FastifyInstance): void => {
     for (const [path, name] of FILES) {
@@ -71,6 +76,8 @@ export function consoleRoutes(options: ConsoleOptions): ConsoleRoutes {
     for (const route of CONSOLE_ROUTES) {
       addRelayRoute(app, route.replace(' ', ' /console/api/'), api, checkAndAttachLogin);
     }
+    // The ticket in the URL authorizes a download, in place of the token and the session.
+    addRelayRoute(app, `GET ${DOWNLOAD_PATH}`, api, ({ headers }) => guardRequest(headers, policy));
     app.post(LOGIN_PATH, { onRequest: checkPage }, async ({ body }, reply) => {
       const session = sessions.open(await authenticate(await access(), body));
       return reply.headers(PAGE_HEADERS).send({ session });

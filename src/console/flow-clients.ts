@@ -6,9 +6,6 @@ import type { Parts } from '../broker/parts.ts';
 import { compressionNames } from '../protocol/compression/compression.ts';
 import { CONSOLE_CLIENT_ID, type FlowClient } from './api-types.ts';
 
-/** The functions in the broker's thread that the console's worker thread can call. */
-export type ConsoleHost = { readonly flowClients: () => Promise<FlowClient[]> };
-
 /** The maximum number of clients in the flow diagram. A diagram with more is unreadable. */
 const CLIENTS_MAX = 100;
 

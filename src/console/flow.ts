@@ -7,7 +7,7 @@ import { authorizedTopics, isAuthorizedOnCluster } from '../client/caller-access
 import type { Client } from '../client/client.ts';
 import { AclOperation } from '../protocol/acl.ts';
 import type { FlowClient, FlowView } from './api-types.ts';
-import type { ConsoleHost } from './flow-clients.ts';
+import type { ConsoleHost } from './console-host.ts';
 import { listActive } from './group-list.ts';
 
 export async function readFlow(client: Client, host: ConsoleHost): Promise<FlowView> {

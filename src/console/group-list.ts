@@ -5,6 +5,7 @@ import type { ListedGroup } from '../client/admin/groups.ts';
 import type { PartitionOffset } from '../client/admin/offsets.ts';
 import type { ShareOffset } from '../client/admin/share-groups.ts';
 import { groupByTopic, topicPartitionKey } from '../client/partition-offsets.ts';
+import { type Page, paged } from '../http/query.ts';
 import type { GroupList, TopicProgress } from './api-types.ts';
 
 /** A group's position in one partition. */
@@ -14,44 +15,52 @@ type Position = PartitionOffset & {
 };
 type Positions = ReadonlyMap<string, readonly Position[]>;
 
-const SHOWN_MAX = 100;
+export const GROUPS_DEFAULT = 100;
 /** The maximum number of groups in one request, so that the coordinator can serve other clients between requests. */
 const GROUPS_PER_REQUEST = 500;
 
 /** Lists the groups whose ids contain `search`. */
-export async function listGroups(admin: Admin, search: string): Promise<GroupList> {
-  const wanted = search.toLowerCase();
-  const found = (await admin.groups.list()).filter((it) =>
-    it.groupId.toLowerCase().includes(wanted),
-  );
-  return groupList(admin, found, await positionsOf(admin, found.slice(0, SHOWN_MAX)));
+export async function listGroups(admin: Admin, search: string, page: Page): Promise<GroupList> {
+  return groupList(admin, await findGroups(admin, search), page);
 }
 
 /** Lists the groups that have an offset in the topic. */
-export async function listReaders(admin: Admin, topic: string): Promise<GroupList> {
-  const all = await admin.groups.list();
+export async function listReaders(
+  admin: Admin,
+  topic: string,
+  search: string,
+  page: Page,
+): Promise<GroupList> {
+  const all = await findGroups(admin, search);
   const positions = new Map<string, readonly Position[]>();
   for (const [groupId, ofGroup] of await positionsOf(admin, all)) {
     const inTopic = ofGroup.filter((it) => it.topic === topic);
     if (inTopic.length > 0) positions.set(groupId, inTopic);
   }
   const found = all.filter(({ groupId }) => positions.has(groupId));
-  return groupList(admin, found, positions);
+  return groupList(admin, found, page, positions);
 }
 
 /** Lists all groups, those with members first. */
 export async function listActive(admin: Admin): Promise<GroupList> {
   const isEmpty = ({ groupState }: ListedGroup): number => Number(groupState === 'Empty');
   const found = (await admin.groups.list()).sort((a, b) => isEmpty(a) - isEmpty(b));
-  return groupList(admin, found, await positionsOf(admin, found.slice(0, SHOWN_MAX)));
+  return groupList(admin, found, { offset: 0, limit: GROUPS_DEFAULT });
+}
+
+async function findGroups(admin: Admin, search: string): Promise<ListedGroup[]> {
+  const wanted = search.toLowerCase();
+  return (await admin.groups.list()).filter((it) => it.groupId.toLowerCase().includes(wanted));
 }
 
 async function groupList(
   admin: Admin,
   found: readonly ListedGroup[],
-  positions: Positions,
+  page: Page,
+  known?: Positions,
 ): Promise<GroupList> {
-  const shown = found.slice(0, SHOWN_MAX);
+  const shown = paged(found, page).items;
+  const positions = known ?? (await positionsOf(admin, shown));
   const ofShown = shown.flatMap(({ groupId }) => positions.get(groupId) ?? []);
   const ends = await admin.offsets.ends(ofShown);
   return {

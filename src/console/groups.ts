@@ -1,8 +1,10 @@
 /** The group page of the console: members, progress and offset resets, for a group of any type. */
 import type { Admin } from '../client/admin/admin.ts';
 import type { ResetTarget } from '../client/admin/offset-resets.ts';
+import { checkResponse } from '../client/kafka-error.ts';
 import { topicPartitionKey } from '../client/partition-offsets.ts';
-import { NotFoundError } from '../http/query.ts';
+import { BadRequestError, NotFoundError } from '../http/query.ts';
+import { ErrorCode } from '../protocol/error-codes.ts';
 import type { GroupProgress, GroupView, OffsetReset, ResetView } from './api-types.ts';
 
 export async function describeGroup(admin: Admin, groupId: string): Promise<GroupView> {
@@ -53,6 +55,17 @@ export async function describeGroup(admin: Admin, groupId: string): Promise<Grou
     host,
   }));
   return { groupId, protocol: group.type, state: group.state, members, progress };
+}
+
+export async function deleteGroup(admin: Admin, groupId: string): Promise<void> {
+  const errorCode = await admin.groups.delete(groupId);
+  if (errorCode === ErrorCode.GROUP_ID_NOT_FOUND) {
+    throw new NotFoundError(`there is no group ${groupId}`);
+  }
+  if (errorCode === ErrorCode.NON_EMPTY_GROUP) {
+    throw new BadRequestError(`${groupId} has active members: stop them before deleting the group`);
+  }
+  checkResponse(`deleting group ${groupId}`, errorCode);
 }
 
 /** Returns the new offsets, and commits them if `isExecuted` is set. */

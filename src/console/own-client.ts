@@ -12,7 +12,8 @@ import { RecordSchemas } from './schemas/record-schemas.ts';
 
 export class OwnClient {
   private readonly access: CallerAccess;
-  private readonly login: Login | null;
+  /** The user's credentials. Null for an anonymous caller. */
+  readonly login: Login | null;
   /** The cache of the schemas stored in this cluster, which all console users share. */
   private readonly schemas: ClusterSchemas;
   /** The client for an external schema registry. Null if all schemas are stored in this cluster. */
@@ -60,6 +61,16 @@ export class OwnClient {
     const reader = callerClient(this.access, this.login);
     try {
       return await work(reader);
+    } finally {
+      await reader.close();
+    }
+  }
+
+  /** Like `read`, for a generator. The client is opened when the first item is requested. */
+  async *stream<Item>(work: (reader: Client) => AsyncGenerator<Item>): AsyncGenerator<Item> {
+    const reader = callerClient(this.access, this.login);
+    try {
+      yield* work(reader);
     } finally {
       await reader.close();
     }

@@ -1,6 +1,6 @@
 /** Validates the parameters and bodies of the console's requests. */
 import type { Request } from '../http/fastify.ts';
-import { BadRequestError, word } from '../http/query.ts';
+import { BadRequestError, type Page, wholeNumber, word } from '../http/query.ts';
 
 export function nameOf({ query }: Request): string {
   const name = word('name', query['name']);
@@ -19,4 +19,12 @@ export function integerOf(name: string, value: unknown, min: number = 0): number
   throw new BadRequestError(
     `${name} must be an integer of at least ${min}, not ${JSON.stringify(value)}`,
   );
+}
+
+/** Parses `offset` and `limit`. The limit has no maximum, because the page sorts a list by loading all of it. */
+export function pageOf(query: Request['query'], defaultLimit: number): Page {
+  return {
+    offset: wholeNumber('offset', query['offset'], 0),
+    limit: wholeNumber('limit', query['limit'], defaultLimit),
+  };
 }

@@ -1,18 +1,15 @@
 /** The topic pages of the console: list, describe, create, change, empty and delete. */
 
 import type { Admin } from '../client/admin/admin.ts';
-import type { ConfigChange } from '../client/admin/configs.ts';
-import { configSourceLabel, topicResource } from '../client/admin/configs.ts';
+import { topicResource } from '../client/admin/configs.ts';
 import type { OffsetRange } from '../client/admin/offsets.ts';
 import { ALL_RECORDS } from '../client/admin/offsets.ts';
 import { checkResponse } from '../client/kafka-error.ts';
 import { groupByLeader, ledPartitions, topicPartitionKey } from '../client/partition-offsets.ts';
-import { ConfigSource } from '../core/config/config-source.ts';
-import { BadRequestError, NotFoundError } from '../http/query.ts';
+import { BadRequestError, NotFoundError, type Page, paged } from '../http/query.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 import type { MetadataResponseTopic } from '../protocol/generated/metadata.ts';
 import type {
-  ConfigView,
   NewTopic,
   TopicChange,
   TopicList,
@@ -20,31 +17,35 @@ import type {
   TopicSummary,
   TopicView,
 } from './api-types.ts';
+import { alterConfigs, describeConfigs } from './configs.ts';
 
-/** The list shows at most this many topics. A search finds the others. */
-const SHOWN_MAX = 200;
+/** The number of topics whose offsets and sizes are requested together, so that no response stalls the broker. */
+const TOPICS_PER_REQUEST = 200;
 
 /** Lists the topics whose names contain `search`. Internal topics are listed last, and only with `withInternal`. */
 export async function listTopics(
   admin: Admin,
   search: string,
   withInternal: boolean,
+  page: Page,
 ): Promise<TopicList> {
   const wanted = search.toLowerCase();
   const regular: MetadataResponseTopic[] = [];
   const internal: MetadataResponseTopic[] = [];
-  let count = 0;
   for await (const topic of admin.topics.iterate()) {
     if (topic.isInternal && !withInternal) continue;
     if (!topic.name!.toLowerCase().includes(wanted)) continue;
-    count++;
-    if (topic.isInternal) internal.push(topic);
-    else if (regular.length < SHOWN_MAX) regular.push(topic);
+    (topic.isInternal ? internal : regular).push(topic);
   }
-  const shown = [...regular, ...internal].slice(0, SHOWN_MAX);
-  const ranges = await admin.offsets.ranges(shown);
-  const sizes = await leaderSizes(admin, shown);
-  return { count, topics: shown.map((topic) => summaryOf(topic, ranges, sizes)) };
+  const { count, items } = paged([...regular, ...internal], page);
+  const topics: TopicSummary[] = [];
+  for (let i = 0; i < items.length; i += TOPICS_PER_REQUEST) {
+    const batch = items.slice(i, i + TOPICS_PER_REQUEST);
+    const ranges = await admin.offsets.ranges(batch);
+    const sizes = await leaderSizes(admin, batch);
+    topics.push(...batch.map((topic) => summaryOf(topic, ranges, sizes)));
+  }
+  return { count, topics };
 }
 
 function summaryOf(
@@ -113,27 +114,15 @@ export async function describeTopic(admin: Admin, name: string): Promise<TopicVi
     };
   });
   const { topicId, isInternal } = topic;
-  return { name, topicId, isInternal, partitions, configs: await configsOf(admin, name) };
-}
-
-/** Returns a topic's configs, with those that are set on the topic itself first. */
-async function configsOf(admin: Admin, name: string): Promise<ConfigView[]> {
-  const { errorCode, errorMessage, configs } = await admin.configs.describeOne(topicResource(name));
-  checkResponse('describing configs', errorCode, errorMessage);
-  return configs
-    .map((it) => ({
-      name: it.name,
-      value: it.isSensitive ? null : it.value,
-      source: configSourceLabel(it.configSource),
-      isOwn: it.configSource === ConfigSource.DYNAMIC_TOPIC_CONFIG,
-    }))
-    .sort((a, b) => Number(b.isOwn) - Number(a.isOwn) || (a.name < b.name ? -1 : 1));
+  const configs = await describeConfigs(admin, topicResource(name));
+  return { name, topicId, isInternal, partitions, configs };
 }
 
 export async function createTopic(admin: Admin, topic: NewTopic): Promise<void> {
   const { errorCode, errorMessage } = await admin.topics.createOne({
     name: topic.name,
     partitions: topic.partitions ?? undefined,
+    replicationFactor: topic.replicas ?? undefined,
     configs: Object.entries(topic.configs),
   });
   checkResponse(`creating topic ${topic.name}`, errorCode, errorMessage);
@@ -141,19 +130,15 @@ export async function createTopic(admin: Admin, topic: NewTopic): Promise<void> 
 
 export async function changeTopic(admin: Admin, name: string, change: TopicChange): Promise<void> {
   const { partitions, configs = {} } = change;
-  const changes = Object.entries(configs).map(([config, value]): ConfigChange => {
-    return { name: config, operation: value === null ? 'delete' : 'set', value };
-  });
-  if (partitions === undefined && changes.length === 0) {
+  const hasConfigs = Object.keys(configs).length > 0;
+  if (partitions === undefined && !hasConfigs) {
     throw new BadRequestError('nothing to change: set partitions or configs');
   }
   if (partitions !== undefined) {
     const [result] = await admin.topics.addPartitions([{ name, count: partitions }]);
     checkResponse(`adding partitions to ${name}`, result!.errorCode, result!.errorMessage);
   }
-  if (changes.length === 0) return;
-  const { errorCode, errorMessage } = await admin.configs.alterOne(topicResource(name), changes);
-  checkResponse('altering configs', errorCode, errorMessage);
+  if (hasConfigs) await alterConfigs(admin, topicResource(name), configs);
 }
 
 /** Deletes all records and keeps the topic. */

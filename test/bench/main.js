@@ -37,6 +37,7 @@ const KINDS = ['odradek', 'kafka'];
 const WITHOUT_DATA = [
   'beside',
   'stalls',
+  'console',
   'groups-large',
   'checksums',
   'tests',

@@ -35,6 +35,7 @@ export const PLAN = {
   beside: { rounds: [5, 9], seconds: [0, 13] },
   client: { rounds: [3, 5], seconds: [10, 40] },
   sql: { rounds: [1, 5], seconds: [30, 45] },
+  console: { rounds: [1, 5], seconds: [5, 15] },
   stalls: { rounds: [1, 3], seconds: [0, 60] },
   'groups-large': { rounds: [1, 1], seconds: [12, 0] },
 };

@@ -14,7 +14,7 @@ import {
   type TopicList,
   type TopicView,
 } from '../../src/console/api-types.ts';
-import { shownBytes } from '../../src/console/shown-bytes.ts';
+import { shownBytes } from '../../src/console/records/shown-bytes.ts';
 import { type Broker, startBroker } from '../../src/index.ts';
 import { startTestBroker } from '../../src/testing/index.ts';
 import { runCommand } from '../cli/run-command.ts';

@@ -2,19 +2,17 @@
  * Tests the console in a browser, against a broker with active clients. Some clients use `<img src=x onerror=…>` for
  * every name. With SCREENSHOTS=1, the tests also write the screenshots of docs/operating/console.md.
  */
-import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Browser, Page } from 'playwright-core';
-import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type Broker, startBroker } from '../../src/index.ts';
 import { runCommand } from '../cli/run-command.ts';
 import { askOf, tokenOf } from './ask.ts';
-import { openBrowser } from './browser.ts';
+import { ConsolePage, NARROW, WIDE } from './console-page.ts';
 import { type Shop, startShop, startStuck, writeEvil } from './shop.ts';
 
 const EVIL = '<img src=x onerror="window.isHacked=true">';
-const WIDE = { width: 1200, height: 720 };
 
 /** A script that lists the controls without an accessible name for screen readers. */
 const NAMELESS = `[...document.querySelectorAll('a, button, input, select, textarea')]
@@ -25,10 +23,7 @@ let broker: Broker;
 let browser: Browser;
 let page: Page;
 let shop: Shop;
-/** The browser's errors for the page, including Content Security Policy violations. */
-const complaints: string[] = [];
-/** URLs of requests that the page sent to other hosts. The list must stay empty. */
-const strangers: string[] = [];
+const ui = new ConsolePage(() => broker.adminUrl!);
 
 beforeAll(async () => {
   const config = {
@@ -39,38 +34,12 @@ beforeAll(async () => {
   const parts = { console: true, schemaRegistry: true };
   broker = await startBroker({ port: 0, adminPort: 0, ...parts, config });
   shop = await startShop(broker.bootstrapServers);
-  browser = await openBrowser();
-  page = await browser.newPage({ viewport: WIDE });
-  page.on('pageerror', (error) => complaints.push(error.message));
-  page.on('console', (line) => {
-    // The page itself reports failed API requests.
-    const isRefusal = line.text().startsWith('Failed to load resource');
-    if (line.type() === 'error' && !isRefusal) complaints.push(line.text());
-  });
-  page.on('request', (request) => {
-    const { origin, protocol } = new URL(request.url());
-    if (protocol !== 'data:' && origin !== broker.adminUrl) strangers.push(request.url());
-  });
+  ({ browser, page } = ui);
 });
 afterAll(async () => {
-  await browser?.close();
   await shop?.stop();
   await broker?.stop();
 });
-afterEach(() => {
-  expect(complaints.splice(0)).toEqual([]);
-  expect(strangers.splice(0)).toEqual([]);
-});
-
-async function open(path: string): Promise<void> {
-  // A navigation that changes only the URL fragment would not reload the page.
-  await page.goto('about:blank');
-  await page.goto(`${broker.adminUrl}/#/${path}`);
-}
-
-function row(name: string): ReturnType<Page['locator']> {
-  return page.getByRole('row', { name });
-}
 
 async function registerSchema(subject: string, schema: string): Promise<void> {
   const path = `/subjects/${encodeURIComponent(subject)}/versions`;
@@ -82,16 +51,11 @@ async function registerSchema(subject: string, schema: string): Promise<void> {
   expect(response.status).toBe(200);
 }
 
-async function show(name: string): Promise<void> {
-  if (process.env['SCREENSHOTS'] === undefined) return;
-  await page.screenshot({ path: `docs/images/console-${name}.png` });
-}
-
 it('lists, searches and creates topics', async () => {
-  await open('topics');
+  await ui.open('topics');
   // Rates appear after the second poll.
-  await row('orders').locator('td').nth(2).filter({ hasNotText: '–' }).waitFor();
-  await show('topics');
+  await ui.row('orders').locator('td').nth(2).filter({ hasNotText: '–' }).waitFor();
+  await ui.show('topics');
   await page.getByRole('button', { name: 'New topic' }).click();
   await page.getByLabel('Name').fill('made-here');
   await page.getByRole('button', { name: 'Create' }).click();
@@ -102,10 +66,11 @@ it('lists, searches and creates topics', async () => {
 });
 
 it('shows records and their contents, and follows new records', async () => {
-  await open('topics/orders');
+  await ui.open('topics/orders');
   await page.locator('tr.record').nth(1).click();
   await page.locator('.json-name', { hasText: 'lines' }).waitFor();
-  await show('records');
+  await ui.show('records');
+  await ui.review('records');
   await page.getByLabel('Follow').check();
   await page.getByRole('button', { name: 'Produce a record' }).click();
   await page.getByRole('textbox', { name: 'Value' }).fill('from the page');
@@ -116,7 +81,7 @@ it('shows records and their contents, and follows new records', async () => {
 it('expands a deeply nested record', async () => {
   const value = `${'['.repeat(1000)}${']'.repeat(1000)}`;
   await runCommand(['produce', 'deep', value, '-b', broker.bootstrapServers]);
-  await open('topics/deep');
+  await ui.open('topics/deep');
   await page.locator('tr.record').click();
   await page.locator('.json').nth(3).waitFor();
   expect(await page.locator('.json').count()).toBe(4);
@@ -125,23 +90,21 @@ it('expands a deeply nested record', async () => {
 });
 
 it('searches records by content, and exports them as CSV', async () => {
-  await open('topics/orders');
+  await ui.open('topics/orders');
   await page.getByLabel('Contains').fill('"id":17,');
   await page.getByRole('button', { name: 'Show' }).click();
-  await page.getByText(/^1 shown/).waitFor();
-  const downloading = page.waitForEvent('download');
-  await page.getByRole('button', { name: 'CSV' }).click();
-  const download = await downloading;
-  expect(download.suggestedFilename()).toBe('orders.csv');
-  expect(readFileSync(await download.path(), 'utf8')).toContain('""id"":17,');
+  await page.getByText(/^1 match/).waitFor();
+  const { name, text } = await ui.download('csv');
+  expect(name).toBe('orders.csv');
+  expect(text).toContain('""id"":17,');
 });
 
 it('filters records by an expression, or reports its syntax error', async () => {
-  await open('topics/orders');
+  await ui.open('topics/orders');
   const where = page.getByLabel('Where');
   await where.fill('value.id == 17 && headers.source == "web"');
   await where.press('Enter');
-  await page.getByText(/^1 shown/).waitFor();
+  await page.getByText(/^1 match/).waitFor();
   await where.fill('value.id = 17');
   await where.press('Enter');
   await page.getByRole('alert').filter({ hasText: 'use == to compare' }).waitFor();
@@ -149,7 +112,7 @@ it('filters records by an expression, or reports its syntax error', async () => 
 
 it('alters a topic config, and deletes the topic', async () => {
   await runCommand(['topics', 'create', 'changed', '-b', broker.bootstrapServers]);
-  await open('topics/changed/configs');
+  await ui.open('topics/changed/configs');
   await page.getByLabel('Search').fill('retention.ms');
   await page.getByRole('button', { name: 'retention.ms' }).last().click();
   await page.getByLabel('Value').fill('1000');
@@ -158,7 +121,7 @@ it('alters a topic config, and deletes the topic', async () => {
   await page.getByRole('button', { name: 'Delete', exact: true }).click();
   await page.getByRole('button', { name: 'Delete the topic' }).click();
   await page.getByRole('heading', { name: 'Topics' }).waitFor();
-  await row('orders').waitFor();
+  await ui.row('orders').waitFor();
   expect(await page.getByRole('link', { name: 'changed' }).count()).toBe(0);
 });
 
@@ -169,12 +132,12 @@ it('shows schemas and the diff between versions, and checks a candidate for comp
     const schema = JSON.stringify({ type: 'record', name: 'Invoice', fields: all });
     await registerSchema('invoices-value', schema);
   }
-  await open('schemas');
+  await ui.open('schemas');
   await page.getByRole('link', { name: 'invoices-value' }).click();
   await page.getByLabel('Compared with').selectOption('1');
   await page.locator('ins', { hasText: '"note"' }).waitFor();
   await page.getByText('Version 2 can read data written with version 1.').waitFor();
-  await show('schemas');
+  await ui.show('schemas');
   const draft = page.getByRole('textbox', { name: 'Candidate schema' });
   await draft.fill((await draft.inputValue()).replace('"long"', '"string"'));
   await page.getByRole('button', { name: 'Check' }).click();
@@ -182,13 +145,15 @@ it('shows schemas and the diff between versions, and checks a candidate for comp
 });
 
 it('shows the lag of groups, and resets offsets', async () => {
-  await open('groups');
-  await row('billing').getByText('Stable').waitFor();
-  await row('billing').locator('td').nth(4).filter({ hasNotText: '–' }).waitFor();
-  await show('groups');
+  await ui.open('groups');
+  await ui.row('billing').getByText('Stable').waitFor();
+  await ui.row('billing').locator('td').nth(3).filter({ hasNotText: '–' }).waitFor();
+  await ui.show('groups');
   await page.getByRole('link', { name: 'archive' }).click();
   await page.getByRole('heading', { name: 'archive' }).waitFor();
-  await page.getByRole('img', { name: /^Lag in the last .*, maximum .*: from/ }).waitFor();
+  await page
+    .getByRole('img', { name: /^Committed lag in the last .*, maximum .*: from/ })
+    .waitFor();
   await page.getByRole('button', { name: 'Reset offsets' }).click();
   await page
     .getByRole('region', { name: 'Preview' })
@@ -197,46 +162,46 @@ it('shows the lag of groups, and resets offsets', async () => {
   await page.getByRole('button', { name: 'Reset', exact: true }).click();
   await page
     .getByRole('region', { name: 'Progress' })
-    .getByRole('row', { name: /orders 0 0 / })
+    .getByRole('row', { name: /^orders 0 \d+ 0 / })
     .waitFor();
 });
 
 it('draws the flow of records', async () => {
-  await open('flow');
+  await ui.open('flow');
   await page.locator('path.flowing').nth(1).waitFor({ state: 'attached' });
   await page.getByRole('region', { name: 'Producers' }).getByText('shop').waitFor();
-  await show('flow');
+  await ui.show('flow');
 });
 
 it('explains why clients are stuck', async () => {
   const stuck = await startStuck(broker.bootstrapServers);
-  await open('why');
+  await ui.open('why');
   const reasons = [
     /^archive has had no members .*: the next member resumes at offset \d+ of orders-\d/,
     /^refunds-0 is readable with read_committed up to offset 0: 2 records are blocked by the transaction of refunds-1/,
     /^import received an error from Produce for payments-0 .* exceeds the topic's max.message.bytes/,
   ];
   for (const reason of reasons) await page.getByText(reason).first().waitFor();
-  await show('why');
+  await ui.show('why');
   await stuck.stop();
 });
 
 it('shows each cluster table', async () => {
   for (const tab of ['', 'directories', 'quorum', 'transactions', 'users', 'acls', 'quotas']) {
-    await open(`cluster/${tab}`);
+    await ui.open(`cluster/${tab}`);
     await page.locator('main .table').waitFor();
   }
 });
 
 it('sets a quota, and removes it', async () => {
-  await open('cluster/quotas');
+  await ui.open('cluster/quotas');
   await page.getByRole('button', { name: 'New quota' }).click();
   await page.getByLabel('User').fill('alice');
   await page.getByLabel('Limit').fill('1024');
   await page.getByRole('button', { name: 'Set' }).click();
-  await row('user alice').getByRole('button', { name: 'Remove' }).click();
+  await ui.row('user alice').getByRole('button', { name: 'Remove' }).click();
   await page.getByRole('button', { name: 'Remove entry' }).click();
-  await row('user alice').waitFor({ state: 'detached' });
+  await ui.row('user alice').waitFor({ state: 'detached' });
 });
 
 /** Creates a subject, a user, an ACL and a quota named `name`, and a record that uses the subject. */
@@ -260,7 +225,7 @@ async function nameEverything(name: string): Promise<void> {
 it('escapes HTML in user-supplied text on every page', async () => {
   const stop = await writeEvil(broker.bootstrapServers, EVIL);
   await nameEverything(EVIL);
-  await open('topics/evil');
+  await ui.open('topics/evil');
   await page.getByRole('cell', { name: EVIL }).first().waitFor();
   await page.locator('tr.record').last().click();
   await page.locator('dt', { hasText: EVIL }).waitFor();
@@ -271,7 +236,7 @@ it('escapes HTML in user-supplied text on every page', async () => {
   const sheets = ['transactions', 'users', 'acls', 'quotas'].map((it) => `cluster/${it}`);
   const pages = ['groups', 'why', 'topics', 'schemas'].map((it) => `${it}/${name}`);
   for (const path of [...lists, ...sheets, ...pages]) {
-    await open(path);
+    await ui.open(path);
     await page.locator('main').getByText('onerror').first().waitFor();
     expect([path, await page.locator('img').count()]).toEqual([path, 0]);
   }
@@ -284,15 +249,22 @@ it('works in a narrow window, in dark mode, and by keyboard', async () => {
   await page.setViewportSize({ width: 360, height: 640 });
   await registerSchema('narrow-value', JSON.stringify({ type: 'string', doc: 'x'.repeat(200) }));
   const topic = ['topics/orders', 'topics/orders/partitions', 'topics/orders/configs'];
-  const others = ['groups/billing', 'schemas/narrow-value', 'cluster/acls', 'cluster/quorum'];
+  const others = [
+    'groups/billing',
+    'schemas/narrow-value',
+    'cluster/acls',
+    'cluster/quorum',
+    'cluster/configs',
+  ];
   const pages = ['topics', 'groups', 'schemas', 'flow', 'why', 'cluster'];
   for (const path of [...pages, ...topic, ...others]) {
-    await open(path);
+    await ui.open(path);
     await page.locator('main').locator('.table, .flow, .why, pre').first().waitFor();
     const width = await page.evaluate('document.documentElement.scrollWidth');
     expect([path, width, await page.evaluate(NAMELESS)]).toEqual([path, 360, []]);
   }
-  await open('topics');
+  await page.setViewportSize(NARROW);
+  await ui.open('topics');
   const link = page.getByRole('link', { name: 'orders', exact: true });
   await link.focus();
   await page.keyboard.press('Enter');
@@ -301,11 +273,11 @@ it('works in a narrow window, in dark mode, and by keyboard', async () => {
   await offset.focus();
   await page.keyboard.press('Enter');
   await page.locator('.json-name', { hasText: 'lines' }).waitFor();
-  await show('narrow');
+  await ui.show('narrow');
   await page.setViewportSize(WIDE);
-  await open('topics/orders');
+  await ui.open('topics/orders');
   await page.locator('tr.record').nth(1).waitFor();
-  await show('dark');
+  await ui.show('dark');
 });
 
 it('asks for a login if the broker requires authentication', async () => {

@@ -2,6 +2,8 @@
 //
 //   npm run test:console                       test all pages
 //   SCREENSHOTS=1 npm run test:console         also write the screenshots of docs/operating/console.md
+//   REVIEW=DIR npm run test:console            also write screenshots of many pages: wide and narrow, light and dark
+//   npm run test:console -- FILE -t PATTERN    run only some tests
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -43,10 +45,14 @@ function runTests(chromium) {
     const vitest = join('node_modules', 'vitest', 'vitest.mjs');
     const args = [vitest, 'run', '--config', 'config/build/vitest.console.config.ts'];
     const reporters = ['--reporter=verbose', '--reporter=json', `--outputFile.json=${report}`];
-    const { status } = spawnSync(process.execPath, [...args, ...reporters], {
-      env: { ...process.env, CHROMIUM: chromium },
-      stdio: 'inherit',
-    });
+    const { status } = spawnSync(
+      process.execPath,
+      [...args, ...reporters, ...process.argv.slice(2)],
+      {
+        env: { ...process.env, CHROMIUM: chromium },
+        stdio: 'inherit',
+      },
+    );
     const { numPassedTests, numFailedTests } = JSON.parse(readFileSync(report, 'utf8'));
     // A test file that fails to load fails the run, but vitest counts no failed test.
     const failed = status !== 0 && numFailedTests === 0 ? 1 : numFailedTests;

@@ -1,15 +1,29 @@
 /** Tests the page's formatting and export functions without a browser. */
 import { expect, it } from 'vitest';
+import { csvCell } from '../../src/base/text/csv-cell.ts';
 import type { RecordView, ShownBytes } from '../../src/console/api-types.ts';
 import { produceCommand } from '../../src/console/page/command.ts';
-import { differences } from '../../src/console/page/differences.ts';
 import { time } from '../../src/console/page/figures.ts';
-import { LagHistory, lineOf } from '../../src/console/page/lag-history.ts';
+import { CommitWatch } from '../../src/console/page/groups/group-health.ts';
+import {
+  axisTop,
+  LagHistory,
+  lagOfGroup,
+  lagOfTopics,
+  lineOf,
+} from '../../src/console/page/groups/lag-history.ts';
+import { sortRows } from '../../src/console/page/lists/sort-rows.ts';
 import { pauseAfter } from '../../src/console/page/pause.ts';
 import { isWritable } from '../../src/console/page/readable.ts';
-import { csvCell, recordsCsv } from '../../src/console/page/records/csv.ts';
 import { hexLines, numberIn } from '../../src/console/page/records/hex.ts';
-import { indentedJson, readableSchema, reasonsOf } from '../../src/console/page/schema-text.ts';
+import { differences } from '../../src/console/page/schemas/differences.ts';
+import {
+  indentedJson,
+  readableSchema,
+  reasonsOf,
+} from '../../src/console/page/schemas/schema-text.ts';
+import { FILE_FORMATS } from '../../src/console/records/export-formats.ts';
+import { OpenedRecord } from '../../src/console/records/opened-record.ts';
 
 const text = (it: string): ShownBytes => ({
   text: it,
@@ -41,10 +55,6 @@ it('escapes CSV cells that a spreadsheet would run as formulas', () => {
   expect(csvCell('a\r\n =1+1')).toBe(`"a\r\n' =1+1"`);
   expect(csvCell('a";"=1+1')).toBe(`"a"";'""=1+1"`);
   expect(csvCell('say "hi"')).toBe('"say ""hi"""');
-  expect(recordsCsv([record])).toBe(
-    '\ufeff"partition","offset","time","key","value","headers"\r\n' +
-      `"0","7","1970-01-01T00:00:00.000Z","it's","'=HYPERLINK(""http://elsewhere.example"")","a: "\r\n`,
-  );
 });
 
 it('copies a record as a correctly quoted shell command', () => {
@@ -96,7 +106,12 @@ it('polls less often when the broker responds slowly', () => {
 it('shows an out-of-range timestamp as a number', () => {
   const nanoseconds = 1.7e18;
   expect(time(nanoseconds)).toBe('1700000000000000000');
-  expect(recordsCsv([{ ...record, timestampMs: nanoseconds }])).toContain('"1700000000000000000"');
+  const fetched = { topic: 't', partition: 0, offset: 0, key: null, value: null, headers: [] };
+  const opened = new OpenedRecord(
+    { ...fetched, timestamp: nanoseconds, timestampType: 0 },
+    { read: () => null },
+  );
+  expect(FILE_FORMATS.csv.line(opened)).toContain('"1700000000000000000"');
   expect(time(-1)).toBe('–');
   expect(time(0)).toMatch(/^(?:1970-01-01|1969-12-31) \d\d:\d\d:00\.000$/);
 });
@@ -157,4 +172,34 @@ it('scales a line chart from zero to the maximum', () => {
   expect(lineOf(samples, 100, 20)).toBe('M0 20L50 0L100 10');
   expect(lineOf(samples.slice(0, 1), 100, 20)).toBe('M0 20');
   expect(lineOf([], 100, 20)).toBe('');
+});
+
+it('ends the y axis at a round number whose half is an integer', () => {
+  expect([0, 1, 3, 7, 11, 150, 1000, 1001].map(axisTop)).toEqual([2, 2, 4, 8, 20, 200, 1000, 2000]);
+});
+
+it('reports an unknown lag as unknown', () => {
+  const place = { topic: 't', partition: 0, memberId: null };
+  const known = { ...place, offset: 2, endOffset: 5, lag: 3 };
+  const uncommitted = { ...place, offset: null, endOffset: 9, lag: null };
+  expect(lagOfGroup({ progress: [known, uncommitted] })).toBeNull();
+  expect(lagOfGroup({ progress: [known, { ...uncommitted, endOffset: 0 }] })).toBe(3);
+  expect(lagOfGroup({ progress: [] })).toBeNull();
+  expect(lagOfTopics([])).toBeNull();
+  expect(lagOfTopics([{ topic: 't', partitions: 1, done: 0, lag: null }])).toBeNull();
+});
+
+it('detects a group that has lag and stops committing', () => {
+  const watch = new CommitWatch();
+  expect(watch.note('g', 10, true, 0)).toBeNull();
+  expect(watch.note('g', 11, true, 50_000)).toBeNull();
+  expect(watch.note('g', 11, true, 100_000)).toBeNull();
+  expect(watch.note('g', 11, true, 110_000)).toContain('no offsets for 1 min');
+  expect(watch.note('g', 11, false, 120_000)).toBeNull();
+  expect(watch.note('g', 11, true, 130_000)).toBeNull();
+});
+
+it('sorts unknown values last in both directions', () => {
+  expect(sortRows([2, null, 10, 1], (it) => it, false)).toEqual([1, 2, 10, null]);
+  expect(sortRows([2, null, 10, 1], (it) => it, true)).toEqual([10, 2, 1, null]);
 });

@@ -59,6 +59,16 @@ const CONSOLE: readonly Row[] = [
   ['DELETE /console/api/topic', 'acl', { query: 'name=scratch' }],
   ['POST /console/api/records', 'acl', { body: { topic: 'orders', value: 'a' } }],
   ['GET /console/api/records', 'acl', { query: 'topic=orders' }],
+  ['POST /console/api/records/search', 'acl', { body: { topic: 'orders' } }],
+  ['POST /console/api/records/export', 'acl', { body: { topic: 'orders', format: 'csv' } }],
+  ['GET /console/download', 'open', MISSING],
+  ['GET /console/api/broker', 'acl'],
+  [
+    'PATCH /console/api/broker',
+    'acl',
+    { query: 'name=1', body: { configs: { 'log.retention.bytes': '-1' } } },
+  ],
+  ['DELETE /console/api/group', 'acl', { query: 'name=absent', status: 404 }],
   ['GET /console/api/groups', 'filtered'],
   ['GET /console/api/group', 'acl', { query: 'name=billing' }],
   [
@@ -74,6 +84,20 @@ const CONSOLE: readonly Row[] = [
     'POST /console/api/schema/check',
     'schemas',
     { query: 'name=orders-value', body: { type: 'AVRO', ...SCHEMA } },
+  ],
+  [
+    'POST /console/api/schema',
+    'acl',
+    { query: 'name=scratch-value', body: { type: 'AVRO', ...SCHEMA } },
+  ],
+  ['DELETE /console/api/schema', 'acl', { query: 'name=scratch-value' }],
+  // The fixture runs no Connect worker, which would check the caller's credentials again.
+  ['GET /console/api/connectors', 'user', MISSING],
+  ['GET /console/api/connector', 'user', { query: 'name=a', ...MISSING }],
+  [
+    'POST /console/api/connector/action',
+    'user',
+    { query: 'name=a', body: { action: 'pause' }, ...MISSING },
   ],
   ['GET /console/api/sheet', 'acl', { query: 'name=acls' }],
   ['POST /console/api/sheet', 'acl', { query: 'name=users', body: USER }],

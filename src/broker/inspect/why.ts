@@ -2,6 +2,7 @@
  * Lists the subjects whose state `odradek why` can explain on this broker (core/why): the groups and transactions that
  * it coordinates, the clients connected to it, and the topics whose partitions it leads.
  */
+import { CONSOLE_CLIENT_ID } from '../../core/why/console-client.ts';
 import type { Explanation, ExplanationKind } from '../../core/why/explanation.ts';
 import { clientName, whyClient } from '../../core/why/why-client.ts';
 import { whyGroup } from '../../core/why/why-group.ts';
@@ -32,8 +33,10 @@ export function whySubjects(broker: Parts, nowMs: number, wallMs: number): Subje
       return standing === undefined ? null : whyGroup(facts, standing);
     });
   }
-  for (const client of facts.clients)
+  for (const client of facts.clients) {
+    if (client.clientId === CONSOLE_CLIENT_ID) continue;
     add('client', clientName(client), () => whyClient(facts, client));
+  }
   for (const transaction of facts.transactions()) {
     add('transaction', transaction.transactionalId, () => whyTransaction(facts, transaction));
   }

@@ -1,5 +1,5 @@
 /** Selects the records that match the console's search text and filter. */
-import type { OpenedRecord } from '../opened-record.ts';
+import type { OpenedRecord } from '../records/opened-record.ts';
 import { parseFilter } from './parse-filter.ts';
 import { FilteredRecord } from './record-data.ts';
 
@@ -19,15 +19,17 @@ export type MatchCriteria = {
  */
 export function matchesOf({ search, filter }: MatchCriteria): Matches {
   const isMet = filter.trim() === '' ? null : parseFilter(filter);
+  const encoded = Buffer.from(search);
   return (opened) => {
-    if (search !== '' && !contains(opened, search)) return false;
+    if (search !== '' && !contains(opened, search, encoded)) return false;
     return isMet === null || isMet(new FilteredRecord(opened));
   };
 }
 
-function contains(opened: OpenedRecord, search: string): boolean {
+function contains(opened: OpenedRecord, search: string, encoded: Buffer): boolean {
   const { key, value, headers } = opened.record;
-  const has = (bytes: Buffer | null): boolean => bytes?.includes(search) === true;
+  const has = (bytes: Buffer | null): boolean =>
+    bytes !== null && bytes.length >= encoded.length && bytes.includes(encoded);
   if (has(key) || has(value)) return true;
   if (headers.some((it) => it.key.includes(search) || has(it.value))) return true;
   return [opened.keyData, opened.valueData].some((it) => it?.json?.includes(search) === true);

@@ -4,9 +4,9 @@
  */
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
 import { isJsonObject, type Json, JsonNumber, parseJson } from '../../core/schema/lossless-json.ts';
-import type { OpenedRecord } from '../opened-record.ts';
+import type { OpenedRecord } from '../records/opened-record.ts';
+import { textIn } from '../records/shown-bytes.ts';
 import type { SchemaData } from '../schemas/record-schemas.ts';
-import { textIn } from '../shown-bytes.ts';
 
 export type Data =
   | null

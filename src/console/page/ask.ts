@@ -4,22 +4,57 @@ import { findSession, tellSession } from './session.ts';
 /** A failed request. Its message is meant to be shown to the user. */
 export class RefusedError extends Error {}
 
+const UNREACHABLE = 'cannot reach the broker: check that it is still running';
+
 export async function ask<Answer>(method: string, path: string, body?: object): Promise<Answer> {
+  const text = await (await send(method, path, body, null)).text();
+  return JSON.parse(text === '' ? '{}' : text) as Answer;
+}
+
+/** Posts a request whose response is a stream of JSON lines, and yields each line. A line with an `error` is thrown. */
+export async function* askLines<Line extends object>(
+  path: string,
+  body: object,
+  signal: AbortSignal,
+): AsyncGenerator<Line> {
+  const response = await send('POST', path, body, signal);
+  const reader = response.body!.pipeThrough(new TextDecoderStream()).getReader();
+  for (let partial = ''; ; ) {
+    const { done, value } = await reader.read().catch(() => {
+      throw new RefusedError(UNREACHABLE);
+    });
+    if (done) return;
+    const lines = value.split('\n');
+    lines[0] = partial + lines[0];
+    partial = lines.pop()!;
+    for (const text of lines) {
+      const line = JSON.parse(text) as Line & { readonly error?: string };
+      if (line.error !== undefined) throw new RefusedError(line.error);
+      yield line as Line;
+    }
+  }
+}
+
+/** Sends a request, and throws a `RefusedError` unless it succeeds. */
+async function send(
+  method: string,
+  path: string,
+  json: object | undefined,
+  signal: AbortSignal | null,
+): Promise<Response> {
   const token = document.querySelector<HTMLMetaElement>('meta[name=odradek-token]')!.content;
   const headers: Record<string, string> = { 'x-odradek-token': token };
   const session = findSession();
   if (session !== null) headers['x-odradek-session'] = session;
-  if (body !== undefined) headers['content-type'] = 'application/json';
-  const request =
-    body === undefined ? { method, headers } : { method, headers, body: JSON.stringify(body) };
-  const response = await fetch(path, request).catch(() => {
-    throw new RefusedError('cannot reach the broker: check that it is still running');
+  if (json !== undefined) headers['content-type'] = 'application/json';
+  const body = json === undefined ? null : JSON.stringify(json);
+  const response = await fetch(path, { method, headers, body, signal }).catch(() => {
+    throw new RefusedError(UNREACHABLE);
   });
-  const text = await response.text();
-  const answer = JSON.parse(text === '' ? '{}' : text) as Answer & { readonly error?: string };
+  if (response.ok) return response;
   if (response.status === 401) tellSession(true);
-  if (!response.ok) throw new RefusedError(answer.error ?? response.statusText);
-  return answer;
+  const { error } = (await response.json().catch(() => ({}))) as { readonly error?: string };
+  throw new RefusedError(error ?? response.statusText);
 }
 
 export function get<Answer>(

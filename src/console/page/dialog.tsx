@@ -38,7 +38,7 @@ export function Dialog(props: DialogProps): JSX.Element {
   };
   return (
     <dialog ref={dialog} aria-label={title} onClose={onClose}>
-      <form onSubmit={run}>
+      <form onSubmit={run} onInput={() => setProblem(null)}>
         <h2>{title}</h2>
         {children}
         <Problem text={problem} />

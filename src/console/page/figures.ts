@@ -1,6 +1,10 @@
 /** Formats numbers, sizes and times for display. */
 
 const NUMBERS: Intl.NumberFormat = new Intl.NumberFormat('en-US', { maximumFractionDigits: 1 });
+const COMPACT: Intl.NumberFormat = new Intl.NumberFormat('en-US', {
+  notation: 'compact',
+  maximumFractionDigits: 1,
+});
 const UNITS = ['B', 'KB', 'MB', 'GB', 'TB'];
 const SECOND_MS = 1000;
 const MINUTE_MS = 60 * SECOND_MS;
@@ -14,6 +18,11 @@ const DATE_MS_MAX = 8.6e15;
 /** Formats a number. Null, an unknown value, becomes a dash. */
 export function figures(value: number | null): string {
   return value === null ? '–' : NUMBERS.format(value);
+}
+
+/** Formats a number in few characters, for the axis of a chart: `250K`. */
+export function compact(value: number): string {
+  return COMPACT.format(value);
 }
 
 export function size(bytes: number | null): string {
@@ -37,13 +46,12 @@ export function time(ms: number): string {
   if (ms < 0) return '–';
   if (ms > DATE_MS_MAX) return String(ms);
   const offsetMs = new Date(ms).getTimezoneOffset() * MINUTE_MS;
-  return isoTime(ms - offsetMs)
-    .replace('T', ' ')
-    .replace('Z', '');
+  return new Date(ms - offsetMs).toISOString().replace('T', ' ').replace('Z', '');
 }
 
-export function isoTime(ms: number): string {
-  return ms > DATE_MS_MAX ? String(ms) : new Date(ms).toISOString();
+/** Formats the time of day in the browser's time zone: `14:05:09`. */
+export function clockTime(ms: number): string {
+  return time(Math.round(ms)).slice(11, 19);
 }
 
 export function duration(ms: number | null): string {

@@ -1,5 +1,6 @@
 /** Lays out the flow diagram: producers on the left, topics in the middle, consumers on the right. */
 import type { FlowClient, FlowView, GroupSummary } from '../api-types.ts';
+import { lagOfTopics } from './groups/lag-history.ts';
 import type { Rates } from './rates.ts';
 
 export type Line = {
@@ -16,7 +17,7 @@ export type Card = {
   readonly name: string;
   readonly note: string;
   readonly rate: number | null;
-  /** The lag of a group. Null for other cards. */
+  /** The committed lag of a group. Null if it is unknown, and for other cards. */
   readonly lag: number | null;
 };
 
@@ -94,7 +95,7 @@ function clientCard(client: FlowClient, rate: number | null): Card {
 }
 
 function groupCard({ groupId, state, topics }: GroupSummary, rate: number | null): Card {
-  const lag = topics.reduce((sum, it) => sum + (it.lag ?? 0), 0);
+  const lag = lagOfTopics(topics);
   return { key: `group ${groupId}`, page: 'groups', name: groupId, note: state, rate, lag };
 }
 

@@ -1,7 +1,10 @@
 /** The entry point of the console's page. */
 import { type JSX, render } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
+import { HAS_CONNECT, IS_TESTED } from './features.ts';
 import { ClusterPage } from './pages/cluster-page.tsx';
+import { ConnectPage } from './pages/connect-page.tsx';
+import { ConnectorPage } from './pages/connector-page.tsx';
 import { FlowPage } from './pages/flow-page.tsx';
 import { GroupPage } from './pages/group-page.tsx';
 import { GroupsPage } from './pages/groups-page.tsx';
@@ -14,14 +17,11 @@ import { TopicsPage } from './pages/topics-page.tsx';
 import { WhyPage } from './pages/why-page.tsx';
 import { linkTo, type Place, usePlace } from './place.ts';
 
-/** Whether the broker runs with `--testing`, which enables the Testing page. */
-const IS_TESTED =
-  document.querySelector<HTMLMetaElement>('meta[name=odradek-tested]')?.content === 'true';
-
 const PAGES: readonly (readonly [page: string, name: string])[] = [
   ['topics', 'Topics'],
   ['groups', 'Groups'],
   ['schemas', 'Schemas'],
+  ...(HAS_CONNECT ? [['connect', 'Connect'] as const] : []),
   ['flow', 'Flow'],
   ['why', 'Why?'],
   ['cluster', 'Cluster'],
@@ -41,7 +41,8 @@ function Console(): JSX.Element {
   // Moving the focus lets a screen reader announce the new page.
   useEffect(() => {
     document.title = `${title} – Odradek`;
-    if (!isFirst.current) main.current?.focus();
+    if (!isFirst.current) main.current?.focus({ preventScroll: true });
+    scrollTo(0, 0);
     isFirst.current = false;
   }, [title]);
   return (
@@ -71,6 +72,8 @@ function CurrentPage({ page, name, tab }: Place): JSX.Element {
       return name === null ? <GroupsPage /> : <GroupPage key={name} name={name} />;
     case 'schemas':
       return name === null ? <SchemasPage /> : <SubjectPage key={name} name={name} />;
+    case 'connect':
+      return name === null ? <ConnectPage /> : <ConnectorPage key={name} name={name} />;
     case 'flow':
       return <FlowPage />;
     case 'why':

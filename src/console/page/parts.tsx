@@ -1,7 +1,6 @@
 /** The components that all pages share. */
 import type { ComponentChildren, JSX } from 'preact';
 import type { ColumnKind } from '../api-types.ts';
-import { figures } from './figures.ts';
 
 export function Problem({ text }: { readonly text: string | null }): JSX.Element | null {
   return text === null ? null : (
@@ -16,7 +15,7 @@ type HeadProps = {
   /** The link to the parent list. */
   readonly up?: { readonly name: string; readonly link: string };
   /** A short summary below the title. */
-  readonly facts?: string;
+  readonly facts?: ComponentChildren;
   /** The buttons next to the title. */
   readonly children?: ComponentChildren;
 };
@@ -38,6 +37,12 @@ export function Head({ title, up, facts, children }: HeadProps): JSX.Element {
   );
 }
 
+type Sort = {
+  readonly column: string;
+  readonly isDescending: boolean;
+  readonly onSort: (column: string) => void;
+};
+
 type TableProps = {
   readonly label: string;
   /** An additional CSS class. */
@@ -46,11 +51,15 @@ type TableProps = {
   readonly columns: Readonly<Record<string, ColumnKind>>;
   /** Shown when there are no rows. */
   readonly empty?: ComponentChildren;
+  /** If set, the headings are buttons that sort the table. */
+  readonly sort?: Sort;
   readonly children: ComponentChildren;
 };
 
 /** A table that scrolls horizontally in a narrow window. */
-export function Table({ label, kind = '', columns, empty, children }: TableProps): JSX.Element {
+export function Table(props: TableProps): JSX.Element {
+  const { label, kind = '', columns, empty, sort, children } = props;
+  const order = sort?.isDescending ? 'descending' : 'ascending';
   const hasRows = !Array.isArray(children) || children.length > 0;
   return (
     <section class={`table ${kind}`} aria-label={label}>
@@ -58,8 +67,19 @@ export function Table({ label, kind = '', columns, empty, children }: TableProps
         <thead>
           <tr>
             {Object.entries(columns).map(([name, kind]) => (
-              <th key={name} scope="col" class={kind === 'text' ? '' : 'number'}>
-                {name}
+              <th
+                key={name}
+                scope="col"
+                class={kind === 'text' ? '' : 'number'}
+                aria-sort={sort?.column === name ? order : undefined}
+              >
+                {sort === undefined ? (
+                  name
+                ) : (
+                  <button type="button" class="link" onClick={() => sort.onSort(name)}>
+                    {name}
+                  </button>
+                )}
               </th>
             ))}
           </tr>
@@ -71,19 +91,18 @@ export function Table({ label, kind = '', columns, empty, children }: TableProps
   );
 }
 
-/** The note below a searchable list that shows only some of the matches. */
-export function TruncationNote({
-  shown,
-  count,
-}: {
-  readonly shown: number;
-  readonly count: number;
-}): JSX.Element | null {
-  if (shown >= count) return null;
+type StateProps = {
+  readonly name: string;
+  readonly kind: 'good' | 'idle' | 'busy' | 'failed';
+  readonly title?: string;
+};
+
+/** Shows a state with a coloured dot. The colour adds no information, so colour-blind users miss nothing. */
+export function State({ name, kind, title }: StateProps): JSX.Element {
   return (
-    <p class="note">
-      {shown} of {figures(count)} shown. Search to find the others.
-    </p>
+    <span class={`state ${kind}`} title={title}>
+      {name}
+    </span>
   );
 }
 
@@ -134,9 +153,76 @@ export function Field(props: FieldProps): JSX.Element {
   );
 }
 
-type ChoiceProps = Pick<FieldProps, 'label' | 'value' | 'onChange'> & {
-  readonly choices: readonly (readonly [value: string, name: string])[];
+type TextAreaProps = Pick<FieldProps, 'label' | 'value' | 'onChange'> & { readonly rows: number };
+
+export function TextArea({ label, value, onChange, rows }: TextAreaProps): JSX.Element {
+  return (
+    <label>
+      <span>{label}</span>
+      <textarea
+        rows={rows}
+        value={value}
+        spellcheck={false}
+        onInput={(event) => onChange(event.currentTarget.value)}
+      />
+    </label>
+  );
+}
+
+export type Pair<Value = string> = { readonly key: string; readonly value: Value };
+
+type PairsProps<Value> = {
+  /** What a pair is, in lower case, such as `header`. */
+  readonly noun: string;
+  readonly placeholder?: string;
+  readonly pairs: readonly Pair<Value | string>[];
+  readonly onChange: (pairs: readonly Pair<Value | string>[]) => void;
 };
+
+/** Edits a list of names with values. A pair whose name is empty is meant to be ignored. */
+export function PairFields<Value extends string | null>(props: PairsProps<Value>): JSX.Element {
+  const { noun, placeholder = '', pairs, onChange } = props;
+  const label = noun.charAt(0).toUpperCase() + noun.slice(1);
+  const change = (at: number, changed: Partial<Pair>): void =>
+    onChange(pairs.map((it, i) => (i === at ? { ...it, ...changed } : it)));
+  return (
+    <>
+      {pairs.map((pair, i) => (
+        <div class="pair" key={i}>
+          <Field
+            label={label}
+            placeholder={placeholder}
+            value={pair.key}
+            onChange={(key) => change(i, { key })}
+          />
+          <Field
+            label={`${label} value`}
+            value={pair.value ?? ''}
+            onChange={(value) => change(i, { value })}
+          />
+        </div>
+      ))}
+      <p>
+        <button
+          type="button"
+          class="link"
+          onClick={() => onChange([...pairs, { key: '', value: '' }])}
+        >
+          Add a {noun}
+        </button>
+      </p>
+    </>
+  );
+}
+
+export type Choices = readonly (readonly [value: string, name: string])[];
+
+/** Returns the choices for a partition. The first, whose value is empty, is named `unset`. */
+export function partitionChoices(unset: string, count: number): Choices {
+  return [['', unset], ...Array.from({ length: count }, (_, i) => [`${i}`, `${i}`] as const)];
+}
+
+type ChoiceProps = Pick<FieldProps, 'label' | 'value' | 'onChange'> & { readonly choices: Choices };
 
 export function Choice({ label, value, onChange, choices }: ChoiceProps): JSX.Element {
   return (

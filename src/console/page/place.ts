@@ -1,4 +1,4 @@
-/** The current location in the console, from the URL fragment: `#/topics/orders/configs`. */
+/** The current location in the console, from the URL fragment: `#/topics/orders/configs?search=retention`. */
 import { useEffect, useState } from 'preact/hooks';
 
 export type Place = {
@@ -15,9 +15,16 @@ export function linkTo(page: string, name: string | null = null, tab: string = '
   return `#/${parts.map(encodeURIComponent).join('/')}`;
 }
 
+function pathOf(hash: string): string {
+  return hash.split('?', 1)[0]!;
+}
+
 function placeOf(hash: string): Place {
   try {
-    const [page = '', name = null, tab = ''] = hash.slice(2).split('/').map(decodeURIComponent);
+    const [page = '', name = null, tab = ''] = pathOf(hash)
+      .slice(2)
+      .split('/')
+      .map(decodeURIComponent);
     return { page, name, tab };
   } catch {
     return { page: '', name: null, tab: '' };
@@ -32,4 +39,48 @@ export function usePlace(): Place {
     return () => removeEventListener('hashchange', follow);
   }, []);
   return place;
+}
+
+type Changes = Readonly<Record<string, string>>;
+
+/** The query of the URL fragment, which holds a page's filters, so that they survive a reload and can be shared. */
+export type Params = {
+  readonly text: string;
+  /** Returns a parameter, or the empty string if it is absent. */
+  get(name: string): string;
+  /** Changes parameters, as a step that the browser's Back button undoes. An empty value removes its parameter. */
+  push(changes: Changes): void;
+  /** Like `push`, without a new history entry, for a change on every keystroke. */
+  replace(changes: Changes): void;
+};
+
+function currentQuery(): string {
+  return location.hash.slice(pathOf(location.hash).length + 1);
+}
+
+export function useParams(): Params {
+  const [text, setText] = useState(currentQuery);
+  useEffect(() => {
+    const follow = (): void => setText(currentQuery());
+    addEventListener('hashchange', follow);
+    return () => removeEventListener('hashchange', follow);
+  }, []);
+  const change = (method: 'pushState' | 'replaceState', changes: Changes): void => {
+    const query = new URLSearchParams(currentQuery());
+    for (const [name, value] of Object.entries(changes)) {
+      if (value === '') query.delete(name);
+      else query.set(name, value);
+    }
+    const path = pathOf(location.hash) || '#/';
+    const hash = query.size === 0 ? path : `${path}?${query}`;
+    if (hash !== location.hash) history[method](null, '', hash);
+    setText(currentQuery());
+  };
+  const values = new URLSearchParams(text);
+  return {
+    text,
+    get: (name) => values.get(name) ?? '',
+    push: (changes) => change('pushState', changes),
+    replace: (changes) => change('replaceState', changes),
+  };
 }

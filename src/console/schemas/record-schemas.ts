@@ -17,7 +17,7 @@ import type { ClusterSchemas } from './cluster-schemas.ts';
 import type { OtherRegistry } from './other-registry.ts';
 
 export type SchemaData = {
-  /** The data as JSON, or null if it could not be decoded. */
+  /** The data as JSON, or as the text of a chosen decoder. Null if it could not be decoded. */
   readonly json: string | null;
   /** Identifies the schema, or explains why decoding failed. */
   readonly note: string;
@@ -52,7 +52,10 @@ const LONG_PAYLOAD_BYTES = 3;
  */
 const UNKNOWN_IDS_MAX = 20;
 
-/** The schemas that decode one page of records. */
+/** The number of schema ids after which a search forgets the unknown ones, for the same reason. */
+const KNOWN_PATHS_MAX = 10_000;
+
+/** The schemas that decode the records of one page, search or export. */
 export class RecordSchemas implements SchemaReader {
   private readonly schemas: ClusterSchemas;
   private readonly other: OtherRegistry | null;
@@ -96,6 +99,10 @@ export class RecordSchemas implements SchemaReader {
     }
     if (paths.size === 0) return;
     await this.catchUp();
+    if (this.openByPath.size > KNOWN_PATHS_MAX) {
+      for (const [path, schema] of this.openByPath)
+        if (schema === null) this.openByPath.delete(path);
+    }
     for (const [path, areLongs] of paths) {
       if (this.openByPath.has(path)) continue;
       // A configured external registry takes precedence, because the records were probably written with it.
@@ -186,7 +193,7 @@ function findVersion(view: RegistryView, schemaPath: string): SchemaVersion | nu
 }
 
 /** Returns the codec for a schema version, or a string that explains why the schema cannot be used. */
-function codecOf(view: RegistryView, version: SchemaVersion): DataCodec | string {
+export function codecOf(view: RegistryView, version: SchemaVersion): DataCodec | string {
   const { schemaType, schema } = version;
   try {
     return openDataCodec(schemaType, schema, referencedSchemas(view, version));

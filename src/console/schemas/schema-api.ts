@@ -9,14 +9,18 @@ import type {
   SubjectList,
   SubjectView,
 } from '../api-types.ts';
+import type { ConsoleContext } from '../console-host.ts';
+import { localService, pathSegment } from '../local-service.ts';
 import type { OwnClient } from '../own-client.ts';
-import { bodyOf, nameOf } from '../request-fields.ts';
+import { bodyOf, nameOf, pageOf } from '../request-fields.ts';
 import { encodeBySubject } from './encode.ts';
 import * as subjects from './subjects.ts';
 
+const SUBJECTS_DEFAULT = 200;
+
 export async function listSchemas(own: OwnClient, { query }: Request): Promise<SubjectList> {
   const search = word('search', query['search']) ?? '';
-  return subjects.findSubjects(await own.readSchemas(), search);
+  return subjects.findSubjects(await own.readSchemas(), search, pageOf(query, SUBJECTS_DEFAULT));
 }
 
 export async function describeSubject(own: OwnClient, request: Request): Promise<SubjectView> {
@@ -33,7 +37,39 @@ export async function compareVersions(own: OwnClient, request: Request): Promise
 
 export async function checkSchema(own: OwnClient, request: Request): Promise<SchemaCheck> {
   const subject = nameOf(request);
-  const { type, schema, references = [] } = bodyOf<NewSchema>(request.body);
+  const draft = draftOf(request.body);
+  return subjects.checkSchema(await own.readSchemas(), subject, draft);
+}
+
+/** Registers a schema through the registry in the broker's process, which is the only writer of `_schemas`. */
+export async function registerSchema(
+  own: OwnClient,
+  request: Request,
+  { host }: ConsoleContext,
+): Promise<{ readonly id: number }> {
+  const path = `/subjects/${pathSegment(nameOf(request))}/versions`;
+  const { type: schemaType, schema, references } = draftOf(request.body);
+  const registry = await localService(host, 'schema-registry', own.login);
+  const response = await registry('POST', path, { schemaType, schema, references });
+  return { id: (JSON.parse(response) as { readonly id: number }).id };
+}
+
+/** Soft-deletes a subject, or one version of it. Records that use the schema can still be decoded. */
+export async function deleteSchema(
+  own: OwnClient,
+  request: Request,
+  { host }: ConsoleContext,
+): Promise<void> {
+  const subject = `/subjects/${pathSegment(nameOf(request))}`;
+  const { version } = request.query;
+  const path =
+    version === undefined ? subject : `${subject}/versions/${wholeNumber('version', version)}`;
+  const registry = await localService(host, 'schema-registry', own.login);
+  await registry('DELETE', path);
+}
+
+function draftOf(body: unknown): NewSchema {
+  const { type, schema, references = [] } = bodyOf<NewSchema>(body);
   if (type !== 'AVRO' && type !== 'JSON' && type !== 'PROTOBUF') {
     throw new BadRequestError(`type must be AVRO, JSON or PROTOBUF, not ${JSON.stringify(type)}`);
   }
@@ -41,7 +77,7 @@ export async function checkSchema(own: OwnClient, request: Request): Promise<Sch
   if (!Array.isArray(references) || !references.every(isReference)) {
     throw new BadRequestError('references must be an array of { name, subject, version }');
   }
-  return subjects.checkSchema(await own.readSchemas(), subject, { type, schema, references });
+  return { type, schema, references };
 }
 
 function isReference(it: Partial<SchemaReference> | null): boolean {

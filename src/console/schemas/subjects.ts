@@ -9,7 +9,7 @@ import { RegistryError } from '../../core/schema-registry/registry-error.ts';
 import type { RegistryView } from '../../core/schema-registry/registry-state.ts';
 import { configInScope } from '../../core/schema-registry/settings.ts';
 import { ALL_CONTEXTS } from '../../core/schema-registry/subject-name.ts';
-import { BadRequestError, NotFoundError } from '../../http/query.ts';
+import { BadRequestError, NotFoundError, type Page, paged } from '../../http/query.ts';
 import type {
   NewSchema,
   SchemaCheck,
@@ -19,18 +19,16 @@ import type {
   SubjectView,
 } from '../api-types.ts';
 
-/** The list shows at most this many subjects. A search finds the others. */
-const SHOWN_MAX = 200;
 const VERSIONS_MAX = 100;
 
-export function findSubjects(view: RegistryView, search: string): SubjectList {
+export function findSubjects(view: RegistryView, search: string, page: Page): SubjectList {
   const wanted = search.toLowerCase();
   const found = listSubjects(view, ALL_CONTEXTS, 'none').filter((it) =>
     it.toLowerCase().includes(wanted),
   );
   return {
     count: found.length,
-    subjects: found.slice(0, SHOWN_MAX).map((subject) => summaryOf(view, subject)),
+    subjects: paged(found, page).items.map((subject) => summaryOf(view, subject)),
   };
 }
 

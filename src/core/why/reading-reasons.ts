@@ -37,7 +37,7 @@ export function busyReason(
   }
   if (unread === 0) return null;
   const sentence =
-    `${who} has not fetched for ${durationText(silentMs)}, with a lag of ${counted(unread, 'record')}: ` +
+    `${who} has not fetched for ${durationText(silentMs)}, with ${counted(unread, 'unread record')}: ` +
     'the application is still processing earlier records, or has paused its partitions';
   return { cause: 'notAskedFor', sentence };
 }
@@ -62,7 +62,7 @@ export function pausedReason(
   const unread = lagOf(view, place, Math.max(offset ?? 0, leftOut?.offset ?? 0));
   if (unread === 0) return null;
   // Without a known position the lag is omitted, because a new consumer may start at the end of the log.
-  const left = isKnown ? `, with a lag of ${counted(unread, 'record')}` : '';
+  const left = isKnown ? `, with ${counted(unread, 'unread record')}` : '';
   const since = leftOut === undefined ? 'yet' : `for ${durationText(leftOut.agoMs)}`;
   const name = partitionNamed(place.topic, place.partition);
   const sentence =

@@ -142,7 +142,7 @@ function standingOf(
     const { topic, partition, offset } = most;
     const where = `${partitionNamed(topic, partition)} from offset ${numberText(offset)}`;
     return [
-      `${who} is consuming ${where}, with a lag of ${counted(unread, 'record')}`,
+      `${who} is consuming ${where}, with ${counted(unread, 'unread record')}`,
       ...unknown,
     ].join('; ');
   }

@@ -9,7 +9,7 @@ import {
 } from '../../broker/inspect/why.ts';
 import type { Parts } from '../../broker/parts.ts';
 import type { Request } from '../fastify.ts';
-import { flag, NotFoundError, paged, pageOf, word } from '../query.ts';
+import { BadRequestError, flag, NotFoundError, paged, pageOf, word } from '../query.ts';
 
 /**
  * The time for which explanations are computed before yielding to the event loop, so that the broker keeps serving
@@ -21,10 +21,11 @@ const SLICE_MS = 3;
  * thousand topics.
  */
 const NAMES_MAX = 100;
+const KINDS: readonly string[] = ['group', 'client', 'transaction', 'topic'];
 
 /**
  * Lists explanations. `?name=billing` selects a group, client, topic or transaction and those related to it.
- * `?stuck=true` omits healthy ones.
+ * `?stuck=true` omits healthy ones, and `?kind=group` omits all but groups.
  */
 export async function inspectWhy(
   view: ProcessView,
@@ -34,7 +35,14 @@ export async function inspectWhy(
   const name = word('name', request.query['name']);
   const isStuckOnly = flag('stuck', request.query['stuck']);
   const page = pageOf(request);
-  const subjects = whySubjects(broker, view.nowMs(), view.wallMs());
+  const kind = word('kind', request.query['kind']);
+  if (kind !== undefined && !KINDS.includes(kind)) {
+    throw new BadRequestError(
+      `kind must be one of ${KINDS.join(', ')}, not ${JSON.stringify(kind)}`,
+    );
+  }
+  const all = whySubjects(broker, view.nowMs(), view.wallMs());
+  const subjects = kind === undefined ? all : all.filter((it) => it.kind === kind);
   if (name === undefined && !isStuckOnly) {
     const { items, ...rest } = paged(subjects, page);
     return { ...rest, explanations: (await explainAll(view, items)).map(inShort) };

@@ -3,10 +3,12 @@ import type { ReachableProcess } from '../../broker/inspect/process-view.ts';
 import type { CallerAccess } from '../../client/caller-access.ts';
 import { CONSOLE_CLIENT_ID } from '../../console/api-types.ts';
 import type { ConsoleSettings } from '../../console/console-app.ts';
+import type { ConsoleHost, LocalService } from '../../console/console-host.ts';
 import { type ConsoleRoutes, consoleRoutes } from '../../console/console-routes.ts';
-import { type ConsoleHost, flowClients } from '../../console/flow-clients.ts';
+import { flowClients } from '../../console/flow-clients.ts';
 import { BadRequestError } from '../../http/query.ts';
 import { adminCallerAccess, adminService, isMoreExposed } from './admin-service.ts';
+import { findService } from './local-services.ts';
 
 export function embeddedConsole(
   view: ReachableProcess,
@@ -20,10 +22,14 @@ export function embeddedConsole(
       'the console is reachable from other machines but no listener is, so it gives no access to the broker',
     );
   };
-  const host: ConsoleHost = { flowClients: async () => flowClients(view.broker!, view.nowMs()) };
+  const host: ConsoleHost = {
+    flowClients: async () => flowClients(view.broker!, view.nowMs()),
+    findService: async (name) => findService(view.config, name),
+  };
   const api = adminService<ConsoleSettings>(view, { name: 'console', host }, async () => ({
     access: await access(),
     registryUrl: view.config.nullableString('odradek.console.registry') ?? '',
   }));
-  return consoleRoutes({ view, adminHost, isTested, access, api });
+  const hasService = (name: LocalService): boolean => findService(view.config, name) !== null;
+  return consoleRoutes({ view, adminHost, isTested, hasService, access, api });
 }

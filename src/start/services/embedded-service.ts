@@ -1,7 +1,7 @@
 /** A service with its own port in the broker's process. It listens at once; its worker thread starts at the first request. */
 import type { BrokerLogger } from '../../base/logger.ts';
 import { CliError } from '../../base/user-error.ts';
-import { hostAndPortText } from '../../core/config/config-listeners.ts';
+import { hostAndPortText, isAnyHost } from '../../core/config/config-listeners.ts';
 import type { ServerCertificate } from '../../http/fastify.ts';
 import {
   type HttpApp,
@@ -20,6 +20,7 @@ import {
   type ListeningBroker,
   NO_CLIENT_LISTENER,
 } from './client-listener.ts';
+import { announceService } from './local-services.ts';
 
 export type EmbeddedOptions = {
   readonly broker: ListeningBroker;
@@ -103,6 +104,9 @@ export async function startEmbeddedService<Settings>(
   if (isDowngrade && !isLoopback(host)) {
     logger.warn(`the ${title} accepts passwords over plain HTTP: put a TLS proxy in front of it`);
   }
+  const address = hostAndPortText(isAnyHost(host) ? 'localhost' : host, server.port);
+  const url = `${local === null ? 'http' : 'https'}://${address}`;
+  announceService(config, name, { url, ca: local?.ca });
   return { ...server, host };
 }
 

@@ -14,7 +14,7 @@ it('reports the position of a group, or that it is unknown', () => {
   reader.ask('Fetch', FETCH_BY_NAME, fetchRequest('orders', 0, 0));
   expect(why(sim, 'billing')).toEqual({
     cause: null,
-    sentence: 'billing is consuming orders-0 from offset 0, with a lag of 2 records',
+    sentence: 'billing is consuming orders-0 from offset 0, with 2 unread records',
   });
   reader.ask('Fetch', FETCH_BY_NAME, fetchRequest('orders', 0, 2));
   const done = 'billing has 1 member and is caught up, waiting for new records';

@@ -77,7 +77,7 @@ it('an application that is not waiting reports its position', () => {
   client.ask('Fetch', FETCH_BY_NAME, fetchRequest('orders', 0, 0));
   expect(why(sim, 'app')).toEqual({
     cause: null,
-    sentence: 'app is consuming orders-0 from offset 0, with a lag of 2 records',
+    sentence: 'app is consuming orders-0 from offset 0, with 2 unread records',
   });
 });
 

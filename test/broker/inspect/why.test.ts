@@ -93,7 +93,7 @@ it('a partition that the application has paused', () => {
   expect(why(sim, 'billing')).toEqual({
     cause: 'notAskedFor',
     sentence:
-      'member reader-id of billing has not fetched orders-1 for 12 s, with a lag of 1 record: ' +
+      'member reader-id of billing has not fetched orders-1 for 12 s, with 1 unread record: ' +
       'the application has paused the partition, or is still processing earlier records from it',
   });
 });

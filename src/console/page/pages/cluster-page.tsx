@@ -1,19 +1,21 @@
 /**
- * The cluster page, with one table each for brokers, log directories, the quorum, transactions, users, ACLs and quotas.
+ * The cluster page, with one table each for brokers, their configs, log directories, the quorum, transactions, users, ACLs and quotas.
  */
 import type { JSX } from 'preact';
-import type { ColumnKind, Sheet } from '../../api-types.ts';
+import type { BrokerView, ColumnKind, Sheet } from '../../api-types.ts';
 import { ADD_BUTTONS } from '../access-forms.tsx';
 import { ask, get, pathOf } from '../ask.ts';
+import { ConfigTable } from '../config-table.tsx';
 import { DialogButton } from '../dialog.tsx';
 import { duration, figures, size } from '../figures.ts';
-import { Head, Problem, Table, Tabs } from '../parts.tsx';
-import { linkTo } from '../place.ts';
+import { Choice, Head, Problem, Table, Tabs } from '../parts.tsx';
+import { linkTo, useParams } from '../place.ts';
 import { useAnswer } from '../use-answer.ts';
 
 const EVERY_MS = 5000;
 const TABS = [
   ['', 'Brokers'],
+  ['configs', 'Configs'],
   ['directories', 'Directories'],
   ['quorum', 'Quorum'],
   ['transactions', 'Transactions'],
@@ -39,7 +41,37 @@ export function ClusterPage({ tab }: { readonly tab: string }): JSX.Element {
         tabs={TABS}
         linkOf={(it) => linkTo('cluster', it === '' ? null : it)}
       />
-      <SheetTable key={tab} name={tab === '' ? 'brokers' : tab} />
+      {tab === 'configs' ? (
+        <BrokerConfigs />
+      ) : (
+        <SheetTable key={tab} name={tab === '' ? 'brokers' : tab} />
+      )}
+    </>
+  );
+}
+
+function BrokerConfigs(): JSX.Element {
+  const params = useParams();
+  const path = pathOf('broker', params.get('broker'));
+  const { answer, problem, reload } = useAnswer(path, () => get<BrokerView>(path), EVERY_MS);
+  if (answer === null) return <Problem text={problem} />;
+  const { brokerId, brokerIds, configs } = answer;
+  return (
+    <>
+      <Problem text={problem} />
+      <ConfigTable
+        path={pathOf('broker', String(brokerId))}
+        brokerId={brokerId}
+        configs={configs}
+        whenDone={reload}
+      >
+        <Choice
+          label="Broker"
+          value={String(brokerId)}
+          choices={brokerIds.map((it) => [`${it}`, `${it}`] as const)}
+          onChange={(broker) => params.push({ broker })}
+        />
+      </ConfigTable>
     </>
   );
 }

@@ -2,7 +2,7 @@
 import type { JSX } from 'preact';
 import type { FlowClient, FlowView } from '../../api-types.ts';
 import { get } from '../ask.ts';
-import { count, figures } from '../figures.ts';
+import { figures } from '../figures.ts';
 import { type Card, type Line, type Picture, pictureOf } from '../flow-picture.ts';
 import { Head, Problem, Table } from '../parts.tsx';
 import { linkTo } from '../place.ts';
@@ -72,7 +72,7 @@ function Column({
             <small>
               {rate === null ? '' : `${figures(rate)}/s `}
               {note}
-              {lag ? <span class="late"> {count(lag, 'record')} behind</span> : null}
+              {lag ? <span class="late"> committed lag {figures(lag)}</span> : null}
             </small>
           </li>
         ))}

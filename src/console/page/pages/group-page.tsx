@@ -5,44 +5,61 @@ import type { GroupProgress, GroupView, OffsetReset, ResetView } from '../../api
 import { ask, get, pathOf } from '../ask.ts';
 import { DialogButton } from '../dialog.tsx';
 import { count, duration, figures } from '../figures.ts';
-import { lagHistory, lagOfGroup, noteGroup, partitionKey } from '../lag-history.ts';
+import { GroupState, loadDiagnosis } from '../groups/group-state.tsx';
+import {
+  lagHistory,
+  lagOfGroup,
+  lagOfPartitions,
+  noteGroup,
+  partitionKey,
+} from '../groups/lag-history.ts';
+import { LargeTrend, SmallTrend } from '../groups/trend.tsx';
 import { Choice, Field, Head, Problem, Table } from '../parts.tsx';
 import { linkTo } from '../place.ts';
-import { LargeTrend, SmallTrend } from '../trend.tsx';
 import { useAnswer } from '../use-answer.ts';
-import { State } from './groups-page.tsx';
 import { Reasons } from './why-page.tsx';
 
 const EVERY_MS = 2000;
 
+type Group = GroupView & { readonly stuckReason: string | null };
+
 export function GroupPage({ name }: { readonly name: string }): JSX.Element {
   const path = pathOf('group', name);
-  const load = async (): Promise<GroupView> => {
-    const group = await get<GroupView>(path);
+  const load = async (): Promise<Group> => {
+    const [group, diagnose] = await Promise.all([get<GroupView>(path), loadDiagnosis()]);
     noteGroup(group);
-    return group;
+    const done = group.progress.reduce((sum, it) => sum + (it.offset ?? 0), 0);
+    return { ...group, stuckReason: diagnose({ ...group, done, lag: lagOfGroup(group) }) };
   };
   const { answer, problem, reload } = useAnswer(path, load, EVERY_MS);
-  const facts =
-    answer === null
-      ? ''
-      : `${answer.protocol} group · ${count(lagOfGroup(answer), 'record')} behind`;
+  const facts = answer && (
+    <>
+      <GroupState {...answer} /> · {answer.protocol} group · {lagText(answer)}
+    </>
+  );
   return (
     <>
       <Head title={name} up={{ name: 'Groups', link: linkTo('groups') }} facts={facts}>
         {answer !== null && answer.progress.length > 0 && (
           <ResetButton name={name} progress={answer.progress} whenDone={reload} />
         )}
+        {answer !== null && <DeleteButton {...answer} />}
       </Head>
       <Reasons name={name} />
       <Problem text={problem} />
       {answer !== null && (
         <>
-          <LargeTrend name="Lag" samples={lagHistory.of(name)} />
+          {lagOfGroup(answer) !== null && lagHistory.of(name).length > 0 && (
+            <LargeTrend name="Committed lag" samples={lagHistory.of(name)} />
+          )}
           <Progress group={name} progress={answer.progress} />
-          <h2>
-            Members <State state={answer.state} />
-          </h2>
+          <p class="note">
+            <small>
+              Committed lag includes records that a member has fetched but not committed, so it can
+              exceed the number of unread records.
+            </small>
+          </p>
+          <h2>Members</h2>
           <Table
             label="Members"
             columns={{ Client: 'text', Host: 'text', Member: 'text' }}
@@ -54,7 +71,7 @@ export function GroupPage({ name }: { readonly name: string }): JSX.Element {
                   <a href={linkTo('why', clientId)}>{clientId}</a>
                 </td>
                 <td>{host}</td>
-                <td class="dim">{memberId}</td>
+                <td class="dim id">{memberId}</td>
               </tr>
             ))}
           </Table>
@@ -62,6 +79,37 @@ export function GroupPage({ name }: { readonly name: string }): JSX.Element {
         </>
       )}
     </>
+  );
+}
+
+function lagText({ progress }: GroupView): string {
+  const { known, unknownCount } = lagOfPartitions(progress);
+  if (unknownCount === progress.length) return 'committed lag unknown';
+  if (unknownCount === 0) return `committed lag ${figures(known)}`;
+  return `committed lag at least ${figures(known)}, unknown in ${count(unknownCount, 'partition')}`;
+}
+
+function DeleteButton({ groupId, members }: GroupView): JSX.Element {
+  const leave = (): void => {
+    location.hash = linkTo('groups');
+  };
+  return (
+    <DialogButton
+      name="Delete"
+      title={`Delete ${groupId}?`}
+      action="Delete the group"
+      isDangerous
+      work={() => ask('DELETE', pathOf('group', groupId))}
+      whenDone={leave}
+    >
+      <p>
+        This permanently deletes the group and its committed offsets. A consumer that joins it again
+        starts according to <code>auto.offset.reset</code>.
+      </p>
+      {members.length > 0 && (
+        <p>The group has {count(members.length, 'active member')}, which must stop first.</p>
+      )}
+    </DialogButton>
   );
 }
 
@@ -74,9 +122,9 @@ function Progress({ group, progress }: ProgressProps): JSX.Element {
       columns={{
         Topic: 'text',
         Partition: 'number',
-        Committed: 'number',
-        End: 'number',
-        Lag: 'number',
+        'Committed lag': 'number',
+        'Committed offset': 'number',
+        'End offset': 'number',
         'Assigned to': 'text',
       }}
       empty="The group has no committed offsets or assigned partitions."
@@ -87,13 +135,13 @@ function Progress({ group, progress }: ProgressProps): JSX.Element {
             <a href={linkTo('topics', it.topic)}>{it.topic}</a>
           </td>
           <td class="number">{it.partition}</td>
-          <td class="number">{figures(it.offset)}</td>
-          <td class="number">{figures(it.endOffset)}</td>
           <td class={it.lag ? 'number late' : 'number'}>
             <SmallTrend samples={lagHistory.of(partitionKey(group, it.topic, it.partition))} />
             {figures(it.lag)}
           </td>
-          <td class="dim">{it.memberId ?? 'unassigned'}</td>
+          <td class="number">{figures(it.offset)}</td>
+          <td class="number">{figures(it.endOffset)}</td>
+          <td class="dim id">{it.memberId ?? 'unassigned'}</td>
         </tr>
       ))}
     </Table>
@@ -141,7 +189,7 @@ function InFlight({ group }: { readonly group: string }): JSX.Element {
             <td class="number">{partition}</td>
             <td class="number">{figures(records)}</td>
             <td class="number">{duration(heldMs)}</td>
-            <td class="dim">{memberId}</td>
+            <td class="dim id">{memberId}</td>
           </tr>
         ))}
       </Table>

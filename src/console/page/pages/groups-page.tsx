@@ -1,85 +1,100 @@
-/** The list of groups, with their topics, consumption rate and lag. */
+/** The list of groups, with their state, committed lag, consumption rate and topics. */
 import type { JSX } from 'preact';
-import { useState } from 'preact/hooks';
 import type { GroupList, GroupSummary } from '../../api-types.ts';
 import { get } from '../ask.ts';
 import { figures } from '../figures.ts';
-import { lagHistory } from '../lag-history.ts';
-import { Field, Head, Problem, Table, TruncationNote } from '../parts.tsx';
+import { GroupState, loadDiagnosis } from '../groups/group-state.tsx';
+import { lagHistory, lagOfTopics } from '../groups/lag-history.ts';
+import { SmallTrend } from '../groups/trend.tsx';
+import { type Column, type List, ListView, useList } from '../lists/list.tsx';
+import { Head } from '../parts.tsx';
 import { linkTo } from '../place.ts';
 import { useRates } from '../rates.ts';
-import { SmallTrend } from '../trend.tsx';
-import { useAnswer } from '../use-answer.ts';
 
 const EVERY_MS = 2000;
 
-type Row = GroupSummary & { readonly lag: number | null; readonly rate: number | null };
+type Row = GroupSummary & {
+  readonly lag: number | null;
+  readonly rate: number | null;
+  readonly stuckReason: string | null;
+};
+
+const COLUMNS: readonly Column<Row>[] = [
+  { id: 'name', name: 'Group', kind: 'text', sortValue: (it) => it.groupId },
+  // Stuck groups come first.
+  { id: 'state', name: 'State', kind: 'text', sortValue: (it) => (it.stuckReason ? '' : it.state) },
+  { id: 'lag', name: 'Committed lag', kind: 'number', sortValue: (it) => it.lag },
+  { id: 'rate', name: 'Records/s', kind: 'number', sortValue: (it) => it.rate },
+  { id: 'type', name: 'Type', kind: 'text', sortValue: (it) => it.protocol },
+  { id: 'topics', name: 'Topics', kind: 'text', sortValue: (it) => it.topics[0]?.topic ?? null },
+];
 
 export function GroupsPage(): JSX.Element {
-  const [search, setSearch] = useState('');
-  const rates = useRates();
-  const load = async (): Promise<{ readonly rows: readonly Row[]; readonly count: number }> => {
-    const { groups, count } = await get<GroupList>('/console/api/groups', { search });
-    const rows = groups.map((it) => {
-      const done = it.topics.reduce((sum, topic) => sum + topic.done, 0);
-      const lag = lagOf(it);
-      lagHistory.note(it.groupId, lag, Date.now());
-      return { ...it, lag, rate: rates.note(it.groupId, done) };
-    });
-    return { rows, count };
-  };
-  const { answer, problem } = useAnswer(search, load, EVERY_MS);
   return (
     <>
       <Head title="Groups" />
-      <div class="tools">
-        <Field label="Search" type="search" value={search} onChange={setSearch} />
-      </div>
-      <Problem text={problem} />
-      {answer !== null && (
-        <Table
-          label="Groups"
-          columns={{
-            Group: 'text',
-            State: 'text',
-            Type: 'text',
-            Topics: 'text',
-            'Records/s': 'number',
-            Lag: 'number',
-          }}
-          empty={
-            search === ''
-              ? 'No groups yet. A group appears when a consumer joins it.'
-              : 'No group matches the search.'
-          }
-        >
-          {answer.rows.map((it) => (
-            <GroupRow key={it.groupId} {...it} />
-          ))}
-        </Table>
-      )}
-      {answer !== null && <TruncationNote shown={answer.rows.length} count={answer.count} />}
+      <Groups topic={null} />
     </>
   );
 }
 
-/** Returns a group's total lag, or null if the lag in any topic is unknown. */
-export function lagOf({ topics }: Pick<GroupSummary, 'topics'>): number | null {
-  return topics.reduce<number | null>(
-    (sum, { lag }) => (sum === null || lag === null ? null : sum + lag),
-    0,
+/** Lists all groups, or those with an offset in `topic`. In that case, the figures cover only that topic. */
+export function Groups({ topic }: { readonly topic: string | null }): JSX.Element {
+  const list = useGroups(topic);
+  const empty =
+    topic === null
+      ? 'No groups yet. A group appears when a consumer joins it.'
+      : 'No group has committed an offset for this topic.';
+  return (
+    <ListView
+      list={list}
+      label="Groups"
+      noun="group"
+      empty={empty}
+      row={(it) => <GroupRow key={it.groupId} hasTrend={topic === null} {...it} />}
+    />
   );
 }
 
-function GroupRow({ groupId, state, protocol, topics, rate, lag }: Row): JSX.Element {
+function useGroups(topic: string | null): List<Row> {
+  const rates = useRates();
+  return useList({
+    columns: COLUMNS,
+    everyMs: EVERY_MS,
+    load: async (query) => {
+      const [{ groups, count }, diagnose] = await Promise.all([
+        get<GroupList>('/console/api/groups', { ...query, ...(topic !== null && { topic }) }),
+        loadDiagnosis(),
+      ]);
+      const rows = groups.map((it): Row => {
+        const done = it.topics.reduce((sum, progress) => sum + progress.done, 0);
+        const lag = lagOfTopics(it.topics);
+        const stuckReason = diagnose({ ...it, done, lag });
+        return { ...it, lag, stuckReason, rate: rates.note(it.groupId, done) };
+      });
+      return { rows, count };
+    },
+    onRows: (rows) => {
+      if (topic === null) for (const it of rows) lagHistory.note(it.groupId, it.lag, Date.now());
+    },
+  });
+}
+
+function GroupRow(row: Row & { readonly hasTrend: boolean }): JSX.Element {
+  const { groupId, state, stuckReason, protocol, topics, rate, lag, hasTrend } = row;
   return (
     <tr>
       <td class="name">
         <a href={linkTo('groups', groupId)}>{groupId}</a>
       </td>
       <td>
-        <State state={state} />
+        <GroupState state={state} stuckReason={stuckReason} />
       </td>
+      <td class={lag ? 'number late' : 'number'}>
+        {hasTrend && <SmallTrend samples={lagHistory.of(groupId)} />}
+        {figures(lag)}
+      </td>
+      <td class={rate ? 'number' : 'number dim'}>{figures(rate)}</td>
       <td>{protocol}</td>
       <td class="name">
         {topics.map(({ topic }, i) => (
@@ -89,18 +104,6 @@ function GroupRow({ groupId, state, protocol, topics, rate, lag }: Row): JSX.Ele
           </span>
         ))}
       </td>
-      <td class={rate ? 'number' : 'number dim'}>{figures(rate)}</td>
-      <td class={lag ? 'number late' : 'number'}>
-        <SmallTrend samples={lagHistory.of(groupId)} />
-        {figures(lag)}
-      </td>
     </tr>
   );
-}
-
-/** Shows a group's state as coloured text. The colour adds no information, so colour-blind users miss nothing. */
-export function State({ state }: { readonly state: string }): JSX.Element {
-  const kind =
-    state === 'Stable' ? 'good' : state === 'Empty' || state === 'Dead' ? 'idle' : 'busy';
-  return <span class={`state ${kind}`}>{state}</span>;
 }

@@ -1,52 +1,53 @@
 /** The list of subjects of all schema registries that store their schemas in this cluster. */
 import type { JSX } from 'preact';
-import { useState } from 'preact/hooks';
-import { SCHEMA_TYPE_NAMES, type SubjectList } from '../../api-types.ts';
+import { SCHEMA_TYPE_NAMES, type SubjectList, type SubjectSummary } from '../../api-types.ts';
 import { get } from '../ask.ts';
+import { HAS_REGISTRY } from '../features.ts';
 import { figures } from '../figures.ts';
-import { Field, Head, Problem, Table, TruncationNote } from '../parts.tsx';
+import { type Column, ListView, useList } from '../lists/list.tsx';
+import { Head } from '../parts.tsx';
 import { linkTo } from '../place.ts';
-import { useAnswer } from '../use-answer.ts';
+import { NewSubjectButton } from '../schemas/schema-forms.tsx';
 
 const EVERY_MS = 5000;
 
+const COLUMNS: readonly Column<SubjectSummary>[] = [
+  { id: 'name', name: 'Subject', kind: 'text', sortValue: (it) => it.subject },
+  { id: 'type', name: 'Type', kind: 'text', sortValue: (it) => it.type },
+  { id: 'compatibility', name: 'Compatibility', kind: 'text', sortValue: (it) => it.compatibility },
+  { id: 'version', name: 'Version', kind: 'number', sortValue: (it) => it.version },
+  { id: 'id', name: 'Id', kind: 'number', sortValue: (it) => it.id },
+];
+
 export function SchemasPage(): JSX.Element {
-  const [search, setSearch] = useState('');
-  const load = (): Promise<SubjectList> => get('/console/api/schemas', { search });
-  const { answer, problem } = useAnswer(search, load, EVERY_MS);
+  const list = useList({
+    columns: COLUMNS,
+    everyMs: EVERY_MS,
+    load: async (query) => {
+      const { subjects, count } = await get<SubjectList>('/console/api/schemas', query);
+      return { rows: subjects, count };
+    },
+  });
   return (
     <>
-      <Head title="Schemas" />
-      <div class="tools">
-        <Field label="Search" type="search" value={search} onChange={setSearch} />
-      </div>
-      <Problem text={problem} />
-      {answer !== null && (
-        <Table
-          label="Schemas"
-          columns={{
-            Subject: 'text',
-            Type: 'text',
-            Compatibility: 'text',
-            Version: 'number',
-            Id: 'number',
-          }}
-          empty={search === '' ? <FirstSteps /> : 'No subject matches the search.'}
-        >
-          {answer.subjects.map(({ subject, type, compatibility, version, id }) => (
-            <tr key={subject}>
-              <td class="name">
-                <a href={linkTo('schemas', subject)}>{subject}</a>
-              </td>
-              <td>{SCHEMA_TYPE_NAMES[type]}</td>
-              <td>{compatibility}</td>
-              <td class="number">{figures(version)}</td>
-              <td class="number">{id}</td>
-            </tr>
-          ))}
-        </Table>
-      )}
-      {answer !== null && <TruncationNote shown={answer.subjects.length} count={answer.count} />}
+      <Head title="Schemas">{HAS_REGISTRY && <NewSubjectButton />}</Head>
+      <ListView
+        list={list}
+        label="Schemas"
+        noun="subject"
+        empty={HAS_REGISTRY ? 'No schemas yet.' : <FirstSteps />}
+        row={({ subject, type, compatibility, version, id }) => (
+          <tr key={subject}>
+            <td class="name">
+              <a href={linkTo('schemas', subject)}>{subject}</a>
+            </td>
+            <td>{SCHEMA_TYPE_NAMES[type]}</td>
+            <td>{compatibility}</td>
+            <td class="number">{figures(version)}</td>
+            <td class="number">{id}</td>
+          </tr>
+        )}
+      />
     </>
   );
 }

@@ -1,63 +1,87 @@
-/** The page of one subject: its versions, the differences between them, and a compatibility check for a new schema. */
+/** The page of one subject: its versions, the differences between them, and the form for the next version. */
 import type { JSX } from 'preact';
-import { useState } from 'preact/hooks';
 import {
-  type NewSchema,
   SCHEMA_TYPE_NAMES,
-  type SchemaCheck,
   type SchemaComparison,
   type SchemaVersionView,
   type SubjectView,
 } from '../../api-types.ts';
-import { ask, get, pathOf } from '../ask.ts';
-import { differences } from '../differences.ts';
+import { get, pathOf } from '../ask.ts';
+import { HAS_REGISTRY } from '../features.ts';
 import { count, time } from '../figures.ts';
 import { Choice, Head, Problem } from '../parts.tsx';
-import { linkTo } from '../place.ts';
-import { readableSchema, reasonsOf } from '../schema-text.ts';
+import { linkTo, type Params, useParams } from '../place.ts';
+import { DeleteSchemaButton, NextVersionForm } from '../schemas/schema-forms.tsx';
+import { SchemaDiff, Verdict } from '../schemas/schema-parts.tsx';
+import { readableSchema } from '../schemas/schema-text.ts';
 import { useAnswer } from '../use-answer.ts';
 
 const EVERY_MS = 5000;
 
 export function SubjectPage({ name }: { readonly name: string }): JSX.Element {
   const path = pathOf('schema', name);
-  const { answer, problem } = useAnswer(path, () => get<SubjectView>(path), EVERY_MS);
+  const { answer, problem, reload } = useAnswer(path, () => get<SubjectView>(path), EVERY_MS);
+  const params = useParams();
+  const showLatest = (): void => {
+    params.replace({ version: '', compare: '' });
+    reload();
+    scrollTo(0, 0);
+  };
+  const leave = (): void => {
+    location.hash = linkTo('schemas');
+  };
+  const latest = answer?.versions[0];
   const facts =
     answer === null ? '' : `${answer.compatibility} · ${count(answer.versions.length, 'version')}`;
   return (
     <>
-      <Head title={name} up={{ name: 'Schemas', link: linkTo('schemas') }} facts={facts} />
+      <Head title={name} up={{ name: 'Schemas', link: linkTo('schemas') }} facts={facts}>
+        {answer !== null && HAS_REGISTRY && <DeleteSchemaButton subject={name} whenDone={leave} />}
+      </Head>
       <Problem text={problem} />
-      {answer !== null && <Versions {...answer} />}
-      {answer !== null && <Check subject={name} latest={answer.versions[0]!} />}
+      {answer !== null && <Versions {...answer} params={params} whenDeleted={showLatest} />}
+      {latest !== undefined && (
+        <NextVersionForm
+          key={latest.version}
+          subject={name}
+          latest={latest}
+          whenDone={showLatest}
+        />
+      )}
     </>
   );
 }
 
-/** Shows one version, by default the latest, or its differences from another. */
-function Versions({ subject, versions }: SubjectView): JSX.Element {
-  const [chosen, setChosen] = useState('');
-  const [compared, setCompared] = useState('');
+type VersionsProps = SubjectView & { readonly params: Params; readonly whenDeleted: () => void };
+
+/** Shows a version with its differences from another. By default, the latest is compared with the one before it. */
+function Versions({ subject, versions, params, whenDeleted }: VersionsProps): JSX.Element {
   const find = (version: string): SchemaVersionView | undefined =>
     versions.find((it) => String(it.version) === version);
-  const shown = find(chosen) ?? versions[0]!;
-  const other = find(compared);
+  const shown = find(params.get('version')) ?? versions[0]!;
+  const compare = params.get('compare');
+  const other = compare === '' ? versions[versions.indexOf(shown) + 1] : find(compare);
   const choices = versions.map(({ version }) => [`${version}`, `${version}`] as const);
   return (
     <>
-      <div class="tools">
-        <Choice
-          label="Version"
-          value={String(shown.version)}
-          choices={choices}
-          onChange={setChosen}
-        />
-        <Choice
-          label="Compared with"
-          value={compared}
-          choices={[['', 'none'], ...choices]}
-          onChange={setCompared}
-        />
+      <div class="bar">
+        <div class="tools">
+          <Choice
+            label="Version"
+            value={String(shown.version)}
+            choices={choices}
+            onChange={(version) => params.push({ version, compare: '' })}
+          />
+          <Choice
+            label="Compared with"
+            value={String(other?.version ?? 'none')}
+            choices={[['none', 'none'], ...choices.filter(([it]) => it !== String(shown.version))]}
+            onChange={(version) => params.push({ compare: version })}
+          />
+        </div>
+        {HAS_REGISTRY && versions.length > 1 && (
+          <DeleteSchemaButton subject={subject} version={shown.version} whenDone={whenDeleted} />
+        )}
       </div>
       <p class="facts">{factsOf(shown)}</p>
       {shown.references.length > 0 && <References {...shown} />}
@@ -66,7 +90,7 @@ function Versions({ subject, versions }: SubjectView): JSX.Element {
       ) : (
         <>
           <Readers subject={subject} newer={shown.version} older={other.version} />
-          <Changes older={readableSchema(other)} newer={readableSchema(shown)} />
+          <SchemaDiff older={readableSchema(other)} newer={readableSchema(shown)} />
         </>
       )}
     </>
@@ -89,24 +113,6 @@ function References({ references }: SchemaVersionView): JSX.Element {
         </span>
       ))}
     </p>
-  );
-}
-
-function Changes({
-  older,
-  newer,
-}: {
-  readonly older: string;
-  readonly newer: string;
-}): JSX.Element {
-  return (
-    <pre class="text">
-      {differences(older, newer).map(({ kind, text }, i) => {
-        if (kind === 'added') return <ins key={i}>{`+ ${text}\n`}</ins>;
-        if (kind === 'removed') return <del key={i}>{`- ${text}\n`}</del>;
-        return `  ${text}\n`;
-      })}
-    </pre>
   );
 }
 
@@ -134,74 +140,5 @@ function Readers({ subject, newer, older }: ReadersProps): JSX.Element {
         </ul>
       )}
     </>
-  );
-}
-
-type VerdictProps = {
-  readonly good: string;
-  readonly bad: string;
-  readonly problems: readonly string[];
-};
-
-function Verdict({ good, bad, problems }: VerdictProps): JSX.Element {
-  if (problems.length === 0) return <li>{good}</li>;
-  return (
-    <li class="stuck">
-      {bad}
-      {reasonsOf(problems).map((it, i) => (
-        <p key={i}>{it}</p>
-      ))}
-    </li>
-  );
-}
-
-type CheckProps = { readonly subject: string; readonly latest: SchemaVersionView };
-
-/** Checks a schema's compatibility without registering it. Registration is left to applications. */
-function Check({ subject, latest }: CheckProps): JSX.Element {
-  const [schema, setSchema] = useState(() => readableSchema(latest));
-  const [result, setResult] = useState<SchemaCheck | null>(null);
-  const [problem, setProblem] = useState<string | null>(null);
-  const check = async (event: Event): Promise<void> => {
-    event.preventDefault();
-    const { type, references } = latest;
-    const draft: NewSchema = { type, schema, references };
-    try {
-      setResult(await ask<SchemaCheck>('POST', pathOf('schema/check', subject), draft));
-      setProblem(null);
-    } catch (error) {
-      setResult(null);
-      setProblem((error as Error).message);
-    }
-  };
-  return (
-    <form onSubmit={check}>
-      <h2>Compatibility check</h2>
-      <label>
-        <span>Candidate schema</span>
-        <textarea
-          rows={12}
-          value={schema}
-          spellcheck={false}
-          onInput={(event) => {
-            setSchema(event.currentTarget.value);
-            setResult(null);
-          }}
-        />
-      </label>
-      <p class="buttons">
-        <button type="submit">Check</button>
-      </p>
-      <Problem text={problem} />
-      {result !== null && (
-        <ul class="why" role="status">
-          <Verdict
-            good="The schema is compatible."
-            bad="The schema is not compatible:"
-            problems={result.problems}
-          />
-        </ul>
-      )}
-    </form>
   );
 }

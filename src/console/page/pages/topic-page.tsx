@@ -1,7 +1,7 @@
 /** The page of one topic: its records, partitions, groups and configs, and the actions that change it. */
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import type { GroupList, TopicPartitionView, TopicView } from '../../api-types.ts';
+import type { TopicPartitionView, TopicView } from '../../api-types.ts';
 import { ask, get, pathOf } from '../ask.ts';
 import { ConfigTable } from '../config-table.tsx';
 import { DialogButton } from '../dialog.tsx';
@@ -10,6 +10,7 @@ import { Field, Head, Problem, Table, Tabs } from '../parts.tsx';
 import { linkTo } from '../place.ts';
 import { RecordsView } from '../records/records-view.tsx';
 import { useAnswer } from '../use-answer.ts';
+import { Groups } from './groups-page.tsx';
 
 const EVERY_MS = 3000;
 const TABS = [
@@ -44,7 +45,7 @@ export function TopicPage({ name, tab }: Props): JSX.Element {
         <RecordsView topic={name} partitions={answer.partitions.length} />
       )}
       {answer !== null && tab === 'partitions' && <PartitionTable partitions={answer.partitions} />}
-      {tab === 'groups' && <Readers topic={name} />}
+      {tab === 'groups' && <Groups topic={name} />}
       {answer !== null && tab === 'configs' && (
         <ConfigTable path={path} configs={answer.configs} whenDone={reload} />
       )}
@@ -93,38 +94,6 @@ function PartitionTable({ partitions }: PartitionProps): JSX.Element {
         </tr>
       ))}
     </Table>
-  );
-}
-
-function Readers({ topic }: { readonly topic: string }): JSX.Element {
-  const load = (): Promise<GroupList> => get('/console/api/groups', { topic });
-  const { answer, problem } = useAnswer(topic, load, EVERY_MS);
-  return (
-    <>
-      <Problem text={problem} />
-      {answer !== null && (
-        <Table
-          label="Groups"
-          columns={{ Group: 'text', State: 'text', Lag: 'number' }}
-          empty="No group has committed an offset for this topic."
-        >
-          {answer.groups.map(({ groupId, state, topics }) => (
-            <tr key={groupId}>
-              <td class="name">
-                <a href={linkTo('groups', groupId)}>{groupId}</a>
-              </td>
-              <td>{state}</td>
-              <td class="number">{figures(topics[0]!.lag)}</td>
-            </tr>
-          ))}
-        </Table>
-      )}
-      {answer !== null && answer.groups.length < answer.count && (
-        <p class="note">
-          {answer.groups.length} of {figures(answer.count)}.
-        </p>
-      )}
-    </>
   );
 }
 

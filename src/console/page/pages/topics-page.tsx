@@ -5,10 +5,10 @@ import type { NewTopic, TopicList, TopicSummary } from '../../api-types.ts';
 import { ask, get } from '../ask.ts';
 import { DialogButton } from '../dialog.tsx';
 import { figures, size } from '../figures.ts';
-import { Check, Field, Head, Problem, Table, TruncationNote } from '../parts.tsx';
+import { type Column, ListView, useList } from '../lists/list.tsx';
+import { Check, Field, Head, type Pair, PairFields } from '../parts.tsx';
 import { linkTo } from '../place.ts';
 import { type Rates, useRates } from '../rates.ts';
-import { useAnswer } from '../use-answer.ts';
 
 const EVERY_MS = 2000;
 
@@ -17,46 +17,45 @@ type Row = TopicSummary & {
   readonly bytesRate: number | null;
 };
 
+const COLUMNS: readonly Column<Row>[] = [
+  { id: 'name', name: 'Topic', kind: 'text', sortValue: (it) => it.name },
+  { id: 'records', name: 'Records', kind: 'number', sortValue: (it) => it.records },
+  { id: 'rate', name: 'Records/s', kind: 'number', sortValue: (it) => it.recordsRate },
+  { id: 'bytes', name: 'Bytes/s', kind: 'number', sortValue: (it) => it.bytesRate },
+  { id: 'size', name: 'Size', kind: 'number', sortValue: (it) => it.sizeBytes },
+  { id: 'partitions', name: 'Partitions', kind: 'number', sortValue: (it) => it.partitions },
+  { id: 'replicas', name: 'Replicas', kind: 'number', sortValue: (it) => it.replicas },
+];
+
 export function TopicsPage(): JSX.Element {
-  const [search, setSearch] = useState('');
-  const [withInternal, setInternal] = useState(false);
   const rates = useRates();
-  const load = async (): Promise<{ readonly rows: readonly Row[]; readonly count: number }> => {
-    const query = { search, internal: String(withInternal) };
-    const { topics, count } = await get<TopicList>('/console/api/topics', query);
-    return { rows: topics.map((it) => rowOf(it, rates)), count };
-  };
-  const { answer, problem, reload } = useAnswer(`${withInternal} ${search}`, load, EVERY_MS);
+  const list = useList({
+    columns: COLUMNS,
+    everyMs: EVERY_MS,
+    load: async (query, params) => {
+      const internal = String(params.get('internal') === 'true');
+      const { topics, count } = await get<TopicList>('/console/api/topics', { ...query, internal });
+      return { rows: topics.map((it) => rowOf(it, rates)), count };
+    },
+  });
   return (
     <>
       <Head title="Topics">
-        <NewTopicButton whenDone={reload} />
+        <NewTopicButton whenDone={list.reload} />
       </Head>
-      <div class="tools">
-        <Field label="Search" type="search" value={search} onChange={setSearch} />
-        <Check label="Internal topics" isOn={withInternal} onChange={setInternal} />
-      </div>
-      <Problem text={problem} />
-      {answer !== null && (
-        <Table
-          label="Topics"
-          columns={{
-            Topic: 'text',
-            Records: 'number',
-            'Records/s': 'number',
-            'Bytes/s': 'number',
-            Size: 'number',
-            Partitions: 'number',
-            Replicas: 'number',
-          }}
-          empty={search === '' ? <FirstSteps /> : 'No topic matches the search.'}
-        >
-          {answer.rows.map((it) => (
-            <TopicRow key={it.name} {...it} />
-          ))}
-        </Table>
-      )}
-      {answer !== null && <TruncationNote shown={answer.rows.length} count={answer.count} />}
+      <ListView
+        list={list}
+        label="Topics"
+        noun="topic"
+        empty={<FirstSteps />}
+        row={(it) => <TopicRow key={it.name} {...it} />}
+      >
+        <Check
+          label="Internal topics"
+          isOn={list.params.get('internal') === 'true'}
+          onChange={(isOn) => list.params.push({ internal: isOn ? 'true' : '', page: '' })}
+        />
+      </ListView>
     </>
   );
 }
@@ -97,11 +96,16 @@ function FirstSteps(): JSX.Element {
 function NewTopicButton({ whenDone }: { readonly whenDone: () => void }): JSX.Element {
   const [name, setName] = useState('');
   const [partitions, setPartitions] = useState('');
+  const [replicas, setReplicas] = useState('');
+  const [configs, setConfigs] = useState<readonly Pair[]>([]);
   const create = (): Promise<unknown> => {
     const topic: NewTopic = {
       name: name.trim(),
       partitions: partitions === '' ? null : Number(partitions),
-      configs: {},
+      replicas: replicas === '' ? null : Number(replicas),
+      configs: Object.fromEntries(
+        configs.map((it) => [it.key.trim(), it.value]).filter(([key]) => key !== ''),
+      ),
     };
     return ask('POST', '/console/api/topics', topic);
   };
@@ -115,12 +119,27 @@ function NewTopicButton({ whenDone }: { readonly whenDone: () => void }): JSX.El
       whenDone={whenDone}
     >
       <Field label="Name" value={name} onChange={setName} isRequired />
-      <Field
-        label="Partitions"
-        type="number"
-        value={partitions}
-        onChange={setPartitions}
-        placeholder="broker default"
+      <div class="pair">
+        <Field
+          label="Partitions"
+          type="number"
+          value={partitions}
+          onChange={setPartitions}
+          placeholder="broker default"
+        />
+        <Field
+          label="Replication factor"
+          type="number"
+          value={replicas}
+          onChange={setReplicas}
+          placeholder="broker default"
+        />
+      </div>
+      <PairFields<string>
+        noun="config"
+        placeholder="cleanup.policy"
+        pairs={configs}
+        onChange={setConfigs}
       />
     </DialogButton>
   );

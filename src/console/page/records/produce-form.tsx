@@ -4,12 +4,13 @@ import { useState } from 'preact/hooks';
 import type { NewRecord, RecordView, ShownBytes, SubjectList } from '../../api-types.ts';
 import { ask, get } from '../ask.ts';
 import { Dialog } from '../dialog.tsx';
-import { Check, Field } from '../parts.tsx';
+import { Check, Choice, Field, PairFields, partitionChoices, TextArea } from '../parts.tsx';
 import { readable } from '../readable.ts';
 import { useAnswer } from '../use-answer.ts';
 
 type Props = {
   readonly topic: string;
+  readonly partitions: number;
   readonly name?: string;
   /** The record that the form is filled with initially. */
   readonly record?: RecordView;
@@ -32,7 +33,7 @@ type Header = NewRecord['headers'][number];
 
 type DialogProps = Omit<Props, 'name'> & { readonly onClose: () => void };
 
-function ProduceDialog({ topic, record, whenDone, onClose }: DialogProps): JSX.Element {
+function ProduceDialog({ topic, partitions, record, whenDone, onClose }: DialogProps): JSX.Element {
   const textOf = (bytes: ShownBytes | null | undefined): string => {
     return bytes === null || bytes === undefined ? '' : readable(bytes).text;
   };
@@ -43,12 +44,13 @@ function ProduceDialog({ topic, record, whenDone, onClose }: DialogProps): JSX.E
   const [headers, setHeaders] = useState<readonly Header[]>(
     record?.headers.map((it) => ({ key: it.key, value: it.value?.text ?? null })) ?? [],
   );
+  const [partition, setPartition] = useState('');
   const keySchema = useSchema(topic, 'key', record);
   const valueSchema = useSchema(topic, 'value', record);
   const produce = (): Promise<unknown> => {
     const made: NewRecord = {
       topic,
-      partition: null,
+      partition: partition === '' ? null : Number(partition),
       key: hasKey ? key : null,
       value: isTombstone ? null : value,
       headers: headers.filter((it) => it.key !== ''),
@@ -72,19 +74,17 @@ function ProduceDialog({ topic, record, whenDone, onClose }: DialogProps): JSX.E
       {hasKey && <Field label="Key" value={key} onChange={setKey} />}
       {hasKey && <SchemaCheck {...keySchema} />}
       <Check label="Tombstone (null value)" isOn={isTombstone} onChange={setTombstone} />
-      {!isTombstone && (
-        <label>
-          <span>Value</span>
-          <textarea
-            rows={8}
-            value={value}
-            spellcheck={false}
-            onInput={(event) => setValue(event.currentTarget.value)}
-          />
-        </label>
-      )}
+      {!isTombstone && <TextArea label="Value" rows={8} value={value} onChange={setValue} />}
       {!isTombstone && <SchemaCheck {...valueSchema} />}
-      <HeaderFields headers={headers} onChange={setHeaders} />
+      {partitions > 1 && (
+        <Choice
+          label="Partition"
+          value={partition}
+          choices={partitionChoices(hasKey ? 'By the hash of the key' : 'Any', partitions)}
+          onChange={setPartition}
+        />
+      )}
+      <PairFields noun="header" pairs={headers} onChange={setHeaders} />
     </Dialog>
   );
 }
@@ -128,38 +128,5 @@ function SchemaCheck({ subject, isUsed, onChange }: SchemaChoice): JSX.Element |
   if (subject === null) return null;
   return (
     <Check label={`Serialize with the schema of ${subject}`} isOn={isUsed} onChange={onChange} />
-  );
-}
-
-type HeaderProps = {
-  readonly headers: readonly Header[];
-  readonly onChange: (headers: readonly Header[]) => void;
-};
-
-function HeaderFields({ headers, onChange }: HeaderProps): JSX.Element {
-  const change = (at: number, changed: Partial<Header>): void =>
-    onChange(headers.map((it, i) => (i === at ? { ...it, ...changed } : it)));
-  return (
-    <>
-      {headers.map((header, i) => (
-        <div class="pair" key={i}>
-          <Field label="Header" value={header.key} onChange={(key) => change(i, { key })} />
-          <Field
-            label="Value"
-            value={header.value ?? ''}
-            onChange={(value) => change(i, { value })}
-          />
-        </div>
-      ))}
-      <p>
-        <button
-          type="button"
-          class="link"
-          onClick={() => onChange([...headers, { key: '', value: '' }])}
-        >
-          Add a header
-        </button>
-      </p>
-    </>
   );
 }

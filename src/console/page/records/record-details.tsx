@@ -10,9 +10,9 @@ import { hexLines, numberIn } from './hex.ts';
 import { JsonView, jsonOf } from './json-view.tsx';
 import { ProduceButton } from './produce-form.tsx';
 
-type Props = { readonly topic: string; readonly record: RecordView };
+type Props = { readonly topic: string; readonly partitions: number; readonly record: RecordView };
 
-export function RecordDetails({ topic, record }: Props): JSX.Element {
+export function RecordDetails({ topic, partitions, record }: Props): JSX.Element {
   const { key, value, headers } = record;
   const parts = [key, value, ...headers.map((it) => it.value)];
   const isWhole = !parts.some((it) => it?.isCut === true);
@@ -24,11 +24,17 @@ export function RecordDetails({ topic, record }: Props): JSX.Element {
       {headers.length > 0 && <Headers headers={headers} />}
       <Bytes name="Value" bytes={value} />
       <p class="buttons">
-        {value !== null && <CopyButton name="Copy value" text={readable(value).text} />}
+        {value !== null && (
+          <CopyButton
+            name={readable(value).isCut ? 'Copy the truncated value' : 'Copy value'}
+            text={readable(value).text}
+          />
+        )}
         {isWhole && <CopyButton name="Copy as a command" text={produceCommand(topic, record)} />}
         {isEditable && (
           <ProduceButton
             topic={topic}
+            partitions={partitions}
             name="Edit and send again"
             record={record}
             whenDone={() => {}}
@@ -80,7 +86,7 @@ function noteOf(bytes: ShownBytes): string {
   const { sizeBytes, isHex, isCut, text, decoded } = bytes;
   const notes = [size(sizeBytes)];
   if (decoded !== undefined) notes.push(decoded.note);
-  if (readable(bytes).isCut) notes.push('truncated');
+  if (readable(bytes).isCut) notes.push('truncated: Export has all of it');
   const number = isHex && !isCut && decoded === undefined ? numberIn(text) : null;
   if (number !== null) notes.push(`as an integer: ${figures(number)}`);
   return notes.join(', ');

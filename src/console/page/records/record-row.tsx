@@ -10,9 +10,9 @@ import { RecordDetails } from './record-details.tsx';
 
 const EXCERPT_CHARS = 200;
 
-type Props = { readonly topic: string; readonly record: RecordView };
+type Props = { readonly topic: string; readonly partitions: number; readonly record: RecordView };
 
-export function RecordRow({ topic, record }: Props): JSX.Element {
+export function RecordRow({ topic, partitions, record }: Props): JSX.Element {
   const [isOpen, setOpen] = useState(false);
   const { partition, offset, timestampMs, key, value } = record;
   const [date, clock = ''] = time(timestampMs).split(' ');
@@ -52,7 +52,7 @@ export function RecordRow({ topic, record }: Props): JSX.Element {
       {isOpen && (
         <tr class="details">
           <td colSpan={6}>
-            <RecordDetails topic={topic} record={record} />
+            <RecordDetails topic={topic} partitions={partitions} record={record} />
           </td>
         </tr>
       )}
@@ -63,5 +63,11 @@ export function RecordRow({ topic, record }: Props): JSX.Element {
 function Excerpt({ bytes }: { readonly bytes: ShownBytes | null }): JSX.Element {
   if (bytes === null) return <span class="dim">null</span>;
   const { text, isHex } = readable(bytes);
-  return <code class={isHex ? 'dim' : ''}>{text.slice(0, EXCERPT_CHARS)}</code>;
+  // The note says why decoding failed, in which case the raw bytes are shown.
+  const failure = bytes.decoded?.text === null ? bytes.decoded.note : undefined;
+  return (
+    <code class={failure ? 'late' : isHex ? 'dim' : ''} title={failure}>
+      {text.slice(0, EXCERPT_CHARS)}
+    </code>
+  );
 }

@@ -1,190 +1,148 @@
-/** The record browser of a topic, newest first, with paging, a start position, search and live following. */
-import type { JSX } from 'preact';
-import { useEffect, useState } from 'preact/hooks';
-import type { RecordPage, RecordView } from '../../api-types.ts';
-import { get } from '../ask.ts';
+/** The record browser of a topic, with paging, a start position, search and live following. The query is in the URL. */
+import type { ComponentChildren, JSX } from 'preact';
+import { useEffect, useMemo, useState } from 'preact/hooks';
+import type { RecordRequest, RecordView } from '../../api-types.ts';
 import { figures } from '../figures.ts';
-import { Check, Choice, Field, Problem, Table, ToolForm } from '../parts.tsx';
-import { DownloadButtons } from './download.tsx';
+import { Check, Problem, Table } from '../parts.tsx';
+import { useParams } from '../place.ts';
+import { ExportButton } from './export-button.tsx';
 import { ProduceButton } from './produce-form.tsx';
+import {
+  DecoderChoices,
+  formOf,
+  QueryForm,
+  type RecordForm,
+  requestOf,
+  startOf,
+} from './query-form.tsx';
 import { RecordRow } from './record-row.tsx';
+import { type Found, searchStatus } from './search.ts';
+import { type Search, useFollowed, useSearch } from './use-records.ts';
 
 type Props = { readonly topic: string; readonly partitions: number };
 
-type Start = 'newest' | 'oldest' | 'offset' | 'time';
-
-type RecordSearch = {
-  readonly start: Start;
-  /** The offset or time at which to start, as the text that the user typed. */
-  readonly at: string;
-  readonly partition: string;
-  readonly search: string;
-  /** A filter expression, such as `value.total > 100`. */
-  readonly filter: string;
-};
-
-type Query = Readonly<Record<string, string | number>>;
-
-const STARTS: readonly (readonly [Start, string])[] = [
-  ['newest', 'Newest'],
-  ['oldest', 'Beginning'],
-  ['offset', 'Offset …'],
-  ['time', 'Time …'],
-];
-const INITIAL_QUERY: RecordSearch = {
-  start: 'newest',
-  at: '',
-  partition: '',
-  search: '',
-  filter: '',
-};
-const FOLLOW_MS = 1000;
-/** The maximum number of records kept while the view follows new records live. It bounds the browser's memory. */
-const FOLLOWED_MAX = 500;
-
-function queryOf(topic: string, { partition, search, filter }: RecordSearch): Query {
-  return { topic, search, filter, ...(partition !== '' && { partition }) };
-}
-
-/** Returns the query parameters for the start of the first page. */
-function startOf({ start, at }: RecordSearch): Query {
-  if (start === 'newest') return {};
-  if (start === 'offset') return { direction: 'newer', offset: at === '' ? 0 : at };
-  const timeMs = start === 'time' ? new Date(at).getTime() : Number.NaN;
-  return { direction: 'newer', ...(!Number.isNaN(timeMs) && { time: Math.max(0, timeMs) }) };
-}
+/** The page that the user has turned to, and the URL query that it belongs to. `cursor` is null for the first page. */
+type Turn = { readonly query: string; readonly cursor: Partial<RecordRequest> | null };
 
 export function RecordsView({ topic, partitions }: Props): JSX.Element {
-  const [draft, setDraft] = useState(INITIAL_QUERY);
-  /** The submitted query. The form may have been edited since. */
-  const [asked, setAsked] = useState(INITIAL_QUERY);
-  const [place, setPlace] = useState<Query>({});
+  const params = useParams();
+  const form = formOf(params);
+  const [draft, setDraft] = useState(form);
+  useEffect(() => setDraft(form), [params.text]);
+  const [turn, setTurn] = useState<Turn>({ query: params.text, cursor: null });
+  const cursor = turn.query === params.text ? turn.cursor : null;
+  const turnTo = (next: Turn['cursor']): void => setTurn({ query: params.text, cursor: next });
   const [isFollowing, setFollowing] = useState(false);
-  const query = queryOf(topic, asked);
-  const paged = usePage(query, isFollowing ? null : place);
-  const followed = useFollowed(query, isFollowing);
-  const { page, problem } = isFollowing ? followed : paged;
-  const send = (changed: RecordSearch): void => {
+  const request = requestOf(topic, form);
+  const paged = useMemo(() => ({ ...request, ...(cursor ?? startOf(form)) }), [params.text, turn]);
+  const search = useSearch(isFollowing ? null : paged);
+  const followed = useFollowed(isFollowing ? request : null);
+  const send = (changed: RecordForm): void => {
     setDraft(changed);
-    setAsked(changed);
-    setPlace(startOf(changed));
+    params.push(changed);
+    turnTo(null);
   };
+  const isSearch = form.contains + form.where.trim() !== '';
+  const isAscending = !isFollowing && form.from !== '';
+  const { found } = search;
+  const records = isFollowing ? followed.records : found && inOrder(found, isAscending);
+  const table = { topic, partitions, records: records ?? [] };
   return (
     <>
       <div class="bar">
         <QueryForm draft={draft} partitions={partitions} onChange={setDraft} onSend={send}>
           <Check label="Follow" isOn={isFollowing} onChange={setFollowing} />
         </QueryForm>
-        <ProduceButton topic={topic} whenDone={() => setPlace({ ...place })} />
+        <div class="buttons">
+          <ExportButton request={{ ...request, ...startOf(form) }} />
+          <ProduceButton topic={topic} partitions={partitions} whenDone={() => turnTo(cursor)} />
+        </div>
       </div>
-      <Problem text={problem} />
-      {page !== null && <RecordTable topic={topic} page={page} />}
-      {page !== null && (
-        <footer class="pager">
-          <p role="status">{statusOf(page, asked.search + asked.filter !== '')}</p>
-          <DownloadButtons topic={topic} records={page.records} />
-          {!isFollowing && (
-            <>
-              <button
-                type="button"
-                onClick={() => setPlace({ direction: 'newer', cursor: page.newer })}
-              >
-                Newer
-              </button>
-              <button
-                type="button"
-                disabled={page.older === null}
-                onClick={() => setPlace({ direction: 'older', cursor: page.older! })}
-              >
-                Older
-              </button>
-            </>
+      <Problem text={(isFollowing ? followed : search).problem} />
+      <div class="results">
+        {isFollowing ? (
+          <p role="status">Following new records · {figures(records?.length ?? 0)} shown</p>
+        ) : (
+          <SearchStatus search={search} isSearch={isSearch} />
+        )}
+        <DecoderChoices draft={draft} onSend={send} />
+      </div>
+      {isFollowing && records !== null && <RecordTable {...table} empty="Waiting for records." />}
+      {!isFollowing && found !== null && (
+        <>
+          <RecordTable {...table} empty={emptyText(search, isSearch, cursor !== null)} />
+          {found.state !== 'running' && (
+            <Pager found={found} isAscending={isAscending} onTurn={turnTo} />
           )}
-        </footer>
+        </>
       )}
     </>
   );
 }
 
-function statusOf({ records, scanned, older }: RecordPage, isSearch: boolean): string {
-  const shown = `${figures(records.length)} shown`;
-  if (!isSearch) return shown;
-  const goesOn = older === null ? '' : '. Select Older to search further.';
-  return `${shown}, ${figures(scanned)} searched${goesOn}`;
+function inOrder({ records, isForward }: Found, isAscending: boolean): readonly RecordView[] {
+  return isForward === isAscending ? records : records.toReversed();
 }
 
-type Read = { readonly page: RecordPage | null; readonly problem: string | null };
-
-const NOTHING: Read = { page: null, problem: null };
-
-function readPage(query: Query, more: Query): Promise<RecordPage> {
-  return get<RecordPage>('/console/api/records', { ...query, ...more });
+function emptyText({ found, isRunning }: Search, isSearch: boolean, isTurned: boolean): string {
+  if (isRunning) return 'Searching …';
+  if (found!.state === 'running') return 'No match before the search stopped.';
+  const which = isTurned ? (found!.isForward ? 'newer ' : 'older ') : '';
+  return isSearch ? `No ${which}record matches.` : `No ${which}records.`;
 }
 
-/** Loads the page of records that starts at the position `place`. If `place` is null, nothing is loaded. */
-function usePage(query: Query, place: Query | null): Read {
-  const [read, setRead] = useState(NOTHING);
-  useEffect(() => {
-    if (place === null) return;
-    let isOver = false;
-    readPage(query, place).then(
-      (page) => {
-        if (!isOver) setRead({ page, problem: null });
-      },
-      (error: Error) => {
-        if (!isOver) setRead(({ page }) => ({ page, problem: error.message }));
-      },
-    );
-    return () => {
-      isOver = true;
-    };
-  }, [place]);
-  return read;
-}
+type StatusProps = { readonly search: Search; readonly isSearch: boolean };
 
-/** Polls for new records while live following is on, and lists them above the records already shown. */
-function useFollowed(query: Query, isFollowing: boolean): Read {
-  const [read, setRead] = useState(NOTHING);
-  useEffect(() => {
-    if (!isFollowing) return;
-    let isOver = false;
-    let timer: ReturnType<typeof setTimeout> | undefined;
-    let last: RecordPage | null = null;
-    const run = async (): Promise<void> => {
-      try {
-        if (!document.hidden) last = await readNewer(query, last);
-        if (isOver) return;
-        setRead({ page: last, problem: null });
-      } catch (error) {
-        if (isOver) return;
-        setRead({ page: last, problem: (error as Error).message });
-      }
-      timer = setTimeout(run, FOLLOW_MS);
-    };
-    run();
-    return () => {
-      isOver = true;
-      clearTimeout(timer);
-    };
-  }, [isFollowing, JSON.stringify(query)]);
-  return read;
-}
-
-async function readNewer(query: Query, last: RecordPage | null): Promise<RecordPage> {
-  if (last !== null) {
-    const more = { direction: 'newer', cursor: last.newer, limit: FOLLOWED_MAX };
-    const found = await readPage(query, more);
-    const records = [...found.records, ...last.records].slice(0, FOLLOWED_MAX);
-    // If more records arrive in one poll than are kept, skip ahead to the newest.
-    if (found.records.length < FOLLOWED_MAX) return { ...found, records };
+function SearchStatus({ search, isSearch }: StatusProps): JSX.Element {
+  const { found, isRunning, cancel, resume } = search;
+  if (found === null) return <p role="status">{isRunning ? 'Loading …' : ''}</p>;
+  if (found.state !== 'running') {
+    const text = isSearch ? searchStatus(found, false) : `${figures(found.records.length)} shown`;
+    return <p role="status">{isRunning ? 'Loading …' : text}</p>;
   }
-  return readPage(query, {});
+  return (
+    <div class="searching">
+      <button type="button" onClick={isRunning ? cancel : resume}>
+        {isRunning ? 'Cancel' : 'Continue'}
+      </button>
+      <progress aria-label="Search progress" value={found.passed} max={found.total} />
+      <p role="status" aria-busy={isRunning}>
+        {searchStatus(found, isRunning)}
+      </p>
+    </div>
+  );
 }
 
-type RecordTableProps = { readonly topic: string; readonly page: RecordPage };
+type PagerProps = {
+  readonly found: Found;
+  readonly isAscending: boolean;
+  readonly onTurn: (cursor: Partial<RecordRequest>) => void;
+};
 
-function RecordTable({ topic, page: { records, older } }: RecordTableProps): JSX.Element {
-  const keyOf = ({ partition, offset }: RecordView): string => `${partition}:${offset}`;
+/** The button that continues in the order of the table comes last. */
+function Pager({ found, isAscending, onTurn }: PagerProps): JSX.Element {
+  const directions = isAscending ? (['older', 'newer'] as const) : (['newer', 'older'] as const);
+  const turnTo = (direction: 'older' | 'newer'): void => {
+    onTurn({ direction, cursor: found[direction]! });
+    scrollTo(0, 0);
+  };
+  return (
+    <footer class="pager">
+      {directions.map((it) => (
+        <button key={it} type="button" disabled={found[it] === null} onClick={() => turnTo(it)}>
+          {it === 'older' ? 'Older' : 'Newer'}
+        </button>
+      ))}
+    </footer>
+  );
+}
+
+type TableProps = Props & {
+  readonly records: readonly RecordView[];
+  readonly empty: ComponentChildren;
+};
+
+function RecordTable({ records, empty, ...topic }: TableProps): JSX.Element {
   return (
     <Table
       label="Records"
@@ -197,75 +155,11 @@ function RecordTable({ topic, page: { records, older } }: RecordTableProps): JSX
         Value: 'text',
         Size: 'number',
       }}
-      empty={older === null ? 'No records.' : 'No records in this range.'}
+      empty={empty}
     >
-      {records.map((record) => (
-        <RecordRow key={keyOf(record)} topic={topic} record={record} />
+      {records.map((it) => (
+        <RecordRow key={`${it.partition}:${it.offset}`} record={it} {...topic} />
       ))}
     </Table>
-  );
-}
-
-type QueryFormProps = {
-  readonly draft: RecordSearch;
-  readonly partitions: number;
-  readonly onChange: (draft: RecordSearch) => void;
-  readonly onSend: (draft: RecordSearch) => void;
-  readonly children: JSX.Element;
-};
-
-/** The form that selects which records are shown. A drop-down change applies immediately, and typed text on Enter. */
-function QueryForm({ draft, partitions, onChange, onSend, children }: QueryFormProps): JSX.Element {
-  const all: [string, string] = ['', 'All'];
-  const each = Array.from({ length: partitions }, (_, i): [string, string] => [`${i}`, `${i}`]);
-  const onStart = (start: string): void => {
-    const changed = { ...draft, start: start as Start, at: '' };
-    if (start === 'newest' || start === 'oldest') onSend(changed);
-    else onChange(changed);
-  };
-  return (
-    <ToolForm onSend={() => onSend(draft)}>
-      <Choice label="From" value={draft.start} choices={STARTS} onChange={onStart} />
-      {draft.start === 'offset' && (
-        <Field
-          label="Offset"
-          type="number"
-          value={draft.at}
-          onChange={(at) => onChange({ ...draft, at })}
-        />
-      )}
-      {draft.start === 'time' && (
-        <Field
-          label="Time"
-          type="datetime-local"
-          value={draft.at}
-          onChange={(at) => onChange({ ...draft, at })}
-        />
-      )}
-      {partitions > 1 && (
-        <Choice
-          label="Partition"
-          value={draft.partition}
-          choices={[all, ...each]}
-          onChange={(partition) => onSend({ ...draft, partition })}
-        />
-      )}
-      <Field
-        label="Contains"
-        type="search"
-        placeholder="text in key, value, headers"
-        value={draft.search}
-        onChange={(search) => onChange({ ...draft, search })}
-      />
-      <Field
-        label="Where"
-        type="search"
-        placeholder="value.total > 100"
-        value={draft.filter}
-        onChange={(filter) => onChange({ ...draft, filter })}
-      />
-      <button type="submit">Show</button>
-      {children}
-    </ToolForm>
   );
 }

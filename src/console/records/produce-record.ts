@@ -1,11 +1,11 @@
 /** Produces one record from the console's form. */
-import { Admin } from '../client/admin/admin.ts';
-import type { Client } from '../client/client.ts';
-import { Producer } from '../client/producer/producer.ts';
-import type { ProducerRecord } from '../client/producer/producer-types.ts';
-import { wallMs } from '../platform/real-time.ts';
-import type { WrittenRecord } from './api-types.ts';
-import { findTopic } from './topics.ts';
+import { Admin } from '../../client/admin/admin.ts';
+import type { Client } from '../../client/client.ts';
+import { Producer } from '../../client/producer/producer.ts';
+import type { ProducerRecord } from '../../client/producer/producer-types.ts';
+import { wallMs } from '../../platform/real-time.ts';
+import type { WrittenRecord } from '../api-types.ts';
+import { findTopic } from '../topics.ts';
 
 /** Produces one record, and resolves when all in-sync replicas have acknowledged it. */
 export async function produceRecord(

@@ -1,5 +1,5 @@
 /** The lag of groups since the page was opened, sampled whenever a table reloads. */
-import type { GroupView } from '../api-types.ts';
+import type { GroupProgress, GroupView, TopicProgress } from '../../api-types.ts';
 
 export type Sample = { readonly atMs: number; readonly value: number };
 
@@ -39,12 +39,32 @@ export function partitionKey(group: string, topic: string, partition: number): s
   return JSON.stringify([group, topic, partition]);
 }
 
-/** Returns the group's lag, summed over all partitions. */
-export function lagOfGroup({ progress }: GroupView): number | null {
-  return progress.reduce<number | null>(
-    (sum, { lag }) => (sum === null ? null : sum + (lag ?? 0)),
-    0,
-  );
+export type GroupLag = {
+  /** The committed lag, summed over the partitions for which it is known. */
+  readonly known: number;
+  /** The number of partitions whose lag is unknown, because they have no committed offset or no end offset. */
+  readonly unknownCount: number;
+};
+
+export function lagOfPartitions(progress: readonly GroupProgress[]): GroupLag {
+  // A partition that has never had a record has no lag, even without a committed offset.
+  const unknown = progress.filter(({ lag, endOffset }) => lag === null && endOffset !== 0);
+  return {
+    known: progress.reduce((sum, it) => sum + (it.lag ?? 0), 0),
+    unknownCount: unknown.length,
+  };
+}
+
+/** Returns the group's committed lag, or null if it is unknown for any partition. */
+export function lagOfGroup({ progress }: Pick<GroupView, 'progress'>): number | null {
+  const { known, unknownCount } = lagOfPartitions(progress);
+  return unknownCount > 0 || progress.length === 0 ? null : known;
+}
+
+/** Returns a group's committed lag, or null if it has committed nothing or its lag in any topic is unknown. */
+export function lagOfTopics(topics: readonly TopicProgress[]): number | null {
+  if (topics.length === 0 || topics.some(({ lag }) => lag === null)) return null;
+  return topics.reduce((sum, { lag }) => sum + lag!, 0);
 }
 
 export function noteGroup(group: GroupView): void {
@@ -55,14 +75,23 @@ export function noteGroup(group: GroupView): void {
   }
 }
 
-/**
- * Returns the `d` attribute of an SVG path. The x axis spans the samples, and the y axis runs from zero to the maximum.
- */
-export function lineOf(samples: readonly Sample[], width: number, height: number): string {
+/** Returns the top of a y axis: a round number of at least `highest` whose half is an integer. */
+export function axisTop(highest: number): number {
+  const unit = 10 ** Math.floor(Math.log10(Math.max(1, highest)));
+  const tops = [1, 2, 3, 4, 6, 8, 10].map((it) => it * unit);
+  return tops.find((it) => it >= highest && it % 2 === 0)!;
+}
+
+/** Returns the `d` attribute of an SVG path. The x axis spans the samples, and the y axis runs from zero to `top`. */
+export function lineOf(
+  samples: readonly Sample[],
+  width: number,
+  height: number,
+  top: number = Math.max(1, ...samples.map(({ value }) => value)),
+): string {
   const [first, last] = [samples[0], samples.at(-1)];
   if (first === undefined || last === undefined) return '';
   const spanMs = Math.max(1, last.atMs - first.atMs);
-  const top = samples.reduce((highest, { value }) => Math.max(highest, value), 1);
   const places = samples.map(({ atMs, value }) => {
     const x = ((atMs - first.atMs) / spanMs) * width;
     return `${Math.round(x)} ${Math.round(height - (value / top) * height)}`;

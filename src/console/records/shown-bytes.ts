@@ -1,9 +1,9 @@
 /** Prepares records for display: text stays text, binary data becomes hexadecimal, and long values are truncated. */
 import { isUtf8 } from 'node:buffer';
-import { compressionNames } from '../protocol/compression/compression.ts';
-import type { RecordView, ShownBytes } from './api-types.ts';
+import { compressionNames } from '../../protocol/compression/compression.ts';
+import type { RecordView, ShownBytes } from '../api-types.ts';
+import type { SchemaData } from '../schemas/record-schemas.ts';
 import type { OpenedRecord } from './opened-record.ts';
-import type { SchemaData } from './schemas/record-schemas.ts';
 
 const TEXT_BYTES_MAX = 64 * 1024;
 const HEX_BYTES_MAX = 1024;

@@ -1,5 +1,5 @@
 /** Formats schemas and the registry's compatibility messages for display. */
-import type { SchemaVersionView } from '../api-types.ts';
+import type { SchemaVersionView } from '../../api-types.ts';
 
 /** Returns a schema for display. JSON is indented, because registries store it on one line. */
 export function readableSchema({
@@ -17,7 +17,7 @@ export function indentedJson(json: string): string {
   const newLine = (): string => `\n${'  '.repeat(depth)}`;
   for (const [part] of json.matchAll(/"(?:[^"\\]|\\.)*"|[{}[\],:]|[^\s{}[\],:"]+/g)) {
     const isEnd = part === '}' || part === ']';
-    if (isEnd) depth--;
+    if (isEnd && depth > 0) depth--;
     // An empty array or object stays on one line.
     if (isOpened !== isEnd) text += newLine();
     isOpened = part === '{' || part === '[';

@@ -1,0 +1,18 @@
+/** What the console's handlers, which run in a worker thread, can use besides their Kafka client. */
+import type { FlowClient } from './api-types.ts';
+import type { Downloads } from './records/downloads.ts';
+
+/** The address of an HTTP service in the broker's process. `ca` is set if the service uses HTTPS. */
+export type ServiceAddress = { readonly url: string; readonly ca: string | undefined };
+
+/** The services in the broker's process that the console sends requests to. */
+export type LocalService = 'schema-registry' | 'connect';
+
+/** The functions in the broker's thread that the console's worker thread can call. */
+export type ConsoleHost = {
+  readonly flowClients: () => Promise<FlowClient[]>;
+  /** Returns the address of a service, or null if it does not run in the broker's process. */
+  readonly findService: (name: LocalService) => Promise<ServiceAddress | null>;
+};
+
+export type ConsoleContext = { readonly host: ConsoleHost; readonly downloads: Downloads };

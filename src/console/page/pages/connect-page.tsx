@@ -1,0 +1,82 @@
+/** The list of the connectors that run beside the broker. */
+import type { JSX } from 'preact';
+import type { ConnectorList, ConnectorSummary } from '../../api-types.ts';
+import { get } from '../ask.ts';
+import { type Column, ListView, useList } from '../lists/list.tsx';
+import { Head, State } from '../parts.tsx';
+import { linkTo } from '../place.ts';
+
+const EVERY_MS = 2000;
+
+const COLUMNS: readonly Column<ConnectorSummary>[] = [
+  { id: 'name', name: 'Connector', kind: 'text', sortValue: (it) => it.name },
+  { id: 'state', name: 'State', kind: 'text', sortValue: overallState },
+  { id: 'tasks', name: 'Running tasks', kind: 'number', sortValue: runningCount },
+  { id: 'type', name: 'Type', kind: 'text', sortValue: (it) => it.type },
+  { id: 'class', name: 'Class', kind: 'text', sortValue: shortClassName },
+];
+
+export function ConnectPage(): JSX.Element {
+  const list = useList({
+    columns: COLUMNS,
+    everyMs: EVERY_MS,
+    load: async ({ search, offset, limit }) => {
+      const { connectors } = await get<ConnectorList>('/console/api/connectors');
+      const found = connectors
+        .filter(({ name }) => name.toLowerCase().includes(search.toLowerCase()))
+        .sort((a, b) => (a.name < b.name ? -1 : 1));
+      return { rows: found.slice(offset, offset + limit), count: found.length };
+    },
+  });
+  return (
+    <>
+      <Head title="Connect" />
+      <ListView
+        list={list}
+        label="Connectors"
+        noun="connector"
+        empty={
+          <>
+            No connectors yet. Pass a connector file:{' '}
+            <code>odradek start --connect orders.json</code>
+          </>
+        }
+        row={(it) => (
+          <tr key={it.name}>
+            <td class="name">
+              <a href={linkTo('connect', it.name)}>{it.name}</a>
+            </td>
+            <td>
+              <ConnectState state={overallState(it)} />
+            </td>
+            <td class="number">
+              {runningCount(it)} of {it.tasks.length}
+            </td>
+            <td>{it.type}</td>
+            <td title={it.className}>{shortClassName(it)}</td>
+          </tr>
+        )}
+      />
+    </>
+  );
+}
+
+/** Connect reports a connector as `RUNNING` even if all its tasks have failed, so the tasks are considered too. */
+export function overallState({ state, tasks }: ConnectorSummary): string {
+  return state !== 'FAILED' && tasks.some((it) => it.state === 'FAILED') ? 'TASK FAILED' : state;
+}
+
+function runningCount({ tasks }: ConnectorSummary): number {
+  return tasks.filter(({ state }) => state === 'RUNNING').length;
+}
+
+export function shortClassName({ className }: ConnectorSummary): string {
+  return className.slice(className.lastIndexOf('.') + 1);
+}
+
+export function ConnectState({ state }: { readonly state: string }): JSX.Element {
+  const name = state.charAt(0) + state.slice(1).toLowerCase();
+  if (state.endsWith('FAILED')) return <State name={name} kind="failed" />;
+  const isIdle = state === 'PAUSED' || state === 'STOPPED';
+  return <State name={name} kind={state === 'RUNNING' ? 'good' : isIdle ? 'idle' : 'busy'} />;
+}

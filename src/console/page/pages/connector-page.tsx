@@ -1,0 +1,155 @@
+/** The page of one connector: its errors, tasks and offsets, and the buttons that pause, resume and restart it. */
+import type { JSX } from 'preact';
+import { useState } from 'preact/hooks';
+import type { ConnectorAction, ConnectorOffset, ConnectorView } from '../../api-types.ts';
+import { ask, get, pathOf } from '../ask.ts';
+import { figures } from '../figures.ts';
+import { Head, Problem, Table } from '../parts.tsx';
+import { linkTo } from '../place.ts';
+import { useAnswer } from '../use-answer.ts';
+import { ConnectState, overallState, shortClassName } from './connect-page.tsx';
+
+const EVERY_MS = 2000;
+const OFFSETS_MAX = 500;
+
+type Act = (action: ConnectorAction) => void;
+
+export function ConnectorPage({ name }: { readonly name: string }): JSX.Element {
+  const path = pathOf('connector', name);
+  const { answer, problem, reload } = useAnswer(path, () => get<ConnectorView>(path), EVERY_MS);
+  const [refusal, setRefusal] = useState<string | null>(null);
+  const act: Act = (action) => {
+    setRefusal(null);
+    ask('POST', pathOf('connector/action', name), action).then(reload, (error: Error) =>
+      setRefusal(error.message),
+    );
+  };
+  const isHalted = answer?.state === 'PAUSED' || answer?.state === 'STOPPED';
+  const facts = answer && (
+    <>
+      <ConnectState state={overallState(answer)} /> · {answer.type} · {shortClassName(answer)}
+    </>
+  );
+  return (
+    <>
+      <Head title={name} up={{ name: 'Connect', link: linkTo('connect') }} facts={facts}>
+        {answer !== null && (
+          <>
+            <button type="button" onClick={() => act({ action: isHalted ? 'resume' : 'pause' })}>
+              {isHalted ? 'Resume' : 'Pause'}
+            </button>
+            <button type="button" onClick={() => act({ action: 'restart' })}>
+              Restart
+            </button>
+          </>
+        )}
+      </Head>
+      <Problem text={refusal ?? problem} />
+      {answer !== null && (
+        <>
+          <Failures {...answer} />
+          <Tasks tasks={answer.tasks} act={act} />
+          <Offsets {...answer} />
+        </>
+      )}
+    </>
+  );
+}
+
+function Failures({ trace, tasks }: ConnectorView): JSX.Element | null {
+  const all = [
+    { who: 'The connector', trace },
+    ...tasks.map((it) => ({ who: `Task ${it.id}`, trace: it.trace })),
+  ];
+  const failures = all.filter((it) => it.trace !== null);
+  if (failures.length === 0) return null;
+  return (
+    <ul class="why" aria-label="Errors">
+      {failures.map(({ who, trace }) => (
+        <li key={who} class="failed">
+          <b>{who} failed</b>
+          <p>{trace!.split('\n', 1)[0]}</p>
+          <details>
+            <summary>Stack trace</summary>
+            <pre>{trace}</pre>
+          </details>
+        </li>
+      ))}
+    </ul>
+  );
+}
+
+function Tasks({ tasks, act }: Pick<ConnectorView, 'tasks'> & { readonly act: Act }): JSX.Element {
+  return (
+    <>
+      <h2>Tasks</h2>
+      <Table
+        label="Tasks"
+        columns={{ Task: 'text', State: 'text', Worker: 'text', Action: 'text' }}
+        empty="The connector has no tasks."
+      >
+        {tasks.map(({ id, state, worker }) => (
+          <tr key={id}>
+            <td>{id}</td>
+            <td>
+              <ConnectState state={state} />
+            </td>
+            <td class="dim">{worker}</td>
+            <td>
+              <button
+                type="button"
+                class="link"
+                onClick={() => act({ action: 'restart', task: id })}
+              >
+                Restart task
+              </button>
+            </td>
+          </tr>
+        ))}
+      </Table>
+    </>
+  );
+}
+
+function Offsets({ offsets, offsetsError }: ConnectorView): JSX.Element {
+  return (
+    <>
+      <h2>Offsets</h2>
+      <Problem text={offsetsError} />
+      {offsetsError === null && (
+        <Table
+          label="Offsets"
+          columns={{ Partition: 'text', Offset: 'text' }}
+          empty="The connector has not committed any offsets yet."
+        >
+          {offsets.slice(0, OFFSETS_MAX).map(({ partition, offset }) => (
+            <tr key={JSON.stringify(partition)}>
+              <Fields fields={partition} />
+              <Fields fields={offset} />
+            </tr>
+          ))}
+        </Table>
+      )}
+      {offsets.length > OFFSETS_MAX && (
+        <p class="note">
+          {OFFSETS_MAX} of {figures(offsets.length)} shown. Connect's REST API lists all offsets.
+        </p>
+      )}
+    </>
+  );
+}
+
+function Fields({ fields }: { readonly fields: ConnectorOffset['offset'] }): JSX.Element {
+  return (
+    <td>
+      <dl class="fields">
+        {fields.map(([name, value]) => (
+          <div key={name}>
+            <dt>{name}</dt>
+            <dd>{value}</dd>
+          </div>
+        ))}
+      </dl>
+    </td>
+  );
+}

@@ -1,0 +1,39 @@
+/** The dialog that exports all matching records. The browser writes the server's stream straight to a file. */
+import type { JSX } from 'preact';
+import { useState } from 'preact/hooks';
+import type { Download, RecordRequest } from '../../api-types.ts';
+import { ask } from '../ask.ts';
+import { DialogButton } from '../dialog.tsx';
+import { time } from '../figures.ts';
+import { Choice, type Choices } from '../parts.tsx';
+
+const FORMATS: Choices = [
+  ['csv', 'CSV, for spreadsheets'],
+  ['json', 'JSON lines'],
+];
+
+export function ExportButton({ request }: { readonly request: RecordRequest }): JSX.Element {
+  const [format, setFormat] = useState('csv');
+  const download = async (): Promise<void> => {
+    const body = { ...request, format };
+    const link = document.createElement('a');
+    link.href = (await ask<Download>('POST', '/console/api/records/export', body)).url;
+    link.download = '';
+    link.click();
+  };
+  return (
+    <DialogButton name="Export" title={`Export ${request.topic}`} action="Download" work={download}>
+      <p>The file contains {scopeOf(request)}, not only this page. Nothing is truncated.</p>
+      <Choice label="Format" value={format} choices={FORMATS} onChange={setFormat} />
+    </DialogButton>
+  );
+}
+
+function scopeOf({ partition, search, filter, offset, time: timeMs }: RecordRequest): string {
+  return [
+    search || filter ? 'every matching record' : 'every record',
+    partition === undefined ? 'of the topic' : `of partition ${partition}`,
+    ...(offset === undefined ? [] : [`from offset ${offset}`]),
+    ...(timeMs === undefined ? [] : [`since ${time(timeMs)}`]),
+  ].join(' ');
+}

@@ -1,0 +1,37 @@
+/** The state of a streamed search for one page of records, and how the page describes it. */
+import type { RecordView, ScanProgress } from '../../api-types.ts';
+import { count, figures } from '../figures.ts';
+
+/** The reports of a search so far, merged. `records` are in the direction of the search. */
+export type Found = ScanProgress & { readonly isForward: boolean };
+
+/** Returns the state after a report. `before` is what the search had found when it was cancelled and then continued. */
+export function withReport(
+  before: Found | null,
+  records: readonly RecordView[],
+  report: ScanProgress,
+  isForward: boolean,
+): Found {
+  if (before === null) return { ...report, records, isForward };
+  return {
+    ...report,
+    // The page still begins where the cancelled search began.
+    ...(isForward ? { older: before.older } : { newer: before.newer }),
+    records: [...before.records, ...records],
+    scanned: before.scanned + report.scanned,
+    passed: before.passed + report.passed,
+    total: before.passed + report.total,
+    isForward,
+  };
+}
+
+export function searchStatus(found: Found, isRunning: boolean): string {
+  const { records, passed, total, state, isForward } = found;
+  const matches = `${figures(records.length)} ${records.length === 1 ? 'match' : 'matches'}`;
+  const searched = `${figures(passed)} of ${count(total, 'record')}`;
+  if (state === 'exhausted') {
+    return `${matches} in ${count(total, 'record')}, up to the ${isForward ? 'newest' : 'oldest'}`;
+  }
+  if (state === 'full') return `${matches}. Select ${isForward ? 'Newer' : 'Older'} for more.`;
+  return `${matches} so far · ${isRunning ? 'searched' : 'stopped after'} ${searched}`;
+}

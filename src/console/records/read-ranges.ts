@@ -1,0 +1,68 @@
+/** Reads offset ranges of a topic's partitions, and holds one fetch response per leader at a time. */
+import type { Client } from '../../client/client.ts';
+import type { ConsumerOptions } from '../../client/consumer/consumer-options.ts';
+import type { FetchedBatch, FetchedRecord } from '../../client/consumer/fetched-batch.ts';
+import { newTopicReader } from '../../client/consumer/topic-reader.ts';
+import { BadRequestError } from '../../http/query.ts';
+import type { MetadataResponseTopic } from '../../protocol/generated/metadata.ts';
+
+export type PartitionRange = {
+  readonly partition: number;
+  readonly from: number;
+  /** The exclusive end. The caller may lower it while the range is being read. */
+  until: number;
+};
+
+/** The fetch size for short ranges. A page needs only a few records per partition, and discards the rest. */
+const SMALL_FETCH_BYTES = 256 * 1024;
+const LARGE_FETCH_BYTES = 1024 * 1024;
+const LONG_RANGE_OFFSETS = 5000;
+
+/**
+ * Yields the records of each batch that lie in a range, in offset order for each partition. Records that retention or a
+ * truncation deletes in the meantime are skipped.
+ */
+export async function* readRanges<Range extends PartitionRange>(
+  client: Client,
+  topic: MetadataResponseTopic,
+  ranges: readonly Range[],
+  signal?: AbortSignal,
+): AsyncGenerator<{ readonly range: Range; readonly records: readonly FetchedRecord[] }> {
+  const isLong = ranges.some(({ from, until }) => until - from >= LONG_RANGE_OFFSETS);
+  const options: ConsumerOptions = {
+    maxBytes: isLong ? LARGE_FETCH_BYTES : SMALL_FETCH_BYTES,
+    offsetReset: 'earliest',
+  };
+  const consumer = newTopicReader(client, topic, options);
+  const rangeByPartition = new Map(ranges.map((it) => [it.partition, it]));
+  consumer.assign(
+    ranges
+      .filter(({ from, until }) => from < until)
+      .map(({ partition, from }) => ({ topic: topic.name!, partition, nextOffset: from })),
+  );
+  while (consumer.unpausedCount > 0) {
+    signal?.throwIfAborted();
+    for (const batch of await consumer.poll()) {
+      const range = rangeByPartition.get(batch.partition)!;
+      if (batch.firstOffset >= range.until) continue;
+      const records = recordsOf(batch).filter(
+        ({ offset }) => offset >= range.from && offset < range.until,
+      );
+      if (records.length > 0) yield { range, records };
+    }
+    const finished = consumer.offsets().filter((it) => {
+      const logEnd = consumer.watermarks(it)?.highWatermark ?? Infinity;
+      return it.offset >= Math.min(rangeByPartition.get(it.partition)!.until, logEnd);
+    });
+    consumer.pause(finished);
+  }
+}
+
+function recordsOf(batch: FetchedBatch): FetchedRecord[] {
+  try {
+    return batch.records();
+  } catch (error) {
+    const place = `partition ${batch.partition}, offset ${batch.firstOffset}`;
+    throw new BadRequestError(`cannot decode the batch at ${place}: ${(error as Error).message}`);
+  }
+}

@@ -1,0 +1,171 @@
+/** The handlers of the console's requests for records: a page, a streamed search, an export, and producing. */
+import { UserError } from '../../base/user-error.ts';
+import { authorizedTopics } from '../../client/caller-access.ts';
+import { responseError } from '../../client/kafka-error.ts';
+import { within } from '../../client/within.ts';
+import type { Request } from '../../http/fastify.ts';
+import { BadRequestError } from '../../http/query.ts';
+import { nowMs } from '../../platform/real-time.ts';
+import { AclOperation } from '../../protocol/acl.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import {
+  DOWNLOAD_PATH,
+  type Download,
+  type NewRecord,
+  type RecordPage,
+  type RecordView,
+  type ScanProgress,
+  type WrittenRecord,
+} from '../api-types.ts';
+import type { ConsoleContext } from '../console-host.ts';
+import type { OwnClient } from '../own-client.ts';
+import { bodyOf, integerOf } from '../request-fields.ts';
+import { bytesOf } from '../schemas/schema-api.ts';
+import { StreamedBody } from '../streamed-body.ts';
+import { FILE_FORMATS, type FileFormat } from './export-formats.ts';
+import { OpenedRecord } from './opened-record.ts';
+import * as producing from './produce-record.ts';
+import { readRanges } from './read-ranges.ts';
+import { parseRecordQuery, type RecordQuery, type Selection, select } from './record-query.ts';
+import { RecordScan } from './record-scan.ts';
+
+/** The limits of `GET records`, which returns an incomplete page rather than keep its caller waiting. */
+const PAGE_SCANNED_MAX = 20_000;
+const PAGE_MS_MAX = 2000;
+/** How often a search reports its progress, and an export checks whether its client is still connected. */
+const PROGRESS_INTERVAL_MS = 150;
+const EXPORT_CHUNK_CHARS = 64 * 1024;
+
+export function readPage(own: OwnClient, request: Request): Promise<RecordPage> {
+  const query = parseRecordQuery(request.query);
+  return own.read(async (reader) => {
+    const scan = new RecordScan(await select(own, reader, query), query);
+    const untilMs = nowMs() + PAGE_MS_MAX;
+    const records: RecordView[] = [];
+    for (let isOver = false; !scan.isDone && !isOver; ) {
+      await scan.step();
+      isOver = scan.scanned >= PAGE_SCANNED_MAX || nowMs() >= untilMs;
+      records.push(...scan.take(isOver));
+    }
+    const { older, newer, scanned } = scan.progress();
+    return { records: query.isForward ? records.reverse() : records, older, newer, scanned };
+  });
+}
+
+/** Searches until the page is full, no records are left or the client disconnects. Sends `ScanProgress` as JSON lines. */
+export async function searchRecords(own: OwnClient, { body }: Request): Promise<StreamedBody> {
+  const query = parseRecordQuery(bodyOf(body));
+  const lines = own.stream(async function* (reader) {
+    yield* searchLines(new RecordScan(await select(own, reader, query), query));
+  });
+  return new StreamedBody({ 'content-type': 'application/jsonl' }, lines);
+}
+
+/** Reports at a steady interval, even while a fetch is slow. The scan runs meanwhile, and stops with this generator. */
+async function* searchLines(scan: RecordScan): AsyncGenerator<string> {
+  const records: RecordView[] = [];
+  const stop = new AbortController();
+  const errors: unknown[] = [];
+  const run = async (): Promise<void> => {
+    while (!scan.isDone) {
+      await scan.step(stop.signal);
+      records.push(...scan.take());
+    }
+  };
+  const running = run().catch((error) => void errors.push(error));
+  try {
+    for (let state = 'running'; state === 'running' && errors.length === 0; ) {
+      await within(running, PROGRESS_INTERVAL_MS);
+      const progress: ScanProgress = { records: records.splice(0), ...scan.progress() };
+      state = progress.state;
+      yield `${JSON.stringify(progress)}\n`;
+    }
+    for (const error of errors) {
+      if (!(error instanceof UserError || error instanceof BadRequestError)) throw error;
+      yield `${JSON.stringify({ error: error.message })}\n`;
+    }
+  } finally {
+    stop.abort();
+  }
+}
+
+/** Validates an export, and returns the URL from which the browser downloads it. */
+export async function prepareExport(
+  own: OwnClient,
+  { body }: Request,
+  { downloads }: ConsoleContext,
+): Promise<Download> {
+  const fields = bodyOf<Record<string, unknown>>(body);
+  const name = fields['format'];
+  if (name !== 'csv' && name !== 'json') {
+    throw new BadRequestError(`format must be csv or json, not ${JSON.stringify(name)}`);
+  }
+  const query = parseRecordQuery({ direction: 'newer', ...fields });
+  if (!query.isForward) throw new BadRequestError('an export reads forwards: omit direction');
+  // Check now what can be checked, because the page cannot show the errors of a download.
+  await own.read((reader) => select(own, reader, query));
+  if ((await authorizedTopics(own.client, AclOperation.READ, [query.topic])).size === 0) {
+    throw responseError(`topic ${query.topic}`, ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+  }
+  const ticket = downloads.add(exportBody(own, query, FILE_FORMATS[name]));
+  return { url: `${DOWNLOAD_PATH}?ticket=${ticket}` };
+}
+
+function exportBody(own: OwnClient, query: RecordQuery, format: FileFormat): StreamedBody {
+  // The topic exists, so its name has only letters, digits, dots, hyphens and underscores.
+  const disposition = `attachment; filename="${query.topic}.${format.extension}"`;
+  const chunks = own.stream(async function* (reader) {
+    yield* exportChunks(await select(own, reader, query), format);
+  });
+  const headers = { 'content-type': format.mediaType, 'content-disposition': disposition };
+  return new StreamedBody(headers, chunks);
+}
+
+/** Yields every matching record up to the current end offsets, one partition after another. */
+async function* exportChunks(selection: Selection, format: FileFormat): AsyncGenerator<string> {
+  const { client, topic, begin, bounds, matches, schemas, decoders } = selection;
+  yield format.head;
+  let chunk = '';
+  let dueMs = nowMs() + PROGRESS_INTERVAL_MS;
+  for (const [partition, from] of begin) {
+    const range = { partition, from, until: bounds.end.get(partition)! };
+    for await (const { records } of readRanges(client, topic, [range])) {
+      await schemas.load(records);
+      for (const record of records) {
+        const opened = new OpenedRecord(record, schemas, decoders);
+        if (matches(opened)) chunk += format.line(opened);
+      }
+      if (chunk.length < EXPORT_CHUNK_CHARS && nowMs() < dueMs) continue;
+      yield chunk;
+      chunk = '';
+      dueMs = nowMs() + PROGRESS_INTERVAL_MS;
+    }
+  }
+  yield chunk;
+}
+
+export async function produceRecord(own: OwnClient, { body }: Request): Promise<WrittenRecord> {
+  const given = bodyOf<NewRecord>(body);
+  const { topic, partition = null, key = null, value, headers = [] } = given;
+  if (typeof topic !== 'string')
+    throw new BadRequestError('topic is required and must be a string');
+  // A missing value must not become a tombstone by accident.
+  if (value === undefined) throw new BadRequestError('value is required: use null for a tombstone');
+  if (!Array.isArray(headers))
+    throw new BadRequestError('headers must be an array of { key, value }');
+  const isText = (it: unknown): boolean => it === null || typeof it === 'string';
+  const isHeader = (it: NewRecord['headers'][number] | null): boolean =>
+    typeof it?.key === 'string' && isText(it.value);
+  if (!isText(key) || !isText(value) || !headers.every(isHeader)) {
+    throw new BadRequestError('keys, values and headers must be strings');
+  }
+  const index = partition === null ? null : integerOf('partition', partition);
+  return producing.produceRecord(own.client, topic, {
+    partition: index,
+    key: await bytesOf(own, key, given.keySubject, given.keyMessage),
+    value: await bytesOf(own, value, given.valueSubject, given.valueMessage),
+    headers: headers.map((it) => {
+      return { key: it.key, value: it.value === null ? null : Buffer.from(it.value) };
+    }),
+  });
+}

@@ -1,0 +1,16 @@
+/**
+ * The addresses of the HTTP services that run beside each broker of this process. The admin server starts before them,
+ * so the console looks them up when it needs them. A broker is identified by its startup config.
+ */
+import type { ServiceAddress } from '../../console/console-host.ts';
+import type { KafkaConfig } from '../../core/config/kafka-config.ts';
+
+const servicesByBroker: WeakMap<KafkaConfig, Map<string, ServiceAddress>> = new WeakMap();
+
+export function announceService(config: KafkaConfig, name: string, address: ServiceAddress): void {
+  servicesByBroker.set(config, (servicesByBroker.get(config) ?? new Map()).set(name, address));
+}
+
+export function findService(config: KafkaConfig, name: string): ServiceAddress | null {
+  return servicesByBroker.get(config)?.get(name) ?? null;
+}
