@@ -11,6 +11,7 @@ export const PLAN = {
   startup: { rounds: [3, 5], seconds: [0, 20] },
   produce: { rounds: [1, 3], seconds: [80, 130] },
   consume: { rounds: [1, 3], seconds: [0, 70], megabytes: 1000 },
+  cluster: { rounds: [5, 5], seconds: [0, 75] },
   latency: { rounds: [1, 3], seconds: [0, 180] },
   restart: { rounds: [1, 3], seconds: [0, 60] },
   memory: { rounds: [1, 1], seconds: [150, 0], megabytes: 1000 },

@@ -2,12 +2,14 @@
 // reports the rows that are significantly worse. CPU time is the most reliable figure, because it varies least on a
 // busy machine.
 import { compareBuilds, ROUNDS_MIN } from '../by-chance.js';
+import { Cluster } from '../cluster.js';
 import { describeHead } from '../commits.js';
 import { runLoad } from '../load.js';
 import { exactCpuSeconds } from '../machine.js';
 import { median } from '../median.js';
 import { buildCommit } from '../other-build.js';
 import { pause, WireClient } from '../wire.js';
+import { produceReplicated, warmUp } from './cluster.js';
 
 /** The time budget. No round starts if it would end after this. */
 const SECONDS_MAX = 165;
@@ -34,6 +36,8 @@ const ROWS = {
   [`end to end at ${RATE}/s: p99`]: ['ms', 'lower'],
   [`end to end at ${RATE}/s: CPU`]: ['ms/s', 'lower'],
   'peak memory': ['MB', 'lower'],
+  'produce 1 KB to three replicas': ['MB/s', 'higher'],
+  'produce 1 KB to three replicas: CPU': ['s/GB', 'lower'],
 };
 
 async function loadOnce(broker, mode, megabytes, flags) {
@@ -74,7 +78,28 @@ async function measure(bench, launcher) {
   const peak = broker.peakMegabytes();
   await broker.discard();
   const starts = [first.readyMs, broker.readyMs, startCpu];
-  return [...starts, ...produced, smallCpu, ...consumed, all.p50, all.p99, latencyCpu, peak];
+  return [
+    ...starts,
+    ...produced,
+    smallCpu,
+    ...consumed,
+    all.p50,
+    all.p99,
+    latencyCpu,
+    peak,
+    ...(await replicate(bench, launcher)),
+  ];
+}
+
+async function replicate(bench, launcher) {
+  const cluster = await Cluster.start(bench, 'odradek', () => ({ launcher }));
+  try {
+    await warmUp(cluster, WARM_UP_MEGABYTES / 2);
+    const { rate, cpu } = await produceReplicated(cluster, WARM_UP_MEGABYTES);
+    return [rate, cpu];
+  } finally {
+    await cluster.discard();
+  }
 }
 
 function print(samples, [thisName, otherName]) {

@@ -4,11 +4,13 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { Cluster } from '../cluster.js';
 import { findMeasuredCommit } from '../commits.js';
 import { profileTable, summarize } from '../cpu-profile.js';
 import { runLoad } from '../load.js';
 import { keep } from '../results.js';
 import { WireClient } from '../wire.js';
+import { produceReplicated, warmUp } from './cluster.js';
 import { CLEANER_CONFIGS, cleanTopic, fillTopic } from './compaction.js';
 import { readShared } from './share.js';
 
@@ -16,6 +18,8 @@ const launcher = fileURLToPath(new URL('../../../dist/cli/main.js', import.meta.
 const PARTITIONS = 6;
 const TOPIC = 'profiled';
 const SMALL_BYTES = 100;
+/** The load that profiles one node of three, which leads a third of the partitions and follows the others. */
+const REPLICATED = 'replicated';
 const PUBLISHED_ROWS = 12;
 
 const loads = {
@@ -52,28 +56,43 @@ function produce(broker, megabytes, sizeBytes, flags = {}) {
   return runLoad('produce', broker, TOPIC, { n, s: sizeBytes, ...flags });
 }
 
-export async function run(bench) {
-  const name = bench.options.arguments[0] ?? 'produce';
-  const load = loads[name];
-  if (load === undefined) {
-    throw new Error(`nothing to profile named ${name}; there is ${Object.keys(loads).join(', ')}`);
+/** Returns the options that start a broker with the profiler. */
+function profiled(directory) {
+  return { nodeOptions: ['--cpu-prof', `--cpu-prof-dir=${join(directory, 'profile')}`], launcher };
+}
+
+/** Starts the broker to profile. Returns it with its load, and with a function that ends everything else. */
+async function setUp(bench, name, megabytes) {
+  if (name === REPLICATED) {
+    const cluster = await Cluster.start(bench, 'odradek', profiled);
+    await warmUp(cluster, megabytes / 10);
+    const load = () => produceReplicated(cluster, megabytes / 2);
+    return { broker: cluster.nodes.get(1), load, end: () => cluster.discard() };
   }
-  const megabytes = bench.options.megabytes ?? (bench.isQuick ? 500 : 2000);
   const directory = bench.newDirectory('profile');
-  const profileDirectory = join(directory, 'profile');
-  const nodeOptions = ['--cpu-prof', `--cpu-prof-dir=${profileDirectory}`];
   const broker = await bench.start('odradek', {
     directory,
     configs: CLEANER_CONFIGS,
-    nodeOptions,
-    launcher,
+    ...profiled(directory),
   });
   const client = await WireClient.open(broker.port);
   await client.createTopic(TOPIC, PARTITIONS);
   client.close();
+  return { broker, load: () => loads[name](broker, megabytes), end: () => broker.discard() };
+}
+
+export async function run(bench) {
+  const name = bench.options.arguments[0] ?? 'produce';
+  const names = [...Object.keys(loads), REPLICATED];
+  if (!names.includes(name)) {
+    throw new Error(`nothing to profile named ${name}; there is ${names.join(', ')}`);
+  }
+  const megabytes = bench.options.megabytes ?? (bench.isQuick ? 500 : 2000);
+  const { broker, load, end } = await setUp(bench, name, megabytes);
+  const profileDirectory = join(broker.directory, 'profile');
   const cpuBefore = broker.cpuSeconds();
   const fromMicros = Number(process.hrtime.bigint() / 1000n);
-  await load(broker, megabytes);
+  await load();
   const cpu = broker.cpuSeconds() - cpuBefore;
   const peak = broker.peakMegabytes();
   await broker.stop();
@@ -81,7 +100,7 @@ export async function run(bench) {
   const profile = readFileSync(join(profileDirectory, written), 'utf8');
   keep(name, 'cpuprofile', profile);
   const summary = summarize(JSON.parse(profile), fromMicros);
-  await broker.discard();
+  await end();
   const busySeconds = (summary.busyMicros / 1e6).toFixed(2);
   const heading =
     `### profile of ${name}\n\n${busySeconds} s busy on the loop, ${cpu.toFixed(2)} s CPU in all ` +
