@@ -42,4 +42,20 @@ export const BUILT_IN_MODULES: readonly PluginModule[] = [
     classNames: ['io.confluent.connect.elasticsearch.ElasticsearchSinkConnector'],
     load: () => import('../../connectors/elasticsearch/index.ts'),
   },
+  {
+    classNames: [
+      'io.debezium.connector.postgresql.PostgresConnector',
+      'io.debezium.transforms.ExtractNewRecordState',
+      'io.debezium.transforms.outbox.EventRouter',
+    ],
+    load: () => import('../../connectors/debezium/index.ts'),
+  },
+  {
+    classNames: [
+      'io.confluent.connect.jdbc.JdbcSourceConnector',
+      'io.confluent.connect.jdbc.JdbcSinkConnector',
+      'io.debezium.connector.jdbc.JdbcSinkConnector',
+    ],
+    load: () => import('../../connectors/jdbc/index.ts'),
+  },
 ];

@@ -1,0 +1,105 @@
+/** Reads from PostgreSQL's catalog what the replication stream does not say: types, defaults, NOT NULL and keys. */
+import type { PostgresConnection } from '../../../sql/postgres-connection.ts';
+import type { ColumnDefinition, PgType, TableDefinition } from '../events/definitions.ts';
+import type { Relation } from './pgoutput.ts';
+
+export type ListedTable = Pick<Relation, 'id' | 'schema' | 'name'> & {
+  readonly isPartitioned: boolean;
+};
+
+const TABLES = `
+  SELECT c.oid, nspname, relname, relkind FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
+  WHERE relkind IN ('r', 'p') AND nspname !~ '^pg_' AND nspname <> 'information_schema' AND relname <> 'spatial_ref_sys'
+  ORDER BY nspname COLLATE "C", relname COLLATE "C"`;
+
+/** pgoutput does not send generated columns, so snapshots omit them too. */
+const COLUMNS = `
+  SELECT attname, atttypid, atttypmod, attnotnull, pg_get_expr(adbin, adrelid),
+    (SELECT array_position(indkey[:indnkeyatts - 1], attnum) FROM pg_index
+     WHERE indrelid = attrelid AND (indisprimary OR indisreplident) ORDER BY indisprimary DESC LIMIT 1)
+  FROM pg_attribute LEFT JOIN pg_attrdef ON adrelid = attrelid AND adnum = attnum
+  WHERE attrelid = $1 AND attnum > 0 AND NOT attisdropped AND attgenerated = '' ORDER BY attnum`;
+
+const TYPE = `
+  SELECT typname, typtype, typbasetype, typtypmod, CASE WHEN typcategory = 'A' THEN typelem ELSE 0 END,
+    (SELECT json_agg(enumlabel ORDER BY enumsortorder) FROM pg_enum WHERE enumtypid = t.oid)
+  FROM pg_type t WHERE oid = $1`;
+
+/** Built-in types have IDs below this one, and never change. */
+const FIRST_USER_TYPE_ID = 16_384;
+
+export class Catalog {
+  private readonly connection: PostgresConnection;
+  private readonly builtInTypes = new Map<string, PgType>();
+
+  constructor(connection: PostgresConnection) {
+    this.connection = connection;
+  }
+
+  async tables(): Promise<ListedTable[]> {
+    return (await this.connection.rows(TABLES)).map(([id, schema, name, kind]) => ({
+      id: Number(id),
+      schema: schema!,
+      name: name!,
+      isPartitioned: kind === 'p',
+    }));
+  }
+
+  /**
+   * Describes a table as it is now, or with the columns of a relation message. That message describes the table at the
+   * time of a change, so the catalog may since have lost the table or some of its columns.
+   */
+  async describe(table: ListedTable | Relation): Promise<TableDefinition> {
+    const rows = await this.connection.rows(COLUMNS, [table.id]);
+    const current = rows.map(([name, typeId, modifier, isRequired, defaultSql, keyPosition]) => ({
+      name: name!,
+      typeId: Number(typeId),
+      modifier: Number(modifier),
+      isRequired: isRequired === 't',
+      defaultSql: defaultSql ?? null,
+      keyPosition: keyPosition === null ? null : Number(keyPosition),
+    }));
+    const columns: ColumnDefinition[] = [];
+    for (const { name, typeId, modifier } of 'columns' in table ? table.columns : current) {
+      const known = current.find((column) => column.name === name);
+      const type = await this.typeOf(typeId, modifier);
+      columns.push({
+        name,
+        type,
+        isRequired: known?.isRequired ?? false,
+        defaultSql: known?.defaultSql ?? null,
+      });
+    }
+    let keyNames = current
+      .filter(({ keyPosition }) => keyPosition !== null)
+      .sort((a, b) => a.keyPosition! - b.keyPosition!)
+      .map(({ name }) => name);
+    const isOutdated =
+      rows.length === 0 || keyNames.some((name) => !columns.some((it) => it.name === name));
+    if (isOutdated && 'columns' in table) {
+      keyNames = table.hasFullIdentity
+        ? []
+        : table.columns.filter((it) => it.isIdentity).map((it) => it.name);
+    }
+    return { schema: table.schema, name: table.name, columns, keyNames };
+  }
+
+  private async typeOf(id: number, modifier: number): Promise<PgType> {
+    const key = `${id} ${modifier}`;
+    const type = this.builtInTypes.get(key) ?? (await this.readType(id, modifier));
+    if (id < FIRST_USER_TYPE_ID) this.builtInTypes.set(key, type);
+    return type;
+  }
+
+  private async readType(id: number, modifier: number): Promise<PgType> {
+    const [row] = await this.connection.rows(TYPE, [id]);
+    // A type that was dropped after the change can only be passed on as text.
+    if (row === undefined) return { kind: 'scalar', name: 'text', modifier: -1 };
+    const [name, kind, baseId, baseModifier, elementId, labels] = row;
+    if (kind === 'd') return this.typeOf(Number(baseId), Number(baseModifier));
+    if (kind === 'e') return { kind: 'enum', labels: JSON.parse(labels ?? '[]') };
+    if (elementId !== '0')
+      return { kind: 'array', element: await this.typeOf(Number(elementId), modifier) };
+    return { kind: 'scalar', name: name!, modifier };
+  }
+}

@@ -1,0 +1,92 @@
+/** Turns the JSON text of an outbox payload into a struct, with a schema that is inferred from the text. */
+import { type Data, type Schema, Struct, type Value } from '../../../core/connect-data/data.ts';
+import { DataError } from '../../../core/connect-data/errors.ts';
+import { arraySchema, primitiveSchema, structSchema } from '../../../core/connect-data/schemas.ts';
+import {
+  isJsonObject,
+  type Json,
+  JsonNumber,
+  type JsonObject,
+  parseJson,
+} from '../../../core/schema/lossless-json.ts';
+import { InvalidSchemaError } from '../../../core/schema/parsed-schema.ts';
+
+const OPTIONAL = { optional: true };
+
+/**
+ * Returns null if the text is not a JSON object or no schema fits it; Debezium then leaves the text as it is.
+ * With `keepsNulls`, a null member becomes optional bytes. Otherwise it is omitted.
+ */
+export function expandJson(text: string, name: string, keepsNulls: boolean): Data | null {
+  try {
+    const json = parseJson(text);
+    if (!isJsonObject(json)) return null;
+    const schema = inferSchema([json], name, keepsNulls)!;
+    return { schema, value: convert(json, schema) };
+  } catch (error) {
+    if (error instanceof InvalidSchemaError || error instanceof DataError) return null;
+    throw error;
+  }
+}
+
+/** Returns the schema that fits all samples, such as the elements of an array. Returns null if they do not tell it. */
+function inferSchema(samples: readonly Json[], name: string, keepsNulls: boolean): Schema | null {
+  const present = samples.filter((it) => it !== null);
+  const kinds = new Set(present.map(kindOf));
+  if (kinds.size > 1) throw new DataError('the values have different types');
+  switch ([...kinds][0]) {
+    case 'string':
+      return primitiveSchema('string', OPTIONAL);
+    case 'boolean':
+      return primitiveSchema('boolean', OPTIONAL);
+    case 'number':
+      return primitiveSchema(numberType(present as JsonNumber[]), OPTIONAL);
+    case 'array': {
+      const items = (present as Json[][]).flat();
+      if (items.some(Array.isArray)) throw new DataError('Debezium does not expand nested arrays');
+      const element = inferSchema(items, name, keepsNulls);
+      return element === null ? null : arraySchema(element, OPTIONAL);
+    }
+    case 'object':
+      return inferStruct(present as JsonObject[], name, keepsNulls);
+    default:
+      return keepsNulls && samples.length > 0 ? primitiveSchema('bytes', OPTIONAL) : null;
+  }
+}
+
+function kindOf(json: Json): string {
+  return json instanceof JsonNumber ? 'number' : Array.isArray(json) ? 'array' : typeof json;
+}
+
+function numberType(numbers: readonly JsonNumber[]): 'int32' | 'int64' | 'float64' {
+  const fit = (bits: number): boolean =>
+    numbers.every(
+      ({ text }) => /^-?\d{1,19}$/.test(text) && BigInt.asIntN(bits, BigInt(text)) === BigInt(text),
+    );
+  return fit(32) ? 'int32' : fit(64) ? 'int64' : 'float64';
+}
+
+function inferStruct(objects: readonly JsonObject[], name: string, keepsNulls: boolean): Schema {
+  const samplesByMember = new Map<string, Json[]>();
+  for (const [member, value] of objects.flatMap((object) => [...object])) {
+    (samplesByMember.get(member) ?? samplesByMember.set(member, []).get(member)!).push(value);
+  }
+  const pairs = [...samplesByMember].flatMap(([member, samples]) => {
+    const schema = inferSchema(samples, `${name}.${member}`, keepsNulls);
+    return schema === null ? [] : [[member, schema] as const];
+  });
+  return structSchema(pairs, { name, optional: true });
+}
+
+function convert(json: Json, schema: Schema): Value {
+  if (json === null) return null;
+  if (json instanceof JsonNumber) return schema.type === 'int64' ? BigInt(json.text) : json.value;
+  if (schema.type === 'array') return (json as Json[]).map((item) => convert(item, schema.values));
+  if (schema.type !== 'struct') return json as string | boolean;
+  return new Struct(
+    schema,
+    schema.fields.map((field) =>
+      convert((json as JsonObject).get(field.name) ?? null, field.schema),
+    ),
+  );
+}

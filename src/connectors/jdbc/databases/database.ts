@@ -1,0 +1,55 @@
+/**
+ * What the JDBC connectors need from a database. Every method throws `RetriableError` if the database is unavailable,
+ * `DataError` if it refuses the values of a statement, and `ConnectError` otherwise.
+ */
+import type { Cell, Statement, TableName } from '../dialect.ts';
+
+/** A column's type as JDBC reports it. The two exact types differ in that `numeric.mapping` applies to `numeric` only. */
+export type ColumnType =
+  | 'boolean'
+  | 'int8'
+  | 'int16'
+  | 'int32'
+  | 'int64'
+  | 'float32'
+  | 'float64'
+  | 'numeric'
+  | 'decimal'
+  | 'string'
+  | 'bytes'
+  | 'date'
+  | 'time'
+  | 'timestamp';
+
+export type ResultColumn = {
+  readonly name: string;
+  /** Null for a type that the source connector skips. */
+  readonly type: ColumnType | null;
+  readonly isNullable: boolean;
+  /** The digits of an exact number, and those after its point. Both are 0 if they are not declared. */
+  readonly precision: number;
+  readonly scale: number;
+};
+
+export type Row = readonly Cell[];
+
+/** The rows of a query. The connection runs nothing else until all of them are read. */
+export type Cursor = {
+  readonly columns: readonly ResultColumn[];
+  /** Returns the next rows, and fewer than `count` only at the end. */
+  read(count: number): Promise<readonly Row[]>;
+};
+
+export type ListedTable = TableName & {
+  readonly type: 'TABLE' | 'PARTITIONED TABLE' | 'VIEW' | 'MATERIALIZED VIEW';
+};
+
+export type Database = {
+  execute(statement: Statement): Promise<void>;
+  query(statement: Statement): Promise<Cursor>;
+  /** Lists the tables and views of users. */
+  tables(): Promise<readonly ListedTable[]>;
+  /** Returns the names of a table's columns, and none if the table does not exist. */
+  columnNames(table: TableName): Promise<readonly string[]>;
+  close(): void;
+};
