@@ -12,8 +12,8 @@ const here = fileURLToPath(new URL('.', import.meta.url));
 const root = join(here, '..');
 /** Maps Docker platforms to Node architectures. */
 const ARCHITECTURES = { 'linux/amd64': 'x64', 'linux/arm64': 'arm64' };
-/** The peer dependencies that only users of the JavaScript API need. */
-const LIBRARY_PEERS = ['jest-environment-node', 'lmdb', 'vitest'];
+/** The peer dependencies that no connector needs. */
+const OTHER_PEERS = ['@duckdb/node-api', 'jest-environment-node', 'lmdb', 'vitest'];
 
 const args = process.argv.slice(2);
 const context = mkdtempSync(join(tmpdir(), 'odradek-image-'));
@@ -83,7 +83,7 @@ function connectorLibraries() {
   const { peerDependencies, devDependencies } = JSON.parse(
     readFileSync(join(root, 'package.json'), 'utf8'),
   );
-  const names = Object.keys(peerDependencies).filter((name) => !LIBRARY_PEERS.includes(name));
+  const names = Object.keys(peerDependencies).filter((name) => !OTHER_PEERS.includes(name));
   return names.map((name) => `${name}@${devDependencies[name]}`);
 }
 

@@ -1,4 +1,4 @@
-/** Type-checks the code samples of the README and the testing guides against the built package. */
+/** Type-checks the code samples of the README and of the guides for testing and Connect against the built package. */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -33,7 +33,7 @@ it('the TypeScript samples compile', () => {
   const directory = mkdtempSync(join(root, 'dist', 'samples-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const files = ['globals.d.ts'];
-  for (const page of pages.filter((it) => it === 'README.md' || it.startsWith('docs/testing/'))) {
+  for (const page of pages.filter((it) => /^(?:README|docs\/(?:testing|connect)\/)/.test(it))) {
     mkdirSync(join(directory, page), { recursive: true });
     for (const { code, line } of codeBlocksOf(page).filter((it) => it.language === 'ts')) {
       files.push(`${page}/${line}.mts`);

@@ -9,11 +9,11 @@ import {
   chooseClientListener,
   clientOptionsOf,
   findPlaintextListener,
-  hasAuthorizer,
   isLoopback,
   NO_CLIENT_LISTENER,
 } from '../services/client-listener.ts';
 import type { EmbeddedOptions } from '../services/embedded-service.ts';
+import { announceService } from '../services/local-services.ts';
 import { type ConnectServer, startConnectServer } from './connect-server.ts';
 import type { WorkerBehavior } from './worker-properties.ts';
 
@@ -54,11 +54,6 @@ export async function startEmbeddedConnect(
       "Connect in the broker's process needs --user or a plaintext listener: otherwise run odradek connect --command-config FILE",
     );
   }
-  if (hasAuthorizer(config)) {
-    logger.warn(
-      "ACLs do not apply to Connect's REST API: any of its users can run connectors with the worker's rights",
-    );
-  }
   if (listener.securityProtocol === 'SASL_SSL' && local === null && !isLoopback(host)) {
     logger.warn(
       "Connect's REST API accepts passwords over plain HTTP: put a TLS proxy in front of it",
@@ -85,5 +80,6 @@ export async function startEmbeddedConnect(
     heapMegabytes: config.int(HEAP_CONFIG),
     logger,
   });
+  announceService(config, 'connect', { url: server.url, ca: local?.ca });
   return { ...server, login, ca: local?.ca };
 }
