@@ -140,7 +140,6 @@ describe('odradek start --connect', () => {
       // Only the removal of the crashed worker from its group lets the new one start in time.
       'worker.properties':
         'session.timeout.ms=1800000\nrebalance.timeout.ms=1800000\nconsumer.session.timeout.ms=1800000\n',
-      'in.txt': 'a\n',
       'source.properties': `${SOURCE}transforms=c\ntransforms.c.type=Crash\n`,
       'sink.json': SINK,
     });
@@ -148,6 +147,8 @@ describe('odradek start --connect', () => {
       '--connect source.properties sink.json --connect-port 0 --connect-plugin crash.mjs --connect-worker worker.properties';
     const program = run(`start --memory -p 0 --testing --json ${connect}`);
     const { adminUrl, connectUrl } = JSON.parse(await find(program, /^(\{"bootstrapServers".*)$/m));
+    await fetch(`${adminUrl}/testing/connectors/sink?ready=true&timeoutMs=60000`);
+    write({ 'in.txt': 'a\n' });
     await expect.poll(() => read('out.txt'), POLL).toBe('a\n');
     expect(program.output).toContain(
       'the connect service failed and restarts now: its thread exited with code 7',

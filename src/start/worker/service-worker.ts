@@ -262,6 +262,7 @@ class WorkerThread {
     const cause = isOutOfMemory ? `out of memory (${HEAP_CONFIG})` : (error?.message ?? error);
     const when = this.onFailure() ? 'now' : 'at the next request';
     const message = `the ${this.options.name} service failed and restarts ${when}: ${cause}`;
+    this.onOpened(`the ${this.options.name} service failed during startup: ${cause}`);
     this.options.logger.error(message, isOutOfMemory ? {} : { stack: error?.stack });
     this.end(message);
   }
