@@ -236,7 +236,7 @@ describe('tidy', () => {
 
   it('every folder has a list of allowed imports, and none may import the command line', () => {
     const folders = new Set(sources.map(({ path }) => folderOf(path)));
-    expect([...folders].filter((folder) => !(folder in layers))).toEqual([]);
+    expect([...folders].sort()).toEqual(Object.keys(layers).sort());
     expect([...folders].filter((folder) => isAllowed(folder, 'cli'))).toEqual(['cli']);
   });
 

@@ -86,6 +86,12 @@ export class HdfsStore implements PartitionStore {
     const manifest: Manifest = { nextOffset, moves };
     const draft = `${this.#lease}/${MANIFEST}`;
     await this.#asOwner(this.#client.write(draft, Buffer.from(JSON.stringify(manifest))));
+    for (const [from, to] of moves) {
+      if ((await this.#client.exists(from)) || (await this.#client.exists(to))) continue;
+      throw new ConnectError(
+        `${from} was deleted before its commit: restart the task to write it again`,
+      );
+    }
     await this.#asOwner(this.#client.rename(draft, `${this.#layout.logDirectory}/${MANIFEST}`));
     await this.#move(manifest);
   }

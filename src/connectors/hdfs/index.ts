@@ -8,7 +8,7 @@ import {
   tuning,
   unsupported,
 } from '../../core/connect-data/config.ts';
-import { ConnectConfigError, DataError } from '../../core/connect-data/errors.ts';
+import { ConnectConfigError, ConnectError, DataError } from '../../core/connect-data/errors.ts';
 import type { Plugin, SinkPlugin } from '../../core/connect-data/plugin.ts';
 import type { TopicPartition } from '../../core/connect-data/record.ts';
 import { checkHttpUrl } from '../http-request.ts';
@@ -154,6 +154,12 @@ function hdfsSink(className: string): SinkPlugin<Config> {
       ...problemsOf(() => urlOf(settings)),
       ...problemsOf(() => rulesOf(settings)),
     ],
+    async alterOffsets(_settings, positions) {
+      if (positions.every(({ offset }) => offset === null)) return;
+      throw new ConnectError(
+        'The HDFS sink resumes after its committed files, so its offsets cannot be altered',
+      );
+    },
     async create(settings, context) {
       const rules = rulesOf(settings);
       const user = process.env['HADOOP_USER_NAME'] || userInfo().username;

@@ -4,6 +4,7 @@ import { type ConfigOf, defineConfig, setting } from '../config.ts';
 import { type Data, NULL_DATA, type Schema } from '../data.ts';
 import { DataError } from '../errors.ts';
 import { CONNECT_VERSION, type Converter, type ConverterPlugin } from '../plugin.ts';
+import { cachedBySchema } from '../schemas.ts';
 import { ALL_ROLES, CONVERTER_TYPE } from './converter-type.ts';
 import { JsonValueReader, readSchemaless } from './json-reader.ts';
 import { JsonWriter } from './json-writer.ts';
@@ -54,8 +55,7 @@ const config = defineConfig({
   }),
 });
 
-const SCHEMA_START = '{"schema":';
-const PAYLOAD_START = ',"payload":';
+const SCHEMALESS_HEAD = headOf('null');
 const UTF_8 = new TextDecoder('utf-8', { fatal: true });
 
 class JsonConverter implements Converter {
@@ -64,6 +64,7 @@ class JsonConverter implements Converter {
   readonly #reader: JsonValueReader;
   readonly #writer: JsonWriter;
   readonly #fixedSchema: Schema | null;
+  readonly #headOf = cachedBySchema((schema: Schema) => headOf(this.#writer.schema(schema)));
   readonly #schemasByText = new Map<string, Schema | null>();
   /** The start of the last envelope, up to its payload. Most records repeat it, and skip the parsing of the schema. */
   #last: { readonly head: Buffer; readonly schema: Schema | null } | null = null;
@@ -87,7 +88,8 @@ class JsonConverter implements Converter {
     if (schema === null && value === null) return null;
     const payload = this.#writer.value(schema, value);
     if (!this.#hasSchemas) return Buffer.from(payload);
-    return Buffer.from(`${SCHEMA_START}${this.#writer.schema(schema)}${PAYLOAD_START}${payload}}`);
+    const head = schema === null ? SCHEMALESS_HEAD : this.#headOf(schema);
+    return Buffer.concat([head, Buffer.from(`${payload}}`)]);
   }
 
   decode(_topic: string, bytes: Uint8Array | null): Data {
@@ -128,7 +130,7 @@ class JsonConverter implements Converter {
       if (this.#schemasByText.size >= this.#cacheSize) this.#schemasByText.clear();
       this.#schemasByText.set(text, schema);
     }
-    this.#last = { head: Buffer.from(SCHEMA_START + text + PAYLOAD_START), schema };
+    this.#last = { head: headOf(text), schema };
     return this.#dataOf(schema, envelope.get('payload')!);
   }
 
@@ -142,6 +144,11 @@ class JsonConverter implements Converter {
       value: schema === null ? readSchemaless(json) : this.#reader.value(schema, json),
     };
   }
+}
+
+/** Returns the start of an envelope, up to its payload. */
+function headOf(schemaText: string): Buffer {
+  return Buffer.from(`{"schema":${schemaText},"payload":`);
 }
 
 function parse(bytes: Uint8Array, subject: string = 'the record', prefix: string = ''): Json {

@@ -188,8 +188,9 @@ function isIntegral({ text }: JsonNumber): boolean {
 function readNumber(json: JsonNumber, type: NumericType): number | bigint {
   // Jackson reads through BigDecimal, which has no negative zero.
   if (type === 'float32' || type === 'float64') return castNumber(json.value + 0, type);
-  if (json.text.length < 10 && isIntegral(json)) return castNumber(json.value, type);
-  return castNumber(Decimal.parse(json.text)!, type);
+  if (!isIntegral(json)) return castNumber(Decimal.parse(json.text)!, type);
+  if (type !== 'int64' && (json.value | 0) === json.value) return castNumber(json.value, type);
+  return castNumber(BigInt(Number.isSafeInteger(json.value) ? json.value : json.text), type);
 }
 
 function readBase64(text: string): Uint8Array {

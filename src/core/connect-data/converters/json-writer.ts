@@ -50,14 +50,13 @@ const memberPrefixesOf = cachedBySchema((schema: StructSchema) => {
 
 export class JsonWriter {
   readonly #options: JsonWriterOptions;
-  readonly #schemaText = cachedBySchema((schema: Schema) => `{${this.#schemaMembers(schema)}}`);
 
   constructor(options: JsonWriterOptions) {
     this.#options = options;
   }
 
   schema(schema: Schema | null): string {
-    return schema === null ? 'null' : this.#schemaText(schema);
+    return schema === null ? 'null' : `{${this.#schemaMembers(schema)}}`;
   }
 
   /** Throws `DataError` if the value does not match the schema. */

@@ -1,0 +1,152 @@
+/** The S3 sink against SeaweedFS. fastavro and pyarrow read its files. */
+import { randomBytes } from 'node:crypto';
+import { gunzipSync } from 'node:zlib';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import plugins from '../../../src/connectors/s3/index.ts';
+import type { Data } from '../../../src/core/connect-data/data.ts';
+import { ORDER_IN_PYTHON, openSink, order, sinkRecord } from '../sinks/sink-harness.ts';
+import { askOracle, installOracle } from './oracle.ts';
+import { BUCKET, type FileServer, S3_KEYS, startSeaweedfs } from './servers/storage-servers.ts';
+import { numbersIn, survivesFailures } from './sink-failures.ts';
+
+const FORMATS = {
+  json: 'json.JsonFormat',
+  avro: 'avro.AvroFormat',
+  parquet: 'parquet.ParquetFormat',
+  bytes: 'bytearray.ByteArrayFormat',
+};
+const SPARSE = { note: null, address: null, tags: [] };
+
+let server: FileServer;
+beforeAll(async () => {
+  installOracle();
+  server = await startSeaweedfs();
+});
+afterAll(() => server?.close());
+
+function configOf(
+  format: keyof typeof FORMATS,
+  settings: Record<string, string>,
+): Record<string, string> {
+  return {
+    ...{
+      'store.url': server.url,
+      's3.bucket.name': BUCKET,
+      'format.class': `io.confluent.connect.s3.format.${FORMATS[format]}`,
+    },
+    ...{
+      'aws.access.key.id': S3_KEYS.accessKeyId,
+      'aws.secret.access.key': S3_KEYS.secretAccessKey,
+      ...settings,
+    },
+  };
+}
+
+/** Writes the values as one rotation, and returns the files of the topic. */
+async function write(
+  topic: string,
+  format: keyof typeof FORMATS,
+  values: Data[],
+  settings: Record<string, string> = {},
+) {
+  const task = await openSink(
+    plugins,
+    configOf(format, { 'flush.size': String(values.length), ...settings }),
+    topic,
+  );
+  await task.put(values.map((value, offset) => sinkRecord(offset, value, { topic })));
+  return server.files(`topics/${topic}`);
+}
+
+it("writes gzipped JSON under Confluent's keys, whatever characters a field has", async () => {
+  const settings = {
+    'partitioner.class': 'io.confluent.connect.storage.partitioner.FieldPartitioner',
+    'partition.field.name': 'note',
+    's3.compression.type': 'gzip',
+  };
+  const files = await write(
+    'json',
+    'json',
+    [order({ note: 'a b+ü?#%2F*' }), order({ note: 'z' })],
+    settings,
+  );
+  expect([...files.keys()]).toEqual([
+    'note=a b+ü?#%2F*/json+0+0000000000.json.gz',
+    'note=z/json+0+0000000001.json.gz',
+  ]);
+  expect(gunzipSync([...files.values()][1]!).toString()).toMatch(
+    /^\{"id":9007199254740993,.*"note":"z".*\}\n$/,
+  );
+});
+
+it.each(['null', 'deflate', 'snappy'])('fastavro reads avro.codec=%s', async (codec) => {
+  const values = Array.from({ length: 2000 }, (_, n) => order(n === 1 ? SPARSE : {}));
+  const files = await write(`avro-${codec}`, 'avro', values, { 'avro.codec': codec });
+  const rows = await askOracle('avro', {
+    hex: files.get(`partition=0/avro-${codec}+0+0000000000.avro`)!.toString('hex'),
+  });
+  expect([rows.length, rows[1], rows.at(-1)]).toEqual([
+    2000,
+    { ...ORDER_IN_PYTHON, ...SPARSE },
+    ORDER_IN_PYTHON,
+  ]);
+});
+
+it.each([
+  ['none', ''],
+  ['snappy', '.snappy'],
+  ['gzip', '.gz'],
+])('pyarrow reads parquet.codec=%s', async (codec, extension) => {
+  const files = await write(`pq-${codec}`, 'parquet', [order(), order(SPARSE)], {
+    'parquet.codec': codec,
+  });
+  const { rows } = await askOracle('parquet', {
+    hex: files.get(`partition=0/pq-${codec}+0+0000000000${extension}.parquet`)!.toString('hex'),
+  });
+  const expected = { ...ORDER_IN_PYTHON, stock: [['x', 1]], names: [[7, 'seven']] };
+  expect(rows).toEqual([expected, { ...expected, ...SPARSE }]);
+});
+
+it('uploads a Parquet file of several row groups in parts', async () => {
+  const values = Array.from({ length: 200 }, (_, count) =>
+    order({ count, raw: randomBytes(100_000) }),
+  );
+  const [file] = (
+    await write('large', 'parquet', values, { 's3.part.size': String(5 << 20) })
+  ).values();
+  const { groups, rows } = await askOracle('parquet', {
+    hex: file!.toString('hex'),
+    columns: ['count'],
+  });
+  expect([groups, rows]).toEqual([3, values.map((_, count) => ({ count }))]);
+});
+
+it('writes byte arrays with their separator', async () => {
+  const files = await write(
+    'bytes',
+    'bytes',
+    ['a', 'b'].map((text) => ({ schema: null, value: Buffer.from(text) })),
+    { 'format.bytearray.separator': '\t' },
+  );
+  expect(files.get('partition=0/bytes+0+0000000000.bin')?.toString()).toBe('a\tb\t');
+});
+
+it('fails on a missing bucket and on a wrong key', async () => {
+  await expect(write('t', 'json', [order()], { 's3.bucket.name': 'missing' })).rejects.toThrow(
+    'Non-existent S3 bucket',
+  );
+  await expect(write('t', 'json', [order()], { 'aws.secret.access.key': 'wrong' })).rejects.toThrow(
+    'SignatureDoesNotMatch',
+  );
+});
+
+it('stores each record once while workers are killed and the server is down', () =>
+  survivesFailures({
+    topic: 'failures',
+    config: configOf('json', {
+      'connector.class': 'io.confluent.connect.s3.S3SinkConnector',
+      'flush.size': '100',
+    }),
+    server,
+    stored: async () => numbersIn(await server.files('topics/failures')),
+  }));
