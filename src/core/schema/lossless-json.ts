@@ -147,32 +147,21 @@ class JsonReader {
 
   private string(): string {
     const start = this.at;
-    // Fast path for a string without escapes.
-    for (let at = start + 1; at < this.text.length; at++) {
-      const code = this.text.charCodeAt(at);
-      if (code === BACKSLASH || code < SPACE) break;
-      if (code !== QUOTE) continue;
-      this.at = at + 1;
-      return this.text.slice(start + 1, at);
+    let isPlain = true;
+    let end = start + 1;
+    for (let code = this.text.charCodeAt(end); code !== QUOTE; code = this.text.charCodeAt(end)) {
+      if (end >= this.text.length) this.fail('the end of this string');
+      if (code === BACKSLASH || code < SPACE) isPlain = false;
+      end += code === BACKSLASH ? 2 : 1;
     }
-    let end = start;
-    do {
-      end = this.text.indexOf('"', end + 1);
-      if (end < 0) this.fail('the end of this string');
-    } while (this.isEscaped(end));
     this.at = end + 1;
+    if (isPlain) return this.text.slice(start + 1, end);
     try {
       return JSON.parse(this.text.slice(start, end + 1)) as string;
     } catch {
       this.at = start;
       return this.fail('a string without line breaks and unknown escapes');
     }
-  }
-
-  private isEscaped(quote: number): boolean {
-    let backslashes = 0;
-    while (this.text[quote - 1 - backslashes] === '\\') backslashes++;
-    return backslashes % 2 === 1;
   }
 
   private scalar(): Json {

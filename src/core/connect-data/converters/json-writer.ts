@@ -38,7 +38,9 @@ const NEEDS_ESCAPE = /[^ !#-[\]-\ud7ff\ue000-\uffff]/;
 /** Quotes a string as Jackson does, with upper-case hexadecimal digits and with surrogates escaped. */
 export function quoteJson(text: string): string {
   if (!NEEDS_ESCAPE.test(text)) return `"${text}"`;
-  return JSON.stringify(text).replace(/\\u[0-9a-f]{4}|\\.|[\ud800-\udfff]/g, (found) => {
+  const quoted = JSON.stringify(text);
+  if (!/\\u|[\ud800-\udfff]/.test(quoted)) return quoted;
+  return quoted.replace(/\\u[0-9a-f]{4}|\\.|[\ud800-\udfff]/g, (found) => {
     if (found.length === 2) return found;
     return `\\u${(found.length === 1 ? found.charCodeAt(0).toString(16) : found.slice(2)).toUpperCase()}`;
   });
