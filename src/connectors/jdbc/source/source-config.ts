@@ -14,8 +14,13 @@ import { CONFLUENT_SETTINGS, type ConfluentConfig } from '../confluent-settings.
 const MODES = ['bulk', 'incrementing', 'timestamp', 'timestamp+incrementing'] as const;
 const NUMERIC_MAPPINGS = ['none', 'precision_only', 'best_fit', 'best_fit_eager_double'] as const;
 const GRANULARITIES = [
-  ...['connect_logical', 'micros_long', 'micros_string', 'micros_iso_datetime_string'],
-  ...['nanos_long', 'nanos_string', 'nanos_iso_datetime_string'],
+  'connect_logical',
+  'micros_long',
+  'micros_string',
+  'micros_iso_datetime_string',
+  'nanos_long',
+  'nanos_string',
+  'nanos_iso_datetime_string',
 ] as const;
 
 export type SourceConfig = ConfluentConfig & {
