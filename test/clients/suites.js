@@ -21,6 +21,7 @@ import { runProtocSuite } from './protoc.js';
 import { runMixedSuite, runRegisteredSuite } from './quorum.js';
 import { runCombinedSuite } from './quorum-combined.js';
 import { runMovedSuite } from './quorum-moved.js';
+import { runReadySuite } from './ready.js';
 import { runReplicationToolsSuite } from './replication-tools.js';
 import { runRestSuite } from './rest.js';
 import { runSchemaRegistrySuite } from './schema-registry.js';
@@ -117,6 +118,24 @@ const testingSuite = {
       ['librdkafka-consumer', [python(), ['python/group_confluent.py', 'consumer']]],
       ['java', javaProgram('GroupMember', 'range')],
       ['java-consumer', javaProgram('GroupMember', 'consumer')],
+    ]),
+};
+
+/** Checks the promise of `group().ready()` with every group type that each client supports. */
+const readySuite = {
+  name: 'ready',
+  needs: ['node', 'python', 'java', 'go'],
+  targets: ['odradek'],
+  run: (context) =>
+    runReadySuite(context, [
+      [
+        'java',
+        javaProgram('LatestReader'),
+        ['classic', 'cooperative', 'consumer', 'share', 'streams'],
+      ],
+      ['confluent', [python(), ['python/latest_reader.py']], ['classic', 'consumer']],
+      ['franz-go', [go('latest-reader'), []], ['classic', 'consumer', 'share']],
+      ['kafkajs', [process.execPath, ['node/latest-reader.js']], ['classic']],
     ]),
 };
 
@@ -257,6 +276,7 @@ const all = [
   { name: 'conformance', needs: [], waits: true, run: runConformanceSuite },
   ...groupSuites,
   testingSuite,
+  readySuite,
   ...eosLoops,
   {
     name: 'streams',

@@ -6,13 +6,14 @@
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { executableCases } from './executable.js';
+import { goCases } from './go.js';
 import { Workspace } from './workspace.js';
 
 /**
  * The cases by suite. A case takes the `Workspace`, and resolves to its number of tests if it runs several. Suites run
  * two at a time, and the cases of a suite in order.
  */
-const SUITES = { executable: executableCases };
+const SUITES = { executable: executableCases, go: goCases };
 
 const { values: options } = parseArgs({
   options: { case: { type: 'string', default: '' }, release: { type: 'string' } },
@@ -22,7 +23,7 @@ const totals = { passed: 0, failed: 0 };
 
 try {
   if (options.release === undefined)
-    await runCase('npm run release', () => workspace.build('--only', 'executable'));
+    await runCase('npm run release', () => workspace.build('--only', 'executable,go'));
   const waiting = totals.failed === 0 ? Object.entries(SUITES) : [];
   const work = async () => {
     while (waiting.length > 0) await runSuite(...waiting.shift());

@@ -167,6 +167,8 @@ export class ClusterMembers implements Timed {
       const snapshot = await findClusterSnapshot(from);
       // A starting broker would wait forever for a missing majority, so check before and after waiting for it.
       this.checkMajority();
+      // A network partition could also keep a broker from starting.
+      this.network.heal();
       await Promise.all([...this.lives.values()].map((life) => life.untilStarted()));
       this.checkMajority();
       const serve = this.faults.refuseClients();

@@ -1,0 +1,60 @@
+package odradektest
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"time"
+)
+
+// responseTimeout exceeds the longest wait of the testing API, so it only catches a broker that has stalled.
+const responseTimeout = 3 * time.Minute
+
+// list is a response with several items.
+type list[Item any] struct{ Items []Item }
+
+// call sends a request to the testing API. It encodes body as JSON, and decodes the response into result. Both may be
+// nil. If result is an io.Writer, it receives the response as it is.
+func (s *Server) call(method, path string, query url.Values, body, result any) error {
+	var content bytes.Buffer
+	if body != nil {
+		if err := json.NewEncoder(&content).Encode(body); err != nil {
+			return err
+		}
+	}
+	request, err := http.NewRequest(method, s.AdminURL+"/testing/"+path+"?"+query.Encode(), &content)
+	if err != nil {
+		return err
+	}
+	request.Header.Set("Content-Type", "application/json")
+	response, err := s.client.Do(request)
+	if err != nil {
+		return err
+	}
+	defer response.Body.Close()
+	if response.StatusCode >= http.StatusMultipleChoices {
+		return errorOf(response)
+	}
+	switch result := result.(type) {
+	case nil:
+		_, err = io.Copy(io.Discard, response.Body)
+	case io.Writer:
+		_, err = io.Copy(result, response.Body)
+	default:
+		err = json.NewDecoder(response.Body).Decode(result)
+	}
+	return err
+}
+
+// errorOf returns the broker's own message, which for a timeout describes the state that the broker saw.
+func errorOf(response *http.Response) error {
+	var failure struct{ Error string }
+	if err := json.NewDecoder(response.Body).Decode(&failure); err != nil || failure.Error == "" {
+		return fmt.Errorf("%s returned %s", response.Request.URL, response.Status)
+	}
+	return errors.New(failure.Error)
+}

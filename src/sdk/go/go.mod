@@ -1,0 +1,3 @@
+module odradek/odradektest
+
+go 1.21

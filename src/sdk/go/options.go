@@ -1,0 +1,54 @@
+package odradektest
+
+import (
+	"strconv"
+	"time"
+)
+
+// DefaultTimeout is how long a method waits unless [WithTimeout] or [Kafka.Within] sets another limit. It exceeds the
+// 5 s after which most clients commit their offsets.
+const DefaultTimeout = 10 * time.Second
+
+// An Option configures [Start] or [NewServer].
+type Option func(*settings)
+
+type settings struct {
+	args    []string
+	topics  []Topic
+	timeout time.Duration
+}
+
+// WithTopics creates topics and their initial records before the test begins.
+func WithTopics(topics ...Topic) Option {
+	return func(s *settings) { s.topics = append(s.topics, topics...) }
+}
+
+// WithBrokers starts a cluster. Its brokers have the node ids 1 to count, and topics get up to three replicas.
+func WithBrokers(count int) Option {
+	return withArgs("--brokers=" + strconv.Itoa(count))
+}
+
+// WithSchemaRegistry also starts a schema registry with Confluent's API, at [Server.SchemaRegistryURL].
+func WithSchemaRegistry() Option {
+	return withArgs("--schema-registry=0")
+}
+
+// WithConfig sets a broker config, such as "num.partitions".
+func WithConfig(key, value string) Option {
+	return withArgs("--override=" + key + "=" + value)
+}
+
+// WithSnapshot starts the broker or cluster from a directory that [Snapshot.Save] has written. The directory is not
+// modified.
+func WithSnapshot(directory string) Option {
+	return withArgs("--from=" + directory)
+}
+
+// WithTimeout sets how long methods wait, at most one minute. The default is [DefaultTimeout].
+func WithTimeout(timeout time.Duration) Option {
+	return func(s *settings) { s.timeout = timeout }
+}
+
+func withArgs(args ...string) Option {
+	return func(s *settings) { s.args = append(s.args, args...) }
+}

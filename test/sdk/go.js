@@ -1,0 +1,52 @@
+// Tests the Go package: its format, and the example and `go/api_test.go` with the released module and executable.
+import assert from 'node:assert/strict';
+import { symlinkSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import { root } from '../../config/release/files.js';
+import { untilStopped } from './workspace.js';
+
+/** The user's project, which the second case creates and the later ones use. */
+let cwd;
+
+function goTest(workspace, options, env, exitCode = 0) {
+  return workspace.run('go', ['test', '-count=1', '-v', ...options], { cwd, env, exitCode });
+}
+
+/** Runs a test that must fail, checks that its broker ends, and returns the output. */
+async function runFailing(workspace, name) {
+  const env = { ODRADEK_EXECUTABLE: workspace.executable };
+  const output = await goTest(workspace, ['-run', name], env, 1);
+  await untilStopped(/^admin (\S+)/m.exec(output)[1]);
+  return output;
+}
+
+export const goCases = {
+  async 'gofmt and go vet accept the package'(workspace) {
+    const folders = ['src/sdk/go', 'docs/examples/go', 'test/sdk/go'];
+    assert.equal(await workspace.run('gofmt', ['-d', ...folders], { cwd: root }), '');
+    await workspace.run('go', ['vet'], { cwd: join(root, 'src/sdk/go') });
+  },
+
+  async 'the tests pass with odradek on the PATH'(workspace) {
+    cwd = workspace.copy('docs/examples/go', 'test/sdk/go');
+    const archive = join(workspace.release, `odradektest-${workspace.version}.tar.gz`);
+    await workspace.run('tar', ['-xzf', archive], { cwd });
+    const replace = '-replace=odradek/odradektest=./odradektest';
+    await workspace.run('go', ['mod', 'edit', replace], { cwd });
+    await workspace.run('go', ['vet'], { cwd });
+    const bin = workspace.newDirectory('bin');
+    symlinkSync(workspace.executable, join(bin, 'odradek'));
+    const env = { PATH: `${bin}${delimiter}${workspace.env.PATH}` };
+    return (await goTest(workspace, ['-skip', 'TestFails'], env)).match(/--- PASS/g).length;
+  },
+
+  async "a failed test prints the broker's report"(workspace) {
+    const output = await runFailing(workspace, 'TestFailsWaiting');
+    assert.match(output, /api_test.go:\d+: odradektest: waited 1000 ms for 2 records in orders/);
+    assert.match(output, /Recent client requests.*Produce v\d+ from kgo: orders\(0\), 1 record/s);
+  },
+
+  async 'the broker ends when the test process is killed'(workspace) {
+    assert.match(await runFailing(workspace, 'TestFailsKilled'), /signal: killed/);
+  },
+};

@@ -1,0 +1,143 @@
+// Tests the parts of odradektest that the example does not use. go.js copies this file next to the example.
+package orders
+
+import (
+	"fmt"
+	"math"
+	"os"
+	"reflect"
+	"strings"
+	"testing"
+	"time"
+
+	"odradek/odradektest"
+)
+
+func equal[Value any](t *testing.T, got, want Value) {
+	t.Helper()
+	if !reflect.DeepEqual(got, want) {
+		t.Errorf("got %+v, want %+v", got, want)
+	}
+}
+
+func TestBroker(t *testing.T) {
+	// The application's variable would make the startup fail if it reached the broker.
+	t.Setenv("KAFKA_NUM_PARTITIONS", "many")
+	shared := odradektest.Start(t, patient,
+		odradektest.WithSchemaRegistry(), odradektest.WithConfig("num.partitions", "2"))
+
+	t.Run("keeps bytes, headers and timestamps", func(t *testing.T) {
+		kafka := shared.For(t)
+		at := time.UnixMilli(1_700_000_000_000)
+		headers := odradektest.Headers{"one": {"a"}, "many": {"\xff\x00", ""}}
+		full := odradektest.Record{Key: "\xff", Value: []byte{0, 1}, Headers: headers, Timestamp: at}
+		kafka.Produce("a.b", full.InPartition(1), odradektest.Record{Key: []byte{}}.InPartition(1))
+		records := kafka.Records("a.b")
+		first, tombstone := records[0], records[1]
+		equal(t, []any{first.Key, first.Value, first.Headers}, []any{[]byte{0xff}, []byte{0, 1}, headers})
+		equal(t, []any{first.Partition, first.Timestamp}, []any{int32(1), at})
+		equal(t, [][]byte{tombstone.Key, tombstone.Value}, [][]byte{{}, nil})
+	})
+
+	t.Run("keeps every digit, with and without a schema", func(t *testing.T) {
+		kafka := shared.For(t)
+		schema := &odradektest.Schema{Text: `{"type":"record","name":"Order","fields":[{"name":"id","type":"long"}]}`}
+		kafka.CreateTopic(odradektest.Topic{Name: "avro", ValueSchema: schema})
+		for topic, firstByte := range map[string]byte{"avro": 0, "json": '{'} {
+			kafka.Produce(topic, odradektest.Record{Key: "k", Value: order{ID: math.MaxInt64}})
+			record := kafka.Records(topic)[0]
+			var key string
+			var value order
+			equal(t, []error{record.DecodeKey(&key), record.DecodeValue(&value)}, []error{nil, nil})
+			equal(t, []any{key, value, record.Value[0]}, []any{"k", order{ID: math.MaxInt64}, firstByte})
+		}
+		kafka.UsingSchemas(false).Produce("avro", odradektest.Record{Key: "k", Value: "raw"})
+		equal(t, string(kafka.Records("avro")[1].Value), "raw")
+	})
+
+	t.Run("resets a group", func(t *testing.T) {
+		kafka := shared.For(t)
+		kafka.CreateTopic(odradektest.Topic{Name: "read", Partitions: 1, Records: []odradektest.Record{{Value: "a"}}})
+		group := kafka.Group("team/billing")
+		group.ResetToLatest("read")
+		equal(t, group.Offsets(), []odradektest.GroupOffset{{Topic: "read", Offset: 1, End: 1}})
+		group.ResetToEarliest()
+		equal(t, group.Offsets()[0].Offset, 0)
+		group.ResetToTime(kafka.Clock().Now().Add(time.Hour))
+		equal(t, group.Offsets()[0].Offset, 1)
+		equal(t, len(group.ReadyWith(0)), 0)
+	})
+
+	t.Run("delays a request and lists it", func(t *testing.T) {
+		kafka := shared.For(t)
+		kafka.Produce("orders")
+		kafka.ClearRequests()
+		fault := kafka.AddFault(odradektest.Fault{API: "Produce", Delay: time.Millisecond})
+		send(t, connect(t, kafka), "a")
+		equal(t, fault.AwaitHits(1), 1)
+		fault.Remove()
+		kafka.ClearFaults()
+		request := kafka.Requests("Produce")[0]
+		equal(t, []any{request.ClientID, request.Acks, request.Topics[0].Topic}, []any{"kgo", int16(-1), "orders"})
+	})
+
+	t.Run("saves a snapshot, and expires records in virtual time", func(t *testing.T) {
+		kafka := shared.For(t)
+		kafka.Produce("old", odradektest.Record{Value: "a"})
+		directory := t.TempDir()
+		snapshot := kafka.Snapshot()
+		snapshot.Save(directory)
+		snapshot.Delete()
+		copied := odradektest.Start(t, patient, odradektest.WithSnapshot(directory))
+		equal(t, len(copied.Records("old")), 1)
+		clock := copied.Clock()
+		clock.Freeze()
+		start := clock.Now().Add(time.Hour)
+		clock.Set(start)
+		clock.Advance(8 * 24 * time.Hour)
+		equal(t, clock.Now().Sub(start), 8*24*time.Hour)
+		equal(t, len(copied.Records("old")), 0)
+		clock.Resume()
+		copied.CutPower()
+	})
+}
+
+func TestCluster(t *testing.T) {
+	kafka := odradektest.Start(t, patient, odradektest.WithBrokers(3))
+	kafka.PartitionNetwork([]int32{1})
+	kafka.HealNetwork()
+	kafka.StopBroker(3)
+	equal(t, kafka.Brokers()[2], odradektest.Broker{NodeID: 3, Addr: kafka.Addrs[2]})
+	kafka.RestartBroker(3)
+	equal(t, kafka.Brokers()[2].Running, true)
+}
+
+func TestStartupErrors(t *testing.T) {
+	fails := func(want string, options ...odradektest.Option) {
+		t.Helper()
+		if _, err := odradektest.NewServer(options...); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want an error with %q", err, want)
+		}
+	}
+	fails("num.partitions", odradektest.WithConfig("num.partitions", "many"))
+	t.Setenv("ODRADEK_EXECUTABLE", "/missing/odradek")
+	fails("ODRADEK_EXECUTABLE must name the odradek executable")
+	t.Setenv("ODRADEK_EXECUTABLE", "")
+	t.Setenv("PATH", t.TempDir())
+	fails("from an Odradek release")
+}
+
+// go.js runs the two tests below on their own, and expects them to fail.
+
+func TestFailsWaiting(t *testing.T) {
+	kafka := odradektest.Start(t, odradektest.WithTopics(odradektest.Topic{Name: "orders"}))
+	fmt.Println("admin", kafka.AdminURL)
+	send(t, connect(t, kafka), "a")
+	kafka.Within(time.Second).AwaitRecords("orders", 2)
+}
+
+func TestFailsKilled(t *testing.T) {
+	fmt.Println("admin", odradektest.Start(t).AdminURL)
+	self, _ := os.FindProcess(os.Getpid())
+	t.Fatal(self.Kill())
+}
