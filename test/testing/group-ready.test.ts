@@ -9,8 +9,14 @@ import { fetchCommittedOffsets } from '../../src/client/committed-offsets.ts';
 import { GroupMember } from '../../src/client/group/group-member.ts';
 import { fetchOffsets } from '../../src/client/partition-offsets.ts';
 import { ShareConsumer } from '../../src/client/share/share-consumer.ts';
+import {
+  writeConsumerProtocolAssignment,
+  writeConsumerProtocolSubscription,
+} from '../../src/protocol/generated/consumer-protocol.ts';
 import { LATEST_TIMESTAMP } from '../../src/protocol/list-offsets-timestamps.ts';
+import { WireWriter } from '../../src/protocol/wire-writer.ts';
 import { startTestBroker, type TestBroker } from '../../src/testing/index.ts';
+import { TcpClient } from '../platform/tcp-client.ts';
 
 const NOW = { timeoutMs: 0, positions: true };
 const clients: Client[] = [];
@@ -97,8 +103,68 @@ it('waits until the leader has fixed the start offset of a share group', async (
   await received;
 });
 
+it('waits for the second round of a cooperative rebalance', async () => {
+  const raw = await TcpClient.open(kafka.listeners[0]!.port);
+  const versioned = (write: (writer: WireWriter) => void): Buffer => {
+    const writer = new WireWriter();
+    writer.int16(1);
+    write(writer);
+    return writer.toBuffer();
+  };
+  let memberId = '';
+  const rebalance = async (owned: number[], assigned: number[]): Promise<void> => {
+    const ownedPartitions = [{ topic: 'eager', partitions: owned }];
+    const subscription = {
+      topics: ['eager'],
+      userData: null,
+      ownedPartitions,
+      generationId: -1,
+      rackId: null,
+    };
+    const metadata = versioned((w) => writeConsumerProtocolSubscription(w, subscription, 1));
+    const timeouts = { sessionTimeoutMs: 300_000, rebalanceTimeoutMs: 300_000 };
+    const protocol = {
+      protocolType: 'consumer',
+      protocols: [{ name: 'cooperative-sticky', metadata }],
+    };
+    const joined = await raw.ask('JoinGroup', 3, {
+      groupId: 'rounds',
+      memberId,
+      ...timeouts,
+      ...protocol,
+    });
+    ({ memberId } = joined);
+    const partitions = {
+      assignedPartitions: [{ topic: 'eager', partitions: assigned }],
+      userData: null,
+    };
+    const assignments = [
+      { memberId, assignment: versioned((w) => writeConsumerProtocolAssignment(w, partitions, 1)) },
+    ];
+    await raw.ask('SyncGroup', 2, {
+      groupId: 'rounds',
+      memberId,
+      generationId: joined.generationId,
+      assignments,
+    });
+  };
+  const group = kafka.group('rounds');
+  await rebalance([], [0, 1]);
+  const partitions = [0, 1].map((partitionIndex) => ({
+    partitionIndex,
+    timestamp: LATEST_TIMESTAMP,
+  }));
+  await raw.ask('ListOffsets', 2, { replicaId: -1, topics: [{ name: 'eager', partitions }] });
+  await rebalance([0, 1], [0]);
+  await expect(group.ready(NOW)).rejects.toThrow('the rebalance has not reassigned eager-1');
+  await rebalance([0], [0]);
+  expect(await group.ready(NOW)).toMatchObject([{ assignment: { eager: [0] } }]);
+  await raw.close();
+});
+
 it('lists the existing groups when a group does not exist', async () => {
-  const listed = 'there is no such group (existing groups: eager, first, idle, second, workers)';
+  const listed =
+    'there is no such group (existing groups: eager, first, idle, rounds, second, workers)';
   const group = kafka.group('eagre');
   await expect(group.ready({ timeoutMs: 0 })).rejects.toThrow(listed);
   await expect(group.caughtUp({ timeoutMs: 0 })).rejects.toThrow(listed);

@@ -1,6 +1,7 @@
 /** What the brokers know about a group but do not report over the Kafka protocol. */
 import type { ProcessView } from '../../broker/inspect/process-view.ts';
 import { topicPartitionKey } from '../../client/partition-offsets.ts';
+import type { GroupMember } from './group-types.ts';
 import type { GroupView } from './group-view.ts';
 import type { PositionTracker, TrackedMember } from './position-tracker.ts';
 import { type WhyGroup, whyAt, whyIn } from './why-group.ts';
@@ -54,26 +55,36 @@ export function insightAt(adminUrl: string): GroupInsight {
 }
 
 /**
- * Returns the assigned partitions in which the group would still skip a new record, as `topic-partition`. A member that
- * joined before the broker started is assumed to have its positions. A member that has been idle for
- * `idleMsMax` is skipped.
+ * Returns why the group could still skip a new record, or null if it cannot. A member that joined before the broker
+ * started is assumed to have its positions. A member that has been idle for `idleMsMax` is not considered.
  */
-export function withoutPosition(
+export function findPositionGap(
   group: GroupView,
   positions: GroupPositions,
   idleMsMax: number,
-): string[] {
+): string | null {
   const trackedById = new Map(positions.members.map((it) => [it.memberId, it]));
   const started = new Set(positions.sharePartitions);
-  const missing = group.members.flatMap(({ memberId, assignment }) => {
-    const assigned = Object.entries(assignment).flatMap(([topic, partitions]) =>
-      partitions.map((partition) => topicPartitionKey({ topic, partition })),
-    );
-    const tracked = trackedById.get(memberId);
-    if (tracked === undefined || tracked.idleMs >= idleMsMax) return [];
-    if (group.isShareGroup) return assigned.filter((key) => !started.has(key));
+  const owned = new Set(group.members.flatMap(assignedKeys));
+  const missing = new Set<string>();
+  for (const member of group.members) {
+    const tracked = trackedById.get(member.memberId);
+    if (tracked === undefined || tracked.idleMs >= idleMsMax) continue;
+    if (!tracked.hasAssignment) return `${member.clientId} has not received its assignment`;
+    const unowned = tracked.revoked.filter((key) => !owned.has(key));
+    if (unowned.length > 0) return `the rebalance has not reassigned ${unowned.join(', ')}`;
     const pending = new Set(tracked.withoutPosition);
-    return assigned.filter((key) => !tracked.hasAssignment || pending.has(key));
-  });
-  return [...new Set(missing)];
+    for (const key of assignedKeys(member)) {
+      if (group.isShareGroup ? !started.has(key) : pending.has(key)) missing.add(key);
+    }
+  }
+  if (missing.size === 0) return null;
+  const advice = 'for a consumer that is paused or does not poll, set positions to false';
+  return `it has no position in ${[...missing].join(', ')} (${advice})`;
+}
+
+function assignedKeys({ assignment }: GroupMember): string[] {
+  return Object.entries(assignment).flatMap(([topic, partitions]) =>
+    partitions.map((partition) => topicPartitionKey({ topic, partition })),
+  );
 }

@@ -1,11 +1,12 @@
 /** Implements `kafka.group` for all group types: waits for members and for progress, and resets offsets. */
+import { isDeepStrictEqual } from 'node:util';
 import type { Client } from '../../client/client.ts';
 import { topicPartitionKey } from '../../client/partition-offsets.ts';
 import { checkOptions, type OptionTypes } from '../../start/program-options.ts';
 import type { Deadline } from '../deadline.ts';
 import { despiteOutages } from '../despite-outages.ts';
 import { checkCount, type Look, WAIT_OPTION_TYPES, waitFor } from '../wait.ts';
-import { type GroupInsight, withoutPosition } from './group-insight.ts';
+import { findPositionGap, type GroupInsight } from './group-insight.ts';
 import type { GroupMember, ReadyOptions, ResetOptions, TestGroup } from './group-types.ts';
 import {
   type GroupView,
@@ -110,11 +111,12 @@ async function lookForReady(
   if (positions === false || length === 0) return { found: group.members };
   const patienceMs = Math.min(Math.max(timeoutMs / 2, IDLE_MS.min), IDLE_MS.max);
   const known = await insight.positions(group.groupId);
-  const missing = withoutPosition(group, known, positions === true ? Infinity : patienceMs);
-  if (missing.length === 0) return { found: group.members };
-  const advice = 'for a consumer that is paused or does not poll, set positions to false';
-  const state = await describe(client, group);
-  return { instead: `${state}, but it has no position in ${missing.join(', ')} (${advice})` };
+  const gap = findPositionGap(group, known, positions === true ? Infinity : patienceMs);
+  if (gap !== null) return { instead: `${await describe(client, group)}, but ${gap}` };
+  // The positions are newer than the description, so a rebalance in between would go unnoticed.
+  const again = await viewGroup(client, group.groupId);
+  if (isDeepStrictEqual(again, group)) return { found: group.members };
+  return { instead: await describe(client, again) };
 }
 
 /**

@@ -44,6 +44,8 @@ export type TrackedMember = {
   readonly hasAssignment: boolean;
   /** The partitions, as `topic-partition`. */
   readonly withoutPosition: readonly string[];
+  /** The partitions that the member's last assignment took away. A cooperative rebalance reassigns them in a second round. */
+  readonly revoked: readonly string[];
   /** The time since the member's assignment if it has not begun to look up the missing positions, and otherwise 0. */
   readonly idleMs: number;
 };
@@ -55,6 +57,7 @@ type Member = {
   readonly claims: Map<string, Claim>;
   hasAssignment: boolean;
   assignedAtMs: number;
+  revoked: readonly string[];
   /** The input topics of a streams member, by subtopology id. */
   sourceTopics: ReadonlyMap<string, readonly string[]>;
 };
@@ -74,11 +77,17 @@ export class PositionTracker {
   membersOf(groupId: string): TrackedMember[] {
     return [...this.members.values()]
       .filter((member) => member.groupId === groupId)
-      .map(({ memberId, hasAssignment, assignedAtMs, claims }) => {
+      .map(({ memberId, hasAssignment, assignedAtMs, revoked, claims }) => {
         const open = [...claims].filter(([, claim]) => !claim.hasPosition);
         const isIdle = hasAssignment && open.every(([, claim]) => !claim.isLookingUp);
         const idleMs = isIdle ? Math.round(nowMs() - assignedAtMs) : 0;
-        return { memberId, hasAssignment, withoutPosition: open.map(([key]) => key), idleMs };
+        return {
+          memberId,
+          hasAssignment,
+          withoutPosition: open.map(([key]) => key),
+          revoked,
+          idleMs,
+        };
       });
   }
 
@@ -129,7 +138,9 @@ export class PositionTracker {
       const member = this.members.get(keyOf(groupId, memberId));
       if (member === undefined || errorCode !== ErrorCode.NONE) return;
       const assigned = readVersioned(assignment, readConsumerProtocolAssignment);
+      const owned = [...member.claims.keys()];
       this.assign(member, assigned?.assignedPartitions ?? []);
+      member.revoked = owned.filter((key) => !member.claims.has(key));
     };
   }
 
@@ -245,6 +256,7 @@ export class PositionTracker {
       claims: new Map(),
       hasAssignment: false,
       assignedAtMs: nowMs(),
+      revoked: [],
       sourceTopics: new Map(),
     };
     this.members.set(key, member);

@@ -183,6 +183,7 @@ const GROUP_SCHEMAS: Properties = {
         memberId: TEXT,
         hasAssignment: FLAG,
         withoutPosition: arrayOf(TEXT),
+        revoked: arrayOf(TEXT),
         idleMs: WHOLE_NUMBER,
       }),
     ),
