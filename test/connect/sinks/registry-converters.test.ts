@@ -53,6 +53,25 @@ describe.each(['Avro', 'Protobuf', 'JsonSchema'])('%sConverter', (name) => {
     expect(textOf(await roundTrip(name, `${name}-copy`, read))).toBe(textOf(order()));
   });
 
+  it('handles a struct that has the name of its field, a repeated struct, and unnamed ones', async () => {
+    const named = structSchema([['n', { type: 'int32' }]], { name: 'db.address' });
+    const unnamed = structSchema([['s', { type: 'string' }]]);
+    const schema = structSchema([
+      ['address', named],
+      ['before', named],
+      ['other', unnamed],
+    ]);
+    const data = {
+      schema,
+      value: new Struct(schema, [
+        new Struct(named, [1]),
+        new Struct(named, [2]),
+        new Struct(unnamed, ['x']),
+      ]),
+    };
+    expect(textOf(await roundTrip(name, `${name}-nested`, data))).toBe(textOf(data));
+  });
+
   it('keeps nulls', async () => {
     const data = order({ note: null, address: null });
     expect(

@@ -20,6 +20,7 @@ const SCALARS = {
 /** A message that is being written. */
 type Scope = {
   readonly parent: Scope | null;
+  readonly fieldNames: ReadonlySet<string>;
   /** The types that are nested in it, by name. */
   readonly types: Map<string, Schema>;
   readonly definitions: string[];
@@ -45,7 +46,13 @@ class ProtobufSchemaWriter {
   }
 
   file(schema: StructSchema): string {
-    const scope: Scope = { parent: null, types: new Map(), definitions: [], nextTag: 1 };
+    const scope: Scope = {
+      parent: null,
+      fieldNames: new Set(),
+      types: new Map(),
+      definitions: [],
+      nextTag: 1,
+    };
     this.#typeName(schema, scope);
     const { namespace } = splitName(schema.name ?? 'Unnamed', this.#options.scrubsNames);
     const imports = [...this.#imports].sort().map((file) => `import "${file}";`);
@@ -73,7 +80,9 @@ class ProtobufSchemaWriter {
     const enumName = schema.type === 'string' ? schema.parameters?.[ProtobufMark.enum] : undefined;
     if (schema.type !== 'struct' && enumName === undefined) return SCALARS[schema.type];
     const fullName = enumName ?? schema.name ?? `ConnectDefault${++this.#unnamedCount}`;
-    const { name } = splitName(fullName, this.#options.scrubsNames);
+    let { name } = splitName(fullName, this.#options.scrubsNames);
+    // The fields and the nested types of a message share one namespace.
+    while (scope.fieldNames.has(name)) name += 'Message';
     for (let outer: Scope | null = scope; outer !== null; outer = outer.parent) {
       const known = outer.types.get(name);
       if (known === undefined) continue;
@@ -96,11 +105,17 @@ class ProtobufSchemaWriter {
   }
 
   #message(name: string, schema: StructSchema, parent: Scope): string {
-    const scope: Scope = { parent, types: new Map(), definitions: [], nextTag: 1 };
+    const names = schema.fields.flatMap((field) => [
+      field,
+      ...(isUnion(field.schema) ? field.schema.fields : []),
+    ]);
+    const fieldNames = new Set(
+      names.map((field) => identifierOf(field.name, this.#options.scrubsNames)),
+    );
+    const scope: Scope = { parent, fieldNames, types: new Map(), definitions: [], nextTag: 1 };
     const fields = schema.fields.map((field) => {
       const { schema: each } = field;
-      if (each.type !== 'struct' || !each.name?.startsWith(ProtobufMark.union))
-        return this.#field(field, scope, true);
+      if (!isUnion(each)) return this.#field(field, scope, true);
       const members = each.fields.map((member) => this.#field(member, scope, false));
       return block(
         `oneof ${identifierOf(field.name.replace(/_\d+$/, ''), this.#options.scrubsNames)}`,
@@ -136,6 +151,10 @@ class ProtobufSchemaWriter {
     this.#imports.add('confluent/meta.proto');
     return ` [(confluent.field_meta) = { params: [{ key: "${key}", value: "${value}" }] }]`;
   }
+}
+
+function isUnion(schema: Schema): schema is StructSchema & { readonly name: string } {
+  return schema.type === 'struct' && schema.name?.startsWith(ProtobufMark.union) === true;
 }
 
 function hasSameFields(a: StructSchema, b: StructSchema): boolean {
