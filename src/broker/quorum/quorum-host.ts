@@ -14,6 +14,7 @@ import type { MetadataImageView } from '../../core/metadata/image.ts';
 import type { MetadataRecord } from '../../core/metadata/metadata-record.ts';
 import {
   describeQuorum,
+  lastFetchAtMsOf,
   leaderEpochOf,
   leaderOf,
   type QuorumDescription,
@@ -142,6 +143,7 @@ export class QuorumHost {
     };
     this.raft = newRaft(options.raft, { log: this.view, prng }, start, nowMs, this.out);
     this.performAll();
+    if (this.voterIds.length > 1) this.run({ kind: 'electEarly' });
     // A single voter becomes leader immediately, and everything that it had fsynced is committed.
     const { epochStartOffset } = this.leadership;
     if (epochStartOffset > this.committedEndOffset) this.committedEndOffset = epochStartOffset;
@@ -198,6 +200,10 @@ export class QuorumHost {
 
   standing(): QuorumStanding {
     return standingOf(this.raft);
+  }
+
+  lastFetchAtMs(nodeId: number): number {
+    return lastFetchAtMsOf(this.raft, nodeId);
   }
 
   describe(): QuorumDescription {

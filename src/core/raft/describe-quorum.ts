@@ -157,3 +157,13 @@ export function describeQuorum(raft: Raft, nowMs: number, wallMs: number): Quoru
     nodes,
   };
 }
+
+/** Returns when a voter or observer last fetched from this leader, or -1 if it has not or this replica is not the leader. */
+export function lastFetchAtMsOf({ role }: Raft, nodeId: number): number {
+  if (role.kind !== 'leader') return -1;
+  const states = [...role.voterStates.values(), ...role.observerStates.values()];
+  return Math.max(
+    -1,
+    ...states.filter(({ key }) => key.id === nodeId).map((it) => it.lastFetchAtMs),
+  );
+}

@@ -13,6 +13,7 @@ import type { VoteRequest, VoteResponse } from './raft-message.ts';
 import {
   type Candidate,
   currentVoters,
+  isVoter,
   knownLeaderId,
   type Prospective,
   type Raft,
@@ -28,6 +29,20 @@ import {
   noteVote,
 } from './transitions.ts';
 import { printReplica, type ReplicaKey } from './voters/voter-set.ts';
+
+/**
+ * Starts a pre-vote without waiting for a timeout, which saves a starting cluster one to two seconds. A pre-vote cannot
+ * disturb a working leader. Only the voter with the lowest id does this, so that the vote is not split; the others wait as
+ * in Apache Kafka.
+ */
+export function electEarly(raft: Raft, nowMs: number, out: RaftEffect[]): void {
+  const isFirst = currentVoters(raft).every(({ voterId }) => voterId >= raft.options.nodeId);
+  if (!isVoter(raft) || !isFirst) return;
+  // A former leader must not stand for election in the epoch that it led.
+  if (raft.role.kind === 'resigned') becomeUnattached(raft, raft.quorumEpoch + 1, -1, nowMs, out);
+  if (raft.role.kind === 'unattached' || raft.role.kind === 'follower')
+    becomeProspective(raft, nowMs, out);
+}
 
 export function handleVoteRequest(
   raft: Raft,

@@ -163,6 +163,8 @@ export type RaftCommand =
       readonly kraftVersion: number;
       readonly validateOnly: boolean;
     }
+  /** The node has just started, so the quorum may have no leader. See `electEarly`. */
+  | { readonly kind: 'electEarly' }
   /** The time in `raft.deadlineMs` has been reached. */
   | { readonly kind: 'deadline' };
 

@@ -10,6 +10,7 @@ import { assert, unreachable } from '../../base/assert.ts';
 import { ZERO_UUID } from '../../base/uuid.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import {
+  electEarly,
   handleVoteRequest,
   handleVoteResponse,
   onNoPreVote,
@@ -186,6 +187,9 @@ export function decide(raft: Raft, command: RaftCommand, nowMs: number, out: Raf
       break;
     case 'upgradeKraftVersion':
       upgradeKraftVersion(raft, command, out);
+      break;
+    case 'electEarly':
+      electEarly(raft, nowMs, out);
       break;
     case 'deadline':
       break;
