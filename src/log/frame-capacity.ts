@@ -1,10 +1,10 @@
-/** Buffer size classes. The largest holds a common client's maximum Produce request: 1 MB plus overhead. */
+/**
+ * Buffer size classes. Each large one holds a number of megabytes plus overhead: one for a common client's largest Produce
+ * request, and up to ten for a follower's Fetch response, which has a megabyte for each partition.
+ */
 export const FRAME_SIZES_BYTES: readonly number[] = [
-  64 * 1024,
-  128 * 1024,
-  256 * 1024,
-  512 * 1024,
-  1024 * 1024 + 64 * 1024,
+  ...[64, 128, 256, 512].map((kibibytes) => kibibytes * 1024),
+  ...[1, 2, 3, 4, 6, 8, 10].map((mebibytes) => (mebibytes * 1024 + 64) * 1024),
 ];
 
 /** Returns the size of the buffer for a received frame. Using few size classes makes buffers reusable. */

@@ -204,7 +204,7 @@ export class WriteQueue {
   }
 
   private release(operation: WriteOperation): void {
-    for (const run of operation.runs) run.slab.pins -= run.pins;
+    for (const run of operation.runs) this.store.tail.unpin(run.slab, run.pins);
     this.store.tail.unwrittenBytes -= operation.sizeBytes;
   }
 }

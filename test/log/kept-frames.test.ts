@@ -82,7 +82,7 @@ class Owner {
     const [memory] = index < 0 ? [undefined] : this.free.splice(index, 1);
     if (memory !== undefined) this.usedAgainCount++;
     const frame = memory ?? Buffer.alloc(sizeBytes);
-    manager.offer(frame);
+    manager.offer(frame, prng.chance(0.3) ? 'untilWritten' : 'cached');
     let at = 10;
     places.forEach((place, i) => {
       const batch = frame.subarray(at, at + parts[i]!.copy(frame, at));

@@ -43,7 +43,7 @@ it('stays within its limit while one slab is always pinned', () => {
     // Alternate small and large appends, as on a busy broker.
     const entries = [tail.append(small, i, i + 1, 0, 0)];
     const frame = Buffer.alloc(MEBIBYTE);
-    tail.offer(frame);
+    tail.offer(frame, 'cached');
     entries.push(tail.append(frame.subarray(100), i, i + 1, 0, 0));
     expect(tail.endOffer()).toBe(true);
     expect(tail.allocatedBytes).toBeLessThanOrEqual(8 * MEBIBYTE);

@@ -46,6 +46,8 @@ export class Connection {
   /** The number of requests in flight, and how many of them are Produce requests. */
   unansweredCount = 0;
   unansweredProduceCount = 0;
+  /** The total size of the Produce requests in flight. */
+  unansweredProduceBytes = 0;
   /**
    * The ticket of a pending Produce request that must complete before any later request is handled, although Produce
    * requests normally overlap. 0 if there is none.
@@ -129,6 +131,12 @@ export function trackBootstrap(connection: Connection, apiKey: number): void {
 }
 
 /**
+ * The size of a connection's unacknowledged Produce requests above which the next one waits. It keeps a producer from
+ * running so far ahead of the followers that they have to fetch from disk instead of the tail cache.
+ */
+const OVERLAPPING_BYTES_MAX = 4 * 1024 * 1024;
+
+/**
  * Returns whether request ordering allows the connection's next request to be handled now.
  *
  * Apache Kafka handles one request per connection at a time, and pipelining clients rely on each request seeing the
@@ -140,7 +148,7 @@ export function isNextRequestAllowed(connection: Connection): boolean {
   if (unansweredCount === 0) return true;
   if (connection.blockingTicket !== 0) return false;
   if (unansweredCount > unansweredProduceCount) return false;
-  return isProduceNext(connection);
+  return connection.unansweredProduceBytes < OVERLAPPING_BYTES_MAX && isProduceNext(connection);
 }
 
 export function isProduce(frame: Buffer): boolean {

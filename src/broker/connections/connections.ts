@@ -225,7 +225,10 @@ export class Connections {
     if (!connection.isBootstrapped) trackBootstrap(connection, apiKey);
     connection.slots.push(slot);
     connection.unansweredCount++;
-    if (apiKey === ApiKey.Produce) connection.unansweredProduceCount++;
+    if (apiKey === ApiKey.Produce) {
+      connection.unansweredProduceCount++;
+      connection.unansweredProduceBytes += sizeBytes;
+    }
     this.slotByTicket.set(slot.ticket, slot);
     return slot;
   }
@@ -262,7 +265,10 @@ export class Connections {
     connection.repliesSizeBytes += sizeBytes;
     this.repliedBytes += sizeBytes;
     this.withUnsent.add(connection);
-    if (slot.apiKey === ApiKey.Produce) connection.unansweredProduceCount--;
+    if (slot.apiKey === ApiKey.Produce) {
+      connection.unansweredProduceCount--;
+      connection.unansweredProduceBytes -= slot.sizeBytes;
+    }
     this.withReplies.add(connection);
     return sizeBytes;
   }

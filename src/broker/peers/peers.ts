@@ -36,7 +36,13 @@ export type PeerFailure =
   | 'unsupportedVersion';
 
 export type PeerOutcome<Tag> =
-  | { readonly kind: 'replied'; readonly tag: Tag; readonly response: object }
+  /** `frame` is the received buffer, of which the byte fields of `response` are slices. */
+  | {
+      readonly kind: 'replied';
+      readonly tag: Tag;
+      readonly response: object;
+      readonly frame: Buffer;
+    }
   | { readonly kind: 'failed'; readonly tag: Tag; readonly reason: PeerFailure };
 
 /**
@@ -146,7 +152,7 @@ export class Peers<Tag> implements PeerSender<Tag> {
       const reply = connection.takeReply(frame);
       const { tag, response } = reply;
       if (tag === null) this.onOwnReply(connection, reply);
-      else this.outcomes.push({ kind: 'replied', tag, response });
+      else this.outcomes.push({ kind: 'replied', tag, response, frame });
       if (connection.isRenewing) this.renewWhenIdle(connection);
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;

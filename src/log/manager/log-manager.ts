@@ -18,6 +18,7 @@ import { defaultLogConfig } from '../log-config.ts';
 import type { LogDirectory } from '../log-directory.ts';
 import { LogStore } from '../log-store.ts';
 import type { ReadLog } from '../reading/cold-reads.ts';
+import type { FrameStay } from '../reading/tail.ts';
 import { loadDirectory } from '../recovery/log-directory-loader.ts';
 import { deleteDueSegments, findDueSegments } from '../retention.ts';
 import type { Segment } from '../segments/segment.ts';
@@ -249,10 +250,10 @@ export class LogManager {
   }
 
   /**
-   * Lets the log keep a Produce request's buffer: until `endOffer`, appends reference it instead of copying from it.
+   * Lets the log keep the buffer of a Produce request or Fetch response: until `endOffer`, appends reference it instead of copying from it.
    */
-  offer(frame: Buffer): void {
-    this.store.tail.offer(frame);
+  offer(frame: Buffer, stay: FrameStay): void {
+    this.store.tail.offer(frame, stay);
   }
 
   /** Ends an `offer`. Returns true if the log kept the request's buffer, which it later passes to `releaseFrame`. */

@@ -51,6 +51,8 @@ export class LogTail {
       last.nextOffset = entry.nextOffset;
       return;
     }
+    // A follower's Fetch responses are evicted at once. Their entries would pile up behind an older one that is still cached.
+    if (last?.slab.use === 'passingFrame' && isEvicted(last)) this.clear();
     this.dropEvicted();
     this.entries.push(entry);
   }

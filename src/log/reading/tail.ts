@@ -1,7 +1,9 @@
 /**
  * The in-memory tail: a cache of the newest records, shared by all partitions of a broker. Each append is copied once
  * into a large buffer (a slab), written to disk from there, and read from there until the slab is evicted. A large
- * Produce request is not copied: its receive buffer (frame) becomes a slab of its own.
+ * Produce request is not copied: its receive buffer (frame) becomes a slab of its own. So does a large Fetch response
+ * of a follower, but only until it is written: consumers rarely read from followers, and the followers of this broker's
+ * own partitions need the cache.
  *
  * Slabs are evicted oldest first, with two safety rules. A slab with a pending write is skipped in favor of newer ones.
  * If readers were given slices of a slab, its memory is left to the garbage collector instead of being reused, unless
@@ -48,9 +50,12 @@ export class Slab {
 
 /**
  * What happens to an evicted slab's memory. `once`: it is garbage collected. `shared`: the next shared slab may reuse
- * it. `frame`: it goes back to the network layer.
+ * it. `frame`: it goes back to the network layer. `passingFrame`: the same, but as soon as it is written.
  */
-type SlabUse = 'once' | 'shared' | 'frame';
+type SlabUse = 'once' | 'shared' | 'frame' | 'passingFrame';
+
+/** How long the tail keeps an offered buffer: as part of the cache, or only until its appends are written. */
+export type FrameStay = 'cached' | 'untilWritten';
 
 /** The location of one append in its slab, in the log, and in its segment file. */
 export type TailEntry = {
@@ -81,6 +86,7 @@ export class Tail {
    */
   private offered: Buffer | null;
   private offeredSlab: Slab | null;
+  private offeredStay: FrameStay = 'cached';
 
   /** Creates an empty tail. `releaseFrame` is called when the tail no longer needs a request buffer that it kept. */
   constructor(
@@ -113,16 +119,25 @@ export class Tail {
    * Lets appends reference this request buffer instead of copying from it, until `endOffer`. Appends from a buffer
    * smaller than 64 KiB are always copied.
    */
-  offer(frame: Buffer): void {
+  offer(frame: Buffer, stay: FrameStay): void {
+    this.offeredStay = stay;
     this.offered = frame.length >= KEPT_FRAME_BYTES_MIN ? frame : null;
   }
 
   /** Ends an `offer`. Returns true if the tail kept the request's buffer, which it later passes to `releaseFrame`. */
   endOffer(): boolean {
-    const isKept = this.offeredSlab !== null;
+    const slab = this.offeredSlab;
     this.offered = null;
     this.offeredSlab = null;
-    return isKept;
+    if (slab !== null) this.unpin(slab, 0);
+    return slab !== null;
+  }
+
+  /** Reports that `count` appends to the slab have been written, or have failed. */
+  unpin(slab: Slab, count: number): void {
+    slab.pins -= count;
+    if (slab.use === 'passingFrame' && slab.pins === 0 && slab !== this.offeredSlab)
+      this.free(slab);
   }
 
   /**
@@ -140,7 +155,10 @@ export class Tail {
     let slab: Slab;
     let start: number;
     if (offered !== null && isPartOf(source, offered)) {
-      this.offeredSlab ??= this.add(frameCapacity(offered.length), 'frame', offered);
+      this.offeredSlab ??=
+        this.offeredStay === 'cached'
+          ? this.add(frameCapacity(offered.length), 'frame', offered)
+          : new Slab(0, 'passingFrame', offered);
       slab = this.offeredSlab;
       start = source.byteOffset - offered.byteOffset;
     } else {
@@ -203,15 +221,19 @@ export class Tail {
   private evict(index: number): void {
     const slab = this.slabs[index]!;
     this.slabs.splice(index, 1);
-    const { buffer, use, wasHandedOut, wasSent } = slab;
     if (slab === this.current) this.current = null;
     this.sizeBytes -= slab.sizeBytes;
+    this.free(slab);
+  }
+
+  private free(slab: Slab): void {
+    const { buffer, use, wasHandedOut, wasSent } = slab;
     // Detach the buffer from the evicted slab, because entries of idle logs may reference the slab for a long time.
     slab.buffer = EMPTY_BYTES;
     // A reader still holds slices of the slab, so its memory must not be reused.
     if (wasHandedOut || (wasSent && this.isHeld(buffer.buffer))) return;
     if (use === 'shared') this.spare = buffer;
-    else if (use === 'frame') this.releaseFrame(buffer);
+    else if (use !== 'once') this.releaseFrame(buffer);
   }
 }
 

@@ -8,6 +8,8 @@ import type { TransportEvents } from '../../broker/connections/transport.ts';
 import type { PeerRole } from '../../core/config/config-listeners.ts';
 import { clearTimeout, setTimeout } from '../real-time.ts';
 import type { PeerTls } from '../tls/peer-tls.ts';
+import { receiveDirectly } from './direct-receive.ts';
+import { FrameBuffers } from './frame-buffers.ts';
 import { FrameSplitter, FrameTooLargeError } from './frame-splitter.ts';
 
 export type TcpClientOptions = {
@@ -28,6 +30,7 @@ export class TcpClient {
   private readonly failuresByAddress: Map<string, number> = new Map();
   /** TLS settings for the peer roles whose listeners use TLS. */
   private readonly tlsByRole: Map<PeerRole, PeerTls> = new Map();
+  private readonly frameBuffers: FrameBuffers = new FrameBuffers();
   private lastConnectionId = 0;
   private events: TransportEvents | null = null;
   private wake: () => void = () => {};
@@ -71,19 +74,7 @@ export class TcpClient {
     });
     // Ignore socket errors: a `close` event follows each one, and the peer's own log says why it is unreachable.
     socket.on('error', () => {});
-    const splitter = new FrameSplitter(this.options.frameBytesMax, (frame) =>
-      this.events?.onFrame(connectionId, frame),
-    );
-    socket.on('data', (chunk: Buffer) => {
-      try {
-        splitter.push(chunk);
-      } catch (error) {
-        if (!(error instanceof FrameTooLargeError)) throw error;
-        this.options.logger.warn(`closing the connection to ${host}:${port}: ${error.message}`);
-        socket.destroy();
-      }
-      this.wake();
-    });
+    this.receive(connectionId, socket, role, address);
     socket.once('close', () => {
       clearTimeout(timer);
       this.sockets.delete(connectionId);
@@ -91,6 +82,32 @@ export class TcpClient {
       this.wake();
     });
     return connectionId;
+  }
+
+  private receive(connectionId: number, socket: Socket, role: PeerRole, address: string): void {
+    const onFrame = (frame: Buffer): void => this.events?.onFrame(connectionId, frame);
+    // Only the Fetch responses of brokers are large, and only those are released.
+    const buffers = role === 'broker' ? this.frameBuffers : null;
+    const splitter = new FrameSplitter(this.options.frameBytesMax, onFrame, buffers);
+    const received = (bytes: Buffer | number): void => {
+      try {
+        if (typeof bytes === 'number') splitter.received(bytes);
+        else splitter.push(bytes);
+      } catch (error) {
+        if (!(error instanceof FrameTooLargeError)) throw error;
+        this.options.logger.warn(`closing the connection to ${address}: ${error.message}`);
+        socket.destroy();
+      }
+      this.wake();
+    };
+    const isPlain = !this.tlsByRole.has(role);
+    if (isPlain && receiveDirectly(socket, { target: () => splitter.target(), received })) return;
+    socket.on('data', received);
+  }
+
+  /** Returns a received frame's buffer to the pool, if it came from there. */
+  release(frame: Buffer): void {
+    this.frameBuffers.release(frame);
   }
 
   private setupTimeoutMs(failures: number): number {

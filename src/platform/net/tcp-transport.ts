@@ -46,9 +46,10 @@ export class TcpTransport implements Transport {
     return this.server.holds(memory);
   }
 
-  /** Returns a received frame's buffer to the `TcpServer`'s pool. Frames from outgoing connections are not pooled. */
+  /** Returns a received frame's buffer to the pool that it came from. */
   release(frame: Buffer): void {
     this.server.release(frame);
+    this.client.release(frame);
   }
 
   private endOf(connectionId: number): TcpServer | TcpClient {

@@ -173,7 +173,12 @@ describe('a transaction with a remote coordinator', () => {
     const outcome =
       errorCode === null
         ? ({ kind: 'failed', tag, reason: 'disconnected' } as const)
-        : ({ kind: 'replied', tag, response: response(['tx', errorCode]) } as const);
+        : ({
+            kind: 'replied',
+            tag,
+            response: response(['tx', errorCode]),
+            frame: Buffer.alloc(0),
+          } as const);
     sim.broker.transactions.onOutcome(tag as TransactionTag, outcome);
   }
 
