@@ -13,6 +13,7 @@ import { serveFetch } from './handlers/records/fetch.ts';
 import { serveShareFetch } from './handlers/share-records/share-fetch-read.ts';
 import type { ParkedFetch } from './partitions/waiting.ts';
 import type { Parts } from './parts.ts';
+import type { PeerOutcome } from './peers/peers.ts';
 import { onRaftOutcome } from './quorum/quorum-ports.ts';
 import { deliver, deliverDue, nextDueMs } from './requests/deliver.ts';
 import { dispatchFrame } from './requests/dispatch.ts';
@@ -77,6 +78,7 @@ function forgetClosed(broker: Parts): void {
     for (const it of broker.coordinators) it.onConnectionClosed(connectionId, nowMs, wallMs);
     broker.clientInstances.onConnectionClosed(connectionId);
     broker.lastFetches.onConnectionClosed(connectionId);
+    if (connection.requester.isController) broker.controller.onConnectionClosed(connectionId);
   }
 }
 
@@ -109,13 +111,21 @@ function takeOutcomes(broker: Parts): void {
         broker.channel.onOutcome(tag, outcome);
         break;
       case 'follower':
-        broker.follower.onFetched(tag.leaderId, outcome);
+        takeFetched(broker, tag.leaderId, outcome);
         break;
       case 'followerRange':
         broker.follower.onRange(tag.rangeAsk, outcome);
         break;
       case 'raft':
         onRaftOutcome(broker.quorum, tag, outcome);
+        // A new leader has no heartbeat connection to a voter that died before the election, such as its predecessor.
+        if (
+          tag.request.kind === 'BeginQuorumEpoch' &&
+          outcome.kind === 'failed' &&
+          outcome.reason === 'disconnected'
+        ) {
+          broker.controller.onDisconnected(tag.request.voterId);
+        }
         break;
       case 'endOffset':
         broker.endOffsets.onOutcome(tag, outcome);
@@ -134,6 +144,14 @@ function takeOutcomes(broker: Parts): void {
         unreachable(tag);
     }
   }
+}
+
+/** Passes a leader's Fetch response to the follower. The log writes its records from the buffer that received them. */
+function takeFetched(broker: Parts, leaderId: number, outcome: PeerOutcome<unknown>): void {
+  const frame = outcome.kind === 'replied' ? outcome.frame : null;
+  if (frame !== null) broker.logs.offer(frame, 'untilWritten');
+  broker.follower.onFetched(leaderId, outcome);
+  if (frame !== null && !broker.logs.endOffer()) broker.connections.release(frame);
 }
 
 /** Reports newly failed log directories, and wakes the requests that wait for their partitions. */
@@ -191,7 +209,7 @@ function takeFramesOf(
     budget.frames--;
     const decompressedBytes = counters.decompressedBytes;
     const bringsRecords = isProduce(frame);
-    if (bringsRecords) broker.logs.offer(frame);
+    if (bringsRecords) broker.logs.offer(frame, 'cached');
     dispatchFrame(broker, connection, frame);
     workBytes += frame.length + counters.decompressedBytes - decompressedBytes;
     // Release a Produce frame unless the log has kept it. Frames of other APIs may be referenced until the tick ends.

@@ -45,6 +45,8 @@ export type ControllerQuorum = {
   readonly kraftVersion: number;
   readonly kraftUpgradeRefusal: string | null;
   readonly voterIds: readonly number[];
+  /** Returns when a node last fetched the metadata log from this leader, or -1 if it has not. */
+  lastFetchAtMs(nodeId: number): number;
   /** Appends the records atomically, as one batch. */
   propose(records: readonly MetadataRecord[]): void;
   /** Upgrades `kraft.version`. Call it only if `kraftUpgradeRefusal` is null. */
@@ -73,6 +75,8 @@ export class ControllerHost {
   /** This node's config with the dynamic configs of the working image. */
   private config: KafkaConfig;
   private appliedOffset: number;
+  /** The connection on which each broker sent its last heartbeat, by broker id. */
+  private readonly heartbeatConnections: Map<number, number> = new Map();
 
   constructor(
     node: NodeView,
@@ -133,6 +137,26 @@ export class ControllerHost {
     else this.answers.refuse(command.ticket);
   }
 
+  /** Remembers the connection of a broker's heartbeat, so that `onConnectionClosed` can tell whose it was. */
+  noteHeartbeat(brokerId: number, connectionId: number): void {
+    if (this.getWorking().brokers.has(brokerId))
+      this.heartbeatConnections.set(brokerId, connectionId);
+  }
+
+  onConnectionClosed(connectionId: number): void {
+    for (const [brokerId, id] of this.heartbeatConnections) {
+      if (id !== connectionId) continue;
+      this.heartbeatConnections.delete(brokerId);
+      this.onDisconnected(brokerId);
+    }
+  }
+
+  /** Reports that a connection to or from a node has failed. If that node is a broker, its process may have died. */
+  onDisconnected(nodeId: number): void {
+    if (this.isActive && nodeId !== this.node.nodeId)
+      this.run({ kind: 'brokerDisconnected', brokerId: nodeId });
+  }
+
   /**
    * Raises leader epochs and the next producer id above the values that connected clients have already seen
    * (`remembered`). This method is called after a test has restored a snapshot, which resets those values.
@@ -185,6 +209,7 @@ export class ControllerHost {
       kraftVersion,
       kraftUpgradeRefusal,
       voterIds,
+      lastFetchAtMs: (nodeId: number) => this.quorum.lastFetchAtMs(nodeId),
       nextMetadataOffset: nextOffset,
       nowMs,
       wallMs,

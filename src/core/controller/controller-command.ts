@@ -102,5 +102,7 @@ export type ControllerCommand =
    * one periodic task. If more is due, another `deadline` command is needed.
    */
   | { readonly kind: 'deadline' }
+  /** A connection between this controller and the broker's process has closed or was refused. */
+  | { readonly kind: 'brokerDisconnected'; readonly brokerId: number }
   | (AlterConfigsCommand & { readonly kind: 'alterConfigs'; readonly ticket: number })
   | ControllerRequest;

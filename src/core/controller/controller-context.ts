@@ -8,6 +8,7 @@ import type { KafkaConfig } from '../config/kafka-config.ts';
 import type { MetadataImageView } from '../metadata/image.ts';
 import type { MetadataRecord } from '../metadata/metadata-record.ts';
 import { newOutbox, type Outbox } from '../outbox.ts';
+import type { Disconnects } from './brokers/disconnects.ts';
 import type { Heartbeats } from './brokers/heartbeats.ts';
 import type { NamesByCase } from './topics/case-collisions.ts';
 
@@ -25,6 +26,7 @@ export type ControllerSoft = {
   /** Delegation token ids by their base64 HMAC; null until the index is first needed. */
   tokenIdBySecret: Map<string, string> | null;
   readonly heartbeats: Heartbeats;
+  readonly disconnects: Disconnects;
   /** The time of the next check for partitions that are not led by their preferred replica. */
   nextBalanceAtMs: number;
   nextUncleanElectionAtMs: number;
@@ -61,6 +63,8 @@ export type ControllerContext = {
    * controller.
    */
   readonly voterIds: readonly number[];
+  /** Returns when a node last fetched the metadata log from this leader, or -1 if it has not. */
+  readonly lastFetchAtMs: (nodeId: number) => number;
   /** The metadata log offset that the first record produced by the current command will get. */
   readonly nextMetadataOffset: number;
   /** Monotonic time, for sessions and other deadlines. */

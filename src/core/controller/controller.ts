@@ -11,6 +11,7 @@ import type { MetadataRecord } from '../metadata/metadata-record.ts';
 import { decideActivated } from './activation.ts';
 import { decideAssignReplicasToDirs } from './brokers/assign-replicas-to-dirs.ts';
 import { decideBrokerHeartbeat } from './brokers/broker-heartbeat.ts';
+import { Disconnects, decideBrokerDisconnected } from './brokers/disconnects.ts';
 import { Heartbeats } from './brokers/heartbeats.ts';
 import {
   decideRegisterBroker,
@@ -51,6 +52,7 @@ export function newControllerSoft(prng: Prng): ControllerSoft {
     aclKeys: new Set(),
     tokenIdBySecret: null,
     heartbeats: new Heartbeats(),
+    disconnects: new Disconnects(),
     nextBalanceAtMs: Number.POSITIVE_INFINITY,
     nextUncleanElectionAtMs: Number.POSITIVE_INFINITY,
     nextTokenExpiryAtMs: Number.POSITIVE_INFINITY,
@@ -70,6 +72,9 @@ export function decide(
       return;
     case 'outdated':
       decideOutdated(context.image, command, records);
+      return;
+    case 'brokerDisconnected':
+      decideBrokerDisconnected(context, command.brokerId);
       return;
     case 'deadline':
       decideDeadline(context, records);

@@ -5,6 +5,7 @@
  */
 import type { MetadataRecord } from '../metadata/metadata-record.ts';
 import { pushBrokerFenced } from './brokers/broker-events.ts';
+import { takeDeadBroker } from './brokers/disconnects.ts';
 import type { ControllerContext, ControllerSoft } from './controller-context.ts';
 import { pushPreferredElections, pushUncleanElections } from './partitions/elect-leaders.ts';
 import { pushExpiredTokens } from './security/delegation-tokens.ts';
@@ -18,6 +19,7 @@ const NEVER = Number.POSITIVE_INFINITY;
 export function nextDeadlineMs(soft: ControllerSoft): number {
   return Math.min(
     soft.heartbeats.nextExpiryAtMs(),
+    soft.disconnects.nextExpiryAtMs(),
     soft.nextBalanceAtMs,
     soft.nextUncleanElectionAtMs,
     soft.nextTokenExpiryAtMs,
@@ -27,6 +29,7 @@ export function nextDeadlineMs(soft: ControllerSoft): number {
 
 export function restartPeriodicTasks(context: ControllerContext): void {
   const { soft, nowMs } = context;
+  soft.disconnects.byBroker.clear();
   soft.nextBalanceAtMs = nowMs + balanceIntervalMs(context);
   soft.nextUncleanElectionAtMs = nowMs + uncleanElectionIntervalMs(context);
   soft.nextTokenExpiryAtMs = nowMs + tokenExpiryIntervalMs(context);
@@ -34,12 +37,12 @@ export function restartPeriodicTasks(context: ControllerContext): void {
 }
 
 /**
- * Fences one broker whose session has expired or, if there is none, runs one periodic task that is due. Each call
+ * Fences one broker whose session has expired or whose process has died or, if there is none, runs one periodic task that is due. Each call
  * performs a single action, so that the next call sees the resulting metadata changes.
  */
 export function decideDeadline(context: ControllerContext, records: MetadataRecord[]): void {
   const { soft, nowMs } = context;
-  const expired = soft.heartbeats.takeExpired(nowMs);
+  const expired = soft.heartbeats.takeExpired(nowMs) ?? takeDeadBroker(context);
   if (expired !== null) {
     const broker = context.image.brokers.get(expired.brokerId);
     const isCurrent = broker !== undefined && broker.brokerEpoch === expired.brokerEpoch;

@@ -465,6 +465,7 @@ export const configRows: readonly ConfigRow[] = [
   ["client-metrics","match","LIST","","","MEDIUM","","acts telemetry"],
   ["client-metrics","metrics","LIST","","","MEDIUM","","acts telemetry"],
   ["odradek","odradek.admin.listener","STRING","null","","LOW","","acts"],
+  ["odradek","odradek.broker.disconnect.timeout.ms","INT","1500","[1000,...]","LOW","","acts"],
   ["odradek","odradek.client.metrics","BOOLEAN","false","","LOW","clusterWide","acts"],
   ["odradek","odradek.cluster.id","STRING","null","","LOW","","acts"],
   ["odradek","odradek.console","BOOLEAN","false","","LOW","","acts"],

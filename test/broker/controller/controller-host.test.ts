@@ -28,6 +28,7 @@ describe('ControllerHost', () => {
       kraftVersion: 1,
       kraftUpgradeRefusal: null,
       voterIds: [1],
+      lastFetchAtMs: () => -1,
       propose: (records) => batches.push(records),
       upgradeKraftVersion: () => {},
     };

@@ -150,6 +150,7 @@ export class ControllerHarness {
         kraftVersion,
         kraftUpgradeRefusal,
         voterIds,
+        lastFetchAtMs: () => -1,
         nextMetadataOffset,
         nowMs,
         wallMs,

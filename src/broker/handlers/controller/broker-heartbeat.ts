@@ -17,6 +17,7 @@ export function handleBrokerHeartbeat(
 ): void {
   const { ticket } = context;
   if (broker.controller.isActive) {
+    broker.controller.noteHeartbeat(request.brokerId, context.requester.connectionId);
     broker.controller.submit({ kind: 'brokerHeartbeat', ticket, request });
     return;
   }

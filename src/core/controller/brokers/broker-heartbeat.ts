@@ -42,6 +42,7 @@ export function decideBrokerHeartbeat(
   if (isDelayed && reportsOffline(image, request)) next = 'fenced';
   if (next !== before) pushTransition(context, request, next, records);
   heartbeats.touch(brokerId, brokerEpoch, nowMs, sessionTimeoutMs(context));
+  soft.disconnects.byBroker.delete(brokerId);
   progress.metadataOffset = currentMetadataOffset;
   const isFenced = next === 'fenced' || next === 'shutdownNow';
   if (isFenced) progress.shutdownOffset = -1;
