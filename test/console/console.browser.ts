@@ -56,6 +56,7 @@ it('lists, searches and creates topics', async () => {
   // Rates appear after the second poll.
   await ui.row('orders').locator('td').nth(2).filter({ hasNotText: '–' }).waitFor();
   await ui.show('topics');
+  expect(await page.getByRole('link', { name: 'Connect' }).count()).toBe(0);
   await page.getByRole('button', { name: 'New topic' }).click();
   await page.getByLabel('Name').fill('made-here');
   await page.getByRole('button', { name: 'Create' }).click();
@@ -171,6 +172,7 @@ it('draws the flow of records', async () => {
   await page.locator('path.flowing').nth(1).waitFor({ state: 'attached' });
   await page.getByRole('region', { name: 'Producers' }).getByText('shop').waitFor();
   await ui.show('flow');
+  await ui.review('flow');
 });
 
 it('explains why clients are stuck', async () => {

@@ -1,0 +1,55 @@
+/** Tests the console's API for Connect, which forwards the user's credentials to the worker beside the broker. */
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import type { ConnectorView, Session } from '../../src/console/api-types.ts';
+import { startTestBroker } from '../../src/testing/index.ts';
+import { askOf, tokenOf } from './ask.ts';
+
+it('reports a failed task, restarts it, lists its offsets, and pauses it', async () => {
+  const directory = mkdtempSync(join(tmpdir(), 'odradek-sink-'));
+  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  await using kafka = await startTestBroker({
+    console: true,
+    tls: true,
+    users: { alice: 'secret' },
+    timeoutMs: 90_000,
+    topics: { orders: { records: [{ value: 'a' }] } },
+    connect: { worker: { 'offset.flush.interval.ms': 100, 'value.converter': 'StringConverter' } },
+  });
+  const file = join(directory, 'missing', 'orders.txt');
+  const name = 'archive #1?';
+  await kafka
+    .connector(name)
+    .apply({ 'connector.class': 'FileStreamSink', file, topics: 'orders' });
+  const token = { 'x-odradek-token': await tokenOf(kafka) };
+  expect((await askOf(kafka, 'GET', 'connectors', token)).status).toBe(401);
+  const login = await askOf<Session>(kafka, 'POST', 'login', token, {
+    user: 'alice',
+    password: 'secret',
+  });
+  const own = { ...token, 'x-odradek-session': login.body.session };
+  const query = new URLSearchParams({ name });
+  const view = async (): Promise<ConnectorView> =>
+    (await askOf<ConnectorView>(kafka, 'GET', `connector?${query}`, own)).body;
+  const act = async (action: object): Promise<void> => {
+    const sent = await askOf(kafka, 'POST', `connector/action?${query}`, own, action);
+    expect(sent).toEqual({ status: 200, body: {} });
+  };
+  const becomes = (expected: object): Promise<void> =>
+    expect.poll(view, { timeout: 60_000, interval: 200 }).toMatchObject(expected);
+
+  await becomes({ tasks: [{ state: 'FAILED', trace: expect.stringContaining('missing') }] });
+  expect((await askOf(kafka, 'GET', 'connectors', own)).body).toMatchObject({
+    connectors: [{ name, type: 'sink', className: expect.stringContaining('FileStreamSink') }],
+  });
+  mkdirSync(join(directory, 'missing'));
+  await act({ action: 'restart', task: 0 });
+  await becomes({ tasks: [{ state: 'RUNNING' }], offsets: [{ offset: [['kafka_offset', '1']] }] });
+  await act({ action: 'pause' });
+  await becomes({ state: 'PAUSED', tasks: [{ state: 'PAUSED' }] });
+  await act({ action: 'resume' });
+  await becomes({ state: 'RUNNING', tasks: [{ state: 'RUNNING' }] });
+  await act({ action: 'restart' });
+});
