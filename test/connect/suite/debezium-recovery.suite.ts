@@ -32,6 +32,14 @@ const slotLsn = async () => {
   return BigInt(row!['lsn']!);
 };
 
+function isRunning(pid: number): boolean {
+  try {
+    return process.kill(pid, 0);
+  } catch {
+    return false;
+  }
+}
+
 /** Returns a record's operation and key, such as `c1`. `x` is a tombstone. */
 function summary({ key, value }: SourceRecord): string {
   const envelope = value.value as Struct | null;
@@ -159,6 +167,21 @@ it('creates no slot for snapshot.mode=initial_only', async () => {
   expect(
     await sql('select 1 from pg_replication_slots where database = current_database()'),
   ).toEqual([]);
+});
+
+it('does not hold up a graceful shutdown of the server', async () => {
+  const source = await start();
+  await sql('insert into t values (1)');
+  await source.take(1);
+  const [row] = await sql("select split_part(pg_read_file('postmaster.pid'), E'\\n', 1) as pid");
+  // SIGINT is PostgreSQL's fast shutdown, which waits until each replication client has caught up.
+  const pid = Number(row!['pid']);
+  process.kill(pid, 'SIGINT');
+  await expect.poll(() => isRunning(pid), { timeout: 30_000 }).toBe(false);
+  await server.stop();
+  await server.start();
+  await sql('insert into t values (2)');
+  expect((await source.take(1)).map(summary)).toEqual(['c2']);
 });
 
 it('names what is wrong with a login, a publication or a column type', async () => {

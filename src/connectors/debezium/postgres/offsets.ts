@@ -40,17 +40,16 @@ export function streamOffset({
   messageType,
   timeMicros,
 }: StreamPosition): Flat {
-  const offset = {
+  const offset: Record<string, Flat[string]> = {
     lsn_proc: lsn,
     lsn_events_processed: countAtLsn,
     messageType,
-    lsn_commit: commitLsn,
-    lsn,
-    txId,
-    ts_usec: timeMicros,
   };
-  if (commitLsn !== null && txId !== null) return offset;
-  return Object.fromEntries(Object.entries(offset).filter(([, value]) => value !== null));
+  if (commitLsn !== null) offset['lsn_commit'] = commitLsn;
+  offset['lsn'] = lsn;
+  if (txId !== null) offset['txId'] = txId;
+  offset['ts_usec'] = timeMicros;
+  return offset;
 }
 
 /** Throws unless the offset is one that Debezium could have written. */

@@ -11,6 +11,8 @@ import {
 } from '../../../core/schema/lossless-json.ts';
 import { InvalidSchemaError } from '../../../core/schema/parsed-schema.ts';
 
+type Kind = 'string' | 'boolean' | 'int32' | 'int64' | 'float64' | 'array' | 'object';
+
 const OPTIONAL = { optional: true };
 
 /**
@@ -34,41 +36,45 @@ function inferSchema(samples: readonly Json[], name: string, keepsNulls: boolean
   const present = samples.filter((it) => it !== null);
   const kinds = new Set(present.map(kindOf));
   if (kinds.size > 1) throw new DataError('the values have different types');
-  switch ([...kinds][0]) {
+  const [kind] = kinds;
+  switch (kind) {
     case 'string':
-      return primitiveSchema('string', OPTIONAL);
     case 'boolean':
-      return primitiveSchema('boolean', OPTIONAL);
-    case 'number':
-      return primitiveSchema(numberType(present as JsonNumber[]), OPTIONAL);
+    case 'int32':
+    case 'int64':
+    case 'float64':
+      return primitiveSchema(kind, OPTIONAL);
     case 'array': {
       const items = (present as Json[][]).flat();
-      if (items.some(Array.isArray)) throw new DataError('Debezium does not expand nested arrays');
+      if (items.length === 0) return null;
       const element = inferSchema(items, name, keepsNulls);
-      return element === null ? null : arraySchema(element, OPTIONAL);
+      if (element === null) throw new DataError('the elements of an array have no type');
+      const isRequired = element.type === 'struct' && !items.includes(null);
+      return arraySchema({ ...element, optional: !isRequired }, OPTIONAL);
     }
     case 'object':
       return inferStruct(present as JsonObject[], name, keepsNulls);
     default:
-      return keepsNulls && samples.length > 0 ? primitiveSchema('bytes', OPTIONAL) : null;
+      return keepsNulls ? primitiveSchema('bytes', OPTIONAL) : null;
   }
 }
 
-function kindOf(json: Json): string {
-  return json instanceof JsonNumber ? 'number' : Array.isArray(json) ? 'array' : typeof json;
-}
-
-function numberType(numbers: readonly JsonNumber[]): 'int32' | 'int64' | 'float64' {
-  const fit = (bits: number): boolean =>
-    numbers.every(
-      ({ text }) => /^-?\d{1,19}$/.test(text) && BigInt.asIntN(bits, BigInt(text)) === BigInt(text),
-    );
-  return fit(32) ? 'int32' : fit(64) ? 'int64' : 'float64';
+function kindOf(json: Json): Kind {
+  if (!(json instanceof JsonNumber)) return Array.isArray(json) ? 'array' : (typeof json as Kind);
+  if (!/^-?\d{1,19}$/.test(json.text)) return 'float64';
+  const value = BigInt(json.text);
+  return BigInt.asIntN(32, value) === value
+    ? 'int32'
+    : BigInt.asIntN(64, value) === value
+      ? 'int64'
+      : 'float64';
 }
 
 function inferStruct(objects: readonly JsonObject[], name: string, keepsNulls: boolean): Schema {
   const samplesByMember = new Map<string, Json[]>();
-  for (const [member, value] of objects.flatMap((object) => [...object])) {
+  // Debezium puts the members of later elements first.
+  for (const [member, value] of objects.toReversed().flatMap((object) => [...object])) {
+    if (value === null && !keepsNulls) continue;
     (samplesByMember.get(member) ?? samplesByMember.set(member, []).get(member)!).push(value);
   }
   const pairs = [...samplesByMember].flatMap(([member, samples]) => {

@@ -7,8 +7,15 @@ import { freePort, ServerProcess } from './server-process.ts';
 
 const DEBIAN_VERSIONS = '/usr/lib/postgresql';
 
-/** Starts PostgreSQL with logical replication and SCRAM authentication. Its default database is `postgres`. */
-export async function startPostgres(): Promise<DatabaseServer> {
+/**
+ * Starts PostgreSQL with logical replication and SCRAM authentication. Its default database is `postgres`.
+ * With `tls`, it also accepts TLS, with the self-signed certificate `server.crt` in its data directory.
+ */
+export async function startPostgres({
+  tls = false,
+}: {
+  tls?: boolean;
+} = {}): Promise<DatabaseServer> {
   const bin = findPostgres() ?? installPostgres();
   const server = new ServerProcess('postgres', { unprivileged: true });
   const login = { port: await freePort(), user: 'postgres', password: 'test-password' };
@@ -17,6 +24,12 @@ export async function startPostgres(): Promise<DatabaseServer> {
     ...['-D', 'data', '-U', login.user, '--pwfile=password', '-A', 'scram-sha-256'],
     ...['-E', 'UTF8', '--locale=C', '--no-sync'],
   ]);
+  if (tls) {
+    server.run('openssl', [
+      ...['req', '-x509', '-newkey', 'rsa:2048', '-nodes', '-subj', '/CN=database.invalid'],
+      ...['-keyout', 'data/server.key', '-out', 'data/server.crt'],
+    ]);
+  }
   const sql: DatabaseServer['sql'] = async (text, database = 'postgres') => {
     const types = { getTypeParser: () => String };
     const client = new pg.Client({ ...login, host: '127.0.0.1', database, ssl: false, types });
@@ -30,7 +43,7 @@ export async function startPostgres(): Promise<DatabaseServer> {
   const settings = [
     ...[`port=${login.port}`, 'listen_addresses=127.0.0.1', 'unix_socket_directories='],
     ...['wal_level=logical', 'max_replication_slots=64', 'max_wal_senders=32'],
-    ...['fsync=off', 'timezone=UTC'],
+    ...['fsync=off', 'timezone=UTC', `ssl=${tls}`],
   ];
   const start = (): Promise<void> =>
     server.start({

@@ -32,7 +32,8 @@ export type Environment = {
 
 /** Where in the log, or in which snapshot, an event occurred. */
 export type Provenance = SnapshotPoint & {
-  readonly commitLsn?: bigint | null;
+  /** The end of the previous transaction. Unlike an offset's `lsn_commit`, heartbeats do not advance it. */
+  readonly previousLsn?: bigint | null;
   readonly origin?: { readonly name: string; readonly originLsn: bigint } | null;
 };
 
@@ -130,8 +131,8 @@ export class ChangeEvents {
     marker: SnapshotMarker | null = null,
   ): Struct {
     const { 'topic.prefix': prefix, 'database.dbname': database } = this.config;
-    const { timeMicros, commitLsn, lsn, origin } = at;
-    const sequence = `[${commitLsn == null ? 'null' : `"${commitLsn}"`},"${lsn}"]`;
+    const { timeMicros, previousLsn, lsn, origin } = at;
+    const sequence = `[${previousLsn == null ? 'null' : `"${previousLsn}"`},"${lsn}"]`;
     // biome-ignore format: the values of related fields share a line
     return new Struct(SOURCE, [
       DEBEZIUM_VERSION, 'postgresql', prefix, timeMicros / 1000n, marker, database, sequence,

@@ -75,6 +75,9 @@ const FIXED: ReadonlyMap<string, TypeMapping> = new Map([
 const NOT_IMPLEMENTED =
   /^(geometry|geography|vector|halfvec|sparsevec|box|line|lseg|path|polygon)$/;
 
+/** Debezium treats arrays of these types as unknown. */
+const NOT_IN_ARRAYS = /^(interval|xml|money|name|bit|varbit|point|circle|tsvector|hstore)$/;
+
 /** Returns null for a type whose columns are omitted. `column` is the column's name in errors. */
 export function mapType(type: PgType, config: PostgresConfig, column: string): TypeMapping | null {
   const known = mapKnownType(type, config, column);
@@ -86,7 +89,8 @@ function mapKnownType(type: PgType, config: PostgresConfig, column: string): Typ
   if (type.kind === 'enum')
     return text(debeziumSchema('string', 'data.Enum', { allowed: type.labels.join(',') }));
   if (type.kind === 'array') {
-    const element = mapKnownType(type.element, config, column);
+    const isSupported = type.element.kind !== 'scalar' || !NOT_IN_ARRAYS.test(type.element.name);
+    const element = isSupported ? mapKnownType(type.element, config, column) : null;
     if (element === null) return null;
     const schema = { ...element.schema, optional: type.element.kind !== 'enum' };
     const parseElement = withSchema(element.parse, schema);

@@ -66,6 +66,7 @@ export class StreamEvents {
     const commitLsn = commitLsnOf(start);
     this.at = {
       commitLsn,
+      previousLsn: commitLsn,
       txId: null,
       lsn: 0n,
       countAtLsn: 0,
@@ -120,22 +121,16 @@ export class StreamEvents {
       prefix,
     ].join(config['topic.delimiter']);
     const value = structData(HEARTBEAT_VALUE, [BigInt(this.events.environment.wallMs())]);
-    return sourceRecord(
-      topic,
-      structData(HEARTBEAT_KEY, [prefix]),
-      value,
-      NO_HEADERS,
-      this.position,
-    );
+    const key = structData(HEARTBEAT_KEY, [prefix]);
+    return { ...sourceRecord(topic, key, value, NO_HEADERS, this.position), partition: 0 };
   }
 
   private advance(lsn: bigint, message: LogMessage): void {
     const { at } = this;
-    // A BEGIN has the LSN of its first change, and a COMMIT can have the LSN of the next transaction's.
-    at.countAtLsn =
-      lsn === at.lsn && at.messageType !== 'BEGIN' && at.messageType !== 'COMMIT'
-        ? at.countAtLsn + 1
-        : 1;
+    // Only changes count: a BEGIN shares its LSN with its first change, and often with the previous COMMIT.
+    const continues =
+      this.isInTransaction && at.messageType !== 'BEGIN' && message.type !== 'COMMIT';
+    at.countAtLsn = continues && lsn === at.lsn ? at.countAtLsn + 1 : 1;
     at.lsn = lsn;
     at.messageType = message.type;
     if (message.type === 'BEGIN') {
@@ -147,6 +142,7 @@ export class StreamEvents {
       if (this.eventCounts.size > 0) this.eventCounts.clear();
     } else if (message.type === 'COMMIT') {
       at.commitLsn = message.endLsn;
+      at.previousLsn = message.endLsn;
       this.isInTransaction = false;
       if (this.resumed !== null && wasEmitted({ ...at, messageType: 'BEGIN' }, this.resumed))
         this.resumed = null;

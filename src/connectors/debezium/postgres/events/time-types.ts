@@ -29,7 +29,7 @@ const EPOCH: Moment = { seconds: 0, micros: 0 };
 const INT64_BOUNDS = [2n ** 63n - 1n, -(2n ** 63n)] as const;
 /** Debezium's values for `infinity` and `-infinity`. The milliseconds are constants of PostgreSQL's JDBC driver. */
 const INFINITE_MILLIS = [9_223_372_036_825_200_000n, -9_223_372_036_832_400_000n] as const;
-const INFINITE_DAYS = [2_147_483_647, -2_147_483_648] as const;
+const INFINITE_DAYS = [2_146_033_979, -2_147_472_691] as const;
 const INFINITE_TEXT = ['infinity', '-infinity'] as const;
 
 const INTERVAL =

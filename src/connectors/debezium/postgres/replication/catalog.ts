@@ -20,8 +20,10 @@ const COLUMNS = `
   FROM pg_attribute LEFT JOIN pg_attrdef ON adrelid = attrelid AND adnum = attnum
   WHERE attrelid = $1 AND attnum > 0 AND NOT attisdropped AND attgenerated = '' ORDER BY attnum`;
 
+/** Debezium treats an array of a domain as an unknown type, so its element is not reported. */
 const TYPE = `
-  SELECT typname, typtype, typbasetype, typtypmod, CASE WHEN typcategory = 'A' THEN typelem ELSE 0 END,
+  SELECT typname, typtype, typbasetype, typtypmod,
+    (SELECT oid FROM pg_type WHERE oid = t.typelem AND t.typcategory = 'A' AND typtype <> 'd'),
     (SELECT json_agg(enumlabel ORDER BY enumsortorder) FROM pg_enum WHERE enumtypid = t.oid)
   FROM pg_type t WHERE oid = $1`;
 
@@ -98,7 +100,7 @@ export class Catalog {
     const [name, kind, baseId, baseModifier, elementId, labels] = row;
     if (kind === 'd') return this.typeOf(Number(baseId), Number(baseModifier));
     if (kind === 'e') return { kind: 'enum', labels: JSON.parse(labels ?? '[]') };
-    if (elementId !== '0')
+    if (elementId !== null)
       return { kind: 'array', element: await this.typeOf(Number(elementId), modifier) };
     return { kind: 'scalar', name: name!, modifier };
   }
