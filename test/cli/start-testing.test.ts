@@ -1,11 +1,12 @@
 /** `odradek start --testing --with-parent`, as tests in other languages start it. */
-import { spawn } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
 import { startTestBroker } from '../../src/testing/index.ts';
 import { accepts, buildProgram, killAll, Program } from './program-process.ts';
@@ -113,6 +114,26 @@ it('supports --json and --with-stdin with one process per broker', async () => {
   await using started = await startJson('--memory', '--brokers', '2');
   expect(started).toMatchObject({ adminUrl: null, brokers: [{ nodeId: 1 }, { nodeId: 2 }] });
   expect(await accepts(started.brokers[1]!.bootstrapServers)).toBe(true);
+});
+
+it('creates the topics of --topic unless they exist', async () => {
+  const dataDir = ['--data-dir', join(scratch, 'topics')];
+  await (await startJson(...dataDir, '--topic', 'first'))[Symbol.asyncDispose]();
+  await using started = await startJson(...dataDir, '--topic', 'first', '--topic', 'second');
+  const { stdout } = await runCommand(['topics', 'list', '-b', started.bootstrapServers]);
+  expect(stdout.toString()).toMatch(/first.*second/s);
+});
+
+it.each([
+  [['--topic', 'a b'], 'creating topic a b'],
+  [['--topic', 'a', '--user', 'alice:secret'], '--topic requires a PLAINTEXT listener'],
+])('fails startup with %j', async (words, message) => {
+  const all = [ODRADEK, ...ONE, '--log-level', 'error', ...words];
+  await expect(promisify(execFile)(process.execPath, all)).rejects.toMatchObject({
+    code: 1,
+    stdout: '',
+    stderr: expect.stringContaining(`odradek: ${message}`),
+  });
 });
 
 it('starts a broker from a saved snapshot, also without --testing', async () => {

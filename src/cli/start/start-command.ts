@@ -36,6 +36,7 @@ export function addStart(program: Command): void {
     .option('-d, --data-dir <dir>', 'data directory (default: ./odradek-data)')
     .option('--memory', 'keep all data in memory and write nothing to disk')
     .option('--from <dir>', 'load a saved snapshot into memory; the directory is not modified')
+    .option('--topic <name>', 'create this topic unless it exists; may be repeated', collect, [])
     .option('-c, --config <file>', 'read configs from a server.properties file')
     .option(
       '-n, --brokers <count>',
@@ -128,6 +129,7 @@ function checkForProcessCluster(options: OptionValues): void {
       '--connect cannot be combined with --brokers: run odradek connect separately',
     );
   }
+  if (options['topic'].length > 0) throw new CliError('--topic requires --testing for a cluster');
   if (from !== undefined) throw new CliError('--from requires --testing for a cluster');
   if (schemaRegistry !== undefined) {
     const remedy = 'run odradek schema-registry separately';
@@ -151,6 +153,9 @@ async function servicesOf(
     connectPlugin,
   } = options;
   const services: ServiceStarter[] = [];
+  if (options['topic'].length > 0) {
+    services.push((await import('./initial-topics.ts')).initialTopics(options['topic']));
+  }
   if (schemaRegistry !== undefined) {
     const { registryService } = await import('./registry-service.ts');
     services.push(registryService({ port: schemaRegistry, secured }));
