@@ -42,6 +42,7 @@ const WITHOUT_DATA = [
   'checksums',
   'tests',
   'suite',
+  'embedded',
   'growth',
   'guard',
 ];

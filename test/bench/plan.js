@@ -18,6 +18,7 @@ export const PLAN = {
   groups: { rounds: [1, 2], seconds: [0, 240] },
   suite: { rounds: [1, 2], seconds: [120, 110] },
   tests: { rounds: [1, 1], seconds: [80, 0] },
+  embedded: { rounds: [3, 5], seconds: [40, 30] },
   'profile consume': { rounds: [1, 1], seconds: [30, 0], megabytes: 1000 },
   'profile latency': { rounds: [1, 1], seconds: [20, 0] },
   'profile produce': { rounds: [1, 1], seconds: [12, 0] },
