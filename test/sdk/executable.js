@@ -2,8 +2,16 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import {
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
+import { root } from '../../config/release/files.js';
 
 export const executableCases = {
   async 'the PATH of these tests has no Node'(workspace) {
@@ -63,6 +71,17 @@ export const executableCases = {
     });
   },
 
+  'an optional library is found in the working directory'(workspace) {
+    return withBroker(workspace, [], /serving on (\S+)/, async (servers) => {
+      const cwd = workspace.newDirectory('project');
+      const args = ['sql', '--csv', 'select 6 * 7 as answer', '-b', servers];
+      const missing = await workspace.run(workspace.executable, args, { cwd, exitCode: 1 });
+      assert.match(missing, /npm install @duckdb\/node-api/);
+      symlinkSync(join(root, 'node_modules'), join(cwd, 'node_modules'));
+      assert.match(await workspace.run(workspace.executable, args, { cwd }), /^42$/m);
+    });
+  },
+
   'a worker thread serves the schema registry'(workspace) {
     return withBroker(
       workspace,
@@ -83,6 +102,7 @@ async function withBroker({ executable, directory, env }, options, pattern, use)
     env,
     stdio: ['ignore', 'pipe', 'inherit'],
   });
+  await once(child, 'spawn');
   const exited = once(child, 'exit');
   try {
     let output = '';

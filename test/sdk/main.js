@@ -7,13 +7,15 @@ import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { executableCases } from './executable.js';
 import { goCases } from './go.js';
+import { javaCases } from './java.js';
+import { pythonCases } from './python.js';
 import { Workspace } from './workspace.js';
 
 /**
  * The cases by suite. A case takes the `Workspace`, and resolves to its number of tests if it runs several. Suites run
  * two at a time, and the cases of a suite in order.
  */
-const SUITES = { executable: executableCases, go: goCases };
+const SUITES = { java: javaCases, python: pythonCases, executable: executableCases, go: goCases };
 
 const { values: options } = parseArgs({
   options: { case: { type: 'string', default: '' }, release: { type: 'string' } },
@@ -22,8 +24,7 @@ const workspace = new Workspace(options.release && resolve(options.release));
 const totals = { passed: 0, failed: 0 };
 
 try {
-  if (options.release === undefined)
-    await runCase('npm run release', () => workspace.build('--only', 'executable,go'));
+  if (options.release === undefined) await runCase('npm run release', () => workspace.build());
   const waiting = totals.failed === 0 ? Object.entries(SUITES) : [];
   const work = async () => {
     while (waiting.length > 0) await runSuite(...waiting.shift());

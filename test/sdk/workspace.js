@@ -6,6 +6,7 @@ import {
   mkdirSync,
   mkdtempSync,
   readdirSync,
+  readFileSync,
   rmSync,
   symlinkSync,
 } from 'node:fs';
@@ -87,6 +88,14 @@ export class Workspace {
     });
     return directories.join(delimiter);
   }
+}
+
+/** Returns the code samples in one language on a page of the manual. */
+export function samplesOf(page, language) {
+  const text = readFileSync(join(root, page), 'utf8');
+  const samples = [...text.matchAll(new RegExp(`^\`{3}${language}\n(.*?)^\`{3}`, 'gms'))];
+  if (samples.length === 0) throw new Error(`${page} has no ${language} samples`);
+  return samples.map(([, code]) => code);
 }
 
 /** Resolves when nothing listens at the admin URL of a broker any more. */

@@ -1,4 +1,4 @@
-// Installs the packed package for Windows and runs scenarios.js against it under Wine.
+// Installs the packed package and the single executable for Windows, and runs scenarios.js against them under Wine.
 // The last line is `N passed, N failed`.
 //
 //   npm run test:windows                      all scenarios
@@ -15,13 +15,14 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { newDirectory, packedFile, run, temporary } from '../install/project.js';
+import { root, version } from '../../config/release/files.js';
+import { newDirectory, run, temporary } from '../install/project.js';
 import { driveC, nodeExe, setUpWine, stopWine, wineEnvironment } from './wine.js';
 
 const TIMEOUT_MS = 20 * 60_000;
-const FILES = ['scenarios.js', 'broker-process.js', 'signal-bridge.cjs'];
+const FILES = ['scenarios.js', 'broker-process.js', 'executable.js', 'signal-bridge.cjs'];
 
-const [archive] = await Promise.all([packedFile(), setUpWine()]);
+const [release] = await Promise.all([buildRelease(), setUpWine()]);
 // Windows paths often contain a space.
 const project = mkdtempSync(join(driveC, 'my project '));
 try {
@@ -36,7 +37,25 @@ try {
   for (const directory of [project, temporary]) rmSync(directory, { recursive: true, force: true });
 }
 
+/** Builds the npm package and the single executable, and resolves to their directory. */
+async function buildRelease() {
+  const out = newDirectory();
+  const script = join(root, 'config/release/main.js');
+  await run(process.execPath, [
+    script,
+    '--platform',
+    'windows-x64',
+    '--only',
+    'executable',
+    '--out',
+    out,
+  ]);
+  return out;
+}
+
 async function install() {
+  const archive = join(release, `odradek-${version}.tgz`);
+  copyFileSync(join(release, `odradek-${version}-windows-x64.exe`), join(project, 'odradek.exe'));
   writeFileSync(join(project, 'package.json'), '{ "private": true, "type": "module" }\n');
   const options = [
     '--os=win32',

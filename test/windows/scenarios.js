@@ -8,6 +8,7 @@ import { parseArgs } from 'node:util';
 import { Worker } from 'node:worker_threads';
 import { startBroker } from 'odradek';
 import { BrokerProcess, killBrokers, odradek, until } from './broker-process.js';
+import { serveFromExecutable } from './executable.js';
 
 const SCENARIO_TIMEOUT_MS = 120_000;
 const VALUES = ['one', 'two', 'three'];
@@ -20,6 +21,8 @@ async function brokerWithOrders(dataDir, configs, options) {
 }
 
 const scenarios = {
+  'the single executable serves clients and the testing API': serveFromExecutable,
+
   async 'produce and consume with each native codec'(dataDir) {
     const broker = await brokerWithOrders(dataDir);
     assert.deepEqual(await broker.consume('orders'), VALUES);

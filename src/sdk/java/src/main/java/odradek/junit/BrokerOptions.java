@@ -1,0 +1,116 @@
+package odradek.junit;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+
+/** The options of a broker that a test starts itself, as returned by {@link TestBroker#options()}. */
+public final class BrokerOptions {
+    static final int DEFAULT_TIMEOUT_SECONDS = 10;
+    /** Seeding must not fail on a busy machine just because the test wants short waits. */
+    private static final Duration SEED_TIMEOUT = Duration.ofSeconds(60);
+
+    private final List<String> arguments = new ArrayList<>();
+    private final Map<String, Object> config = new LinkedHashMap<>();
+    private final List<Topic> topics = new ArrayList<>();
+    private Duration timeout = Duration.ofSeconds(DEFAULT_TIMEOUT_SECONDS);
+
+    BrokerOptions() {
+    }
+
+    /** Converts the annotation. {@code resolve} replaces the placeholders in a string. */
+    static BrokerOptions of(EmbeddedOdradek annotation, UnaryOperator<String> resolve) {
+        BrokerOptions options = new BrokerOptions()
+            .brokers(annotation.count())
+            .config("num.partitions", annotation.partitions())
+            .timeout(Duration.ofSeconds(annotation.timeoutSeconds()));
+        for (String property : annotation.brokerProperties()) {
+            String[] keyAndValue = resolve.apply(property).split("=", 2);
+            if (keyAndValue.length < 2) {
+                throw new IllegalArgumentException("invalid broker property \"" + property + "\": expected key=value");
+            }
+            options.config(keyAndValue[0].strip(), keyAndValue[1].strip());
+        }
+        for (String topic : annotation.topics()) {
+            options.arguments.add("--topic=" + resolve.apply(topic));
+        }
+        if (!annotation.snapshot().isEmpty()) {
+            options.snapshot(Path.of(resolve.apply(annotation.snapshot())));
+        }
+        if (annotation.connect()) {
+            options.connect();
+        }
+        return annotation.schemaRegistry() ? options.schemaRegistry() : options;
+    }
+
+    /** Starts a cluster if {@code count} is above one. */
+    public BrokerOptions brokers(int count) {
+        if (count != 1) {
+            arguments.add("--brokers=" + count);
+        }
+        return this;
+    }
+
+    /** Sets a broker config. */
+    public BrokerOptions config(String key, Object value) {
+        config.put(key, value);
+        return this;
+    }
+
+    /** Adds a topic to create at startup. */
+    public BrokerOptions topic(Topic topic) {
+        topics.add(topic);
+        return this;
+    }
+
+    /** Starts the schema registry. */
+    public BrokerOptions schemaRegistry() {
+        arguments.add("--schema-registry=0");
+        return this;
+    }
+
+    /** Starts Kafka Connect. {@link TestBroker#connector} creates connectors in it. */
+    public BrokerOptions connect() {
+        arguments.add("--connect-port=0");
+        return this;
+    }
+
+    /** Starts from a directory that {@link Snapshot#save} has written. */
+    public BrokerOptions snapshot(Path directory) {
+        arguments.add("--from=" + directory);
+        return this;
+    }
+
+    /** Sets the timeout of all waits: 10 s by default, at most 60 s. */
+    public BrokerOptions timeout(Duration duration) {
+        timeout = duration;
+        return this;
+    }
+
+    /**
+     * Starts an in-memory broker on free ports. It runs until it is closed or the JVM ends.
+     *
+     * @throws OdradekException if a config or a topic is invalid
+     */
+    public TestBroker start() {
+        List<String> all = new ArrayList<>(arguments);
+        config.forEach((key, value) -> all.add("--override=" + key + "=" + value));
+        if (!config.containsKey("listeners")) {
+            all.add("--port=0");
+        }
+        BrokerProcess process = new BrokerProcess(all);
+        String testingUrl = Json.string(process.addresses(), "adminUrl") + "/testing";
+        TestBroker broker = new TestBroker(new Api(process, testingUrl, timeout), null);
+        try {
+            topics.forEach(broker.withTimeout(SEED_TIMEOUT)::createTopic);
+        } catch (RuntimeException error) {
+            broker.close();
+            throw error;
+        }
+        return broker;
+    }
+}

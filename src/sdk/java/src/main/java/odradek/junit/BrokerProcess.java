@@ -1,0 +1,105 @@
+package odradek.junit;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonParser;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Runs {@code odradek start} as a child process that cannot outlive the JVM: the operating system closes the broker's
+ * standard input when the JVM ends, even after SIGKILL. There is no shutdown hook, because it would race with the hook
+ * in which Spring closes its Kafka clients.
+ */
+final class BrokerProcess {
+    private static final int STARTUP_SECONDS_MAX = 120;
+    private static final int LOG_LINES_MAX = 50;
+    private static final List<String> START =
+        List.of("start", "--testing", "--memory", "--json", "--with-stdin", "--log-level=warn");
+
+    private final Process child;
+    private final Deque<String> log = new ArrayDeque<>();
+    private final JsonElement addresses;
+
+    BrokerProcess(List<String> options) {
+        List<String> command = new ArrayList<>(BundledRuntime.command());
+        command.addAll(START);
+        command.addAll(options);
+        ProcessBuilder builder = new ProcessBuilder(command);
+        // KAFKA_* variables are meant for the application under test, but would also configure the broker.
+        builder.environment().keySet().removeIf(name -> name.startsWith("KAFKA_"));
+        try {
+            child = builder.start();
+        } catch (IOException error) {
+            throw new OdradekException(error.getMessage(), error);
+        }
+        Thread logReader = new Thread(this::readLog, "odradek-log");
+        logReader.setDaemon(true);
+        logReader.start();
+        try {
+            addresses = readAddresses(logReader);
+        } catch (RuntimeException error) {
+            stop();
+            throw error;
+        }
+    }
+
+    /** Returns the line that {@code odradek start --json} has printed. */
+    JsonElement addresses() {
+        return addresses;
+    }
+
+    /** Returns the last warnings and errors that the broker has logged. */
+    String log() {
+        synchronized (log) {
+            return String.join("\n", log);
+        }
+    }
+
+    /** Kills the broker. All data is in memory, so a graceful shutdown would only take longer. */
+    void stop() {
+        child.destroyForcibly().onExit().join();
+    }
+
+    private JsonElement readAddresses(Thread logReader) {
+        var timer = CompletableFuture.runAsync(
+            child::destroyForcibly, CompletableFuture.delayedExecutor(STARTUP_SECONDS_MAX, TimeUnit.SECONDS));
+        try {
+            String line = child.inputReader(UTF_8).readLine();
+            if (line != null) {
+                return JsonParser.parseString(line);
+            }
+            logReader.join();
+            throw new OdradekException("the broker did not start (exit status " + child.waitFor() + "): " + log());
+        } catch (IOException error) {
+            throw new OdradekException("the broker did not start: " + log(), error);
+        } catch (InterruptedException error) {
+            Thread.currentThread().interrupt();
+            throw new OdradekException("interrupted while the broker was starting", error);
+        } finally {
+            timer.cancel(false);
+        }
+    }
+
+    private void readLog() {
+        try (BufferedReader reader = child.errorReader(UTF_8)) {
+            for (String line = reader.readLine(); line != null; line = reader.readLine()) {
+                synchronized (log) {
+                    log.addLast(line);
+                    if (log.size() > LOG_LINES_MAX) {
+                        log.removeFirst();
+                    }
+                }
+            }
+        } catch (IOException closed) {
+            // `stop` has closed the stream.
+        }
+    }
+}

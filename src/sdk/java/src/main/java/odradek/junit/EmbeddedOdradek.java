@@ -1,0 +1,65 @@
+package odradek.junit;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Inherited;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/**
+ * Provides a {@link TestBroker} to a test class. Test methods, lifecycle methods and constructors can take it as a
+ * parameter. A failed test prints {@link TestBroker#report()}, and faults are removed after each test.
+ *
+ * <pre>{@code
+ * @EmbeddedOdradek(topics = "orders")
+ * class OrdersTest {
+ *     @Test
+ *     void anOrderIsStored(TestBroker kafka) {
+ *         new Shop(kafka.bootstrapServers()).order("coffee");
+ *         assertEquals("coffee", kafka.records("orders", 1).get(0).value());
+ *     }
+ * }
+ * }</pre>
+ *
+ * <p>In a Spring test, this annotation replaces {@code @EmbeddedKafka}. The broker is then a bean that lives as long as
+ * the application context, so test classes that share a cached context also share the broker. Otherwise the broker
+ * stops after the last test of the class.
+ */
+@Target(ElementType.TYPE)
+@Retention(RetentionPolicy.RUNTIME)
+@Documented
+@Inherited
+@ExtendWith(OdradekExtension.class)
+public @interface EmbeddedOdradek {
+    /** The topics to create. In a Spring test, they may contain placeholders such as {@code ${app.topic}}. */
+    String[] topics() default {};
+
+    /** The number of partitions of new topics ({@code num.partitions}). The default is that of Spring. */
+    int partitions() default 2;
+
+    /** The number of brokers. */
+    int count() default 1;
+
+    /** Broker configs in the form {@code key=value}. In a Spring test, they may contain placeholders. */
+    String[] brokerProperties() default {};
+
+    /**
+     * One more Spring property to set to the bootstrap servers. {@code spring.kafka.bootstrap-servers} and
+     * {@code spring.embedded.kafka.brokers} are always set.
+     */
+    String bootstrapServersProperty() default "";
+
+    /** Starts the schema registry. In a Spring test, sets {@code spring.kafka.properties.schema.registry.url}. */
+    boolean schemaRegistry() default false;
+
+    /** Starts Kafka Connect. {@link TestBroker#connector} creates connectors in it. */
+    boolean connect() default false;
+
+    /** A directory that {@link Snapshot#save} has written, to start from. */
+    String snapshot() default "";
+
+    /** The timeout of all waits, at most 60. */
+    int timeoutSeconds() default BrokerOptions.DEFAULT_TIMEOUT_SECONDS;
+}

@@ -1,0 +1,196 @@
+package odradek.junit;
+
+import com.google.gson.JsonElement;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A running broker or cluster. {@link EmbeddedOdradek} provides one, and {@link #options()} starts one without JUnit.
+ * A method throws {@link WaitException} on timeout, and {@link OdradekException} on any other failure.
+ */
+public final class TestBroker implements AutoCloseable {
+    private final Api api;
+    /** Whether records are encoded and decoded with the schema registry. Null leaves the decision to the topic. */
+    private final Boolean usesSchemas;
+
+    TestBroker(Api api, Boolean usesSchemas) {
+        this.api = api;
+        this.usesSchemas = usesSchemas;
+    }
+
+    /**
+     * Begins to configure a broker.
+     *
+     * <pre>{@code
+     * try (TestBroker kafka = TestBroker.options().brokers(3).topic(Topic.named("orders")).start()) {
+     *     kafka.produce("orders", "coffee");
+     * }
+     * }</pre>
+     */
+    public static BrokerOptions options() {
+        return new BrokerOptions();
+    }
+
+    /** Returns the value for a client's {@code bootstrap.servers}. */
+    public String bootstrapServers() {
+        return Json.string(api.process().addresses(), "bootstrapServers");
+    }
+
+    /** Returns the URL of the admin server, which serves the HTTP testing API and metrics. */
+    public String adminUrl() {
+        return Json.string(api.process().addresses(), "adminUrl");
+    }
+
+    /** Returns the URL of the schema registry, or throws if it was not started. */
+    public String schemaRegistryUrl() {
+        return serviceUrl("schemaRegistryUrl", "the schema registry", "schemaRegistry");
+    }
+
+    /** Returns the URL of Connect's REST API, or throws if Connect was not started. */
+    public String connectUrl() {
+        return serviceUrl("connectUrl", "Connect", "connect");
+    }
+
+    /** Returns a connector, which need not exist yet. Throws if Connect was not started. */
+    public Connector connector(String name) {
+        return new Connector(api, new Api(api.process(), connectUrl(), api.timeout()), name);
+    }
+
+    /** Returns a view of this broker whose waits have another timeout, of at most 60 s. */
+    public TestBroker withTimeout(Duration timeout) {
+        return new TestBroker(new Api(api.process(), api.baseUrl(), timeout), usesSchemas);
+    }
+
+    /**
+     * Returns a view of this broker that always or never encodes and decodes records with the schema registry. By
+     * default, only the records of a {@link Topic} that has a schema are encoded and decoded.
+     */
+    public TestBroker withSchemas(boolean enabled) {
+        return new TestBroker(api, enabled);
+    }
+
+    /** Creates a topic, registers its schemas and writes its records. */
+    public void createTopic(Topic topic) {
+        api.await("POST", "topics", topic.body());
+    }
+
+    /** Writes one record: a {@link NewRecord}, or a value as for {@link NewRecord#of}. */
+    public void produce(String topic, Object value) {
+        produceAll(topic, List.of(value instanceof NewRecord record ? record : NewRecord.of(value)));
+    }
+
+    /** Writes one record with a key. */
+    public void produce(String topic, Object key, Object value) {
+        produce(topic, NewRecord.of(value).key(key));
+    }
+
+    /** Writes records and waits for their acknowledgement. Creates the topic if it does not exist. */
+    public void produceAll(String topic, List<NewRecord> records) {
+        api.await("POST", recordsPath(topic), records.stream().map(NewRecord::body).toList());
+    }
+
+    /** Returns the records that a {@code read_committed} consumer can read now, ordered by timestamp. */
+    public List<StoredRecord> records(String topic) {
+        return read(recordsPath(topic));
+    }
+
+    /** Waits until the topic has {@code count} records, and returns them. */
+    public List<StoredRecord> records(String topic, int count) {
+        return read(Api.query(recordsPath(topic), "count", count));
+    }
+
+    /** Returns the waits and offsets of a classic, consumer or share group. */
+    public Group group(String groupId) {
+        return new Group(api, groupId);
+    }
+
+    /** Returns the fault injection API. */
+    public Faults faults() {
+        return new Faults(api);
+    }
+
+    /** Returns the requests of one Kafka API, such as {@code Produce}, among the last 1,000 client requests. */
+    public List<SentRequest> requests(String apiName) {
+        return Json.list(api.call("GET", Api.query("requests", "api", apiName), null), "items", SentRequest.class);
+    }
+
+    /** Forgets the client requests so far. */
+    public void clearRequests() {
+        api.call("DELETE", "requests", null);
+    }
+
+    /** Returns the broker's clock. */
+    public VirtualTime time() {
+        return new VirtualTime(api);
+    }
+
+    /** Captures all topics, records, groups, transactions and configs. */
+    public Snapshot snapshot() {
+        return new Snapshot(api, Json.string(api.call("POST", "snapshots", null), "id"));
+    }
+
+    /** Simulates a power loss and a restart of a single broker, which loses its unflushed data. */
+    public void cutPower() {
+        api.call("POST", "power-cut", null);
+    }
+
+    /** Returns a broker of the cluster. Node ids start at 1. */
+    public ClusterBroker broker(int nodeId) {
+        return new ClusterBroker(api, nodeId);
+    }
+
+    /** Makes a broker of the cluster the leader of a partition, and waits until it leads. */
+    public void moveLeader(String topic, int partition, int nodeId) {
+        api.await("POST", "move-leader", Map.of("topic", topic, "partition", partition, "nodeId", nodeId));
+    }
+
+    /** Splits the network between these brokers and all others. Clients can still reach every broker. */
+    public void partition(int... nodeIds) {
+        api.call("POST", "partition", Map.of("sides", List.of(nodeIds)));
+    }
+
+    /** Ends the network partition. */
+    public void heal() {
+        api.call("POST", "heal", null);
+    }
+
+    /** Describes the recent client requests, the pending requests, and the broker's warnings. It never throws. */
+    public String report() {
+        try {
+            String requests = Json.string(api.call("GET", "report", null), "report");
+            String log = api.process().log();
+            return log.isEmpty() ? requests : requests + "\nBroker log:\n" + log;
+        } catch (OdradekException error) {
+            return error.getMessage();
+        }
+    }
+
+    /** Stops the broker and discards its data. */
+    @Override
+    public void close() {
+        api.process().stop();
+    }
+
+    @Override
+    public String toString() {
+        return "Kafka broker " + bootstrapServers();
+    }
+
+    private String recordsPath(String topic) {
+        return Api.query("records/" + Api.encode(topic), "schema", usesSchemas);
+    }
+
+    private List<StoredRecord> read(String path) {
+        JsonElement response = api.await("GET", path, null);
+        return Json.list(response, "items", StoredRecord::new);
+    }
+
+    private String serviceUrl(String field, String service, String option) {
+        String url = Json.string(api.process().addresses(), field);
+        if (url == null) {
+            throw new OdradekException(service + " is not running: start the broker with the option " + option);
+        }
+        return url;
+    }
+}

@@ -1,0 +1,10 @@
+package odradek.junit;
+
+/** A wait timed out. The message says what the broker found instead. */
+public final class WaitException extends OdradekException {
+    private static final long serialVersionUID = 1L;
+
+    WaitException(String message) {
+        super(message);
+    }
+}

@@ -1,0 +1,6 @@
+class OdradekError(Exception):
+    """The broker failed to start, has exited, or rejected a call. The message names the cause."""
+
+
+class WaitError(OdradekError, TimeoutError):
+    """A wait timed out. The message says what the broker found instead."""

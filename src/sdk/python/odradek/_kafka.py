@@ -1,0 +1,216 @@
+from __future__ import annotations
+
+import os
+from collections.abc import Iterable, Mapping, Sequence
+from contextlib import ExitStack
+from datetime import datetime
+
+from ._api import Api, segment, text
+from ._connect import Connector
+from ._controls import Broker, Clock, Snapshot
+from ._errors import OdradekError
+from ._faults import Faults, Request, parse_request
+from ._groups import Group
+from ._process import BrokerProcess
+from ._records import Config, Headers, Record, StoredRecord, Topic, parse_record, record_body, topic_body
+
+# Seeding must not fail on a busy machine just because the test wants short waits.
+_SEED_SECONDS_MAX = 60
+
+
+def start(
+    *,
+    topics: Mapping[str, Topic] | Sequence[str] = (),
+    brokers: int | None = None,
+    config: Config | None = None,
+    schema_registry: bool = False,
+    connect: bool | Mapping[str, Config] = False,
+    snapshot: str | os.PathLike[str] | None = None,
+    timeout: float = 10,
+) -> Kafka:
+    """Starts an in-memory broker on free ports. It runs until `Kafka.stop` is called or this process ends.
+
+    >>> with odradek.start(topics=["orders"]) as kafka:
+    ...     producer = Producer({"bootstrap.servers": kafka.bootstrap_servers})
+
+    :param topics: The topics to create: names, or a `Topic` by name.
+    :param brokers: The number of brokers. The default is one, or as many as `snapshot` has.
+    :param config: Broker configs, such as ``{"num.partitions": 3}``.
+    :param schema_registry: Whether to start the schema registry.
+    :param connect: Whether to start Kafka Connect, or the configs of the connectors to create in it, by name.
+    :param snapshot: A directory that `Snapshot.save` has written.
+    :param timeout: The default timeout of all waits in seconds, at most 60.
+    :raises OdradekError: If a config, a topic or a connector is invalid.
+    """
+    if isinstance(topics, str):
+        raise TypeError(f"topics must be a list or a dict: write topics=[{topics!r}]")
+    options = [f"--override={key}={text(value)}" for key, value in (config or {}).items()]
+    if "listeners" not in (config or {}):
+        options.append("--port=0")
+    if not isinstance(topics, Mapping):
+        options += [f"--topic={name}" for name in topics]
+    if brokers is not None and brokers != 1:
+        options.append(f"--brokers={brokers}")
+    if schema_registry:
+        options.append("--schema-registry=0")
+    if connect is not False:
+        options.append("--connect-port=0")
+    if snapshot is not None:
+        options.append(f"--from={os.fspath(snapshot)}")
+    with ExitStack() as on_failure:
+        kafka = on_failure.enter_context(Kafka(BrokerProcess(options), timeout))
+        if isinstance(topics, Mapping):
+            for name, topic in topics.items():
+                kafka.create_topic(name, topic, timeout=_SEED_SECONDS_MAX)
+        if isinstance(connect, Mapping):
+            for name, connector_config in connect.items():
+                kafka.connector(name).apply(connector_config)
+        on_failure.pop_all()
+    return kafka
+
+
+class Kafka:
+    """A running broker or cluster, as returned by `start` and by the ``kafka`` fixture.
+
+    Each ``timeout`` is in seconds. A method raises `WaitError` on timeout, and `OdradekError` on any other failure.
+    """
+
+    def __init__(self, process: BrokerProcess, timeout: float) -> None:
+        addresses = process.addresses
+        self._process = process
+        self._api = Api(addresses["adminUrl"] + "/testing", timeout, process.log)
+        self.bootstrap_servers: str = addresses["bootstrapServers"]
+        """The value for a client's ``bootstrap.servers``."""
+        self.admin_url: str = addresses["adminUrl"]
+        """The URL of the admin server, which serves the HTTP testing API and metrics."""
+        self.brokers: Mapping[int, Broker] = {
+            it["nodeId"]: Broker(self._api, it["nodeId"], it["bootstrapServers"]) for it in addresses["brokers"]
+        }
+        """The brokers by node id, which starts at 1."""
+        self.faults = Faults(self._api)
+        self.time = Clock(self._api)
+
+    def __enter__(self) -> Kafka:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.stop()
+
+    def __repr__(self) -> str:
+        return f"<Kafka {self.bootstrap_servers}>"
+
+    @property
+    def schema_registry_url(self) -> str:
+        """The URL of the schema registry. It requires ``schema_registry=True``."""
+        return self._service_url("schemaRegistryUrl", "the schema registry", "schema_registry=True")
+
+    @property
+    def connect_url(self) -> str:
+        """The URL of Connect's REST API. It requires the option ``connect``."""
+        return self._service_url("connectUrl", "Connect", "connect=True")
+
+    def connector(self, name: str) -> Connector:
+        return Connector(self._api, self._api.at(self.connect_url), name)
+
+    def create_topic(self, name: str, topic: Topic | None = None, *, timeout: float | None = None) -> None:
+        """Creates a topic, registers its schemas and writes its records."""
+        self._api.wait("POST", "topics", timeout, topic_body(name, Topic() if topic is None else topic))
+
+    def produce(
+        self,
+        topic: str,
+        value: object,
+        *,
+        key: object = None,
+        headers: Headers | None = None,
+        partition: int | None = None,
+        timestamp: datetime | int | None = None,
+        schema: bool | None = None,
+        timeout: float | None = None,
+    ) -> None:
+        """Writes one record: see `Record` and `produce_all`."""
+        record = Record(value, key=key, headers=headers, partition=partition, timestamp=timestamp)
+        self.produce_all(topic, [record], schema=schema, timeout=timeout)
+
+    def produce_all(
+        self, topic: str, records: Iterable[Record], *, schema: bool | None = None, timeout: float | None = None
+    ) -> None:
+        """Writes records and waits for their acknowledgement. Creates the topic if it does not exist.
+
+        :param schema: Whether to encode with the latest registered schema. The default is true for a `Topic` that has
+            a schema.
+        """
+        body = [record_body(record) for record in records]
+        self._api.wait("POST", f"records/{segment(topic)}", timeout, body, schema=schema)
+
+    def records(
+        self,
+        topic: str,
+        count: int | None = None,
+        *,
+        partition: int | None = None,
+        schema: bool | None = None,
+        timeout: float | None = None,
+    ) -> list[StoredRecord]:
+        """Reads a topic from the beginning, as a ``read_committed`` consumer does.
+
+        :param count: Waits for this many records and returns them. The default returns the records that exist now.
+        :param schema: Whether to decode with the schema registry. The default is true for a `Topic` that has a schema.
+        """
+        path = f"records/{segment(topic)}"
+        found = self._api.wait("GET", path, timeout, count=count, partition=partition, schema=schema)
+        return [parse_record(item) for item in found["items"]]
+
+    def group(self, group_id: str) -> Group:
+        return Group(self._api, group_id)
+
+    def requests(
+        self,
+        *,
+        api: str | None = None,
+        topic: str | None = None,
+        group: str | None = None,
+        client_id: str | None = None,
+    ) -> list[Request]:
+        """Returns the matching client requests among the last 1,000, oldest first."""
+        found = self._api.call("GET", "requests", api=api, topic=topic, group=group, clientId=client_id)
+        return [parse_request(item) for item in found["items"]]
+
+    def snapshot(self) -> Snapshot:
+        """Captures all topics, records, groups, transactions and configs."""
+        return Snapshot(self._api, self._api.call("POST", "snapshots")["id"])
+
+    def cut_power(self) -> None:
+        """Simulates a power loss and a restart of a single broker, which loses its unflushed data."""
+        self._api.call("POST", "power-cut")
+
+    def move_leader(self, topic: str, partition: int, node_id: int, *, timeout: float | None = None) -> None:
+        """Makes a broker of the cluster the leader of a partition, and waits until it leads."""
+        self._api.wait("POST", "move-leader", timeout, {"topic": topic, "partition": partition, "nodeId": node_id})
+
+    def partition(self, *sides: Sequence[int]) -> None:
+        """Splits the network between brokers, as in ``partition([1], [2, 3])``. Clients still reach every broker."""
+        self._api.call("POST", "partition", {"sides": sides})
+
+    def heal(self) -> None:
+        """Ends the network partition."""
+        self._api.call("POST", "heal")
+
+    def report(self) -> str:
+        """Describes the recent client requests, the pending requests, and the broker's warnings. It never raises."""
+        try:
+            requests: str = self._api.call("GET", "report")["report"]
+        except OdradekError as error:
+            return str(error)
+        log = self._process.log()
+        return f"{requests}\nBroker log:\n{log}" if log else requests
+
+    def stop(self) -> None:
+        """Stops the broker and discards its data. A second call does nothing."""
+        self._process.stop()
+
+    def _service_url(self, field: str, service: str, option: str) -> str:
+        url: str | None = self._process.addresses.get(field)
+        if url is None:
+            raise OdradekError(f"{service} is not running: start the broker with {option}")
+        return url

@@ -1,0 +1,78 @@
+"""Runs ``odradek start`` as a child process that cannot outlive this process."""
+
+import os
+import subprocess
+import sys
+import tempfile
+import threading
+from collections.abc import Sequence
+from pathlib import Path
+from typing import Any
+
+from . import _json
+from ._errors import OdradekError
+
+_STARTUP_SECONDS_MAX = 120
+_LOG_LINES_MAX = 50
+# The operating system closes the broker's standard input when this process ends, even after SIGKILL. A forked child
+# of this process would keep that pipe open, so the broker also watches its parent.
+_OPTIONS = ["--testing", "--memory", "--json", "--with-stdin", "--with-parent", "--log-level=warn"]
+
+
+def bundled_command() -> list[str]:
+    runtime = Path(__file__).with_name("_runtime")
+    node = runtime / ("node.exe" if sys.platform == "win32" else "node")
+    return [str(node), str(runtime / "app" / "bin" / "odradek.js")]
+
+
+class BrokerProcess:
+    def __init__(self, options: Sequence[str]) -> None:
+        executable = os.environ.get("ODRADEK_EXECUTABLE")
+        command = [executable] if executable else bundled_command()
+        # A file, unlike a pipe, needs no thread that drains it. In append mode, reading it cannot misplace a write.
+        self._log = tempfile.TemporaryFile("a+b")  # noqa: SIM115
+        try:
+            self._child = subprocess.Popen(
+                [*command, "start", *_OPTIONS, *options],
+                stdin=subprocess.PIPE,
+                stdout=subprocess.PIPE,
+                stderr=self._log,
+                # KAFKA_* variables are meant for the application under test, but would also configure the broker.
+                env={name: value for name, value in os.environ.items() if not name.startswith("KAFKA_")},
+                # Ctrl-C in a debugger must not stop the broker.
+                start_new_session=True,
+            )
+        except OSError as error:
+            self._log.close()
+            raise OdradekError(f"cannot run {command[0]}: {error.strerror}") from error
+        try:
+            self.addresses = self._read_addresses()
+        except BaseException:
+            self.stop()
+            raise
+
+    def log(self) -> str:
+        """Returns the last warnings and errors that the broker has logged."""
+        if self._log.closed:
+            return ""
+        self._log.seek(0)
+        return "\n".join(self._log.read().decode(errors="replace").splitlines()[-_LOG_LINES_MAX:])
+
+    def stop(self) -> None:
+        # All data is in memory, so a graceful shutdown would only take longer.
+        with self._child:
+            self._child.kill()
+        self._log.close()
+
+    def _read_addresses(self) -> Any:
+        assert self._child.stdout is not None
+        timer = threading.Timer(_STARTUP_SECONDS_MAX, self._child.kill)
+        timer.start()
+        try:
+            line = self._child.stdout.readline()
+            if line:
+                return _json.loads(line)
+            status = self._child.wait()
+        finally:
+            timer.cancel()
+        raise OdradekError(f"the broker did not start (exit status {status}): {self.log()}")

@@ -1,0 +1,44 @@
+"""The pytest plug-in: the ``kafka`` fixture and marker, and the broker's report for a failed test."""
+
+from __future__ import annotations
+
+from collections.abc import Generator, Iterator
+from typing import TYPE_CHECKING, Any
+
+import pytest
+
+from ._kafka import Kafka, start
+
+if TYPE_CHECKING:
+    from pluggy import Result
+
+_BROKER = pytest.StashKey[Kafka]()
+
+
+def pytest_configure(config: pytest.Config) -> None:
+    config.addinivalue_line("markers", "kafka(**options): the options of odradek.start for the kafka fixture")
+
+
+@pytest.fixture
+def kafka(request: pytest.FixtureRequest) -> Iterator[Kafka]:
+    """A new in-memory Kafka broker for this test. ``@pytest.mark.kafka(...)`` sets the options of `odradek.start`."""
+    options: dict[str, Any] = {}
+    # A test's marker overrides the same option in the marker of its class or module.
+    for marker in request.node.iter_markers("kafka"):
+        if marker.args:
+            raise TypeError('pytest.mark.kafka takes only keyword arguments, such as topics=["orders"]')
+        options = {**marker.kwargs, **options}
+    with start(**options) as broker:
+        request.node.stash[_BROKER] = broker
+        yield broker
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, Result[pytest.TestReport], None]:
+    report = (yield).get_result()
+    if not report.failed or report.when == "teardown":
+        return
+    # `funcargs` has the brokers of the user's own fixtures, but is incomplete if a fixture has failed.
+    values = [item.stash.get(_BROKER, None), *(getattr(item, "funcargs", None) or {}).values()]
+    for broker in dict.fromkeys(value for value in values if isinstance(value, Kafka)):
+        report.sections.append((f"Kafka broker {broker.bootstrap_servers}", broker.report()))

@@ -1,0 +1,180 @@
+package checks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import odradek.junit.ActiveFault;
+import odradek.junit.EmbeddedOdradek;
+import odradek.junit.Fault;
+import odradek.junit.Group;
+import odradek.junit.NewRecord;
+import odradek.junit.OdradekException;
+import odradek.junit.Schema;
+import odradek.junit.SentRequest;
+import odradek.junit.Snapshot;
+import odradek.junit.StoredRecord;
+import odradek.junit.TestBroker;
+import odradek.junit.Topic;
+import odradek.junit.WaitException;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The methods of {@link TestBroker} without Spring, checked against the Java client where bytes matter. */
+@EmbeddedOdradek(partitions = 1, schemaRegistry = true, timeoutSeconds = 60)
+class ApiTest {
+    private static final Duration MINUTE = Duration.ofMinutes(1);
+
+    record Order(long id, BigDecimal price) {
+    }
+
+    private final TestBroker kafka;
+
+    ApiTest(TestBroker kafka) {
+        this.kafka = kafka;
+    }
+
+    @Test
+    void numbersKeepEveryDigit() {
+        Order order = new Order(9007199254740993L, new BigDecimal("0.12345678901234567890120"));
+        kafka.produce("numbers", order);
+        kafka.produce("numbers", List.of(1, BigInteger.TEN.pow(30), 10.0));
+        String json = "{\"id\":9007199254740993,\"price\":0.12345678901234567890120}";
+        assertThat(new String(firstRecord("numbers").value())).isEqualTo(json);
+        List<StoredRecord> records = kafka.records("numbers");
+        assertThat(records.get(0).value()).isEqualTo(json);
+        assertThat(records.get(0).valueAs(Order.class)).isEqualTo(order);
+        assertThat(records.get(1).valueAs(Object.class))
+            .isEqualTo(List.of(1L, BigInteger.TEN.pow(30), new BigDecimal("10.0")));
+    }
+
+    @Test
+    void bytesHeadersAndTimestampsAreWrittenUnchanged() {
+        byte[] binary = {0, -1};
+        Instant time = Instant.ofEpochMilli(1_700_000_000_000L);
+        kafka.produce(
+            "bytes",
+            NewRecord.of(binary).key(binary).header("trace", binary).header("trace", "é").partition(0).timestamp(time));
+        kafka.produce("bytes", null);
+        ConsumerRecord<byte[], byte[]> consumed = firstRecord("bytes");
+        assertThat(consumed.key()).isEqualTo(binary);
+        assertThat(consumed.value()).isEqualTo(binary);
+        assertThat(consumed.headers().toArray()[0].value()).isEqualTo(binary);
+        StoredRecord record = kafka.records("bytes").get(0);
+        assertThat(record.valueBytes()).isEqualTo(binary);
+        assertThat(record.keyBytes()).isEqualTo(binary);
+        assertThat(record.headers().get("trace").get(0)).isEqualTo(binary);
+        assertThat(record.header("trace")).isEqualTo("é");
+        assertThat(record.timestamp()).isEqualTo(time);
+        assertThat(kafka.records("bytes").get(1).value()).isNull();
+    }
+
+    @Test
+    void schemasEncodeInTheWireFormat() {
+        Schema schema = Schema.avro("""
+            {"type": "record", "name": "Order", "fields": [{"name": "id", "type": "long"}]}""");
+        kafka.createTopic(Topic.named("avro").valueSchema(schema).records(NewRecord.of(Map.of("id", 1))));
+        assertThat(firstRecord("avro").value()).containsExactly(0, 0, 0, 0, 1, 2);
+        assertThat(kafka.records("avro").get(0).value()).isEqualTo("{\"id\":1}");
+        assertThat(kafka.withSchemas(false).records("avro").get(0).value()).isEqualTo("\0\0\0\0\1\2");
+    }
+
+    @Test
+    void aGroupWhoseNameNeedsEscapingIsAwaitedAndReset() {
+        kafka.produce("jobs", "one");
+        Group group = kafka.group("a/b c?é");
+        try (var consumer = newConsumer("a/b c?é")) {
+            consumer.subscribe(List.of("jobs"));
+            assertThat(consumer.poll(MINUTE)).hasSize(1);
+            consumer.commitSync();
+            assertThat(group.awaitReady(1).get(0).assignment()).isEqualTo(Map.of("jobs", List.of(0)));
+            group.awaitCaughtUp();
+        }
+        group.resetToEarliest();
+        assertThat(group.offsets()).containsExactly(new Group.Offset("jobs", 0, 0, 1));
+    }
+
+    @Test
+    void faultsHitAndRequestsAreListed() throws Exception {
+        kafka.createTopic(Topic.named("faulty").config("retention.ms", -1));
+        kafka.clearRequests();
+        ActiveFault fault = kafka.faults().add(Fault.on("Produce").error("NOT_LEADER_OR_FOLLOWER").times(1));
+        Map<String, Object> config = Map.of("bootstrap.servers", kafka.bootstrapServers());
+        try (var producer = new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
+            producer.send(new ProducerRecord<>("faulty", "one")).get();
+        }
+        assertThat(fault.hits()).isEqualTo(1);
+        assertThat(kafka.requests("Produce"))
+            .extracting(SentRequest::errors)
+            .containsExactly(List.of("NOT_LEADER_OR_FOLLOWER"), List.of());
+    }
+
+    @Test
+    void errorsNameTheirCause() {
+        kafka.createTopic(Topic.named("empty"));
+        assertThatThrownBy(() -> kafka.withTimeout(Duration.ofMillis(200)).records("empty", 1))
+            .isInstanceOf(WaitException.class)
+            .hasMessageContaining("empty");
+        assertThatThrownBy(() -> kafka.faults().add(Fault.on("Produce").error("NOT_LEADER_OR_FOLOWER")))
+            .hasMessageContaining("NOT_LEADER_OR_FOLLOWER");
+        assertThatThrownBy(() -> TestBroker.options().config("num.partitions", "many").start())
+            .isInstanceOf(OdradekException.class)
+            .hasMessageContainingAll("did not start", "num.partitions");
+    }
+
+    @Test
+    void aSavedSnapshotStartsAnotherBrokerWhoseTimeExpiresRecords(@TempDir Path directory) throws IOException {
+        kafka.produce("saved", "one");
+        Snapshot snapshot = kafka.snapshot();
+        snapshot.save(directory);
+        assertThatThrownBy(() -> snapshot.save(directory)).hasMessageContaining("not empty");
+        try (TestBroker copy = TestBroker.options().snapshot(directory).timeout(MINUTE).start()) {
+            assertThat(copy.records("saved")).hasSize(1);
+            copy.time().freeze();
+            Instant before = copy.time().now();
+            copy.time().advance(Duration.ofDays(8));
+            assertThat(copy.time().now()).isEqualTo(before.plus(Duration.ofDays(8)));
+            assertThat(copy.records("saved")).isEmpty();
+        }
+    }
+
+    @Test
+    void aClusterRecoversFromANetworkPartitionAndARestart() {
+        try (TestBroker cluster = TestBroker.options().brokers(3).topic(Topic.named("t")).timeout(MINUTE).start()) {
+            cluster.partition(1);
+            cluster.heal();
+            cluster.broker(1).stop();
+            cluster.produce("t", "one");
+            cluster.broker(1).restart();
+            cluster.moveLeader("t", 0, 1);
+            assertThat(cluster.records("t", 1).get(0).value()).isEqualTo("one");
+        }
+    }
+
+    private KafkaConsumer<byte[], byte[]> newConsumer(String group) {
+        Map<String, Object> config =
+            Map.of("bootstrap.servers", kafka.bootstrapServers(), "group.id", group, "auto.offset.reset", "earliest");
+        return new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+    }
+
+    private ConsumerRecord<byte[], byte[]> firstRecord(String topic) {
+        try (var consumer = newConsumer("reader")) {
+            consumer.assign(List.of(new TopicPartition(topic, 0)));
+            return consumer.poll(MINUTE).iterator().next();
+        }
+    }
+}

@@ -1,0 +1,161 @@
+"""The package's methods, checked against confluent-kafka where bytes matter."""
+
+import json
+from datetime import datetime, timedelta, timezone
+from decimal import Decimal
+from urllib.request import ProxyHandler, build_opener
+
+import odradek
+import pytest
+from confluent_kafka import Consumer, Producer, TopicPartition
+from odradek import GroupOffset, OdradekError, Record, Schema, Topic, WaitError
+
+ORDER = {"type": "record", "name": "Order", "fields": [{"name": "id", "type": "long"}]}
+NEW_YEAR = datetime(2040, 1, 1, tzinfo=timezone.utc)
+
+
+@pytest.fixture(scope="module")
+def shared():
+    with odradek.start(schema_registry=True, config={"auto.create.topics.enable": True}, timeout=60) as kafka:
+        yield kafka
+
+
+def new_consumer(kafka, group="reader"):
+    return Consumer({"bootstrap.servers": kafka.bootstrap_servers, "group.id": group, "auto.offset.reset": "earliest"})
+
+
+def first_message(kafka, topic):
+    consumer = new_consumer(kafka)
+    consumer.assign([TopicPartition(topic, 0, 0)])
+    message = consumer.poll(60)
+    consumer.close()
+    return message
+
+
+def test_numbers_keep_every_digit(shared):
+    value = {"id": 2**53 + 1, "price": 10.0, "rate": 0.1, "exact": Decimal("0.12345678901234567890123")}
+    shared.produce("numbers", value)
+    stored = b'{"id":9007199254740993,"price":10.0,"rate":0.1,"exact":0.12345678901234567890123}'
+    assert first_message(shared, "numbers").value() == stored
+    [record] = shared.records("numbers")
+    assert (record.value, record.value_bytes) == (value, stored)
+
+
+def test_bytes_headers_and_timestamps_are_written_unchanged(shared):
+    headers = {"trace": [b"\xff", "é"], "none": None}
+    shared.produce("bytes", b"\x00\xff", key=b"\xfe", headers=headers, partition=0, timestamp=1_700_000_000_000)
+    message = first_message(shared, "bytes")
+    assert (message.key(), message.value(), message.timestamp()[1]) == (b"\xfe", b"\x00\xff", 1_700_000_000_000)
+    assert message.headers() == [("trace", b"\xff"), ("trace", "é".encode()), ("none", None)]
+    [record] = shared.records("bytes")
+    assert (record.key, record.value, record.headers) == (b"\xfe", b"\x00\xff", headers)
+
+
+def test_values_are_read_as_they_were_written(shared):
+    values = [None, "", "größer 🙂", [1, "a"], {"base64": "AA=="}]
+    shared.produce_all("values", (Record(value) for value in values))
+    assert [record.value for record in shared.records("values", count=5, partition=0)] == values
+
+
+def test_schemas_encode_in_the_wire_format(shared):
+    shared.create_topic("avro", Topic(value_schema=Schema(ORDER), records=[Record({"id": 1})]))
+    shared.produce("avro", {"id": 2**53 + 1})
+    with build_opener(ProxyHandler({})).open(f"{shared.schema_registry_url}/subjects/avro-value/versions/1") as reply:
+        schema_id = json.load(reply)["id"]
+    stored = b"\x00" + schema_id.to_bytes(4, "big") + b"\x02"
+    assert first_message(shared, "avro").value() == stored
+    assert [record.value for record in shared.records("avro")] == [{"id": 1}, {"id": 2**53 + 1}]
+    assert shared.records("avro", schema=False)[0].value == stored
+
+
+def test_a_group_whose_name_needs_escaping_is_awaited_and_reset(shared):
+    shared.produce("jobs", "one")
+    group = shared.group("a/b c?é")
+    consumer = new_consumer(shared, "a/b c?é")
+    consumer.subscribe(["jobs"])
+    consumer.commit(message=consumer.poll(60), asynchronous=False)
+    assert [member.assignment for member in group.ready(1)] == [{"jobs": [0]}]
+    group.caught_up()
+    consumer.close()
+    group.reset()
+    assert group.offsets() == [GroupOffset("jobs", 0, offset=0, end=1)]
+
+
+def test_faults_hit_and_requests_are_listed(shared):
+    shared.create_topic("faulty")
+    fault = shared.faults.add(api="Produce", client_id="shop", error="NOT_LEADER_OR_FOLLOWER", times=1)
+    producer = Producer({"bootstrap.servers": shared.bootstrap_servers, "client.id": "shop"})
+    producer.produce("faulty", "one")
+    assert producer.flush(60) == 0
+    assert fault.hits == 1
+    requests = shared.requests(api="Produce", client_id="shop")
+    assert [request.errors for request in requests] == [["NOT_LEADER_OR_FOLLOWER"], []]
+    assert (requests[0].topics, requests[0].acks, requests[0].record_count) == ({"faulty": [0]}, -1, 1)
+    fault.remove()
+    with pytest.raises(OdradekError, match="no fault"):
+        fault.hit()
+
+
+def test_errors_name_their_cause(shared):
+    shared.create_topic("empty")
+    with pytest.raises(WaitError, match="empty"):
+        shared.records("empty", count=1, timeout=0.2)
+    with pytest.raises(OdradekError, match="NOT_LEADER_OR_FOLLOWER"):
+        shared.faults.add(api="Produce", error="NOT_LEADER_OR_FOLOWER")
+    with pytest.raises(ValueError, match="NaN"):
+        shared.produce("empty", {"price": Decimal("NaN")})
+    with pytest.raises(TypeError, match=r"odradek\.Record"):
+        shared.produce_all("empty", [{"value": 1}])
+    with pytest.raises(OdradekError, match=r"(?s)did not start.*num\.partitions"):
+        odradek.start(config={"num.partitions": "many"})
+
+
+@pytest.mark.kafka(timeout=60)
+def test_time_expires_records(kafka):
+    kafka.time.freeze()
+    kafka.time.set(NEW_YEAR)
+    kafka.produce("orders", "old")
+    kafka.time.advance(timedelta(days=8))
+    assert kafka.time.now() == NEW_YEAR + timedelta(days=8)
+    assert kafka.records("orders") == []
+    with pytest.raises(OdradekError, match="schema_registry=True"):
+        _ = kafka.schema_registry_url
+
+
+def test_a_saved_snapshot_starts_another_broker(shared, tmp_path, monkeypatch):
+    shared.produce("saved", "one")
+    snapshot = shared.snapshot()
+    snapshot.save(tmp_path)
+    with pytest.raises(OdradekError, match="not empty"):
+        snapshot.save(tmp_path)
+    snapshot.delete()
+    monkeypatch.setenv("KAFKA_LISTENERS", "meant for the application")
+    with odradek.start(snapshot=tmp_path, timeout=60) as copy:
+        assert [record.value for record in copy.records("saved")] == ["one"]
+    copy.stop()
+    assert "does not respond" in copy.report()
+
+
+@pytest.mark.kafka(brokers=3, topics=["orders"], timeout=60)
+def test_a_cluster_recovers_from_a_network_partition_and_a_restart(kafka):
+    kafka.move_leader("orders", 0, 1)
+    kafka.partition([1], [2, 3])
+    kafka.heal()
+    kafka.brokers[1].stop()
+    kafka.produce("orders", "one")
+    kafka.brokers[1].restart()
+    kafka.move_leader("orders", 0, 1)
+    assert first_message(kafka, "orders").value() == b"one"
+
+
+def test_a_connector_copies_a_file(tmp_path):
+    file = tmp_path / "lines.txt"
+    file.write_text("one\n")
+    config = {"connector.class": "FileStreamSource", "file": str(file), "topic": "lines", "tasks.max": 1}
+    config["value.converter"] = "org.apache.kafka.connect.storage.StringConverter"
+    with odradek.start(connect={"my lines": config}, topics=["lines"], timeout=60) as kafka:
+        kafka.connector("my lines").ready()
+        assert kafka.records("lines", count=1)[0].value == "one"
+        kafka.connector("my lines").delete()
+        with pytest.raises(OdradekError, match="NoSuchConnector"):
+            kafka.connector("other").apply({"connector.class": "NoSuchConnector"})
