@@ -8,9 +8,12 @@ import { Client } from '../client/client.ts';
 import { checkResponse } from '../client/kafka-error.ts';
 import { wallMs } from '../platform/real-time.ts';
 import type { Broker, StartBrokerOptions } from '../start/broker-options.ts';
-import { BROKER_OPTION_TYPES, launchBroker } from '../start/launch-broker.ts';
+import { BROKER_OPTION_TYPES, type LaunchedBroker, launchBroker } from '../start/launch-broker.ts';
 import { checkOptions, type OptionTypes } from '../start/program-options.ts';
 import { CLIENT_ID } from './client-id.ts';
+import type { ConnectAccess, TestConnectOptions } from './connect/connect-types.ts';
+import { OptionalConnect } from './connect/optional-connect.ts';
+import { deleteConnectors, testConnector } from './connect/test-connector.ts';
 import type { SentRequest } from './faults/types.ts';
 import { freePort } from './free-port.ts';
 import { insightAt } from './groups/group-insight.ts';
@@ -30,12 +33,19 @@ export type SharedAddress = {
   readonly adminUrl: string;
   /** The URL of the built-in schema registry. Null or absent if the shared broker runs without it. */
   readonly schemaRegistryUrl?: string | null;
+  /** The URL of Connect's REST API. Null or absent if the shared broker runs without Connect. */
+  readonly connectUrl?: string | null;
 };
 
 /**
  * The options of `sharedBroker`: those of `startBroker`, except `users` and `tls`. `port` and `adminPort` default to 0.
  */
-export type SharedBrokerOptions = Omit<StartBrokerOptions, 'users' | 'tls'>;
+export type SharedBrokerOptions = Omit<StartBrokerOptions, 'users' | 'tls'> & {
+  /** Runs Kafka Connect, with `true` or with its connectors and settings. Default: false. */
+  readonly connect?: boolean | TestConnectOptions;
+};
+
+export type SharedBroker = Broker & Pick<ConnectAccess, 'connectUrl'>;
 
 /** The options of `ownTopics`. */
 export type OwnTopicsOptions<Values extends TopicValues = TopicValues> = {
@@ -49,7 +59,8 @@ export type OwnTopicsOptions<Values extends TopicValues = TopicValues> = {
 
 /** One test's view of the broker that all tests share, as provided by `ownTopics`. */
 export type SharedKafka = TopicAccess &
-  Omit<SharedAddress, 'schemaRegistryUrl'> & {
+  ConnectAccess &
+  Omit<SharedAddress, 'schemaRegistryUrl' | 'connectUrl'> & {
     /**
      * The base URL of the built-in schema registry, which `sharedBroker({ schemaRegistry: true })` enables. Without it,
      * the URL is empty.
@@ -57,7 +68,7 @@ export type SharedKafka = TopicAccess &
     readonly schemaRegistryUrl: string;
     /**
      * Returns `base` with a suffix that is unique to this test, for use as a topic name, group id or transactional id.
-     * Topics with such a name are deleted after the test.
+     * Topics and connectors with such a name are deleted after the test.
      */
     name(base: string): string;
   };
@@ -79,24 +90,40 @@ const REPORT_TIMEOUT_MS = 30_000;
 /** The real `fetch`, captured at load time because a test may mock the global one. */
 const { fetch } = globalThis;
 
-export async function startSharedBroker(options: SharedBrokerOptions): Promise<Broker> {
-  checkOptions('sharedBroker', options, SHARED_OPTION_TYPES);
+export async function startSharedBroker(options: SharedBrokerOptions): Promise<SharedBroker> {
+  checkOptions('sharedBroker', options, { ...SHARED_OPTION_TYPES, connect: 'any' });
   const { newTestingProcess } = await import('./http/testing-process.ts');
   const ports = { ...freePort(options), adminPort: options.adminPort ?? 0 };
+  const connect = new OptionalConnect();
   const findRegistry = (): RegistryAddress | null => registryAt(broker.schemaRegistryUrl);
-  const { broker }: { broker: Broker } = await launchBroker(
+  const {
+    broker,
+    embedding,
+  }: Pick<LaunchedBroker<never>, 'broker' | 'embedding'> = await launchBroker(
     { ...options, ...ports },
     async (processOptions) => {
-      const running = newTestingProcess({ ...processOptions, findRegistry });
+      const running = newTestingProcess({
+        ...processOptions,
+        findRegistry,
+        findConnect: () => connect.running,
+      });
       await running.start();
       return running;
     },
   );
-  return broker;
+  const stopBroker = broker.stop;
+  const stop = (): Promise<void> => connect.close().finally(stopBroker);
+  try {
+    await connect.start(options, embedding);
+  } catch (error) {
+    await stop();
+    throw error;
+  }
+  return Object.assign(broker, { connectUrl: connect.url, stop, [Symbol.asyncDispose]: stop });
 }
 
 export async function openShared(
-  { bootstrapServers, adminUrl, schemaRegistryUrl = null }: SharedAddress,
+  { bootstrapServers, adminUrl, schemaRegistryUrl = null, connectUrl = null }: SharedAddress,
   options: OwnTopicsOptions,
 ): Promise<OpenedKafka> {
   checkOptions('ownTopics', options, OWN_OPTION_TYPES);
@@ -114,8 +141,10 @@ export async function openShared(
     registry: registryAt(schemaRegistryUrl),
     wallMs,
   };
+  const connect = connectUrl === null ? null : { url: connectUrl, login: null, ca: undefined };
   const close = async (): Promise<void> => {
     try {
+      if (connect !== null) await deleteConnectors(connect, ending);
       await deleteOwnTopics(client, ending);
     } finally {
       await client.close('the test has ended');
@@ -133,6 +162,8 @@ export async function openShared(
     bootstrapServers,
     adminUrl,
     schemaRegistryUrl: schemaRegistryUrl ?? '',
+    connectUrl,
+    connector: (connector) => testConnector(connect, connector, timeoutMs),
     name,
     report: () => reportOf(adminUrl, ending),
     close,

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { startTestBroker, startTestCluster } from '../../src/testing/index.ts';
+import { openShared, startSharedBroker } from '../../src/testing/shared-broker.ts';
 
 const timeoutMs = 120_000;
 const generator = (iterations: number) => ({
@@ -62,6 +63,18 @@ describe('Connect in a test broker', () => {
     await using kafka = await startTestBroker();
     expect(kafka.connectUrl).toBeNull();
     expect(() => kafka.connector('a')).toThrow('set the connect option');
+  });
+
+  it("deletes a test's own connectors from a shared broker", async () => {
+    await using shared = await startSharedBroker({
+      connect: { connectors: [{ name: 'kept', config: generator(1) }] },
+    });
+    const kafka = await openShared({ ...shared, adminUrl: shared.adminUrl! }, { timeoutMs });
+    const own = kafka.connector(kafka.name('own'));
+    await own.apply(generator(1));
+    await own.ready();
+    await kafka.close();
+    expect(await (await fetch(`${kafka.connectUrl}/connectors`)).json()).toEqual(['kept']);
   });
 
   it('keeps running in a cluster after its first broker has stopped', async () => {

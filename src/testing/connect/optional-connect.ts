@@ -6,7 +6,8 @@ import type { TestConnectOptions, TestConnector } from './connect-types.ts';
 import { testConnector } from './test-connector.ts';
 
 export class OptionalConnect {
-  private running: EmbeddedConnect | null = null;
+  /** Null until the worker has started, and always without the `connect` option. */
+  running: EmbeddedConnect | null = null;
 
   get url(): string | null {
     return this.running?.url ?? null;
@@ -25,7 +26,6 @@ export class OptionalConnect {
   }
 
   connector(name: string, timeoutMs: number): TestConnector {
-    if (this.running === null) throw new Error('Connect is not running: set the connect option');
     return testConnector(this.running, name, timeoutMs);
   }
 

@@ -5,13 +5,16 @@ import { checkOptions } from '../../start/program-options.ts';
 import { WAIT_OPTION_TYPES, waitFor } from '../wait.ts';
 import type { ConnectorStatus, TestConnector } from './connect-types.ts';
 
+type ConnectAddress = Pick<EmbeddedConnect, 'url' | 'login' | 'ca'>;
+
 const NOT_FOUND = 404;
 
 export function testConnector(
-  connect: EmbeddedConnect,
+  connect: ConnectAddress | null,
   name: string,
   defaultTimeoutMs: number,
 ): TestConnector {
+  if (connect === null) throw new Error('Connect is not running: set the connect option');
   if (typeof name !== 'string' || name === '')
     throw new TypeError(`invalid connector name: ${String(name)}`);
   const path = `/connectors/${encodeURIComponent(name)}`;
@@ -43,9 +46,17 @@ export function testConnector(
   };
 }
 
+/** Deletes the connectors whose names end with `ending`. */
+export async function deleteConnectors(connect: ConnectAddress, ending: string): Promise<void> {
+  for (const name of (await request<string[]>(connect, 'GET', '/connectors')) ?? []) {
+    if (name.endsWith(ending))
+      await request(connect, 'DELETE', `/connectors/${encodeURIComponent(name)}`);
+  }
+}
+
 /** Returns the response's JSON, or null if it has none or the connector does not exist. */
 async function request<Body>(
-  { url, login, ca }: EmbeddedConnect,
+  { url, login, ca }: ConnectAddress,
   method: string,
   path: string,
   json?: object,
