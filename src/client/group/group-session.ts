@@ -72,7 +72,10 @@ export class GroupSession {
     for (let attempt = 0; attempt < JOIN_ATTEMPTS_MAX; attempt++) {
       await protocol.prepare?.();
       this.stopHeartbeats();
+      const isNew = this.memberId === '';
       const joined = await this.sendJoin();
+      // MEMBER_ID_REQUIRED is the first half of every new member's join (KIP-394), and needs no backoff.
+      if (joined === null && isNew && this.memberId !== '') continue;
       const assignment = joined === null ? null : await this.sendSync(joined);
       if (assignment !== null) {
         this.mustRejoin = this.isMetadataOutdated;

@@ -45,7 +45,7 @@ function operationObject(url: string, operation: Operation): object {
     responses: {
       ...success(operation),
       400: failure('The request is invalid'),
-      ...(inPath.some(({ schema }) => schema === WHOLE_NUMBER) && {
+      ...((operation.mayBeMissing || inPath.some(({ schema }) => schema === WHOLE_NUMBER)) && {
         404: failure('The resource does not exist'),
       }),
       ...('timeoutMs' in query && {

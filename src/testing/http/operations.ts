@@ -21,6 +21,8 @@ export type Operation = {
   readonly query?: Properties;
   readonly body?: Schema;
   readonly isBodyOptional?: true;
+  /** The route returns 404 for an unknown name. One with a numeric id in its path always can. */
+  readonly mayBeMissing?: true;
   /** The JSON body of a successful response, or `bytes` for a download. Default: no body, with status 204. */
   readonly returns?: Schema | 'bytes';
   /** The status of a successful response with a body. Default: 200. */
@@ -202,6 +204,7 @@ const CONNECT: Operations = {
     summary: "Get a connector's status. With ready, wait until it and all its tasks are RUNNING.",
     query: { ready: FLAG, ...timeout() },
     returns: ref('ConnectorStatus'),
+    mayBeMissing: true,
   },
 };
 
