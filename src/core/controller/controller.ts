@@ -11,7 +11,8 @@ import type { MetadataRecord } from '../metadata/metadata-record.ts';
 import { decideActivated } from './activation.ts';
 import { decideAssignReplicasToDirs } from './brokers/assign-replicas-to-dirs.ts';
 import { decideBrokerHeartbeat } from './brokers/broker-heartbeat.ts';
-import { Disconnects, decideBrokerDisconnected } from './brokers/disconnects.ts';
+import { Disconnects } from './brokers/disconnects.ts';
+import { decideBrokerDisconnected } from './brokers/early-fencing.ts';
 import { Heartbeats } from './brokers/heartbeats.ts';
 import {
   decideRegisterBroker,

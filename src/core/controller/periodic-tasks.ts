@@ -5,7 +5,7 @@
  */
 import type { MetadataRecord } from '../metadata/metadata-record.ts';
 import { pushBrokerFenced } from './brokers/broker-events.ts';
-import { takeDeadBroker } from './brokers/disconnects.ts';
+import { takeDeadBroker } from './brokers/early-fencing.ts';
 import type { ControllerContext, ControllerSoft } from './controller-context.ts';
 import { pushPreferredElections, pushUncleanElections } from './partitions/elect-leaders.ts';
 import { pushExpiredTokens } from './security/delegation-tokens.ts';
@@ -37,8 +37,8 @@ export function restartPeriodicTasks(context: ControllerContext): void {
 }
 
 /**
- * Fences one broker whose session has expired or whose process has died or, if there is none, runs one periodic task that is due. Each call
- * performs a single action, so that the next call sees the resulting metadata changes.
+ * Fences one broker whose session has expired or whose process has died. If there is none, it runs one periodic task that is
+ * due. Each call performs a single action, so that the next call sees the resulting metadata changes.
  */
 export function decideDeadline(context: ControllerContext, records: MetadataRecord[]): void {
   const { soft, nowMs } = context;

@@ -250,7 +250,8 @@ export class LogManager {
   }
 
   /**
-   * Lets the log keep the buffer of a Produce request or Fetch response: until `endOffer`, appends reference it instead of copying from it.
+   * Lets the log keep the buffer of a Produce request or Fetch response: until `endOffer`, appends reference it
+   * instead of copying from it.
    */
   offer(frame: Buffer, stay: FrameStay): void {
     this.store.tail.offer(frame, stay);
