@@ -20,7 +20,7 @@ func equal[Value any](t *testing.T, got, want Value) {
 	}
 }
 
-func TestBroker(t *testing.T) {
+func TestRecords(t *testing.T) {
 	// The application's variable would make the startup fail if it reached the broker.
 	t.Setenv("KAFKA_NUM_PARTITIONS", "many")
 	shared := odradektest.Start(t, patient,
@@ -54,6 +54,10 @@ func TestBroker(t *testing.T) {
 		kafka.UsingSchemas(false).Produce("avro", odradektest.Record{Key: "k", Value: "raw"})
 		equal(t, string(kafka.Records("avro")[1].Value), "raw")
 	})
+}
+
+func TestBrokerControl(t *testing.T) {
+	shared := odradektest.Start(t, patient)
 
 	t.Run("resets a group", func(t *testing.T) {
 		kafka := shared.For(t)
