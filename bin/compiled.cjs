@@ -1,10 +1,10 @@
-// Runs the CLI with a V8 code cache that is stored next to the bundle. Without it, compilation takes half of the
-// startup time. Node's own compile cache covers only the code that runs while a file loads, not functions that run
-// later, and Node 20 has none.
+// Loads the CLI and the library with a V8 code cache that is stored next to the bundle. Without it, compilation takes
+// half of the startup time. Node's own compile cache covers only the code that runs while a file loads, not functions
+// that run later, and Node 20 has none.
 'use strict';
 const fs = require('node:fs');
 const Module = require('node:module');
-const { basename, join } = require('node:path');
+const { basename, dirname, join } = require('node:path');
 const vm = require('node:vm');
 
 /**
@@ -17,6 +17,10 @@ const HAS_HASH = /-[\w-]{8}\.cjs$/;
 const [BEFORE, AFTER] = ['(function (exports, require, module, __filename, __dirname) {', '\n})'];
 /** The delay before a broker saves its cache. A broker that is listening by then has run all of its startup code. */
 const SAVE_AFTER_MS = 1000;
+/** The text of a `body-*.js` file before its function. */
+const BODY_PREFIX = 'export default ';
+/** The diagnostics channel of src/platform/process/stop-channel.ts. */
+const BROKER_STOPPED = 'odradek:broker:stopped';
 
 /**
  * Runs the bundled CLI. `isStart` is true for `odradek start`. Other commands also use the cache that `start` saved,
@@ -50,6 +54,54 @@ function runCommand(dist, isStart) {
       if (exitCode === 0) scripts.saveCache();
     });
   }
+}
+
+/**
+ * Returns the function that a `body-*.js` file of the library exports (see config/build/cached-chunks.js). `realm` is the
+ * importer's global object. A missing cache is saved when the first broker stops: by then the code for startup, requests
+ * and shutdown has been compiled, and a test runner may kill the process without an exit event.
+ */
+function loadChunkBody(filename, realm) {
+  const text = fs.readFileSync(filename).toString('latin1', BODY_PREFIX.length);
+  // The vm pools of vitest import modules into another context, whose classes and globals the code must use.
+  if (vm.runInThisContext('globalThis') !== realm) return realm.eval(text);
+  const [cacheDirectory] = makeCacheDirectories(join(dirname(filename), '..', 'compiled'), [
+    'library',
+  ]);
+  if (cacheDirectory === undefined) return vm.runInThisContext(text, { filename });
+  const path = join(cacheDirectory, basename(filename));
+  const seconds = secondsOf(filename);
+  const cachedData = readCacheFile(path, seconds);
+  const script = new vm.Script(text, { filename, cachedData });
+  if (cachedData === undefined || script.cachedDataRejected) {
+    const { subscribe } = require('node:diagnostics_channel');
+    const unsaved = [script];
+    subscribe(BROKER_STOPPED, () => {
+      for (const each of unsaved.splice(0)) writeCacheFile(path, seconds, each);
+    });
+  }
+  return script.runInThisContext();
+}
+
+function readCacheFile(path, seconds) {
+  return attempt(() => (secondsOf(path) === seconds ? fs.readFileSync(path) : undefined));
+}
+
+/** Saves a cache atomically, and synchronously because the process may be about to end. */
+function writeCacheFile(path, seconds, script) {
+  const temporaryPath = temporaryPathOf(path);
+  try {
+    fs.accessSync(dirname(path), fs.constants.W_OK);
+    fs.writeFileSync(temporaryPath, script.createCachedData(), { flush: true });
+    fs.utimesSync(temporaryPath, seconds, seconds);
+    fs.renameSync(temporaryPath, path);
+  } catch {
+    attempt(() => fs.rmSync(temporaryPath, { force: true }));
+  }
+}
+
+function temporaryPathOf(path) {
+  return `${path}.${Math.random().toString(36).slice(2)}`;
 }
 
 /** Creates the named cache directories and returns the usable ones. The installation may belong to another user. */
@@ -140,8 +192,7 @@ class Scripts {
 
   readCache(name, seconds) {
     for (const cacheDirectory of this.cacheDirectories) {
-      const path = join(cacheDirectory, name);
-      const code = attempt(() => (secondsOf(path) === seconds ? fs.readFileSync(path) : undefined));
+      const code = readCacheFile(join(cacheDirectory, name), seconds);
       if (code !== undefined) return code;
     }
     return undefined;
@@ -153,7 +204,7 @@ class Scripts {
     const [cacheDirectory] = this.cacheDirectories;
     for (const { name, seconds, script } of this.compiledNow.splice(0)) {
       const path = join(cacheDirectory, name);
-      const temporaryPath = `${path}.${Math.random().toString(36).slice(2)}`;
+      const temporaryPath = temporaryPathOf(path);
       try {
         await access(cacheDirectory, fs.constants.W_OK);
         await writeFile(temporaryPath, script.createCachedData(), { flush: true });
@@ -167,4 +218,4 @@ class Scripts {
   }
 }
 
-module.exports = { runCommand };
+module.exports = { loadChunkBody, runCommand };

@@ -20,6 +20,7 @@ import {
   starters,
   takeBuiltins,
 } from './bundle-parts.js';
+import { cacheChunks } from './cached-chunks.js';
 
 /**
  * The CLI's modules, from which the chunk groups are derived. By default the bundler emits a chunk for each set of
@@ -57,11 +58,22 @@ const entries = {
 };
 
 const modules = { format: 'esm', entryFileNames: '[name].js', chunkFileNames: '[name]-[hash].js' };
+/**
+ * The code that `odradek` imports is one chunk, and what `odradek/testing` adds is another. Every test file loads them
+ * again, so they have a code cache.
+ */
+const libraryGroups = Object.entries({
+  library: entries.index,
+  'test-library': entries.testing,
+}).map(([name, entry], at) => ({
+  ...moduleGroup(name, (importsOf) => reachedFrom(importsOf(join(root, entry)), importsOf)),
+  priority: 2 - at,
+}));
 const own = await build({
   ...common,
   input: entries,
-  plugins: [findLazyPackages, takeBuiltins],
-  output: { ...output, ...modules },
+  plugins: [findLazyPackages, takeBuiltins, cacheChunks(libraryGroups.map((it) => it.debugName))],
+  output: { ...output, ...modules, codeSplitting: { groups: libraryGroups } },
 });
 // The CommonJS build. The CLI needs it because V8's code cache works only for scripts (bin/compiled.cjs). Jest needs it
 // because its `require`, unlike Node's, cannot load the ES modules above. The Jest entry points exist only in this

@@ -4,6 +4,7 @@ import { hasSameEntries } from '../base/collections/maps.ts';
 import { KafkaConfig } from '../core/config/kafka-config.ts';
 import type { BrokerProcessOptions, RunningBroker } from '../platform/broker-process.ts';
 import { LazyPinoLogger, LOG_LEVELS } from '../platform/process/pino-logger.ts';
+import { announceBrokerStopped } from '../platform/process/stop-channel.ts';
 import { wallMs } from '../platform/real-time.ts';
 import type { LocalCertificate } from '../platform/tls/local-certificate.ts';
 import { startAdmin } from './admin.ts';
@@ -93,7 +94,7 @@ export async function launchBroker<Running extends RunningBroker>(
     await open.stop();
     throw error;
   }
-  const stop = (): Promise<void> => open.stop();
+  const stop = (): Promise<void> => open.stop().then(announceBrokerStopped);
   const broker: Broker = {
     bootstrapServers,
     listeners: running.listeners,

@@ -10,6 +10,7 @@ import type { BrokerProcess, BrokerProcessOptions } from '../platform/broker-pro
 import { MemoryDisk } from '../platform/disk/memory-disk.ts';
 import { newUuid } from '../platform/new-uuid.ts';
 import { LazyPinoLogger, LOG_LEVELS, type LogLevel } from '../platform/process/pino-logger.ts';
+import { announceBrokerStopped } from '../platform/process/stop-channel.ts';
 import { isPortTaken } from '../platform/start-errors.ts';
 import { startAdmin } from './admin.ts';
 import {
@@ -102,6 +103,7 @@ function layOutMembers(
 function clusterOf(members: readonly Member[]): Cluster {
   const stop = async (): Promise<void> => {
     await Promise.all(members.map((member) => member.stopWithAll()));
+    announceBrokerStopped();
   };
   return {
     bootstrapServers: members.map((member) => member.bootstrapServers).join(','),
