@@ -4,12 +4,11 @@ import { parseArgs } from 'node:util';
 import { findCommit, findMeasuredCommit } from './commits.js';
 import { describeMachine } from './machine.js';
 import { buildCommit } from './other-build.js';
-import { PLAN } from './plan.js';
+import { CORE, PLAN } from './plan.js';
 import { publish } from './publish.js';
 import { markdownTable, tickText } from './report.js';
-import { keep, summarize } from './results.js';
+import { keep, readResults, summarize } from './results.js';
 import { BenchRun } from './run.js';
-import { touchMemory } from './touch-memory.js';
 import { chooseBenches, measureWithin } from './within.js';
 
 /** All published benchmarks and profiles, in the order in which they run. */
@@ -17,17 +16,18 @@ const ALL = Object.keys(PLAN);
 const BENCHES = ALL.filter((name) => !name.includes(' '));
 
 const usage = `npm run bench                  all of: ${BENCHES.join(', ')}, and the profiles
+npm run bench -- core          ${CORE.join(', ')}: about 15 minutes
 npm run bench -- NAME...       these only
 npm run bench -- profile LOAD  where our own broker spends its time: produce, consume, latency, ...
 npm run bench -- guard [COMMIT]  this build and another in turn: which rows are worse; usual: where the branch has left main
 npm run bench -- publish       write the saved results to docs/reference/benchmarks.md and test/bench/RESULTS.md
 
-  --minutes N            as often as fits into the time; again: goes on with what has not been measured of this commit
+  --minutes N            run the benchmarks that fit into the time; without names, those that have no results for this commit
   --only odradek|kafka   one kind instead of both in turn
   --against COMMIT       another commit of this repository in place of Apache Kafka; nothing is kept
   --quick                fewer rounds, less data
-  --full                 every combination
-  --rounds N             how often each kind is measured
+  --full                 add the cases that the default omits
+  --rounds N             how often each kind is measured (default and minimum for publishing: 5)
   --megabytes N          how much data, where a bench has a choice
   --dir DIR              where the data lies, such as a directory on a disk (usual: tmpfs, /dev/shm)
 `;
@@ -84,7 +84,11 @@ function parseOptions() {
     directory: values.dir,
   };
   const isWhole = WITH_ARGUMENT.includes(positionals[0]);
-  const names = isWhole ? [positionals.join(' ')] : positionals;
+  const names = isWhole
+    ? [positionals.join(' ')]
+    : positionals.flatMap((name) => (name === 'core' ? CORE : name));
+  // With a budget, each benchmark runs in its own process, so a failure does not end the others.
+  if (!isWhole && positionals.includes('core')) options.minutes ??= Infinity;
   return { options, names, isHelp: values.help };
 }
 
@@ -99,7 +103,7 @@ async function runBench(name, options) {
   const isOnDisk = ON_DISK.includes(name);
   const run = new BenchRun({ ...options, arguments: words }, { isOnDisk });
   const isTouched = touchedNote !== '' || WITHOUT_DATA.includes(file);
-  if (run.storage === 'tmpfs' && !isTouched) touchedNote = touchMemory(run.directory);
+  if (!isTouched) touchedNote = run.touchMemory();
   const startMs = performance.now();
   const report = await bench.run(run);
   if (report !== undefined) run.addTickTimes(report);
@@ -115,7 +119,7 @@ function keepReport(name, options, run, report) {
     commit: findMeasuredCommit(),
     machine: describeMachine(),
     storage: run.storage,
-    touchedNote: run.storage === 'tmpfs' ? touchedNote : '',
+    touchedNote,
     isPartial: isPartial(options, report),
     ...report.data(),
   };
@@ -152,14 +156,13 @@ function isPartial({ isQuick, kinds }, report) {
 }
 
 /** Returns the error in the command line, or null if it is valid. */
-function findSlip(names, { kinds, against, minutes, rounds }) {
+function findSlip(names, { kinds, against, minutes }) {
   const unknown = names.filter(
     (name) => !BENCHES.includes(name) && !/^(profile|guard)\b/.test(name),
   );
   unknown.push(...kinds.filter((kind) => !KINDS.includes(kind)));
   if (unknown.length > 0) return `there is no ${unknown.join(', ')}`;
   if (minutes !== undefined && !(minutes > 0)) return '--minutes takes a number above 0';
-  if (minutes !== undefined && rounds !== undefined) return '--minutes chooses the rounds';
   if (against !== undefined) {
     if (kinds.length === 1) return '--against compares two: it goes without --only';
     if (minutes !== undefined) return '--minutes is for what is kept, --against keeps nothing';
@@ -180,7 +183,7 @@ function measureInTime({ minutes, isQuick, kinds, ...options }, asked) {
     return;
   }
   const run = new BenchRun({ kinds, ...options });
-  if (run.storage === 'tmpfs') process.env['BENCH_MEMORY_TOUCHED'] = touchMemory(run.directory);
+  process.env['BENCH_MEMORY_TOUCHED'] ??= run.touchMemory();
   run.end();
   const more = isQuick ? ['--quick'] : [];
   if (kinds.length === 1) more.push('--only', ...kinds);
@@ -202,7 +205,7 @@ async function main() {
     return;
   }
   if (names[0] === 'publish') {
-    const { isPublished, text } = publish(ALL);
+    const { isPublished, text } = publish(readResults(ALL));
     console.log(text);
     process.exitCode = isPublished ? 0 : 1;
     return;

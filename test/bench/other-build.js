@@ -49,8 +49,8 @@ function build(commit, directory) {
 }
 
 /**
- * Builds a commit, which takes half a minute the first time. Returns its name and its bin/odradek.js as `launcher`, or
- * null if there is no such commit.
+ * Builds a commit, which takes half a minute the first time. Returns its name, its directory and its bin/odradek.js as
+ * `launcher`, or null if there is no such commit.
  */
 export function buildCommit(name) {
   const commit = name === undefined ? findUsualBase() : findCommit(name);
@@ -61,5 +61,5 @@ export function buildCommit(name) {
     build(commit, directory);
   }
   installPackages(commit, directory);
-  return { name: commit.slice(0, 7), launcher: join(directory, 'bin', 'odradek.js') };
+  return { name: commit.slice(0, 7), directory, launcher: join(directory, 'bin', 'odradek.js') };
 }

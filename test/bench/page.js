@@ -1,9 +1,10 @@
 // Generates the sections of docs/reference/benchmarks.md that contain figures. Goals, raw tables and profiles are
 // in results-page.js.
 import { findReason } from './reasons.js';
-import { formatNumber, kindNames, roundsOf, tableLine } from './report.js';
+import { formatNumber, kindNames, roundsOf, spreadText, tableLine } from './report.js';
 
 const FOLDER = 'docs/reference';
+const NOT_MEASURED = 'Not measured.\n';
 const NO_REASON = 'No cause has been established.';
 
 /** The rows of the summary: each title maps to a benchmark and the label of its row. */
@@ -14,6 +15,11 @@ const SUMMARY = {
   'Consume throughput, 1 KB records': ['consume', 'catch-up: throughput'],
   'End-to-end latency at 1,000 records/s, p50': ['latency', 'alone: p50'],
   'End-to-end latency at 1,000 records/s, p99': ['latency', 'alone: p99'],
+  'Produce throughput with three replicas': ['cluster', 'produce, warm: throughput'],
+  'Failover after `kill -9` of a leader': [
+    'cluster',
+    'kill -9 of a leader to the next acknowledgement',
+  ],
   'Recovery after `kill -9`, 2,000 partitions': [
     'restart',
     'exec to the first record acknowledged',
@@ -24,16 +30,19 @@ const SUMMARY = {
   ],
 };
 
+/** The figures of the README: each phrase maps to a title in the summary. */
+const HEADLINE = {
+  'starts in': 'Startup, until the first response',
+  'idles in': 'Idle memory',
+  'accepts 1 KB records at': 'Produce throughput, 1 KB records',
+};
+
 export function withUnit(value, unit) {
   return Number.isFinite(value) ? `${formatNumber(value)} ${unit}`.trim() : '-';
 }
 
-/** Returns the median of one broker's samples, followed by their range if they differ. */
-function figureOf({ medians, samples, unit }, kind) {
-  const median = withUnit(medians[kind], unit);
-  const known = (samples[kind] ?? []).filter(Number.isFinite);
-  const [min, max] = [Math.min(...known), Math.max(...known)].map(formatNumber);
-  return min === max ? median : `${median} (${min} to ${max})`;
+function figureOf({ samples, unit }, kind) {
+  return spreadText(samples[kind], unit);
 }
 
 function table(head, rows) {
@@ -41,26 +50,43 @@ function table(head, rows) {
   return `${[tableLine(head), alignment, ...rows.map(tableLine)].join('\n')}\n`;
 }
 
-export function summaryRows(reports) {
+function summaryRows(reports) {
   return Object.entries(SUMMARY).flatMap(([title, [name, label]]) => {
-    const row = reports.find((it) => it.name === name)?.rows.find((it) => it.label === label);
-    return row === undefined ? [] : [{ title, row }];
+    const report = reports.find((it) => it.name === name);
+    const row = report?.rows.find((it) => it.label === label);
+    return row === undefined ? [] : [{ title, row, commit: report.commit }];
   });
 }
 
-/** Describes the hardware, the software versions and the commit that were measured. */
+/** Describes the hardware and the software versions that were measured. */
 export function environment(reports) {
-  const machines = [...new Set(reports.map(({ machine }) => machine))].join('. ');
-  return `Measured at commit ${reports[0].commit} on: ${machines}.`;
+  return `Measured on: ${[...new Set(reports.map(({ machine }) => machine))].join('. ')}.`;
 }
 
 export function summary(reports) {
-  const rows = summaryRows(reports).map(({ title, row }) => {
+  const rows = summaryRows(reports).map(({ title, row, commit }) => {
     const figures = [figureOf(row, 'odradek'), figureOf(row, 'kafka')];
-    return [title, ...figures, formatNumber(row.ratio), row.samples.odradek.length];
+    return [title, ...figures, formatNumber(row.ratio), row.samples.odradek.length, commit];
   });
-  const head = ['Measurement', 'Odradek', 'Apache Kafka', 'Ratio', 'Runs'];
+  if (rows.length === 0) return NOT_MEASURED;
+  const head = ['Measurement', 'Odradek', 'Apache Kafka', 'Ratio', 'Rounds', 'Commit'];
   return `${table(head, rows)}\n${environment(reports)}\n`;
+}
+
+/** Returns the README's sentence with those of its figures that were measured. */
+export function headline(reports) {
+  const rows = summaryRows(reports);
+  const phrases = Object.entries(HEADLINE).flatMap(([phrase, title]) => {
+    const { row } = rows.find((it) => it.title === title) ?? {};
+    if (row === undefined) return [];
+    return `${phrase} ${withUnit(row.ours, row.unit)} (Apache Kafka: ${withUnit(row.theirs, row.unit)})`;
+  });
+  if (phrases.length === 0) return '';
+  return `In the benchmarks, Odradek ${new Intl.ListFormat('en').format(phrases)}.\n`;
+}
+
+function provenance(report) {
+  return `Rounds: ${roundsOf(report)}. Commit: ${report.commit}. Command: \`${report.command}\`.`;
 }
 
 /** Returns whether any other broker is better in this row. Figures whose ratio prints as 1.00 are a tie. */
@@ -94,7 +120,7 @@ function comparison({ kinds }, rows) {
 export function behind(reports) {
   const missing = [];
   const sections = reports.flatMap((report) => {
-    const { name, title, command } = report;
+    const { name, title } = report;
     const rows = report.rows.filter(isBehind);
     if (rows.length === 0) return [];
     const reasons = rows.map(({ label }) => {
@@ -102,19 +128,17 @@ export function behind(reports) {
       if (reason === undefined) missing.push(`${name}: ${label}`);
       return reason ?? NO_REASON;
     });
-    const runs = `Runs: ${roundsOf(report)}. Command: \`${command}\`.`;
-    const paragraphs = [...new Set(reasons), runs].join('\n\n');
+    const paragraphs = [...new Set(reasons), provenance(report)].join('\n\n');
     return [`### ${name}: ${title}\n\n${comparison(report, rows)}\n${paragraphs}\n`];
   });
   return { text: sections.join('\n') || 'Odradek is behind in no row.\n', missing };
 }
 
-/** Returns a table of the rows of one benchmark whose labels match, with the explanation of each. */
-export function excerpt(reports, name, pattern) {
+/** Returns a table of the rows of one benchmark whose labels match, with the notes on its method. */
+export function excerpt(reports, name, pattern = /./) {
   const report = reports.find((it) => it.name === name);
-  if (report === undefined) return 'Not measured.\n';
-  const rows = report.rows.filter(({ label }) => pattern.test(label));
-  const reasons = rows.flatMap(({ label }) => findReason(name, label, FOLDER) ?? []);
-  const paragraphs = [...new Set(reasons), `Command: \`${report.command}\`.`];
+  const rows = report?.rows.filter(({ label }) => pattern.test(label)) ?? [];
+  if (rows.length === 0) return NOT_MEASURED;
+  const paragraphs = [report.notes.join(' '), provenance(report)].filter(Boolean);
   return `${comparison(report, rows)}\n${paragraphs.join('\n\n')}\n`;
 }

@@ -28,7 +28,7 @@ const { missedGoals } = (await import(`${import.meta.dirname}/results-page.js`))
 
 /** Returns the report as `publish` reads it, from JSON. */
 function kept(report: Report): object {
-  return JSON.parse(JSON.stringify(report.data()));
+  return JSON.parse(JSON.stringify({ ...report.data(), commit: 'abc1234' }));
 }
 
 function latency(): Report {
@@ -43,7 +43,7 @@ function latency(): Report {
 
 it('summarizes a row with its median, range, ratio and number of runs', () => {
   expect(summary([kept(latency())])).toContain(
-    '| End-to-end latency at 1,000 records/s, p50 | 2.00 ms (1.00 to 3.00) | 3.00 ms | 0.67 | 2 |',
+    '| End-to-end latency at 1,000 records/s, p50 | 2.00 ms (1.00 to 3.00) | 3.00 ms | 0.67 | 2 | abc1234 |',
   );
 });
 
@@ -82,7 +82,7 @@ it('explains why a row misses its goal, and reports rows without an explanation'
   const { text, missing } = missedGoals([kept(latency()), kept(suite)]);
   expect(text).toContain('2 of 4 goals are met.');
   expect(text).toMatch(/latency: alone: p50 \| 2.00 ms \| 3.00 ms \| 0.67 \| <= 0.5 x \| \w.* \|/);
-  expect(text).toContain('(RESULTS.md#profile-of-latency)');
+  expect(text).toContain('`npm run bench -- profile latency`');
   expect(text).not.toContain('p99');
   expect(missing).toEqual(['suite: sorted']);
 });

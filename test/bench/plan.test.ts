@@ -1,43 +1,21 @@
-import { describe, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 
 type Planning = {
-  PLAN: Record<string, { rounds: [number, number]; seconds: [number, number] }>;
-  secondsOf(name: string, rounds: number): number;
-  planRounds(names: readonly string[], seconds: number): Map<string, number>;
+  CORE: string[];
+  secondsOf(name: string): number;
+  findNext(names: readonly string[], seconds: number): string | undefined;
 };
 
 // The benchmarks are plain JavaScript, so that they run on any Node without a build.
-const { PLAN, planRounds, secondsOf } = (await import(
-  `${import.meta.dirname}/plan.js`
-)) as Planning;
-const names = Object.keys(PLAN);
+const { CORE, findNext, secondsOf } = (await import(`${import.meta.dirname}/plan.js`)) as Planning;
 
-function secondsOfAll(roundsByName: ReadonlyMap<string, number>): number {
-  return [...roundsByName].reduce((sum, [name, rounds]) => sum + secondsOf(name, rounds), 0);
-}
+it('plans the core benchmarks for at most 15 minutes', () => {
+  expect(CORE.reduce((sum, name) => sum + secondsOf(name), 0)).toBeLessThanOrEqual(15 * 60);
+});
 
-describe('planRounds', () => {
-  it('fits every benchmark into 55 minutes', () => {
-    const planned = planRounds(names, 55 * 60);
-    expect([...planned.keys()]).toEqual(names);
-    expect(secondsOfAll(planned)).toBeLessThanOrEqual(55 * 60);
-  });
-
-  it('plans the maximum rounds when there is enough time', () => {
-    const planned = planRounds(names, 1e6);
-    expect([...planned.values()]).toEqual(names.map((name) => PLAN[name]!.rounds[1]));
-  });
-
-  it('leaves out what does not fit, and still measures what does', () => {
-    const least = PLAN['startup']!.rounds[0];
-    const seconds = secondsOf('startup', least) + secondsOf('checksums', 5);
-    const planned = planRounds(['startup', 'growth', 'checksums'], seconds);
-    expect(planned).toEqual(
-      new Map([
-        ['startup', least],
-        ['checksums', 5],
-      ]),
-    );
-    expect(planRounds(names, 0).size).toBe(0);
-  });
+it('skips a benchmark whose five rounds do not fit', () => {
+  const names = ['growth', 'checksums'];
+  expect(findNext(names, secondsOf('growth'))).toBe('growth');
+  expect(findNext(names, secondsOf('growth') - 1)).toBe('checksums');
+  expect(findNext(names, 0)).toBeUndefined();
 });

@@ -15,6 +15,7 @@ const ADVANTAGE_MAX = 64;
 /** The section heading of each benchmark. */
 const SECTIONS = {
   startup: 'Start and stop',
+  cluster: 'Three nodes, three replicas',
   restart: 'Restart after kill -9',
   produce: 'Produce',
   consume: 'Consume',

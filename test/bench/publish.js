@@ -1,95 +1,79 @@
-// npm run bench -- publish: turns the saved results into test/bench/RESULTS.md, the plots, and the sections of
-// docs/reference/benchmarks.md that contain figures. The other sections of that page are not generated.
+// npm run bench -- publish: turns the saved results into test/bench/RESULTS.md, the plots, and the marked sections of
+// docs/reference/benchmarks.md and README.md. These then show the saved results and no others.
 //
-// All published figures come from one commit, without uncommitted changes. Results of --quick or --only are skipped
-// and reported. Nothing is published if a table of the current RESULTS.md would be lost.
-import { readFileSync, writeFileSync } from 'node:fs';
+// A published figure comes from at least five rounds, without --quick or --only, of a build without uncommitted
+// changes. Each table names its commit.
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from './commits.js';
 import { growthSvg } from './growth-plot.js';
-import { behind, excerpt, summary, summaryRows } from './page.js';
+import { behind, excerpt, headline, summary } from './page.js';
 import { plotSvg } from './plot.js';
-import { formatNumber } from './report.js';
-import { readResults, resultsDirectory } from './results.js';
+import { PUBLISHED_ROUNDS, withEnoughRounds } from './report.js';
 import { missedGoals, resultsPage } from './results-page.js';
 
-const PAGE = join(root, 'docs', 'reference', 'benchmarks.md');
-const RESULTS = join(root, 'test', 'bench', 'RESULTS.md');
-const PLOT = join(root, 'test', 'bench', 'results.svg');
-const GROWTH_PLOT = join(root, 'test', 'bench', 'growth.svg');
-
-/** Returns the names of the benchmarks and profiles that have a section in the text. */
-function headings(text) {
-  return [...text.matchAll(/^### (profile of )?[\w-]+/gm)].map(([heading]) => heading.slice(4));
-}
-
-/** Returns why the results cannot be published, or null if they can. */
-function findObstacle(measured, lost) {
-  const names = new Map();
-  for (const { commit, name } of measured) {
-    names.set(commit, [...(names.get(commit) ?? []), name]);
+/** Replaces the text between `<!-- begin NAME -->` and `<!-- end NAME -->`, for each name in `sections`. */
+function replaceSections(path, sections) {
+  let page = readFileSync(path, 'utf8');
+  for (const [name, text] of Object.entries(sections)) {
+    const begin = `<!-- begin ${name} -->`;
+    const [start, end] = [page.indexOf(begin), page.indexOf(`<!-- end ${name} -->`)];
+    if (start < 0 || end < start) throw new Error(`${path} has no generated section "${name}"`);
+    page = `${page.slice(0, start)}${begin}\n\n${text}\n${page.slice(end)}`;
   }
-  if (names.size > 1) {
-    const each = [...names].map(([commit, some]) => `${some.join(', ')} at ${commit ?? 'none'}`);
-    return `the results come from several commits: ${each.join('; ')}. Run the older benchmarks again`;
-  }
-  if (measured[0].commit === null) return 'the measured build had uncommitted changes';
-  // The published figures were measured on another machine, or their samples were deleted.
-  if (lost.length === 0) return null;
-  const where = `whose samples are not in ${resultsDirectory}`;
-  return `${RESULTS} has ${lost.join(', ')}, ${where}: run them first, or remove their sections`;
+  writeFileSync(path, page);
 }
 
-/** Replaces the text between `<!-- begin NAME -->` and `<!-- end NAME -->`. */
-function replaceSection(page, name, text) {
-  const begin = `<!-- begin ${name} -->`;
-  const [start, end] = [page.indexOf(begin), page.indexOf(`<!-- end ${name} -->`)];
-  if (start < 0 || end < start) throw new Error(`${PAGE} has no generated section "${name}"`);
-  return `${page.slice(0, start)}${begin}\n\n${text}\n${page.slice(end)}`;
-}
-
-/** Returns the manual's page with the figures of `reports`. */
-export function updatePage(page, reports) {
-  const sections = {
+function sectionsOf(reports) {
+  const whole = ['cluster', 'streams', 'sql', 'console', 'connect', 'embedded'];
+  return {
     summary: summary(reports),
     behind: behind(reports).text,
+    suite: excerpt(reports, 'suite', /test files/),
     snapshots: excerpt(reports, 'tests', /^restore a snapshot/),
-    streams: excerpt(reports, 'streams', /./),
     recording: excerpt(reports, 'recording', /lost to recording/),
+    ...Object.fromEntries(whole.map((name) => [name, excerpt(reports, name)])),
   };
-  return Object.entries(sections).reduce((text, it) => replaceSection(text, ...it), page);
 }
 
-/** Lists the figures that the README quotes, with Apache Kafka's in parentheses. */
-function headline(reports) {
-  const all = summaryRows(reports).map(({ title, row }) => {
-    return `${title}: ${formatNumber(row.ours)} ${row.unit} (${formatNumber(row.theirs)})`;
-  });
-  return `\nFor the README: ${all.join('; ')}`;
-}
-
-/** Publishes the benchmarks and profiles in `names`. The returned `text` is the message for the user. */
-export function publish(names) {
-  const whole = readResults(names).filter(({ isPartial }) => !isPartial);
-  const reports = whole.filter(({ rows }) => rows !== undefined);
-  const profiles = whole.filter(({ rows }) => rows === undefined);
-  if (reports.length === 0) {
-    return { isPublished: false, text: 'nothing to publish: run the benchmarks first' };
+/** Splits saved results into publishable reports and profiles. `omitted` says what was left out, and why. */
+function select(results) {
+  const selected = { reports: [], profiles: [], omitted: [] };
+  const omit = (what, why) => selected.omitted.push(`Omitted ${what}: ${why}`);
+  for (const result of results) {
+    if (result.isPartial) omit(result.name, 'measured with --quick or --only');
+    else if (result.commit === null) omit(result.name, 'the build had uncommitted changes');
+    else if (result.rows === undefined) selected.profiles.push(result);
+    else {
+      const report = withEnoughRounds(result);
+      const [kept, all] = [report, result].map(({ rows, curves }) => rows.length + curves.length);
+      if (kept > 0) selected.reports.push(report);
+      const what = `${all - kept} of ${all} rows of ${result.name}`;
+      if (kept < all) omit(what, `fewer than ${PUBLISHED_ROUNDS} rounds`);
+    }
   }
-  const results = resultsPage(reports, profiles);
-  const found = headings(results);
-  const lost = headings(readFileSync(RESULTS, 'utf8')).filter((name) => !found.includes(name));
-  const obstacle = findObstacle(whole, lost);
-  if (obstacle !== null) return { isPublished: false, text: `nothing published: ${obstacle}` };
-  writeFileSync(PAGE, updatePage(readFileSync(PAGE, 'utf8'), reports));
-  writeFileSync(RESULTS, results);
-  writeFileSync(PLOT, plotSvg(reports));
+  return selected;
+}
+
+/** Publishes saved results in the repository at `directory`. The returned `text` is the message for the user. */
+export function publish(results, directory = root) {
+  const { reports, profiles, omitted } = select(results);
+  if (reports.length === 0) {
+    return { isPublished: false, text: ['Nothing to publish.', ...omitted].join('\n') };
+  }
+  const at = (path) => join(directory, path);
+  replaceSections(at('docs/reference/benchmarks.md'), sectionsOf(reports));
+  replaceSections(at('README.md'), { headline: headline(reports) });
+  writeFileSync(at('test/bench/RESULTS.md'), resultsPage(reports, profiles));
+  writeFileSync(at('test/bench/results.svg'), plotSvg(reports));
   const growth = reports.find(({ name }) => name === 'growth');
-  if (growth !== undefined) writeFileSync(GROWTH_PLOT, growthSvg(growth));
-  const left = names.filter((name) => !found.includes(name.replace('profile ', 'profile of ')));
-  const without = left.length === 0 ? '' : `; not measured: ${left.join(', ')}`;
+  if (growth === undefined) rmSync(at('test/bench/growth.svg'), { force: true });
+  else writeFileSync(at('test/bench/growth.svg'), growthSvg(growth));
   const missing = new Set([...behind(reports).missing, ...missedGoals(reports).missing]);
-  const unexplained = [...missing].map((row) => `\nNo reason in test/bench/reasons.js for ${row}`);
-  const text = `published ${found.join(', ')}${without}${headline(reports)}${unexplained.join('')}`;
-  return { isPublished: true, text };
+  const lines = [
+    `Published ${[...reports, ...profiles].map(({ name }) => name).join(', ')}.`,
+    ...omitted,
+    ...[...missing].map((row) => `No reason in test/bench/reasons.js for ${row}`),
+  ];
+  return { isPublished: true, text: lines.join('\n') };
 }

@@ -2,12 +2,11 @@
 // while that is the case. Links start at the root of the repository.
 import { posix } from 'node:path';
 
-const RESULTS = '/test/bench/RESULTS.md';
 const ONE_THREAD_LINK = '[one thread](/docs/operating/performance.md)';
 
 const TWO_COPIES =
   'Node has no `sendfile`, so the broker copies fetched records twice: from the page cache to memory, and from there to the socket. ' +
-  `Apache Kafka uses zero-copy transfer. \`read\` and \`writev\` take most of the [profile](${RESULTS}#profile-of-consume).`;
+  'Apache Kafka uses zero-copy transfer. `read` and `writev` take most of the time in `npm run bench -- profile consume`.';
 
 const ONE_THREAD =
   `The broker runs in ${ONE_THREAD_LINK}, which spends half of its time in the kernel, copying from sockets and into files. ` +
@@ -49,9 +48,7 @@ const REASONS = [
   {
     bench: 'produce',
     row: /^1 KB, 6 partitions, acks=all: /,
-    reason:
-      `${ONE_THREAD} See the [profile](${RESULTS}#profile-of-produce). This case runs first after the warm-up. For an unknown reason, ` +
-      'it costs both brokers more CPU time than `acks=1`, although a single broker does the same work for both.',
+    reason: ONE_THREAD,
   },
   { bench: 'produce', row: /8 producers/, reason: ONE_THREAD },
   { bench: 'consume', row: /CPU$/, reason: TWO_COPIES },
@@ -86,7 +83,7 @@ const REASONS = [
     row: /^alone: p(50|99)$/,
     reason:
       'As with Apache Kafka, most of the latency is spent in the clients and in waking threads. Most of the rest is the system calls ' +
-      `that write a record to its file and send it: see the [profile](${RESULTS}#profile-of-latency).`,
+      'that write a record to its file and send it: see `npm run bench -- profile latency`.',
   },
   {
     bench: 'suite',
@@ -104,7 +101,9 @@ const REASONS = [
   {
     bench: 'suite',
     row: /test files/,
-    reason: 'Each test file runs in its own process, in which Node has to load the package again.',
+    reason:
+      'Each test file runs in its own process, in which Node loads the package from its code cache and runs the broker in the ' +
+      'interpreter, before any code is optimized. kfake is a native executable.',
   },
   {
     bench: 'streams',

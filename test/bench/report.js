@@ -6,7 +6,11 @@ import { median } from './median.js';
 /** The goal for the longest tick, in CPU time. */
 export const TICK_GOAL_MS = 20;
 
+/** The commit that `suite` compares the cost of a test file with: a build without a code cache for the library. */
+export const BASELINE_COMMIT = 'b41cc394';
+
 export const kindNames = {
+  baseline: `Odradek at ${BASELINE_COMMIT}`,
   odradek: 'Odradek',
   kafka: 'Apache Kafka',
   other: 'the other build',
@@ -142,23 +146,43 @@ function judgeCurve({ samplesBySize }, riseMax) {
   return { rise, isMet: isMet({ goal: { max: riseMax } }, rise, Number.NaN) };
 }
 
-/** `report`: what `Report.data` has said, or what has become of it in JSON. */
+/** Renders the result of `Report.data`, either directly or after a round trip through JSON. */
 export function markdownTable(report) {
   const { name, title, notes, curves, rows } = report;
   const lines = [`### ${name}: ${title}`, ''];
   if (curves.length > 0) lines.push(...curveLines(report), '');
   if (rows.length > 0) lines.push(...rowLines(report), '');
-  lines.push(`Median of ${roundsOf(report)}. ${notes.join(' ')}`.trim(), '');
+  lines.push(
+    `Median (minimum to maximum) of ${roundsOf(report)} rounds. ${notes.join(' ')}`.trim(),
+    '',
+  );
   return lines.join('\n');
 }
 
-/** Renders the result of `Report.data`, either directly or after a round trip through JSON. */
+/** The fewest rounds of a published figure. */
+export const PUBLISHED_ROUNDS = 5;
+
+/** Returns the report without the rows and curves that have a figure from too few rounds. */
+export function withEnoughRounds(report) {
+  const isEnough = (samplesByKey) =>
+    Object.values(samplesByKey).every(
+      (samples) => samples.filter(Number.isFinite).length >= PUBLISHED_ROUNDS,
+    );
+  return {
+    ...report,
+    rows: report.rows.filter((row) => isEnough(row.samples)),
+    curves: report.curves.filter((curve) => isEnough(curve.samplesBySize)),
+  };
+}
+
+/** Returns the number of rounds. It ignores rows with a single sample, such as a peak over all rounds. */
 export function roundsOf({ rows, curves }) {
-  const samples = [
+  const counts = [
     ...rows.flatMap((row) => Object.values(row.samples)),
     ...curves.flatMap((curve) => Object.values(curve.samplesBySize)),
-  ];
-  return Math.max(0, ...samples.map(({ length }) => length));
+  ].map(({ length }) => length);
+  const repeated = counts.filter((count) => count > 1);
+  return repeated.length === 0 ? 1 : Math.min(...repeated);
 }
 
 function rowLines({ kinds, rows }) {
@@ -174,7 +198,9 @@ function rowLines({ kinds, rows }) {
   const lines = [tableLine(['measurement', 'unit', ...names, ...last])];
   lines.push(`|---|---|${'---:|'.repeat(names.length)}${'---|'.repeat(last.length)}`);
   for (const row of rows) {
-    const figures = kinds.map((kind) => formatNumber(row.medians[kind]));
+    const figures = kinds.map((kind) =>
+      isOfBuilds ? formatNumber(row.medians[kind]) : spreadText(row.samples[kind]),
+    );
     if (hasRatio) figures.push(formatNumber(row.ratio));
     if (hasGoal) figures.push(goalText(row.goal) + verdictText(row.isMet));
     if (isOfBuilds) figures.push(comparisonText(row));
@@ -188,6 +214,15 @@ function comparisonText({ better, samples: { odradek = [], other = [] } }) {
   if (Math.min(ours.length, theirs.length) < ROUNDS_MIN) return 'too few samples';
   const verdict = compareBuilds(better, ours, theirs) || 'cannot tell';
   return `${verdict} (${rangeText(ours)}; ${rangeText(theirs)})`;
+}
+
+/** Returns the median of the samples, followed by their minimum and maximum if those differ. */
+export function spreadText(samples = [], unit = '') {
+  const known = samples.filter(Number.isFinite);
+  if (known.length === 0) return '-';
+  const figure = `${formatNumber(median(known))} ${unit}`.trim();
+  const isSame = formatNumber(Math.min(...known)) === formatNumber(Math.max(...known));
+  return isSame ? figure : `${figure} (${rangeText(known)})`;
 }
 
 function rangeText(samples) {
@@ -209,7 +244,7 @@ function curveLines({ curves, columns, riseMax }) {
   const lines = [tableLine([columns || 'measurement', 'unit', ...head, ...more])];
   lines.push(`|---|---|${'---:|'.repeat(sizes.length)}${hasRise ? '---:|---|' : ''}`);
   for (const { label, unit, samplesBySize, rise, isMet: isRiseMet } of curves) {
-    const cells = sizes.map((size) => formatNumber(median(samplesBySize[size] ?? [Number.NaN])));
+    const cells = sizes.map((size) => spreadText(samplesBySize[size]));
     const verdict = [formatNumber(rise), `<= ${riseMax} x${verdictText(isRiseMet ?? null)}`];
     lines.push(tableLine([label, unit, ...cells, ...(hasRise ? verdict : [])]));
   }

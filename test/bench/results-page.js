@@ -17,7 +17,7 @@ const INTRODUCTION = `# Benchmark results
 [README.md](README.md) explains how to run the benchmarks.`;
 
 const GOALS_NOTE = `The ratio is Odradek's figure divided by Apache Kafka's. A goal that ends in "x" is a limit for that ratio. Any other goal is a
-limit for Odradek's own figure. "Ahead of each" means better than both kfake and librdkafka's mock cluster. The goals for the
+limit for Odradek's own figure. "Ahead of each" means better than every other broker in the table. The goals for the
 [longest ticks](#longest-ticks) are counted separately.`;
 
 const TICKS_NOTE = `A tick is one step of the broker, during which no other request is served. Times are in ms. Most long ticks are caused by the
@@ -81,6 +81,7 @@ function contents(reports) {
 
 function rawTable(report) {
   const paragraphs = [markdownTable(report).trim()];
+  paragraphs.push(`Commit: ${report.commit}.`);
   if (report.storage === 'disk') paragraphs.push('The data is on a disk.');
   if (report.name === 'growth')
     paragraphs.push('![The cost of one more item, by count](growth.svg)');
@@ -120,8 +121,8 @@ export function resultsPage(reports, profiles) {
     '## Longest ticks',
     TICKS_NOTE,
     ticksTable(reports),
-    '## Profiles',
-    ...profiles.map(({ text }) => text),
+    ...(profiles.length === 0 ? [] : ['## Profiles']),
+    ...profiles.map(({ text, commit }) => `${text.trim()}\n\nCommit: ${commit}.`),
   ];
   return `${paragraphs.map((text) => text.trim()).join('\n\n')}\n`;
 }

@@ -2,6 +2,7 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { findMeasuredCommit } from './commits.js';
+import { PUBLISHED_ROUNDS, roundsOf } from './report.js';
 
 export const resultsDirectory = join(import.meta.dirname, 'results');
 
@@ -26,7 +27,8 @@ export function readResults(names) {
 export function isMeasured(name) {
   const commit = findMeasuredCommit();
   const [kept] = readResults([name]);
-  return commit !== null && kept?.commit === commit && kept.isPartial !== true;
+  if (commit === null || kept?.commit !== commit || kept.isPartial) return false;
+  return kept.rows === undefined || roundsOf(kept) >= PUBLISHED_ROUNDS;
 }
 
 /** Concatenates all saved tables into all.md. */

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { startBroker } from './broker.js';
 import { Report, TICK_GOAL_MS } from './report.js';
-import { measureBareWrites } from './touch-memory.js';
+import { measureBareWrites, touchMemory } from './touch-memory.js';
 
 const TMPFS_MAGIC = 0x01021994;
 
@@ -34,6 +34,15 @@ export class BenchRun {
   end() {
     rmSync(this.directory, { recursive: true, force: true });
     directories.delete(this.directory);
+  }
+
+  /** Touches the machine's free memory, which a disk's page cache needs too. Returns a note for the report. */
+  touchMemory() {
+    const parent = findMemory();
+    if (!isTmpfs(parent)) return '';
+    const directory = mkdtempSync(join(parent, 'odradek-bench-'));
+    directories.add(directory);
+    return touchMemory(directory);
   }
 
   report(name, title, kinds = this.kinds) {
@@ -102,6 +111,20 @@ export class BenchRun {
         await broker.discard();
       }
     });
+  }
+
+  /**
+   * Starts one broker of each kind, calls `measure` with a map of them by kind, and deletes them afterwards. Rounds that
+   * alternate between them share their warm-up, and the idle broker uses almost no CPU.
+   */
+  async withBrokers(measure, startOptions = {}) {
+    const brokers = new Map();
+    try {
+      for (const kind of this.kinds) brokers.set(kind, await this.start(kind, startOptions));
+      await measure(brokers);
+    } finally {
+      for (const broker of brokers.values()) await broker.discard();
+    }
   }
 
   progress(text) {

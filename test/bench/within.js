@@ -1,8 +1,8 @@
-// Implements `--minutes N`: runs all benchmarks within a time budget, each in its own process, so that a failure or
+// Implements `--minutes N` and `core`: runs benchmarks within a time budget, each in its own process, so that a failure or
 // hang does not affect the others. Results are saved immediately, so the same command resumes after an interruption.
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
-import { PLAN, planRounds, secondsOf } from './plan.js';
+import { findNext, PLAN, secondsOf } from './plan.js';
 import { isMeasured } from './results.js';
 
 /** A benchmark that takes this many times its expected duration is considered hung. */
@@ -29,22 +29,15 @@ export function measureWithin(minutes, names, args) {
   for (;;) {
     const slowness = taken / planned;
     const left = minutes * 60 - secondsNow();
-    const [next] = planRounds(waiting, left / slowness);
-    if (next === undefined) break;
-    const [name, rounds] = next;
+    const name = findNext(waiting, left / slowness);
+    if (name === undefined) break;
     waiting.delete(name);
-    const expected = secondsOf(name, rounds);
-    const seconds = (expected * slowness).toFixed(0);
-    const minutesLeft = (left / 60).toFixed(1);
-    process.stderr.write(`${name}: about ${seconds} s of the ${minutesLeft} min that are left\n`);
+    const expected = secondsOf(name);
+    process.stderr.write(`${name}: about ${(expected * slowness).toFixed(0)} s\n`);
     const beforeSeconds = secondsNow();
     const enough = Math.max(LEAST_PATIENCE_SECONDS, expected * slowness * PATIENCE);
     const patience = Math.min(enough, left + GRACE_SECONDS);
-    const isDone = runBench(
-      name,
-      ['--rounds', `${rounds}`, ...sizeOf(name, args), ...args],
-      patience,
-    );
+    const isDone = runBench(name, [...sizeOf(name, args), ...args], patience);
     if (isDone) {
       planned += expected;
       taken += secondsNow() - beforeSeconds;

@@ -117,7 +117,7 @@ export async function run(bench) {
     'compaction',
     `${megabytes} MB, one key for ten records, beside ${RATE} produces/s to another topic`,
   );
-  await bench.alternateFresh(bench.rounds(3), (broker) => measure(report, broker, megabytes), {
+  await bench.alternateFresh(bench.rounds(5), (broker) => measure(report, broker, megabytes), {
     configs: CLEANER_CONFIGS,
   });
   return report;

@@ -1,6 +1,6 @@
-// Measures consume throughput and the broker's CPU time per GB. The catch-up cases read a topic that is mostly on disk
-// from its beginning: with one consumer, with eight that share it, and with four groups that each read all of it. The
-// tail case reads while one producer writes at full speed.
+// Measures consume throughput and the broker's CPU time per GB on warm brokers. The catch-up cases read a topic that is
+// mostly on disk from its beginning: with one consumer, and with four groups that each read all of it. --full adds
+// eight consumers that share the topic, Apache Kafka's perf tool, and a read while one producer writes at full speed.
 import { javaArguments } from '../broker.js';
 import { runClient, runLoad, startLoad } from '../load.js';
 import { WireClient } from '../wire.js';
@@ -8,18 +8,16 @@ import { WireClient } from '../wire.js';
 const RECORD_BYTES = 1000;
 const PARTITIONS = 8;
 const TOPIC = 'consumed';
+const WARM_UP_READS = 4;
 const CASES = [
   ['catch-up', { c: 1 }],
-  ['catch-up, 8 consumers', { c: 8 }],
   ['catch-up, 4 groups', { c: 1, g: 4 }],
 ];
-/** The label of the catch-up that runs after all other cases. */
-const WARM = 'catch-up, warm';
+const FULL_CASES = [...CASES, ['catch-up, 8 consumers', { c: 8 }]];
 const USUAL_GOALS = { rate: 1, cpu: 0.9 };
 const GOALS = {
-  'catch-up': { cpu: 1 },
-  'catch-up, 4 groups': { cpu: 1 },
-  [WARM]: { rate: 1.2, cpu: 0.8 },
+  'catch-up': { rate: 1.2, cpu: 0.8 },
+  'catch-up, 4 groups': { rate: 1.1, cpu: 1 },
 };
 
 function addTo(report, kind, label, megabytes, seconds, cpu) {
@@ -71,32 +69,44 @@ async function followOnce(broker, client, records) {
   return [figures.bytes / 1e6, seconds, cpu];
 }
 
-async function measure(bench, report, broker, megabytes) {
-  const { kind } = broker;
+async function warmUp(broker, records) {
   const client = await WireClient.open(broker.port);
   await client.createTopic(TOPIC, PARTITIONS);
-  const records = Math.round((megabytes * 1e6) / RECORD_BYTES);
+  client.close();
   await runLoad('produce', broker, TOPIC, { n: records, s: RECORD_BYTES });
-  await consumeOnce(broker, records, { c: 1 });
-  for (const [label, flags] of CASES) {
-    bench.progress(label);
+  for (let read = 0; read < WARM_UP_READS; read++) await consumeOnce(broker, records, { c: 1 });
+}
+
+async function measure(bench, report, broker, records) {
+  const { kind } = broker;
+  for (const [label, flags] of bench.isFull ? FULL_CASES : CASES) {
     addTo(report, kind, label, ...(await consumeOnce(broker, records, flags)));
   }
+  if (!bench.isFull) return;
   const perfTool = "catch-up, Apache Kafka's perf tool";
   addTo(report, kind, perfTool, ...(await consumeWithPerfTool(broker, records)));
-  bench.progress('tail');
+  const client = await WireClient.open(broker.port);
   addTo(report, kind, 'produce and tail at once', ...(await followOnce(broker, client, records)));
-  addTo(report, kind, WARM, ...(await consumeOnce(broker, records, { c: 1 })));
-  report.add(kind, 'peak resident memory', 'MB', broker.peakMegabytes(), { goal: { max: 200 } });
   client.close();
 }
 
 export async function run(bench) {
-  const megabytes = bench.options.megabytes ?? (bench.isQuick ? 300 : 2000);
+  const megabytes = bench.options.megabytes ?? (bench.isQuick ? 300 : 1000);
+  const records = Math.round((megabytes * 1e6) / RECORD_BYTES);
   const report = bench.report('consume', `${megabytes} MB, 1 KB records, ${PARTITIONS} partitions`);
-  report.note('After one catch-up that is left out.');
-  await bench.alternateFresh(bench.rounds(3), (broker) =>
-    measure(bench, report, broker, megabytes),
+  report.note(
+    `The rounds share one broker of each kind, warmed up with ${WARM_UP_READS} reads of the topic.`,
   );
+  await bench.withBrokers(async (brokers) => {
+    for (const broker of brokers.values()) await warmUp(broker, records);
+    await bench.alternate(bench.rounds(5), (kind) =>
+      measure(bench, report, brokers.get(kind), records),
+    );
+    for (const [kind, broker] of brokers) {
+      report.add(kind, 'peak resident memory', 'MB', broker.peakMegabytes(), {
+        goal: { max: 200 },
+      });
+    }
+  });
   return report;
 }

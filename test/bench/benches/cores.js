@@ -58,7 +58,7 @@ export async function run(bench) {
   const report = bench.report('cores', title, ['odradek']);
   report.columns = 'brokers';
   report.note(`${CLIENTS} clients share the cores with them. Topics have one replica.`);
-  for (let round = 0; round < bench.rounds(3); round++) {
+  for (let round = 0; round < bench.rounds(5); round++) {
     for (const count of BROKERS) await measure(bench, report, count, megabytes);
   }
   return report;

@@ -6,18 +6,22 @@ import { WireClient } from '../wire.js';
 const PARTITIONS = 6;
 const RECORD_BYTES = 1000;
 const RATE = 100;
+/**
+ * Every setting writes the same amount. The cost per byte grows with the amount, because the page cache needs new memory
+ * and the kernel throttles a writer with many dirty pages.
+ */
+const MEGABYTES = 500;
 const SETTINGS = [
-  { name: 'usual', megabytes: 1000 },
-  { name: 'flush.messages=1', megabytes: 200, topicConfigs: { 'flush.messages': '1' } },
+  { name: 'usual' },
+  { name: 'flush.messages=1', topicConfigs: { 'flush.messages': '1' } },
   {
     name: 'odradek.flush.before.ack=true',
-    megabytes: 200,
     configs: { 'odradek.flush.before.ack': 'true' },
     isOurs: true,
   },
 ];
 
-async function measure(bench, report, broker, { name, megabytes, topicConfigs }) {
+async function measure(bench, report, broker, { name, topicConfigs }) {
   const { kind } = broker;
   const client = await WireClient.open(broker.port);
   await client.createTopic('many', PARTITIONS, topicConfigs);
@@ -26,7 +30,7 @@ async function measure(bench, report, broker, { name, megabytes, topicConfigs })
   const { all } = await runLoad('latency', broker, 'timed', flags);
   report.add(kind, `${name}: p50 of an acknowledgement`, 'ms', all.p50);
   report.add(kind, `${name}: p99 of an acknowledgement`, 'ms', all.p99);
-  const n = ((bench.options.megabytes ?? megabytes) * 1e6) / RECORD_BYTES;
+  const n = ((bench.options.megabytes ?? MEGABYTES) * 1e6) / RECORD_BYTES;
   const cpuBefore = broker.cpuSeconds();
   const produced = await runLoad('produce', broker, 'many', { n, s: RECORD_BYTES });
   const cpu = broker.cpuSeconds() - cpuBefore;
@@ -39,7 +43,7 @@ async function measure(bench, report, broker, { name, megabytes, topicConfigs })
 export async function run(bench) {
   const title = `produce to a disk, acks=all, ${RATE} records/s and as many as fit`;
   const report = bench.report('disk', title);
-  for (let round = 0; round < bench.rounds(3); round++) {
+  for (let round = 0; round < bench.rounds(5); round++) {
     for (const setting of SETTINGS) {
       for (const kind of bench.kindsOf(round)) {
         if (setting.isOurs && kind === 'kafka') continue;

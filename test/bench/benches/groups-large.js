@@ -172,7 +172,7 @@ export function run(bench) {
   const title = `${MEMBERS.toLocaleString('en-US')} members, ${partitions} partitions, CPU time`;
   const report = bench.report('groups-large', title, ['odradek']);
   report.columns = 'assignor';
-  for (let round = 0; round < bench.rounds(1); round++) {
+  for (let round = 0; round < bench.rounds(5); round++) {
     for (const isMixed of [false, true]) {
       for (const assignor of ['uniform', 'range']) measureGroup(report, assignor, isMixed);
     }

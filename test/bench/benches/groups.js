@@ -1,5 +1,8 @@
-// Measures consumer groups: the cost of heartbeats from thousands of members, the additional cost of offset commits,
-// and the time until a single consumer gets its first record.
+// Measures the cost of heartbeats from thousands of consumer group members. --full adds offset commits, and the time
+// until a single consumer gets its first record.
+//
+// Members cannot pause without leaving their groups, so the brokers do not alternate: the rounds of one broker are
+// consecutive heartbeat intervals, in each of which every member sends one heartbeat.
 import { fileURLToPath } from 'node:url';
 import { classPath } from '../broker.js';
 import { runClient } from '../load.js';
@@ -21,9 +24,9 @@ const COMMIT_SHAPES = [
   ['1 offset each', 1],
 ];
 
-async function measureHeartbeats(bench, report, broker, protocol, members) {
+async function measureHeartbeats(report, broker, protocol, members) {
   const { kind } = broker;
-  const durationMs = bench.isQuick ? 6000 : 12_000;
+  const durationMs = members[0].intervalMs;
   const cpuBefore = broker.cpuSeconds();
   for (const member of members) member.latenciesMs = [];
   await pause(durationMs);
@@ -31,7 +34,9 @@ async function measureHeartbeats(bench, report, broker, protocol, members) {
   const latencies = members.flatMap((member) => member.latenciesMs).sort((a, b) => a - b);
   report.add(kind, `${protocol}: CPU with heartbeats only`, '% of a core', percent);
   report.add(kind, `${protocol}: heartbeat p50`, 'ms', quantile(latencies, 0.5));
-  report.add(kind, `${protocol}: heartbeat p99`, 'ms', quantile(latencies, 0.99));
+  report.add(kind, `${protocol}: heartbeat p99`, 'ms', quantile(latencies, 0.99), {
+    goal: { ratioMax: 1 },
+  });
 }
 
 async function measureCommits(bench, report, broker, protocol, members) {
@@ -73,9 +78,13 @@ async function measureMembers(bench, report, broker, protocol, memberClass, topi
   await joined;
   const joinedSeconds = (performance.now() - startMs) / 1000;
   bench.progress(`${protocol}: ${members.length} members after ${joinedSeconds.toFixed(1)} s`);
-  await pause(members[0].intervalMs * 1.5);
-  await measureHeartbeats(bench, report, broker, protocol, members);
-  await measureCommits(bench, report, broker, protocol, members);
+  await pause(members[0].intervalMs * 2);
+  for (let round = 0; round < bench.rounds(5); round++) {
+    await measureHeartbeats(report, broker, protocol, members);
+  }
+  for (let round = 0; bench.isFull && round < bench.rounds(5); round++) {
+    await measureCommits(bench, report, broker, protocol, members);
+  }
   await beating.stop();
   report.add(broker.kind, `${protocol}: resident memory`, 'MB', broker.residentMegabytes());
   for (const member of members) member.client.close();
@@ -89,17 +98,17 @@ async function measureFirstRecords(report, broker) {
     // The first run is discarded, because it includes the JVM's class loading.
     const times = output.trim().split('\n').map(Number).slice(1);
     const name = `${protocol}: subscribe to first record (Java)`;
-    report.add(broker.kind, name, 'ms', median(times));
+    for (const ms of times) report.add(broker.kind, name, 'ms', ms);
   }
 }
 
 /** Measures the time to the first record with raw requests, without a client library's setup and backoffs. */
-async function measureFirstRecordsOnWire(report, broker, protocol, memberClass, topicId) {
+async function measureFirstRecordsOnWire(report, broker, protocol, memberClass, topicId, round) {
   const times = [];
   for (let i = 0; i < FIRST_RECORD_RUNS; i++) {
     const client = await WireClient.open(broker.port);
     client.topicIdByName.set(TOPIC, topicId);
-    const member = new memberClass(client, `first-${protocol}-${i}`, TOPIC, PARTITIONS);
+    const member = new memberClass(client, `first-${protocol}-${round}-${i}`, TOPIC, PARTITIONS);
     await client.waitForCoordinators([member.groupId], 0);
     const startMs = performance.now();
     await member.join();
@@ -118,9 +127,11 @@ async function measure(bench, report, broker) {
   const batches = Array.from({ length: PARTITIONS }, (_, partition) => [partition, batch]);
   await client.fill(TOPIC, batches);
   const topicId = client.topicIdByName.get(TOPIC);
-  await measureFirstRecords(report, broker);
-  await measureFirstRecordsOnWire(report, broker, 'classic', ClassicMember, topicId);
-  await measureFirstRecordsOnWire(report, broker, 'consumer', ConsumerMember, topicId);
+  for (let round = 0; bench.isFull && round < bench.rounds(5); round++) {
+    await measureFirstRecordsOnWire(report, broker, 'classic', ClassicMember, topicId, round);
+    await measureFirstRecordsOnWire(report, broker, 'consumer', ConsumerMember, topicId, round);
+  }
+  if (bench.isFull) await measureFirstRecords(report, broker);
   await measureMembers(bench, report, broker, 'classic', ClassicMember, topicId);
   await measureMembers(bench, report, broker, 'consumer', ConsumerMember, topicId);
   client.close();
@@ -128,6 +139,7 @@ async function measure(bench, report, broker) {
 
 export async function run(bench) {
   const report = bench.report('groups', `${GROUPS * PER_GROUP} members in ${GROUPS} groups`);
-  await bench.alternateFresh(bench.rounds(3), (broker) => measure(bench, report, broker));
+  report.note('The rounds are consecutive heartbeat intervals of one broker of each kind.');
+  await bench.alternateFresh(1, (broker) => measure(bench, report, broker));
   return report;
 }

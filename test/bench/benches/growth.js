@@ -247,7 +247,7 @@ export async function run(bench) {
   report.columns = 'how many';
   report.riseMax = RISE_MAX;
   const sizes = bench.isQuick ? SIZES.slice(0, 3) : SIZES;
-  for (let round = 0; round < bench.rounds(3); round++) {
+  for (let round = 0; round < bench.rounds(5); round++) {
     for (const [name, thing] of Object.entries(THINGS)) {
       await measure(bench, sizes, report, name, thing);
     }

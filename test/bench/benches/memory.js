@@ -34,7 +34,7 @@ async function measureConnections(report, broker) {
 
 /** Measures memory with `count` empty partitions, in topics of 100 partitions each. */
 async function measurePartitions(bench, report, count, goal) {
-  await bench.alternateFresh(bench.rounds(3), async (broker) => {
+  await bench.alternateFresh(bench.rounds(5), async (broker) => {
     const client = await WireClient.open(broker.port);
     for (let i = 0; i < count / 100; i++) await client.createTopic(`many-${i}`, 100);
     await pause(SETTLE_MS);
@@ -48,7 +48,7 @@ async function measurePartitions(bench, report, count, goal) {
 export async function run(bench) {
   const megabytes = bench.options.megabytes ?? (bench.isQuick ? 400 : 2000);
   const report = bench.report('memory', 'resident memory');
-  await bench.alternateFresh(bench.rounds(3), async (broker) => {
+  await bench.alternateFresh(bench.rounds(5), async (broker) => {
     await pause(SETTLE_MS);
     await measureConnections(report, broker);
     const client = await WireClient.open(broker.port);

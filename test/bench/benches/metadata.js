@@ -13,7 +13,7 @@ export async function run(bench) {
   const title = `${partitions.toLocaleString('en-US')} partitions in ${TOPICS} topics`;
   const report = bench.report('metadata', title);
   report.note('Created one topic after the other, each until all its leaders are known.');
-  await bench.alternate(bench.rounds(3), async (kind) => {
+  await bench.alternate(bench.rounds(5), async (kind) => {
     const directory = bench.newDirectory(kind);
     const broker = await bench.start(kind, { directory });
     const client = await WireClient.open(broker.port);

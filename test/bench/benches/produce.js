@@ -1,6 +1,5 @@
-// Measures produce throughput and the broker's CPU time per GB: first for the initial gigabyte after startup, then on
-// warm brokers with one parameter varied at a time (--full: every combination). Both brokers run throughout and are
-// loaded alternately; the idle one uses almost no CPU. The client is librdkafka, and the base case also runs with
+// Measures produce throughput and the broker's CPU time per GB on warm brokers, with one and with eight librdkafka
+// producers. --full adds the first gigabyte after startup, other record sizes, partition counts, acks and codecs, and
 // Apache Kafka's perf tool.
 import { runLoad, runPerfTool } from '../load.js';
 import { WireClient } from '../wire.js';
@@ -13,21 +12,13 @@ const VALUES = {
   codec: ['none', 'lz4', 'zstd'],
   producers: [1, 8],
 };
-const WARM_UP_MEGABYTES = 5000;
+const WARM_UP_RUNS = 3;
 
 /** Returns the base case, followed by every case that differs from it in one parameter. */
 function oneAtATime() {
   const cases = [USUAL];
   for (const [key, values] of Object.entries(VALUES)) {
     for (const value of values) if (value !== USUAL[key]) cases.push({ ...USUAL, [key]: value });
-  }
-  return cases;
-}
-
-function everyCombination() {
-  let cases = [{}];
-  for (const [key, values] of Object.entries(VALUES)) {
-    cases = cases.flatMap((one) => values.map((value) => ({ ...one, [key]: value })));
   }
   return cases;
 }
@@ -117,35 +108,37 @@ async function measureCold(bench, report, rounds, megabytes) {
   });
 }
 
-export async function run(bench) {
-  const megabytes = bench.options.megabytes ?? (bench.isQuick ? 200 : 1000);
-  const rounds = bench.rounds(3);
-  const report = bench.report('produce', `${megabytes} MB at a time`);
-  await measureCold(bench, report, rounds, megabytes);
-  const brokers = new Map();
-  for (const kind of bench.kinds) brokers.set(kind, await bench.start(kind));
-  const warmUp = bench.isQuick ? megabytes : WARM_UP_MEGABYTES;
-  report.note(`Warm: after ${warmUp} MB of the usual case.`);
+async function measureWarm(bench, report, brokers, megabytes) {
+  const rounds = bench.rounds(5);
   for (const [kind, broker] of brokers) {
     bench.progress(`warming ${kind} up`);
-    for (let done = 0; done < warmUp; done += 1000) {
-      await produceOnce(broker, USUAL, Math.min(1000, warmUp));
-    }
+    for (let run = 0; run < WARM_UP_RUNS; run++) await produceOnce(broker, USUAL, megabytes);
   }
-  for (const one of bench.isFull ? everyCombination() : oneAtATime()) {
+  for (const one of bench.isFull ? oneAtATime() : [USUAL, { ...USUAL, producers: 8 }]) {
     bench.progress(labelOf(one));
     await bench.alternate(rounds, async (kind) => {
       const figures = await produceOnce(brokers.get(kind), one, megabytes);
       addTo(report, kind, labelOf(one), figures, goalsOf(one));
     });
   }
-  await bench.alternate(rounds, async (kind) => {
-    const figures = await produceWithPerfTool(brokers.get(kind), megabytes);
-    addTo(report, kind, `${labelOf(USUAL)}, Apache Kafka's perf tool`, figures);
-  });
+  if (bench.isFull) {
+    await bench.alternate(rounds, async (kind) => {
+      const figures = await produceWithPerfTool(brokers.get(kind), megabytes);
+      addTo(report, kind, `${labelOf(USUAL)}, Apache Kafka's perf tool`, figures);
+    });
+  }
   for (const [kind, broker] of brokers) {
     report.add(kind, 'peak resident memory', 'MB', broker.peakMegabytes(), { goal: { max: 200 } });
-    await broker.discard();
   }
+}
+
+export async function run(bench) {
+  const megabytes = bench.options.megabytes ?? (bench.isQuick ? 200 : 1000);
+  const report = bench.report('produce', `${megabytes} MB at a time`);
+  report.note(
+    `The rounds share one broker of each kind, warmed up with ${WARM_UP_RUNS * megabytes} MB.`,
+  );
+  if (bench.isFull) await measureCold(bench, report, bench.rounds(5), megabytes);
+  await bench.withBrokers((brokers) => measureWarm(bench, report, brokers, megabytes));
   return report;
 }

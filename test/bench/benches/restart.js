@@ -42,7 +42,7 @@ export async function run(bench) {
     'restart',
     `restart after SIGKILL with ${TOPICS * PARTITIONS_PER_TOPIC} partitions and ${megabytes} MB`,
   );
-  await bench.alternate(bench.rounds(3), async (kind) => {
+  await bench.alternate(bench.rounds(5), async (kind) => {
     const directory = bench.newDirectory(kind);
     const before = await bench.start(kind, { directory });
     const client = await WireClient.open(before.port);

@@ -54,7 +54,7 @@ export async function run(bench) {
   const report = bench.report('share', what);
   report.note('After one group that is left out.');
   await bench.alternateFresh(
-    bench.rounds(3),
+    bench.rounds(5),
     (broker) => measure(bench, report, broker, megabytes),
     { configs: CONFIGS },
   );

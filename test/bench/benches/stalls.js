@@ -212,7 +212,7 @@ async function measure(bench, report, kind, launcher, label, prepare) {
 export async function run(bench) {
   const kinds = ['odradek', ...bench.kinds.filter((kind) => kind === 'other')];
   const report = bench.report('stalls', 'heavy requests to the services beside the broker', kinds);
-  for (let round = 0; round < bench.rounds(3); round++) {
+  for (let round = 0; round < bench.rounds(5); round++) {
     for (const [label, prepare] of Object.entries(CASES)) {
       if (bench.isQuick && SLOW.test(label)) continue;
       bench.progress(label);

@@ -69,7 +69,7 @@ async function measurePipelines(bench, report, { client, bootstrapServers }, dir
   const count = 2 * Math.round((megabytesOf(bench) * ORDERS_PER_MEGABYTE) / 2);
   await produce(client, 'orders', orders(count));
   const java = bench.kinds.includes('kafka') ? await compileJava(directory) : [];
-  for (let round = 0; round < bench.rounds(2); round++) {
+  for (let round = 0; round < bench.rounds(5); round++) {
     for (const kind of bench.kinds) {
       const args = [bootstrapServers, `${kind}${round}`, String(count)];
       const command =

@@ -1,28 +1,32 @@
-// Measures what a test suite experiences: the wait for a broker and for its first record, and the cost of 100 test
-// files with one broker each. It compares Odradek with Apache Kafka and other test brokers, each run in its usual way:
-// in the test's process or as a separate program.
+// Measures what a test suite experiences: the wait for the first record of a new group, and the time that a broker in
+// each test file adds to a run. It compares Odradek with Apache Kafka, kfake and an earlier Odradek, each run in its
+// usual way: in the test's process or as a separate program. --full adds librdkafka's mock cluster, more clients, and
+// the times of an import and of a start.
 import { spawn, spawnSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { classPath, ENVIRONMENT } from '../broker.js';
 import { root } from '../commits.js';
 import { driverPath, runClient } from '../load.js';
 import { treeMegabytes } from '../machine.js';
 import { median } from '../median.js';
-import { kindNames } from '../report.js';
+import { buildCommit } from '../other-build.js';
+import { BASELINE_COMMIT, kindNames } from '../report.js';
 import { startServer } from '../server.js';
 import { pause, WireClient } from '../wire.js';
 
 const tests = join(import.meta.dirname, '..', 'tests');
 const drivers = join(import.meta.dirname, '..', 'drivers');
 const PROGRAMS = ['kfake', 'mock'];
-const KINDS = ['odradek', 'kafka', ...PROGRAMS];
 const TOPIC = 'orders';
 const STARTS = 30;
 /** librdkafka's mock gets fewer rounds, because its shutdown takes a second. */
 const MOCK_STARTS = 3;
 const FIRST_RECORD_MS_MAX = 30_000;
 const FILES = 100;
+/** Without --full, a round runs this many files, and its times are scaled to `FILES`. */
+const FILES_PER_ROUND = 20;
 const SAMPLE_MS = 200;
 const GOAL = { goal: { isAhead: true } };
 
@@ -100,16 +104,14 @@ async function measureFirstRecord(bench, report, kind, name) {
   }
 }
 
-/** Measures many test files with Node's test runner, which starts one process per file. */
-async function measureFiles(bench, report, kind) {
+/** Runs test files with Node's test runner, which starts one process per file. `broker` configures with-broker.js. */
+async function runFiles(bench, count, broker) {
   const directory = bench.newDirectory('files');
   mkdirSync(directory, { recursive: true });
   const used = join(tests, 'with-broker.js');
-  const count = bench.isQuick ? FILES / 10 : FILES;
   const files = Array.from({ length: count }, (_, index) => join(directory, `${index}.test.mjs`));
   for (const file of files) writeFileSync(file, `import ${JSON.stringify(used)};\n`);
-  const program = PROGRAMS.includes(kind) ? driverPath(kind) : '';
-  const env = { ...ENVIRONMENT, BROKER: kind, PROGRAM: program };
+  const env = { ...ENVIRONMENT, ...broker };
   const startMs = performance.now();
   const args = ['--test', '--test-concurrency=2', '--test-reporter=dot', ...files];
   const child = spawn(process.execPath, args, { env, stdio: ['ignore', 'ignore', 'inherit'] });
@@ -125,40 +127,78 @@ async function measureFiles(bench, report, kind) {
     peakMegabytes = Math.max(peakMegabytes, treeMegabytes(child.pid));
     await Promise.race([ended, pause(SAMPLE_MS)]);
   }
-  if (status !== 0) throw new Error(`test files with ${kind} ended with ${status}`);
-  const seconds = (performance.now() - startMs) / 1000;
-  if (kind === 'none') {
-    report.add('odradek', `${count} test files without one: wall time`, 's', seconds);
-    return;
+  if (status !== 0)
+    throw new Error(`test files with ${JSON.stringify(broker)} ended with ${status}`);
+  return { seconds: (performance.now() - startMs) / 1000, peakMegabytes };
+}
+
+/** Returns the environment of with-broker.js for each kind. A clone without the baseline commit omits that kind. */
+function findTestBrokers(kinds) {
+  const libraryOf = (directory) => ({
+    LIBRARY: pathToFileURL(join(directory, 'dist', 'bundle', 'testing.js')).href,
+  });
+  const brokers = new Map();
+  for (const kind of kinds) {
+    if (kind === 'odradek') brokers.set(kind, libraryOf(root));
+    if (PROGRAMS.includes(kind)) brokers.set(kind, { PROGRAM: driverPath(kind) });
+    const baseline = kind === 'baseline' ? buildCommit(BASELINE_COMMIT) : null;
+    if (baseline !== null) brokers.set(kind, libraryOf(baseline.directory));
   }
-  const label = `${count} test files with a broker each`;
-  report.add(kind, `${label}: wall time`, 's', seconds, GOAL);
-  report.add(kind, `${label}: memory at the peak, of all processes`, 'MB', peakMegabytes, GOAL);
+  return brokers;
+}
+
+async function measureFiles(bench, report, brokers, count) {
+  const label = `${FILES} test files with a broker each`;
+  const without = await runFiles(bench, count, {});
+  const scale = FILES / count;
+  report.add('odradek', `${FILES} test files without a broker`, 's', without.seconds * scale);
+  const added = {};
+  for (const [kind, broker] of brokers) {
+    const { seconds, peakMegabytes } = await runFiles(bench, count, broker);
+    added[kind] = (seconds - without.seconds) * scale;
+    report.add(kind, `${label}: time added to the run`, 's', added[kind]);
+    report.add(kind, `${label}: peak memory of all processes`, 'MB', peakMegabytes);
+  }
+  if (!brokers.has('baseline')) return;
+  const ratio = added.odradek / added.baseline;
+  report.add('odradek', `${label}: time added, relative to ${BASELINE_COMMIT}`, 'x', ratio, {
+    goal: { max: 0.5 },
+  });
+}
+
+function chooseKinds({ kinds, isFull }) {
+  if (kinds.length === 1) return kinds;
+  return ['odradek', 'baseline', 'kafka', 'kfake', ...(isFull ? ['mock'] : [])];
 }
 
 export async function run(bench) {
-  const kinds = bench.kinds.length === 2 ? KINDS : bench.kinds;
+  const kinds = chooseKinds(bench);
   const report = bench.report('suite', 'the cost in a test suite', kinds);
-  const rounds = bench.rounds(3);
+  const rounds = bench.rounds(5);
+  const count = bench.isQuick ? 4 : bench.isFull ? FILES : FILES_PER_ROUND;
+  const testBrokers = findTestBrokers(kinds);
+  for (const broker of testBrokers.values()) await runFiles(bench, 1, broker);
   /** The pairs of broker and client that got no record. They are skipped in later rounds. */
   const silent = new Set();
   for (let round = 0; round < rounds; round++) {
     bench.progress(`round ${round + 1} of ${rounds}`);
-    measureImport(report);
-    measureStarts(report);
-    for (const name of Object.keys(CLIENTS)) {
-      bench.progress(`first record, ${name}`);
-      for (const kind of kinds) {
+    await measureFiles(bench, report, testBrokers, count);
+    if (bench.isFull) {
+      measureImport(report);
+      measureStarts(report);
+    }
+    for (const name of bench.isFull ? Object.keys(CLIENTS) : ['kafkajs']) {
+      for (const kind of kinds.filter((it) => it !== 'baseline')) {
         const pair = `${kind} ${name}`;
         if (silent.has(pair)) continue;
         if (!(await measureFirstRecord(bench, report, kind, name))) silent.add(pair);
       }
     }
   }
-  for (const kind of ['none', ...kinds.filter((kind) => kind !== 'kafka')]) {
-    bench.progress(`test files, ${kind}`);
-    await measureFiles(bench, report, kind);
-  }
-  report.note('The test files send ten records with kafkajs; they ran once, two at a time.');
+  const scaled = count === FILES ? '' : `, and its times are scaled to ${FILES} files`;
+  report.note(
+    `Each test file sends ten records with kafkajs. A round runs ${count} files, two at a time${scaled}. ` +
+      "One file runs before the first round, and saves Odradek's code cache.",
+  );
   return report;
 }

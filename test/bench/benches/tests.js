@@ -15,8 +15,7 @@ const OTHER_ROUNDS = 10;
 const WHOLE = 'start with ten records, and stop';
 const OTHERS = ['kfake', 'mock'];
 
-export async function run(bench) {
-  const report = bench.report('tests', 'a broker for each test', ['odradek', ...OTHERS]);
+function measure(bench, report) {
   const add = (label, unit, value, goal) => report.add('odradek', label, unit, value, { goal });
   const result = bench.newDirectory('result');
   const count = bench.isQuick ? 100 : 1000;
@@ -49,7 +48,11 @@ export async function run(bench) {
     const rounds = JSON.parse(runProgram(driverPath(name), [`${OTHER_ROUNDS}`]));
     report.add(name, WHOLE, 'ms', median(rounds));
   }
-  report.note('Each with a client of its own language.');
+}
+
+export async function run(bench) {
+  const report = bench.report('tests', 'a broker for each test', ['odradek', ...OTHERS]);
+  for (let round = 0; round < bench.rounds(5); round++) measure(bench, report);
   return report;
 }
 

@@ -48,6 +48,6 @@ export async function run(bench) {
   const title = `${megabytes} MB at a time, 1 KB records, ${PARTITIONS} partitions, acks=all`;
   const report = bench.report('tls', title);
   const act = (broker) => measure(bench, report, broker, megabytes);
-  await bench.alternateFresh(bench.rounds(3), act, { hasTls: true });
+  await bench.alternateFresh(bench.rounds(5), act, { hasTls: true });
   return report;
 }

@@ -151,6 +151,6 @@ export async function run(bench) {
   report.note(
     'The first ten seconds are left out. A whole transaction counts from when it was due.',
   );
-  await bench.alternateFresh(bench.rounds(3), (broker) => measure(bench, report, broker));
+  await bench.alternateFresh(bench.rounds(5), (broker) => measure(bench, report, broker));
   return report;
 }

@@ -1,14 +1,14 @@
-// One test with its own broker. BROKER selects Odradek in this process, another broker that runs as PROGRAM, or none.
+// One test with its own broker: Odradek from the module LIBRARY, or another broker that runs as PROGRAM, or none.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import test from 'node:test';
 
-const { BROKER, PROGRAM } = process.env;
+const { LIBRARY, PROGRAM } = process.env;
 
 async function openBroker() {
-  if (BROKER === 'odradek') {
-    const { startTestBroker } = await import('odradek/testing');
+  if (LIBRARY !== undefined) {
+    const { startTestBroker } = await import(LIBRARY);
     return await startTestBroker({ topics: { orders: { partitions: 3 } } });
   }
   const child = spawn(PROGRAM, ['serve'], { stdio: ['ignore', 'pipe', 'inherit'] });
@@ -23,7 +23,7 @@ async function openBroker() {
 
 test('orders are taken', async () => {
   const { default: kafkajs } = await import('kafkajs');
-  if (BROKER === 'none') return;
+  if (LIBRARY === undefined && PROGRAM === undefined) return;
   const broker = await openBroker();
   const kafka = new kafkajs.Kafka({ brokers: broker.bootstrapServers.split(',') });
   const producer = kafka.producer();
