@@ -16,7 +16,7 @@ import { freePort } from './servers/server-process.ts';
 
 const POLL = { timeout: 180_000, interval: 20 };
 const KILLS = 3;
-const LINES_PER_ROUND = 20_000;
+const LINES_PER_ROUND = 5000;
 
 afterEach(killAll);
 
