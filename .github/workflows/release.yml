@@ -66,7 +66,7 @@ jobs:
           name: release
           path: release
       - run: pip install -r test/sdk/python/requirements.txt
-      - run: pip install --no-index --find-links release odradek
+      - run: pip install --no-index --only-binary=odradek --find-links release odradek
       - run: pytest docs/examples/python
       - name: Run the command of the macOS archive
         if: runner.os == 'macOS'
