@@ -1,5 +1,5 @@
 /** Tests searching, paging, exporting, decoding and producing records in a browser. */
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFailed, vi } from 'vitest';
 import { type Broker, startBroker } from '../../src/index.ts';
 import { ConsolePage } from './console-page.ts';
 import { fillTopic, withClient } from './fill-topic.ts';
@@ -37,10 +37,18 @@ function throttleConsole(isOn: boolean): Promise<void> {
   return withClient(broker, (_, admin) => admin.quotas.alter(entity, change));
 }
 
-async function consoleConnections(): Promise<number> {
+type Connection = { readonly connectionId: number; readonly throttledMs: number };
+
+async function connections(): Promise<Connection[]> {
   const response = await fetch(`${broker.adminUrl}/inspect/connections`);
-  const { connections } = (await response.json()) as { connections: { clientId: string }[] };
-  return connections.filter(({ clientId }) => clientId === 'odradek-console').length;
+  return ((await response.json()) as { connections: Connection[] }).connections;
+}
+
+/** Waits until the quota throttles a connection, and returns its id. */
+async function throttledConnectionId(): Promise<number> {
+  const find = async (): Promise<Connection | undefined> =>
+    (await connections()).find(({ throttledMs }) => throttledMs > 0);
+  return (await vi.waitUntil(find, { timeout: 60_000 })).connectionId;
 }
 
 it('searches 60,001 records from the beginning by itself, and keeps the query in the URL', async () => {
@@ -73,19 +81,21 @@ it('names the direction in which a search continues', async () => {
 
 it('shows the progress and the first results of a search, which can be cancelled and continued', async () => {
   await throttleConsole(true);
+  onTestFailed(() => throttleConsole(false).catch(() => {}));
   await ui.open('topics/haystack?from=oldest&contains=refunded');
   await status(/^1 match so far · searched [\d,]+ of 60,001 records/);
   await ui.page.getByRole('progressbar').waitFor();
   expect(await values()).toEqual([expect.stringContaining('"id":3,')]);
   await ui.show('search');
   await ui.review('search');
-  const connectionCount = await consoleConnections();
+  const searching = await throttledConnectionId();
   const aborted = ui.page.waitForEvent('requestfailed');
   await ui.click('Cancel');
   expect((await aborted).url()).toContain('records/search');
   await status(/^1 match so far · stopped after/);
   // The server stops too, and closes the Kafka connection of the search.
-  await expect.poll(consoleConnections, { timeout: 60_000 }).toBeLessThan(connectionCount);
+  const ids = async (): Promise<number[]> => (await connections()).map((it) => it.connectionId);
+  await expect.poll(ids, { timeout: 60_000 }).not.toContain(searching);
   await throttleConsole(false);
   await ui.click('Continue');
   await status('2 matches in 60,001 records, up to the newest');
