@@ -1,5 +1,6 @@
 /** Starts Connect workers in the test's process, each with its REST API on a free port. */
-import { request as httpRequest } from 'node:http';
+import { once } from 'node:events';
+import { request as httpRequest, type IncomingMessage } from 'node:http';
 import type { FastifyInstance } from 'fastify';
 import { expect } from 'vitest';
 import { type ConnectAppOptions, openConnectApp } from '../../../src/connect/http/connect-app.ts';
@@ -103,20 +104,16 @@ export function restClient(id: string): RestClient {
 // biome-ignore lint/suspicious/noExplicitAny: tests read arbitrary JSON
 export type Json = any;
 
-function sendTo(id: string, method: string, path: string, body: unknown, given: object) {
+async function sendTo(id: string, method: string, path: string, body: unknown, given: object) {
   const text = body === undefined || typeof body === 'string' ? body : JSON.stringify(body);
   const type = text !== undefined && {
     'content-type': 'application/json',
     'content-length': Buffer.byteLength(text),
   };
   const options = { method, headers: { ...type, ...given }, agent: false };
-  return new Promise<Sent>((resolve, reject) => {
-    httpRequest(`http://${id}${path}`, options, async (response) => {
-      const answer = Buffer.concat(await response.toArray()).toString();
-      const json = answer === '' ? undefined : JSON.parse(answer);
-      resolve({ status: response.statusCode!, headers: response.headers, text: answer, json });
-    })
-      .on('error', reject)
-      .end(text);
-  });
+  const request = httpRequest(`http://${id}${path}`, options).end(text);
+  const [response] = (await once(request, 'response')) as [IncomingMessage];
+  const answer = Buffer.concat(await response.toArray()).toString();
+  const json = answer === '' ? undefined : JSON.parse(answer);
+  return { status: response.statusCode!, headers: response.headers, text: answer, json };
 }
