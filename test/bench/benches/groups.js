@@ -28,7 +28,10 @@ async function measureHeartbeats(report, broker, protocol, members) {
   const { kind } = broker;
   const durationMs = members[0].intervalMs;
   const cpuBefore = broker.cpuSeconds();
-  for (const member of members) member.latenciesMs = [];
+  for (const member of members) {
+    member.latenciesMs = [];
+    member.sendDelaysMs = [];
+  }
   await pause(durationMs);
   const percent = ((broker.cpuSeconds() - cpuBefore) / durationMs) * 1e5;
   const latencies = members.flatMap((member) => member.latenciesMs).sort((a, b) => a - b);
@@ -37,6 +40,8 @@ async function measureHeartbeats(report, broker, protocol, members) {
   report.add(kind, `${protocol}: heartbeat p99`, 'ms', quantile(latencies, 0.99), {
     goal: { ratioMax: 1 },
   });
+  const delays = members.flatMap((member) => member.sendDelaysMs).sort((a, b) => a - b);
+  report.add(kind, `${protocol}: load generator's send delay p99`, 'ms', quantile(delays, 0.99));
 }
 
 async function measureCommits(bench, report, broker, protocol, members) {
@@ -140,6 +145,7 @@ async function measure(bench, report, broker) {
 export async function run(bench) {
   const report = bench.report('groups', `${GROUPS * PER_GROUP} members in ${GROUPS} groups`);
   report.note('The rounds are consecutive heartbeat intervals of one broker of each kind.');
+  report.note("Heartbeat latency counts from the send, and excludes the load generator's delay.");
   await bench.alternateFresh(1, (broker) => measure(bench, report, broker));
   return report;
 }
