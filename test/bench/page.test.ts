@@ -70,7 +70,8 @@ it('lists every row in which another broker is better, with or without a goal', 
     '| first record | 8.00 ms | 100 ms | 4.00 ms |',
   ]);
   expect(text).toContain('kfake is a native executable');
-  expect(missing).toEqual(['groups: heartbeat p99', 'groups: slower']);
+  expect(text).toContain('The profile has no hot spot');
+  expect(missing).toEqual(['groups: slower']);
 });
 
 it('explains why a row misses its goal, and reports rows without an explanation', () => {

@@ -6,7 +6,8 @@ const ONE_THREAD_LINK = '[one thread](/docs/operating/performance.md)';
 
 const TWO_COPIES =
   'Node has no `sendfile`, so the broker copies fetched records twice: from the page cache to memory, and from there to the socket. ' +
-  'Apache Kafka uses zero-copy transfer. `read` and `writev` take most of the time in `npm run bench -- profile consume`.';
+  "Apache Kafka uses zero-copy transfer. In a `perf` profile of one consumer, `pread` takes 33 % of the broker's CPU time and `writev` " +
+  '30 %. Four groups share their reads, so the shares are 14 % and 50 %. Garbage collection takes less than 1 %.';
 
 const ONE_THREAD =
   `The broker runs in ${ONE_THREAD_LINK}, which spends half of its time in the kernel, copying from sockets and into files. ` +
@@ -50,9 +51,31 @@ const REASONS = [
     row: /^1 KB, 6 partitions, acks=all: /,
     reason: ONE_THREAD,
   },
-  { bench: 'produce', row: /8 producers/, reason: ONE_THREAD },
+  {
+    bench: 'produce',
+    row: /8 producers/,
+    reason:
+      'The producers use as much CPU time as the broker, and share the two cores with it. In a `perf` profile, system calls take 45 % of ' +
+      "the broker's time, and CRC-32C and V8's optimizing compiler 15 % each. Writing files in the thread pool takes a quarter of the " +
+      `work off the broker's ${ONE_THREAD_LINK} but leaves the total unchanged, so it could help only with an idle core.`,
+  },
   { bench: 'consume', row: /CPU$/, reason: TWO_COPIES },
   { bench: 'consume', row: /^catch-up.*throughput$/, reason: TWO_COPIES },
+  {
+    bench: 'groups',
+    row: /heartbeat p(50|99)$/,
+    reason:
+      'The profile has no hot spot: a heartbeat takes about 0.1 ms of CPU time, and no function has more than 4 % of it. A garbage ' +
+      "collection takes 1 to 4 ms on the broker's thread and occurs about every second heartbeat interval, which is too rare to determine the " +
+      "p99. The likely cause is waiting for a core: V8's compiler and collector threads use up to 80 ms per interval, and the load " +
+      'generator uses as much CPU time as the broker.',
+  },
+  {
+    bench: 'groups',
+    row: /send delay/,
+    reason:
+      'This row measures the load generator, not the broker: how long after its scheduled time a heartbeat was sent.',
+  },
   {
     bench: 'memory',
     row: /^increase with/,
