@@ -5,7 +5,7 @@
 // Packages are bundled too, so that users install few other packages and get the tested versions. Only the packages
 // with native binaries, the `dependencies`, are installed separately.
 import { copyFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { build } from 'rolldown';
 import {
   common,
@@ -27,9 +27,12 @@ import { cacheChunks } from './cached-chunks.js';
  * commands that share code, and opening sixty files takes longer than running them. With these groups, broker startup
  * loads no code that only other commands need, and `--version` loads almost nothing. All broker code is in one chunk,
  * because every reference to another CommonJS chunk is a property lookup.
+ *
+ * `cli/start` is left out: some of its options use the client, but client commands must not load the testing API or the
+ * embedded services.
  */
 const commands = readdirSync(join(root, 'dist/cli'), { recursive: true })
-  .filter((it) => it.endsWith('.js'))
+  .filter((it) => it.endsWith('.js') && dirname(it) !== 'start')
   .map((it) => join(root, 'dist/cli', it));
 const main = join(root, 'dist/cli/main.js');
 const clientModule = join(root, 'dist/client/client.js');

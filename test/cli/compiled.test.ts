@@ -155,3 +155,11 @@ it('bundles no dynamic import, which cached scripts cannot use on Node 20', () =
   expect(scripts.length).toBeGreaterThan(10);
   expect(importing).toEqual([]);
 });
+
+it('keeps the testing API out of the chunk that every client command loads', () => {
+  buildProgram();
+  const bundle = fileURLToPath(new URL('../../dist/bundle', import.meta.url));
+  const name = readdirSync(bundle).find((it) => /^client-[\w-]{8}\.cjs$/.test(it));
+  const text = readFileSync(join(bundle, name!), 'utf8');
+  expect(['KafkaError', 'WaitError'].filter((it) => text.includes(it))).toEqual(['KafkaError']);
+});
