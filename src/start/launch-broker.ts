@@ -129,10 +129,11 @@ let latest: {
 } | null = null;
 
 function configOf(properties: ReadonlyMap<string, string>): KafkaConfig {
-  if (latest === null || !hasSameEntries(latest.properties, properties)) {
-    latest = { properties, config: new KafkaConfig(properties) };
-  }
-  return latest.config;
+  if (latest !== null && hasSameEntries(latest.properties, properties)) return latest.config;
+  const config = new KafkaConfig(properties);
+  // The console finds a broker's services by the identity of its config (`local-services.ts`), so it cannot share one.
+  if (!config.boolean('odradek.console')) latest = { properties, config };
+  return config;
 }
 
 /** Generates a certificate. The module is loaded lazily, because Node's crypto adds some milliseconds to startup. */

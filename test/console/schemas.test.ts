@@ -296,3 +296,15 @@ it('validates the --registry option', () => {
     'invalid schema registry URL "localhost:8081": expected http://host:port',
   );
 });
+
+it('does not offer the registry of another broker with the same config', async () => {
+  const options = { port: 0, adminPort: 0, console: true };
+  await using first = await startBroker({ ...options, schemaRegistry: true });
+  await using second = await startBroker(options);
+  const servicesOf = async ({ adminUrl }: Broker) => {
+    const page = await (await fetch(adminUrl!)).text();
+    return /name="odradek-services" content="([^"]*)"/.exec(page)![1];
+  };
+  expect(await servicesOf(first)).toContain('registry');
+  expect(await servicesOf(second)).toBe('');
+});

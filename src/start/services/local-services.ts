@@ -1,6 +1,7 @@
 /**
  * The addresses of the HTTP services that run beside each broker of this process. The admin server starts before them,
- * so the console looks them up when it needs them. A broker is identified by its startup config.
+ * so the console looks them up when it needs them. A broker is identified by its startup config, so a broker with a
+ * console must not share that object with another broker.
  */
 import type { ServiceAddress } from '../../console/console-host.ts';
 import type { KafkaConfig } from '../../core/config/kafka-config.ts';
