@@ -95,6 +95,19 @@ describe('records', () => {
     expect(text.split(`"value":${value}`)).toHaveLength(4);
   });
 
+  it('keep an edit of the last digit of a record that was read, but not the rounding of a client', async () => {
+    const [id, edited] = ['1234567890123456789', '1234567890123456790'];
+    await ok(`POST records/edited?${WAIT}`, `{"value": {"id": ${id}}}`);
+    const { text, body } = await ask(`GET records/edited?${WAIT}`);
+    const exact = text.slice(text.indexOf('['), text.lastIndexOf(']') + 1);
+    for (const posted of [exact, body.items, exact.replace(id, edited)]) {
+      await ok(`POST records/edited?${WAIT}`, posted);
+    }
+    const { items } = await ok(`GET records/edited?${WAIT}`);
+    const stored = items.map((it) => atob(it['valueBase64'] as string));
+    expect(stored).toEqual([id, id, id, edited].map((it) => `{"id":${it}}`));
+  });
+
   it('carry bytes in both directions, and can be produced as they were read', async () => {
     const headers = { text: 'a', bytes: [{ base64: 'AP8=' }, null] };
     await ok(`POST records/bytes?${WAIT}`, { keyBase64: 'AAE=', valueBase64: '/wA=', headers });

@@ -5,7 +5,7 @@
 import { inspect, isDeepStrictEqual } from 'node:util';
 import { compactJson, jsonMembers } from '../../base/text/json-members.ts';
 import { parseJson, printJson } from '../../core/schema/lossless-json.ts';
-import { JsonText } from '../topics/json-numbers.ts';
+import { JsonText, parseExactly } from '../topics/json-numbers.ts';
 import type { NewRecord } from '../topics/record-types.ts';
 import { checkIsRecord, headersByName, type ReadRecord, textOf } from '../topics/records.ts';
 
@@ -69,9 +69,7 @@ function partOf(record: Fields, part: 'key' | 'value', json: string | undefined)
   const base64 = record[`${part}Base64`] ?? null;
   if (base64 !== null) {
     const bytes = decodeBase64(base64, `${part}Base64`);
-    if (json === undefined || isDeepStrictEqual(data, JSON.parse(partToJson(part, bytes)))) {
-      return bytes;
-    }
+    if (json === undefined || isUnchanged(json, partToJson(part, bytes))) return bytes;
     // A record that was read has both fields and an offset. Its `value` counts if the test has changed that.
     if (record['offset'] === undefined) {
       throw new TypeError(`a record has both ${part} and ${part}Base64, and they differ`);
@@ -80,6 +78,16 @@ function partOf(record: Fields, part: 'key' | 'value', json: string | undefined)
   if (json === undefined) return record[`${part}Base64`];
   if (data === null || typeof data === 'string') return data;
   return new JsonText(printJson(parseJson(json)));
+}
+
+/**
+ * Returns whether posted JSON equals the JSON that was read, either exactly or as a client with doubles rounds it. Any
+ * other difference is an edit, even in a digit that a double cannot hold.
+ */
+function isUnchanged(posted: string, read: string): boolean {
+  const value = parseExactly(posted);
+  const rounded = JSON.stringify(JSON.parse(read));
+  return [read, rounded].some((it) => isDeepStrictEqual(value, parseExactly(it)));
 }
 
 function partToJson(part: 'key' | 'value', bytes: Buffer | null): string {
