@@ -20,17 +20,24 @@ type list[Item any] struct{ Items []Item }
 // call sends a request to the testing API. It encodes body as JSON, and decodes the response into result. Both may be
 // nil. If result is an io.Writer, it receives the response as it is.
 func (s *Server) call(method, path string, query url.Values, body, result any) error {
+	return s.send(method, s.AdminURL+"/testing/"+path+"?"+query.Encode(), body, result)
+}
+
+// send is like call, but takes a complete URL.
+func (s *Server) send(method, address string, body, result any) error {
 	var content bytes.Buffer
 	if body != nil {
 		if err := json.NewEncoder(&content).Encode(body); err != nil {
 			return err
 		}
 	}
-	request, err := http.NewRequest(method, s.AdminURL+"/testing/"+path+"?"+query.Encode(), &content)
+	request, err := http.NewRequest(method, address, &content)
 	if err != nil {
 		return err
 	}
-	request.Header.Set("Content-Type", "application/json")
+	if body != nil {
+		request.Header.Set("Content-Type", "application/json")
+	}
 	response, err := s.client.Do(request)
 	if err != nil {
 		return err
@@ -52,9 +59,14 @@ func (s *Server) call(method, path string, query url.Values, body, result any) e
 
 // errorOf returns the broker's own message, which for a timeout describes the state that the broker saw.
 func errorOf(response *http.Response) error {
-	var failure struct{ Error string }
-	if err := json.NewDecoder(response.Body).Decode(&failure); err != nil || failure.Error == "" {
-		return fmt.Errorf("%s returned %s", response.Request.URL, response.Status)
+	// The testing API sets Error, and Connect's REST API sets Message.
+	var failure struct{ Error, Message string }
+	if err := json.NewDecoder(response.Body).Decode(&failure); err == nil {
+		for _, text := range []string{failure.Message, failure.Error} {
+			if text != "" {
+				return errors.New(text)
+			}
+		}
 	}
-	return errors.New(failure.Error)
+	return fmt.Errorf("%s returned %s", response.Request.URL, response.Status)
 }

@@ -33,6 +33,11 @@ func WithSchemaRegistry() Option {
 	return withArgs("--schema-registry=0")
 }
 
+// WithConnect also starts Kafka Connect, at [Server.ConnectURL]. [Kafka.Connector] creates its connectors.
+func WithConnect() Option {
+	return withArgs("--connect-port=0")
+}
+
 // WithConfig sets a broker config, such as "num.partitions".
 func WithConfig(key, value string) Option {
 	return withArgs("--override=" + key + "=" + value)

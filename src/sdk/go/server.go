@@ -33,6 +33,8 @@ type Server struct {
 	AdminURL string
 	// SchemaRegistryURL is the base URL of the schema registry. It is empty without [WithSchemaRegistry].
 	SchemaRegistryURL string
+	// ConnectURL is the base URL of Connect's REST API. It is empty without [WithConnect].
+	ConnectURL string
 
 	timeout time.Duration
 	client  *http.Client
@@ -149,7 +151,7 @@ func (s *Server) readAddresses(line []byte) error {
 		<-s.exited
 		return errors.New(s.command.ProcessState.String())
 	}
-	var addresses struct{ BootstrapServers, AdminURL, SchemaRegistryURL string }
+	var addresses struct{ BootstrapServers, AdminURL, SchemaRegistryURL, ConnectURL string }
 	if err := json.Unmarshal(line, &addresses); err != nil {
 		return fmt.Errorf("it printed %q instead of its addresses", line)
 	}
@@ -157,6 +159,7 @@ func (s *Server) readAddresses(line []byte) error {
 	s.Addrs = strings.Split(addresses.BootstrapServers, ",")
 	s.AdminURL = addresses.AdminURL
 	s.SchemaRegistryURL = addresses.SchemaRegistryURL
+	s.ConnectURL = addresses.ConnectURL
 	return nil
 }
 

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"os"
+	"path/filepath"
 	"reflect"
 	"strings"
 	"testing"
@@ -114,6 +115,23 @@ func TestCluster(t *testing.T) {
 	equal(t, kafka.Brokers()[2], odradektest.Broker{NodeID: 3, Addr: kafka.Addrs[2]})
 	kafka.RestartBroker(3)
 	equal(t, kafka.Brokers()[2].Running, true)
+}
+
+func TestConnector(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "lines.txt")
+	equal(t, os.WriteFile(file, []byte("one\n"), 0o600), nil)
+	kafka := odradektest.Start(t, patient,
+		odradektest.WithConnect(), odradektest.WithTopics(odradektest.Topic{Name: "lines"}))
+	connector := kafka.Connector("my lines")
+	connector.Apply(map[string]string{
+		"connector.class": "FileStreamSource",
+		"file":            file,
+		"topic":           "lines",
+		"value.converter": "org.apache.kafka.connect.storage.StringConverter",
+	})
+	connector.Ready()
+	equal(t, string(kafka.AwaitRecords("lines", 1)[0].Value), "one")
+	connector.Delete()
 }
 
 func TestStartupErrors(t *testing.T) {
