@@ -96,7 +96,7 @@ export const executableCases = {
 
 /** Starts the executable, calls `use` with the address that `pattern` finds in its output, and shuts it down. */
 async function withBroker({ executable, directory, env }, options, pattern, use) {
-  const args = ['start', '--port', '0', '--memory', '--log-level', 'error', ...options];
+  const args = ['start', '--port=0', '--memory', '--with-parent', '--log-level=error', ...options];
   const child = spawn(executable, args, {
     cwd: directory,
     env,
