@@ -41,7 +41,7 @@ export const PLAN = {
   console: { seconds: [5, 15] },
   stalls: { seconds: [0, 60] },
   'groups-large': { seconds: [0, 12] },
-  embedded: { seconds: [40, 30] },
+  embedded: { seconds: [60, 30] },
 };
 
 /** Returns the expected duration of a benchmark with enough rounds to be published. */

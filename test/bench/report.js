@@ -153,7 +153,7 @@ export function markdownTable(report) {
   if (curves.length > 0) lines.push(...curveLines(report), '');
   if (rows.length > 0) lines.push(...rowLines(report), '');
   lines.push(
-    `Median (minimum to maximum) of ${roundsOf(report)} rounds. ${notes.join(' ')}`.trim(),
+    `Median (minimum to maximum). Rounds: ${roundsOf(report)}. ${notes.join(' ')}`.trim(),
     '',
   );
   return lines.join('\n');

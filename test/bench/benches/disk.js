@@ -7,7 +7,7 @@ const PARTITIONS = 6;
 const RECORD_BYTES = 1000;
 const RATE = 100;
 /**
- * Every setting writes the same amount. The cost per byte grows with the amount, because the page cache needs new memory
+ * Every setting writes the same amount. The cost per byte can grow with the amount, because the page cache needs new memory
  * and the kernel throttles a writer with many dirty pages.
  */
 const MEGABYTES = 500;
