@@ -2,8 +2,11 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { setTimeout } from 'node:timers/promises';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Prng } from '../../src/base/prng.ts';
+import { Admin } from '../../src/client/admin/admin.ts';
+import { Client } from '../../src/client/client.ts';
 import {
   int64,
   json,
@@ -13,6 +16,7 @@ import {
   topic,
   tumbling,
 } from '../../src/streams/index.ts';
+import { Instance } from '../../src/streams/runtime/instance.ts';
 import {
   input,
   latest,
@@ -235,6 +239,66 @@ it('loads global tables first, and finishes async calls before it commits', asyn
   await closing;
   expect(await latest(kafka)).toEqual({ x: 'Bob' });
   await kafka.group('app').caughtUp();
+});
+
+it('processes, commits and closes although punctuations are more frequent than their async calls', async () => {
+  const kafka = await startKafka();
+  const app = streams('app');
+  app
+    .stream(input)
+    .process((context) => {
+      for (const key of ['first', 'second'])
+        context.schedule(1, 'wall', (timestamp) => context.forward({ key, value: 'v', timestamp }));
+      return () => {};
+    })
+    .foreachAsync(() => setTimeout(5));
+  await kafka.produce('input', lines('a'));
+  const running = await start(app, kafka);
+  await kafka.group('app').caughtUp();
+  await running.close();
+  await running.closed;
+});
+
+it('commits before its caches hold a whole backlog for an async step', async () => {
+  const kafka = await startKafka();
+  const app = streams('app');
+  let processedAtFirstCall: number | undefined;
+  let processed = 0;
+  app
+    .stream(input)
+    .peek(() => processed++)
+    .groupByKey()
+    .count({ name: 'counts' })
+    .toStream()
+    .mapValuesAsync(async (count) => {
+      processedAtFirstCall ??= processed;
+      return String(count);
+    })
+    .to(output);
+  await kafka.produce('input', lines(...Array.from({ length: 1000 }, () => 'v')));
+  const running = await start(app, kafka, { commitInterval: '1h' });
+  await expect.poll(() => processed, WAIT).toBe(1000);
+  await running.close();
+  expect(processedAtFirstCall).toBeLessThan(200);
+  expect(await kafka.records('output')).toHaveLength(1000);
+});
+
+it('writes to the new partitions of an output topic that has grown', async () => {
+  const kafka = await startKafka();
+  const client = new Client({ bootstrapServers: kafka.bootstrapServers });
+  onTestFinished(() => client.close());
+  const run = vi.spyOn(Instance.prototype, 'run');
+  onTestFinished(() => run.mockRestore());
+  const app = streams('app');
+  app.stream(input).to(output, { partitioner: (_value, _key, count) => count - 1 });
+  const running = await start(app, kafka);
+  await kafka.produce('input', lines('before'));
+  await kafka.records('output', { count: 1 });
+  await new Admin(client).topics.addPartitions([{ name: 'output', count: 3 }]);
+  await (run.mock.contexts[0] as Instance).monitor.run([]);
+  await kafka.produce('input', lines('after'));
+  const records = await Promise.race([kafka.records('output', { count: 2 }), running.closed]);
+  expect(records).toMatchObject([{ partition: 1 }, { partition: 2 }]);
 });
 
 it('says why a window stays open, and that a joined topic has another partitioner', async () => {

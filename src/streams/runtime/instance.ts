@@ -13,6 +13,7 @@ import type { Layout } from '../../core/streams/plan/partition-counts.ts';
 import type { Topology } from '../../core/streams/plan/topology.ts';
 import type { Engine } from '../../core/streams/stores/engine.ts';
 import { nowMs, wallMs } from '../../platform/real-time.ts';
+import { CacheLimit } from './cache-limit.ts';
 import { ChangelogReader } from './changelog-reader.ts';
 import { ClassicMembership } from './classic-membership.ts';
 import { Committer, isRecoverable, transactionalIdOf } from './committer.ts';
@@ -64,6 +65,7 @@ export class Instance {
   lastError: string | null = null;
   private readonly settings: Settings;
   private readonly inputs: InputReader;
+  private readonly cacheLimit: CacheLimit;
   /**
    * Separate clients for processing, group membership and restore. A broker responds in order on each connection, so a
    * waiting join or fetch would delay other requests.
@@ -89,6 +91,7 @@ export class Instance {
     const admin = new Admin(client);
     const groupId = topology.applicationId;
     this.settings = settings;
+    this.cacheLimit = new CacheLimit(settings.asyncStepsMs);
     this.warnings = new Warnings(settings.logger);
     this.clients = {
       main: client,
@@ -104,7 +107,10 @@ export class Instance {
     const changelogs = new ChangelogReader(this.clients.restore, events);
     this.inputs = inputs;
     this.changelogs = changelogs;
-    this.monitor = new TopicMonitor(admin, topology, layout, events.warn);
+    this.monitor = new TopicMonitor(admin, topology, layout, {
+      warn: events.warn,
+      onOutputGrown: (topic) => this.committer?.producer.setTopic(topic),
+    });
     inputs.inspect = (batch) => this.monitor.checkPartitioner(batch);
     this.tasks = new TaskSet({
       topology,
@@ -182,6 +188,7 @@ export class Instance {
     const isOverBudget = bufferedBytes(running) > this.settings.bufferBytes;
     if (
       isOverBudget ||
+      this.areCachesFull(running) ||
       nowMs() >= this.dueMs.commit ||
       running.some(({ task }) => task.isCommitRequested)
     ) {
@@ -197,8 +204,8 @@ export class Instance {
   }
 
   /**
-   * Processes records of the tasks in turn for up to `SLICE_MS`. Returns true if the time ran out before the records
-   * did.
+   * Processes records of the tasks in turn for up to `SLICE_MS`. Returns true if it stopped before the records ran
+   * out.
    */
   private process(running: RunningTask[]): boolean {
     const sliceEndMs = nowMs() + SLICE_MS;
@@ -214,10 +221,15 @@ export class Instance {
         this.counters.processed += count;
         it.lastRecordAtMs = nowMs();
         this.inputs.notify();
-        if (it.lastRecordAtMs >= sliceEndMs) return true;
+        if (it.lastRecordAtMs >= sliceEndMs || this.areCachesFull(running)) return true;
       }
     }
     return false;
+  }
+
+  private areCachesFull(running: readonly RunningTask[]): boolean {
+    const { bytes } = this.cacheLimit;
+    return bytes < Infinity && cachedBytes(running) > bytes;
   }
 
   private collect(running: RunningTask): void {
@@ -234,17 +246,28 @@ export class Instance {
     task.dropCounts.clear();
   }
 
-  private async commit(checkpoints: boolean): Promise<void> {
-    const running = this.tasks.running;
+  /** Flushes the tasks' caches, and waits for their async calls. */
+  private async flush(running: readonly RunningTask[]): Promise<void> {
+    const flushedBytes = cachedBytes(running);
     const startMs = nowMs();
+    // Keep the wall time fixed, or a punctuation that is more frequent than its async calls would never let this end.
+    const startWallMs = wallMs();
     for (let waiting = running; waiting.length > 0; ) {
+      if (this.failure !== null) throw this.failure.error;
       waiting = waiting.filter((it) => {
-        const isFlushed = it.task.flush(wallMs());
+        const isFlushed = it.task.flush(startWallMs);
         this.collect(it);
         return !isFlushed;
       });
       if (waiting.length > 0) await this.signal.wait(IDLE_MS);
     }
+    this.cacheLimit.adapt(flushedBytes, nowMs() - startMs);
+  }
+
+  private async commit(checkpoints: boolean): Promise<void> {
+    const running = this.tasks.running;
+    const startMs = nowMs();
+    await this.flush(running);
     if (await this.committer!.commit(running, this.membership.member)) {
       this.counters.commits++;
       this.counters.commitMs += nowMs() - startMs;
@@ -355,6 +378,10 @@ export class Instance {
       await Promise.allSettled(Object.values(this.clients).map((client) => client.close()));
     }
   }
+}
+
+function cachedBytes(running: readonly RunningTask[]): number {
+  return running.reduce((sum, { task }) => sum + task.cachedBytes, 0);
 }
 
 function bufferedBytes(running: readonly RunningTask[]): number {

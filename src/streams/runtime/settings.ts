@@ -19,6 +19,8 @@ export type Settings = {
   readonly groupProtocol: 'classic' | 'streams';
   readonly isExactlyOnce: boolean;
   readonly commitIntervalMs: number;
+  /** The longest time that one record can spend in async steps, with all their retries. */
+  readonly asyncStepsMs: number;
   readonly hasCache: boolean;
   readonly bufferBytes: number;
   readonly stateDir: string | undefined;
@@ -84,9 +86,10 @@ export function readSettings(topology: Topology, given: unknown): Settings {
   const options = new Options('start()', given, START_OPTIONS);
   const isExactlyOnce = options.flag('exactlyOnce') ?? false;
   const commitIntervalMs = options.duration('commitInterval') ?? (isExactlyOnce ? 100 : 1000);
-  // A commit can wait twice for each async step: for pending calls, and for the calls that flushing caches starts.
   const steps = [...topology.graph.nodeByName.values()].flatMap((node) => node.asyncStep ?? []);
-  const callsMs = 2 * steps.reduce((sum, step) => sum + longestCallMs(step), 0);
+  const asyncStepsMs = steps.reduce((sum, step) => sum + longestCallMs(step), 0);
+  // A commit can wait twice for each async step: for pending calls, and for the calls that flushing caches starts.
+  const callsMs = 2 * asyncStepsMs;
   const openMs = commitIntervalMs + callsMs;
   const transactionTimeoutMs = options.duration('transactionTimeout') ?? 10_000 + openMs;
   if (!isExactlyOnce && options.raw('transactionTimeout') !== undefined) {
@@ -104,6 +107,7 @@ export function readSettings(topology: Topology, given: unknown): Settings {
     groupProtocol: readGroupProtocol(options),
     isExactlyOnce,
     commitIntervalMs,
+    asyncStepsMs,
     hasCache: options.flag('cache') ?? true,
     bufferBytes: options.integer('bufferBytes', 0) ?? 32 * 1024 * 1024,
     stateDir: options.text('stateDir'),

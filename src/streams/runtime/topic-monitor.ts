@@ -7,6 +7,7 @@ import { StreamsError } from '../../core/streams/errors.ts';
 import type { Layout } from '../../core/streams/plan/partition-counts.ts';
 import type { Topology } from '../../core/streams/plan/topology.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
+import type { MetadataResponseTopic } from '../../protocol/generated/metadata.ts';
 import { recordsOf } from './batch-records.ts';
 import type { RunningTask } from './task-set.ts';
 
@@ -16,20 +17,26 @@ import type { RunningTask } from './task-set.ts';
  */
 const SAMPLES_PER_TOPIC = 20;
 
+type MonitorEvents = {
+  readonly warn: (message: string) => void;
+  /** Called when an output topic has gained partitions. The producer must know them before it gets records for them. */
+  readonly onOutputGrown: (topic: MetadataResponseTopic) => void;
+};
+
 export class TopicMonitor {
   /** The warning for each joined topic that is not partitioned by murmur2, by topic name. */
   readonly partitionerWarnings: Map<string, string> = new Map();
   private readonly admin: Admin;
   private readonly topology: Topology;
   private readonly layout: Layout;
-  private readonly warn: (message: string) => void;
+  private readonly events: MonitorEvents;
   private readonly samplesLeftByTopic: Map<string, number>;
 
-  constructor(admin: Admin, topology: Topology, layout: Layout, warn: (message: string) => void) {
+  constructor(admin: Admin, topology: Topology, layout: Layout, events: MonitorEvents) {
     this.admin = admin;
     this.topology = topology;
     this.layout = layout;
-    this.warn = warn;
+    this.events = events;
     const sources = topology.subtopologies.flatMap((it) => it.sources);
     const joined = new Set(topology.graph.copartitioned.filter((it) => it.length > 1).flat());
     const checked = sources.filter(
@@ -58,7 +65,7 @@ export class TopicMonitor {
       'Producers that use librdkafka need partitioner=murmur2_random; otherwise add repartition().';
     this.samplesLeftByTopic.delete(topic);
     this.partitionerWarnings.set(topic, warning);
-    this.warn(warning);
+    this.events.warn(warning);
   }
 
   /**
@@ -77,7 +84,9 @@ export class TopicMonitor {
       ...new Set([...inputTopics, ...outputTopics, ...repartitionByTopic.keys()]),
     ]);
     const partitionsByTopic = new Map(topics.map(({ name, partitions }) => [name!, partitions]));
-    for (const [topic, { length }] of partitionsByTopic) {
+    for (const metadata of topics) {
+      const topic = metadata.name!;
+      const { length } = metadata.partitions;
       const known = this.layout.partitionCounts.get(topic)!;
       if (length <= known) continue;
       if (!outputTopics.includes(topic) || inputTopics.includes(topic)) {
@@ -85,6 +94,7 @@ export class TopicMonitor {
           `topic "${topic}" has grown from ${known} to ${length} partitions: restart the application`,
         );
       }
+      this.events.onOutputGrown(metadata);
       this.layout.partitionCounts.set(topic, length);
     }
     const led = targets.map((it) => ({

@@ -21,11 +21,18 @@ export class Punctuations {
 
   /** Returns the punctuation that has been due the longest, and schedules its next run. */
   takeDue(nowMs: number): Punctuation | undefined {
+    const first = this.findFirst();
+    if (first === undefined || first.dueMs > nowMs) return undefined;
+    first.dueMs += (Math.floor((nowMs - first.dueMs) / first.intervalMs) + 1) * first.intervalMs;
+    this.findFirst();
+    return first;
+  }
+
+  /** Returns the punctuation that is due first, and updates `dueMs`. */
+  private findFirst(): Punctuation | undefined {
     let first: Punctuation | undefined;
     for (const it of this.scheduled) if (it.dueMs < (first?.dueMs ?? Infinity)) first = it;
     this.dueMs = first?.dueMs ?? Infinity;
-    if (first === undefined || first.dueMs > nowMs) return undefined;
-    first.dueMs += (Math.floor((nowMs - first.dueMs) / first.intervalMs) + 1) * first.intervalMs;
     return first;
   }
 }

@@ -71,6 +71,11 @@ export class Task implements TaskContext {
   private readonly timeByName: Map<string, DurableTime> = new Map();
   private readonly sharedByOwner: Map<object, unknown> = new Map();
   private readonly commitHooks: (() => void)[] = [];
+  /**
+   * The wall-clock punctuations that are due by this time run before the next record. It does not advance while they
+   * wait for async calls, so that frequent punctuations cannot starve the input.
+   */
+  private wallCutoffMs: number = NO_TIME;
 
   constructor(
     spec: TaskSpec,
@@ -129,6 +134,7 @@ export class Task implements TaskContext {
   /** Processes up to `countMax` input records and runs due punctuations. Returns the number of records. */
   process(wallMs: number, countMax: number): number {
     this.wallMs = wallMs;
+    if (this.punctuations.wall.dueMs > this.wallCutoffMs) this.wallCutoffMs = wallMs;
     this.stages.release();
     let count = 0;
     for (; this.punctuate() && count < countMax && !this.stages.isFull; count++) {
@@ -279,12 +285,15 @@ export class Task implements TaskContext {
   /** Runs the punctuations that are due. Returns false if one must wait for the async calls of earlier records. */
   private punctuate(): boolean {
     const { stream, wall } = this.punctuations;
-    if (this.streamTimeMs < stream.dueMs && this.wallMs < wall.dueMs) return true;
-    return this.runDue(stream, this.streamTimeMs) && this.runDue(wall, this.wallMs);
+    const { streamTimeMs, wallCutoffMs, wallMs } = this;
+    if (streamTimeMs < stream.dueMs && wallCutoffMs < wall.dueMs) return true;
+    return (
+      this.runDue(stream, streamTimeMs, streamTimeMs) && this.runDue(wall, wallCutoffMs, wallMs)
+    );
   }
 
-  private runDue(punctuations: Punctuations, timestamp: number): boolean {
-    while (timestamp >= punctuations.dueMs) {
+  private runDue(punctuations: Punctuations, cutoffMs: number, timestamp: number): boolean {
+    while (cutoffMs >= punctuations.dueMs) {
       if (this.hasOpenCalls) return false;
       const due = punctuations.takeDue(timestamp);
       if (due === undefined) break;
