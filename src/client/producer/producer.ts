@@ -128,6 +128,18 @@ export class Producer {
   }
 
   /**
+   * Like `send`, but as in `append` the record enters the buffer at once, even if the topic's metadata has expired. It
+   * therefore counts towards `isFull`, and a failed metadata refresh is retried like a failed request.
+   */
+  sendBuffered(topic: string, record: ProducerRecord): Promise<SentRecord> {
+    const partitionCount = this.metadata.known(topic)?.partitions.length ?? 0;
+    if (!isIndexBelow(record.partition ?? 0, partitionCount)) return this.send(topic, record);
+    return new Promise((resolve, reject) => {
+      this.enqueue(topic, record, { timestampMs: record.timestampMs, resolve, reject });
+    });
+  }
+
+  /**
    * Whether the buffer is full or an appended record has failed. While this is true, await `waitForRoom` before
    * appending more.
    */

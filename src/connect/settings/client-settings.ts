@@ -21,6 +21,8 @@ import { type Properties, propertiesWithPrefix, type WorkerSettings } from './wo
 export type ClientKind = 'producer' | 'consumer' | 'admin';
 
 const MIB = 1024 * 1024;
+/** The producer sends only with unexpired metadata. Java's also refreshes it at most every `retry.backoff.ms`. */
+const METADATA_AGE_MIN_MS = 100;
 const SECURITY = /^(?:security\.protocol$|ssl\.|sasl\.)/;
 const JAVA_CLASS = unsupported(setting.string({ default: null }), 'It cannot load Java classes.');
 
@@ -126,7 +128,7 @@ export class ClientSettings {
       bufferBytes: config['buffer.memory'],
       retryMs: config['delivery.timeout.ms'] ?? Infinity,
       timeoutMs: config['request.timeout.ms'],
-      metadataMaxAgeMs: config['metadata.max.age.ms'],
+      metadataMaxAgeMs: Math.max(config['metadata.max.age.ms'], METADATA_AGE_MIN_MS),
       allowAutoTopicCreation: true,
       ...(transactionTimeoutMs !== null && { transactionTimeoutMs }),
     };

@@ -2,7 +2,7 @@
 import type { Client } from '../../client/client.ts';
 import { KafkaError } from '../../client/kafka-error.ts';
 import { Producer } from '../../client/producer/producer.ts';
-import type { ProducerOptions } from '../../client/producer/producer-types.ts';
+import type { ProducerOptions, ProducerRecord } from '../../client/producer/producer-types.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { createMissingTopic } from '../create-topic.ts';
 import type { ClientSettings } from '../settings/client-settings.ts';
@@ -51,6 +51,17 @@ export class RecordWriter {
     this.openTopics.add(topic);
   }
 
+  /**
+   * Sends a record that may be skipped, and calls `onRejected` if the broker rejects it. An outage that outlasts
+   * `delivery.timeout.ms` says nothing about the record, so it fails the task instead.
+   */
+  sendOrSkip(topic: string, record: ProducerRecord, onRejected: (error: unknown) => void): void {
+    this.producer.sendBuffered(topic, record).catch((error: unknown) => {
+      if (isRetriable(error) || this.control.isFinished) this.fail(error);
+      else onRejected(error);
+    });
+  }
+
   /** Applies backpressure: resolves when the unacknowledged records fit in `buffer.memory`. */
   waitForRoom(): Promise<void> {
     return this.watch(this.producer.waitForRoom());
@@ -66,10 +77,14 @@ export class RecordWriter {
     try {
       await wait;
     } catch (error) {
-      this.failure ??= { error };
-      this.control.fail(error);
+      this.fail(error);
     }
     if (this.failure !== null) throw this.failure.error;
+  }
+
+  private fail(error: unknown): void {
+    this.failure ??= { error };
+    this.control.fail(error);
   }
 }
 

@@ -157,8 +157,7 @@ export class SourceRunner {
   }
 
   private sendOrSkip(record: OutgoingRecord, source: SourceRecord): void {
-    this.delivery.writer.producer.send(record.topic, record).catch((error: unknown) => {
-      if (this.control.isFinished) return;
+    this.delivery.writer.sendOrSkip(record.topic, record, (error) => {
       this.control.log.warn(`skipped a record of ${record.topic}: ${errorMessage(error)}`);
       this.errors.log(error, PRODUCE_STAGE, { source });
     });

@@ -112,6 +112,42 @@ describe('a source task', () => {
     );
   });
 
+  it('skips no record during an outage, even with errors.tolerance=all', async () => {
+    const kafka = await broker();
+    const source = listSource(['a']);
+    const { start, log } = await worker(kafka, [source.plugin]);
+    start({ ...SOURCE, 'errors.tolerance': 'all' });
+    await expect.poll(() => source.committed, POLL).toEqual([1]);
+    const fault = kafka.faults.add({ clientId: 'connector-producer-test-0', connection: 'close' });
+    source.items.push('b');
+    await expect.poll(() => log.length, POLL).toBeGreaterThan(0);
+    // The retries have expired the topic's metadata by now, and every lookup fails.
+    source.items.push('c');
+    await expect.poll(() => source.polled, POLL).toBe(3);
+    const { hits } = fault;
+    await expect.poll(() => fault.hits, POLL).toBeGreaterThan(hits + 5);
+    fault.remove();
+    await expect.poll(() => source.committed.at(-1), POLL).toBe(3);
+    expect(await valuesIn(kafka, 'out')).toEqual(['a', 'b', 'c']);
+  });
+
+  it('writes records with metadata.max.age.ms=0', async () => {
+    const kafka = await broker();
+    const { start } = await worker(kafka, [listSource(['a']).plugin]);
+    start({ ...SOURCE, 'producer.override.metadata.max.age.ms': '0' });
+    expect(await valuesIn(kafka, 'out', 1)).toEqual(['a']);
+  });
+
+  it('fails after delivery.timeout.ms and stores no offset, even with errors.tolerance=all', async () => {
+    const kafka = await broker({ topics: { out: {} } });
+    kafka.faults.add({ api: 'Produce', topic: 'out', error: 'NOT_ENOUGH_REPLICAS' });
+    const source = listSource(['a']);
+    const { start } = await worker(kafka, [source.plugin]);
+    const config = { 'errors.tolerance': 'all', 'producer.override.delivery.timeout.ms': '50' };
+    expect(await start({ ...SOURCE, ...config }).trace()).toContain('NOT_ENOUGH_REPLICAS');
+    expect(source.committed).toEqual([]);
+  });
+
   it('fails and stores no offset if the broker rejects a record', async () => {
     const kafka = await broker({ topics: { out: { config: { 'max.message.bytes': 500 } } } });
     const source = listSource(['x'.repeat(1000), 'b']);
