@@ -5,6 +5,7 @@ import { KafkaError } from '../../client/kafka-error.ts';
 import { RetriableError } from '../../core/connect-data/errors.ts';
 import type { TaskContext } from '../../core/connect-data/plugin.ts';
 import { clearTimeout, setImmediate, setTimeout } from '../../platform/real-time.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
 import { errorMessage, errorTrace } from './error-trace.ts';
 import type { TaskHandle, TaskListener, TaskSpec, TaskState } from './task-runtime.ts';
 
@@ -206,8 +207,14 @@ export class TaskControl implements TaskHandle {
     this.isFinished = true;
     clearTimeout(this.deadline!);
     for (const client of this.clients) void client.close('the task has stopped');
-    if (this.failure !== null)
-      this.listener?.onState({ state: 'FAILED', trace: errorTrace(this.failure.error) });
+    if (this.failure !== null) {
+      const { error } = this.failure;
+      this.listener?.onState({
+        state: 'FAILED',
+        trace: errorTrace(error),
+        isFenced: isFenced(error),
+      });
+    }
     this.listener = null;
     this.resolveFinished();
   }
@@ -215,6 +222,11 @@ export class TaskControl implements TaskHandle {
 
 export function isRetriable(error: unknown): boolean {
   return error instanceof RetriableError || (error instanceof KafkaError && error.retriable);
+}
+
+function isFenced(error: unknown): boolean {
+  const code = error instanceof KafkaError ? error.code : null;
+  return code === ErrorCode.PRODUCER_FENCED || code === ErrorCode.INVALID_PRODUCER_EPOCH;
 }
 
 /** Lets the event loop serve sockets, timers and the other tasks of the worker. */

@@ -27,7 +27,8 @@ export type TaskSpec = {
 
 export type TaskState =
   | { readonly state: 'RUNNING' | 'PAUSED' }
-  | { readonly state: 'FAILED'; readonly trace: string };
+  /** `isFenced`: the task's transactional producer was fenced. */
+  | { readonly state: 'FAILED'; readonly trace: string; readonly isFenced?: boolean };
 
 /** Receives the events of a task. No method is called synchronously from `startTask`, or after `stop` has been called. */
 export type TaskListener = {

@@ -11,6 +11,10 @@ type LocalTask = {
   readonly startPosition: number;
   /** The config position at which the task failed, or Infinity. */
   failurePosition: number;
+  /** The group's generation in which the task failed because it was fenced, or Infinity. */
+  fencedGeneration: number;
+  /** Whether the task replaces one that was fenced. If it is fenced too, the cause persists, so it stays FAILED. */
+  readonly replacesFenced: boolean;
   isPaused: boolean;
   isStopping: boolean;
   own: OwnState;
@@ -24,6 +28,8 @@ export class LocalTasks {
   private readonly taskById: Map<TaskId, LocalTask> = new Map();
   /** The tasks that are stopped in order to start again. */
   private readonly restarting: Set<TaskId> = new Set();
+  /** The restarting tasks that were fenced. */
+  private readonly fenced: Set<TaskId> = new Set();
 
   constructor(view: WorkerView) {
     this.view = view;
@@ -32,6 +38,16 @@ export class LocalTasks {
   /** Whether a task has been told to stop and may still be running. */
   get isStopping(): boolean {
     return [...this.taskById.values()].some(({ isStopping }) => isStopping);
+  }
+
+  /**
+   * Whether a fenced task waits for a rebalance. Either this worker is a zombie, or a zombie that was starting the task
+   * has fenced its rightful successor. Only the group knows which, so the task restarts if it is assigned here again.
+   */
+  get hasFencedTask(): boolean {
+    return [...this.taskById.values()].some(
+      (it) => !it.isStopping && it.fencedGeneration < Infinity,
+    );
   }
 
   has(id: TaskId): boolean {
@@ -43,12 +59,17 @@ export class LocalTasks {
     return this.restarting.has(id) ? RESTARTING : (this.taskById.get(id)?.own ?? UNASSIGNED);
   }
 
-  onState(id: TaskId, { state, trace }: OwnState): void {
+  onState(
+    id: TaskId,
+    { state, trace, isFenced }: OwnState & { readonly isFenced?: boolean },
+  ): void {
     const task = this.taskById.get(id);
     if (task === undefined || task.isStopping) return;
     this.restarting.delete(id);
     task.own = { state, trace: trace && truncateTrace(trace) };
     if (state === 'FAILED') task.failurePosition = this.view.config.position;
+    if (isFenced && !task.replacesFenced)
+      task.fencedGeneration = this.view.membership?.generation ?? -1;
   }
 
   onStopped(id: TaskId): void {
@@ -69,7 +90,9 @@ export class LocalTasks {
     for (const [id, task] of this.taskById) {
       if (!task.isStopping) effects.push(...this.update(id, task, assigned.has(id)));
     }
-    for (const id of this.restarting) if (!assigned.has(id)) this.restarting.delete(id);
+    for (const ids of [this.restarting, this.fenced]) {
+      for (const id of ids) if (!assigned.has(id)) ids.delete(id);
+    }
     for (const id of assigned) if (!this.taskById.has(id)) effects.push(...this.start(id));
     return effects;
   }
@@ -80,6 +103,10 @@ export class LocalTasks {
     if (!isAssigned || stored?.tasksOffset !== task.tasksOffset) return [stop(id, task)];
     const { all, failed } = stored.taskRestarts;
     if (all >= task.startPosition || failed >= task.failurePosition) return this.requestRestart(id);
+    if (this.view.membership!.generation > task.fencedGeneration) {
+      this.fenced.add(id);
+      return this.requestRestart(id);
+    }
     const isPaused = config.targetState(stored.name) !== 'STARTED';
     if (isPaused === task.isPaused) return [];
     task.isPaused = isPaused;
@@ -98,6 +125,8 @@ export class LocalTasks {
       tasksOffset,
       startPosition: config.position,
       failurePosition: Infinity,
+      fencedGeneration: Infinity,
+      replacesFenced: this.fenced.delete(id),
       isPaused,
       isStopping: false,
       own: UNASSIGNED,

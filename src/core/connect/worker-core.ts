@@ -57,9 +57,9 @@ export class WorkerCore implements WorkerView {
     return this.classes.get(classNameOf(config));
   }
 
-  /** Whether the assignment is incomplete or outdated. */
+  /** Whether the assignment is incomplete or outdated, or a fenced task puts it in doubt. */
   get needsRebalance(): boolean {
-    if (this.membership === null) return true;
+    if (this.membership === null || this.tasks.hasFencedTask) return true;
     const { hasPendingMoves, barrier } = this.membership;
     return hasPendingMoves || this.isSuperseded || this.config.taskChangeOffset >= barrier;
   }

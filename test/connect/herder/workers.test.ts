@@ -9,6 +9,7 @@ import { GroupSession } from '../../../src/client/group/group-session.ts';
 import { defineConfig, setting } from '../../../src/core/connect-data/config.ts';
 import type { SourceContext, SourcePlugin } from '../../../src/core/connect-data/plugin.ts';
 import { startTestBroker, type TestBroker } from '../../../src/testing/index.ts';
+import { listSource, valuesIn } from '../tasks/task-fixture.ts';
 import {
   type Json,
   POLL,
@@ -175,6 +176,26 @@ describe('a group of workers', () => {
     await new Admin(client).transactions.fence('connect-cluster-connect-cluster');
     expect((await worker.send('PUT', '/connectors/p/pause')).status).toBe(202);
     await worker.reaches('p', 'PAUSED', 'PAUSED');
+  });
+
+  it('restarts an exactly-once task that a zombie has fenced, but not twice', async () => {
+    const source = listSource(['a']);
+    const worker = await addWorker({ plugins: [source.plugin], mode: { exactlyOnce: 'enabled' } });
+    await worker.send('PUT', '/connectors/p/config', {
+      'connector.class': 'ListSource',
+      'value.converter': 'StringConverter',
+    });
+    const client = new Client(kafka);
+    onTestFinished(() => client.close());
+    const fenceAndAdd = async (value: string) => {
+      await expect.poll(() => source.committed.at(-1), POLL).toBe(source.items.length);
+      await new Admin(client).transactions.fence('connect-cluster-p-0');
+      source.items.push(value);
+    };
+    await fenceAndAdd('b');
+    await fenceAndAdd('c');
+    await worker.reaches('p', 'RUNNING', 'FAILED');
+    expect([await valuesIn(kafka, 'out', 2), source.closed]).toEqual([['a', 'b'], 2]);
   });
 
   it('stops its tasks when it cannot reach the cluster, and starts them again', async () => {
