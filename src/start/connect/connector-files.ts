@@ -40,12 +40,23 @@ export function parseConnectors(text: string, origin: string): ConnectorSource[]
   try {
     parsed = JSON.parse(text);
   } catch (error) {
-    throw new CliError(`${origin} is not valid JSON: ${(error as Error).message}`);
+    throw new CliError(
+      `${origin} is not valid JSON: ${withoutExcerpt((error as Error).message, text)}`,
+    );
   }
   const objects = Array.isArray(parsed)
     ? jsonMembers(text).map((member) => member.text)
     : [text.trim()];
   return objects.map((json) => withTrimmedName(parseJsonConnector(json, origin), origin));
+}
+
+/** Replaces the excerpt in a message of `JSON.parse` with its line number, because it may contain a password. */
+function withoutExcerpt(message: string, text: string): string {
+  const match = /^(.*?), (?:\.{3})?"(.*)"(?:\.{3})? is not valid JSON$/s.exec(message);
+  if (match === null) return message;
+  const excerpt = match[2]!;
+  const middle = text.indexOf(excerpt) + excerpt.length / 2;
+  return `${match[1]} near line ${text.slice(0, middle + 1).split('\n').length}`;
 }
 
 function withTrimmedName(config: Map<string, string>, origin: string): ConnectorSource {

@@ -36,13 +36,7 @@ const PRINCIPAL_SETTINGS = ['security.protocol', 'sasl.jaas.config', 'sasl.mecha
 /** Settings that only concern the JVM, class loading, JMX, or timing that has no counterpart here. */
 const PREFIXES_WITHOUT_EFFECT = [
   ...['plugin.discovery', 'log4j.', 'internal.key.converter', 'internal.value.converter', 'metric'],
-  ...[
-    'worker.sync.',
-    'worker.unsync.',
-    'scheduled.rebalance.',
-    'connect.protocol',
-    'inter.worker.',
-  ],
+  ...['worker.sync.', 'worker.unsync.', 'connect.protocol', 'inter.worker.'],
   ...['retry.backoff.', 'reconnect.backoff.', 'request.timeout.ms', 'connections.max.idle.ms'],
   ...['metadata.max.age.ms', 'client.dns.lookup', 'send.buffer.bytes', 'receive.buffer.bytes'],
 ];
@@ -67,6 +61,11 @@ export function readWorkerBehavior(
   if (properties.text('plugin.path') !== undefined) {
     properties.warn(
       'plugin.path has no effect: Odradek has its connectors built in, and cannot load Java plug-ins',
+    );
+  }
+  if (properties.integer('scheduled.rebalance.max.delay.ms', 0)) {
+    properties.warn(
+      'scheduled.rebalance.max.delay.ms has no effect: the tasks of a lost worker move after session.timeout.ms',
     );
   }
   const converters = [...properties.withPrefix('', /^(?:key|value|header)\.converter(?:\.|$)/)];

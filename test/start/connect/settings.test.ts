@@ -47,6 +47,10 @@ describe('connector files', () => {
 
   it.each([
     ['{"name":"n",}', 'is not valid JSON'],
+    [
+      '{\n"name": "n",\n"connection.password": hunter2hunter2\n}',
+      /JSON: Unexpected token 'h' near line 3$/,
+    ],
     ['[1]', 'expected a JSON object'],
     ['{"name":"n","connector.class":"C","topics":["a"]}', 'the value of topics must be a string'],
     ['{"name":"n","config":{"name":"m"}}', 'differs from config.name'],
@@ -79,6 +83,13 @@ describe('worker properties', () => {
     const both = 'group.id=g\noffset.storage.file.filename=f';
     expect(() => workerOf(both)).toThrow('set only one');
     expect(workerOf(both, { mode: 'standalone' }).server.worker.mode.kind).toBe('standalone');
+  });
+
+  it('cause a warning for a rebalance delay, which the worker does not have', () => {
+    expect(workerOf('scheduled.rebalance.max.delay.ms=0').warnings).toEqual([]);
+    expect(workerOf('scheduled.rebalance.max.delay.ms=300000').warnings).toEqual([
+      expect.stringContaining('scheduled.rebalance.max.delay.ms has no effect'),
+    ]);
   });
 
   it("accept the variables of Confluent's compose files, and resolve providers in them", () => {
