@@ -77,9 +77,6 @@ function codeOf(page: string): string[] {
 
 function prepare(command: Command): void {
   command.exitOverride().configureOutput({ writeErr: () => {}, writeOut: () => {} });
-  // A command with arguments of its own runs an action even if it has subcommands, as `connect` does.
-  if (command.commands.length === 0 || command.registeredArguments.length > 0)
-    command.action(() => {});
   for (const child of command.commands) prepare(child);
 }
 
@@ -87,6 +84,10 @@ function prepare(command: Command): void {
 async function refusalOf(line: string): Promise<string | undefined> {
   const program = newProgram();
   prepare(program);
+  // Commander calls this hook before the action of any subcommand, so no line of the manual is ever run.
+  program.hook('preAction', () => {
+    throw new CommanderError(0, 'parsed', 'the command line is valid');
+  });
   // Arguments may be missing after an ellipsis, or where the text only names a command.
   const isWhole = !line.includes('…') && !/^odradek(?: [a-z-]+){1,2}$/.test(line);
   const end = line.search(/ (?:[|>&]|2>)/);
@@ -101,7 +102,7 @@ async function refusalOf(line: string): Promise<string | undefined> {
     program.parse([name!, ...rest], { from: 'user' });
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
-    const isFine = ['commander.helpDisplayed', 'commander.help', 'commander.version'];
+    const isFine = ['parsed', 'commander.helpDisplayed', 'commander.help', 'commander.version'];
     if (!isWhole) {
       isFine.push('commander.missingArgument', 'commander.missingMandatoryOptionValue');
       isFine.push('commander.optionMissingArgument');
