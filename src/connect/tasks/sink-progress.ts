@@ -10,8 +10,10 @@ type Progress = TopicPartition & {
 };
 
 export class SinkProgress {
-  /** A partition has no entry until its first record or seek, so that an idle task commits nothing. */
+  /** A partition has no entry until its position first moves, so that an idle task commits nothing. */
   private readonly byPartition: Map<string, Progress> = new Map();
+  /** The position at which this task began to read each partition. */
+  private readonly startByPartition: Map<string, number> = new Map();
 
   /** Records that the records from `firstOffset` up to `nextOffset` have been accepted. */
   accept({ topic, partition }: TopicPartition, firstOffset: number, nextOffset: number): void {
@@ -20,10 +22,13 @@ export class SinkProgress {
     this.byPartition.set(key, { topic, partition, accepted: nextOffset, committed });
   }
 
-  /** Moves each partition to the consumer's position, past transaction markers and aborted records. */
-  catchUp(positionOf: (partition: TopicPartition) => number | null): void {
-    for (const progress of this.byPartition.values())
-      progress.accepted = positionOf(progress) ?? progress.accepted;
+  /** Moves a partition to the consumer's position, past transaction markers and aborted records. */
+  catchUp(partition: TopicPartition, position: number | null): void {
+    if (position === null) return;
+    const key = topicPartitionKey(partition);
+    const start = this.startByPartition.get(key) ?? position;
+    this.startByPartition.set(key, start);
+    if (position > start || this.byPartition.has(key)) this.accept(partition, start, position);
   }
 
   accepted(): TopicPartitionOffset[] {
@@ -57,7 +62,10 @@ export class SinkProgress {
   }
 
   remove(partitions: readonly TopicPartition[]): void {
-    for (const partition of partitions) this.byPartition.delete(topicPartitionKey(partition));
+    for (const key of partitions.map(topicPartitionKey)) {
+      this.byPartition.delete(key);
+      this.startByPartition.delete(key);
+    }
   }
 
   private offsets(field: 'accepted' | 'committed'): TopicPartitionOffset[] {

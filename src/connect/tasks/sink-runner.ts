@@ -154,7 +154,7 @@ export class SinkRunner {
     if (control.isStopping) return;
     if (control.isPaused) return control.sleep(IDLE_MS);
     if (backlog.isEmpty) {
-      this.progress.catchUp((partition) => consumer.position(partition));
+      for (const it of consumer.assignment) this.progress.catchUp(it, consumer.position(it));
       const batches = await this.fetch();
       for (const { topic } of batches) control.noteTopic(topic);
       backlog.fill(batches);

@@ -1,4 +1,6 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { Client } from '../../../src/client/client.ts';
+import { Producer } from '../../../src/client/producer/producer.ts';
 import { DataError, RetriableError } from '../../../src/connect/index.ts';
 import {
   broker,
@@ -44,6 +46,25 @@ async function committed({ runtime }: Worker): Promise<unknown[]> {
 }
 
 describe('a sink task', () => {
+  it('commits past aborted records and markers although it has received no record', async () => {
+    const kafka = await withRecords([]);
+    const client = new Client({ bootstrapServers: kafka.bootstrapServers });
+    onTestFinished(() => client.close());
+    const producer = new Producer(client, { transactionalId: 'aborted' });
+    await producer.initTransactions();
+    await producer.loadTopic('in');
+    producer.beginTransaction();
+    const value = Buffer.from('aborted');
+    producer.append('in', { key: null, value, headers: [], timestampMs: Date.now(), partition: 0 });
+    await producer.flush();
+    await producer.abortTransaction();
+    const sink = listSink();
+    const host = await worker(kafka, [sink.plugin]);
+    host.start({ ...SINK, 'consumer.override.isolation.level': 'read_committed' });
+    await expect.poll(() => committed(host), POLL).toEqual([2]);
+    expect(sink.values).toEqual([]);
+  });
+
   it('receives at most max.poll.records at a time, commits at shutdown, and resumes there', async () => {
     const kafka = await withRecords(numbered(5));
     const sizes: number[] = [];
