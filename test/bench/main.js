@@ -38,6 +38,7 @@ const WITHOUT_DATA = [
   'beside',
   'stalls',
   'console',
+  'connect',
   'groups-large',
   'checksums',
   'tests',

@@ -39,6 +39,7 @@ export const PLAN = {
   client: { seconds: [10, 40] },
   sql: { seconds: [30, 45] },
   console: { seconds: [5, 15] },
+  connect: { seconds: [5, 45] },
   stalls: { seconds: [0, 60] },
   'groups-large': { seconds: [0, 12] },
   embedded: { seconds: [60, 30] },

@@ -10,13 +10,19 @@ import type { Captured, StartCapture } from './capture.ts';
 
 const here = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
 
-export function startJava(): { readonly start: StartCapture; close(): void } {
+/** Downloads Debezium and Connect's runtime, unless an earlier run did, and returns the directory of the jars. */
+export function installDebezium(): string {
   const jars = join(cacheDirectory, 'debezium-3.7.1');
   if (!existsSync(join(jars, '.complete'))) {
     const goal = ['dependency:copy-dependencies', `-DoutputDirectory=${jars}`];
     execFileSync('mvn', ['-B', '-q', '-f', here('pom.xml'), ...goal], { stdio: 'inherit' });
     writeFileSync(join(jars, '.complete'), '');
   }
+  return jars;
+}
+
+export function startJava(): { readonly start: StartCapture; close(): void } {
+  const jars = installDebezium();
   const options = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-Duser.timezone=UTC'];
   const java = spawn('java', [...options, '-cp', join(jars, '*'), here('RunDebezium.java')], {
     stdio: ['pipe', 'pipe', 'inherit'],
