@@ -159,6 +159,30 @@ it('fails if its slot has disappeared, unless it may take a new snapshot', async
   }
 });
 
+it('takes the snapshot for a lost slot even if the first attempt stopped before its first record', async () => {
+  const config = { 'snapshot.mode': 'when_needed' };
+  await sql('insert into t values (1)');
+  const first = await start(null, { 'slot.drop.on.stop': 'true' });
+  const [record] = await first.take(1);
+  await first.stop();
+  await sql('insert into t values (2)');
+  await (await start(record, config)).stop();
+  await sql('insert into t values (3)');
+
+  const withoutSnapshot = await start(record);
+  await withoutSnapshot.stop();
+  expect(withoutSnapshot.warnings).toContainEqual(
+    expect.stringContaining('ahead of the stored offset'),
+  );
+  const recovering = await start(record, config);
+  expect((await recovering.take(1)).map(summary)).toEqual(['r1']);
+  const rest = await recovering.take(3);
+  await recovering.stop();
+  expect(rest.map(summary)).toEqual(['r2', 'r3', 'c3']);
+  // The offset of the complete snapshot causes no further one.
+  expect((await (await start(rest[1], config)).take(1)).map(summary)).toEqual(['c3']);
+});
+
 it('creates no slot for snapshot.mode=initial_only', async () => {
   await sql('insert into t values (1)');
   expect(

@@ -79,6 +79,15 @@ export function commitLsnOf(offset: Flat): bigint | null {
     : null;
 }
 
+/**
+ * Returns whether the slot has discarded changes that follow the offset. The connector never advances a slot that far,
+ * so the slot was created after the offset was stored, or another client advanced it.
+ */
+export function isSlotAhead(slotLsn: bigint, offset: Flat): boolean {
+  // Without a commit LSN, the offset is in a snapshot or in the transaction after it.
+  return slotLsn > (commitLsnOf(offset) ?? BigInt(offset['lsn']!));
+}
+
 /** Returns whether the server will send the offset's transaction again. */
 export function isWithinTransaction(offset: Flat): boolean {
   return offset['lsn_proc'] != null && offset['txId'] != null && offset['messageType'] !== 'COMMIT';

@@ -332,6 +332,8 @@ export const postgresConfig: ConfigDefinition<PostgresConfig> = defineConfig({
   'datatype.propagate.source.type': absent(),
   'replica.identity.autoset.values': absent('Run ALTER TABLE ... REPLICA IDENTITY instead.'),
   'slot.stream.params': absent(),
+  'offset.mismatch.strategy': unsupported(setting.string({ default: 'no_validation' })),
+  'slot.seek.to.known.offset.on.start': unsupported(setting.boolean({ default: false })),
   'slot.failover': unsupported(
     setting.boolean({ default: false }),
     'Create the slot with failover yourself.',
@@ -374,6 +376,14 @@ export function checkPostgresConfig(config: PostgresConfig): Problem[] {
       if (config.originals[former])
         problems.push({ key: current, message: `${former} was renamed to ${current}` });
     }
+  }
+  // Debezium passes these properties to Java's driver. Ignoring them would weaken TLS without notice.
+  for (const name of Object.keys(config.originals)) {
+    if (/^(driver\.ssl|database\.ssl$)/.test(name))
+      problems.push({
+        key: 'database.sslmode',
+        message: `${name} is not implemented: use database.sslmode and the other database.ssl settings`,
+      });
   }
   const key = 'snapshot.select.statement.overrides';
   for (const table of config[key]) {

@@ -9,6 +9,7 @@ import type { ChangeEvents } from '../events/change-events.ts';
 import { StreamEvents } from '../events/stream-events.ts';
 import {
   commitLsnOf,
+  isSlotAhead,
   isSnapshotIncomplete,
   type SnapshotPoint,
   snapshotOffset,
@@ -58,10 +59,7 @@ export class Session {
     if (mode !== 'initial_only') {
       replication = await this.connect(true);
       const existing = await findSlot(sql, config['slot.name']);
-      if (existing === null && !isSnapshotDue) {
-        isSnapshotDue = mode === 'when_needed' || mode === 'always';
-        if (!isSnapshotDue && !config['slot.drop.on.stop']) throw lostSlot(config);
-      }
+      isSnapshotDue ||= this.needsRecovery(existing, offset!);
       await ensurePublication(
         sql,
         config,
@@ -88,6 +86,24 @@ export class Session {
   close(): void {
     this.stream?.close();
     for (const connection of this.connections.splice(0)) connection.close();
+  }
+
+  /**
+   * Returns whether a snapshot must replace changes that the slot cannot send. A slot that is ahead of the offset counts,
+   * because a task may have stopped between replacing a lost slot and storing the first offset of its snapshot.
+   */
+  private needsRecovery(slot: Slot | null, offset: Flat): boolean {
+    const { config, context } = this.options;
+    if (slot !== null && !isSlotAhead(slot.lsn, offset)) return false;
+    if (config['snapshot.mode'] === 'when_needed' || config['snapshot.mode'] === 'always')
+      return true;
+    if (config['slot.drop.on.stop']) return false;
+    if (slot === null) throw lostSlot(config);
+    // This is no failure, because Java's driver can advance a slot over log records of no interest.
+    context.log.warn(
+      `the replication slot ${config['slot.name']} is ahead of the stored offset; changes between the two are not captured`,
+    );
+    return false;
   }
 
   private async connect(isReplication: boolean): Promise<PostgresConnection> {
