@@ -1,5 +1,5 @@
 /** The settings that Confluent's JDBC source and sink share. */
-import { type Setting, setting, tuning } from '../../core/connect-data/config.ts';
+import { type RawConfig, type Setting, setting, tuning } from '../../core/connect-data/config.ts';
 import type { Login } from './jdbc-url.ts';
 import { checkTimeZone } from './time-zone.ts';
 
@@ -7,6 +7,7 @@ import { checkTimeZone } from './time-zone.ts';
 export const CONFLUENT_VERSION = '10.8.0';
 
 export type ConfluentConfig = {
+  readonly originals: RawConfig;
   readonly 'connection.url': string;
   readonly 'connection.user': string | null;
   readonly 'connection.password': string | null;
@@ -15,7 +16,7 @@ export type ConfluentConfig = {
 };
 
 export const CONFLUENT_SETTINGS: {
-  readonly [Name in keyof ConfluentConfig]: Setting<ConfluentConfig[Name]>;
+  readonly [Name in Exclude<keyof ConfluentConfig, 'originals'>]: Setting<ConfluentConfig[Name]>;
 } & {
   readonly 'connection.attempts': Setting;
   readonly 'connection.backoff.ms': Setting;
@@ -50,6 +51,14 @@ export const CONFLUENT_SETTINGS: {
   'dialect.name': tuning(setting.string({ default: '' })),
 };
 
+const PROPERTY_PREFIX = 'connection.';
+
+/** As in Confluent's connectors, any other setting `connection.NAME` is the driver's property `NAME`. */
 export function loginOf(config: ConfluentConfig): Login {
-  return { user: config['connection.user'], password: config['connection.password'] };
+  const properties = Object.entries(config.originals).flatMap(([name, value]) =>
+    name.startsWith(PROPERTY_PREFIX) && !(name in CONFLUENT_SETTINGS) && value !== null
+      ? [[name.slice(PROPERTY_PREFIX.length), value] as const]
+      : [],
+  );
+  return { user: config['connection.user'], password: config['connection.password'], properties };
 }

@@ -19,7 +19,12 @@ export type DatabaseAddress =
   | ({ readonly kind: 'mysql' } & MysqlAddress)
   | { readonly kind: 'sqlite'; readonly path: string };
 
-export type Login = { readonly user: string | null; readonly password: string | null };
+export type Login = {
+  readonly user: string | null;
+  readonly password: string | null;
+  /** Driver properties, which have the names and the meaning of URL parameters. */
+  readonly properties?: readonly (readonly [name: string, value: string])[];
+};
 
 const MYSQL_SSL_MODES = [
   'disabled',
@@ -44,8 +49,8 @@ const TUNING = new Set(
 class Parameters {
   private readonly unread = new Map<string, { name: string; value: string }>();
 
-  constructor(query: string) {
-    for (const [name, value] of new URLSearchParams(query)) {
+  constructor(query: string, properties: Login['properties'] = []) {
+    for (const [name, value] of [...properties, ...new URLSearchParams(query)]) {
       if (!TUNING.has(name.toLowerCase())) this.unread.set(name.toLowerCase(), { name, value });
     }
   }
@@ -74,10 +79,10 @@ class Parameters {
   }
 }
 
-/** Throws `ConnectConfigError`. As in JDBC, a user and password in the URL take precedence over `login`. */
+/** Throws `ConnectConfigError`. As in JDBC, the parameters, user and password in the URL take precedence over `login`. */
 export function parseJdbcUrl(url: string, login: Login): DatabaseAddress {
   const [, driver, location = '', query = ''] = /^jdbc:(\w+):([^?]*)(?:\?(.*))?$/s.exec(url) ?? [];
-  const parameters = new Parameters(query);
+  const parameters = new Parameters(query, login.properties);
   let address: DatabaseAddress;
   if (driver === 'postgresql') {
     address = postgresAddress(serverOf(location, 5432, parameters, login), parameters);

@@ -1,7 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { postgresSource } from '../../../src/connectors/debezium/postgres/postgres-plugin.ts';
+import { loginOf } from '../../../src/connectors/jdbc/confluent-settings.ts';
 import { parseJdbcUrl } from '../../../src/connectors/jdbc/jdbc-url.ts';
 import { confluentJdbcSink } from '../../../src/connectors/jdbc/sink/confluent-sink.ts';
+import { sourceConfig } from '../../../src/connectors/jdbc/source/source-config.ts';
 import { jdbcSource } from '../../../src/connectors/jdbc/source/source-plugin.ts';
 import { TimeZone } from '../../../src/connectors/jdbc/time-zone.ts';
 import { formatDate, parseDateTime, toMillis } from '../../../src/connectors/sql/temporal.ts';
@@ -49,6 +51,21 @@ describe('JDBC URLs', () => {
     expect(() => parseJdbcUrl(url, login)).toThrow(reason);
     expect(() => parseJdbcUrl(url, login)).not.toThrow('secret');
   });
+
+  it('takes other connection.* settings as parameters that the URL overrides', () => {
+    const url = 'jdbc:postgresql://db/shop?currentSchema=url';
+    const config = sourceConfig.parse({
+      mode: 'bulk',
+      'connection.url': url,
+      'connection.attempts': '5',
+      'connection.sslmode': 'verify-full',
+      'connection.currentSchema': 'setting',
+    });
+    expect(parseJdbcUrl(url, loginOf(config))).toMatchObject({
+      sslMode: 'verify-full',
+      searchPath: 'url',
+    });
+  });
 });
 
 describe('validation', () => {
@@ -79,6 +96,17 @@ describe('validation', () => {
     [jdbcSource, { ...jdbc, mode: 'bulk', 'db.timezone': 'Mars' }, 'Expected a time zone'],
     [confluentJdbcSink, { ...jdbc, 'insert.mode': 'UPSERT' }, 'requires a primary key'],
     [confluentJdbcSink, { ...jdbc, 'delete.enabled': 'true' }, 'requires pk.mode=record_key'],
+    [
+      confluentJdbcSink,
+      { ...jdbc, 'connection.foreign_keys': 'true' },
+      'the parameter foreign_keys',
+    ],
+    [postgresSource, { ...debezium, 'driver.sslmode': 'verify-full' }, 'use database.sslmode'],
+    [
+      postgresSource,
+      { ...debezium, 'offset.mismatch.strategy': 'trust_offset' },
+      'does not implement',
+    ],
     [postgresSource, { ...debezium, 'signal.data.collection': 'a.b' }, 'does not implement'],
     [postgresSource, { ...debezium, 'table.include.list': 'a(' }, 'table.include.list'],
     [postgresSource, { ...debezium, 'table.whitelist': 'a' }, 'renamed to table.include.list'],
