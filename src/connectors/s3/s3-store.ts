@@ -3,7 +3,8 @@ import type { PendingFile } from '../storage/partition-writer.ts';
 import type { PartitionStore } from '../storage/storage-task.ts';
 import type { S3Client } from './s3-client.ts';
 
-type Upload = { readonly id: string; readonly etags: string[] };
+/** `hasLastPart`: all parts are uploaded. S3 rejects a part that is sent again after the upload was completed. */
+type Upload = { readonly id: string; readonly etags: string[]; hasLastPart: boolean };
 
 export class S3Store implements PartitionStore {
   /** The consumer group has the offset. After a crash, files are written again under the same keys. */
@@ -23,17 +24,16 @@ export class S3Store implements PartitionStore {
     const upload = this.#uploads.get(file) ?? {
       id: await this.#client.createUpload(key),
       etags: [],
+      hasLastPart: false,
     };
     this.#uploads.set(file, upload);
-    const last =
-      bytes.length === 0
-        ? []
-        : [await this.#client.uploadPart(key, upload.id, upload.etags.length + 1, bytes)];
-    if (!isLast) {
-      upload.etags.push(...last);
-      return;
-    }
-    await this.#client.completeUpload(key, upload.id, [...upload.etags, ...last]);
+    if (!upload.hasLastPart && bytes.length > 0)
+      upload.etags.push(
+        await this.#client.uploadPart(key, upload.id, upload.etags.length + 1, bytes),
+      );
+    upload.hasLastPart = isLast;
+    if (!isLast) return;
+    await this.#client.completeUpload(key, upload.id, upload.etags);
     this.#uploads.delete(file);
   }
 
