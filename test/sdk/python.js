@@ -7,6 +7,8 @@ import { samplesOf, untilStopped } from './workspace.js';
 
 const SOURCES = join(root, 'src/sdk/python');
 const FOLDERS = ['docs/examples/python', 'test/sdk/python'];
+/** Folders whose Python code is linted here, and run by other suites. */
+const LINTED_ONLY = ['test/connect/suite'];
 let environment;
 
 /** Installs the wheel and the tools into a virtual environment once. Resolves to a function that runs its commands. */
@@ -36,7 +38,10 @@ export const pythonCases = {
   async 'ruff and mypy --strict'(workspace) {
     const run = await python(workspace);
     const config = join(SOURCES, 'pyproject.toml');
-    for (const cwd of [SOURCES, ...FOLDERS.map((folder) => join(root, folder))]) {
+    for (const cwd of [
+      SOURCES,
+      ...[...FOLDERS, ...LINTED_ONLY].map((folder) => join(root, folder)),
+    ]) {
       await run('ruff', ['check', '--no-cache', '--config', config], { cwd });
       await run('ruff', ['format', '--no-cache', '--config', config, '--diff'], { cwd });
     }

@@ -90,10 +90,16 @@ def use_serde(request: Request) -> Any:
     schema = client.get_schema(int.from_bytes(data[1:5], "big")).schema_str
     if kind == "JsonSchema":
         return json_schema.JSONDeserializer(schema, schema_registry_client=client)(data, context)
-    return json_format.MessageToDict(protobuf.ProtobufDeserializer(message_class(schema, request["message"]))(data, context))
+    return json_format.MessageToDict(
+        protobuf.ProtobufDeserializer(message_class(schema, request["message"]))(data, context)
+    )
 
 
-COMMANDS: dict[str, Callable[[Request], Any]] = {"avro": read_avro_file, "parquet": read_parquet_file, "serde": use_serde}
+COMMANDS: dict[str, Callable[[Request], Any]] = {
+    "avro": read_avro_file,
+    "parquet": read_parquet_file,
+    "serde": use_serde,
+}
 
 if __name__ == "__main__":
     json.dump(plain(COMMANDS[sys.argv[1]](json.load(sys.stdin))), sys.stdout)
