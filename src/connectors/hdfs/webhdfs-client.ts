@@ -6,7 +6,10 @@ import { describeAnswer, encodePath, jsonOf, sendRequest } from '../http-request
 export type FileStatus = { readonly pathSuffix: string; readonly type: 'FILE' | 'DIRECTORY' };
 type Parameters = Readonly<Record<string, string>>;
 
-/** The exceptions of a NameNode that is starting, failing over or recovering a lease, and of missing DataNodes. */
+/**
+ * The exceptions of a NameNode that is starting, failing over or recovering a lease, of missing DataNodes, and of a
+ * DataNode that lost its connection to another node. WebHDFS returns them with status 403, as it does permanent ones.
+ */
 const TEMPORARY = [
   'SafeMode',
   'safe mode',
@@ -15,6 +18,11 @@ const TEMPORARY = [
   'AlreadyBeingCreated',
   'RecoveryInProgress',
   'ConnectException',
+  'EOFException',
+  'SocketException',
+  'TimeoutException',
+  'Failed on local exception',
+  'BlockMissingException',
   'Failed to find datanode',
   'could only be written',
   'startup mode',
@@ -70,8 +78,12 @@ export class WebHdfsClient {
       if (answer === null) return;
       const page: Page = jsonOf<{ DirectoryListing: Page }>('HDFS', answer).DirectoryListing;
       const entries = page.partialListing.FileStatuses.FileStatus;
+      const last = entries.at(-1)?.pathSuffix;
+      if (last !== undefined && last === after['startafter'])
+        throw new ConnectError(`HDFS returned the same page of ${path} twice`);
       yield* entries;
-      after = page.remainingEntries > 0 ? { startAfter: entries.at(-1)!.pathSuffix } : null;
+      // The documented spelling is `startAfter`, but the NameNode rewrites a query with upper-case names, and file names do not survive that.
+      after = page.remainingEntries > 0 && last !== undefined ? { startafter: last } : null;
     }
   }
 

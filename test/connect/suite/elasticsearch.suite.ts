@@ -5,7 +5,7 @@ import { type Data, NULL_DATA } from '../../../src/core/connect-data/data.ts';
 import type { Json } from '../herder/test-worker.ts';
 import { openSink, order, schemaless, sinkRecord, testContext } from '../sinks/sink-harness.ts';
 import { type HttpServer, startOpenSearch } from './servers/storage-servers.ts';
-import { RECORD_COUNT, survivesFailures } from './sink-failures.ts';
+import { FAILURES_TIMEOUT_MS, RECORD_COUNT, survivesFailures } from './sink-failures.ts';
 
 const LOOSE = { 'schema.ignore': 'true' };
 
@@ -139,19 +139,27 @@ it('writes to a data stream', async () => {
   expect(await documentsOf('logs-shop-events')).toEqual({ a: { n: 1, '@timestamp': 1000 } });
 });
 
-it('stores each record once while workers are killed and the server is down', async () => {
-  await send('PUT', '/failures', { settings: { max_result_window: 2 * RECORD_COUNT } });
-  await survivesFailures({
-    topic: 'failures',
-    config: {
-      'connector.class': 'ElasticsearchSink',
-      'connection.url': server.url,
-      'key.ignore': 'true',
-      'batch.size': '50',
-      ...LOOSE,
-    },
-    server,
-    stored: async () =>
-      Object.values(await documentsOf('failures', 2 * RECORD_COUNT)).map(({ n }) => n),
-  });
-});
+it(
+  'stores each record once while workers are killed and the server is down',
+  async () => {
+    await send('PUT', '/failures', { settings: { max_result_window: 2 * RECORD_COUNT } });
+    await survivesFailures({
+      topic: 'failures',
+      config: {
+        'connector.class': 'ElasticsearchSink',
+        'connection.url': server.url,
+        'key.ignore': 'true',
+        'batch.size': '50',
+        ...LOOSE,
+      },
+      server,
+      stored: async () =>
+        Object.values(await documentsOf('failures', 2 * RECORD_COUNT)).map(({ n }) => n),
+      progress: async () => {
+        await send('POST', '/failures/_refresh');
+        return (await send('GET', '/failures/_count')).count;
+      },
+    });
+  },
+  FAILURES_TIMEOUT_MS,
+);

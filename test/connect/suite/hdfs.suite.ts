@@ -13,7 +13,7 @@ import {
 } from '../sinks/sink-harness.ts';
 import { askOracle, installOracle } from './oracle.ts';
 import { type FileServer, startHdfs } from './servers/storage-servers.ts';
-import { numbersIn, survivesFailures } from './sink-failures.ts';
+import { FAILURES_TIMEOUT_MS, numbersIn, survivesFailures } from './sink-failures.ts';
 
 const JSON_FORMAT = { 'format.class': 'io.confluent.connect.hdfs.json.JsonFormat' };
 const BY_NOTE = {
@@ -105,15 +105,19 @@ it('resumes after existing files if there is no manifest', async () => {
   expect((await open('existing')).resumesAt).toBe(10);
 });
 
-it('stores each record once while workers are killed and the server is down', () =>
-  survivesFailures({
-    topic: 'failures',
-    config: {
-      'connector.class': 'io.confluent.connect.hdfs.HdfsSinkConnector',
-      'store.url': server.url,
-      'flush.size': '250',
-      ...JSON_FORMAT,
-    },
-    server,
-    stored: async () => numbersIn(await server.files('topics/failures')),
-  }));
+it(
+  'stores each record once while workers are killed and the server is down',
+  () =>
+    survivesFailures({
+      topic: 'failures',
+      config: {
+        'connector.class': 'io.confluent.connect.hdfs.HdfsSinkConnector',
+        'store.url': server.url,
+        'flush.size': '250',
+        ...JSON_FORMAT,
+      },
+      server,
+      stored: async () => numbersIn(await server.files('topics/failures')),
+    }),
+  FAILURES_TIMEOUT_MS,
+);

@@ -4,11 +4,13 @@ import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, onTestFinished } from 'vitest';
+import { expect, onTestFailed, onTestFinished } from 'vitest';
 import { startTestBroker } from '../../../src/testing/index.ts';
 import { freePort } from './servers/server-process.ts';
 import type { HttpServer } from './servers/storage-servers.ts';
 
+/** The timeout of a test that calls `survivesFailures`, which starts four workers and restarts the server. */
+export const FAILURES_TIMEOUT_MS = 900_000;
 /** The topic has this many records, `{"n": 0}` and so on, spread evenly over two partitions. */
 export const RECORD_COUNT = 12_000;
 const ROUNDS = 4;
@@ -19,10 +21,19 @@ type Scenario = {
   server: HttpServer;
   /** Returns the `n` of every record that the server has. */
   stored(): Promise<number[]>;
+  /** Returns a number that grows as records are stored. Default: the length of `stored`, which is slow to poll. */
+  progress?(): Promise<number>;
 };
 
 /** Expects that the server ends up with each record exactly once. */
-export async function survivesFailures({ topic, config, server, stored }: Scenario): Promise<void> {
+export async function survivesFailures(scenario: Scenario): Promise<void> {
+  const {
+    topic,
+    config,
+    server,
+    stored,
+    progress = async () => (await stored()).length,
+  } = scenario;
   const kafka = await startTestBroker({
     topics: { [topic]: { partitions: 2 } },
     timeoutMs: 120_000,
@@ -44,6 +55,7 @@ export async function survivesFailures({ topic, config, server, stored }: Scenar
     'sink.json',
   ];
   let output = '';
+  onTestFailed(() => console.error(`The workers' output:\n${output}`));
   const startWorker = () => {
     const child = spawn(process.execPath, [join(process.cwd(), 'bin', 'odradek.js'), ...args], {
       cwd: directory,
@@ -66,11 +78,9 @@ export async function survivesFailures({ topic, config, server, stored }: Scenar
 
   for (let round = 0; round < ROUNDS - 1; round++) {
     await produce(round);
-    const before = (await stored()).length;
+    const before = await progress();
     const worker = startWorker();
-    await expect
-      .poll(async () => (await stored()).length, { interval: 20, message: output })
-      .toBeGreaterThan(before);
+    await expect.poll(progress, { interval: 20 }).toBeGreaterThan(before);
     worker.kill('SIGKILL');
     await once(worker, 'exit');
   }
