@@ -41,7 +41,7 @@ export function electEarly(raft: Raft, nowMs: number, out: RaftEffect[]): void {
   // A former leader must not stand for election in the epoch that it led.
   if (raft.role.kind === 'resigned') becomeUnattached(raft, raft.quorumEpoch + 1, -1, nowMs, out);
   if (raft.role.kind === 'unattached' || raft.role.kind === 'follower')
-    becomeProspective(raft, nowMs, out);
+    becomeProspective(raft, nowMs, out, true);
 }
 
 export function handleVoteRequest(
@@ -154,7 +154,10 @@ export function handleVoteResponse(
   if (role.kind !== 'prospective' && role.kind !== 'candidate') return true;
   if (request.preVote !== (role.kind === 'prospective')) return true;
   role.isGrantedByVoter.set(voterId, response.voteGranted);
-  if (role.kind === 'prospective' && isElectionLost(raft, role.isGrantedByVoter)) {
+  if (role.kind !== 'prospective') return true;
+  // A restarted follower must not wait for the votes of voters that are down: the leader may need it for a majority.
+  const isLeaderAlive = role.isEarly && voterId === role.leaderId && !response.voteGranted;
+  if (isLeaderAlive || isElectionLost(raft, role.isGrantedByVoter)) {
     giveUpElection(raft, role, nowMs, out);
   }
   return true;

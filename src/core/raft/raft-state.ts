@@ -35,6 +35,8 @@ export type Prospective = {
   readonly leaderEndpoints: readonly VoterEndpoint[];
   readonly electionDeadlineMs: number;
   readonly isGrantedByVoter: Map<number, boolean>;
+  /** Whether the pre-vote began at startup (`electEarly`), and not because of a timeout. */
+  readonly isEarly: boolean;
 };
 
 export type Candidate = {

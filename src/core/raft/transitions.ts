@@ -94,7 +94,12 @@ export function becomeFollower(
   transition(raft, quorumEpoch, role, true, out);
 }
 
-export function becomeProspective(raft: Raft, nowMs: number, out: RaftEffect[]): void {
+export function becomeProspective(
+  raft: Raft,
+  nowMs: number,
+  out: RaftEffect[],
+  isEarly = false,
+): void {
   assert(isVoter(raft) && raft.role.kind !== 'leader');
   const role: Role = {
     kind: 'prospective',
@@ -102,6 +107,7 @@ export function becomeProspective(raft: Raft, nowMs: number, out: RaftEffect[]):
     leaderEndpoints: knownLeaderEndpoints(raft),
     electionDeadlineMs: nowMs + drawElectionTimeoutMs(raft),
     isGrantedByVoter: votesWithOwn(raft),
+    isEarly,
   };
   transition(raft, raft.quorumEpoch, role, false, out);
   noteUnreachable(raft, out);
