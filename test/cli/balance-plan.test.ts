@@ -96,3 +96,15 @@ it('gives a new broker a share of every topic', () => {
   const moved = planBalance(current, brokersOf(3)).filter(({ replicas }) => replicas[0] === 3);
   expect(moved.map(({ topic }) => topic).join('')).toBe('aabbcc');
 });
+
+it('balances 20,000 partitions over 30 brokers on three racks', () => {
+  const current = Array.from({ length: 20_000 }, (_, at) => ({
+    topic: `t${Math.floor(at / 50)}`,
+    partition: at % 50,
+    replicas: [0, 1, 2].map((next) => 1 + ((at + next) % 24)),
+  }));
+  const plan = planBalance(current, brokersOf(30, 3));
+  const leaders = plan.map(({ replicas }) => replicas[0]!);
+  expect(spreadOf(countsOf(allReplicas(plan), 30))).toBeLessThanOrEqual(1);
+  expect(spreadOf(countsOf(leaders, 30))).toBeLessThanOrEqual(1);
+});

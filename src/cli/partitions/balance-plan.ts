@@ -9,8 +9,11 @@ export type PlanBroker = { readonly nodeId: number; readonly rack: string | null
 
 type Draft = { readonly topic: string; readonly partition: number; replicas: number[] };
 
-/** Decides whether a replica of `topic` should move between two brokers. */
-type MoveRule = (topic: string, from: number, to: number) => boolean;
+/**
+ * Decides from the replica counts of two brokers whether a replica should move between them. A rule that allows a move
+ * also allows one to any broker with fewer replicas.
+ */
+type MoveRule = (fromCount: number, toCount: number) => boolean;
 
 /**
  * Returns the new replicas of each partition, in the order of `current`. There must be at least as many brokers as a
@@ -38,15 +41,16 @@ export function planBalance(
   return drafts;
 }
 
-class Counts<Key> {
-  private readonly counts: Map<Key, number> = new Map();
+/** A count for each broker id. */
+class Counts {
+  private readonly counts: Map<number, number> = new Map();
 
-  of(key: Key): number {
-    return this.counts.get(key) ?? 0;
+  of(id: number): number {
+    return this.counts.get(id) ?? 0;
   }
 
-  add(key: Key, change: number): void {
-    this.counts.set(key, this.of(key) + change);
+  add(id: number, change: number): void {
+    this.counts.set(id, this.of(id) + change);
   }
 }
 
@@ -55,8 +59,10 @@ class Layout {
   private readonly rackById: ReadonlyMap<number, string | null>;
   private readonly ids: readonly number[];
   private readonly rackCount: number;
-  private readonly replicas: Counts<number> = new Counts();
-  private readonly ofTopics: Counts<string> = new Counts();
+  private readonly replicas: Counts = new Counts();
+  private readonly ofTopics: Map<string, Counts> = new Map();
+  /** The lowest replica count of any broker, during `spread`. */
+  private countMin = 0;
 
   constructor(brokers: readonly PlanBroker[]) {
     this.rackById = new Map(brokers.map(({ nodeId, rack }) => [nodeId, rack]));
@@ -106,14 +112,13 @@ class Layout {
    */
   spread(drafts: readonly Draft[]): void {
     const average = drafts.reduce((sum, it) => sum + it.replicas.length, 0) / this.ids.length;
-    const count = (id: number): number => this.replicas.of(id);
     const crosses =
       (level: number): MoveRule =>
-      (_, from, to) =>
-        count(from) > level && count(to) < level;
-    const isUneven: MoveRule = (_, from, to) => count(from) > count(to) + 1;
-    const fills: MoveRule = (topic, from, to) =>
-      count(from) > Math.ceil(average) && crosses(Math.floor(average))(topic, from, to);
+      (from, to) =>
+        from > level && to < level;
+    const isUneven: MoveRule = (from, to) => from > to + 1;
+    const fills: MoveRule = (from, to) => from > Math.ceil(average) && to < Math.floor(average);
+    this.updateCountMin();
     for (const rule of [
       fills,
       crosses(Math.ceil(average)),
@@ -122,46 +127,58 @@ class Layout {
     ]) {
       // Prefer the moves that also even out the replicas of their own topic.
       for (const gapMin of [2, 1, -Infinity]) {
-        const narrowed: MoveRule = (topic, from, to) =>
-          rule(topic, from, to) && this.ofTopic(topic, from) - this.ofTopic(topic, to) >= gapMin;
-        while (drafts.filter((draft) => this.moveOne(draft, narrowed)).length > 0);
+        while (drafts.filter((draft) => this.moveOne(draft, rule, gapMin)).length > 0);
       }
     }
   }
 
-  /** Moves one replica of the partition, a follower if possible. Returns false if `rule` and the racks allow no move. */
-  private moveOne(draft: Draft, rule: MoveRule): boolean {
-    const { topic, replicas } = draft;
+  /**
+   * Moves one replica of the partition, a follower if possible, to a broker that has at least `gapMin` fewer replicas of
+   * the topic. Returns false if `rule` and the racks allow no such move.
+   */
+  private moveOne({ topic, replicas }: Draft, rule: MoveRule, gapMin: number): boolean {
     for (let at = replicas.length - 1; at >= 0; at--) {
       const from = replicas[at]!;
-      const keepsRacks = (id: number): boolean =>
-        this.racksOf(replicas.with(at, id)) >= this.racksOf(replicas);
-      const [to] = this.ids
-        .filter((id) => !replicas.includes(id) && rule(topic, from, id) && keepsRacks(id))
-        .sort((a, b) => this.compare(topic, a, b));
+      const fromCount = this.replicas.of(from);
+      // Most replicas stay, so rule them out without looking at each broker.
+      if (!rule(fromCount, this.countMin)) continue;
+      const ofTopic = this.ofTopic(topic);
+      const isTarget = (id: number): boolean =>
+        rule(fromCount, this.replicas.of(id)) &&
+        ofTopic.of(from) - ofTopic.of(id) >= gapMin &&
+        !replicas.includes(id);
+      const to = this.ids
+        .filter(isTarget)
+        .sort((a, b) => this.compare(topic, a, b))
+        .find((id) => this.racksOf(replicas.with(at, id)) >= this.racksOf(replicas));
       if (to === undefined) continue;
       this.count(topic, from, -1);
       this.count(topic, to, 1);
+      this.updateCountMin();
       replicas[at] = to;
       return true;
     }
     return false;
   }
 
-  /** Orders brokers by their number of replicas, and then by their number of replicas of `topic`. */
-  private compare(topic: string, a: number, b: number): number {
-    return (
-      this.replicas.of(a) - this.replicas.of(b) || this.ofTopic(topic, a) - this.ofTopic(topic, b)
-    );
+  private updateCountMin(): void {
+    this.countMin = Math.min(...this.ids.map((id) => this.replicas.of(id)));
   }
 
-  private ofTopic(topic: string, id: number): number {
-    return this.ofTopics.of(`${id}:${topic}`);
+  /** Orders brokers by their number of replicas, and then by their number of replicas of `topic`. */
+  private compare(topic: string, a: number, b: number): number {
+    const ofTopic = this.ofTopic(topic);
+    return this.replicas.of(a) - this.replicas.of(b) || ofTopic.of(a) - ofTopic.of(b);
+  }
+
+  private ofTopic(topic: string): Counts {
+    if (!this.ofTopics.has(topic)) this.ofTopics.set(topic, new Counts());
+    return this.ofTopics.get(topic)!;
   }
 
   private count(topic: string, id: number, change: number): void {
     this.replicas.add(id, change);
-    this.ofTopics.add(`${id}:${topic}`, change);
+    this.ofTopic(topic).add(id, change);
   }
 
   private racksOf(ids: readonly number[]): number {
@@ -174,36 +191,59 @@ class Layout {
  * with an idle one, leadership is passed along a chain of partitions.
  */
 function spreadLeaders(drafts: readonly Draft[], brokers: readonly PlanBroker[]): void {
-  const ledBy = new Map(brokers.map(({ nodeId }) => [nodeId, new Set<Draft>()]));
-  for (const draft of drafts) ledBy.get(draft.replicas[0]!)!.add(draft);
-  const unsettled = [...ledBy.keys()];
+  const leaders = new Leaders();
+  for (const draft of drafts) leaders.add(draft);
+  const unsettled = brokers.map(({ nodeId }) => nodeId);
   while (unsettled.length > 0) {
-    unsettled.sort((a, b) => ledBy.get(b)!.size - ledBy.get(a)!.size || a - b);
-    const chain = findChain(unsettled[0]!, ledBy);
+    unsettled.sort((a, b) => leaders.counts.of(b) - leaders.counts.of(a) || a - b);
+    const chain = leaders.findChain(unsettled[0]!);
     if (chain.length === 0) unsettled.shift();
-    for (const [draft, leader] of chain) {
-      ledBy.get(draft.replicas[0]!)!.delete(draft);
-      ledBy.get(leader)!.add(draft);
-      draft.replicas = [leader, ...draft.replicas.filter((id) => id !== leader)];
-    }
+    for (const [draft, leader] of chain) leaders.change(draft, leader);
   }
 }
 
-/** Returns the fewest changes of leader that pass one leadership from `start` to a broker with at least two fewer. */
-function findChain(
-  start: number,
-  ledBy: ReadonlyMap<number, ReadonlySet<Draft>>,
-): readonly (readonly [Draft, leader: number])[] {
-  const chains = new Map<number, readonly (readonly [Draft, number])[]>([[start, []]]);
-  for (const [from, chain] of chains) {
-    for (const draft of ledBy.get(from)!) {
-      for (const id of draft.replicas) {
-        if (chains.has(id)) continue;
-        chains.set(id, [...chain, [draft, id]]);
-        if (ledBy.get(id)!.size + 1 < ledBy.get(start)!.size) return chains.get(id)!;
-      }
-      if (chains.size === ledBy.size) return [];
-    }
+type Chain = readonly (readonly [Draft, leader: number])[];
+
+/** The preferred leaders of a plan. Partitions are indexed by leader and follower, so that a search never scans them. */
+class Leaders {
+  readonly counts: Counts = new Counts();
+  private readonly byLeader: Map<number, Map<number, Set<Draft>>> = new Map();
+
+  add(draft: Draft): void {
+    this.counts.add(draft.replicas[0]!, 1);
+    for (const drafts of this.entriesOf(draft)) drafts.add(draft);
   }
-  return [];
+
+  change(draft: Draft, leader: number): void {
+    this.counts.add(draft.replicas[0]!, -1);
+    for (const drafts of this.entriesOf(draft)) drafts.delete(draft);
+    draft.replicas = [leader, ...draft.replicas.filter((id) => id !== leader)];
+    this.add(draft);
+  }
+
+  /** Returns the fewest changes of leader that pass one leadership from `start` to a broker with at least two fewer. */
+  findChain(start: number): Chain {
+    const chains = new Map<number, Chain>([[start, []]]);
+    for (const [from, chain] of chains) {
+      // The least busy follower comes first, so that a partition rarely changes its leader twice.
+      const followers = [...(this.byLeader.get(from) ?? [])]
+        .filter(([id, drafts]) => drafts.size > 0 && !chains.has(id))
+        .sort(([a], [b]) => this.counts.of(a) - this.counts.of(b));
+      for (const [id, [draft]] of followers) {
+        chains.set(id, [...chain, [draft!, id]]);
+        if (this.counts.of(id) + 1 < this.counts.of(start)) return chains.get(id)!;
+      }
+    }
+    return [];
+  }
+
+  /** Returns the index entry for each follower of the partition. */
+  private entriesOf({ replicas: [leader, ...followers] }: Draft): Set<Draft>[] {
+    const byFollower = this.byLeader.get(leader!) ?? new Map<number, Set<Draft>>();
+    this.byLeader.set(leader!, byFollower);
+    return followers.map((id) => {
+      if (!byFollower.has(id)) byFollower.set(id, new Set());
+      return byFollower.get(id)!;
+    });
+  }
 }
