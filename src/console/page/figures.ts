@@ -1,11 +1,11 @@
 /** Formats numbers, sizes and times for display. */
+import { byteSizeText } from '../../base/text/byte-size.ts';
 
 const NUMBERS: Intl.NumberFormat = new Intl.NumberFormat('en-US', { maximumFractionDigits: 1 });
 const COMPACT: Intl.NumberFormat = new Intl.NumberFormat('en-US', {
   notation: 'compact',
   maximumFractionDigits: 1,
 });
-const UNITS = ['B', 'KB', 'MB', 'GB', 'TB'];
 const SECOND_MS = 1000;
 const MINUTE_MS = 60 * SECOND_MS;
 const HOUR_MS = 60 * MINUTE_MS;
@@ -26,14 +26,7 @@ export function compact(value: number): string {
 }
 
 export function size(bytes: number | null): string {
-  if (bytes === null) return '–';
-  let value = bytes;
-  let unit = 0;
-  while (value >= 1024 && unit < UNITS.length - 1) {
-    value /= 1024;
-    unit++;
-  }
-  return `${NUMBERS.format(value)} ${UNITS[unit]}`;
+  return bytes === null ? '–' : byteSizeText(bytes);
 }
 
 /** Formats a count with its noun: `3 partitions`, `1 partition`. */
