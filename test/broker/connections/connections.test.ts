@@ -69,6 +69,26 @@ describe('a fetch that is woken', () => {
 });
 
 describe('producers that are faster than the disk', () => {
+  it('have at most 4 MB unacknowledged per connection, and resume as responses are sent', () => {
+    const disk = new SimDisk(new Prng(1), { writeLaterProbability: 1, delayMax: 30 });
+    const sim = new SimBroker({ disk, properties: { 'odradek.tail.bytes': '67108864' } });
+    const connection = sim.connect();
+    createTopic(sim, connection, 't');
+    const { log } = sim.broker.partitions.find('t', 0)!;
+    const [SIZE_BYTES, COUNT] = [500_000, 40];
+    const request = produceRequest('t', 0, batchOf(['x'.repeat(SIZE_BYTES)]), -1);
+    for (let i = 0; i < COUNT; i++) connection.send('Produce', PRODUCE_BY_NAME, request);
+    let unacknowledgedMax = 0;
+    sim.runUntil(() => {
+      unacknowledgedMax = Math.max(
+        unacknowledgedMax,
+        log!.logEndOffset - connection.replies.length,
+      );
+      return connection.replies.length === COUNT;
+    });
+    expect(unacknowledgedMax).toBe(Math.ceil((4 * 1024 * 1024) / SIZE_BYTES));
+  });
+
   it('are paused while the unwritten data fills the log tail', () => {
     const disk = new SimDisk(new Prng(1), { writeLaterProbability: 1, delayMax: 30 });
     const sim = new SimBroker({ disk, properties: { 'odradek.tail.bytes': '1048576' } });
