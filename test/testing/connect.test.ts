@@ -1,4 +1,8 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { describe, expect, it } from 'vitest';
+import { testConnector } from '../../src/testing/connect/test-connector.ts';
 import { startTestBroker, startTestCluster } from '../../src/testing/index.ts';
 import { openShared, startSharedBroker } from '../../src/testing/shared-broker.ts';
 
@@ -88,4 +92,14 @@ describe('Connect in a test broker', () => {
     await kafka.connector('orders').ready();
     expect(await kafka.records('orders', { count: 2 })).toHaveLength(2);
   });
+});
+
+it('ends the requests to a Connect worker that does not respond at their timeout', async () => {
+  const server = createServer(() => {}).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const connector = testConnector({ url, login: null, ca: undefined }, 'orders', 1);
+  const calls = [connector.status(), connector.delete(), connector.apply({}, { timeoutMs: 1 })];
+  await Promise.all(calls.map((call) => expect(call).rejects.toThrow('waited 1 ms for')));
+  server.close().closeAllConnections();
 });

@@ -52,16 +52,16 @@ export type TestConnector = {
    */
   ready(options?: WaitOptions): Promise<ConnectorStatus>;
   /** Returns the status, or null if the connector does not exist. */
-  status(): Promise<ConnectorStatus | null>;
+  status(options?: WaitOptions): Promise<ConnectorStatus | null>;
   /**
    * Creates the connector, or replaces its config. Use it for a config that depends on an address such as
-   * `schemaRegistryUrl`.
+   * `schemaRegistryUrl`. The default timeout is at least 30 s, because validation loads the connector and may contact its server.
    *
    * @throws {Error} If the config is invalid, with every reason.
    */
-  apply(config: ConnectConfig): Promise<void>;
+  apply(config: ConnectConfig, options?: WaitOptions): Promise<void>;
   /** Deletes the connector if it exists. Its offsets are kept. */
-  delete(): Promise<void>;
+  delete(options?: WaitOptions): Promise<void>;
 };
 
 /** What a test broker or cluster offers for Kafka Connect. */

@@ -2,7 +2,13 @@
 import { ask } from '../../http/ask.ts';
 import type { EmbeddedConnect } from '../../start/connect/embedded-connect.ts';
 import { checkOptions } from '../../start/program-options.ts';
-import { WAIT_OPTION_TYPES, waitFor } from '../wait.ts';
+import {
+  SEED_TIMEOUT_MS,
+  WAIT_OPTION_TYPES,
+  type WaitOptions,
+  waitFor,
+  withinTimeout,
+} from '../wait.ts';
 import type { ConnectorStatus, TestConnector } from './connect-types.ts';
 
 type ConnectAddress = Pick<EmbeddedConnect, 'url' | 'login' | 'ca'>;
@@ -19,10 +25,31 @@ export function testConnector(
     throw new TypeError(`invalid connector name: ${String(name)}`);
   const path = `/connectors/${encodeURIComponent(name)}`;
   const status = (): Promise<ConnectorStatus | null> => request(connect, 'GET', `${path}/status`);
+  const within = <Result>(
+    method: string,
+    options: WaitOptions,
+    work: () => Promise<Result>,
+  ): Promise<Result> => {
+    checkOptions(method, options, WAIT_OPTION_TYPES);
+    return withinTimeout(
+      `${method}() of connector ${name}`,
+      options.timeoutMs ?? defaultTimeoutMs,
+      work,
+    );
+  };
   return {
-    status,
-    apply: async (config) => void (await request(connect, 'PUT', `${path}/config`, config)),
-    delete: async () => void (await request(connect, 'DELETE', path)),
+    status: async (options = {}) => within('status', options, status),
+    async apply(config, options = {}) {
+      const put = (): Promise<unknown> => request(connect, 'PUT', `${path}/config`, config);
+      await within(
+        'apply',
+        { timeoutMs: Math.max(defaultTimeoutMs, SEED_TIMEOUT_MS), ...options },
+        put,
+      );
+    },
+    async delete(options = {}) {
+      await within('delete', options, () => request(connect, 'DELETE', path));
+    },
     async ready(options = {}) {
       checkOptions('ready', options, WAIT_OPTION_TYPES);
       return waitFor(
