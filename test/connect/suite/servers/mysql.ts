@@ -8,7 +8,7 @@ import { freePort, ServerProcess } from './server-process.ts';
 
 /** Starts MySQL, with the default database `test`. */
 export async function startMysql(): Promise<DatabaseServer> {
-  const mysqld = findMysql() ?? join(installFromCondaForge('mysql-server'), 'bin', 'mysqld');
+  const mysqld = findMysql() ?? join(installFromCondaForge('mysql-server=9.6'), 'bin', 'mysqld');
   const server = new ServerProcess('mysql');
   const login = { port: await freePort(), user: 'root', password: 'test-password' };
   const inDirectory = (name: string): string => join(server.directory, name);

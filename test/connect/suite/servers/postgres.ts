@@ -77,7 +77,7 @@ function findPostgres(): string | undefined {
 function installPostgres(): string {
   // conda-forge comes first, because Debian's package also creates and starts a system-wide server.
   if (findProgram('micromamba') !== undefined) {
-    return join(installFromCondaForge('postgresql'), 'bin');
+    return join(installFromCondaForge('postgresql=18'), 'bin');
   }
   const bin = installFromDebian('postgresql') ? findPostgres() : undefined;
   if (bin !== undefined) return bin;

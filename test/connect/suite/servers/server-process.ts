@@ -8,7 +8,8 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { findProgram, isRoot } from './install.ts';
 
-const START_TIMEOUT_MS = 240_000;
+/** OpenSearch needs several minutes on an overloaded machine. */
+const START_TIMEOUT_MS = 600_000;
 const OUTPUT_KEPT = 8000;
 /** The user `nobody`, for servers that refuse to run as root. */
 const NOBODY = 65_534;
