@@ -25,6 +25,7 @@ beforeAll(async () => {
     '{"id":3,"city":"=Rome","total":1e1,"by":null}',
   ];
   await odradek('produce', 'orders', ...orders, '-k', 'k', '-H', 'trace=t1', '-t', '1767225600123');
+  await odradek('topics', 'create', 'twin', 'TWIN');
   await odradek('produce', 'eu.Cities', '{"city":"Oslo","land":"NO"}');
 });
 
@@ -144,6 +145,7 @@ it.each([
   ['from eu.Cities', 'needs double quotes: "eu.Cities"'],
   ['select offset from orders', 'need double quotes'],
   ['select nothing_like_it from orders', 'Binder Error'],
+  ['from twin union all from TWIN', 'topics twin and TWIN cannot be in one query'],
   ['install httpfs', 'does not install or load extensions'],
   ['set autoinstall_known_extensions = true', 'locked'],
 ])('rejects %j and leaves no file behind', async (query, message) => {

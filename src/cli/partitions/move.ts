@@ -3,6 +3,7 @@ import { byteSizeText } from '../../base/text/byte-size.ts';
 import { CliError } from '../../base/user-error.ts';
 import type { Admin } from '../../client/admin/admin.ts';
 import { topicPartitionKey } from '../../client/partition-offsets.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
 import { type OutputOptions, printJson, printNote, printTable } from '../output.ts';
 import { planBalance } from './balance-plan.ts';
 import {
@@ -127,7 +128,10 @@ async function runMoves(
     partition,
     replicas: newReplicas,
   }));
-  checkPartitionResults('reassigning', await admin.partitions.alterReassignments(targets));
+  const results = await admin.partitions.alterReassignments(targets);
+  const isRejected = results.some(({ errorCode }) => errorCode !== ErrorCode.NONE);
+  if (isRejected && options.throttle !== undefined) await removeThrottles(admin, topics);
+  checkPartitionResults('reassigning', results);
   const remedy = options.throttle === undefined ? '' : ' and removes the throttle';
   printNote(
     `the reassignments run in the cluster; "odradek partitions status --wait" follows them${remedy}`,

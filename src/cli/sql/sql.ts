@@ -56,7 +56,7 @@ export async function runSql(client: Client, query: string, options: SqlOptions)
       );
       await connection.run("SET TimeZone = 'UTC'; SET lock_configuration = true");
       const format = options.csv ? 'csv' : options.json ? 'json' : 'table';
-      await withTopics(client, queryRunner(duckDb, connection, query, format), (topic) =>
+      await withTopics(client, query, queryRunner(duckDb, connection, query, format), (topic) =>
         loadTopic(client, connection, topic, reading),
       );
     } catch (error) {
@@ -124,6 +124,7 @@ function settingsOf(directory: string, { memoryMb }: SqlOptions): Record<string,
 /** Calls `run` until it succeeds, and after each failure loads the topic that was missing. */
 async function withTopics(
   client: Client,
+  query: string,
   run: () => Promise<void>,
   load: (topic: string) => Promise<void>,
 ): Promise<void> {
@@ -139,9 +140,24 @@ async function withTopics(
         throw new CliError(`a topic name with a dot needs double quotes: ${quoteName(table)}`);
       }
       loaded.add(table);
-      await load(findTopic(table, await new Admin(client).topics.names()));
+      const topics = await new Admin(client).topics.names();
+      const topic = findTopic(table, topics);
+      checkNoTwin(topic, topics, query);
+      await load(topic);
     }
   }
+}
+
+/** Throws if the query also names a topic that differs only in case, because DuckDB would take both for one table. */
+function checkNoTwin(topic: string, topics: readonly string[], query: string): void {
+  const words = query.split(/[^\w.-]+/);
+  const twin = topics.find(
+    (it) => it !== topic && it.toLowerCase() === topic.toLowerCase() && words.includes(it),
+  );
+  if (twin === undefined) return;
+  throw new CliError(
+    `topics ${topic} and ${twin} cannot be in one query, because SQL ignores the case of table names`,
+  );
 }
 
 /** Returns the topic of a table. As in SQL, the case of the name matters only if it has to. */

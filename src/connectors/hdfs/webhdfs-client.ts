@@ -82,7 +82,8 @@ export class WebHdfsClient {
       if (last !== undefined && last === after['startafter'])
         throw new ConnectError(`HDFS returned the same page of ${path} twice`);
       yield* entries;
-      // The documented spelling is `startAfter`, but the NameNode rewrites a query with upper-case names, and file names do not survive that.
+      // The documented spelling is `startAfter`, but the NameNode rewrites a query with upper-case names,
+      // and file names do not survive that.
       after = page.remainingEntries > 0 && last !== undefined ? { startafter: last } : null;
     }
   }
