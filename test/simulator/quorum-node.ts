@@ -103,6 +103,8 @@ export class SimNode {
     this.simulation.mutation.started(this.raft, this.nowMs, out);
     this.applyRaftEffects(out);
     this.settle();
+    if (this.simulation.setting.electsEarly && this.raft !== null)
+      this.decide({ kind: 'electEarly' });
   }
 
   /** Changes the node's listener port, effective at its next start. */

@@ -60,7 +60,12 @@ export function runScenario(
   isVerbose = false,
 ): QuorumSimulation {
   const setting = { ...CALM, ...scenario.setting };
-  const simulation = new QuorumSimulation(seed, setting, mutation, isVerbose);
+  const simulation = new QuorumSimulation(
+    seed,
+    { ...setting, electsEarly: seed % 2 === 1 },
+    mutation,
+    isVerbose,
+  );
   try {
     simulation.startAll();
     scenario.play(simulation);

@@ -28,6 +28,8 @@ export type QuorumSetting = {
   /** Uses `kraft.version` 0 and `controller.quorum.voters`. */
   readonly isStatic: boolean;
   readonly autoJoin: boolean;
+  /** Whether a node gets `electEarly` at every start, as Odradek's nodes do and Apache Kafka's do not. */
+  readonly electsEarly?: boolean;
   /** A message is delayed by between 1 ms and this value. */
   readonly delayMaxMs: number;
   readonly lossRate: number;
