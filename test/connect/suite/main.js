@@ -4,6 +4,7 @@
 //   npm run test:connect -- --all               every suite
 //   npm run test:connect -- --suite NAME        one suite; the option can be repeated
 //   npm run test:connect -- --case PATTERN      only the tests whose name matches
+//   npm run test:connect -- --full              a million rows in the pipeline suites
 //   npm run test:connect -- --list              the names of the suites
 //
 // A suite is a vitest file `NAME.suite.ts` in this folder.
@@ -23,6 +24,7 @@ const { values: options } = parseArgs({
     all: { type: 'boolean', default: false },
     suite: { type: 'string', multiple: true },
     case: { type: 'string' },
+    full: { type: 'boolean', default: false },
     list: { type: 'boolean', default: false },
   },
 });
@@ -54,7 +56,7 @@ function run(names) {
         ...(options.case === undefined ? [] : ['-t', options.case]),
         ...names.map((name) => join(folder, name + ENDING)),
       ],
-      { stdio: 'inherit' },
+      { stdio: 'inherit', env: { ...process.env, CONNECT_TEST_FULL: String(options.full) } },
     );
     const totals = existsSync(report) ? JSON.parse(readFileSync(report, 'utf8')) : {};
     // A server that fails to start fails the run, but vitest counts no failed test.

@@ -81,16 +81,24 @@ export async function startSeaweedfs(): Promise<FileServer> {
     await client.fetch(bucket, { method: 'PUT' });
     await succeeded(client.fetch(`${bucket}/probe`, { method: 'PUT', body: 'x' }));
   };
+  const keysBelow = async (directory: string) => {
+    const keys: string[] = [];
+    const query = new URLSearchParams({ 'list-type': '2', prefix: `${directory}/` });
+    for (;;) {
+      const page = await (await succeeded(client.fetch(`${bucket}?${query}`))).text();
+      for (const [, key] of page.matchAll(/<Key>([^<]*[^/])<\/Key>/g)) keys.push(key!);
+      const [, token] = /<NextContinuationToken>([^<]+)</.exec(page) ?? [];
+      if (token === undefined) return keys;
+      query.set('continuation-token', token);
+    }
+  };
   const files = async (directory: string) => {
-    const listing = await (
-      await succeeded(client.fetch(`${bucket}?list-type=2&prefix=${directory}/`))
-    ).text();
     const found = new Map<string, Buffer>();
-    for (const [, key] of listing.matchAll(/<Key>([^<]*[^/])<\/Key>/g)) {
+    for (const key of await keysBelow(directory)) {
       const response = await succeeded(
-        client.fetch(`${bucket}/${key!.split('/').map(encodeURIComponent).join('/')}`),
+        client.fetch(`${bucket}/${key.split('/').map(encodeURIComponent).join('/')}`),
       );
-      found.set(key!.slice(directory.length + 1), Buffer.from(await response.arrayBuffer()));
+      found.set(key.slice(directory.length + 1), Buffer.from(await response.arrayBuffer()));
     }
     return found;
   };
