@@ -29,7 +29,11 @@ export class Example {
   private streamsOutput = '';
 
   /** `servers` overrides entries of servers.properties, which is the only file that differs from the example's. */
-  async start(postgres: DatabaseServer, servers: Record<string, string>, sinks: string[]) {
+  async start(
+    postgres: DatabaseServer,
+    servers: Record<string, string>,
+    sinks: string[],
+  ): Promise<void> {
     await postgres.sql(readFileSync(exampleFile('shop.sql'), 'utf8'));
     const broker = this.launch('start', '--port', '0', '--schema-registry', '0', '--json');
     await expect.poll(() => broker.output).toMatch(/^\{"bootstrapServers".*\n/m);
