@@ -14,11 +14,16 @@ const OUTPUT_KEPT = 8000;
 /** The user `nobody`, for servers that refuse to run as root. */
 const NOBODY = 65_534;
 
+const returnedPorts = new Set<number>();
+
+/** Returns a free port, and never the same one twice: its first taker may not have bound it yet. */
 export async function freePort(): Promise<number> {
   const server = createServer().listen(0, '127.0.0.1');
   await once(server, 'listening');
   const { port } = server.address() as AddressInfo;
   await once(server.close(), 'close');
+  if (returnedPorts.has(port)) return freePort();
+  returnedPorts.add(port);
   return port;
 }
 
