@@ -138,6 +138,28 @@ describe('invalid topologies', () => {
 });
 
 describe('codecs', () => {
+  it('name the output topic and the part of the record that they cannot encode', async () => {
+    const app = streams('app');
+    const counts = app
+      .stream(input)
+      .groupByKey()
+      .windowedBy(tumbling('1m'))
+      .count({ name: 'counts' });
+    // @ts-expect-error The keys are windowed.
+    counts.toStream().to(topic('totals', { key: text, value: int64 }));
+    await expect(app.test().send(input, keyed('a'))).rejects.toThrow(
+      'cannot encode the key for topic "totals": the text codec expects a string',
+    );
+  });
+
+  it.each([
+    [json, 'a function'],
+    [[text], 'an array'],
+    [new Date(0), 'a Date'],
+  ])('are not replaced by another value, whose kind the error names (%#)', (value, kind) => {
+    expect(() => topic('wrong', { value: value as never })).toThrow(`but is ${kind}`);
+  });
+
   it('write the bytes of Java, and refuse what they cannot represent', () => {
     const hex = (data: Uint8Array) => Buffer.from(data).toString('hex');
     expect([

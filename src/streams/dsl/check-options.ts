@@ -12,6 +12,9 @@ const DURATION_MAX_MS = 1e14;
 
 function show(value: unknown): string {
   if (typeof value === 'string') return JSON.stringify(value);
+  if (typeof value === 'function') return 'a function';
+  if (Array.isArray(value)) return 'an array';
+  if (value instanceof Date) return 'a Date';
   return value === null || typeof value !== 'object' ? String(value).slice(0, 40) : 'an object';
 }
 
@@ -36,11 +39,7 @@ export function requireName(subject: string, name: unknown): string {
 export function requireCodec(what: string, value: unknown): InternalCodec {
   const codec = value as InternalCodec | undefined;
   if (typeof codec?.encode === 'function' && typeof codec.decode === 'function') return codec;
-  throw invalid(
-    what,
-    'a codec, such as text or json()',
-    typeof value === 'function' ? 'a function' : value,
-  );
+  throw invalid(what, 'a codec, such as text or json()', value);
 }
 
 /**

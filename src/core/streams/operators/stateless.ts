@@ -1,7 +1,7 @@
 /** The operators of a stream that keep no state. */
 import { toBuffer } from '../byte-string.ts';
 import type { InternalCodec } from '../codec.ts';
-import { StreamsError } from '../errors.ts';
+import { messageOf, StreamsError } from '../errors.ts';
 import { BY_KEY, newMessage, withValue } from '../message.ts';
 import type { Callback, Operator } from './operator.ts';
 
@@ -95,6 +95,27 @@ export type SinkOptions = {
   readonly partitionOf?: (value: unknown) => number;
 };
 
+/** Encodes a key or value. A codec's error names neither the topic nor the part of the record, so this adds both. */
+function encodeFor(
+  topic: string,
+  part: 'key' | 'value',
+  codec: InternalCodec,
+  data: unknown,
+): Buffer | null {
+  if (data === null) return null;
+  try {
+    return toBuffer(codec.encode(data as object));
+  } catch (cause) {
+    if (cause instanceof StreamsError) throw cause;
+    const error = new Error(`cannot encode the ${part} for topic "${topic}": ${messageOf(cause)}`, {
+      cause,
+    });
+    // A dead letter's `exception` header has this name.
+    if (cause instanceof Error) error.name = cause.name;
+    throw error;
+  }
+}
+
 export function sink(options: SinkOptions): Operator {
   const { topic, keyCodec, valueCodec, partitioner, partitionOf } = options;
   const windowBytes = keyCodec.windowBytes ?? 0;
@@ -112,8 +133,8 @@ export function sink(options: SinkOptions): Operator {
         topic,
         partition,
         windowBytes,
-        key: key === null ? null : toBuffer(keyCodec.encode(key as object)),
-        value: value === null ? null : toBuffer(valueCodec.encode(value as object)),
+        key: encodeFor(topic, 'key', keyCodec, key),
+        value: encodeFor(topic, 'value', valueCodec, value),
         timestamp,
         headers,
       });
