@@ -106,6 +106,12 @@ def test_errors_name_their_cause(shared):
         shared.produce("empty", {"price": Decimal("NaN")})
     with pytest.raises(TypeError, match=r"odradek\.Record"):
         shared.produce_all("empty", [{"value": 1}])
+    with pytest.raises(TypeError, match="headers must be a dict"):
+        shared.produce("empty", "one", headers=[("trace", b"1")])
+    with pytest.raises(ValueError, match="60 seconds, not 5000"):
+        shared.records("empty", timeout=5000)
+    with pytest.raises(ValueError, match="60 seconds, not 120"):
+        odradek.start(timeout=120)
     with pytest.raises(OdradekError, match=r"(?s)did not start.*num\.partitions"):
         odradek.start(config={"num.partitions": "many"})
 

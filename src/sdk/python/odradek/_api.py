@@ -10,12 +10,19 @@ from urllib.parse import quote, urlencode, urlsplit
 from . import _json
 from ._errors import OdradekError, WaitError
 
+_WAIT_SECONDS_MAX = 60
 # The broker ends every wait within 60 s. This limit only detects a broker that hangs.
 _RESPONSE_SECONDS_MAX = 120
 
 
 def segment(name: str) -> str:
     return quote(name, safe="")
+
+
+def check_timeout(seconds: float) -> float:
+    if not 0 <= seconds <= _WAIT_SECONDS_MAX:
+        raise ValueError(f"timeout must be from 0 to {_WAIT_SECONDS_MAX} seconds, not {seconds}")
+    return seconds
 
 
 class Api:
@@ -34,7 +41,7 @@ class Api:
 
     def wait(self, method: str, path: str, timeout: float | None, body: object = None, **query: object) -> Any:
         """Calls a route that waits, with the default timeout if `timeout` is None."""
-        seconds = self._timeout if timeout is None else timeout
+        seconds = self._timeout if timeout is None else check_timeout(timeout)
         return self.call(method, path, body, timeoutMs=round(seconds * 1000), **query)
 
     def download(self, method: str, path: str, /, body: object = None, **query: object) -> bytes:

@@ -5,7 +5,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from contextlib import ExitStack
 from datetime import datetime
 
-from ._api import Api, segment, text
+from ._api import Api, check_timeout, segment, text
 from ._connect import Connector
 from ._controls import Broker, Clock, Snapshot
 from ._errors import OdradekError
@@ -42,6 +42,7 @@ def start(
     :param timeout: The default timeout of all waits in seconds, at most 60.
     :raises OdradekError: If a config, a topic or a connector is invalid.
     """
+    check_timeout(timeout)
     if isinstance(topics, str):
         raise TypeError(f"topics must be a list or a dict: write topics=[{topics!r}]")
     options = [f"--override={key}={text(value)}" for key, value in (config or {}).items()]

@@ -93,6 +93,8 @@ def topic_body(name: str, topic: Topic) -> dict[str, object]:
 def record_body(record: Record) -> dict[str, object]:
     if not isinstance(record, Record):
         raise TypeError(f"expected an odradek.Record, not {record!r}")
+    if not isinstance(record.headers, Mapping | None):
+        raise TypeError(f'headers must be a dict, such as {{"trace": b"1"}}, not {record.headers!r}')
     body = without_none(
         headers=record.headers and {name: _header_body(value) for name, value in record.headers.items()},
         partition=record.partition,
