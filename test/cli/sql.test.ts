@@ -45,6 +45,10 @@ it('prints a table, JSON and CSV', async () => {
   expect((await sql('from range(5000)', '--csv')).split('\n')).toHaveLength(5002);
 });
 
+it('lists the topics for "show tables"', async () => {
+  expect(await sql('SHOW TABLES;')).toMatch(/^name\n.*^eu\.Cities\n.*^orders\n/ms);
+});
+
 it('has the metadata of records and nested fields as columns, and keeps every digit', async () => {
   const query = `select id, items, "by".name, key, headers, partition, "offset", timestamp, 1.50 as d, 1.1::float as f from orders limit 1`;
   expect(await sql(query, '--json')).toBe(

@@ -38,6 +38,7 @@ const MISSING_TABLE =
 const MISSING_FILE = /^IO Error: No files found that match the pattern "([\w.-]+)"/;
 /** Each thread of DuckDB needs about this much memory to work when the data does not fit. */
 const MEMORY_MB_PER_THREAD = 128;
+const SHOW_TABLES = /^\s*show\s+tables[\s;]*$/i;
 const PROGRESS_INTERVAL_MS = 250;
 
 export async function runSql(client: Client, query: string, options: SqlOptions): Promise<void> {
@@ -56,7 +57,8 @@ export async function runSql(client: Client, query: string, options: SqlOptions)
       );
       await connection.run("SET TimeZone = 'UTC'; SET lock_configuration = true");
       const format = options.csv ? 'csv' : options.json ? 'json' : 'table';
-      await withTopics(client, query, queryRunner(duckDb, connection, query, format), (topic) =>
+      const statements = SHOW_TABLES.test(query) ? await topicListQuery(client) : query;
+      await withTopics(client, query, queryRunner(duckDb, connection, statements, format), (topic) =>
         loadTopic(client, connection, topic, reading),
       );
     } catch (error) {
@@ -66,6 +68,13 @@ export async function runSql(client: Client, query: string, options: SqlOptions)
       instance.closeSync();
     }
   });
+}
+
+/** Returns the replacement for `show tables`, which in DuckDB would list only the topics that are already loaded. */
+async function topicListQuery(client: Client): Promise<string> {
+  const names = await new Admin(client).topics.names();
+  const literals = names.map((name) => `'${name.replaceAll("'", "''")}'`);
+  return `SELECT unnest([${literals.join(', ')}]::VARCHAR[]) AS name ORDER BY name`;
 }
 
 /**
