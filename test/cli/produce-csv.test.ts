@@ -135,3 +135,11 @@ it('produces the rows of a file or of standard input, and nothing from an invali
     'not the content of that file: add --csv',
   );
 });
+
+it('reports a missing topic argument instead of waiting for standard input', async () => {
+  await using kafka = await startTestBroker();
+  writeFileSync(path, CLEAN);
+  await expect(
+    runCommand(['produce', '--csv', path, '-b', kafka.bootstrapServers]),
+  ).rejects.toThrow('the topic is missing');
+});

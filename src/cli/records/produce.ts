@@ -77,6 +77,15 @@ async function appendRows(
   options: ProduceOptions,
   open: () => Promise<Producer>,
 ): Promise<Producer> {
+  // Without this check, the command would wait for standard input and produce it to a topic named after the file.
+  if (
+    paths.length === 0 &&
+    options.file === undefined &&
+    /\.[ct]sv$/i.test(topic) &&
+    isFile(topic)
+  ) {
+    throw new CliError(`the topic is missing: use odradek produce TOPIC --csv ${topic}`);
+  }
   const { produceCsv } = await import('./csv/produce-csv.ts');
   const encode = await loadEncoder(topic, options);
   const common = recordOf(options);
