@@ -106,6 +106,43 @@ describe('odradek connect', () => {
     ]);
   });
 
+  it('warns of settings that a mistake leaves without effect, in check and in the log', async () => {
+    await using kafka = await startTestBroker({ timeoutMs });
+    write({
+      'typos.properties': `${SOURCE}errors.tolerence=all\ntransforms.m.type=MaskField$Value\njava.tuning=1\n`,
+      'swap.properties': SOURCE.replace('file=', 'fiel=').replace('=source', '=swap'),
+    });
+    expect(await outputOf(run('connect check typos.properties swap.properties'))).toEqual([
+      0,
+      [
+        'typos.properties: connector source is valid',
+        '  warning: errors.tolerence is not a known setting: did you mean errors.tolerance?',
+        '  warning: transforms.m.type has no effect, because transforms does not list m',
+        'swap.properties: connector swap is valid',
+        '  warning: fiel is not a known setting: did you mean file?',
+        '',
+      ].join('\n'),
+    ]);
+    const worker = run(`connect -b ${kafka.bootstrapServers} -p 0 typos.properties`);
+    await find(worker, /(\[source\] errors.tolerence is not a known setting)/);
+  });
+
+  it('explains an incomplete class name, a plug-in that is not loaded, and a missing package', async () => {
+    write({
+      'a.properties': `${SOURCE}transforms=m,u\ntransforms.m.type=MaskField\ntransforms.u.type=com.example.Upper\n`,
+      'upper.mjs': "import 'odradek/connect';",
+    });
+    const [, output] = await outputOf(run('connect check a.properties'));
+    expect(output).toMatch(
+      /MaskField is incomplete. Use one of: \S+MaskField\$Key, \S+MaskField\$Value\n/,
+    );
+    expect(output).toMatch(/com.example.Upper.*Load a JavaScript plug-in with --plugin/);
+    expect(await outputOf(run('connect check --plugin upper.mjs a.properties'))).toEqual([
+      1,
+      expect.stringContaining('export a function that receives the API'),
+    ]);
+  });
+
   it("runs a plug-in that imports odradek/connect, which shares the worker's classes", async () => {
     await using kafka = await startTestBroker({ timeoutMs });
     mkdirSync(join(cwd, 'node_modules'));

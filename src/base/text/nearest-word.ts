@@ -22,15 +22,19 @@ export function nearestWord(
   return nearest;
 }
 
-/** Returns the Levenshtein distance: the number of characters to insert, remove or replace. */
+/** Returns the edit distance: the number of insertions, removals, replacements and swaps of adjacent characters. */
 function changesBetween(a: string, b: string): number {
+  let earlierRow: number[] = [];
   let row = Array.from({ length: b.length + 1 }, (_, index) => index);
   for (let i = 1; i <= a.length; i++) {
     const next = [i];
     for (let j = 1; j <= b.length; j++) {
       const replaced = row[j - 1]! + (a[i - 1] === b[j - 1] ? 0 : 1);
-      next.push(Math.min(replaced, row[j]! + 1, next[j - 1]! + 1));
+      const isSwap = i > 1 && j > 1 && a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1];
+      const swapped = isSwap ? earlierRow[j - 2]! + 1 : Infinity;
+      next.push(Math.min(replaced, swapped, row[j]! + 1, next[j - 1]! + 1));
     }
+    earlierRow = row;
     row = next;
   }
   return row[b.length]!;

@@ -2,7 +2,7 @@
 import { CliError } from '../../base/user-error.ts';
 import { LazyPinoLogger } from '../../platform/process/pino-logger.ts';
 import type { Environment } from '../../start/config-sources.ts';
-import type { CheckHost, CheckSettings } from '../../start/connect/connect-service.ts';
+import type { CheckHost, CheckResult, CheckSettings } from '../../start/connect/connect-service.ts';
 import { readConnectorFiles } from '../../start/connect/connector-files.ts';
 import { printLine, printNote } from '../output.ts';
 import { type ConnectArguments, readWorkerArguments } from './worker-arguments.ts';
@@ -19,29 +19,30 @@ export async function checkConnect(
   const { server, warnings } = readWorkerArguments(args, environment);
   const connectors = readConnectorFiles(args.files);
   for (const warning of warnings) printNote(`odradek: ${warning}`);
-  const errors = await validate({
+  const results = await validate({
     worker: server.worker,
     connectors: connectors.map(({ config }) => config),
   });
   if (args.worker !== undefined) printLine(`${args.worker}: valid`);
   for (const [at, { origin, config }] of connectors.entries()) {
-    const messages = errors[at]!;
+    const { errors: messages, warnings: ignored } = results[at]!;
     const verdict =
       messages.length === 0
         ? 'is valid'
         : `has ${messages.length} error${messages.length === 1 ? '' : 's'}`;
     printLine(`${origin}: connector ${config.get('name')} ${verdict}`);
     for (const message of messages) printLine(`  ${message}`);
+    for (const warning of ignored) printLine(`  warning: ${warning}`);
     if (messages.length > 0) process.exitCode = 1;
   }
 }
 
 /** Validates in Connect's thread, where the plug-ins are. */
-async function validate(settings: CheckSettings): Promise<readonly (readonly string[])[]> {
-  let errors: readonly (readonly string[])[] = [];
+async function validate(settings: CheckSettings): Promise<readonly CheckResult[]> {
+  let results: readonly CheckResult[] = [];
   const host: CheckHost = {
     report: async (reported) => {
-      errors = reported;
+      results = reported;
     },
   };
   const logger = new LazyPinoLogger({ level: 'silent', fd: 2, pretty: false });
@@ -54,5 +55,5 @@ async function validate(settings: CheckSettings): Promise<readonly (readonly str
     errorBody: () => ({}),
   });
   await thread.start().finally(() => thread.close());
-  return errors;
+  return results;
 }

@@ -155,7 +155,11 @@ export class ConnectorAdmin {
       );
     }
     const context = { settings, plugins: runtime.plugins, resolveVariables };
-    const { config, plugin } = await checkConnector(new Map(submitted).set('name', name), context);
+    const { config, plugin, warnings } = await checkConnector(
+      new Map(submitted).set('name', name),
+      context,
+    );
+    for (const warning of warnings) this.herder.logger.warn(`[${name}] ${warning}`);
     core.onClassLoaded(config.get('connector.class')!.trim(), plugin);
     const before = core.config.connectors.get(name);
     const result = {

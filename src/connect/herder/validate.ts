@@ -10,6 +10,7 @@ import {
   type SettingError,
 } from '../../core/connect/config-report.ts';
 import { frameworkSettings } from '../../core/connect/framework-config.ts';
+import { findIgnoredSettings } from '../../core/connect/ignored-settings.ts';
 import { invalidValue } from '../../core/connect-data/config.ts';
 import type { ConnectorPlugin, SourcePlugin } from '../../core/connect-data/plugin.ts';
 import { type PluginCatalog, UnknownPluginError } from '../plugins/catalog.ts';
@@ -72,16 +73,21 @@ export async function validateConnector(
 }
 
 /**
- * Returns a config that is valid.
+ * Returns a config that is valid, with warnings about settings that have no effect.
  *
  * @throws {ApiError} With all errors of the config.
  */
 export async function checkConnector(
   config: SubmittedConfig,
   context: ValidationContext,
-): Promise<{ readonly config: Properties; readonly plugin: ConnectorPlugin }> {
-  const { plugin, errors } = await validateConnector(config, context);
-  if (errors.length === 0) return { config: config as Properties, plugin };
+): Promise<{
+  readonly config: Properties;
+  readonly plugin: ConnectorPlugin;
+  readonly warnings: readonly string[];
+}> {
+  const { plugin, report, errors } = await validateConnector(config, context);
+  if (errors.length === 0)
+    return { config: config as Properties, plugin, warnings: findIgnoredSettings(report) };
   const lines = [
     `Connector configuration is invalid and contains the following ${errors.length} error(s):`,
     ...errors.map(({ message }) => message),

@@ -68,11 +68,21 @@ export class PluginCatalog {
       throw new UnknownPluginError(`The alias ${name} is ambiguous. Use one of: ${choices}`);
     }
     const known = (await this.list()).filter(isOfKind).map(({ className }) => className);
+    // A transform that lacks its `$Key` or `$Value`, which a shell also removes from a string in double quotes.
+    const variants = known.filter((it) =>
+      [it, ...aliasesOf(it)].some((one) => one.startsWith(`${name}$`)),
+    );
+    if (variants.length > 0) {
+      throw new UnknownPluginError(
+        `The class name ${name} is incomplete. Use one of: ${variants.join(', ')}`,
+      );
+    }
     const nearest = nearestWord(name, [...known, ...known.flatMap(aliasesOf)], 3);
     throw new UnknownPluginError(
       `Failed to find any ${kind} class that matches ${name}. ${nearest === null ? '' : `Did you mean ${nearest}? `}` +
         "Odradek cannot load Java plug-ins: run them in Apache Kafka's Connect worker, which works with Odradek's " +
-        `broker. The available classes are: ${known.join(', ')}`,
+        `broker. Load a JavaScript plug-in with --plugin, or with --connect-plugin of odradek start. ` +
+        `The available classes are: ${known.join(', ')}`,
     );
   }
 

@@ -38,18 +38,27 @@ async function loadFile(path: string): Promise<Plugin[]> {
     const value = module.default?.default ?? module.default;
     exported = typeof value === 'function' ? await value(api) : value;
   } catch (cause) {
-    const { code, message } = cause as NodeJS.ErrnoException;
-    const isTypeScript = code === 'ERR_UNKNOWN_FILE_EXTENSION' && /\.[cm]?ts$/.test(path);
-    const reason = isTypeScript
-      ? 'TypeScript needs Node 22.18 or later: compile the file first'
-      : message;
-    throw new UserError(`cannot load the plug-in file ${path}: ${reason ?? cause}`, { cause });
+    throw new UserError(`cannot load the plug-in file ${path}: ${reasonOf(cause, path)}`, {
+      cause,
+    });
   }
   const plugins = [exported].flat();
   if (plugins.length > 0 && plugins.every(isPlugin)) return plugins;
   throw new UserError(
     `the default export of ${path} must be a list of plug-ins, each made with defineSource, defineSink, ` +
       'defineTransform, definePredicate or defineConverter, and with a className and a create function',
+  );
+}
+
+function reasonOf(error: unknown, path: string): string {
+  if (!(error instanceof Error)) return String(error);
+  const { code, message } = error as NodeJS.ErrnoException;
+  if (code === 'ERR_UNKNOWN_FILE_EXTENSION' && /\.[cm]?ts$/.test(path))
+    return 'TypeScript needs Node 22.18 or later: compile the file first';
+  if (!/^Cannot find (?:package|module) 'odradek(?:\/connect)?'/.test(message)) return message;
+  return (
+    "it imports odradek/connect, but odradek is not installed in the file's project. Install it there, or export a " +
+    'function that receives the API: export default ({ defineTransform }) => [...]'
   );
 }
 

@@ -1,4 +1,5 @@
 /** What runs in Connect's thread: the worker, or the checks of `odradek connect check`. */
+
 import type { BrokerLogger } from '../../base/logger.ts';
 import { UserError } from '../../base/user-error.ts';
 import { Client } from '../../client/client.ts';
@@ -11,6 +12,7 @@ import { loadPluginFiles } from '../../connect/plugins/plugin-files.ts';
 import { checkClientSettings } from '../../connect/settings/client-settings.ts';
 import type { Properties, WorkerSettings } from '../../connect/settings/worker-settings.ts';
 import { checkWorkerConverters, openTaskRuntime } from '../../connect/tasks/open-runtime.ts';
+import { findIgnoredSettings } from '../../core/connect/ignored-settings.ts';
 import type { HttpApp } from '../../http/lazy-server.ts';
 import { variableResolver } from '../config-providers.ts';
 import type { ConnectHost, ConnectSettings } from './connect-server.ts';
@@ -46,8 +48,12 @@ export type CheckSettings = {
   readonly worker: WorkerSettings;
   readonly connectors: readonly Properties[];
 };
-/** `errors` has a list of messages for each connector. */
-export type CheckHost = { report(errors: readonly (readonly string[])[]): Promise<void> };
+export type CheckResult = {
+  readonly errors: readonly string[];
+  readonly warnings: readonly string[];
+};
+/** `results` has an entry for each connector. */
+export type CheckHost = { report(results: readonly CheckResult[]): Promise<void> };
 
 /** Validates the worker's settings and the connectors, and reports the result to the host. It serves no requests. */
 export async function openConnectCheck(
@@ -62,10 +68,13 @@ export async function openConnectCheck(
     plugins,
     resolveVariables: variableResolver(worker.configProviders),
   };
-  const check = (config: Properties): Promise<string[]> =>
+  const check = (config: Properties): Promise<CheckResult> =>
     validateConnector(config, context).then(
-      ({ errors }) => errors.map(({ name, message }) => `${name}: ${message}`),
-      (error: Error) => [error.message],
+      ({ errors, report }) => ({
+        errors: errors.map(({ name, message }) => `${name}: ${message}`),
+        warnings: findIgnoredSettings(report),
+      }),
+      (error: Error) => ({ errors: [error.message], warnings: [] }),
     );
   await host.report(await Promise.all(connectors.map(check)));
   return { routing: (_request, response) => response.destroy(), close: async () => {} };
