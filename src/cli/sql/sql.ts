@@ -58,8 +58,11 @@ export async function runSql(client: Client, query: string, options: SqlOptions)
       await connection.run("SET TimeZone = 'UTC'; SET lock_configuration = true");
       const format = options.csv ? 'csv' : options.json ? 'json' : 'table';
       const statements = SHOW_TABLES.test(query) ? await topicListQuery(client) : query;
-      await withTopics(client, query, queryRunner(duckDb, connection, statements, format), (topic) =>
-        loadTopic(client, connection, topic, reading),
+      await withTopics(
+        client,
+        query,
+        queryRunner(duckDb, connection, statements, format),
+        (topic) => loadTopic(client, connection, topic, reading),
       );
     } catch (error) {
       throw explained(error, query);

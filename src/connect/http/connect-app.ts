@@ -91,11 +91,13 @@ export async function openConnectApp(options: ConnectAppOptions): Promise<Fastif
 }
 
 async function checkInitial(
-  { settings, runtime, resolveVariables }: Herder,
+  { settings, runtime, resolveVariables, logger }: Herder,
   config: Properties,
 ): Promise<void> {
   try {
-    await checkConnector(config, { settings, plugins: runtime.plugins, resolveVariables });
+    const context = { settings, plugins: runtime.plugins, resolveVariables };
+    const { warnings } = await checkConnector(config, context);
+    for (const warning of warnings) logger.warn(`[${config.get('name')}] ${warning}`);
   } catch (error) {
     if (!(error instanceof ApiError)) throw error;
     const reason = error.message.replace(/\nYou can also find .*$/, '');
