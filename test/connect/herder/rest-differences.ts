@@ -77,7 +77,7 @@ const OTHER_ERRORS: Record<number, Errors> = {
     'connector.plugin.version': /available versions: \[4.3.1\]/,
   },
   53: { 'transforms.a.type': UNKNOWN_CLASS },
-  54: { 'transforms.a.type': UNKNOWN_CLASS },
+  54: { 'transforms.a.type': /Cast is incomplete. Use one of: / },
   55: { 'transforms.a.spec': /Missing required configuration/ },
   56: { 'transforms.a.spec': /Cannot cast to y/ },
   68: { 'topics.regex': /Invalid regex/ },
