@@ -142,6 +142,13 @@ const REASONS = [
       "Nearly half of the peak memory is V8's young generation, which Node 24 grows to 128 MB under sustained load, while the live heap is about " +
       '15 MB. A library cannot limit it for its process, but [a Node option](/docs/streams/running.md#memory) can.',
   },
+  {
+    bench: 'connect',
+    row: /peak memory$/,
+    reason:
+      "The ratio depends on the length of the run. Odradek's worker reaches most of its peak with its first few thousand records, while the JVM " +
+      'starts small and grows its heap towards the limit of 2 GB as records flow.',
+  },
 ];
 
 /** Returns the explanation of a row, with links relative to `folder`, or undefined if there is none. */
