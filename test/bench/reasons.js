@@ -146,8 +146,9 @@ const REASONS = [
     bench: 'connect',
     row: /peak memory$/,
     reason:
-      "The ratio depends on the length of the run. Odradek's worker reaches most of its peak with its first few thousand records, while the JVM " +
-      'starts small and grows its heap towards the limit of 2 GB as records flow.',
+      "Odradek's worker needs 95 MB before its first record, half of which is Node's executable. Its live heap stays below 25 MB, and the rest " +
+      'of the peak is garbage: the records of a poll outlive the young generation while they wait for their acknowledgement. A smaller young ' +
+      'generation or smaller batches save only 10 to 15 %. The JVM grows its heap towards 2 GB as records flow, so a longer run has a lower ratio.',
   },
 ];
 
