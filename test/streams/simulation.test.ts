@@ -15,7 +15,8 @@ const seeds =
   ONLY_SEED === undefined
     ? Array.from({ length: Number(process.env['SEEDS'] ?? 3) }, (_, at) => at + 1)
     : [Number(ONLY_SEED)];
-const MUTATION_SEEDS_MAX = 40;
+/** Only about one seed in 40 reveals the rarest bug, and any change to the runtime shifts those seeds. */
+const MUTATION_SEEDS_MAX = 150;
 
 const MODES: readonly Mode[] = [true, false].flatMap((exactlyOnce) => [
   { exactlyOnce, groupProtocol: 'classic' as const },

@@ -30,7 +30,7 @@ export const STREAMS_MUTATIONS: readonly StreamsMutation[] = [
   },
   {
     bug: 'a rollback keeps uncommitted writes in the local state',
-    firstSeed: 22,
+    firstSeed: 68,
     mode: EXACTLY_ONCE,
     apply: () =>
       replace<'close', (hosted: HostedTask) => void>(
