@@ -161,6 +161,8 @@ describe('nodes that authenticate to each other', () => {
     cluster.restart(3, { [key]: plainAs('wrong') });
     waitForIsr(cluster, 't', 2);
     produce(cluster, 't', 'one');
+    // In this time, the node's fetch timeout expires, and it tries both other voters repeatedly.
+    cluster.runFor(10_000);
     const said = cluster.node(3).sim.linesWith('cannot connect to another node');
     const message =
       'cannot connect to another node: Authentication failed: Invalid username or password';

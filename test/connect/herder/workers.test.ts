@@ -243,7 +243,8 @@ describe('a group of workers', () => {
     await kafka.restore(snapshot);
     await expect.poll(() => worker.get('/connectors'), POLL).toEqual(['p']);
     await worker.reaches('p', ...running(2));
-    expect([...probe.running.keys()]).toEqual(['p-0']);
+    // The snapshot contains the status RUNNING, so that status does not show that the task has restarted.
+    await expect.poll(() => [...probe.running.keys()], POLL).toEqual(['p-0']);
   });
 });
 
