@@ -13,7 +13,7 @@ declare const startBroker: typeof import('odradek').startBroker;
 declare const startTestBroker: typeof import('odradek/testing').startTestBroker;
 declare const Kafka: typeof import('kafkajs').Kafka;
 declare const expect: typeof import('vitest').expect;
-declare function startBilling(bootstrapServers: string): unknown;
+declare function startBilling(bootstrapServers: string, schemaRegistryUrl?: string | null): unknown;
 `;
 
 const compilerOptions = {
