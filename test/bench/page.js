@@ -4,7 +4,8 @@ import { findReason } from './reasons.js';
 import { formatNumber, kindNames, roundsOf, spreadText, tableLine } from './report.js';
 
 const FOLDER = 'docs/reference';
-const NOT_MEASURED = 'Not measured.\n';
+const notPublished = (name) =>
+  `No figures are published. To measure them, run \`npm run bench -- ${name}\`.\n`;
 const NO_REASON = 'No cause has been established.';
 
 /** The rows of the summary: each title maps to a benchmark and the label of its row. */
@@ -68,7 +69,7 @@ export function summary(reports) {
     const figures = [figureOf(row, 'odradek'), figureOf(row, 'kafka')];
     return [title, ...figures, formatNumber(row.ratio), row.samples.odradek.length, commit];
   });
-  if (rows.length === 0) return NOT_MEASURED;
+  if (rows.length === 0) return notPublished('core');
   const head = ['Measurement', 'Odradek', 'Apache Kafka', 'Ratio', 'Rounds', 'Commit'];
   return `${table(head, rows)}\n${environment(reports)}\n`;
 }
@@ -138,7 +139,7 @@ export function behind(reports) {
 export function excerpt(reports, name, pattern = /./) {
   const report = reports.find((it) => it.name === name);
   const rows = report?.rows.filter(({ label }) => pattern.test(label)) ?? [];
-  if (rows.length === 0) return NOT_MEASURED;
+  if (rows.length === 0) return notPublished(name);
   const paragraphs = [report.notes.join(' '), provenance(report)].filter(Boolean);
   return `${comparison(report, rows)}\n${paragraphs.join('\n\n')}\n`;
 }

@@ -48,7 +48,7 @@ it('publishes rows of five rounds with their range and commit, and no other figu
     '| Idle memory | 3.00 MB (1.00 to 5.00) | 10.0 MB | 0.30 | 5 | aaaaaaa |',
   );
   expect(read(PAGE)).toContain('Rounds: 5. Commit: bbbbbbb.');
-  expect(read(PAGE)).toContain('<!-- begin recording -->\n\nNot measured.');
+  expect(read(PAGE)).toContain('<!-- begin recording -->\n\nNo figures are published.');
   expect(read(RESULTS)).toContain(`| ${IDLE} | MB | 3.00 (1.00 to 5.00) | 10.0 | 0.30 |`);
   expect(read(PAGE) + read(RESULTS)).not.toMatch(/measured rarely|1 KB, 6 partitions/);
   expect(read('README.md')).toContain('Odradek idles in 3.00 MB (Apache Kafka: 10.0 MB).\n');
