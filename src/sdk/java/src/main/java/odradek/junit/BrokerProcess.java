@@ -3,7 +3,6 @@ package odradek.junit;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.gson.JsonElement;
-import com.google.gson.JsonParser;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -72,9 +71,11 @@ final class BrokerProcess {
         var timer = CompletableFuture.runAsync(
             child::destroyForcibly, CompletableFuture.delayedExecutor(STARTUP_SECONDS_MAX, TimeUnit.SECONDS));
         try {
+            // Gson's classes load here, while the broker starts, instead of afterwards.
+            var parser = Json.GSON.getAdapter(JsonElement.class);
             String line = child.inputReader(UTF_8).readLine();
             if (line != null) {
-                return JsonParser.parseString(line);
+                return parser.fromJson(line);
             }
             logReader.join();
             throw new OdradekException("the broker did not start (exit status " + child.waitFor() + "): " + log());
