@@ -8,7 +8,11 @@ import { buildBatch, randomText, until } from '../wire.js';
 const RECORD_BYTES = 1000;
 const PARTITIONS = 6;
 const TOPIC = 'replicated';
-const LATENCY_RATE = 1000;
+/**
+ * Each record is a request, and Apache Kafka processes one request of a connection at a time. At a higher rate than one
+ * record per replication round trip, the figure would be the length of the producer's backlog.
+ */
+const LATENCY_RATE = 100;
 
 /** Produces to a topic with three replicas, and returns the throughput and the CPU time of all nodes. */
 export async function produceReplicated(cluster, megabytes) {
