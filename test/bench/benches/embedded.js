@@ -36,7 +36,9 @@ async function compile(workspace) {
 }
 
 async function measure(workspace, classPath, testClass) {
-  const output = await workspace.run('java', ['-cp', classPath, 'embedded.FirstRecord', testClass]);
+  const args = ['-cp', classPath, 'embedded.FirstRecord', testClass];
+  // Node parses these certificates at startup. The other benchmarks also run without them.
+  const output = await workspace.run('java', args, { env: { NODE_EXTRA_CA_CERTS: undefined } });
   return JSON.parse(/^\{"setUpMs".*$/m.exec(output)[0]);
 }
 
