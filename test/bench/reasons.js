@@ -62,6 +62,13 @@ const REASONS = [
   { bench: 'consume', row: /CPU$/, reason: TWO_COPIES },
   { bench: 'consume', row: /^catch-up.*throughput$/, reason: TWO_COPIES },
   {
+    bench: 'cluster',
+    row: /^resident memory/,
+    reason:
+      "Most of a node's memory is that of an idle Node process. The sum counts the pages of Node's executable three times, although " +
+      'the nodes share them.',
+  },
+  {
     bench: 'groups',
     row: /heartbeat p(50|99)$/,
     reason:
@@ -141,6 +148,26 @@ const REASONS = [
     reason:
       "Nearly half of the peak memory is V8's young generation, which Node 24 grows to 128 MB under sustained load, while the live heap is about " +
       '15 MB. A library cannot limit it for its process, but [a Node option](/docs/streams/running.md#memory) can.',
+  },
+  {
+    bench: 'embedded',
+    row: /^JUnit/,
+    reason:
+      "About 1.2 s pass after the set-up, while a cold JVM loads Kafka's clients and they join a group. That alone is nearly the goal. " +
+      'With `@EmbeddedKafka`, the broker has already loaded many of those classes during the set-up.',
+  },
+  {
+    bench: 'embedded',
+    row: /^Spring/,
+    reason:
+      "Spring Boot's own startup takes over 3 s, which is more than the goal allows even for a broker that starts in no time.",
+  },
+  {
+    bench: 'connect',
+    row: /first record$/,
+    reason:
+      "Most of the time is the startup of Node and of the worker's thread, which compiles Connect and Fastify without a code cache. " +
+      "Java's worker runs with `plugin.discovery=service_load`, which skips the class scan of its default startup.",
   },
   {
     bench: 'connect',
