@@ -109,7 +109,7 @@ async function checkInitial(
 
 /**
  * Stores a connector from a file, unless it is unchanged. A follower has no credentials for the leader's REST API, so
- * the worker writes the record itself. That is safe: the leader acts on a connector's config whoever has written it.
+ * the worker writes to the config topic directly. The leader applies a connector config from any worker.
  */
 async function storeInitial({ core, configStore }: Herder, config: Properties): Promise<void> {
   const connector = config.get('name')!;
