@@ -20,7 +20,7 @@ import type { RegistryOptions } from '../schemas/registry-client.ts';
 import { withTemporaryDirectory } from '../temporary-directory.ts';
 import { loadTopic, type Reading } from './load-topic.ts';
 import { printResult, type ResultFormat } from './print-result.ts';
-import { quoteName, RECORDS_SCHEMA } from './topic-view.ts';
+import { quoteName, quoteText, RECORDS_SCHEMA } from './topic-view.ts';
 
 type SqlOptions = OutputOptions &
   RegistryOptions & {
@@ -76,7 +76,7 @@ export async function runSql(client: Client, query: string, options: SqlOptions)
 /** Returns the replacement for `show tables`, which in DuckDB would list only the topics that are already loaded. */
 async function topicListQuery(client: Client): Promise<string> {
   const names = await new Admin(client).topics.names();
-  const literals = names.map((name) => `'${name.replaceAll("'", "''")}'`);
+  const literals = names.map(quoteText);
   return `SELECT unnest([${literals.join(', ')}]::VARCHAR[]) AS name ORDER BY name`;
 }
 
