@@ -1,6 +1,6 @@
 /** The `odradek` package: starts Kafka brokers in the current process, for tests and tools. */
 
-import { BrokerProcess, startBrokerProcess } from './platform/broker-process.ts';
+import { BrokerProcess, startBrokerProcess } from './broker/runtime/broker-process.ts';
 import type { Broker, StartBrokerOptions } from './start/broker-options.ts';
 import type { Cluster, StartClusterOptions } from './start/cluster-options.ts';
 import { BROKER_OPTION_TYPES, launchBroker } from './start/launch-broker.ts';
@@ -8,7 +8,7 @@ import { CLUSTER_OPTION_TYPES, launchCluster } from './start/local-cluster.ts';
 import { checkOptions } from './start/program-options.ts';
 
 export type { DurationsView } from './base/durations.ts';
-export { ConfigError } from './core/config/config-value.ts';
+export { ConfigError } from './protocol/config/config-value.ts';
 export type { Broker, StartBrokerOptions } from './start/broker-options.ts';
 export type { BrokerTls } from './start/broker-tls.ts';
 export type { ClientSettings } from './start/client-settings.ts';

@@ -11,7 +11,7 @@ import { generateAll } from '../src/protocol/generator/generate.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
-/** The folders of src/ that each folder may import, besides itself. `core/*` stands for every folder of src/core. */
+/** The folders of src/ that each folder may import, besides itself. `core/*` stands for every folder of src/broker/core. */
 const layers: Record<string, readonly string[]> = {
   base: [],
   protocol: ['base'],
@@ -111,7 +111,7 @@ const bareImportsAllowed: Record<string, readonly string[]> = {
   'base/ip-address.ts': ['node:net'],
   'base/load-package.ts': ['node:module'],
   'base/zlib.ts': ['node:zlib'],
-  'core/schema/protobuf/packages.ts': [
+  'schema/core/protobuf/packages.ts': [
     '@bufbuild/protobuf',
     '@bufbuild/protobuf/reflect',
     '@bufbuild/protobuf/wkt',

@@ -5,20 +5,20 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
 /** The slowest files, longest first. They start first, because vitest has no recorded durations on a clean machine. */
 const LONG = [
-  'test/log/crash-explorer.test.ts',
+  'test/broker/log/crash-explorer.test.ts',
   'test/simulator/cluster-seeds.test.ts',
-  'test/log/compaction.test.ts',
+  'test/broker/log/compaction.test.ts',
   'test/simulator/transaction-simulation.test.ts',
-  'test/log/crash.test.ts',
+  'test/broker/log/crash.test.ts',
   'test/protocol/fuzz.test.ts',
   'test/simulator/quorum.test.ts',
-  'test/broker/partitions/move-directories.test.ts',
+  'test/broker/replication/move-directories.test.ts',
   'test/simulator/simulation.test.ts',
-  'test/core/controller/record-limits.test.ts',
-  'test/core/group/consumer-simulation.test.ts',
-  'test/core/group/group-simulation.test.ts',
-  'test/core/controller/controller-simulation.test.ts',
-  'test/log/damaged-files.test.ts',
+  'test/broker/core/controller/record-limits.test.ts',
+  'test/broker/core/group/consumer-simulation.test.ts',
+  'test/broker/core/group/group-simulation.test.ts',
+  'test/broker/core/controller/controller-simulation.test.ts',
+  'test/broker/log/damaged-files.test.ts',
 ];
 
 /**
@@ -27,10 +27,14 @@ const LONG = [
  */
 export const ALONE: readonly string[] = [
   ...LONG,
-  'test/{cli,client,connect,http,manual,platform,rest,start,testing}/**/*.test.ts',
+  'test/{cli,client,connect,http,platform,rest,services,start,testing}/**/*.test.ts',
+  'test/broker/{admin,runtime}/**/*.test.ts',
+  'test/broker/recorder/recording-held-open.test.ts',
+  'test/manual/{getting-started,sample-types}.test.ts',
+  'test/schema/*.test.ts',
   'test/schema-registry/http/*.test.ts',
   'test/streams/{runtime,registry,examples,lmdb-engine,simulation,streams-group}.test.{js,ts}',
-  'test/broker/requests/hostile-requests.test.ts',
+  'test/broker/server/hostile-requests.test.ts',
   'test/protocol/{compression,wire-budget,wire-dense-frames}.test.ts',
 ];
 

@@ -2,17 +2,17 @@
  * Applies committed metadata changes to each part of this node: first the image, then partitions, then coordinators.
  * The controller's responses are released last, so that what they report is already true on this node.
  */
-import { ConfigError } from '../core/config/config-value.ts';
-import { ConfigResourceType } from '../core/config/resource-type.ts';
-import { type MetadataDelta, newMetadataDelta } from '../core/metadata/delta.ts';
+import { ConfigError } from '../protocol/config/config-value.ts';
+import { ConfigResourceType } from '../protocol/config/resource-type.ts';
+import { type MetadataDelta, newMetadataDelta } from './core/metadata/delta.ts';
 import {
   type ConfigResourceView,
   configResourceKey,
   configsOf,
   type MetadataImageView,
   metadataVersionOf,
-} from '../core/metadata/image.ts';
-import { readSubscriptions } from '../core/telemetry/subscriptions.ts';
+} from './core/metadata/image.ts';
+import { readSubscriptions } from './core/telemetry/subscriptions.ts';
 import { cleanerOptionsOf } from './open-node.ts';
 import type { Parts } from './parts.ts';
 

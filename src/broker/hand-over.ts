@@ -2,9 +2,10 @@
  * Hands client connections from one `Broker` instance to its replacement on the same ports, unnoticed by the clients.
  * They stay connected and authenticated, and the new instance handles their queued requests.
  */
-import type { SaslSessionState } from '../core/authentication/sasl-session.ts';
+
 import type { Connection } from './connections/connection.ts';
 import type { Requester } from './connections/request-context.ts';
+import type { SaslSessionState } from './core/authentication/sasl-session.ts';
 import type { Parts } from './parts.ts';
 
 /** The state of one client connection, as plain data that a recording can store. */

@@ -5,7 +5,7 @@
 import { unreachable } from '../base/assert.ts';
 import { isInternalTopic } from '../base/internal-topics.ts';
 import type { Standstill } from '../base/standstill.ts';
-import type { RememberedByClients } from '../core/controller/outdated.ts';
+import type { RememberedByClients } from './core/controller/outdated.ts';
 import type { Parts } from './parts.ts';
 
 export type Intervention =

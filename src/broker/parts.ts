@@ -4,32 +4,33 @@
  *
  * To add a part, add a field and a constructor line. A new kind of coordinator must also be listed in `coordinators`.
  */
-import type { FindKeyStoreProblem } from '../core/config/tls-change.ts';
-import { ClientInstances } from '../core/telemetry/client-instances.ts';
-import { ClientMetrics } from '../core/telemetry/client-metrics.ts';
-import type { Coordinator } from './coordinators/coordinator.ts';
-import { GroupHost } from './groups/group-host.ts';
-import { StreamsTopics } from './groups/streams-topics.ts';
+
+import { GroupHost } from './coordinators/groups/group-host.ts';
+import { StreamsTopics } from './coordinators/groups/streams-topics.ts';
+import type { Coordinator } from './coordinators/shards/coordinator.ts';
+import { SharePartitions } from './coordinators/share-partitions/share-partitions.ts';
+import { ShareStateClient } from './coordinators/share-state/share-state-client.ts';
+import { ShareStateHost } from './coordinators/share-state/share-state-host.ts';
+import { TransactionHost } from './coordinators/transactions/transaction-host.ts';
+import type { FindKeyStoreProblem } from './core/config/tls-change.ts';
+import { ClientInstances } from './core/telemetry/client-instances.ts';
+import { ClientMetrics } from './core/telemetry/client-metrics.ts';
 import { type BrokerOptions, NodeParts } from './node-parts.ts';
-import { DeleteRecordsWaiting } from './partitions/delete-records-waiting.ts';
-import { DirectoryAssignment } from './partitions/directory-assignment.ts';
-import { EndOffsets } from './partitions/end-offsets.ts';
-import { FetchSessions } from './partitions/fetch-session.ts';
-import { FollowerFetcher } from './partitions/follower-fetcher.ts';
-import { LastFetches } from './partitions/last-fetches.ts';
-import { PartitionTable } from './partitions/partition-table.ts';
-import { ProduceWatch } from './partitions/produce-watch.ts';
-import { ReplicaManager } from './partitions/replica-manager.ts';
-import { Replication } from './partitions/replication.ts';
-import { Waiting } from './partitions/waiting.ts';
-import type { ApiTable } from './requests/api-table.ts';
-import { servedApis } from './requests/apis.ts';
-import type { RequestPorts } from './requests/request-ports.ts';
+import { DeleteRecordsWaiting } from './replication/delete-records-waiting.ts';
+import { DirectoryAssignment } from './replication/directory-assignment.ts';
+import { EndOffsets } from './replication/end-offsets.ts';
+import { FetchSessions } from './replication/fetch-session.ts';
+import { FollowerFetcher } from './replication/follower-fetcher.ts';
+import { LastFetches } from './replication/last-fetches.ts';
+import { PartitionTable } from './replication/partition-table.ts';
+import { ProduceWatch } from './replication/produce-watch.ts';
+import { ReplicaManager } from './replication/replica-manager.ts';
+import { Replication } from './replication/replication.ts';
+import { Waiting } from './replication/waiting.ts';
 import { RegisteredSchemas } from './schemas/registered-schemas.ts';
-import { SharePartitions } from './share-partitions/share-partitions.ts';
-import { ShareStateClient } from './share-state/share-state-client.ts';
-import { ShareStateHost } from './share-state/share-state-host.ts';
-import { TransactionHost } from './transactions/transaction-host.ts';
+import type { ApiTable } from './server/api-table.ts';
+import { servedApis } from './server/apis.ts';
+import type { RequestPorts } from './server/request-ports.ts';
 
 /** `MIN_INCREMENTAL_FETCH_SESSION_EVICTION_MS` in KafkaBroker, where it is not configurable either. */
 const FETCH_SESSION_EVICTION_MS = 120_000;

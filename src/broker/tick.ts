@@ -11,12 +11,12 @@ import { type Connection, isFetchNext, isProduce } from './connections/connectio
 import { applyCommitted } from './follow-metadata.ts';
 import { serveFetch } from './handlers/records/fetch.ts';
 import { serveShareFetch } from './handlers/share-records/share-fetch-read.ts';
-import type { ParkedFetch } from './partitions/waiting.ts';
 import type { Parts } from './parts.ts';
 import type { PeerOutcome } from './peers/peers.ts';
 import { onRaftOutcome } from './quorum/quorum-ports.ts';
-import { deliver, deliverDue, nextDueMs } from './requests/deliver.ts';
-import { dispatchFrame } from './requests/dispatch.ts';
+import type { ParkedFetch } from './replication/waiting.ts';
+import { deliver, deliverDue, nextDueMs } from './server/deliver.ts';
+import { dispatchFrame } from './server/dispatch.ts';
 
 const FRAMES_PER_CONNECTION_MAX = 64;
 /**

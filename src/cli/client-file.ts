@@ -1,9 +1,9 @@
 /** Reads the file of `--command-config`: Java client properties, of which only the connection settings are used. */
 import { nearestWord } from '../base/text/nearest-word.ts';
-import { configDefinitions } from '../core/config/config-definitions.ts';
-import { unknownConfigText } from '../core/config/config-effects.ts';
-import { readPropertiesFile } from '../start/config-providers.ts';
-import { findConfigPlace } from '../start/config-sources.ts';
+import { unknownConfigText } from '../broker/core/config/config-effects.ts';
+import { readPropertiesFile } from '../platform/config/config-providers.ts';
+import { findConfigPlace } from '../platform/config/config-sources.ts';
+import { configDefinitions } from '../protocol/config/config-definitions.ts';
 import { printNote } from './output.ts';
 
 const CONNECTION = /^(security|sasl|ssl)\./;

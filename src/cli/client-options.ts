@@ -3,9 +3,9 @@
  * belongs here.
  */
 import type { ClientOptions } from '../client/client.ts';
-import { jaasConfigText } from '../core/authentication/jaas.ts';
-import { SCRAM_MODULE } from '../core/authentication/login-modules.ts';
-import { securityProtocolOf } from '../core/config/config-listeners.ts';
+import { securityProtocolOf } from '../protocol/config/config-listeners.ts';
+import { jaasConfigText } from '../protocol/sasl/jaas.ts';
+import { SCRAM_MODULE } from '../protocol/sasl/login-modules.ts';
 import { parseUser } from './access/user-argument.ts';
 import { readClientFile } from './client-file.ts';
 

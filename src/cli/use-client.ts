@@ -1,7 +1,7 @@
 /** Provides a client for the cluster that the options name, for the duration of a command. */
 import { CliError, UserError } from '../base/user-error.ts';
 import { Client, EndpointType } from '../client/client.ts';
-import { configSentence } from '../start/config-sources.ts';
+import { configSentence } from '../platform/config/config-sources.ts';
 import { type ConnectionOptions, clientOptions } from './client-options.ts';
 
 export async function useClient<Result>(

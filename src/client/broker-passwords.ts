@@ -4,9 +4,9 @@
  */
 import { randomBytes } from 'node:crypto';
 import { hmac } from '../base/hash.ts';
-import { jaasConfigText } from '../core/authentication/jaas.ts';
-import { OAUTHBEARER, SCRAM_MODULE } from '../core/authentication/login-modules.ts';
 import { nowMs } from '../platform/real-time.ts';
+import { jaasConfigText } from '../protocol/sasl/jaas.ts';
+import { OAUTHBEARER, SCRAM_MODULE } from '../protocol/sasl/login-modules.ts';
 import { Client, type ClientOptions } from './client.ts';
 import { UnavailableError } from './kafka-error.ts';
 import { LoginRefusedError } from './secure-connections.ts';

@@ -5,9 +5,9 @@
 
 import type { Socket } from 'node:net';
 import { ZERO_UUID } from '../base/uuid.ts';
-import { DEFAULT_PORT } from '../core/config/config-listeners.ts';
 import { nowMs, setTimeout } from '../platform/real-time.ts';
 import type { Api } from '../protocol/api.ts';
+import { DEFAULT_PORT } from '../protocol/config/config-listeners.ts';
 import { ErrorCode, isRetriable } from '../protocol/error-codes.ts';
 import type { DescribeClusterResponse } from '../protocol/generated/describe-cluster.ts';
 import { describeCluster } from '../protocol/generated/describe-cluster.ts';

@@ -4,11 +4,11 @@
  */
 
 import { connect as connectSocket, type Socket } from 'node:net';
-import { hostAndPortText } from '../core/config/config-listeners.ts';
 import { FrameSplitter } from '../platform/net/frame-splitter.ts';
 import { clearTimeout, nowMs, setTimeout } from '../platform/real-time.ts';
 import type { Api } from '../protocol/api.ts';
 import { ApiKey, responseHeaderVersion } from '../protocol/api-keys.ts';
+import { hostAndPortText } from '../protocol/config/config-listeners.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 import { readResponseHeader } from '../protocol/generated/headers.ts';
 import { writeRequest } from '../protocol/request-frame.ts';

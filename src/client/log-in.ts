@@ -1,10 +1,10 @@
 /** SASL authentication of a connection (KIP-43, KIP-152), with the same code that nodes use among themselves. */
 import { pbkdf2, randomBytes } from 'node:crypto';
 import { promisify } from 'node:util';
-import { SaslLogin } from '../core/authentication/sasl-login.ts';
-import { SCRAM_NONCE_BYTES } from '../core/metadata/scram-mechanism.ts';
 import { saslAuthenticate } from '../protocol/generated/sasl-authenticate.ts';
 import { saslHandshake } from '../protocol/generated/sasl-handshake.ts';
+import { SaslLogin } from '../protocol/sasl/sasl-login.ts';
+import { SCRAM_NONCE_BYTES } from '../protocol/sasl/scram-mechanism.ts';
 import type { Connection } from './connection.ts';
 
 export type Credentials = {

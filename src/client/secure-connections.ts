@@ -4,15 +4,15 @@
  * the broker offers and that authenticates the user.
  */
 import type { Socket } from 'node:net';
-import { JaasError, type LoginModule, parseJaasConfig } from '../core/authentication/jaas.ts';
-import { OAUTHBEARER } from '../core/authentication/login-modules.ts';
-import { ConfigError } from '../core/config/config-value.ts';
 import {
   type ClientTls,
   clientTlsOf,
   connectByTls,
   tlsProblemOf,
 } from '../platform/tls/client-tls.ts';
+import { ConfigError } from '../protocol/config/config-value.ts';
+import { JaasError, type LoginModule, parseJaasConfig } from '../protocol/sasl/jaas.ts';
+import { OAUTHBEARER } from '../protocol/sasl/login-modules.ts';
 import { fetchBearerToken } from './bearer-token.ts';
 import { Connection, type Dial } from './connection.ts';
 import { KafkaError } from './kafka-error.ts';

@@ -8,7 +8,7 @@ export {
   nonEmpty,
   type Problem,
   setting,
-} from '../core/connect-data/config.ts';
+} from './data/config.ts';
 export {
   type Data,
   Narrow,
@@ -18,9 +18,9 @@ export {
   Struct,
   type StructSchema,
   type Value,
-} from '../core/connect-data/data.ts';
-export { Decimal } from '../core/connect-data/decimal.ts';
-export { ConnectError, DataError, RetriableError } from '../core/connect-data/errors.ts';
+} from './data/data.ts';
+export { Decimal } from './data/decimal.ts';
+export { ConnectError, DataError, RetriableError } from './data/errors.ts';
 export type {
   Converter,
   Plugin,
@@ -33,7 +33,7 @@ export type {
   SourceTask,
   TaskContext,
   Transform,
-} from '../core/connect-data/plugin.ts';
+} from './data/plugin.ts';
 export type {
   ConnectRecord,
   Flat,
@@ -42,7 +42,7 @@ export type {
   SourceRecord,
   TopicPartition,
   TopicPartitionOffset,
-} from '../core/connect-data/record.ts';
+} from './data/record.ts';
 export {
   arraySchema,
   dateSchema,
@@ -52,11 +52,11 @@ export {
   structSchema,
   timeSchema,
   timestampSchema,
-} from '../core/connect-data/schemas.ts';
+} from './data/schemas.ts';
 export {
   defineConverter,
   definePredicate,
   defineSink,
   defineSource,
   defineTransform,
-} from './plugins/define.ts';
+} from './worker/plugins/define.ts';

@@ -4,9 +4,9 @@ import { parsePrincipal } from '../client/admin/acls.ts';
 import type { Admin } from '../client/admin/admin.ts';
 import type { QuotaEntityPart, QuotaEntityType } from '../client/admin/quotas.ts';
 import { checkResult } from '../client/admin/result.ts';
-import { SCRAM_MECHANISMS } from '../core/metadata/scram-mechanism.ts';
 import { BadRequestError, NotFoundError } from '../http/query.ts';
 import { AclOperation, AclPermissionType, PatternType, ResourceType } from '../protocol/acl.ts';
+import { SCRAM_MECHANISMS } from '../protocol/sasl/scram-mechanism.ts';
 import type { Acl, NewQuota, NewUser, QuotaTarget, UserTarget } from './api-types.ts';
 import { bodyOf } from './request-fields.ts';
 

@@ -2,9 +2,9 @@
  * The JSON types of the console's API, shared by the page and the server. They depend on neither Node's nor the
  * browser's types.
  */
-import type { SchemaType } from '../core/schema/parsed-schema.ts';
+import type { SchemaType } from '../schema/core/parsed-schema.ts';
 
-export { CONSOLE_CLIENT_ID } from '../core/why/console-client.ts';
+export { CONSOLE_CLIENT_ID } from '../broker/core/why/console-client.ts';
 
 /**
  * The routes below `/console/api/`. Topic and group names go in the query, because a browser would normalize `..` in a

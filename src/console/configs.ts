@@ -6,9 +6,9 @@ import {
   configSourceLabel,
 } from '../client/admin/configs.ts';
 import { checkResponse } from '../client/kafka-error.ts';
-import { ConfigSource } from '../core/config/config-source.ts';
-import { ConfigResourceType } from '../core/config/resource-type.ts';
 import { BadRequestError, NotFoundError } from '../http/query.ts';
+import { ConfigSource } from '../protocol/config/config-source.ts';
+import { ConfigResourceType } from '../protocol/config/resource-type.ts';
 import type { BrokerChange, BrokerView, ConfigChanges, ConfigView } from './api-types.ts';
 
 const OWN_SOURCES: readonly number[] = [

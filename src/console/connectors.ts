@@ -1,5 +1,5 @@
 /** The Connect pages of the console, served from the REST API of the worker in the broker's process. */
-import { isJsonObject, type Json, parseJson, printJson } from '../core/schema/lossless-json.ts';
+import { isJsonObject, type Json, parseJson, printJson } from '../base/json/lossless-json.ts';
 import type { Request } from '../http/fastify.ts';
 import { BadRequestError } from '../http/query.ts';
 import type {

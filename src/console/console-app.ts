@@ -4,8 +4,8 @@
  */
 import type { FastifyInstance } from 'fastify';
 import type { BrokerLogger } from '../base/logger.ts';
+import { sendErrorsAsJson, userErrorsAsBadRequests } from '../broker/admin/json-errors.ts';
 import type { CallerAccess } from '../client/caller-access.ts';
-import { sendErrorsAsJson, userErrorsAsBadRequests } from '../http/admin/json-errors.ts';
 import { newApp, type Url } from '../http/fastify.ts';
 import { word } from '../http/query.ts';
 import { CONSOLE_ROUTES, DOWNLOAD_PATH } from './api-types.ts';

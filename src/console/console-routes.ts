@@ -4,10 +4,10 @@
  */
 import type { IncomingHttpHeaders } from 'node:http';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
+import type { MoreRoutes } from '../broker/admin/admin-server.ts';
+import { userErrorsAsBadRequests } from '../broker/admin/json-errors.ts';
 import type { ProcessView } from '../broker/inspect/process-view.ts';
 import type { CallerAccess, Login } from '../client/caller-access.ts';
-import type { MoreRoutes } from '../http/admin/admin-server.ts';
-import { userErrorsAsBadRequests } from '../http/admin/json-errors.ts';
 import type { LazyApp } from '../http/lazy-server.ts';
 import { BadRequestError } from '../http/query.ts';
 import { addRelayRoute } from '../http/relay-route.ts';

@@ -4,8 +4,8 @@
  */
 import { type CallerAccess, callerClient, type Login } from '../client/caller-access.ts';
 import type { Client } from '../client/client.ts';
-import type { RegistryView } from '../core/schema-registry/registry-state.ts';
 import { UnauthorizedError } from '../http/query.ts';
+import type { RegistryView } from '../schema-registry/core/registry-state.ts';
 import type { ClusterSchemas } from './schemas/cluster-schemas.ts';
 import type { OtherRegistry } from './schemas/other-registry.ts';
 import { RecordSchemas } from './schemas/record-schemas.ts';

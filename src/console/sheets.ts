@@ -2,7 +2,6 @@
 
 import type { Admin } from '../client/admin/admin.ts';
 import { quorumReplicas } from '../client/admin/quorum.ts';
-import { hostAndPortText } from '../core/config/config-listeners.ts';
 import { wallMs } from '../platform/real-time.ts';
 import {
   operationName,
@@ -10,6 +9,7 @@ import {
   permissionTypeName,
   resourceTypeName,
 } from '../protocol/acl.ts';
+import { hostAndPortText } from '../protocol/config/config-listeners.ts';
 import { ErrorCode, errorName } from '../protocol/error-codes.ts';
 import type { Acl, ColumnKind, QuotaTarget, Sheet, UserTarget } from './api-types.ts';
 

@@ -1,6 +1,6 @@
 /** Response bodies that are produced while they are sent, at the pace of the HTTP client. */
 import { pipeline } from 'node:stream/promises';
-import { userErrorsAsBadRequests } from '../http/admin/json-errors.ts';
+import { userErrorsAsBadRequests } from '../broker/admin/json-errors.ts';
 import type { Reply } from '../http/fastify.ts';
 import { PAGE_HEADERS } from './page-files.ts';
 

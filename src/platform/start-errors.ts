@@ -3,8 +3,8 @@
  * The original error becomes the `cause`.
  */
 import { isAbsolute, relative, sep, toNamespacedPath } from 'node:path';
-import { ConfigError } from '../core/config/config-value.ts';
-import type { KafkaConfig } from '../core/config/kafka-config.ts';
+import type { KafkaConfig } from '../broker/core/config/kafka-config.ts';
+import { ConfigError } from '../protocol/config/config-value.ts';
 
 const LISTEN_REASONS: { readonly [code: string]: string } = {
   EADDRINUSE: 'the port is in use: is another broker running?',

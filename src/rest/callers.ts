@@ -6,9 +6,9 @@
 import { optionsOfUser } from '../client/broker-passwords.ts';
 import { Client, type ClientOptions } from '../client/client.ts';
 import { Producer } from '../client/producer/producer.ts';
-import { securityProtocolOf } from '../core/config/config-listeners.ts';
 import { type Credentials, parseCredentials } from '../http/basic-authentication.ts';
 import { clearInterval, nowMs, setInterval } from '../platform/real-time.ts';
+import { securityProtocolOf } from '../protocol/config/config-listeners.ts';
 import { RestError } from './rest-error.ts';
 import { lazySchemas, type OpenSchemas, type SchemaPort } from './schema-port.ts';
 

@@ -3,7 +3,7 @@
  * type.
  */
 import { isUtf8 } from 'node:buffer';
-import { compactJson } from '../base/text/json-members.ts';
+import { compactJson } from '../base/json/json-members.ts';
 import { badRequest, KAFKA_ERROR, RestError } from './rest-error.ts';
 import type { SchemaFormat, SchemaPort } from './schema-port.ts';
 

@@ -2,8 +2,9 @@
  * Parses request bodies as Confluent REST Proxy does: missing and unknown fields are rejected, and values keep their
  * source text. For an absent field, the `find…` functions return null and the `get…` functions throw.
  */
+
+import { jsonMembers } from '../base/json/json-members.ts';
 import { decodeText } from '../base/text/decode-text.ts';
-import { jsonMembers } from '../base/text/json-members.ts';
 import { badRequest, unprocessable } from './rest-error.ts';
 
 /** The fields of a JSON object, each as its source text. */

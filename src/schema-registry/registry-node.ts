@@ -6,33 +6,24 @@ import type { BrokerLogger } from '../base/logger.ts';
 import { UserError } from '../base/user-error.ts';
 import { Client, type ClientOptions } from '../client/client.ts';
 import { RefusedRecordsError } from '../client/producer/producer-types.ts';
-import {
-  decide,
-  type RegistryCommand,
-  type Replies,
-  type Reply,
-} from '../core/schema-registry/decide.ts';
-import type { RegistryConfig } from '../core/schema-registry/entities.ts';
-import { ParsedSchemas } from '../core/schema-registry/parsed-schemas.ts';
-import {
-  notPermitted,
-  RegistryError,
-  schemaTooLarge,
-} from '../core/schema-registry/registry-error.ts';
+import { ErrorCode } from '../protocol/error-codes.ts';
+import { decide, type RegistryCommand, type Replies, type Reply } from './core/decide.ts';
+import type { RegistryConfig } from './core/entities.ts';
+import { ParsedSchemas } from './core/parsed-schemas.ts';
+import { notPermitted, RegistryError, schemaTooLarge } from './core/registry-error.ts';
 import {
   type RegistryRecord,
   readRecord,
   recordKey,
   recordValue,
   SCHEMAS_TOPIC_NAME,
-} from '../core/schema-registry/registry-record.ts';
+} from './core/registry-record.ts';
 import {
   newRegistryState,
   type RegistryState,
   type RegistryView,
   replay,
-} from '../core/schema-registry/registry-state.ts';
-import { ErrorCode } from '../protocol/error-codes.ts';
+} from './core/registry-state.ts';
 import { type LogEntry, type ReadEntry, RegistryLog, TimeoutError } from './registry-log.ts';
 import { readRecordBytesMax } from './schemas-topic.ts';
 import { type RegistryAddress, urlOf, WriterElection } from './writer-election.ts';

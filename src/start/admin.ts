@@ -5,7 +5,7 @@ import type { ConsoleRoutes } from '../console/console-routes.ts';
 export const startAdmin: StartAdmin = async (view, host, port) => {
   const { listenLazily } = await import('../http/lazy-server.ts');
   return listenLazily(host, port, async () => {
-    const { newAdminApp } = await import('../http/admin/admin-server.ts');
+    const { newAdminApp } = await import('../broker/admin/admin-server.ts');
     return newAdminApp(view, await routesOfConsole(view, host));
   });
 };
@@ -20,6 +20,6 @@ export async function routesOfConsole(
   isTested: boolean = false,
 ): Promise<ConsoleRoutes[]> {
   if (!view.config.boolean('odradek.console')) return [];
-  const { embeddedConsole } = await import('./services/embedded-console.ts');
+  const { embeddedConsole } = await import('../console/start/embedded-console.ts');
   return [embeddedConsole(view, host, isTested)];
 }

@@ -1,7 +1,8 @@
 /** Builds the options with which each client library connects to a broker of `startBroker`. */
-import { jaasConfigText } from '../core/authentication/jaas.ts';
-import { PLAIN_MODULE } from '../core/authentication/login-modules.ts';
-import type { SecurityProtocolName } from '../core/config/config-listeners.ts';
+
+import type { SecurityProtocolName } from '../protocol/config/config-listeners.ts';
+import { jaasConfigText } from '../protocol/sasl/jaas.ts';
+import { PLAIN_MODULE } from '../protocol/sasl/login-modules.ts';
 import type { BrokerTls } from './broker-tls.ts';
 import type { Passwords } from './node-security.ts';
 

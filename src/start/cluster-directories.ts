@@ -5,10 +5,10 @@
  */
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { ReadOnlyDisk } from '../broker/runtime/disk/read-only-disk.ts';
 import { META_PROPERTIES_FILE } from '../broker/storage/meta-properties.ts';
 import { readMetaProperties, StorageError } from '../broker/storage/storage-format.ts';
-import { makeDirectories } from '../platform/disk/make-directories.ts';
-import { ReadOnlyDisk } from '../platform/disk/read-only-disk.ts';
+import { makeDirectories } from '../platform/files/make-directories.ts';
 import { directoryError } from '../platform/start-errors.ts';
 
 export type ClusterDirectories = {

@@ -4,9 +4,13 @@
  */
 import { CliError } from '../base/user-error.ts';
 import { ANONYMOUS_PRINCIPAL } from '../broker/connections/request-context.ts';
-import { hostAndPortText, isAnyHost, parseAdminListener } from '../core/config/config-listeners.ts';
-import { ConfigError } from '../core/config/config-value.ts';
 import { findFreePorts } from '../platform/net/free-ports.ts';
+import {
+  hostAndPortText,
+  isAnyHost,
+  parseAdminListener,
+} from '../protocol/config/config-listeners.ts';
+import { ConfigError } from '../protocol/config/config-value.ts';
 import { controllerCountOf } from './cluster-size.ts';
 import { ANY_HOST_REACHED_AT } from './node-properties.ts';
 import { quickHeartbeats } from './quick-heartbeats.ts';

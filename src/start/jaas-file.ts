@@ -4,9 +4,9 @@
  */
 import { fileURLToPath } from 'node:url';
 import { CliError } from '../base/user-error.ts';
-import { JaasError, jaasConfigText, parseJaasFile } from '../core/authentication/jaas.ts';
-import { BEARER_MODULE, PLAIN_MODULE, SCRAM_MODULE } from '../core/authentication/login-modules.ts';
-import { readUserText } from './user-file.ts';
+import { readUserText } from '../platform/files/user-file.ts';
+import { JaasError, jaasConfigText, parseJaasFile } from '../protocol/sasl/jaas.ts';
+import { BEARER_MODULE, PLAIN_MODULE, SCRAM_MODULE } from '../protocol/sasl/login-modules.ts';
 
 const SERVER_CONTEXT = 'KafkaServer';
 /** Matches the JVM option. Java uses the last occurrence, and `==` means that it reads no other file. */

@@ -1,12 +1,13 @@
 /** Starts one broker in this process from a program's options. `startBroker` and the test library both use it. */
 
 import { hasSameEntries } from '../base/collections/maps.ts';
-import { KafkaConfig } from '../core/config/kafka-config.ts';
-import type { BrokerProcessOptions, RunningBroker } from '../platform/broker-process.ts';
+import { KafkaConfig } from '../broker/core/config/kafka-config.ts';
+import type { BrokerProcessOptions, RunningBroker } from '../broker/runtime/broker-process.ts';
 import { LazyPinoLogger, LOG_LEVELS } from '../platform/process/pino-logger.ts';
 import { announceBrokerStopped } from '../platform/process/stop-channel.ts';
 import { wallMs } from '../platform/real-time.ts';
 import type { LocalCertificate } from '../platform/tls/local-certificate.ts';
+import type { Embedding } from '../services/embedded-service.ts';
 import { startAdmin } from './admin.ts';
 import type { Broker, StartBrokerOptions } from './broker-options.ts';
 import { TemporaryCa } from './broker-tls.ts';
@@ -21,7 +22,6 @@ import {
   warnOfUnusedDataDir,
   withPortAdvice,
 } from './program-options.ts';
-import type { Embedding } from './services/embedded-service.ts';
 
 /** The option types of `startBroker`. */
 export const BROKER_OPTION_TYPES: OptionTypes<StartBrokerOptions> = {

@@ -4,14 +4,14 @@
  */
 
 import { inspect } from 'node:util';
-import { hostAndPortText } from '../core/config/config-listeners.ts';
-import { KafkaConfig } from '../core/config/kafka-config.ts';
-import type { BrokerProcess, BrokerProcessOptions } from '../platform/broker-process.ts';
-import { MemoryDisk } from '../platform/disk/memory-disk.ts';
+import { KafkaConfig } from '../broker/core/config/kafka-config.ts';
+import type { BrokerProcess, BrokerProcessOptions } from '../broker/runtime/broker-process.ts';
+import { MemoryDisk } from '../broker/runtime/disk/memory-disk.ts';
 import { newUuid } from '../platform/new-uuid.ts';
 import { LazyPinoLogger, LOG_LEVELS, type LogLevel } from '../platform/process/pino-logger.ts';
 import { announceBrokerStopped } from '../platform/process/stop-channel.ts';
 import { isPortTaken } from '../platform/start-errors.ts';
+import { hostAndPortText } from '../protocol/config/config-listeners.ts';
 import { startAdmin } from './admin.ts';
 import {
   type ClusterDirectories,

@@ -3,19 +3,19 @@
  * a properties file, the environment, and options.
  */
 import { parseProperties } from '../base/text/properties.ts';
+import { resolveProviders } from '../platform/config/config-providers.ts';
+import type { ConfigSources } from '../platform/config/config-sources.ts';
+import { propertiesFromEnvironment } from '../platform/config/environment.ts';
+import { readUserText } from '../platform/files/user-file.ts';
 import {
   DEFAULT_PORT,
   hostAndPortText,
   isAnyHost,
   type SecurityProtocolName,
-} from '../core/config/config-listeners.ts';
-import { ConfigError } from '../core/config/config-value.ts';
-import { propertiesFromEnvironment } from '../platform/process/environment.ts';
-import { resolveProviders } from './config-providers.ts';
-import type { ConfigSources } from './config-sources.ts';
+} from '../protocol/config/config-listeners.ts';
+import { ConfigError } from '../protocol/config/config-value.ts';
 import { jaasFileProperties } from './jaas-file.ts';
 import { quickHeartbeats } from './quick-heartbeats.ts';
-import { readUserText } from './user-file.ts';
 
 export type NodeOptions = ConfigSources & {
   readonly host?: string | undefined;

@@ -2,11 +2,12 @@
  * Translates `users` and `tls` of `startBroker`, and `--user` and `--tls` of the CLI, into Kafka configs for a single
  * node with one listener that uses SASL, TLS or both.
  */
-import { jaasConfigText } from '../core/authentication/jaas.ts';
-import { PLAIN_MODULE } from '../core/authentication/login-modules.ts';
-import { isAnyHost, securityProtocolOf } from '../core/config/config-listeners.ts';
-import { ConfigError } from '../core/config/config-value.ts';
+
 import type { LocalCertificate } from '../platform/tls/local-certificate.ts';
+import { isAnyHost, securityProtocolOf } from '../protocol/config/config-listeners.ts';
+import { ConfigError } from '../protocol/config/config-value.ts';
+import { jaasConfigText } from '../protocol/sasl/jaas.ts';
+import { PLAIN_MODULE } from '../protocol/sasl/login-modules.ts';
 import type { NodeSecurity } from './node-properties.ts';
 
 /** Passwords by user name. */

@@ -3,9 +3,9 @@
  * after it has stopped, and that must not retain its memory.
  */
 import type { DurationsView } from '../base/durations.ts';
-import type { RunningBroker } from '../platform/broker-process.ts';
+import type { RunningBroker } from '../broker/runtime/broker-process.ts';
+import type { SchemaRegistry } from '../schema-registry/start/standalone-registry.ts';
 import type { TemporaryCa } from './broker-tls.ts';
-import type { SchemaRegistry } from './schema-registry.ts';
 
 export class OpenBroker<Running extends RunningBroker> {
   /** The broker process. Null after it has stopped. */

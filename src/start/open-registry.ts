@@ -1,9 +1,9 @@
 /** The schema registry that `startBroker` starts beside the broker. */
 import type { Login } from '../client/caller-access.ts';
+import type { SchemaRegistry } from '../schema-registry/start/standalone-registry.ts';
+import type { EmbeddedOptions } from '../services/embedded-service.ts';
 import type { StartBrokerOptions } from './broker-options.ts';
 import { DEFAULT_HOST } from './node-properties.ts';
-import type { SchemaRegistry } from './schema-registry.ts';
-import type { EmbeddedOptions } from './services/embedded-service.ts';
 
 /**
  * Starts the schema registry of `startBroker`. Returns null, without loading its code, unless `schemaRegistry` is set.
@@ -17,7 +17,7 @@ export async function openRegistry(
   if (schemaRegistry !== true && typeof schemaRegistry !== 'number') {
     throw new TypeError('startBroker: schemaRegistry must be a port number or a boolean');
   }
-  const { startEmbeddedRegistry } = await import('./services/embedded-registry.ts');
+  const { startEmbeddedRegistry } = await import('../schema-registry/start/embedded-registry.ts');
   const [login = null] = Object.entries(users).map(
     ([name, password]): Login => ({ name, password }),
   );

@@ -3,10 +3,10 @@
  * default.
  */
 
-import { configWarnings, unknownConfigText } from '../core/config/config-effects.ts';
-import { ConfigError } from '../core/config/config-value.ts';
-import type { KafkaConfig } from '../core/config/kafka-config.ts';
+import { configWarnings, unknownConfigText } from '../broker/core/config/config-effects.ts';
+import type { KafkaConfig } from '../broker/core/config/kafka-config.ts';
 import { isAddressTaken } from '../platform/start-errors.ts';
+import { ConfigError } from '../protocol/config/config-value.ts';
 import type { StartBrokerOptions } from './broker-options.ts';
 
 /**

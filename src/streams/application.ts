@@ -1,10 +1,5 @@
 /** An application: its topology, and the ways to run it. */
-import { TopologyError } from '../core/streams/errors.ts';
-import { describeAsMermaid, describeAsText } from '../core/streams/plan/describe.ts';
-import { Graph, type OnError } from '../core/streams/plan/graph.ts';
-import { addStream } from '../core/streams/plan/stream-steps.ts';
-import { addGlobalTable, addTable } from '../core/streams/plan/table-steps.ts';
-import { buildTopology, type InternalTopic, type Topology } from '../core/streams/plan/topology.ts';
+
 import { int64 } from './api/codecs.ts';
 import type { GlobalKTable, KStream, KTable } from './api/dsl.ts';
 import { DEFAULT_KEY_CODEC, DEFAULT_VALUE_CODEC } from './api/json.ts';
@@ -12,6 +7,12 @@ import type { Duration, JavaNames, Naming, SourceOptions, StepOptions } from './
 import type { ConnectionOptions, RunningApplication, StartOptions } from './api/running.ts';
 import type { TestDriver, TestOptions } from './api/test-driver.ts';
 import type { OutputTopic, Topic } from './api/topic.ts';
+import { TopologyError } from './core/errors.ts';
+import { describeAsMermaid, describeAsText } from './core/plan/describe.ts';
+import { Graph, type OnError } from './core/plan/graph.ts';
+import { addStream } from './core/plan/stream-steps.ts';
+import { addGlobalTable, addTable } from './core/plan/table-steps.ts';
+import { buildTopology, type InternalTopic, type Topology } from './core/plan/topology.ts';
 import { Options, requireCodec, requireName } from './dsl/check-options.ts';
 import { GlobalTableDsl, StreamDsl, TableDsl } from './dsl/flows.ts';
 import { STEP_OPTIONS, sourceTopic, stateOptions, stepOptions } from './dsl/step-options.ts';

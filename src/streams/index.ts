@@ -1,9 +1,5 @@
 /** `odradek/streams`: Kafka Streams for TypeScript. This entry point must not load the broker. */
-export type { Codec, Windowed } from '../core/streams/codec.ts';
-export { RecordError, StreamsError, TopologyError } from '../core/streams/errors.ts';
-export type { Header } from '../core/streams/message.ts';
-export type { OnError } from '../core/streams/plan/graph.ts';
-export type { InternalTopic } from '../core/streams/plan/topology.ts';
+
 export {
   bigint64,
   bytes,
@@ -64,3 +60,8 @@ export {
   tumbling,
 } from './api/windows.ts';
 export { type Application, type ApplicationOptions, streams } from './application.ts';
+export type { Codec, Windowed } from './core/codec.ts';
+export { RecordError, StreamsError, TopologyError } from './core/errors.ts';
+export type { Header } from './core/message.ts';
+export type { OnError } from './core/plan/graph.ts';
+export type { InternalTopic } from './core/plan/topology.ts';

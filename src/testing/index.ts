@@ -2,7 +2,7 @@
  * `odradek/testing`: brokers with helpers for tests, such as test data, fault injection, snapshots and virtual time.
  */
 
-export { ConfigError } from '../core/config/config-value.ts';
+export { ConfigError } from '../protocol/config/config-value.ts';
 export type { TestCluster, TestClusterOptions } from './cluster/cluster-types.ts';
 export { startTestCluster } from './cluster/test-cluster.ts';
 export type {

@@ -1,5 +1,5 @@
 /** The public types of `openRecording`. */
-import type { ReplayEnding } from '../platform/recorder/replay-ending.ts';
+import type { ReplayEnding } from '../broker/recorder/replay-ending.ts';
 import type { RequestFilter, SentRequest } from './faults/types.ts';
 
 /** The options of `Recording.run`. `until` is a number of ticks since startup, or a recorded time. Default: the end. */

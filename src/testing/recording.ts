@@ -1,6 +1,6 @@
 /** `openRecording`: replays a recorded broker run inside a test. */
 import { types } from 'node:util';
-import { Replay } from '../platform/recorder/replay.ts';
+import { Replay } from '../broker/recorder/replay.ts';
 import { checkOptions, type OptionTypes } from '../start/program-options.ts';
 import { TestFaults } from './faults/faults.ts';
 import type { Recording, RunOptions } from './recording-types.ts';

@@ -4,12 +4,12 @@ import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { Standstill } from '../base/standstill.ts';
 import { CliError } from '../base/user-error.ts';
+import type { KafkaConfig } from '../broker/core/config/kafka-config.ts';
+import { NamesByCase } from '../broker/core/controller/topics/case-collisions.ts';
+import { withPendingChanges } from '../broker/runtime/disk/deferring-disk.ts';
+import { MemoryDisk } from '../broker/runtime/disk/memory-disk.ts';
 import { META_PROPERTIES_FILE } from '../broker/storage/meta-properties.ts';
 import { readMetaProperties } from '../broker/storage/storage-format.ts';
-import type { KafkaConfig } from '../core/config/kafka-config.ts';
-import { NamesByCase } from '../core/controller/topics/case-collisions.ts';
-import { withPendingChanges } from '../platform/disk/deferring-disk.ts';
-import { MemoryDisk } from '../platform/disk/memory-disk.ts';
 import { GITIGNORE_FILE, makeEmptyDirectory } from './empty-directory.ts';
 import {
   CONTENTS_FILE,

@@ -1,5 +1,5 @@
 /** `startTestBroker`: a broker like that of `startBroker`, with helpers that control and inspect it. */
-import type { FaultPort } from '../broker/requests/fault-port.ts';
+import type { FaultPort } from '../broker/server/fault-port.ts';
 import { Client } from '../client/client.ts';
 import { holdProcess } from '../platform/process/hold-process.ts';
 import type { Broker, StartBrokerOptions } from '../start/broker-options.ts';

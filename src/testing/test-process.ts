@@ -5,9 +5,9 @@
 
 import type { Standstill } from '../base/standstill.ts';
 import type { Broker } from '../broker/broker.ts';
-import type { RememberedByClients } from '../core/controller/outdated.ts';
-import { BrokerProcess, type BrokerProcessOptions } from '../platform/broker-process.ts';
-import { MemoryDisk } from '../platform/disk/memory-disk.ts';
+import type { RememberedByClients } from '../broker/core/controller/outdated.ts';
+import { BrokerProcess, type BrokerProcessOptions } from '../broker/runtime/broker-process.ts';
+import { MemoryDisk } from '../broker/runtime/disk/memory-disk.ts';
 import { MemorySnapshot, onlyLogDir } from './snapshot.ts';
 import type { SnapshotAge } from './snapshot-contents.ts';
 import { type ClockFollower, followClock, untilIdle } from './time/follow-clock.ts';

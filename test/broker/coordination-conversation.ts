@@ -3,10 +3,10 @@
  * which brokers may host replicas, which offset commits are accepted, who may join a group, and deleted topics.
  */
 import { errorName } from '../../src/protocol/error-codes.ts';
-import { subscription } from '../core/group/subscription-bytes.ts';
-import { type Message, TcpClient } from '../platform/tcp-client.ts';
 import type { ApiName } from '../simulator/messages.ts';
 import { creationOf } from '../simulator/topics.ts';
+import { type Message, TcpClient } from '../support/tcp-client.ts';
+import { subscription } from './core/group/subscription-bytes.ts';
 
 /** How long to wait for a condition before failing. */
 const PATIENCE_MS = 60_000;

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import type { BrokerLogger } from '../../src/base/logger.ts';
 import { Prng } from '../../src/base/prng.ts';
+import { KafkaConfig } from '../../src/broker/core/config/kafka-config.ts';
 import { cleanerOptionsOf, openNode } from '../../src/broker/open-node.ts';
-import { KafkaConfig } from '../../src/core/config/kafka-config.ts';
-import { MemoryDisk } from '../../src/platform/disk/memory-disk.ts';
+import { MemoryDisk } from '../../src/broker/runtime/disk/memory-disk.ts';
 
 const silent: BrokerLogger = { debug() {}, info() {}, warn() {}, error() {} };
 

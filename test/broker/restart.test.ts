@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { LeaderRecoveryState, type PartitionImage } from '../../src/core/metadata/image.ts';
+import { LeaderRecoveryState, type PartitionImage } from '../../src/broker/core/metadata/image.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
 import { SimBroker } from '../simulator/sim-broker.ts';
 import { createTopic, creationOf } from '../simulator/topics.ts';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { startTestBroker, type TestBroker } from '../../src/testing/index.ts';
-import { POLL, startWorker, type TestWorker } from '../connect/herder/test-worker.ts';
+import { POLL, startWorker, type TestWorker } from '../connect/worker/herder/test-worker.ts';
 import { runCommand } from './run-command.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'odradek-'));

@@ -6,9 +6,9 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterAll, describe, expect, it, vi } from 'vitest';
+import { FileDisk } from '../../src/broker/runtime/disk/file-disk.ts';
 import { newProgram } from '../../src/cli/program.ts';
-import { FileDisk } from '../../src/platform/disk/file-disk.ts';
-import { goldenDumps, unpackGolden } from '../log/golden.ts';
+import { goldenDumps, unpackGolden } from '../broker/log/golden.ts';
 
 const dumps = goldenDumps();
 const scratch = mkdtempSync(join(tmpdir(), 'odradek-dump-'));

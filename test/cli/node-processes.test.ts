@@ -6,9 +6,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { findFreePorts } from '../../src/platform/net/free-ports.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
-import { TcpClient } from '../platform/tcp-client.ts';
 import type { ResponseOf } from '../simulator/messages.ts';
 import { batchOf, PRODUCE_BY_NAME, produceRequest } from '../simulator/topics.ts';
+import { TcpClient } from '../support/tcp-client.ts';
 import { buildProgram, killAll, Program } from './program-process.ts';
 
 const INTERNAL = ['__consumer_offsets', '__transaction_state'];

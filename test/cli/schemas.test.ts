@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type Broker, startBroker } from '../../src/index.ts';
-import type { SchemaRegistry } from '../../src/start/schema-registry.ts';
+import type { SchemaRegistry } from '../../src/schema-registry/start/standalone-registry.ts';
 import { startRegistry } from '../schema-registry/registry-client.ts';
 import { runCommand } from './run-command.ts';
 

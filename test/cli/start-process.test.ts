@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
-import { TcpClient } from '../platform/tcp-client.ts';
+import { TcpClient } from '../support/tcp-client.ts';
 import { accepts, buildProgram, killAll, Program } from './program-process.ts';
 
 let directory = '';

@@ -5,8 +5,8 @@
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { newProgram } from '../../src/cli/program.ts';
 import { type Broker, startBroker } from '../../src/index.ts';
-import { type Message, TcpClient } from '../platform/tcp-client.ts';
 import { batchOf, produceRequest } from '../simulator/topics.ts';
+import { type Message, TcpClient } from '../support/tcp-client.ts';
 
 const TRIES_MAX = 200;
 const RETRY_MS = 5;

@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { Prng } from '../../src/base/prng.ts';
 import { ZERO_UUID } from '../../src/base/uuid.ts';
+import { LogManager } from '../../src/broker/log/manager/log-manager.ts';
+import { FileDisk } from '../../src/broker/runtime/disk/file-disk.ts';
 import { verifyDirectory } from '../../src/cli/storage/verify.ts';
-import { LogManager } from '../../src/log/manager/log-manager.ts';
-import { lockDirectories } from '../../src/platform/disk/directory-lock.ts';
-import { FileDisk } from '../../src/platform/disk/file-disk.ts';
-import { batchOf, Lines, smallConfig, WALL_MS } from '../log/store.ts';
+import { lockDirectories } from '../../src/platform/files/directory-lock.ts';
+import { batchOf, Lines, smallConfig, WALL_MS } from '../broker/log/store.ts';
 
 let root = '';
 

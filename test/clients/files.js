@@ -200,7 +200,7 @@ export async function runGoldenSuite(context, javaProgram) {
     .toString()
     .split('\n');
   const wanted = byPartition(lines);
-  // The third archive holds a compacted log, which test/log compares file by file.
+  // The third archive holds a compacted log, which test/broker/log compares file by file.
   const archives = readdirSync(golden).filter((name) =>
     /-(clean-stop|after-kill)\.tar\.gz$/.test(name),
   );

@@ -56,7 +56,7 @@ function turnBackToPrepared(dataDir) {
 
 /** Leaves a stale lock file, as a killed broker does. Apache Kafka locks that file without changing its contents. */
 function leaveLock(dataDir) {
-  const locking = new URL('../../dist/platform/disk/directory-lock.js', import.meta.url);
+  const locking = new URL('../../dist/platform/files/directory-lock.js', import.meta.url);
   const program = `(await import('${locking}')).lockDirectories([process.argv[1]])`;
   execFileSync(process.execPath, ['--input-type=module', '-e', program, dataDir]);
   accessSync(join(dataDir, '.lock'));

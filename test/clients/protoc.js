@@ -14,8 +14,8 @@ import {
   RECORDED_ANSWERS,
   randomFiles,
   sampleSets,
-} from '../core/schema/protobuf/cases.js';
-import { ProtocComparison } from '../core/schema/protobuf/protoc-comparison.js';
+} from '../schema/core/protobuf/cases.js';
+import { ProtocComparison } from '../schema/core/protobuf/protoc-comparison.js';
 import { withOwnServer } from './own-server.js';
 import { startTarget } from './target.js';
 
@@ -72,7 +72,7 @@ function protosIn(root, folder) {
 
 /** The built-in `google/type` files define what Google's do. */
 async function compareBuiltIns(protoc) {
-  const { builtInFiles } = await import('../../dist/core/schema/protobuf/built-in-files.js');
+  const { builtInFiles } = await import('../../dist/schema/core/protobuf/built-in-files.js');
   const names = protosIn(protoc.packages, 'google/type');
   const comparison = await protoc.comparison([protoc.packages], names);
   for (const name of names) {
@@ -161,7 +161,7 @@ class Protoc {
   async comparison(roots, names) {
     const { sets, errors } = await this.run([{ roots, names }]);
     ok(sets[0] !== null, errors);
-    const schemas = await import('../../dist/core/schema/schema.js');
+    const schemas = await import('../../dist/schema/core/schema.js');
     const read = (name) =>
       readFileSync(roots.map((root) => join(root, name)).find(existsSync), 'utf8');
     return new ProtocComparison(schemas, sets[0], read);

@@ -8,10 +8,10 @@ import type {
   SubjectList,
   SubjectView,
 } from '../../src/console/api-types.ts';
-import { openDataCodec } from '../../src/core/schema/data/data-codec.ts';
-import type { SchemaType } from '../../src/core/schema/parsed-schema.ts';
-import { withSchemaId } from '../../src/core/schema/schema-id.ts';
 import { type Broker, startBroker } from '../../src/index.ts';
+import { openDataCodec } from '../../src/schema/core/data/data-codec.ts';
+import type { SchemaType } from '../../src/schema/core/parsed-schema.ts';
+import { withSchemaId } from '../../src/schema/core/schema-id.ts';
 import { givenProperties } from '../../src/start/node-properties.ts';
 import { runCommand } from '../cli/run-command.ts';
 import { ask as askRegistry } from '../schema-registry/registry-client.ts';

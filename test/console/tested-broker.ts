@@ -1,6 +1,6 @@
 /** Starts a broker in the same way as `odradek start --testing --console --memory`. */
-import { KafkaConfig } from '../../src/core/config/kafka-config.ts';
-import type { BrokerProcess } from '../../src/platform/broker-process.ts';
+import { KafkaConfig } from '../../src/broker/core/config/kafka-config.ts';
+import type { BrokerProcess } from '../../src/broker/runtime/broker-process.ts';
 import { LazyPinoLogger } from '../../src/platform/process/pino-logger.ts';
 import { nodeProperties } from '../../src/start/node-properties.ts';
 import { newTestingProcess } from '../../src/testing/http/testing-process.ts';

@@ -1,7 +1,7 @@
 /** Tests the console's testing page in a browser: fault injection, virtual time and snapshots. */
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import type { BrokerProcess } from '../../src/platform/broker-process.ts';
+import type { BrokerProcess } from '../../src/broker/runtime/broker-process.ts';
 import { runCommand } from '../cli/run-command.ts';
 import { openBrowser } from './browser.ts';
 import { writeEvil } from './shop.ts';

@@ -2,7 +2,7 @@
 import { hostname } from 'node:os';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { tokenOf } from '../console/ask.ts';
-import { type AllServices, send, startAllServices } from './all-services.ts';
+import { type AllServices, send, startAllServices } from '../services/all-services.ts';
 
 type Headers = Readonly<Record<string, string>>;
 

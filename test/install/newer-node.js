@@ -7,8 +7,8 @@ const root = join(here, '..', '..');
 const FILES = [
   'protocol/compression',
   'base/zstd-into',
-  'platform/direct-receive',
-  'platform/tls/tls-listener',
+  'broker/runtime/net/direct-receive',
+  'broker/runtime/tls/tls-listener',
 ];
 const VITEST = [
   'node_modules/vitest/vitest.mjs',

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { KafkaConfig } from '../../src/core/config/kafka-config.ts';
+import { KafkaConfig } from '../../src/broker/core/config/kafka-config.ts';
 import {
   directoryError,
   isPortTaken,

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { crc32c } from '../../src/base/crc32c.ts';
-import { readEndTxnMarker } from '../../src/log/producers/end-txn-marker.ts';
+import { readEndTxnMarker } from '../../src/broker/log/producers/end-txn-marker.ts';
 import { CompressionType } from '../../src/protocol/compression/compression.ts';
 import {
   buildEndTxnMarkerBatch,

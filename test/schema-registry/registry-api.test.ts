@@ -1,7 +1,7 @@
 /** Tests the schema registry's HTTP API against a broker: every resource, and the errors for invalid requests. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type Broker, startBroker } from '../../src/index.ts';
-import type { SchemaRegistry } from '../../src/start/schema-registry.ts';
+import type { SchemaRegistry } from '../../src/schema-registry/start/standalone-registry.ts';
 import { type Answered, ask, JSON_TYPE, startRegistry } from './registry-client.ts';
 
 const ORDER = '{"type":"record","name":"Order","fields":[{"name":"id","type":"long"}]}';

@@ -4,7 +4,7 @@ import {
   type SchemaRegistry,
   type SchemaRegistryOptions,
   startSchemaRegistry,
-} from '../../src/start/schema-registry.ts';
+} from '../../src/schema-registry/start/standalone-registry.ts';
 
 export const JSON_TYPE = 'application/vnd.schemaregistry.v1+json';
 

@@ -6,7 +6,7 @@ import { afterEach, expect, it } from 'vitest';
 import { Client } from '../../src/client/client.ts';
 import { Producer } from '../../src/client/producer/producer.ts';
 import { type Broker, type StartBrokerOptions, startBroker } from '../../src/index.ts';
-import type { SchemaRegistry } from '../../src/start/schema-registry.ts';
+import type { SchemaRegistry } from '../../src/schema-registry/start/standalone-registry.ts';
 import { startTestBroker } from '../../src/testing/index.ts';
 import { ask, startRegistry } from './registry-client.ts';
 

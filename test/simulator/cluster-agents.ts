@@ -2,7 +2,7 @@
  * Clients of a simulated cluster. Each client is a generator that yields either requests for a node or a sleep. It
  * receives the responses; some are missing if the connection was lost or the request timed out.
  */
-import type { Partition } from '../../src/broker/partitions/partition.ts';
+import type { Partition } from '../../src/broker/replication/partition.ts';
 import { ErrorCode, errorName } from '../../src/protocol/error-codes.ts';
 import type { ApiName, ResponseOf, SomeRequest } from './messages.ts';
 import type { SimCluster } from './sim-cluster.ts';

@@ -3,8 +3,8 @@
  * their disks and are partitioned. The faults then stop, all operations must complete, and the results are checked.
  */
 import { Prng } from '../../src/base/prng.ts';
-import type { Partition } from '../../src/broker/partitions/partition.ts';
-import { withPendingChanges } from '../../src/platform/disk/deferring-disk.ts';
+import type { Partition } from '../../src/broker/replication/partition.ts';
+import { withPendingChanges } from '../../src/broker/runtime/disk/deferring-disk.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
 import { decodeBatches } from '../../src/protocol/records/decode-batch.ts';
 import { ClusterInvariants } from './checkers/cluster-invariants.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Partition } from '../../src/broker/partitions/partition.ts';
+import type { Partition } from '../../src/broker/replication/partition.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
 import { decodeBatches } from '../../src/protocol/records/decode-batch.ts';
 import { askNode } from './ask-node.ts';

@@ -1,6 +1,6 @@
 // The controller fences a dead process long before its session expires, and never a live broker that merely reconnects.
 import { expect, it } from 'vitest';
-import { ControllerHarness } from '../core/controller/controller-harness.ts';
+import { ControllerHarness } from '../broker/core/controller/controller-harness.ts';
 import { SimCluster } from './sim-cluster.ts';
 
 const SEEDS = [1, 2, 3, 4];

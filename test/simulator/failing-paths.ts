@@ -1,5 +1,5 @@
 /** Makes writes to matching paths of a simulated disk fail until `repair` is called. */
-import type { FileHandle } from '../../src/log/disk.ts';
+import type { FileHandle } from '../../src/broker/log/disk.ts';
 import type { SimDisk } from './sim-disk.ts';
 
 export class FailingPaths {

@@ -1,12 +1,8 @@
 /** The client side of SASL authentication, independent of the transport. It uses Odradek's own SASL clients. */
 import { pbkdf2Sync, randomBytes } from 'node:crypto';
-import {
-  plainClient,
-  type SaslClient,
-  ScramClient,
-} from '../../src/core/authentication/sasl-client.ts';
-import { findScramMechanism } from '../../src/core/metadata/scram-mechanism.ts';
 import type { SaslAuthenticateResponse } from '../../src/protocol/generated/sasl-authenticate.ts';
+import { plainClient, type SaslClient, ScramClient } from '../../src/protocol/sasl/sasl-client.ts';
+import { findScramMechanism } from '../../src/protocol/sasl/scram-mechanism.ts';
 import type { ApiName, ResponseOf, SomeRequest } from './messages.ts';
 
 /** If `isToken` is set, the name and password are those of a delegation token. */

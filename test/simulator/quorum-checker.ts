@@ -4,9 +4,9 @@
  */
 
 import { ZERO_UUID } from '../../src/base/uuid.ts';
-import type { ElectionState } from '../../src/core/raft/election-state.ts';
-import { kraftVersionOf, type Raft } from '../../src/core/raft/raft-state.ts';
-import type { Voter } from '../../src/core/raft/voters/voter-set.ts';
+import type { ElectionState } from '../../src/broker/core/raft/election-state.ts';
+import { kraftVersionOf, type Raft } from '../../src/broker/core/raft/raft-state.ts';
+import type { Voter } from '../../src/broker/core/raft/voters/voter-set.ts';
 import type { SimBatch, SimQuorumLog, SimSnapshot } from './quorum-log.ts';
 
 export class Violation extends Error {

@@ -5,9 +5,13 @@
  */
 import { assert } from '../../src/base/assert.ts';
 import type { Prng } from '../../src/base/prng.ts';
-import type { OffsetControlRecord } from '../../src/core/raft/control-record.ts';
-import type { RaftLogView, SnapshotVoters } from '../../src/core/raft/raft-command.ts';
-import type { EpochEndOffset, RaftBatch, SnapshotId } from '../../src/core/raft/raft-message.ts';
+import type { OffsetControlRecord } from '../../src/broker/core/raft/control-record.ts';
+import type { RaftLogView, SnapshotVoters } from '../../src/broker/core/raft/raft-command.ts';
+import type {
+  EpochEndOffset,
+  RaftBatch,
+  SnapshotId,
+} from '../../src/broker/core/raft/raft-message.ts';
 
 /** The payload of a data batch is one number per record, unique within the simulation. */
 export type SimBatch = RaftBatch & { readonly payload: readonly number[] };

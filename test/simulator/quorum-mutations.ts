@@ -4,12 +4,25 @@
  * detects it.
  */
 
-import { becomeLeader } from '../../src/core/raft/leader.ts';
-import type { RaftCommand, RaftEffect, RaftLogView } from '../../src/core/raft/raft-command.ts';
-import type { EpochEndOffset, RaftRequest, SnapshotId } from '../../src/core/raft/raft-message.ts';
-import { currentVoters, type Leader, localKey, type Raft } from '../../src/core/raft/raft-state.ts';
-import { lastVoterSet } from '../../src/core/raft/voters/voter-history.ts';
-import { findVoter, type VoterSet } from '../../src/core/raft/voters/voter-set.ts';
+import { becomeLeader } from '../../src/broker/core/raft/leader.ts';
+import type {
+  RaftCommand,
+  RaftEffect,
+  RaftLogView,
+} from '../../src/broker/core/raft/raft-command.ts';
+import type {
+  EpochEndOffset,
+  RaftRequest,
+  SnapshotId,
+} from '../../src/broker/core/raft/raft-message.ts';
+import {
+  currentVoters,
+  type Leader,
+  localKey,
+  type Raft,
+} from '../../src/broker/core/raft/raft-state.ts';
+import { lastVoterSet } from '../../src/broker/core/raft/voters/voter-history.ts';
+import { findVoter, type VoterSet } from '../../src/broker/core/raft/voters/voter-set.ts';
 import type { SimQuorumLog, SimSnapshot } from './quorum-log.ts';
 import type { SimNode } from './quorum-node.ts';
 

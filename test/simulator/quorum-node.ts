@@ -4,18 +4,22 @@
  */
 import { assert } from '../../src/base/assert.ts';
 import { Prng } from '../../src/base/prng.ts';
-import type { ControlRecord } from '../../src/core/raft/control-record.ts';
-import { votersBefore } from '../../src/core/raft/describe-quorum.ts';
-import { type ElectionState, NO_ELECTION } from '../../src/core/raft/election-state.ts';
-import { decide, newRaft } from '../../src/core/raft/raft.ts';
+import type { ControlRecord } from '../../src/broker/core/raft/control-record.ts';
+import { votersBefore } from '../../src/broker/core/raft/describe-quorum.ts';
+import { type ElectionState, NO_ELECTION } from '../../src/broker/core/raft/election-state.ts';
+import { decide, newRaft } from '../../src/broker/core/raft/raft.ts';
 import type {
   RaftCommand,
   RaftEffect,
   RaftOptions,
   SnapshotVoters,
-} from '../../src/core/raft/raft-command.ts';
-import type { RaftBatch, RaftRequest, RaftResponse } from '../../src/core/raft/raft-message.ts';
-import type { Raft } from '../../src/core/raft/raft-state.ts';
+} from '../../src/broker/core/raft/raft-command.ts';
+import type {
+  RaftBatch,
+  RaftRequest,
+  RaftResponse,
+} from '../../src/broker/core/raft/raft-message.ts';
+import type { Raft } from '../../src/broker/core/raft/raft-state.ts';
 import { type SimBatch, SimQuorumLog, type SimSnapshot } from './quorum-log.ts';
 import type { QuorumSimulation } from './quorum-simulation.ts';
 import { tellEffect } from './quorum-story.ts';

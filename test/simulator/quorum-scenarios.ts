@@ -4,7 +4,7 @@
  * commit a new record on every node.
  */
 import { assert } from '../../src/base/assert.ts';
-import { currentVoters } from '../../src/core/raft/raft-state.ts';
+import { currentVoters } from '../../src/broker/core/raft/raft-state.ts';
 import { Violation } from './quorum-checker.ts';
 import type { QuorumMutation } from './quorum-mutations.ts';
 import { CALM, type QuorumSetting, QuorumSimulation } from './quorum-simulation.ts';

@@ -6,12 +6,20 @@
 import { assert } from '../../src/base/assert.ts';
 import { Prng } from '../../src/base/prng.ts';
 import { randomUuid, ZERO_UUID } from '../../src/base/uuid.ts';
-import type { ControlRecord } from '../../src/core/raft/control-record.ts';
-import type { RaftCommand, RaftEffect, SnapshotVoters } from '../../src/core/raft/raft-command.ts';
-import type { RaftBatch, RaftRequest, RaftResponse } from '../../src/core/raft/raft-message.ts';
-import { currentVoters, isVoter, type Raft } from '../../src/core/raft/raft-state.ts';
-import { lastVoterSet } from '../../src/core/raft/voters/voter-history.ts';
-import type { Voter, VoterEndpoint } from '../../src/core/raft/voters/voter-set.ts';
+import type { ControlRecord } from '../../src/broker/core/raft/control-record.ts';
+import type {
+  RaftCommand,
+  RaftEffect,
+  SnapshotVoters,
+} from '../../src/broker/core/raft/raft-command.ts';
+import type {
+  RaftBatch,
+  RaftRequest,
+  RaftResponse,
+} from '../../src/broker/core/raft/raft-message.ts';
+import { currentVoters, isVoter, type Raft } from '../../src/broker/core/raft/raft-state.ts';
+import { lastVoterSet } from '../../src/broker/core/raft/voters/voter-history.ts';
+import type { Voter, VoterEndpoint } from '../../src/broker/core/raft/voters/voter-set.ts';
 import { EventQueue } from './event-queue.ts';
 import { mix, QuorumChecker, Violation } from './quorum-checker.ts';
 import { HONEST, type QuorumMutation } from './quorum-mutations.ts';

@@ -1,7 +1,11 @@
 /** Describes a replica's effects as sentences, for transcripts and for debugging a failing seed. */
-import type { ControlRecord } from '../../src/core/raft/control-record.ts';
-import type { RaftEffect } from '../../src/core/raft/raft-command.ts';
-import type { RaftRequest, RaftResponse, SnapshotId } from '../../src/core/raft/raft-message.ts';
+import type { ControlRecord } from '../../src/broker/core/raft/control-record.ts';
+import type { RaftEffect } from '../../src/broker/core/raft/raft-command.ts';
+import type {
+  RaftRequest,
+  RaftResponse,
+  SnapshotId,
+} from '../../src/broker/core/raft/raft-message.ts';
 import { ErrorCode, errorName } from '../../src/protocol/error-codes.ts';
 
 /** Returns a description of the effect, or null if it is not worth reporting. */

@@ -2,7 +2,7 @@
  * Building blocks for quorum scenarios: faults on one node or all nodes, load, and helpers that wait or retry until a
  * condition holds.
  */
-import { currentVoters, type Raft } from '../../src/core/raft/raft-state.ts';
+import { currentVoters, type Raft } from '../../src/broker/core/raft/raft-state.ts';
 import { Violation } from './quorum-checker.ts';
 import type { SimNode } from './quorum-node.ts';
 import type { QuorumSimulation } from './quorum-simulation.ts';

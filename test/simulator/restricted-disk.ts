@@ -4,10 +4,10 @@
  */
 import type { BrokerLogger } from '../../src/base/logger.ts';
 import type { Prng } from '../../src/base/prng.ts';
-import type { Disk, DiskCompletion, FileHandle, FileInfo } from '../../src/log/disk.ts';
-import { reservedFiles } from '../../src/log/file-pool.ts';
-import { DeferringDisk } from '../../src/platform/disk/deferring-disk.ts';
-import { nameOf, parentOf } from '../../src/platform/disk/pending-changes.ts';
+import type { Disk, DiskCompletion, FileHandle, FileInfo } from '../../src/broker/log/disk.ts';
+import { reservedFiles } from '../../src/broker/log/file-pool.ts';
+import { DeferringDisk } from '../../src/broker/runtime/disk/deferring-disk.ts';
+import { nameOf, parentOf } from '../../src/broker/runtime/disk/pending-changes.ts';
 
 export type DiskRules = {
   /** An open file cannot be replaced, and a directory that contains one cannot be renamed. */

@@ -1,9 +1,10 @@
 /** Deliberate bugs in share groups. The simulation must detect each one. */
+
+import { SharePartitionEntry } from '../../src/broker/coordinators/share-partitions/share-partition-entry.ts';
+import { SharePartitions } from '../../src/broker/coordinators/share-partitions/share-partitions.ts';
+import { DeliveryState } from '../../src/broker/core/share-partition/deliveries.ts';
+import type { StateBatch } from '../../src/broker/core/share-state/state-batches.ts';
 import { type Answers, NO_TICKET } from '../../src/broker/node/answers.ts';
-import { SharePartitionEntry } from '../../src/broker/share-partitions/share-partition-entry.ts';
-import { SharePartitions } from '../../src/broker/share-partitions/share-partitions.ts';
-import { DeliveryState } from '../../src/core/share-partition/deliveries.ts';
-import type { StateBatch } from '../../src/core/share-state/state-batches.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
 import { type Mutation, replace } from './mutation.ts';
 

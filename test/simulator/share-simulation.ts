@@ -3,7 +3,7 @@
  * the partition leader and the share coordinator, which are rarely the same broker. The group must reach the end of the
  * partition with a consistent history (`share-history.ts`).
  */
-import { ShareStateClient } from '../../src/broker/share-state/share-state-client.ts';
+import { ShareStateClient } from '../../src/broker/coordinators/share-state/share-state-client.ts';
 import { askNode } from './ask-node.ts';
 import { replace, type Undo } from './mutation.ts';
 import { GROUP, initializeGroup, leaderOf, STATE_TOPIC } from './share-groups.ts';

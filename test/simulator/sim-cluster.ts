@@ -4,7 +4,7 @@
  * the cluster.
  */
 import { Prng } from '../../src/base/prng.ts';
-import { RACK_AWARE_SELECTOR } from '../../src/core/config/config-value.ts';
+import { RACK_AWARE_SELECTOR } from '../../src/protocol/config/config-value.ts';
 import { EventQueue } from './event-queue.ts';
 import { SimBroker } from './sim-broker.ts';
 import { SimClock } from './sim-clock.ts';

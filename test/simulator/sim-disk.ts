@@ -13,7 +13,7 @@
  */
 import type { BrokerLogger } from '../../src/base/logger.ts';
 import type { Prng } from '../../src/base/prng.ts';
-import type { Disk, DiskCompletion, FileHandle, FileInfo } from '../../src/log/disk.ts';
+import type { Disk, DiskCompletion, FileHandle, FileInfo } from '../../src/broker/log/disk.ts';
 import { type DiskRules, mountDisk } from './restricted-disk.ts';
 
 export type SimDiskOptions = {

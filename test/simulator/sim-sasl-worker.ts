@@ -3,8 +3,11 @@
  * tick.
  */
 import { pbkdf2Sync } from 'node:crypto';
-import type { SaslWorkDone, SaslWorker } from '../../src/broker/authentication/sasl-worker.ts';
-import type { SaslWork } from '../../src/core/authentication/sasl-work.ts';
+import type {
+  SaslWorkDone,
+  SaslWorker,
+} from '../../src/broker/security/authentication/sasl-worker.ts';
+import type { SaslWork } from '../../src/protocol/sasl/sasl-work.ts';
 
 export class SimSaslWorker implements SaslWorker {
   private readonly done: SaslWorkDone[] = [];

@@ -2,21 +2,25 @@
  * Deliberate bugs in transactions. The simulation must detect each one. They are patched into the product classes for
  * the duration of a test.
  */
-import type { TransactionMarker } from '../../src/broker/coordinators/shard-host.ts';
-import { GroupCore } from '../../src/broker/groups/group-shard.ts';
-import type { Partition } from '../../src/broker/partitions/partition.ts';
-import { MarkerWriter } from '../../src/broker/transactions/marker-writer.ts';
-import { TransactionCore } from '../../src/broker/transactions/transaction-shard.ts';
-import type { GroupRecord } from '../../src/core/group/group-hard.ts';
-import type { TransactionCommand } from '../../src/core/transaction/transaction-command.ts';
+
+import { GroupCore } from '../../src/broker/coordinators/groups/group-shard.ts';
+import type { TransactionMarker } from '../../src/broker/coordinators/shards/shard-host.ts';
+import { MarkerWriter } from '../../src/broker/coordinators/transactions/marker-writer.ts';
+import { TransactionCore } from '../../src/broker/coordinators/transactions/transaction-shard.ts';
+import type { GroupRecord } from '../../src/broker/core/group/group-hard.ts';
+import type { TransactionCommand } from '../../src/broker/core/transaction/transaction-command.ts';
 import {
   type TransactionHard,
   TransactionStatus,
-} from '../../src/core/transaction/transaction-hard.ts';
-import { LogState } from '../../src/log/log-state.ts';
-import { type AppendOrigin, ProducerAppend } from '../../src/log/producers/producer-append.ts';
-import { ProducerState } from '../../src/log/producers/producer-state.ts';
-import { TransactionIndex } from '../../src/log/segments/transaction-index.ts';
+} from '../../src/broker/core/transaction/transaction-hard.ts';
+import { LogState } from '../../src/broker/log/log-state.ts';
+import {
+  type AppendOrigin,
+  ProducerAppend,
+} from '../../src/broker/log/producers/producer-append.ts';
+import { ProducerState } from '../../src/broker/log/producers/producer-state.ts';
+import { TransactionIndex } from '../../src/broker/log/segments/transaction-index.ts';
+import type { Partition } from '../../src/broker/replication/partition.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
 import { type Mutation, replace, type Undo } from './mutation.ts';
 

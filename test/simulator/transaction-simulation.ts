@@ -8,7 +8,7 @@
  */
 
 import { Prng } from '../../src/base/prng.ts';
-import { newMetadataDelta } from '../../src/core/metadata/delta.ts';
+import { newMetadataDelta } from '../../src/broker/core/metadata/delta.ts';
 import { SimBroker } from './sim-broker.ts';
 import { SimDisk } from './sim-disk.ts';
 import type { SimConnection } from './sim-net.ts';

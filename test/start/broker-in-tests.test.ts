@@ -3,8 +3,8 @@ import { createServer } from 'node:net';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { type Broker, startBroker, startCluster } from '../../src/index.ts';
 import { startTestBroker } from '../../src/testing/index.ts';
-import { TcpClient } from '../platform/tcp-client.ts';
 import { batchesOf, batchOf, fetchRequest, produceRequest } from '../simulator/topics.ts';
+import { TcpClient } from '../support/tcp-client.ts';
 
 /** A date that is older than the retention of any topic. */
 const LONG_AGO = new Date('1999-12-31T23:59:59Z');

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
-import { KafkaConfig } from '../../src/core/config/kafka-config.ts';
+import { KafkaConfig } from '../../src/broker/core/config/kafka-config.ts';
 import {
   findClusterDirectories,
   makeClusterDirectories,

@@ -5,12 +5,12 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parseProperties } from '../../src/base/text/properties.ts';
+import { KafkaConfig } from '../../src/broker/core/config/kafka-config.ts';
 import {
   readNodeConfig,
   unknownConfigWarning,
   valueMistakeWarnings,
 } from '../../src/cli/start/node-config.ts';
-import { KafkaConfig } from '../../src/core/config/kafka-config.ts';
 import { startBroker } from '../../src/index.ts';
 import { findFreePorts } from '../../src/platform/net/free-ports.ts';
 import { nodeProperties } from '../../src/start/node-properties.ts';

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { parseJaasConfig } from '../../src/core/authentication/jaas.ts';
+import { parseJaasConfig } from '../../src/protocol/sasl/jaas.ts';
 import { nodeProperties } from '../../src/start/node-properties.ts';
 
 const PLAIN = 'org.apache.kafka.common.security.plain.PlainLoginModule';

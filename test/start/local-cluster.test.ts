@@ -13,8 +13,8 @@ import {
   startCluster,
 } from '../../src/index.ts';
 import type { DecodedBatch } from '../../src/protocol/records/decode-batch.ts';
-import { TcpClient } from '../platform/tcp-client.ts';
 import { batchesOf, batchOf, fetchRequest, produceRequest } from '../simulator/topics.ts';
+import { TcpClient } from '../support/tcp-client.ts';
 
 /** Upper bound for each wait. The controller detects a killed leader only after the session timeout of nine seconds. */
 const PATIENCE_MS = 120_000;

@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { KafkaConfig } from '../../src/broker/core/config/kafka-config.ts';
 import { configErrorText } from '../../src/cli/start/node-config.ts';
-import { ConfigError } from '../../src/core/config/config-value.ts';
-import { KafkaConfig } from '../../src/core/config/kafka-config.ts';
+import { ConfigError } from '../../src/protocol/config/config-value.ts';
 import {
   type ConfigOptions,
   type NodeOptions,

@@ -7,8 +7,8 @@ import { afterAll, afterEach, describe, expect, it } from 'vitest';
 import { secureStart } from '../../src/cli/start/start-security.ts';
 import { type Broker, startBroker } from '../../src/index.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
-import { logIn } from '../platform/log-in.ts';
-import { TcpClient } from '../platform/tcp-client.ts';
+import { logIn } from '../support/log-in.ts';
+import { TcpClient } from '../support/tcp-client.ts';
 
 const users = { alice: 'alice-secret', 'böb "b"': 'p=a,s\\s:"ö' };
 const directory = mkdtempSync(join(tmpdir(), 'odradek-secured-'));

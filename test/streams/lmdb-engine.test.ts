@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { Prng } from '../../src/base/prng.ts';
-import type { Entry } from '../../src/core/streams/stores/engine.ts';
-import { MemoryEngine } from '../../src/core/streams/stores/memory-engine.ts';
+import type { Entry } from '../../src/streams/core/stores/engine.ts';
+import { MemoryEngine } from '../../src/streams/core/stores/memory-engine.ts';
 import { LmdbEngine } from '../../src/streams/runtime/lmdb-engine.ts';
 
 it('behaves like the engine in memory, also with empty and very long keys, and after reopening', async () => {

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import type { InternalCodec } from '../../src/core/streams/codec.ts';
-import { RegistryClient } from '../../src/http/registry-client.ts';
+import { RegistryClient } from '../../src/schema/registry-client.ts';
+import type { InternalCodec } from '../../src/streams/core/codec.ts';
 import { bytes, json, schemaRegistry, streams, text, topic } from '../../src/streams/index.ts';
 import { startTestBroker } from '../../src/testing/index.ts';
 

@@ -1,8 +1,8 @@
 /** Tests `kafka.faults` and `kafka.requests` with a separate Kafka client. */
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
 import { startTestBroker, type TestBroker } from '../../src/testing/index.ts';
-import { TcpClient } from '../platform/tcp-client.ts';
 import { batchOf, PRODUCE_BY_NAME, produceRequest } from '../simulator/topics.ts';
+import { TcpClient } from '../support/tcp-client.ts';
 
 let kafka: TestBroker;
 let client: TcpClient;

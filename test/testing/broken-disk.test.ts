@@ -1,10 +1,10 @@
 /** Tests the disk faults of a test broker: a full disk, a slow disk, and a power cut. */
 import { expect, it } from 'vitest';
-import { MemoryDisk } from '../../src/platform/disk/memory-disk.ts';
+import { MemoryDisk } from '../../src/broker/runtime/disk/memory-disk.ts';
 import { TestFaults } from '../../src/testing/faults/faults.ts';
 import { startTestBroker } from '../../src/testing/index.ts';
-import { TcpClient } from '../platform/tcp-client.ts';
 import { batchOf, PRODUCE_BY_NAME, produceRequest } from '../simulator/topics.ts';
+import { TcpClient } from '../support/tcp-client.ts';
 
 const topics = { orders: { records: [{ value: 'a' }] } };
 

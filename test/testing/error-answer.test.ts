@@ -2,7 +2,7 @@
  * Tests that an error can be injected into every error field of every served API version, and survives serialization.
  */
 import { describe, expect, it } from 'vitest';
-import { servedApis } from '../../src/broker/requests/apis.ts';
+import { servedApis } from '../../src/broker/server/apis.ts';
 import { apis } from '../../src/protocol/api-keys.ts';
 import { messageRegistry } from '../../src/protocol/generated/message-registry.ts';
 import type { FieldShape, MessageShape } from '../../src/protocol/message-shape.ts';

@@ -16,7 +16,7 @@ import {
 import { LATEST_TIMESTAMP } from '../../src/protocol/list-offsets-timestamps.ts';
 import { WireWriter } from '../../src/protocol/wire-writer.ts';
 import { startTestBroker, type TestBroker } from '../../src/testing/index.ts';
-import { TcpClient } from '../platform/tcp-client.ts';
+import { TcpClient } from '../support/tcp-client.ts';
 
 const NOW = { timeoutMs: 0, positions: true };
 const clients: Client[] = [];

@@ -8,8 +8,8 @@ import { GroupMember } from '../../src/client/group/group-member.ts';
 import { startBroker } from '../../src/index.ts';
 import { startTestBroker, type TestBroker } from '../../src/testing/index.ts';
 import type { MemorySnapshot } from '../../src/testing/snapshot.ts';
-import { TcpClient } from '../platform/tcp-client.ts';
 import { batchOf, fetchRequest, produceRequest } from '../simulator/topics.ts';
+import { TcpClient } from '../support/tcp-client.ts';
 
 let directory: string;
 

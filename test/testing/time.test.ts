@@ -3,7 +3,7 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 import { Client } from '../../src/client/client.ts';
 import { GroupMember } from '../../src/client/group/group-member.ts';
 import { startTestBroker, type TestBroker } from '../../src/testing/index.ts';
-import { TcpClient } from '../platform/tcp-client.ts';
+import { TcpClient } from '../support/tcp-client.ts';
 
 const DAY_MS = 86_400_000;
 /** A generous timeout, because the machine may be overloaded. */

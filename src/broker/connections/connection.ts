@@ -2,8 +2,8 @@
 
 import { RingQueue } from '../../base/collections/ring-queue.ts';
 import { hostAddress } from '../../base/text/java-address.ts';
-import type { SaslSession } from '../../core/authentication/sasl-session.ts';
 import { ApiKey } from '../../protocol/api-keys.ts';
+import type { SaslSession } from '../core/authentication/sasl-session.ts';
 import { ANONYMOUS_PRINCIPAL, type Requester } from './request-context.ts';
 import type { ConnectionInfo } from './transport.ts';
 

@@ -7,9 +7,9 @@
  */
 import { assert } from '../../base/assert.ts';
 import { takeAll } from '../../base/collections/take-all.ts';
-import type { SaslSession } from '../../core/authentication/sasl-session.ts';
-import type { KafkaConfig } from '../../core/config/kafka-config.ts';
 import { ApiKey } from '../../protocol/api-keys.ts';
+import type { SaslSession } from '../core/authentication/sasl-session.ts';
+import type { KafkaConfig } from '../core/config/kafka-config.ts';
 import {
   Connection,
   isNextRequestAllowed,

@@ -1,9 +1,9 @@
 /**
- * The Transport port: connections as the broker sees them. `platform/net/tcp-server.ts` implements it with sockets, and
+ * The Transport port: connections as the broker sees them. `broker/runtime/net/tcp-server.ts` implements it with sockets, and
  * the simulator with queues. Inbound events are calls on the broker's inbox (`TransportEvents`). They only enqueue; the
  * broker handles them in its next tick.
  */
-import type { PeerRole } from '../../core/config/config-listeners.ts';
+import type { PeerRole } from '../../protocol/config/config-listeners.ts';
 
 export interface Transport {
   /** If true, callers of `send` must flag data that contains secrets, so that a recording can omit it. */

@@ -10,27 +10,23 @@
 import { assert } from '../../base/assert.ts';
 import { RingQueue } from '../../base/collections/ring-queue.ts';
 import type { Prng } from '../../base/prng.ts';
-import { ConfigError } from '../../core/config/config-value.ts';
-import type { KafkaConfig } from '../../core/config/kafka-config.ts';
-import { ConfigResourceType } from '../../core/config/resource-type.ts';
-import { decide, newControllerSoft } from '../../core/controller/controller.ts';
-import type { ControllerCommand } from '../../core/controller/controller-command.ts';
+import { ConfigError } from '../../protocol/config/config-value.ts';
+import { ConfigResourceType } from '../../protocol/config/resource-type.ts';
+import type { KafkaConfig } from '../core/config/kafka-config.ts';
+import { decide, newControllerSoft } from '../core/controller/controller.ts';
+import type { ControllerCommand } from '../core/controller/controller-command.ts';
 import {
   type ControllerOutbox,
   type ControllerSoft,
   newControllerOutbox,
-} from '../../core/controller/controller-context.ts';
-import type { RememberedByClients } from '../../core/controller/outdated.ts';
-import { nextDeadlineMs } from '../../core/controller/periodic-tasks.ts';
-import { RECORDS_MAX } from '../../core/controller/record-limits.ts';
-import { newMetadataDelta } from '../../core/metadata/delta.ts';
-import {
-  configsOf,
-  type MetadataImage,
-  type MetadataImageView,
-} from '../../core/metadata/image.ts';
-import type { MetadataRecord } from '../../core/metadata/metadata-record.ts';
-import { replay } from '../../core/metadata/replay.ts';
+} from '../core/controller/controller-context.ts';
+import type { RememberedByClients } from '../core/controller/outdated.ts';
+import { nextDeadlineMs } from '../core/controller/periodic-tasks.ts';
+import { RECORDS_MAX } from '../core/controller/record-limits.ts';
+import { newMetadataDelta } from '../core/metadata/delta.ts';
+import { configsOf, type MetadataImage, type MetadataImageView } from '../core/metadata/image.ts';
+import type { MetadataRecord } from '../core/metadata/metadata-record.ts';
+import { replay } from '../core/metadata/replay.ts';
 import type { Answers } from '../node/answers.ts';
 import type { NodeView } from '../node/node-view.ts';
 import type { NotePlace } from '../node/ticket-place.ts';

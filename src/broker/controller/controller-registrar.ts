@@ -3,11 +3,11 @@
  * incarnation, so that brokers and tools know which features it supports.
  */
 import type { Uuid } from '../../base/uuid.ts';
-import { SUPPORTED_FEATURES } from '../../core/metadata/features.ts';
-import type { EndPoint } from '../../core/metadata/image.ts';
 import { ApiKey } from '../../protocol/api-keys.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { ControllerRegistrationResponse } from '../../protocol/generated/controller-registration.ts';
+import { SUPPORTED_FEATURES } from '../core/metadata/features.ts';
+import type { EndPoint } from '../core/metadata/image.ts';
 import { NO_TICKET } from '../node/answers.ts';
 import type { NodeView } from '../node/node-view.ts';
 import type { TicketOpener } from '../node/own-tickets.ts';

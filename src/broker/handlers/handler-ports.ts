@@ -1,6 +1,7 @@
 /** The dependencies that all handlers share. Each API group adds the parts that it needs (`*-ports.ts`). */
-import type { Access } from '../access/access.ts';
+
 import type { NodeView } from '../node/node-view.ts';
+import type { Access } from '../security/authorization/access.ts';
 
 export interface HandlerPorts extends NodeView {
   readonly access: Access;

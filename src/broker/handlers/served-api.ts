@@ -4,8 +4,8 @@
  */
 import type { Api } from '../../protocol/api.ts';
 import { apis as knownApis } from '../../protocol/api-keys.ts';
-import type { RequestRule } from '../access/request-rules.ts';
 import type { RequestContext } from '../connections/request-context.ts';
+import type { RequestRule } from '../security/authorization/request-rules.ts';
 
 type ListenerKind = 'broker' | 'controller';
 

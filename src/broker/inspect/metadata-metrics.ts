@@ -3,13 +3,13 @@
  * the node's progress in the metadata log and, on a controller, the cluster's brokers, topics and partitions. They are
  * computed on demand.
  */
-import { KRAFT_VERSION_FEATURE, METADATA_VERSION_FEATURE } from '../../core/metadata/features.ts';
+import { KRAFT_VERSION_FEATURE, METADATA_VERSION_FEATURE } from '../core/metadata/features.ts';
 import {
   type BrokerImage,
   type MetadataImageView,
   metadataVersionOf,
   NO_LEADER,
-} from '../../core/metadata/image.ts';
+} from '../core/metadata/image.ts';
 import type { Parts } from '../parts.ts';
 import type { LatencyView } from '../quorum/quorum-latencies.ts';
 

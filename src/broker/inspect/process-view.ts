@@ -1,9 +1,9 @@
 /**
  * The view that a process offers of its broker. These types are the only link between the code that runs brokers
- * (src/platform) and the admin server (src/http/admin).
+ * (src/platform) and the admin server (src/broker/admin).
  */
 import type { DurationsView } from '../../base/durations.ts';
-import type { KafkaConfig } from '../../core/config/kafka-config.ts';
+import type { KafkaConfig } from '../core/config/kafka-config.ts';
 import type { Parts } from '../parts.ts';
 
 export type ProcessView = {

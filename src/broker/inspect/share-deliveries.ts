@@ -2,10 +2,11 @@
  * The in-flight records of share groups in the partitions that this broker leads (KIP-932): which member holds them,
  * for how long, and their delivery counts. The views are built on demand.
  */
-import { countOf, DeliveryState, isFree, type Run } from '../../core/share-partition/deliveries.ts';
+
 import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
+import type { SharePartitionEntry } from '../coordinators/share-partitions/share-partition-entry.ts';
+import { countOf, DeliveryState, isFree, type Run } from '../core/share-partition/deliveries.ts';
 import type { Parts } from '../parts.ts';
-import type { SharePartitionEntry } from '../share-partitions/share-partition-entry.ts';
 
 /** A range of consecutive records in the same delivery state. */
 export type DeliveryView = {

@@ -1,20 +1,20 @@
 /** Collects what this broker knows about its clients: their connections, current requests and recent errors. */
 import { javaAddress } from '../../base/text/java-address.ts';
+import { operationName, resourceTypeName } from '../../protocol/acl.ts';
+import { apiName } from '../../protocol/api-keys.ts';
+import type { Connection } from '../connections/connection.ts';
+import { ANONYMOUS_PRINCIPAL } from '../connections/request-context.ts';
 import {
   type ClientQuotaKind,
   type ClientQuotaLimits,
   clientQuotaLimits,
   limitOf,
   measuredAs,
-} from '../../core/quota/client-quota-limits.ts';
-import { listed } from '../../core/why/phrases.ts';
-import type { ClientFacts, FetchFacts, ProduceFacts } from '../../core/why/why-view.ts';
-import { operationName, resourceTypeName } from '../../protocol/acl.ts';
-import { apiName } from '../../protocol/api-keys.ts';
-import type { Connection } from '../connections/connection.ts';
-import { ANONYMOUS_PRINCIPAL } from '../connections/request-context.ts';
+} from '../core/quota/client-quota-limits.ts';
+import { listed } from '../core/why/phrases.ts';
+import type { ClientFacts, FetchFacts, ProduceFacts } from '../core/why/why-view.ts';
 import type { Parts } from '../parts.ts';
-import { REFUSALS_KEPT_MS } from '../requests/client-refusals.ts';
+import { REFUSALS_KEPT_MS } from '../server/client-refusals.ts';
 import { openRequests } from './open-requests.ts';
 
 const QUOTA_KINDS: readonly ClientQuotaKind[] = [

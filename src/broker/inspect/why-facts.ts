@@ -2,13 +2,15 @@
  * Presents this broker's state to `core/why`. Facts are looked up lazily, and nothing is cached from one query to the
  * next.
  */
+
+import type { SharePartitionEntry } from '../coordinators/share-partitions/share-partition-entry.ts';
 import {
   NO_TIMEOUT_MS,
   TRANSACTION_STATUS_NAMES,
   type TransactionMetadata,
   TransactionStatus,
-} from '../../core/transaction/transaction-hard.ts';
-import { fetchedPartitionKey, readerOf } from '../../core/why/reader.ts';
+} from '../core/transaction/transaction-hard.ts';
+import { fetchedPartitionKey, readerOf } from '../core/why/reader.ts';
 import type {
   ClientFacts,
   DeliveryFacts,
@@ -17,10 +19,9 @@ import type {
   Reader,
   TransactionFacts,
   WhyView,
-} from '../../core/why/why-view.ts';
-import type { Partition } from '../partitions/partition.ts';
+} from '../core/why/why-view.ts';
 import type { Parts } from '../parts.ts';
-import type { SharePartitionEntry } from '../share-partitions/share-partition-entry.ts';
+import type { Partition } from '../replication/partition.ts';
 import { sharePartitionView } from './share-deliveries.ts';
 import { findClients, memberKey } from './why-clients.ts';
 

@@ -2,16 +2,16 @@
  * Lists the subjects whose state `odradek why` can explain on this broker (core/why): the groups and transactions that
  * it coordinates, the clients connected to it, and the topics whose partitions it leads.
  */
-import { CONSOLE_CLIENT_ID } from '../../core/why/console-client.ts';
-import type { Explanation, ExplanationKind } from '../../core/why/explanation.ts';
-import { clientName, whyClient } from '../../core/why/why-client.ts';
-import { whyGroup } from '../../core/why/why-group.ts';
-import { whyTopic } from '../../core/why/why-topic.ts';
-import { whyTransaction } from '../../core/why/why-transaction.ts';
+import { CONSOLE_CLIENT_ID } from '../core/why/console-client.ts';
+import type { Explanation, ExplanationKind } from '../core/why/explanation.ts';
+import { clientName, whyClient } from '../core/why/why-client.ts';
+import { whyGroup } from '../core/why/why-group.ts';
+import { whyTopic } from '../core/why/why-topic.ts';
+import { whyTransaction } from '../core/why/why-transaction.ts';
 import type { Parts } from '../parts.ts';
 import { WhyFacts } from './why-facts.ts';
 
-export type { Explanation } from '../../core/why/explanation.ts';
+export type { Explanation } from '../core/why/explanation.ts';
 
 export type Subject = {
   readonly kind: ExplanationKind;

@@ -1,6 +1,6 @@
 /**
  * The queue of responses that are ready but not delivered. A handler or coordinator never calls the requester. It puts
- * the response here, and `requests/deliver.ts` passes it to the client, or to the part of this node that waits for it.
+ * the response here, and `broker/server/deliver.ts` passes it to the client, or to the part of this node that waits for it.
  * The queue is drained after each handler and in each round of a tick.
  */
 import { RingQueue } from '../../base/collections/ring-queue.ts';

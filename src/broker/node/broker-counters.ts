@@ -1,6 +1,6 @@
 /**
  * The broker's counters since startup, as plain numbers. Each is updated at most once per request or per partition of a
- * request, and formatted only on demand (src/http/admin).
+ * request, and formatted only on demand (src/broker/admin).
  */
 import { apiName } from '../../protocol/api-keys.ts';
 import { errorName } from '../../protocol/error-codes.ts';

@@ -3,7 +3,7 @@
  * broker's output. Log levels are not stored in the metadata, so they last until the process exits.
  */
 import type { BrokerLogger } from '../../base/logger.ts';
-import { ROOT_LOGGER } from '../../core/controller/configs/config-admin.ts';
+import { ROOT_LOGGER } from '../core/controller/configs/config-admin.ts';
 
 export const LOGGER_NAMES: ReadonlySet<string> = new Set([ROOT_LOGGER]);
 

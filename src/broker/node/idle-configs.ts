@@ -3,8 +3,8 @@
  * properties file.
  */
 import type { BrokerLogger } from '../../base/logger.ts';
-import { findIdleConfigs, idleConfigsText } from '../../core/config/config-effects.ts';
-import type { ConfigResourceView } from '../../core/metadata/image.ts';
+import { findIdleConfigs, idleConfigsText } from '../core/config/config-effects.ts';
+import type { ConfigResourceView } from '../core/metadata/image.ts';
 
 export class IdleConfigs {
   private readonly logger: BrokerLogger;

@@ -3,14 +3,14 @@
  * listener is omitted, and a partition whose leader is unreachable is reported as leaderless.
  */
 import type { Uuid } from '../../base/uuid.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
 import {
   type BrokerImage,
   DIRECTORY_LOST,
   type MetadataImageView,
   NO_LEADER,
   type PartitionImage,
-} from '../../core/metadata/image.ts';
-import { ErrorCode } from '../../protocol/error-codes.ts';
+} from '../core/metadata/image.ts';
 import type { NodeView } from './node-view.ts';
 
 export type ReachableBroker = {

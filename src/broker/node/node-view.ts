@@ -3,8 +3,8 @@
  * `Broker` implements it. A part receives all other dependencies through its constructor.
  */
 import type { BrokerLogger } from '../../base/logger.ts';
-import type { KafkaConfig } from '../../core/config/kafka-config.ts';
-import type { MetadataImageView } from '../../core/metadata/image.ts';
+import type { KafkaConfig } from '../core/config/kafka-config.ts';
+import type { MetadataImageView } from '../core/metadata/image.ts';
 
 export interface NodeView {
   readonly nodeId: number;

@@ -2,8 +2,6 @@
  * Redacts passwords and derived secrets in the responses of other nodes for a recording, without changing their length.
  */
 
-import type { KafkaConfig } from '../../core/config/kafka-config.ts';
-import { readTokenKey, tokenHmac } from '../../core/metadata/delegation-token.ts';
 import { ApiKey, responseHeaderVersion } from '../../protocol/api-keys.ts';
 import { envelope } from '../../protocol/generated/envelope.ts';
 import { fetch } from '../../protocol/generated/fetch.ts';
@@ -13,8 +11,10 @@ import { saslAuthenticate } from '../../protocol/generated/sasl-authenticate.ts'
 import { ProtocolError } from '../../protocol/protocol-error.ts';
 import { WireReader } from '../../protocol/wire-reader.ts';
 import type { RecordsData } from '../../protocol/wire-writer.ts';
-import { hideInBatches } from '../authentication/hidden-records.ts';
-import type { PasswordRedactor } from '../authentication/password-redactor.ts';
+import type { KafkaConfig } from '../core/config/kafka-config.ts';
+import { readTokenKey, tokenHmac } from '../core/metadata/delegation-token.ts';
+import { hideInBatches } from '../security/authentication/hidden-records.ts';
+import type { PasswordRedactor } from '../security/authentication/password-redactor.ts';
 import type { AwaitedReply } from './peer-connection.ts';
 
 /** Matches a delegation token id, which is a Uuid in base64. */

@@ -2,15 +2,16 @@
  * This node's SASL credentials for its peers, from the current config, and the background work of authenticating with
  * them.
  */
-import { readPeerCredentials } from '../../core/authentication/peer-credentials.ts';
-import { type SaslCredentials, SaslLogin } from '../../core/authentication/sasl-login.ts';
-import type { SaltPassword } from '../../core/authentication/sasl-work.ts';
-import type { PeerRole } from '../../core/config/config-listeners.ts';
-import type { KafkaConfig } from '../../core/config/kafka-config.ts';
-import { SCRAM_NONCE_BYTES } from '../../core/metadata/scram-mechanism.ts';
-import type { SaslWorkDone, SaslWorker } from '../authentication/sasl-worker.ts';
-import type { Secrets } from '../authentication/secrets.ts';
+
+import type { PeerRole } from '../../protocol/config/config-listeners.ts';
+import { type SaslCredentials, SaslLogin } from '../../protocol/sasl/sasl-login.ts';
+import type { SaltPassword } from '../../protocol/sasl/sasl-work.ts';
+import { SCRAM_NONCE_BYTES } from '../../protocol/sasl/scram-mechanism.ts';
+import { readPeerCredentials } from '../core/authentication/peer-credentials.ts';
+import type { KafkaConfig } from '../core/config/kafka-config.ts';
 import type { NodeView } from '../node/node-view.ts';
+import type { SaslWorkDone, SaslWorker } from '../security/authentication/sasl-worker.ts';
+import type { Secrets } from '../security/authentication/secrets.ts';
 
 export class PeerLogins {
   private readonly node: Pick<NodeView, 'config'>;

@@ -10,13 +10,13 @@
  */
 import { assert } from '../../base/assert.ts';
 import type { BrokerLogger } from '../../base/logger.ts';
-import type { LoginStep, SaslLogin } from '../../core/authentication/sasl-login.ts';
-import { ConfigError } from '../../core/config/config-value.ts';
 import { ApiKey } from '../../protocol/api-keys.ts';
+import { ConfigError } from '../../protocol/config/config-value.ts';
 import type { ApiVersionsResponse } from '../../protocol/generated/api-versions.ts';
 import type { SaslAuthenticateResponse } from '../../protocol/generated/sasl-authenticate.ts';
 import type { SaslHandshakeResponse } from '../../protocol/generated/sasl-handshake.ts';
 import { ProtocolError } from '../../protocol/protocol-error.ts';
+import type { LoginStep, SaslLogin } from '../../protocol/sasl/sasl-login.ts';
 import type { Transport } from '../connections/transport.ts';
 import { findPeerApi } from './peer-apis.ts';
 import { PeerBackoff } from './peer-backoff.ts';

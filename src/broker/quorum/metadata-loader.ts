@@ -4,15 +4,15 @@
  * The image is mutated in place between the steps of a tick, and replaced when the leader sends a snapshot. Code may
  * keep only its immutable parts (a `PartitionImage`, a `BrokerImage`) across ticks.
  */
-import { isEmptyDelta, type MetadataDelta, newMetadataDelta } from '../../core/metadata/delta.ts';
-import { metadataDeltaBetween } from '../../core/metadata/delta-between.ts';
+import { isEmptyDelta, type MetadataDelta, newMetadataDelta } from '../core/metadata/delta.ts';
+import { metadataDeltaBetween } from '../core/metadata/delta-between.ts';
 import {
   cloneMetadataImage,
   type MetadataImage,
   type MetadataImageView,
   newMetadataImage,
-} from '../../core/metadata/image.ts';
-import { replay } from '../../core/metadata/replay.ts';
+} from '../core/metadata/image.ts';
+import { replay } from '../core/metadata/replay.ts';
 import type { LoadedSnapshot } from './metadata-snapshots.ts';
 import type { CommittedBatch } from './metadata-tail.ts';
 

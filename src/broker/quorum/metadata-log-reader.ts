@@ -2,9 +2,10 @@
  * Reads the batches of the metadata log from its files, synchronously and in large chunks. It is only for startup, when
  * no request is served yet and the in-memory tail is empty.
  */
-import type { Log } from '../../log/log.ts';
-import { findPositionSync, type Segment } from '../../log/segments/segment.ts';
+
 import { batchSizeBytes, HEADER_SIZE_BYTES } from '../../protocol/records/record-batch.ts';
+import type { Log } from '../log/log.ts';
+import { findPositionSync, type Segment } from '../log/segments/segment.ts';
 import { decodeMetadataBatch, type MetadataBatch } from '../storage/metadata-batch.ts';
 import { StorageError } from '../storage/storage-format.ts';
 

@@ -6,9 +6,9 @@
 import { HaltError } from '../../base/halt.ts';
 import { CLUSTER_METADATA_TOPIC_NAME } from '../../base/internal-topics.ts';
 import { METADATA_TOPIC_ID } from '../../base/uuid.ts';
-import type { Log } from '../../log/log.ts';
-import { defaultLogConfig, type LogConfig, NEVER } from '../../log/log-config.ts';
-import type { LogManager } from '../../log/manager/log-manager.ts';
+import type { Log } from '../log/log.ts';
+import { defaultLogConfig, type LogConfig, NEVER } from '../log/log-config.ts';
+import type { LogManager } from '../log/manager/log-manager.ts';
 
 /** Returns the log config for `metadata.log.segment.bytes` and `metadata.log.segment.ms`, with retention disabled. */
 export function metadataLogConfig(segmentBytes: number, segmentMs: number): LogConfig {

@@ -4,8 +4,8 @@
  * next one, so that the remaining files can always rebuild the image.
  */
 import { assert } from '../../base/assert.ts';
-import type { SnapshotId as RaftSnapshotId } from '../../core/raft/raft-message.ts';
-import type { Disk } from '../../log/disk.ts';
+import type { SnapshotId as RaftSnapshotId } from '../core/raft/raft-message.ts';
+import type { Disk } from '../log/disk.ts';
 import {
   type DecodedSnapshot,
   decodeSnapshot,

@@ -5,15 +5,15 @@
  * Invariant: the tail holds every batch from the high watermark (or the latest snapshot) to the end of the log.
  */
 import { assert } from '../../base/assert.ts';
-import { METADATA_VERSION_FEATURE, MetadataVersion } from '../../core/metadata/features.ts';
-import type { MetadataRecord } from '../../core/metadata/metadata-record.ts';
-import { encodeMetadataRecord } from '../../core/metadata/record-codec.ts';
-import { encodeControlRecord, type OffsetControlRecord } from '../../core/raft/control-record.ts';
-import type { RaftEffect } from '../../core/raft/raft-command.ts';
-import type { RaftBatch } from '../../core/raft/raft-message.ts';
-import type { Disk } from '../../log/disk.ts';
-import type { Log } from '../../log/log.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
+import { METADATA_VERSION_FEATURE, MetadataVersion } from '../core/metadata/features.ts';
+import type { MetadataRecord } from '../core/metadata/metadata-record.ts';
+import { encodeMetadataRecord } from '../core/metadata/record-codec.ts';
+import { encodeControlRecord, type OffsetControlRecord } from '../core/raft/control-record.ts';
+import type { RaftEffect } from '../core/raft/raft-command.ts';
+import type { RaftBatch } from '../core/raft/raft-message.ts';
+import type { Disk } from '../log/disk.ts';
+import type { Log } from '../log/log.ts';
 import { encodeMetadataBatch, type MetadataBatch } from '../storage/metadata-batch.ts';
 import { metadataLogFailed } from './metadata-log.ts';
 import { readMetadataLogSync } from './metadata-log-reader.ts';

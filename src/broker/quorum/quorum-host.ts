@@ -9,9 +9,10 @@ import { assert, unreachable } from '../../base/assert.ts';
 import type { BrokerLogger } from '../../base/logger.ts';
 import type { Prng } from '../../base/prng.ts';
 import { METADATA_TOPIC_ID } from '../../base/uuid.ts';
-import { KRAFT_VERSION_LATEST } from '../../core/metadata/features.ts';
-import type { MetadataImageView } from '../../core/metadata/image.ts';
-import type { MetadataRecord } from '../../core/metadata/metadata-record.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { KRAFT_VERSION_LATEST } from '../core/metadata/features.ts';
+import type { MetadataImageView } from '../core/metadata/image.ts';
+import type { MetadataRecord } from '../core/metadata/metadata-record.ts';
 import {
   describeQuorum,
   lastFetchAtMsOf,
@@ -21,21 +22,20 @@ import {
   type QuorumStanding,
   standingOf,
   votersBefore,
-} from '../../core/raft/describe-quorum.ts';
-import { decide, newRaft } from '../../core/raft/raft.ts';
+} from '../core/raft/describe-quorum.ts';
+import { decide, newRaft } from '../core/raft/raft.ts';
 import type {
   RaftCommand,
   RaftEffect,
   RaftOptions,
   SnapshotVoters,
-} from '../../core/raft/raft-command.ts';
-import type { RaftRequest, SnapshotId } from '../../core/raft/raft-message.ts';
-import type { Raft } from '../../core/raft/raft-state.ts';
-import { refusalOfUpgrade } from '../../core/raft/voters/kraft-version.ts';
-import { endpointNamed, type VoterSet } from '../../core/raft/voters/voter-set.ts';
-import type { Disk } from '../../log/disk.ts';
-import type { Log } from '../../log/log.ts';
-import { ErrorCode } from '../../protocol/error-codes.ts';
+} from '../core/raft/raft-command.ts';
+import type { RaftRequest, SnapshotId } from '../core/raft/raft-message.ts';
+import type { Raft } from '../core/raft/raft-state.ts';
+import { refusalOfUpgrade } from '../core/raft/voters/kraft-version.ts';
+import { endpointNamed, type VoterSet } from '../core/raft/voters/voter-set.ts';
+import type { Disk } from '../log/disk.ts';
+import type { Log } from '../log/log.ts';
 import type { NodeView } from '../node/node-view.ts';
 import type { NotePlace } from '../node/ticket-place.ts';
 import type { PeerAddress } from '../peers/peer-connection.ts';

@@ -2,7 +2,7 @@
  * Measures commits and elections, for `commit-latency` and `election-latency` in Kafka's raft-metrics. Each has an
  * average and a maximum over the last 30 to 60 seconds.
  */
-import type { Role } from '../../core/raft/raft-state.ts';
+import type { Role } from '../core/raft/raft-state.ts';
 
 /** `metrics.sample.window.ms`. Two samples are kept: the current one and the previous one. */
 const SAMPLE_MS = 30_000;

@@ -1,7 +1,7 @@
 /** The view of the metadata log and its snapshots that core/raft uses (KafkaRaftLog). */
-import type { RaftLogView } from '../../core/raft/raft-command.ts';
-import type { EpochEndOffset, SnapshotId } from '../../core/raft/raft-message.ts';
-import type { Log } from '../../log/log.ts';
+import type { RaftLogView } from '../core/raft/raft-command.ts';
+import type { EpochEndOffset, SnapshotId } from '../core/raft/raft-message.ts';
+import type { Log } from '../log/log.ts';
 import type { MetadataSnapshots, SnapshotFile } from './metadata-snapshots.ts';
 
 export class QuorumLogView implements RaftLogView {

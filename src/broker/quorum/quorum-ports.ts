@@ -2,12 +2,13 @@
  * Connects core/raft to the network. It sends Raft requests to other nodes, and passes their responses and failures
  * back to core/raft. Requests from other nodes arrive through the API handlers. Fetched records are decoded once, here.
  */
-import type { RaftBatch, RaftRequest, RaftResponse } from '../../core/raft/raft-message.ts';
-import { toWireRequest } from '../../core/raft/raft-wire-request.ts';
-import { fromWireResponse, toWireResponse } from '../../core/raft/raft-wire-response.ts';
+
 import type { FetchResponse } from '../../protocol/generated/fetch.ts';
 import type { FetchSnapshotResponse } from '../../protocol/generated/fetch-snapshot.ts';
 import { ProtocolError } from '../../protocol/protocol-error.ts';
+import type { RaftBatch, RaftRequest, RaftResponse } from '../core/raft/raft-message.ts';
+import { toWireRequest } from '../core/raft/raft-wire-request.ts';
+import { fromWireResponse, toWireResponse } from '../core/raft/raft-wire-response.ts';
 import type { Answers } from '../node/answers.ts';
 import type { NodeView } from '../node/node-view.ts';
 import type { PeerAddress } from '../peers/peer-connection.ts';

@@ -2,9 +2,9 @@
  * Tracks the requests of other replicas that are in flight here, and builds their responses. A request that needs a
  * disk read waits for it, and is then submitted to the core again, because this node may no longer be the leader.
  */
-import type { RaftEffect } from '../../core/raft/raft-command.ts';
-import type { RaftRequest, RaftResponse } from '../../core/raft/raft-message.ts';
-import type { Log } from '../../log/log.ts';
+import type { RaftEffect } from '../core/raft/raft-command.ts';
+import type { RaftRequest, RaftResponse } from '../core/raft/raft-message.ts';
+import type { Log } from '../log/log.ts';
 import type { MetadataSnapshots } from './metadata-snapshots.ts';
 
 export type AskedRequest = {

@@ -5,9 +5,9 @@
  * all records.
  */
 import type { BrokerLogger } from '../../base/logger.ts';
-import { type MetadataImageView, metadataVersionOf } from '../../core/metadata/image.ts';
-import { snapshotRecords } from '../../core/metadata/snapshot-records.ts';
-import type { VoterSet } from '../../core/raft/voters/voter-set.ts';
+import { type MetadataImageView, metadataVersionOf } from '../core/metadata/image.ts';
+import { snapshotRecords } from '../core/metadata/snapshot-records.ts';
+import type { VoterSet } from '../core/raft/voters/voter-set.ts';
 import type { MetadataSnapshots } from './metadata-snapshots.ts';
 
 export type SnapshotPolicy = {

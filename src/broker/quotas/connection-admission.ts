@@ -8,12 +8,12 @@
  */
 import { DeadlineHeap, newDeadline } from '../../base/collections/deadline-heap.ts';
 import { javaAddress } from '../../base/text/java-address.ts';
-import type { ConfigValue } from '../../core/config/config-value.ts';
-import { ListenerConfig } from '../../core/config/listener-config.ts';
-import { ConnectionQuotas } from '../../core/quota/connection-quotas.ts';
-import type { WindowedRate } from '../../core/quota/windowed-rate.ts';
+import type { ConfigValue } from '../../protocol/config/config-value.ts';
 import type { Connection } from '../connections/connection.ts';
 import type { Connections } from '../connections/connections.ts';
+import { ListenerConfig } from '../core/config/listener-config.ts';
+import { ConnectionQuotas } from '../core/quota/connection-quotas.ts';
+import type { WindowedRate } from '../core/quota/windowed-rate.ts';
 import type { NodeView } from '../node/node-view.ts';
 
 /**

@@ -5,15 +5,15 @@
  * While no quota is configured, `isEnabled` is false and nothing is measured.
  */
 import { DeadlineHeap, newDeadline } from '../../base/collections/deadline-heap.ts';
-import { ClientMeters } from '../../core/quota/client-meters.ts';
-import { clientQuotaLimits } from '../../core/quota/client-quota-limits.ts';
-import type { MutationQuota } from '../../core/quota/mutation-quota.ts';
-import { TokenBucket } from '../../core/quota/token-bucket.ts';
-import { type QuotaWindows, WindowedRate } from '../../core/quota/windowed-rate.ts';
 import { ApiKey } from '../../protocol/api-keys.ts';
 import type { ReplySlot } from '../connections/connection.ts';
 import type { Connections } from '../connections/connections.ts';
 import type { RequestContext } from '../connections/request-context.ts';
+import { ClientMeters } from '../core/quota/client-meters.ts';
+import { clientQuotaLimits } from '../core/quota/client-quota-limits.ts';
+import type { MutationQuota } from '../core/quota/mutation-quota.ts';
+import { TokenBucket } from '../core/quota/token-bucket.ts';
+import { type QuotaWindows, WindowedRate } from '../core/quota/windowed-rate.ts';
 import type { NodeView } from '../node/node-view.ts';
 import { ReplicationThrottle } from './replication-throttle.ts';
 import { RequestTime, type Stopwatch } from './request-time.ts';

@@ -3,7 +3,7 @@
  * sends as a leader, and one for what it fetches as a follower. Only the replicas listed in the topic config count, and
  * only those outside the ISR are delayed.
  */
-import { type QuotaWindows, WindowedRate } from '../../core/quota/windowed-rate.ts';
+import { type QuotaWindows, WindowedRate } from '../core/quota/windowed-rate.ts';
 
 /** Whether the topic config lists this broker's replica as a throttled leader or follower. */
 type ThrottledReplica = {

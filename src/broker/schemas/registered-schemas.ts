@@ -8,22 +8,22 @@
  * topic enables validation.
  */
 
-import { ConfigResourceType } from '../../core/config/resource-type.ts';
-import type { MetadataDeltaView } from '../../core/metadata/delta.ts';
-import { configsOf, type MetadataImageView } from '../../core/metadata/image.ts';
-import { SCHEMAS_TOPIC_NAME } from '../../core/schema-registry/registry-record.ts';
-import type { RegistryView } from '../../core/schema-registry/registry-state.ts';
-import { type SchemaRules, schemaRulesOf } from '../../core/schema-registry/schema-rules.ts';
+import { ConfigResourceType } from '../../protocol/config/resource-type.ts';
 import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
 import type { FetchResponse } from '../../protocol/generated/fetch.ts';
 import { ProtocolError } from '../../protocol/protocol-error.ts';
-import type { Coordinator } from '../coordinators/coordinator.ts';
+import { SCHEMAS_TOPIC_NAME } from '../../schema-registry/core/registry-record.ts';
+import type { RegistryView } from '../../schema-registry/core/registry-state.ts';
+import { type SchemaRules, schemaRulesOf } from '../../schema-registry/core/schema-rules.ts';
+import type { Coordinator } from '../coordinators/shards/coordinator.ts';
+import type { MetadataDeltaView } from '../core/metadata/delta.ts';
+import { configsOf, type MetadataImageView } from '../core/metadata/image.ts';
 import type { Answers } from '../node/answers.ts';
 import type { NodeView } from '../node/node-view.ts';
 import type { NotePlace } from '../node/ticket-place.ts';
-import type { Partition } from '../partitions/partition.ts';
-import type { PartitionTable } from '../partitions/partition-table.ts';
 import type { PeerOutcome, PeerSender } from '../peers/peers.ts';
+import type { Partition } from '../replication/partition.ts';
+import type { PartitionTable } from '../replication/partition-table.ts';
 import { askForSchemas, type SchemasTag } from './ask-for-schemas.ts';
 import { SchemasCopy } from './schemas-copy.ts';
 

@@ -1,16 +1,16 @@
 /** Validates the schema ids in a batch against its topic's rules. */
 
-import { findSchemaId, SCHEMA_ID_HEADERS } from '../../core/schema/schema-id.ts';
-import type { RegistryView } from '../../core/schema-registry/registry-state.ts';
+import { Scratch } from '../../protocol/compression/scratch.ts';
+import { RecordCursor } from '../../protocol/records/record-cursor.ts';
+import type { RecordError } from '../../protocol/records/validation-result.ts';
+import { findSchemaId, SCHEMA_ID_HEADERS } from '../../schema/core/schema-id.ts';
+import type { RegistryView } from '../../schema-registry/core/registry-state.ts';
 import {
   type RecordSide,
   type SchemaRules,
   type SubjectRule,
   schemaProblem,
-} from '../../core/schema-registry/schema-rules.ts';
-import { Scratch } from '../../protocol/compression/scratch.ts';
-import { RecordCursor } from '../../protocol/records/record-cursor.ts';
-import type { RecordError } from '../../protocol/records/validation-result.ts';
+} from '../../schema-registry/core/schema-rules.ts';
 
 const cursor: RecordCursor = new RecordCursor(new Scratch());
 

@@ -1,13 +1,13 @@
 /** This broker's in-memory copy of `_schemas`, for one topic id. */
 import type { Uuid } from '../../base/uuid.ts';
-import { readRecord } from '../../core/schema-registry/registry-record.ts';
+import { readRecord } from '../../schema-registry/core/registry-record.ts';
 import {
   newRegistryState,
   type RegistryState,
   type RegistryView,
   replay,
-} from '../../core/schema-registry/registry-state.ts';
-import { type RecordReader, readBatches } from '../coordinators/shard-batches.ts';
+} from '../../schema-registry/core/registry-state.ts';
+import { type RecordReader, readBatches } from '../coordinators/shards/shard-batches.ts';
 
 export class SchemasCopy implements RecordReader {
   readonly topicId: Uuid;

@@ -3,9 +3,9 @@
  * caught up with the metadata log (DynamicBrokerConfig.readDynamicBrokerConfigsFromSnapshot).
  */
 import { CLUSTER_METADATA_TOPIC_NAME } from '../../base/internal-topics.ts';
-import type { KafkaConfig } from '../../core/config/kafka-config.ts';
-import { ConfigResourceType } from '../../core/config/resource-type.ts';
-import type { Disk } from '../../log/disk.ts';
+import { ConfigResourceType } from '../../protocol/config/resource-type.ts';
+import type { KafkaConfig } from '../core/config/kafka-config.ts';
+import type { Disk } from '../log/disk.ts';
 import { decodeSnapshot, parseSnapshotFileName } from './snapshot-file.ts';
 
 /** Returns `config` with the snapshot's dynamic configs applied, if there are any. */

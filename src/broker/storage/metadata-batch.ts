@@ -3,9 +3,6 @@
  * Kafka's quorum) with one timestamp per batch, and data records have no keys.
  */
 import { crc32c } from '../../base/crc32c.ts';
-import type { MetadataRecord } from '../../core/metadata/metadata-record.ts';
-import { decodeMetadataRecord } from '../../core/metadata/record-codec.ts';
-import { decodeControlRecord, type OffsetControlRecord } from '../../core/raft/control-record.ts';
 import { ProtocolError } from '../../protocol/protocol-error.ts';
 import {
   baseOffset,
@@ -22,6 +19,9 @@ import {
 } from '../../protocol/records/record-batch.ts';
 import { RecordBatchBuilder } from '../../protocol/records/record-batch-builder.ts';
 import { RecordCursor } from '../../protocol/records/record-cursor.ts';
+import type { MetadataRecord } from '../core/metadata/metadata-record.ts';
+import { decodeMetadataRecord } from '../core/metadata/record-codec.ts';
+import { decodeControlRecord, type OffsetControlRecord } from '../core/raft/control-record.ts';
 
 export type MetadataBatchRecord = { readonly key: Buffer | null; readonly value: Buffer };
 

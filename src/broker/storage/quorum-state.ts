@@ -7,8 +7,8 @@ import {
   type ElectionState,
   encodeElectionState,
   NO_ELECTION,
-} from '../../core/raft/election-state.ts';
-import type { Disk } from '../../log/disk.ts';
+} from '../core/raft/election-state.ts';
+import type { Disk } from '../log/disk.ts';
 import { StorageError } from './storage-format.ts';
 
 export const QUORUM_STATE_FILE = 'quorum-state';

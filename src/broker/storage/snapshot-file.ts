@@ -7,16 +7,17 @@
  * file without a footer is incomplete and invalid. The end offset is exclusive, and the epoch in the name is that of
  * the last record before it.
  */
-import type { MetadataRecord } from '../../core/metadata/metadata-record.ts';
-import { encodeMetadataRecord } from '../../core/metadata/record-codec.ts';
-import { type ControlRecord, encodeControlRecord } from '../../core/raft/control-record.ts';
+
+import { ProtocolError } from '../../protocol/protocol-error.ts';
+import type { MetadataRecord } from '../core/metadata/metadata-record.ts';
+import { encodeMetadataRecord } from '../core/metadata/record-codec.ts';
+import { type ControlRecord, encodeControlRecord } from '../core/raft/control-record.ts';
 import {
   hasVotersInLog,
   type Voter,
   votersFromRecord,
   votersRecord,
-} from '../../core/raft/voters/voter-set.ts';
-import { ProtocolError } from '../../protocol/protocol-error.ts';
+} from '../core/raft/voters/voter-set.ts';
 import {
   decodeMetadataBatch,
   encodeMetadataBatch,

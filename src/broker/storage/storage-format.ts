@@ -10,14 +10,14 @@
 import { CLUSTER_METADATA_TOPIC_NAME } from '../../base/internal-topics.ts';
 import type { Prng } from '../../base/prng.ts';
 import { isUuid, randomUuid, type Uuid } from '../../base/uuid.ts';
-import { BOOTSTRAP_FEATURE_LEVELS } from '../../core/metadata/features.ts';
-import type { MetadataRecord } from '../../core/metadata/metadata-record.ts';
+import { BOOTSTRAP_FEATURE_LEVELS } from '../core/metadata/features.ts';
+import type { MetadataRecord } from '../core/metadata/metadata-record.ts';
 import {
   SUPPORTED_KRAFT_VERSIONS,
   type Voter,
   type VoterEndpoint,
-} from '../../core/raft/voters/voter-set.ts';
-import type { Disk } from '../../log/disk.ts';
+} from '../core/raft/voters/voter-set.ts';
+import type { Disk } from '../log/disk.ts';
 import {
   formatMetaProperties,
   META_PROPERTIES_FILE,

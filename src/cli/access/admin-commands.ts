@@ -2,7 +2,7 @@
  * Defines `odradek acls`, `quotas`, `users`, `tokens` and `features`. Options have the same names as in Kafka's tools.
  */
 import { type Command, Option } from 'commander';
-import { SCRAM_ITERATIONS_MAX, SCRAM_ITERATIONS_MIN } from '../../core/metadata/scram-mechanism.ts';
+import { SCRAM_ITERATIONS_MAX, SCRAM_ITERATIONS_MIN } from '../../protocol/sasl/scram-mechanism.ts';
 import { clientCommand, collect, wholeNumber, withAdmin } from '../client-command.ts';
 
 export function addAdminCommands(program: Command): void {

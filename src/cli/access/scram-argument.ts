@@ -1,14 +1,14 @@
 /** Parses `--add-scram 'SCRAM-SHA-256=[name=alice,password=secret]'`, following Kafka's ScramParser. */
 import { pbkdf2Sync, randomBytes } from 'node:crypto';
 import { CliError } from '../../base/user-error.ts';
-import { credentialRecord } from '../../core/controller/security/scram-credentials.ts';
-import type { MetadataRecord } from '../../core/metadata/metadata-record.ts';
+import { credentialRecord } from '../../broker/core/controller/security/scram-credentials.ts';
+import type { MetadataRecord } from '../../broker/core/metadata/metadata-record.ts';
 import {
   findScramMechanism,
   SCRAM_ITERATIONS_MAX,
   SCRAM_ITERATIONS_MIN,
   type ScramMechanism,
-} from '../../core/metadata/scram-mechanism.ts';
+} from '../../protocol/sasl/scram-mechanism.ts';
 
 const KEYS: readonly string[] = ['name', 'salt', 'iterations', 'password', 'saltedpassword'];
 

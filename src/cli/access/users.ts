@@ -4,7 +4,7 @@ import { createInterface } from 'node:readline/promises';
 import { Writable } from 'node:stream';
 import { CliError } from '../../base/user-error.ts';
 import type { Admin } from '../../client/admin/admin.ts';
-import { findScramMechanism, SCRAM_MECHANISMS } from '../../core/metadata/scram-mechanism.ts';
+import { findScramMechanism, SCRAM_MECHANISMS } from '../../protocol/sasl/scram-mechanism.ts';
 import { type OutputOptions, printJson, printLine, printTable } from '../output.ts';
 
 type MechanismOptions = OutputOptions & {

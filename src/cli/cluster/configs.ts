@@ -1,14 +1,14 @@
 /** `odradek configs`: describe and alter the configs of topics, brokers, groups, client metrics. */
 
 import { CliError } from '../../base/user-error.ts';
+import { unknownConfigText } from '../../broker/core/config/config-effects.ts';
 import type { Admin } from '../../client/admin/admin.ts';
 import type { ConfigChange, ConfigResource } from '../../client/admin/configs.ts';
 import { configSourceLabel } from '../../client/admin/configs.ts';
 import { checkResponse } from '../../client/kafka-error.ts';
-import { configDefinitions } from '../../core/config/config-definitions.ts';
-import { unknownConfigText } from '../../core/config/config-effects.ts';
-import { ConfigSource } from '../../core/config/config-source.ts';
-import { ConfigResourceType } from '../../core/config/resource-type.ts';
+import { configDefinitions } from '../../protocol/config/config-definitions.ts';
+import { ConfigSource } from '../../protocol/config/config-source.ts';
+import { ConfigResourceType } from '../../protocol/config/resource-type.ts';
 import { splitKeyValue } from '../key-values.ts';
 import { type OutputOptions, printJson, printLine, printNote, printTable } from '../output.ts';
 

@@ -1,16 +1,16 @@
 /** `odradek features`: the feature levels of a cluster (KIP-584), with the options of kafka-features.sh. */
 
 import { CliError } from '../../base/user-error.ts';
-import type { Admin } from '../../client/admin/admin.ts';
-import { errorText } from '../../client/error-text.ts';
-import { checkResponse } from '../../client/kafka-error.ts';
-import { METADATA_VERSION_FEATURE } from '../../core/metadata/features.ts';
+import { METADATA_VERSION_FEATURE } from '../../broker/core/metadata/features.ts';
 import {
   metadataVersionName,
   parseReleaseVersion,
   releaseFeatureLevels,
   releaseVersionNames,
-} from '../../core/metadata/release-versions.ts';
+} from '../../broker/core/metadata/release-versions.ts';
+import type { Admin } from '../../client/admin/admin.ts';
+import { errorText } from '../../client/error-text.ts';
+import { checkResponse } from '../../client/kafka-error.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { splitKeyValue } from '../key-values.ts';
 import { type OutputOptions, printJson, printLine, printTable } from '../output.ts';

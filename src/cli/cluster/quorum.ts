@@ -2,14 +2,14 @@
 
 import { CliError } from '../../base/user-error.ts';
 import { isUuid, ZERO_UUID } from '../../base/uuid.ts';
+import { ReadOnlyDisk } from '../../broker/runtime/disk/read-only-disk.ts';
 import type { MetaProperties } from '../../broker/storage/meta-properties.ts';
 import { readMetaProperties } from '../../broker/storage/storage-format.ts';
 import type { Admin } from '../../client/admin/admin.ts';
 import type { NewVoter, QuorumState } from '../../client/admin/quorum.ts';
 import { quorumReplicas } from '../../client/admin/quorum.ts';
 import { EndpointType } from '../../client/client.ts';
-import { hostAndPortText } from '../../core/config/config-listeners.ts';
-import { ReadOnlyDisk } from '../../platform/disk/read-only-disk.ts';
+import { hostAndPortText } from '../../protocol/config/config-listeners.ts';
 import type {
   DescribeQuorumResponseNode,
   DescribeQuorumResponseReplicaState,

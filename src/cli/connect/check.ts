@@ -1,9 +1,9 @@
 /** `odradek connect check`: validates connector files and worker properties. It does not connect to Kafka. */
 import { CliError } from '../../base/user-error.ts';
+import type { CheckHost, CheckResult, CheckSettings } from '../../connect/start/connect-service.ts';
+import { readConnectorFiles } from '../../connect/start/connector-files.ts';
+import type { Environment } from '../../platform/config/config-sources.ts';
 import { LazyPinoLogger } from '../../platform/process/pino-logger.ts';
-import type { Environment } from '../../start/config-sources.ts';
-import type { CheckHost, CheckResult, CheckSettings } from '../../start/connect/connect-service.ts';
-import { readConnectorFiles } from '../../start/connect/connector-files.ts';
 import { printLine, printNote } from '../output.ts';
 import { type ConnectArguments, readWorkerArguments } from './worker-arguments.ts';
 
@@ -46,7 +46,7 @@ async function validate(settings: CheckSettings): Promise<readonly CheckResult[]
     },
   };
   const logger = new LazyPinoLogger({ level: 'silent', fd: 2, pretty: false });
-  const { ServiceWorker } = await import('../../start/worker/service-worker.ts');
+  const { ServiceWorker } = await import('../../services/worker/service-worker.ts');
   const thread = new ServiceWorker({
     name: 'connect-check',
     settings,

@@ -2,7 +2,7 @@
 import { CliError } from '../../base/user-error.ts';
 import { pause } from '../../client/client.ts';
 import { ServiceClient, type ServiceResponse } from '../../http/service-client.ts';
-import { readUserText } from '../../start/user-file.ts';
+import { readUserText } from '../../platform/files/user-file.ts';
 import { parseUser } from '../access/user-argument.ts';
 import { DEFAULT_CONNECT_PORT } from '../service-ports.ts';
 

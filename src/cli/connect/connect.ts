@@ -1,9 +1,10 @@
 /** `odradek connect`: a Connect worker for any cluster. */
+
+import { startConnectServer } from '../../connect/start/connect-server.ts';
+import { readConnectorFiles } from '../../connect/start/connector-files.ts';
+import type { Environment } from '../../platform/config/config-sources.ts';
 import { NonBlockingOutput } from '../../platform/process/non-blocking-output.ts';
 import { LazyPinoLogger } from '../../platform/process/pino-logger.ts';
-import type { Environment } from '../../start/config-sources.ts';
-import { startConnectServer } from '../../start/connect/connect-server.ts';
-import { readConnectorFiles } from '../../start/connect/connector-files.ts';
 import { serveUntilSignal } from '../standalone-service.ts';
 import { type ConnectArguments, readWorkerArguments } from './worker-arguments.ts';
 

@@ -1,12 +1,12 @@
 /** `odradek connectors`: manages the connectors of Odradek's workers or Apache Kafka's. */
-import { jsonMembers } from '../../base/text/json-members.ts';
+import { jsonMembers } from '../../base/json/json-members.ts';
 import { CliError } from '../../base/user-error.ts';
 import { pause } from '../../client/client.ts';
+import { haveSameEntries } from '../../connect/core/config-records.ts';
 import type { StatusJson } from '../../connect/http/connector-json.ts';
-import { haveSameEntries } from '../../core/connect/config-records.ts';
+import { readConnectorFiles } from '../../connect/start/connector-files.ts';
+import { readUserText } from '../../platform/files/user-file.ts';
 import { nowMs } from '../../platform/real-time.ts';
-import { readConnectorFiles } from '../../start/connect/connector-files.ts';
-import { readUserText } from '../../start/user-file.ts';
 import { type OutputOptions, printableText, printJson, printLine, printTable } from '../output.ts';
 import {
   ConnectClient,

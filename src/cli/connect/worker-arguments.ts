@@ -1,15 +1,16 @@
 /** Turns the arguments of `odradek connect`, the worker properties and the environment into a worker's options. */
-import type { LogLevel } from '../../platform/process/pino-logger.ts';
-import type { Environment } from '../../start/config-sources.ts';
-import { readCors } from '../../start/confluent/server-properties.ts';
-import type { ConnectServerOptions } from '../../start/connect/connect-server.ts';
+
+import type { ConnectServerOptions } from '../../connect/start/connect-server.ts';
 import {
   connectProperties,
   type ModeKind,
   readWorkerBehavior,
-} from '../../start/connect/worker-properties.ts';
+} from '../../connect/start/worker-properties.ts';
+import type { Environment } from '../../platform/config/config-sources.ts';
+import { readUserText } from '../../platform/files/user-file.ts';
+import type { LogLevel } from '../../platform/process/pino-logger.ts';
+import { readCors } from '../../services/settings/server-properties.ts';
 import { rootLogLevel } from '../../start/container/root-log-level.ts';
-import { readUserText } from '../../start/user-file.ts';
 import { DEFAULT_CONNECT_PORT } from '../service-ports.ts';
 import { resolveEndpoints, type ServiceArguments } from '../standalone-service.ts';
 

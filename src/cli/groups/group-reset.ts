@@ -6,7 +6,7 @@ import type { Admin } from '../../client/admin/admin.ts';
 import type { ResetPlan, ResetTarget } from '../../client/admin/offset-resets.ts';
 import type { Offsets } from '../../client/admin/offsets.ts';
 import { inputTopics } from '../../client/admin/streams-groups.ts';
-import { readUserText } from '../../start/user-file.ts';
+import { readUserText } from '../../platform/files/user-file.ts';
 import {
   type OutputOptions,
   printableText,

@@ -3,8 +3,8 @@
  * `--x-property key=value`. The latter takes precedence. Deprecated option names are accepted with a warning.
  */
 import { CliError, UserError } from '../../base/user-error.ts';
-import { readPropertiesFile } from '../../start/config-providers.ts';
-import { configSentence } from '../../start/config-sources.ts';
+import { readPropertiesFile } from '../../platform/config/config-providers.ts';
+import { configSentence } from '../../platform/config/config-sources.ts';
 import { printNote } from '../output.ts';
 import { type ToolOptions, UsageError } from './tool-options.ts';
 

@@ -6,7 +6,6 @@ import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseProperties } from '../../base/text/properties.ts';
 import { CliError } from '../../base/user-error.ts';
-import { META_PROPERTIES_FILE } from '../../broker/storage/meta-properties.ts';
 import {
   ELIGIBLE_LEADER_REPLICAS_FEATURE,
   GROUP_VERSION_FEATURE,
@@ -17,14 +16,15 @@ import {
   STREAMS_VERSION_FEATURE,
   SUPPORTED_FEATURES,
   TRANSACTION_VERSION_FEATURE,
-} from '../../core/metadata/features.ts';
+} from '../../broker/core/metadata/features.ts';
 import {
   metadataVersionName,
   parseReleaseVersion,
   releaseFeatureLevels,
   releaseVersionNames,
-} from '../../core/metadata/release-versions.ts';
-import { readUserText } from '../../start/user-file.ts';
+} from '../../broker/core/metadata/release-versions.ts';
+import { META_PROPERTIES_FILE } from '../../broker/storage/meta-properties.ts';
+import { readUserText } from '../../platform/files/user-file.ts';
 import { printLine } from '../output.ts';
 import { readNodeConfig } from '../start/node-config.ts';
 import { type KafkaTool, subcommandOf } from './kafka-tool.ts';

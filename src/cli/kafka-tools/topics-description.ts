@@ -7,7 +7,7 @@ import { topicResource } from '../../client/admin/configs.ts';
 import type { Reassignment } from '../../client/admin/partitions.ts';
 import { checkResult } from '../../client/admin/result.ts';
 import { topicPartitionKey } from '../../client/partition-offsets.ts';
-import { ConfigSource } from '../../core/config/config-source.ts';
+import { ConfigSource } from '../../protocol/config/config-source.ts';
 import type { DescribeTopicPartitionsResponsePartition } from '../../protocol/generated/describe-topic-partitions.ts';
 import { printLine } from '../output.ts';
 import type { ToolOptions } from './tool-options.ts';

@@ -8,7 +8,7 @@ import {
   type TopicPartition,
   topicPartitionKey,
 } from '../../client/partition-offsets.ts';
-import { ConfigResourceType } from '../../core/config/resource-type.ts';
+import { ConfigResourceType } from '../../protocol/config/resource-type.ts';
 import type { Assignment } from './cluster-state.ts';
 
 const LEADER_REPLICAS = 'leader.replication.throttled.replicas';

@@ -3,7 +3,7 @@
  * produced exactly as written or is rejected, so that a missing or misspelled field never becomes a null value.
  */
 import { isUtf8 } from 'node:buffer';
-import { jsonMembers } from '../../base/text/json-members.ts';
+import { jsonMembers } from '../../base/json/json-members.ts';
 import { CliError } from '../../base/user-error.ts';
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
 import type { ProducerRecord } from '../../client/producer/producer-types.ts';

@@ -5,9 +5,9 @@
 import { isUtf8 } from 'node:buffer';
 import { CliError } from '../../base/user-error.ts';
 import type { ProducerRecord } from '../../client/producer/producer-types.ts';
-import { InvalidRecordError, InvalidSchemaError } from '../../core/schema/parsed-schema.ts';
-import { withSchemaId } from '../../core/schema/schema-id.ts';
-import { RegistryResponseError } from '../../http/registry-client.ts';
+import { InvalidRecordError, InvalidSchemaError } from '../../schema/core/parsed-schema.ts';
+import { withSchemaId } from '../../schema/core/schema-id.ts';
+import { RegistryResponseError } from '../../schema/registry-client.ts';
 import { printNote } from '../output.ts';
 import type { RegistryOptions } from '../schemas/registry-client.ts';
 import { openSchema } from '../schemas/registry-schemas.ts';

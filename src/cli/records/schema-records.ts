@@ -1,10 +1,10 @@
 /** `odradek consume --schema`: decodes keys and values to JSON with the schemas that they reference. */
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
 import { topicPartitionKey } from '../../client/partition-offsets.ts';
-import type { DataCodec, JsonForm } from '../../core/schema/data/codec.ts';
-import { InvalidRecordError, InvalidSchemaError } from '../../core/schema/parsed-schema.ts';
-import { type FramedRecord, framedKey, framedValue } from '../../core/schema/schema-id.ts';
-import { RegistryResponseError } from '../../http/registry-client.ts';
+import type { DataCodec, JsonForm } from '../../schema/core/data/codec.ts';
+import { InvalidRecordError, InvalidSchemaError } from '../../schema/core/parsed-schema.ts';
+import { type FramedRecord, framedKey, framedValue } from '../../schema/core/schema-id.ts';
+import { RegistryResponseError } from '../../schema/registry-client.ts';
 import { printNote } from '../output.ts';
 import type { RegistryOptions } from '../schemas/registry-client.ts';
 import { openSchema } from '../schemas/registry-schemas.ts';

@@ -1,6 +1,7 @@
 /** Decodes the requests in a recording without a broker. This shows what clients sent even if the replay diverges. */
-import { servedApis } from '../../broker/requests/apis.ts';
-import { recordedFrames } from '../../platform/recorder/recorded-frames.ts';
+
+import { recordedFrames } from '../../broker/recorder/recorded-frames.ts';
+import { servedApis } from '../../broker/server/apis.ts';
 import { HEADER_PREFIX_BYTES, requestHeaderVersion } from '../../protocol/api-keys.ts';
 import { readRequestHeader } from '../../protocol/generated/headers.ts';
 import { ProtocolError } from '../../protocol/protocol-error.ts';

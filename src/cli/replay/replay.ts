@@ -1,15 +1,15 @@
 /** `odradek replay`: replays a recording made by `odradek start --record`, and prints the selected events. */
 import { CliError } from '../../base/user-error.ts';
 import { VERSION } from '../../base/version.ts';
+import { inspectConnections } from '../../broker/admin/inspect-connections.ts';
+import { inspectPartitions } from '../../broker/admin/inspect-partitions.ts';
+import { inspectTickets } from '../../broker/admin/inspect-tickets.ts';
 import type { Parts } from '../../broker/parts.ts';
-import { inspectConnections } from '../../http/admin/inspect-connections.ts';
-import { inspectPartitions } from '../../http/admin/inspect-partitions.ts';
-import { inspectTickets } from '../../http/admin/inspect-tickets.ts';
+import type { RecordedStart } from '../../broker/recorder/recorder.ts';
+import { Replay } from '../../broker/recorder/replay.ts';
+import type { ReplayEnding } from '../../broker/recorder/replay-ending.ts';
+import type { ReplayWatcher } from '../../broker/recorder/watched-fault-port.ts';
 import type { Request } from '../../http/fastify.ts';
-import type { RecordedStart } from '../../platform/recorder/recorder.ts';
-import { Replay } from '../../platform/recorder/replay.ts';
-import type { ReplayEnding } from '../../platform/recorder/replay-ending.ts';
-import type { ReplayWatcher } from '../../platform/recorder/watched-fault-port.ts';
 import { apiName } from '../../protocol/api-keys.ts';
 import { type OutputOptions, printableText, printJson, printLine, printNote } from '../output.ts';
 import { parseDatetime } from '../times.ts';

@@ -1,7 +1,7 @@
 /** Starts a REST proxy, and lazily creates its schema registry client. */
 import { CliError } from '../../base/user-error.ts';
-import { hostAndPortText } from '../../core/config/config-listeners.ts';
 import { listenError } from '../../platform/start-errors.ts';
+import { hostAndPortText } from '../../protocol/config/config-listeners.ts';
 import {
   REST_CLIENT_ID,
   type RestServer,

@@ -1,14 +1,14 @@
 /** `odradek rest`: a standalone REST proxy for any cluster. */
 import { CliError } from '../../base/user-error.ts';
+import type { Environment } from '../../platform/config/config-sources.ts';
+import { readUserText } from '../../platform/files/user-file.ts';
 import type { SchemaPort } from '../../rest/schema-port.ts';
-import type { Environment } from '../../start/config-sources.ts';
 import {
   readRegistryAccess,
   readRestBehavior,
   restProperties,
-} from '../../start/confluent/rest-properties.ts';
-import type { ServiceProperties } from '../../start/confluent/service-properties.ts';
-import { readUserText } from '../../start/user-file.ts';
+} from '../../rest/start/rest-properties.ts';
+import type { ServiceProperties } from '../../services/settings/service-properties.ts';
 import { printLine, printNote } from '../output.ts';
 import { DEFAULT_REST_PORT } from '../service-ports.ts';
 import {

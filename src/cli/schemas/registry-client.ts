@@ -1,6 +1,7 @@
 /** Creates the schema registry client for a command. */
-import { RegistryClient } from '../../http/registry-client.ts';
-import { readUserText } from '../../start/user-file.ts';
+
+import { readUserText } from '../../platform/files/user-file.ts';
+import { RegistryClient } from '../../schema/registry-client.ts';
 import { parseUser } from '../access/user-argument.ts';
 
 export type RegistryOptions = {

@@ -1,7 +1,7 @@
 /** Loads schemas from a registry and compiles them for encoding and decoding data. */
-import type { DataCodec } from '../../core/schema/data/codec.ts';
-import { openDataCodec } from '../../core/schema/data/data-codec.ts';
-import type { SchemaType } from '../../core/schema/parsed-schema.ts';
+import type { DataCodec } from '../../schema/core/data/codec.ts';
+import { openDataCodec } from '../../schema/core/data/data-codec.ts';
+import type { SchemaType } from '../../schema/core/parsed-schema.ts';
 import { type RegistryOptions, registryOf } from './registry-client.ts';
 
 export type OpenSchema = {

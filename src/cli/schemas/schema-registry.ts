@@ -1,15 +1,15 @@
 /** `odradek schema-registry`: a standalone registry. */
 import { withRetries } from '../../client/retries.ts';
+import type { Environment } from '../../platform/config/config-sources.ts';
+import { readUserText } from '../../platform/files/user-file.ts';
 import { NonBlockingOutput } from '../../platform/process/non-blocking-output.ts';
 import { LazyPinoLogger, type LogLevel } from '../../platform/process/pino-logger.ts';
-import type { Environment } from '../../start/config-sources.ts';
 import {
   readRegistryBehavior,
   registryProperties,
-} from '../../start/confluent/registry-properties.ts';
+} from '../../schema-registry/start/registry-properties.ts';
+import { startSchemaRegistry } from '../../schema-registry/start/standalone-registry.ts';
 import { rootLogLevel } from '../../start/container/root-log-level.ts';
-import { startSchemaRegistry } from '../../start/schema-registry.ts';
-import { readUserText } from '../../start/user-file.ts';
 import { DEFAULT_REGISTRY_PORT } from '../service-ports.ts';
 import {
   resolveEndpoints,

@@ -1,6 +1,6 @@
 /** `odradek schemas`: manages the schemas of Odradek's registry or any other registry with Confluent's API. */
 import { CliError } from '../../base/user-error.ts';
-import { readUserText } from '../../start/user-file.ts';
+import { readUserText } from '../../platform/files/user-file.ts';
 import { type OutputOptions, printJson, printLine, printTable } from '../output.ts';
 import { type RegistryOptions as Registry, registryOf } from './registry-client.ts';
 

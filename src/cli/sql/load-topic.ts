@@ -4,7 +4,7 @@ import type { DuckDBAppender, DuckDBConnection } from '@duckdb/node-api';
 import type { Client } from '../../client/client.ts';
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
 import { ledPartitions } from '../../client/partition-offsets.ts';
-import { framedValue } from '../../core/schema/schema-id.ts';
+import { framedValue } from '../../schema/core/schema-id.ts';
 import { printableText, printNote } from '../output.ts';
 import { consume } from '../records/consume-loop.ts';
 import { findBounds, type Start } from '../records/consume-start.ts';

@@ -1,9 +1,10 @@
 /** Runs the embedded Connect worker of `odradek start --connect`. */
-import { readCors } from '../../start/confluent/server-properties.ts';
-import { readConnectorFiles } from '../../start/connect/connector-files.ts';
-import { startEmbeddedConnect } from '../../start/connect/embedded-connect.ts';
-import { connectProperties, readWorkerBehavior } from '../../start/connect/worker-properties.ts';
-import { parseHttpListeners } from '../../start/container/http-listeners.ts';
+
+import { readConnectorFiles } from '../../connect/start/connector-files.ts';
+import { startEmbeddedConnect } from '../../connect/start/embedded-connect.ts';
+import { connectProperties, readWorkerBehavior } from '../../connect/start/worker-properties.ts';
+import { parseHttpListeners } from '../../services/settings/http-listeners.ts';
+import { readCors } from '../../services/settings/server-properties.ts';
 import { parseUser } from '../access/user-argument.ts';
 import { DEFAULT_CONNECT_PORT } from '../service-ports.ts';
 import type { ServiceStarter, ServiceStartOptions } from './service-group.ts';

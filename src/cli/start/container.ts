@@ -3,17 +3,18 @@ import { existsSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { propertiesText } from '../../base/text/properties.ts';
 import { CliError } from '../../base/user-error.ts';
-import type { HostAndPort } from '../../core/config/config-listeners.ts';
-import { health } from '../../http/admin/health.ts';
-import type { BrokerProcess } from '../../platform/broker-process.ts';
-import type { Environment } from '../../start/config-sources.ts';
+import { health } from '../../broker/admin/health.ts';
+import type { BrokerProcess } from '../../broker/runtime/broker-process.ts';
+import type { Environment } from '../../platform/config/config-sources.ts';
+import { listUserDirectory, readUserText } from '../../platform/files/user-file.ts';
+import type { HostAndPort } from '../../protocol/config/config-listeners.ts';
+import { parseHttpListeners } from '../../services/settings/http-listeners.ts';
 import { type ContainerFiles, containerOptions } from '../../start/container/container-options.ts';
 import {
   type ContainerRole,
   containerRole,
   debeziumVariables,
 } from '../../start/container/container-role.ts';
-import { parseHttpListeners } from '../../start/container/http-listeners.ts';
 import { openReadyPort, readyFile } from '../../start/container/ready-port.ts';
 import { redpandaOptions } from '../../start/container/redpanda-options.ts';
 import { ROOT_LOG_LEVEL, rootLogLevel } from '../../start/container/root-log-level.ts';
@@ -24,7 +25,6 @@ import {
   zookeeperPorts,
 } from '../../start/container/unserved-ports.ts';
 import { nodeProperties } from '../../start/node-properties.ts';
-import { listUserDirectory, readUserText } from '../../start/user-file.ts';
 import { splitKeyValue } from '../key-values.ts';
 import { printNote } from '../output.ts';
 import type { ServiceStarter } from './service-group.ts';

@@ -4,7 +4,7 @@
  */
 import { CliError } from '../../base/user-error.ts';
 import { Client } from '../../client/client.ts';
-import { clientOptionsOf, findPlaintextListener } from '../../start/services/client-listener.ts';
+import { clientOptionsOf, findPlaintextListener } from '../../services/client-listener.ts';
 import { CLIENT_ID } from '../../testing/client-id.ts';
 import { makeTopics } from '../../testing/topics/topics.ts';
 import { withinTimeout } from '../../testing/wait.ts';

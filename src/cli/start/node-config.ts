@@ -1,13 +1,17 @@
 /** Reads a node's config for a command, and turns config and storage errors into messages for the user. */
 import { CliError } from '../../base/user-error.ts';
+import { unknownConfigText } from '../../broker/core/config/config-effects.ts';
+import { KafkaConfig } from '../../broker/core/config/kafka-config.ts';
 import { StorageError } from '../../broker/storage/storage-format.ts';
-import { findBrokerDefinition } from '../../core/config/config-definitions.ts';
-import { unknownConfigText } from '../../core/config/config-effects.ts';
-import { ConfigError } from '../../core/config/config-value.ts';
-import { KafkaConfig } from '../../core/config/kafka-config.ts';
-import { DirectoryInUseError } from '../../platform/disk/directory-lock.ts';
+import {
+  type ConfigSources,
+  configSentence,
+  findConfigPlace,
+} from '../../platform/config/config-sources.ts';
+import { DirectoryInUseError } from '../../platform/files/directory-lock.ts';
 import { canonicalHostName } from '../../platform/net/canonical-host-name.ts';
-import { type ConfigSources, configSentence, findConfigPlace } from '../../start/config-sources.ts';
+import { findBrokerDefinition } from '../../protocol/config/config-definitions.ts';
+import { ConfigError } from '../../protocol/config/config-value.ts';
 import { type NodeOptions, nodeProperties } from '../../start/node-properties.ts';
 
 /** Reads and validates the config. `hostName` is the host to advertise for a listener on all interfaces. */

@@ -4,12 +4,13 @@
  * `npx` and `npm start` put a package manager and a shell between that process and the broker. These launchers outlive
  * their parent, and the shell does not forward signals, so the broker watches each of them too.
  */
+
+import type { Environment } from '../../platform/config/config-sources.ts';
 import {
   describeProcess,
   isChildOf,
   type ProcessInfo,
 } from '../../platform/process/process-table.ts';
-import type { Environment } from '../../start/config-sources.ts';
 
 /**
  * How often the parent processes are checked. It is short, because the next test run may need the broker's port soon.

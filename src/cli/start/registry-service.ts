@@ -1,9 +1,10 @@
 /** Runs the embedded schema registry of `odradek start --schema-registry`. */
+
+import { startEmbeddedRegistry } from '../../schema-registry/start/embedded-registry.ts';
 import {
   readRegistryBehavior,
   registryProperties,
-} from '../../start/confluent/registry-properties.ts';
-import { startEmbeddedRegistry } from '../../start/services/embedded-registry.ts';
+} from '../../schema-registry/start/registry-properties.ts';
 import { parseUser } from '../access/user-argument.ts';
 import type { ServiceStarter, ServiceStartOptions } from './service-group.ts';
 

@@ -1,6 +1,7 @@
 /** Runs the embedded REST proxy of `odradek start --rest`. */
-import { readRestBehavior, restProperties } from '../../start/confluent/rest-properties.ts';
-import { startEmbeddedRest } from '../../start/services/embedded-rest.ts';
+
+import { startEmbeddedRest } from '../../rest/start/embedded-rest.ts';
+import { readRestBehavior, restProperties } from '../../rest/start/rest-properties.ts';
 import type { ServiceStarter, ServiceStartOptions } from './service-group.ts';
 
 export function restService(options: ServiceStartOptions): ServiceStarter {

@@ -3,11 +3,11 @@
  * down.
  */
 import type { BrokerLogger } from '../../base/logger.ts';
-import type { KafkaConfig } from '../../core/config/kafka-config.ts';
-import type { RunningBroker } from '../../platform/broker-process.ts';
-import type { Environment } from '../../start/config-sources.ts';
-import type { EmbeddedConnect } from '../../start/connect/embedded-connect.ts';
-import type { ListeningBroker } from '../../start/services/client-listener.ts';
+import type { KafkaConfig } from '../../broker/core/config/kafka-config.ts';
+import type { RunningBroker } from '../../broker/runtime/broker-process.ts';
+import type { EmbeddedConnect } from '../../connect/start/embedded-connect.ts';
+import type { Environment } from '../../platform/config/config-sources.ts';
+import type { ListeningBroker } from '../../services/client-listener.ts';
 import type { RegistryAddress } from '../../testing/topics/registry-records.ts';
 import type { ServiceUrls } from './announce.ts';
 import type { SecuredStart } from './start-security.ts';

@@ -6,15 +6,15 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import { CliError } from '../../base/user-error.ts';
-import { configWarnings } from '../../core/config/config-effects.ts';
-import { DEFAULT_PORT } from '../../core/config/config-listeners.ts';
-import { KafkaConfig } from '../../core/config/kafka-config.ts';
+import { configWarnings } from '../../broker/core/config/config-effects.ts';
+import { KafkaConfig } from '../../broker/core/config/kafka-config.ts';
 import { checkListenersFree } from '../../platform/net/free-ports.ts';
 import { newUuid } from '../../platform/new-uuid.ts';
 import {
   exitIfOutputIsStuck,
   NonBlockingOutput,
 } from '../../platform/process/non-blocking-output.ts';
+import { DEFAULT_PORT } from '../../protocol/config/config-listeners.ts';
 import { findClusterDirectories, makeClusterDirectories } from '../../start/cluster-directories.ts';
 import { clusterPorts, layOut, memberProperties } from '../../start/cluster-properties.ts';
 import { DEFAULT_DATA_DIR, DEFAULT_HOST, givenProperties } from '../../start/node-properties.ts';

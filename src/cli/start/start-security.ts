@@ -6,7 +6,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { CliError } from '../../base/user-error.ts';
-import { makeDirectories } from '../../platform/disk/make-directories.ts';
+import { makeDirectories } from '../../platform/files/make-directories.ts';
 import { directoryError } from '../../platform/start-errors.ts';
 import {
   isUsable,

@@ -1,8 +1,8 @@
 /** `odradek start --brokers 3 --testing`: runs a cluster in this process, with one admin server for the testing API. */
 import { resolve } from 'node:path';
-import { DEFAULT_PORT } from '../../core/config/config-listeners.ts';
 import { exitIfOutputIsStuck } from '../../platform/process/non-blocking-output.ts';
 import { LazyPinoLogger } from '../../platform/process/pino-logger.ts';
+import { DEFAULT_PORT } from '../../protocol/config/config-listeners.ts';
 import { DEFAULT_DATA_DIR, givenProperties } from '../../start/node-properties.ts';
 import type { ClusterSnapshot } from '../../testing/cluster/cluster-snapshot.ts';
 import type { FindConnect, FindRegistry } from '../../testing/http/test-target.ts';

@@ -4,15 +4,15 @@
  */
 import { resolve } from 'node:path';
 import { HaltError } from '../../base/halt.ts';
-import { configWarnings } from '../../core/config/config-effects.ts';
-import { isAnyHost } from '../../core/config/config-listeners.ts';
-import type { KafkaConfig } from '../../core/config/kafka-config.ts';
-import { BrokerProcess, StoppedAtStartError } from '../../platform/broker-process.ts';
-import { isUnformatted } from '../../platform/is-unformatted.ts';
+import { configWarnings } from '../../broker/core/config/config-effects.ts';
+import type { KafkaConfig } from '../../broker/core/config/kafka-config.ts';
+import type { RecordingOptions } from '../../broker/recorder/open-recorder.ts';
+import { BrokerProcess, StoppedAtStartError } from '../../broker/runtime/broker-process.ts';
+import { isUnformatted } from '../../broker/runtime/is-unformatted.ts';
 import { checkPortFree } from '../../platform/net/free-ports.ts';
 import { exitIfOutputIsStuck } from '../../platform/process/non-blocking-output.ts';
 import { LazyPinoLogger, type LogLevel } from '../../platform/process/pino-logger.ts';
-import type { RecordingOptions } from '../../platform/recorder/open-recorder.ts';
+import { isAnyHost } from '../../protocol/config/config-listeners.ts';
 import { startAdmin } from '../../start/admin.ts';
 import { ANY_HOST_REACHED_AT, type NodeOptions } from '../../start/node-properties.ts';
 import type { FindConnect, FindRegistry } from '../../testing/http/test-target.ts';

@@ -5,8 +5,8 @@ import {
   SHARE_GROUP_STATE_TOPIC_NAME,
   TRANSACTION_STATE_TOPIC_NAME,
 } from '../../base/internal-topics.ts';
-import { decodeMetadataRecord } from '../../core/metadata/record-codec.ts';
-import { decodeControlRecord } from '../../core/raft/control-record.ts';
+import { decodeMetadataRecord } from '../../broker/core/metadata/record-codec.ts';
+import { decodeControlRecord } from '../../broker/core/raft/control-record.ts';
 import type { GroupMetadataValue } from '../../protocol/generated/classic-group-records.ts';
 import {
   readConsumerProtocolAssignment,

@@ -14,7 +14,7 @@ import {
 import { basename, dirname, join, resolve } from 'node:path';
 import { crc32c } from '../../base/crc32c.ts';
 import { CliError } from '../../base/user-error.ts';
-import { parseEpochs, parseOffsets } from '../../log/checkpoints.ts';
+import { parseEpochs, parseOffsets } from '../../broker/log/checkpoints.ts';
 import {
   INDEX_SUFFIX,
   LEADER_EPOCH_FILE,
@@ -23,11 +23,14 @@ import {
   SNAPSHOT_SUFFIX,
   TIME_INDEX_SUFFIX,
   TXN_INDEX_SUFFIX,
-} from '../../log/file-names.ts';
-import { parseProducerSnapshot } from '../../log/producers/producer-snapshot.ts';
-import { OFFSET_ENTRY_BYTES } from '../../log/segments/offset-index.ts';
-import { TIME_ENTRY_BYTES } from '../../log/segments/time-index.ts';
-import { ABORTED_ENTRY_BYTES, TransactionIndex } from '../../log/segments/transaction-index.ts';
+} from '../../broker/log/file-names.ts';
+import { parseProducerSnapshot } from '../../broker/log/producers/producer-snapshot.ts';
+import { OFFSET_ENTRY_BYTES } from '../../broker/log/segments/offset-index.ts';
+import { TIME_ENTRY_BYTES } from '../../broker/log/segments/time-index.ts';
+import {
+  ABORTED_ENTRY_BYTES,
+  TransactionIndex,
+} from '../../broker/log/segments/transaction-index.ts';
 import { compressionNames } from '../../protocol/compression/compression.ts';
 import {
   type DecodedBatch,

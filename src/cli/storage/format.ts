@@ -5,15 +5,18 @@
 
 import { CliError } from '../../base/user-error.ts';
 import { isUuid } from '../../base/uuid.ts';
+import type { KafkaConfig } from '../../broker/core/config/kafka-config.ts';
+import {
+  parseReleaseVersion,
+  releaseVersionNames,
+} from '../../broker/core/metadata/release-versions.ts';
+import type { Voter } from '../../broker/core/raft/voters/voter-set.ts';
 import { controllerEndpointOf } from '../../broker/open-node.ts';
+import { withPendingChanges } from '../../broker/runtime/disk/deferring-disk.ts';
+import { FileDisk } from '../../broker/runtime/disk/file-disk.ts';
 import { type FormatOptions, formatStorage } from '../../broker/storage/format-storage.ts';
 import { newVoter } from '../../broker/storage/storage-format.ts';
-import type { KafkaConfig } from '../../core/config/kafka-config.ts';
-import { parseReleaseVersion, releaseVersionNames } from '../../core/metadata/release-versions.ts';
-import type { Voter } from '../../core/raft/voters/voter-set.ts';
-import { withPendingChanges } from '../../platform/disk/deferring-disk.ts';
-import { lockDirectories } from '../../platform/disk/directory-lock.ts';
-import { FileDisk } from '../../platform/disk/file-disk.ts';
+import { lockDirectories } from '../../platform/files/directory-lock.ts';
 import { newUuid } from '../../platform/new-uuid.ts';
 import { logDirError } from '../../platform/start-errors.ts';
 import { parseScramArgument } from '../access/scram-argument.ts';

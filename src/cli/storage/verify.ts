@@ -10,22 +10,22 @@ import type { BrokerLogger } from '../../base/logger.ts';
 import { Prng } from '../../base/prng.ts';
 import { CliError } from '../../base/user-error.ts';
 import { ZERO_UUID } from '../../base/uuid.ts';
+import type { Disk } from '../../broker/log/disk.ts';
+import { CLEAN_SHUTDOWN_FILE } from '../../broker/log/file-names.ts';
+import type { Log } from '../../broker/log/log.ts';
+import { LogManager } from '../../broker/log/manager/log-manager.ts';
+import type { OffsetIndex } from '../../broker/log/segments/offset-index.ts';
+import type { Segment } from '../../broker/log/segments/segment.ts';
+import type { TimeIndex } from '../../broker/log/segments/time-index.ts';
+import { withPendingChanges } from '../../broker/runtime/disk/deferring-disk.ts';
+import { ReadOnlyDisk } from '../../broker/runtime/disk/read-only-disk.ts';
 import { META_PROPERTIES_FILE } from '../../broker/storage/meta-properties.ts';
 import { QUORUM_STATE_FILE, readQuorumState } from '../../broker/storage/quorum-state.ts';
 import {
   METADATA_PARTITION_DIRECTORY,
   readMetaProperties,
 } from '../../broker/storage/storage-format.ts';
-import type { Disk } from '../../log/disk.ts';
-import { CLEAN_SHUTDOWN_FILE } from '../../log/file-names.ts';
-import type { Log } from '../../log/log.ts';
-import { LogManager } from '../../log/manager/log-manager.ts';
-import type { OffsetIndex } from '../../log/segments/offset-index.ts';
-import type { Segment } from '../../log/segments/segment.ts';
-import type { TimeIndex } from '../../log/segments/time-index.ts';
-import { withPendingChanges } from '../../platform/disk/deferring-disk.ts';
-import { checkNotInUse, DirectoryInUseError } from '../../platform/disk/directory-lock.ts';
-import { ReadOnlyDisk } from '../../platform/disk/read-only-disk.ts';
+import { checkNotInUse, DirectoryInUseError } from '../../platform/files/directory-lock.ts';
 import {
   baseOffset,
   batchSizeBytes,

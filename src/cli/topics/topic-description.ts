@@ -6,7 +6,7 @@ import { topicResource } from '../../client/admin/configs.ts';
 import type { OffsetRange } from '../../client/admin/offsets.ts';
 import { checkResponse } from '../../client/kafka-error.ts';
 import { topicPartitionKey } from '../../client/partition-offsets.ts';
-import { ConfigSource } from '../../core/config/config-source.ts';
+import { ConfigSource } from '../../protocol/config/config-source.ts';
 import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
 import type { MetadataResponseTopic } from '../../protocol/generated/metadata.ts';
 import { type OutputOptions, printJson, printLine, printTable } from '../output.ts';

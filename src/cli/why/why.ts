@@ -3,8 +3,8 @@
  * only the groups and transactions that it coordinates, its own clients, and the partitions that it leads.
  */
 import { CliError } from '../../base/user-error.ts';
+import { counted } from '../../broker/core/why/phrases.ts';
 import type { Explanation } from '../../broker/inspect/why.ts';
-import { counted } from '../../core/why/phrases.ts';
 import { adminErrorOf, getFromAdmin } from '../admin-http.ts';
 import { printJson, printLine } from '../output.ts';
 

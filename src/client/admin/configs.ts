@@ -1,6 +1,7 @@
 /** Describes and alters the configs of topics, brokers, loggers, groups and client metrics subscriptions. */
-import { ConfigResourceType } from '../../core/config/resource-type.ts';
+
 import type { Api } from '../../protocol/api.ts';
+import { ConfigResourceType } from '../../protocol/config/resource-type.ts';
 import {
   type DescribeConfigsResponseDescribeConfigsResult,
   describeConfigs,

@@ -1,15 +1,15 @@
 /** Describes and alters SCRAM credentials (KIP-554). Passwords are salted here, so the broker never receives them. */
 
 import { pbkdf2Sync, randomBytes } from 'node:crypto';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { alterUserScramCredentials } from '../../protocol/generated/alter-user-scram-credentials.ts';
+import { describeUserScramCredentials } from '../../protocol/generated/describe-user-scram-credentials.ts';
 import {
   findScramMechanism,
   SCRAM_ITERATIONS_MIN,
   SCRAM_MECHANISMS,
   type ScramMechanism,
-} from '../../core/metadata/scram-mechanism.ts';
-import { ErrorCode } from '../../protocol/error-codes.ts';
-import { alterUserScramCredentials } from '../../protocol/generated/alter-user-scram-credentials.ts';
-import { describeUserScramCredentials } from '../../protocol/generated/describe-user-scram-credentials.ts';
+} from '../../protocol/sasl/scram-mechanism.ts';
 import type { Client } from '../client.ts';
 import { checkResponse, KafkaError } from '../kafka-error.ts';
 import { checkResult, type Result } from './result.ts';

@@ -7,8 +7,8 @@ import { asCaller, authorizedTopics, type CallerAccess } from '../../client/call
 import { parseCredentials } from '../../http/basic-authentication.ts';
 import type { Request } from '../../http/fastify.ts';
 import { AclOperation } from '../../protocol/acl.ts';
-import { ApiError } from '../herder/api-error.ts';
-import { DEFAULT_MODE, type WorkerSettings } from '../settings/worker-settings.ts';
+import { ApiError } from '../worker/herder/api-error.ts';
+import { DEFAULT_MODE, type WorkerSettings } from '../worker/settings/worker-settings.ts';
 
 /** Rejects with status 403 unless the caller has the Read ACL for a GET request, or the Write ACL for any other. */
 export async function authorize(

@@ -5,23 +5,19 @@ import { UserError } from '../../base/user-error.ts';
 import { BrokerPasswords } from '../../client/broker-passwords.ts';
 import type { CallerAccess } from '../../client/caller-access.ts';
 import { Client } from '../../client/client.ts';
-import {
-  encodeConfigRecord,
-  haveSameEntries,
-  type Properties,
-} from '../../core/connect/config-records.ts';
-import { decide } from '../../core/connect/decide.ts';
-import { ConnectError } from '../../core/connect-data/errors.ts';
 import { unroutedStatus } from '../../http/allowed-methods.ts';
 import { basicAuthentication } from '../../http/basic-authentication.ts';
 import { allowCrossOrigin, type CorsSettings } from '../../http/cors.ts';
 import { newApp, type Reply, type Request, type Url } from '../../http/fastify.ts';
 import { apiGuard } from '../../http/request-guard.ts';
-import { ApiError } from '../herder/api-error.ts';
-import { ConnectorAdmin } from '../herder/connector-admin.ts';
-import { Herder, type HerderOptions } from '../herder/herder.ts';
-import { checkConnector } from '../herder/validate.ts';
-import { InvalidOffsetsError } from '../offsets/positions.ts';
+import { encodeConfigRecord, haveSameEntries, type Properties } from '../core/config-records.ts';
+import { decide } from '../core/decide.ts';
+import { ConnectError } from '../data/errors.ts';
+import { ApiError } from '../worker/herder/api-error.ts';
+import { ConnectorAdmin } from '../worker/herder/connector-admin.ts';
+import { Herder, type HerderOptions } from '../worker/herder/herder.ts';
+import { checkConnector } from '../worker/herder/validate.ts';
+import { InvalidOffsetsError } from '../worker/offsets/positions.ts';
 import { authorize } from './authorization.ts';
 import { CONNECTOR_ROUTES } from './connector-routes.ts';
 import { dispatch } from './dispatch.ts';

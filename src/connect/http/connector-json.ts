@@ -1,9 +1,9 @@
 /** The JSON of connectors and their statuses, as Apache Kafka's REST API returns it. */
-import type { Properties, RestartScope } from '../../core/connect/config-records.ts';
-import type { StoredConnector } from '../../core/connect/config-state.ts';
-import type { InstanceState, Status } from '../../core/connect/status-records.ts';
-import { taskId } from '../../core/connect/task-id.ts';
-import type { WorkerCore } from '../../core/connect/worker-core.ts';
+import type { Properties, RestartScope } from '../core/config-records.ts';
+import type { StoredConnector } from '../core/config-state.ts';
+import type { InstanceState, Status } from '../core/status-records.ts';
+import { taskId } from '../core/task-id.ts';
+import type { WorkerCore } from '../core/worker-core.ts';
 
 type InstanceJson = {
   readonly state: InstanceState;

@@ -1,12 +1,12 @@
 /** The routes below `/connectors`. */
-import { jsonMembers } from '../../base/text/json-members.ts';
-import { TARGET_STATES, type TargetState } from '../../core/connect/config-records.ts';
-import { type TaskId, taskId } from '../../core/connect/task-id.ts';
-import type { Position } from '../../core/connect-data/record.ts';
+import { jsonMembers } from '../../base/json/json-members.ts';
 import type { Request } from '../../http/fastify.ts';
-import { ApiError } from '../herder/api-error.ts';
-import type { PutResult } from '../herder/connector-admin.ts';
-import { flatText, parseFlat } from '../offsets/positions.ts';
+import { TARGET_STATES, type TargetState } from '../core/config-records.ts';
+import { type TaskId, taskId } from '../core/task-id.ts';
+import type { Position } from '../data/record.ts';
+import { ApiError } from '../worker/herder/api-error.ts';
+import type { PutResult } from '../worker/herder/connector-admin.ts';
+import { flatText, parseFlat } from '../worker/offsets/positions.ts';
 import { infoJson, restartingJson, statusJson } from './connector-json.ts';
 import { bodyOf, configOf, membersOf, textOf } from './request-body.ts';
 import {

@@ -6,7 +6,7 @@ import { pause } from '../../client/client.ts';
 import { type Answer, ask } from '../../http/ask.ts';
 import type { Request } from '../../http/fastify.ts';
 import { nowMs } from '../../platform/real-time.ts';
-import { ApiError, WrongWorkerError } from '../herder/api-error.ts';
+import { ApiError, WrongWorkerError } from '../worker/herder/api-error.ts';
 import { queryFlag, type Response, type Route, type Worker } from './routes.ts';
 
 /** The request timeout of Apache Kafka's worker. */

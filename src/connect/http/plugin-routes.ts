@@ -1,14 +1,15 @@
 /** The routes below `/connector-plugins`. */
-import type { ReportedSetting } from '../../core/connect/config-report.ts';
-import { frameworkSettings } from '../../core/connect/framework-config.ts';
-import { checkPluginVersion } from '../../core/connect/plugin-version.ts';
-import { formatSetting, type Setting } from '../../core/connect-data/config.ts';
-import type { Plugin } from '../../core/connect-data/plugin.ts';
+
 import type { Request } from '../../http/fastify.ts';
-import { ApiError } from '../herder/api-error.ts';
-import { validateConnector } from '../herder/validate.ts';
-import { hasRole } from '../herder/validate-plugins.ts';
-import { type PluginCatalog, UnknownPluginError } from '../plugins/catalog.ts';
+import type { ReportedSetting } from '../core/config-report.ts';
+import { frameworkSettings } from '../core/framework-config.ts';
+import { checkPluginVersion } from '../core/plugin-version.ts';
+import { formatSetting, type Setting } from '../data/config.ts';
+import type { Plugin } from '../data/plugin.ts';
+import { ApiError } from '../worker/herder/api-error.ts';
+import { validateConnector } from '../worker/herder/validate.ts';
+import { hasRole } from '../worker/herder/validate-plugins.ts';
+import { type PluginCatalog, UnknownPluginError } from '../worker/plugins/catalog.ts';
 import { bodyOf, configOf } from './request-body.ts';
 import { queryFlag, queryValues, type Response, type Route, type Worker } from './routes.ts';
 

@@ -1,9 +1,10 @@
 /** Parses request bodies. Values keep their source text, so `"batch.size": 10.0` and large offsets are not rounded. */
+
+import { jsonMembers } from '../../base/json/json-members.ts';
 import { decodeText } from '../../base/text/decode-text.ts';
-import { jsonMembers } from '../../base/text/json-members.ts';
 import type { Request } from '../../http/fastify.ts';
-import { ApiError } from '../herder/api-error.ts';
-import type { SubmittedConfig } from '../herder/validate.ts';
+import { ApiError } from '../worker/herder/api-error.ts';
+import type { SubmittedConfig } from '../worker/herder/validate.ts';
 
 /** The members of a JSON object, each as its source text. */
 export type Members = ReadonlyMap<string, string>;

@@ -1,7 +1,7 @@
 /** The form of a route of the Connect REST API. */
 import type { Request } from '../../http/fastify.ts';
-import type { ConnectorAdmin } from '../herder/connector-admin.ts';
-import type { Destination, Herder } from '../herder/herder.ts';
+import type { ConnectorAdmin } from '../worker/herder/connector-admin.ts';
+import type { Destination, Herder } from '../worker/herder/herder.ts';
 
 export type Worker = {
   readonly herder: Herder;

@@ -1,10 +1,10 @@
 /** The routes about the worker itself: its version, its health and its log levels. */
 import { VERSION } from '../../base/version.ts';
-import { encodeConfigRecord } from '../../core/connect/config-records.ts';
-import { CONNECT_VERSION } from '../../core/connect-data/plugin.ts';
 import type { Request } from '../../http/fastify.ts';
-import { ApiError } from '../herder/api-error.ts';
-import { type LoggerLevel, parseLevel } from '../herder/logger-levels.ts';
+import { encodeConfigRecord } from '../core/config-records.ts';
+import { CONNECT_VERSION } from '../data/plugin.ts';
+import { ApiError } from '../worker/herder/api-error.ts';
+import { type LoggerLevel, parseLevel } from '../worker/herder/logger-levels.ts';
 import { bodyOf, textOf } from './request-body.ts';
 import { queryValues, type Response, type Route, type Worker } from './routes.ts';
 

@@ -3,8 +3,9 @@
  * process, so each token costs at most one pass over the record: there are no loops, user functions or regular
  * expressions.
  */
-import { parseDateTime } from '../../core/schema/data/avro-logical-types.ts';
+
 import { BadRequestError } from '../../http/query.ts';
+import { parseDateTime } from '../../schema/core/data/avro-logical-types.ts';
 import { type Data, type FilteredRecord, numberIn } from './record-data.ts';
 
 export type Filter = (record: FilteredRecord) => boolean;

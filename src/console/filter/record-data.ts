@@ -2,8 +2,9 @@
  * Converts keys, values and headers to the data that filters compare. JSON is parsed, and other text stays a string.
  * Integers beyond 2^53 keep all their digits.
  */
+
+import { isJsonObject, type Json, JsonNumber, parseJson } from '../../base/json/lossless-json.ts';
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
-import { isJsonObject, type Json, JsonNumber, parseJson } from '../../core/schema/lossless-json.ts';
 import type { OpenedRecord } from '../records/opened-record.ts';
 import { textIn } from '../records/shown-bytes.ts';
 import type { SchemaData } from '../schemas/record-schemas.ts';

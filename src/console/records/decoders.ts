@@ -1,8 +1,9 @@
 /** The decoders that a user can choose for keys and values, in place of the automatic detection. */
-import { InvalidRecordError } from '../../core/schema/parsed-schema.ts';
-import { findVersion } from '../../core/schema-registry/look-up.ts';
-import type { RegistryView } from '../../core/schema-registry/registry-state.ts';
+
 import { BadRequestError } from '../../http/query.ts';
+import { InvalidRecordError } from '../../schema/core/parsed-schema.ts';
+import { findVersion } from '../../schema-registry/core/look-up.ts';
+import type { RegistryView } from '../../schema-registry/core/registry-state.ts';
 import {
   DECODER_NAMES,
   type DecoderName,

@@ -1,6 +1,6 @@
 /** A record whose key and value are decoded lazily, at most once each: by a chosen decoder, or else by their schemas. */
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
-import { framedKey, framedValue } from '../../core/schema/schema-id.ts';
+import { framedKey, framedValue } from '../../schema/core/schema-id.ts';
 import type { SchemaData, SchemaReader } from '../schemas/record-schemas.ts';
 import type { Decoders } from './decoders.ts';
 

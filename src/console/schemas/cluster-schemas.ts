@@ -12,16 +12,16 @@ import type { Client } from '../../client/client.ts';
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
 import { newTopicReader } from '../../client/consumer/topic-reader.ts';
 import { checkResponse, responseError } from '../../client/kafka-error.ts';
-import { readRecord, SCHEMAS_TOPIC_NAME } from '../../core/schema-registry/registry-record.ts';
+import { AclOperation } from '../../protocol/acl.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import type { MetadataResponseTopic } from '../../protocol/generated/metadata.ts';
+import { readRecord, SCHEMAS_TOPIC_NAME } from '../../schema-registry/core/registry-record.ts';
 import {
   newRegistryState,
   type RegistryState,
   type RegistryView,
   replay,
-} from '../../core/schema-registry/registry-state.ts';
-import { AclOperation } from '../../protocol/acl.ts';
-import { ErrorCode } from '../../protocol/error-codes.ts';
-import type { MetadataResponseTopic } from '../../protocol/generated/metadata.ts';
+} from '../../schema-registry/core/registry-state.ts';
 
 const PARTITION = 0;
 

@@ -1,12 +1,13 @@
 /** Serializes JSON with a subject's latest schema, in the wire format of Confluent's serializers. */
-import { openDataCodec } from '../../core/schema/data/data-codec.ts';
-import { InvalidRecordError, InvalidSchemaError } from '../../core/schema/parsed-schema.ts';
-import { withSchemaId } from '../../core/schema/schema-id.ts';
-import { findVersion } from '../../core/schema-registry/look-up.ts';
-import { referencedSchemas } from '../../core/schema-registry/parsed-schemas.ts';
-import { RegistryError } from '../../core/schema-registry/registry-error.ts';
-import type { RegistryView } from '../../core/schema-registry/registry-state.ts';
+
 import { BadRequestError } from '../../http/query.ts';
+import { openDataCodec } from '../../schema/core/data/data-codec.ts';
+import { InvalidRecordError, InvalidSchemaError } from '../../schema/core/parsed-schema.ts';
+import { withSchemaId } from '../../schema/core/schema-id.ts';
+import { findVersion } from '../../schema-registry/core/look-up.ts';
+import { referencedSchemas } from '../../schema-registry/core/parsed-schemas.ts';
+import { RegistryError } from '../../schema-registry/core/registry-error.ts';
+import type { RegistryView } from '../../schema-registry/core/registry-state.ts';
 
 const REASONS = [InvalidRecordError, InvalidSchemaError, RegistryError];
 

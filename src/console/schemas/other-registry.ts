@@ -1,15 +1,15 @@
 /**
  * A schema registry that stores its schemas in another cluster. Each schema that a record refers to is fetched once.
  */
-import type { DataCodec } from '../../core/schema/data/codec.ts';
-import { openDataCodec } from '../../core/schema/data/data-codec.ts';
-import { InvalidSchemaError, type SchemaType } from '../../core/schema/parsed-schema.ts';
+import type { DataCodec } from '../../schema/core/data/codec.ts';
+import { openDataCodec } from '../../schema/core/data/data-codec.ts';
+import { InvalidSchemaError, type SchemaType } from '../../schema/core/parsed-schema.ts';
 import {
   type LoadedSchema,
   RegistryClient,
   RegistryResponseError,
-} from '../../http/registry-client.ts';
-import { SchemaCache } from '../../http/schema-cache.ts';
+} from '../../schema/registry-client.ts';
+import { SchemaCache } from '../../schema/schema-cache.ts';
 
 export type OtherSchema = { readonly type: SchemaType; readonly codec: DataCodec };
 

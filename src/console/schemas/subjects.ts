@@ -1,15 +1,16 @@
 /** Lists subjects and their versions for the console, and checks their compatibility. */
-import { InvalidSchemaError } from '../../core/schema/parsed-schema.ts';
-import { incompatibilities, type ParsedSchema } from '../../core/schema/schema.ts';
-import { testCompatibility } from '../../core/schema-registry/compatibility.ts';
-import type { SchemaContents } from '../../core/schema-registry/entities.ts';
-import { findVersion, listSubjects, versionsOf } from '../../core/schema-registry/look-up.ts';
-import { ParsedSchemas } from '../../core/schema-registry/parsed-schemas.ts';
-import { RegistryError } from '../../core/schema-registry/registry-error.ts';
-import type { RegistryView } from '../../core/schema-registry/registry-state.ts';
-import { configInScope } from '../../core/schema-registry/settings.ts';
-import { ALL_CONTEXTS } from '../../core/schema-registry/subject-name.ts';
+
 import { BadRequestError, NotFoundError, type Page, paged } from '../../http/query.ts';
+import { InvalidSchemaError } from '../../schema/core/parsed-schema.ts';
+import { incompatibilities, type ParsedSchema } from '../../schema/core/schema.ts';
+import { testCompatibility } from '../../schema-registry/core/compatibility.ts';
+import type { SchemaContents } from '../../schema-registry/core/entities.ts';
+import { findVersion, listSubjects, versionsOf } from '../../schema-registry/core/look-up.ts';
+import { ParsedSchemas } from '../../schema-registry/core/parsed-schemas.ts';
+import { RegistryError } from '../../schema-registry/core/registry-error.ts';
+import type { RegistryView } from '../../schema-registry/core/registry-state.ts';
+import { configInScope } from '../../schema-registry/core/settings.ts';
+import { ALL_CONTEXTS } from '../../schema-registry/core/subject-name.ts';
 import type {
   NewSchema,
   SchemaCheck,

@@ -1,8 +1,8 @@
 /** Client-side TLS, for connections to other nodes and for the CLI commands. */
 import { isIP } from 'node:net';
 import { type ConnectionOptions, connect, createSecureContext, type TLSSocket } from 'node:tls';
-import { ClientProperties } from '../../core/config/client-properties.ts';
-import { readClientTlsConfig, type TlsConfig } from '../../core/config/tls-config.ts';
+import { ClientProperties } from '../../protocol/config/client-properties.ts';
+import { readClientTlsConfig, type TlsConfig } from '../../protocol/config/tls-config.ts';
 import { loadTlsOptions } from './tls-options.ts';
 
 /** TLS options with the stores already loaded. They are created once and reused for every connection. */

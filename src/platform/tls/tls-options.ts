@@ -1,8 +1,8 @@
 /** Converts a listener's `ssl.*` configs to Node's TLS options. It reads the store files, also on each reload. */
 import { readFileSync } from 'node:fs';
 import { createSecureContext, type SecureContextOptions } from 'node:tls';
-import { ConfigError } from '../../core/config/config-value.ts';
-import type { StoreSource, TlsConfig } from '../../core/config/tls-config.ts';
+import { ConfigError } from '../../protocol/config/config-value.ts';
+import type { StoreSource, TlsConfig } from '../../protocol/config/tls-config.ts';
 import { cipherName, protocolOptions, SERVER_OPTIONS } from './cipher-suites.ts';
 import { chooseKeys } from './key-choice.ts';
 import { type KeyEntries, type KeyEntry, KeyStoreError } from './key-entries.ts';

@@ -1,6 +1,6 @@
 /**
  * Turns `schema/configs.table` into `generated/config-rows.ts` and `docs/reference/configs.md`. Only the table's format
- * is checked here; `core/config/config-definitions.ts` interprets the rows.
+ * is checked here; `protocol/config/config-definitions.ts` interprets the rows.
  */
 export type ConfigTable = {
   /** One row per config: the name of its set, followed by its cells. */

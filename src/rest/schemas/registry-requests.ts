@@ -6,7 +6,7 @@ import {
   RegistryClient,
   RegistryResponseError,
   type StoredSchema,
-} from '../../http/registry-client.ts';
+} from '../../schema/registry-client.ts';
 import { RestError, UNAUTHORIZED } from '../rest-error.ts';
 
 export type SchemaVersion = StoredSchema & {

@@ -4,16 +4,16 @@
  */
 import { ByteBoundedCache } from '../../base/byte-bounded-cache.ts';
 import { digest } from '../../base/hash.ts';
-import type { DataCodec } from '../../core/schema/data/codec.ts';
-import { openDataCodec } from '../../core/schema/data/data-codec.ts';
+import type { DataCodec } from '../../schema/core/data/codec.ts';
+import { openDataCodec } from '../../schema/core/data/data-codec.ts';
 import {
   InvalidRecordError,
   InvalidSchemaError,
   type SchemaType,
-} from '../../core/schema/parsed-schema.ts';
-import { withSchemaId } from '../../core/schema/schema-id.ts';
-import type { LoadedSchema, StoredSchema } from '../../http/registry-client.ts';
-import { SchemaCache } from '../../http/schema-cache.ts';
+} from '../../schema/core/parsed-schema.ts';
+import { withSchemaId } from '../../schema/core/schema-id.ts';
+import type { LoadedSchema, StoredSchema } from '../../schema/registry-client.ts';
+import { SchemaCache } from '../../schema/schema-cache.ts';
 import { badRequest, KAFKA_ERROR, RestError } from '../rest-error.ts';
 import type {
   RegisteredSchema,

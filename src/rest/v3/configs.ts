@@ -8,8 +8,8 @@ import type {
   DescribedConfigs,
 } from '../../client/admin/configs.ts';
 import { configSourceName, topicResource } from '../../client/admin/configs.ts';
-import { ConfigSource } from '../../core/config/config-source.ts';
-import { ConfigResourceType } from '../../core/config/resource-type.ts';
+import { ConfigSource } from '../../protocol/config/config-source.ts';
+import { ConfigResourceType } from '../../protocol/config/resource-type.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { fieldsOf, findFlag, findText, getItems, getText } from '../json-body.ts';
 import { checkKafkaReply, kafkaReplyError, unprocessable } from '../rest-error.ts';

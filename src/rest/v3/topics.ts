@@ -1,6 +1,6 @@
 /** The v3 routes for topics: list, get, create, add partitions and delete. */
 
-import { jsonMembers } from '../../base/text/json-members.ts';
+import { jsonMembers } from '../../base/json/json-members.ts';
 import type { ReplicaAssignment } from '../../client/admin/topics.ts';
 import { operationName } from '../../protocol/acl.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';

@@ -9,12 +9,12 @@ import {
   type CallerAccess,
   isAuthorizedOnCluster,
 } from '../../client/caller-access.ts';
-import { RegistryError } from '../../core/schema-registry/registry-error.ts';
-import type { RegistryView } from '../../core/schema-registry/registry-state.ts';
-import { parseSubject } from '../../core/schema-registry/subject-name.ts';
 import { parseCredentials } from '../../http/basic-authentication.ts';
 import type { Request } from '../../http/fastify.ts';
 import { AclOperation } from '../../protocol/acl.ts';
+import { RegistryError } from '../core/registry-error.ts';
+import type { RegistryView } from '../core/registry-state.ts';
+import { parseSubject } from '../core/subject-name.ts';
 import { aliasedSubject, subjectOf } from './routes.ts';
 
 /** Confluent Schema Registry's code for a denied operation. */

@@ -1,7 +1,6 @@
 /** The HTTP API of Confluent Schema Registry. Every registry serves reads itself, and forwards writes to the leader. */
 import type { FastifyInstance } from 'fastify';
 import type { BrokerLogger } from '../../base/logger.ts';
-import { RegistryError } from '../../core/schema-registry/registry-error.ts';
 import { unroutedStatus } from '../../http/allowed-methods.ts';
 import { basicAuthentication, type CheckPassword } from '../../http/basic-authentication.ts';
 import { allowCrossOrigin, type CorsSettings } from '../../http/cors.ts';
@@ -13,6 +12,7 @@ import {
   type Url,
 } from '../../http/fastify.ts';
 import { apiGuard } from '../../http/request-guard.ts';
+import { RegistryError } from '../core/registry-error.ts';
 import { resolveContextPath } from './context-path.ts';
 import { forward } from './forward.ts';
 import { chooseAnswerType } from './media-types.ts';

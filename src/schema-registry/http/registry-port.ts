@@ -1,7 +1,7 @@
 /** The interface between the HTTP API and a registry node. Tests substitute their own implementation. */
-import type { RegistryCommand, Replies } from '../../core/schema-registry/decide.ts';
-import type { ParsedSchemas } from '../../core/schema-registry/parsed-schemas.ts';
-import type { RegistryView } from '../../core/schema-registry/registry-state.ts';
+import type { RegistryCommand, Replies } from '../core/decide.ts';
+import type { ParsedSchemas } from '../core/parsed-schemas.ts';
+import type { RegistryView } from '../core/registry-state.ts';
 
 export type RegistryPort = {
   readonly view: RegistryView;

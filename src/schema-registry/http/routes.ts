@@ -1,12 +1,13 @@
 /** The types and helpers that the registry's routes share. */
-import type { SchemaVersion } from '../../core/schema-registry/entities.ts';
-import { inFormat } from '../../core/schema-registry/parsed-schemas.ts';
-import { RegistryError } from '../../core/schema-registry/registry-error.ts';
-import type { RegistryView } from '../../core/schema-registry/registry-state.ts';
-import { normalizeSubject, resolveSubjectName } from '../../core/schema-registry/subject-name.ts';
-import { tagsOfVersion } from '../../core/schema-registry/tags.ts';
+
 import type { Request } from '../../http/fastify.ts';
 import { word } from '../../http/query.ts';
+import type { SchemaVersion } from '../core/entities.ts';
+import { inFormat } from '../core/parsed-schemas.ts';
+import { RegistryError } from '../core/registry-error.ts';
+import type { RegistryView } from '../core/registry-state.ts';
+import { normalizeSubject, resolveSubjectName } from '../core/subject-name.ts';
+import { tagsOfVersion } from '../core/tags.ts';
 import type { RegistryPort } from './registry-port.ts';
 import type { ShownVersion } from './schema-json.ts';
 

@@ -1,10 +1,6 @@
 /** Builds the JSON of responses. Empty fields are omitted. */
-import type {
-  SchemaContents,
-  SchemaDraft,
-  SchemaVersion,
-} from '../../core/schema-registry/entities.ts';
-import { changesTags, type EntityTags } from '../../core/schema-registry/tags.ts';
+import type { SchemaContents, SchemaDraft, SchemaVersion } from '../core/entities.ts';
+import { changesTags, type EntityTags } from '../core/tags.ts';
 
 type Json = { readonly [name: string]: unknown };
 

@@ -1,10 +1,8 @@
 /** Routes for schemas by id and GUID, and for compatibility checks. */
-import { testCompatibility } from '../../core/schema-registry/compatibility.ts';
-import {
-  RULE_LISTS,
-  SCHEMA_TYPES,
-  type SchemaVersion,
-} from '../../core/schema-registry/entities.ts';
+
+import type { Request } from '../../http/fastify.ts';
+import { testCompatibility } from '../core/compatibility.ts';
+import { RULE_LISTS, SCHEMA_TYPES, type SchemaVersion } from '../core/entities.ts';
 import {
   type ContextId,
   findById,
@@ -13,21 +11,12 @@ import {
   parseWantedVersion,
   subjectVersionsOfId,
   type WantedVersion,
-} from '../../core/schema-registry/look-up.ts';
-import { readDraft } from '../../core/schema-registry/read-requests.ts';
-import {
-  INVALID_SCHEMA,
-  RegistryError,
-  schemaNotFound,
-} from '../../core/schema-registry/registry-error.ts';
-import type { RegistryView } from '../../core/schema-registry/registry-state.ts';
-import {
-  contextOf,
-  contextPrefix,
-  normalizeSubject,
-} from '../../core/schema-registry/subject-name.ts';
-import { applyTagChanges } from '../../core/schema-registry/tags.ts';
-import type { Request } from '../../http/fastify.ts';
+} from '../core/look-up.ts';
+import { readDraft } from '../core/read-requests.ts';
+import { INVALID_SCHEMA, RegistryError, schemaNotFound } from '../core/registry-error.ts';
+import type { RegistryView } from '../core/registry-state.ts';
+import { contextOf, contextPrefix, normalizeSubject } from '../core/subject-name.ts';
+import { applyTagChanges } from '../core/tags.ts';
 import type { RegistryPort } from './registry-port.ts';
 import {
   aliasedSubject,

@@ -1,26 +1,17 @@
 /** Routes for config and mode (global, per context, per subject), contexts and server metadata. */
 import { VERSION } from '../../base/version.ts';
-import type { RegistryConfig } from '../../core/schema-registry/entities.ts';
-import { listContexts } from '../../core/schema-registry/look-up.ts';
-import { readConfigUpdate, readModeUpdate } from '../../core/schema-registry/read-requests.ts';
+import type { Request } from '../../http/fastify.ts';
+import type { RegistryConfig } from '../core/entities.ts';
+import { listContexts } from '../core/look-up.ts';
+import { readConfigUpdate, readModeUpdate } from '../core/read-requests.ts';
 import {
   compatibilityNotConfigured,
   invalidSubject,
   modeNotConfigured,
   RegistryError,
-} from '../../core/schema-registry/registry-error.ts';
-import {
-  configInScope,
-  modeInScope,
-  ownConfig,
-  ownMode,
-} from '../../core/schema-registry/settings.ts';
-import {
-  isValidSubject,
-  normalizeContext,
-  normalizeSubject,
-} from '../../core/schema-registry/subject-name.ts';
-import type { Request } from '../../http/fastify.ts';
+} from '../core/registry-error.ts';
+import { configInScope, modeInScope, ownConfig, ownMode } from '../core/settings.ts';
+import { isValidSubject, normalizeContext, normalizeSubject } from '../core/subject-name.ts';
 import type { RegistryPort } from './registry-port.ts';
 import { flagOf, pageOf, type ReadRoute, textOf, type WriteRoute } from './routes.ts';
 

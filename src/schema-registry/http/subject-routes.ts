@@ -1,6 +1,8 @@
 /** Routes for subjects and their versions. */
-import { checkRuleSet } from '../../core/schema-registry/contents.ts';
-import type { SchemaVersion } from '../../core/schema-registry/entities.ts';
+
+import type { Request } from '../../http/fastify.ts';
+import { checkRuleSet } from '../core/contents.ts';
+import type { SchemaVersion } from '../core/entities.ts';
 import {
   type Deletion,
   findByProperties,
@@ -11,21 +13,16 @@ import {
   parseWantedVersion,
   referrersOf,
   versionsOf,
-} from '../../core/schema-registry/look-up.ts';
-import { readDraft, readTagRequest } from '../../core/schema-registry/read-requests.ts';
-import {
-  findRegistered,
-  lookUpSchema,
-  type Registration,
-} from '../../core/schema-registry/register.ts';
+} from '../core/look-up.ts';
+import { readDraft, readTagRequest } from '../core/read-requests.ts';
+import { findRegistered, lookUpSchema, type Registration } from '../core/register.ts';
 import {
   invalidSubject,
   schemaNotFound,
   subjectNotFound,
   versionNotFound,
-} from '../../core/schema-registry/registry-error.ts';
-import { ALL_CONTEXTS, isValidSubject } from '../../core/schema-registry/subject-name.ts';
-import type { Request } from '../../http/fastify.ts';
+} from '../core/registry-error.ts';
+import { ALL_CONTEXTS, isValidSubject } from '../core/subject-name.ts';
 import type { RegistryPort } from './registry-port.ts';
 import {
   aliasedSubject,

@@ -6,8 +6,8 @@
 import { join } from 'node:path/posix';
 import { parseProperties, parsePropertyValue } from '../../base/text/properties.ts';
 import { META_PROPERTIES_FILE } from '../../broker/storage/meta-properties.ts';
-import { configNameOf, propertiesFromEnvironment } from '../../platform/process/environment.ts';
-import type { ConfigSources, Environment } from '../config-sources.ts';
+import type { ConfigSources, Environment } from '../../platform/config/config-sources.ts';
+import { configNameOf, propertiesFromEnvironment } from '../../platform/config/environment.ts';
 import { completeListeners, entriesOf } from './container-listeners.ts';
 import { isForeignVariable } from './other-variables.ts';
 

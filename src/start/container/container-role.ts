@@ -1,6 +1,6 @@
 /** Decides from a container's variables which image it replaces: a broker's, or that of one of the services. */
 import { CliError } from '../../base/user-error.ts';
-import type { Environment } from '../config-sources.ts';
+import type { Environment } from '../../platform/config/config-sources.ts';
 
 export type ContainerRole = 'broker' | 'schema-registry' | 'rest' | 'connect';
 

@@ -8,7 +8,7 @@ import {
   type HostAndPort,
   hostAndPortText,
   isAnyHost,
-} from '../../core/config/config-listeners.ts';
+} from '../../protocol/config/config-listeners.ts';
 import { ANY_HOST_REACHED_AT, type NodeOptions } from '../node-properties.ts';
 
 const CONFIG_FILE = '/etc/redpanda/redpanda.yaml';

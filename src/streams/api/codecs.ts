@@ -6,7 +6,7 @@ import {
   int64Bytes,
   utf8Bytes,
   utf8Text,
-} from '../../core/streams/byte-string.ts';
+} from '../core/byte-string.ts';
 import {
   byteStringCodec,
   type Codec,
@@ -14,7 +14,7 @@ import {
   sessionWindowedCodec,
   timeWindowedCodec,
   type Windowed,
-} from '../../core/streams/codec.ts';
+} from '../core/codec.ts';
 import { requireCodec, toMs } from '../dsl/check-options.ts';
 import type { Duration } from './options.ts';
 

@@ -4,7 +4,7 @@
  * Every method throws `TopologyError` for an unknown or invalid option. An error that a callback throws
  * while a record is processed follows `onError`. Callbacks are synchronous unless the name says otherwise.
  */
-import type { Windowed } from '../../core/streams/codec.ts';
+import type { Windowed } from '../core/codec.ts';
 import type {
   AsyncCallContext,
   AsyncOptions,

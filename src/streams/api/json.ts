@@ -1,7 +1,7 @@
 /** JSON codecs. */
-import { utf8Bytes, utf8Text } from '../../core/streams/byte-string.ts';
-import type { Codec, InternalCodec } from '../../core/streams/codec.ts';
-import { StreamsError, TopologyError } from '../../core/streams/errors.ts';
+import { utf8Bytes, utf8Text } from '../core/byte-string.ts';
+import type { Codec, InternalCodec } from '../core/codec.ts';
+import { StreamsError, TopologyError } from '../core/errors.ts';
 
 type Issue = {
   readonly message: string;

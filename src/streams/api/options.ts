@@ -1,6 +1,6 @@
 /** The options of the DSL's steps. */
-import type { Header } from '../../core/streams/message.ts';
-import type { OnError } from '../../core/streams/plan/graph.ts';
+import type { Header } from '../core/message.ts';
+import type { OnError } from '../core/plan/graph.ts';
 
 /**
  * Milliseconds, or a number with one of the units `ms`, `s`, `m`, `h` and `d`.

@@ -1,12 +1,8 @@
 /** The Processor API: steps with their own state and timers. */
-import type { Codec, Windowed } from '../../core/streams/codec.ts';
-import { TopologyError } from '../../core/streams/errors.ts';
-import type { Header } from '../../core/streams/message.ts';
-import {
-  keyValuePlan,
-  type StoreIdentity,
-  windowPlan,
-} from '../../core/streams/stores/store-plan.ts';
+import type { Codec, Windowed } from '../core/codec.ts';
+import { TopologyError } from '../core/errors.ts';
+import type { Header } from '../core/message.ts';
+import { keyValuePlan, type StoreIdentity, windowPlan } from '../core/stores/store-plan.ts';
 import { Options, requireName } from '../dsl/check-options.ts';
 import { Stored } from '../dsl/stored.ts';
 import { DEFAULT_KEY_CODEC, DEFAULT_VALUE_CODEC } from './json.ts';

@@ -1,5 +1,5 @@
 /** Codecs for a schema registry with Confluent's API and wire format. */
-import type { Codec } from '../../core/streams/codec.ts';
+import type { Codec } from '../core/codec.ts';
 import { Options } from '../dsl/check-options.ts';
 
 /** How to reach a schema registry. */

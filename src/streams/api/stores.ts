@@ -1,5 +1,5 @@
 /** The ways to read a store, in tests, processors and interactive queries. */
-import type { Windowed } from '../../core/streams/codec.ts';
+import type { Windowed } from '../core/codec.ts';
 
 /** A row of a store. For a session, `timestamp` is its end. */
 export type StoreEntry<K, V> = { readonly key: K; readonly value: V; readonly timestamp: number };

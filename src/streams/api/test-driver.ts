@@ -1,6 +1,6 @@
 /** The interface of `app.test()`. */
-import type { RecordError } from '../../core/streams/errors.ts';
-import type { Header } from '../../core/streams/message.ts';
+import type { RecordError } from '../core/errors.ts';
+import type { Header } from '../core/message.ts';
 import type { Duration } from './options.ts';
 import type { Queryable, StoreReader } from './stores.ts';
 import type { Topic } from './topic.ts';

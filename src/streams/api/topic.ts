@@ -1,4 +1,4 @@
-import type { Codec } from '../../core/streams/codec.ts';
+import type { Codec } from '../core/codec.ts';
 import { Options, requireName } from '../dsl/check-options.ts';
 import { bytes } from './codecs.ts';
 

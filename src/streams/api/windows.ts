@@ -1,5 +1,5 @@
 /** The window definitions that `windowedBy()` takes. */
-import { TopologyError } from '../../core/streams/errors.ts';
+import { TopologyError } from '../core/errors.ts';
 import { Options, toMs } from '../dsl/check-options.ts';
 import type { Duration } from './options.ts';
 

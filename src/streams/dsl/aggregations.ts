@@ -1,7 +1,7 @@
 /** Implements the grouped and windowed interfaces of the DSL. `wrap` turns a planned table into a `KTable`. */
-import { TopologyError } from '../../core/streams/errors.ts';
-import type { Aggregation } from '../../core/streams/operators/aggregate.ts';
-import type { Combiner } from '../../core/streams/operators/operator.ts';
+import { TopologyError } from '../core/errors.ts';
+import type { Aggregation } from '../core/operators/aggregate.ts';
+import type { Combiner } from '../core/operators/operator.ts';
 import {
   type AggregationKind,
   addAggregation,
@@ -11,9 +11,9 @@ import {
   type GroupedStream,
   type GroupedTable,
   type Windowing,
-} from '../../core/streams/plan/aggregation-steps.ts';
-import type { StateOptions } from '../../core/streams/plan/graph.ts';
-import type { TablePlan } from '../../core/streams/plan/table-steps.ts';
+} from '../core/plan/aggregation-steps.ts';
+import type { StateOptions } from '../core/plan/graph.ts';
+import type { TablePlan } from '../core/plan/table-steps.ts';
 import { Options, syncCallback } from './check-options.ts';
 import { requireWindows, stateOptions, TABLE_OPTIONS, WINDOW_OPTIONS } from './step-options.ts';
 

@@ -1,7 +1,7 @@
 /** Validates what applications pass to the API. An unknown option is an error, never ignored. */
-import type { InternalCodec } from '../../core/streams/codec.ts';
-import { TopologyError } from '../../core/streams/errors.ts';
-import type { OnError } from '../../core/streams/plan/graph.ts';
+import type { InternalCodec } from '../core/codec.ts';
+import { TopologyError } from '../core/errors.ts';
+import type { OnError } from '../core/plan/graph.ts';
 
 const MS_BY_UNIT: Readonly<Record<string, number>> = { ms: 1, s: 1e3, m: 6e4, h: 36e5, d: 864e5 };
 /**

@@ -2,31 +2,26 @@
  * Implements `KStream`, `KTable` and `GlobalKTable`. These classes validate arguments and call the plan;
  * the types and the documentation are in `api/dsl.ts`.
  */
-import { TopologyError } from '../../core/streams/errors.ts';
-import type { Callback, Combiner, Operator } from '../../core/streams/operators/operator.ts';
-import * as stateless from '../../core/streams/operators/stateless.ts';
-import type { JoinType } from '../../core/streams/operators/stream-join.ts';
-import { addTableGroupBy } from '../../core/streams/plan/aggregation-steps.ts';
-import type {
-  AsyncStep,
-  GlobalTablePlan,
-  Graph,
-  StreamPlan,
-} from '../../core/streams/plan/graph.ts';
-import { repartition } from '../../core/streams/plan/repartition.ts';
+import { TopologyError } from '../core/errors.ts';
+import type { Callback, Combiner, Operator } from '../core/operators/operator.ts';
+import * as stateless from '../core/operators/stateless.ts';
+import type { JoinType } from '../core/operators/stream-join.ts';
+import { addTableGroupBy } from '../core/plan/aggregation-steps.ts';
+import type { AsyncStep, GlobalTablePlan, Graph, StreamPlan } from '../core/plan/graph.ts';
+import { repartition } from '../core/plan/repartition.ts';
 import {
   addGlobalJoin,
   addStreamJoin,
   addStreamTableJoin,
-} from '../../core/streams/plan/stream-join-steps.ts';
+} from '../core/plan/stream-join-steps.ts';
 import {
   addMerge,
   addSink,
   addSplit,
   addStreamStep,
   type Changes,
-} from '../../core/streams/plan/stream-steps.ts';
-import { addForeignKeyJoin, addTableJoin } from '../../core/streams/plan/table-join-steps.ts';
+} from '../core/plan/stream-steps.ts';
+import { addForeignKeyJoin, addTableJoin } from '../core/plan/table-join-steps.ts';
 import {
   addSuppress,
   addTableFilter,
@@ -34,8 +29,8 @@ import {
   addToStream,
   addToTable,
   type TablePlan,
-} from '../../core/streams/plan/table-steps.ts';
-import type { StorePlan } from '../../core/streams/stores/store-plan.ts';
+} from '../core/plan/table-steps.ts';
+import type { StorePlan } from '../core/stores/store-plan.ts';
 import { GroupedStreamDsl, GroupedTableDsl } from './aggregations.ts';
 import { invalid, Options, syncCallback } from './check-options.ts';
 import { type AnyProcessor, processOperator } from './process.ts';

@@ -1,24 +1,19 @@
 /** Runs a processor of the Processor API as an operator. */
-import { StreamsError, TopologyError } from '../../core/streams/errors.ts';
-import {
-  copyValue,
-  type Message,
-  NO_HEADERS,
-  newMessage,
-  type Receiver,
-} from '../../core/streams/message.ts';
-import type { Clock, Operator, TaskContext } from '../../core/streams/operators/operator.ts';
-import { requireSync } from '../../core/streams/operators/stateless.ts';
-import type { KeyValueStore } from '../../core/streams/stores/key-value-store.ts';
-import type { StorePlan } from '../../core/streams/stores/store-plan.ts';
-import type { WindowStore } from '../../core/streams/stores/window-store.ts';
-import { requireTimestamp } from '../../core/streams/task/input-queue.ts';
+
 import type {
   Processor,
   ProcessorContext,
   ProcessorRecord,
   WritableStore,
 } from '../api/processor.ts';
+import { StreamsError, TopologyError } from '../core/errors.ts';
+import { copyValue, type Message, NO_HEADERS, newMessage, type Receiver } from '../core/message.ts';
+import type { Clock, Operator, TaskContext } from '../core/operators/operator.ts';
+import { requireSync } from '../core/operators/stateless.ts';
+import type { KeyValueStore } from '../core/stores/key-value-store.ts';
+import type { StorePlan } from '../core/stores/store-plan.ts';
+import type { WindowStore } from '../core/stores/window-store.ts';
+import { requireTimestamp } from '../core/task/input-queue.ts';
 import { encodeKey, localReader, requireWindow } from '../queries/store-reader.ts';
 import { invalid, syncCallback, toMs } from './check-options.ts';
 import { requireStore } from './stored.ts';

@@ -1,13 +1,8 @@
 /** Converts the public options of steps to those of the plan. */
-import type { InternalCodec } from '../../core/streams/codec.ts';
-import { TopologyError } from '../../core/streams/errors.ts';
-import type { WindowSpec } from '../../core/streams/operators/time-windows.ts';
-import type {
-  AsyncStep,
-  SourceTopic,
-  StateOptions,
-  StepOptions,
-} from '../../core/streams/plan/graph.ts';
+import type { InternalCodec } from '../core/codec.ts';
+import { TopologyError } from '../core/errors.ts';
+import type { WindowSpec } from '../core/operators/time-windows.ts';
+import type { AsyncStep, SourceTopic, StateOptions, StepOptions } from '../core/plan/graph.ts';
 import { invalid, Options, requireCodec, requireName, toMs } from './check-options.ts';
 
 export const STEP_OPTIONS: readonly string[] = ['name', 'onError'];

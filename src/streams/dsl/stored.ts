@@ -1,6 +1,6 @@
 /** The common base of everything that can be queried: tables, global tables and store definitions. */
-import { TopologyError } from '../../core/streams/errors.ts';
-import type { StorePlan } from '../../core/streams/stores/store-plan.ts';
+import { TopologyError } from '../core/errors.ts';
+import type { StorePlan } from '../core/stores/store-plan.ts';
 
 export class Stored {
   readonly findStore: () => StorePlan | null;

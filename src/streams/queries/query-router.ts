@@ -1,14 +1,14 @@
 /** Sends an interactive query to the instances that run the store's tasks, and merges their rows. */
 import { partitionOfKey } from '../../client/producer/partitioner.ts';
-import { fromByteString } from '../../core/streams/byte-string.ts';
-import { StreamsError, TopologyError } from '../../core/streams/errors.ts';
-import type { Layout } from '../../core/streams/plan/partition-counts.ts';
-import type { Topology } from '../../core/streams/plan/topology.ts';
-import type { Row, StoreQuery } from '../../core/streams/stores/store.ts';
-import type { StorePlan } from '../../core/streams/stores/store-plan.ts';
-import { GLOBAL_TASK_ID } from '../../core/streams/task/global-tables.ts';
 import { nowMs } from '../../platform/real-time.ts';
 import type { StoreQueries } from '../api/running.ts';
+import { fromByteString } from '../core/byte-string.ts';
+import { StreamsError, TopologyError } from '../core/errors.ts';
+import type { Layout } from '../core/plan/partition-counts.ts';
+import type { Topology } from '../core/plan/topology.ts';
+import type { Row, StoreQuery } from '../core/stores/store.ts';
+import type { StorePlan } from '../core/stores/store-plan.ts';
+import { GLOBAL_TASK_ID } from '../core/task/global-tables.ts';
 import { isRestored } from '../runtime/changelog-reader.ts';
 import type { Instance } from '../runtime/instance.ts';
 import { Signal } from '../runtime/signal.ts';

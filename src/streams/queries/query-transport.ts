@@ -12,8 +12,8 @@ import {
 } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { digest, isEqualInConstantTime } from '../../base/hash.ts';
-import { messageOf, StreamsError } from '../../core/streams/errors.ts';
-import type { Row, StoreQuery } from '../../core/streams/stores/store.ts';
+import { messageOf, StreamsError } from '../core/errors.ts';
+import type { Row, StoreQuery } from '../core/stores/store.ts';
 import { Options } from '../dsl/check-options.ts';
 import type { Endpoint } from '../runtime/membership.ts';
 import type { QuerySettings } from '../runtime/settings.ts';

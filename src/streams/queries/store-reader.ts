@@ -1,9 +1,10 @@
 /** Translates the typed reads of a store to queries on bytes, and their rows back. */
-import { decodeBytes, encodeBytes, type Windowed } from '../../core/streams/codec.ts';
-import { StreamsError } from '../../core/streams/errors.ts';
-import type { Row, Store, StoreQuery } from '../../core/streams/stores/store.ts';
-import type { StorePlan } from '../../core/streams/stores/store-plan.ts';
+
 import type { StoreEntry, StoreReader } from '../api/stores.ts';
+import { decodeBytes, encodeBytes, type Windowed } from '../core/codec.ts';
+import { StreamsError } from '../core/errors.ts';
+import type { Row, Store, StoreQuery } from '../core/stores/store.ts';
+import type { StorePlan } from '../core/stores/store-plan.ts';
 import { Options } from '../dsl/check-options.ts';
 
 /** A query, and how its rows become the result. */

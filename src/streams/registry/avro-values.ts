@@ -2,14 +2,15 @@
  * Converts between Avro's JSON encoding and the values that applications see. They differ only for a union of
  * null and one other type, whose value is not wrapped in an object with the name of its branch.
  */
+
+import { printJson } from '../../base/json/lossless-json.ts';
 import {
   type AvroField,
   type AvroType,
   type AvroUnion,
   branchName,
   definitionOf,
-} from '../../core/schema/avro/avro-type.ts';
-import { printJson } from '../../core/schema/lossless-json.ts';
+} from '../../schema/core/avro/avro-type.ts';
 
 type Members = Record<string, unknown>;
 type Convert = (type: AvroType, value: unknown) => unknown;

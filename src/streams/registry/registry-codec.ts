@@ -4,19 +4,19 @@
  * Codecs are synchronous, so schemas are loaded ahead of their use: all versions of the subject when the codec
  * is created, which covers stored state, and any other schema before the batch that names it is processed.
  */
-import { parseAvroSchema } from '../../core/schema/avro/avro-schema.ts';
-import type { AvroType } from '../../core/schema/avro/avro-type.ts';
-import type { DataCodec } from '../../core/schema/data/codec.ts';
-import { openDataCodec } from '../../core/schema/data/data-codec.ts';
-import { InvalidSchemaError } from '../../core/schema/parsed-schema.ts';
-import { findSchemaId, withSchemaId } from '../../core/schema/schema-id.ts';
-import type { InternalCodec } from '../../core/streams/codec.ts';
-import { messageOf, StreamsError, TopologyError } from '../../core/streams/errors.ts';
+import { parseAvroSchema } from '../../schema/core/avro/avro-schema.ts';
+import type { AvroType } from '../../schema/core/avro/avro-type.ts';
+import type { DataCodec } from '../../schema/core/data/codec.ts';
+import { openDataCodec } from '../../schema/core/data/data-codec.ts';
+import { InvalidSchemaError } from '../../schema/core/parsed-schema.ts';
+import { findSchemaId, withSchemaId } from '../../schema/core/schema-id.ts';
 import {
   type LoadedSchema,
   RegistryClient,
   RegistryResponseError,
-} from '../../http/registry-client.ts';
+} from '../../schema/registry-client.ts';
+import type { InternalCodec } from '../core/codec.ts';
+import { messageOf, StreamsError, TopologyError } from '../core/errors.ts';
 import { invalid, Options } from '../dsl/check-options.ts';
 import { fromAvroJson, resolveAvro, toAvroJson } from './avro-values.ts';
 

@@ -1,10 +1,11 @@
 /** Runs the calls of a task's async steps, with their timeouts and retries. */
-import { copyValue } from '../../core/streams/message.ts';
-import type { AsyncStep } from '../../core/streams/plan/graph.ts';
-import type { AsyncCall, CallOutcome } from '../../core/streams/task/stages.ts';
-import type { Task } from '../../core/streams/task/task.ts';
+
 import { clearTimeout, setTimeout } from '../../platform/real-time.ts';
 import type { AsyncCallContext } from '../api/options.ts';
+import { copyValue } from '../core/message.ts';
+import type { AsyncStep } from '../core/plan/graph.ts';
+import type { AsyncCall, CallOutcome } from '../core/task/stages.ts';
+import type { Task } from '../core/task/task.ts';
 
 const BACKOFF_MAX_MS = 10_000;
 /** The longest delay that `setTimeout` supports. Node fires a timer with a longer delay immediately. */

@@ -1,6 +1,6 @@
 import type { FetchedBatch } from '../../client/consumer/fetched-batch.ts';
-import { type InputRecord, NO_HEADERS } from '../../core/streams/message.ts';
 import { RecordCursor } from '../../protocol/records/record-cursor.ts';
+import { type InputRecord, NO_HEADERS } from '../core/message.ts';
 
 /** Decompresses a batch when its first record is needed, and yields one record at a time. */
 export function* recordsOf({ bytes, firstOffset }: FetchedBatch): Generator<InputRecord> {

@@ -2,10 +2,10 @@
 import type { OutOfRangeError } from '../../client/consumer/consumer-errors.ts';
 import type { FetchedBatch } from '../../client/consumer/fetched-batch.ts';
 import { type TopicPartition, topicPartitionKey } from '../../client/partition-offsets.ts';
-import type { InputRecord } from '../../core/streams/message.ts';
-import type { SourceTopic } from '../../core/streams/plan/graph.ts';
-import type { TaskState } from '../../core/streams/task/task-state.ts';
 import { nowMs } from '../../platform/real-time.ts';
+import type { InputRecord } from '../core/message.ts';
+import type { SourceTopic } from '../core/plan/graph.ts';
+import type { TaskState } from '../core/task/task-state.ts';
 import { recordsOf } from './batch-records.ts';
 import { PollLoop } from './poll-loop.ts';
 import { SLICE_MS, yieldToEventLoop } from './signal.ts';

@@ -8,13 +8,10 @@ import type { GroupAssignment, MemberSubscription } from '../../client/group/ass
 import { GroupMember } from '../../client/group/group-member.ts';
 import { KafkaError } from '../../client/kafka-error.ts';
 import { topicPartitionKey } from '../../client/partition-offsets.ts';
-import {
-  assignTasks,
-  type InstanceAssignment,
-} from '../../core/streams/assignment/task-assignor.ts';
-import { StreamsError } from '../../core/streams/errors.ts';
-import type { Layout } from '../../core/streams/plan/partition-counts.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
+import { assignTasks, type InstanceAssignment } from '../core/assignment/task-assignor.ts';
+import { StreamsError } from '../core/errors.ts';
+import type { Layout } from '../core/plan/partition-counts.ts';
 import {
   type Endpoint,
   inputPartitions,

@@ -2,8 +2,8 @@
 import { LogTruncationError, type OutOfRangeError } from '../../client/consumer/consumer-errors.ts';
 import type { FetchedBatch } from '../../client/consumer/fetched-batch.ts';
 import { type TopicPartition, topicPartitionKey } from '../../client/partition-offsets.ts';
-import type { InputQueue } from '../../core/streams/task/input-queue.ts';
-import type { Task } from '../../core/streams/task/task.ts';
+import type { InputQueue } from '../core/task/input-queue.ts';
+import type { Task } from '../core/task/task.ts';
 import { recordsOf } from './batch-records.ts';
 import { PollLoop } from './poll-loop.ts';
 import { needsPreparation } from './prepare-codecs.ts';

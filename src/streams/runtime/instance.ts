@@ -8,11 +8,11 @@
 import { Admin } from '../../client/admin/admin.ts';
 import { Client } from '../../client/client.ts';
 import { KafkaError } from '../../client/kafka-error.ts';
-import { messageOf } from '../../core/streams/errors.ts';
-import type { Layout } from '../../core/streams/plan/partition-counts.ts';
-import type { Topology } from '../../core/streams/plan/topology.ts';
-import type { Engine } from '../../core/streams/stores/engine.ts';
 import { nowMs, wallMs } from '../../platform/real-time.ts';
+import { messageOf } from '../core/errors.ts';
+import type { Layout } from '../core/plan/partition-counts.ts';
+import type { Topology } from '../core/plan/topology.ts';
+import type { Engine } from '../core/stores/engine.ts';
 import { CacheLimit } from './cache-limit.ts';
 import { ChangelogReader } from './changelog-reader.ts';
 import { ClassicMembership } from './classic-membership.ts';

@@ -14,8 +14,8 @@ import {
   prefixEnd,
   sized,
   toByteString,
-} from '../../core/streams/byte-string.ts';
-import { messageOf, StreamsError } from '../../core/streams/errors.ts';
+} from '../core/byte-string.ts';
+import { messageOf, StreamsError } from '../core/errors.ts';
 import type {
   Checkpoint,
   Engine,
@@ -23,7 +23,7 @@ import type {
   ReadableTable,
   TaskStorage,
   Writes,
-} from '../../core/streams/stores/engine.ts';
+} from '../core/stores/engine.ts';
 
 type Range = { start?: Buffer; end?: Buffer; reverse?: boolean; limit?: number };
 

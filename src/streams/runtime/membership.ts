@@ -1,8 +1,8 @@
 /** An instance's membership in its group, as the main loop sees it under either group protocol. */
 import type { Member } from '../../client/group/member.ts';
 import type { TopicPartition } from '../../client/partition-offsets.ts';
-import type { InstanceAssignment } from '../../core/streams/assignment/task-assignor.ts';
-import type { TaskSpec } from '../../core/streams/plan/partition-counts.ts';
+import type { InstanceAssignment } from '../core/assignment/task-assignor.ts';
+import type { TaskSpec } from '../core/plan/partition-counts.ts';
 
 export type Endpoint = { readonly host: string; readonly port: number };
 

@@ -1,5 +1,5 @@
-import type { InputRecord } from '../../core/streams/message.ts';
-import type { SourceTopic } from '../../core/streams/plan/graph.ts';
+import type { InputRecord } from '../core/message.ts';
+import type { SourceTopic } from '../core/plan/graph.ts';
 
 export function needsPreparation({ keyCodec, valueCodec }: SourceTopic): boolean {
   return keyCodec.prepare !== undefined || valueCodec.prepare !== undefined;

@@ -1,9 +1,9 @@
 /** Validates the options of `start()` and applies their defaults. */
 import type { ClientOptions } from '../../client/client.ts';
-import { TopologyError } from '../../core/streams/errors.ts';
-import type { Topology } from '../../core/streams/plan/topology.ts';
 import { CompressionType } from '../../protocol/compression/compression.ts';
 import type { Logger } from '../api/running.ts';
+import { TopologyError } from '../core/errors.ts';
+import type { Topology } from '../core/plan/topology.ts';
 import { invalid, Options } from '../dsl/check-options.ts';
 import { longestCallMs } from './async-calls.ts';
 

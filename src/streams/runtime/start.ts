@@ -5,16 +5,16 @@
 import { join } from 'node:path';
 import { Admin } from '../../client/admin/admin.ts';
 import { Client } from '../../client/client.ts';
-import { messageOf, StreamsError } from '../../core/streams/errors.ts';
-import type { Topology } from '../../core/streams/plan/topology.ts';
-import type { Engine } from '../../core/streams/stores/engine.ts';
-import { MemoryEngine } from '../../core/streams/stores/memory-engine.ts';
 import {
   DirectoryInUseError,
   type DirectoryLocks,
   lockDirectories,
-} from '../../platform/disk/directory-lock.ts';
+} from '../../platform/files/directory-lock.ts';
 import type { RunningApplication } from '../api/running.ts';
+import { messageOf, StreamsError } from '../core/errors.ts';
+import type { Topology } from '../core/plan/topology.ts';
+import type { Engine } from '../core/stores/engine.ts';
+import { MemoryEngine } from '../core/stores/memory-engine.ts';
 import { Options } from '../dsl/check-options.ts';
 import { requireStore } from '../dsl/stored.ts';
 import { answerLocally, QueryRouter } from '../queries/query-router.ts';

@@ -2,10 +2,6 @@
 import type { Client } from '../../client/client.ts';
 import { StreamsGroupMember } from '../../client/group/streams-group-member.ts';
 import { KafkaError } from '../../client/kafka-error.ts';
-import type { InstanceAssignment } from '../../core/streams/assignment/task-assignor.ts';
-import { StreamsError } from '../../core/streams/errors.ts';
-import type { Layout } from '../../core/streams/plan/partition-counts.ts';
-import { changelogsOf, type Topology } from '../../core/streams/plan/topology.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type {
   StreamsGroupHeartbeatResponse as Response,
@@ -15,6 +11,10 @@ import type {
   StreamsGroupHeartbeatRequestTopology as WireTopology,
 } from '../../protocol/generated/streams-group-heartbeat.ts';
 import { StreamsStatus } from '../../protocol/streams-status.ts';
+import type { InstanceAssignment } from '../core/assignment/task-assignor.ts';
+import { StreamsError } from '../core/errors.ts';
+import type { Layout } from '../core/plan/partition-counts.ts';
+import { changelogsOf, type Topology } from '../core/plan/topology.ts';
 import type { Endpoint, Membership, MembershipEvents, Owner } from './membership.ts';
 import type { Settings } from './settings.ts';
 

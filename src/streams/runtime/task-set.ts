@@ -8,21 +8,17 @@
 import type { Admin } from '../../client/admin/admin.ts';
 import type { Member } from '../../client/group/member.ts';
 import { type TopicPartition, topicPartitionKey } from '../../client/partition-offsets.ts';
-import type { InstanceAssignment } from '../../core/streams/assignment/task-assignor.ts';
-import { StreamsError } from '../../core/streams/errors.ts';
-import type { InputRecord } from '../../core/streams/message.ts';
-import type { Layout, TaskSpec } from '../../core/streams/plan/partition-counts.ts';
-import { changelogsOf, type Topology } from '../../core/streams/plan/topology.ts';
-import type { Engine } from '../../core/streams/stores/engine.ts';
-import {
-  applyGlobalRecord,
-  GLOBAL_TASK_ID,
-  openGlobalState,
-} from '../../core/streams/task/global-tables.ts';
-import { type CommittedOffset, Task } from '../../core/streams/task/task.ts';
-import { TaskState } from '../../core/streams/task/task-state.ts';
 import { nowMs, wallMs } from '../../platform/real-time.ts';
 import type { TaskStatus } from '../api/running.ts';
+import type { InstanceAssignment } from '../core/assignment/task-assignor.ts';
+import { StreamsError } from '../core/errors.ts';
+import type { InputRecord } from '../core/message.ts';
+import type { Layout, TaskSpec } from '../core/plan/partition-counts.ts';
+import { changelogsOf, type Topology } from '../core/plan/topology.ts';
+import type { Engine } from '../core/stores/engine.ts';
+import { applyGlobalRecord, GLOBAL_TASK_ID, openGlobalState } from '../core/task/global-tables.ts';
+import { type CommittedOffset, Task } from '../core/task/task.ts';
+import { TaskState } from '../core/task/task-state.ts';
 import { AsyncCalls } from './async-calls.ts';
 import { type ChangelogReader, isRestored, lagOf, type Replica } from './changelog-reader.ts';
 import type { InputReader } from './input-reader.ts';

@@ -3,11 +3,11 @@ import type { Admin } from '../../client/admin/admin.ts';
 import type { FetchedBatch } from '../../client/consumer/fetched-batch.ts';
 import { checkResponse } from '../../client/kafka-error.ts';
 import { partitionOfKey } from '../../client/producer/partitioner.ts';
-import { StreamsError } from '../../core/streams/errors.ts';
-import type { Layout } from '../../core/streams/plan/partition-counts.ts';
-import type { Topology } from '../../core/streams/plan/topology.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { MetadataResponseTopic } from '../../protocol/generated/metadata.ts';
+import { StreamsError } from '../core/errors.ts';
+import type { Layout } from '../core/plan/partition-counts.ts';
+import type { Topology } from '../core/plan/topology.ts';
 import { recordsOf } from './batch-records.ts';
 import type { RunningTask } from './task-set.ts';
 

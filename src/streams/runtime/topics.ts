@@ -3,10 +3,10 @@ import type { Admin } from '../../client/admin/admin.ts';
 import type { Client } from '../../client/client.ts';
 import { checkResponse, KafkaError } from '../../client/kafka-error.ts';
 import { withRetries } from '../../client/retries.ts';
-import { StreamsError, TopologyError } from '../../core/streams/errors.ts';
-import { type Layout, planLayout } from '../../core/streams/plan/partition-counts.ts';
-import type { Topology } from '../../core/streams/plan/topology.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
+import { StreamsError, TopologyError } from '../core/errors.ts';
+import { type Layout, planLayout } from '../core/plan/partition-counts.ts';
+import type { Topology } from '../core/plan/topology.ts';
 import type { Settings } from './settings.ts';
 
 const quoted = (names: readonly string[]): string => names.map((name) => `"${name}"`).join(', ');

@@ -2,26 +2,19 @@
  * Implements `app.test()`. Of all tasks, the one with the oldest waiting record goes next, which is the
  * order of Java's `TopologyTestDriver`.
  */
-import { toBuffer } from '../../core/streams/byte-string.ts';
-import { type RecordError, StreamsError, TopologyError } from '../../core/streams/errors.ts';
-import { BY_KEY, NO_HEADERS, type OutputRecord } from '../../core/streams/message.ts';
-import {
-  type Layout,
-  planLayout,
-  type TaskSpec,
-} from '../../core/streams/plan/partition-counts.ts';
-import { changelogsOf, type Topology } from '../../core/streams/plan/topology.ts';
-import { MemoryEngine } from '../../core/streams/stores/memory-engine.ts';
-import {
-  applyGlobalRecord,
-  GLOBAL_TASK_ID,
-  openGlobalState,
-} from '../../core/streams/task/global-tables.ts';
-import { type CommittedOffset, Task } from '../../core/streams/task/task.ts';
-import { TaskState } from '../../core/streams/task/task-state.ts';
+
 import { wallMs } from '../../platform/real-time.ts';
 import type { StoreReader } from '../api/stores.ts';
 import type { TestInput, TestOutput } from '../api/test-driver.ts';
+import { toBuffer } from '../core/byte-string.ts';
+import { type RecordError, StreamsError, TopologyError } from '../core/errors.ts';
+import { BY_KEY, NO_HEADERS, type OutputRecord } from '../core/message.ts';
+import { type Layout, planLayout, type TaskSpec } from '../core/plan/partition-counts.ts';
+import { changelogsOf, type Topology } from '../core/plan/topology.ts';
+import { MemoryEngine } from '../core/stores/memory-engine.ts';
+import { applyGlobalRecord, GLOBAL_TASK_ID, openGlobalState } from '../core/task/global-tables.ts';
+import { type CommittedOffset, Task } from '../core/task/task.ts';
+import { TaskState } from '../core/task/task-state.ts';
 import { invalid, Options, requireInteger, toMs } from '../dsl/check-options.ts';
 import { requireTopic, type TopicCodecs } from '../dsl/step-options.ts';
 import { requireStore } from '../dsl/stored.ts';

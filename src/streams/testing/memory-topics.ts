@@ -1,6 +1,6 @@
 /** The topics of a test, in memory. */
-import { TopologyError } from '../../core/streams/errors.ts';
-import type { InputRecord, OutputRecord } from '../../core/streams/message.ts';
+import { TopologyError } from '../core/errors.ts';
+import type { InputRecord, OutputRecord } from '../core/message.ts';
 import { partitionOf } from '../runtime/partitioning.ts';
 
 export type StoredRecord = InputRecord & { readonly partition: number };

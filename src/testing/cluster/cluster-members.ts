@@ -1,10 +1,10 @@
 /** Manages the brokers of a test cluster as a unit: they share one clock, and restore a snapshot together. */
 import type { Standstill } from '../../base/standstill.ts';
 import type { Transport } from '../../broker/connections/transport.ts';
-import type { FaultPort } from '../../broker/requests/fault-port.ts';
-import type { RememberedByClients } from '../../core/controller/outdated.ts';
-import type { BrokerProcess, BrokerProcessOptions } from '../../platform/broker-process.ts';
-import { MemoryDisk } from '../../platform/disk/memory-disk.ts';
+import type { RememberedByClients } from '../../broker/core/controller/outdated.ts';
+import type { BrokerProcess, BrokerProcessOptions } from '../../broker/runtime/broker-process.ts';
+import { MemoryDisk } from '../../broker/runtime/disk/memory-disk.ts';
+import type { FaultPort } from '../../broker/server/fault-port.ts';
 import { SerialQueue } from '../../platform/serial-queue.ts';
 import type { ClusterBroker } from '../../start/cluster-options.ts';
 import type { TestFaults } from '../faults/faults.ts';

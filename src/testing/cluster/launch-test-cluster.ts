@@ -2,10 +2,10 @@
 import { Client } from '../../client/client.ts';
 import { holdProcess } from '../../platform/process/hold-process.ts';
 import { LazyPinoLogger } from '../../platform/process/pino-logger.ts';
+import type { Embedding } from '../../services/embedded-service.ts';
 import type { StartClusterOptions } from '../../start/cluster-options.ts';
 import { launchCluster } from '../../start/local-cluster.ts';
 import { checkOptions } from '../../start/program-options.ts';
-import type { Embedding } from '../../start/services/embedded-service.ts';
 import { CLIENT_ID } from '../client-id.ts';
 import { OptionalConnect } from '../connect/optional-connect.ts';
 import { TestFaults } from '../faults/faults.ts';

@@ -1,7 +1,8 @@
 /** The Connect worker that a test broker or cluster may have. Connect's wiring is loaded only if it has one. */
+
+import type { EmbeddedConnect } from '../../connect/start/embedded-connect.ts';
+import type { Embedding } from '../../services/embedded-service.ts';
 import type { StartBrokerOptions } from '../../start/broker-options.ts';
-import type { EmbeddedConnect } from '../../start/connect/embedded-connect.ts';
-import type { Embedding } from '../../start/services/embedded-service.ts';
 import type { TestConnectOptions, TestConnector } from './connect-types.ts';
 import { testConnector } from './test-connector.ts';
 

@@ -1,15 +1,15 @@
 /** Starts the Connect worker of a test broker or cluster. */
 
-import type { StartBrokerOptions } from '../../start/broker-options.ts';
-import { checkNames, parseConnectors } from '../../start/connect/connector-files.ts';
+import { checkNames, parseConnectors } from '../../connect/start/connector-files.ts';
 import {
   type EmbeddedConnect,
   startEmbeddedConnect,
-} from '../../start/connect/embedded-connect.ts';
-import { connectProperties, readWorkerBehavior } from '../../start/connect/worker-properties.ts';
+} from '../../connect/start/embedded-connect.ts';
+import { connectProperties, readWorkerBehavior } from '../../connect/start/worker-properties.ts';
+import { readUserText } from '../../platform/files/user-file.ts';
+import type { Embedding } from '../../services/embedded-service.ts';
+import type { StartBrokerOptions } from '../../start/broker-options.ts';
 import { checkOptions, type OptionTypes } from '../../start/program-options.ts';
-import type { Embedding } from '../../start/services/embedded-service.ts';
-import { readUserText } from '../../start/user-file.ts';
 import type { TestConnectOptions } from './connect-types.ts';
 
 const OPTION_TYPES: OptionTypes<TestConnectOptions> = {

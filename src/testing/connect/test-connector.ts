@@ -1,6 +1,7 @@
 /** The helpers of `kafka.connector(name)`, which use Connect's REST API. */
+
+import type { EmbeddedConnect } from '../../connect/start/embedded-connect.ts';
 import { ask } from '../../http/ask.ts';
-import type { EmbeddedConnect } from '../../start/connect/embedded-connect.ts';
 import { checkOptions } from '../../start/program-options.ts';
 import {
   SEED_TIMEOUT_MS,

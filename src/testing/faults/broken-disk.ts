@@ -1,5 +1,5 @@
 /** Injects faults into the disk of an in-memory broker. */
-import type { DiskFaults } from '../../platform/disk/memory-disk.ts';
+import type { DiskFaults } from '../../broker/runtime/disk/memory-disk.ts';
 import type { FaultRule } from './fault-rule.ts';
 
 export class BrokenDisk implements DiskFaults {

@@ -5,11 +5,7 @@
 import { withOtherBytes } from '../../base/other-bytes.ts';
 import type { ReplySlot } from '../../broker/connections/connection.ts';
 import type { Answer } from '../../broker/node/answers.ts';
-import type {
-  FaultPort,
-  ResponseDelivery,
-  TakenRequest,
-} from '../../broker/requests/fault-port.ts';
+import type { FaultPort, ResponseDelivery, TakenRequest } from '../../broker/server/fault-port.ts';
 import { ApiKey } from '../../protocol/api-keys.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { PositionTracker, ResponseListener } from '../groups/position-tracker.ts';

@@ -1,5 +1,5 @@
 /** Implements `kafka.faults` and `kafka.requests`: fault injection and the request log. */
-import type { FaultPort } from '../../broker/requests/fault-port.ts';
+import type { FaultPort } from '../../broker/server/fault-port.ts';
 import { ApiKey } from '../../protocol/api-keys.ts';
 import { checkOptions, type OptionTypes } from '../../start/program-options.ts';
 import { PositionTracker } from '../groups/position-tracker.ts';

@@ -2,7 +2,7 @@
 import { RingQueue } from '../../base/collections/ring-queue.ts';
 import type { Requester } from '../../broker/connections/request-context.ts';
 import type { Answer } from '../../broker/node/answers.ts';
-import type { TakenRequest } from '../../broker/requests/fault-port.ts';
+import type { TakenRequest } from '../../broker/server/fault-port.ts';
 import type { Api } from '../../protocol/api.ts';
 import { ApiKey, requestHeaderVersion } from '../../protocol/api-keys.ts';
 import { errorName } from '../../protocol/error-codes.ts';

@@ -5,7 +5,7 @@
  * produced in between is skipped. No Kafka API reports a consumer's position, so the tracker derives it from the
  * requests and responses of all brokers.
  */
-import type { TakenRequest } from '../../broker/requests/fault-port.ts';
+import type { TakenRequest } from '../../broker/server/fault-port.ts';
 import { topicPartitionKey } from '../../client/partition-offsets.ts';
 import { nowMs } from '../../platform/real-time.ts';
 import { ApiKey } from '../../protocol/api-keys.ts';

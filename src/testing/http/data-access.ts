@@ -1,5 +1,6 @@
 /** Authenticates and authorizes the `/testing` routes that expose or replace a broker's data. */
 import type { FastifyReply, FastifyRequest } from 'fastify';
+import type { KafkaConfig } from '../../broker/core/config/kafka-config.ts';
 import { BrokerPasswords } from '../../client/broker-passwords.ts';
 import {
   asCaller,
@@ -8,11 +9,10 @@ import {
   type Login,
 } from '../../client/caller-access.ts';
 import type { ConsoleRoutes } from '../../console/console-routes.ts';
-import type { KafkaConfig } from '../../core/config/kafka-config.ts';
 import { parseCredentials } from '../../http/basic-authentication.ts';
 import { ForbiddenError, UnauthorizedError } from '../../http/query.ts';
 import { AclOperation } from '../../protocol/acl.ts';
-import { hasAuthorizer } from '../../start/services/client-listener.ts';
+import { hasAuthorizer } from '../../services/client-listener.ts';
 
 export class DataAccess {
   private readonly config: KafkaConfig;

@@ -5,9 +5,9 @@
  */
 import type { FastifyInstance } from 'fastify';
 import type { BrokerLogger } from '../../base/logger.ts';
+import { sendErrorsAsJson } from '../../broker/admin/json-errors.ts';
 import { asCaller, type CallerAccess, callerClient } from '../../client/caller-access.ts';
 import type { Client } from '../../client/client.ts';
-import { sendErrorsAsJson } from '../../http/admin/json-errors.ts';
 import { parseCredentials } from '../../http/basic-authentication.ts';
 import { newApp, type Request, type Url } from '../../http/fastify.ts';
 import { BadRequestError, flag, wholeNumber } from '../../http/query.ts';

@@ -1,13 +1,13 @@
 /** The admin server of `odradek start --testing`: a node's usual routes, and the testing API under `/testing`. */
 import type { FastifyInstance, FastifyRequest } from 'fastify';
+import { newAdminApp } from '../../broker/admin/admin-server.ts';
 import type { ConsoleRoutes } from '../../console/console-routes.ts';
-import { newAdminApp } from '../../http/admin/admin-server.ts';
 import type { Url } from '../../http/fastify.ts';
 import { BadRequestError, ForbiddenError, word } from '../../http/query.ts';
 import { addRelayRoute } from '../../http/relay-route.ts';
 import { adminPolicy, guardRequest } from '../../http/request-guard.ts';
+import { adminCallerAccess, adminService } from '../../services/admin-service.ts';
 import { routesOfConsole } from '../../start/admin.ts';
-import { adminCallerAccess, adminService } from '../../start/services/admin-service.ts';
 import { CLIENT_ID } from '../client-id.ts';
 import { insightIn } from '../groups/group-insight.ts';
 import { reportOf } from '../report.ts';

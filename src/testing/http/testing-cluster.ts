@@ -2,15 +2,16 @@
  * The cluster of `odradek start --brokers 3 --testing`. All brokers run in this process, because they share the faults,
  * the clock and the network. One admin server controls them, and keeps running whichever broker is killed.
  */
+
+import { KafkaConfig } from '../../broker/core/config/kafka-config.ts';
 import type { ProcessView, ReachableProcess } from '../../broker/inspect/process-view.ts';
-import { hostAndPortText, parseAdminListener } from '../../core/config/config-listeners.ts';
-import { KafkaConfig } from '../../core/config/kafka-config.ts';
+import type { RunningBroker } from '../../broker/runtime/broker-process.ts';
 import { listenLazily } from '../../http/lazy-server.ts';
-import type { RunningBroker } from '../../platform/broker-process.ts';
 import { listenError } from '../../platform/start-errors.ts';
+import { hostAndPortText, parseAdminListener } from '../../protocol/config/config-listeners.ts';
+import type { ListeningBroker } from '../../services/client-listener.ts';
 import type { ClusterBroker } from '../../start/cluster-options.ts';
 import { DEFAULT_HOST } from '../../start/node-properties.ts';
-import type { ListeningBroker } from '../../start/services/client-listener.ts';
 import type { TestClusterOptions } from '../cluster/cluster-types.ts';
 import { type LaunchedTestCluster, launchTestCluster } from '../cluster/launch-test-cluster.ts';
 import type { FindConnect, FindRegistry, TestTarget } from './test-target.ts';

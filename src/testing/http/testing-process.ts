@@ -1,6 +1,7 @@
 /** The broker of `odradek start --testing`: a test injects faults, produces, reads and restores snapshots over HTTP. */
+
+import type { BrokerProcess } from '../../broker/runtime/broker-process.ts';
 import { listenLazily } from '../../http/lazy-server.ts';
-import type { BrokerProcess } from '../../platform/broker-process.ts';
 import { TestFaults } from '../faults/faults.ts';
 import type { MemorySnapshot } from '../snapshot.ts';
 import { TestProcess, type TestProcessOptions } from '../test-process.ts';

@@ -2,7 +2,7 @@
  * Converts between JSON text and JavaScript values without losing digits. `JSON.parse` rounds a 64-bit id, and
  * `JSON.stringify` rejects a `bigint`. Node 20 has neither `JSON.rawJSON` nor the source text in a reviver.
  */
-import { isJsonObject, type Json, JsonNumber, parseJson } from '../../core/schema/lossless-json.ts';
+import { isJsonObject, type Json, JsonNumber, parseJson } from '../../base/json/lossless-json.ts';
 
 /** JSON text that is written as it is. The HTTP API uses it to store a value with the digits of the request. */
 export class JsonText {

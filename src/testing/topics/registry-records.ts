@@ -3,15 +3,15 @@
  * serializers. Subjects follow TopicNameStrategy. The module is loaded on first use, because the codecs are large.
  */
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
-import type { DataCodec } from '../../core/schema/data/codec.ts';
-import { openDataCodec } from '../../core/schema/data/data-codec.ts';
-import { InvalidRecordError } from '../../core/schema/parsed-schema.ts';
-import { type FramedRecord, withSchemaId } from '../../core/schema/schema-id.ts';
+import type { DataCodec } from '../../schema/core/data/codec.ts';
+import { openDataCodec } from '../../schema/core/data/data-codec.ts';
+import { InvalidRecordError } from '../../schema/core/parsed-schema.ts';
+import { type FramedRecord, withSchemaId } from '../../schema/core/schema-id.ts';
 import {
   RegistryClient,
   type RegistryClientOptions,
   RegistryResponseError,
-} from '../../http/registry-client.ts';
+} from '../../schema/registry-client.ts';
 import { stringifyExactly } from './json-numbers.ts';
 import type { NewRecord } from './record-types.ts';
 import { checkIsRecord, type DecodedPart } from './records.ts';

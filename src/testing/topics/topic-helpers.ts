@@ -1,7 +1,7 @@
 /** Creates topics, and writes and reads their records. The JavaScript API and the HTTP API share these operations. */
 import type { Client } from '../../client/client.ts';
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
-import { framedKey, framedValue } from '../../core/schema/schema-id.ts';
+import { framedKey, framedValue } from '../../schema/core/schema-id.ts';
 import { checkOptions, type OptionTypes } from '../../start/program-options.ts';
 import { SEED_TIMEOUT_MS, withinTimeout } from '../wait.ts';
 import { readRecords } from './read-records.ts';

@@ -2,8 +2,8 @@
 // or leaves, and all send heartbeats until the group is stable again. It runs the group core alone, so there is no
 // comparison with Apache Kafka.
 import { Prng } from '../../../dist/base/prng.js';
-import { GroupCore } from '../../../dist/broker/groups/group-shard.js';
-import { topicHash } from '../../../dist/core/group/metadata-hash.js';
+import { GroupCore } from '../../../dist/broker/coordinators/groups/group-shard.js';
+import { topicHash } from '../../../dist/broker/core/group/metadata-hash.js';
 
 const MEMBERS = 1000;
 const PARTITIONS = 10_000;

@@ -5,10 +5,10 @@ import {
   ControllerHost,
   type ControllerQuorum,
 } from '../../../src/broker/controller/controller-host.ts';
+import type { MetadataRecord } from '../../../src/broker/core/metadata/metadata-record.ts';
 import { Answers } from '../../../src/broker/node/answers.ts';
 import type { NodeView } from '../../../src/broker/node/node-view.ts';
-import type { MetadataRecord } from '../../../src/core/metadata/metadata-record.ts';
-import { CLUSTER_ID, ControllerHarness, topic } from '../../core/controller/controller-harness.ts';
+import { CLUSTER_ID, ControllerHarness, topic } from '../core/controller/controller-harness.ts';
 
 const silent: BrokerLogger = { debug() {}, info() {}, warn() {}, error() {} };
 

@@ -1,7 +1,7 @@
 /** Explanations of groups that are waiting, that have caught up, or whose position this broker does not know. */
 import { expect, it } from 'vitest';
-import { subscription } from '../../core/group/subscription-bytes.ts';
 import { createTopic, FETCH_BY_NAME, fetchRequest } from '../../simulator/topics.ts';
+import { subscription } from '../core/group/subscription-bytes.ts';
 import { findCoordinator, NamedClient, start, why } from './named-client.ts';
 
 it('reports the position of a group, or that it is unknown', () => {

@@ -1,7 +1,6 @@
 /** Ten reasons why a client can be stuck, each with its explanation, on a whole broker in virtual time. */
 import { expect, it } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
-import { subscription } from '../../core/group/subscription-bytes.ts';
 import { askNode } from '../../simulator/ask-node.ts';
 import { SimCluster } from '../../simulator/sim-cluster.ts';
 import { SimDisk } from '../../simulator/sim-disk.ts';
@@ -14,6 +13,7 @@ import {
   produceRequest,
 } from '../../simulator/topics.ts';
 import { initProducer, produceInTransaction } from '../../simulator/transactions.ts';
+import { subscription } from '../core/group/subscription-bytes.ts';
 import { about, findCoordinator, NamedClient, start, why } from './named-client.ts';
 
 it('a dead member that blocks the rebalance', () => {

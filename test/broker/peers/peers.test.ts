@@ -2,12 +2,12 @@
 import { describe, expect, it } from 'vitest';
 import { areBytesEqual, pbkdf2 } from '../../../src/base/hash.ts';
 import type { Transport } from '../../../src/broker/connections/transport.ts';
+import { KafkaConfig } from '../../../src/broker/core/config/kafka-config.ts';
+import type { RaftRequest } from '../../../src/broker/core/raft/raft-message.ts';
 import { findPeerApi } from '../../../src/broker/peers/peer-apis.ts';
 import type { PeerRequest } from '../../../src/broker/peers/peer-connection.ts';
 import { PeerLogins } from '../../../src/broker/peers/peer-logins.ts';
 import { type PeerOutcome, Peers } from '../../../src/broker/peers/peers.ts';
-import { KafkaConfig } from '../../../src/core/config/kafka-config.ts';
-import type { RaftRequest } from '../../../src/core/raft/raft-message.ts';
 import { ApiKey } from '../../../src/protocol/api-keys.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import {

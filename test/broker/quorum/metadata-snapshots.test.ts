@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { MetadataSnapshots } from '../../../src/broker/quorum/metadata-snapshots.ts';
+import { MemoryDisk } from '../../../src/broker/runtime/disk/memory-disk.ts';
 import { decodeSnapshot } from '../../../src/broker/storage/snapshot-file.ts';
 import { StorageError } from '../../../src/broker/storage/storage-format.ts';
-import { MemoryDisk } from '../../../src/platform/disk/memory-disk.ts';
 
 const DIRECTORY = '/d/__cluster_metadata-0';
 /** A snapshot written by Apache Kafka 4.3.1. */

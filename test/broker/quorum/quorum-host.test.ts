@@ -4,19 +4,19 @@ import { CLUSTER_METADATA_TOPIC_NAME } from '../../../src/base/internal-topics.t
 import type { BrokerLogger } from '../../../src/base/logger.ts';
 import { Prng } from '../../../src/base/prng.ts';
 import { randomUuid, type Uuid, ZERO_UUID } from '../../../src/base/uuid.ts';
+import type { MetadataDelta } from '../../../src/broker/core/metadata/delta.ts';
+import { metadataVersionOf } from '../../../src/broker/core/metadata/image.ts';
+import type { MetadataRecord } from '../../../src/broker/core/metadata/metadata-record.ts';
+import { snapshotRecords } from '../../../src/broker/core/metadata/snapshot-records.ts';
+import type { RaftOptions } from '../../../src/broker/core/raft/raft-command.ts';
+import type { Voter, VoterSet } from '../../../src/broker/core/raft/voters/voter-set.ts';
+import { LogManager } from '../../../src/broker/log/manager/log-manager.ts';
 import { MetadataLoader } from '../../../src/broker/quorum/metadata-loader.ts';
 import { metadataLogConfig, openMetadataLog } from '../../../src/broker/quorum/metadata-log.ts';
 import { MetadataSnapshots } from '../../../src/broker/quorum/metadata-snapshots.ts';
 import { QuorumHost, type QuorumOptions } from '../../../src/broker/quorum/quorum-host.ts';
+import { MemoryDisk } from '../../../src/broker/runtime/disk/memory-disk.ts';
 import { openStorage, readBootstrapRecords } from '../../../src/broker/storage/storage-format.ts';
-import type { MetadataDelta } from '../../../src/core/metadata/delta.ts';
-import { metadataVersionOf } from '../../../src/core/metadata/image.ts';
-import type { MetadataRecord } from '../../../src/core/metadata/metadata-record.ts';
-import { snapshotRecords } from '../../../src/core/metadata/snapshot-records.ts';
-import type { RaftOptions } from '../../../src/core/raft/raft-command.ts';
-import type { Voter, VoterSet } from '../../../src/core/raft/voters/voter-set.ts';
-import { LogManager } from '../../../src/log/manager/log-manager.ts';
-import { MemoryDisk } from '../../../src/platform/disk/memory-disk.ts';
 
 const ENDPOINT = { name: 'CONTROLLER', host: '127.0.0.1', port: 18593 };
 const DIRECTORY = '/d/__cluster_metadata-0';

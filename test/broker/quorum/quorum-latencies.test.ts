@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import type { Role } from '../../../src/broker/core/raft/raft-state.ts';
 import { QuorumLatencies } from '../../../src/broker/quorum/quorum-latencies.ts';
-import type { Role } from '../../../src/core/raft/raft-state.ts';
 
 function role(kind: Role['kind']): Role {
   return { kind } as Role;

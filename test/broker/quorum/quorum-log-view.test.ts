@@ -2,14 +2,14 @@ import { expect, it } from 'vitest';
 import type { BrokerLogger } from '../../../src/base/logger.ts';
 import { Prng } from '../../../src/base/prng.ts';
 import { ZERO_UUID } from '../../../src/base/uuid.ts';
+import { checkPosition } from '../../../src/broker/core/raft/log-position.ts';
+import type { Log } from '../../../src/broker/log/log.ts';
+import { LogManager } from '../../../src/broker/log/manager/log-manager.ts';
 import { metadataLogConfig, openMetadataLog } from '../../../src/broker/quorum/metadata-log.ts';
 import { MetadataSnapshots } from '../../../src/broker/quorum/metadata-snapshots.ts';
 import { QuorumLogView } from '../../../src/broker/quorum/quorum-log-view.ts';
+import { MemoryDisk } from '../../../src/broker/runtime/disk/memory-disk.ts';
 import { encodeMetadataBatch } from '../../../src/broker/storage/metadata-batch.ts';
-import { checkPosition } from '../../../src/core/raft/log-position.ts';
-import type { Log } from '../../../src/log/log.ts';
-import { LogManager } from '../../../src/log/manager/log-manager.ts';
-import { MemoryDisk } from '../../../src/platform/disk/memory-disk.ts';
 
 const DIRECTORY = '/d/__cluster_metadata-0';
 const silent: BrokerLogger = { debug() {}, info() {}, warn() {}, error() {} };

@@ -6,9 +6,9 @@
  * KAFKA_PORT=… records the responses of the broker on that port (see quotas-conformance.test.ts).
  */
 import { errorName } from '../../../src/protocol/error-codes.ts';
-import { type Message, TcpClient } from '../../platform/tcp-client.ts';
 import type { ApiName } from '../../simulator/messages.ts';
 import { batchOf, creationOf } from '../../simulator/topics.ts';
+import { type Message, TcpClient } from '../../support/tcp-client.ts';
 
 type Part = { entityType: string; entityName: string | null };
 type Op = { key: string; value: number; remove: boolean };

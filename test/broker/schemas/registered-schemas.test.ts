@@ -1,10 +1,10 @@
 /** Tests the produce responses of topics that accept only records with registered schemas. */
 import { describe, expect, it } from 'vitest';
-import { withSchemaId } from '../../../src/core/schema/schema-id.ts';
 import { CompressionType } from '../../../src/protocol/compression/compression.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { RecordBatchBuilder } from '../../../src/protocol/records/record-batch-builder.ts';
-import { TestRegistry } from '../../core/schema-registry/registry.ts';
+import { withSchemaId } from '../../../src/schema/core/schema-id.ts';
+import { TestRegistry } from '../../schema-registry/core/registry.ts';
 import { askNode } from '../../simulator/ask-node.ts';
 import { SimBroker } from '../../simulator/sim-broker.ts';
 import { SimCluster } from '../../simulator/sim-cluster.ts';

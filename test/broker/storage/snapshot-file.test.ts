@@ -1,6 +1,16 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
+import { newMetadataDelta } from '../../../src/broker/core/metadata/delta.ts';
+import {
+  cloneMetadataImage,
+  type MetadataImage,
+  newMetadataImage,
+} from '../../../src/broker/core/metadata/image.ts';
+import type { MetadataRecord } from '../../../src/broker/core/metadata/metadata-record.ts';
+import { encodeMetadataRecord } from '../../../src/broker/core/metadata/record-codec.ts';
+import { replay } from '../../../src/broker/core/metadata/replay.ts';
+import { snapshotRecords } from '../../../src/broker/core/metadata/snapshot-records.ts';
 import {
   decodeMetadataBatch,
   type MetadataBatch,
@@ -13,16 +23,6 @@ import {
   snapshotFileName,
 } from '../../../src/broker/storage/snapshot-file.ts';
 import { bootstrapRecords } from '../../../src/broker/storage/storage-format.ts';
-import { newMetadataDelta } from '../../../src/core/metadata/delta.ts';
-import {
-  cloneMetadataImage,
-  type MetadataImage,
-  newMetadataImage,
-} from '../../../src/core/metadata/image.ts';
-import type { MetadataRecord } from '../../../src/core/metadata/metadata-record.ts';
-import { encodeMetadataRecord } from '../../../src/core/metadata/record-codec.ts';
-import { replay } from '../../../src/core/metadata/replay.ts';
-import { snapshotRecords } from '../../../src/core/metadata/snapshot-records.ts';
 
 /**
  * Reads a fixture: a metadata log of Apache Kafka 4.3.1 with every kind of state, or one of Kafka's snapshots of it.

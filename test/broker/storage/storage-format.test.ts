@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
 import { isUuid } from '../../../src/base/uuid.ts';
+import { MemoryDisk } from '../../../src/broker/runtime/disk/memory-disk.ts';
 import { decodeSnapshot } from '../../../src/broker/storage/snapshot-file.ts';
 import {
   bootstrapRecords,
@@ -11,7 +12,6 @@ import {
   StorageError,
   type StorageOptions,
 } from '../../../src/broker/storage/storage-format.ts';
-import { MemoryDisk } from '../../../src/platform/disk/memory-disk.ts';
 
 /** Fri Nov 20 21:16:13 UTC 2026 */
 const WALL_MS = 1_795_209_373_589;

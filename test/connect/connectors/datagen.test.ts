@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
-import { compileGenerator } from '../../../src/connectors/datagen/generator.ts';
-import plugins from '../../../src/connectors/datagen/index.ts';
-import { QUICKSTARTS } from '../../../src/connectors/datagen/quickstarts.ts';
-import { type Struct, type Value, validateValue } from '../../../src/core/connect-data/data.ts';
-import type { SourcePlugin } from '../../../src/core/connect-data/plugin.ts';
-import { broker, valuesIn, worker } from '../tasks/task-fixture.ts';
+import { compileGenerator } from '../../../src/connect/connectors/datagen/generator.ts';
+import plugins from '../../../src/connect/connectors/datagen/index.ts';
+import { QUICKSTARTS } from '../../../src/connect/connectors/datagen/quickstarts.ts';
+import { type Struct, type Value, validateValue } from '../../../src/connect/data/data.ts';
+import type { SourcePlugin } from '../../../src/connect/data/plugin.ts';
+import { broker, valuesIn, worker } from '../worker/tasks/task-fixture.ts';
 
 const datagen = plugins[0] as SourcePlugin;
 const recordOf = (type: unknown) =>

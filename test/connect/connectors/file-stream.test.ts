@@ -7,8 +7,8 @@ import {
   detectEncoding,
   type Line,
   LineSplitter,
-} from '../../../src/connectors/file/line-splitter.ts';
-import { broker, connectorOf, POLL, valuesIn, worker } from '../tasks/task-fixture.ts';
+} from '../../../src/connect/connectors/file/line-splitter.ts';
+import { broker, connectorOf, POLL, valuesIn, worker } from '../worker/tasks/task-fixture.ts';
 
 const ENCODERS: Record<string, (text: string) => Buffer> = {
   'UTF-8': (text) => Buffer.from(text),

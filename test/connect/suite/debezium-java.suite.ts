@@ -3,7 +3,7 @@
  * compares, and `UPDATE=1` rewrites that recording.
  */
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import type { Flat } from '../../../src/core/connect-data/record.ts';
+import type { Flat } from '../../../src/connect/data/record.ts';
 import {
   connectorConfig,
   isStreaming,

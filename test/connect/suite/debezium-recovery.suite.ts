@@ -1,9 +1,9 @@
 /** Stops the PostgreSQL source, or its database, at the worst moments. */
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
-import { postgresSource } from '../../../src/connectors/debezium/postgres/postgres-plugin.ts';
-import type { Struct } from '../../../src/core/connect-data/data.ts';
-import type { SourceRecord } from '../../../src/core/connect-data/record.ts';
-import { startSource } from '../databases/tasks.ts';
+import { postgresSource } from '../../../src/connect/connectors/debezium/postgres/postgres-plugin.ts';
+import type { Struct } from '../../../src/connect/data/data.ts';
+import type { SourceRecord } from '../../../src/connect/data/record.ts';
+import { startSource } from '../connectors/databases/tasks.ts';
 import { connectorConfig } from './debezium/capture.ts';
 import type { DatabaseServer } from './servers/database-server.ts';
 import { startPostgres } from './servers/postgres.ts';

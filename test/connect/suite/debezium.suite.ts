@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { startTestBroker } from '../../../src/testing/index.ts';
-import { startWorker } from '../herder/test-worker.ts';
+import { startWorker } from '../worker/herder/test-worker.ts';
 import { isStreaming, runScenario } from './debezium/capture.ts';
 import { startOwn } from './debezium/own-capture.ts';
 import { comparable, readRecording, withoutPositions } from './debezium/recording.ts';

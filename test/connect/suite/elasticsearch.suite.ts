@@ -1,9 +1,15 @@
 /** The Elasticsearch sink against OpenSearch. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import plugins from '../../../src/connectors/elasticsearch/index.ts';
-import { type Data, NULL_DATA } from '../../../src/core/connect-data/data.ts';
-import type { Json } from '../herder/test-worker.ts';
-import { openSink, order, schemaless, sinkRecord, testContext } from '../sinks/sink-harness.ts';
+import plugins from '../../../src/connect/connectors/elasticsearch/index.ts';
+import { type Data, NULL_DATA } from '../../../src/connect/data/data.ts';
+import {
+  openSink,
+  order,
+  schemaless,
+  sinkRecord,
+  testContext,
+} from '../connectors/sinks/sink-harness.ts';
+import type { Json } from '../worker/herder/test-worker.ts';
 import { type HttpServer, startOpenSearch } from './servers/storage-servers.ts';
 import { FAILURES_TIMEOUT_MS, RECORD_COUNT, survivesFailures } from './sink-failures.ts';
 

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { beforeAll, expect, it, onTestFinished } from 'vitest';
 import { startTestBroker } from '../../../src/testing/index.ts';
-import { POLL, type RestClient, restClient, startWorker } from '../herder/test-worker.ts';
+import { POLL, type RestClient, restClient, startWorker } from '../worker/herder/test-worker.ts';
 import { findProgram, installFromDebian } from './servers/install.ts';
 import { freePort, ServerProcess } from './servers/server-process.ts';
 

@@ -1,16 +1,16 @@
 /** The HDFS sink against Hadoop's minicluster. */
 import { randomBytes } from 'node:crypto';
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
-import plugins from '../../../src/connectors/hdfs/index.ts';
-import { WebHdfsClient } from '../../../src/connectors/hdfs/webhdfs-client.ts';
-import { RetriableError } from '../../../src/core/connect-data/errors.ts';
+import plugins from '../../../src/connect/connectors/hdfs/index.ts';
+import { WebHdfsClient } from '../../../src/connect/connectors/hdfs/webhdfs-client.ts';
+import { RetriableError } from '../../../src/connect/data/errors.ts';
 import {
   ORDER_IN_PYTHON,
   openSink,
   order,
   sinkRecord,
   testContext,
-} from '../sinks/sink-harness.ts';
+} from '../connectors/sinks/sink-harness.ts';
 import { askOracle, installOracle } from './oracle.ts';
 import { type FileServer, startHdfs } from './servers/storage-servers.ts';
 import { FAILURES_TIMEOUT_MS, numbersIn, survivesFailures } from './sink-failures.ts';

@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { confluentJdbcSink } from '../../../src/connectors/jdbc/sink/confluent-sink.ts';
-import { jdbcSource } from '../../../src/connectors/jdbc/source/source-plugin.ts';
-import { RetriableError } from '../../../src/core/connect-data/errors.ts';
-import { describeJdbc, idOf, item, type TestDatabase } from '../databases/jdbc-cases.ts';
-import { jsonText, startSink, startSource } from '../databases/tasks.ts';
+import { confluentJdbcSink } from '../../../src/connect/connectors/jdbc/sink/confluent-sink.ts';
+import { jdbcSource } from '../../../src/connect/connectors/jdbc/source/source-plugin.ts';
+import { RetriableError } from '../../../src/connect/data/errors.ts';
+import { describeJdbc, idOf, item, type TestDatabase } from '../connectors/databases/jdbc-cases.ts';
+import { jsonText, startSink, startSource } from '../connectors/databases/tasks.ts';
 import type { DatabaseServer } from './servers/database-server.ts';
 import { startMysql } from './servers/mysql.ts';
 import { startPostgres } from './servers/postgres.ts';

@@ -4,7 +4,7 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import type { Json } from '../herder/test-worker.ts';
+import type { Json } from '../worker/herder/test-worker.ts';
 import { cacheDirectory } from './servers/install.ts';
 
 const PACKAGES = [

@@ -1,10 +1,10 @@
 /** The registry converters against Confluent's Python client, in both directions. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import plugins from '../../../src/connectors/registry-converters/index.ts';
-import { type ConverterPlugin, createConverter } from '../../../src/core/connect-data/plugin.ts';
-import { literalText } from '../../../src/core/connect-data/text/value-text.ts';
+import plugins from '../../../src/connect/connectors/registry-converters/index.ts';
+import { type ConverterPlugin, createConverter } from '../../../src/connect/data/plugin.ts';
+import { literalText } from '../../../src/connect/data/text/value-text.ts';
 import { startTestBroker } from '../../../src/testing/index.ts';
-import { ORDER_IN_PYTHON, order } from '../sinks/sink-harness.ts';
+import { ORDER_IN_PYTHON, order } from '../connectors/sinks/sink-harness.ts';
 import { askOracle, installOracle } from './oracle.ts';
 
 const kafka = await startTestBroker({ schemaRegistry: true });

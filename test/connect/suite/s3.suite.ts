@@ -2,9 +2,9 @@
 import { randomBytes } from 'node:crypto';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import plugins from '../../../src/connectors/s3/index.ts';
-import type { Data } from '../../../src/core/connect-data/data.ts';
-import { ORDER_IN_PYTHON, openSink, order, sinkRecord } from '../sinks/sink-harness.ts';
+import plugins from '../../../src/connect/connectors/s3/index.ts';
+import type { Data } from '../../../src/connect/data/data.ts';
+import { ORDER_IN_PYTHON, openSink, order, sinkRecord } from '../connectors/sinks/sink-harness.ts';
 import { askOracle, installOracle } from './oracle.ts';
 import { BUCKET, type FileServer, S3_KEYS, startSeaweedfs } from './servers/storage-servers.ts';
 import { numbersIn, survivesFailures } from './sink-failures.ts';

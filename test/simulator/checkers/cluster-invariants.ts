@@ -2,8 +2,9 @@
  * Invariants that hold at all times in a cluster: a leader never lowers its high watermark, the ISR is a subset of the
  * replicas, a partition has at most one leader per epoch, and metadata images only advance.
  */
-import type { Partition } from '../../../src/broker/partitions/partition.ts';
-import type { MetadataImageView } from '../../../src/core/metadata/image.ts';
+
+import type { MetadataImageView } from '../../../src/broker/core/metadata/image.ts';
+import type { Partition } from '../../../src/broker/replication/partition.ts';
 import type { SimCluster, SimNode } from '../sim-cluster.ts';
 
 type Term = { readonly nodeId: number; life: number; highWatermark: number };

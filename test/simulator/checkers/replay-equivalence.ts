@@ -1,5 +1,5 @@
 /** Checks that a restarted broker reads from its metadata log the same metadata that it had before. */
-import type { MetadataImageView } from '../../../src/core/metadata/image.ts';
+import type { MetadataImageView } from '../../../src/broker/core/metadata/image.ts';
 import { Violation } from '../model.ts';
 
 /**

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { parseProperties } from '../../../src/base/text/properties.ts';
-import { KafkaConfig } from '../../../src/core/config/kafka-config.ts';
-import { propertiesFromEnvironment } from '../../../src/platform/process/environment.ts';
+import { KafkaConfig } from '../../../src/broker/core/config/kafka-config.ts';
+import { propertiesFromEnvironment } from '../../../src/platform/config/environment.ts';
 import {
   type ContainerFiles,
   type ContainerInput,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { KafkaConfig } from '../../../src/core/config/kafka-config.ts';
+import { KafkaConfig } from '../../../src/broker/core/config/kafka-config.ts';
 import { redpandaOptions } from '../../../src/start/container/redpanda-options.ts';
 import { nodeProperties } from '../../../src/start/node-properties.ts';
 

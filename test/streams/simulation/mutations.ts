@@ -1,6 +1,6 @@
 /** Deliberate bugs in the runtime. The simulation must detect each one. */
 import { Producer } from '../../../src/client/producer/producer.ts';
-import { Task } from '../../../src/core/streams/task/task.ts';
+import { Task } from '../../../src/streams/core/task/task.ts';
 import { Instance } from '../../../src/streams/runtime/instance.ts';
 import { type HostedTask, TaskSet } from '../../../src/streams/runtime/task-set.ts';
 import { type Mutation, replace } from '../../simulator/mutation.ts';

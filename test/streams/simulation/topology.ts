@@ -1,5 +1,5 @@
-import type { Graph } from '../../../src/core/streams/plan/graph.ts';
-import { buildTopology, type Topology } from '../../../src/core/streams/plan/topology.ts';
+import type { Graph } from '../../../src/streams/core/plan/graph.ts';
+import { buildTopology, type Topology } from '../../../src/streams/core/plan/topology.ts';
 import { json, streams, text, topic } from '../../../src/streams/index.ts';
 
 type Order = { id: number; account: string };

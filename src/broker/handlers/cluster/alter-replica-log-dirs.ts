@@ -3,7 +3,7 @@
  * has started; DescribeLogDirs shows its progress. Naming a replica's current directory cancels its move. Source:
  * ReplicaManager.alterReplicaLogDirs.
  */
-import type { LogDirectory } from '../../../log/log-directory.ts';
+
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type {
   AlterReplicaLogDirsRequest,
@@ -11,6 +11,7 @@ import type {
   AlterReplicaLogDirsResponseAlterReplicaLogDirPartitionResult,
 } from '../../../protocol/generated/alter-replica-log-dirs.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
+import type { LogDirectory } from '../../log/log-directory.ts';
 import type { ClusterPorts } from './cluster-ports.ts';
 
 const FILE_NAME_LENGTH_MAX = 255;

@@ -12,8 +12,8 @@ import { describeLogDirsApi } from '../../../protocol/generated/describe-log-dir
 import { describeTopicPartitionsApi } from '../../../protocol/generated/describe-topic-partitions.ts';
 import { listConfigResourcesApi } from '../../../protocol/generated/list-config-resources.ts';
 import { metadataApi } from '../../../protocol/generated/metadata.ts';
-import { onCluster } from '../../access/request-rules.ts';
 import type { FollowUps } from '../../node/own-tickets.ts';
+import { onCluster } from '../../security/authorization/request-rules.ts';
 import { type ServedApi, serve } from '../served-api.ts';
 import { handleAlterReplicaLogDirs } from './alter-replica-log-dirs.ts';
 import type { ClusterFollowUp, ClusterPorts } from './cluster-ports.ts';

@@ -1,13 +1,14 @@
 /** The dependencies of the cluster handlers: the committed metadata and this node's logs. */
-import type { Disk } from '../../../log/disk.ts';
-import type { LogManager } from '../../../log/manager/log-manager.ts';
+
 import type { MetadataRequest } from '../../../protocol/generated/metadata.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
 import type { ControllerChannel } from '../../controller/controller-channel.ts';
+import type { Disk } from '../../log/disk.ts';
+import type { LogManager } from '../../log/manager/log-manager.ts';
 import type { TicketOpener } from '../../node/own-tickets.ts';
-import type { PartitionTable } from '../../partitions/partition-table.ts';
-import type { ReplicaManager } from '../../partitions/replica-manager.ts';
 import type { QuorumHost } from '../../quorum/quorum-host.ts';
+import type { PartitionTable } from '../../replication/partition-table.ts';
+import type { ReplicaManager } from '../../replication/replica-manager.ts';
 import type { HandlerPorts } from '../handler-ports.ts';
 
 export interface ClusterPorts extends HandlerPorts {

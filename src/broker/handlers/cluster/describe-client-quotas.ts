@@ -1,7 +1,8 @@
 /** DescribeClientQuotas (KIP-546) is served from the committed image. */
-import { describeClientQuotas } from '../../../core/controller/security/client-quotas.ts';
+
 import type { DescribeClientQuotasRequest } from '../../../protocol/generated/describe-client-quotas.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
+import { describeClientQuotas } from '../../core/controller/security/client-quotas.ts';
 import type { ClusterPorts } from './cluster-ports.ts';
 
 export function handleDescribeClientQuotas(

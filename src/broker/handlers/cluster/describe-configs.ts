@@ -1,22 +1,9 @@
 /** DescribeConfigs returns the configs of a resource, with their sources and synonyms (ConfigHelper). */
 
-import { type ConfigSet, configDefinitions } from '../../../core/config/config-definitions.ts';
-import {
-  type ConfigDescription,
-  describeBrokerConfigs,
-  describeClientMetricsConfigs,
-  describeDefaultBrokerConfigs,
-  describeGroupConfigs,
-  describeTopicConfigs,
-} from '../../../core/config/config-description.ts';
-import { ConfigSource } from '../../../core/config/config-source.ts';
-import { ConfigResourceType } from '../../../core/config/resource-type.ts';
-import { type ApiError, apiError, invalidRequest } from '../../../core/controller/api-error.ts';
-import { ROOT_LOGGER } from '../../../core/controller/configs/config-admin.ts';
-import { isBrokerId } from '../../../core/controller/configs/config-rules.ts';
-import { topicNameError } from '../../../core/controller/topics/topic-names.ts';
-import { configsOf } from '../../../core/metadata/image.ts';
 import { AclOperation } from '../../../protocol/acl.ts';
+import { type ConfigSet, configDefinitions } from '../../../protocol/config/config-definitions.ts';
+import { ConfigSource } from '../../../protocol/config/config-source.ts';
+import { ConfigResourceType } from '../../../protocol/config/resource-type.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type {
   DescribeConfigsRequest,
@@ -24,9 +11,22 @@ import type {
   DescribeConfigsResponse,
   DescribeConfigsResponseDescribeConfigsResult,
 } from '../../../protocol/generated/describe-configs.ts';
-import { configAccessError } from '../../access/config-access.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
+import {
+  type ConfigDescription,
+  describeBrokerConfigs,
+  describeClientMetricsConfigs,
+  describeDefaultBrokerConfigs,
+  describeGroupConfigs,
+  describeTopicConfigs,
+} from '../../core/config/config-description.ts';
+import { type ApiError, apiError, invalidRequest } from '../../core/controller/api-error.ts';
+import { ROOT_LOGGER } from '../../core/controller/configs/config-admin.ts';
+import { isBrokerId } from '../../core/controller/configs/config-rules.ts';
+import { topicNameError } from '../../core/controller/topics/topic-names.ts';
+import { configsOf } from '../../core/metadata/image.ts';
 import { rootLogLevel } from '../../node/broker-loggers.ts';
+import { configAccessError } from '../../security/authorization/config-access.ts';
 import type { ClusterPorts } from './cluster-ports.ts';
 
 type Described = readonly ConfigDescription[] | ApiError;

@@ -1,6 +1,5 @@
 /** DescribeLogDirs lists this broker's log directories and the replicas in them. */
-import type { Log } from '../../../log/log.ts';
-import type { LogDirectory } from '../../../log/log-directory.ts';
+
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type {
   DescribeLogDirsRequest,
@@ -9,6 +8,8 @@ import type {
   DescribeLogDirsResponseDescribeLogDirsTopic,
 } from '../../../protocol/generated/describe-log-dirs.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
+import type { Log } from '../../log/log.ts';
+import type { LogDirectory } from '../../log/log-directory.ts';
 import type { ClusterPorts } from './cluster-ports.ts';
 
 type WantedPartitions = ReadonlyMap<string, ReadonlySet<number>>;

@@ -5,7 +5,6 @@
 
 import { isInternalTopic } from '../../../base/internal-topics.ts';
 import { ZERO_UUID } from '../../../base/uuid.ts';
-import { topicNameError } from '../../../core/controller/topics/topic-names.ts';
 import { AclOperation } from '../../../protocol/acl.ts';
 import { OPERATIONS_NOT_ASKED } from '../../../protocol/authorized-operations.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
@@ -16,6 +15,7 @@ import type {
   DescribeTopicPartitionsResponseTopic,
 } from '../../../protocol/generated/describe-topic-partitions.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
+import { topicNameError } from '../../core/controller/topics/topic-names.ts';
 import { viewPartition } from '../../node/metadata-view.ts';
 import type { ClusterPorts } from './cluster-ports.ts';
 

@@ -1,5 +1,5 @@
 /** ListConfigResources (KIP-1142) lists the resources that DescribeConfigs can describe. */
-import { ConfigResourceType } from '../../../core/config/resource-type.ts';
+import { ConfigResourceType } from '../../../protocol/config/resource-type.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type {
   ListConfigResourcesRequest,

@@ -7,10 +7,6 @@
 
 import { CLUSTER_METADATA_TOPIC_NAME, isInternalTopic } from '../../../base/internal-topics.ts';
 import { ZERO_UUID } from '../../../base/uuid.ts';
-import { autoTopic } from '../../../core/controller/topics/auto-topics.ts';
-import { isCaseCollision } from '../../../core/controller/topics/case-collisions.ts';
-import { topicNameError } from '../../../core/controller/topics/topic-names.ts';
-import type { TopicView } from '../../../core/metadata/image.ts';
 import { AclOperation } from '../../../protocol/acl.ts';
 import { ApiKey } from '../../../protocol/api-keys.ts';
 import { OPERATIONS_NOT_ASKED } from '../../../protocol/authorized-operations.ts';
@@ -22,6 +18,10 @@ import type {
   MetadataResponseTopic,
 } from '../../../protocol/generated/metadata.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
+import { autoTopic } from '../../core/controller/topics/auto-topics.ts';
+import { isCaseCollision } from '../../core/controller/topics/case-collisions.ts';
+import { topicNameError } from '../../core/controller/topics/topic-names.ts';
+import type { TopicView } from '../../core/metadata/image.ts';
 import { reachableBrokers, viewPartition } from '../../node/metadata-view.ts';
 import type { ClusterFollowUp, ClusterPorts } from './cluster-ports.ts';
 

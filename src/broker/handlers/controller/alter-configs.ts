@@ -1,10 +1,11 @@
 /** AlterConfigs, the non-incremental API, resets every config that the request omits to its default. */
+
+import type { AlterConfigsRequest } from '../../../protocol/generated/alter-configs.ts';
+import type { RequestContext } from '../../connections/request-context.ts';
 import {
   ConfigOperation,
   type ConfigResourceChange,
-} from '../../../core/controller/configs/alter-configs.ts';
-import type { AlterConfigsRequest } from '../../../protocol/generated/alter-configs.ts';
-import type { RequestContext } from '../../connections/request-context.ts';
+} from '../../core/controller/configs/alter-configs.ts';
 import type { ControllerPorts } from './controller-ports.ts';
 import { alterConfigs } from './incremental-alter-configs.ts';
 

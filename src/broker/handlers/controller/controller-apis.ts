@@ -27,7 +27,7 @@ import { unregisterBrokerApi } from '../../../protocol/generated/unregister-brok
 import { updateFeaturesApi } from '../../../protocol/generated/update-features.ts';
 import { updateRaftVoterApi } from '../../../protocol/generated/update-raft-voter.ts';
 import { voteApi } from '../../../protocol/generated/vote.ts';
-import { onCluster } from '../../access/request-rules.ts';
+import { onCluster } from '../../security/authorization/request-rules.ts';
 import { type ServedApi, serve } from '../served-api.ts';
 import { handleAllocateProducerIds } from './allocate-producer-ids.ts';
 import { handleAlterClientQuotas } from './alter-client-quotas.ts';

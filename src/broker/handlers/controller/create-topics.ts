@@ -2,10 +2,11 @@
  * CreateTopics creates topics, or only validates them. The handler submits the request to the controller
  * (core/controller/topics/create-topics).
  */
-import type { CreateTopicsAccess } from '../../../core/controller/topics/topic-access.ts';
+
 import { AclOperation } from '../../../protocol/acl.ts';
 import type { CreateTopicsRequest } from '../../../protocol/generated/create-topics.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
+import type { CreateTopicsAccess } from '../../core/controller/topics/topic-access.ts';
 import type { ControllerPorts } from './controller-ports.ts';
 
 /**

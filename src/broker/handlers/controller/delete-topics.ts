@@ -2,10 +2,11 @@
  * DeleteTopics deletes topics by name or id. The handler submits the request to the controller
  * (core/controller/topics/delete-topics).
  */
-import type { DeleteTopicsAccess } from '../../../core/controller/topics/topic-access.ts';
+
 import { AclOperation } from '../../../protocol/acl.ts';
 import type { DeleteTopicsRequest } from '../../../protocol/generated/delete-topics.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
+import type { DeleteTopicsAccess } from '../../core/controller/topics/topic-access.ts';
 import type { ControllerPorts } from './controller-ports.ts';
 
 /**

@@ -4,18 +4,18 @@
  * applied on this node and never reach the controller.
  */
 
-import { ConfigResourceType } from '../../../core/config/resource-type.ts';
-import { type ApiError, NO_ERROR } from '../../../core/controller/api-error.ts';
+import { AclOperation } from '../../../protocol/acl.ts';
+import { ConfigResourceType } from '../../../protocol/config/resource-type.ts';
+import type { IncrementalAlterConfigsRequest } from '../../../protocol/generated/incremental-alter-configs.ts';
+import type { RequestContext, Requester } from '../../connections/request-context.ts';
+import { type ApiError, NO_ERROR } from '../../core/controller/api-error.ts';
 import {
   ConfigOperation,
   type ConfigResourceChange,
-} from '../../../core/controller/configs/alter-configs.ts';
-import { configChangeErrors } from '../../../core/controller/configs/config-admin.ts';
-import { AclOperation } from '../../../protocol/acl.ts';
-import type { IncrementalAlterConfigsRequest } from '../../../protocol/generated/incremental-alter-configs.ts';
-import { configAccessError } from '../../access/config-access.ts';
-import type { RequestContext, Requester } from '../../connections/request-context.ts';
+} from '../../core/controller/configs/alter-configs.ts';
+import { configChangeErrors } from '../../core/controller/configs/config-admin.ts';
 import { LOGGER_NAMES, setRootLogLevel } from '../../node/broker-loggers.ts';
+import { configAccessError } from '../../security/authorization/config-access.ts';
 import type { ControllerPorts } from './controller-ports.ts';
 
 export function handleIncrementalAlterConfigs(

@@ -3,10 +3,11 @@
  * of the metadata log, and voter changes (KIP-595, KIP-630, KIP-853). core/raft decides all of them. The responses
  * return through `quorum-ports.ts`, some in a later tick.
  */
-import { fromWireRequest } from '../../../core/raft/raft-wire-request.ts';
+
 import type { ApiKey } from '../../../protocol/api-keys.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
+import { fromWireRequest } from '../../core/raft/raft-wire-request.ts';
 import type { ControllerPorts } from './controller-ports.ts';
 
 export function handleQuorumRequest(

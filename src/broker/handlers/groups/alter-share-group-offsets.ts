@@ -1,8 +1,5 @@
 /** AlterShareGroupOffsets: the group coordinator validates the change, and the share coordinator stores it. */
 import { ZERO_UUID } from '../../../base/uuid.ts';
-import type { ShareStartReply } from '../../../core/group/share/share-command.ts';
-import { shareOffsetsError } from '../../../core/group/share/share-offsets.ts';
-import { hasShareGroups } from '../../../core/metadata/image.ts';
 import { AclOperation } from '../../../protocol/acl.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { errorMessageOf } from '../../../protocol/error-messages.ts';
@@ -12,6 +9,9 @@ import type {
   AlterShareGroupOffsetsResponseTopic,
 } from '../../../protocol/generated/alter-share-group-offsets.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
+import type { ShareStartReply } from '../../core/group/share/share-command.ts';
+import { shareOffsetsError } from '../../core/group/share/share-offsets.ts';
+import { hasShareGroups } from '../../core/metadata/image.ts';
 import type { FollowUpOf } from '../../node/own-tickets.ts';
 import type { GroupFollowUp, GroupPorts } from './group-ports.ts';
 import { initializeStates } from './share-group-states.ts';

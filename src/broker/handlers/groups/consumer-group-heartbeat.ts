@@ -4,7 +4,7 @@ import { AclOperation } from '../../../protocol/acl.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { ConsumerGroupHeartbeatRequest } from '../../../protocol/generated/consumer-group-heartbeat.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
-import { groupErrorResponse } from '../../groups/group-shard.ts';
+import { groupErrorResponse } from '../../coordinators/groups/group-shard.ts';
 import type { GroupPorts } from './group-ports.ts';
 import { groupAccessError, memberClient, topicAccessError } from './group-protocols.ts';
 

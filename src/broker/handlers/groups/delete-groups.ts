@@ -1,6 +1,5 @@
 /** DeleteGroups submits each group to its coordinator. Only empty groups are deleted. */
-import type { ShareDeletionReply } from '../../../core/group/share/share-command.ts';
-import type { ShareStateResult } from '../../../core/share-state/share-state-coordinator.ts';
+
 import { AclOperation } from '../../../protocol/acl.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type {
@@ -9,6 +8,8 @@ import type {
   DeleteGroupsResponseDeletableGroupResult,
 } from '../../../protocol/generated/delete-groups.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
+import type { ShareDeletionReply } from '../../core/group/share/share-command.ts';
+import type { ShareStateResult } from '../../core/share-state/share-state-coordinator.ts';
 import type { FollowUpOf } from '../../node/own-tickets.ts';
 import type { GroupFollowUp, GroupPorts } from './group-ports.ts';
 import { deletionError } from './share-group-states.ts';

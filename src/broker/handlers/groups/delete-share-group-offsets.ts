@@ -3,12 +3,6 @@
  * the group.
  */
 import { ZERO_UUID } from '../../../base/uuid.ts';
-import type {
-  ShareDeletionReply,
-  ShareNotedReply,
-} from '../../../core/group/share/share-command.ts';
-import { shareOffsetsError } from '../../../core/group/share/share-offsets.ts';
-import type { ShareStateResult } from '../../../core/share-state/share-state-coordinator.ts';
 import { AclOperation } from '../../../protocol/acl.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { errorMessageOf } from '../../../protocol/error-messages.ts';
@@ -18,6 +12,9 @@ import type {
   DeleteShareGroupOffsetsResponseTopic,
 } from '../../../protocol/generated/delete-share-group-offsets.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
+import type { ShareDeletionReply, ShareNotedReply } from '../../core/group/share/share-command.ts';
+import { shareOffsetsError } from '../../core/group/share/share-offsets.ts';
+import type { ShareStateResult } from '../../core/share-state/share-state-coordinator.ts';
 import type { FollowUpOf } from '../../node/own-tickets.ts';
 import { refusesOffsets } from './alter-share-group-offsets.ts';
 import type { GroupFollowUp, GroupPorts } from './group-ports.ts';

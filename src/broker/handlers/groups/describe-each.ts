@@ -1,7 +1,8 @@
 /** Queries the coordinator of each group in a describe request. All four describe APIs use it. */
-import type { GroupRequest } from '../../../core/group/group-command.ts';
+
 import { OPERATIONS_NOT_ASKED } from '../../../protocol/authorized-operations.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
+import type { GroupRequest } from '../../core/group/group-command.ts';
 import type { GroupFollowUp, GroupPorts } from './group-ports.ts';
 
 type Unasked<Request> = Request extends { readonly authorizedOperations: number }

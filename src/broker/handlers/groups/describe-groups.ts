@@ -1,5 +1,5 @@
 /** DescribeGroups queries the coordinator of each group. */
-import { describedError } from '../../../core/group/group-admin.ts';
+
 import { AclOperation } from '../../../protocol/acl.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type {
@@ -8,6 +8,7 @@ import type {
   DescribeGroupsResponseDescribedGroup,
 } from '../../../protocol/generated/describe-groups.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
+import { describedError } from '../../core/group/group-admin.ts';
 import type { FollowUpOf } from '../../node/own-tickets.ts';
 import { describeEach } from './describe-each.ts';
 import type { GroupFollowUp, GroupPorts } from './group-ports.ts';

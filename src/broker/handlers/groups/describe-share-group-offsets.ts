@@ -3,9 +3,6 @@
  * (KIP-1226), computed from the partition's end offset.
  */
 import { ZERO_UUID } from '../../../base/uuid.ts';
-import type { ShareStatesReply } from '../../../core/group/share/share-command.ts';
-import { hasShareGroups } from '../../../core/metadata/image.ts';
-import type { ShareStateResult } from '../../../core/share-state/share-state-coordinator.ts';
 import { AclOperation } from '../../../protocol/acl.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { errorMessageOf } from '../../../protocol/error-messages.ts';
@@ -17,8 +14,11 @@ import type {
   DescribeShareGroupOffsetsResponseTopic,
 } from '../../../protocol/generated/describe-share-group-offsets.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
+import type { ShareStatesReply } from '../../core/group/share/share-command.ts';
+import { hasShareGroups } from '../../core/metadata/image.ts';
+import type { ShareStateResult } from '../../core/share-state/share-state-coordinator.ts';
 import type { FollowUpOf } from '../../node/own-tickets.ts';
-import type { EndOffset } from '../../partitions/end-offsets.ts';
+import type { EndOffset } from '../../replication/end-offsets.ts';
 import type { GroupFollowUp, GroupPorts } from './group-ports.ts';
 import type { NamedSharePartition } from './share-group-follow-up.ts';
 

@@ -3,16 +3,17 @@
  * the same steps: authorize each group, query its coordinator, and hide a group that names a topic which the principal may
  * not describe.
  */
-import { describedConsumerError } from '../../../core/group/consumer/consumer-describe.ts';
-import { describedShareError } from '../../../core/group/share/share-describe.ts';
-import { describedStreamsError } from '../../../core/group/streams/streams-describe.ts';
-import { namedTopics } from '../../../core/group/streams/streams-validation.ts';
+
 import { AclOperation } from '../../../protocol/acl.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { ConsumerGroupDescribeResponseDescribedGroup } from '../../../protocol/generated/consumer-group-describe.ts';
 import type { ShareGroupDescribeResponseDescribedGroup } from '../../../protocol/generated/share-group-describe.ts';
 import type { StreamsGroupDescribeResponseDescribedGroup } from '../../../protocol/generated/streams-group-describe.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
+import { describedConsumerError } from '../../core/group/consumer/consumer-describe.ts';
+import { describedShareError } from '../../core/group/share/share-describe.ts';
+import { describedStreamsError } from '../../core/group/streams/streams-describe.ts';
+import { namedTopics } from '../../core/group/streams/streams-validation.ts';
 import { type DescribeCommand, describeEach } from './describe-each.ts';
 import type { GroupPorts, PendingDescribe } from './group-ports.ts';
 import { type GroupProtocol, groupAccessError, topicAccessError } from './group-protocols.ts';

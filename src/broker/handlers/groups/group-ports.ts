@@ -12,13 +12,13 @@ import type {
 } from '../../../protocol/generated/offset-fetch.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
 import type { ControllerChannel } from '../../controller/controller-channel.ts';
-import type { GroupHost } from '../../groups/group-host.ts';
-import type { StreamsTopics } from '../../groups/streams-topics.ts';
+import type { GroupHost } from '../../coordinators/groups/group-host.ts';
+import type { StreamsTopics } from '../../coordinators/groups/streams-topics.ts';
+import type { ShareStateClient } from '../../coordinators/share-state/share-state-client.ts';
+import type { ShareStateHost } from '../../coordinators/share-state/share-state-host.ts';
+import type { TransactionHost } from '../../coordinators/transactions/transaction-host.ts';
 import type { TicketOpener } from '../../node/own-tickets.ts';
-import type { EndOffsets } from '../../partitions/end-offsets.ts';
-import type { ShareStateClient } from '../../share-state/share-state-client.ts';
-import type { ShareStateHost } from '../../share-state/share-state-host.ts';
-import type { TransactionHost } from '../../transactions/transaction-host.ts';
+import type { EndOffsets } from '../../replication/end-offsets.ts';
 import type { HandlerPorts } from '../handler-ports.ts';
 import type { ShareGroupFollowUp } from './share-group-follow-up.ts';
 

@@ -1,10 +1,10 @@
 /** The checks that the consumer (KIP-848), share (KIP-932) and streams (KIP-1071) protocols have in common. */
 import { javaAddress } from '../../../base/text/java-address.ts';
-import { GROUP_VERSION_FEATURE, STREAMS_VERSION_FEATURE } from '../../../core/metadata/features.ts';
-import { hasShareGroups } from '../../../core/metadata/image.ts';
 import { AclOperation } from '../../../protocol/acl.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
+import { GROUP_VERSION_FEATURE, STREAMS_VERSION_FEATURE } from '../../core/metadata/features.ts';
+import { hasShareGroups } from '../../core/metadata/image.ts';
 import type { GroupPorts } from './group-ports.ts';
 
 export type GroupProtocol = 'consumer' | 'share' | 'streams';

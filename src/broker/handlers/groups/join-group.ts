@@ -5,7 +5,7 @@ import { AclOperation } from '../../../protocol/acl.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { JoinGroupRequest } from '../../../protocol/generated/join-group.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
-import { groupErrorResponse } from '../../groups/group-shard.ts';
+import { groupErrorResponse } from '../../coordinators/groups/group-shard.ts';
 import type { GroupPorts } from './group-ports.ts';
 
 /** The first JoinGroup version with a rebalance timeout. Version 0 uses the session timeout instead. */

@@ -1,10 +1,11 @@
 /** LeaveGroup removes one member before version 3, and any number of members from then on. */
-import { leaveErrorResponse } from '../../../core/group/classic/membership.ts';
+
 import { AclOperation } from '../../../protocol/acl.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { FIRST_LEAVE_WITH_MEMBERS } from '../../../protocol/first-versions.ts';
 import type { LeaveGroupRequest } from '../../../protocol/generated/leave-group.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
+import { leaveErrorResponse } from '../../core/group/classic/membership.ts';
 import type { GroupPorts } from './group-ports.ts';
 
 export function handleLeaveGroup(

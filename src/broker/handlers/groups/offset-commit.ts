@@ -3,7 +3,6 @@
  * The response lists topics and partitions in request order.
  */
 import { ZERO_UUID } from '../../../base/uuid.ts';
-import type { OffsetCommitCommand } from '../../../core/group/group-command.ts';
 import { AclOperation } from '../../../protocol/acl.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type {
@@ -11,7 +10,8 @@ import type {
   OffsetCommitRequestTopic,
 } from '../../../protocol/generated/offset-commit.ts';
 import type { RequestContext, Requester } from '../../connections/request-context.ts';
-import { groupErrorResponse } from '../../groups/group-shard.ts';
+import { groupErrorResponse } from '../../coordinators/groups/group-shard.ts';
+import type { OffsetCommitCommand } from '../../core/group/group-command.ts';
 import type { GroupPorts } from './group-ports.ts';
 
 const FIRST_VERSION_WITH_TOPIC_IDS = 10;

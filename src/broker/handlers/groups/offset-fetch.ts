@@ -4,8 +4,6 @@
  * partition before that.
  */
 import { ZERO_UUID } from '../../../base/uuid.ts';
-import type { OffsetFetchTopic } from '../../../core/group/group-command.ts';
-import { noOffset } from '../../../core/group/offsets.ts';
 import { AclOperation } from '../../../protocol/acl.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type {
@@ -15,6 +13,8 @@ import type {
   OffsetFetchResponseGroup,
 } from '../../../protocol/generated/offset-fetch.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
+import type { OffsetFetchTopic } from '../../core/group/group-command.ts';
+import { noOffset } from '../../core/group/offsets.ts';
 import type { FollowUpOf } from '../../node/own-tickets.ts';
 import type { GroupFollowUp, GroupPorts } from './group-ports.ts';
 

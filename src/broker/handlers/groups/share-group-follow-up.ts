@@ -2,8 +2,7 @@
  * Types for the steps (follow-ups) with which a share group handler continues after a coordinator has responded to its
  * internal request. In each step, `client` is the ticket of the client's request.
  */
-import type { SharePartitionRef } from '../../../core/group/share/share-command.ts';
-import type { ShareStateResult } from '../../../core/share-state/share-state-coordinator.ts';
+
 import type {
   AlterShareGroupOffsetsResponse,
   AlterShareGroupOffsetsResponseTopic,
@@ -15,6 +14,8 @@ import type {
 } from '../../../protocol/generated/delete-share-group-offsets.ts';
 import type { DescribeShareGroupOffsetsResponseTopic } from '../../../protocol/generated/describe-share-group-offsets.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
+import type { SharePartitionRef } from '../../core/group/share/share-command.ts';
+import type { ShareStateResult } from '../../core/share-state/share-state-coordinator.ts';
 
 export type NamedSharePartition = SharePartitionRef & { readonly topicName: string };
 

@@ -1,10 +1,5 @@
 /** ShareGroupHeartbeat (KIP-932): submits the request to the group's coordinator, and initializes new share partitions. */
 
-import {
-  SHARE_MEMBER_ID_CHARS_MAX,
-  type ShareStartReply,
-} from '../../../core/group/share/share-command.ts';
-import { shareHeartbeatError } from '../../../core/group/share/share-heartbeat.ts';
 import { AclOperation } from '../../../protocol/acl.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type {
@@ -12,6 +7,11 @@ import type {
   ShareGroupHeartbeatResponse,
 } from '../../../protocol/generated/share-group-heartbeat.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
+import {
+  SHARE_MEMBER_ID_CHARS_MAX,
+  type ShareStartReply,
+} from '../../core/group/share/share-command.ts';
+import { shareHeartbeatError } from '../../core/group/share/share-heartbeat.ts';
 import { NO_TICKET } from '../../node/answers.ts';
 import type { FollowUpOf } from '../../node/own-tickets.ts';
 import type { GroupFollowUp, GroupPorts } from './group-ports.ts';

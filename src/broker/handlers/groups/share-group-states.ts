@@ -2,14 +2,15 @@
  * Connects the group coordinator with the share coordinator, which stores a share group's progress. The group
  * coordinator names the partitions to initialize or delete, and receives the share coordinator's results.
  */
+
+import { ErrorCode } from '../../../protocol/error-codes.ts';
+import type { AlterShareGroupOffsetsResponse } from '../../../protocol/generated/alter-share-group-offsets.ts';
 import type {
   ShareNotedReply,
   SharePartitionRef,
   ShareStartReply,
-} from '../../../core/group/share/share-command.ts';
-import type { ShareStateResult } from '../../../core/share-state/share-state-coordinator.ts';
-import { ErrorCode } from '../../../protocol/error-codes.ts';
-import type { AlterShareGroupOffsetsResponse } from '../../../protocol/generated/alter-share-group-offsets.ts';
+} from '../../core/group/share/share-command.ts';
+import type { ShareStateResult } from '../../core/share-state/share-state-coordinator.ts';
 import { NO_TICKET } from '../../node/answers.ts';
 import type { FollowUpOf } from '../../node/own-tickets.ts';
 import type { GroupFollowUp, GroupPorts } from './group-ports.ts';

@@ -4,10 +4,6 @@
  */
 
 import { isInternalTopic } from '../../../base/internal-topics.ts';
-import { topicNameError } from '../../../core/controller/topics/topic-names.ts';
-import type { StreamsHeartbeatReply } from '../../../core/group/streams/streams-command.ts';
-import { streamsHeartbeatError } from '../../../core/group/streams/streams-heartbeat.ts';
-import { namedTopics } from '../../../core/group/streams/streams-validation.ts';
 import { AclOperation } from '../../../protocol/acl.ts';
 import { ApiKey } from '../../../protocol/api-keys.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
@@ -18,6 +14,10 @@ import type {
 } from '../../../protocol/generated/streams-group-heartbeat.ts';
 import { StreamsStatus } from '../../../protocol/streams-status.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
+import { topicNameError } from '../../core/controller/topics/topic-names.ts';
+import type { StreamsHeartbeatReply } from '../../core/group/streams/streams-command.ts';
+import { streamsHeartbeatError } from '../../core/group/streams/streams-heartbeat.ts';
+import { namedTopics } from '../../core/group/streams/streams-validation.ts';
 import { NO_TICKET } from '../../node/answers.ts';
 import type { FollowUpOf } from '../../node/own-tickets.ts';
 import type { GroupFollowUp, GroupPorts } from './group-ports.ts';

@@ -3,7 +3,7 @@ import { AclOperation } from '../../../protocol/acl.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { SyncGroupRequest } from '../../../protocol/generated/sync-group.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
-import { groupErrorResponse } from '../../groups/group-shard.ts';
+import { groupErrorResponse } from '../../coordinators/groups/group-shard.ts';
 import type { GroupPorts } from './group-ports.ts';
 
 /** From this version on, the protocol type and name are required (KIP-559). */

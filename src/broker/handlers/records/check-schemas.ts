@@ -9,7 +9,7 @@ import { summarizeRecordErrors } from '../../../protocol/records/record-errors.t
 import { checkRequestBatch } from '../../../protocol/records/request-batch.ts';
 import { fail, ValidationResult } from '../../../protocol/records/validation-result.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
-import type { Partition } from '../../partitions/partition.ts';
+import type { Partition } from '../../replication/partition.ts';
 import { findSchemaErrors } from '../../schemas/schema-errors.ts';
 import { holdProduce } from './hold-produce.ts';
 import { findProducedName, findProducedPartition } from './produced-topic.ts';

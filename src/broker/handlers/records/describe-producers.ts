@@ -1,6 +1,5 @@
 /** DescribeProducers (KIP-664) returns a partition's active producers and their open transactions. */
-import { topicNameError } from '../../../core/controller/topics/topic-names.ts';
-import type { ProducerEntry } from '../../../log/producers/producer-entry.ts';
+
 import { AclOperation } from '../../../protocol/acl.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type {
@@ -10,6 +9,8 @@ import type {
   DescribeProducersResponseProducerState,
 } from '../../../protocol/generated/describe-producers.ts';
 import type { RequestContext, Requester } from '../../connections/request-context.ts';
+import { topicNameError } from '../../core/controller/topics/topic-names.ts';
+import type { ProducerEntry } from '../../log/producers/producer-entry.ts';
 import type { RecordPorts } from './record-ports.ts';
 
 export function handleDescribeProducers(

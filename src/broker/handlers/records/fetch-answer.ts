@@ -13,9 +13,9 @@ import { writeFetchResponse } from '../../../protocol/generated/fetch.ts';
 import { WireWriter } from '../../../protocol/wire-writer.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
 import { nodeEndpoints } from '../../node/metadata-view.ts';
-import type { FetchPartition } from '../../partitions/fetch-item.ts';
-import type { FetchPlan } from '../../partitions/fetch-plan.ts';
-import { INVALID_SESSION_ID } from '../../partitions/fetch-session.ts';
+import type { FetchPartition } from '../../replication/fetch-item.ts';
+import type { FetchPlan } from '../../replication/fetch-plan.ts';
+import { INVALID_SESSION_ID } from '../../replication/fetch-session.ts';
 import { failedAtOnce, NO_RECORDS } from './partition-data.ts';
 import type { RecordPorts } from './record-ports.ts';
 

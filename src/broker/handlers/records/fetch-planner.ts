@@ -1,7 +1,7 @@
 /** Turns a Fetch request into a plan: its fetch session, its partitions, and its size limits. */
 import { type Uuid, ZERO_UUID } from '../../../base/uuid.ts';
-import { RACK_AWARE_SELECTOR } from '../../../core/config/config-value.ts';
 import { AclOperation } from '../../../protocol/acl.ts';
+import { RACK_AWARE_SELECTOR } from '../../../protocol/config/config-value.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import {
   FIRST_FETCH_WITH_REPLICA_STATE,
@@ -10,11 +10,11 @@ import {
 import type { FetchRequest } from '../../../protocol/generated/fetch.ts';
 import { FINAL_EPOCH, INITIAL_EPOCH } from '../../../protocol/session-epochs.ts';
 import type { RequestContext, Requester } from '../../connections/request-context.ts';
-import type { FetchItem, FetchPartition } from '../../partitions/fetch-item.ts';
-import type { FetchPlan } from '../../partitions/fetch-plan.ts';
-import { type FetchSession, INVALID_SESSION_ID } from '../../partitions/fetch-session.ts';
-import type { Partition } from '../../partitions/partition.ts';
-import { SessionPartitions } from '../../partitions/session-partitions.ts';
+import type { FetchItem, FetchPartition } from '../../replication/fetch-item.ts';
+import type { FetchPlan } from '../../replication/fetch-plan.ts';
+import { type FetchSession, INVALID_SESSION_ID } from '../../replication/fetch-session.ts';
+import type { Partition } from '../../replication/partition.ts';
+import { SessionPartitions } from '../../replication/session-partitions.ts';
 import { READ_COMMITTED } from './isolation-level.ts';
 import type { RecordPorts } from './record-ports.ts';
 

@@ -2,15 +2,16 @@
  * Reads the partitions of a Fetch from their logs, and records a follower's progress from its fetch offsets
  * (ReplicaManager.readFromLog, Partition.updateFollowerFetchState).
  */
-import type { PartitionLeader } from '../../../core/replica/leader.ts';
-import { selectReplica } from '../../../core/replica/replica-selector.ts';
-import type { Log } from '../../../log/log.ts';
+
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { FetchResponsePartitionData } from '../../../protocol/generated/fetch.ts';
+import type { PartitionLeader } from '../../core/replica/leader.ts';
+import { selectReplica } from '../../core/replica/replica-selector.ts';
+import type { Log } from '../../log/log.ts';
 import { findReachable } from '../../node/metadata-view.ts';
-import type { FetchItem, FetchPartition } from '../../partitions/fetch-item.ts';
-import type { FetchPlan } from '../../partitions/fetch-plan.ts';
-import type { Partition } from '../../partitions/partition.ts';
+import type { FetchItem, FetchPartition } from '../../replication/fetch-item.ts';
+import type { FetchPlan } from '../../replication/fetch-plan.ts';
+import type { Partition } from '../../replication/partition.ts';
 import type { PlanRead } from './fetch-answer.ts';
 import { failedAtOnce, failedPartition, NO_LEADER } from './partition-data.ts';
 import type { RecordPorts } from './record-ports.ts';

@@ -5,7 +5,7 @@
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { FetchRequest } from '../../../protocol/generated/fetch.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
-import type { ParkedFetch } from '../../partitions/waiting.ts';
+import type { ParkedFetch } from '../../replication/waiting.ts';
 import { answerFetch, failedFetch, refuseFetch } from './fetch-answer.ts';
 import { planFetch, replicaIdOf } from './fetch-planner.ts';
 import { noteFollower, readPlan } from './fetch-read.ts';

@@ -3,7 +3,7 @@
  * yet: results are bounded by the high watermark or the last stable offset.
  * Source: org.apache.kafka.storage.internals.log.UnifiedLog.fetchOffsetByTimestamp.
  */
-import type { Log } from '../../../log/log.ts';
+
 import { AclOperation } from '../../../protocol/acl.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type {
@@ -21,8 +21,9 @@ import {
 } from '../../../protocol/list-offsets-timestamps.ts';
 import { ProtocolError } from '../../../protocol/protocol-error.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
-import type { Partition } from '../../partitions/partition.ts';
-import { repeatsIndex } from '../../partitions/repeated-partitions.ts';
+import type { Log } from '../../log/log.ts';
+import type { Partition } from '../../replication/partition.ts';
+import { repeatsIndex } from '../../replication/repeated-partitions.ts';
 import { isIsolationLevel, READ_COMMITTED } from './isolation-level.ts';
 import type { RecordPorts } from './record-ports.ts';
 

@@ -3,9 +3,7 @@
  * clients get when verification fails.
  * Source: KafkaApis.handleProduceRequest, ReplicaManager.handleProduceAppend.
  */
-import type { TransactionTopic } from '../../../core/transaction/transaction-hard.ts';
-import type { Log } from '../../../log/log.ts';
-import type { ProducerVerification } from '../../../log/producers/producer-verification.ts';
+
 import { AclOperation } from '../../../protocol/acl.ts';
 import { ErrorCode, errorName } from '../../../protocol/error-codes.ts';
 import type {
@@ -26,8 +24,11 @@ import type { RequestContext } from '../../connections/request-context.ts';
 import {
   type Verifications,
   verificationKey,
-} from '../../transactions/transaction-verification.ts';
-import type { VerificationMode } from '../../transactions/verification-sender.ts';
+} from '../../coordinators/transactions/transaction-verification.ts';
+import type { VerificationMode } from '../../coordinators/transactions/verification-sender.ts';
+import type { TransactionTopic } from '../../core/transaction/transaction-hard.ts';
+import type { Log } from '../../log/log.ts';
+import type { ProducerVerification } from '../../log/producers/producer-verification.ts';
 import { findProducedName, findProducedPartition } from './produced-topic.ts';
 import type { RecordPorts } from './record-ports.ts';
 

@@ -11,16 +11,16 @@ import type {
   ProduceResponsePartitionProduceResponse,
 } from '../../../protocol/generated/produce.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
-import { nodeEndpoints } from '../../node/metadata-view.ts';
-import type { FollowUpOf } from '../../node/own-tickets.ts';
-import type { ParkedProduce, Partition, ProduceWait } from '../../partitions/partition.ts';
-import { repeatsIndex } from '../../partitions/repeated-partitions.ts';
-import type { SchemasRead } from '../../schemas/registered-schemas.ts';
 import {
   type VerificationErrors,
   type Verifications,
   verificationKey,
-} from '../../transactions/transaction-verification.ts';
+} from '../../coordinators/transactions/transaction-verification.ts';
+import { nodeEndpoints } from '../../node/metadata-view.ts';
+import type { FollowUpOf } from '../../node/own-tickets.ts';
+import type { ParkedProduce, Partition, ProduceWait } from '../../replication/partition.ts';
+import { repeatsIndex } from '../../replication/repeated-partitions.ts';
+import type { SchemasRead } from '../../schemas/registered-schemas.ts';
 import { ACKS_ALL, appendRecords, isOneBatch } from './append-records.ts';
 import { waitsForSchemas } from './check-schemas.ts';
 import { holdProduce } from './hold-produce.ts';

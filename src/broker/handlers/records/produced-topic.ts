@@ -1,7 +1,7 @@
 /** Resolves the topic of a Produce request, which has a topic id from version 13 and a name before that (KIP-516). */
 import { FIRST_PRODUCE_WITH_TOPIC_IDS } from '../../../protocol/first-versions.ts';
 import type { ProduceRequestTopicProduceData } from '../../../protocol/generated/produce.ts';
-import type { Partition } from '../../partitions/partition.ts';
+import type { Partition } from '../../replication/partition.ts';
 import type { RecordPorts } from './record-ports.ts';
 
 type Topic = Pick<ProduceRequestTopicProduceData, 'name' | 'topicId'>;

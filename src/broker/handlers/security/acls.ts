@@ -3,8 +3,6 @@
  * authorizer no ACL is enforced, and these APIs return SECURITY_DISABLED (AclApis).
  */
 
-import { type ApiError, apiError } from '../../../core/controller/api-error.ts';
-import { describeAcls } from '../../../core/controller/security/acls.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type {
   CreateAclsRequest,
@@ -20,6 +18,8 @@ import type {
 } from '../../../protocol/generated/describe-acls.ts';
 import { ProtocolError } from '../../../protocol/protocol-error.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
+import { type ApiError, apiError } from '../../core/controller/api-error.ts';
+import { describeAcls } from '../../core/controller/security/acls.ts';
 import type { SecurityPorts } from './security-ports.ts';
 
 const NO_AUTHORIZER: ApiError = apiError(

@@ -3,17 +3,7 @@
  * committed image. The broker first checks that the connection may use tokens at all, which the controller cannot know:
  * unauthenticated clients may not, and neither may clients that authenticated with a token.
  */
-import {
-  isOwnerOrRenewer,
-  ownerOf,
-  refusedCreation,
-} from '../../../core/controller/security/delegation-tokens.ts';
-import {
-  readTokenKey,
-  splitPrincipal,
-  tokenHmac,
-} from '../../../core/metadata/delegation-token.ts';
-import type { DelegationTokenImage } from '../../../core/metadata/image.ts';
+
 import { AclOperation } from '../../../protocol/acl.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type {
@@ -35,6 +25,13 @@ import {
   type RequestContext,
   type Requester,
 } from '../../connections/request-context.ts';
+import {
+  isOwnerOrRenewer,
+  ownerOf,
+  refusedCreation,
+} from '../../core/controller/security/delegation-tokens.ts';
+import { readTokenKey, splitPrincipal, tokenHmac } from '../../core/metadata/delegation-token.ts';
+import type { DelegationTokenImage } from '../../core/metadata/image.ts';
 import type { SecurityPorts } from './security-ports.ts';
 
 const USER_TYPE = 'User';

@@ -1,7 +1,8 @@
 /** DescribeUserScramCredentials (KIP-554) is served from the committed image. */
-import { describeScramCredentials } from '../../../core/controller/security/scram-credentials.ts';
+
 import type { DescribeUserScramCredentialsRequest } from '../../../protocol/generated/describe-user-scram-credentials.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
+import { describeScramCredentials } from '../../core/controller/security/scram-credentials.ts';
 import type { SecurityPorts } from './security-ports.ts';
 
 export function handleDescribeUserScramCredentials(

@@ -2,10 +2,11 @@
  * SaslHandshake and SaslAuthenticate are decided by the connection's session (core/authentication/sasl-session). On a
  * listener without SASL they get the same response as after authentication, as in Apache Kafka.
  */
-import { lateAuthenticate, lateHandshake } from '../../../core/authentication/sasl-session.ts';
+
 import type { SaslAuthenticateRequest } from '../../../protocol/generated/sasl-authenticate.ts';
 import type { SaslHandshakeRequest } from '../../../protocol/generated/sasl-handshake.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
+import { lateAuthenticate, lateHandshake } from '../../core/authentication/sasl-session.ts';
 import type { SecurityPorts } from './security-ports.ts';
 
 export function handleSaslHandshake(

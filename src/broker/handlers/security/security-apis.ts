@@ -12,7 +12,7 @@ import { expireDelegationTokenApi } from '../../../protocol/generated/expire-del
 import { renewDelegationTokenApi } from '../../../protocol/generated/renew-delegation-token.ts';
 import { saslAuthenticateApi } from '../../../protocol/generated/sasl-authenticate.ts';
 import { saslHandshakeApi } from '../../../protocol/generated/sasl-handshake.ts';
-import { onCluster } from '../../access/request-rules.ts';
+import { onCluster } from '../../security/authorization/request-rules.ts';
 import { type ServedApi, serve, serveUnless } from '../served-api.ts';
 import { handleCreateAcls, handleDeleteAcls, handleDescribeAcls } from './acls.ts';
 import { handleAlterUserScramCredentials } from './alter-user-scram-credentials.ts';

@@ -1,17 +1,17 @@
 /** Handles the acknowledgements in a ShareFetch or ShareAcknowledge request (KafkaApis.handleAcknowledgements). */
 import type { Uuid } from '../../../base/uuid.ts';
-import { SHARE_MEMBER_ID_CHARS_MAX } from '../../../core/group/share/share-command.ts';
-import { hasShareGroups } from '../../../core/metadata/image.ts';
-import type { AcknowledgementBatch } from '../../../core/share-partition/acknowledge.ts';
 import { AcknowledgeType } from '../../../protocol/acknowledge-type.ts';
 import { AclOperation } from '../../../protocol/acl.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
-import type { Partition } from '../../partitions/partition.ts';
 import type {
   AcknowledgedPartition,
   AcknowledgeOutcome,
-} from '../../share-partitions/share-fetch-plan.ts';
+} from '../../coordinators/share-partitions/share-fetch-plan.ts';
+import { SHARE_MEMBER_ID_CHARS_MAX } from '../../core/group/share/share-command.ts';
+import { hasShareGroups } from '../../core/metadata/image.ts';
+import type { AcknowledgementBatch } from '../../core/share-partition/acknowledge.ts';
+import type { Partition } from '../../replication/partition.ts';
 import type {
   PartitionAcknowledgement,
   ShareRecordFollowUp,

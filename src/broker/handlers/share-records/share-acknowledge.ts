@@ -6,8 +6,8 @@ import type {
 } from '../../../protocol/generated/share-acknowledge.ts';
 import { FINAL_EPOCH, INITIAL_EPOCH } from '../../../protocol/session-epochs.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
+import type { AcknowledgeOutcome } from '../../coordinators/share-partitions/share-fetch-plan.ts';
 import type { FollowUpOf } from '../../node/own-tickets.ts';
-import type { AcknowledgeOutcome } from '../../share-partitions/share-fetch-plan.ts';
 import { acknowledgeAll, findRequestError, settle } from './acknowledgements.ts';
 import { endpointsFor, leaderOf } from './share-leaders.ts';
 import type { ShareRecordFollowUp, ShareRecordPorts } from './share-record-ports.ts';

@@ -13,7 +13,7 @@ import { WireWriter } from '../../../protocol/wire-writer.ts';
 import type {
   ReadSharePartition,
   ShareFetchPlan,
-} from '../../share-partitions/share-fetch-plan.ts';
+} from '../../coordinators/share-partitions/share-fetch-plan.ts';
 import { endpointsFor, leaderOf } from './share-leaders.ts';
 import type { ShareRecordPorts } from './share-record-ports.ts';
 

@@ -1,12 +1,5 @@
 /** Reads logs and acquires records for a share group member (DelayedShareFetch, ShareFetchUtils). */
-import {
-  type AcquiredRecords,
-  acquire,
-  type OffsetRange,
-} from '../../../core/share-partition/acquire.ts';
-import { fetchOffset } from '../../../core/share-partition/share-partition.ts';
-import type { Log } from '../../../log/log.ts';
-import type { AbortedTransaction } from '../../../log/segments/transaction-index.ts';
+
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import {
   baseOffset,
@@ -16,12 +9,20 @@ import {
   lastOffset,
   producerId,
 } from '../../../protocol/records/record-batch.ts';
-import type { Partition } from '../../partitions/partition.ts';
 import type {
   ReadSharePartition,
   ShareFetchPlan,
-} from '../../share-partitions/share-fetch-plan.ts';
-import type { SharePartitionEntry } from '../../share-partitions/share-partition-entry.ts';
+} from '../../coordinators/share-partitions/share-fetch-plan.ts';
+import type { SharePartitionEntry } from '../../coordinators/share-partitions/share-partition-entry.ts';
+import {
+  type AcquiredRecords,
+  acquire,
+  type OffsetRange,
+} from '../../core/share-partition/acquire.ts';
+import { fetchOffset } from '../../core/share-partition/share-partition.ts';
+import type { Log } from '../../log/log.ts';
+import type { AbortedTransaction } from '../../log/segments/transaction-index.ts';
+import type { Partition } from '../../replication/partition.ts';
 import { answerShareFetch, emptyShareFetch, refusedPartition } from './share-fetch-answer.ts';
 import type { ShareRecordPorts } from './share-record-ports.ts';
 

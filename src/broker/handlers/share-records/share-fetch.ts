@@ -2,21 +2,22 @@
  * ShareFetch (KIP-932) applies a member's acknowledgements, then acquires new records for it. The share session tracks
  * which partitions the member reads.
  */
-import {
-  type ReadPartition,
-  read,
-  type ShareSession,
-} from '../../../core/share-partition/share-sessions.ts';
+
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { ShareFetchRequest } from '../../../protocol/generated/share-fetch.ts';
 import { FINAL_EPOCH, INITIAL_EPOCH } from '../../../protocol/session-epochs.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
-import type { FollowUpOf } from '../../node/own-tickets.ts';
-import type { Partition } from '../../partitions/partition.ts';
 import type {
   AcknowledgeOutcome,
   ShareFetchPlan,
-} from '../../share-partitions/share-fetch-plan.ts';
+} from '../../coordinators/share-partitions/share-fetch-plan.ts';
+import {
+  type ReadPartition,
+  read,
+  type ShareSession,
+} from '../../core/share-partition/share-sessions.ts';
+import type { FollowUpOf } from '../../node/own-tickets.ts';
+import type { Partition } from '../../replication/partition.ts';
 import { acknowledgeAll, findReadable, findRequestError, settle } from './acknowledgements.ts';
 import { emptyShareFetch, refusedPartition } from './share-fetch-answer.ts';
 import type {

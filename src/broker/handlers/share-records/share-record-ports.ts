@@ -3,15 +3,15 @@ import type { ShareAcknowledgeRequest } from '../../../protocol/generated/share-
 import type { ShareFetchRequest } from '../../../protocol/generated/share-fetch.ts';
 import type { Connections } from '../../connections/connections.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
-import type { BrokerCounters } from '../../node/broker-counters.ts';
-import type { TicketOpener } from '../../node/own-tickets.ts';
-import type { PartitionTable } from '../../partitions/partition-table.ts';
-import type { QuotaHost } from '../../quotas/quota-host.ts';
 import type {
   AcknowledgedPartition,
   AcknowledgeOutcome,
-} from '../../share-partitions/share-fetch-plan.ts';
-import type { SharePartitions } from '../../share-partitions/share-partitions.ts';
+} from '../../coordinators/share-partitions/share-fetch-plan.ts';
+import type { SharePartitions } from '../../coordinators/share-partitions/share-partitions.ts';
+import type { BrokerCounters } from '../../node/broker-counters.ts';
+import type { TicketOpener } from '../../node/own-tickets.ts';
+import type { QuotaHost } from '../../quotas/quota-host.ts';
+import type { PartitionTable } from '../../replication/partition-table.ts';
 import type { HandlerPorts } from '../handler-ports.ts';
 
 export interface ShareRecordPorts extends HandlerPorts {

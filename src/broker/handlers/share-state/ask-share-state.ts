@@ -3,12 +3,12 @@
  * its shard, and the results are assembled in request order.
  */
 import type { Uuid } from '../../../base/uuid.ts';
+import type { RequestContext } from '../../connections/request-context.ts';
 import type {
   ShareStateRequest,
   ShareStateResult,
-} from '../../../core/share-state/share-state-coordinator.ts';
-import type { SharePartition } from '../../../core/share-state/share-state-hard.ts';
-import type { RequestContext } from '../../connections/request-context.ts';
+} from '../../core/share-state/share-state-coordinator.ts';
+import type { SharePartition } from '../../core/share-state/share-state-hard.ts';
 import type { ShareStateFollowUp, ShareStatePorts } from './share-state-ports.ts';
 
 type Request<Partition> = {

@@ -8,8 +8,8 @@ import { initializeShareGroupStateApi } from '../../../protocol/generated/initia
 import { readShareGroupStateApi } from '../../../protocol/generated/read-share-group-state.ts';
 import { readShareGroupStateSummaryApi } from '../../../protocol/generated/read-share-group-state-summary.ts';
 import { writeShareGroupStateApi } from '../../../protocol/generated/write-share-group-state.ts';
-import { onCluster } from '../../access/request-rules.ts';
 import type { FollowUps } from '../../node/own-tickets.ts';
+import { onCluster } from '../../security/authorization/request-rules.ts';
 import { type ServedApi, serve } from '../served-api.ts';
 import { answerShareState } from './ask-share-state.ts';
 import { handleDeleteShareGroupState } from './delete-share-group-state.ts';

@@ -1,8 +1,8 @@
 /** The dependencies of the share group state handlers: this node's share coordinator. */
 import type { Uuid } from '../../../base/uuid.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
+import type { ShareStateHost } from '../../coordinators/share-state/share-state-host.ts';
 import type { TicketOpener } from '../../node/own-tickets.ts';
-import type { ShareStateHost } from '../../share-state/share-state-host.ts';
 import type { HandlerPorts } from '../handler-ports.ts';
 
 export interface ShareStatePorts extends HandlerPorts {

@@ -1,11 +1,11 @@
 /** PushTelemetry (KIP-714) receives a client's metrics, which this node's admin server exposes. */
 import { METADATA_TOPIC_ID, ZERO_UUID } from '../../../base/uuid.ts';
-import { readOtlpMetrics } from '../../../core/telemetry/otlp.ts';
 import { decompress } from '../../../protocol/compression/compression.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { PushTelemetryRequest } from '../../../protocol/generated/push-telemetry.ts';
 import { ProtocolError } from '../../../protocol/protocol-error.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
+import { readOtlpMetrics } from '../../core/telemetry/otlp.ts';
 import { attributesOf, type TelemetryPorts } from './telemetry-ports.ts';
 
 /** The ids that are not valid client instance ids (`Uuid.RESERVED`). */

@@ -1,10 +1,10 @@
 /** The dependencies of the telemetry handlers: the known client instances and their pushed metrics. */
 
 import type { Uuid } from '../../../base/uuid.ts';
-import type { ClientInstances } from '../../../core/telemetry/client-instances.ts';
-import type { ClientMetrics } from '../../../core/telemetry/client-metrics.ts';
-import type { ClientAttributes } from '../../../core/telemetry/subscriptions.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
+import type { ClientInstances } from '../../core/telemetry/client-instances.ts';
+import type { ClientMetrics } from '../../core/telemetry/client-metrics.ts';
+import type { ClientAttributes } from '../../core/telemetry/subscriptions.ts';
 import type { HandlerPorts } from '../handler-ports.ts';
 
 export interface TelemetryPorts extends HandlerPorts {

@@ -4,7 +4,6 @@
  */
 
 import { GROUP_METADATA_TOPIC_NAME } from '../../../base/internal-topics.ts';
-import type { AddPartitionsReply } from '../../../core/transaction/transaction-command.ts';
 import { AclOperation } from '../../../protocol/acl.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type {
@@ -12,6 +11,7 @@ import type {
   AddOffsetsToTxnResponse,
 } from '../../../protocol/generated/add-offsets-to-txn.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
+import type { AddPartitionsReply } from '../../core/transaction/transaction-command.ts';
 import type { FollowUpOf } from '../../node/own-tickets.ts';
 import { fenceErrorFor } from './fence-error.ts';
 import type { TransactionFollowUp, TransactionPorts } from './transaction-ports.ts';

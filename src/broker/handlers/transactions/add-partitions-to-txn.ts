@@ -4,7 +4,6 @@
  */
 
 import { isInternalTopic } from '../../../base/internal-topics.ts';
-import type { AddPartitionsReply } from '../../../core/transaction/transaction-command.ts';
 import { AclOperation } from '../../../protocol/acl.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { TransactionVersion } from '../../../protocol/first-versions.ts';
@@ -14,6 +13,7 @@ import type {
   AddPartitionsToTxnRequestAddPartitionsToTxnTransaction as Transaction,
 } from '../../../protocol/generated/add-partitions-to-txn.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
+import type { AddPartitionsReply } from '../../core/transaction/transaction-command.ts';
 import type { FollowUpOf } from '../../node/own-tickets.ts';
 import { fenceErrorFor } from './fence-error.ts';
 import type {

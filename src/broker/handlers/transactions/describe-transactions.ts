@@ -1,5 +1,5 @@
 /** DescribeTransactions (KIP-664) queries the coordinator of each transactional id. */
-import { describedError } from '../../../core/transaction/transaction-admin.ts';
+
 import { AclOperation } from '../../../protocol/acl.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type {
@@ -8,6 +8,7 @@ import type {
   DescribeTransactionsResponseTransactionState as TransactionState,
 } from '../../../protocol/generated/describe-transactions.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
+import { describedError } from '../../core/transaction/transaction-admin.ts';
 import type { FollowUpOf } from '../../node/own-tickets.ts';
 import type { TransactionFollowUp, TransactionPorts } from './transaction-ports.ts';
 

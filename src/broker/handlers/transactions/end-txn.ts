@@ -1,11 +1,12 @@
 /** EndTxn: commits or aborts the producer's transaction. */
-import { endErrorReply } from '../../../core/transaction/end-transaction.ts';
-import type { EndTransactionReply } from '../../../core/transaction/transaction-command.ts';
+
 import { AclOperation } from '../../../protocol/acl.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { TransactionVersion } from '../../../protocol/first-versions.ts';
 import type { EndTxnRequest, EndTxnResponse } from '../../../protocol/generated/end-txn.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
+import { endErrorReply } from '../../core/transaction/end-transaction.ts';
+import type { EndTransactionReply } from '../../core/transaction/transaction-command.ts';
 import type { FollowUpOf } from '../../node/own-tickets.ts';
 import { fenceErrorFor } from './fence-error.ts';
 import type { TransactionFollowUp, TransactionPorts } from './transaction-ports.ts';

@@ -9,8 +9,8 @@ import type {
   InitProducerIdResponse,
 } from '../../../protocol/generated/init-producer-id.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
+import { refusedProducer } from '../../coordinators/transactions/producer-id-blocks.ts';
 import type { FollowUpOf } from '../../node/own-tickets.ts';
-import { refusedProducer } from '../../transactions/producer-id-blocks.ts';
 import { fenceErrorFor } from './fence-error.ts';
 import type { TransactionFollowUp, TransactionPorts } from './transaction-ports.ts';
 

@@ -1,6 +1,5 @@
 /** ListTransactions (KIP-664, KIP-994, KIP-1152) returns the transactions of all shards on this broker. */
 import { compileRe2, RE2_PATTERN_CHARS_MAX, type Re2 } from '../../../base/text/re2.ts';
-import { findUnknownStates } from '../../../core/transaction/transaction-admin.ts';
 import { AclOperation } from '../../../protocol/acl.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type {
@@ -8,6 +7,7 @@ import type {
   ListTransactionsResponse,
 } from '../../../protocol/generated/list-transactions.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
+import { findUnknownStates } from '../../core/transaction/transaction-admin.ts';
 import type { FollowUpOf } from '../../node/own-tickets.ts';
 import type { TransactionFollowUp, TransactionPorts } from './transaction-ports.ts';
 

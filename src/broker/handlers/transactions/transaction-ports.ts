@@ -2,16 +2,17 @@
  * The dependencies of the transaction handlers, chiefly this node's transaction coordinator. `TransactionFollowUp`
  * lists the steps with which a handler continues after an internal request has returned.
  */
-import type { TxnOffsetCommitCommand } from '../../../core/group/group-command.ts';
-import type { ProducerVerification } from '../../../log/producers/producer-verification.ts';
+
 import type { AddOffsetsToTxnRequest } from '../../../protocol/generated/add-offsets-to-txn.ts';
 import type { AddPartitionsToTxnResponse } from '../../../protocol/generated/add-partitions-to-txn.ts';
 import type { DescribeTransactionsResponseTransactionState } from '../../../protocol/generated/describe-transactions.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
-import type { GroupHost } from '../../groups/group-host.ts';
+import type { GroupHost } from '../../coordinators/groups/group-host.ts';
+import type { TransactionHost } from '../../coordinators/transactions/transaction-host.ts';
+import type { TxnOffsetCommitCommand } from '../../core/group/group-command.ts';
+import type { ProducerVerification } from '../../log/producers/producer-verification.ts';
 import type { TicketOpener } from '../../node/own-tickets.ts';
-import type { PartitionTable } from '../../partitions/partition-table.ts';
-import type { TransactionHost } from '../../transactions/transaction-host.ts';
+import type { PartitionTable } from '../../replication/partition-table.ts';
 import type { HandlerPorts } from '../handler-ports.ts';
 
 export interface TransactionPorts extends HandlerPorts {

@@ -5,20 +5,20 @@
 
 import { GROUP_METADATA_TOPIC_NAME } from '../../../base/internal-topics.ts';
 import { ZERO_UUID } from '../../../base/uuid.ts';
-import type { TxnOffsetCommitCommand } from '../../../core/group/group-command.ts';
-import { txnOffsetCommitResponse } from '../../../core/group/txn-offsets.ts';
-import type { ProducerState } from '../../../log/producers/producer-state.ts';
 import { AclOperation } from '../../../protocol/acl.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { TxnOffsetCommitRequest } from '../../../protocol/generated/txn-offset-commit.ts';
 import { NO_SEQUENCE } from '../../../protocol/records/record-batch.ts';
 import type { RequestContext, Requester } from '../../connections/request-context.ts';
-import type { FollowUpOf } from '../../node/own-tickets.ts';
 import {
   type VerificationErrors,
   verificationKey,
-} from '../../transactions/transaction-verification.ts';
-import type { VerificationMode } from '../../transactions/verification-sender.ts';
+} from '../../coordinators/transactions/transaction-verification.ts';
+import type { VerificationMode } from '../../coordinators/transactions/verification-sender.ts';
+import type { TxnOffsetCommitCommand } from '../../core/group/group-command.ts';
+import { txnOffsetCommitResponse } from '../../core/group/txn-offsets.ts';
+import type { ProducerState } from '../../log/producers/producer-state.ts';
+import type { FollowUpOf } from '../../node/own-tickets.ts';
 import type { TransactionFollowUp, TransactionPorts } from './transaction-ports.ts';
 
 const FIRST_VERSION_THAT_ADDS = 5;

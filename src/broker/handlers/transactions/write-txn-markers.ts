@@ -7,7 +7,10 @@ import type {
   WriteTxnMarkersResponse,
 } from '../../../protocol/generated/write-txn-markers.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
-import type { PartitionAnswer, PendingWriteTxnMarkers } from '../../transactions/marker-writer.ts';
+import type {
+  PartitionAnswer,
+  PendingWriteTxnMarkers,
+} from '../../coordinators/transactions/marker-writer.ts';
 import type { TransactionPorts } from './transaction-ports.ts';
 
 export function handleWriteTxnMarkers(

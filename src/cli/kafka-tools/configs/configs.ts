@@ -4,7 +4,7 @@ import { parseProperties } from '../../../base/text/properties.ts';
 import { CliError } from '../../../base/user-error.ts';
 import type { Admin } from '../../../client/admin/admin.ts';
 import { ResultError } from '../../../client/admin/result.ts';
-import { readUserText } from '../../../start/user-file.ts';
+import { readUserText } from '../../../platform/files/user-file.ts';
 import { printLine } from '../../output.ts';
 import {
   CONNECTION_OPTIONS,

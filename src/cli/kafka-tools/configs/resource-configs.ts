@@ -5,7 +5,7 @@ import type { Admin } from '../../../client/admin/admin.ts';
 import type { ConfigChange } from '../../../client/admin/configs.ts';
 import { configSourceName } from '../../../client/admin/configs.ts';
 import { checkResult } from '../../../client/admin/result.ts';
-import { ConfigResourceType } from '../../../core/config/resource-type.ts';
+import { ConfigResourceType } from '../../../protocol/config/resource-type.ts';
 import { printLine } from '../../output.ts';
 import type { ConfigChanges, EntityType } from './config-entities.ts';
 

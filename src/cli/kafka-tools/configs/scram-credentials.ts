@@ -3,8 +3,8 @@
 import { CliError } from '../../../base/user-error.ts';
 import type { Admin } from '../../../client/admin/admin.ts';
 import { checkResult } from '../../../client/admin/result.ts';
-import { findScramMechanism } from '../../../core/metadata/scram-mechanism.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
+import { findScramMechanism } from '../../../protocol/sasl/scram-mechanism.ts';
 import { printLine } from '../../output.ts';
 import type { ConfigChanges } from './config-entities.ts';
 

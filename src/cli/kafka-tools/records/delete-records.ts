@@ -7,8 +7,8 @@ import {
   type TopicPartition,
   topicPartitionKey,
 } from '../../../client/partition-offsets.ts';
+import { readUserText } from '../../../platform/files/user-file.ts';
 import { ErrorCode, errorName } from '../../../protocol/error-codes.ts';
-import { readUserText } from '../../../start/user-file.ts';
 import { printLine } from '../../output.ts';
 import {
   CONNECTION_OPTIONS,

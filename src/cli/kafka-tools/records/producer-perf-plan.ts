@@ -3,7 +3,7 @@ import { randomBytes, randomInt, randomUUID } from 'node:crypto';
 import { resolve } from 'node:path';
 import { CliError } from '../../../base/user-error.ts';
 import type { ProducerOptions } from '../../../client/producer/producer-types.ts';
-import { readUserText } from '../../../start/user-file.ts';
+import { readUserText } from '../../../platform/files/user-file.ts';
 import type { ConnectionOptions } from '../../client-options.ts';
 import { parseWholeNumber } from '../../key-values.ts';
 import { printLine } from '../../output.ts';

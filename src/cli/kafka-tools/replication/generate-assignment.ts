@@ -2,13 +2,13 @@
 import { randomInt } from 'node:crypto';
 import { Prng } from '../../../base/prng.ts';
 import { CliError } from '../../../base/user-error.ts';
-import type { Admin } from '../../../client/admin/admin.ts';
-import { checkResponse } from '../../../client/kafka-error.ts';
-import { groupByTopic } from '../../../client/partition-offsets.ts';
 import {
   placeReplicas,
   type UsableBroker,
-} from '../../../core/controller/topics/replica-placement.ts';
+} from '../../../broker/core/controller/topics/replica-placement.ts';
+import type { Admin } from '../../../client/admin/admin.ts';
+import { checkResponse } from '../../../client/kafka-error.ts';
+import { groupByTopic } from '../../../client/partition-offsets.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { printLine } from '../../output.ts';
 import {

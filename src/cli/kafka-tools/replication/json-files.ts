@@ -5,7 +5,7 @@ import {
   type TopicPartition,
   topicPartitionKey,
 } from '../../../client/partition-offsets.ts';
-import { readUserText } from '../../../start/user-file.ts';
+import { readUserText } from '../../../platform/files/user-file.ts';
 import {
   type Assignment,
   type Replica,

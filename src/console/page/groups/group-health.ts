@@ -1,5 +1,5 @@
 /** Decides whether a group is stuck although Kafka reports it as `Stable`, which only means that it is not rebalancing. */
-import type { Cause, Explanation } from '../../../core/why/explanation.ts';
+import type { Cause, Explanation } from '../../../broker/core/why/explanation.ts';
 import { duration } from '../figures.ts';
 
 /** Causes that the group's state already shows, or that do not block it. */

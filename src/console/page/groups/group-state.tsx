@@ -1,6 +1,6 @@
 /** The state of groups: Kafka's own, and whether the group is stuck. */
 import type { JSX } from 'preact';
-import type { Explanation } from '../../../core/why/explanation.ts';
+import type { Explanation } from '../../../broker/core/why/explanation.ts';
 import { get } from '../ask.ts';
 import { State } from '../parts.tsx';
 import { blockingReason, CommitWatch } from './group-health.ts';

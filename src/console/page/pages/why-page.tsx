@@ -1,7 +1,7 @@
 /** Shows the broker's explanations of why clients, groups and transactions are stuck. */
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import type { Explanation, ExplanationKind } from '../../../core/why/explanation.ts';
+import type { Explanation, ExplanationKind } from '../../../broker/core/why/explanation.ts';
 import { get } from '../ask.ts';
 import { figures } from '../figures.ts';
 import { Field, Head, Problem, ToolForm } from '../parts.tsx';

@@ -6,9 +6,9 @@
  * KAFKA_PORT=… records the responses of a broker on that port (see cluster-conformance.test.ts).
  */
 import { errorName } from '../../../../src/protocol/error-codes.ts';
-import { type Message, TcpClient } from '../../../platform/tcp-client.ts';
 import type { ApiName } from '../../../simulator/messages.ts';
 import { creationOf } from '../../../simulator/topics.ts';
+import { type Message, TcpClient } from '../../../support/tcp-client.ts';
 
 const TOPIC = 'cluster-topic';
 /** Kafka returns these lists in hash order. */

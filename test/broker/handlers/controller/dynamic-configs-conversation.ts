@@ -5,9 +5,9 @@
 import {
   type ConfigDefinition,
   configDefinitions,
-} from '../../../../src/core/config/config-definitions.ts';
+} from '../../../../src/protocol/config/config-definitions.ts';
 import { errorName } from '../../../../src/protocol/error-codes.ts';
-import { type Message, TcpClient } from '../../../platform/tcp-client.ts';
+import { type Message, TcpClient } from '../../../support/tcp-client.ts';
 
 const BROKER = 4;
 const INT_MAX = 2 ** 31 - 1;

@@ -6,9 +6,9 @@ import { ZERO_UUID } from '../../../../src/base/uuid.ts';
 import { errorName } from '../../../../src/protocol/error-codes.ts';
 import { decodeBatches } from '../../../../src/protocol/records/decode-batch.ts';
 import type { RecordBatchOptions } from '../../../../src/protocol/records/record-batch-builder.ts';
-import { type Message, TcpClient } from '../../../platform/tcp-client.ts';
 import type { ApiName } from '../../../simulator/messages.ts';
 import { batchOf, creationOf } from '../../../simulator/topics.ts';
+import { type Message, TcpClient } from '../../../support/tcp-client.ts';
 
 const TOPIC = 'read';
 const OTHER = 'other';

@@ -10,7 +10,7 @@ import {
   RecordBatchBuilder,
   type RecordBatchOptions,
 } from '../../../../src/protocol/records/record-batch-builder.ts';
-import { type Message, TcpClient } from '../../../platform/tcp-client.ts';
+import { type Message, TcpClient } from '../../../support/tcp-client.ts';
 
 const { GZIP, ZSTD } = CompressionType;
 const { LOG_APPEND_TIME } = header.TimestampType;

@@ -1,15 +1,15 @@
 /** Client metrics (KIP-714): subscriptions, pushes, and their export by the admin server. */
 import { describe, expect, it } from 'vitest';
 import { ZERO_UUID } from '../../../../src/base/uuid.ts';
-import { writeClientMetrics } from '../../../../src/http/admin/client-metrics.ts';
-import { MetricsText } from '../../../../src/http/admin/metrics-text.ts';
+import { writeClientMetrics } from '../../../../src/broker/admin/client-metrics.ts';
+import { MetricsText } from '../../../../src/broker/admin/metrics-text.ts';
 import { ApiKey } from '../../../../src/protocol/api-keys.ts';
 import { CompressionType, compress } from '../../../../src/protocol/compression/compression.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
-import { metricsData } from '../../../core/telemetry/otlp-bytes.ts';
-import { parseMetrics } from '../../../http/admin/metrics-parser.ts';
 import { SimBroker } from '../../../simulator/sim-broker.ts';
 import type { SimConnection } from '../../../simulator/sim-net.ts';
+import { parseMetrics } from '../../admin/metrics-parser.ts';
+import { metricsData } from '../../core/telemetry/otlp-bytes.ts';
 
 const ENABLED = { 'odradek.client.metrics': 'true', 'telemetry.max.bytes': '5000' };
 

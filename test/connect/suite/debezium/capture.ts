@@ -1,6 +1,6 @@
 /** Runs a scenario with either implementation of the connector, and returns its records in a comparable form. */
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Flat } from '../../../../src/core/connect-data/record.ts';
+import type { Flat } from '../../../../src/connect/data/record.ts';
 import type { DatabaseServer } from '../servers/database-server.ts';
 import type { Scenario } from './scenarios.ts';
 

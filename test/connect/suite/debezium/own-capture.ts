@@ -1,10 +1,10 @@
 /** Runs Odradek's connector as `RunDebezium.java` runs Debezium's. */
-import plugins from '../../../../src/connectors/debezium/index.ts';
-import { postgresSource } from '../../../../src/connectors/debezium/postgres/postgres-plugin.ts';
-import { withPrefix } from '../../../../src/core/connect-data/config.ts';
-import type { Transform } from '../../../../src/core/connect-data/plugin.ts';
-import type { SourceRecord } from '../../../../src/core/connect-data/record.ts';
-import { jsonText, startSource } from '../../databases/tasks.ts';
+import plugins from '../../../../src/connect/connectors/debezium/index.ts';
+import { postgresSource } from '../../../../src/connect/connectors/debezium/postgres/postgres-plugin.ts';
+import { withPrefix } from '../../../../src/connect/data/config.ts';
+import type { Transform } from '../../../../src/connect/data/plugin.ts';
+import type { SourceRecord } from '../../../../src/connect/data/record.ts';
+import { jsonText, startSource } from '../../connectors/databases/tasks.ts';
 import type { Captured, RecordText, StartCapture } from './capture.ts';
 
 export const startOwn: StartCapture = async (config, offset) => {

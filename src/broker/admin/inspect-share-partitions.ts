@@ -1,0 +1,54 @@
+/**
+ * `/inspect/share-partitions`: the in-flight records of share groups on this node, with their member, age and delivery
+ * count.
+ */
+
+import { deliveryView, sharePartitionView } from '../../broker/inspect/share-deliveries.ts';
+import type { Parts } from '../../broker/parts.ts';
+import type { Request } from '../../http/fastify.ts';
+import {
+  BadRequestError,
+  NotFoundError,
+  paged,
+  pageOf,
+  wholeNumber,
+  word,
+} from '../../http/query.ts';
+
+/** Lists share partitions. `?group=workers` and `?topic=jobs` filter them. */
+export function inspectSharePartitions(broker: Parts, request: Request, nowMs: number): object {
+  const group = word('group', request.query['group']);
+  const topic = word('topic', request.query['topic']);
+  const chosen = [...broker.sharePartitions.values()].filter(
+    ({ groupId, partition }) =>
+      (group === undefined || groupId === group) &&
+      (topic === undefined || partition.topic === topic),
+  );
+  const { items, ...rest } = paged(chosen, pageOf(request));
+  return { ...rest, sharePartitions: items.map((one) => sharePartitionView(broker, one, nowMs)) };
+}
+
+/**
+ * Lists the delivery states of the share partition `?group=workers&topic=jobs&partition=0`, as runs of records in the
+ * same state.
+ */
+export function inspectDeliveries(broker: Parts, request: Request, nowMs: number): object {
+  const { query } = request;
+  const group = word('group', query['group']);
+  const topic = word('topic', query['topic']);
+  if (group === undefined || topic === undefined) {
+    throw new BadRequestError(
+      'group, topic and partition are required, as in ?group=workers&topic=jobs&partition=0',
+    );
+  }
+  const index = wholeNumber('partition', query['partition']);
+  const partition = broker.partitions.find(topic, index);
+  const entry = partition && broker.sharePartitions.find(group, partition);
+  if (entry === undefined) {
+    throw new NotFoundError(
+      `share group ${group} does not consume ${topic}-${index} from this broker`,
+    );
+  }
+  const { items, ...rest } = paged(entry.state?.runs ?? [], pageOf(request));
+  return { ...rest, deliveries: items.map((run) => deliveryView(broker, entry, run, nowMs)) };
+}

@@ -1,0 +1,120 @@
+/** Metrics of the replicas on this broker: counts and sizes in total and, on request, per partition. */
+
+import type { Parts } from '../../broker/parts.ts';
+import type { Partition } from '../replication/partition.ts';
+import type { MetricsText } from './metrics-text.ts';
+
+type OpenLog = NonNullable<Partition['log']>;
+
+export type PartitionFamily = {
+  readonly name: string;
+  readonly help: string;
+  readonly read: (partition: Partition, log: OpenLog) => number;
+};
+
+const LOG = 'kafka_log_log';
+const PARTITION = 'kafka_cluster_partition';
+
+/** The per-partition metrics. Each has one sample for every replica with a log on this broker. */
+export const PARTITION_FAMILIES: readonly PartitionFamily[] = [
+  { name: `${LOG}_size`, help: 'Size of the log in bytes.', read: (_, log) => log.sizeBytes },
+  {
+    name: `${LOG}_logstartoffset`,
+    help: 'The log start offset.',
+    read: (_, log) => log.logStartOffset,
+  },
+  {
+    name: `${LOG}_logendoffset`,
+    help: 'The log end offset.',
+    read: (_, log) => log.logEndOffset,
+  },
+  {
+    name: `${LOG}_numlogsegments`,
+    help: 'Number of log segments.',
+    read: (_, log) => log.segments.count,
+  },
+  {
+    name: `${PARTITION}_replicascount`,
+    help: 'Replicas of the partition.',
+    read: ({ replicaCount }) => replicaCount,
+  },
+  {
+    name: `${PARTITION}_insyncreplicascount`,
+    help: 'In-sync replicas of the partition.',
+    read: ({ isrCount }) => isrCount,
+  },
+];
+
+const REPLICAS = 'kafka_server_replicamanager';
+
+export function writePartitionTotals(text: MetricsText, broker: Parts): void {
+  const totals = totalsOf(broker);
+  const all: readonly (readonly [name: string, help: string, value: number])[] = [
+    ['partitioncount', 'Replicas on this broker.', totals.replicas],
+    ['leadercount', 'Partitions that this broker leads.', totals.leaders],
+    ['offlinereplicacount', 'Replicas on this broker whose log is offline.', totals.offline],
+    [
+      'underreplicatedpartitions',
+      'Partitions led by this broker whose ISR is smaller than the replica set.',
+      totals.underReplicated,
+    ],
+    [
+      'underminisrpartitioncount',
+      'Partitions led by this broker whose ISR is smaller than min.insync.replicas.',
+      totals.underMinIsr,
+    ],
+  ];
+  for (const [name, help, value] of all) text.gauge(`${REPLICAS}_${name}`, help, value);
+  const { isrShrinks, isrExpansions } = broker.counters;
+  text.counter(`${REPLICAS}_isrshrinks_total`, 'ISR shrinks.', isrShrinks);
+  text.counter(`${REPLICAS}_isrexpands_total`, 'ISR expansions.', isrExpansions);
+  const followers = totals.replicas - totals.leaders;
+  text.gauge('odradek_follower_partitions', 'Follower replicas on this broker.', followers);
+  text.gauge('odradek_log_bytes', 'Total size of all topic logs on this broker.', totals.sizeBytes);
+  writeLogDirectories(text, broker);
+}
+
+function writeLogDirectories(text: MetricsText, { logs }: Parts): void {
+  const { tailBytes, coldReadBytes, openFiles } = logs.usage;
+  text.gauge('odradek_tail_bytes', 'Memory that caches the newest records of all logs.', tailBytes);
+  text.gauge('odradek_cold_read_bytes', 'Memory that holds data read from disk.', coldReadBytes);
+  text.gauge('odradek_log_open_files', 'Open log files.', openFiles);
+  const offlineCount = logs.directories.filter(({ error }) => error !== null).length;
+  const directories = 'kafka_log_logmanager_offlinelogdirectorycount';
+  text.gauge(directories, 'Log directories that have failed.', offlineCount);
+  const offline = 'kafka_log_logmanager_logdirectoryoffline';
+  text.beginGauge(offline, 'Whether the log directory has failed.');
+  for (const { path, error } of logs.directories) {
+    text.sample(offline, error === null ? 0 : 1, { logDirectory: path });
+  }
+}
+
+function totalsOf({ partitions, nodeId }: Parts): {
+  replicas: number;
+  leaders: number;
+  offline: number;
+  underReplicated: number;
+  underMinIsr: number;
+  sizeBytes: number;
+} {
+  const totals = {
+    replicas: 0,
+    leaders: 0,
+    offline: 0,
+    underReplicated: 0,
+    underMinIsr: 0,
+    sizeBytes: 0,
+  };
+  for (const partition of partitions.values()) {
+    if (!partition.hasReplicaHere) continue;
+    const { log, isrCount, replicaCount } = partition;
+    totals.replicas++;
+    if (log === null || log.isOffline) totals.offline++;
+    if (log !== null) totals.sizeBytes += log.sizeBytes;
+    if (partition.leaderId !== nodeId) continue;
+    totals.leaders++;
+    if (isrCount < replicaCount) totals.underReplicated++;
+    if (partition.isUnderMinIsr) totals.underMinIsr++;
+  }
+  return totals;
+}

@@ -1,0 +1,269 @@
+/**
+ * The group coordinator of this broker: one shard for each partition of `__consumer_offsets` that it leads. The topic
+ * is created when the first client looks up its coordinator.
+ */
+import { GROUP_METADATA_TOPIC_NAME } from '../../../base/internal-topics.ts';
+import type { Prng } from '../../../base/prng.ts';
+import type { Standstill } from '../../../base/standstill.ts';
+import type { CompressionType } from '../../../protocol/compression/compression.ts';
+import { ErrorCode } from '../../../protocol/error-codes.ts';
+import type { ControllerChannel } from '../../controller/controller-channel.ts';
+import type { KafkaConfig } from '../../core/config/kafka-config.ts';
+import { assignorNames } from '../../core/group/consumer/consumer-epochs.ts';
+import { type GroupCounts, newGroupCounts } from '../../core/group/group-admin.ts';
+import type {
+  GroupCommand,
+  GroupRequest,
+  ListGroupsCommand,
+} from '../../core/group/group-command.ts';
+import type { GroupRecord } from '../../core/group/group-hard.ts';
+import type { GroupStanding } from '../../core/group/group-standing.ts';
+import type { GroupConfig, GroupContinuation } from '../../core/group/group-state.ts';
+import type { MetadataDeltaView } from '../../core/metadata/delta.ts';
+import type { MetadataImageView } from '../../core/metadata/image.ts';
+import type { Answers } from '../../node/answers.ts';
+import type { NodeView } from '../../node/node-view.ts';
+import type { NotePlace } from '../../node/ticket-place.ts';
+import type { Partition } from '../../replication/partition.ts';
+import type { PartitionTable } from '../../replication/partition-table.ts';
+import type { Access } from '../../security/authorization/access.ts';
+import type { Coordinator } from '../shards/coordinator.ts';
+import { InternalTopic } from '../shards/internal-topic.ts';
+import type { TransactionMarker } from '../shards/shard-host.ts';
+import { ShardTable } from '../shards/shard-table.ts';
+import { GroupCluster } from './group-cluster.ts';
+import { GroupCore, groupErrorResponse } from './group-shard.ts';
+
+type GroupShards = ShardTable<GroupCommand, GroupRecord, GroupContinuation, GroupCore>;
+
+export class GroupHost implements Coordinator {
+  readonly topic: InternalTopic;
+  private readonly node: NodeView;
+  private readonly partitions: PartitionTable;
+  private readonly answers: Answers;
+  private readonly prng: Prng;
+  private readonly cluster: GroupCluster;
+  private readonly shards: GroupShards;
+  /** The group settings, cached from the broker config. Null if they must be read again. */
+  private config: GroupConfig | null;
+  private standstills: readonly Standstill[];
+
+  constructor(
+    node: NodeView,
+    access: Access,
+    partitions: PartitionTable,
+    channel: ControllerChannel,
+    answers: Answers,
+    prng: Prng,
+  ) {
+    this.topic = new InternalTopic(node, channel, answers, GROUP_METADATA_TOPIC_NAME);
+    this.node = node;
+    this.partitions = partitions;
+    this.answers = answers;
+    this.prng = prng;
+    this.cluster = new GroupCluster(node, access);
+    this.shards = this.newShards();
+    this.config = null;
+    this.standstills = [];
+  }
+
+  /** The number of shards on this broker. A request about all groups goes to each of them. */
+  get shardCount(): number {
+    return this.shards.size;
+  }
+
+  get isLoading(): boolean {
+    return this.shards.isLoading;
+  }
+
+  get openTickets(): number {
+    return this.shards.openTickets;
+  }
+
+  /** Routes a request about one group to its shard. The ticket gets exactly one response. */
+  submit(groupId: string, command: GroupRequest): void {
+    const { topic } = this;
+    const { nowMs, wallMs } = this.node;
+    const shard =
+      topic.partitionCount === 0 ? undefined : this.shards.find(topic.partitionFor(groupId));
+    if (shard === undefined) {
+      const { NOT_COORDINATOR } = ErrorCode;
+      this.answers.put(command.ticket, groupErrorResponse(command, NOT_COORDINATOR));
+    } else {
+      shard.submit(command.ticket, command, nowMs, wallMs);
+    }
+  }
+
+  /** Submits the command to every shard, each with its own ticket from `tickets`. */
+  submitToAll(tickets: readonly number[], command: Omit<ListGroupsCommand, 'ticket'>): void {
+    const { nowMs, wallMs } = this.node;
+    this.shards.submitToAll(tickets, (ticket) => ({ ...command, ticket }), nowMs, wallMs);
+  }
+
+  onMetadataDelta(
+    image: MetadataImageView,
+    delta: MetadataDeltaView,
+    nowMs: number,
+    wallMs: number,
+  ): void {
+    this.config = null;
+    this.cluster.onDelta(delta);
+    this.shards.followLeadership(image);
+    this.notifyOfTopics(delta, nowMs, wallMs);
+    if (delta.deletedTopics.length > 0) {
+      const topics = delta.deletedTopics.map(({ name, topicId }) => ({ name, topicId }));
+      this.shards.notifyAll({ kind: 'topicsDeleted', topics }, nowMs, wallMs);
+    }
+    this.shards.load(nowMs, wallMs);
+    this.topic.onImage();
+  }
+
+  private notifyOfTopics(delta: MetadataDeltaView, nowMs: number, wallMs: number): void {
+    const hasNewTopics = delta.createdTopics.length > 0;
+    const hasOldTopics = delta.deletedTopics.length > 0 || delta.changedPartitions.length > 0;
+    if (!hasNewTopics && !hasOldTopics) return;
+    this.shards.notifyAll({ kind: 'metadataChanged', hasNewTopics }, nowMs, wallMs);
+  }
+
+  /**
+   * Appends the commit or abort marker of a transaction to a partition of `__consumer_offsets`. The shard then applies
+   * or discards the offsets that the transaction committed.
+   */
+  appendMarker(partitionIndex: number, marker: TransactionMarker, wallMs: number): ErrorCode {
+    const shard = this.shards.find(partitionIndex);
+    if (shard === undefined) return ErrorCode.NOT_LEADER_OR_FOLLOWER;
+    return shard.appendMarker(marker, wallMs);
+  }
+
+  /** Handles a jump of the wall clock, after which offsets may have expired. */
+  onClockSet(nowMs: number, wallMs: number): void {
+    this.shards.notifyAll({ kind: 'clockSet' }, nowMs, wallMs);
+  }
+
+  /**
+   * Sets the time intervals that the broker's data spent in a test snapshot. They are subtracted from the age of
+   * committed offsets, so that offsets do not expire while they are in a snapshot.
+   */
+  standStill(standstills: readonly Standstill[]): void {
+    this.standstills = standstills;
+    this.config = null;
+  }
+
+  /** Removes the members of a closed connection from their groups, if `odradek.group.evict.on.disconnect` is set. */
+  onConnectionClosed(connectionId: number, nowMs: number, wallMs: number): void {
+    if (!this.node.config.boolean('odradek.group.evict.on.disconnect')) return;
+    this.shards.notifyAll({ kind: 'connectionClosed', connectionId }, nowMs, wallMs);
+  }
+
+  /** Counts the groups in the shards that this broker leads and has loaded. */
+  count(): GroupCounts {
+    const counts = newGroupCounts();
+    for (const shard of this.shards.all()) shard.activeCore?.countGroups(counts);
+    return counts;
+  }
+
+  /** Returns the ids of the groups in the shards that this broker leads and has loaded. */
+  groupIds(): string[] {
+    return this.shards.all().flatMap(({ activeCore }) => [...(activeCore?.groupIds() ?? [])]);
+  }
+
+  /**
+   * Returns a group's current state for diagnostics. Returns undefined if the group does not exist, or if this broker
+   * has no loaded coordinator shard for it.
+   */
+  standingOf(groupId: string, nowMs: number, wallMs: number): GroupStanding | undefined {
+    if (this.topic.partitionCount === 0) return undefined;
+    const shard = this.shards.find(this.topic.partitionFor(groupId));
+    return shard?.activeCore?.standing(groupId, nowMs, wallMs);
+  }
+
+  notePlaces(note: NotePlace): void {
+    this.topic.notePlaces(note);
+    this.shards.notePlaces(note, 'groupShard', (command) =>
+      'groupId' in command ? command.groupId : null,
+    );
+  }
+
+  nextDeadlineMs(nowMs: number): number {
+    return Math.min(this.topic.nextDeadlineMs(), this.shards.nextDeadlineMs(nowMs));
+  }
+
+  onDeadlines(nowMs: number, wallMs: number): void {
+    this.shards.onDeadlines(nowMs, wallMs);
+    this.topic.onDeadlines(nowMs);
+  }
+
+  advance(nowMs: number, wallMs: number): boolean {
+    return this.shards.advance(nowMs, wallMs);
+  }
+
+  dropAll(): void {
+    this.shards.dropAll();
+    this.topic.wakeAll();
+  }
+
+  private currentConfig(): GroupConfig {
+    this.config ??= { ...groupConfig(this.node.config), standstills: this.standstills };
+    return this.config;
+  }
+
+  private newShards(): GroupShards {
+    const { node, partitions, answers } = this;
+    const shardPorts = {
+      append: (target: Partition, batches: Buffer, wallMs: number, transactionVersion?: number) =>
+        partitions.appendAsCoordinator(target, batches, wallMs, transactionVersion),
+      reply: (ticket: number, response: object) => answers.put(ticket, response),
+      logger: node.logger,
+      compressionType: node.config.int('offsets.topic.compression.codec') as CompressionType,
+    };
+    const newCore = (): GroupCore =>
+      new GroupCore(() => this.currentConfig(), this.prng.split(), this.cluster);
+    const { nodeId } = node;
+    return new ShardTable(GROUP_METADATA_TOPIC_NAME, { nodeId, partitions }, shardPorts, newCore);
+  }
+}
+
+function groupConfig(config: KafkaConfig): GroupConfig {
+  return {
+    minSessionTimeoutMs: config.int('group.min.session.timeout.ms'),
+    maxSessionTimeoutMs: config.int('group.max.session.timeout.ms'),
+    initialRebalanceDelayMs: config.int('group.initial.rebalance.delay.ms'),
+    groupMaxSize: config.int('group.max.size'),
+    offsetMetadataMaxBytes: config.int('offset.metadata.max.bytes'),
+    offsetsRetentionMs: config.int('offsets.retention.minutes') * 60_000,
+    offsetsRetentionCheckIntervalMs: config.long('offsets.retention.check.interval.ms'),
+    writeTimeoutMs: config.int('offsets.commit.timeout.ms'),
+    evictOnDisconnect: config.boolean('odradek.group.evict.on.disconnect'),
+    consumer: consumerGroupConfig(config),
+    share: {
+      maxSize: config.int('group.share.max.size'),
+      sessionTimeoutMs: config.int('group.share.session.timeout.ms'),
+      heartbeatIntervalMs: config.int('group.share.heartbeat.interval.ms'),
+      assignmentIntervalMs: config.int('group.share.assignment.interval.ms'),
+      initializeRetryIntervalMs: config.int('group.share.initialize.retry.interval.ms'),
+    },
+    streams: {
+      maxSize: config.int('group.streams.max.size'),
+      sessionTimeoutMs: config.int('group.streams.session.timeout.ms'),
+      heartbeatIntervalMs: config.int('group.streams.heartbeat.interval.ms'),
+      assignmentIntervalMs: config.int('group.streams.assignment.interval.ms'),
+      initialRebalanceDelayMs: config.int('group.streams.initial.rebalance.delay.ms'),
+      standbyReplicas: config.int('group.streams.num.standby.replicas'),
+    },
+  };
+}
+
+function consumerGroupConfig(config: KafkaConfig): GroupConfig['consumer'] {
+  const policy = config.string('group.consumer.migration.policy').toLowerCase();
+  const isBidirectional = policy === 'bidirectional';
+  return {
+    maxSize: config.int('group.consumer.max.size'),
+    sessionTimeoutMs: config.int('group.consumer.session.timeout.ms'),
+    heartbeatIntervalMs: config.int('group.consumer.heartbeat.interval.ms'),
+    assignmentIntervalMs: config.int('group.consumer.assignment.interval.ms'),
+    regexRefreshIntervalMs: config.int('group.consumer.regex.refresh.interval.ms'),
+    assignors: assignorNames(config.list('group.consumer.assignors')),
+    canUpgrade: isBidirectional || policy === 'upgrade',
+    canDowngrade: isBidirectional || policy === 'downgrade',
+  };
+}

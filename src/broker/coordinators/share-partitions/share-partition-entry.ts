@@ -1,0 +1,145 @@
+/**
+ * A share partition that this broker leads and a group reads (SharePartitionManager). It is loaded from the share
+ * coordinator on first use, and dropped when the broker loses leadership or the group's last session here ends.
+ */
+import { type Deadline, newDeadline } from '../../../base/collections/deadline-heap.ts';
+import type { Uuid } from '../../../base/uuid.ts';
+import { ErrorCode } from '../../../protocol/error-codes.ts';
+import {
+  doneCount,
+  newSharePartition,
+  nextLockEndMs,
+  type SharePartitionState,
+} from '../../core/share-partition/share-partition.ts';
+import type { ShareStateResult } from '../../core/share-state/share-state-coordinator.ts';
+import type { StateBatch } from '../../core/share-state/state-batches.ts';
+import type { Log } from '../../log/log.ts';
+import type { Partition } from '../../replication/partition.ts';
+import type { ShareStateCall } from '../share-state/share-state-client.ts';
+import type { ShareGroupSettings } from './share-config.ts';
+
+export class SharePartitionEntry {
+  readonly groupId: string;
+  readonly partition: Partition;
+  readonly leaderEpoch: number;
+  /** When the next acquisition lock expires. */
+  readonly lockDeadline: Deadline<SharePartitionEntry>;
+  /** The delivery state. Null until the share coordinator has responded. */
+  state: SharePartitionState | null;
+  /**
+   * NONE, or the reason why loading failed. The error is returned to the next requester, and loading is then retried.
+   */
+  errorCode: ErrorCode;
+  errorMessage: string | null;
+  /**
+   * The number of state writes in flight to the share coordinator. The entry is kept until they complete, because
+   * reloading it earlier would miss them.
+   */
+  writesInFlight: number;
+  /** Whether the group has no session left on this broker. The entry is dropped once its writes complete. */
+  isLeft: boolean;
+  private stateEpoch: number;
+  /** The partition's leader epoch at the last check. */
+  private seenLeaderEpoch: number;
+
+  constructor(groupId: string, partition: Partition) {
+    this.groupId = groupId;
+    this.partition = partition;
+    this.leaderEpoch = partition.leaderEpoch;
+    this.lockDeadline = newDeadline(this);
+    this.state = null;
+    this.errorCode = ErrorCode.NONE;
+    this.errorMessage = null;
+    this.writesInFlight = 0;
+    this.isLeft = false;
+    this.stateEpoch = 0;
+    this.seenLeaderEpoch = partition.leaderEpoch;
+  }
+
+  /**
+   * Returns whether this broker has led the partition without interruption since the last call. The leader epoch can
+   * rise by one under the same leader, as when a replica is removed. A larger increase means that another broker may
+   * have led in between.
+   */
+  isStillLedBy(nodeId: number): boolean {
+    const { leaderId, leaderEpoch, isDeleted } = this.partition;
+    const isFollowed = leaderEpoch <= this.seenLeaderEpoch + 1;
+    this.seenLeaderEpoch = leaderEpoch;
+    return isFollowed && leaderId === nodeId && !isDeleted;
+  }
+
+  get topicId(): Uuid {
+    return this.partition.topicId;
+  }
+
+  get nextLockEndMs(): number {
+    return this.state === null ? Infinity : nextLockEndMs(this.state);
+  }
+
+  get readCall(): ShareStateCall {
+    return { kind: 'read', ...this.at, leaderEpoch: this.leaderEpoch };
+  }
+
+  /**
+   * Initializes the state from the share coordinator's response. For a group without state, `log` provides the start
+   * offset.
+   */
+  onRead(result: ShareStateResult, log: Log, { begins }: ShareGroupSettings, wallMs: number): void {
+    if (result.errorCode !== ErrorCode.NONE) {
+      this.fail(errorOf(result.errorCode), result.errorMessage);
+      return;
+    }
+    this.stateEpoch = result.stateEpoch;
+    const startOffset =
+      result.startOffset < 0 ? beginningOf(log, begins, wallMs) : result.startOffset;
+    this.state = newSharePartition(startOffset, result.stateBatches);
+  }
+
+  fail(errorCode: ErrorCode, errorMessage: string | null): void {
+    this.errorCode = errorCode;
+    this.errorMessage = errorMessage;
+  }
+
+  writeCall(stateBatches: readonly StateBatch[]): ShareStateCall {
+    const { startOffset } = this.state!;
+    return {
+      kind: 'write',
+      ...this.at,
+      stateEpoch: this.stateEpoch,
+      leaderEpoch: this.leaderEpoch,
+      startOffset,
+      deliveryCompleteCount: doneCount(this.state!),
+      stateBatches,
+    };
+  }
+
+  private get at(): { groupId: string; topicId: Uuid; partition: number } {
+    const { groupId, partition } = this;
+    return { groupId, topicId: partition.topicId, partition: partition.partitionIndex };
+  }
+}
+
+function beginningOf(log: Log, begins: ShareGroupSettings['begins'], wallMs: number): number {
+  if (begins === 'earliest') return log.logStartOffset;
+  if (begins === 'latest') return log.highWatermark;
+  const found = log.findOffsetByTimestamp(wallMs - begins.ageMs);
+  return found === null || found.offset < 0 ? log.highWatermark : found.offset;
+}
+
+/** Maps a share coordinator error to the error for the client (SharePartition.fetchPersisterError). */
+export function errorOf(errorCode: ErrorCode): ErrorCode {
+  switch (errorCode) {
+    case ErrorCode.NOT_COORDINATOR:
+    case ErrorCode.COORDINATOR_LOAD_IN_PROGRESS:
+    case ErrorCode.COORDINATOR_NOT_AVAILABLE:
+      return ErrorCode.COORDINATOR_NOT_AVAILABLE;
+    case ErrorCode.GROUP_ID_NOT_FOUND:
+    case ErrorCode.UNKNOWN_TOPIC_OR_PARTITION:
+      return errorCode;
+    case ErrorCode.FENCED_LEADER_EPOCH:
+    case ErrorCode.FENCED_STATE_EPOCH:
+      return ErrorCode.NOT_LEADER_OR_FOLLOWER;
+    default:
+      return ErrorCode.UNKNOWN_SERVER_ERROR;
+  }
+}

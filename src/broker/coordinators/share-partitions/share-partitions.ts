@@ -1,0 +1,280 @@
+/**
+ * The share partitions of this broker (SharePartitionManager, KIP-932): which member holds which records, and which
+ * state changes are being persisted with the share coordinator. It also wakes parked ShareFetch requests.
+ */
+import { DeadlineHeap } from '../../../base/collections/deadline-heap.ts';
+import { ErrorCode } from '../../../protocol/error-codes.ts';
+import type { MetadataImageView } from '../../core/metadata/image.ts';
+import { type AcknowledgementBatch, acknowledge } from '../../core/share-partition/acknowledge.ts';
+import {
+  complete,
+  expireLocks,
+  moveStart,
+  releaseMember,
+} from '../../core/share-partition/share-partition.ts';
+import { type ShareSession, ShareSessions } from '../../core/share-partition/share-sessions.ts';
+import type { ShareStateResult } from '../../core/share-state/share-state-coordinator.ts';
+import type { StateBatch } from '../../core/share-state/state-batches.ts';
+import { type Answers, NO_TICKET } from '../../node/answers.ts';
+import type { NodeView } from '../../node/node-view.ts';
+import type { TicketOpener } from '../../node/own-tickets.ts';
+import type { NotePlace } from '../../node/ticket-place.ts';
+import type { Partition } from '../../replication/partition.ts';
+import type { Coordinator } from '../shards/coordinator.ts';
+import type { ShareStateClient } from '../share-state/share-state-client.ts';
+import { type ShareGroupSettings, shareGroupSettings } from './share-config.ts';
+import type { AcknowledgeOutcome } from './share-fetch-plan.ts';
+import { errorOf, SharePartitionEntry } from './share-partition-entry.ts';
+import { WaitingShareFetches } from './waiting-share-fetches.ts';
+
+export type SharePartitionFollowUp =
+  /** Handles the share coordinator's response to a state read. */
+  | { readonly kind: 'sharePartitionRead'; readonly entry: SharePartitionEntry }
+  /** Handles the result of a state write. `ticket` is the request that waits for it, or NO_TICKET. */
+  | {
+      readonly kind: 'sharePartitionWritten';
+      readonly entry: SharePartitionEntry;
+      /**
+       * The id of the delivery state transition to complete if the write succeeds, or to roll back if it fails. Null if
+       * the change is never rolled back, as when a lock expires.
+       */
+      readonly transitionId: number | null;
+      readonly ticket: number;
+    };
+
+const DONE: AcknowledgeOutcome = { errorCode: ErrorCode.NONE, errorMessage: null };
+
+export class SharePartitions implements Coordinator {
+  readonly sessions: ShareSessions;
+  readonly waiting: WaitingShareFetches;
+  private readonly node: NodeView;
+  private readonly shareState: ShareStateClient;
+  private readonly tickets: TicketOpener<SharePartitionFollowUp>;
+  private readonly answers: Answers;
+  private readonly byKey: Map<string, SharePartitionEntry>;
+  private readonly locks: DeadlineHeap<SharePartitionEntry>;
+  /** The settings of each group, cached until the metadata changes. */
+  private readonly settingsByGroup: Map<string, ShareGroupSettings>;
+
+  constructor(
+    node: NodeView,
+    shareState: ShareStateClient,
+    tickets: TicketOpener<SharePartitionFollowUp>,
+    answers: Answers,
+  ) {
+    this.sessions = new ShareSessions();
+    this.waiting = new WaitingShareFetches();
+    this.node = node;
+    this.shareState = shareState;
+    this.tickets = tickets;
+    this.answers = answers;
+    this.byKey = new Map();
+    this.locks = new DeadlineHeap();
+    this.settingsByGroup = new Map();
+  }
+
+  settingsOf(groupId: string): ShareGroupSettings {
+    let settings = this.settingsByGroup.get(groupId);
+    if (settings === undefined) {
+      settings = shareGroupSettings(this.node, groupId);
+      this.settingsByGroup.set(groupId, settings);
+    }
+    return settings;
+  }
+
+  /** Returns the share partitions that are in use. */
+  values(): Iterable<SharePartitionEntry> {
+    return this.byKey.values();
+  }
+
+  find(groupId: string, partition: Partition): SharePartitionEntry | undefined {
+    return this.byKey.get(keyOf(groupId, partition));
+  }
+
+  /**
+   * Returns a share partition, and starts loading it if it is new. A failed entry is returned once, and reloaded on the
+   * next call.
+   */
+  open(groupId: string, partition: Partition): SharePartitionEntry {
+    const key = keyOf(groupId, partition);
+    const known = this.byKey.get(key);
+    if (known !== undefined) {
+      if (known.errorCode !== ErrorCode.NONE) this.byKey.delete(key);
+      known.isLeft = false;
+      return known;
+    }
+    const entry = new SharePartitionEntry(groupId, partition);
+    this.byKey.set(key, entry);
+    const ticket = this.tickets.open(NO_TICKET, { kind: 'sharePartitionRead', entry });
+    this.shareState.ask(ticket, entry.readCall);
+    return entry;
+  }
+
+  onRead(entry: SharePartitionEntry, result: ShareStateResult): void {
+    const { log } = entry.partition;
+    if (log === null) entry.fail(ErrorCode.KAFKA_STORAGE_ERROR, null);
+    else entry.onRead(result, log, this.settingsOf(entry.groupId), this.node.wallMs);
+    this.waiting.wake(entry.groupId, entry.partition);
+  }
+
+  /** Applies a member's acknowledgements. The ticket gets an `AcknowledgeOutcome` when they are persisted. */
+  acknowledge(
+    ticket: number,
+    groupId: string,
+    memberId: string,
+    partition: Partition,
+    batches: readonly AcknowledgementBatch[],
+  ): void {
+    const entry = this.byKey.get(keyOf(groupId, partition));
+    if (entry === undefined || entry.state === null) {
+      const errorCode = ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+      this.answers.put(ticket, { errorCode, errorMessage: null });
+      return;
+    }
+    const settings = this.settingsOf(groupId);
+    const acknowledged = acknowledge(entry.state, settings, memberId, batches, this.node.nowMs);
+    if (acknowledged.kind === 'refused') {
+      const { errorCode, errorMessage } = acknowledged;
+      this.answers.put(ticket, { errorCode, errorMessage });
+      return;
+    }
+    this.noteLocks(entry);
+    if (acknowledged.stateBatches.length === 0) this.answers.put(ticket, DONE);
+    else this.write(entry, acknowledged.stateBatches, acknowledged.transitionId, ticket);
+  }
+
+  onWritten(
+    entry: SharePartitionEntry,
+    transitionId: number | null,
+    ticket: number,
+    { errorCode, errorMessage }: ShareStateResult,
+  ): void {
+    const { state, groupId } = entry;
+    entry.writesInFlight--;
+    const isStored = errorCode === ErrorCode.NONE;
+    if (transitionId !== null && state !== null) {
+      complete(state, this.settingsOf(groupId), transitionId, isStored, this.node.nowMs);
+    }
+    const outcome = isStored ? DONE : { errorCode: errorOf(errorCode), errorMessage };
+    if (ticket !== NO_TICKET) this.answers.put(ticket, outcome);
+    // Another broker leads the partition, or the group's state was reset, so this broker's state is stale.
+    if (outcome.errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER) this.forget(entry);
+    this.forgetWhenLeft(entry);
+    this.noteLocks(entry);
+    this.waiting.wake(entry.groupId, entry.partition);
+  }
+
+  /** Reschedules an entry's lock timer after records were acquired or released. */
+  noteLocks(entry: SharePartitionEntry): void {
+    const { lockDeadline, nextLockEndMs } = entry;
+    if (
+      nextLockEndMs === Infinity ||
+      this.byKey.get(keyOf(entry.groupId, entry.partition)) !== entry
+    ) {
+      this.locks.cancel(lockDeadline);
+    } else {
+      this.locks.schedule(lockDeadline, nextLockEndMs);
+    }
+  }
+
+  /** Ends a share session and releases all records that its member holds. */
+  endSession({ groupId, memberId }: ShareSession): void {
+    this.sessions.remove(groupId, memberId);
+    const isOver = !this.sessions.hasGroup(groupId);
+    for (const entry of [...this.byKey.values()]) {
+      if (entry.groupId !== groupId) continue;
+      if (entry.state !== null) {
+        const freed = releaseMember(entry.state, this.settingsOf(groupId), memberId);
+        this.afterFreed(entry, freed);
+      }
+      entry.isLeft = isOver;
+      this.forgetWhenLeft(entry);
+    }
+  }
+
+  onMetadataDelta(image: MetadataImageView): void {
+    this.settingsByGroup.clear();
+    for (const entry of [...this.byKey.values()]) {
+      const isHere = entry.isStillLedBy(this.node.nodeId) && image.topicsById.has(entry.topicId);
+      if (!isHere) this.forget(entry);
+    }
+  }
+
+  onConnectionClosed(connectionId: number): void {
+    this.waiting.forgetConnection(connectionId);
+    for (const session of this.sessions.onConnectionClosed(connectionId)) this.endSession(session);
+  }
+
+  onDeadlines(nowMs: number): void {
+    for (let due = this.locks.takeDue(nowMs); due !== undefined; ) {
+      const entry = due.event;
+      const { state, groupId } = entry;
+      if (state !== null) {
+        this.afterFreed(entry, expireLocks(state, this.settingsOf(groupId), nowMs));
+      }
+      due = this.locks.takeDue(nowMs);
+    }
+    this.waiting.onDeadlines(nowMs);
+  }
+
+  /** Wakes the fetches whose logs have grown. Returns whether any fetch is woken; the tick serves them. */
+  advance(): boolean {
+    this.waiting.wakeReaders();
+    return this.waiting.hasWoken;
+  }
+
+  /** Always false: share partitions load lazily, and requests wait for that. */
+  get isLoading(): boolean {
+    return false;
+  }
+
+  nextDeadlineMs(): number {
+    return Math.min(this.locks.nextDeadlineMs(), this.waiting.nextDeadlineMs());
+  }
+
+  dropAll(): void {
+    this.waiting.wakeAll();
+  }
+
+  notePlaces(note: NotePlace): void {
+    this.waiting.notePlaces(note);
+  }
+
+  /** Advances the share-partition start offset (SPSO) to the log start offset, if that is higher. */
+  followLog(entry: SharePartitionEntry): void {
+    const { log } = entry.partition;
+    if (entry.state !== null && log !== null) moveStart(entry.state, log.logStartOffset);
+  }
+
+  private afterFreed(entry: SharePartitionEntry, stateBatches: readonly StateBatch[]): void {
+    if (stateBatches.length > 0) this.write(entry, stateBatches, null, NO_TICKET);
+    this.noteLocks(entry);
+    this.waiting.wake(entry.groupId, entry.partition);
+  }
+
+  private write(
+    entry: SharePartitionEntry,
+    stateBatches: readonly StateBatch[],
+    transitionId: number | null,
+    ticket: number,
+  ): void {
+    entry.writesInFlight++;
+    const followUp = { kind: 'sharePartitionWritten', entry, transitionId, ticket } as const;
+    this.shareState.ask(this.tickets.open(ticket, followUp), entry.writeCall(stateBatches));
+  }
+
+  private forgetWhenLeft(entry: SharePartitionEntry): void {
+    if (entry.isLeft && entry.writesInFlight === 0) this.forget(entry);
+  }
+
+  private forget(entry: SharePartitionEntry): void {
+    const key = keyOf(entry.groupId, entry.partition);
+    if (this.byKey.get(key) === entry) this.byKey.delete(key);
+    this.locks.cancel(entry.lockDeadline);
+    this.waiting.wake(entry.groupId, entry.partition);
+  }
+}
+
+function keyOf(groupId: string, { topicId, partitionIndex }: Partition): string {
+  return `${topicId}${partitionIndex}:${groupId}`;
+}

@@ -1,0 +1,43 @@
+/** Sends transaction markers and verification requests over this node's connections to other brokers. */
+import { ApiKey } from '../../../protocol/api-keys.ts';
+import type { AddPartitionsToTxnRequest } from '../../../protocol/generated/add-partitions-to-txn.ts';
+import type { WriteTxnMarkersRequest } from '../../../protocol/generated/write-txn-markers.ts';
+import { findPeer } from '../../node/metadata-view.ts';
+import type { NodeView } from '../../node/node-view.ts';
+import type { PeerSender } from '../../peers/peers.ts';
+import type { TransactionChannel } from './transaction-channel.ts';
+
+export type TransactionTag = {
+  readonly kind: 'markers' | 'addPartitions';
+  readonly brokerId: number;
+};
+
+export class PeerTransactionChannel implements TransactionChannel {
+  private readonly node: NodeView;
+  private readonly peers: PeerSender<TransactionTag>;
+
+  constructor(node: NodeView, peers: PeerSender<TransactionTag>) {
+    this.node = node;
+    this.peers = peers;
+  }
+
+  sendMarkers(brokerId: number, request: WriteTxnMarkersRequest): boolean {
+    return this.send(ApiKey.WriteTxnMarkers, request, { kind: 'markers', brokerId });
+  }
+
+  sendAddPartitions(brokerId: number, request: AddPartitionsToTxnRequest): boolean {
+    return this.send(ApiKey.AddPartitionsToTxn, request, { kind: 'addPartitions', brokerId });
+  }
+
+  private send(apiKey: ApiKey, request: object, tag: TransactionTag): boolean {
+    const { node } = this;
+    const address = findPeer(node, tag.brokerId);
+    if (address === undefined) return false;
+    const timeoutMs = node.config.int('request.timeout.ms');
+    // Markers and verifications use separate connections, so that neither waits for the other.
+    const lane = `transactions-${tag.kind}`;
+    const role = 'broker';
+    this.peers.send({ address, role, lane, apiKey, request, timeoutMs, tag }, node.nowMs);
+    return true;
+  }
+}

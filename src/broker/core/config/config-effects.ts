@@ -1,0 +1,77 @@
+/** Warnings about unknown configs and configs without effect, logged at startup and when configs change. */
+import { nearestWord } from '../../../base/text/nearest-word.ts';
+import {
+  type ConfigDefinition,
+  type ConfigSet,
+  configDefinitions,
+  findBrokerDefinition,
+} from '../../../protocol/config/config-definitions.ts';
+import { defaultConfigValue } from '../../../protocol/config/config-value.ts';
+import { ConfigResourceType } from '../../../protocol/config/resource-type.ts';
+import type { KafkaConfig } from './kafka-config.ts';
+
+const SET_BY_RESOURCE_TYPE: { readonly [resourceType: number]: ConfigSet } = {
+  [ConfigResourceType.TOPIC]: 'topic',
+  [ConfigResourceType.CLIENT_METRICS]: 'client-metrics',
+  [ConfigResourceType.GROUP]: 'group',
+};
+
+/**
+ * The maximum edit distance at which a known config is suggested for an unknown one. Config names are long and similar,
+ * so a greater distance usually means a different config, such as a ZooKeeper one.
+ */
+const TYPOS_MAX = 3;
+
+/**
+ * Returns the warning for an unknown config key. If one of `names` (by default, all node configs) is similar, the
+ * warning suggests it. `place` says where the key was set.
+ */
+export function unknownConfigText(
+  key: string,
+  place?: string,
+  names: readonly string[] = nodeConfigNames(),
+): string {
+  const nearest = nearestWord(key, names, TYPOS_MAX);
+  const from = place === undefined ? '' : ` (from ${place})`;
+  return `unknown config ${key} is ignored${from}${nearest === null ? '' : `: did you mean ${nearest}?`}`;
+}
+
+function nodeConfigNames(): string[] {
+  return [...configDefinitions('broker').keys(), ...configDefinitions('odradek').keys()];
+}
+
+/** Returns one warning that lists all static configs without effect, or an empty list if there are none. */
+export function configWarnings({ staticProperties }: KafkaConfig): string[] {
+  const idle = findIdleConfigs(ConfigResourceType.BROKER, staticProperties);
+  return idle.size === 0 ? [] : [idleConfigsText(idle)];
+}
+
+/** Returns a resource's configs that have no effect, each with the reason. Configs set to their default are skipped. */
+export function findIdleConfigs(
+  resourceType: number,
+  values: ReadonlyMap<string, string>,
+): Map<string, string> {
+  const reasonByName = new Map<string, string>();
+  for (const [name, text] of values) {
+    const definition = findDefinition(resourceType, name);
+    if (definition?.effect !== 'nothing') continue;
+    if (text.trim() === defaultConfigValue(definition).text) continue;
+    reasonByName.set(name, definition.reason);
+  }
+  return reasonByName;
+}
+
+function findDefinition(resourceType: number, name: string): ConfigDefinition | undefined {
+  const set = SET_BY_RESOURCE_TYPE[resourceType];
+  return set === undefined ? findBrokerDefinition(name) : configDefinitions(set).get(name);
+}
+
+/** Formats the warning as `configs without effect: a, b (reason); c (reason)`. */
+export function idleConfigsText(reasonByName: ReadonlyMap<string, string>): string {
+  const namesByReason = new Map<string, string[]>();
+  for (const [name, reason] of reasonByName) {
+    namesByReason.set(reason, [...(namesByReason.get(reason) ?? []), name]);
+  }
+  const parts = [...namesByReason].map(([reason, names]) => `${names.join(', ')} (${reason})`);
+  return `configs without effect: ${parts.join('; ')}`;
+}

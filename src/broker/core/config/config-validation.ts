@@ -1,0 +1,347 @@
+/**
+ * Validates dynamic config changes before they become records: topics (LogConfig), groups (GroupConfig), client metrics
+ * (ClientMetricsConfigs) and brokers (DynamicBrokerConfig). The caller passes the complete set of overrides as it would
+ * be after the change.
+ */
+import { compileRe2 } from '../../../base/text/re2.ts';
+import {
+  type ConfigSet,
+  configDefinitions,
+  findBrokerDefinition,
+  listenerConfigBaseName,
+} from '../../../protocol/config/config-definitions.ts';
+import {
+  ConfigError,
+  type ConfigValue,
+  parseConfigValue,
+} from '../../../protocol/config/config-value.ts';
+import { ErrorCode } from '../../../protocol/error-codes.ts';
+import type { KafkaConfig } from './kafka-config.ts';
+import { topicConfigDefault } from './topic-config.ts';
+
+/**
+ * The error code and message with which an invalid config change is rejected. The message is Apache Kafka's, and the
+ * client receives it in the response.
+ */
+export type ConfigRefusal = { readonly errorCode: ErrorCode; readonly error: string };
+
+type Overrides = ReadonlyMap<string, string>;
+
+const NONE: Overrides = new Map();
+
+function invalidConfig(error: string): ConfigRefusal {
+  return { errorCode: ErrorCode.INVALID_CONFIG, error };
+}
+
+function invalidRequest(error: string): ConfigRefusal {
+  return { errorCode: ErrorCode.INVALID_REQUEST, error };
+}
+
+/** Runs `check` and converts a thrown `ConfigError` into a `ConfigRefusal`. */
+function refusalOf(check: () => ConfigRefusal | null): ConfigRefusal | null {
+  try {
+    return check();
+  } catch (error) {
+    if (error instanceof ConfigError) return invalidConfig(error.reply);
+    throw error;
+  }
+}
+
+/** Parses the overrides. The caller must reject unknown names first. */
+function parseAll(set: ConfigSet, overrides: Overrides): ReadonlyMap<string, ConfigValue> {
+  const definitions = configDefinitions(set);
+  const values = new Map<string, ConfigValue>();
+  for (const [name, text] of overrides) {
+    values.set(name, parseConfigValue(definitions.get(name)!, text).value);
+  }
+  return values;
+}
+
+function findUnknownName(set: ConfigSet, overrides: Overrides): string | undefined {
+  for (const name of overrides.keys()) {
+    if (!configDefinitions(set).has(name)) return name;
+  }
+  return undefined;
+}
+
+/**
+ * Validates a topic's overrides and returns null if they are valid. `existing` holds the overrides before the change.
+ */
+export function validateTopicConfig(
+  overrides: Overrides,
+  broker: KafkaConfig,
+  existing: Overrides = NONE,
+): ConfigRefusal | null {
+  const unknown = findUnknownName('topic', overrides);
+  if (unknown !== undefined) return invalidConfig(`Unknown topic config name: ${unknown}`);
+  return refusalOf(() => {
+    const own = parseAll('topic', overrides);
+    const value = (name: string): ConfigValue => {
+      const definition = configDefinitions('topic').get(name)!;
+      return own.has(name) ? own.get(name)! : topicConfigDefault(definition, broker).value;
+    };
+    const minLagMs = value('min.compaction.lag.ms') as number;
+    const maxLagMs = value('max.compaction.lag.ms') as number;
+    if (minLagMs > maxLagMs) {
+      const lags = `min.compaction.lag.ms (${minLagMs}) > max.compaction.lag.ms (${maxLagMs})`;
+      return invalidConfig(`conflict topic config setting ${lags}`);
+    }
+    return validateRemoteStorage(value, broker, existing);
+  });
+}
+
+function validateRemoteStorage(
+  value: (name: string) => ConfigValue,
+  broker: KafkaConfig,
+  existing: Overrides,
+): ConfigRefusal | null {
+  const isEnabled = value('remote.storage.enable') === true;
+  const wasEnabled = existing.get('remote.storage.enable')?.trim().toLowerCase() === 'true';
+  if (wasEnabled && !isEnabled && value('remote.log.delete.on.disable') !== true) {
+    return invalidConfig(
+      'It is invalid to disable remote storage without deleting remote data. If you want to keep ' +
+        'the remote data and turn to read only, please set `remote.storage.enable=true,' +
+        'remote.log.copy.disable=true`. If you want to disable remote storage and delete all ' +
+        'remote data, please set `remote.storage.enable=false,remote.log.delete.on.disable=true`.',
+    );
+  }
+  if (!isEnabled) return null;
+  if (!broker.boolean('remote.log.storage.system.enable')) {
+    return invalidConfig(
+      'Tiered Storage functionality is disabled in the broker. Topic cannot be configured with ' +
+        'remote log storage.',
+    );
+  }
+  const policies = value('cleanup.policy') as readonly string[];
+  if (policies.includes('compact')) {
+    return invalidConfig(
+      'Remote log storage only supports topics with cleanup.policy=delete or cleanup.policy being ' +
+        'an empty list.',
+    );
+  }
+  return validateLocalRetention(value, 'ms') ?? validateLocalRetention(value, 'bytes');
+}
+
+function validateLocalRetention(
+  value: (name: string) => ConfigValue,
+  unit: 'ms' | 'bytes',
+): ConfigRefusal | null {
+  const total = value(`retention.${unit}`) as number;
+  const local = value(`local.retention.${unit}`) as number;
+  if (total === -1 || local === -2) return null;
+  const start = `Invalid value ${local} for configuration local.retention.${unit}:`;
+  if (local === -1) {
+    const set = `Value must not be -1 as retention.${unit} value is set as ${total}.`;
+    return invalidConfig(`${start} ${set}`);
+  }
+  if (local <= total) return null;
+  const most = `Value must not be more than retention.${unit} property value: ${total}`;
+  return invalidConfig(`${start} ${most}`);
+}
+
+/**
+ * Validates a group's config overrides, and returns the error or null. A numeric value must be within the limits that
+ * the broker configs set, such as `group.consumer.min.session.timeout.ms` and `group.consumer.max.session.timeout.ms`.
+ */
+export function validateGroupConfig(
+  overrides: Overrides,
+  broker: KafkaConfig,
+): ConfigRefusal | null {
+  const unknown = findUnknownName('group', overrides);
+  if (unknown !== undefined) return invalidConfig(`Unknown group config name: ${unknown}`);
+  return refusalOf(() => {
+    const own = parseAll('group', overrides);
+    for (const [name, value] of own) {
+      if (typeof value !== 'number') continue;
+      const bound = exceededBound(name, value, broker);
+      if (bound === null) continue;
+      const than = bound.value > value ? 'greater' : 'less';
+      return invalidConfig(`${name} must be ${than} than or equal to ${bound.name}`);
+    }
+    return validateGroupHeartbeats(own, broker);
+  });
+}
+
+/** Returns the broker's min or max config that a group config value violates, or null if the value is within bounds. */
+export function exceededBound(
+  name: string,
+  value: number,
+  broker: KafkaConfig,
+): { readonly name: string; readonly value: number } | null {
+  const [kind, ...rest] = name.split('.');
+  const what = rest.join('.');
+  const min = `group.${kind}.min.${what}`;
+  const max = `group.${kind}.max.${what === 'num.standby.replicas' ? 'standby.replicas' : what}`;
+  const definitions = configDefinitions('broker');
+  if (definitions.has(min) && value < broker.int(min)) {
+    return { name: min, value: broker.int(min) };
+  }
+  if (definitions.has(max) && value > broker.int(max)) {
+    return { name: max, value: broker.int(max) };
+  }
+  return null;
+}
+
+function validateGroupHeartbeats(
+  own: ReadonlyMap<string, ConfigValue>,
+  broker: KafkaConfig,
+): ConfigRefusal | null {
+  for (const kind of ['consumer', 'share', 'streams']) {
+    const session = `${kind}.session.timeout.ms`;
+    const heartbeat = `${kind}.heartbeat.interval.ms`;
+    const sessionMs = (own.get(session) as number | undefined) ?? broker.int(`group.${session}`);
+    const heartbeatMs =
+      (own.get(heartbeat) as number | undefined) ?? broker.int(`group.${heartbeat}`);
+    if (sessionMs <= heartbeatMs) {
+      return invalidConfig(`${session} must be greater than ${heartbeat}`);
+    }
+  }
+  return null;
+}
+
+const METRICS_INTERVAL_MS_MIN = 100;
+const METRICS_INTERVAL_MS_MAX = 3_600_000;
+const METRICS_MATCH_KEYS = [
+  'client_instance_id',
+  'client_id',
+  'client_software_name',
+  'client_software_version',
+  'client_source_address',
+  'client_source_port',
+];
+
+export function validateClientMetricsConfig(
+  subscriptionName: string,
+  overrides: Overrides,
+): ConfigRefusal | null {
+  if (subscriptionName === '') return invalidRequest("Subscription name can't be empty");
+  const unknown = findUnknownName('client-metrics', overrides);
+  if (unknown !== undefined) {
+    return invalidRequest(`Unknown client metrics configuration: ${unknown}`);
+  }
+  return refusalOf(() => {
+    const own = parseAll('client-metrics', overrides);
+    const intervalMs = own.get('interval.ms') as number | undefined;
+    if (
+      intervalMs !== undefined &&
+      (intervalMs < METRICS_INTERVAL_MS_MIN || intervalMs > METRICS_INTERVAL_MS_MAX)
+    ) {
+      return invalidRequest(
+        `Invalid value ${intervalMs} for interval.ms, interval must be between 100 and 3600000 (1 hour)`,
+      );
+    }
+    for (const pattern of (own.get('match') as readonly string[] | undefined) ?? []) {
+      if (!isMetricsMatch(pattern)) {
+        return invalidConfig(`Illegal client matching pattern: ${pattern}`);
+      }
+    }
+    return null;
+  });
+}
+
+function isMetricsMatch(pattern: string): boolean {
+  const parts = pattern.split('=');
+  if (parts.length !== 2 || !METRICS_MATCH_KEYS.includes(parts[0]!.trim())) return false;
+  return typeof compileRe2(parts[1]!.trim()) !== 'string';
+}
+
+/**
+ * The listener configs that may also be set as cluster-wide defaults
+ * (`DynamicBrokerConfig.CLUSTER_LEVEL_LISTENER_CONFIGS`).
+ */
+const CLUSTER_LEVEL_LISTENER_CONFIGS = [
+  'max.connections',
+  'max.connection.creation.rate',
+  'num.network.threads',
+];
+
+/**
+ * Validates dynamic broker configs, alone and together with this broker's current config. `perBroker` is true for a
+ * change to one broker, and false for a change to the cluster-wide defaults.
+ */
+export function validateBrokerConfig(
+  overrides: Overrides,
+  perBroker: boolean,
+  broker: KafkaConfig,
+): ConfigRefusal | null {
+  const names = [...overrides.keys()];
+  const definitions = configDefinitions('broker');
+  const own = configDefinitions('odradek');
+  const stored = perBroker ? broker.dynamicForBroker : broker.dynamicDefaults;
+  const fixed = names.filter((name) => {
+    // Reject a read-only `odradek.*` config only if it changes: an Apache Kafka controller may have stored it
+    // unchecked, and that must not block other changes.
+    if (own.get(name)?.updateMode === 'readOnly') return overrides.get(name) !== stored.get(name);
+    return definitions.get(name)?.updateMode === 'readOnly';
+  });
+  if (fixed.length > 0) {
+    return invalidConfig(`Cannot update these configs dynamically: [${fixed.join(', ')}]`);
+  }
+  const security = names.filter((name) => RECONFIGURABLE_SECURITY.has(name));
+  if (security.length > 0) {
+    const why =
+      'These security configs can be dynamically updated only per-listener using the listener prefix';
+    return invalidConfig(`${why}: [${security.join(', ')}]`);
+  }
+  return refusalOf(() => {
+    for (const [name, text] of overrides) {
+      const definition = findBrokerDefinition(name);
+      if (definition !== undefined) parseConfigValue(definition, text);
+    }
+    const local = names.filter((name) => isPerBrokerOnly(name));
+    if (!perBroker && local.length > 0) {
+      const why =
+        'Cannot update these configs at default cluster level, broker id must be specified';
+      return invalidConfig(`${why}: [${local.join(', ')}]`);
+    }
+    const listener = fixedListenerOf(overrides, broker);
+    if (listener !== undefined) {
+      return invalidConfig(
+        `Configs cannot be updated dynamically for existing listener ListenerName(${listener}), ` +
+          'restart broker or create a new listener for update',
+      );
+    }
+    // `withDynamic` throws if the resulting config is invalid.
+    if (perBroker) broker.withDynamic(broker.dynamicDefaults, overrides);
+    else broker.withDynamic(overrides, broker.dynamicForBroker);
+    return null;
+  });
+}
+
+/** The `ssl.*` configs that can be changed dynamically, per listener (SslConfigs.RECONFIGURABLE_CONFIGS). */
+const RECONFIGURABLE_SECURITY: ReadonlySet<string> = new Set([
+  'ssl.key.password',
+  'ssl.keystore.type',
+  'ssl.keystore.location',
+  'ssl.keystore.password',
+  'ssl.keystore.certificate.chain',
+  'ssl.keystore.key',
+  'ssl.truststore.type',
+  'ssl.truststore.location',
+  'ssl.truststore.password',
+  'ssl.truststore.certificates',
+]);
+
+/**
+ * Returns the name of a listener for which the overrides change a config that needs a restart, or undefined if there is
+ * none. A listener's authentication is set up only at startup.
+ */
+function fixedListenerOf(overrides: Overrides, broker: KafkaConfig): string | undefined {
+  for (const [name, text] of overrides) {
+    const baseName = listenerConfigBaseName(name);
+    if (baseName === null || broker.textAsSet(name) === text) continue;
+    const mayChange =
+      RECONFIGURABLE_SECURITY.has(baseName) || CLUSTER_LEVEL_LISTENER_CONFIGS.includes(baseName);
+    const listener = broker.listeners.find((it) =>
+      name.startsWith(`listener.name.${it.name.toLowerCase()}.`),
+    );
+    if (!mayChange && listener !== undefined) return listener.name;
+  }
+  return undefined;
+}
+
+function isPerBrokerOnly(name: string): boolean {
+  const baseName = listenerConfigBaseName(name);
+  if (baseName !== null) return !CLUSTER_LEVEL_LISTENER_CONFIGS.includes(baseName);
+  return configDefinitions('broker').get(name)?.updateMode === 'perBroker';
+}

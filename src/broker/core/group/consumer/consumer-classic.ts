@@ -1,0 +1,297 @@
+/**
+ * Handles classic protocol requests to a group that has been converted to a consumer group. A member that has not been
+ * upgraded keeps using JoinGroup, SyncGroup, Heartbeat and LeaveGroup, and is told to rejoin when its assignment
+ * changes. Its member epoch serves as its generation id.
+ */
+import { ErrorCode } from '../../../../protocol/error-codes.ts';
+import { FIRST_JOIN_WITH_REQUIRED_MEMBER_ID } from '../../../../protocol/first-versions.ts';
+import type { LeaveGroupResponseMemberResponse } from '../../../../protocol/generated/leave-group.ts';
+import { CONSUMER_PROTOCOL_TYPE } from '../classic/classic-group.ts';
+import { prepareRebalance } from '../classic/rebalance.ts';
+import type { HeartbeatCommand, JoinCommand, LeaveCommand, SyncCommand } from '../group-command.ts';
+import { joinErrorResponse, syncErrorResponse } from '../group-replies.ts';
+import type { Decision, GroupProtocol } from '../group-state.ts';
+import { groupTimeouts } from '../group-timeouts.ts';
+import { isTooSoon, updateTargetAssignment } from './consumer-epochs.ts';
+import { fenceMembers } from './consumer-fence.ts';
+import {
+  type ConsumerGroupView,
+  type ConsumerMember,
+  type ConsumerMemberMetadata,
+  EMPTY_TARGET,
+  MemberState,
+} from './consumer-hard.ts';
+import { applyMetadata } from './consumer-heartbeat.ts';
+import {
+  findOwnMember,
+  findStaticMember,
+  isHeldByAnother,
+  isRefusal,
+  reconcileMember,
+  refuseWhenFull,
+  subscribe,
+} from './consumer-membership.ts';
+import { canDowngradeWithout, convertToClassic } from './consumer-migration.ts';
+import { ownedByTopicId, readSubscription, writeAssignment } from './consumer-protocol-bytes.ts';
+import { cancelMember, isMemberScheduled, scheduleMember } from './consumer-timers.ts';
+import { openWork } from './consumer-work.ts';
+
+/** Handles JoinGroup for a consumer group. `newMemberId` is used if the request has no member id. */
+export function joinConsumerGroup(d: Decision, command: JoinCommand, newMemberId: string): void {
+  const refuse = (memberId: string, errorCode: ErrorCode): void => {
+    const response = joinErrorResponse(command.apiVersion, memberId, errorCode);
+    d.out.replies.push({ ticket: command.ticket, response });
+  };
+  const { consumer } = d.soft.config;
+  const isUnknown = command.memberId === '';
+  const memberId = isUnknown ? newMemberId : command.memberId;
+  const work = openWork(d, command.groupId);
+  if (!consumer.canUpgrade && !consumer.canDowngrade) {
+    refuse(command.memberId, ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
+    return;
+  }
+  const full = refuseWhenFull(d, work.group, memberId);
+  const subscription = readSubscription(command.protocols[0]?.metadata ?? Buffer.alloc(0));
+  if (full !== null) {
+    refuse('', full.errorCode);
+  } else if (!supportsProtocols(work.group, command)) {
+    refuse(command.memberId, ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
+  } else if (
+    isUnknown &&
+    command.groupInstanceId === null &&
+    command.apiVersion >= FIRST_JOIN_WITH_REQUIRED_MEMBER_ID
+  ) {
+    refuse(memberId, ErrorCode.MEMBER_ID_REQUIRED);
+  } else if (subscription === undefined) {
+    refuse(command.memberId, ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
+  } else {
+    joinAs(d, command, memberId, subscription);
+  }
+}
+
+type Subscription = NonNullable<ReturnType<typeof readSubscription>>;
+
+function joinAs(
+  d: Decision,
+  command: JoinCommand,
+  memberId: string,
+  subscription: Subscription,
+): void {
+  const { groupId, groupInstanceId: instanceId, ticket, apiVersion } = command;
+  const work = openWork(d, groupId);
+  const replaced = instanceId === null ? undefined : findStaticMember(work.group, instanceId);
+  const member = subscribe(work, {
+    memberId,
+    instanceId,
+    memberEpoch: -1,
+    owned: [],
+    mayJoin: instanceId === null || command.memberId === '',
+    isClassic: true,
+    refusal: null,
+  });
+  if (isRefusal(member)) {
+    const response = joinErrorResponse(apiVersion, command.memberId, member.errorCode);
+    d.out.replies.push({ ticket, response });
+    return;
+  }
+  const before = work.group.memberById.has(memberId) ? member : undefined;
+  const { sessionTimeoutMs, rebalanceTimeoutMs, protocols } = command;
+  const metadata = metadataOf(command, member, subscription);
+  const hasChanged = applyMetadata(work, memberId, before, metadata, command.principal);
+  const owned = ownedByTopicId(d.soft.cluster, subscription.ownedPartitions);
+  // Downgrade to a classic group if the replaced static member was the last one that used the consumer protocol.
+  const spokeConsumer = replaced !== undefined && replaced.classic === null;
+  const downgradesAtOnce = spokeConsumer && canDowngradeWithout(work, new Set());
+  if (!downgradesAtOnce) {
+    updateTargetAssignment(work, groupTimeouts(d, groupId, 'consumer').assignmentIntervalMs);
+  }
+  const isBehind = work.group.assignmentEpoch < work.group.groupEpoch;
+  const updated =
+    downgradesAtOnce && isBehind
+      ? work.group.memberById.get(memberId)!
+      : reconcileMember(work, memberId, hasChanged, owned);
+  const response = {
+    ...joinErrorResponse(apiVersion, memberId, ErrorCode.NONE),
+    generationId: updated.memberEpoch,
+    protocolType: CONSUMER_PROTOCOL_TYPE,
+    protocolName: protocols[0]!.name,
+  };
+  if (downgradesAtOnce) {
+    const classic = convertToClassic(work, new Set());
+    // Rebalance the downgraded group if its assignment is outdated. The joining member is first sent its previous
+    // generation, and then rejoins like the other members.
+    if (isBehind) prepareRebalance(d, classic);
+  } else {
+    cancelMember(d, groupId, memberId, 'consumerJoin');
+    cancelMember(d, groupId, memberId, 'consumerRebalance');
+    scheduleMember(d, groupId, memberId, 'consumerSession', sessionTimeoutMs);
+    scheduleMember(d, groupId, memberId, 'consumerSync', rebalanceTimeoutMs);
+  }
+  d.out.replies.push({ ticket, response });
+}
+
+function metadataOf(
+  command: JoinCommand,
+  member: ConsumerMember,
+  subscription: Subscription,
+): ConsumerMemberMetadata {
+  const { sessionTimeoutMs, rebalanceTimeoutMs, protocols } = command;
+  return {
+    instanceId: command.groupInstanceId ?? member.instanceId,
+    rackId: subscription.rackId === '' ? null : subscription.rackId,
+    clientId: command.clientId,
+    clientHost: command.clientHost,
+    subscribedTopicNames: [...new Set(subscription.topics)].sort(),
+    subscribedTopicRegex: '',
+    rebalanceTimeoutMs,
+    serverAssignor: member.serverAssignor,
+    classic: { sessionTimeoutMs, protocols },
+  };
+}
+
+/** Returns true if one of the request's protocols is supported by all classic members of the group. */
+function supportsProtocols(group: ConsumerGroupView, command: JoinCommand): boolean {
+  if (command.protocolType !== CONSUMER_PROTOCOL_TYPE || command.protocols.length === 0) {
+    return false;
+  }
+  const isKnownToAll = (protocol: GroupProtocol): boolean => {
+    for (const { classic } of group.memberById.values()) {
+      if (classic !== null && !classic.protocols.some(({ name }) => name === protocol.name)) {
+        return false;
+      }
+    }
+    return true;
+  };
+  return command.protocols.some(isKnownToAll);
+}
+
+export function syncConsumerGroup(d: Decision, command: SyncCommand): void {
+  const { groupId, memberId, ticket } = command;
+  const group = d.hard.consumerGroupById.get(groupId)!;
+  const member = classicMember(group, memberId, command.groupInstanceId);
+  const errorCode = typeof member === 'number' ? member : findSyncError(d, group, member, command);
+  if (typeof member === 'number' || errorCode !== ErrorCode.NONE) {
+    d.out.replies.push({ ticket, response: syncErrorResponse(errorCode) });
+    return;
+  }
+  cancelMember(d, groupId, memberId, 'consumerSync');
+  const { classic } = member;
+  scheduleMember(d, groupId, memberId, 'consumerSession', classic!.sessionTimeoutMs);
+  const assignment = new Map(
+    [...member.assigned].map(([topicId, epochs]) => [
+      topicId,
+      [...epochs.keys()].sort((a, b) => a - b),
+    ]),
+  );
+  const subscription = classic!.protocols[0]?.metadata ?? Buffer.alloc(0);
+  d.out.replies.push({
+    ticket,
+    response: {
+      throttleTimeMs: 0,
+      errorCode: ErrorCode.NONE,
+      protocolType: command.protocolType,
+      protocolName: command.protocolName,
+      assignment: writeAssignment(d.soft.cluster, assignment, subscription),
+    },
+  });
+}
+
+function findSyncError(
+  d: Decision,
+  group: ConsumerGroupView,
+  member: ConsumerMember,
+  command: SyncCommand,
+): ErrorCode {
+  if (command.generationId !== member.memberEpoch) return ErrorCode.ILLEGAL_GENERATION;
+  const { protocolType, protocolName } = command;
+  const ownName = member.classic!.protocols[0]?.name ?? null;
+  if (
+    (protocolType !== null && protocolType !== CONSUMER_PROTOCOL_TYPE) ||
+    (protocolName !== null && protocolName !== ownName)
+  ) {
+    return ErrorCode.INCONSISTENT_GROUP_PROTOCOL;
+  }
+  const isBehind = member.memberEpoch < group.assignmentEpoch;
+  if (!isBehind || member.state === MemberState.UNREVOKED_PARTITIONS) return ErrorCode.NONE;
+  expectRejoin(d, group, member);
+  return ErrorCode.REBALANCE_IN_PROGRESS;
+}
+
+/** Returns the member if it exists and uses the classic protocol, and an error code otherwise. */
+function classicMember(
+  group: ConsumerGroupView,
+  memberId: string,
+  instanceId: string | null,
+): ConsumerMember | ErrorCode {
+  const member = findOwnMember(group, memberId, instanceId);
+  if (isRefusal(member)) return member.errorCode;
+  return member.classic === null ? ErrorCode.UNKNOWN_MEMBER_ID : member;
+}
+
+function expectRejoin(d: Decision, group: ConsumerGroupView, member: ConsumerMember): void {
+  const { groupId } = group;
+  const { memberId, rebalanceTimeoutMs } = member;
+  if (isMemberScheduled(d, groupId, memberId, 'consumerJoin')) return;
+  scheduleMember(d, groupId, memberId, 'consumerJoin', rebalanceTimeoutMs);
+}
+
+export function heartbeatConsumerGroup(d: Decision, command: HeartbeatCommand): ErrorCode {
+  const { groupId, memberId } = command;
+  const group = d.hard.consumerGroupById.get(groupId)!;
+  const member = classicMember(group, memberId, command.groupInstanceId);
+  if (typeof member === 'number') return member;
+  if (command.generationId !== member.memberEpoch) return ErrorCode.ILLEGAL_GENERATION;
+  scheduleMember(d, groupId, memberId, 'consumerSession', member.classic!.sessionTimeoutMs);
+  const mustRejoin =
+    member.memberEpoch < group.assignmentEpoch ||
+    member.state === MemberState.UNREVOKED_PARTITIONS ||
+    (member.state === MemberState.UNRELEASED_PARTITIONS && !isWaiting(group, member)) ||
+    isAssignmentLeftToJoin(d, group);
+  if (!mustRejoin) return ErrorCode.NONE;
+  expectRejoin(d, group, member);
+  return ErrorCode.REBALANCE_IN_PROGRESS;
+}
+
+/**
+ * Returns true if the group needs a new target assignment but has only classic members, so one of them must rejoin to
+ * trigger it. This happens when the last member that used the consumer protocol has left and the migration policy
+ * forbids a downgrade. (Apache Kafka 4.3 leaves the departed member's partitions unassigned in this case.)
+ */
+function isAssignmentLeftToJoin(d: Decision, group: ConsumerGroupView): boolean {
+  if (group.groupEpoch <= group.assignmentEpoch) return false;
+  for (const { classic } of group.memberById.values()) if (classic === null) return false;
+  const { assignmentIntervalMs } = groupTimeouts(d, group.groupId, 'consumer');
+  return !isTooSoon(d, group.assignmentTimestampMs, assignmentIntervalMs);
+}
+
+/** Returns true if another member still owns a partition of this member's target assignment. */
+function isWaiting(group: ConsumerGroupView, member: ConsumerMember): boolean {
+  const { memberId } = member;
+  for (const [topicId, partitions] of group.targetByMember.get(memberId) ?? EMPTY_TARGET) {
+    for (const partition of partitions) {
+      if (isHeldByAnother(group, memberId, topicId, partition)) return true;
+    }
+  }
+  return false;
+}
+
+export function leaveConsumerGroup(
+  d: Decision,
+  command: LeaveCommand,
+): LeaveGroupResponseMemberResponse[] {
+  const group = d.hard.consumerGroupById.get(command.groupId)!;
+  const gone: Set<string> = new Set();
+  const members = command.members.map(({ memberId, groupInstanceId }) => {
+    // An administrator removes a static member by its instance id alone.
+    const byInstance =
+      groupInstanceId !== null && memberId === ''
+        ? findStaticMember(group, groupInstanceId)
+        : undefined;
+    const member = byInstance ?? findOwnMember(group, memberId, groupInstanceId);
+    if (isRefusal(member)) return { memberId, groupInstanceId, errorCode: member.errorCode };
+    gone.add(member.memberId);
+    return { memberId, groupInstanceId, errorCode: ErrorCode.NONE };
+  });
+  fenceMembers(openWork(d, command.groupId), gone);
+  return members;
+}

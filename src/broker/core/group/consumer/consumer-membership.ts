@@ -1,0 +1,234 @@
+/**
+ * Validates the member id, instance id and member epoch of a request to a consumer group. Used by both
+ * ConsumerGroupHeartbeat and the requests of the classic protocol.
+ */
+import { ErrorCode } from '../../../../protocol/error-codes.ts';
+import type { Decision, Work } from '../group-state.ts';
+import {
+  type ConsumerGroupView,
+  type ConsumerMember,
+  EMPTY_TARGET,
+  LEAVE_GROUP_STATIC_EPOCH,
+  MemberState,
+  newConsumerMember,
+} from './consumer-hard.ts';
+import {
+  isReconciledTo,
+  isSameCurrent,
+  type OwnedPartitions,
+  reconcile,
+} from './consumer-reconcile.ts';
+import { cancelMember, cancelMemberTimers, scheduleMember } from './consumer-timers.ts';
+import {
+  currentOf,
+  emit,
+  emitCurrent,
+  emitMember,
+  emitMemberGone,
+  memberMetadataOf,
+  subscribedTopicIds,
+} from './consumer-work.ts';
+
+/** A rejected request: the error code and Kafka's message for it. */
+export type Refusal = {
+  readonly kind: 'refusal';
+  readonly errorCode: ErrorCode;
+  readonly message: string;
+};
+
+export function isRefusal(value: object): value is Refusal {
+  return 'kind' in value && value.kind === 'refusal';
+}
+
+export function refusal(errorCode: ErrorCode, message: string): Refusal {
+  return { kind: 'refusal', errorCode, message };
+}
+
+/** Returns GROUP_MAX_SIZE_REACHED if the group is full and `memberId` is not already a member, and null otherwise. */
+export function refuseWhenFull(
+  d: Decision,
+  group: ConsumerGroupView,
+  memberId: string,
+): Refusal | null {
+  const { maxSize } = d.soft.config.consumer;
+  if (group.memberById.size < maxSize) return null;
+  if (memberId !== '' && group.memberById.has(memberId)) return null;
+  const message = `The consumer group has reached its maximum capacity of ${maxSize} members.`;
+  return refusal(ErrorCode.GROUP_MAX_SIZE_REACHED, message);
+}
+
+export function findMember(group: ConsumerGroupView, memberId: string): ConsumerMember | Refusal {
+  const member = group.memberById.get(memberId);
+  if (member !== undefined) return member;
+  const message = `Member ${memberId} is not a member of group ${group.groupId}.`;
+  return refusal(ErrorCode.UNKNOWN_MEMBER_ID, message);
+}
+
+export function findStaticMember(
+  group: ConsumerGroupView,
+  instanceId: string,
+): ConsumerMember | undefined {
+  const memberId = group.memberIdByInstance.get(instanceId);
+  return memberId === undefined ? undefined : group.memberById.get(memberId);
+}
+
+/** Returns the static member with this instance id, or an error if it is unknown or has a different member id. */
+export function findOwnStaticMember(
+  group: ConsumerGroupView,
+  memberId: string,
+  instanceId: string,
+): ConsumerMember | Refusal {
+  const member = findStaticMember(group, instanceId);
+  if (member === undefined) {
+    return refusal(ErrorCode.UNKNOWN_MEMBER_ID, `Instance id ${instanceId} is unknown.`);
+  }
+  if (member.memberId === memberId) return member;
+  const message = `Static member ${memberId} with instance id ${instanceId} was fenced by member ${member.memberId}.`;
+  return refusal(ErrorCode.FENCED_INSTANCE_ID, message);
+}
+
+/** Returns the member that a request identifies, or an error. An instance id must match the member id. */
+export function findOwnMember(
+  group: ConsumerGroupView,
+  memberId: string,
+  instanceId: string | null,
+): ConsumerMember | Refusal {
+  return instanceId === null
+    ? findMember(group, memberId)
+    : findOwnStaticMember(group, memberId, instanceId);
+}
+
+export type Joiner = {
+  readonly memberId: string;
+  readonly instanceId: string | null;
+  readonly memberEpoch: number;
+  readonly owned: OwnedPartitions | null;
+  /** True if the request may add a new member, or replace the static member with the same instance id. */
+  readonly mayJoin: boolean;
+  readonly isClassic: boolean;
+  /**
+   * An error that earlier validation found in the request, or null. If it is set, `subscribe` returns it instead of
+   * replacing a static member.
+   */
+  readonly refusal: Refusal | null;
+};
+
+/** Returns the existing member that the request identifies, a new empty member if it is joining, or an error. */
+export function subscribe(work: Work, joiner: Joiner): ConsumerMember | Refusal {
+  const { memberId, instanceId, mayJoin } = joiner;
+  if (instanceId === null) {
+    const existing = findMember(work.group, memberId);
+    if (isRefusal(existing)) return mayJoin ? newConsumerMember(memberId) : existing;
+    return joiner.isClassic ? existing : checkEpoch(existing, joiner);
+  }
+  if (mayJoin) {
+    const existing = findStaticMember(work.group, instanceId);
+    return existing === undefined
+      ? newConsumerMember(memberId)
+      : replaceStaticMember(work, existing, joiner, instanceId);
+  }
+  const existing = findOwnStaticMember(work.group, memberId, instanceId);
+  if (isRefusal(existing) || joiner.isClassic) return existing;
+  return checkEpoch(existing, joiner);
+}
+
+function checkEpoch(member: ConsumerMember, joiner: Joiner): ConsumerMember | Refusal {
+  const { memberEpoch } = joiner;
+  // Epoch 0 means that the member rejoins, whatever its previous epoch was.
+  if (memberEpoch === 0 || memberEpoch === member.memberEpoch) return member;
+  // Accept the previous epoch if the member owns only partitions that are still assigned to it: the response with its
+  // new epoch may have been lost.
+  const isBehind = memberEpoch < member.memberEpoch;
+  if (isBehind && memberEpoch === member.previousMemberEpoch && isSubset(joiner.owned, member)) {
+    return member;
+  }
+  const size = isBehind ? 'smaller' : 'greater';
+  const message =
+    `The consumer group member has a ${size} member epoch (${memberEpoch}) than the one known by ` +
+    `the group coordinator (${member.memberEpoch}). The member must abandon all its partitions ` +
+    'and rejoin.';
+  return refusal(ErrorCode.FENCED_MEMBER_EPOCH, message);
+}
+
+function isSubset(owned: OwnedPartitions | null, member: ConsumerMember): boolean {
+  if (owned === null) return false;
+  return owned.every(({ topicId, partitions }) => {
+    const epochs = member.assigned.get(topicId);
+    return epochs !== undefined && partitions.every((partition) => epochs.has(partition));
+  });
+}
+
+/** Replaces a static member that rejoins with a new member id. The new member inherits its metadata and assignment. */
+function replaceStaticMember(
+  work: Work,
+  old: ConsumerMember,
+  joiner: Joiner,
+  instanceId: string,
+): ConsumerMember | Refusal {
+  const { memberId } = joiner;
+  const { groupId } = work;
+  if (!joiner.isClassic && old.classic === null && old.memberEpoch !== LEAVE_GROUP_STATIC_EPOCH) {
+    const message =
+      `Static member ${memberId} with instance id ${instanceId} cannot join the group because ` +
+      `the instance id is owned by ${old.memberId} member.`;
+    return refusal(ErrorCode.UNRELEASED_INSTANCE_ID, message);
+  }
+  if (joiner.refusal !== null) return joiner.refusal;
+  const target = work.group.targetByMember.get(old.memberId) ?? EMPTY_TARGET;
+  emitMemberGone(work, old.memberId);
+  cancelMemberTimers(work.d, groupId, old.memberId);
+  emitMember(work, memberId, memberMetadataOf(old));
+  emit(work, { kind: 'consumerTargetMember', groupId, memberId, value: target });
+  emitCurrent(work, memberId, { ...currentOf(old), memberEpoch: 0, previousMemberEpoch: 0 });
+  return work.group.memberById.get(memberId)!;
+}
+
+/**
+ * Moves the member towards its target assignment, except for partitions that other members still own. Returns the
+ * updated member.
+ */
+export function reconcileMember(
+  work: Work,
+  memberId: string,
+  hasSubscriptionChanged: boolean,
+  owned: OwnedPartitions | null,
+): ConsumerMember {
+  const { d, group, groupId } = work;
+  const member = group.memberById.get(memberId)!;
+  if (!hasSubscriptionChanged && isReconciledTo(member, group.assignmentEpoch)) return member;
+  const next = reconcile({
+    member,
+    assignmentEpoch: group.assignmentEpoch,
+    target: group.targetByMember.get(memberId) ?? EMPTY_TARGET,
+    subscribedTopicIds: subscribedTopicIds(d, group, member),
+    hasSubscriptionChanged,
+    owned,
+    isHeld: (topicId, partition) => isHeldByAnother(group, memberId, topicId, partition),
+  });
+  if (next === null || isSameCurrent(next, member)) return member;
+  emitCurrent(work, memberId, next);
+  const updated = work.group.memberById.get(memberId)!;
+  if (updated.classic === null) {
+    if (updated.state === MemberState.UNREVOKED_PARTITIONS) {
+      const { rebalanceTimeoutMs, memberEpoch } = updated;
+      scheduleMember(d, groupId, memberId, 'consumerRebalance', rebalanceTimeoutMs, memberEpoch);
+    } else {
+      cancelMember(d, groupId, memberId, 'consumerRebalance');
+    }
+  }
+  return updated;
+}
+
+/**
+ * Returns true if a member other than `memberId` owns the partition. An owner that the current command has already
+ * fenced or replaced does not count.
+ */
+export function isHeldByAnother(
+  group: ConsumerGroupView,
+  memberId: string,
+  topicId: string,
+  partition: number,
+): boolean {
+  const owner = group.ownerByPartition.get(topicId)?.get(partition);
+  return owner !== undefined && owner !== memberId && group.memberById.has(owner);
+}

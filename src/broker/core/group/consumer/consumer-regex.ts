@@ -1,0 +1,173 @@
+/**
+ * Resolves subscriptions by regular expression (RE2 syntax, matched against whole topic names).
+ *
+ * As in Apache Kafka, resolution is asynchronous: a heartbeat only schedules it. The result is written as a record, and
+ * bumps the group epoch if the subscribed topics changed. An expression is resolved again when topics are created and
+ * every `group.consumer.regex.refresh.interval.ms`, but at most once in ten seconds.
+ */
+import { compileRe2, RE2_PATTERN_CHARS_MAX } from '../../../../base/text/re2.ts';
+import type {
+  ConsumerTimers,
+  Decision,
+  GroupSoft,
+  RegexMatching,
+  RegexReader,
+  Work,
+} from '../group-state.ts';
+import { bumpGroupEpoch, hashOfTopics } from './consumer-epochs.ts';
+import { type ConsumerMember, hasRegex } from './consumer-hard.ts';
+import { consumerTimersOf } from './consumer-timers.ts';
+import { emit, openWork, subscribedTopicNames } from './consumer-work.ts';
+import { matchedTopics, matchSlice, startMatching } from './regex-matching.ts';
+
+const REFRESH_INTERVAL_MS_MIN = 10_000;
+
+/** Returns the error message for an invalid pattern, or null if the pattern is valid. */
+export function findRegexError(pattern: string): string | null {
+  if (pattern.length > RE2_PATTERN_CHARS_MAX) {
+    return `SubscribedTopicRegex has ${pattern.length} characters; ${RE2_PATTERN_CHARS_MAX} are allowed.`;
+  }
+  const compiled = compileRe2(pattern);
+  return typeof compiled === 'string'
+    ? `SubscribedTopicRegex \`${pattern}\` is not a valid regular expression: ${compiled}.`
+    : null;
+}
+
+export type RegexChange = 'none' | 'updated' | 'updatedAndResolved';
+
+/**
+ * Handles a change in a member's subscribed regex: deletes the old regex if no member uses it any more, and schedules
+ * matching against the topic names if needed. `before` is the member before the update, or undefined if it is new.
+ * Returns `'none'` if the regex is unchanged, `'updatedAndResolved'` if it was removed or its topics are already known,
+ * and `'updated'` otherwise.
+ */
+export function followRegex(
+  work: Work,
+  before: ConsumerMember | undefined,
+  after: ConsumerMember,
+  principal: string,
+): RegexChange {
+  const oldPattern = before?.subscribedTopicRegex ?? '';
+  const newPattern = after.subscribedTopicRegex ?? '';
+  let change: RegexChange = 'none';
+  let isNew = false;
+  if (oldPattern !== newPattern) {
+    change = 'updated';
+    forgetUnusedRegexes(work, [oldPattern]);
+    if (newPattern === '') {
+      if (oldPattern !== '') change = 'updatedAndResolved';
+    } else if (work.group.memberCountByRegex.get(newPattern) === 1) {
+      isNew = true;
+    } else if (work.group.regexByPattern.has(newPattern)) {
+      change = 'updatedAndResolved';
+    }
+  }
+  if (isNew || mustRefresh(work, after)) {
+    scheduleResolution(work, { principal, clientHost: after.clientHost });
+  }
+  return change;
+}
+
+export function forgetUnusedRegexes(work: Work, patterns: Iterable<string>): void {
+  const { groupId } = work;
+  for (const pattern of new Set(patterns)) {
+    if (pattern === '' || work.group.memberCountByRegex.has(pattern)) continue;
+    emit(work, { kind: 'consumerRegex', groupId, pattern, value: null });
+  }
+}
+
+function mustRefresh(work: Work, member: ConsumerMember): boolean {
+  const { d, group } = work;
+  // Fast path: most groups use no regex. A member that subscribes by regex triggers the refresh with its own heartbeats.
+  if (!hasRegex(member) && group.regexByPattern.size === 0) return false;
+  const patternCount = group.memberCountByRegex.size;
+  if (patternCount === 0) return false;
+  if (patternCount !== group.regexByPattern.size) return true;
+  for (const { version, timestampMs } of group.regexByPattern.values()) {
+    if (version < d.soft.newTopicsVersion) return true;
+    if (d.wallMs > timestampMs + d.soft.config.consumer.regexRefreshIntervalMs) return true;
+  }
+  return false;
+}
+
+function scheduleResolution({ d, groupId, group }: Work, reader: RegexReader): void {
+  const timers = consumerTimersOf(d.soft, groupId);
+  const { regex, regexRetryAtMs } = timers;
+  if (d.soft.timers.isScheduled(regex)) return;
+  timers.regexReader = reader;
+  let delayMs = 0;
+  for (const { timestampMs } of group.regexByPattern.values()) {
+    delayMs = Math.max(delayMs, timestampMs + REFRESH_INTERVAL_MS_MIN - d.wallMs);
+  }
+  // Cap the delay, in case the wall clock was set back.
+  const atMs = d.nowMs + Math.min(delayMs, REFRESH_INTERVAL_MS_MIN);
+  d.soft.timers.schedule(regex, Math.max(atMs, regexRetryAtMs));
+}
+
+/** The pause between matching two slices of topic names against a regex, so that each slice runs in its own tick. */
+const SLICE_PAUSE_MS = 1;
+
+/**
+ * Runs one step of resolving the group's regex subscriptions: matches a limited number of topic names against one
+ * regex, and schedules the next step. The group epoch is normally bumped after the last regex. Until then, the stored
+ * metadata hash is outdated, which tells a new coordinator after a failover that the bump is still due.
+ */
+export function resolveRegexes(d: Decision, groupId: string): void {
+  if (!d.hard.consumerGroupById.has(groupId)) return;
+  const work = openWork(d, groupId);
+  const timers = consumerTimersOf(d.soft, groupId);
+  const { patternsToResolve } = timers;
+  const subscribed = work.group.memberCountByRegex;
+  const matching = timers.regexMatching ?? nextMatching(d, timers, subscribed);
+  if (matching === null) return;
+  const isSubscribed = subscribed.has(matching.pattern);
+  const isOver = !isSubscribed || matchSlice(d, matching);
+  timers.regexMatching = isOver ? null : matching;
+  const isLast = isOver && patternsToResolve.length === 0;
+  if (!isLast) d.soft.timers.schedule(timers.regex, d.nowMs + SLICE_PAUSE_MS);
+  if (!isOver) return;
+  const hasChanged = isSubscribed && storeTopics(work, matching);
+  const metadataHash = hashOfTopics(d, subscribedTopicNames(work.group));
+  // `isHidden`: this regex now matches different topics, but the group's overall topics, and so its hash, are
+  // unchanged.
+  const isHidden = hasChanged && metadataHash === work.group.metadataHash;
+  if (isHidden || (isLast && metadataHash !== work.group.metadataHash)) {
+    bumpGroupEpoch(work, metadataHash);
+    timers.metadataVersion = d.soft.metadataVersion;
+  }
+}
+
+/**
+ * Starts matching the next queued regex against the topic names. An empty queue is first refilled with all subscribed
+ * regexes. Returns null if no member subscribes by regex.
+ */
+function nextMatching(
+  d: Decision,
+  { patternsToResolve, regexReader }: ConsumerTimers,
+  subscribed: ReadonlyMap<string, number>,
+): RegexMatching | null {
+  if (patternsToResolve.length === 0) {
+    for (const pattern of [...subscribed.keys()].sort().reverse()) patternsToResolve.push(pattern);
+  }
+  const pattern = patternsToResolve.pop();
+  return pattern === undefined ? null : startMatching(d, pattern, regexReader);
+}
+
+/** Emits the record that stores the topics matched by a regex. Returns true if they differ from the stored ones. */
+function storeTopics(work: Work, matching: RegexMatching): boolean {
+  const { d, groupId } = work;
+  const { pattern, version } = matching;
+  const topics = matchedTopics(matching);
+  const before = work.group.regexByPattern.get(pattern)?.topics ?? [];
+  const value = { topics, version, timestampMs: d.wallMs };
+  emit(work, { kind: 'consumerRegex', groupId, pattern, value });
+  return topics.join() !== before.join();
+}
+
+/**
+ * Delays the group's next regex resolution, because the record with the last result could not be written. Without this
+ * backoff, every heartbeat would trigger the resolution again.
+ */
+export function regexRefused(soft: GroupSoft, groupId: string, nowMs: number): void {
+  consumerTimersOf(soft, groupId).regexRetryAtMs = nowMs + REFRESH_INTERVAL_MS_MIN;
+}

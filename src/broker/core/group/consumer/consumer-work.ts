@@ -1,0 +1,189 @@
+/**
+ * The working state of one consumer group during one decision, which is the processing of one coordinator command.
+ *
+ * Later steps of a decision must see the effects of earlier ones, so `emit` both outputs a record and applies it to a
+ * draft: a copy-on-write copy of the group's hard state. The draft is created for the first record. A steady-state
+ * heartbeat emits no records and copies nothing.
+ */
+import { DraftMap, type MutableMap } from '../../../../base/collections/draft-map.ts';
+import type { Uuid } from '../../../../base/uuid.ts';
+import type { Decision, Draft, Work } from '../group-state.ts';
+import {
+  applyConsumerRecord,
+  applyWithOwners,
+  type ConsumerGroup,
+  type ConsumerGroupView,
+  type ConsumerMember,
+  type ConsumerMemberMetadata,
+  type ConsumerRecord,
+  type CurrentAssignment,
+  hasRegex,
+  newConsumerGroup,
+} from './consumer-hard.ts';
+import { isReconciledTo } from './consumer-reconcile.ts';
+
+/**
+ * Returns the working state of a consumer group for the current command, creating it on first use. If the group does
+ * not exist, the working state holds a new, empty group.
+ */
+export function openWork(d: Decision, groupId: string): Work {
+  let work = d.works.get(groupId);
+  if (work !== undefined) return work;
+  const group = d.hard.consumerGroupById.get(groupId);
+  if (group !== undefined) {
+    work = { d, groupId, group, draft: null, isNew: false };
+  } else {
+    const draft = newConsumerGroup(groupId);
+    work = { d, groupId, group: draft, draft, isNew: true };
+  }
+  d.works.set(groupId, work);
+  return work;
+}
+
+export function emit(work: Work, record: ConsumerRecord): void {
+  work.d.out.records.push(record);
+  if (work.isNew) {
+    applyWithOwners(work.draft!, record);
+    return;
+  }
+  const hard = work.d.hard.consumerGroupById.get(work.groupId) as ConsumerGroup;
+  work.draft ??= { ...hard };
+  work.group = work.draft;
+  copyWhatChanges(work.draft, hard, record);
+  applyConsumerRecord(work.draft, record);
+}
+
+/**
+ * Prepares the draft (the working copy of a group) for `record`, by wrapping each map that the record changes in a
+ * copy-on-write overlay. The other maps stay shared with the hard state. A full copy would be slow, because a record
+ * concerns one member and a group may have thousands. `ownerByPartition` is never wrapped, since one command reconciles
+ * only one member.
+ */
+function copyWhatChanges(draft: Draft, hard: ConsumerGroup, record: ConsumerRecord): void {
+  switch (record.kind) {
+    case 'consumerMember':
+      draft.memberById = own(draft.memberById, hard.memberById);
+      draft.memberIdByInstance = own(draft.memberIdByInstance, hard.memberIdByInstance);
+      draft.memberCountByTopic = own(draft.memberCountByTopic, hard.memberCountByTopic);
+      draft.memberCountByRegex = own(draft.memberCountByRegex, hard.memberCountByRegex);
+      return;
+    case 'consumerCurrent':
+      draft.memberById = own(draft.memberById, hard.memberById);
+      return;
+    case 'consumerTargetMember':
+      draft.targetByMember = own(draft.targetByMember, hard.targetByMember);
+      return;
+    case 'consumerRegex':
+      draft.regexByPattern = own(draft.regexByPattern, hard.regexByPattern);
+      return;
+    default:
+  }
+}
+
+function own<Key, Value extends NonNullable<unknown>>(
+  map: MutableMap<Key, Value>,
+  shared: MutableMap<Key, Value>,
+): MutableMap<Key, Value> {
+  return map === shared ? new DraftMap(shared) : map;
+}
+
+/** The state of a consumer group, spelled as Kafka returns it in describe and ListGroups responses. */
+export type ConsumerGroupState = 'Empty' | 'Assigning' | 'Reconciling' | 'Stable';
+
+export function consumerGroupState(group: ConsumerGroupView): ConsumerGroupState {
+  if (group.memberById.size === 0) return 'Empty';
+  if (group.groupEpoch > group.assignmentEpoch) return 'Assigning';
+  for (const member of group.memberById.values()) {
+    if (!isReconciledTo(member, group.assignmentEpoch)) return 'Reconciling';
+  }
+  return 'Stable';
+}
+
+export function subscribedTopicNames(group: ConsumerGroupView): Set<string> {
+  const names = new Set(group.memberCountByTopic.keys());
+  // Add the topics that the subscribed regexes match. A regex that has not been resolved yet adds none.
+  for (const pattern of group.memberCountByRegex.keys()) {
+    for (const name of group.regexByPattern.get(pattern)?.topics ?? []) names.add(name);
+  }
+  return names;
+}
+
+/** Returns the topics that the member's regular expression matches, or none if it is not resolved yet. */
+export function regexTopics(
+  group: ConsumerGroupView,
+  member: ConsumerMemberMetadata,
+): readonly string[] {
+  if (!hasRegex(member)) return [];
+  return group.regexByPattern.get(member.subscribedTopicRegex!)?.topics ?? [];
+}
+
+export function subscribedTopicIds(
+  d: Decision,
+  group: ConsumerGroupView,
+  member: ConsumerMemberMetadata,
+): Set<Uuid> {
+  const ids: Set<Uuid> = new Set();
+  for (const names of [member.subscribedTopicNames, regexTopics(group, member)]) {
+    for (const name of names) {
+      const topic = d.soft.cluster.findTopicByName(name);
+      if (topic !== undefined) ids.add(topic.topicId);
+    }
+  }
+  return ids;
+}
+
+export function memberMetadataOf(member: ConsumerMember): ConsumerMemberMetadata {
+  return {
+    instanceId: member.instanceId,
+    rackId: member.rackId,
+    clientId: member.clientId,
+    clientHost: member.clientHost,
+    subscribedTopicNames: member.subscribedTopicNames,
+    subscribedTopicRegex: member.subscribedTopicRegex,
+    rebalanceTimeoutMs: member.rebalanceTimeoutMs,
+    serverAssignor: member.serverAssignor,
+    classic: member.classic,
+  };
+}
+
+export function currentOf(member: ConsumerMember): CurrentAssignment {
+  const { memberEpoch, previousMemberEpoch, state, assigned, pendingRevocation } = member;
+  return { memberEpoch, previousMemberEpoch, state, assigned, pendingRevocation };
+}
+
+export function emitMember(work: Work, memberId: string, value: ConsumerMemberMetadata): void {
+  emit(work, { kind: 'consumerMember', groupId: work.groupId, memberId, value });
+}
+
+export function emitCurrent(work: Work, memberId: string, value: CurrentAssignment): void {
+  emit(work, { kind: 'consumerCurrent', groupId: work.groupId, memberId, value });
+}
+
+/** Emits the tombstones that delete one member. */
+export function emitMemberGone(work: Work, memberId: string): void {
+  const { groupId } = work;
+  emit(work, { kind: 'consumerCurrent', groupId, memberId, value: null });
+  emit(work, { kind: 'consumerTargetMember', groupId, memberId, value: null });
+  emit(work, { kind: 'consumerMember', groupId, memberId, value: null });
+}
+
+/** Emits the tombstones that delete the group. Its committed offsets are not deleted. */
+export function emitGroupGone(work: Work): void {
+  const { groupId } = work;
+  const memberIds = [...work.group.memberById.keys()];
+  for (const memberId of memberIds) {
+    emit(work, { kind: 'consumerCurrent', groupId, memberId, value: null });
+  }
+  for (const memberId of new Set([...memberIds, ...work.group.targetByMember.keys()])) {
+    emit(work, { kind: 'consumerTargetMember', groupId, memberId, value: null });
+  }
+  emit(work, { kind: 'consumerTarget', groupId, value: null });
+  for (const memberId of memberIds) {
+    emit(work, { kind: 'consumerMember', groupId, memberId, value: null });
+  }
+  for (const pattern of [...work.group.regexByPattern.keys()]) {
+    emit(work, { kind: 'consumerRegex', groupId, pattern, value: null });
+  }
+  emit(work, { kind: 'consumerPartitionMetadata', groupId, isPresent: false });
+  emit(work, { kind: 'consumerGroup', groupId, value: null });
+}

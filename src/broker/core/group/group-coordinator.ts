@@ -1,0 +1,448 @@
+/**
+ * The entry point of the group coordinator for one partition of `__consumer_offsets`.
+ *
+ * Hard state (group-hard.ts) holds the last persisted generation of each classic group, the consumer groups, and
+ * committed and pending offsets. Soft state (group-state.ts) holds the live classic groups, with their pending requests
+ * and session timers. A command makes a durable change by emitting a record, and replies pushed after that record are
+ * sent when it is committed. Only a classic leader's assignment needs further processing after the commit
+ * (`committed`), because members must not act on an assignment that a failover could lose.
+ */
+import { unreachable } from '../../../base/assert.ts';
+import { DeadlineHeap, newDeadline } from '../../../base/collections/deadline-heap.ts';
+import type { Prng } from '../../../base/prng.ts';
+import { ErrorCode } from '../../../protocol/error-codes.ts';
+import { classicGroupFromMetadata, newClassicGroup } from './classic/classic-group.ts';
+import { join } from './classic/join.ts';
+import {
+  heartbeat,
+  leave,
+  onAssignmentPersisted,
+  onAssignmentRefused,
+  sync,
+} from './classic/membership.ts';
+import {
+  expireSession,
+  onJoinTimer,
+  onSyncTimer,
+  prepareRebalance,
+  rescheduleSession,
+} from './classic/rebalance.ts';
+import { type ClusterView, EMPTY_CLUSTER } from './cluster-view.ts';
+import { describeConsumerGroups } from './consumer/consumer-describe.ts';
+import { onConsumerTimer } from './consumer/consumer-fence.ts';
+import { MemberState } from './consumer/consumer-hard.ts';
+import { consumerHeartbeat } from './consumer/consumer-heartbeat.ts';
+import { regexRefused, resolveRegexes } from './consumer/consumer-regex.ts';
+import { scheduleMember } from './consumer/consumer-timers.ts';
+import { onConnectionClosed } from './evict-on-disconnect.ts';
+import { deleteGroups, describeGroups, listGroups } from './group-admin.ts';
+import { cleanUp, skipCleanUp } from './group-clean-up.ts';
+import type { GroupCommand } from './group-command.ts';
+import {
+  type GroupHardView,
+  type GroupRecord,
+  isConsumerRecord,
+  isShareRecord,
+  isStreamsRecord,
+} from './group-hard.ts';
+import { hasGroup } from './group-kinds.ts';
+import type {
+  Decision,
+  GroupConfig,
+  GroupContinuation,
+  GroupOutbox,
+  GroupSoft,
+  GroupTimer,
+  MemberTimer,
+} from './group-state.ts';
+import { groupTimeouts } from './group-timeouts.ts';
+import { commitOffsets, deleteOffsets, fetchOffsets, onTopicsDeleted } from './offsets.ts';
+import { decideShare } from './share/share-coordinator.ts';
+import { onShareSession } from './share/share-heartbeat.ts';
+import { activateShareStates, onShareTopicsDeleted } from './share/share-states.ts';
+import { activateStreamsGroups, onStreamsInitialDelay } from './streams/streams-coordinator.ts';
+import { describeStreamsGroup } from './streams/streams-describe.ts';
+import { streamsHeartbeat } from './streams/streams-heartbeat.ts';
+import { onStreamsTimer } from './streams/streams-membership.ts';
+import { commitTxnOffsets } from './txn-offsets.ts';
+
+export function newGroupSoft(
+  config: GroupConfig,
+  prng: Prng,
+  cluster: ClusterView = EMPTY_CLUSTER,
+): GroupSoft {
+  return {
+    config,
+    cluster,
+    metadataVersion: cluster.version,
+    newTopicsVersion: cluster.version,
+    prng,
+    groupById: new Map(),
+    consumerTimersByGroup: new Map(),
+    shareSoftByGroup: new Map(),
+    streamsSoftByGroup: new Map(),
+    timers: new DeadlineHeap(),
+    expirationTimer: newDeadline({ kind: 'expiration' }),
+    groupIdsToCleanUp: [],
+    lastTimer: null,
+    groupIdsByConnection: new Map(),
+  };
+}
+
+export function decide(
+  hard: GroupHardView,
+  soft: GroupSoft,
+  command: GroupCommand,
+  nowMs: number,
+  wallMs: number,
+  out: GroupOutbox,
+): void {
+  const d: Decision = { hard, soft, nowMs, wallMs, out, works: new Map() };
+  switch (command.kind) {
+    case 'join':
+      join(d, command);
+      return;
+    case 'sync':
+      sync(d, command);
+      return;
+    case 'heartbeat':
+      heartbeat(d, command);
+      return;
+    case 'leave':
+      leave(d, command);
+      return;
+    case 'offsetCommit':
+      commitOffsets(d, command);
+      return;
+    case 'txnOffsetCommit':
+      commitTxnOffsets(d, command);
+      return;
+    case 'offsetFetch':
+      fetchOffsets(d, command);
+      return;
+    case 'offsetDelete':
+      deleteOffsets(d, command);
+      return;
+    case 'describeGroups':
+      describeGroups(d, command);
+      return;
+    case 'listGroups':
+      listGroups(d, command);
+      return;
+    case 'deleteGroups':
+      deleteGroups(d, command);
+      return;
+    case 'consumerHeartbeat':
+      consumerHeartbeat(d, command);
+      return;
+    case 'consumerDescribe':
+      describeConsumerGroups(d, command);
+      return;
+    case 'streamsHeartbeat':
+      streamsHeartbeat(d, command);
+      return;
+    case 'streamsDescribe':
+      describeStreamsGroup(d, command);
+      return;
+    case 'metadataChanged':
+      soft.metadataVersion = soft.cluster.version;
+      if (command.hasNewTopics) soft.newTopicsVersion = soft.cluster.version;
+      return;
+    case 'activated':
+      activate(d);
+      return;
+    case 'clockSet':
+      soft.timers.schedule(soft.expirationTimer, nowMs);
+      return;
+    case 'deadline':
+      onDeadline(d);
+      return;
+    case 'topicsDeleted':
+      onTopicsDeleted(d, command.topics);
+      onShareTopicsDeleted(
+        d,
+        command.topics.map(({ topicId }) => topicId),
+      );
+      return;
+    case 'connectionClosed':
+      onConnectionClosed(d, command.connectionId);
+      return;
+    default:
+      decideShare(d, command);
+  }
+}
+
+export function committed(
+  hard: GroupHardView,
+  soft: GroupSoft,
+  continuation: GroupContinuation,
+  nowMs: number,
+  wallMs: number,
+  out: GroupOutbox,
+): void {
+  onAssignmentPersisted({ hard, soft, nowMs, wallMs, out, works: new Map() }, continuation);
+}
+
+/**
+ * Fails the pending SyncGroup requests and starts a rebalance. The host calls this instead of `committed` when the
+ * record with a classic group's assignment could not be written.
+ */
+export function refused(
+  hard: GroupHardView,
+  soft: GroupSoft,
+  continuation: GroupContinuation,
+  errorCode: ErrorCode,
+  nowMs: number,
+  wallMs: number,
+  out: GroupOutbox,
+): void {
+  onAssignmentRefused(
+    { hard, soft, nowMs, wallMs, out, works: new Map() },
+    continuation,
+    errorCode,
+  );
+}
+
+/**
+ * Reverts the soft state to match the log after `records` could not be written. Returns true if the shard must be
+ * reloaded instead, which is the case when a group was being converted between protocols.
+ */
+export function revertSoftState(
+  hard: GroupHardView,
+  soft: GroupSoft,
+  records: readonly GroupRecord[],
+  nowMs: number,
+): boolean {
+  revertShares(soft, records);
+  revertMembers(hard, soft, records, nowMs);
+  const consumer = records.filter(isConsumerRecord);
+  for (const record of consumer) {
+    const { groupId } = record;
+    const timers = soft.consumerTimersByGroup.get(groupId);
+    // The failed write may have contained a group epoch bump, so make the next heartbeat check the topic metadata
+    // again.
+    if (timers !== undefined) timers.metadataVersion = -1;
+    // If the tombstone that removes a member was not written, restart its session timer so that the removal is retried.
+    const isGoing = record.kind === 'consumerMember' && record.value === null;
+    if (isGoing) retryTimer(hard, soft, record, 'consumerSession', TIMER_RETRY_MS, nowMs);
+  }
+  for (const record of records) {
+    if (record.kind !== 'groupMetadata') continue;
+    if (consumer.length > 0 || records.some(isStreamsRecord)) return true;
+    const { groupId, value } = record;
+    // Restore a classic group whose tombstone was not written. It was empty, so its last metadata record fully
+    // describes it.
+    if (value !== null || soft.groupById.has(groupId)) continue;
+    const metadata = hard.metadataByGroup.get(groupId);
+    const group =
+      metadata === undefined
+        ? newClassicGroup(groupId, 0)
+        : classicGroupFromMetadata(groupId, metadata);
+    soft.groupById.set(groupId, group);
+  }
+  return false;
+}
+
+function revertShares(soft: GroupSoft, records: readonly GroupRecord[]): void {
+  for (const record of records) {
+    if (!isShareRecord(record)) continue;
+    const timers = soft.consumerTimersByGroup.get(record.groupId);
+    if (timers !== undefined) timers.metadataVersion = -1;
+    soft.shareSoftByGroup.delete(record.groupId);
+  }
+}
+
+/** Reschedules the expiry of share and streams group members whose removal could not be written. */
+function revertMembers(
+  hard: GroupHardView,
+  soft: GroupSoft,
+  records: readonly GroupRecord[],
+  nowMs: number,
+): void {
+  for (const record of records) {
+    if (record.kind !== 'shareMember' && record.kind !== 'streamsMember') continue;
+    const kind = record.kind === 'shareMember' ? 'shareSession' : 'streamsSession';
+    if (record.value === null) retryTimer(hard, soft, record, kind, TIMER_RETRY_MS, nowMs);
+  }
+}
+
+/** Returns the time at which the host must next send the `deadline` command. */
+export function nextDeadlineMs(soft: GroupSoft): number {
+  return soft.timers.nextDeadlineMs();
+}
+
+/**
+ * Builds the soft state after the log is loaded. Every member gets a full session timeout, as timers are not persisted.
+ */
+function activate(d: Decision): void {
+  const { soft, hard } = d;
+  // Catch up with the cluster metadata: topics created while the log was loading caused no `metadataChanged` command.
+  soft.metadataVersion = soft.cluster.version;
+  soft.newTopicsVersion = soft.cluster.version;
+  for (const [groupId, metadata] of hard.metadataByGroup) {
+    soft.groupById.set(groupId, classicGroupFromMetadata(groupId, metadata));
+  }
+  // Create a simple group (an empty classic group without a protocol type) for offsets that have no group record.
+  for (const groupId of hard.offsetsByGroup.keys()) createSimpleGroup(d, groupId);
+  for (const pending of hard.pendingByProducer.values()) {
+    for (const { groupId } of pending.values()) createSimpleGroup(d, groupId);
+  }
+  activateConsumerGroups(d);
+  activateShareGroups(d);
+  activateStreamsGroups(d);
+  for (const group of [...soft.groupById.values()]) {
+    for (const member of group.memberById.values()) rescheduleSession(d, member);
+    // Rebalance a group that exceeds `group.max.size`, which may have been lowered since the group was persisted.
+    if (group.memberById.size > soft.config.groupMaxSize) prepareRebalance(d, group);
+  }
+  soft.timers.schedule(soft.expirationTimer, d.nowMs + soft.config.offsetsRetentionCheckIntervalMs);
+}
+
+/** Starts the timers of consumer group members. Everything else about these groups is in the log. */
+function activateConsumerGroups(d: Decision): void {
+  for (const [groupId, group] of d.hard.consumerGroupById) {
+    const { sessionTimeoutMs } = groupTimeouts(d, groupId, 'consumer');
+    for (const [memberId, member] of group.memberById) {
+      const timeoutMs = member.classic?.sessionTimeoutMs ?? sessionTimeoutMs;
+      scheduleMember(d, groupId, memberId, 'consumerSession', timeoutMs);
+      if (member.state !== MemberState.UNREVOKED_PARTITIONS || member.classic !== null) continue;
+      const { rebalanceTimeoutMs, memberEpoch } = member;
+      scheduleMember(d, groupId, memberId, 'consumerRebalance', rebalanceTimeoutMs, memberEpoch);
+    }
+  }
+}
+
+function activateShareGroups(d: Decision): void {
+  for (const [groupId, group] of d.hard.shareGroupById) {
+    const { sessionTimeoutMs } = groupTimeouts(d, groupId, 'share');
+    activateShareStates(d, group);
+    for (const memberId of group.memberById.keys()) {
+      scheduleMember(d, groupId, memberId, 'shareSession', sessionTimeoutMs);
+    }
+  }
+}
+
+function createSimpleGroup(d: Decision, groupId: string): void {
+  if (!hasGroup(d, groupId)) d.soft.groupById.set(groupId, newClassicGroup(groupId, d.wallMs));
+}
+
+/**
+ * Fires at most one expired timer. Each timer gets its own `deadline` command, so that a failed write discards only
+ * that timer's records.
+ */
+function onDeadline(d: Decision): void {
+  const due = d.soft.timers.takeDue(d.nowMs);
+  if (due === undefined) return;
+  d.soft.lastTimer = due;
+  onTimer(d, due.event);
+}
+
+/** The delay before a timer fires again after its records could not be written. */
+const TIMER_RETRY_MS = 30_000;
+/**
+ * The delay before a timer fires again after its write failed with COORDINATOR_NOT_AVAILABLE. It is short because the
+ * ISR may recover soon (`CoordinatorRuntime`'s timer backoff).
+ */
+const TIMER_BACKOFF_MS = 500;
+
+/**
+ * Handles a failed write of the records that the last expired timer produced. It schedules a retry, except for the
+ * timers of classic groups.
+ */
+export function timerRefused(
+  hard: GroupHardView,
+  soft: GroupSoft,
+  errorCode: ErrorCode,
+  nowMs: number,
+): void {
+  const timer = soft.lastTimer?.event;
+  switch (timer?.kind) {
+    case 'expiration':
+      skipCleanUp(soft, nowMs);
+      return;
+    case 'consumerRegex':
+      regexRefused(soft, timer.groupId, nowMs);
+      return;
+    case 'consumerSession':
+    case 'consumerRebalance':
+    case 'consumerJoin':
+    case 'consumerSync':
+    case 'shareSession':
+    case 'streamsSession':
+    case 'streamsRebalance': {
+      const isShort = errorCode === ErrorCode.COORDINATOR_NOT_AVAILABLE;
+      const delayMs = isShort ? TIMER_BACKOFF_MS : TIMER_RETRY_MS;
+      retryTimer(hard, soft, timer, timer.kind, delayMs, nowMs);
+      return;
+    }
+    default:
+      // No retry: a classic group is soft state, so its member is already removed even though the write failed.
+      return;
+  }
+}
+
+function retryTimer(
+  hard: GroupHardView,
+  soft: GroupSoft,
+  of: { readonly groupId: string; readonly memberId: string; readonly memberEpoch?: number },
+  kind: MemberTimer,
+  delayMs: number,
+  nowMs: number,
+): void {
+  const { groupId, memberId, memberEpoch } = of;
+  const group =
+    hard.consumerGroupById.get(groupId) ??
+    hard.shareGroupById.get(groupId) ??
+    hard.streamsGroupById.get(groupId);
+  if (group?.memberById.has(memberId) !== true) return;
+  scheduleMember({ soft, nowMs }, groupId, memberId, kind, delayMs, memberEpoch);
+}
+
+function onTimer(d: Decision, timer: GroupTimer): void {
+  switch (timer.kind) {
+    case 'expiration':
+      cleanUp(d);
+      return;
+    case 'consumerRegex':
+      resolveRegexes(d, timer.groupId);
+      return;
+    case 'shareSession':
+      onShareSession(d, timer.groupId, timer.memberId);
+      return;
+    case 'streamsSession':
+    case 'streamsRebalance':
+      onStreamsTimer(d, timer);
+      return;
+    case 'streamsInitialDelay':
+      onStreamsInitialDelay(d, timer.groupId);
+      return;
+    case 'consumerSession':
+    case 'consumerRebalance':
+    case 'consumerJoin':
+    case 'consumerSync':
+      onConsumerTimer(d, timer);
+      return;
+    default:
+      onClassicTimer(d, timer);
+  }
+}
+
+type ClassicTimer = Extract<GroupTimer, { readonly kind: 'session' | 'join' | 'sync' }>;
+
+function onClassicTimer(d: Decision, timer: ClassicTimer): void {
+  const group = d.soft.groupById.get(timer.groupId);
+  if (group === undefined) return;
+  switch (timer.kind) {
+    case 'session':
+      expireSession(d, group, timer.memberId);
+      return;
+    case 'join':
+      onJoinTimer(d, group);
+      return;
+    case 'sync':
+      onSyncTimer(d, group);
+      return;
+    default:
+      unreachable(timer);
+  }
+}

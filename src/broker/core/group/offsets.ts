@@ -1,0 +1,334 @@
+/**
+ * Commits, fetches and deletes group offsets (OffsetMetadataManager).
+ *
+ * A commit must come from a member of the current generation. While the group is empty, any client may commit with
+ * generation -1.
+ */
+import { type Uuid, ZERO_UUID } from '../../../base/uuid.ts';
+import { ErrorCode } from '../../../protocol/error-codes.ts';
+import type { OffsetCommitResponse } from '../../../protocol/generated/offset-commit.ts';
+import type { OffsetDeleteResponse } from '../../../protocol/generated/offset-delete.ts';
+import type {
+  OffsetFetchResponseGroup,
+  OffsetFetchResponsePartitions,
+} from '../../../protocol/generated/offset-fetch.ts';
+import { NO_PRODUCER_ID } from '../../../protocol/records/record-batch.ts';
+import {
+  isSubscribedToTopic,
+  newClassicGroup,
+  usesConsumerProtocol,
+  validateMember,
+} from './classic/classic-group.ts';
+import { rescheduleSession } from './classic/rebalance.ts';
+import {
+  findConsumerCommitError,
+  findConsumerFetchError,
+  hasLongMetadata,
+} from './consumer/consumer-offsets.ts';
+import { subscribedTopicNames } from './consumer/consumer-work.ts';
+import type {
+  OffsetCommitCommand,
+  OffsetCommitPartition,
+  OffsetDeleteCommand,
+  OffsetFetchCommand,
+} from './group-command.ts';
+import { hasPendingOffset, pendingOffsetsOf, type StoredOffset } from './group-hard.ts';
+import { hasGroup } from './group-kinds.ts';
+import type { ClassicGroup, Decision } from './group-state.ts';
+import {
+  findStreamsCommitError,
+  findStreamsFetchError,
+  streamsTopicNames,
+} from './streams/streams-offsets.ts';
+
+export const INVALID_OFFSET = -1;
+
+/** The first version of OffsetCommit that can return GROUP_ID_NOT_FOUND. */
+const FIRST_VERSION_WITH_GROUP_NOT_FOUND = 9;
+const DEFAULT_RETENTION_TIME_MS = -1;
+
+export function commitOffsets(d: Decision, command: OffsetCommitCommand): void {
+  const { groupId, retentionTimeMs } = command;
+  const groupError = validateCommit(d, command);
+  const producer = { producerId: NO_PRODUCER_ID };
+  const expireTimestampMs =
+    retentionTimeMs === DEFAULT_RETENTION_TIME_MS ? null : d.wallMs + retentionTimeMs;
+  const topics = command.topics.map(({ name: topic, topicId, partitions }) => ({
+    name: topic,
+    topicId,
+    partitions: partitions.map((partition) => ({
+      partitionIndex: partition.partitionIndex,
+      errorCode:
+        findCommitError(partition, groupError) ??
+        commitPartition(d, { groupId, topic, topicId, partition, producer, expireTimestampMs }),
+    })),
+  }));
+  const response: OffsetCommitResponse = { throttleTimeMs: 0, topics };
+  d.out.replies.push({ ticket: command.ticket, response });
+}
+
+/** Returns the partition's own error, otherwise the group's error, or undefined if there is neither. */
+export function findCommitError(
+  partition: OffsetCommitPartition,
+  groupError: ErrorCode,
+): ErrorCode | undefined {
+  if (partition.errorCode !== ErrorCode.NONE) return partition.errorCode;
+  return groupError === ErrorCode.NONE ? undefined : groupError;
+}
+
+function validateCommit(d: Decision, command: OffsetCommitCommand): ErrorCode {
+  const { groupId, memberId, groupInstanceId, generationIdOrMemberEpoch: generationId } = command;
+  const consumerGroup = d.hard.consumerGroupById.get(groupId);
+  if (consumerGroup !== undefined) return findConsumerCommitError(d, consumerGroup, command);
+  const streamsGroup = d.hard.streamsGroupById.get(groupId);
+  if (streamsGroup !== undefined) return findStreamsCommitError(d, streamsGroup, command);
+  if (d.hard.shareGroupById.has(groupId)) return ErrorCode.GROUP_ID_NOT_FOUND;
+  let group = d.soft.groupById.get(groupId);
+  if (group === undefined) {
+    if (generationId >= 0) {
+      return command.apiVersion >= FIRST_VERSION_WITH_GROUP_NOT_FOUND
+        ? ErrorCode.GROUP_ID_NOT_FOUND
+        : ErrorCode.ILLEGAL_GENERATION;
+    }
+    // The group is unknown and the commit has no generation (manual assignment or an admin client): create an empty
+    // group.
+    group = newClassicGroup(groupId, d.wallMs);
+    d.soft.groupById.set(groupId, group);
+  }
+  if (generationId < 0 && group.state === 'Empty') return ErrorCode.NONE;
+  if (generationId < 0 && memberId === '' && groupInstanceId === null) {
+    return group.state === 'Empty' ? ErrorCode.NONE : ErrorCode.UNKNOWN_MEMBER_ID;
+  }
+  const errorCode = validateMember(group, memberId, groupInstanceId);
+  if (errorCode !== ErrorCode.NONE) return errorCode;
+  if (generationId !== group.generationId) return ErrorCode.ILLEGAL_GENERATION;
+  // Reject commits between JoinGroup and SyncGroup: the generation is current, but the member has no assignment yet.
+  if (group.state === 'CompletingRebalance') return ErrorCode.REBALANCE_IN_PROGRESS;
+  // A commit also counts as a heartbeat.
+  rescheduleSession(d, group.memberById.get(memberId)!);
+  return ErrorCode.NONE;
+}
+
+export type OffsetToCommit = {
+  readonly groupId: string;
+  readonly topic: string;
+  readonly topicId: Uuid;
+  readonly partition: OffsetCommitPartition;
+  /** The producer whose transaction contains the commit. Its id is `NO_PRODUCER_ID` outside a transaction. */
+  readonly producer: { readonly producerId: number; readonly producerEpoch?: number };
+  readonly expireTimestampMs: number | null;
+};
+
+export function commitPartition(d: Decision, commit: OffsetToCommit): ErrorCode {
+  const { groupId, topic, topicId, partition, producer, expireTimestampMs } = commit;
+  if (hasLongMetadata(d, partition)) return ErrorCode.OFFSET_METADATA_TOO_LARGE;
+  d.out.records.push({
+    kind: 'offsetCommit',
+    groupId,
+    topic,
+    partition: partition.partitionIndex,
+    ...producer,
+    value: {
+      offset: partition.committedOffset,
+      leaderEpoch: partition.committedLeaderEpoch,
+      metadata: partition.committedMetadata ?? '',
+      commitTimestampMs: d.wallMs,
+      expireTimestampMs,
+      topicId,
+    },
+  });
+  return ErrorCode.NONE;
+}
+
+export function fetchOffsets(d: Decision, command: OffsetFetchCommand): void {
+  const { groupId } = command;
+  const groupError = findFetchError(d, command);
+  if (groupError !== ErrorCode.NONE) {
+    const response: OffsetFetchResponseGroup = { groupId, topics: [], errorCode: groupError };
+    d.out.replies.push({ ticket: command.ticket, response });
+    return;
+  }
+  const stored = hasGroup(d, groupId) ? d.hard.offsetsByGroup.get(groupId) : undefined;
+  const topics: OffsetFetchResponseGroup['topics'] = [];
+  if (command.topics === null) {
+    for (const [name, byPartition] of stored ?? []) {
+      const idNow = topicIdNow(d, name);
+      const partitions = [...byPartition]
+        .filter(([, offset]) => !isOfAnotherTopic(offset.topicId, idNow))
+        .map(([partition, offset]) => fetchOne(d, command, name, partition, offset, idNow));
+      if (partitions.length > 0) topics.push({ name, topicId: ZERO_UUID, partitions });
+    }
+  } else {
+    for (const { name, topicId, errorCode, partitionIndexes } of command.topics) {
+      const byPartition = stored?.get(name);
+      const wantedId = topicId === ZERO_UUID ? topicIdNow(d, name) : topicId;
+      const partitions = partitionIndexes.map((partition) =>
+        errorCode === ErrorCode.NONE
+          ? fetchOne(d, command, name, partition, byPartition?.get(partition), wantedId)
+          : noOffset(partition, errorCode),
+      );
+      topics.push({ name, topicId, partitions });
+    }
+  }
+  const response: OffsetFetchResponseGroup = { groupId, topics, errorCode: ErrorCode.NONE };
+  d.out.replies.push({ ticket: command.ticket, response });
+}
+
+function findFetchError({ hard }: Decision, command: OffsetFetchCommand): ErrorCode {
+  const consumerGroup = hard.consumerGroupById.get(command.groupId);
+  if (consumerGroup !== undefined) return findConsumerFetchError(consumerGroup, command);
+  const streamsGroup = hard.streamsGroupById.get(command.groupId);
+  return streamsGroup === undefined ? ErrorCode.NONE : findStreamsFetchError(streamsGroup, command);
+}
+
+function fetchOne(
+  d: Decision,
+  command: OffsetFetchCommand,
+  topic: string,
+  partition: number,
+  stored: StoredOffset | undefined,
+  topicId: Uuid,
+): OffsetFetchResponsePartitions {
+  if (command.requireStable && hasPendingOffset(d.hard, command.groupId, topic, partition)) {
+    return noOffset(partition, ErrorCode.UNSTABLE_OFFSET_COMMIT);
+  }
+  if (stored === undefined || isOfAnotherTopic(stored.topicId, topicId)) {
+    return noOffset(partition, ErrorCode.NONE);
+  }
+  return {
+    partitionIndex: partition,
+    committedOffset: stored.offset,
+    committedLeaderEpoch: stored.leaderEpoch,
+    metadata: stored.metadata,
+    errorCode: ErrorCode.NONE,
+  };
+}
+
+export function noOffset(
+  partitionIndex: number,
+  errorCode: ErrorCode,
+): OffsetFetchResponsePartitions {
+  return {
+    partitionIndex,
+    committedOffset: INVALID_OFFSET,
+    committedLeaderEpoch: -1,
+    metadata: '',
+    errorCode,
+  };
+}
+
+/**
+ * Returns the id of the topic that currently has this name, or the zero UUID if there is none. Callers use it to filter
+ * out offsets of a deleted topic with the same name, which remain if it was deleted while this coordinator was loading.
+ */
+function topicIdNow({ soft }: Decision, name: string): Uuid {
+  return soft.cluster.findTopicByName(name)?.topicId ?? ZERO_UUID;
+}
+
+/** Returns true if both ids are known and differ. The topic was then recreated, and the stored offset is obsolete. */
+function isOfAnotherTopic(storedId: Uuid, requestedId: Uuid): boolean {
+  return storedId !== ZERO_UUID && requestedId !== ZERO_UUID && storedId !== requestedId;
+}
+
+export function deleteOffsets(d: Decision, command: OffsetDeleteCommand): void {
+  const { groupId, ticket } = command;
+  const group = d.soft.groupById.get(groupId);
+  const topicsRead = topicsReadBy(d, groupId);
+  // A consumer or streams group need not be empty: offsets of topics that it does not subscribe to can be deleted.
+  const errorCode = topicsRead === null ? validateOffsetDelete(group) : ErrorCode.NONE;
+  if (errorCode !== ErrorCode.NONE) {
+    const response: OffsetDeleteResponse = { errorCode, throttleTimeMs: 0, topics: [] };
+    d.out.replies.push({ ticket, response });
+    return;
+  }
+  const topics = command.topics.map((topic) => ({
+    name: topic.name,
+    partitions: topic.partitions.map((partition) => {
+      const partitionIndex = partition.partitionIndex;
+      if (partition.errorCode !== ErrorCode.NONE) {
+        return { partitionIndex, errorCode: partition.errorCode };
+      }
+      const isSubscribed =
+        topicsRead?.has(topic.name) ??
+        (group !== undefined && isSubscribedToTopic(group, topic.name));
+      if (isSubscribed) {
+        return { partitionIndex, errorCode: ErrorCode.GROUP_SUBSCRIBED_TO_TOPIC };
+      }
+      const stored = d.hard.offsetsByGroup.get(groupId)?.get(topic.name)?.has(partitionIndex);
+      if (stored === true || hasPendingOffset(d.hard, groupId, topic.name, partitionIndex)) {
+        pushTombstone(d, groupId, topic.name, partitionIndex);
+      }
+      return { partitionIndex, errorCode: ErrorCode.NONE };
+    }),
+  }));
+  const response: OffsetDeleteResponse = { errorCode, throttleTimeMs: 0, topics };
+  d.out.replies.push({ ticket, response });
+}
+
+/** Returns the subscribed topics of a consumer or streams group, or null for any other group. */
+export function topicsReadBy({ hard }: Decision, groupId: string): ReadonlySet<string> | null {
+  const consumerGroup = hard.consumerGroupById.get(groupId);
+  if (consumerGroup !== undefined) return subscribedTopicNames(consumerGroup);
+  const streamsGroup = hard.streamsGroupById.get(groupId);
+  return streamsGroup === undefined ? null : streamsTopicNames(streamsGroup);
+}
+
+function validateOffsetDelete(group: ClassicGroup | undefined): ErrorCode {
+  if (group === undefined) return ErrorCode.GROUP_ID_NOT_FOUND;
+  // A group with the `consumer` protocol type need not be empty: the caller checks each topic against its
+  // subscriptions.
+  if (group.state === 'Empty' || usesConsumerProtocol(group)) return ErrorCode.NONE;
+  return ErrorCode.NON_EMPTY_GROUP;
+}
+
+export function pushTombstone(
+  d: Decision,
+  groupId: string,
+  topic: string,
+  partition: number,
+): void {
+  d.out.records.push({
+    kind: 'offsetCommit',
+    groupId,
+    topic,
+    partition,
+    producerId: NO_PRODUCER_ID,
+    value: null,
+  });
+}
+
+/** Emits tombstones for all committed and pending transactional offsets of a group. */
+export function deleteAllOffsets(d: Decision, groupId: string): void {
+  const stored = d.hard.offsetsByGroup.get(groupId);
+  for (const [topic, byPartition] of stored ?? []) {
+    for (const partition of byPartition.keys()) pushTombstone(d, groupId, topic, partition);
+  }
+  const seen: Set<string> = new Set();
+  for (const { topic, partition } of pendingOffsetsOf(d.hard, groupId)) {
+    const key = `${topic}:${partition}`;
+    if (stored?.get(topic)?.has(partition) === true || seen.has(key)) continue;
+    seen.add(key);
+    pushTombstone(d, groupId, topic, partition);
+  }
+}
+
+export function onTopicsDeleted(
+  d: Decision,
+  topics: readonly { readonly name: string; readonly topicId: Uuid }[],
+): void {
+  for (const { name, topicId } of topics) {
+    for (const [groupId, byTopic] of d.hard.offsetsByGroup) {
+      for (const [partition, offset] of byTopic.get(name) ?? []) {
+        if (isOfAnotherTopic(offset.topicId, topicId)) continue;
+        pushTombstone(d, groupId, name, partition);
+      }
+    }
+    for (const pending of d.hard.pendingByProducer.values()) {
+      for (const { groupId, topic, partition, value } of pending.values()) {
+        if (topic !== name || isOfAnotherTopic(value.topicId, topicId)) continue;
+        if (d.hard.offsetsByGroup.get(groupId)?.get(name)?.has(partition) === true) continue;
+        pushTombstone(d, groupId, name, partition);
+      }
+    }
+  }
+}

@@ -1,0 +1,106 @@
+/**
+ * Bumps the epoch of a share group, computes its target assignment, and reconciles members with it
+ * (GroupMetadataManager.shareGroupHeartbeat). No revocation is needed, because several members may share a partition.
+ */
+import type { Uuid } from '../../../../base/uuid.ts';
+import type { AssignorMember } from '../assignors/assignor.ts';
+import { hashOfTopics, isTooSoon } from '../consumer/consumer-epochs.ts';
+import { type Assignment, EMPTY_TARGET, MemberState } from '../consumer/consumer-hard.ts';
+import { isSameTarget } from '../consumer/consumer-reconcile.ts';
+import { consumerTimersOf } from '../consumer/consumer-timers.ts';
+import { assignShares } from './share-assignor.ts';
+import type { ShareMember } from './share-hard.ts';
+import { emitShare, type ShareWork, shareTopicIds, shareTopicNames } from './share-work.ts';
+
+/** Bumps the group epoch if `mustBump` is set or topic metadata changed. Returns true if it did. */
+export function updateShareEpoch(work: ShareWork, mustBump: boolean): boolean {
+  const { d, groupId, group } = work;
+  const timers = consumerTimersOf(d.soft, groupId);
+  if (!mustBump && timers.metadataVersion >= d.soft.metadataVersion) return false;
+  timers.metadataVersion = d.soft.metadataVersion;
+  const metadataHash = hashOfTopics(d, shareTopicNames(group));
+  if (!mustBump && metadataHash === group.metadataHash) return false;
+  bumpShareEpoch(work, metadataHash);
+  return true;
+}
+
+export function bumpShareEpoch(work: ShareWork, metadataHash: bigint): void {
+  const value = { groupEpoch: work.group.groupEpoch + 1, metadataHash };
+  emitShare(work, { kind: 'shareGroup', groupId: work.groupId, value });
+}
+
+/**
+ * Returns true if a subscribed topic has initialized partitions that are in no member's target assignment. Returns
+ * false if the group is empty or a new assignment is already due.
+ */
+export function hasUnassigned({ d, group }: ShareWork): boolean {
+  if (group.memberById.size === 0 || group.assignmentEpoch < group.groupEpoch) return false;
+  const assigned: Map<Uuid, Set<number>> = new Map();
+  for (const target of group.targetByMember.values()) {
+    for (const [topicId, partitions] of target) {
+      let all = assigned.get(topicId);
+      if (all === undefined) {
+        all = new Set();
+        assigned.set(topicId, all);
+      }
+      for (const partition of partitions) all.add(partition);
+    }
+  }
+  const names = shareTopicNames(group);
+  for (const [topicId, { topicName, partitions }] of group.states.initialized) {
+    const isRead = names.has(topicName) && d.soft.cluster.findTopicById(topicId) !== undefined;
+    if (isRead && assigned.get(topicId)?.size !== partitions.length) return true;
+  }
+  return false;
+}
+
+export function updateShareTargets(work: ShareWork, assignmentIntervalMs: number): void {
+  const { d, groupId, group } = work;
+  if (group.groupEpoch <= group.assignmentEpoch) return;
+  // The assignment interval limits partition movement, so it does not delay the first assignment.
+  const hasAny = [...group.targetByMember.values()].some((target) => target.size > 0);
+  if (hasAny && isTooSoon(d, group.assignmentTimestampMs, assignmentIntervalMs)) return;
+  const memberById: Map<string, AssignorMember> = new Map();
+  const assignableByTopic: Map<Uuid, readonly number[]> = new Map();
+  for (const [memberId, member] of group.memberById) {
+    const topicIds = shareTopicIds(d, member);
+    for (const topicId of topicIds) {
+      const partitions = group.states.initialized.get(topicId)?.partitions;
+      if (partitions !== undefined) assignableByTopic.set(topicId, partitions);
+    }
+    const target = group.targetByMember.get(memberId) ?? EMPTY_TARGET;
+    memberById.set(memberId, { topicIds, target });
+  }
+  for (const [memberId, value] of assignShares({ memberById, assignableByTopic })) {
+    if (isSameTarget(value, group.targetByMember.get(memberId))) continue;
+    emitShare(work, { kind: 'shareTargetMember', groupId, memberId, value });
+  }
+  const value = { assignmentEpoch: group.groupEpoch, assignmentTimestampMs: d.wallMs };
+  emitShare(work, { kind: 'shareTarget', groupId, value });
+}
+
+/**
+ * Gives the member its target assignment, limited to the topics that it subscribes to, and returns the updated member.
+ */
+export function reconcileShare(
+  work: ShareWork,
+  memberId: string,
+  hasSubscriptionChanged: boolean,
+): ShareMember {
+  const { groupId, group } = work;
+  const member = group.memberById.get(memberId)!;
+  const isCurrent = member.memberEpoch === group.assignmentEpoch;
+  if (isCurrent && !hasSubscriptionChanged) return member;
+  const topicIds = shareTopicIds(work.d, member);
+  const target = group.targetByMember.get(memberId) ?? EMPTY_TARGET;
+  const assigned: Assignment = new Map([...target].filter(([topicId]) => topicIds.has(topicId)));
+  if (isCurrent && isSameTarget(assigned, member.assigned)) return member;
+  const value = {
+    memberEpoch: group.assignmentEpoch,
+    previousMemberEpoch: isCurrent ? member.previousMemberEpoch : member.memberEpoch,
+    state: MemberState.STABLE,
+    assigned,
+  };
+  emitShare(work, { kind: 'shareCurrent', groupId, memberId, value });
+  return { ...member, ...value };
+}

@@ -1,0 +1,195 @@
+/**
+ * The hard state of a share group (KIP-932), as replayed from `__consumer_offsets`: its epochs, its members, their
+ * target and current assignments, and the partitions for which the share coordinator holds state.
+ *
+ * `replayShare` is the only writer. Only records with a value create groups and members, tombstones never do, so any
+ * legal compaction of the log rebuilds the same state. The values in a group's maps are immutable: a record replaces
+ * them.
+ */
+import { unreachable } from '../../../../base/assert.ts';
+import type { Uuid } from '../../../../base/uuid.ts';
+import { type Assignment, EMPTY_TARGET, MemberState } from '../consumer/consumer-hard.ts';
+
+/** A share group member's identity and subscription, as stored in ShareGroupMemberMetadataValue. */
+export type ShareMemberMetadata = {
+  readonly rackId: string | null;
+  readonly clientId: string;
+  readonly clientHost: string;
+  /** The subscribed topic names, sorted and without duplicates. */
+  readonly subscribedTopicNames: readonly string[];
+};
+
+/** A share group member's epoch and current partitions, as stored in ShareGroupCurrentMemberAssignmentValue. */
+export type ShareCurrent = {
+  readonly memberEpoch: number;
+  readonly previousMemberEpoch: number;
+  readonly state: number;
+  readonly assigned: Assignment;
+};
+
+export type ShareMember = ShareMemberMetadata & ShareCurrent & { readonly memberId: string };
+
+export type StateTopics = ReadonlyMap<
+  Uuid,
+  { readonly topicName: string /** In ascending order. */; readonly partitions: readonly number[] }
+>;
+
+/**
+ * The partitions for which a group's share state is being initialized, is initialized or is being deleted
+ * (ShareGroupStatePartitionMetadataValue). Only initialized partitions are assigned to members.
+ */
+export type SharePartitionStates = {
+  readonly initializing: StateTopics;
+  readonly initialized: StateTopics;
+  /** The topics whose share state is being deleted: topic names by topic id. */
+  readonly deleting: ReadonlyMap<Uuid, string>;
+};
+
+export type ShareGroup = {
+  readonly groupId: string;
+  groupEpoch: number;
+  metadataHash: bigint;
+  assignmentEpoch: number;
+  assignmentTimestampMs: number;
+  states: SharePartitionStates;
+  readonly memberById: Map<string, ShareMember>;
+  readonly targetByMember: Map<string, Assignment>;
+};
+
+export type ShareGroupView = Readonly<{
+  groupId: string;
+  groupEpoch: number;
+  metadataHash: bigint;
+  assignmentEpoch: number;
+  assignmentTimestampMs: number;
+  states: SharePartitionStates;
+  memberById: ReadonlyMap<string, ShareMember>;
+  targetByMember: ReadonlyMap<string, Assignment>;
+}>;
+
+export type ShareRecord =
+  | {
+      readonly kind: 'shareGroup';
+      readonly groupId: string;
+      readonly value: { readonly groupEpoch: number; readonly metadataHash: bigint } | null;
+    }
+  | {
+      readonly kind: 'shareMember';
+      readonly groupId: string;
+      readonly memberId: string;
+      readonly value: ShareMemberMetadata | null;
+    }
+  | {
+      readonly kind: 'shareTarget';
+      readonly groupId: string;
+      readonly value: {
+        readonly assignmentEpoch: number;
+        readonly assignmentTimestampMs: number;
+      } | null;
+    }
+  | {
+      readonly kind: 'shareTargetMember';
+      readonly groupId: string;
+      readonly memberId: string;
+      readonly value: Assignment | null;
+    }
+  | {
+      readonly kind: 'shareCurrent';
+      readonly groupId: string;
+      readonly memberId: string;
+      readonly value: ShareCurrent | null;
+    }
+  | {
+      readonly kind: 'shareStates';
+      readonly groupId: string;
+      readonly value: SharePartitionStates | null;
+    };
+
+export const NO_STATES: SharePartitionStates = {
+  initializing: new Map(),
+  initialized: new Map(),
+  deleting: new Map(),
+};
+
+const NO_CURRENT: ShareCurrent = {
+  memberEpoch: 0,
+  previousMemberEpoch: 0,
+  state: MemberState.STABLE,
+  assigned: EMPTY_TARGET,
+};
+
+export function newShareGroup(groupId: string): ShareGroup {
+  return {
+    groupId,
+    groupEpoch: 1,
+    metadataHash: 0n,
+    assignmentEpoch: 0,
+    assignmentTimestampMs: 0,
+    states: NO_STATES,
+    memberById: new Map(),
+    targetByMember: new Map(),
+  };
+}
+
+/** Returns a new member with default metadata and no assignment. */
+export function newShareMember(memberId: string): ShareMember {
+  return {
+    memberId,
+    rackId: null,
+    clientId: '',
+    clientHost: '',
+    subscribedTopicNames: [],
+    ...NO_CURRENT,
+  };
+}
+
+export function replayShare(groupById: Map<string, ShareGroup>, record: ShareRecord): void {
+  const { groupId } = record;
+  let group = groupById.get(groupId);
+  if (group === undefined) {
+    if (record.value === null) return;
+    group = newShareGroup(groupId);
+    groupById.set(groupId, group);
+  }
+  switch (record.kind) {
+    case 'shareGroup':
+      if (record.value === null) {
+        groupById.delete(groupId);
+        return;
+      }
+      group.groupEpoch = record.value.groupEpoch;
+      group.metadataHash = record.value.metadataHash;
+      return;
+    case 'shareTarget':
+      group.assignmentEpoch = record.value?.assignmentEpoch ?? -1;
+      group.assignmentTimestampMs = record.value?.assignmentTimestampMs ?? 0;
+      return;
+    case 'shareTargetMember':
+      if (record.value === null) group.targetByMember.delete(record.memberId);
+      else group.targetByMember.set(record.memberId, record.value);
+      return;
+    case 'shareStates':
+      group.states = record.value ?? NO_STATES;
+      return;
+    case 'shareMember':
+      if (record.value === null) group.memberById.delete(record.memberId);
+      else putMember(group, record.memberId, record.value);
+      return;
+    case 'shareCurrent':
+      // A tombstone for the current assignment means that the member is leaving. Its metadata tombstone comes later.
+      if (record.value !== null) putMember(group, record.memberId, record.value);
+      else if (group.memberById.has(record.memberId)) putMember(group, record.memberId, NO_CURRENT);
+      return;
+    default:
+      unreachable(record);
+  }
+}
+
+function putMember(
+  group: ShareGroup,
+  memberId: string,
+  value: ShareMemberMetadata | ShareCurrent,
+): void {
+  const before = group.memberById.get(memberId) ?? newShareMember(memberId);
+  group.memberById.set(memberId, { ...before, ...value });
+}

@@ -1,0 +1,149 @@
+/** Handles StreamsGroupDescribe requests (KIP-1071). */
+import { OPERATIONS_NOT_ASKED } from '../../../../protocol/authorized-operations.ts';
+import { ErrorCode } from '../../../../protocol/error-codes.ts';
+import type {
+  StreamsGroupDescribeResponse,
+  StreamsGroupDescribeResponseAssignment,
+  StreamsGroupDescribeResponseDescribedGroup,
+  StreamsGroupDescribeResponseMember,
+  StreamsGroupDescribeResponseTopicInfo,
+  StreamsGroupDescribeResponseTopology,
+} from '../../../../protocol/generated/streams-group-describe.ts';
+import { hasGroup } from '../group-kinds.ts';
+import type { Decision } from '../group-state.ts';
+import type { StreamsDescribeCommand } from './streams-command.ts';
+import type { StreamsGroupView, StreamsMember } from './streams-hard.ts';
+import { isReconciledToTasks, taskIdsOf } from './streams-reconcile.ts';
+import { wireTasks } from './streams-record-codec.ts';
+import { NO_TASKS, type TaskAssignment } from './task-assignor.ts';
+import type { Subtopology, Topology } from './topology.ts';
+
+export function describeStreamsGroup(d: Decision, command: StreamsDescribeCommand): void {
+  const { groupId, authorizedOperations, ticket } = command;
+  const group = d.hard.streamsGroupById.get(groupId);
+  const why = hasGroup(d, groupId) ? 'is not a streams group' : 'not found';
+  const { GROUP_ID_NOT_FOUND } = ErrorCode;
+  const described =
+    group === undefined
+      ? describedStreamsError(groupId, GROUP_ID_NOT_FOUND, `Group ${groupId} ${why}.`)
+      : describeOne(d, group, authorizedOperations);
+  const response: StreamsGroupDescribeResponse = { throttleTimeMs: 0, groups: [described] };
+  d.out.replies.push({ ticket, response });
+}
+
+export function describedStreamsError(
+  groupId: string,
+  errorCode: ErrorCode,
+  errorMessage: string | null,
+): StreamsGroupDescribeResponseDescribedGroup {
+  return {
+    errorCode,
+    errorMessage,
+    groupId,
+    groupState: '',
+    groupEpoch: 0,
+    assignmentEpoch: 0,
+    topology: null,
+    members: [],
+    authorizedOperations: OPERATIONS_NOT_ASKED,
+  };
+}
+
+/** The state of a streams group, spelled as Kafka returns it in describe and ListGroups responses. */
+export type StreamsGroupState = 'Empty' | 'NotReady' | 'Assigning' | 'Reconciling' | 'Stable';
+
+export function streamsGroupState(group: StreamsGroupView): StreamsGroupState {
+  if (group.memberById.size === 0) return 'Empty';
+  if (group.topology?.epoch !== group.validatedTopologyEpoch) return 'NotReady';
+  if (group.groupEpoch > group.assignmentEpoch) return 'Assigning';
+  for (const member of group.memberById.values()) {
+    if (!isReconciledToTasks(member, group.assignmentEpoch)) return 'Reconciling';
+  }
+  return 'Stable';
+}
+
+function describeOne(
+  d: Decision,
+  group: StreamsGroupView,
+  authorizedOperations: number,
+): StreamsGroupDescribeResponseDescribedGroup {
+  const { topology } = group;
+  return {
+    ...describedStreamsError(group.groupId, ErrorCode.NONE, null),
+    groupState: streamsGroupState(group),
+    groupEpoch: group.groupEpoch,
+    assignmentEpoch: group.assignmentEpoch,
+    topology: topology && describeTopology(d, group, topology),
+    members: [...group.memberById.values()].map((member) =>
+      describeMember(member, group.targetByMember.get(member.memberId) ?? NO_TASKS),
+    ),
+    authorizedOperations,
+  };
+}
+
+/**
+ * Converts the topology for a describe response. Internal topics show their actual partition counts if the topology is
+ * ready, and the requested counts otherwise.
+ */
+function describeTopology(
+  d: Decision,
+  group: StreamsGroupView,
+  { epoch, subtopologies }: Topology,
+): StreamsGroupDescribeResponseTopology {
+  const isReady = group.validatedTopologyEpoch === epoch;
+  const describeTopics = (
+    topics: Subtopology['stateChangelogTopics'],
+  ): StreamsGroupDescribeResponseTopicInfo[] =>
+    [...topics].sort(byName).map(({ name, partitions, replicationFactor, topicConfigs }) => {
+      const count = isReady ? d.soft.cluster.findTopicByName(name)?.partitionCount : undefined;
+      return { name, partitions: count ?? partitions, replicationFactor, topicConfigs };
+    });
+  return {
+    epoch,
+    subtopologies: [...subtopologies]
+      .sort((a, b) => (a.subtopologyId < b.subtopologyId ? -1 : 1))
+      .map((it) => ({
+        subtopologyId: it.subtopologyId,
+        sourceTopics: [...it.sourceTopics].sort(),
+        repartitionSinkTopics: [...it.repartitionSinkTopics].sort(),
+        stateChangelogTopics: describeTopics(it.stateChangelogTopics),
+        repartitionSourceTopics: describeTopics(it.repartitionSourceTopics),
+      })),
+  };
+}
+
+function byName(a: { readonly name: string }, b: { readonly name: string }): number {
+  return a.name < b.name ? -1 : 1;
+}
+
+function describeMember(
+  member: StreamsMember,
+  target: TaskAssignment,
+): StreamsGroupDescribeResponseMember {
+  const { active, standby, warmup } = member.assigned;
+  return {
+    memberId: member.memberId,
+    memberEpoch: member.memberEpoch,
+    instanceId: member.instanceId,
+    rackId: member.rackId,
+    clientId: member.clientId,
+    clientHost: member.clientHost,
+    topologyEpoch: member.topologyEpoch,
+    processId: member.processId,
+    userEndpoint: member.userEndpoint,
+    clientTags: member.clientTags,
+    taskOffsets: [],
+    taskEndOffsets: [],
+    assignment: describeTasks({ active: taskIdsOf(active), standby, warmup }),
+    targetAssignment: describeTasks(target),
+    isClassic: false,
+  };
+}
+
+function describeTasks(tasks: TaskAssignment): StreamsGroupDescribeResponseAssignment {
+  return {
+    activeTasks: wireTasks(tasks.active),
+    standbyTasks: wireTasks(tasks.standby),
+    warmupTasks: wireTasks(tasks.warmup),
+  };
+}

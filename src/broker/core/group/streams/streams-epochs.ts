@@ -1,0 +1,171 @@
+/**
+ * Resolves a streams group's topology against the cluster's topics, determines when the group epoch is bumped, and
+ * computes the target assignment (GroupMetadataManager.streamsGroupHeartbeat, TargetAssignmentBuilder).
+ */
+import { StreamsStatus } from '../../../../protocol/streams-status.ts';
+import { hashOfTopics, isTooSoon } from '../consumer/consumer-epochs.ts';
+import { consumerTimersOf } from '../consumer/consumer-timers.ts';
+import type { Decision, ResolvedTopology } from '../group-state.ts';
+import { groupTimeouts } from '../group-timeouts.ts';
+import type {
+  StreamsEpoch,
+  StreamsGroupView,
+  StreamsMember,
+  StreamsRecord,
+} from './streams-hard.ts';
+import { isSameAssignment } from './streams-reconcile.ts';
+import { streamsSoftOf } from './streams-soft.ts';
+import {
+  assignTasks,
+  NO_TASKS,
+  type TaskAssignment,
+  type TaskAssignorMember,
+} from './task-assignor.ts';
+import {
+  type ConfiguredTopology,
+  configureTopology,
+  requiredTopics,
+  type Topology,
+  type TopologyStatus,
+} from './topology.ts';
+
+const STANDBY_REPLICAS = 'num.standby.replicas';
+
+/** Returns the topology resolved against the cluster's topics. The result is cached until those topics change. */
+export function resolveCachedTopology(
+  d: Decision,
+  group: StreamsGroupView,
+  topology: Topology,
+): ResolvedTopology {
+  const { soft } = d;
+  const streams = streamsSoftOf(soft, group.groupId);
+  const timers = consumerTimersOf(soft, group.groupId);
+  const before = group.topology === null ? null : streams.resolvedTopology;
+  if (before !== null && timers.metadataVersion >= soft.metadataVersion) return before;
+  const metadataHash = hashOfTopics(d, requiredTopics(topology));
+  timers.metadataVersion = soft.metadataVersion;
+  if (before?.metadataHash === metadataHash) return before;
+  const configured = configureTopology(
+    topology,
+    (topic) => soft.cluster.findTopicByName(topic)?.partitionCount,
+  );
+  streams.resolvedTopology = { configured, metadataHash };
+  return streams.resolvedTopology;
+}
+
+/**
+ * Returns the values that bump the group epoch when they change: the topic metadata hash, the validated topology epoch
+ * and the assignment configs.
+ */
+export function epochFacts(
+  d: Decision,
+  groupId: string,
+  { configured, metadataHash }: ResolvedTopology,
+): Omit<StreamsEpoch, 'groupEpoch'> {
+  const { cluster, config } = d.soft;
+  const standbyReplicas =
+    cluster.findGroupConfig(groupId, `streams.${STANDBY_REPLICAS}`) ??
+    config.streams.standbyReplicas;
+  return {
+    metadataHash,
+    validatedTopologyEpoch: configured.status === null ? configured.topologyEpoch : -1,
+    assignmentConfigs: new Map([[STANDBY_REPLICAS, String(standbyReplicas)]]),
+  };
+}
+
+export function isSameEpochFacts(
+  a: Omit<StreamsEpoch, 'groupEpoch'>,
+  b: Omit<StreamsEpoch, 'groupEpoch'>,
+): boolean {
+  return (
+    a.metadataHash === b.metadataHash &&
+    a.validatedTopologyEpoch === b.validatedTopologyEpoch &&
+    a.assignmentConfigs.size === b.assignmentConfigs.size &&
+    [...a.assignmentConfigs].every(([key, value]) => b.assignmentConfigs.get(key) === value)
+  );
+}
+
+export type TargetUpdate = {
+  readonly assignmentEpoch: number;
+  /** The target assignment of the member that sent the heartbeat. */
+  readonly target: TaskAssignment;
+  readonly records: readonly StreamsRecord[];
+  readonly status: TopologyStatus | null;
+  /** The time until a delayed assignment can be computed, or null if there is no delay. */
+  readonly delayMs: number | null;
+};
+
+/**
+ * Computes a new target assignment if one is due, and returns its records without emitting them. `group` is the state
+ * before the current command, whereas `epoch` and `member` include that command's changes. `member` is the sender of
+ * the heartbeat, or null if a timer triggered the call.
+ */
+export function updateTargets(
+  d: Decision,
+  group: StreamsGroupView,
+  epoch: Omit<StreamsEpoch, 'metadataHash'>,
+  configured: ConfiguredTopology,
+  member: StreamsMember | null,
+): TargetUpdate {
+  const { groupId, assignmentEpoch } = group;
+  const target = (member && group.targetByMember.get(member.memberId)) ?? NO_TASKS;
+  const last = { assignmentEpoch, target, records: [], status: null, delayMs: null };
+  const { initialDelay } = streamsSoftOf(d.soft, groupId);
+  const delayMs = initialDelay.deadlineMs - d.nowMs;
+  if (d.soft.timers.isScheduled(initialDelay) && delayMs > 0) {
+    return { ...last, target: NO_TASKS, status: delayed('initial rebalance delay'), delayMs };
+  }
+  if (assignmentEpoch >= epoch.groupEpoch) return last;
+  const { assignmentIntervalMs } = groupTimeouts(d, groupId, 'streams');
+  const { assignmentTimestampMs } = group;
+  // The assignment interval limits task movement, so it does not delay the first assignment.
+  const hasAny = [...group.targetByMember.values()].some(({ active }) => active.size > 0);
+  if (hasAny && isTooSoon(d, assignmentTimestampMs, assignmentIntervalMs)) {
+    const restMs = assignmentTimestampMs + assignmentIntervalMs - d.wallMs;
+    return { ...last, status: delayed('assignment interval'), delayMs: restMs };
+  }
+  const members = new Map(group.memberById);
+  if (member !== null) members.set(member.memberId, member);
+  const targets = targetsOf(group, epoch, configured, members);
+  const records: StreamsRecord[] = [];
+  for (const [memberId, value] of targets) {
+    const before = group.targetByMember.get(memberId);
+    if (before !== undefined && isSameAssignment(before, value)) continue;
+    records.push({ kind: 'streamsTargetMember', groupId, memberId, value });
+  }
+  const value = { assignmentEpoch: epoch.groupEpoch, assignmentTimestampMs: d.wallMs };
+  records.push({ kind: 'streamsTarget', groupId, value });
+  return {
+    assignmentEpoch: epoch.groupEpoch,
+    target: (member && targets.get(member.memberId)) ?? NO_TASKS,
+    records,
+    status: null,
+    delayMs: null,
+  };
+}
+
+function delayed(by: string): TopologyStatus {
+  return {
+    statusCode: StreamsStatus.ASSIGNMENT_DELAYED,
+    statusDetail: `Assignment delayed due to the configured ${by}.`,
+  };
+}
+
+/** Runs the task assignor. No member gets tasks while the topology is not ready. */
+function targetsOf(
+  group: StreamsGroupView,
+  { assignmentConfigs }: Omit<StreamsEpoch, 'metadataHash'>,
+  { status, subtopologyById }: ConfiguredTopology,
+  members: ReadonlyMap<string, StreamsMember>,
+): ReadonlyMap<string, TaskAssignment> {
+  if (status !== null || subtopologyById === null) {
+    return new Map([...members.keys()].map((memberId) => [memberId, NO_TASKS]));
+  }
+  const memberById: Map<string, TaskAssignorMember> = new Map();
+  for (const [memberId, { processId }] of members) {
+    const target = group.targetByMember.get(memberId) ?? NO_TASKS;
+    memberById.set(memberId, { processId, target });
+  }
+  const standbyReplicas = Number(assignmentConfigs.get(STANDBY_REPLICAS) ?? 0);
+  return assignTasks({ memberById, subtopologyById, standbyReplicas });
+}

@@ -1,0 +1,292 @@
+/**
+ * Handles StreamsGroupHeartbeat (KIP-1071; GroupMetadataManager.streamsGroupHeartbeat). With this one request a Kafka
+ * Streams client joins, reports its topology, receives its tasks, and leaves.
+ */
+
+import { ErrorCode } from '../../../../protocol/error-codes.ts';
+import type { StreamsGroupHeartbeatResponse } from '../../../../protocol/generated/streams-group-heartbeat.ts';
+import { StreamsStatus } from '../../../../protocol/streams-status.ts';
+import { JOIN_GROUP_EPOCH, LEAVE_GROUP_EPOCH } from '../consumer/consumer-hard.ts';
+import { isRefusal, type Refusal, refusal } from '../consumer/consumer-membership.ts';
+import { dropClassicGroup } from '../consumer/consumer-migration.ts';
+import { cancelMember, scheduleMember } from '../consumer/consumer-timers.ts';
+import { hasGroup } from '../group-kinds.ts';
+import type { Decision } from '../group-state.ts';
+import { groupTimeouts } from '../group-timeouts.ts';
+import type { StreamsHeartbeatCommand, StreamsHeartbeatReply } from './streams-command.ts';
+import { endpointPartitions } from './streams-endpoints.ts';
+import {
+  epochFacts,
+  isSameEpochFacts,
+  resolveCachedTopology,
+  updateTargets,
+} from './streams-epochs.ts';
+import {
+  newStreamsGroup,
+  newStreamsMember,
+  type StreamsGroupView,
+  type StreamsMember,
+  StreamsMemberState,
+  type StreamsRecord,
+} from './streams-hard.ts';
+import {
+  fenceStreamsMember,
+  findMembershipError,
+  isSameMetadata,
+  metadataFrom,
+  notStreamsGroup,
+  notStreamsMember,
+  ownedTasks,
+} from './streams-membership.ts';
+import {
+  hasMissedTasks,
+  isSameCurrentTasks,
+  isSameHeld,
+  reconcileTasks,
+  taskIdsOf,
+} from './streams-reconcile.ts';
+import { encodeStreamsValue, wireTasks } from './streams-record-codec.ts';
+import { streamsSoftOf } from './streams-soft.ts';
+import { findInvalidHeartbeat, findInvalidTask } from './streams-validation.ts';
+import type { ConfiguredTopology, Topology, TopologyStatus } from './topology.ts';
+
+/** A shortened heartbeat interval for a member that is about to receive tasks. */
+const SOON_MS = 250;
+/**
+ * The minimum heartbeat interval while topics of the topology are missing. Kafka Streams waits only two heartbeat
+ * intervals for missing topics, so a short configured interval would make the application fail too early.
+ */
+const MISSING_TOPICS_INTERVAL_MS = 5000;
+
+export function streamsHeartbeat(d: Decision, command: StreamsHeartbeatCommand): void {
+  const outcome =
+    findInvalidHeartbeat(command) ??
+    (command.memberEpoch === LEAVE_GROUP_EPOCH ? leave(d, command) : stay(d, command));
+  const response = isRefusal(outcome)
+    ? streamsHeartbeatError(outcome.errorCode, outcome.message)
+    : outcome;
+  d.out.replies.push({ ticket: command.ticket, response });
+}
+
+export function streamsHeartbeatError(
+  errorCode: ErrorCode,
+  errorMessage: string | null,
+): StreamsHeartbeatReply {
+  const response: StreamsGroupHeartbeatResponse = {
+    throttleTimeMs: 0,
+    errorCode,
+    errorMessage,
+    memberId: '',
+    memberEpoch: 0,
+    heartbeatIntervalMs: 0,
+    acceptableRecoveryLag: 0,
+    taskOffsetIntervalMs: 0,
+    status: [],
+    activeTasks: null,
+    standbyTasks: null,
+    warmupTasks: null,
+    endpointInformationEpoch: 0,
+    partitionsByUserEndpoint: null,
+  };
+  return { response, topicsToCreate: [], missingTopicsIntervalMs: 0 };
+}
+
+function leave(d: Decision, command: StreamsHeartbeatCommand): StreamsHeartbeatReply | Refusal {
+  const { groupId, memberId, memberEpoch, shutdownApplication } = command;
+  const group = d.hard.streamsGroupById.get(groupId);
+  if (group === undefined) {
+    if (hasGroup(d, groupId)) return notStreamsGroup(groupId);
+    return refusal(ErrorCode.GROUP_ID_NOT_FOUND, `Group ${groupId} not found.`);
+  }
+  if (shutdownApplication) streamsSoftOf(d.soft, groupId).shutdownMemberId ??= memberId;
+  if (!group.memberById.has(memberId)) return notStreamsMember(groupId, memberId);
+  fenceStreamsMember(d, group, memberId);
+  const reply = streamsHeartbeatError(ErrorCode.NONE, null);
+  return { ...reply, response: { ...reply.response, memberId, memberEpoch } };
+}
+
+/** Handles a heartbeat that joins or stays in the group. Records are emitted only after all validation has passed. */
+function stay(d: Decision, command: StreamsHeartbeatCommand): StreamsHeartbeatReply | Refusal {
+  const { groupId, memberId } = command;
+  const refused = findMembershipError(d, command);
+  if (refused !== null) return refused;
+  const group = d.hard.streamsGroupById.get(groupId) ?? newStreamsGroup(groupId);
+  const topology = topologyOf(group, command.topology);
+  if (isRefusal(topology)) return topology;
+  const resolvedTopology = resolveCachedTopology(d, group, topology);
+  const { configured } = resolvedTopology;
+  const wrongTask = configured.status === null ? findInvalidTask(command, configured) : null;
+  if (wrongTask !== null) return wrongTask;
+
+  const records: StreamsRecord[] = [];
+  const before = group.memberById.get(memberId) ?? newStreamsMember(memberId);
+  const metadata = metadataFrom(before, command);
+  const hasChanged = !isSameMetadata(before, metadata);
+  if (hasChanged) records.push({ kind: 'streamsMember', groupId, memberId, value: metadata });
+  if (group.topology === null) records.push({ kind: 'streamsTopology', groupId, value: topology });
+  const facts = epochFacts(d, groupId, resolvedTopology);
+  const mustBump = hasChanged || !isSameEpochFacts(group, facts);
+  const { metadataHash, validatedTopologyEpoch, assignmentConfigs } = facts;
+  const groupEpoch = group.groupEpoch + (mustBump ? 1 : 0);
+  const epoch = { metadataHash, validatedTopologyEpoch, assignmentConfigs, groupEpoch };
+  if (mustBump) records.push({ kind: 'streamsGroup', groupId, value: epoch });
+
+  if (group.memberById.size === 0) startInitialDelay(d, groupId);
+  const heard = { ...before, ...metadata };
+  const update = updateTargets(d, group, epoch, configured, heard);
+  for (const record of update.records) records.push(record);
+  const current = reconcileTasks({
+    member: heard,
+    assignmentEpoch: update.assignmentEpoch,
+    target: update.target,
+    owned: ownedTasks(command),
+    isJoining: command.memberEpoch === JOIN_GROUP_EPOCH,
+    holders: group.holders,
+  });
+  if (current === null) return unknownState();
+  const member = { ...heard, ...current };
+  if (!isSameCurrentTasks(member, before)) {
+    const { memberEpoch, previousMemberEpoch, state, assigned, pendingRevocation } = member;
+    const value = { memberEpoch, previousMemberEpoch, state, assigned, pendingRevocation };
+    records.push({ kind: 'streamsCurrent', groupId, memberId, value });
+    followRebalance(d, groupId, member);
+  }
+  const classic = d.soft.groupById.get(groupId);
+  // An empty classic group is replaced by the streams group.
+  if (classic !== undefined) dropClassicGroup(d, classic);
+  for (const record of records) d.out.records.push(record);
+
+  const { sessionTimeoutMs, heartbeatIntervalMs } = groupTimeouts(d, groupId, 'streams');
+  scheduleMember(d, groupId, memberId, 'streamsSession', sessionTimeoutMs);
+  const statuses = [staleStatus(group, member), update.status, configured.status];
+  const response = respond(d, command, group, before, member, statuses);
+  const soonMs = isWaiting(member, configured) ? SOON_MS : heartbeatIntervalMs;
+  const missingTopicsIntervalMs = Math.max(heartbeatIntervalMs, MISSING_TOPICS_INTERVAL_MS);
+  return {
+    response: {
+      ...response,
+      heartbeatIntervalMs:
+        configured.status?.statusCode === StreamsStatus.MISSING_SOURCE_TOPICS
+          ? missingTopicsIntervalMs
+          : Math.min(heartbeatIntervalMs, update.delayMs ?? soonMs),
+    },
+    topicsToCreate: configured.internalTopicsToCreate,
+    missingTopicsIntervalMs,
+  };
+}
+
+/** Returns true if the member is waiting for other members to revoke tasks, or for internal topics to be created. */
+function isWaiting({ state }: StreamsMember, { status }: ConfiguredTopology): boolean {
+  const isForTopics = status?.statusCode === StreamsStatus.MISSING_INTERNAL_TOPICS;
+  return isForTopics || state === StreamsMemberState.UNRELEASED_TASKS;
+}
+
+/**
+ * Returns the group's topology, or the one in the request (`named`) if the group has none. Returns an error if neither
+ * exists, or if the request tries to update the topology, which is not supported yet.
+ */
+function topologyOf(group: StreamsGroupView, named: Topology | null): Topology | Refusal {
+  const { topology } = group;
+  if (topology === null) {
+    return named ?? refusal(ErrorCode.UNKNOWN_SERVER_ERROR, 'The group has no topology.');
+  }
+  if (named === null || named.epoch < topology.epoch) return topology;
+  if (isSameTopology(named, topology)) return topology;
+  return refusal(ErrorCode.INVALID_REQUEST, 'Topology updates are not supported yet.');
+}
+
+/** Compares two topologies, ignoring the order of their subtopologies. */
+function isSameTopology(a: Topology, b: Topology): boolean {
+  const bytes = ({ epoch, subtopologies }: Topology): Buffer | null => {
+    const byId = [...subtopologies].sort((x, y) => (x.subtopologyId < y.subtopologyId ? -1 : 1));
+    const value = { epoch, subtopologies: byId };
+    return encodeStreamsValue({ kind: 'streamsTopology', groupId: '', value });
+  };
+  return bytes(a)!.equals(bytes(b)!);
+}
+
+function unknownState(): Refusal {
+  const message =
+    'The streams group member is in a unknown state. The member must abandon all its tasks and rejoin.';
+  return refusal(ErrorCode.FENCED_MEMBER_EPOCH, message);
+}
+
+function startInitialDelay(d: Decision, groupId: string): void {
+  const { cluster, config, timers } = d.soft;
+  const delayMs =
+    cluster.findGroupConfig(groupId, 'streams.initial.rebalance.delay.ms') ??
+    config.streams.initialRebalanceDelayMs;
+  const { initialDelay } = streamsSoftOf(d.soft, groupId);
+  if (delayMs === 0 || timers.isScheduled(initialDelay)) return;
+  timers.schedule(initialDelay, d.nowMs + delayMs);
+}
+
+/** Starts the rebalance timeout if the member has tasks to revoke, and cancels it otherwise. */
+function followRebalance(d: Decision, groupId: string, member: StreamsMember): void {
+  const { memberId, memberEpoch, rebalanceTimeoutMs } = member;
+  if (member.state === StreamsMemberState.UNREVOKED_TASKS) {
+    scheduleMember(d, groupId, memberId, 'streamsRebalance', rebalanceTimeoutMs, memberEpoch);
+  } else {
+    cancelMember(d, groupId, memberId, 'streamsRebalance');
+  }
+}
+
+function staleStatus(
+  { topology }: StreamsGroupView,
+  { topologyEpoch }: StreamsMember,
+): TopologyStatus | null {
+  if (topology === null || topologyEpoch >= topology.epoch) return null;
+  const own = `The member's topology epoch ${topologyEpoch}`;
+  return {
+    statusCode: StreamsStatus.STALE_TOPOLOGY,
+    statusDetail: `${own} is behind the group's topology epoch ${topology.epoch}.`,
+  };
+}
+
+function shutdownStatus(memberId: string | null): TopologyStatus | null {
+  if (memberId === null) return null;
+  const what = 'encountered a fatal error and requested a shutdown for the entire application.';
+  return {
+    statusCode: StreamsStatus.SHUTDOWN_APPLICATION,
+    statusDetail: `Streams group member ${memberId} ${what}`,
+  };
+}
+
+/**
+ * Builds the heartbeat response. It lists the member's tasks only if the member is joining, its tasks changed, or it
+ * missed the response that assigned them.
+ */
+function respond(
+  d: Decision,
+  command: StreamsHeartbeatCommand,
+  group: StreamsGroupView,
+  before: StreamsMember,
+  member: StreamsMember,
+  statuses: readonly (TopologyStatus | null)[],
+): StreamsGroupHeartbeatResponse {
+  const { groupId, memberId } = command;
+  const streams = streamsSoftOf(d.soft, groupId);
+  if (command.shutdownApplication) streams.shutdownMemberId ??= memberId;
+  const { assigned } = member;
+  const hasNewTasks =
+    command.memberEpoch === JOIN_GROUP_EPOCH || !isSameHeld(before.assigned, assigned);
+  const mustTell = hasNewTasks || hasMissedTasks(member, ownedTasks(command));
+  const isNew = group.topology === null;
+  if (hasNewTasks && member.userEndpoint !== null && !isNew) streams.endpointEpoch++;
+  const { endpointEpoch } = streams;
+  const all = [...statuses, shutdownStatus(streams.shutdownMemberId)];
+  return {
+    ...streamsHeartbeatError(ErrorCode.NONE, null).response,
+    memberId,
+    memberEpoch: member.memberEpoch,
+    status: all.filter((status) => status !== null),
+    activeTasks: mustTell ? wireTasks(taskIdsOf(assigned.active)) : null,
+    standbyTasks: mustTell ? wireTasks(assigned.standby) : null,
+    warmupTasks: mustTell ? wireTasks(assigned.warmup) : null,
+    endpointInformationEpoch: endpointEpoch,
+    partitionsByUserEndpoint:
+      endpointEpoch === command.endpointInformationEpoch
+        ? null
+        : endpointPartitions(d, group, member),
+  };
+}

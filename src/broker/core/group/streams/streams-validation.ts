@@ -1,0 +1,129 @@
+/** Validates StreamsGroupHeartbeat requests, with Kafka's error messages (GroupCoordinatorService). */
+import { ErrorCode } from '../../../../protocol/error-codes.ts';
+import { JOIN_GROUP_EPOCH, LEAVE_GROUP_STATIC_EPOCH } from '../consumer/consumer-hard.ts';
+import { type Refusal, refusal } from '../consumer/consumer-membership.ts';
+import type { StreamsHeartbeatCommand } from './streams-command.ts';
+import { type ConfiguredTopology, findTopologyFault, type Topology } from './topology.ts';
+
+type NamedTopics = {
+  readonly sourceTopics: readonly string[];
+  readonly repartitionSinkTopics: readonly string[];
+  readonly repartitionSourceTopics: readonly { readonly name: string }[];
+  readonly stateChangelogTopics: readonly { readonly name: string }[];
+};
+
+/** Returns all topics that a topology refers to. The member must be authorized to describe them. */
+export function namedTopics(subtopologies: readonly NamedTopics[]): ReadonlySet<string> {
+  const topics: Set<string> = new Set();
+  for (const subtopology of subtopologies) {
+    for (const name of subtopology.sourceTopics) topics.add(name);
+    for (const name of subtopology.repartitionSinkTopics) topics.add(name);
+    for (const { name } of subtopology.repartitionSourceTopics) topics.add(name);
+    for (const { name } of subtopology.stateChangelogTopics) topics.add(name);
+  }
+  return topics;
+}
+
+export function findInvalidHeartbeat(command: StreamsHeartbeatCommand): Refusal | null {
+  const { topology, memberEpoch } = command;
+  const why = findUnsupported(command) ?? findEmptyName(command) ?? findWrongField(command);
+  if (why !== null) return invalid(why);
+  if (topology === null || memberEpoch !== JOIN_GROUP_EPOCH) return null;
+  return findInvalidTopology(topology);
+}
+
+function invalid(message: string): Refusal {
+  return refusal(ErrorCode.INVALID_REQUEST, message);
+}
+
+/** Returns an error message if the request uses a feature of KIP-1071 that Apache Kafka 4.3 does not support yet. */
+function findUnsupported(command: StreamsHeartbeatCommand): string | null {
+  if (command.instanceId !== null) return 'Static membership is not yet supported.';
+  if (command.taskOffsets !== null) return 'TaskOffsets are not supported yet.';
+  if (command.taskEndOffsets !== null) return 'TaskEndOffsets are not supported yet.';
+  if ((command.warmupTasks ?? []).length > 0) return 'WarmupTasks are not supported yet.';
+  const hasRegex = command.topology?.subtopologies.some((it) => it.sourceTopicRegex.length > 0);
+  return hasRegex ? 'Regular expressions for source topics are not supported yet.' : null;
+}
+
+function findEmptyName({ memberId, groupId, rackId }: StreamsHeartbeatCommand): string | null {
+  if (memberId.trim() === '') return "MemberId can't be empty.";
+  if (groupId.trim() === '') return "GroupId can't be empty.";
+  return rackId !== null && rackId.trim() === '' ? "RackId can't be empty." : null;
+}
+
+function findWrongField(command: StreamsHeartbeatCommand): string | null {
+  const { memberEpoch, activeTasks, standbyTasks, warmupTasks, topology, clientTags } = command;
+  if (memberEpoch === JOIN_GROUP_EPOCH) {
+    const { rebalanceTimeoutMs } = command;
+    if (rebalanceTimeoutMs === -1) return 'RebalanceTimeoutMs must be provided in first request.';
+    if (activeTasks?.length !== 0) return 'ActiveTasks must be empty when (re-)joining.';
+    if (standbyTasks?.length !== 0) return 'StandbyTasks must be empty when (re-)joining.';
+    if (warmupTasks?.length !== 0) return 'WarmupTasks must be empty when (re-)joining.';
+    if (topology === null) return 'Topology must be non-null when (re-)joining.';
+  } else if (memberEpoch === LEAVE_GROUP_STATIC_EPOCH) {
+    return "InstanceId can't be null.";
+  } else if (memberEpoch < LEAVE_GROUP_STATIC_EPOCH) {
+    return `MemberEpoch is ${memberEpoch}, but must be greater than or equal to -2.`;
+  }
+  const missing = [activeTasks, standbyTasks, warmupTasks].filter((tasks) => tasks === null);
+  if (missing.length === 1 || missing.length === 2) {
+    return 'If one task-type is non-null, all must be non-null.';
+  }
+  if (memberEpoch !== JOIN_GROUP_EPOCH && topology !== null) {
+    return 'Topology can only be provided when (re-)joining.';
+  }
+  const keys = (clientTags ?? []).map(({ key }) => key);
+  return new Set(keys).size < keys.length ? 'ClientTags must have different keys.' : null;
+}
+
+function findInvalidTopology({ epoch, subtopologies }: Topology): Refusal | null {
+  const wrong = (message: string): Refusal => refusal(ErrorCode.STREAMS_INVALID_TOPOLOGY, message);
+  for (const { stateChangelogTopics } of subtopologies) {
+    for (const { name, partitions } of stateChangelogTopics) {
+      if (partitions === 0) continue;
+      const why = `must have an undefined partition count, but it is set to ${partitions}.`;
+      return wrong(`Changelog topic ${name} ${why}`);
+    }
+  }
+  // Apache Kafka lacks the checks below, and returns UNKNOWN_SERVER_ERROR for a topology that would fail them.
+  if (epoch < 0) return wrong('Topology epoch must be non-negative.');
+  const ids = new Set(subtopologies.map(({ subtopologyId }) => subtopologyId));
+  if (ids.size < subtopologies.length) return wrong('Subtopologies must have different ids.');
+  for (const { subtopologyId, sourceTopics, repartitionSourceTopics, ...rest } of subtopologies) {
+    if (sourceTopics.length + repartitionSourceTopics.length === 0) {
+      return wrong(`Subtopology ${subtopologyId} does not contain any source topics.`);
+    }
+    const isIn = (indexes: readonly number[], topics: readonly unknown[]): boolean =>
+      indexes.every((index) => index >= 0 && index < topics.length);
+    for (const group of rest.copartitionGroups) {
+      const isRight =
+        isIn(group.sourceTopics, sourceTopics) &&
+        isIn(group.repartitionSourceTopics, repartitionSourceTopics);
+      if (isRight) continue;
+      return wrong(`Subtopology ${subtopologyId} co-partitions topics that it does not have.`);
+    }
+  }
+  const fault = findTopologyFault({ epoch, subtopologies });
+  return fault === null ? null : wrong(fault);
+}
+
+/** Returns an error if the member reports a task that is not in the topology, and null otherwise. */
+export function findInvalidTask(
+  { activeTasks, standbyTasks, warmupTasks }: StreamsHeartbeatCommand,
+  { subtopologyById }: ConfiguredTopology,
+): Refusal | null {
+  for (const tasks of [activeTasks, standbyTasks, warmupTasks]) {
+    for (const { subtopologyId, partitions } of tasks ?? []) {
+      const count = subtopologyById?.get(subtopologyId)?.numberOfTasks;
+      if (count === undefined) {
+        return invalid(`Subtopology ${subtopologyId} does not exist in the topology.`);
+      }
+      const wrong = partitions.find((partition) => partition < 0 || partition >= count);
+      if (wrong === undefined) continue;
+      const known = `Number of tasks for this subtopology: ${count}`;
+      return invalid(`Task ${wrong} for subtopology ${subtopologyId} is invalid. ${known}`);
+    }
+  }
+  return null;
+}

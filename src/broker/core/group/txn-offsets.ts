@@ -1,0 +1,89 @@
+/**
+ * Handles TxnOffsetCommit. The offsets are written immediately, stay pending until the transaction's marker arrives,
+ * and are discarded if it aborts.
+ *
+ * The coordinator validates the generation and member id as for a plain commit (KIP-447). A commit that has neither is
+ * always accepted, because older producers do not send these fields and are fenced by their producer epoch instead.
+ *
+ * test/interaction/transaction-flow.txt shows a complete transaction.
+ */
+import { ZERO_UUID } from '../../../base/uuid.ts';
+import { ErrorCode } from '../../../protocol/error-codes.ts';
+import type { TxnOffsetCommitResponse } from '../../../protocol/generated/txn-offset-commit.ts';
+import { newClassicGroup, validateMember } from './classic/classic-group.ts';
+import { findConsumerTxnCommitError } from './consumer/consumer-offsets.ts';
+import type { TxnOffsetCommitCommand } from './group-command.ts';
+import type { Decision } from './group-state.ts';
+import { commitPartition, findCommitError } from './offsets.ts';
+import { findStreamsTxnCommitError } from './streams/streams-offsets.ts';
+
+/**
+ * The first TxnOffsetCommit version that may return COORDINATOR_LOAD_IN_PROGRESS. Older producers can treat that error
+ * as fatal (KAFKA-7296).
+ */
+const FIRST_VERSION_WITH_LOADING = 2;
+
+export function commitTxnOffsets(d: Decision, command: TxnOffsetCommitCommand): void {
+  const { groupId, producerId, producerEpoch } = command;
+  const groupError = validateCommit(d, command);
+  const common = {
+    groupId,
+    producer: { producerId, producerEpoch },
+    topicId: ZERO_UUID,
+    expireTimestampMs: null,
+  };
+  const response: TxnOffsetCommitResponse = {
+    throttleTimeMs: 0,
+    topics: command.topics.map(({ name: topic, partitions }) => ({
+      name: topic,
+      partitions: partitions.map((partition) => ({
+        partitionIndex: partition.partitionIndex,
+        errorCode:
+          findCommitError(partition, groupError) ??
+          commitPartition(d, { topic, partition, ...common }),
+      })),
+    })),
+  };
+  d.out.replies.push({ ticket: command.ticket, response });
+}
+
+function validateCommit(d: Decision, command: TxnOffsetCommitCommand): ErrorCode {
+  const { groupId, memberId, groupInstanceId, generationId } = command;
+  const consumerGroup = d.hard.consumerGroupById.get(groupId);
+  if (consumerGroup !== undefined) return findConsumerTxnCommitError(d, consumerGroup, command);
+  const streamsGroup = d.hard.streamsGroupById.get(groupId);
+  if (streamsGroup !== undefined) return findStreamsTxnCommitError(d, streamsGroup, command);
+  if (d.hard.shareGroupById.has(groupId)) return ErrorCode.GROUP_ID_NOT_FOUND;
+  const group = d.soft.groupById.get(groupId);
+  if (group === undefined) {
+    if (generationId >= 0) return ErrorCode.ILLEGAL_GENERATION;
+    d.soft.groupById.set(groupId, newClassicGroup(groupId, d.wallMs));
+    return ErrorCode.NONE;
+  }
+  if (generationId < 0 && group.state === 'Empty') return ErrorCode.NONE;
+  if (generationId < 0 && memberId === '' && groupInstanceId === null) return ErrorCode.NONE;
+  const errorCode = validateMember(group, memberId, groupInstanceId);
+  if (errorCode !== ErrorCode.NONE) return errorCode;
+  return generationId === group.generationId ? ErrorCode.NONE : ErrorCode.ILLEGAL_GENERATION;
+}
+
+/** Builds a response with `errorCode` for every partition that has no error of its own. */
+export function txnOffsetCommitResponse(
+  { topics, apiVersion }: Pick<TxnOffsetCommitCommand, 'topics' | 'apiVersion'>,
+  errorCode: ErrorCode,
+): TxnOffsetCommitResponse {
+  const { COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE } = ErrorCode;
+  const isUnknown =
+    errorCode === COORDINATOR_LOAD_IN_PROGRESS && apiVersion < FIRST_VERSION_WITH_LOADING;
+  const common = isUnknown ? COORDINATOR_NOT_AVAILABLE : errorCode;
+  return {
+    throttleTimeMs: 0,
+    topics: topics.map(({ name, partitions }) => ({
+      name,
+      partitions: partitions.map(({ partitionIndex, errorCode: own }) => ({
+        partitionIndex,
+        errorCode: own === ErrorCode.NONE ? common : own,
+      })),
+    })),
+  };
+}

@@ -1,0 +1,130 @@
+/**
+ * Tracks requests to other nodes (RequestManager): at most one in flight per node, with a backoff after a failure. A
+ * response that is no longer expected, for example after a role change, is ignored.
+ *
+ * The node ids of bootstrap servers are unknown, so they get the placeholder ids -2, -3, and so on.
+ */
+import { assert } from '../../../base/assert.ts';
+import type { RaftEffect } from './raft-command.ts';
+import type { RaftRequest } from './raft-message.ts';
+import type { Peer, Raft } from './raft-state.ts';
+import { endpointNamed, type Voter, type VoterEndpoint } from './voters/voter-set.ts';
+
+export type Destination = { readonly nodeId: number; readonly host: string; readonly port: number };
+
+/** Returns the voter's address on the controller listener, or null if it has no endpoint for that listener. */
+export function destinationOf(raft: Raft, voter: Voter): Destination | null {
+  return destinationAt(raft, voter.voterId, voter.endpoints);
+}
+
+export function destinationAt(
+  raft: Raft,
+  nodeId: number,
+  endpoints: readonly VoterEndpoint[],
+): Destination | null {
+  const endpoint = endpointNamed(endpoints, raft.options.listenerName);
+  return endpoint === undefined ? null : { nodeId, host: endpoint.host, port: endpoint.port };
+}
+
+export function bootstrapNodeId(index: number): number {
+  return -2 - index;
+}
+
+function peerOf(raft: Raft, nodeId: number): Peer {
+  let peer = raft.peers.get(nodeId);
+  if (peer === undefined) {
+    peer = { correlationId: -1, sentAtMs: 0, request: null, backoffEndMs: 0 };
+    raft.peers.set(nodeId, peer);
+  }
+  return peer;
+}
+
+/** Returns the earliest time at which the next request may be sent to the node, which is never before `nowMs`. */
+export function readyAtMs(raft: Raft, nodeId: number, nowMs: number): number {
+  const peer = raft.peers.get(nodeId);
+  if (peer === undefined) return nowMs;
+  if (peer.correlationId !== -1) {
+    const timeoutAtMs = peer.sentAtMs + raft.options.requestTimeoutMs;
+    return Math.max(nowMs, timeoutAtMs);
+  }
+  return Math.max(nowMs, peer.backoffEndMs);
+}
+
+export function hasTimedOut(raft: Raft, nodeId: number, nowMs: number): boolean {
+  const peer = raft.peers.get(nodeId);
+  if (peer === undefined || peer.correlationId === -1) return false;
+  return nowMs >= peer.sentAtMs + raft.options.requestTimeoutMs;
+}
+
+export function isBackingOff(raft: Raft, nodeId: number, nowMs: number): boolean {
+  const peer = raft.peers.get(nodeId);
+  return peer !== undefined && nowMs < peer.backoffEndMs;
+}
+
+/** Returns true if any request is in flight and has not timed out. */
+export function hasRequestInFlight(raft: Raft, nowMs: number): boolean {
+  for (const [nodeId, { correlationId }] of raft.peers) {
+    if (correlationId !== -1 && !hasTimedOut(raft, nodeId, nowMs)) return true;
+  }
+  return false;
+}
+
+/** Sends the request if the node is ready. Returns its correlation id, or -1 if it was not sent. */
+export function trySend(
+  raft: Raft,
+  destination: Destination,
+  request: RaftRequest,
+  nowMs: number,
+  out: RaftEffect[],
+): number {
+  const { nodeId, host, port } = destination;
+  assert(nodeId !== raft.options.nodeId, 'a replica must not send a request to itself');
+  if (readyAtMs(raft, nodeId, nowMs) > nowMs) return -1;
+  const peer = peerOf(raft, nodeId);
+  const correlationId = raft.nextCorrelationId++;
+  peer.correlationId = correlationId;
+  peer.sentAtMs = nowMs;
+  peer.request = request;
+  peer.backoffEndMs = 0;
+  out.push({ kind: 'send', correlationId, nodeId, host, port, request });
+  return correlationId;
+}
+
+/** Sends the request if the node is ready. Returns the time at which to poll again for that node. */
+export function sendOrWait(
+  raft: Raft,
+  destination: Destination,
+  request: RaftRequest,
+  nowMs: number,
+  out: RaftEffect[],
+): number {
+  const isSent = trySend(raft, destination, request, nowMs, out) !== -1;
+  return isSent
+    ? nowMs + raft.options.requestTimeoutMs
+    : readyAtMs(raft, destination.nodeId, nowMs);
+}
+
+/** Completes the in-flight request with this correlation id and returns it with its node, or null if there is none. */
+export function takeExpected(
+  raft: Raft,
+  correlationId: number,
+): { readonly nodeId: number; readonly request: RaftRequest } | null {
+  for (const [nodeId, peer] of raft.peers) {
+    if (peer.correlationId !== correlationId) continue;
+    const { request } = peer;
+    assert(request !== null);
+    peer.correlationId = -1;
+    peer.request = null;
+    return { nodeId, request };
+  }
+  return null;
+}
+
+export function backOff(raft: Raft, nodeId: number, nowMs: number): void {
+  peerOf(raft, nodeId).backoffEndMs = nowMs + raft.options.retryBackoffMs;
+}
+
+/** Discards all in-flight requests and backoffs, which are irrelevant after a change of role or epoch. */
+export function forgetPeers(raft: Raft): void {
+  raft.peers.clear();
+}

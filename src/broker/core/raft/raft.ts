@@ -1,0 +1,369 @@
+/**
+ * One replica of the KRaft quorum that owns the metadata log, as a pure state machine. Leader election follows Raft.
+ * Followers pull records with Fetch and reconcile their logs by epoch (KafkaRaftClient, KIP-595; snapshots KIP-630;
+ * dynamic voters KIP-853).
+ *
+ * `decide` first handles the command, then polls the current role to send due requests and act on expired deadlines. If
+ * the command changed the log, polling is deferred to the next command, and `deadlineMs` requests one immediately.
+ */
+import { assert, unreachable } from '../../../base/assert.ts';
+import { ZERO_UUID } from '../../../base/uuid.ts';
+import { ErrorCode } from '../../../protocol/error-codes.ts';
+import {
+  electEarly,
+  handleVoteRequest,
+  handleVoteResponse,
+  onNoPreVote,
+  pollCandidate,
+  pollProspective,
+} from './election.ts';
+import { handleFetchResponse, pollFollower, pollUnattached } from './follower.ts';
+import { handleBeginQuorumEpochResponse, pollLeader } from './leader.ts';
+import { propose } from './leader-append.ts';
+import { backOff, takeExpected } from './peers.ts';
+import type { RaftCommand, RaftEffect, RaftOptions, RaftPorts, RaftStart } from './raft-command.ts';
+import type { RaftRequest, RaftResponse } from './raft-message.ts';
+import {
+  currentVoters,
+  drawElectionTimeoutMs,
+  isOnlyVoter,
+  isVoter,
+  type Raft,
+  type Role,
+} from './raft-state.ts';
+import { onFlushed } from './replicas.ts';
+import { errorResponse } from './replies.ts';
+import {
+  handleBeginQuorumEpochRequest,
+  handleEndQuorumEpochRequest,
+  handleEndQuorumEpochResponse,
+  pollResigned,
+} from './resign.ts';
+import { forgetTicket, handleFetchRequest, handleFetchSnapshotRequest } from './serve-fetch.ts';
+import {
+  handleFetchSnapshotResponse,
+  onSnapshotInstalled,
+  onSnapshotRefused,
+} from './snapshot-fetch.ts';
+import { becomeProspective, becomeUnattached, transition } from './transitions.ts';
+import { upgradeKraftVersion } from './voters/kraft-version.ts';
+import { handleJoinResponse, handleUpdateVoterResponse } from './voters/voter-announce.ts';
+import {
+  handleAddVoterRequest,
+  handleRemoveVoterRequest,
+  handleUpdateVoterRequest,
+  onNewVoterAnswered,
+} from './voters/voter-change.ts';
+import { newVoterHistory, trimHistory } from './voters/voter-history.ts';
+import { findVoter } from './voters/voter-set.ts';
+
+/**
+ * The maximum number of role changes in one `poll` call. It leaves a margin over the longest sequence: unattached,
+ * prospective, candidate, leader.
+ */
+const POLLS_MAX = 8;
+
+/** Creates a replica from its persisted state (QuorumState.initialize). */
+export function newRaft(
+  options: RaftOptions,
+  ports: RaftPorts,
+  start: RaftStart,
+  nowMs: number,
+  out: RaftEffect[],
+): Raft {
+  const { staticVoters, bootstrapServers } = options;
+  const servers =
+    bootstrapServers.length > 0 ? bootstrapServers : staticVoters.flatMap((v) => v.endpoints);
+  const { election } = start;
+  const raft: Raft = {
+    options: { ...options, bootstrapServers: servers },
+    log: ports.log,
+    prng: ports.prng,
+    voterHistory: newVoterHistory(staticVoters, start.snapshot, start.controls),
+    quorumEpoch: election.leaderEpoch,
+    votedKey:
+      election.votedId === -1
+        ? null
+        : { id: election.votedId, directoryId: election.votedDirectoryId },
+    role: { kind: 'unattached', leaderId: -1, electionDeadlineMs: Infinity },
+    election,
+    highWatermark: -1,
+    peers: new Map(),
+    nextCorrelationId: 1,
+    shutDownDeadlineMs: Infinity,
+    hasShutDown: false,
+    hasLogChanged: false,
+    deadlineMs: nowMs,
+  };
+  assert(raft.log.flushedEndOffset === raft.log.endOffset, 'the log must be flushed at startup');
+  if (election.leaderEpoch < raft.log.lastEpoch) {
+    becomeUnattached(raft, raft.log.lastEpoch, -1, nowMs, out);
+  } else {
+    transition(raft, raft.quorumEpoch, roleAtStart(raft, nowMs), true, out);
+  }
+  const { kind } = raft.role;
+  if (isOnlyVoter(raft) && kind !== 'candidate' && kind !== 'leader') {
+    becomeProspective(raft, nowMs, out);
+  }
+  poll(raft, nowMs, out);
+  return raft;
+}
+
+function roleAtStart(raft: Raft, nowMs: number): Role {
+  const { election, options } = raft;
+  const { leaderId } = election;
+  const electionDeadlineMs = isVoter(raft) ? nowMs + drawElectionTimeoutMs(raft) : Infinity;
+  if (leaderId === options.nodeId) {
+    // A former leader restarts as resigned: it neither leads this epoch again nor votes in it (KAFKA-10527). A crash
+    // may have lost records of the epoch, and different records must not appear at their offsets.
+    const others = currentVoters(raft).filter(({ voterId }) => voterId !== options.nodeId);
+    const unackedVoterIds = new Set(others.map(({ voterId }) => voterId));
+    const deadlineMs = nowMs + drawElectionTimeoutMs(raft);
+    return {
+      kind: 'resigned',
+      electionDeadlineMs: deadlineMs,
+      unackedVoterIds,
+      preferredSuccessors: [],
+    };
+  }
+  const { votedKey } = raft;
+  const isOwnVote =
+    votedKey?.id === options.nodeId &&
+    (votedKey.directoryId === ZERO_UUID || votedKey.directoryId === options.directoryId);
+  if (isOwnVote && leaderId === -1 && isVoter(raft)) {
+    const isGrantedByVoter = new Map([[options.nodeId, true]]);
+    return { kind: 'candidate', electionDeadlineMs, isGrantedByVoter };
+  }
+  const leaderEndpoints = findVoter(currentVoters(raft), leaderId)?.endpoints ?? [];
+  if (leaderId === -1 || leaderEndpoints.length === 0) {
+    return { kind: 'unattached', leaderId, electionDeadlineMs };
+  }
+  return {
+    kind: 'follower',
+    leaderId,
+    leaderEndpoints,
+    fetchDeadlineMs: nowMs + options.fetchTimeoutMs,
+    hasFetched: false,
+    fetchingSnapshot: null,
+    updateVoterAtMs: nowMs + options.fetchTimeoutMs,
+    hasUpdatedLeader: false,
+  };
+}
+
+export function decide(raft: Raft, command: RaftCommand, nowMs: number, out: RaftEffect[]): void {
+  if (raft.hasShutDown) return;
+  raft.hasLogChanged = false;
+  const { role } = raft;
+  switch (command.kind) {
+    case 'request':
+      onRequest(raft, command.ticket, command.listenerName, command.request, nowMs, out);
+      break;
+    case 'requestGone':
+      if (role.kind === 'leader') forgetTicket(role, command.ticket);
+      break;
+    case 'response':
+      onResponse(raft, command, nowMs, out);
+      break;
+    case 'requestFailed':
+      onRequestFailed(raft, command.correlationId, command.reason, nowMs, out);
+      break;
+    case 'flushed':
+      if (role.kind === 'leader') onFlushed(raft, role, out);
+      break;
+    case 'propose':
+      propose(raft, command.leaderEpoch, command.recordCount, command.payload, out);
+      break;
+    case 'snapshotInstalled':
+      onSnapshotInstalled(raft, command.voters, nowMs, out);
+      break;
+    case 'snapshotRefused':
+      onSnapshotRefused(raft);
+      break;
+    case 'snapshotsChanged':
+      trimHistory(raft.voterHistory, raft.log.startOffset);
+      break;
+    case 'shutDown':
+      raft.shutDownDeadlineMs = command.deadlineMs;
+      break;
+    case 'upgradeKraftVersion':
+      upgradeKraftVersion(raft, command, out);
+      break;
+    case 'electEarly':
+      electEarly(raft, nowMs, out);
+      break;
+    case 'deadline':
+      break;
+    default:
+      unreachable(command);
+  }
+  poll(raft, nowMs, out);
+}
+
+/**
+ * Performs the work that is due in the current role, such as sending requests and handling timeouts, and repeats if the
+ * role changes. Sets `raft.deadlineMs` to the time at which more work is due.
+ */
+function poll(raft: Raft, nowMs: number, out: RaftEffect[]): void {
+  if (nowMs >= raft.shutDownDeadlineMs || canShutDown(raft)) {
+    raft.hasShutDown = true;
+    raft.deadlineMs = Infinity;
+    out.push({ kind: 'shutDown' });
+    return;
+  }
+  for (let i = 0; i < POLLS_MAX; i++) {
+    if (raft.hasLogChanged) {
+      raft.deadlineMs = nowMs;
+      return;
+    }
+    const { role } = raft;
+    raft.deadlineMs = Math.min(pollRole(raft, role, nowMs, out), raft.shutDownDeadlineMs);
+    if (raft.role === role && raft.deadlineMs > nowMs) return;
+  }
+  assert(
+    raft.deadlineMs > nowMs || raft.hasLogChanged,
+    `polling did not settle in role ${raft.role.kind}`,
+  );
+}
+
+function pollRole(raft: Raft, role: Role, nowMs: number, out: RaftEffect[]): number {
+  switch (role.kind) {
+    case 'unattached':
+      return pollUnattached(raft, role, nowMs, out);
+    case 'prospective':
+      return pollProspective(raft, role, nowMs, out);
+    case 'candidate':
+      return pollCandidate(raft, role, nowMs, out);
+    case 'follower':
+      return pollFollower(raft, role, nowMs, out);
+    case 'leader':
+      return pollLeader(raft, role, nowMs, out);
+    case 'resigned':
+      return pollResigned(raft, role, nowMs, out);
+    default:
+      return unreachable(role);
+  }
+}
+
+/**
+ * Returns true if a requested shutdown can finish, because another node leads or there is no leadership to hand over.
+ */
+function canShutDown(raft: Raft): boolean {
+  if (raft.shutDownDeadlineMs === Infinity) return false;
+  return !isVoter(raft) || isOnlyVoter(raft) || raft.role.kind === 'follower';
+}
+
+function onRequest(
+  raft: Raft,
+  ticket: number,
+  listenerName: string,
+  request: RaftRequest,
+  nowMs: number,
+  out: RaftEffect[],
+): void {
+  const reply = (response: RaftResponse): void => {
+    out.push({ kind: 'reply', ticket, response, read: null });
+  };
+  switch (request.kind) {
+    case 'Vote':
+      reply(handleVoteRequest(raft, listenerName, request, nowMs, out));
+      break;
+    case 'BeginQuorumEpoch':
+      reply(handleBeginQuorumEpochRequest(raft, listenerName, request, nowMs, out));
+      break;
+    case 'EndQuorumEpoch':
+      reply(handleEndQuorumEpochRequest(raft, listenerName, request, nowMs, out));
+      break;
+    case 'Fetch':
+      handleFetchRequest(raft, ticket, listenerName, request, nowMs, out);
+      break;
+    case 'FetchSnapshot':
+      handleFetchSnapshotRequest(raft, ticket, listenerName, request, nowMs, out);
+      break;
+    case 'AddRaftVoter':
+      handleAddVoterRequest(raft, ticket, request, nowMs, out);
+      break;
+    case 'RemoveRaftVoter':
+      handleRemoveVoterRequest(raft, ticket, request, nowMs, out);
+      break;
+    case 'UpdateRaftVoter':
+      handleUpdateVoterRequest(raft, ticket, listenerName, request, nowMs, out);
+      break;
+    case 'ApiVersions':
+      // Reject ApiVersions here: the host responds to it for the whole node, so it should never reach the Raft core.
+      reply(errorResponse(raft, listenerName, request, ErrorCode.INVALID_REQUEST));
+      break;
+    default:
+      unreachable(request);
+  }
+}
+
+type ResponseCommand = Extract<RaftCommand, { readonly kind: 'response' }>;
+
+function onResponse(raft: Raft, command: ResponseCommand, nowMs: number, out: RaftEffect[]): void {
+  const expected = takeExpected(raft, command.correlationId);
+  if (expected === null) return;
+  const { nodeId, request } = expected;
+  if (!dispatchResponse(raft, nodeId, request, command, nowMs, out)) backOff(raft, nodeId, nowMs);
+}
+
+/** Dispatches a response to its handler. Returns false if the caller should back off from the node that sent it. */
+function dispatchResponse(
+  raft: Raft,
+  nodeId: number,
+  request: RaftRequest,
+  command: ResponseCommand,
+  nowMs: number,
+  out: RaftEffect[],
+): boolean {
+  const { response, batches, chunk, correlationId } = command;
+  switch (response.kind) {
+    case 'Vote':
+      return (
+        request.kind === 'Vote' && handleVoteResponse(raft, nodeId, request, response, nowMs, out)
+      );
+    case 'BeginQuorumEpoch':
+      return handleBeginQuorumEpochResponse(raft, response, nowMs, out);
+    case 'EndQuorumEpoch':
+      return handleEndQuorumEpochResponse(raft, nodeId, response, nowMs, out);
+    case 'Fetch':
+      return (
+        request.kind === 'Fetch' &&
+        handleFetchResponse(raft, request, response, batches, nowMs, out)
+      );
+    case 'FetchSnapshot':
+      return (
+        request.kind === 'FetchSnapshot' &&
+        handleFetchSnapshotResponse(raft, request, response, chunk, nowMs, out)
+      );
+    case 'UpdateRaftVoter':
+      return handleUpdateVoterResponse(raft, response, nowMs, out);
+    case 'AddRaftVoter':
+    case 'RemoveRaftVoter':
+      return handleJoinResponse(response);
+    case 'ApiVersions':
+      return onNewVoterAnswered(raft, correlationId, response, nowMs, out);
+    default:
+      return unreachable(response);
+  }
+}
+
+function onRequestFailed(
+  raft: Raft,
+  correlationId: number,
+  reason: 'disconnected' | 'unsupportedVersion' | 'malformed',
+  nowMs: number,
+  out: RaftEffect[],
+): void {
+  const expected = takeExpected(raft, correlationId);
+  if (expected === null) return;
+  backOff(raft, expected.nodeId, nowMs);
+  const { request } = expected;
+  if (request.kind === 'ApiVersions') {
+    onNewVoterAnswered(raft, correlationId, null, nowMs, out);
+  } else if (request.kind === 'Vote' && reason === 'unsupportedVersion') {
+    onNoPreVote(raft, nowMs, out);
+  } else if (request.kind === 'UpdateRaftVoter' && reason === 'unsupportedVersion') {
+    // A leader running Kafka 3.8 or older does not support voter updates, so stop sending them.
+    if (raft.role.kind === 'follower') raft.role.hasUpdatedLeader = true;
+  }
+}

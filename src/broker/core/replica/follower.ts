@@ -1,0 +1,120 @@
+/**
+ * The follower's logic for one partition: what to fetch next, and what to do with a response (ReplicaFetcherThread,
+ * AbstractFetcherThread). The caller performs the log and network operations.
+ *
+ * Invariant: records are appended only if the leader sent them for exactly this log's end offset and epoch.
+ */
+import { ErrorCode } from '../../../protocol/error-codes.ts';
+
+/** The state of the follower's log at the time when a response is processed. */
+export type FollowerLog = {
+  readonly logStartOffset: number;
+  readonly logEndOffset: number;
+  readonly highWatermark: number;
+  readonly latestEpoch: number;
+  /**
+   * Returns the largest epoch in the log that is not above `leaderEpoch`, and its end offset. Both are -1 if there is
+   * none.
+   */
+  endOffsetForEpoch(leaderEpoch: number): { leaderEpoch: number; endOffset: number };
+};
+
+export type FetchAsk = {
+  readonly currentLeaderEpoch: number;
+  readonly fetchOffset: number;
+  readonly lastFetchedEpoch: number;
+  readonly logStartOffset: number;
+};
+
+/** The fields of a Fetch response that determine the next step. The records go directly to the log. */
+export type FetchAnswer = {
+  readonly errorCode: number;
+  /** The leader's high watermark, or -1 if the response has none. */
+  readonly highWatermark: number;
+  readonly logStartOffset: number;
+  /** Where the follower's log diverges from the leader's, or null if it is a prefix of the leader's. */
+  readonly divergingEpoch: { readonly leaderEpoch: number; readonly endOffset: number } | null;
+};
+
+/** The leader's log start and end offsets, which the follower requests after OFFSET_OUT_OF_RANGE. */
+export type LeaderRange = { readonly startOffset: number; readonly endOffset: number };
+
+export type FollowerStep =
+  /** Append the records, then adopt the leader's high watermark and log start offset. */
+  | {
+      readonly kind: 'append';
+      readonly highWatermark: number;
+      readonly logStartOffset: number;
+    }
+  | { readonly kind: 'truncate'; readonly endOffset: number }
+  /** The fetch offset is out of range: request the leader's log start and end offsets. */
+  | { readonly kind: 'askRange' }
+  /** Discard the whole log and restart it at the leader's log start offset. */
+  | { readonly kind: 'restart'; readonly startOffset: number }
+  /** Retry after a backoff. */
+  | { readonly kind: 'backOff' }
+  /** Stop fetching until the partition's metadata changes. */
+  | { readonly kind: 'stop' };
+
+export function askFor(log: FollowerLog, currentLeaderEpoch: number): FetchAsk {
+  return {
+    currentLeaderEpoch,
+    fetchOffset: log.logEndOffset,
+    lastFetchedEpoch: log.latestEpoch,
+    logStartOffset: log.logStartOffset,
+  };
+}
+
+/**
+ * Returns the follower's next step for a Fetch response. `asked` holds the offsets and epochs that the request was sent
+ * with; the log may have changed since.
+ */
+export function onFetchAnswer(
+  log: FollowerLog,
+  asked: FetchAsk,
+  answer: FetchAnswer,
+): FollowerStep {
+  // The log end has changed since the request, so the response is stale.
+  if (asked.fetchOffset !== log.logEndOffset) return { kind: 'backOff' };
+  switch (answer.errorCode) {
+    case ErrorCode.NONE:
+      break;
+    case ErrorCode.OFFSET_OUT_OF_RANGE:
+      return { kind: 'askRange' };
+    // This broker's leader epoch is outdated: wait for the metadata log to deliver the new one.
+    case ErrorCode.FENCED_LEADER_EPOCH:
+      return { kind: 'stop' };
+    default:
+      return { kind: 'backOff' };
+  }
+  const { divergingEpoch, highWatermark, logStartOffset } = answer;
+  if (divergingEpoch !== null) return { kind: 'truncate', endOffset: truncationEnd(log, answer) };
+  return { kind: 'append', highWatermark, logStartOffset };
+}
+
+/**
+ * Returns the truncation offset: the smaller of the leader's and this log's end offsets for the diverging epoch
+ * (KIP-101, KIP-595). It can be below the high watermark only after an unclean leader election.
+ */
+function truncationEnd(log: FollowerLog, { divergingEpoch }: FetchAnswer): number {
+  const { leaderEpoch, endOffset } = divergingEpoch!;
+  const own = log.endOffsetForEpoch(leaderEpoch);
+  let end: number;
+  if (own.endOffset < 0) end = Math.min(endOffset, log.logEndOffset);
+  else if (own.leaderEpoch !== leaderEpoch) end = Math.min(own.endOffset, log.logEndOffset);
+  else end = Math.min(own.endOffset, endOffset, log.logEndOffset);
+  return Math.max(end, log.logStartOffset);
+}
+
+/** Returns the next step after OFFSET_OUT_OF_RANGE (AbstractFetcherThread.fetchOffsetAndTruncate). */
+export function onLeaderRange(log: FollowerLog, leader: LeaderRange): FollowerStep {
+  // This log is longer than the leader's, which means that there was an unclean leader election.
+  if (leader.endOffset < log.logEndOffset) {
+    return { kind: 'truncate', endOffset: Math.max(leader.endOffset, log.logStartOffset) };
+  }
+  // The follower is so far behind that the leader has already deleted the records it needs next.
+  if (leader.startOffset > log.logEndOffset) {
+    return { kind: 'restart', startOffset: leader.startOffset };
+  }
+  return { kind: 'backOff' };
+}

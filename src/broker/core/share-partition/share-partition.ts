@@ -1,0 +1,233 @@
+/**
+ * The state of one partition for one share group (SharePartition, KIP-932): which records are acquired by which member
+ * and until when, which are complete, and which are available.
+ *
+ * An acknowledgement is first recorded as a transition, then persisted by the share coordinator, and takes effect in
+ * `complete`. Until then its records cannot be acquired. A lock timeout or a departing member releases records
+ * immediately. If that change is not persisted, the records are simply delivered again after a restart.
+ *
+ * Invariants: `runs` covers `startOffset` to `nextOffset` without gaps; the first run is not complete, unless its state
+ * is being persisted; an acquired record has exactly one owner and a lock that expires.
+ */
+import { assert } from '../../../base/assert.ts';
+import type { StateBatch } from '../share-state/state-batches.ts';
+import {
+  addRun,
+  changeRanges,
+  countOf,
+  DeliveryState,
+  isDone,
+  isFree,
+  type Run,
+  stateBatchesOf,
+  type Transition,
+} from './deliveries.ts';
+
+export type SharePartitionConfig = {
+  /**
+   * `group.share.partition.max.record.locks`: the maximum distance from the start offset to the last delivered record.
+   */
+  readonly inFlightMax: number;
+  readonly deliveryCountMax: number;
+  readonly lockMs: number;
+  /** `share.renew.acknowledge.enable`: whether members may renew their acquisition locks (KIP-1222). */
+  readonly isRenewEnabled: boolean;
+};
+
+export type SharePartitionState = {
+  startOffset: number;
+  /** The first offset that has never been delivered. */
+  nextOffset: number;
+  runs: readonly Run[];
+  nextTransitionId: number;
+};
+
+/** Creates a share-partition from the state that the share coordinator returned. */
+export function newSharePartition(
+  startOffset: number,
+  stateBatches: readonly StateBatch[],
+): SharePartitionState {
+  const runs: Run[] = [];
+  let nextOffset = startOffset;
+  const add = (firstOffset: number, lastOffset: number, state: number, count: number): void => {
+    const batchRecords = lastOffset - firstOffset + 1;
+    addRun(runs, {
+      firstOffset,
+      lastOffset,
+      state: state as DeliveryState,
+      deliveryCount: count,
+      batchRecords,
+      ...FREE,
+    });
+  };
+  for (const { firstOffset, lastOffset, deliveryState, deliveryCount } of stateBatches) {
+    // Offsets in a gap between the persisted state batches were never acknowledged, so they are available for delivery.
+    if (firstOffset > nextOffset) add(nextOffset, firstOffset - 1, DeliveryState.AVAILABLE, 0);
+    add(firstOffset, lastOffset, deliveryState, deliveryCount);
+    nextOffset = lastOffset + 1;
+  }
+  const partition = { startOffset, nextOffset, runs, nextTransitionId: 1 };
+  dropDone(partition);
+  return partition;
+}
+
+const FREE = { memberId: '', lockedUntilMs: Infinity, transition: null } as const;
+
+/**
+ * Returns the offset to read from for the next acquisition. Returns null if the in-flight limit is reached and no
+ * record is available for redelivery.
+ */
+export function fetchOffset(
+  partition: SharePartitionState,
+  { inFlightMax }: SharePartitionConfig,
+): number | null {
+  const free = partition.runs.find(isFree);
+  if (free !== undefined) return free.firstOffset;
+  return partition.nextOffset - partition.startOffset < inFlightMax ? partition.nextOffset : null;
+}
+
+/** Advances the start offset to the log start offset, dropping earlier records even if they are acquired. */
+export function moveStart(partition: SharePartitionState, logStartOffset: number): void {
+  if (logStartOffset <= partition.startOffset) return;
+  partition.startOffset = logStartOffset;
+  partition.nextOffset = Math.max(partition.nextOffset, logStartOffset);
+  partition.runs = partition.runs
+    .filter(({ lastOffset }) => lastOffset >= logStartOffset)
+    .map((run) =>
+      run.firstOffset >= logStartOffset ? run : { ...run, firstOffset: logStartOffset },
+    );
+  dropDone(partition);
+}
+
+/** Archives the available records in a range that compaction has removed from the log. */
+export function archiveMissing(
+  partition: SharePartitionState,
+  firstOffset: number,
+  lastOffset: number,
+): void {
+  partition.runs = changeRanges(partition.runs, [{ firstOffset, lastOffset }], (run) =>
+    run.state === DeliveryState.AVAILABLE ? archived(run) : run,
+  );
+  dropDone(partition);
+}
+
+export function archived(run: Run): Run {
+  return { ...run, ...FREE, state: DeliveryState.ARCHIVED };
+}
+
+/**
+ * Returns a copy of the offset range without its acquisition lock. Its records are available again, or archived if they
+ * have reached the delivery count limit.
+ */
+export function released(run: Run, { deliveryCountMax }: SharePartitionConfig): Run {
+  const isSpent = run.deliveryCount >= deliveryCountMax;
+  const state = isSpent ? DeliveryState.ARCHIVED : DeliveryState.AVAILABLE;
+  return { ...run, ...FREE, state };
+}
+
+/**
+ * Returns the number of acknowledged or archived records at or after the start offset. This count is persisted with
+ * each state change.
+ */
+export function doneCount({ runs }: SharePartitionState): number {
+  let count = 0;
+  for (const run of runs) if (isDone(run)) count += countOf(run);
+  return count;
+}
+
+/** Releases the records whose acquisition locks have expired. Returns the state batches to persist. */
+export function expireLocks(
+  partition: SharePartitionState,
+  config: SharePartitionConfig,
+  nowMs: number,
+): StateBatch[] {
+  return free(partition, config, ({ lockedUntilMs }) => lockedUntilMs <= nowMs);
+}
+
+/** Releases the records of a member that has left. Returns the state batches to persist. */
+export function releaseMember(
+  partition: SharePartitionState,
+  config: SharePartitionConfig,
+  memberId: string,
+): StateBatch[] {
+  return free(partition, config, (run) => run.memberId === memberId);
+}
+
+function free(
+  partition: SharePartitionState,
+  config: SharePartitionConfig,
+  shouldRelease: (run: Run) => boolean,
+): StateBatch[] {
+  const freed: Run[] = [];
+  const runs: Run[] = [];
+  for (const run of partition.runs) {
+    if (run.state === DeliveryState.ACQUIRED && shouldRelease(run)) {
+      const next = released(run, config);
+      freed.push(next);
+      addRun(runs, next);
+    } else {
+      addRun(runs, run);
+    }
+  }
+  partition.runs = runs;
+  dropDone(partition);
+  return stateBatchesOf(freed);
+}
+
+export function nextLockEndMs({ runs }: SharePartitionState): number {
+  let atMs = Infinity;
+  for (const { lockedUntilMs } of runs) atMs = Math.min(atMs, lockedUntilMs);
+  return atMs;
+}
+
+/**
+ * Finishes an acknowledgement after the share coordinator's write. If the write failed (`isStored` is false), the
+ * records are again acquired by the same member, or are released if the acquisition lock has expired meanwhile.
+ */
+export function complete(
+  partition: SharePartitionState,
+  config: SharePartitionConfig,
+  transitionId: number,
+  isStored: boolean,
+  nowMs: number,
+): void {
+  const runs: Run[] = [];
+  for (const run of partition.runs) {
+    const { transition } = run;
+    if (transition?.id !== transitionId) addRun(runs, run);
+    else if (isStored) addRun(runs, { ...run, transition: null });
+    else addRun(runs, takenBack(run, transition, config, nowMs));
+  }
+  partition.runs = runs;
+  dropDone(partition);
+}
+
+function takenBack(
+  run: Run,
+  { memberId, lockedUntilMs }: Transition,
+  config: SharePartitionConfig,
+  nowMs: number,
+): Run {
+  const acquired = {
+    ...run,
+    state: DeliveryState.ACQUIRED,
+    memberId,
+    lockedUntilMs,
+    transition: null,
+  };
+  return lockedUntilMs <= nowMs ? released(acquired, config) : acquired;
+}
+
+/**
+ * Advances the start offset past the leading records that are acknowledged or archived. It stops at records whose
+ * acknowledgement is still being persisted.
+ */
+export function dropDone(partition: SharePartitionState): void {
+  const end = partition.runs.findIndex((run) => !isDone(run) || run.transition !== null);
+  const doneRuns = end === -1 ? partition.runs.length : end;
+  if (doneRuns === 0) return;
+  const last = partition.runs[doneRuns - 1];
+  assert(last !== undefined);
+  partition.startOffset = last.lastOffset + 1;
+  partition.runs = partition.runs.slice(doneRuns);
+}

@@ -1,0 +1,111 @@
+/**
+ * Explains why a client cannot consume or produce: denied operations, error responses, and requests that are waiting.
+ */
+import { ErrorCode } from '../../../protocol/error-codes.ts';
+import { type Explanation, explanation, type Reason } from './explanation.ts';
+import { offlineReason, readReason, replicationReason } from './partition-reasons.ts';
+import { ago, counted, durationText, named } from './phrases.ts';
+import { readerOf } from './reader.ts';
+import { busyReason, quotaReason } from './reading-reasons.ts';
+import { refusedReason } from './refusal-reasons.ts';
+import type {
+  ClientFacts,
+  ClosingFacts,
+  DenialFacts,
+  FetchFacts,
+  ProduceFacts,
+  WhyView,
+} from './why-view.ts';
+
+/** Returns the client id, or the host of a client that has sent no id. */
+export function clientName({ clientId, host }: ClientFacts): string {
+  return clientId === '' ? host : clientId;
+}
+
+export function whyClient(view: WhyView, client: ClientFacts): Explanation {
+  const { fetches, produces, refusals, denials, closings } = client;
+  const who = named(clientName(client));
+  const reader = readerOf([client]);
+  const reasons = [
+    ...closings.map((closing) => closedReason(who, client, closing)),
+    ...denials.map((denial) => deniedReason(who, client, denial)),
+    ...fetches.flatMap((fetch) => fetchReasons(view, who, fetch)),
+    ...produces.flatMap((produce) => produceReasons(view, who, produce)),
+    client.throttledMs > 0 ? quotaReason(client) : null,
+    busyReason(view, who, reader, reader.fetchByPartition.values()),
+    ...refusals.map((refusal) => (refusal.isOver ? null : refusedReason(view, who, refusal))),
+  ];
+  const about = [
+    ...fetches.flatMap(({ partitions }) => partitions.map(({ topic }) => topic)),
+    ...produces.flatMap(({ partitions }) => partitions.map(({ topic }) => topic)),
+    ...refusals.flatMap(({ topic }) => topic ?? []),
+    ...denials.map(({ resourceName }) => resourceName),
+  ].filter((name) => name !== '');
+  const standing = `${standingOf(who, client)}${pastText(view, client)}`;
+  return explanation('client', clientName(client), reasons, standing, about);
+}
+
+/**
+ * Returns a clause that describes an error from which the client has recovered, or an empty string if there is none.
+ * The error is still reported because a user may be looking for the rejected record.
+ */
+function pastText(view: WhyView, { refusals }: ClientFacts): string {
+  for (const refusal of refusals) {
+    const reason = refusal.isOver ? refusedReason(view, 'it', refusal) : null;
+    if (reason !== null) return `; ${reason.sentence}, and has succeeded since`;
+  }
+  return '';
+}
+
+function standingOf(who: string, client: ClientFacts): string {
+  const { host, connectionCount, connectedMs, sentTo, fetches, produces } = client;
+  if (connectionCount === 0) return `${who} from ${host} has disconnected`;
+  if (fetches.length > 0) {
+    const partitions = fetches.reduce((sum, fetch) => sum + fetch.partitions.length, 0);
+    const isWaiting = fetches.every((fetch) => fetch.isWaiting);
+    const how = isWaiting ? 'is caught up, waiting for new records' : 'is receiving records';
+    return `${who} consumes ${counted(partitions, 'partition')} and ${how}`;
+  }
+  if (produces.length > 0) return `${who} is producing and is not blocked`;
+  const since = `${who} has been connected from ${host} for ${durationText(connectedMs)}`;
+  if (sentTo === null) return `${since} and has no pending requests`;
+  return (
+    `${since} and has only requested metadata: it was directed to ${sentTo} (advertised.listeners), ` +
+    'and cannot proceed unless it can reach that address'
+  );
+}
+
+function closedReason(who: string, { host }: ClientFacts, closing: ClosingFacts): Reason {
+  const { listener, reason, agoMs, count } = closing;
+  const times = count === 1 ? '' : `${counted(count, 'time')}, last `;
+  const from = who === host ? '' : ` from ${host}`;
+  const sentence = `${who}${from} was rejected by listener ${listener} ${times}${ago(agoMs)}: ${reason}`;
+  return { cause: 'turnedAway', sentence };
+}
+
+function deniedReason(who: string, { principal }: ClientFacts, denial: DenialFacts): Reason {
+  const { operation, resourceType, resourceName, isByAcl, agoMs } = denial;
+  const what = `${operation} ${resourceType.toLowerCase().replaceAll('_', ' ')} ${named(resourceName)}`;
+  const why = isByAcl ? 'an ACL denies it' : 'no ACL allows it';
+  const sentence = `${who}, as ${named(principal)}, is not authorized to ${what}: ${why} (requested ${ago(agoMs)})`;
+  return { cause: 'denied', sentence };
+}
+
+function fetchReasons(view: WhyView, who: string, fetch: FetchFacts): (Reason | null)[] {
+  const { isReadCommitted, agoMs } = fetch;
+  return fetch.partitions.map(({ topic, partition, offset, errorCode }) => {
+    // Skip authorization failures here: `deniedReason` explains them in more detail.
+    if (errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED) return null;
+    return readReason(view, who, { topic, partition, offset, isReadCommitted, agoMs });
+  });
+}
+
+function produceReasons(view: WhyView, who: string, produce: ProduceFacts): Reason[] {
+  return produce.partitions.flatMap(({ topic, partition }) => {
+    const facts = view.findPartition(topic, partition);
+    const why = facts === undefined ? null : (offlineReason(facts) ?? replicationReason(facts));
+    if (why === null) return [];
+    const waited = `${who} has waited ${durationText(produce.waitingMs)} for a Produce response`;
+    return [{ cause: why.cause, sentence: `${waited}: ${why.sentence}` }];
+  });
+}

@@ -1,0 +1,205 @@
+/**
+ * Filters one batch during compaction (Kafka's Cleaner.cleanInto and MemoryRecords.filterTo). The batch is kept whole,
+ * rebuilt with fewer records, reduced to its header, or dropped.
+ *
+ * An empty header is retained for a producer's last batch, to preserve its sequence and epoch, and for the last batch
+ * of the round, to preserve the end offset. A tombstone, or a marker whose transaction has no records left, gets a
+ * delete horizon when the cleaner first sees it and is removed after that time (KIP-534).
+ */
+import { crc32c } from '../../../base/crc32c.ts';
+import type { CompressionType } from '../../../protocol/compression/compression.ts';
+import { ProtocolError } from '../../../protocol/protocol-error.ts';
+import {
+  baseOffset,
+  baseSequence,
+  baseTimestamp,
+  batchSizeBytes,
+  CRC_START,
+  compressionType,
+  crc,
+  HEADER_SIZE_BYTES,
+  hasDeleteHorizon,
+  hasProducerId,
+  isControlBatch,
+  isTransactional,
+  lastOffset,
+  maxTimestamp,
+  partitionLeaderEpoch,
+  producerEpoch,
+  producerId,
+  recordCount,
+  TimestampType,
+  timestampType,
+} from '../../../protocol/records/record-batch.ts';
+import {
+  buildEmptyBatch,
+  RecordBatchBuilder,
+  type RecordBatchOptions,
+} from '../../../protocol/records/record-batch-builder.ts';
+import { RecordCursor } from '../../../protocol/records/record-cursor.ts';
+import { EMPTY_BYTES } from '../../../protocol/wire-reader.ts';
+import type { ProducerState } from '../producers/producer-state.ts';
+import type { CleanedTransactions } from './cleaned-transactions.ts';
+import type { CleanerSteps } from './cleaner-io.ts';
+import type { OffsetMap } from './offset-map.ts';
+import type { SlicePacer } from './slice-pacer.ts';
+
+export type FilterOptions = {
+  readonly map: OffsetMap;
+  readonly transactions: CleanedTransactions;
+  readonly producers: ProducerState;
+  /** End offset (exclusive) of the range that this compaction round may clean. */
+  readonly endOffset: number;
+  readonly wallMs: number;
+  readonly deleteRetentionMs: number;
+  readonly decompressedBytesMax: number;
+};
+
+type Kept = { count: number; hasTombstone: boolean };
+
+export class BatchFilter {
+  private readonly options: FilterOptions;
+  private readonly pacer: SlicePacer;
+  private readonly cursor: RecordCursor;
+  /** Start position, in the cursor's bytes, of each record of the current batch that survives compaction. */
+  private readonly keptStarts: number[];
+  /** Reusable buffer in which batches are rebuilt. */
+  private room: Buffer;
+
+  constructor(options: FilterOptions, pacer: SlicePacer) {
+    this.options = options;
+    this.pacer = pacer;
+    this.cursor = new RecordCursor();
+    this.keptStarts = [];
+    this.room = EMPTY_BYTES;
+  }
+
+  /**
+   * Returns the batch without the records that compaction removes, or null if the whole batch is dropped. The result
+   * may be a view of `buffer` and is valid until the next call.
+   */
+  *filter(buffer: Buffer, at: number): CleanerSteps<Buffer | null> {
+    const { transactions, wallMs, deleteRetentionMs } = this.options;
+    const isControl = isControlBatch(buffer, at);
+    const horizonMs = hasDeleteHorizon(buffer, at) ? baseTimestamp(buffer, at) : -1;
+    const canDiscard = isControl
+      ? transactions.onControlBatch(buffer, at)
+      : transactions.onBatch(buffer, at);
+    const isDiscarded = canDiscard && (!isControl || (horizonMs >= 0 && horizonMs <= wallMs));
+    const mustStay = this.mustStay(buffer, at, isControl);
+    if (isDiscarded) return mustStay ? emptied(buffer, at) : null;
+    const kept: Kept = { count: 0, hasTombstone: false };
+    if (recordCount(buffer, at) > 0) yield* this.choose(buffer, at, isControl, horizonMs, kept);
+    if (kept.count === 0) {
+      this.cursor.clear();
+      return mustStay ? emptied(buffer, at) : null;
+    }
+    const isMarkerOfNothing = canDiscard && isControl;
+    // With the maximum `delete.retention.ms`, tombstones and transaction markers are kept forever and get no delete
+    // horizon. Record timestamps are stored relative to the delete horizon, so the horizon must be a safe integer.
+    const isForGood = wallMs + deleteRetentionMs > Number.MAX_SAFE_INTEGER;
+    const needsHorizon = horizonMs < 0 && !isForGood && (kept.hasTombstone || isMarkerOfNothing);
+    const sizeBytes = batchSizeBytes(buffer, at);
+    if (kept.count === recordCount(buffer, at) && !needsHorizon) {
+      this.cursor.clear();
+      return buffer.subarray(at, at + sizeBytes);
+    }
+    // Verify the old CRC first, or the rebuilt batch would give corrupt bytes a valid CRC.
+    if (crc32c(buffer, at + CRC_START, at + sizeBytes) !== crc(buffer, at)) {
+      throw new ProtocolError(`the batch at offset ${baseOffset(buffer, at)} has a wrong CRC`);
+    }
+    const newHorizonMs = needsHorizon ? wallMs + deleteRetentionMs : horizonMs;
+    const rebuilt = yield* this.rebuild(buffer, at, newHorizonMs, kept.count);
+    this.cursor.clear();
+    return rebuilt;
+  }
+
+  private mustStay(buffer: Buffer, at: number, isControl: boolean): boolean {
+    const last = lastOffset(buffer, at);
+    if (last + 1 === this.options.endOffset) return true;
+    if (!hasProducerId(buffer, at)) return false;
+    const producer = this.options.producers.find(producerId(buffer, at));
+    if (producer === undefined) return false;
+    return producer.isEmpty
+      ? isControl && producerEpoch(buffer, at) === producer.producerEpoch
+      : last === producer.lastDataOffset;
+  }
+
+  private *choose(
+    buffer: Buffer,
+    at: number,
+    isControl: boolean,
+    horizonMs: number,
+    kept: Kept,
+  ): CleanerSteps<void> {
+    const { cursor, pacer } = this;
+    const { decompressedBytesMax, wallMs } = this.options;
+    yield* pacer.open(cursor, buffer, at, decompressedBytesMax);
+    const areTombstonesDue = horizonMs >= 0 && wallMs >= horizonMs;
+    while (cursor.next()) {
+      if (isControl || this.isKept(areTombstonesDue)) {
+        this.keptStarts[kept.count++] = cursor.recordStart;
+        if (cursor.valueSizeBytes < 0) kept.hasTombstone = true;
+      }
+      if (pacer.isSpentAfter(cursor.recordEnd - cursor.recordStart)) yield 'slice';
+    }
+  }
+
+  private isKept(areTombstonesDue: boolean): boolean {
+    const { cursor } = this;
+    const { map } = this.options;
+    if (cursor.offset > map.latestOffset) return true;
+    if (cursor.keySizeBytes < 0) return false;
+    if (cursor.valueSizeBytes < 0 && areTombstonesDue) return false;
+    return map.isNewest(cursor.bytes, cursor.keyStart, cursor.keySizeBytes, cursor.offset);
+  }
+
+  private *rebuild(
+    buffer: Buffer,
+    at: number,
+    horizonMs: number,
+    keptCount: number,
+  ): CleanerSteps<Buffer> {
+    const { cursor, pacer } = this;
+    const roomBytes = HEADER_SIZE_BYTES + cursor.bytes.length;
+    if (this.room.length < roomBytes) this.room = Buffer.allocUnsafeSlow(roomBytes);
+    const options = {
+      compressionType: compressionType(buffer, at) as CompressionType,
+      deleteHorizonMs: horizonMs < 0 ? null : horizonMs,
+      ...optionsOf(buffer, at),
+    };
+    const builder = new RecordBatchBuilder(options, this.room);
+    for (let i = 0; i < keptCount; i++) {
+      cursor.returnTo(this.keptStarts[i]!);
+      const { offset, timestamp } = cursor;
+      const headers = cursor.headerCount === 0 ? [] : cursor.headers();
+      builder.appendWithOffset(offset, timestamp, cursor.key(), cursor.value(), headers);
+      if (pacer.isSpentAfter(cursor.recordEnd - cursor.recordStart)) yield 'slice';
+    }
+    if (compressionType(buffer, at) === 0) return builder.build(lastOffset(buffer, at));
+    yield* pacer.beforeCodec(builder.sizeBytes);
+    const rebuilt = builder.build(lastOffset(buffer, at));
+    yield* pacer.afterCodec(builder.sizeBytes);
+    return rebuilt;
+  }
+}
+
+function optionsOf(buffer: Buffer, at: number): RecordBatchOptions {
+  return {
+    baseOffset: baseOffset(buffer, at),
+    partitionLeaderEpoch: partitionLeaderEpoch(buffer, at),
+    timestampType: timestampType(buffer, at),
+    ...(timestampType(buffer, at) === TimestampType.LOG_APPEND_TIME
+      ? { logAppendTimeMs: maxTimestamp(buffer, at) }
+      : {}),
+    producerId: producerId(buffer, at),
+    producerEpoch: producerEpoch(buffer, at),
+    baseSequence: baseSequence(buffer, at),
+    isTransactional: isTransactional(buffer, at),
+    isControlBatch: isControlBatch(buffer, at),
+  };
+}
+
+function emptied(buffer: Buffer, at: number): Buffer {
+  return buildEmptyBatch(optionsOf(buffer, at), lastOffset(buffer, at), maxTimestamp(buffer, at));
+}

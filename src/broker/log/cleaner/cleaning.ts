@@ -1,0 +1,262 @@
+/**
+ * One compaction round for one log (Kafka's Cleaner.doClean). It is a generator that yields after each bounded piece of
+ * work and while it waits for the disk:
+ *
+ * 1. Build a map from each key in the dirty section to its latest offset, until the map is full.
+ * 2. Copy all segments from the log start to the end of the mapped range, in groups, omitting superseded records.
+ * 3. Replace each group with its new segment.
+ *
+ * The caller must check `isStale` after every yield unless `swapping` is set. A truncation aborts the round, as does
+ * removing `compact` from `cleanup.policy`.
+ */
+import { ProtocolError } from '../../../protocol/protocol-error.ts';
+import {
+  isControlBatch,
+  lastOffset,
+  maxTimestamp,
+} from '../../../protocol/records/record-batch.ts';
+import { decompressedBytesMaxFor, RecordCursor } from '../../../protocol/records/record-cursor.ts';
+import type { Log } from '../log.ts';
+import type { LogStore } from '../log-store.ts';
+import type { Segment } from '../segments/segment.ts';
+import { BatchFilter } from './batch-filter.ts';
+import type { LogToClean } from './cleanable.ts';
+import { CleanedTransactions, collectAborted } from './cleaned-transactions.ts';
+import { type CleanerIo, type CleanerSteps, run } from './cleaner-io.ts';
+import type { OffsetMap } from './offset-map.ts';
+import { groupSegments } from './segment-groups.ts';
+import { SegmentReader } from './segment-reader.ts';
+import { discardCleaned, flushCleaned, newCleanedSegment, swapIn } from './segment-swap.ts';
+import type { SlicePacer } from './slice-pacer.ts';
+
+export type CleaningStats = { bytesBefore: number; bytesAfter: number; segmentsBefore: number };
+
+export class Cleaning {
+  readonly log: Log;
+  readonly stats: CleaningStats;
+  /**
+   * The cleaned segment and the old segments that it replaces. Set from the moment the cleaned segment takes over until
+   * its files lose the `.swap` suffix, and null at all other times.
+   */
+  swapping: { readonly segment: Segment; readonly old: readonly Segment[] } | null;
+  private readonly store: LogStore;
+  private readonly work: LogToClean;
+  private readonly map: OffsetMap;
+  private readonly io: CleanerIo;
+  private readonly pacer: SlicePacer;
+  private readonly reader: SegmentReader;
+  private readonly wallMs: number;
+  private readonly layoutVersion: number;
+  private readonly decompressedBytesMax: number;
+  private readonly output: Buffer;
+  private outputBytes: number;
+
+  constructor(
+    store: LogStore,
+    work: LogToClean,
+    map: OffsetMap,
+    io: CleanerIo,
+    pacer: SlicePacer,
+    ioBufferBytes: number,
+    wallMs: number,
+  ) {
+    this.log = work.log;
+    this.stats = { bytesBefore: 0, bytesAfter: 0, segmentsBefore: 0 };
+    this.swapping = null;
+    this.store = store;
+    this.work = work;
+    this.map = map;
+    this.io = io;
+    this.pacer = pacer;
+    this.reader = new SegmentReader(io, ioBufferBytes);
+    this.wallMs = wallMs;
+    this.layoutVersion = work.log.layoutVersion;
+    // Use the same decompression limit as produce validation.
+    this.decompressedBytesMax = decompressedBytesMaxFor(work.log.config.maxMessageBytes);
+    this.output = Buffer.allocUnsafeSlow(ioBufferBytes);
+    this.outputBytes = 0;
+  }
+
+  /** Whether the round must be aborted because the log was truncated or deleted, or is no longer compacted. */
+  get isStale(): boolean {
+    const { log } = this;
+    return log.isOffline || log.layoutVersion !== this.layoutVersion || !log.config.cleanupCompact;
+  }
+
+  /**
+   * Runs the compaction round. Returns the offset below which the log is now compacted, or -1 if the round was aborted.
+   */
+  *run(): CleanerSteps<number> {
+    const { log, work, map } = this;
+    yield* this.buildMap();
+    const endOffset = map.latestOffset + 1;
+    if (endOffset <= work.firstDirtyOffset) {
+      throw new ProtocolError('the keys of one batch do not fit in log.cleaner.dedupe.buffer.size');
+    }
+    const segments = log.segments.all.filter(({ baseOffset }) => baseOffset < endOffset);
+    const { firstUncleanableOffset } = work;
+    const groups = yield* groupSegments(segments, log.config, firstUncleanableOffset, this.pacer);
+    const transactions = new CleanedTransactions();
+    for (const group of groups) {
+      // Check `isStale` before each group of segments, because `LogCleaner` skips that check while the previous group
+      // is being replaced by its cleaned segment.
+      if (this.isStale || !(yield* this.cleanGroup(group, transactions))) return -1;
+    }
+    return endOffset;
+  }
+
+  private *buildMap(): CleanerSteps<void> {
+    const { log, map, work } = this;
+    const { firstDirtyOffset: start, firstUncleanableOffset: end } = work;
+    const transactions = new CleanedTransactions();
+    transactions.add(collectAborted(log, start, end));
+    const dirty = log.segments.between(start, end);
+    for (let i = 0; i < dirty.length; i++) {
+      const segment = dirty[i]!;
+      const isWhole = yield* this.mapSegment(segment, transactions);
+      if (!isWhole) return;
+      // Extend the offset map's range to the end of this segment, even if an earlier compaction removed its last
+      // records.
+      map.reachTo((dirty[i + 1]?.baseOffset ?? end) - 1);
+    }
+  }
+
+  /** Adds the keys of a segment to the offset map. Returns false if the map filled up before the end of the segment. */
+  private *mapSegment(segment: Segment, transactions: CleanedTransactions): CleanerSteps<boolean> {
+    const { map, reader, pacer } = this;
+    const start = this.work.firstDirtyOffset;
+    reader.start(segment);
+    const cursor = new RecordCursor();
+    let position = run(() => segment.offsetIndex.lookUp(start));
+    while (position < segment.sizeBytes) {
+      pacer.movedBytes += yield* reader.load(position);
+      const { buffer, at } = reader;
+      if (isControlBatch(buffer, at)) {
+        transactions.onControlBatch(buffer, at);
+      } else if (!transactions.onBatch(buffer, at) && lastOffset(buffer, at) >= start) {
+        yield* pacer.open(cursor, buffer, at, this.decompressedBytesMax);
+        while (cursor.next()) {
+          if (cursor.keySizeBytes >= 0 && cursor.offset >= start) {
+            if (map.isFull) return false;
+            map.put(cursor.bytes, cursor.keyStart, cursor.keySizeBytes, cursor.offset);
+          }
+          if (pacer.isSpentAfter(cursor.recordEnd - cursor.recordStart)) yield 'slice';
+        }
+        cursor.clear();
+      }
+      if (lastOffset(buffer, at) >= start) map.reachTo(lastOffset(buffer, at));
+      position += reader.batchBytes;
+    }
+    return true;
+  }
+
+  /**
+   * Compacts a group of adjacent segments into one new segment that replaces them. Returns false if the log changed
+   * meanwhile and the new segment was discarded.
+   */
+  private *cleanGroup(
+    group: readonly Segment[],
+    transactions: CleanedTransactions,
+  ): CleanerSteps<boolean> {
+    const { log, store, stats, io, pacer } = this;
+    const first = group[0]!;
+    const last = group.at(-1)!;
+    const cleaned = newCleanedSegment(log, first.baseOffset, last.createdAtMs);
+    cleaned.modifiedAtMs = last.modifiedAtMs;
+    let isIn = false;
+    try {
+      transactions.index = cleaned.txnIndex;
+      for (const segment of group) yield* this.copySegment(segment, cleaned, transactions);
+      yield* this.writeOutput(cleaned);
+      yield* flushCleaned(log, cleaned, io);
+      const endOffset = nextBaseOffset(log, group.at(-1)!);
+      const isStale = (): boolean => this.isStale;
+      isIn = yield* swapIn(log, cleaned, group, endOffset, io, pacer, isStale, () => {
+        isIn = true;
+        this.swapping = { segment: cleaned, old: group };
+      });
+      this.swapping = null;
+    } finally {
+      transactions.index = null;
+      if (!isIn) {
+        store.files.retire(cleaned.file);
+        // Remove the unused `.cleaned` files. If the log was deleted, they are removed with its directory instead.
+        if (!log.isOffline) {
+          const doing = `removing ${cleaned.file.path}`;
+          store.attempt(log.logDirectory, doing, () => discardCleaned(log, cleaned));
+        }
+      }
+      log.endSwapSync = null;
+    }
+    if (!isIn) return false;
+    for (const segment of group) stats.bytesBefore += segment.sizeBytes;
+    stats.segmentsBefore += group.length;
+    stats.bytesAfter += cleaned.sizeBytes;
+    return true;
+  }
+
+  private *copySegment(
+    segment: Segment,
+    cleaned: Segment,
+    transactions: CleanedTransactions,
+  ): CleanerSteps<void> {
+    const { log, reader, pacer, map } = this;
+    const segmentEnd = nextBaseOffset(log, segment);
+    transactions.add(collectAborted(log, segment.baseOffset, segmentEnd));
+    const filter = new BatchFilter(
+      {
+        map,
+        transactions,
+        producers: log.producers,
+        endOffset: this.work.firstUncleanableOffset,
+        wallMs: this.wallMs,
+        deleteRetentionMs: log.config.deleteRetentionMs,
+        decompressedBytesMax: this.decompressedBytesMax,
+      },
+      pacer,
+    );
+    reader.start(segment);
+    let position = 0;
+    while (position < segment.sizeBytes) {
+      pacer.movedBytes += yield* reader.load(position);
+      const { batchBytes } = reader;
+      const kept = yield* filter.filter(reader.buffer, reader.at);
+      if (kept !== null) yield* this.append(kept, cleaned);
+      position += batchBytes;
+      yield* pacer.spend(0);
+    }
+  }
+
+  private *append(batch: Buffer, cleaned: Segment): CleanerSteps<void> {
+    if (this.outputBytes + batch.length > this.output.length) yield* this.writeOutput(cleaned);
+    const position = cleaned.sizeBytes;
+    const { config } = this.log;
+    const last = lastOffset(batch, 0);
+    cleaned.indexBatch(config, last, maxTimestamp(batch, 0), position, batch.length);
+    cleaned.sizeBytes += batch.length;
+    if (batch.length > this.output.length) {
+      yield* this.io.write(cleaned.file, position, batch);
+      cleaned.writtenBytes += batch.length;
+      this.pacer.movedBytes += batch.length;
+      return;
+    }
+    batch.copy(this.output, this.outputBytes);
+    this.outputBytes += batch.length;
+  }
+
+  private *writeOutput(cleaned: Segment): CleanerSteps<void> {
+    if (this.outputBytes === 0) return;
+    const bytes = this.output.subarray(0, this.outputBytes);
+    yield* this.io.write(cleaned.file, cleaned.writtenBytes, bytes);
+    cleaned.writtenBytes += bytes.length;
+    this.pacer.movedBytes += bytes.length;
+    this.outputBytes = 0;
+    yield* this.pacer.spend(bytes.length);
+  }
+}
+
+/** Returns the base offset of the segment that follows `segment`, or the log end offset if none follows. */
+function nextBaseOffset(log: Log, segment: Segment): number {
+  const index = log.segments.floorIndex(segment.baseOffset);
+  return log.segments.at(index + 1)?.baseOffset ?? log.logEndOffset;
+}

@@ -1,0 +1,111 @@
+/**
+ * The Disk port. `runtime/disk` implements it on files and in memory, and the simulator implements it with fault
+ * injection. Paths are absolute and normalized, with `/` as the separator.
+ *
+ * Writes go to the page cache. A write that returns `true` is complete. One that returns `false` is in flight and ends
+ * with a `DiskCompletion` in a later tick, as do requested flushes, reads and removals. `tryRead` is for reads that the
+ * page cache may serve synchronously. Any failure takes its log directory offline: the log never retries. A rename or
+ * removal that Windows refuses because a file is open is not a failure: `broker/runtime/disk/deferring-disk.ts` completes it
+ * later.
+ */
+import type { BatchChecks, UncheckedLog } from './recovery/batch-checks.ts';
+
+export type FileHandle = number;
+
+export type DiskCompletion =
+  | { readonly kind: 'written'; readonly writeId: number; readonly error: Error | null }
+  | { readonly kind: 'flushed'; readonly flushId: number; readonly error: Error | null }
+  | { readonly kind: 'removed'; readonly removeId: number; readonly error: Error | null }
+  | {
+      readonly kind: 'read';
+      readonly readId: number;
+      /** Number of bytes read into the target. It is less than requested only at the end of the file. */
+      readonly sizeBytes: number;
+      readonly error: Error | null;
+    };
+
+export type FileInfo = {
+  readonly name: string;
+  readonly isDirectory: boolean;
+  readonly sizeBytes: number;
+  /** Wall-clock modification time of a file. -1 for a directory, or if the disk does not track times. */
+  readonly modifiedAtMs: number;
+};
+
+export interface Disk {
+  /** Maximum number of open files: about half of the process's descriptor limit, leaving the rest for sockets. */
+  readonly openFilesMax: number;
+  /** Called when the process is out of file descriptors. Closes an idle file, or returns false if there is none. */
+  closeOne?: () => boolean;
+  /** Opens for reading and writing; creates the file when it is missing and `create` is set. */
+  open(path: string, create: boolean): FileHandle;
+  close(file: FileHandle): void;
+  sizeBytes(file: FileHandle): number;
+
+  /**
+   * Writes the buffers consecutively from `positionBytes`. Returns true if the write is complete and the buffers can be
+   * reused. Returns false if they stay in use until the completion with this `writeId`. Throws on an I/O error.
+   */
+  write(
+    file: FileHandle,
+    positionBytes: number,
+    buffers: readonly Uint8Array[],
+    writeId: number,
+  ): boolean;
+  /** Writes synchronously, for recovery, segment roll and clean shutdown. Throws on an I/O error. */
+  writeSync(file: FileHandle, positionBytes: number, buffer: Uint8Array): void;
+  /** Reads into `target` synchronously. Use it only at startup and for indexes and control files. */
+  readSync(file: FileHandle, positionBytes: number, target: Uint8Array): number;
+  /**
+   * Reads into `target` if the read is expected to be fast, and returns the number of bytes read. Returns null if it
+   * may block; the caller then uses `requestRead`. Throws on an I/O error.
+   */
+  tryRead(file: FileHandle, positionBytes: number, target: Uint8Array): number | null;
+  requestRead(file: FileHandle, positionBytes: number, target: Uint8Array, readId: number): void;
+  /** Starts an asynchronous fdatasync of the file. */
+  requestFlush(file: FileHandle, flushId: number): void;
+  requestFlushDirectory(path: string, flushId: number): void;
+  /** Flushes synchronously, for startup, clean shutdown and small control files. */
+  flushSync(file: FileHandle): void;
+  flushDirectorySync(path: string): void;
+  truncate(file: FileHandle, sizeBytes: number): void;
+
+  /**
+   * Returns whether file names in this existing directory are case-insensitive. If a disk does not implement the
+   * method, its names are treated as case-sensitive.
+   */
+  ignoresCase?(directory: string): boolean;
+  exists(path: string): boolean;
+  makeDirectory(path: string): void;
+  /**
+   * Lists a directory. A stat call costs as much as listing several entries, so entries for which `measured` returns
+   * false may lack their size and time.
+   */
+  list(path: string, measured?: (name: string) => boolean): FileInfo[];
+  rename(from: string, to: string): void;
+  /** Removes a file synchronously. This is slow for a large file, so use `requestRemove` while serving clients. */
+  remove(path: string): void;
+  /**
+   * Removes a file asynchronously. A missing file is not an error, because the file's directory may be renamed before
+   * the removal runs.
+   */
+  requestRemove(path: string, removeId: number): void;
+  removeDirectory(path: string): void;
+  /** Reads a small file whole, such as a checkpoint or meta.properties. Returns null if it is missing. */
+  readFile(path: string): Buffer | null;
+  /** Writes `path + '.tmp'` and renames it to `path`. With `durable`, also flushes the file and its directory. */
+  writeFileAtomic(path: string, content: Uint8Array, durable: boolean): void;
+  totalSpaceBytes(path: string): number;
+  usableSpaceBytes(path: string): number;
+
+  /**
+   * Starts threads that validate the batches of these logs during recovery. `threadsMax` includes the loading thread.
+   * If the method is missing or returns null, the loading thread validates everything itself.
+   */
+  startChecks?(logs: readonly UncheckedLog[], threadsMax: number): BatchChecks | null;
+
+  /**
+   * Returns the results of the asynchronous operations that finished since the last call, in the order of completion.
+   */
+  takeCompletions(): readonly DiskCompletion[];
+}

@@ -1,0 +1,196 @@
+/**
+ * The state of one partition's log: its offsets, segments, producer state and leader epochs. The modules that read,
+ * write, flush and truncate operate on this class, and `Log` combines them.
+ *
+ * Invariants: `recoveryPoint` <= `writtenEndOffset` <= `logEndOffset`, and `logStartOffset` <= `highWatermark` <=
+ * `logEndOffset`. The log start offset may exceed the recovery point after DeleteRecords on unflushed records.
+ * `logEndOffset` includes queued appends; reads never go beyond `writtenEndOffset`. The log's owner advances the high
+ * watermark.
+ */
+import { CLUSTER_METADATA_TOPIC_NAME } from '../../base/internal-topics.ts';
+import { type Uuid, ZERO_UUID } from '../../base/uuid.ts';
+import { formatEpochs, formatPartitionMetadata } from './checkpoints.ts';
+import { LEADER_EPOCH_FILE, PARTITION_METADATA_FILE } from './file-names.ts';
+import type { LeaderEpochs } from './leader-epochs.ts';
+import { type LogConfig, NEVER } from './log-config.ts';
+import type { LogDirectory } from './log-directory.ts';
+import type { LogStore } from './log-store.ts';
+import type { ProducerSnapshots } from './producers/producer-snapshots.ts';
+import type { ProducerState } from './producers/producer-state.ts';
+import { LogTail } from './reading/log-tail.ts';
+import type { Segments } from './segments/segments.ts';
+
+/** The initial state of a log, either loaded from disk or empty. */
+export type LogParts = {
+  readonly segments: Segments;
+  readonly epochs: LeaderEpochs;
+  readonly producers: ProducerState;
+  readonly snapshots: ProducerSnapshots;
+  readonly logStartOffset: number;
+  readonly recoveryPoint: number;
+  readonly logEndOffset: number;
+};
+
+export class LogState {
+  readonly topic: string;
+  readonly partition: number;
+  readonly logDirectory: LogDirectory;
+  readonly segments: Segments;
+  readonly epochs: LeaderEpochs;
+  readonly producers: ProducerState;
+  readonly snapshots: ProducerSnapshots;
+  readonly tail: LogTail;
+  readonly store: LogStore;
+  /** Path of the partition directory. It changes when the directory is renamed for a deletion or a move. */
+  directory: string;
+  topicId: Uuid;
+  config: LogConfig;
+  logStartOffset: number;
+  logEndOffset: number;
+  writtenEndOffset: number;
+  recoveryPoint: number;
+  /** The last stable offset as of the last flush: every transaction below it has its marker on disk. */
+  flushedStableOffset: number;
+  highWatermark: number;
+  /** Bytes appended since startup, including bytes that were later truncated. */
+  appendedBytes: number;
+  /** Wall time of the last flush or load, for `flush.ms`. */
+  lastFlushAtMs: number;
+  isDeleted: boolean;
+  /** Whether the log was truncated since it was loaded. A clean shutdown must then flush it, even without appends. */
+  wasTruncated: boolean;
+  /** Offset below which the log is compacted, or -1 if it was never cleaned. */
+  cleanedEndOffset: number;
+  /** Incremented by every truncation, so that the cleaner can detect that the data it read is stale. */
+  layoutVersion: number;
+  /** Whether the cleaner is working on this log. Retention and log moves wait until it has finished. */
+  isBeingCleaned: boolean;
+  /**
+   * A function that durably rolls back or completes the cleaner's replacement of segments. A truncation calls it first.
+   * Null unless the cleaner has `.swap` files in the partition directory.
+   */
+  endSwapSync: (() => void) | null;
+  /** Whether the log is being copied to another log directory. The cleaner skips such a log. */
+  isMoving: boolean;
+  /** Whether files were created or renamed in the partition directory since its last fsync. */
+  directoryIsDirty: boolean;
+  epochsAreDirty: boolean;
+  /** Whether the creation of the partition directory, or its `partition.metadata` file, still needs an fsync. */
+  identityIsDirty: boolean;
+
+  constructor(
+    store: LogStore,
+    logDirectory: LogDirectory,
+    directory: string,
+    topic: string,
+    partition: number,
+    topicId: Uuid,
+    config: LogConfig,
+    parts: LogParts,
+  ) {
+    this.topic = topic;
+    this.partition = partition;
+    this.logDirectory = logDirectory;
+    this.segments = parts.segments;
+    this.epochs = parts.epochs;
+    this.producers = parts.producers;
+    this.snapshots = parts.snapshots;
+    this.tail = new LogTail();
+    this.store = store;
+    this.directory = directory;
+    this.topicId = topicId;
+    this.config = config;
+    this.logStartOffset = parts.logStartOffset;
+    this.logEndOffset = parts.logEndOffset;
+    this.writtenEndOffset = parts.logEndOffset;
+    this.recoveryPoint = parts.recoveryPoint;
+    this.flushedStableOffset = parts.logStartOffset;
+    this.highWatermark = parts.logStartOffset;
+    this.appendedBytes = 0;
+    this.lastFlushAtMs = 0;
+    this.isDeleted = false;
+    this.wasTruncated = false;
+    this.cleanedEndOffset = -1;
+    this.layoutVersion = 0;
+    this.isBeingCleaned = false;
+    this.endSwapSync = null;
+    this.isMoving = false;
+    this.directoryIsDirty = true;
+    this.epochsAreDirty = true;
+    this.identityIsDirty = true;
+    if (config.flushMs < NEVER) store.hasTimedFlush = true;
+  }
+
+  get isMetadataLog(): boolean {
+    return this.topic === CLUSTER_METADATA_TOPIC_NAME;
+  }
+
+  get isOffline(): boolean {
+    return this.logDirectory.error !== null || this.isDeleted;
+  }
+
+  get sizeBytes(): number {
+    return this.segments.sizeBytes();
+  }
+
+  /**
+   * The last stable offset, which bounds read_committed fetches: the first unstable offset, at most the high watermark.
+   */
+  get lastStableOffset(): number {
+    const unstable = this.producers.firstUnstableOffset;
+    if (unstable < 0 || unstable >= this.highWatermark) return this.highWatermark;
+    return Math.max(unstable, this.logStartOffset);
+  }
+
+  /** Marks everything from `offset` on as uncompacted and invalidates a cleaning round in progress. */
+  onTruncated(offset: number): void {
+    this.layoutVersion++;
+    if (offset < this.cleanedEndOffset) {
+      this.cleanedEndOffset = offset;
+      this.store.cleanedOffsetMovedBack = true;
+    }
+    this.flushedStableOffset = Math.min(this.flushedStableOffset, offset);
+  }
+
+  /** Creates the directory of a new log if it does not exist yet. Must be called before anything is written to it. */
+  ensureDirectory(): void {
+    const { directory, store, topicId } = this;
+    if (!store.unmade.delete(this)) return;
+    store.newDirectoriesLeft--;
+    store.attempt(this.logDirectory, `creating ${directory}`, () => {
+      store.disk.makeDirectory(directory);
+      if (topicId === ZERO_UUID) return;
+      const path = `${directory}/${PARTITION_METADATA_FILE}`;
+      store.disk.writeFileAtomic(path, formatPartitionMetadata(topicId), false);
+    });
+  }
+
+  saveEpochs(): void {
+    if (!this.epochs.isDirty) return;
+    this.ensureDirectory();
+    const path = `${this.directory}/${LEADER_EPOCH_FILE}`;
+    this.store.attempt(this.logDirectory, `writing ${path}`, () => {
+      this.store.disk.writeFileAtomic(path, formatEpochs(this.epochs.list()), false);
+      this.epochs.markSaved();
+      this.epochsAreDirty = true;
+      this.directoryIsDirty = true;
+    });
+  }
+
+  onWritten(endOffset: number): void {
+    this.writtenEndOffset = endOffset;
+  }
+
+  onFlushed(offset: number, stableOffset: number): void {
+    if (offset > this.recoveryPoint) this.recoveryPoint = offset;
+    this.flushedStableOffset = stableOffset;
+  }
+}
+
+/** Returns the index of the first segment that may not be completely flushed. */
+export function firstUnflushed(log: LogState): number {
+  let i = Math.max(0, log.segments.floorIndex(log.recoveryPoint));
+  // Include earlier segments whose indexes are unflushed: a flush of an active segment covers only its `.log` file.
+  while (i > 0 && !log.segments.at(i - 1)!.isFlushedWhole) i--;
+  return i;
+}

@@ -1,0 +1,212 @@
+/**
+ * State shared by all logs of a broker: the disk, the pool of open files, the in-memory cache of the newest records
+ * (`Tail`), reads of older records from disk (`ColdReads`), and the queues of pending work and events. The store
+ * enforces one rule: any I/O error takes its log directory offline until restart, and nothing is retried (KIP-112).
+ */
+import type { BrokerLogger } from '../../base/logger.ts';
+import type { Prng } from '../../base/prng.ts';
+import type { Standstill } from '../../base/standstill.ts';
+import { Deletions } from './deletions.ts';
+import type { Disk } from './disk.ts';
+import { FilePool } from './file-pool.ts';
+import type { IsHeld, LogDirectory } from './log-directory.ts';
+import { ProducerAppend } from './producers/producer-append.ts';
+import { ColdReads } from './reading/cold-reads.ts';
+import { Tail } from './reading/tail.ts';
+import { WriteSlots } from './write-slots.ts';
+
+const RECALL_BYTES_PER_TICK = 8 * 1024 * 1024;
+/**
+ * Maximum number of partition directories created per tick. Each takes 50 us, so ten thousand new partitions would
+ * otherwise stall a tick.
+ */
+const NEW_DIRECTORIES_PER_TICK_MAX = 100;
+
+/** The part of a log's `WriteQueue` that the store calls. */
+export type QueuedWrites = { run(): void; onWritten(error: Error | null): void };
+
+/** The part of a log's `LogFlush` that the store calls. `start` returns false while the flush waits for a write. */
+export type QueuedFlush = { start(): boolean; onFlushed(error: Error | null): void };
+
+/** The part of `LogState` that the store calls to create a new log's directory. */
+type UncreatedLog = { ensureDirectory(): void };
+
+export type LogStoreOptions = {
+  readonly tailBytesMax: number;
+  readonly coldReadBytesMax: number;
+  readonly openFilesMax: number;
+  readonly directories: readonly LogDirectory[];
+  readonly isHeld: IsHeld;
+  readonly releaseFrame: (frame: Buffer) => void;
+  producerIdExpirationMs: number;
+  readonly fileDeleteDelayMs: number;
+  readonly recoveryThreads: number;
+};
+
+export class LogStore {
+  readonly disk: Disk;
+  readonly files: FilePool;
+  readonly tail: Tail;
+  readonly coldReads: ColdReads;
+  readonly producerAppend: ProducerAppend;
+  readonly logger: BrokerLogger;
+  readonly prng: Prng;
+  readonly options: LogStoreOptions;
+  /** Write queues with pending writes, each listed once. */
+  readonly dirty: QueuedWrites[];
+  /** Logs with a requested flush, each listed once. */
+  readonly wantFlush: QueuedFlush[];
+  /** New logs whose directories have not been created yet. */
+  readonly unmade: Set<UncreatedLog>;
+  /** How many more partition directories this tick may create. */
+  newDirectoriesLeft: number;
+  readonly failedDirectories: LogDirectory[];
+  /**
+   * Partitions that exist on disk but cannot be loaded, with their log directory. An empty log must not replace them.
+   */
+  readonly unloadable: Map<string, LogDirectory>;
+  readonly deletions: Deletions;
+  readonly writesInFlight: Map<number, QueuedWrites>;
+  readonly writeSlots: ReadonlyMap<LogDirectory, WriteSlots>;
+  readonly flushesInFlight: Map<number, QueuedFlush>;
+  /** Monotonic time of the current tick, set by the manager. Deletion delays count from it. */
+  nowMs: number;
+  /** Wall-clock time of the current tick. */
+  wallMs: number;
+  /**
+   * Bytes that this tick may still read from the logs to check whether an out-of-order batch is a producer's retry
+   * (`producer-recall.ts`).
+   */
+  recallBytesLeft: number;
+  /** Reusable read buffer for `producer-recall.ts`. Allocating one each time would cost more than the read. */
+  recallWindow: Buffer | null;
+  /** Whether a log was truncated below its recovery point. The checkpoint must be rewritten before new writes. */
+  recoveryPointMovedBack: boolean;
+  /** Whether a log was truncated below its cleaned offset, so the cleaner checkpoint must be rewritten. */
+  cleanedOffsetMovedBack: boolean;
+  /** Whether retention is waiting for a flush before it can delete a segment, and should run again soon. */
+  retentionWaits: boolean;
+  /**
+   * Periods that the data spent in a test's snapshot before it was restored. Retention and compaction subtract them
+   * from the age of records.
+   */
+  standstills: readonly Standstill[];
+  /** Whether a clean shutdown has begun. Flushes then include the indexes of active segments. */
+  isClosing: boolean;
+  /** Whether any log has a finite `flush.ms`. */
+  hasTimedFlush: boolean;
+  /** Bytes validated by log recovery since startup. */
+  recoveredBytes: number;
+  /** Read buffer for log recovery. It exists only while logs are being loaded. */
+  recoveryWindow: Buffer | null;
+  /** Whether the checkpoints may list a removed log. A new log of the same name must not inherit its offsets. */
+  checkpointsAreStale: boolean;
+  /** Writes and fsyncs `log-start-offset-checkpoint` in each log directory, synchronously. `LogManager` sets it. */
+  saveLogStarts: () => void;
+  private lastId: number;
+
+  constructor(disk: Disk, options: LogStoreOptions, logger: BrokerLogger, prng: Prng) {
+    this.disk = disk;
+    this.files = new FilePool(disk, options.openFilesMax);
+    const { coldReadBytesMax, isHeld } = options;
+    this.tail = new Tail(options.tailBytesMax, isHeld, options.releaseFrame);
+    this.coldReads = new ColdReads(disk, this.files, coldReadBytesMax, isHeld);
+    this.producerAppend = new ProducerAppend();
+    this.logger = logger;
+    this.prng = prng;
+    this.options = options;
+    this.dirty = [];
+    this.wantFlush = [];
+    this.unmade = new Set();
+    this.newDirectoriesLeft = NEW_DIRECTORIES_PER_TICK_MAX;
+    this.failedDirectories = [];
+    this.unloadable = new Map();
+    this.deletions = new Deletions(this, disk);
+    this.writesInFlight = new Map();
+    const slotCount = Math.max(1, Math.floor(this.files.inFlightMax / options.directories.length));
+    this.writeSlots = new Map(options.directories.map((it) => [it, new WriteSlots(slotCount)]));
+    this.flushesInFlight = new Map();
+    this.nowMs = 0;
+    this.wallMs = 0;
+    this.recallBytesLeft = RECALL_BYTES_PER_TICK;
+    this.recallWindow = null;
+    this.recoveryPointMovedBack = false;
+    this.cleanedOffsetMovedBack = false;
+    this.retentionWaits = false;
+    this.standstills = [];
+    this.isClosing = false;
+    this.hasTimedFlush = false;
+    this.recoveredBytes = 0;
+    this.recoveryWindow = null;
+    this.checkpointsAreStale = false;
+    this.saveLogStarts = () => {};
+    this.lastId = 0;
+  }
+
+  beginTick(nowMs: number, wallMs: number): void {
+    this.nowMs = nowMs;
+    this.wallMs = wallMs;
+    this.recallBytesLeft = RECALL_BYTES_PER_TICK;
+    this.newDirectoriesLeft = NEW_DIRECTORIES_PER_TICK_MAX;
+    this.coldReads.beginTick();
+  }
+
+  /**
+   * Starts the writes that were waiting for the in-flight limit (`WriteSlots`), then the writes queued in this tick.
+   */
+  startWrites(): void {
+    for (const slots of this.writeSlots.values()) slots.resume();
+    for (const writes of this.dirty.splice(0)) writes.run();
+  }
+
+  /** Starts requested flushes up to the in-flight limit. A flush that must wait for a write stays in `wantFlush`. */
+  startFlushes(): void {
+    const { wantFlush, flushesInFlight, files } = this;
+    for (let left = wantFlush.length; left > 0; left--) {
+      if (flushesInFlight.size >= files.inFlightMax) return;
+      const flush = wantFlush.shift()!;
+      if (!flush.start()) wantFlush.push(flush);
+    }
+  }
+
+  /** Returns a new id for a disk request. Writes, reads, flushes and removals share one sequence. */
+  nextId(): number {
+    return ++this.lastId;
+  }
+
+  fail(directory: LogDirectory, doing: string, error: unknown): void {
+    if (directory.error !== null) return;
+    const code = (error as { code?: string }).code;
+    const text = error instanceof Error ? error.message : String(error);
+    directory.error = code === 'ENOSPC' ? `the disk is full (${text})` : text;
+    this.failedDirectories.push(directory);
+    this.logger.error(
+      `Log directory ${directory.path} is offline: ${doing} failed: ${directory.error}. ` +
+        'Its partitions return KAFKA_STORAGE_ERROR until the broker is restarted.',
+    );
+  }
+
+  /** Runs a disk operation. Returns false if the directory is offline or the operation failed and took it offline. */
+  attempt(directory: LogDirectory, doing: string, action: () => void): boolean {
+    if (directory.error !== null) return false;
+    try {
+      action();
+      return true;
+    } catch (error) {
+      this.fail(directory, doing, error);
+      return false;
+    }
+  }
+
+  /** Creates the directories of new logs, up to the limit per tick. */
+  makeDirectories(): void {
+    for (const log of this.unmade) {
+      if (this.newDirectoriesLeft <= 0) return;
+      log.ensureDirectory();
+    }
+  }
+
+  deleteLater(directory: LogDirectory, path: string, isDirectory: boolean, delayMs: number): void {
+    this.deletions.add(directory, path, isDirectory, this.nowMs + delayMs);
+  }
+}

@@ -1,0 +1,144 @@
+/**
+ * Truncates a log (Kafka's UnifiedLog.truncateTo), for a follower or raft replica that has diverged from its leader.
+ * Truncation is rare, so the file position is looked up synchronously.
+ *
+ * The in-memory state changes immediately. The file is truncated after the writes that are already queued.
+ */
+import {
+  baseOffset,
+  batchSizeBytes,
+  lastOffset,
+  maxTimestamp,
+} from '../../protocol/records/record-batch.ts';
+import { deleteSegment } from './log-deletion.ts';
+import { addSegment, type WritableLog } from './log-roll.ts';
+import { ProducerAppend } from './producers/producer-append.ts';
+import { rebuildProducers, replayBatch } from './producers/producer-rebuild.ts';
+import { findPositionSync, type Segment } from './segments/segment.ts';
+
+export function truncateLog(log: WritableLog, offset: number, wallMs: number): void {
+  if (log.isOffline) return;
+  if (offset >= log.logEndOffset) {
+    log.epochs.truncateFromEnd(offset);
+    log.saveEpochs();
+    return;
+  }
+  if (offset < log.segments.first.baseOffset) {
+    truncateFully(log, offset, wallMs);
+    return;
+  }
+  log.store.attempt(log.logDirectory, `truncating ${log.directory}`, () => {
+    log.endSwapSync?.();
+    // Start the queued writes first, so that batch positions can be read from the file.
+    log.writes.run();
+    log.store.coldReads.forget(log);
+    log.flush.truncateTo(offset);
+    log.onTruncated(offset);
+    for (const segment of [...log.segments.all].reverse()) {
+      if (segment.baseOffset <= offset || log.segments.count === 1) break;
+      deleteDurably(log, segment);
+    }
+    truncateActive(log, offset);
+    log.tail.truncateTo(offset);
+    log.logEndOffset = offset;
+    log.writtenEndOffset = Math.min(log.writtenEndOffset, offset);
+    moveBackRecoveryPoint(log, offset);
+    log.logStartOffset = Math.min(log.logStartOffset, offset);
+    log.highWatermark = Math.min(log.highWatermark, offset);
+    log.epochs.truncateFromEnd(offset);
+    log.saveEpochs();
+    rebuildProducers(log, log.writtenEndOffset, false, wallMs);
+    replayUnwritten(log, offset);
+  });
+}
+
+/**
+ * Replays batches that are not yet written to disk into the producer state. They are read from the in-memory tail,
+ * which never evicts unwritten data.
+ */
+function replayUnwritten(log: WritableLog, endOffset: number): void {
+  const from = log.writtenEndOffset;
+  if (from >= endOffset) return;
+  const out = { chunks: [] as Buffer[], sizeBytes: 0, nextOffset: from, isToSend: false };
+  log.tail.read(from, Number.MAX_SAFE_INTEGER, endOffset, true, out);
+  const append = new ProducerAppend();
+  for (const chunk of out.chunks) {
+    for (let at = 0; at < chunk.length; at += batchSizeBytes(chunk, at)) {
+      replayBatch(append, log.producers, chunk, at);
+      const { active } = log.segments;
+      // Only batches of the active segment update its max timestamp; older segments have already counted theirs.
+      if (baseOffset(chunk, at) >= active.baseOffset) {
+        active.seeBatchAgain(lastOffset(chunk, at), maxTimestamp(chunk, at));
+      }
+    }
+  }
+  log.producers.mapEndOffset = endOffset;
+}
+
+function truncateActive(log: WritableLog, offset: number): void {
+  const segment = log.segments.active;
+  // While writes are pending, look for the batch in the in-memory tail first, because it may not be in the file yet.
+  let position = log.writes.isIdle ? -1 : log.tail.findPosition(offset, segment.baseOffset);
+  if (position < 0) position = findPositionSync(segment, offset, null);
+  segment.truncateTo(offset, position);
+  // Make the next flush include the truncated segment, even if the recovery point has passed it by then.
+  segment.isFlushedWhole = false;
+  // Truncation removed index entries, so recompute the max timestamp from the remaining batches.
+  findPositionSync(segment, offset, (last, timestamp) => segment.seeBatchAgain(last, timestamp));
+  log.writes.truncate(segment, position, offset);
+}
+
+export function truncateFully(log: WritableLog, offset: number, wallMs: number): void {
+  log.ensureDirectory();
+  if (log.isOffline) return;
+  log.store.attempt(log.logDirectory, `truncating ${log.directory}`, () => {
+    log.endSwapSync?.();
+    log.store.coldReads.forget(log);
+    log.flush.truncateTo(0);
+    log.onTruncated(0);
+    deleteAll(log, offset);
+    addSegment(log, offset, wallMs);
+    log.store.files.use(log.segments.active.file);
+    log.tail.clear();
+    log.epochs.clear();
+    log.saveEpochs();
+    log.snapshots.removeOutside(Number.MAX_SAFE_INTEGER, -1);
+    log.producers.reset(offset);
+    log.logStartOffset = offset;
+    log.logEndOffset = offset;
+    log.writtenEndOffset = offset;
+    moveBackRecoveryPoint(log, offset);
+    log.highWatermark = offset;
+  });
+}
+
+/**
+ * Deletes all segments of a log that restarts at `offset`. The steps are ordered so that a crash cannot leave an old
+ * segment in the log beside the new one, which would create an offset gap.
+ */
+function deleteAll(log: WritableLog, offset: number): void {
+  const { segments, store } = log;
+  if (offset < log.logEndOffset) {
+    for (const segment of [...segments.all].reverse()) deleteDurably(log, segment);
+    return;
+  }
+  // Once this log start offset is durable, the loader drops any old segment that a crash restores.
+  log.logStartOffset = offset;
+  store.saveLogStarts();
+  for (const segment of [...segments.all]) {
+    deleteSegment(log, segment, log.config.fileDeleteDelayMs);
+  }
+}
+
+/** Deletes a segment and makes the deletion durable before the next change. Callers delete the newest segment first. */
+function deleteDurably(log: WritableLog, segment: Segment): void {
+  deleteSegment(log, segment, log.config.fileDeleteDelayMs);
+  log.store.disk.flushDirectorySync(log.directory);
+}
+
+function moveBackRecoveryPoint(log: WritableLog, offset: number): void {
+  log.wasTruncated = true;
+  if (log.recoveryPoint <= offset) return;
+  log.recoveryPoint = offset;
+  log.store.recoveryPointMovedBack = true;
+}

@@ -1,0 +1,52 @@
+/**
+ * Creates an empty log. `ensureDirectory` creates its directory and `partition.metadata` lazily, before anything is
+ * written there. The first write creates the segment file, because most of thousands of partitions stay empty and each
+ * file slows topic creation, startup and shutdown.
+ */
+import type { Uuid } from '../../../base/uuid.ts';
+import { LeaderEpochs } from '../leader-epochs.ts';
+import { Log } from '../log.ts';
+import type { LogConfig } from '../log-config.ts';
+import type { LogDirectory } from '../log-directory.ts';
+import type { LogStore } from '../log-store.ts';
+import { ProducerSnapshots } from '../producers/producer-snapshots.ts';
+import { ProducerState } from '../producers/producer-state.ts';
+import { Segment } from '../segments/segment.ts';
+import { Segments } from '../segments/segments.ts';
+
+export function makeEmptyLog(
+  store: LogStore,
+  logDirectory: LogDirectory,
+  directory: string,
+  topic: string,
+  partition: number,
+  topicId: Uuid,
+  config: LogConfig,
+  startOffset: number,
+  wallMs: number,
+): Log {
+  const { disk } = store;
+  const segments = new Segments();
+  const segment = new Segment(disk, store.files, directory, startOffset, 0, wallMs);
+  segment.startEmpty();
+  segments.add(segment);
+  const producers = new ProducerState(store.options.producerIdExpirationMs);
+  if (startOffset > 0) producers.reset(startOffset);
+  const log = new Log(store, logDirectory, directory, topic, partition, topicId, config, {
+    segments,
+    epochs: new LeaderEpochs([]),
+    producers,
+    snapshots: new ProducerSnapshots(disk, directory, []),
+    logStartOffset: startOffset,
+    recoveryPoint: startOffset,
+    logEndOffset: startOffset,
+  });
+  store.unmade.add(log);
+  if (startOffset === 0) return log;
+  log.ensureDirectory();
+  // Create the segment file now, because its name is the only reliable record of a non-zero start offset.
+  store.attempt(logDirectory, `creating ${segment.file.path}`, () => {
+    store.files.use(segment.file);
+  });
+  return log;
+}

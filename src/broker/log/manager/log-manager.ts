@@ -1,0 +1,596 @@
+/**
+ * Manages all logs of a broker (Kafka's LogManager). It loads and creates them, drives their writes and flushes once
+ * per tick, and schedules retention, checkpoints and deletion. No method waits for a completion.
+ *
+ * Call order in a tick: `beginTick` and `onCompletions` first, `writeQueued` after the appends, and `advance` when
+ * `nextDeadlineMs` is due. Each log's `writtenEndOffset` shows which appends have been written.
+ */
+
+import { takeAll } from '../../../base/collections/take-all.ts';
+import type { Standstill } from '../../../base/standstill.ts';
+import { type Uuid, ZERO_UUID } from '../../../base/uuid.ts';
+import { type CleanerOptions, defaultCleanerOptions, LogCleaner } from '../cleaner/log-cleaner.ts';
+import type { Disk, DiskCompletion } from '../disk.ts';
+import { CLEAN_SHUTDOWN_FILE } from '../file-names.ts';
+import type { Log } from '../log.ts';
+import type { LogConfig } from '../log-config.ts';
+import { defaultLogConfig } from '../log-config.ts';
+import type { LogDirectory } from '../log-directory.ts';
+import { LogStore } from '../log-store.ts';
+import type { ReadLog } from '../reading/cold-reads.ts';
+import type { FrameStay } from '../reading/tail.ts';
+import { loadDirectory } from '../recovery/log-directory-loader.ts';
+import { deleteDueSegments, findDueSegments } from '../retention.ts';
+import type { Segment } from '../segments/segment.ts';
+import { CaseVariants } from './case-variants.ts';
+import { Checkpointer } from './checkpointer.ts';
+import { closeLogs } from './log-close.ts';
+import { makeEmptyLog } from './log-creation.ts';
+import type { LogManagerOptions } from './log-manager-options.ts';
+import { LogMoves } from './log-moves.ts';
+import { markedPath, removeLogDirectory } from './log-removal.ts';
+
+export type CompletedRead = { readonly log: ReadLog; readonly readId: number };
+
+export type LogUsage = {
+  /** Memory used by the in-memory tail, which caches the newest records of all partitions. */
+  readonly tailBytes: number;
+  /** Memory for disk reads: in flight, cached, and pooled for reuse. */
+  readonly coldReadBytes: number;
+  readonly openFiles: number;
+};
+
+/** Memory limit for the loaded indexes of inactive segments. */
+const INDEX_BYTES_MAX = 16 * 1024 * 1024;
+const TIMED_FLUSH_CHECK_MS = 1000;
+const RETENTION_RETRY_MS = 1000;
+
+export class LogManager {
+  readonly directories: readonly LogDirectory[];
+  readonly moves: LogMoves;
+  private readonly caseVariants: CaseVariants;
+  private readonly store: LogStore;
+  private readonly logsByName: Map<string, Log>;
+  private readonly checkpointer: Checkpointer;
+  private readonly cleaner: LogCleaner;
+  private readonly retentionCheckIntervalMs: number;
+  private readonly producerCheckIntervalMs: number;
+  private retentionDeadlineMs: number;
+  private producerDeadlineMs: number;
+  private flushDeadlineMs: number;
+  private readonly initialTaskDelayMs: number;
+  /** Logs per directory, cached for one tick so that creating many logs does not take quadratic time. */
+  private logCounts: Map<LogDirectory, number> | null;
+
+  constructor(disk: Disk, options: LogManagerOptions) {
+    const mebibyte = 1024 * 1024;
+    this.directories = options.directories.map((directory) => {
+      const ignoresCase = disk.ignoresCase?.(directory.path) === true;
+      return { isForTopics: true, ignoresCase, isCordoned: false, error: null, ...directory };
+    });
+    this.caseVariants = new CaseVariants(this.directories);
+    const storeOptions = {
+      tailBytesMax: options.tailBytesMax ?? 12 * mebibyte,
+      coldReadBytesMax: options.coldReadBytesMax ?? 16 * mebibyte,
+      openFilesMax: options.openFilesMax ?? disk.openFilesMax,
+      directories: this.directories,
+      isHeld: options.isHeld ?? (() => true),
+      releaseFrame: options.releaseFrame ?? (() => {}),
+      producerIdExpirationMs: options.producerIdExpirationMs ?? 24 * 3600 * 1000,
+      fileDeleteDelayMs: options.fileDeleteDelayMs ?? defaultLogConfig.fileDeleteDelayMs,
+      recoveryThreads: options.recoveryThreads ?? 1,
+    };
+    this.store = new LogStore(disk, storeOptions, options.logger, options.prng);
+    this.logsByName = new Map();
+    this.moves = new LogMoves(this.store, this.logsByName, this.caseVariants);
+    this.cleaner = new LogCleaner(
+      this.store,
+      this.logsByName,
+      options.cleaner ?? defaultCleanerOptions,
+    );
+    this.checkpointer = new Checkpointer(
+      this.store,
+      this.directories,
+      options.checkpointIntervalMs ?? 60_000,
+      options.highWatermarkCheckpointIntervalMs ?? 5000,
+    );
+    this.store.saveLogStarts = () => this.checkpointer.writeLogStartOffsets(this.logsAndFutures());
+    this.retentionCheckIntervalMs = options.retentionCheckIntervalMs ?? 300_000;
+    this.producerCheckIntervalMs = options.producerIdExpirationCheckIntervalMs ?? 600_000;
+    this.initialTaskDelayMs = options.initialTaskDelayMs ?? 30_000;
+    this.retentionDeadlineMs = Infinity;
+    this.producerDeadlineMs = Infinity;
+    this.flushDeadlineMs = Infinity;
+    this.logCounts = null;
+  }
+
+  /** Loads every partition directory of every log directory. Runs synchronously at startup. */
+  loadAll(
+    nowMs: number,
+    wallMs: number,
+    configOf: (topic: string) => LogConfig = () => defaultLogConfig,
+  ): void {
+    this.store.nowMs = nowMs;
+    this.store.wallMs = wallMs;
+    for (const directory of this.directories) {
+      if (directory.error !== null) {
+        this.store.logger.error(`Log directory ${directory.path} is offline: ${directory.error}.`);
+      }
+      this.store.attempt(directory, 'loading', () => {
+        const { logs, futures } = loadDirectory(this.store, directory, configOf, wallMs);
+        for (const log of logs) this.addLoaded(log);
+        for (const future of futures) this.moves.addFound(future);
+      });
+    }
+    for (const name of this.store.unloadable.keys()) this.caseVariants.add(name);
+    this.store.recoveryWindow = null;
+    const firstMs = nowMs + this.initialTaskDelayMs;
+    this.retentionDeadlineMs = firstMs;
+    this.producerDeadlineMs = firstMs;
+    this.checkpointer.start(nowMs, firstMs);
+    this.cleaner.start(nowMs);
+  }
+
+  /** Usage of the resources that all logs share, for metrics. */
+  get usage(): LogUsage {
+    const { tail, coldReads, files } = this.store;
+    return {
+      tailBytes: tail.allocatedBytes,
+      coldReadBytes: coldReads.allocatedBytes,
+      openFiles: files.openCount,
+    };
+  }
+
+  /**
+   * Returns the partition's existing log, or creates one, by default in the log directory with the fewest logs. The
+   * caller must have checked `findCaseCollision`.
+   */
+  openLog(
+    topic: string,
+    partition: number,
+    topicId: Uuid,
+    config: LogConfig,
+    wallMs: number = this.store.wallMs,
+    directoryPath: string | null = null,
+  ): Log {
+    const log = this.findLog(topic, partition);
+    if (log === undefined) {
+      return this.createLog(topic, partition, topicId, config, wallMs, directoryPath);
+    }
+    if (log.topicId !== ZERO_UUID && topicId !== ZERO_UUID && log.topicId !== topicId) {
+      this.store.logger.warn(`${log.directory} belongs to a deleted topic; marking it as stray.`);
+      this.removeLog(log, 'stray');
+      return this.createLog(topic, partition, topicId, config, wallMs, directoryPath);
+    }
+    log.setTopicId(topicId);
+    log.updateConfig(config);
+    this.moves.resume(log);
+    return log;
+  }
+
+  private createLog(
+    topic: string,
+    partition: number,
+    topicId: Uuid,
+    config: LogConfig,
+    wallMs: number,
+    directoryPath: string | null,
+  ): Log {
+    const name = `${topic}-${partition}`;
+    const path = directoryPath ?? this.moves.takePreferred(name);
+    const logDirectory = this.chooseDirectory(path);
+    this.setUnloadableAside(topic, partition);
+    if (this.store.checkpointsAreStale) this.replaceCheckpoints();
+    const directory = `${logDirectory.path}/${name}`;
+    const log = makeEmptyLog(
+      this.store,
+      logDirectory,
+      directory,
+      topic,
+      partition,
+      topicId,
+      config,
+      0,
+      wallMs,
+    );
+    // Create the metadata log's directory immediately, because the Raft quorum stores its own files there.
+    if (log.isMetadataLog || this.store.newDirectoriesLeft > 0) log.ensureDirectory();
+    this.logsByName.set(name, log);
+    this.caseVariants.add(name);
+    const { logCounts } = this;
+    logCounts?.set(logDirectory, (logCounts.get(logDirectory) ?? 0) + 1);
+    return log;
+  }
+
+  /**
+   * Returns whether the broker may create an empty log for an existing partition that has no log here. Returns false if
+   * the partition's log failed to load or could be in an offline log directory (Kafka's
+   * Partition.createLogInAssignedDirectoryId). `directoryId` is the directory assigned in the metadata, if any.
+   */
+  mayCreate(topic: string, partition: number, directoryId: Uuid | undefined): boolean {
+    if (this.store.unloadable.has(`${topic}-${partition}`)) return false;
+    const assigned = this.directories.find((directory) => directory.directoryId === directoryId);
+    if (assigned !== undefined) return assigned.error === null;
+    return this.directories.every((directory) => directory.error === null);
+  }
+
+  /**
+   * Returns the `topic-partition` name of an existing log that differs from this partition's name only in case. Returns
+   * undefined if there is none, or if this partition's log already exists.
+   */
+  findCaseCollision(topic: string, partition: number, topicId: Uuid): string | undefined {
+    const loadedId = this.findLog(topic, partition)?.topicId;
+    if (loadedId === topicId || loadedId === ZERO_UUID) return undefined;
+    return this.caseVariants.find(`${topic}-${partition}`);
+  }
+
+  findLog(topic: string, partition: number): Log | undefined {
+    return this.logsByName.get(`${topic}-${partition}`);
+  }
+
+  logs(): IterableIterator<Log> {
+    return this.logsByName.values();
+  }
+
+  /** Deletes a log. Its directory is renamed now and removed after `file.delete.delay.ms`. */
+  deleteLog(log: Log): void {
+    this.removeLog(log, 'delete');
+  }
+
+  /** Marks a log that belongs to no topic as stray. Its directory is renamed and kept for the operator. */
+  setStrayAside(log: Log): void {
+    this.removeLog(log, 'stray');
+  }
+
+  /** Sets the current time, from which deletions and other delayed work are scheduled, and resets per-tick budgets. */
+  beginTick(nowMs: number, wallMs: number): void {
+    this.store.beginTick(nowMs, wallMs);
+    this.logCounts = null;
+    this.moves.beginTick();
+  }
+
+  /**
+   * Lets the log keep the buffer of a Produce request or Fetch response: until `endOffer`, appends reference it
+   * instead of copying from it.
+   */
+  offer(frame: Buffer, stay: FrameStay): void {
+    this.store.tail.offer(frame, stay);
+  }
+
+  /** Ends an `offer`. Returns true if the log kept the request's buffer, which it later passes to `releaseFrame`. */
+  endOffer(): boolean {
+    return this.store.tail.endOffer();
+  }
+
+  /** Dispatches the disk completions since the last tick. Unknown ids are ignored. */
+  onCompletions(completions: readonly DiskCompletion[]): void {
+    const { cleaner, store } = this;
+    this.moves.onCompletions(completions);
+    for (const completion of completions) {
+      switch (completion.kind) {
+        case 'written': {
+          if (cleaner.onCompleted(completion.writeId, 0, completion.error)) break;
+          const writes = store.writesInFlight.get(completion.writeId);
+          store.writesInFlight.delete(completion.writeId);
+          writes?.onWritten(completion.error);
+          break;
+        }
+        case 'flushed': {
+          const { flushId, error } = completion;
+          if (cleaner.onCompleted(flushId, 0, error)) break;
+          if (store.deletions.onCompleted(flushId, error)) break;
+          const flush = store.flushesInFlight.get(flushId);
+          store.flushesInFlight.delete(flushId);
+          flush?.onFlushed(error);
+          break;
+        }
+        case 'removed':
+          store.deletions.onCompleted(completion.removeId, completion.error);
+          break;
+        default: {
+          const { readId, sizeBytes, error } = completion;
+          if (cleaner.onCompleted(readId, sizeBytes, error)) break;
+          const read = store.coldReads.complete(readId, sizeBytes, error !== null);
+          if (read !== null && error !== null) {
+            store.fail(read.log.logDirectory, `reading ${read.segment.file.path}`, error);
+          }
+        }
+      }
+    }
+  }
+
+  /** Starts one write per modified file, then the requested flushes and cold reads. Called once per tick. */
+  writeQueued(): void {
+    const { store } = this;
+    if (store.recoveryPointMovedBack) {
+      store.recoveryPointMovedBack = false;
+      this.checkpointer.writeMovedBack(this.logsAndFutures());
+    }
+    if (store.cleanedOffsetMovedBack) {
+      store.cleanedOffsetMovedBack = false;
+      this.cleaner.writeCheckpoints(this.directories);
+    }
+    store.startWrites();
+    if (this.moves.moves.size > 0) {
+      this.moves.run();
+    }
+    this.startFlushes();
+    store.coldReads.startQueued((log, error) => {
+      store.fail(log.logDirectory, `reading ${log.directory}`, error);
+    });
+  }
+
+  /** Starts the flushes requested since the last `writeQueued`, except those that wait for a write. */
+  startFlushes(): void {
+    this.store.startFlushes();
+  }
+
+  /** Whether an append or a cold read was queued since the last `writeQueued`. */
+  get hasQueued(): boolean {
+    return this.store.dirty.length > 0 || this.store.coldReads.hasNew;
+  }
+
+  /** Whether directories of new logs remain to be created, which may still fail. */
+  get isMakingDirectories(): boolean {
+    return this.store.unmade.size > 0;
+  }
+
+  /** Evicts old entries from the cache of disk reads. Call it before building a Fetch response (see `ColdReads`). */
+  beginReply(): void {
+    this.store.coldReads.dropOldest();
+  }
+
+  takeCompletedReads(): readonly CompletedRead[] {
+    return takeAll(this.store.coldReads.completed);
+  }
+
+  /** Returns the directories that went offline since the last call. */
+  takeFailedDirectories(): readonly LogDirectory[] {
+    return takeAll(this.store.failedDirectories);
+  }
+
+  /** Whether the disk is too slow: appends that are not yet written have reached the memory limit (`tailBytesMax`). */
+  get isBehind(): boolean {
+    return this.store.tail.isBehind;
+  }
+
+  /** Number of pending writes, flushes, reads and removals. Wait until it is 0 before `closeCleanly`. */
+  get pendingIoCount(): number {
+    const { writesInFlight, flushesInFlight, coldReads, deletions } = this.store;
+    let others = (this.cleaner.isIoPending ? 1 : 0) + (deletions.isInFlight ? 1 : 0);
+    for (const slots of this.store.writeSlots.values()) others += slots.waitingCount;
+    return writesInFlight.size + flushesInFlight.size + coldReads.pendingCount + others;
+  }
+
+  nextDeadlineMs(): number {
+    if (this.isMakingDirectories) return 0;
+    if (this.store.hasTimedFlush && this.flushDeadlineMs === Infinity) return 0;
+    return Math.min(
+      this.retentionDeadlineMs,
+      this.producerDeadlineMs,
+      this.flushDeadlineMs,
+      this.store.deletions.nextDeadlineMs(),
+      this.checkpointer.nextDeadlineMs(),
+      this.cleaner.nextDeadlineMs(),
+      this.moves.nextDeadlineMs(),
+    );
+  }
+
+  advance(nowMs: number, wallMs: number): void {
+    this.store.nowMs = nowMs;
+    this.store.wallMs = wallMs;
+    this.store.makeDirectories();
+    if (nowMs >= this.retentionDeadlineMs) {
+      this.retentionDeadlineMs = nowMs + this.retentionCheckIntervalMs;
+      this.cleanUp(wallMs);
+      if (this.store.retentionWaits) this.retentionDeadlineMs = nowMs + RETENTION_RETRY_MS;
+    }
+    if (nowMs >= this.producerDeadlineMs) {
+      this.producerDeadlineMs = nowMs + this.producerCheckIntervalMs;
+      for (const log of this.logs()) log.producers.removeExpired(wallMs);
+    }
+    if (
+      this.store.hasTimedFlush &&
+      (nowMs >= this.flushDeadlineMs || this.flushDeadlineMs === Infinity)
+    ) {
+      this.flushDeadlineMs = nowMs + TIMED_FLUSH_CHECK_MS;
+      this.flushByTime(wallMs);
+    }
+    this.checkpointer.advance(nowMs, this.logsAndFutures());
+    this.store.deletions.advance(nowMs);
+    // Apply retention before each cleaner round, because expired segments need no compaction.
+    if (this.cleaner.isRoundDue(nowMs)) {
+      const compacted = [...this.logs()].filter((log) => log.config.cleanupCompact);
+      this.deleteOldSegments(compacted, wallMs);
+    }
+    this.cleaner.advance(nowMs, wallMs);
+  }
+
+  /** Runs retention, producer expiration and the cleaner immediately, because the wall clock has jumped. */
+  onClockSet(nowMs: number): void {
+    this.retentionDeadlineMs = nowMs;
+    this.producerDeadlineMs = nowMs;
+    this.cleaner.onClockSet(nowMs);
+  }
+
+  /** Sets the periods that the data spent in a test's snapshot. Retention subtracts them from the age of records. */
+  standStill(standstills: readonly Standstill[]): void {
+    this.store.standstills = standstills;
+  }
+
+  /** Makes all pending deletions due now, regardless of `file.delete.delay.ms`. */
+  removeDeleted(nowMs: number): void {
+    this.store.deletions.hurry(nowMs);
+  }
+
+  /** Sets the cordoned log directories. `*` selects all of them. */
+  cordon(paths: readonly string[]): void {
+    for (const directory of this.directories) {
+      directory.isCordoned = paths.includes(directory.path) || paths.includes('*');
+    }
+  }
+
+  /** Applies a dynamic change to the cleaner's configs. */
+  updateCleaner(options: CleanerOptions): void {
+    this.cleaner.updateOptions(options, this.store.nowMs);
+  }
+
+  /** Applies a new `producer.id.expiration.ms` to all open logs and to logs that are opened later. */
+  updateProducerExpiration(expirationMs: number): void {
+    this.store.options.producerIdExpirationMs = expirationMs;
+    for (const log of this.logs()) log.producers.expirationMs = expirationMs;
+  }
+
+  /** Applies retention to every log now, and unloads indexes above the memory limit. */
+  cleanUp(wallMs: number): void {
+    this.store.retentionWaits = false;
+    this.deleteOldSegments(this.logs(), wallMs);
+    this.dropIndexes();
+  }
+
+  private deleteOldSegments(logs: Iterable<Log>, wallMs: number): void {
+    const due = new Map<Log, readonly Segment[]>();
+    for (const log of logs) {
+      const segments = findDueSegments(log, wallMs);
+      if (segments.length > 0) due.set(log, segments);
+      log.tail.dropEvicted();
+    }
+    // Make the new log start offsets durable, once for all logs, before deleting segments.
+    if (due.size > 0) this.checkpointer.writeLogStartOffsets(this.logsAndFutures());
+    for (const [log, segments] of due) deleteDueSegments(log, segments);
+  }
+
+  /**
+   * Requests a flush of all logs before a clean shutdown. The caller then ticks until nothing is in flight. The flushes
+   * run in parallel in the thread pool, whereas `closeCleanly` alone would run them one by one.
+   */
+  requestFlushAll(): void {
+    this.store.isClosing = true;
+    for (const log of this.logs()) if (log.recoveryPoint < log.logEndOffset) log.requestFlush();
+  }
+
+  /**
+   * Writes and flushes everything queued, completes indexes and producer snapshots, and writes the clean-shutdown
+   * marker, which lets the next startup skip recovery. This must be the last call.
+   */
+  closeCleanly(brokerEpoch = -1): void {
+    this.cleaner.close();
+    const logs = this.logsAndFutures();
+    closeLogs(this.store, this.directories, logs, this.checkpointer, brokerEpoch);
+    this.store.tail.close();
+  }
+
+  /**
+   * Brings the files into the same state as `closeCleanly` but keeps running, so that the caller can copy them. The
+   * clean-shutdown marker is valid only for that copy.
+   */
+  saveCleanly(brokerEpoch: number): void {
+    const logs = this.logsAndFutures();
+    closeLogs(this.store, this.directories, logs, this.checkpointer, brokerEpoch);
+  }
+
+  /** Removes the markers that `saveCleanly` wrote. Call it once the copy is complete. */
+  removeCleanMarkers(): void {
+    for (const { path } of this.directories) {
+      const marker = `${path}/${CLEAN_SHUTDOWN_FILE}`;
+      if (this.store.disk.exists(marker)) this.store.disk.remove(marker);
+    }
+  }
+
+  private replaceCheckpoints(): void {
+    this.store.checkpointsAreStale = false;
+    this.checkpointer.writeAll(this.logsAndFutures());
+    this.cleaner.writeCheckpoints(this.directories);
+  }
+
+  /** Returns all current and future logs. Callers must use only the values, because future logs are keyed by path. */
+  private logsAndFutures(): ReadonlyMap<string, Log> {
+    const { found, moves } = this.moves;
+    if (found.size === 0 && moves.size === 0) return this.logsByName;
+    const all = new Map(this.logsByName);
+    for (const log of found.values()) all.set(log.directory, log);
+    for (const { future } of moves.values()) all.set(future.directory, future);
+    return all;
+  }
+
+  private addLoaded(log: Log): void {
+    const name = `${log.topic}-${log.partition}`;
+    const other = this.logsByName.get(name);
+    if (other !== undefined) {
+      throw new Error(`${log.directory} and ${other.directory} are the same partition`);
+    }
+    this.logsByName.set(name, log);
+    this.caseVariants.add(name);
+  }
+
+  private chooseDirectory(path: string | null): LogDirectory {
+    const named = this.directories.find((directory) => directory.path === path);
+    if (named !== undefined) return named;
+    const counts = this.countLogs();
+    let best: LogDirectory | null = null;
+    for (const directory of this.directories) {
+      const { error, isCordoned, isForTopics } = directory;
+      if (error !== null || isCordoned || !isForTopics) continue;
+      const isBetter = best === null || (counts.get(directory) ?? 0) < (counts.get(best) ?? 0);
+      if (isBetter) best = directory;
+    }
+    return best ?? this.directories.find((directory) => directory.isForTopics)!;
+  }
+
+  private countLogs(): ReadonlyMap<LogDirectory, number> {
+    if (this.logCounts !== null) return this.logCounts;
+    const counts = new Map<LogDirectory, number>();
+    for (const { logDirectory } of this.logs()) {
+      counts.set(logDirectory, (counts.get(logDirectory) ?? 0) + 1);
+    }
+    this.logCounts = counts;
+    return counts;
+  }
+
+  /**
+   * Renames the partition's directory to `-stray` if it failed to load at startup. A new log is about to take that
+   * name, so the directory belongs to an earlier topic.
+   */
+  private setUnloadableAside(topic: string, partition: number): void {
+    const { store } = this;
+    const name = `${topic}-${partition}`;
+    const logDirectory = store.unloadable.get(name);
+    if (logDirectory === undefined) return;
+    store.unloadable.delete(name);
+    const target = markedPath(store, logDirectory, topic, partition, 'stray');
+    store.attempt(logDirectory, `marking ${name} as stray`, () => {
+      store.disk.rename(`${logDirectory.path}/${name}`, target);
+    });
+  }
+
+  private removeLog(log: Log, kind: 'delete' | 'stray'): void {
+    const name = `${log.topic}-${log.partition}`;
+    this.logsByName.delete(name);
+    this.caseVariants.delete(name);
+    this.logCounts = null;
+    this.store.checkpointsAreStale = true;
+    this.moves.cancel(log);
+    removeLogDirectory(this.store, log, kind);
+  }
+
+  private flushByTime(wallMs: number): void {
+    for (const log of this.logs()) {
+      if (log.recoveryPoint >= log.logEndOffset) log.lastFlushAtMs = wallMs;
+      else if (wallMs - log.lastFlushAtMs >= log.config.flushMs) {
+        log.lastFlushAtMs = wallMs;
+        log.requestFlush();
+      }
+    }
+  }
+
+  private dropIndexes(): void {
+    let bytes = 0;
+    for (const log of this.logs()) {
+      for (const segment of log.segments.all) {
+        if (segment === log.segments.active || !segment.areIndexesPersisted) continue;
+        bytes += segment.loadedIndexBytes;
+        if (bytes > INDEX_BYTES_MAX) segment.dropIndexes();
+      }
+    }
+  }
+}

@@ -1,0 +1,377 @@
+/**
+ * Moves logs between log directories while they are in use (KIP-113; Kafka's ReplicaAlterLogDirsThread and
+ * LogManager.replaceCurrentWithFutureLog). The copy, or future log, has the suffix `-future` and replaces the current
+ * log once it has caught up.
+ *
+ * The steps are: copy and flush, assign the new directory in the metadata, rename the old directory for deletion, and
+ * rename the future log. Exactly one log is authoritative after a crash: the current log if it exists, otherwise the
+ * future log in the directory that the metadata assigns (`promote`).
+ *
+ * Each tick copies one slice of one move. The last records are copied right after they are written, at a moment when no
+ * appends are pending, so the move never blocks producers.
+ */
+import { assert } from '../../../base/assert.ts';
+import { takeAll } from '../../../base/collections/take-all.ts';
+import { type Uuid, ZERO_UUID } from '../../../base/uuid.ts';
+import { baseOffset } from '../../../protocol/records/record-batch.ts';
+import { formatPartitionMetadata } from '../checkpoints.ts';
+import type { DiskCompletion } from '../disk.ts';
+import { PARTITION_METADATA_FILE } from '../file-names.ts';
+import type { Log } from '../log.ts';
+import type { LogDirectory } from '../log-directory.ts';
+import type { LogStore } from '../log-store.ts';
+import type { CaseVariants } from './case-variants.ts';
+import { makeEmptyLog } from './log-creation.ts';
+import { markedPath, removeLogDirectory } from './log-removal.ts';
+import { replaceLog } from './log-replacement.ts';
+
+const SLICE_BYTES = 1024 * 1024;
+/**
+ * Maximum number of log directory choices remembered for partitions that do not exist yet. The limit is needed because
+ * AlterReplicaLogDirs can name any partition.
+ */
+const PREFERRED_PATHS_MAX = 10_000;
+
+export type SwappedLog = { readonly log: Log; readonly future: Log };
+
+export type LogMove = {
+  readonly log: Log;
+  readonly future: Log;
+  /** The source log's `layoutVersion` when copying began. A truncation changes the version, which restarts the copy. */
+  layoutVersion: number;
+  /** Offset up to which the future log must be flushed: its end offset when it first caught up. -1 until then. */
+  flushOffset: number;
+  /**
+   * Progress of the move. `copying`: the future log is catching up. `complete`: it has caught up, and the broker must
+   * report the new directory to the controller. `assigned`: the metadata has the new directory.
+   */
+  state: 'copying' | 'complete' | 'assigned';
+};
+
+export class LogMoves {
+  /** Moves in progress, by `topic-partition`. */
+  readonly moves: Map<string, LogMove>;
+  /** Future logs found at startup whose partition has not been opened yet. */
+  readonly found: Map<string, Log>;
+  /** `replica.alter.log.dirs.io.max.bytes.per.second` */
+  bytesPerSecondMax: number;
+  private readonly store: LogStore;
+  private readonly logsByName: Map<string, Log>;
+  private readonly caseVariants: CaseVariants;
+  private readonly swapped: SwappedLog[];
+  private readonly completed: LogMove[];
+  /** Preferred log directory of partitions that are not on this broker yet, by `topic-partition`. */
+  private readonly preferredPathByName: Map<string, string>;
+  /** Whether this tick has already copied data for a move. Each tick copies one chunk of about `SLICE_BYTES`. */
+  private isSliceSpent: boolean;
+  /** Whether every move is waiting, so that no tick is needed before the next disk completion. */
+  private isBlocked: boolean;
+  private notBeforeMs: number;
+
+  constructor(store: LogStore, logsByName: Map<string, Log>, caseVariants: CaseVariants) {
+    this.moves = new Map();
+    this.found = new Map();
+    this.bytesPerSecondMax = Infinity;
+    this.store = store;
+    this.logsByName = logsByName;
+    this.caseVariants = caseVariants;
+    this.swapped = [];
+    this.completed = [];
+    this.preferredPathByName = new Map();
+    this.isSliceSpent = false;
+    this.isBlocked = false;
+    this.notBeforeMs = 0;
+  }
+
+  /** Whether the log's name clashes with another partition's on a case-insensitive `destination` directory. */
+  collides(log: Log, destination: LogDirectory): boolean {
+    if (!destination.ignoresCase || log.logDirectory === destination) return false;
+    return this.caseVariants.find(nameOf(log)) !== undefined;
+  }
+
+  /**
+   * Starts moving a log to `destination` and cancels a move to any other directory. If the log is already in
+   * `destination`, only cancels.
+   */
+  moveLog(log: Log, destination: LogDirectory): void {
+    if (this.find(log)?.future.logDirectory === destination) return;
+    this.cancel(log);
+    if (log.logDirectory === destination || destination.error !== null) return;
+    const { topic, partition, topicId, config, logStartOffset } = log;
+    const { store } = this;
+    log.ensureDirectory();
+    const future = makeEmptyLog(
+      store,
+      destination,
+      markedPath(store, destination, topic, partition, 'future'),
+      topic,
+      partition,
+      topicId,
+      config,
+      logStartOffset,
+      store.wallMs,
+    );
+    future.ensureDirectory();
+    // Make the topic id durable, so that a future log left alone by a crash can be identified.
+    const path = `${future.directory}/${PARTITION_METADATA_FILE}`;
+    const isMade = store.attempt(destination, `writing ${path}`, () => {
+      store.disk.writeFileAtomic(path, formatPartitionMetadata(topicId), true);
+    });
+    if (isMade) this.begin(log, future);
+  }
+
+  /** Cancels the log's move, if any, and deletes its future log. */
+  cancel(log: Log): void {
+    const move = this.find(log);
+    if (move === undefined) return;
+    this.end(move);
+    removeLogDirectory(this.store, move.future, 'delete');
+  }
+
+  /** Records the log directory in which to create a partition that is not on this broker yet. */
+  preferDirectory(topic: string, partition: number, path: string): void {
+    const { preferredPathByName } = this;
+    preferredPathByName.set(`${topic}-${partition}`, path);
+    if (preferredPathByName.size <= PREFERRED_PATHS_MAX) return;
+    for (const oldest of preferredPathByName.keys()) {
+      preferredPathByName.delete(oldest);
+      return;
+    }
+  }
+
+  takePreferred(name: string): string | null {
+    const path = this.preferredPathByName.get(name) ?? null;
+    if (path !== null) this.preferredPathByName.delete(name);
+    return path;
+  }
+
+  /**
+   * Registers a future log found at startup. If the partition already has one, which only a disk failure can cause, the
+   * second is deleted; either copy can continue the move.
+   */
+  addFound(future: Log): void {
+    const name = nameOf(future);
+    if (this.found.has(name)) removeLogDirectory(this.store, future, 'delete');
+    else this.found.set(name, future);
+  }
+
+  /** Resumes the move of a newly opened log if a restart interrupted one. Deletes a future log that is unusable. */
+  resume(log: Log): void {
+    const name = nameOf(log);
+    const future = this.found.get(name);
+    if (future === undefined) return;
+    this.found.delete(name);
+    const isItsCopy = future.topicId === log.topicId && future.logDirectory !== log.logDirectory;
+    const isUsable = !future.isOffline && !this.collides(log, future.logDirectory);
+    if (isItsCopy && isUsable) this.begin(log, future);
+    else removeLogDirectory(this.store, future, 'delete');
+  }
+
+  /** Promotes a future log to the current log if the broker stopped after the old log was renamed for deletion. */
+  promote(topic: string, partition: number, topicId: Uuid, directoryId: Uuid | undefined): void {
+    const name = `${topic}-${partition}`;
+    const future = this.found.get(name);
+    if (future === undefined || future.logDirectory.directoryId !== directoryId) return;
+    const mayBeIts = future.topicId === topicId || future.topicId === ZERO_UUID;
+    if (future.isOffline || !mayBeIts) return;
+    const { store } = this;
+    const directory = `${future.logDirectory.path}/${name}`;
+    store.attempt(future.logDirectory, `renaming ${future.directory}`, () => {
+      future.closeIdleFiles();
+      store.disk.rename(future.directory, directory);
+      future.onDirectoryRenamed(directory);
+      store.disk.flushDirectorySync(future.logDirectory.path);
+      this.found.delete(name);
+      this.logsByName.set(name, future);
+      this.caseVariants.add(name);
+      store.logger.warn(
+        `Completed an interrupted move: ${directory} replaces the log that it was copied from.`,
+      );
+    });
+  }
+
+  /** Deletes the future logs whose partition was not opened, because their topics no longer exist. */
+  removeUnclaimed(directories: readonly LogDirectory[]): void {
+    // Keep the future logs while any log directory is offline, because their current logs may be in that directory.
+    if (directories.some((directory) => directory.error !== null)) return;
+    for (const future of this.found.values()) removeLogDirectory(this.store, future, 'delete');
+    this.found.clear();
+  }
+
+  /**
+   * Returns the moves whose future log has caught up since the last call. The broker must report their new log
+   * directories to the controller.
+   */
+  takeCompleted(): readonly LogMove[] {
+    const completed = takeAll(this.completed);
+    return completed.length === 0
+      ? completed
+      : completed.filter((move) => this.find(move.log) === move);
+  }
+
+  /** Returns the logs that were replaced by their future logs since the last call. */
+  takeSwapped(): readonly SwappedLog[] {
+    return takeAll(this.swapped);
+  }
+
+  private begin(log: Log, future: Log): void {
+    const name = nameOf(log);
+    assert(!this.moves.has(name), `${name} is being moved`);
+    log.isMoving = true;
+    this.isBlocked = false;
+    const { layoutVersion } = log;
+    const move: LogMove = { log, future, layoutVersion, flushOffset: -1, state: 'copying' };
+    this.moves.set(name, move);
+    this.store.logger.info(`Moving ${log.directory} to ${future.logDirectory.path}.`);
+  }
+
+  find(log: Log): LogMove | undefined {
+    return this.moves.get(nameOf(log));
+  }
+
+  private end(move: LogMove): void {
+    move.log.isMoving = false;
+    this.moves.delete(nameOf(move.log));
+  }
+
+  beginTick(): void {
+    this.isSliceSpent = false;
+  }
+
+  onCompletions(completions: readonly DiskCompletion[]): void {
+    if (completions.length > 0) this.isBlocked = false;
+  }
+
+  nextDeadlineMs(): number {
+    if (this.moves.size === 0 || this.isBlocked) return Infinity;
+    return this.notBeforeMs;
+  }
+
+  /** Records that the metadata now assigns the partition to the directory of its future log. */
+  onAssigned(log: Log, directoryId: Uuid): void {
+    const move = this.find(log);
+    if (move?.state !== 'complete' || move.future.logDirectory.directoryId !== directoryId) return;
+    move.state = 'assigned';
+    this.isBlocked = false;
+  }
+
+  /**
+   * Resets the moves that have caught up but whose new log directory is not in the metadata yet, so that they are
+   * reported to the controller again.
+   */
+  onNotAssigned(): void {
+    for (const move of this.moves.values()) if (move.state === 'complete') move.state = 'copying';
+  }
+
+  /** Copies one chunk for a log move and swaps in the future logs that are ready. Runs after the tick's writes. */
+  run(): void {
+    let isBlocked = true;
+    for (const move of this.moves.values()) {
+      // If either log directory is offline, abandon the move but keep its files for the next startup.
+      if (move.log.isOffline || move.future.isOffline) {
+        this.end(move);
+        continue;
+      }
+      const outcome = this.step(move);
+      if (outcome === 'ready') this.swap(move);
+      else if (outcome === 'more') isBlocked = false;
+    }
+    this.isBlocked = isBlocked;
+  }
+
+  private swap(move: LogMove): void {
+    const { log, future } = move;
+    this.end(move);
+    const target = markedPath(this.store, log.logDirectory, log.topic, log.partition, 'delete');
+    if (!replaceLog(this.store, log, future, target) && !log.isDeleted) return;
+    future.updateConfig(log.config);
+    future.cleanedEndOffset = log.cleanedEndOffset;
+    this.logsByName.set(nameOf(log), future);
+    this.swapped.push({ log, future });
+    this.store.logger.info(`Moved ${nameOf(log)} to ${future.logDirectory.path}.`);
+  }
+
+  private step(move: LogMove): 'ready' | 'more' | 'waits' {
+    const { log, future, state } = move;
+    // Postpone the move while the cleaner is compacting this log, because the cleaner is about to replace segments.
+    if (log.isBeingCleaned) return 'more';
+    this.align(move);
+    if (future.logEndOffset < log.writtenEndOffset) return this.copy(move);
+    future.updateHighWatermark(log.highWatermark);
+    if (future.logEndOffset < log.logEndOffset || future.hasWriteInFlight) return 'waits';
+    if (move.flushOffset < 0) move.flushOffset = future.logEndOffset;
+    // Before the swap, the future log must be flushed at least as far as the current log.
+    if (future.recoveryPoint < Math.max(log.recoveryPoint, move.flushOffset)) {
+      future.requestFlush();
+      return 'waits';
+    }
+    if (state === 'copying') {
+      move.state = 'complete';
+      this.completed.push(move);
+      return 'more';
+    }
+    if (state !== 'assigned') return 'waits';
+    const isWritten =
+      log.writtenEndOffset === log.logEndOffset && future.writtenEndOffset === log.logEndOffset;
+    return isWritten && !log.hasWriteInFlight && future.flush.isIdle ? 'ready' : 'waits';
+  }
+
+  /** Applies the log's truncations and start offset changes to its future log. */
+  private align(move: LogMove): void {
+    const { log, future } = move;
+    const isOther = move.layoutVersion !== log.layoutVersion;
+    if (isOther || future.logEndOffset < log.logStartOffset) {
+      move.layoutVersion = log.layoutVersion;
+      move.flushOffset = -1;
+      future.truncateFullyAndStartAt(log.logStartOffset, this.store.wallMs);
+    }
+    if (future.logEndOffset > log.logEndOffset) {
+      future.truncateTo(log.logEndOffset, this.store.wallMs);
+    }
+    if (future.logStartOffset < log.logStartOffset) future.moveLogStartOffset(log.logStartOffset);
+  }
+
+  private copy(move: LogMove): 'more' | 'waits' {
+    const { store } = this;
+    if (this.isSliceSpent || store.tail.isBehind || store.nowMs < this.notBeforeMs) return 'more';
+    const { log, future } = move;
+    const from = Math.max(future.logEndOffset, log.logStartOffset);
+    const read = log.read(from, SLICE_BYTES, log.writtenEndOffset, true);
+    if (read.kind === 'pending') return 'waits';
+    if (read.kind !== 'data' || read.sizeBytes === 0) {
+      this.give(move, read.kind);
+      return 'waits';
+    }
+    this.isSliceSpent = true;
+    const rate = this.bytesPerSecondMax;
+    if (rate < Infinity) this.notBeforeMs = store.nowMs + (read.sizeBytes / rate) * 1000;
+    for (const chunk of read.chunks) this.append(move, chunk);
+    return 'more';
+  }
+
+  private append(move: LogMove, chunk: Buffer): void {
+    const { log, future } = move;
+    const first = baseOffset(chunk, 0);
+    // After DeleteRecords, the first batch may begin below the log start offset; restart the future log at that batch.
+    if (first < future.logEndOffset && future.sizeBytes === 0) {
+      future.truncateFullyAndStartAt(first, this.store.wallMs);
+    }
+    const info = future.appendAsFollower(chunk, this.store.wallMs);
+    if (info.errorCode !== 0) this.give(move, `error ${info.errorCode}`);
+    if (future.logStartOffset < log.logStartOffset && future.logEndOffset > log.logStartOffset) {
+      future.moveLogStartOffset(log.logStartOffset);
+    }
+  }
+
+  private give(move: LogMove, why: string): void {
+    const { log, future } = move;
+    this.end(move);
+    this.store.logger.error(
+      `${log.directory} was not moved: copying it to ${future.directory} failed: ${why}.`,
+    );
+  }
+}
+
+function nameOf(log: Log): string {
+  return `${log.topic}-${log.partition}`;
+}

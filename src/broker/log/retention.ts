@@ -1,0 +1,99 @@
+/**
+ * Selects the old segments to delete (Kafka's UnifiedLog.deleteOldSegments): those past `retention.ms`, those in excess
+ * of `retention.bytes`, and those entirely below the log start offset. The first two apply only if `cleanup.policy`
+ * contains `delete`. Records at or above the high watermark are never deleted. The data after a segment must be flushed
+ * before it is deleted, or a power loss could make the log restart at offset 0.
+ *
+ * Retention runs every `log.retention.check.interval.ms`. For compacted logs it also runs whenever the cleaner looks
+ * for work, as in Kafka's LogCleaner.
+ */
+import { ageMs } from '../../base/standstill.ts';
+import type { Log } from './log.ts';
+import { deleteSegment } from './log-deletion.ts';
+import { rollAt } from './log-roll.ts';
+import type { Segment } from './segments/segment.ts';
+
+/**
+ * Advances the log start offset past the deletable segments and returns them for `deleteDueSegments`. The caller must
+ * make the new start offset durable in between. Otherwise a power loss could restore one segment without the next.
+ */
+export function findDueSegments(log: Log, wallMs: number): readonly Segment[] {
+  // Skip retention while the cleaner is compacting this log, because the cleaner is about to replace segments.
+  if (log.isBeingCleaned) return [];
+  let due: readonly Segment[] = [];
+  // An I/O error is possible here, because reading a segment's timestamp may load its time index from disk.
+  const isDone = log.store.attempt(log.logDirectory, `cleaning ${log.directory}`, () => {
+    if (!log.isDeleted) due = findDue(log, wallMs);
+  });
+  if (!isDone || due.length === 0) return [];
+  // If every segment is due for deletion, including the active one, roll a new active segment first.
+  if (due.length === log.segments.count) rollAt(log, log.logEndOffset, wallMs);
+  // Stop if an I/O error during the roll took the log directory offline.
+  if (log.isOffline) return [];
+  log.moveLogStartOffset(log.segments.at(due.length)!.baseOffset);
+  return due;
+}
+
+export function deleteDueSegments(log: Log, due: readonly Segment[]): void {
+  log.store.attempt(log.logDirectory, `deleting from ${log.directory}`, () => {
+    for (const segment of due) deleteSegment(log, segment, log.config.fileDeleteDelayMs);
+  });
+}
+
+function findDue(log: Log, wallMs: number): readonly Segment[] {
+  const due: Segment[] = [];
+  if (log.config.cleanupDelete) {
+    addWhile(log, due, 'retention.ms', (segment) => isTooOld(log, segment, wallMs));
+    const { retentionBytes } = log.config;
+    let excessBytes = retentionBytes < 0 ? -1 : log.sizeBytes - retentionBytes;
+    for (const segment of due) excessBytes -= segment.sizeBytes;
+    addWhile(log, due, 'retention.bytes', (segment) => {
+      if (excessBytes < segment.sizeBytes) return false;
+      excessBytes -= segment.sizeBytes;
+      return true;
+    });
+  }
+  addWhile(log, due, 'log start offset', (_segment, nextBaseOffset) => {
+    return nextBaseOffset >= 0 && nextBaseOffset <= log.logStartOffset;
+  });
+  return due;
+}
+
+function isTooOld(log: Log, segment: Segment, wallMs: number): boolean {
+  const { retentionMs } = log.config;
+  if (retentionMs < 0) return false;
+  // As in Kafka, a timestamp in the future retains the segment until `retention.ms` after that time.
+  return ageMs(segment.retentionTimestamp, wallMs, log.store.standstills) > retentionMs;
+}
+
+function addWhile(
+  log: Log,
+  due: Segment[],
+  reason: string,
+  isDue: (segment: Segment, nextBaseOffset: number) => boolean,
+): void {
+  const before = due.length;
+  const all = log.segments.all;
+  for (let i = before; i < all.length; i++) {
+    const segment = all[i]!;
+    const next = all[i + 1];
+    const endOffset = next?.baseOffset ?? log.logEndOffset;
+    const isLastAndEmpty = next === undefined && segment.sizeBytes === 0;
+    if (isLastAndEmpty || log.highWatermark < endOffset) break;
+    if (!isDue(segment, next?.baseOffset ?? -1)) break;
+    if (!isRestFlushed(log, endOffset, next)) {
+      log.requestFlush();
+      log.store.retentionWaits = true;
+      break;
+    }
+    due.push(segment);
+  }
+  const count = due.length - before;
+  if (count === 0) return;
+  log.store.logger.info(`Deleting ${count} segment(s) of ${log.directory} due to ${reason}.`);
+}
+
+function isRestFlushed(log: Log, endOffset: number, next: Segment | undefined): boolean {
+  if (next === undefined || next.sizeBytes === 0) return log.recoveryPoint >= endOffset;
+  return log.recoveryPoint > endOffset;
+}

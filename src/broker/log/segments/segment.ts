@@ -1,0 +1,477 @@
+/**
+ * One segment of a log: a `.log` file and its three indexes (Kafka's LogSegment). The segment tracks batch positions
+ * and reports when it is full. The log decides what to append and when to roll.
+ *
+ * `sizeBytes` includes queued bytes; `writtenBytes` counts only completed writes. Indexes are loaded lazily, and those
+ * of an inactive segment can be unloaded again.
+ */
+import { assert } from '../../../base/assert.ts';
+import {
+  batchSizeBytes,
+  HEADER_SIZE_BYTES,
+  lastOffset,
+  maxTimestamp,
+} from '../../../protocol/records/record-batch.ts';
+import type { Disk } from '../disk.ts';
+import {
+  INDEX_SUFFIX,
+  LOG_SUFFIX,
+  offsetName,
+  TIME_INDEX_SUFFIX,
+  TXN_INDEX_SUFFIX,
+} from '../file-names.ts';
+import { type FilePool, LogFile } from '../file-pool.ts';
+import { type LogConfig, rollAfterMs } from '../log-config.ts';
+import type { IndexEntries } from './index-entries.ts';
+import { OFFSET_ENTRY_BYTES, OffsetIndex } from './offset-index.ts';
+import { TIME_ENTRY_BYTES, TimeIndex } from './time-index.ts';
+import { ABORTED_ENTRY_BYTES, TransactionIndex } from './transaction-index.ts';
+
+/** A segment's file suffixes in rename order. `.log` is last, because its name determines the state of the segment. */
+export const SEGMENT_SUFFIXES: readonly string[] = [
+  INDEX_SUFFIX,
+  TIME_INDEX_SUFFIX,
+  TXN_INDEX_SUFFIX,
+  LOG_SUFFIX,
+];
+
+export const RELATIVE_OFFSET_MAX = 0x7fff_ffff;
+const NOT_LOADED = -2;
+
+export class Segment {
+  readonly baseOffset: number;
+  readonly file: LogFile;
+  /** Wall-clock time of creation or loading. Time-based rolling uses it if the batches have no timestamps. */
+  createdAtMs: number;
+  /** Wall-clock time of the last append, or the file's modification time if nothing was appended since startup. */
+  modifiedAtMs: number;
+  /** Max timestamp of the first batch, from which time-based rolling counts. `NOT_LOADED` until it is read. */
+  firstTimestamp: number;
+  rollJitterMs: number;
+  sizeBytes: number;
+  writtenBytes: number;
+  bytesSinceLastIndexEntry: number;
+  /**
+   * Whether an fsync of both the `.log` file and the index files has started or completed. It is false for the active
+   * segment, whose flushes cover only the `.log` file.
+   */
+  isFlushedWhole: boolean;
+  private readonly disk: Disk;
+  private readonly files: FilePool;
+  private directory: string;
+  /** Suffix of the segment's file names: `.cleaned` or `.swap` while the cleaner works on it, otherwise empty. */
+  private fileSuffix: string;
+  private offsets: OffsetIndex | null;
+  private times: TimeIndex | null;
+  private aborted: TransactionIndex | null;
+  private maxTimestampSoFar: number;
+  private offsetOfMaxTimestampSoFar: number;
+
+  constructor(
+    disk: Disk,
+    files: FilePool,
+    directory: string,
+    baseOffset: number,
+    sizeBytes: number,
+    wallMs: number,
+  ) {
+    this.baseOffset = baseOffset;
+    this.file = new LogFile(`${directory}/${offsetName(baseOffset)}${LOG_SUFFIX}`);
+    this.createdAtMs = wallMs;
+    this.modifiedAtMs = wallMs;
+    this.firstTimestamp = NOT_LOADED;
+    this.rollJitterMs = 0;
+    this.sizeBytes = sizeBytes;
+    this.writtenBytes = sizeBytes;
+    this.bytesSinceLastIndexEntry = 0;
+    this.isFlushedWhole = false;
+    this.disk = disk;
+    this.files = files;
+    this.directory = directory;
+    this.fileSuffix = '';
+    this.offsets = null;
+    this.times = null;
+    this.aborted = null;
+    this.maxTimestampSoFar = NOT_LOADED;
+    this.offsetOfMaxTimestampSoFar = NOT_LOADED;
+  }
+
+  /** Initializes empty indexes for a segment whose files do not exist yet. */
+  startEmpty(): void {
+    this.offsets = new OffsetIndex(this.baseOffset, null);
+    this.times = new TimeIndex(this.baseOffset, null);
+    this.startWithoutAborted();
+    this.maxTimestampSoFar = -1;
+    this.offsetOfMaxTimestampSoFar = this.baseOffset;
+    this.bytesSinceLastIndexEntry = 0;
+  }
+
+  /** Initializes an empty transaction index without checking the disk. A segment without aborts has no such file. */
+  startWithoutAborted(): void {
+    this.aborted = new TransactionIndex(null);
+    this.aborted.entries.fileIsStale = false;
+  }
+
+  pathOf(suffix: string): string {
+    return `${this.directory}/${offsetName(this.baseOffset)}${suffix}${this.fileSuffix}`;
+  }
+
+  /** Changes the suffix in the paths without renaming anything, for files that do not exist yet. */
+  setFileSuffix(fileSuffix: string): void {
+    this.fileSuffix = fileSuffix;
+    this.file.path = this.pathOf(LOG_SUFFIX);
+  }
+
+  onDirectoryRenamed(directory: string): void {
+    this.directory = directory;
+    this.file.path = this.pathOf(LOG_SUFFIX);
+  }
+
+  get hasFinalName(): boolean {
+    return this.fileSuffix === '';
+  }
+
+  /** Renames all files of the segment to another suffix. Open handles stay valid. Throws on an I/O error. */
+  renameFiles(fileSuffix: string): void {
+    const from = SEGMENT_SUFFIXES.map((suffix) => this.pathOf(suffix));
+    this.setFileSuffix(fileSuffix);
+    SEGMENT_SUFFIXES.forEach((suffix, i) => {
+      if (this.disk.exists(from[i]!)) this.disk.rename(from[i]!, this.pathOf(suffix));
+    });
+  }
+
+  /**
+   * The offset index, loaded lazily. Entries from the first invalid one on are dropped, and lookups scan the log
+   * instead.
+   */
+  get offsetIndex(): OffsetIndex {
+    if (this.offsets === null) {
+      const content = this.disk.readFile(this.pathOf(INDEX_SUFFIX));
+      this.offsets = new OffsetIndex(this.baseOffset, wholeEntries(content, OFFSET_ENTRY_BYTES));
+      this.offsets.entries.truncate(this.offsets.orderedCount(this.sizeBytes));
+    }
+    return this.offsets;
+  }
+
+  get timeIndex(): TimeIndex {
+    if (this.times === null) {
+      const content = this.disk.readFile(this.pathOf(TIME_INDEX_SUFFIX));
+      this.times = new TimeIndex(this.baseOffset, wholeEntries(content, TIME_ENTRY_BYTES));
+      this.times.entries.truncate(this.times.orderedCount());
+    }
+    return this.times;
+  }
+
+  get txnIndex(): TransactionIndex {
+    if (this.aborted === null) {
+      const content = this.disk.readFile(this.pathOf(TXN_INDEX_SUFFIX));
+      this.aborted = new TransactionIndex(wholeEntries(content, ABORTED_ENTRY_BYTES));
+      // A missing `.txnindex` file needs no rewrite: a segment without aborted transactions normally has none.
+      if (content === null) this.aborted.entries.fileIsStale = false;
+    }
+    return this.aborted;
+  }
+
+  get maxTimestamp(): number {
+    this.loadMaxTimestamp();
+    return this.maxTimestampSoFar;
+  }
+
+  get offsetOfMaxTimestamp(): number {
+    this.loadMaxTimestamp();
+    return this.offsetOfMaxTimestampSoFar;
+  }
+
+  /** Kafka's largestTimestamp: the max timestamp, or the modification time if the batches have no timestamps. */
+  get retentionTimestamp(): number {
+    return this.maxTimestamp >= 0 ? this.maxTimestamp : this.modifiedAtMs;
+  }
+
+  /** The max timestamp of the first batch, -1 when there is none. */
+  get firstBatchTimestamp(): number {
+    if (this.firstTimestamp === NOT_LOADED) {
+      const header = Buffer.allocUnsafe(HEADER_SIZE_BYTES);
+      this.firstTimestamp = this.readHeaderSync(0, header) ? maxTimestamp(header, 0) : -1;
+    }
+    return this.firstTimestamp;
+  }
+
+  /** Memory used by the loaded indexes. The manager unloads those of inactive segments above a limit. */
+  get loadedIndexBytes(): number {
+    return (
+      (this.offsets?.entries.buffer.length ?? 0) +
+      (this.times?.entries.buffer.length ?? 0) +
+      (this.aborted?.entries.buffer.length ?? 0)
+    );
+  }
+
+  canHoldOffset(offset: number): boolean {
+    const relative = offset - this.baseOffset;
+    return relative >= 0 && relative <= RELATIVE_OFFSET_MAX;
+  }
+
+  /** Whether the segment must roll before an append with the given size, max timestamp and last offset. */
+  shouldRoll(
+    config: LogConfig,
+    sizeBytes: number,
+    newMaxTimestamp: number,
+    newLastOffset: number,
+    wallMs: number,
+  ): boolean {
+    if (this.sizeBytes > config.segmentBytes - sizeBytes) return true;
+    if (!this.canHoldOffset(newLastOffset)) return true;
+    if (this.sizeBytes === 0) return false;
+    const waitedMs = this.timeWaitedForRoll(newMaxTimestamp, wallMs);
+    return waitedMs > rollAfterMs(config) - this.rollJitterMs || this.isIndexFull(config);
+  }
+
+  /** Updates the indexes for one batch at `positionBytes`, in the same order as Kafka (per batch, since 4.1). */
+  indexBatch(
+    config: LogConfig,
+    batchLastOffset: number,
+    batchMaxTimestamp: number,
+    positionBytes: number,
+    sizeBytes: number,
+  ): void {
+    if (positionBytes === 0) this.firstTimestamp = batchMaxTimestamp;
+    if (batchMaxTimestamp > this.maxTimestamp) {
+      this.maxTimestampSoFar = batchMaxTimestamp;
+      this.offsetOfMaxTimestampSoFar = batchLastOffset;
+    }
+    if (this.bytesSinceLastIndexEntry > config.indexIntervalBytes) {
+      this.offsetIndex.append(batchLastOffset, positionBytes);
+      this.timeIndex.appendIfLarger(this.maxTimestampSoFar, this.offsetOfMaxTimestampSoFar);
+      this.bytesSinceLastIndexEntry = 0;
+    }
+    this.bytesSinceLastIndexEntry += sizeBytes;
+  }
+
+  /** Appends the largest timestamp as the last entry of the time index. */
+  onBecomeInactive(): void {
+    this.timeIndex.appendIfLarger(this.maxTimestamp, this.offsetOfMaxTimestamp);
+  }
+
+  /** Clears the indexes, so that they can be rebuilt from the log. */
+  resetIndexes(): void {
+    this.startEmpty();
+    this.txnIndex.entries.fileIsStale = true;
+    this.firstTimestamp = NOT_LOADED;
+  }
+
+  /**
+   * Truncates the indexes and the size at `offset`, whose batch starts at `positionBytes`. The caller truncates the
+   * file.
+   */
+  truncateTo(offset: number, positionBytes: number): void {
+    this.offsetIndex.truncateTo(offset);
+    this.timeIndex.truncateTo(offset);
+    this.txnIndex.truncateTo(offset);
+    this.sizeBytes = Math.min(this.sizeBytes, positionBytes);
+    this.bytesSinceLastIndexEntry = 0;
+    this.maxTimestampSoFar = NOT_LOADED;
+    if (positionBytes === 0) this.firstTimestamp = NOT_LOADED;
+  }
+
+  /**
+   * Raises the segment's max timestamp to that of this batch, if it is larger. After a truncation, the caller passes
+   * each remaining batch that follows the last index entry.
+   */
+  seeBatchAgain(batchLastOffset: number, batchMaxTimestamp: number): void {
+    if (batchMaxTimestamp <= this.maxTimestamp || !this.canHoldOffset(batchLastOffset)) return;
+    this.maxTimestampSoFar = batchMaxTimestamp;
+    this.offsetOfMaxTimestampSoFar = batchLastOffset;
+  }
+
+  /**
+   * Reads the batch header at a file position. Returns false if no complete batch is there, so a loop that advances by
+   * the batch size always terminates.
+   */
+  readHeaderSync(positionBytes: number, header: Buffer): boolean {
+    if (positionBytes + HEADER_SIZE_BYTES > this.writtenBytes) return false;
+    const handle = this.files.use(this.file);
+    if (this.disk.readSync(handle, positionBytes, header) < header.length) return false;
+    const sizeBytes = batchSizeBytes(header, 0);
+    return sizeBytes >= HEADER_SIZE_BYTES && positionBytes + sizeBytes <= this.writtenBytes;
+  }
+
+  /** Writes the index entries that are not yet in the files. Throws on an I/O error. */
+  persistIndexesSync(flush: boolean): void {
+    this.persistSync(this.offsets?.entries, INDEX_SUFFIX, flush);
+    this.persistSync(this.times?.entries, TIME_INDEX_SUFFIX, flush);
+    this.persistSync(this.aborted?.entries, TXN_INDEX_SUFFIX, flush);
+  }
+
+  /**
+   * Replaces each index file atomically after the indexes were rebuilt, because the next startup will trust these
+   * files. The offset index is written last: if a crash leaves it missing, the next startup rebuilds all indexes again.
+   */
+  replaceIndexFiles(): void {
+    this.replaceIndexFile(this.txnIndex.entries, TXN_INDEX_SUFFIX);
+    this.replaceIndexFile(this.timeIndex.entries, TIME_INDEX_SUFFIX);
+    this.replaceIndexFile(this.offsetIndex.entries, INDEX_SUFFIX);
+  }
+
+  /** Creates missing offset and time index files, which Kafka expects even if empty. Returns true if it created one. */
+  completeIndexFiles(): boolean {
+    let hasCreated = false;
+    for (const suffix of [INDEX_SUFFIX, TIME_INDEX_SUFFIX]) {
+      const path = this.pathOf(suffix);
+      if (this.disk.exists(path)) continue;
+      this.disk.close(this.disk.open(path, true));
+      hasCreated = true;
+    }
+    return hasCreated;
+  }
+
+  get areIndexesPersisted(): boolean {
+    return (
+      (this.offsets?.entries.isPersisted ?? true) &&
+      (this.times?.entries.isPersisted ?? true) &&
+      (this.aborted?.entries.isPersisted ?? true)
+    );
+  }
+
+  /** Loads the indexes and returns whether they are consistent with this segment. */
+  areIndexesSane(): boolean {
+    const isWhole = !this.offsetIndex.entries.fileIsStale && !this.timeIndex.entries.fileIsStale;
+    return isWhole && hasTime(this.timeIndex) && this.txnIndex.isSane(this.baseOffset);
+  }
+
+  /**
+   * Like `areIndexesSane`, but reads only the last entries. Inactive segments may have gigabytes of indexes that are
+   * never used. The other entries are validated when an index is loaded.
+   */
+  areIndexEndsSane(): boolean {
+    const { baseOffset } = this;
+    const offsets = new OffsetIndex(baseOffset, this.readEnd(INDEX_SUFFIX, OFFSET_ENTRY_BYTES));
+    const times = new TimeIndex(baseOffset, this.readEnd(TIME_INDEX_SUFFIX, TIME_ENTRY_BYTES));
+    this.maxTimestampSoFar = times.lastTimestamp;
+    this.offsetOfMaxTimestampSoFar = times.lastOffset;
+    const isSane =
+      offsets.orderedCount(this.sizeBytes) === offsets.count &&
+      times.orderedCount() === times.count &&
+      hasTime(times) &&
+      this.txnIndex.isSane(baseOffset);
+    this.aborted = null;
+    return isSane;
+  }
+
+  /** Loads the active segment's indexes, so that appends need no reads. Returns the total number of entries. */
+  loadIndexes(): number {
+    this.loadMaxTimestamp();
+    return this.offsetIndex.count + this.timeIndex.count + this.txnIndex.count;
+  }
+
+  /** Unloads the indexes of an inactive segment. They are reloaded on demand. */
+  dropIndexes(): void {
+    assert(this.areIndexesPersisted);
+    this.loadMaxTimestamp();
+    this.offsets = null;
+    this.times = null;
+    this.aborted = null;
+  }
+
+  /** Reads the last two entries of an index file. */
+  private readEnd(suffix: string, entrySizeBytes: number): Buffer {
+    const file = this.disk.open(this.pathOf(suffix), false);
+    try {
+      const sizeBytes = this.disk.sizeBytes(file);
+      const endBytes = sizeBytes - (sizeBytes % entrySizeBytes);
+      const end = Buffer.alloc(Math.min(endBytes, 2 * entrySizeBytes));
+      this.disk.readSync(file, endBytes - end.length, end);
+      return end;
+    } finally {
+      this.disk.close(file);
+    }
+  }
+
+  private replaceIndexFile(entries: IndexEntries, suffix: string): void {
+    const path = this.pathOf(suffix);
+    if (suffix === TXN_INDEX_SUFFIX && entries.count === 0) {
+      if (this.disk.exists(path)) this.disk.remove(path);
+    } else {
+      this.disk.writeFileAtomic(path, entries.buffer.subarray(0, entries.sizeBytes), true);
+    }
+    entries.persistedCount = entries.count;
+    entries.fileIsStale = false;
+  }
+
+  private persistSync(entries: IndexEntries | undefined, suffix: string, flush: boolean): void {
+    if (entries === undefined || entries.isPersisted) return;
+    const path = this.pathOf(suffix);
+    if (suffix === TXN_INDEX_SUFFIX && entries.count === 0) {
+      if (this.disk.exists(path)) this.disk.remove(path);
+      entries.fileIsStale = false;
+      return;
+    }
+    const handle = this.disk.open(path, true);
+    try {
+      const from = entries.fileIsStale ? 0 : entries.persistedCount * entries.entrySizeBytes;
+      if (entries.fileIsStale) this.disk.truncate(handle, 0);
+      const content = entries.buffer.subarray(from, entries.sizeBytes);
+      if (content.length > 0) this.disk.writeSync(handle, from, content);
+      if (flush) this.disk.flushSync(handle);
+    } finally {
+      this.disk.close(handle);
+    }
+    entries.persistedCount = entries.count;
+    entries.fileIsStale = false;
+  }
+
+  private loadMaxTimestamp(): void {
+    if (this.maxTimestampSoFar !== NOT_LOADED) return;
+    this.maxTimestampSoFar = this.timeIndex.lastTimestamp;
+    this.offsetOfMaxTimestampSoFar = this.timeIndex.lastOffset;
+  }
+
+  /**
+   * Returns the segment's age for `segment.ms`. It is measured by record timestamps if the first batch has one
+   * (KAFKA-3163), and otherwise by the wall clock.
+   */
+  private timeWaitedForRoll(newMaxTimestamp: number, wallMs: number): number {
+    const first = this.firstBatchTimestamp;
+    return first >= 0 ? newMaxTimestamp - first : wallMs - this.createdAtMs;
+  }
+
+  private isIndexFull(config: LogConfig): boolean {
+    const bytesMax = config.segmentIndexBytes;
+    return (
+      (this.offsets?.count ?? 0) >= Math.floor(bytesMax / OFFSET_ENTRY_BYTES) ||
+      // Kafka keeps one slot of the time index for the last entry of the segment.
+      (this.times?.count ?? 0) >= Math.floor(bytesMax / TIME_ENTRY_BYTES) - 1
+    );
+  }
+}
+
+/**
+ * Returns the position of the first batch whose last offset is at least `offset`, or the end of the written batches if
+ * there is none. Scans headers from the nearest index entry and calls `onPassed` for each skipped batch.
+ */
+export function findPositionSync(
+  segment: Segment,
+  offset: number,
+  onPassed: ((lastOffset: number, maxTimestamp: number) => void) | null,
+): number {
+  const header = Buffer.allocUnsafe(HEADER_SIZE_BYTES);
+  let at = segment.offsetIndex.lookUp(offset);
+  while (segment.readHeaderSync(at, header)) {
+    const last = lastOffset(header, 0);
+    if (last >= offset) return at;
+    onPassed?.(last, maxTimestamp(header, 0));
+    at += batchSizeBytes(header, 0);
+  }
+  return Math.min(at, segment.writtenBytes);
+}
+
+/**
+ * Returns whether the time index ends with a positive timestamp. A power loss can leave zeros in the file, and a
+ * timestamp of 0 would make retention delete the segment.
+ */
+function hasTime(times: TimeIndex): boolean {
+  return times.count > 0 && times.lastTimestamp > 0;
+}
+
+function wholeEntries(content: Buffer | null, entrySizeBytes: number): Buffer | null {
+  if (content === null) return null;
+  return content.subarray(0, content.length - (content.length % entrySizeBytes));
+}

@@ -1,0 +1,43 @@
+/** Validates the recording options and loads the recorder lazily. */
+import type { BrokerLogger } from '../../base/logger.ts';
+import { CliError } from '../../base/user-error.ts';
+import { retrySharingViolations } from '../../platform/files/sharing-violation.ts';
+import type { KafkaConfig } from '../core/config/kafka-config.ts';
+import type { Recorder } from './recorder.ts';
+
+export type RecordingOptions = {
+  /** File to which all inputs of the broker are recorded (`tape.ts`). */
+  readonly record?: string | undefined;
+  /**
+   * Approximate size limit of the recording in megabytes. Only the latest events are kept, in the `record` file and a
+   * second file with the suffix `.before`. Default: no limit.
+   */
+  readonly recordMegabytes?: number | undefined;
+};
+
+const MEGABYTE_BYTES = 1e6;
+
+/** Opens the recorder, or returns null if recording is off. Throws a `CliError` if the file cannot be written. */
+export async function openRecorder(
+  { record, recordMegabytes = Infinity }: RecordingOptions,
+  config: KafkaConfig,
+  logger: BrokerLogger,
+): Promise<Recorder | null> {
+  const isLimited = recordMegabytes !== Infinity;
+  if (isLimited && !(recordMegabytes >= 1)) {
+    throw new CliError('the size limit of a recording must be at least 1 megabyte');
+  }
+  if (record === undefined) {
+    if (isLimited) throw new CliError('a recording size limit is set, but no file to record to');
+    return null;
+  }
+  if (isLimited && !config.isAlone) {
+    throw new CliError(
+      'a recording size limit is supported only on a standalone node, not in a cluster',
+    );
+  }
+  const { Recorder } = await import('./recorder.ts');
+  return retrySharingViolations(
+    () => new Recorder(record, logger, recordMegabytes * MEGABYTE_BYTES),
+  );
+}

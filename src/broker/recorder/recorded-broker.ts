@@ -1,0 +1,151 @@
+/** A broker that records every incoming call before executing it. It covers all `Entry` codes except `start`. */
+
+import { Broker } from '../../broker/broker.ts';
+import type { ConnectionInfo } from '../../broker/connections/transport.ts';
+import type { HandedClient } from '../../broker/hand-over.ts';
+import { findBatchHeaders } from '../../broker/inspect/batch-headers.ts';
+import type { Intervention } from '../../broker/interventions.ts';
+import type { BrokerOptions } from '../../broker/node-parts.ts';
+import { withoutReplySecrets } from '../../broker/peers/hidden-replies.ts';
+import { withoutSecrets } from '../security/authentication/hidden-requests.ts';
+import type { PasswordRedactor } from '../security/authentication/password-redactor.ts';
+import type { RecordingTape } from './recording-tape.ts';
+import { Action, Entry } from './tape.ts';
+
+/** Smallest frame that is recorded without a copy. Copying a smaller one is cheaper than locating its batch headers. */
+const LENT_BYTES_MIN = 32 * 1024;
+
+export class RecordedBroker extends Broker {
+  private readonly tape: RecordingTape;
+  private readonly passwords: PasswordRedactor;
+
+  /**
+   * Creates the broker. Call this inside `tape.enter`, with `options` from `tapedOptions`, so that the I/O that the
+   * constructor does is recorded.
+   */
+  constructor(
+    tape: RecordingTape,
+    passwords: PasswordRedactor,
+    options: BrokerOptions,
+    nowMs: number,
+    wallMs: number,
+  ) {
+    super(options, nowMs, wallMs);
+    this.tape = tape;
+    this.passwords = passwords;
+  }
+
+  override tick(nowMs: number, wallMs: number): number {
+    const { writer } = this.tape;
+    writer.byte(Entry.tick);
+    writer.number(nowMs);
+    writer.number(wallMs);
+    return this.tape.enter(() => {
+      const deadlineMs = super.tick(nowMs, wallMs);
+      this.tape.does(Action.sleep, deadlineMs);
+      return deadlineMs;
+    });
+  }
+
+  override onConnected(connection: ConnectionInfo): void {
+    this.tape.writer.byte(Entry.connected);
+    this.tape.writer.value(connection);
+    this.tape.enter(() => super.onConnected(connection));
+  }
+
+  override onFrame(connectionId: number, frame: Buffer): void {
+    const { writer } = this.tape;
+    writer.byte(Entry.frame);
+    writer.number(connectionId);
+    // Only a large Produce request on an inbound connection (positive id) is recorded without a copy. Frames on
+    // outbound connections are responses from other nodes. They may contain passwords, and their bytes could be
+    // mistaken for a Produce request, so they are always copied and redacted.
+    const mayBeLent = connectionId > 0 && frame.length >= LENT_BYTES_MIN;
+    const headers = mayBeLent ? findBatchHeaders(frame) : null;
+    if (headers !== null) this.tape.lendFrame(frame, headers);
+    else this.tape.copyFrame(this.withoutSecrets(connectionId, frame));
+    this.tape.enter(() => super.onFrame(connectionId, frame));
+  }
+
+  private withoutSecrets(connectionId: number, frame: Buffer): Buffer {
+    if (connectionId < 0) {
+      const awaited = this.peers.awaitedOn(connectionId);
+      // The broker does not read an unexpected response, so record zeros.
+      if (awaited === null) return Buffer.alloc(frame.length);
+      return withoutReplySecrets(frame, awaited, this.passwords, this.config);
+    }
+    const { session = null } = this.connections.find(connectionId) ?? {};
+    if (session?.takesRawToken !== true) return withoutSecrets(frame, this.passwords, this);
+    const token = Buffer.from(frame);
+    this.passwords.inLogin(token);
+    return token;
+  }
+
+  override onClosed(connectionId: number, problem: string | null = null): void {
+    const { writer } = this.tape;
+    writer.byte(Entry.closed);
+    writer.number(connectionId);
+    writer.value(problem);
+    this.tape.enter(() => super.onClosed(connectionId, problem));
+  }
+
+  override onDrained(connectionId: number): boolean {
+    this.tape.writer.byte(Entry.drained);
+    this.tape.writer.number(connectionId);
+    return this.tape.enter(() => super.onDrained(connectionId));
+  }
+
+  override onTurnedAway(host: string, listenerName: string, reason: string): void {
+    this.tape.writer.byte(Entry.turnedAway);
+    this.tape.writer.value([host, listenerName, reason]);
+    this.tape.enter(() => super.onTurnedAway(host, listenerName, reason));
+  }
+
+  override closeExcess(excessCount: number): void {
+    this.tape.writer.byte(Entry.closeExcess);
+    this.tape.writer.number(excessCount);
+    this.tape.enter(() => super.closeExcess(excessCount));
+  }
+
+  override beginControlledShutdown(stopsWholeCluster: boolean = false): void {
+    this.tape.writer.byte(Entry.beginControlledShutdown);
+    this.tape.writer.number(Number(stopsWholeCluster));
+    this.tape.enter(() => super.beginControlledShutdown(stopsWholeCluster));
+  }
+
+  override beginStop(): void {
+    this.tape.writer.byte(Entry.beginStop);
+    this.tape.enter(() => super.beginStop());
+  }
+
+  override beginClose(): void {
+    this.tape.writer.byte(Entry.beginClose);
+    this.tape.enter(() => super.beginClose());
+  }
+
+  override get hasShutDown(): boolean {
+    this.tape.writer.byte(Entry.askShutDown);
+    return this.tape.enter(() => super.hasShutDown);
+  }
+
+  override close(): void {
+    this.tape.writer.byte(Entry.close);
+    this.tape.enter(() => super.close());
+  }
+
+  override intervene(intervention: Intervention): void {
+    this.tape.writer.byte(Entry.intervene);
+    this.tape.writer.value(intervention);
+    this.tape.enter(() => super.intervene(intervention));
+  }
+
+  override takeClients(clients: readonly HandedClient[]): void {
+    this.tape.writer.byte(Entry.takeClients);
+    const noted = clients.map((client) => ({
+      ...client,
+      frames: client.frames.map((frame) => withoutSecrets(frame, this.passwords, this)),
+    }));
+    this.tape.writer.value(noted);
+    this.tape.enter(() => super.takeClients(clients));
+  }
+}

@@ -1,0 +1,304 @@
+/**
+ * Wraps a broker's disk for record and replay. Calls go through a `Tape`, which records their results or plays them
+ * back. A replay has no disk: pre-existing data comes from the recording, data that the broker wrote itself comes from
+ * `OwnFiles`, and writes are compared with the recording.
+ */
+
+import type { Disk, DiskCompletion, FileHandle, FileInfo } from '../log/disk.ts';
+import { hasMetadataRecords, hideInPiece } from '../security/authentication/hidden-records.ts';
+import type { PasswordRedactor } from '../security/authentication/password-redactor.ts';
+import type { OwnFile, OwnFiles } from './own-files.ts';
+import { errorFrom, type PlainError, plainError } from './recording-tape.ts';
+import { Action, Answer, type Tape, tapedAct, tapedBoolean } from './tape.ts';
+
+type PlainCompletion = Omit<DiskCompletion, 'error'> & { readonly error: PlainError | null };
+
+type OpenFile = {
+  readonly path: string;
+  readonly own: OwnFile;
+  /** Whether the file's records may contain secrets, which are redacted in the recording. */
+  readonly mayHaveSecrets: boolean;
+};
+
+/** Returns a redacted copy of the same length, to be recorded in place of `bytes`. */
+type Hide = (bytes: Uint8Array) => Buffer;
+
+type ReadInFlight = {
+  readonly target: Uint8Array;
+  readonly positionBytes: number;
+  readonly hide: Hide | undefined;
+  /**
+   * The file's entry in `OwnFiles` if the broker wrote the requested bytes itself, so that they need not be recorded.
+   * Otherwise null.
+   */
+  readonly own: OwnFile | null;
+};
+
+/** Constant properties of a disk. They are recorded with each broker startup. */
+export type DiskTraits = {
+  readonly openFilesMax: number;
+  /** The case-insensitive log directories. Missing in recordings of releases that did not detect them. */
+  readonly caseInsensitiveDirs?: readonly string[];
+};
+
+const NO_COMPLETIONS: readonly DiskCompletion[] = [];
+
+export class TapedDisk implements Disk {
+  readonly openFilesMax: number;
+  private readonly caseInsensitiveDirs: readonly string[];
+  private readonly tape: Tape;
+  private readonly disk: Disk;
+  private readonly own: OwnFiles;
+  /** Redacts secrets, or null if nothing is redacted. */
+  private readonly passwords: PasswordRedactor | null;
+  private readonly fileByHandle: Map<FileHandle, OpenFile>;
+  private readonly readById: Map<number, ReadInFlight>;
+
+  constructor(
+    tape: Tape,
+    disk: Disk,
+    own: OwnFiles,
+    traits: DiskTraits,
+    passwords: PasswordRedactor | null,
+  ) {
+    this.openFilesMax = traits.openFilesMax;
+    this.caseInsensitiveDirs = traits.caseInsensitiveDirs ?? [];
+    this.tape = tape;
+    this.disk = disk;
+    this.own = own;
+    this.passwords = passwords;
+    this.fileByHandle = new Map();
+    this.readById = new Map();
+  }
+
+  set closeOne(close: () => boolean) {
+    this.disk.closeOne = this.tape.closingFiles(close);
+  }
+
+  open(path: string, create: boolean): FileHandle {
+    this.tape.does(Action.openFile, path);
+    const file = this.tape.number(Answer.diskOpen, () => this.disk.open(path, create));
+    const own = this.own.open(path, () => this.sizeBytes(file));
+    this.fileByHandle.set(file, { path, own, mayHaveSecrets: this.mayHaveSecrets(path) });
+    return file;
+  }
+
+  close(file: FileHandle): void {
+    this.fileByHandle.delete(file);
+    tapedAct(this.tape, Answer.diskClose, () => this.disk.close(file));
+  }
+
+  sizeBytes(file: FileHandle): number {
+    return this.tape.number(Answer.diskSize, () => this.disk.sizeBytes(file));
+  }
+
+  write(
+    file: FileHandle,
+    positionBytes: number,
+    buffers: readonly Uint8Array[],
+    writeId: number,
+  ): boolean {
+    const opened = this.fileByHandle.get(file)!;
+    this.noteWrite(opened, positionBytes, buffers);
+    const isDone = tapedBoolean(this.tape, Answer.diskWrite, () =>
+      this.disk.write(file, positionBytes, buffers, writeId),
+    );
+    this.own.write(opened.own, positionBytes, buffers);
+    return isDone;
+  }
+
+  writeSync(file: FileHandle, positionBytes: number, buffer: Uint8Array): void {
+    const opened = this.fileByHandle.get(file)!;
+    this.noteWrite(opened, positionBytes, [buffer]);
+    tapedAct(this.tape, Answer.diskWrite, () => this.disk.writeSync(file, positionBytes, buffer));
+    this.own.write(opened.own, positionBytes, [buffer]);
+  }
+
+  readSync(file: FileHandle, positionBytes: number, target: Uint8Array): number {
+    const read = (): number => this.disk.readSync(file, positionBytes, target);
+    return this.read(file, positionBytes, target, read)!;
+  }
+
+  tryRead(file: FileHandle, positionBytes: number, target: Uint8Array): number | null {
+    const read = (): number | null => this.disk.tryRead(file, positionBytes, target);
+    return this.read(file, positionBytes, target, read);
+  }
+
+  private read(
+    file: FileHandle,
+    positionBytes: number,
+    target: Uint8Array,
+    read: () => number | null,
+  ): number | null {
+    const opened = this.fileByHandle.get(file)!;
+    const { own } = opened;
+    if (positionBytes < own.startBytes) {
+      return this.tape.read(Answer.diskRead, target, read, this.hiding(opened, positionBytes));
+    }
+    const sizeBytes = this.tape.number(Answer.diskReadOwn, () => read() ?? -1);
+    if (sizeBytes < 0) return null;
+    this.own.readInto(own, positionBytes, target.subarray(0, sizeBytes));
+    return sizeBytes;
+  }
+
+  requestRead(file: FileHandle, positionBytes: number, target: Uint8Array, readId: number): void {
+    tapedAct(this.tape, Answer.diskRequest, () =>
+      this.disk.requestRead(file, positionBytes, target, readId),
+    );
+    const opened = this.fileByHandle.get(file)!;
+    const { own } = opened;
+    const hide = this.hiding(opened, positionBytes);
+    const isOwn = positionBytes >= own.startBytes;
+    this.readById.set(readId, { target, positionBytes, hide, own: isOwn ? own : null });
+  }
+
+  requestFlush(file: FileHandle, flushId: number): void {
+    tapedAct(this.tape, Answer.diskRequest, () => this.disk.requestFlush(file, flushId));
+  }
+
+  requestFlushDirectory(path: string, flushId: number): void {
+    tapedAct(this.tape, Answer.diskRequest, () => this.disk.requestFlushDirectory(path, flushId));
+  }
+
+  flushSync(file: FileHandle): void {
+    tapedAct(this.tape, Answer.diskFlush, () => this.disk.flushSync(file));
+  }
+
+  flushDirectorySync(path: string): void {
+    tapedAct(this.tape, Answer.diskFlush, () => this.disk.flushDirectorySync(path));
+  }
+
+  truncate(file: FileHandle, sizeBytes: number): void {
+    const { path, own } = this.fileByHandle.get(file)!;
+    this.tape.does(Action.truncate, `${path} to ${sizeBytes}`);
+    tapedAct(this.tape, Answer.diskTruncate, () => this.disk.truncate(file, sizeBytes));
+    this.own.truncate(own, sizeBytes);
+  }
+
+  ignoresCase(directory: string): boolean {
+    return this.caseInsensitiveDirs.includes(directory);
+  }
+
+  exists(path: string): boolean {
+    return tapedBoolean(this.tape, Answer.diskExists, () => this.disk.exists(path));
+  }
+
+  makeDirectory(path: string): void {
+    this.tape.does(Action.makeDirectory, path);
+    tapedAct(this.tape, Answer.diskMakeDirectory, () => this.disk.makeDirectory(path));
+  }
+
+  list(path: string, measured?: (name: string) => boolean): FileInfo[] {
+    return this.tape.value(Answer.diskList, () => this.disk.list(path, measured));
+  }
+
+  rename(from: string, to: string): void {
+    this.tape.does(Action.rename, `${from} to ${to}`);
+    tapedAct(this.tape, Answer.diskRename, () => this.disk.rename(from, to));
+    this.own.rename(from, to);
+  }
+
+  remove(path: string): void {
+    this.tape.does(Action.remove, path);
+    tapedAct(this.tape, Answer.diskRemove, () => this.disk.remove(path));
+    this.own.forget(path);
+  }
+
+  requestRemove(path: string, removeId: number): void {
+    this.tape.does(Action.remove, path);
+    tapedAct(this.tape, Answer.diskRequest, () => this.disk.requestRemove(path, removeId));
+    this.own.forget(path);
+  }
+
+  removeDirectory(path: string): void {
+    this.tape.does(Action.remove, path);
+    tapedAct(this.tape, Answer.diskRemove, () => this.disk.removeDirectory(path));
+    this.own.forgetDirectory(path);
+  }
+
+  readFile(path: string): Buffer | null {
+    const hide = this.hiding({ path, mayHaveSecrets: this.mayHaveSecrets(path) }, 0);
+    return this.tape.value(
+      Answer.diskReadFile,
+      () => this.disk.readFile(path),
+      (content) => (content === null || hide === undefined ? content : hide(content)),
+    );
+  }
+
+  writeFileAtomic(path: string, content: Uint8Array, durable: boolean): void {
+    this.tape.doesWith(Action.replaceFile, path, [content]);
+    tapedAct(this.tape, Answer.diskWriteFile, () =>
+      this.disk.writeFileAtomic(path, content, durable),
+    );
+    this.own.forget(path);
+  }
+
+  totalSpaceBytes(path: string): number {
+    return this.tape.number(Answer.diskSpace, () => this.disk.totalSpaceBytes(path));
+  }
+
+  usableSpaceBytes(path: string): number {
+    return this.tape.number(Answer.diskSpace, () => this.disk.usableSpaceBytes(path));
+  }
+
+  takeCompletions(): readonly DiskCompletion[] {
+    let taken = NO_COMPLETIONS;
+    const count = this.tape.number(Answer.diskCompletions, () => {
+      taken = this.disk.takeCompletions();
+      return taken.length;
+    });
+    if (count === 0) return NO_COMPLETIONS;
+    const noted = this.tape.value(Answer.diskCompletions, () => taken.map(plainCompletion));
+    const completions = taken.length > 0 ? taken : noted.map(completionFrom);
+    for (const completion of completions) {
+      if (completion.kind === 'read') this.bringRead(completion);
+    }
+    return completions;
+  }
+
+  private bringRead({ readId, sizeBytes }: { readId: number; sizeBytes: number }): void {
+    const { target, positionBytes, hide, own } = this.readById.get(readId)!;
+    this.readById.delete(readId);
+    if (own === null) this.tape.read(Answer.diskRead, target, () => sizeBytes, hide);
+    else this.own.readInto(own, positionBytes, target.subarray(0, sizeBytes));
+  }
+
+  private noteWrite(
+    { path, mayHaveSecrets }: OpenFile,
+    positionBytes: number,
+    buffers: readonly Uint8Array[],
+  ): void {
+    const what = `${path} at ${positionBytes}`;
+    const hasSecrets =
+      mayHaveSecrets && hideInPiece(path, positionBytes, Buffer.concat(buffers), this.passwords!);
+    if (hasSecrets) this.tape.does(Action.writeSecret, what);
+    else this.tape.doesWith(Action.write, what, buffers);
+  }
+
+  private mayHaveSecrets(path: string): boolean {
+    return this.passwords !== null && hasMetadataRecords(path);
+  }
+
+  private hiding(
+    { path, mayHaveSecrets }: Omit<OpenFile, 'own'>,
+    positionBytes: number,
+  ): Hide | undefined {
+    const { passwords } = this;
+    if (passwords === null || !mayHaveSecrets) return undefined;
+    return (bytes) => {
+      const copy = Buffer.from(bytes);
+      hideInPiece(path, positionBytes, copy, passwords);
+      return copy;
+    };
+  }
+}
+
+function plainCompletion(completion: DiskCompletion): PlainCompletion {
+  const { error } = completion;
+  return { ...completion, error: error === null ? null : plainError(error) };
+}
+
+function completionFrom(plain: PlainCompletion): DiskCompletion {
+  const error = plain.error === null ? null : errorFrom(plain.error);
+  return { ...plain, error } as DiskCompletion;
+}

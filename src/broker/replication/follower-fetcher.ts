@@ -1,0 +1,401 @@
+/**
+ * Replicates the partitions that this broker follows (ReplicaFetcherThread). Each leader has one Fetch in flight, for
+ * all of its partitions. core/replica/follower decides how each response is applied to the log.
+ *
+ * The cost of a round depends on the changes, not on the number of partitions: the fetch session sends only what has
+ * changed, and only the partitions in `dirty` are examined.
+ */
+import { unreachable } from '../../base/assert.ts';
+import { DeadlineHeap, newDeadline } from '../../base/collections/deadline-heap.ts';
+import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
+import type { FetchResponse, FetchResponsePartitionData } from '../../protocol/generated/fetch.ts';
+import type { ListOffsetsResponse } from '../../protocol/generated/list-offsets.ts';
+import { baseOffset, lastOffset } from '../../protocol/records/record-batch.ts';
+import { FetchSessionClient, isSessionError } from '../core/replica/fetch-session-client.ts';
+import {
+  askFor,
+  type FetchAsk,
+  type FollowerStep,
+  onFetchAnswer,
+  onLeaderRange,
+} from '../core/replica/follower.ts';
+import type { Log } from '../log/log.ts';
+import type { LogManager } from '../log/manager/log-manager.ts';
+import type { BrokerCounters } from '../node/broker-counters.ts';
+import { findPeer } from '../node/metadata-view.ts';
+import type { NodeView } from '../node/node-view.ts';
+import type { PeerOutcome, PeerSender } from '../peers/peers.ts';
+import type { ReplicationThrottle } from '../quotas/replication-throttle.ts';
+import { batchesUpToEpoch, wholeBatches } from './fetched-batches.ts';
+import {
+  FollowerRequests,
+  type FollowerTag,
+  type Following,
+  type RangeAsk,
+} from './follower-requests.ts';
+import type { Partition } from './partition.ts';
+import type { PartitionTable } from './partition-table.ts';
+import type { Waiting } from './waiting.ts';
+
+type Source = {
+  readonly leaderId: number;
+  readonly session: FetchSessionClient<Partition>;
+  /** The partitions that are new, or whose fetch position may differ from the session's. */
+  readonly dirty: Set<Following>;
+  /**
+   * The followed partitions whose appended records may not be written (or fsynced, if required) yet. They delay the
+   * next fetch.
+   */
+  readonly unsafe: Set<Following>;
+  readonly delays: DeadlineHeap<Partition>;
+  isInFlight: boolean;
+  /** The end of the backoff after a failure. No request goes to this leader before it. */
+  notBeforeMs: number;
+  /** Whether there is nothing to fetch until something changes. */
+  isIdle: boolean;
+  /**
+   * Whether the next fetch is delayed until the previously fetched records are on disk. The tick that follows the disk
+   * write checks again.
+   */
+  waitsForWrites: boolean;
+};
+
+export class FollowerFetcher {
+  private readonly node: NodeView;
+  private readonly partitions: PartitionTable;
+  private readonly logs: LogManager;
+  private readonly waiting: Waiting;
+  private readonly requests: FollowerRequests;
+  /** The replication throttle for the data that this broker fetches. */
+  private readonly throttle: ReplicationThrottle;
+  private readonly counters: BrokerCounters;
+  private readonly byPartition: Map<Partition, Following>;
+  private readonly sources: Map<number, Source>;
+
+  constructor(
+    node: NodeView,
+    partitions: PartitionTable,
+    logs: LogManager,
+    waiting: Waiting,
+    peers: PeerSender<FollowerTag>,
+    throttle: ReplicationThrottle,
+    counters: BrokerCounters,
+  ) {
+    this.node = node;
+    this.partitions = partitions;
+    this.logs = logs;
+    this.waiting = waiting;
+    this.requests = new FollowerRequests(node, peers);
+    this.throttle = throttle;
+    this.counters = counters;
+    this.byPartition = new Map();
+    this.sources = new Map();
+  }
+
+  /** Starts replicating a partition from its current leader. A leaderless partition is not fetched. */
+  follow(partition: Partition): void {
+    const { leaderId, leaderEpoch } = partition;
+    const known = this.byPartition.get(partition);
+    if (known?.leaderId === leaderId && known.leaderEpoch === leaderEpoch) {
+      known.notBeforeMs = 0;
+      this.mark(known);
+      return;
+    }
+    this.forget(partition);
+    if (leaderId < 0) return;
+    const following: Following = {
+      partition,
+      leaderId,
+      leaderEpoch,
+      notBeforeMs: 0,
+      delay: newDeadline(partition),
+      isAskingRange: false,
+      leaderHighWatermark: Infinity,
+    };
+    this.byPartition.set(partition, following);
+    this.getSource(leaderId).unsafe.add(following);
+    this.mark(following);
+  }
+
+  forget(partition: Partition): void {
+    const following = this.byPartition.get(partition);
+    if (following === undefined) return;
+    this.byPartition.delete(partition);
+    const source = this.getSource(following.leaderId);
+    source.dirty.delete(following);
+    source.unsafe.delete(following);
+    source.delays.cancel(following.delay);
+    source.session.forget(partition);
+  }
+
+  nextDeadlineMs(): number {
+    let deadlineMs = Infinity;
+    for (const source of this.sources.values()) {
+      if (source.isInFlight || source.waitsForWrites) continue;
+      const dueAtMs = source.isIdle ? source.delays.nextDeadlineMs() : 0;
+      deadlineMs = Math.min(deadlineMs, Math.max(dueAtMs, source.notBeforeMs));
+    }
+    return deadlineMs;
+  }
+
+  /** Sends the due fetches. It runs at the end of the tick, so that the fetch offsets include this tick's writes. */
+  onDeadlines(nowMs: number): void {
+    for (const source of this.sources.values()) {
+      if (source.isInFlight || source.notBeforeMs > nowMs) continue;
+      for (;;) {
+        const due = source.delays.takeDue(nowMs);
+        if (due === undefined) break;
+        this.mark(this.byPartition.get(due.event)!);
+      }
+      if (!source.isIdle) this.fetch(source, nowMs);
+    }
+  }
+
+  onFetched(leaderId: number, outcome: PeerOutcome<unknown>): void {
+    const source = this.getSource(leaderId);
+    source.isInFlight = false;
+    source.isIdle = false;
+    const response = outcome.kind === 'replied' ? (outcome.response as FetchResponse) : null;
+    if (response === null) {
+      source.session.startOver();
+      source.notBeforeMs = this.node.nowMs + this.backoffMs;
+    } else if (source.session.onResponse(response.errorCode, response.sessionId)) {
+      this.takeAnswers(source, response);
+    } else if (!isSessionError(response.errorCode)) {
+      source.notBeforeMs = this.node.nowMs + this.backoffMs;
+    }
+  }
+
+  private takeAnswers(source: Source, response: FetchResponse): void {
+    const { partitions } = this;
+    for (const topic of response.responses) {
+      for (const answer of topic.partitions) {
+        const partition = partitions.findById(topic.topicId, answer.partitionIndex);
+        const following = partition && this.byPartition.get(partition);
+        if (partition === undefined || following?.leaderId !== source.leaderId) continue;
+        const asked = source.session.findAsked(partition);
+        // A new leader epoch began while the request was in flight, so this result is stale.
+        if (asked === undefined) continue;
+        source.dirty.add(following);
+        this.take(following, asked, answer);
+      }
+    }
+  }
+
+  onRange({ following, startOffset }: RangeAsk, outcome: PeerOutcome<unknown>): void {
+    following.isAskingRange = false;
+    if (!this.isCurrent(following)) return;
+    this.mark(following);
+    const response = outcome.kind === 'replied' ? (outcome.response as ListOffsetsResponse) : null;
+    const answer = response?.topics[0]?.partitions[0];
+    if (answer === undefined || answer.errorCode !== ErrorCode.NONE) {
+      this.backOff(following);
+    } else if (startOffset === null) {
+      this.askRange(following, answer.offset);
+    } else {
+      const range = { startOffset, endOffset: answer.offset };
+      const { log } = following.partition;
+      if (log !== null) this.step(following, log, onLeaderRange(log, range), null);
+    }
+  }
+
+  private get backoffMs(): number {
+    return this.node.config.int('replica.fetch.backoff.ms');
+  }
+
+  private getSource(leaderId: number): Source {
+    let source = this.sources.get(leaderId);
+    if (source === undefined) {
+      source = {
+        leaderId,
+        session: new FetchSessionClient(),
+        dirty: new Set(),
+        unsafe: new Set(),
+        delays: new DeadlineHeap(),
+        isInFlight: false,
+        notBeforeMs: 0,
+        isIdle: true,
+        waitsForWrites: false,
+      };
+      this.sources.set(leaderId, source);
+    }
+    return source;
+  }
+
+  private mark(following: Following): void {
+    const source = this.getSource(following.leaderId);
+    source.dirty.add(following);
+    source.isIdle = false;
+  }
+
+  /**
+   * Returns whether previously fetched records are not yet written (or fsynced, if required). The next fetch must then
+   * wait, because its fetch offset tells the leader that all earlier records are stored here.
+   */
+  private hasUnsafe({ unsafe }: Source): boolean {
+    const { partitions, logs } = this;
+    if (logs.isBehind) return true;
+    for (const following of unsafe) {
+      const { log } = following.partition;
+      const isUnsafe =
+        log !== null && !log.isOffline && partitions.safeEndOffset(log) < log.logEndOffset;
+      if (isUnsafe) return true;
+      unsafe.delete(following);
+    }
+    return false;
+  }
+
+  private isCurrent(following: Following): boolean {
+    return this.byPartition.get(following.partition) === following;
+  }
+
+  private backOff(following: Following): void {
+    following.notBeforeMs = this.node.nowMs + this.backoffMs;
+  }
+
+  private fetch(source: Source, nowMs: number): void {
+    source.waitsForWrites = this.hasUnsafe(source);
+    if (source.waitsForWrites) return;
+    for (const following of source.dirty) this.update(source, following, nowMs);
+    source.dirty.clear();
+    // With no partition to fetch, abandon the fetch session. The leader evicts it once it is stale.
+    if (source.session.size === 0) {
+      source.session.startOver();
+      source.isIdle = true;
+      return;
+    }
+    const address = findPeer(this.node, source.leaderId);
+    if (address === undefined) {
+      source.notBeforeMs = nowMs + this.backoffMs;
+      return;
+    }
+    source.isInFlight = true;
+    this.requests.fetch(source.leaderId, address, source.session.takeRequest());
+  }
+
+  private update({ session, delays }: Source, following: Following, nowMs: number): void {
+    if (this.isThrottled(following)) {
+      following.notBeforeMs = Math.max(following.notBeforeMs, nowMs + this.backoffMs);
+    }
+    const { partition, leaderEpoch, notBeforeMs, isAskingRange, delay } = following;
+    const { log } = partition;
+    const isDelayed = notBeforeMs > nowMs;
+    if (isDelayed && notBeforeMs !== Infinity) delays.schedule(delay, notBeforeMs);
+    else delays.cancel(delay);
+    if (log === null || log.isOffline || isDelayed || isAskingRange) session.forget(partition);
+    else session.want(partition, askFor(log, leaderEpoch));
+  }
+
+  /**
+   * Returns whether the replication throttle delays this lagging replica (RemoteLeaderEndPoint.shouldFollowerThrottle).
+   */
+  private isThrottled({ partition, leaderHighWatermark }: Following): boolean {
+    const { throttle } = this;
+    if (!throttle.isEnabled) return false;
+    const isInSync = partition.log !== null && partition.log.logEndOffset >= leaderHighWatermark;
+    return !isInSync && throttle.holds(partition, this.node.nowMs);
+  }
+
+  private take(following: Following, asked: FetchAsk, answer: FetchResponsePartitionData): void {
+    const { log } = following.partition;
+    if (log === null) return;
+    const { divergingEpoch, errorCode, highWatermark, logStartOffset } = answer;
+    if (errorCode === ErrorCode.NONE) following.leaderHighWatermark = highWatermark;
+    const step = onFetchAnswer(log, asked, {
+      errorCode,
+      highWatermark,
+      logStartOffset,
+      divergingEpoch:
+        divergingEpoch.epoch < 0
+          ? null
+          : { leaderEpoch: divergingEpoch.epoch, endOffset: divergingEpoch.endOffset },
+    });
+    this.step(following, log, step, answer.records as Buffer | null);
+  }
+
+  private step(following: Following, log: Log, step: FollowerStep, records: Buffer | null): void {
+    const { node } = this;
+    const { partition } = following;
+    switch (step.kind) {
+      case 'append':
+        if (!this.append(following, log, records)) return;
+        // Only raise the high watermark: the previous leader may have reported a higher one than the new leader.
+        if (step.highWatermark > log.highWatermark) {
+          log.updateHighWatermark(step.highWatermark);
+          this.waiting.onHighWatermark(partition, log.highWatermark);
+        }
+        if (step.logStartOffset > log.logStartOffset) {
+          log.moveLogStartOffset(Math.min(step.logStartOffset, log.logEndOffset));
+        }
+        return;
+      case 'truncate':
+        node.logger.info('Truncating the log to match the leader', {
+          partition: `${partition.topic}-${partition.partitionIndex}`,
+          from: step.endOffset,
+          to: log.logEndOffset,
+        });
+        log.truncateTo(step.endOffset, node.wallMs);
+        return;
+      case 'askRange':
+        this.askRange(following, null);
+        return;
+      case 'restart':
+        log.truncateFullyAndStartAt(step.startOffset, node.wallMs);
+        return;
+      case 'backOff':
+        this.backOff(following);
+        return;
+      case 'stop':
+        following.notBeforeMs = Infinity;
+        return;
+      default:
+        unreachable(step);
+    }
+  }
+
+  /** Appends fetched records. Returns false if that failed and they must be fetched again. */
+  private append(following: Following, log: Log, records: Buffer | null): boolean {
+    if (records === null || records.length === 0) return true;
+    const whole = wholeBatches(records);
+    const known = batchesUpToEpoch(whole, following.leaderEpoch);
+    // Append nothing if every batch has a newer leader epoch than the follower knows. The next response reports the
+    // change.
+    if (whole.length > 0 && known.length === 0) return true;
+    const errorCode =
+      known.length === 0 ? ErrorCode.CORRUPT_MESSAGE : this.appendBatches(log, known);
+    if (errorCode === ErrorCode.NONE) {
+      this.getSource(following.leaderId).unsafe.add(following);
+      this.counters.replicatedInBytes += known.length;
+      const { throttle } = this;
+      if (throttle.isEnabled) {
+        throttle.record(following.partition, known.length, this.node.nowMs);
+      }
+      return true;
+    }
+    const { topic, partitionIndex } = following.partition;
+    this.node.logger.error('cannot append a batch fetched from the leader', {
+      partition: `${topic}-${partitionIndex}`,
+      error: errorName(errorCode),
+    });
+    this.backOff(following);
+    return false;
+  }
+
+  private appendBatches(log: Log, batches: Buffer): ErrorCode {
+    const { wallMs } = this.node;
+    const { logStartOffset, logEndOffset } = log;
+    // After DeleteRecords, the leader's log can start inside a batch. The empty local log then restarts at the batch's
+    // base offset.
+    const startsInside =
+      logEndOffset === logStartOffset &&
+      baseOffset(batches, 0) < logEndOffset &&
+      lastOffset(batches, 0) >= logEndOffset;
+    if (startsInside) log.truncateFullyAndStartAt(baseOffset(batches, 0), wallMs);
+    return log.appendAsFollower(batches, wallMs).errorCode;
+  }
+
+  private askRange(following: Following, startOffset: number | null): void {
+    if (this.requests.askRange(following, startOffset)) following.isAskingRange = true;
+    else this.backOff(following);
+  }
+}

@@ -1,0 +1,153 @@
+/**
+ * Builds a follower's requests to its leader: Fetch, and ListOffsets for the leader's offset range when the fetch
+ * offset is outside it.
+ */
+
+import type { Deadline } from '../../base/collections/deadline-heap.ts';
+import { ZERO_UUID } from '../../base/uuid.ts';
+import { ApiKey } from '../../protocol/api-keys.ts';
+import {
+  FIRST_FETCH_WITH_TOPIC_IDS,
+  FIRST_LIST_OFFSETS_WITH_LEADER_EPOCHS,
+} from '../../protocol/first-versions.ts';
+import type { FetchRequest } from '../../protocol/generated/fetch.ts';
+import { EARLIEST_TIMESTAMP, LATEST_TIMESTAMP } from '../../protocol/list-offsets-timestamps.ts';
+import type { SessionRequest } from '../core/replica/fetch-session-client.ts';
+import { findPeer } from '../node/metadata-view.ts';
+import type { NodeView } from '../node/node-view.ts';
+import type { PeerAddress } from '../peers/peer-connection.ts';
+import type { PeerSender } from '../peers/peers.ts';
+import type { Partition } from './partition.ts';
+
+/** The first Fetch version with topic ids. It also reports diverging epochs, which were added in version 12. */
+const FETCH_VERSION_MIN = FIRST_FETCH_WITH_TOPIC_IDS;
+const LANE = 'replica';
+const RANGE_LANE = 'replica-range';
+
+export type Following = {
+  readonly partition: Partition;
+  readonly leaderId: number;
+  readonly leaderEpoch: number;
+  /**
+   * The time before which the partition is not fetched. Infinity pauses fetching until the partition's metadata
+   * changes.
+   */
+  notBeforeMs: number;
+  /** The timer for `notBeforeMs`, scheduled while that is in the future. */
+  readonly delay: Deadline<Partition>;
+  /** Whether a request for the leader's offset range is in flight. */
+  isAskingRange: boolean;
+  /** The leader's last reported high watermark. A follower that has reached it counts as in sync. */
+  leaderHighWatermark: number;
+};
+
+export type RangeAsk = {
+  readonly following: Following;
+  /** The leader's log start offset. Null until the first of the two ListOffsets requests has returned. */
+  readonly startOffset: number | null;
+};
+
+export type FollowerTag =
+  | { readonly kind: 'follower'; readonly leaderId: number }
+  | { readonly kind: 'followerRange'; readonly rangeAsk: RangeAsk };
+
+export class FollowerRequests {
+  private readonly node: NodeView;
+  private readonly peers: PeerSender<FollowerTag>;
+
+  constructor(node: NodeView, peers: PeerSender<FollowerTag>) {
+    this.node = node;
+    this.peers = peers;
+  }
+
+  fetch(
+    leaderId: number,
+    address: PeerAddress,
+    { sessionId, sessionEpoch, wanted, forgotten }: SessionRequest<Partition>,
+  ): void {
+    const { config, nodeId, brokerEpoch, nowMs } = this.node;
+    const request: FetchRequest = {
+      clusterId: null,
+      replicaId: nodeId,
+      replicaState: { replicaId: nodeId, replicaEpoch: brokerEpoch },
+      maxWaitMs: config.int('replica.fetch.wait.max.ms'),
+      minBytes: config.int('replica.fetch.min.bytes'),
+      maxBytes: config.int('replica.fetch.response.max.bytes'),
+      isolationLevel: 0,
+      sessionId,
+      sessionEpoch,
+      topics: this.topicsOf(wanted),
+      forgottenTopicsData: forgotten.map(({ topicId, partitionIndex }) => ({
+        topic: '',
+        topicId,
+        partitions: [partitionIndex],
+      })),
+      rackId: '',
+    };
+    const tag = { kind: 'follower', leaderId } as const;
+    const timeoutMs = config.int('replica.socket.timeout.ms');
+    const minVersion = FETCH_VERSION_MIN;
+    const apiKey = ApiKey.Fetch;
+    const asked = { address, role: 'broker', lane: LANE, apiKey, request, minVersion } as const;
+    this.peers.send({ timeoutMs, tag, ...asked }, nowMs);
+  }
+
+  /**
+   * Requests the leader's log start offset if `startOffset` is null, else its end offset. Returns false if its address
+   * is unknown.
+   */
+  askRange(following: Following, startOffset: number | null): boolean {
+    const { node } = this;
+    const { partition, leaderId, leaderEpoch } = following;
+    const address = findPeer(node, leaderId);
+    if (address === undefined) return false;
+    const timestamp = startOffset === null ? EARLIEST_TIMESTAMP : LATEST_TIMESTAMP;
+    const { topic, partitionIndex } = partition;
+    const request = {
+      replicaId: node.nodeId,
+      isolationLevel: 0,
+      topics: [
+        {
+          name: topic,
+          partitions: [{ partitionIndex, currentLeaderEpoch: leaderEpoch, timestamp }],
+        },
+      ],
+      timeoutMs: 0,
+    };
+    this.peers.send(
+      {
+        address,
+        role: 'broker',
+        lane: RANGE_LANE,
+        apiKey: ApiKey.ListOffsets,
+        request,
+        minVersion: FIRST_LIST_OFFSETS_WITH_LEADER_EPOCHS,
+        timeoutMs: node.config.int('replica.socket.timeout.ms'),
+        tag: { kind: 'followerRange', rangeAsk: { following, startOffset } },
+      },
+      node.nowMs,
+    );
+    return true;
+  }
+
+  private topicsOf(wanted: SessionRequest<Partition>['wanted']): FetchRequest['topics'] {
+    const topics = new Map<string, FetchRequest['topics'][number]>();
+    const partitionMaxBytes = this.node.config.int('replica.fetch.max.bytes');
+    for (const { partition, asked } of wanted) {
+      const { topicId, partitionIndex, log } = partition;
+      let topic = topics.get(topicId);
+      if (topic === undefined) {
+        topic = { topic: '', topicId, partitions: [] };
+        topics.set(topicId, topic);
+      }
+      topic.partitions.push({
+        partition: partitionIndex,
+        partitionMaxBytes,
+        replicaDirectoryId: log === null ? ZERO_UUID : log.logDirectory.directoryId,
+        highWatermark: log === null ? -1 : log.highWatermark,
+        ...asked,
+      });
+    }
+    return [...topics.values()];
+  }
+}

@@ -1,0 +1,312 @@
+/**
+ * Brings this broker's partitions in line with the image (kafka.server.ReplicaManager). It makes replicas leaders or
+ * followers or removes them, opens and closes their logs, and advances high watermarks when appended records have been
+ * written.
+ */
+
+import { takeAll } from '../../base/collections/take-all.ts';
+import { CLUSTER_METADATA_TOPIC_NAME, isInternalTopic } from '../../base/internal-topics.ts';
+import type { Uuid } from '../../base/uuid.ts';
+import { ConfigResourceType } from '../../protocol/config/resource-type.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import type { KafkaConfig } from '../core/config/kafka-config.ts';
+import { parseTopicConfig, type TopicConfig } from '../core/config/topic-config.ts';
+import type { MetadataDeltaView } from '../core/metadata/delta.ts';
+import {
+  configsOf,
+  DIRECTORY_LOST,
+  type MetadataImageView,
+  type PartitionImage,
+  type TopicView,
+} from '../core/metadata/image.ts';
+import type { LogManager } from '../log/manager/log-manager.ts';
+import type { SwappedLog } from '../log/manager/log-moves.ts';
+import type { NodeView } from '../node/node-view.ts';
+import type { FollowerFetcher } from './follower-fetcher.ts';
+import { Partition } from './partition.ts';
+import type { PartitionTable } from './partition-table.ts';
+import type { Replication } from './replication.ts';
+import type { Waiting } from './waiting.ts';
+
+export type ReplicaDirectory = {
+  readonly topicId: Uuid;
+  readonly partitionIndex: number;
+  readonly directoryId: Uuid;
+};
+
+export class ReplicaManager {
+  private readonly node: NodeView;
+  private readonly logs: LogManager;
+  private readonly partitions: PartitionTable;
+  private readonly waiting: Waiting;
+  private readonly replication: Replication;
+  private readonly follower: FollowerFetcher;
+  /** The replicas whose log directory differs from the one in the metadata. */
+  private readonly misplaced: ReplicaDirectory[];
+  /** Replicas that have no log because their directory name differs from another one only in case. */
+  private readonly colliding: Map<Partition, { isReported: boolean }>;
+
+  constructor(
+    node: NodeView,
+    logs: LogManager,
+    partitions: PartitionTable,
+    waiting: Waiting,
+    replication: Replication,
+    follower: FollowerFetcher,
+  ) {
+    this.node = node;
+    this.logs = logs;
+    this.partitions = partitions;
+    this.waiting = waiting;
+    this.replication = replication;
+    this.follower = follower;
+    this.misplaced = [];
+    this.colliding = new Map();
+  }
+
+  /**
+   * Advances the high watermark of each partition that this broker leads and whose log or followers may have progressed
+   * (`takeTouched`). It advances to the written offset or, with other replicas, to the offset that the whole ISR has
+   * reached. Returns whether requests in the purgatory may now be able to complete.
+   */
+  advance(): boolean {
+    const { partitions } = this;
+    const { nodeId } = this.node;
+    let hasMoved = false;
+    for (const partition of partitions.takeTouched()) {
+      const { log } = partition;
+      if (log === null) continue;
+      if (log.isOffline) {
+        this.waiting.onPartitionLost(partition, ErrorCode.KAFKA_STORAGE_ERROR);
+        hasMoved = true;
+        continue;
+      }
+      if (partition.leaderId !== nodeId) continue;
+      const { leader } = partition;
+      const safeEndOffset = partitions.safeEndOffset(log);
+      const endOffset =
+        leader === null
+          ? safeEndOffset
+          : this.replication.highWatermarkOf(partition, leader, safeEndOffset);
+      if (endOffset > log.highWatermark) {
+        log.updateHighWatermark(endOffset);
+        this.waiting.onHighWatermark(partition, endOffset);
+        hasMoved = true;
+      }
+      if (this.waiting.onWritten(partition, safeEndOffset)) hasMoved = true;
+      if (safeEndOffset < log.logEndOffset) partitions.touch(partition);
+    }
+    return hasMoved;
+  }
+
+  applyDelta(image: MetadataImageView, delta: MetadataDeltaView): void {
+    for (const { topicId } of delta.deletedTopics) this.deleteTopic(topicId);
+    for (const topicId of delta.createdTopics) {
+      const topic = image.topicsById.get(topicId);
+      if (topic === undefined) continue;
+      const config = topicConfigOf(image, topic.name, this.node.config);
+      for (let i = 0; i < topic.partitions.length; i++) this.update(topic, i, config, true);
+    }
+    for (const { topicId, partitionIndex } of delta.changedPartitions) {
+      const topic = image.topicsById.get(topicId);
+      if (topic === undefined) continue;
+      const config =
+        this.partitions.findTopic(topic.name)?.[0]?.config ??
+        topicConfigOf(image, topic.name, this.node.config);
+      this.update(topic, partitionIndex, config, true);
+    }
+    for (const { resourceType, resourceName } of delta.changedConfigs) {
+      if (resourceType === ConfigResourceType.TOPIC) this.configure(image, resourceName);
+    }
+    this.retryColliding(image);
+  }
+
+  /** Recomputes all topic configs, which inherit their defaults from the broker config. */
+  onBrokerConfig(image: MetadataImageView): void {
+    for (const topic of this.partitions.topicNames()) this.configure(image, topic);
+  }
+
+  /** Opens all partitions of the image at startup, like a delta that contains everything. */
+  loadAll(image: MetadataImageView): void {
+    for (const topic of image.topicsById.values()) {
+      const config = topicConfigOf(image, topic.name, this.node.config);
+      for (let i = 0; i < topic.partitions.length; i++) this.update(topic, i, config, false);
+    }
+    // A log that no topic owns was deleted while this broker was down, or belongs to another cluster.
+    for (const log of [...this.logs.logs()]) {
+      if (
+        log.topic === CLUSTER_METADATA_TOPIC_NAME ||
+        this.partitions.find(log.topic, log.partition)?.log === log
+      )
+        continue;
+      this.logs.setStrayAside(log);
+    }
+    this.retryColliding(image);
+    this.logs.moves.removeUnclaimed(this.logs.directories);
+  }
+
+  /**
+   * Retries the replicas that are offline because their directory name differs from another only in case. It opens
+   * those whose collision is gone, and reports the others as lost, so that the controller removes them from the ISR.
+   */
+  private retryColliding(image: MetadataImageView): void {
+    for (const [partition, state] of this.colliding) {
+      const { topic, topicId, partitionIndex } = partition;
+      const known = image.topicsById.get(topicId)?.partitions[partitionIndex];
+      if (known === undefined || !partition.hasReplicaHere || partition.log !== null) {
+        this.colliding.delete(partition);
+        continue;
+      }
+      const other = this.logs.findCaseCollision(topic, partitionIndex, topicId);
+      if (other === undefined) {
+        this.colliding.delete(partition);
+        this.takeRole(partition, known, false);
+      } else if (!state.isReported) {
+        state.isReported = true;
+        this.misplaced.push({ topicId, partitionIndex, directoryId: DIRECTORY_LOST });
+        this.node.logger.error(
+          `The replica of ${topic}-${partitionIndex} is offline: its name differs from ${other} only in case, ` +
+            'and this broker has a case-insensitive log directory. Delete one of the topics, or reassign it.',
+        );
+      }
+    }
+  }
+
+  /** Switches a partition to the copy of its log in another directory. */
+  replaceLog({ log, future }: SwappedLog): void {
+    const partition = this.partitions.find(log.topic, log.partition);
+    if (partition?.log !== log) return;
+    partition.log = future;
+    if (partition.leaderId === this.node.nodeId) future.onLeaderEpoch(partition.leaderEpoch);
+    this.partitions.touch(partition);
+  }
+
+  /** Returns and clears the queued replica-to-directory assignments that must be reported to the controller. */
+  takeMisplaced(): readonly ReplicaDirectory[] {
+    return takeAll(this.misplaced);
+  }
+
+  /** Queues a report to the controller if the metadata has the wrong directory for the replica. */
+  checkDirectory(partition: Partition, image: MetadataImageView): void {
+    const { topicId, partitionIndex } = partition;
+    const known = image.topicsById.get(topicId)?.partitions[partitionIndex];
+    if (known !== undefined) this.noteDirectory(partition, known);
+  }
+
+  private noteDirectory(partition: Partition, image: PartitionImage): void {
+    const { log, topicId, partitionIndex } = partition;
+    const assigned = image.directories[image.replicas.indexOf(this.node.nodeId)];
+    if (log === null || log.isOffline || assigned === undefined) return;
+    const move = this.logs.moves.find(log);
+    const isSoonThere = move !== undefined && move.state !== 'copying';
+    const { directoryId } = (isSoonThere ? move.future : log).logDirectory;
+    if (directoryId !== assigned) this.misplaced.push({ topicId, partitionIndex, directoryId });
+  }
+
+  private configure(image: MetadataImageView, topic: string): void {
+    const partitions = this.partitions.findTopic(topic);
+    if (partitions === undefined) return;
+    const config = topicConfigOf(image, topic, this.node.config);
+    for (const partition of partitions) partition.configure(config);
+  }
+
+  /**
+   * Creates or updates a `Partition` to match the metadata image. `mayBeNew` is false at startup; if it is true, a
+   * partition that this broker does not know yet is treated as newly created.
+   */
+  private update(
+    topic: TopicView,
+    partitionIndex: number,
+    config: TopicConfig,
+    mayBeNew: boolean,
+  ): void {
+    const partitions = this.partitions.openTopic(topic.name, topic.topicId);
+    let partition = partitions[partitionIndex];
+    const isNew = mayBeNew && partition === undefined;
+    if (partition === undefined) {
+      partition = new Partition(
+        topic.name,
+        topic.topicId,
+        partitionIndex,
+        isInternalTopic(topic.name),
+        config,
+        this.node.nodeId,
+      );
+      partitions[partitionIndex] = partition;
+    }
+    this.takeRole(partition, topic.partitions[partitionIndex]!, isNew);
+  }
+
+  private takeRole(partition: Partition, image: PartitionImage, isNew: boolean): void {
+    const wasLeader = partition.leaderId === this.node.nodeId;
+    // End parked requests if this broker was the leader or the leader epoch changed. The latter affects consumers that
+    // fetch from a follower (KIP-392).
+    const isOver = wasLeader || partition.leaderEpoch !== image.leaderEpoch;
+    partition.leaderId = image.leader;
+    partition.leaderEpoch = image.leaderEpoch;
+    partition.isrCount = image.isr.length;
+    partition.replicaCount = image.replicas.length;
+    partition.hasReplicaHere = image.replicas.includes(this.node.nodeId);
+    if (!partition.hasReplicaHere) {
+      this.removeReplica(partition);
+      return;
+    }
+    if (partition.log === null) this.openLog(partition, image, isNew);
+    this.noteDirectory(partition, image);
+    const { log } = partition;
+    if (partition.leaderId === this.node.nodeId) {
+      log?.onLeaderEpoch(partition.leaderEpoch);
+      if (log !== null) this.replication.lead(partition, image, log);
+      this.follower.forget(partition);
+      this.partitions.touch(partition);
+      return;
+    }
+    this.replication.forget(partition);
+    if (log !== null) this.follower.follow(partition);
+    if (isOver) this.waiting.onPartitionLost(partition, ErrorCode.NOT_LEADER_OR_FOLLOWER);
+  }
+
+  /** Removes the local replica and deletes its log, after a reassignment has moved the partition to other brokers. */
+  private removeReplica(partition: Partition): void {
+    this.replication.forget(partition);
+    this.follower.forget(partition);
+    this.waiting.onPartitionLost(partition, ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    if (partition.log !== null) this.logs.deleteLog(partition.log);
+    partition.log = null;
+  }
+
+  /**
+   * Opens or creates the partition's log if that is safe. Without a log, its requests fail with KAFKA_STORAGE_ERROR.
+   */
+  private openLog(partition: Partition, image: PartitionImage, isNew: boolean): void {
+    const { topic, partitionIndex, topicId, config } = partition;
+    if (this.logs.findCaseCollision(topic, partitionIndex, topicId) !== undefined) {
+      if (!this.colliding.has(partition)) this.colliding.set(partition, { isReported: false });
+      return;
+    }
+    if (this.logs.findLog(topic, partitionIndex) === undefined && !isNew) {
+      const directoryId = image.directories[image.replicas.indexOf(this.node.nodeId)];
+      this.logs.moves.promote(topic, partitionIndex, topicId, directoryId);
+      if (!this.logs.mayCreate(topic, partitionIndex, directoryId)) return;
+    }
+    const log = this.logs.openLog(topic, partitionIndex, topicId, config);
+    log.updateConfig(config);
+    partition.log = log;
+    this.partitions.touch(partition);
+  }
+
+  private deleteTopic(topicId: Uuid): void {
+    for (const partition of this.partitions.removeTopic(topicId)) {
+      partition.isDeleted = true;
+      this.waiting.onPartitionLost(partition, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+      this.replication.forget(partition);
+      this.follower.forget(partition);
+      if (partition.log !== null) this.logs.deleteLog(partition.log);
+      partition.log = null;
+    }
+  }
+}
+
+function topicConfigOf(image: MetadataImageView, topic: string, config: KafkaConfig): TopicConfig {
+  return parseTopicConfig(configsOf(image, ConfigResourceType.TOPIC, topic), config);
+}

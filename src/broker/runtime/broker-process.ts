@@ -1,0 +1,598 @@
+/**
+ * Assembles one broker from its ports (disk, sockets, clock, event loop) and runs it. This is the only place that
+ * connects a broker to real I/O; both `odradek start` and `startBroker` use it.
+ */
+import { randomInt } from 'node:crypto';
+import { resolve } from 'node:path';
+import { Durations, type DurationsView } from '../../base/durations.ts';
+import { HaltError } from '../../base/halt.ts';
+import type { BrokerLogger } from '../../base/logger.ts';
+import { Prng } from '../../base/prng.ts';
+import { type DirectoryLocks, lockDirectories } from '../../platform/files/directory-lock.ts';
+import { checkListenersFree } from '../../platform/net/free-ports.ts';
+import { holdProcess } from '../../platform/process/hold-process.ts';
+import { LoopDelay } from '../../platform/process/loop-delay.ts';
+import { clearTimeout, nowMs, setImmediate, setTimeout, wallMs } from '../../platform/real-time.ts';
+import { SerialQueue } from '../../platform/serial-queue.ts';
+import { listenError, logDirError } from '../../platform/start-errors.ts';
+import {
+  hostAndPortText,
+  type Listener,
+  SecurityProtocol,
+} from '../../protocol/config/config-listeners.ts';
+import { ConfigError } from '../../protocol/config/config-value.ts';
+import { Broker } from '../broker.ts';
+import type { Transport } from '../connections/transport.ts';
+import type { KafkaConfig } from '../core/config/kafka-config.ts';
+import type { EndPoint } from '../core/metadata/image.ts';
+import { clientsOf } from '../hand-over.ts';
+import type { AdminServer, ProcessView, StartAdmin } from '../inspect/process-view.ts';
+import { openRecorder, type RecordingOptions } from '../recorder/open-recorder.ts';
+import type { Recorder } from '../recorder/recorder.ts';
+import { checkAccessConfig } from '../security/authentication/check-access-config.ts';
+import type { FaultPort } from '../server/fault-port.ts';
+import { withLastDynamicConfigs } from '../storage/last-dynamic-configs.ts';
+import { DeferringDisk } from './disk/deferring-disk.ts';
+import { FileDisk } from './disk/file-disk.ts';
+import { type DiskFaults, MemoryDisk } from './disk/memory-disk.ts';
+import { isUnformatted } from './is-unformatted.ts';
+import { readConnectionLimits } from './net/connection-limits.ts';
+import { newClient, newServer } from './net/node-sockets.ts';
+import { Relay } from './net/relay.ts';
+import type { TcpClient } from './net/tcp-client.ts';
+import { ListenError, type TcpServer } from './net/tcp-server.ts';
+import { TcpTransport } from './net/tcp-transport.ts';
+import { ThreadSaslWorker } from './sasl-worker.ts';
+import { systemSecrets } from './secrets.ts';
+import { TickLoop } from './tick-loop.ts';
+import { NodeTls } from './tls/node-tls.ts';
+
+export type BoundListener = { readonly name: string; readonly host: string; readonly port: number };
+
+export type RunningBroker = {
+  /** Comma-separated `host:port` of every client listener. */
+  readonly bootstrapServers: string;
+  readonly listeners: readonly BoundListener[];
+  /** Durations of the event loop's ticks since startup. */
+  readonly tickTimes: DurationsView;
+  /** How many times a test broker has replaced its data, by restoring a snapshot or simulating a power cut. */
+  readonly restoreCount?: number;
+  /** URL of the admin server, or null if `odradek.admin.listener` is not set. */
+  readonly adminUrl: string | null;
+  /**
+   * Shuts down cleanly: hands over leadership, completes in-flight requests, flushes and closes the logs. With
+   * `stopsWholeCluster`, the node does not wait for other nodes.
+   */
+  stop(stopsWholeCluster?: boolean): Promise<void>;
+  /** Stops immediately, like SIGKILL. The next startup finds only what has already been written. */
+  kill(): Promise<void>;
+  /** Resolves when the broker has stopped. Rejects if it stopped because of a fatal error. */
+  readonly closed: Promise<void>;
+};
+
+export type BrokerProcessOptions = RecordingOptions & {
+  readonly config: KafkaConfig;
+  readonly logger: BrokerLogger;
+  /** With `odradek.memory`: the in-memory disk that an earlier broker left when it was stopped or killed. */
+  readonly memoryDisk?: MemoryDisk;
+  readonly startAdmin: StartAdmin;
+  /** For tests: creates a fault injection port for each broker instance that this process runs. */
+  readonly newFaultPort?: (() => FaultPort) | undefined;
+  /** For tests: faults to inject into the in-memory disk. */
+  readonly diskFaults?: DiskFaults | undefined;
+  /** Lets the process exit while the broker is serving, but not during startup or shutdown. Default: false. */
+  readonly unref?: boolean;
+};
+
+/** How long shutdown waits for in-flight requests before it closes their connections. */
+const STOP_TIMEOUT_MS = 5000;
+/** Upper bound for controlled shutdown. The broker's own timeout expires earlier. */
+const LEAVE_TIMEOUT_MS = 30_000;
+/** How long shutdown waits for flushes. The next startup recovers anything that is still unflushed. */
+const FLUSH_TIMEOUT_MS = 60_000;
+/** The longest delay that Node's timers support. */
+const TIMEOUT_MS_MAX = 2 ** 31 - 1;
+
+const NO_TICKS: DurationsView = new Durations();
+
+/** Thrown by startup if the broker was stopped before it began to serve. */
+export class StoppedAtStartError extends Error {}
+
+export async function startBrokerProcess(options: BrokerProcessOptions): Promise<RunningBroker> {
+  const process = new BrokerProcess(options);
+  await process.start();
+  return process;
+}
+
+export class BrokerProcess implements RunningBroker, ProcessView {
+  readonly closed: Promise<void>;
+  readonly config: KafkaConfig;
+  /** The config from which the connection limits were read. A dynamic config change replaces `broker.config`. */
+  private limitsConfig: KafkaConfig;
+  private limitsApplied: Promise<void>;
+  /** Number of client connections above the limit, as last reported to the broker. */
+  private excessCount: number;
+  private readonly logger: BrokerLogger;
+  private readonly server: TcpServer;
+  private readonly tls: NodeTls;
+  private readonly client: TcpClient;
+  private readonly saslWorker: ThreadSaslWorker;
+  protected readonly disk: DeferringDisk | MemoryDisk;
+  /** The `FileDisk` that `disk` wraps, or null in memory mode. */
+  private readonly fileDisk: FileDisk | null = null;
+  /** Whether shutdown can skip all writes: the node is standalone and its in-memory disk ends with the process. */
+  private readonly leavesNothing: boolean;
+  broker: Broker | null;
+  private relay: Relay | null;
+  isServing: boolean;
+  private readonly startAdmin: StartAdmin;
+  private readonly newFaultPort: (() => FaultPort) | undefined;
+  private readonly unref: boolean;
+  private readonly recording: RecordingOptions;
+  private recorder: Recorder | null;
+  /** The pending broker restart that rotates a size-limited `--record` file, or null if no rotation is in progress. */
+  private turn: Promise<void> | null;
+  private readonly loopDelay: LoopDelay;
+  private admin: AdminServer | null;
+  protected loop: TickLoop | null;
+  protected readonly serialQueue: SerialQueue;
+  private locks: DirectoryLocks | null;
+  private stopping: Promise<void> | null;
+  private resolveClosed: () => void = () => {};
+  private rejectClosed: (error: unknown) => void = () => {};
+  /** Called after every tick. `until` sets it to check its condition. */
+  protected onTick: () => void;
+
+  constructor(options: BrokerProcessOptions) {
+    checkAccessConfig(options.config);
+    this.config = options.config;
+    this.limitsConfig = options.config;
+    this.limitsApplied = Promise.resolve();
+    this.excessCount = 0;
+    this.logger = options.logger;
+    this.newFaultPort = options.newFaultPort;
+    this.unref = options.unref ?? false;
+    this.recording = options;
+    this.recorder = null;
+    this.turn = null;
+    this.tls = new NodeTls(options.logger);
+    this.server = newServer(options.config, options.logger, this.unref);
+    this.client = newClient(options.config, options.logger, this.unref);
+    const wake = (): void => this.loop?.wake();
+    this.saslWorker = new ThreadSaslWorker(wake);
+    const isInMemory = options.config.boolean('odradek.memory');
+    const isDiskOwn = isInMemory && options.memoryDisk === undefined;
+    this.leavesNothing = isDiskOwn && options.config.isAlone;
+    if (isInMemory) {
+      this.disk = options.memoryDisk ?? new MemoryDisk();
+      this.disk.handOver(wake);
+      this.disk.faults = options.diskFaults ?? null;
+    } else {
+      this.fileDisk = new FileDisk(wake);
+      const roots = allLogDirs(options.config);
+      this.disk = new DeferringDisk(this.fileDisk, { roots, nowMs, logger: options.logger });
+    }
+    this.broker = null;
+    this.relay = null;
+    this.isServing = false;
+    this.startAdmin = options.startAdmin;
+    this.loopDelay = new LoopDelay();
+    this.admin = null;
+    this.loop = null;
+    this.serialQueue = new SerialQueue();
+    this.locks = null;
+    this.stopping = null;
+    this.onTick = () => {};
+    this.closed = new Promise((resolveClosed, rejectClosed) => {
+      this.resolveClosed = resolveClosed;
+      this.rejectClosed = rejectClosed;
+    });
+    // Avoid an unhandled rejection. A caller that ignores `closed` still sees the failure in the log.
+    this.closed.catch(() => {});
+  }
+
+  get listeners(): BoundListener[] {
+    return this.config.brokerListeners.map(({ name, host }) => {
+      return { name, host, port: this.server.boundPort(name) };
+    });
+  }
+
+  get tickTimes(): DurationsView {
+    return this.loop?.times ?? NO_TICKS;
+  }
+
+  get busyTickTimes(): DurationsView {
+    return this.loop?.busyTimes ?? NO_TICKS;
+  }
+
+  get loopDelays(): DurationsView {
+    return this.loopDelay.delays;
+  }
+
+  get receivePoolBytes(): number {
+    return this.server.receivePoolBytes;
+  }
+
+  get isStopping(): boolean {
+    return this.stopping !== null;
+  }
+
+  nowMs(): number {
+    return nowMs();
+  }
+
+  wallMs(): number {
+    return wallMs();
+  }
+
+  nextTurn(): Promise<void> {
+    return new Promise((resolveTurn) => setImmediate(resolveTurn));
+  }
+
+  get adminUrl(): string | null {
+    return this.admin?.url ?? null;
+  }
+
+  /** The advertised client listeners, or the controller listeners on a controller-only node. */
+  get bootstrapServers(): string {
+    const { advertisedListeners, advertisedControllerListeners } = this.config;
+    const isBroker = advertisedListeners.length > 0;
+    return this.endPoints(isBroker ? advertisedListeners : advertisedControllerListeners)
+      .map(({ host, port }) => hostAndPortText(host, port))
+      .join(',');
+  }
+
+  /** Resolves when the broker is serving. A quorum node may wait for other nodes, and can be stopped meanwhile. */
+  start(): Promise<void> {
+    return this.holdingProcess(this.runStart());
+  }
+
+  private async runStart(): Promise<void> {
+    const { config } = this;
+    try {
+      // Check the ports now only if the node is unformatted. Otherwise its previous process may still have them open.
+      if (isUnformatted(config)) await checkListenersFree(config.listeners);
+      if (!config.boolean('odradek.memory')) await this.lockLogDirs();
+      await this.openAdmin();
+      this.limitsApplied = this.applyLimits(config);
+      const findDynamic = () => withLastDynamicConfigs(config, this.disk);
+      await this.tls.open(config, findDynamic, this.server, this.client);
+      await this.saslWorker.openVerifiers(config, this.logger);
+      await this.server.bindEphemeral();
+      this.recorder = await openRecorder(this.recording, config, this.logger);
+      this.checkNotStopped();
+      this.broker = this.newBroker();
+      this.loop = new TickLoop(this, (error) => this.fail(error), this.unref);
+      this.fileDisk?.keepSpareFiles();
+      this.relay = new Relay(this.broker);
+      this.client.start(this.relay, this.loop.wake);
+      await this.server.serveControllers(this.relay, this.loop.wake);
+      this.loop.wake();
+      await this.untilReady();
+      await this.limitsApplied;
+      await this.server.serve();
+      this.checkNotStopped();
+      this.recorder?.onReady();
+      this.loop.isServing = true;
+      this.isServing = true;
+    } catch (error) {
+      // Close what is open so far, unless a concurrent shutdown is already doing so.
+      this.stopping ??= this.holdingProcess(this.runKill());
+      await this.stopping;
+      // Close the recorder and admin server again: a concurrent shutdown misses what startup was still opening.
+      await this.closeRecorderAndAdmin();
+      this.locks?.release();
+      throw this.startError(error);
+    }
+  }
+
+  /** Creates a broker instance on the ports of this process, from the data on its disk. */
+  protected newBroker(): Broker {
+    const seed = randomInt(2 ** 32);
+    const options = {
+      config: this.config,
+      disk: this.disk,
+      transport: this.newTransport(),
+      prng: new Prng(seed),
+      secrets: systemSecrets,
+      peerLoginWorker: new ThreadSaslWorker(() => this.loop?.wake()),
+      saslWorker: this.saslWorker,
+      logger: this.logger,
+      stopwatch: { micros: () => nowMs() * 1000 },
+      findKeyStoreProblem: (config: KafkaConfig, name: string) =>
+        this.tls.findProblem(config, name),
+      endPoints: this.endPoints(this.config.advertisedListeners),
+      controllerEndPoints: this.endPoints(this.config.advertisedControllerListeners),
+      faultPort: this.newFaultPort?.() ?? null,
+    };
+    const times = [this.nowMs(), this.wallMs()] as const;
+    return this.recorder?.newBroker(options, seed, ...times) ?? new Broker(options, ...times);
+  }
+
+  protected newTransport(): Transport {
+    return new TcpTransport(this.server, this.client);
+  }
+
+  /** Replaces the broker with a new instance that takes over its clients but does not process requests yet. */
+  protected replaceBroker(): Broker {
+    const clients = clientsOf(this.broker!);
+    this.saslWorker.startOver();
+    const broker = this.newBroker();
+    broker.intervene({ kind: 'takeRequests', takesRequests: false });
+    broker.takeClients(clients);
+    this.excessCount = 0;
+    this.relay!.broker = broker;
+    this.broker = broker;
+    return broker;
+  }
+
+  private async lockLogDirs(): Promise<void> {
+    const { config } = this;
+    const metadataLogDir = resolve(config.metadataLogDir);
+    const directories = allLogDirs(config).map((path) => resolve(path));
+    this.locks = await lockDirectories(directories, {
+      waitMs: config.int('odradek.lock.timeout.ms'),
+      isSpare: (directory) => directory !== metadataLogDir,
+      onWait: (message) => this.logger.warn(message),
+      checkWait: () => this.checkNotStopped(),
+    });
+    this.locks.keep((error) => this.fail(error));
+  }
+
+  /** Waits until the broker is registered and unfenced, which in a cluster depends on the other nodes. */
+  private async untilReady(): Promise<void> {
+    const key = 'server.max.startup.time.ms';
+    const timeoutMs = Math.max(1, this.config.long(key));
+    const isReady = (): boolean => this.broker?.isReady === true;
+    const isLimited = timeoutMs <= TIMEOUT_MS_MAX;
+    await this.until(() => isReady() || this.stopping !== null, isLimited ? timeoutMs : 0);
+    this.checkNotStopped();
+    if (isReady()) return;
+    const message = `${key}: the broker did not start within ${timeoutMs} ms`;
+    throw new ConfigError(
+      key,
+      String(timeoutMs),
+      message,
+      'a timeout long enough for the controllers to become available',
+    );
+  }
+
+  tick(nowMs: number, wallMs: number): number {
+    this.locks?.check(wallMs);
+    const broker = this.broker!;
+    const { excessCount } = this.server;
+    if (excessCount !== this.excessCount) {
+      this.excessCount = excessCount;
+      broker.closeExcess(excessCount);
+    }
+    const deadlineMs = broker.tick(nowMs, wallMs);
+    if (broker.config !== this.limitsConfig) this.limitsApplied = this.applyLimits(broker.config);
+    if (broker.hasSetConfigs) {
+      broker.hasSetConfigs = false;
+      this.tls.follow(broker.config);
+    }
+    this.onTick();
+    if (this.recorder?.isPartFull === true) this.turnOver();
+    return deadlineMs;
+  }
+
+  /** Rotates a full `--record` file. Each file must begin with a startup, so this restarts the broker instance. */
+  private turnOver(): void {
+    if (this.turn !== null || !this.isServing || this.isStopping) return;
+    this.turn = this.serialQueue.run(() => this.runTurn());
+    this.turn.then(
+      () => {
+        this.turn = null;
+      },
+      (error: unknown) => {
+        if (!this.loop!.isStopped) this.fail(error);
+      },
+    );
+  }
+
+  /** Shuts the broker instance down cleanly, rotates the recording and starts a new instance. Client requests wait. */
+  private async runTurn(): Promise<void> {
+    const before = this.broker!;
+    before.intervene({ kind: 'takeRequests', takesRequests: false });
+    before.beginStop();
+    await this.until(() => before.isDrained, STOP_TIMEOUT_MS);
+    before.beginControlledShutdown(true);
+    before.beginClose();
+    // Wait with no timeout, since two instances must never write the same files. Only a shutdown ends the wait.
+    await this.until(() => before.hasShutDown || this.isStopping);
+    if (this.loop!.isStopped || !before.hasShutDown) return;
+    before.close();
+    this.recorder!.beginPart();
+    const broker = this.replaceBroker();
+    await this.until(() => broker.isReady && !broker.isLoading);
+    this.recorder!.onReady();
+    // Run delayed tasks such as retention now, because the next rotation may restart the broker before they are due.
+    broker.intervene({ kind: 'followClock', wallMs: this.wallMs() });
+    broker.intervene({ kind: 'removeDeleted' });
+    broker.intervene({ kind: 'takeRequests', takesRequests: true });
+    this.loop!.wake();
+  }
+
+  private async applyLimits(config: KafkaConfig): Promise<void> {
+    this.limitsConfig = config;
+    const limits = await readConnectionLimits(config, this.logger);
+    if (this.limitsConfig !== config) return;
+    this.server.changeLimits(limits);
+    this.loop?.wake();
+  }
+
+  stop(stopsWholeCluster: boolean = false): Promise<void> {
+    this.stopping ??= this.holdingProcess(this.runStop(stopsWholeCluster));
+    return this.stopping;
+  }
+
+  private async runStop(stopsWholeCluster: boolean): Promise<void> {
+    if (this.turn !== null) {
+      this.loop?.wake();
+      await this.turn;
+    }
+    const { broker, loop, server } = this;
+    if (broker !== null && loop !== null) {
+      const leave = async (): Promise<void> => {
+        broker.beginControlledShutdown(stopsWholeCluster);
+        await this.until(() => broker.isControlledShutdownDone, LEAVE_TIMEOUT_MS);
+      };
+      // In a cluster, hand over leadership first so that clients move. A lone node drains its clients first.
+      const { hasOthers } = broker;
+      if (hasOthers) await leave();
+      server.stopAccepting(false);
+      broker.beginStop();
+      await this.until(() => broker.isDrained, STOP_TIMEOUT_MS);
+      await server.closeAll(false);
+      const isForgotten = this.leavesNothing && !hasOthers;
+      if (!isForgotten) {
+        if (!hasOthers) await leave();
+        loop.isServing = false;
+        broker.beginClose();
+        await this.until(() => broker.hasShutDown, FLUSH_TIMEOUT_MS);
+      }
+      loop.stop();
+      if (loop.times.count > 0) this.tellTickTimes(loop);
+      if (!isForgotten) broker.close();
+    }
+    this.client.closeAll();
+    this.saslWorker.close();
+    server.stopAccepting(false);
+    server.stopAccepting(true);
+    await server.closeAll(true);
+    if (this.disk instanceof DeferringDisk) await this.disk.shutDown();
+    this.fileDisk?.dropSpareFiles();
+    await this.closeRecorderAndAdmin();
+    this.locks?.release();
+    this.resolveClosed();
+  }
+
+  private tellTickTimes({ times, busyTimes }: TickLoop): void {
+    const { count, longestMs, totalMs } = times;
+    this.logger.debug('the times of ticks', {
+      count,
+      longestMs: Math.round(longestMs),
+      meanMicros: Math.round((totalMs / count) * 1000),
+      above20Ms: times.countAbove(20),
+      longestBusyMs: Math.round(busyTimes.longestMs),
+      busyAbove20Ms: busyTimes.countAbove(20),
+    });
+  }
+
+  kill(): Promise<void> {
+    this.stopping ??= this.holdingProcess(this.runKill());
+    return this.stopping;
+  }
+
+  private async runKill(): Promise<void> {
+    this.loop?.stop();
+    this.client.closeAll();
+    this.saslWorker.close();
+    this.server.stopAccepting(false);
+    this.server.stopAccepting(true);
+    await this.server.destroyAll();
+    await this.closeRecorderAndAdmin();
+    await this.abandonDisk();
+    this.resolveClosed();
+  }
+
+  private async abandonDisk(): Promise<void> {
+    if (this.fileDisk !== null) await this.fileDisk.abandon();
+    this.locks?.release();
+  }
+
+  /** Starts the admin server before the broker exists, so that it can report what startup is waiting for. */
+  private async openAdmin(): Promise<void> {
+    const { adminListener } = this.config;
+    if (adminListener === null) return;
+    const { host, port } = adminListener;
+    try {
+      this.admin = await this.startAdmin(this, host, port);
+    } catch (error) {
+      throw listenError('odradek.admin.listener', hostAndPortText(host, port), error);
+    }
+    if (this.unref) this.admin.unref();
+    this.loopDelay.start();
+    this.logger.info(`The admin server listens on ${this.admin.url}`);
+    this.checkNotStopped();
+  }
+
+  /** Closes the recorder and the admin server. */
+  private async closeRecorderAndAdmin(): Promise<void> {
+    const { admin } = this;
+    this.admin = null;
+    this.loopDelay.stop();
+    await Promise.all([this.recorder?.close(), admin?.close()]);
+  }
+
+  /**
+   * Returns a promise for `work`. If the `unref` option is set, it also keeps the process alive until `work` settles.
+   */
+  private holdingProcess(work: Promise<void>): Promise<void> {
+    return this.unref ? holdProcess(work) : work;
+  }
+
+  private startError(error: unknown): unknown {
+    if (!(error instanceof ListenError)) return logDirError(this.config, error);
+    const { name, host, port } = error.listener;
+    return listenError('listeners', `${name}://${hostAndPortText(host, port)}`, error.cause);
+  }
+
+  private checkNotStopped(): void {
+    if (this.stopping !== null)
+      throw new StoppedAtStartError('the broker was stopped during startup');
+  }
+
+  /** Waits until the condition holds after a tick. Returns without an error after `timeoutMs`, unless that is 0. */
+  protected async until(condition: () => boolean, timeoutMs = 0): Promise<void> {
+    this.loop?.wake();
+    // The timer is cleared below, or it would keep the process alive after a fatal error.
+    let timer: NodeJS.Timeout | null = null;
+    const done = new Promise<void>((resolveDone) => {
+      if (timeoutMs > 0) timer = setTimeout(resolveDone, timeoutMs);
+      this.onTick = () => {
+        if (!condition()) return;
+        this.onTick = () => {};
+        resolveDone();
+      };
+    });
+    try {
+      await Promise.race([this.closed, done]);
+    } finally {
+      if (timer !== null) clearTimeout(timer);
+    }
+  }
+
+  /** Halts the broker after a fatal error. Nothing more is written, including the clean-shutdown marker. */
+  private fail(error: unknown): void {
+    this.loop?.stop();
+    const { message, stack } = error instanceof Error ? error : new Error(String(error));
+    this.logger.error(
+      `the broker is shutting down: ${message}`,
+      error instanceof HaltError ? {} : { stack },
+    );
+    this.client.closeAll();
+    this.saslWorker.close();
+    this.server.stopAccepting(false);
+    this.server.stopAccepting(true);
+    void this.server.closeAll(false);
+    void this.server.closeAll(true);
+    // Closing the recorder writes the recording synchronously, before a handler of `closed` can exit or read the file.
+    void this.closeRecorderAndAdmin();
+    void this.abandonDisk();
+    this.rejectClosed(error);
+  }
+
+  private endPoints(listeners: readonly Listener[]): EndPoint[] {
+    return listeners.map(({ name, host, port, securityProtocol }) => ({
+      name,
+      host,
+      port: port === 0 ? this.server.boundPort(name) : port,
+      securityProtocol: SecurityProtocol[securityProtocol],
+    }));
+  }
+}
+
+function allLogDirs(config: KafkaConfig): string[] {
+  return [...new Set([config.metadataLogDir, ...config.logDirs])];
+}

@@ -1,0 +1,91 @@
+/**
+ * Does the slow parts of SASL authentication outside the ticks. Passwords are salted in Node's thread pool, one at a
+ * time, so that authentication attempts cannot occupy the threads that disk reads need.
+ */
+import { pbkdf2 } from 'node:crypto';
+import type { BrokerLogger } from '../../base/logger.ts';
+import type { SaltPassword, SaslOutcome, SaslWork } from '../../protocol/sasl/sasl-work.ts';
+import { readSaslConfig } from '../core/authentication/sasl-config.ts';
+import type { KafkaConfig } from '../core/config/kafka-config.ts';
+import type { SaslWorkDone, SaslWorker } from '../security/authentication/sasl-worker.ts';
+import type { TokenVerifier } from './oauthbearer/token-verifier.ts';
+
+export class ThreadSaslWorker implements SaslWorker {
+  private readonly wake: () => void;
+  private readonly toSalt: { readonly workId: number; readonly work: SaltPassword }[] = [];
+  private isSalting = false;
+  private done: SaslWorkDone[] = [];
+  private readonly verifierByListener: Map<string, TokenVerifier> = new Map();
+
+  /** Creates the worker. `wake` is called when a result is ready, to schedule a tick. */
+  constructor(wake: () => void) {
+    this.wake = wake;
+  }
+
+  /** Creates the token verifiers of the listeners that accept signed tokens. Throws a `ConfigError`. */
+  async openVerifiers(config: KafkaConfig, logger: BrokerLogger): Promise<void> {
+    for (const { name, securityProtocol } of config.listeners) {
+      if (!securityProtocol.startsWith('SASL_')) continue;
+      const { bearerRules } = readSaslConfig(config, name);
+      if (bearerRules?.kind !== 'signed') continue;
+      const { TokenVerifier } = await import('./oauthbearer/token-verifier.ts');
+      const verifier = new TokenVerifier(bearerRules, logger);
+      this.verifierByListener.set(name, verifier);
+      await verifier.open();
+    }
+  }
+
+  close(): void {
+    for (const verifier of this.verifierByListener.values()) verifier.close();
+  }
+
+  /**
+   * Discards pending work when a new broker instance takes over. The new instance restarts its work ids, so an old
+   * result could otherwise be applied to another client's authentication.
+   */
+  startOver(): void {
+    this.toSalt.length = 0;
+    this.done = [];
+  }
+
+  get hasDone(): boolean {
+    return this.done.length > 0;
+  }
+
+  start(workId: number, work: SaslWork): void {
+    if (work.kind === 'verifyToken') {
+      const verifier = this.verifierByListener.get(work.listenerName)!;
+      const { done } = this;
+      void verifier.validateToken(work.token).then((verdict) => this.finish(done, workId, verdict));
+      return;
+    }
+    this.toSalt.push({ workId, work });
+    this.saltNext();
+  }
+
+  takeDone(): readonly SaslWorkDone[] {
+    return this.done.splice(0);
+  }
+
+  /** Delivers a result to `done`, the queue of the broker instance that started the work. */
+  private finish(done: SaslWorkDone[], workId: number, outcome: SaslOutcome): void {
+    done.push({ workId, outcome });
+    this.wake();
+  }
+
+  private saltNext(): void {
+    if (this.isSalting) return;
+    const next = this.toSalt.shift();
+    if (next === undefined) return;
+    this.isSalting = true;
+    const { done } = this;
+    const { mechanism, password, salt, iterations } = next.work;
+    const { hash, keyBytes } = mechanism;
+    pbkdf2(password, salt, iterations, keyBytes, hash, (error, saltedPassword) => {
+      if (error !== null) throw error;
+      this.isSalting = false;
+      this.saltNext();
+      this.finish(done, next.workId, saltedPassword);
+    });
+  }
+}

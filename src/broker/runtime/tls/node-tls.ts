@@ -1,0 +1,74 @@
+/** Manages the key stores of one node, for its listeners and for its connections to other nodes. */
+import type { BrokerLogger } from '../../../base/logger.ts';
+import type { KafkaConfig } from '../../core/config/kafka-config.ts';
+import type { TcpClient } from '../net/tcp-client.ts';
+import type { TcpServer } from '../net/tcp-server.ts';
+import type { ListenerTls } from './listener-tls.ts';
+import type { PeerTls } from './peer-tls.ts';
+
+export class NodeTls {
+  private readonly logger: BrokerLogger;
+  private readonly users: (ListenerTls | PeerTls)[];
+
+  constructor(logger: BrokerLogger) {
+    this.logger = logger;
+    this.users = [];
+  }
+
+  /**
+   * Loads the stores. The TLS modules are imported lazily, because they add milliseconds to startup. If the statically
+   * configured stores fail to load, `findDynamic` supplies the last dynamic configs, which may have replaced them.
+   */
+  async open(
+    config: KafkaConfig,
+    findDynamic: () => KafkaConfig,
+    server: TcpServer,
+    client: TcpClient,
+  ): Promise<void> {
+    const listeners = config.listeners.filter((it) => it.securityProtocol.endsWith('SSL'));
+    const peerRoles = config.peerRoles.filter((role) => config.peerProtocol(role).endsWith('SSL'));
+    if (listeners.length + peerRoles.length === 0) return;
+    const [{ ListenerTls }, { PeerTls }] = await Promise.all([
+      import('./listener-tls.ts'),
+      import('./peer-tls.ts'),
+    ]);
+    const load = (by: KafkaConfig) => ({
+      ofListeners: listeners.map(({ name }) => new ListenerTls(by, name)),
+      ofPeers: peerRoles.map((role) => ({ role, tls: new PeerTls(by, role) })),
+    });
+    let loaded: ReturnType<typeof load>;
+    try {
+      loaded = load(config);
+    } catch (error) {
+      const dynamic = findDynamic();
+      if (dynamic === config) throw error;
+      loaded = load(dynamic);
+    }
+    for (const tls of loaded.ofListeners) server.useTls(tls.listenerName, tls.handshakes);
+    for (const { role, tls } of loaded.ofPeers) client.useTls(role, tls);
+    this.users.push(...loaded.ofListeners, ...loaded.ofPeers.map(({ tls }) => tls));
+  }
+
+  /** Implements `FindKeyStoreProblem`: returns why a listener cannot use the stores in `config`, or null. */
+  findProblem(config: KafkaConfig, listenerName: string): string | null {
+    try {
+      for (const tls of this.users) if (tls.listenerName === listenerName) tls.check(config);
+      return null;
+    } catch (error) {
+      return (error as Error).message;
+    }
+  }
+
+  /** Reloads the stores after a dynamic config change. If they are unusable, logs an error and keeps the old ones. */
+  follow(config: KafkaConfig): void {
+    for (const tls of this.users) {
+      const fields = { listener: tls.listenerName };
+      try {
+        if (tls.follow(config)) this.logger.info('loaded a new key store', fields);
+      } catch (error) {
+        const why = (error as Error).message;
+        this.logger.error(`keeping the old key store: ${why}`, fields);
+      }
+    }
+  }
+}

@@ -1,0 +1,286 @@
+/**
+ * Authenticates clients on this node's SASL listeners, using the listener configs and the committed metadata. After a
+ * failed authentication, the response and the close of the connection are delayed to slow down password guessing
+ * (`connection.failed.authentication.delay.ms`).
+ */
+import type { LimitedWarnings } from '../../../base/limited-warnings.ts';
+import { OAUTHBEARER } from '../../../protocol/sasl/login-modules.ts';
+import type { SaslOutcome, SaslWork } from '../../../protocol/sasl/sasl-work.ts';
+import {
+  findScramMechanism,
+  SCRAM_NONCE_BYTES,
+  type ScramMechanism,
+} from '../../../protocol/sasl/scram-mechanism.ts';
+import type { Connection } from '../../connections/connection.ts';
+import type { Connections } from '../../connections/connections.ts';
+import type { Transport } from '../../connections/transport.ts';
+import type { BearerRules } from '../../core/authentication/bearer-config.ts';
+import {
+  OAuthBearerExchange,
+  type ValidateToken,
+} from '../../core/authentication/oauthbearer-exchange.ts';
+import { PlainExchange } from '../../core/authentication/plain-exchange.ts';
+import {
+  type PrincipalMapper,
+  readPrincipalMapper,
+} from '../../core/authentication/principal-mapper.ts';
+import { readSaslConfig, type SaslConfig } from '../../core/authentication/sasl-config.ts';
+import type { SaslExchange } from '../../core/authentication/sasl-exchange.ts';
+import {
+  type SaslRules,
+  SaslSession,
+  type SaslSessionState,
+  type TokenAnswer,
+} from '../../core/authentication/sasl-session.ts';
+import { type FindScramLogin, ScramExchange } from '../../core/authentication/scram-exchange.ts';
+import { judgeUnsecuredToken } from '../../core/authentication/unsecured-token.ts';
+import type { ScramCredentialImage } from '../../core/metadata/image.ts';
+import type { Answers } from '../../node/answers.ts';
+import type { NodeView } from '../../node/node-view.ts';
+import { plainUsersByScram, type ScramUsers } from './plain-users-by-scram.ts';
+import type { SaslWorker } from './sasl-worker.ts';
+import type { Secrets } from './secrets.ts';
+import { TokenLogins } from './token-logins.ts';
+
+/** A failed authentication whose response is delayed. If `response` is null, the connection closes without one. */
+type FailedLogin = { readonly ticket: number; readonly response: object | null };
+
+/**
+ * Identifies the pending response to a SASL message from a client. If `isRaw`, the message and its response have no
+ * Kafka header (SaslHandshake version 0).
+ */
+type TokenTicket = { readonly ticket: number; readonly isRaw: boolean };
+
+/** Looks up a SCRAM credential by ScramMechanism.type and user name (`quorum/scram-credentials.ts`). */
+export interface CredentialFinder {
+  find(mechanism: number, name: string): ScramCredentialImage | undefined;
+}
+
+type PendingWork = {
+  readonly connectionId: number;
+  readonly asked: TokenTicket;
+  readonly work: SaslWork;
+};
+
+const UNSECURED_WARNING =
+  'OAUTHBEARER accepts unsigned tokens, so a client can claim any principal. Use this only for testing';
+const DECOY_KEY_BYTES = 32;
+const NO_SCRAM_USERS: ScramUsers = new Map();
+
+export class Authenticator {
+  private readonly node: NodeView;
+  private readonly connections: Connections;
+  private readonly transport: Transport;
+  private readonly answers: Answers;
+  private readonly refusals: LimitedWarnings;
+  private readonly secrets: Secrets;
+  private readonly worker: SaslWorker;
+  private readonly credentials: CredentialFinder;
+  private readonly tokenLogins: TokenLogins;
+  private readonly workById: Map<number, PendingWork>;
+  private lastWorkId: number;
+  private readonly rulesByListener: ReadonlyMap<string, SaslRules>;
+  private readonly mapperByListener: ReadonlyMap<string, PrincipalMapper>;
+  private readonly decoyKey: Buffer;
+  private readonly failureDelayMs: number;
+  /** The failed authentications, in deadline order: all have the same delay. */
+  private readonly failed: { readonly dueMs: number; readonly login: FailedLogin }[];
+
+  /** Throws a `ConfigError` if a listener's security config is invalid. */
+  constructor(
+    node: NodeView,
+    connections: Connections,
+    transport: Transport,
+    answers: Answers,
+    refusals: LimitedWarnings,
+    secrets: Secrets,
+    worker: SaslWorker,
+    credentials: CredentialFinder,
+  ) {
+    const { config } = node;
+    this.node = node;
+    this.connections = connections;
+    this.transport = transport;
+    this.answers = answers;
+    this.refusals = refusals;
+    this.secrets = secrets;
+    this.worker = worker;
+    this.credentials = credentials;
+    this.tokenLogins = new TokenLogins(node, secrets.randomBytes(DECOY_KEY_BYTES));
+    this.workById = new Map();
+    this.lastWorkId = 0;
+    const saslListeners = config.listeners.filter(({ securityProtocol }) =>
+      securityProtocol.startsWith('SASL_'),
+    );
+    this.rulesByListener = new Map(
+      saslListeners.map(({ name }) => [name, this.rulesOf(name, readSaslConfig(config, name))]),
+    );
+    const sslListeners = config.listeners.filter((it) => it.securityProtocol === 'SSL');
+    this.mapperByListener = new Map(
+      sslListeners.map(({ name }) => [name, readPrincipalMapper(config, name)]),
+    );
+    this.decoyKey = secrets.randomBytes(DECOY_KEY_BYTES);
+    this.failureDelayMs = config.int('connection.failed.authentication.delay.ms');
+    this.failed = [];
+  }
+
+  /**
+   * Creates a connection's SASL session, or returns null if the listener has no SASL. `state` resumes the session of a
+   * connection that was taken over from another `Broker` instance.
+   */
+  newSession(listenerName: string, state: SaslSessionState | null = null): SaslSession | null {
+    const rules = this.rulesByListener.get(listenerName);
+    return rules === undefined ? null : new SaslSession(rules, state ?? undefined);
+  }
+
+  /** Handles the next SASL token of a connection and responds to it, immediately or in a later tick. */
+  takeToken(connection: Connection, session: SaslSession, asked: TokenTicket, token: Buffer): void {
+    const { nowMs, wallMs } = this.node;
+    this.answerToken(connection, session, asked, session.onToken(token, nowMs, wallMs));
+  }
+
+  private answerToken(
+    connection: Connection,
+    session: SaslSession,
+    asked: TokenTicket,
+    answer: TokenAnswer,
+  ): void {
+    const { requester } = connection;
+    if ('work' in answer) {
+      const { work } = answer;
+      const workId = ++this.lastWorkId;
+      this.workById.set(workId, { connectionId: requester.connectionId, asked, work });
+      this.worker.start(workId, work);
+      return;
+    }
+    if (session.isAuthenticated && session.identity !== null) {
+      requester.principal = `User:${session.identity.name}`;
+      requester.isByToken = session.identity.isByToken;
+      this.transport.onLoggedIn(requester.connectionId);
+    }
+    const { ticket, isRaw } = asked;
+    const { response, failure } = answer;
+    if (failure !== null) {
+      this.fail(connection, { ticket, response: isRaw ? null : response }, failure);
+    } else if (isRaw) this.answers.putFrame(ticket, response.authBytes);
+    else this.answers.put(ticket, response);
+  }
+
+  /** Resumes the authentications whose background work has finished. Results for closed connections are dropped. */
+  takeDoneWork(): void {
+    if (!this.worker.hasDone) return;
+    const { nowMs, wallMs } = this.node;
+    for (const { workId, outcome } of this.worker.takeDone()) {
+      const { connectionId, asked, work } = this.workById.get(workId)!;
+      this.workById.delete(workId);
+      this.note(work, outcome);
+      const connection = this.connections.find(connectionId);
+      const session = connection?.session ?? null;
+      // Drop the result if the client has disconnected: its later frames may already have been consumed.
+      if (connection === undefined || connection.isGone || session === null) continue;
+      const answer = session.onOutcome(outcome, nowMs, wallMs);
+      this.answerToken(connection, session, asked, answer);
+    }
+  }
+
+  private note(work: SaslWork, outcome: SaslOutcome): void {
+    if (work.kind === 'saltPassword' && Buffer.isBuffer(outcome)) {
+      this.tokenLogins.onSalted(work, outcome);
+    }
+  }
+
+  /** Derives the principal from the client's certificate on an SSL listener (`ssl.principal.mapping.rules`). */
+  recognize(connection: Connection): void {
+    const { certificateSubject, listenerName } = connection.requester;
+    const mapper = this.mapperByListener.get(listenerName);
+    if (mapper === undefined || certificateSubject === null) return;
+    const name = mapper.map(certificateSubject);
+    if (name === undefined) {
+      this.logRejection(
+        connection,
+        `no rule in ssl.principal.mapping.rules matches ${certificateSubject}`,
+      );
+      this.connections.close(connection);
+    } else connection.requester.principal = `User:${name}`;
+  }
+
+  /** Fails an authentication: stops reading the connection, sends the response after the delay, and then closes it. */
+  fail(connection: Connection, login: FailedLogin, reason: string): void {
+    this.logRejection(connection, reason);
+    this.connections.close(connection);
+    this.failed.push({ dueMs: this.node.nowMs + this.failureDelayMs, login });
+  }
+
+  logRejection({ requester }: Connection, reason: string): void {
+    this.connections.turnedAway.note(requester, reason, this.node.nowMs);
+    this.refusals.warn(this.node.nowMs, `closing connection: ${reason}`, {
+      client: `${requester.remoteAddress}:${requester.remotePort}`,
+      listener: requester.listenerName,
+    });
+  }
+
+  nextDeadlineMs(): number {
+    return this.worker.hasDone ? this.node.nowMs : (this.failed[0]?.dueMs ?? Infinity);
+  }
+
+  /** Releases the responses to failed authentications whose delay has passed. */
+  onDeadlines(nowMs: number): void {
+    for (let next = this.failed[0]; next !== undefined && next.dueMs <= nowMs; ) {
+      const { ticket, response } = next.login;
+      if (response === null) this.answers.putNone(ticket);
+      else this.answers.put(ticket, response);
+      this.failed.shift();
+      next = this.failed[0];
+    }
+  }
+
+  private rulesOf(listenerName: string, listener: SaslConfig): SaslRules {
+    const { mechanisms, sessionMsMaxByMechanism } = listener;
+    if (listener.bearerRules?.kind === 'unsecured') {
+      this.node.logger.warn(UNSECURED_WARNING, { listener: listenerName });
+    }
+    const plainUsers = this.node.config.boolean('odradek.scram.for.plain.users')
+      ? plainUsersByScram(listener, this.secrets)
+      : NO_SCRAM_USERS;
+    return {
+      mechanisms,
+      sessionMsMax: (mechanism) => sessionMsMaxByMechanism.get(mechanism) ?? Infinity,
+      newExchange: (mechanism) => this.newExchange(listenerName, listener, mechanism, plainUsers),
+    };
+  }
+
+  private newExchange(
+    listenerName: string,
+    { plainPasswords, bearerRules }: SaslConfig,
+    mechanism: string,
+    plainUsers: ScramUsers,
+  ): SaslExchange {
+    if (mechanism === OAUTHBEARER) {
+      return new OAuthBearerExchange(this.tokenValidator(listenerName, bearerRules!));
+    }
+    const scram = findScramMechanism(mechanism);
+    if (scram === undefined) return new PlainExchange((name) => plainPasswords.get(name));
+    return new ScramExchange(scram, this.findScramLogin(scram, plainUsers), {
+      serverNonce: this.secrets.randomBytes(SCRAM_NONCE_BYTES).toString('base64url'),
+      decoyKey: this.decoyKey,
+      areEqual: this.secrets.areEqual,
+    });
+  }
+
+  private tokenValidator(listenerName: string, rules: BearerRules): ValidateToken {
+    if (rules.kind === 'signed') {
+      return (token) => ({ kind: 'verifyToken', listenerName, token });
+    }
+    return (token) => judgeUnsecuredToken(token, rules, this.node.wallMs);
+  }
+
+  private findScramLogin(mechanism: ScramMechanism, plainUsers: ScramUsers): FindScramLogin {
+    const { type } = mechanism;
+    return (name, isToken) => {
+      if (isToken) return this.tokenLogins.find(mechanism, name);
+      const credential = this.credentials.find(type, name) ?? plainUsers.get(type)?.get(name);
+      if (credential === undefined) return undefined;
+      return { credential, identityName: name, expiresAtMs: Infinity };
+    };
+  }
+}

@@ -1,0 +1,166 @@
+/** Redacts the passwords, tokens and keys in requests for a recording, without changing their length. */
+
+import type { Api } from '../../../protocol/api.ts';
+import { ApiKey, HEADER_PREFIX_BYTES, requestHeaderVersion } from '../../../protocol/api-keys.ts';
+import { ConfigResourceType } from '../../../protocol/config/resource-type.ts';
+import { alterConfigs, alterConfigsApi } from '../../../protocol/generated/alter-configs.ts';
+import { alterUserScramCredentialsApi } from '../../../protocol/generated/alter-user-scram-credentials.ts';
+import { createTopics, createTopicsApi } from '../../../protocol/generated/create-topics.ts';
+import { envelopeApi } from '../../../protocol/generated/envelope.ts';
+import { expireDelegationTokenApi } from '../../../protocol/generated/expire-delegation-token.ts';
+import { readRequestHeader } from '../../../protocol/generated/headers.ts';
+import {
+  incrementalAlterConfigs,
+  incrementalAlterConfigsApi,
+} from '../../../protocol/generated/incremental-alter-configs.ts';
+import { renewDelegationTokenApi } from '../../../protocol/generated/renew-delegation-token.ts';
+import { saslAuthenticateApi } from '../../../protocol/generated/sasl-authenticate.ts';
+import { ProtocolError } from '../../../protocol/protocol-error.ts';
+import { WireReader } from '../../../protocol/wire-reader.ts';
+import { WireWriter } from '../../../protocol/wire-writer.ts';
+import { isSecretConfig, type PasswordRedactor, type TokenHolder } from './password-redactor.ts';
+
+type Known = { readonly passwords: PasswordRedactor; readonly tokens: TokenHolder };
+
+/**
+ * Redacts a request in place; its byte fields are views of the frame. Returns true if a string changed, which requires
+ * re-encoding.
+ */
+type Hide<Request> = (request: Request, known: Known) => boolean;
+
+/** Redacts the request body that starts at the reader's position. */
+type HideInBody = (reader: WireReader, apiVersion: number, known: Known) => void;
+
+type Config = { readonly name: string; value: string | null };
+
+const HIDE_BY_API: ReadonlyMap<number, HideInBody> = new Map([
+  hiding(saslAuthenticateApi, null, ({ authBytes }, { passwords }) => {
+    passwords.inLogin(authBytes);
+    return false;
+  }),
+  hiding(alterUserScramCredentialsApi, null, ({ upsertions }) => {
+    for (const { saltedPassword } of upsertions) saltedPassword.fill(0);
+    return false;
+  }),
+  hiding(renewDelegationTokenApi, null, hideToken),
+  hiding(expireDelegationTokenApi, null, hideToken),
+  hiding(envelopeApi, null, ({ requestData }, { passwords, tokens }) => {
+    withoutSecrets(requestData, passwords, tokens).copy(requestData);
+    return false;
+  }),
+  hiding(alterConfigsApi, alterConfigs, hideInResources),
+  hiding(incrementalAlterConfigsApi, incrementalAlterConfigs, hideInResources),
+  hiding(createTopicsApi, createTopics, ({ topics }, { passwords }) => {
+    const areHidden = topics.map((it) =>
+      hideInConfigs(ConfigResourceType.TOPIC, it.configs, passwords),
+    );
+    return areHidden.includes(true);
+  }),
+]);
+
+/** The size of the length prefix of a frame. */
+const LENGTH_BYTES = 4;
+
+/**
+ * Returns whether an outbound chunk is this node's own SaslAuthenticate request. A replay uses a redacted password, so
+ * such a request matches the recorded one only in length.
+ */
+export function isOwnLogin(chunk: Uint8Array): boolean {
+  return apiKeyOf(chunk) === ApiKey.SaslAuthenticate;
+}
+
+/** Returns whether an outbound chunk is an Envelope. The forwarded request may contain any secret. */
+export function isPassedOn(chunk: Uint8Array): boolean {
+  return apiKeyOf(chunk) === ApiKey.Envelope;
+}
+
+function apiKeyOf(chunk: Uint8Array): number {
+  return chunk.length < LENGTH_BYTES + 2
+    ? -1
+    : (chunk[LENGTH_BYTES]! << 8) | chunk[LENGTH_BYTES + 1]!;
+}
+
+/**
+ * Returns a redacted copy of a request frame, or the frame itself if its API has no secrets. `tokens` provides the
+ * config and metadata of the receiving broker, to look up delegation tokens.
+ */
+export function withoutSecrets(
+  frame: Buffer,
+  passwords: PasswordRedactor,
+  tokens: TokenHolder,
+): Buffer {
+  if (frame.length < HEADER_PREFIX_BYTES) return frame;
+  const apiKey = frame.readInt16BE(0);
+  const hide = HIDE_BY_API.get(apiKey);
+  if (hide === undefined) return frame;
+  const copy = Buffer.from(frame);
+  const apiVersion = copy.readInt16BE(2);
+  const reader = new WireReader(copy);
+  let bodyStart = HEADER_PREFIX_BYTES;
+  try {
+    readRequestHeader(reader, requestHeaderVersion(apiKey, apiVersion));
+    bodyStart = reader.position;
+    hide(reader, apiVersion, { passwords, tokens });
+  } catch (error) {
+    if (!(error instanceof ProtocolError)) throw error;
+    // The request is malformed, so overwrite its whole body. The copy is malformed too, so a replay also rejects it.
+    copy.fill(0xff, bodyStart);
+  }
+  return copy;
+}
+
+/**
+ * Builds the entry of `HIDE_BY_API` that redacts one API's requests. The codec `served` decodes the request, and the
+ * codec `asked` re-encodes it if `hide` changed a string. `asked` is null if `hide` changes only byte fields.
+ */
+function hiding<Request>(
+  served: Api<Request, never>,
+  asked: Api<unknown, Request> | null,
+  hide: Hide<Request>,
+): readonly [number, HideInBody] {
+  const hideInBody: HideInBody = (reader, apiVersion, known) => {
+    const { buffer, position } = reader;
+    if (apiVersion < served.minVersion || apiVersion > served.maxVersion) {
+      throw new ProtocolError(`${served.name} version ${apiVersion} is not supported`);
+    }
+    const request = served.read(reader, apiVersion);
+    if (!hide(request, known) || asked === null) return;
+    const writer = new WireWriter();
+    asked.write(writer, request, apiVersion);
+    buffer.fill(0, position);
+    writer.toBuffer().copy(buffer, position);
+  };
+  return [served.key, hideInBody];
+}
+
+function hideToken({ hmac }: { readonly hmac: Buffer }, { passwords, tokens }: Known): boolean {
+  passwords.ofToken(hmac, tokens).copy(hmac);
+  return false;
+}
+
+function hideInResources(
+  request: {
+    readonly resources: readonly { readonly resourceType: number; readonly configs: Config[] }[];
+  },
+  { passwords }: Known,
+): boolean {
+  const areHidden = request.resources.map(({ resourceType, configs }) =>
+    hideInConfigs(resourceType, configs, passwords),
+  );
+  return areHidden.includes(true);
+}
+
+/** Redacts the secret values among `configs`. Returns whether there were any. */
+function hideInConfigs(
+  resourceType: number,
+  configs: readonly Config[],
+  passwords: PasswordRedactor,
+): boolean {
+  let isHidden = false;
+  for (const config of configs) {
+    if (config.value === null || !isSecretConfig(resourceType, config.name)) continue;
+    config.value = passwords.inConfig(config.name, config.value);
+    isHidden = true;
+  }
+  return isHidden;
+}

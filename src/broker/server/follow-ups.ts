@@ -1,0 +1,62 @@
+/** Routes the response to each internal request to the handler or part that made it. */
+
+import type { AssignReplicasToDirsResponse } from '../../protocol/generated/assign-replicas-to-dirs.ts';
+import type { InitProducerIdResponse } from '../../protocol/generated/init-producer-id.ts';
+import type { ControllerReply } from '../controller/controller-channel.ts';
+import type { ProducerIdBlockReply } from '../core/controller/producer-ids.ts';
+import type { ShareStateResult } from '../core/share-state/share-state-coordinator.ts';
+import type { AddPartitionsReply } from '../core/transaction/transaction-command.ts';
+import { clusterFollowUps } from '../handlers/cluster/cluster-apis.ts';
+import { groupFollowUps } from '../handlers/groups/group-apis.ts';
+import { recordFollowUps } from '../handlers/records/record-apis.ts';
+import { shareRecordFollowUps } from '../handlers/share-records/share-record-apis.ts';
+import { shareStateFollowUps } from '../handlers/share-state/share-state-apis.ts';
+import { transactionFollowUps } from '../handlers/transactions/transaction-apis.ts';
+import type { Due, FollowUps } from '../node/own-tickets.ts';
+import { onForwarded } from './forwarder.ts';
+import type { FollowUp, RequestPorts } from './request-ports.ts';
+
+const followUps: FollowUps<RequestPorts, FollowUp> = {
+  ...clusterFollowUps,
+  ...groupFollowUps,
+  ...recordFollowUps,
+  ...shareRecordFollowUps,
+  ...shareStateFollowUps,
+  ...transactionFollowUps,
+  forwarded: onForwarded,
+  askedHere: ({ channel }, { channelRequest }, reply: ControllerReply) =>
+    channel.onLocalReply(channelRequest, reply),
+  brokerRegistered: ({ lifecycle }, _, reply: ControllerReply) => lifecycle?.onRegistered(reply),
+  brokerHeartbeat: ({ lifecycle }, _, reply: ControllerReply) => lifecycle?.onHeartbeat(reply),
+  controllerRegistered: ({ registrar }, _, reply: ControllerReply) =>
+    registrar?.onRegistered(reply),
+  isrAltered: ({ replication }, _, reply: ControllerReply) => replication.onAltered(reply),
+  directoriesAssigned: ({ directories }, _, reply: AssignReplicasToDirsResponse | null) =>
+    directories.onAssigned(reply),
+  shareStateTopic: ({ shareStateClient }, { asked }) => shareStateClient.onTopic(asked),
+  shareStateAnswered: ({ shareStateClient }, { asked }, result: ShareStateResult) =>
+    shareStateClient.onAnswer(asked, result),
+  sharePartitionRead: ({ sharePartitions }, { entry }, result: ShareStateResult) =>
+    sharePartitions.onRead(entry, result),
+  sharePartitionWritten: (
+    { sharePartitions },
+    { entry, transitionId, ticket },
+    result: ShareStateResult,
+  ) => sharePartitions.onWritten(entry, transitionId, ticket, result),
+  producerIdBlock: ({ transactions }, _, reply: ProducerIdBlockReply | null) =>
+    transactions.producerIds.onBlock(reply),
+  newProducerId: ({ transactions }, { command }, { producerId }: InitProducerIdResponse) =>
+    transactions.onNewProducerId(command, producerId),
+  transactionVerified: ({ transactions }, { verification }, reply: AddPartitionsReply) =>
+    transactions.verifier.onVerified(verification, reply),
+};
+
+export function runFollowUp(broker: RequestPorts, { followUp, response }: Due<FollowUp>): void {
+  // The cast is safe: the sender of an internal request chooses the `followUp.kind` that matches its response type.
+  const act = followUps[followUp.kind] as (
+    broker: RequestPorts,
+    followUp: FollowUp,
+    response: object | null,
+  ) => void;
+  act(broker, followUp, response);
+}

@@ -1,0 +1,134 @@
+/** Generates primitive values as the `arg.properties` of an Avro type direct, in the notation of Avro Random Generator. */
+import RandExp from 'randexp';
+import type { Prng } from '../../../base/prng.ts';
+
+/** `iteration` is the number of records that the task has generated before this one. */
+export type Generate<Result> = (random: Prng, iteration: number) => Result;
+export type Annotations = Readonly<Record<string, unknown>>;
+export type NumberType = 'int' | 'long' | 'float' | 'double';
+
+type Bounds = { readonly min: number; readonly max: number };
+
+/** The limit for the length of a string, array or map. */
+const LENGTH_MAX = 100_000;
+const DEFAULT_LENGTH: Bounds = { min: 8, max: 16 };
+/** How often `*` and `+` repeat at most. */
+const OPEN_REPETITIONS = 16;
+const LIMITS: { readonly [type in NumberType]: Bounds } = {
+  int: { min: -(2 ** 31), max: 2 ** 31 },
+  long: { min: Number.MIN_SAFE_INTEGER, max: Number.MAX_SAFE_INTEGER },
+  float: { min: 0, max: 1 },
+  double: { min: 0, max: 1 },
+};
+
+export function numbers(type: NumberType, { range, iteration }: Annotations): Generate<number> {
+  const isInteger = type === 'int' || type === 'long';
+  const limits = LIMITS[type];
+  if (iteration !== undefined) return counter(iteration, type);
+  const { min, max } = boundsOf('range', range ?? {}, limits);
+  if (!isInteger) return (random) => min + fraction(random) * (max - min);
+  if (!Number.isInteger(min) || !Number.isInteger(max) || min < limits.min || max > limits.max) {
+    throw new RangeError(`range must have integers from ${limits.min} to ${limits.max}`);
+  }
+  return (random) => Math.min(Math.floor(min + fraction(random) * (max - min)), max - 1);
+}
+
+export function booleans({ odds = 0.5 }: Annotations): Generate<boolean> {
+  if (typeof odds !== 'number' || odds < 0 || odds > 1)
+    throw new RangeError('odds must be a number from 0 to 1');
+  return (random) => random.chance(odds);
+}
+
+export function strings(annotations: Annotations): Generate<string> {
+  const { regex, iteration, prefix = '', suffix = '' } = annotations;
+  if (regex !== undefined && annotations['length'] !== undefined) {
+    throw new RangeError('regex cannot be combined with length: put the length in the pattern');
+  }
+  const core =
+    iteration !== undefined
+      ? counter(iteration, 'long')
+      : regex !== undefined
+        ? matches(regex)
+        : letters(annotations);
+  return (random, at) => `${prefix}${core(random, at)}${suffix}`;
+}
+
+/** Generates the length of a string, array or map. */
+export function lengths({ length = DEFAULT_LENGTH }: Annotations): Generate<number> {
+  const given = typeof length === 'number' ? { min: length, max: length + 1 } : length;
+  const { min, max } = boundsOf('length', given, { min: 0, max: DEFAULT_LENGTH.max });
+  if (!Number.isInteger(min) || min < 0 || max > LENGTH_MAX + 1) {
+    throw new RangeError(`length must be an integer from 0 to ${LENGTH_MAX}`);
+  }
+  return (random) => min + random.below(max - min);
+}
+
+/** Returns a number from 0 up to, but not including, 1. */
+export function fraction(random: Prng): number {
+  return (random.uint32() * 2 ** 21 + (random.uint32() >>> 11)) / 2 ** 53;
+}
+
+/** Counts from `initial` or `start` in steps, and wraps around to `start` at `restart`. */
+function counter(iteration: unknown, type: NumberType): Generate<number> {
+  const { start, restart, step: givenStep, initial = start } = numberFields('iteration', iteration);
+  if (start === undefined) throw new RangeError('iteration needs a start');
+  const step = givenStep ?? (restart !== undefined && restart < start ? -1 : 1);
+  const isFloat = type === 'float' || type === 'double';
+  const limits = LIMITS[isFloat ? 'long' : type];
+  const span = (restart ?? (step > 0 ? limits.max : limits.min)) - start;
+  if (!(span * step > 0))
+    throw new RangeError('the step of iteration must lead from start towards restart');
+  if (!isFloat && ![start, step, initial, span].every(Number.isInteger))
+    throw new RangeError('iteration must have integers');
+  return (_random, at) => start + ((initial! - start + at * step) % span);
+}
+
+function letters(annotations: Annotations): Generate<string> {
+  const length = lengths(annotations);
+  return (random, at) => {
+    return Array.from({ length: length(random, at) }, () =>
+      String.fromCharCode(0x61 + random.below(26)),
+    ).join('');
+  };
+}
+
+function matches(regex: unknown): Generate<string> {
+  if (typeof regex !== 'string') throw new RangeError('regex must be a string');
+  const generator = new RandExp(regex);
+  generator.max = OPEN_REPETITIONS;
+  if (longestMatch((generator as unknown as { tokens: Token }).tokens) > LENGTH_MAX) {
+    throw new RangeError(`regex can match more than ${LENGTH_MAX} characters`);
+  }
+  return (random) => {
+    generator.randInt = (from, to) => from + random.below(to - from + 1);
+    return generator.gen();
+  };
+}
+
+/** A node of a pattern, as `randexp` parses it. */
+type Token = { stack?: Token[]; options?: Token[][]; value?: unknown; min?: number; max?: number };
+
+function longestMatch({ stack, options, value, min = 0, max }: Token): number {
+  if (max !== undefined)
+    return (max === Infinity ? min + OPEN_REPETITIONS : max) * longestMatch(value as Token);
+  const sequences = options ?? (stack === undefined ? null : [stack]);
+  if (sequences === null) return 1;
+  return Math.max(
+    1,
+    ...sequences.map((sequence) => sequence.reduce((sum, token) => sum + longestMatch(token), 0)),
+  );
+}
+
+/** `min` is included and `max` is not. */
+function boundsOf(name: string, given: unknown, defaults: Bounds): Bounds {
+  const { min = defaults.min, max = defaults.max } = numberFields(name, given);
+  if (min >= max) throw new RangeError(`the min of ${name} must be less than its max`);
+  return { min, max };
+}
+
+function numberFields(name: string, given: unknown): Readonly<Record<string, number | undefined>> {
+  const isValid =
+    typeof given === 'object' && given !== null && Object.values(given).every(Number.isFinite);
+  if (!isValid) throw new RangeError(`${name} must be an object of numbers`);
+  return given as Record<string, number>;
+}

@@ -1,0 +1,108 @@
+/** The task of Debezium's PostgreSQL source. After a retriable failure it reconnects, and resumes after its last record. */
+import { randomUUID } from 'node:crypto';
+import { wallMs } from '../../../../platform/real-time.ts';
+import { RetriableError } from '../../../data/errors.ts';
+import type { SourceContext, SourceTask } from '../../../data/plugin.ts';
+import type { Flat, Position, SourceRecord } from '../../../data/record.ts';
+import { pause } from '../../sql/pause.ts';
+import { PostgresConnection } from '../../sql/postgres-connection.ts';
+import { ChangeEvents } from './events/change-events.ts';
+import { checkOffset, commitLsnOf } from './offsets.ts';
+import { addressOf, type PostgresConfig } from './postgres-config.ts';
+import { Session } from './replication/session.ts';
+import { dropSlot } from './replication/slot.ts';
+
+const RETRY_DELAY_MS_MAX = 5000;
+const DROP_SLOT_TIMEOUT_MS = 10_000;
+
+export class PostgresTask implements SourceTask {
+  private readonly config: PostgresConfig;
+  private readonly context: SourceContext;
+  private readonly events: ChangeEvents;
+  private session: Session | null = null;
+  private offset: Flat | null = null;
+  private isFirst = true;
+
+  constructor(config: PostgresConfig, context: SourceContext) {
+    this.config = config;
+    this.context = context;
+    const warn = (message: string): void => context.log.warn(message);
+    this.events = new ChangeEvents(config, {
+      taskId: context.taskId,
+      runId: randomUUID(),
+      wallMs,
+      warn,
+    });
+  }
+
+  /** Resolves when changes are being captured. It waits for a database that is down. */
+  async start(): Promise<void> {
+    this.offset = await this.context.offset(this.events.partition);
+    if (this.offset !== null) checkOffset(this.offset);
+    for (
+      let delayMs = 100;
+      this.session === null;
+      delayMs = Math.min(delayMs * 2, RETRY_DELAY_MS_MAX)
+    ) {
+      try {
+        this.session = await this.openSession();
+      } catch (error) {
+        if (this.context.signal.aborted) return;
+        if (!(error instanceof RetriableError)) throw error;
+        this.context.log.warn(`${error.message}; retrying in ${delayMs} ms`);
+        await pause(delayMs, this.context.signal);
+      }
+    }
+  }
+
+  async poll(): Promise<readonly SourceRecord[]> {
+    try {
+      this.session ??= await this.openSession();
+      const records = await this.session.next();
+      this.offset = records.at(-1)?.position.offset ?? this.offset;
+      this.isFirst &&= records.length === 0;
+      return records;
+    } catch (error) {
+      this.closeSession();
+      if (this.context.signal.aborted) return [];
+      throw error;
+    }
+  }
+
+  async committed(positions: readonly Position[]): Promise<void> {
+    const { 'lsn.flush.mode': mode, 'flush.lsn.source': flushes } = this.config;
+    if (mode === null ? !flushes : mode === 'manual') return;
+    const offset = positions.at(-1)?.offset;
+    const lsn = offset ? commitLsnOf(offset) : null;
+    if (lsn !== null) this.session?.confirm(lsn);
+  }
+
+  async close(): Promise<void> {
+    this.closeSession();
+    if (!this.config['slot.drop.on.stop'] || this.config['snapshot.mode'] === 'initial_only')
+      return;
+    const connection = await PostgresConnection.open(
+      addressOf(this.config),
+      AbortSignal.timeout(DROP_SLOT_TIMEOUT_MS),
+      true,
+    );
+    await dropSlot(connection, this.config['slot.name']).finally(connection.close);
+  }
+
+  private async openSession(): Promise<Session> {
+    const { config, context, events, offset, isFirst } = this;
+    const session = new Session({ config, context, events, offset, isFirst });
+    try {
+      await session.open();
+      return session;
+    } catch (error) {
+      session.close();
+      throw error;
+    }
+  }
+
+  private closeSession(): void {
+    this.session?.close();
+    this.session = null;
+  }
+}

@@ -1,0 +1,176 @@
+/**
+ * Decodes the messages of PostgreSQL's `pgoutput` plug-in, in protocol version 1.
+ *
+ * The library `pg-logical-replication` does not fit: it parses values with the global parsers of `pg`, which lose
+ * digits, and its acknowledgements do not follow Connect's stored offsets.
+ */
+import { ConnectError } from '../../../../data/errors.ts';
+
+/** A column's text. Undefined stands for an unchanged TOAST value, which the log does not contain. */
+export type Tuple = readonly (string | null | undefined)[];
+
+export type RelationColumn = {
+  readonly name: string;
+  readonly typeId: number;
+  readonly modifier: number;
+  readonly isIdentity: boolean;
+};
+
+export type Relation = {
+  readonly id: number;
+  readonly schema: string;
+  readonly name: string;
+  readonly hasFullIdentity: boolean;
+  readonly columns: readonly RelationColumn[];
+};
+
+export type RowChange = {
+  readonly type: 'INSERT' | 'UPDATE' | 'DELETE';
+  readonly relationId: number;
+  readonly before: Tuple | null;
+  readonly after: Tuple | null;
+};
+
+export type LogMessage =
+  | RowChange
+  | { readonly type: 'BEGIN'; readonly txId: bigint; readonly timeMicros: bigint }
+  | { readonly type: 'COMMIT'; readonly endLsn: bigint }
+  | { readonly type: 'ORIGIN'; readonly name: string; readonly originLsn: bigint }
+  | { readonly type: 'RELATION'; readonly relation: Relation }
+  | { readonly type: 'TRUNCATE'; readonly relationIds: readonly number[] }
+  | {
+      readonly type: 'MESSAGE';
+      readonly isTransactional: boolean;
+      readonly prefix: string;
+      readonly content: Buffer;
+    };
+
+/** PostgreSQL counts time from the year 2000. */
+const EPOCH_MICROS = 946_684_800_000_000n;
+const [NULL, UNCHANGED, NEW_TUPLE] = [...'nuN'].map((letter) => letter.charCodeAt(0));
+
+class Reader {
+  private readonly bytes: Buffer;
+  private at: number;
+
+  constructor(bytes: Buffer, at: number) {
+    this.bytes = bytes;
+    this.at = at;
+  }
+
+  /** Returns the position of the next `length` bytes, and moves behind them. */
+  skip(length: number): number {
+    this.at += length;
+    return this.at - length;
+  }
+
+  byte(): number {
+    return this.bytes[this.at++]!;
+  }
+
+  uint16(): number {
+    return this.bytes.readUInt16BE(this.skip(2));
+  }
+
+  uint32(): number {
+    return this.bytes.readUInt32BE(this.skip(4));
+  }
+
+  int64(): bigint {
+    return this.bytes.readBigInt64BE(this.skip(8));
+  }
+
+  text(length: number): string {
+    return this.bytes.toString('utf8', this.skip(length), this.at);
+  }
+
+  name(): string {
+    const name = this.text(this.bytes.indexOf(0, this.at) - this.at);
+    this.at++;
+    return name;
+  }
+
+  copy(length: number): Buffer {
+    return Buffer.from(this.bytes.subarray(this.skip(length), this.at));
+  }
+
+  tuple(): Tuple {
+    const values: (string | null | undefined)[] = [];
+    for (let left = this.uint16(); left > 0; left--) {
+      const kind = this.byte();
+      values.push(kind === NULL ? null : kind === UNCHANGED ? undefined : this.text(this.uint32()));
+    }
+    return values;
+  }
+}
+
+/** Decodes the message at `start`, and keeps no reference to `bytes`. Returns null for a message that is not needed. */
+export function decodeMessage(bytes: Buffer, start: number): LogMessage | null {
+  const reader = new Reader(bytes, start);
+  const tag = String.fromCharCode(reader.byte());
+  switch (tag) {
+    case 'I':
+      return readChange(reader, 'INSERT');
+    case 'U':
+      return readChange(reader, 'UPDATE');
+    case 'D':
+      return readChange(reader, 'DELETE');
+    case 'B':
+      reader.skip(8);
+      return {
+        type: 'BEGIN',
+        timeMicros: reader.int64() + EPOCH_MICROS,
+        txId: BigInt(reader.uint32()),
+      };
+    case 'C':
+      reader.skip(9);
+      return { type: 'COMMIT', endLsn: reader.int64() };
+    case 'O':
+      return { type: 'ORIGIN', originLsn: reader.int64(), name: reader.name() };
+    case 'R':
+      return { type: 'RELATION', relation: readRelation(reader) };
+    case 'T': {
+      const length = reader.uint32();
+      reader.skip(1);
+      return { type: 'TRUNCATE', relationIds: Array.from({ length }, () => reader.uint32()) };
+    }
+    case 'M': {
+      const isTransactional = reader.byte() === 1;
+      reader.skip(8);
+      return {
+        type: 'MESSAGE',
+        isTransactional,
+        prefix: reader.name(),
+        content: reader.copy(reader.uint32()),
+      };
+    }
+    case 'Y':
+      return null;
+    default:
+      throw new ConnectError(`PostgreSQL sent a pgoutput message of the unknown type "${tag}"`);
+  }
+}
+
+function readChange(reader: Reader, type: RowChange['type']): RowChange {
+  const relationId = reader.uint32();
+  if (reader.byte() === NEW_TUPLE) return { type, relationId, before: null, after: reader.tuple() };
+  const before = reader.tuple();
+  if (type === 'DELETE') return { type, relationId, before, after: null };
+  reader.skip(1);
+  return { type, relationId, before, after: reader.tuple() };
+}
+
+function readRelation(reader: Reader): Relation {
+  return {
+    id: reader.uint32(),
+    schema: reader.name() || 'pg_catalog',
+    name: reader.name(),
+    hasFullIdentity: reader.text(1) === 'f',
+    columns: Array.from({ length: reader.uint16() }, () => ({
+      isIdentity: reader.byte() === 1,
+      name: reader.name(),
+      typeId: reader.uint32(),
+      modifier: reader.uint32() | 0,
+    })),
+  };
+}

@@ -1,0 +1,176 @@
+/** Confluent's HDFS sinks, over WebHDFS. */
+import { userInfo } from 'node:os';
+import { posix } from 'node:path';
+import { type ConfigOf, defineConfig, setting, tuning, unsupported } from '../../data/config.ts';
+import { ConnectConfigError, ConnectError, DataError } from '../../data/errors.ts';
+import type { Plugin, SinkPlugin } from '../../data/plugin.ts';
+import type { TopicPartition } from '../../data/record.ts';
+import { checkHttpUrl } from '../http-request.ts';
+import { avroFileFormat } from '../storage/avro-file.ts';
+import { type FileFormat, jsonLinesFormat } from '../storage/file-format.ts';
+import { parquetFormat } from '../storage/parquet-file.ts';
+import type { RotationRules } from '../storage/partition-writer.ts';
+import { partitionerOf } from '../storage/partitioner.ts';
+import { STORAGE_SETTINGS } from '../storage/storage-settings.ts';
+import { fileNameOf, problemsOf, StorageTask, scheduleOf } from '../storage/storage-task.ts';
+import { type HdfsLayout, HdfsStore } from './hdfs-store.ts';
+import { WebHdfsClient } from './webhdfs-client.ts';
+
+const PACKAGES = ['io.confluent.connect.hdfs', 'io.confluent.connect.hdfs3'];
+const FORMATS = PACKAGES.flatMap((name) =>
+  ['avro.AvroFormat', 'json.JsonFormat', 'parquet.ParquetFormat'].map((it) => `${name}.${it}`),
+);
+const PART_BYTES = 16 << 20;
+/** The default of the NameNode's `dfs.namenode.fs-limits.max-component-length`. */
+const SEGMENT_BYTES_MAX = 255;
+const TOPIC = `\${topic}`;
+const OFF = unsupported(setting.boolean({ default: false }));
+
+function httpUrlOf(url: string): string {
+  return url.replace(/^webhdfs:/, 'http:').replace(/^swebhdfs:/, 'https:');
+}
+
+function checkUrl(url: string): string | undefined {
+  if (url === '' || checkHttpUrl(httpUrlOf(url)) === undefined) return undefined;
+  return "Odradek uses WebHDFS, not Hadoop's RPC protocol. Give the NameNode's HTTP address, such as webhdfs://namenode:9870";
+}
+
+const config = defineConfig({
+  'store.url': setting.string({
+    default: null,
+    importance: 'HIGH',
+    check: checkUrl,
+    doc: 'The NameNode, as webhdfs://host:9870.',
+  }),
+  'hdfs.url': setting.string({
+    default: null,
+    doc: 'The older name of store.url, which overrides it.',
+  }),
+  'format.class': setting.choice(FORMATS, {
+    default: FORMATS[0]!,
+    importance: 'HIGH',
+    doc: 'The format of the files.',
+  }),
+  ...STORAGE_SETTINGS,
+  'logs.dir': setting.string({
+    default: 'logs',
+    importance: 'HIGH',
+    doc: 'The directory of the commit manifests.',
+  }),
+  'schema.compatibility': unsupported(
+    setting.choice(['NONE', 'BACKWARD', 'FORWARD', 'FULL'], { default: 'NONE', ignoreCase: true }),
+  ),
+  'hive.integration': OFF,
+  'hdfs.authentication.kerberos': OFF,
+  'topic.capture.groups.regex': unsupported(setting.string({ default: null })),
+  'hadoop.conf.dir': tuning(setting.string({ default: '' })),
+  'hadoop.home': tuning(setting.string({ default: '' })),
+  'shutdown.timeout.ms': tuning(setting.long({ default: 3000 })),
+});
+type Config = ConfigOf<typeof config>;
+
+function urlOf(settings: Config): URL {
+  const key = settings['store.url'] ? 'store.url' : 'hdfs.url';
+  const url = settings[key] ?? '';
+  const problem =
+    url === '' ? 'Set store.url to the NameNode, as webhdfs://host:9870' : checkUrl(url);
+  if (problem !== undefined) throw new ConnectConfigError(problem, key);
+  return new URL(httpUrlOf(url));
+}
+
+function formatOf(settings: Config): FileFormat {
+  const name = settings['format.class'].split('.').at(-1);
+  if (name === 'JsonFormat') return jsonLinesFormat('BASE64', null);
+  return name === 'AvroFormat'
+    ? avroFileFormat(settings)
+    : { ...parquetFormat(settings), extension: '.parquet' };
+}
+
+function rulesOf(settings: Config): RotationRules {
+  const partitioner = partitionerOf(settings);
+  return {
+    format: formatOf(settings),
+    partitioner,
+    compatibility: 'NONE',
+    flushSize: settings['flush.size'],
+    intervalMs: settings['rotate.interval.ms'] > 0 ? settings['rotate.interval.ms'] : Infinity,
+    rotatesWhenIdle:
+      partitioner.timestampOf === null || settings['timestamp.extractor'] === 'Wallclock',
+    rotatesOnNewDirectory: false,
+    nextScheduled: scheduleOf(settings),
+    checkDirectory(directory) {
+      const isValid = (name: string): boolean =>
+        !/[:\0]|^\.snapshot$/.test(name) && Buffer.byteLength(name) <= SEGMENT_BYTES_MAX;
+      if (!directory.split('/').every(isValid))
+        throw new DataError(`${JSON.stringify(directory)} is not a valid directory in HDFS`);
+    },
+  };
+}
+
+function layoutOf(
+  settings: Config,
+  extension: string,
+  { topic, partition }: TopicPartition,
+): HdfsLayout {
+  const root = decodeURIComponent(urlOf(settings).pathname);
+  const [topics, logs] = [settings['topics.dir'], settings['logs.dir']].map((it) =>
+    posix.join(root, it.replaceAll(TOPIC, topic)),
+  );
+  const delimiter = settings['file.delim'];
+  const prefix = fileNameOf(settings, { topic, partition }) + delimiter;
+  return {
+    logDirectory: posix.join(logs!, topic, String(partition)),
+    temporaryDirectory: posix.join(topics!, '+tmp', topic, String(partition)),
+    topicDirectory: posix.join(topics!, topic),
+    pathOf: (file) =>
+      posix.join(
+        topics!,
+        file.directory,
+        fileNameOf(settings, { topic, partition }, file.firstOffset, file.lastOffset) + extension,
+      ),
+    lastOffsetOf(name) {
+      const digits = name.startsWith(prefix)
+        ? /^\d+\D+(\d+)\.[\w.]+$/.exec(name.slice(prefix.length))?.[1]
+        : undefined;
+      return digits === undefined ? null : Number(digits);
+    },
+  };
+}
+
+function hdfsSink(className: string): SinkPlugin<Config> {
+  return {
+    kind: 'sink',
+    className,
+    taskClassName: className.replace(/Connector$/, 'Task'),
+    version: '10.2.0',
+    config,
+    validate: async (settings) => [
+      ...problemsOf(() => urlOf(settings)),
+      ...problemsOf(() => rulesOf(settings)),
+    ],
+    async alterOffsets(_settings, positions) {
+      if (positions.every(({ offset }) => offset === null)) return;
+      throw new ConnectError(
+        'The HDFS sink resumes after its committed files, so its offsets cannot be altered',
+      );
+    },
+    async create(settings, context) {
+      const rules = rulesOf(settings);
+      const user = process.env['HADOOP_USER_NAME'] || userInfo().username;
+      const client = new WebHdfsClient(urlOf(settings).origin, user, context.signal);
+      const openPartition = (partition: TopicPartition): Promise<HdfsStore> => {
+        return HdfsStore.open(client, layoutOf(settings, rules.format.extension, partition));
+      };
+      return new StorageTask(
+        { rules, partBytes: PART_BYTES, ignoresTombstones: true, openPartition },
+        context,
+      );
+    },
+  };
+}
+
+const plugins: readonly Plugin[] = [
+  hdfsSink('io.confluent.connect.hdfs.HdfsSinkConnector'),
+  hdfsSink('io.confluent.connect.hdfs3.Hdfs3SinkConnector'),
+];
+export default plugins;

@@ -1,0 +1,139 @@
+/** A client of Hadoop's WebHDFS REST API, with simple authentication. */
+
+import type { Answer } from '../../../http/ask.ts';
+import { ConnectError, RetriableError } from '../../data/errors.ts';
+import { describeAnswer, encodePath, jsonOf, sendRequest } from '../http-request.ts';
+
+export type FileStatus = { readonly pathSuffix: string; readonly type: 'FILE' | 'DIRECTORY' };
+type Parameters = Readonly<Record<string, string>>;
+
+/**
+ * The exceptions of a NameNode that is starting, failing over or recovering a lease, of missing DataNodes, and of a
+ * DataNode that lost its connection to another node. WebHDFS returns them with status 403, as it does permanent ones.
+ */
+const TEMPORARY = [
+  'SafeMode',
+  'safe mode',
+  'Standby',
+  'Retriable',
+  'AlreadyBeingCreated',
+  'RecoveryInProgress',
+  'ConnectException',
+  'EOFException',
+  'SocketException',
+  'TimeoutException',
+  'Failed on local exception',
+  'BlockMissingException',
+  'Failed to find datanode',
+  'could only be written',
+  'startup mode',
+];
+
+/** A path, or the parent of a new file, does not exist. */
+export class NotFoundError extends ConnectError {}
+
+export class WebHdfsClient {
+  readonly #origin: string;
+  readonly #user: string;
+  readonly #signal: AbortSignal;
+
+  constructor(origin: string, user: string, signal: AbortSignal) {
+    this.#origin = origin;
+    this.#user = user;
+    this.#signal = signal;
+  }
+
+  async makeDirectories(path: string): Promise<void> {
+    await this.#send('PUT', path, { op: 'MKDIRS' });
+  }
+
+  /** Creates or replaces a file. Throws `NotFoundError` if its directory does not exist. */
+  async write(path: string, bytes: Buffer): Promise<void> {
+    await this.#send(
+      'PUT',
+      path,
+      { op: 'CREATE', overwrite: 'true', createparent: 'false' },
+      bytes,
+    );
+  }
+
+  /** Returns null if the file does not exist. */
+  async read(path: string): Promise<Buffer | null> {
+    return (await orNull(this.#send('GET', path, { op: 'OPEN' })))?.body ?? null;
+  }
+
+  async exists(path: string): Promise<boolean> {
+    return (await orNull(this.#send('GET', path, { op: 'GETFILESTATUS' }))) !== null;
+  }
+
+  /** Lists a directory page by page. A missing directory is empty. */
+  async *list(path: string): AsyncGenerator<FileStatus> {
+    type Page = {
+      partialListing: { FileStatuses: { FileStatus: FileStatus[] } };
+      remainingEntries: number;
+    };
+    for (let after: Parameters | null = {}; after !== null; ) {
+      const answer: Answer | null = await orNull(
+        this.#send('GET', path, { op: 'LISTSTATUS_BATCH', ...after }),
+      );
+      if (answer === null) return;
+      const page: Page = jsonOf<{ DirectoryListing: Page }>('HDFS', answer).DirectoryListing;
+      const entries = page.partialListing.FileStatuses.FileStatus;
+      const last = entries.at(-1)?.pathSuffix;
+      if (last !== undefined && last === after['startafter'])
+        throw new ConnectError(`HDFS returned the same page of ${path} twice`);
+      yield* entries;
+      // The documented spelling is `startAfter`, but the NameNode rewrites a query with upper-case names,
+      // and file names do not survive that.
+      after = page.remainingEntries > 0 && last !== undefined ? { startafter: last } : null;
+    }
+  }
+
+  /** Renames a file atomically, and replaces the target. Throws `NotFoundError` if the source does not exist. */
+  async rename(source: string, destination: string): Promise<void> {
+    await this.#send('PUT', source, { op: 'RENAME', destination, renameoptions: 'OVERWRITE' });
+  }
+
+  /** Moves the content of the sources to the end of the target, atomically. All must be in one directory. */
+  async concat(target: string, sources: readonly string[]): Promise<void> {
+    await this.#send('POST', target, { op: 'CONCAT', sources: sources.join(',') });
+  }
+
+  async remove(path: string): Promise<void> {
+    await this.#send('DELETE', path, { op: 'DELETE', recursive: 'true' });
+  }
+
+  /** The NameNode redirects a request for a file's content to a DataNode, which alone receives the body. */
+  async #send(
+    method: string,
+    path: string,
+    parameters: Parameters,
+    body: Buffer | null = null,
+  ): Promise<Answer> {
+    const query = Object.entries({ ...parameters, 'user.name': this.#user }).map(
+      ([name, value]) => `${name}=${encodeURIComponent(value)}`,
+    );
+    const url = new URL(`${this.#origin}/webhdfs/v1${encodePath(path)}?${query.join('&')}`);
+    const request = {
+      method,
+      headers: { 'content-type': 'application/octet-stream' },
+      signal: this.#signal,
+    };
+    let answer = await sendRequest('HDFS', url, { ...request, body: null });
+    const { location } = answer.headers;
+    if (answer.status === 307 && location !== undefined)
+      answer = await sendRequest('an HDFS DataNode', new URL(location, url), { ...request, body });
+    else if (body !== null && answer.status < 300)
+      throw new ConnectError(`expected a redirect, but ${describeAnswer('HDFS', answer)}`);
+    if (answer.status < 300) return answer;
+    const message = `${parameters['op']} ${path} failed: ${describeAnswer('HDFS', answer)}`;
+    if (answer.body.includes('FileNotFoundException')) throw new NotFoundError(message);
+    throw TEMPORARY.some((text) => answer.body.includes(text))
+      ? new RetriableError(message)
+      : new ConnectError(message);
+  }
+}
+
+function orNull(request: Promise<Answer>): Promise<Answer | null> {
+  return request.catch((error) => (error instanceof NotFoundError ? null : Promise.reject(error)));
+}

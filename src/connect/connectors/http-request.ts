@@ -1,0 +1,64 @@
+/** The HTTP requests of sink connectors, with the distinction between temporary and permanent failures. */
+import { percentDecoded } from '../../base/text/percent-encoding.ts';
+import { type Answer, ask, type Question } from '../../http/ask.ts';
+import { ConnectError, RetriableError } from '../data/errors.ts';
+
+/** Large enough for a part of 25 MiB on a slow link. */
+const TIMEOUT_MS = 300_000;
+const CERTIFICATE_ERROR = /CERT|^UNABLE_TO_VERIFY/;
+
+/** The advice for a truststore setting. */
+export const CA_ADVICE = 'To trust a private CA, set NODE_EXTRA_CA_CERTS.';
+
+/**
+ * Sends a request and returns any response but a temporary failure.
+ *
+ * @param server The server's name in messages, such as `S3`.
+ * @throws {RetriableError} If there is no response, or its status is 408, 429 or 5xx.
+ */
+export async function sendRequest(server: string, url: URL, question: Question): Promise<Answer> {
+  const answer = await ask(url, question, TIMEOUT_MS).catch((cause: NodeJS.ErrnoException) => {
+    const message = `no response from ${server} at ${url.origin}: ${cause.message || cause.code}`;
+    const isPermanent =
+      CERTIFICATE_ERROR.test(cause.code ?? '') || cause.code === 'ERR_INVALID_CHAR';
+    throw isPermanent
+      ? new ConnectError(message, { cause })
+      : new RetriableError(message, { cause });
+  });
+  if (isTemporaryStatus(answer.status)) throw new RetriableError(describeAnswer(server, answer));
+  return answer;
+}
+
+export function isTemporaryStatus(status: number): boolean {
+  return status === 408 || status === 429 || (status >= 500 && status !== 501);
+}
+
+export function describeAnswer(server: string, { status, body }: Answer): string {
+  return `${server} returned HTTP ${status}: ${body.toString('utf8', 0, 500).replace(/\s+/g, ' ')}`;
+}
+
+/** Parses a JSON response. Throws `ConnectError` for any other body, which means that the URL is of another service. */
+export function jsonOf<Body>(server: string, answer: Answer): Body {
+  try {
+    return JSON.parse(answer.body.toString()) as Body;
+  } catch {
+    throw new ConnectError(`expected JSON, but ${describeAnswer(server, answer)}`);
+  }
+}
+
+/** Checks a setting that holds the URL of a server. */
+export function checkHttpUrl(url: string): string | undefined {
+  return /^https?:\/\//.test(url) && URL.canParse(url)
+    ? undefined
+    : 'Expected a URL of the form http://host:port';
+}
+
+/** Encodes each segment of a path. */
+export function encodePath(path: string): string {
+  return path.split('/').map(encodeURIComponent).join('/');
+}
+
+/** Returns the `user:password` of a URL, or null. */
+export function userInfoOf({ username, password }: URL): string | null {
+  return username === '' ? null : `${percentDecoded(username)}:${percentDecoded(password)}`;
+}

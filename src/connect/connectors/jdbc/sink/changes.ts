@@ -1,0 +1,214 @@
+/** Turns a sink record into the change of one row. */
+import {
+  type Data,
+  type Field,
+  fieldIndex,
+  type Schema,
+  Struct,
+  schemasEqual,
+  type Value,
+} from '../../../data/data.ts';
+import { DataError } from '../../../data/errors.ts';
+import type { SinkRecord } from '../../../data/record.ts';
+import { primitiveSchema, structSchema } from '../../../data/schemas.ts';
+import type { Cell, Dialect, TableName } from '../dialect.ts';
+import { type ColumnMapping, mapColumn } from './column-types.ts';
+import { type SinkOptions, TOPIC_PLACEHOLDER } from './sink-options.ts';
+
+export type SinkColumn = ColumnMapping & Field & { readonly isKey: boolean };
+
+/** The table and columns that records of one topic and schema write. Key columns come first. */
+export type Shape = { readonly table: TableName; readonly columns: readonly SinkColumn[] };
+
+export type Change = {
+  readonly kind: 'write' | 'delete' | 'truncate';
+  readonly shape: Shape;
+  /** One cell for each column of the shape. */
+  readonly cells: readonly Cell[];
+  readonly record: SinkRecord;
+};
+
+/** A column, and the position of its field in the key or the value. */
+type Origin = { readonly column: SinkColumn; readonly isInKey: boolean; readonly index: number };
+type Plan = {
+  readonly key: Schema | null;
+  readonly row: Schema | null;
+  readonly shape: Shape;
+  readonly origins: readonly Origin[];
+};
+
+const KAFKA_COLUMNS = ['__connect_topic', '__connect_partition', '__connect_offset'];
+const KAFKA_TYPES = ['string', 'int32', 'int64'] as const;
+/** Bounds the memory and the search for topics whose schema keeps changing. */
+const PLANS_PER_TABLE_MAX = 16;
+
+export class ChangeMapper {
+  private readonly options: SinkOptions;
+  private readonly dialect: Dialect;
+  private readonly kafkaKey: Struct['schema'];
+  private readonly plans = new Map<string, Plan[]>();
+
+  constructor(options: SinkOptions, dialect: Dialect) {
+    this.options = options;
+    this.dialect = dialect;
+    const names =
+      options.keyMode === 'kafka' && options.keyFields.length === 3
+        ? options.keyFields
+        : KAFKA_COLUMNS;
+    this.kafkaKey = structSchema(
+      names.map((name, index) => [name, primitiveSchema(KAFKA_TYPES[index]!)]),
+    );
+  }
+
+  /** Returns null for a record that the settings skip. Throws `DataError` for one that cannot be written. */
+  map(record: SinkRecord): Change | null {
+    const { options } = this;
+    const { value } = record.value;
+    if (value !== null && !(value instanceof Struct)) {
+      throw new DataError(
+        'The JDBC sink needs a struct value with a schema. Use the Avro, Protobuf or JSON Schema converter, ' +
+          'or JsonConverter with schemas.enable=true.',
+      );
+    }
+    const envelope =
+      options.flavor === 'debezium' && value?.schema.name?.endsWith('.Envelope') ? value : null;
+    const row = envelope === null ? value : (envelope.get('after') as Struct | null);
+    const kind = envelope?.get('op') === 't' ? 'truncate' : row === null ? 'delete' : 'write';
+    if (kind === 'truncate' && !options.truncates) return null;
+    if (kind === 'delete' && !options.deletes) {
+      if (options.flavor === 'debezium') return null;
+      throw new DataError('The record is a tombstone. Set delete.enabled=true to delete its row.');
+    }
+    const table = this.tableOf(record.topic, envelope);
+    if (table === null && value === null) return null;
+    if (table === null)
+      throw new DataError('The table name needs the source block of a change event');
+    const key = kind === 'truncate' ? null : this.keyOf(record);
+    const { shape, origins } = this.planOf(
+      record.topic,
+      table,
+      key?.schema ?? null,
+      row?.schema ?? null,
+    );
+    const cells = origins.map(({ column, isInKey, index }): Cell => {
+      const holder = isInKey ? key!.value : row;
+      const field =
+        holder instanceof Struct ? holder.at(index, options.replacesNullWithDefault) : holder;
+      return field === null ? null : column.bind(field);
+    });
+    return { kind, shape, cells, record };
+  }
+
+  /** Returns null if the name needs a missing source block. A tombstone has none, but follows a delete event. */
+  private tableOf(topic: string, envelope: Struct | null): string | null {
+    const { tableFormat, flavor } = this.options;
+    const name = flavor === 'debezium' ? topic.replaceAll('.', '_') : topic;
+    const table = tableFormat.replaceAll(TOPIC_PLACEHOLDER, () => name);
+    if (flavor !== 'debezium' || !table.includes('${source.')) return table;
+    const source = envelope?.get('source') as Struct | undefined;
+    return source === undefined
+      ? null
+      : table.replace(/\$\{source\.(\w+)\}/g, (_, field) => String(source.get(field)));
+  }
+
+  private keyOf({ key, origin, headers }: SinkRecord): Data | null {
+    const { keyMode } = this.options;
+    const structOf = (schema: Struct['schema'], values: Value[]): Data => ({
+      schema,
+      value: new Struct(schema, values),
+    });
+    if (keyMode === 'kafka')
+      return structOf(this.kafkaKey, [origin.topic, origin.partition, BigInt(origin.offset)]);
+    if (keyMode === 'record_header') {
+      if (headers.length === 0)
+        throw new DataError('The primary key is in the headers, but the record has none');
+      const schema = structSchema(
+        headers.map(([name, data]) => [name, data.schema ?? primitiveSchema('string')]),
+      );
+      return structOf(
+        schema,
+        headers.map(([, data]) => data.value),
+      );
+    }
+    if (keyMode !== 'record_key') return null;
+    if (key.schema !== null && key.value !== null) return key;
+    throw new DataError('The primary key is the record key, but the key is null or has no schema');
+  }
+
+  private planOf(
+    topic: string,
+    table: string,
+    key: Schema | null,
+    row: Struct['schema'] | null,
+  ): Plan {
+    const id = `${topic} ${table}`;
+    const plans = this.plans.get(id) ?? [];
+    let plan = plans.find((it) => schemasEqual(it.row, row) && schemasEqual(it.key, key));
+    if (plan === undefined) {
+      const origins = this.originsOf(topic, key, row);
+      const [name, schema = null] = this.fold(table).split('.').reverse();
+      plan = {
+        key,
+        row,
+        origins,
+        shape: { table: { schema, name: name! }, columns: origins.map((it) => it.column) },
+      };
+      this.plans.set(id, [plan, ...plans].slice(0, PLANS_PER_TABLE_MAX));
+    }
+    return plan;
+  }
+
+  private originsOf(topic: string, key: Schema | null, row: Struct['schema'] | null): Origin[] {
+    const { keyMode, keyFields } = this.options;
+    const holder = keyMode === 'record_value' ? row : key;
+    let keys: readonly (readonly [Field, number])[] = [];
+    if (holder?.type === 'struct') {
+      const names = keyFields.length > 0 ? keyFields : holder.fields.map(({ name }) => name);
+      keys = names.map((name) => {
+        const index = fieldIndex(holder, name);
+        if (index < 0) throw new DataError(`The record has no field ${name} for the primary key`);
+        return [holder.fields[index]!, index];
+      });
+    } else if (holder !== null) {
+      if (keyFields.length !== 1) {
+        throw new DataError(
+          'The record key is not a struct, so exactly one primary key field must name its column',
+        );
+      }
+      keys = [[{ name: keyFields[0]!, schema: holder }, 0]];
+    }
+    const origins = keys.map(([field, index]) => ({
+      column: this.columnOf(field, true),
+      isInKey: holder === key,
+      index,
+    }));
+    for (const [index, field] of (row?.fields ?? []).entries()) {
+      if (
+        keys.some(([{ name }]) => name === field.name) ||
+        !this.options.includesField(topic, field.name)
+      )
+        continue;
+      origins.push({ column: this.columnOf(field, false), isInKey: false, index });
+    }
+    if (origins.length === 0 && row !== null)
+      throw new DataError('The record has no field to write');
+    return origins;
+  }
+
+  private columnOf({ name, schema }: Field, isKey: boolean): SinkColumn {
+    try {
+      return {
+        ...mapColumn(schema, isKey, this.dialect, this.options),
+        name: this.fold(name),
+        schema,
+        isKey,
+      };
+    } catch (cause) {
+      throw new DataError(`Cannot write the field ${name}: ${(cause as Error).message}`, { cause });
+    }
+  }
+
+  private fold(name: string): string {
+    return this.options.foldsNames ? this.dialect.fold(name) : name;
+  }
+}

@@ -1,0 +1,203 @@
+/** Maps a Connect schema to a column: its type in CREATE TABLE, and the form in which its values are bound. */
+import {
+  LogicalName,
+  type PrimitiveType,
+  type Schema,
+  type Struct,
+  type Value,
+} from '../../../data/data.ts';
+import { Decimal } from '../../../data/decimal.ts';
+import { DataError } from '../../../data/errors.ts';
+import { scaleOf } from '../../../data/schemas.ts';
+import {
+  DAY_SECONDS,
+  fromMicros,
+  fromMillis,
+  type Moment,
+  parseDateTime,
+  parseTime,
+} from '../../sql/temporal.ts';
+import type { Cell, Dialect } from '../dialect.ts';
+import { TimeZone } from '../time-zone.ts';
+import type { SinkOptions } from './sink-options.ts';
+
+export type ColumnMapping = { readonly type: string; bind(value: NonNullable<Value>): Cell };
+
+type TypeNames = readonly [postgres: string, mysql: string, sqlite: string];
+
+const UTC = new TimeZone('UTC');
+
+const PRIMITIVE_TYPES: Readonly<Record<PrimitiveType, TypeNames>> = {
+  int8: ['SMALLINT', 'TINYINT', 'INTEGER'],
+  int16: ['SMALLINT', 'SMALLINT', 'INTEGER'],
+  int32: ['INT', 'INT', 'INTEGER'],
+  int64: ['BIGINT', 'BIGINT', 'INTEGER'],
+  float32: ['REAL', 'FLOAT', 'REAL'],
+  float64: ['DOUBLE PRECISION', 'DOUBLE', 'REAL'],
+  boolean: ['BOOLEAN', 'TINYINT', 'INTEGER'],
+  string: ['TEXT', 'TEXT', 'TEXT'],
+  bytes: ['BYTEA', 'VARBINARY(1024)', 'BLOB'],
+};
+
+/** The column types of Debezium's sink for strings with a logical name. */
+const STRING_TYPES: ReadonlyMap<string | undefined, TypeNames> = new Map([
+  ['io.debezium.data.Uuid', ['UUID', 'VARCHAR(36)', 'TEXT']],
+  ['io.debezium.data.Json', ['JSON', 'JSON', 'TEXT']],
+  ['io.debezium.data.Xml', ['XML', 'LONGTEXT', 'TEXT']],
+  ['io.debezium.time.Interval', ['INTERVAL', 'TEXT', 'TEXT']],
+]);
+
+type Temporal = readonly [kind: 'date' | 'time' | 'timestamp', toMoment: (value: never) => Moment];
+
+const ofDate = (date: Date): Moment => fromMillis(date.getTime());
+const ofMillis = (ms: number | bigint): Moment => fromMillis(Number(ms));
+const ofNanos = (nanos: bigint): Moment => fromMicros(nanos / 1000n);
+
+const CONNECT_TEMPORALS: ReadonlyMap<string | undefined, Temporal> = new Map([
+  [LogicalName.date, ['date', ofDate]],
+  [LogicalName.time, ['time', ofDate]],
+  [LogicalName.timestamp, ['timestamp', ofDate]],
+]);
+
+/** These types have no time zone, so their clock reading is written as it is. */
+const DEBEZIUM_TEMPORALS: ReadonlyMap<string | undefined, Temporal> = new Map(
+  Object.entries({
+    Date: ['date', (days: number) => ({ seconds: days * DAY_SECONDS, micros: 0 })],
+    IsoDate: ['date', (text: string) => parseDateTime(text.replace('Z', ''))],
+    Time: ['time', ofMillis],
+    MicroTime: ['time', fromMicros],
+    NanoTime: ['time', ofNanos],
+    IsoTime: ['time', parseTime],
+    Timestamp: ['timestamp', ofMillis],
+    MicroTimestamp: ['timestamp', fromMicros],
+    NanoTimestamp: ['timestamp', ofNanos],
+    IsoTimestamp: ['timestamp', parseDateTime],
+  } satisfies Record<string, Temporal>).map(([name, temporal]) => [
+    `io.debezium.time.${name}`,
+    temporal,
+  ]),
+);
+
+/** Throws `DataError` for a schema that no column can hold. */
+export function mapColumn(
+  schema: Schema,
+  isKey: boolean,
+  dialect: Dialect,
+  options: SinkOptions,
+): ColumnMapping {
+  const isDebezium = options.flavor === 'debezium';
+  const special = isDebezium ? mapDebeziumType(schema, dialect, options.zone) : null;
+  if (special !== null) return special;
+  const temporal = CONNECT_TEMPORALS.get(schema.name);
+  if (temporal !== undefined)
+    return mapTemporal(temporal, isDebezium ? 6 : 3, dialect, options.zone);
+  if (schema.name === LogicalName.decimal) return mapDecimal(schema, isDebezium, dialect);
+  if (schema.type === 'array' && dialect.kind === 'postgres') {
+    return mapArray(mapColumn(schema.values, false, dialect, options));
+  }
+  if (schema.type === 'array' || schema.type === 'map' || schema.type === 'struct') {
+    throw new DataError(
+      `the type ${schema.type} has no SQL column type; flatten it or remove it with a transform`,
+    );
+  }
+  let type = pick(PRIMITIVE_TYPES[schema.type], dialect);
+  if (dialect.kind === 'mysql') {
+    // MySQL cannot index a TEXT column.
+    if (schema.type === 'string') type = isKey ? 'VARCHAR(256)' : isDebezium ? 'LONGTEXT' : type;
+    else if (schema.type === 'bytes' && isDebezium && !isKey) type = 'LONGBLOB';
+  }
+  if (schema.type === 'boolean') {
+    return { type, bind: dialect.kind === 'postgres' ? String : Number };
+  }
+  return { type, bind: schema.type === 'bytes' ? toBuffer : (value) => value as Cell };
+}
+
+function pick([postgres, mysql, sqlite]: TypeNames, { kind }: Dialect): string {
+  return { postgres, mysql, sqlite }[kind];
+}
+
+function toBuffer(value: Value): Buffer {
+  const { buffer, byteOffset, length } = value as Uint8Array;
+  return Buffer.from(buffer, byteOffset, length);
+}
+
+function mapTemporal(
+  [kind, toMoment]: Temporal,
+  digits: number,
+  dialect: Dialect,
+  zone: TimeZone,
+): ColumnMapping {
+  const names: Record<Temporal[0], TypeNames> = {
+    date: ['DATE', 'DATE', 'NUMERIC'],
+    time: ['TIME', `TIME(${digits})`, 'NUMERIC'],
+    timestamp: ['TIMESTAMP', `DATETIME(${digits})`, 'NUMERIC'],
+  };
+  return {
+    type: pick(names[kind], dialect),
+    bind: (value) => dialect[kind](toMoment(value as never), zone),
+  };
+}
+
+function mapDecimal(schema: Schema, keepsPrecision: boolean, dialect: Dialect): ColumnMapping {
+  const scale = Math.max(scaleOf(schema), 0);
+  const precision = Number(schema.parameters?.['connect.decimal.precision']);
+  const exact =
+    keepsPrecision && precision >= Math.max(scale, 1) ? `DECIMAL(${precision},${scale})` : null;
+  const names: TypeNames = [exact ?? 'DECIMAL', exact ?? `DECIMAL(65,${scale})`, 'NUMERIC'];
+  return { type: pick(names, dialect), bind: (value) => (value as Decimal).toPlainString() };
+}
+
+function mapArray(element: ColumnMapping): ColumnMapping {
+  const elementText = (value: Value): string => {
+    const cell = value === null ? null : element.bind(value);
+    if (cell === null) return 'NULL';
+    // An inner array is already in braces.
+    if (Array.isArray(value)) return String(cell);
+    const text =
+      cell instanceof Uint8Array ? `\\x${Buffer.from(cell).toString('hex')}` : String(cell);
+    return `"${text.replace(/["\\]/g, '\\$&')}"`;
+  };
+  return {
+    type: `${element.type}[]`,
+    bind: (list) => `{${(list as Value[]).map(elementText).join(',')}}`,
+  };
+}
+
+function mapDebeziumType({ name }: Schema, dialect: Dialect, zone: TimeZone): ColumnMapping | null {
+  const temporal = DEBEZIUM_TEMPORALS.get(name);
+  if (temporal !== undefined) return mapTemporal(temporal, 6, dialect, UTC);
+  const stringType = STRING_TYPES.get(name);
+  if (stringType !== undefined) return { type: pick(stringType, dialect), bind: String };
+  switch (name) {
+    case 'io.debezium.time.ZonedTimestamp':
+      return {
+        type: pick(['TIMESTAMPTZ', 'DATETIME(6)', 'NUMERIC'], dialect),
+        bind: (text) =>
+          String(text).endsWith('infinity')
+            ? String(text)
+            : dialect.timestamp(UTC.toInstant(parseDateTime(String(text))), zone),
+      };
+    case 'io.debezium.time.ZonedTime':
+      return {
+        type: pick(['TIMETZ', 'TIME(6)', 'NUMERIC'], dialect),
+        bind: (text) => dialect.time(UTC.toInstant(parseTime(String(text))), zone),
+      };
+    case 'io.debezium.time.MicroDuration':
+      return dialect.kind === 'postgres'
+        ? { type: 'INTERVAL', bind: (micros) => `${micros} microseconds` }
+        : null;
+    case 'io.debezium.data.VariableScaleDecimal':
+      return {
+        type: pick(PRIMITIVE_TYPES.float64, dialect),
+        bind(value) {
+          const struct = value as Struct;
+          return Decimal.fromBytes(
+            struct.get('value') as Uint8Array,
+            struct.get('scale') as number,
+          ).toPlainString();
+        },
+      };
+    default:
+      return null;
+  }
+}

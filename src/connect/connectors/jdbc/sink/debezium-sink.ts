@@ -1,0 +1,178 @@
+/** Debezium's `JdbcSinkConnector`, which also takes change events as Debezium's sources write them. */
+import {
+  atLeast,
+  type ConfigOf,
+  defineConfig,
+  nonEmpty,
+  setting,
+  tuning,
+  unsupported,
+} from '../../../data/config.ts';
+import type { SinkPlugin } from '../../../data/plugin.ts';
+import { checkConnectionUrl } from '../databases/connection.ts';
+import { type Login, parseJdbcUrl } from '../jdbc-url.ts';
+import { checkTimeZone, TimeZone } from '../time-zone.ts';
+import {
+  checkKeyOptions,
+  INSERT_MODES,
+  type SinkOptions,
+  TOPIC_PLACEHOLDER,
+} from './sink-options.ts';
+import { openSinkTask } from './sink-task.ts';
+
+const definition = defineConfig({
+  'connection.url': setting.string({
+    importance: 'HIGH',
+    doc: 'A JDBC URL of PostgreSQL, MySQL or SQLite.',
+  }),
+  'connection.username': setting.string({
+    default: null,
+    importance: 'HIGH',
+    doc: 'The database user.',
+  }),
+  'connection.password': setting.password({
+    default: null,
+    importance: 'HIGH',
+    doc: "The user's password.",
+  }),
+  'insert.mode': setting.choice(INSERT_MODES, {
+    default: 'insert',
+    ignoreCase: true,
+    importance: 'HIGH',
+    doc: 'The statement that writes a record.',
+  }),
+  'primary.key.mode': setting.choice(
+    ['none', 'kafka', 'record_key', 'record_value', 'record_header'],
+    {
+      default: 'none',
+      ignoreCase: true,
+      importance: 'HIGH',
+      doc: 'Where the primary key comes from.',
+    },
+  ),
+  'primary.key.fields': setting.list({
+    default: [],
+    doc: 'The fields of the primary key. Default: all fields.',
+  }),
+  'delete.enabled': setting.boolean({
+    default: false,
+    doc: 'Whether delete events and tombstones delete rows.',
+  }),
+  'truncate.enabled': setting.boolean({
+    default: false,
+    doc: 'Whether a truncate event empties the table.',
+  }),
+  'schema.evolution': setting.choice(['none', 'basic'], {
+    default: 'none',
+    ignoreCase: true,
+    doc: 'With basic, missing tables are created and missing columns are added.',
+  }),
+  'collection.name.format': setting.string({
+    default: null,
+    check: nonEmpty,
+    doc: 'The name of the table. Default: the topic, with underscores for dots.',
+  }),
+  'table.name.format': setting.string({
+    default: null,
+    check: nonEmpty,
+    doc: 'The former name of collection.name.format.',
+  }),
+  'field.include.list': setting.list({
+    default: [],
+    doc: 'The fields to write, each as field or topic:field.',
+  }),
+  'field.exclude.list': setting.list({
+    default: [],
+    doc: 'The fields to skip, each as field or topic:field.',
+  }),
+  'quote.identifiers': setting.boolean({
+    default: false,
+    doc: 'Whether names keep their case in PostgreSQL.',
+  }),
+  'use.time.zone': setting.string({
+    default: null,
+    check: checkTimeZone,
+    doc: 'The time zone of columns that store none. Default: UTC.',
+  }),
+  'database.time_zone': setting.string({
+    default: 'UTC',
+    check: checkTimeZone,
+    doc: 'The former name of use.time.zone.',
+  }),
+  'batch.size': setting.int({
+    default: 500,
+    check: atLeast(1),
+    doc: 'The most rows in one statement.',
+  }),
+  'use.reduction.buffer': tuning(setting.boolean({ default: false })),
+  'flush.max.retries': tuning(setting.int({ default: 5 })),
+  'flush.retry.delay.ms': tuning(setting.long({ default: 1000 })),
+  'connection.pool.min_size': tuning(setting.int({ default: 5 })),
+  'connection.pool.max_size': tuning(setting.int({ default: 32 })),
+  'connection.restart.on.errors': tuning(setting.boolean({ default: false })),
+  'collection.naming.strategy': unsupported(
+    setting.className({ default: 'io.debezium.sink.naming.DefaultCollectionNamingStrategy' }),
+  ),
+  'table.naming.strategy': unsupported(
+    setting.className({ default: 'io.debezium.connector.jdbc.naming.DefaultTableNamingStrategy' }),
+  ),
+  'column.naming.strategy': unsupported(
+    setting.className({ default: 'io.debezium.connector.jdbc.naming.DefaultColumnNamingStrategy' }),
+  ),
+  'collection.table.format': unsupported(
+    setting.string({ default: null }),
+    'Use collection.name.format.',
+  ),
+});
+type Config = ConfigOf<typeof definition>;
+
+function loginOf(config: Config): Login {
+  return { user: config['connection.username'], password: config['connection.password'] };
+}
+
+function optionsOf(config: Config): SinkOptions {
+  const lists = (list: readonly string[], topic: string, field: string): boolean =>
+    list.includes(field) || list.includes(`${topic}:${field}`);
+  const included = config['field.include.list'];
+  const appliesTo = (topic: string): boolean =>
+    included.some((it) => !it.includes(':') || it.startsWith(`${topic}:`));
+  return {
+    flavor: 'debezium',
+    insertMode: config['insert.mode'],
+    keyMode: config['primary.key.mode'],
+    keyFields: config['primary.key.fields'],
+    tableFormat:
+      config['collection.name.format'] ?? config['table.name.format'] ?? TOPIC_PLACEHOLDER,
+    foldsNames: !config['quote.identifiers'],
+    deletes: config['delete.enabled'],
+    truncates: config['truncate.enabled'],
+    createsTables: config['schema.evolution'] === 'basic',
+    addsColumns: config['schema.evolution'] === 'basic',
+    replacesNullWithDefault: false,
+    batchSize: config['batch.size'],
+    zone: new TimeZone(config['use.time.zone'] ?? config['database.time_zone']),
+    includesField: (topic, field) =>
+      (!appliesTo(topic) || lists(included, topic, field)) &&
+      !lists(config['field.exclude.list'], topic, field),
+  };
+}
+
+const plugin: SinkPlugin<Config> = {
+  kind: 'sink',
+  className: 'io.debezium.connector.jdbc.JdbcSinkConnector',
+  taskClassName: 'io.debezium.connector.jdbc.JdbcSinkConnectorTask',
+  version: '3.6.0.Final',
+  config: definition,
+  validate: async (config) => [
+    ...checkConnectionUrl(config['connection.url'], loginOf(config)),
+    ...checkKeyOptions(optionsOf(config), 'primary.key.mode', 'primary.key.fields'),
+  ],
+  create: async (config, context) =>
+    openSinkTask(
+      parseJdbcUrl(config['connection.url'], loginOf(config)),
+      optionsOf(config),
+      context,
+    ),
+};
+
+export const debeziumJdbcSink: SinkPlugin = plugin;

@@ -1,0 +1,37 @@
+import type { SourcePlugin } from '../../../data/plugin.ts';
+import { CONFLUENT_VERSION, loginOf } from '../confluent-settings.ts';
+import { Connection, checkConnectionUrl } from '../databases/connection.ts';
+import { parseJdbcUrl } from '../jdbc-url.ts';
+import { checkOffset } from './progress.ts';
+import { checkSourceConfig, type SourceConfig, sourceConfig } from './source-config.ts';
+import { JdbcSourceTask } from './source-task.ts';
+
+const plugin: SourcePlugin<SourceConfig> = {
+  kind: 'source',
+  className: 'io.confluent.connect.jdbc.JdbcSourceConnector',
+  taskClassName: 'io.confluent.connect.jdbc.source.JdbcSourceTask',
+  version: CONFLUENT_VERSION,
+  config: sourceConfig,
+  // Only these modes give every row an offset of its own.
+  exactlyOnce: ({ mode }) => mode.includes('incrementing'),
+  async validate(config) {
+    return [
+      ...checkConnectionUrl(config['connection.url'], loginOf(config)),
+      ...checkSourceConfig(config),
+    ];
+  },
+  async alterOffsets(_config, positions) {
+    for (const { offset } of positions) if (offset !== null) checkOffset(offset);
+  },
+  async create(config, context) {
+    const connection = new Connection(
+      parseJdbcUrl(config['connection.url'], loginOf(config)),
+      'source',
+      context,
+    );
+    await connection.tryOpen();
+    return new JdbcSourceTask(config, connection, context);
+  },
+};
+
+export const jdbcSource: SourcePlugin = plugin;

@@ -1,0 +1,213 @@
+/** Runs the query of each table in turn, and streams its rows through a cursor. */
+import { isDeepStrictEqual } from 'node:util';
+import { nowMs } from '../../../../platform/real-time.ts';
+import { NULL_DATA } from '../../../data/data.ts';
+import { DataError } from '../../../data/errors.ts';
+import type { SourceContext, SourceTask } from '../../../data/plugin.ts';
+import type { Flat, Header, SourceRecord } from '../../../data/record.ts';
+import { pause } from '../../sql/pause.ts';
+import { fromMicros, fromMillis, type Moment, toMicros } from '../../sql/temporal.ts';
+import type { Connection } from '../databases/connection.ts';
+import type { Cursor, Database, Row } from '../databases/database.ts';
+import { TimeZone } from '../time-zone.ts';
+import { checkOffset, Progress, timestampOffset } from './progress.ts';
+import { mapRows, type RowMapping, readInstant } from './row-mapping.ts';
+import type { SourceConfig } from './source-config.ts';
+import { type Feed, queryFeed, tableFeeds } from './tables.ts';
+
+const NO_HEADERS: readonly Header[] = [];
+/** The fewest rows that are fetched in one round trip. */
+const FETCH_ROWS_MIN = 1000;
+
+type FeedState = {
+  readonly feed: Feed;
+  /** The offset of the last record that was read. The next query continues after it. */
+  offset: Flat | null;
+  dueMs: number;
+  mapping: RowMapping | null;
+};
+
+type Scan = {
+  readonly state: FeedState;
+  readonly cursor: Cursor;
+  readonly offsetOf: (row: Row) => Flat | null;
+  /** The last fetched row. It is held back, because its offset can depend on the row that follows. */
+  held: readonly Row[];
+};
+
+export class JdbcSourceTask implements SourceTask {
+  private readonly config: SourceConfig;
+  private readonly connection: Connection;
+  private readonly context: SourceContext;
+  private readonly zone: TimeZone;
+  private readonly progress: Progress;
+  private states = new Map<string, FeedState>();
+  private discoveryDueMs = 0;
+  private scan: Scan | null = null;
+  private ready: SourceRecord[] = [];
+
+  constructor(config: SourceConfig, connection: Connection, context: SourceContext) {
+    this.config = config;
+    this.connection = connection;
+    this.context = context;
+    this.zone = new TimeZone(config['db.timezone']);
+    this.progress = new Progress(config, connection.dialect, this.zone);
+  }
+
+  async poll(): Promise<SourceRecord[]> {
+    const { signal } = this.context;
+    try {
+      if (this.ready.length === 0) {
+        if (this.scan === null) await pause(this.nextDueMs() - nowMs(), signal);
+        this.ready = await this.connection.use((database) => this.fetch(database));
+      }
+    } catch (error) {
+      this.scan = null;
+      if (signal.aborted) return [];
+      if (!(error instanceof DataError && (await this.forgetDroppedTables()))) throw error;
+    }
+    return this.ready.splice(0, this.config['batch.max.rows']);
+  }
+
+  async close(): Promise<void> {
+    this.connection.close();
+  }
+
+  /** Lists the tables again after a query failed. Returns whether one of them has disappeared. */
+  private async forgetDroppedTables(): Promise<boolean> {
+    const before = [...this.states.keys()];
+    await this.connection.use((database) => this.discover(database));
+    return before.some((select) => !this.states.has(select));
+  }
+
+  private nextDueMs(): number {
+    let dueMs = this.discoveryDueMs;
+    for (const state of this.states.values()) dueMs = Math.min(dueMs, state.dueMs);
+    return Math.max(dueMs, nowMs());
+  }
+
+  private async fetch(database: Database): Promise<SourceRecord[]> {
+    if (this.scan === null && nowMs() >= this.discoveryDueMs) await this.discover(database);
+    // Each table is tried at most once, so that the task can stop, however short the poll interval is.
+    for (let left = this.states.size; left > 0; left--) {
+      this.scan ??= await this.startScan(database);
+      if (this.scan === null) break;
+      const records = await this.continueScan(this.scan);
+      if (records.length > 0) return records;
+    }
+    return [];
+  }
+
+  private async discover(database: Database): Promise<void> {
+    const { config, connection } = this;
+    const feeds = config.query
+      ? [queryFeed(config)]
+      : tableFeeds(await database.tables(), config, connection.address, connection.dialect);
+    if (feeds.length === 0) this.context.log.warn("no table matches the connector's settings");
+    const states = new Map<string, FeedState>();
+    for (const feed of feeds) {
+      const state = this.states.get(feed.select);
+      states.set(
+        feed.select,
+        state ?? { feed, offset: await this.firstOffset(database, feed), dueMs: 0, mapping: null },
+      );
+    }
+    this.states = states;
+    this.discoveryDueMs = nowMs() + config['table.poll.interval.ms'];
+  }
+
+  private async firstOffset(database: Database, feed: Feed): Promise<Flat | null> {
+    if (this.config.mode === 'bulk') return null;
+    for (const partition of feed.partitions) {
+      const offset = await this.context.offset(partition);
+      if (offset === null) continue;
+      checkOffset(offset);
+      return offset;
+    }
+    const initial = this.config['timestamp.initial'];
+    if (initial === null || !this.progress.usesTimestamps) return null;
+    return timestampOffset(
+      initial === -1 ? await this.databaseTime(database) : fromMillis(initial),
+    );
+  }
+
+  private async databaseTime(database: Database): Promise<Moment> {
+    const cursor = await database.query({ sql: this.connection.dialect.now, values: [] });
+    const [row] = await cursor.read(2);
+    return readInstant(row![0]!, this.zone);
+  }
+
+  /** Starts the query that has been due for the longest time. Returns null if none is due. */
+  private async startScan(database: Database): Promise<Scan | null> {
+    let state: FeedState | undefined;
+    for (const each of this.states.values())
+      if (each.dueMs <= (state?.dueMs ?? nowMs())) state = each;
+    if (state === undefined) return null;
+    const { feed } = state;
+    const now = this.progress.usesTimestamps ? await this.databaseTime(database) : fromMillis(0);
+    const end = fromMicros(
+      toMicros(now) - BigInt(this.config['timestamp.delay.interval.ms']) * 1000n,
+    );
+    const cursor = await database.query(this.progress.statement(feed, state.offset, end));
+
+    // Converters cache by the schema's identity, so unchanged columns keep their mapping.
+    if (!isDeepStrictEqual(cursor.columns, state.mapping?.columns)) {
+      this.warnOfSkippedColumns(feed, cursor);
+      state.mapping = mapRows(cursor.columns, feed.table, this.config, this.zone);
+    }
+    return { state, cursor, offsetOf: this.progress.offsetReader(feed, cursor.columns), held: [] };
+  }
+
+  private warnOfSkippedColumns(feed: Feed, { columns }: Cursor): void {
+    const names = columns.filter(({ type }) => type === null).map(({ name }) => name);
+    if (names.length === 0) return;
+    this.context.log.warn(
+      `skipping columns of unsupported types in ${feed.table ?? 'the query'}: ${names.join(', ')}`,
+    );
+  }
+
+  private async continueScan(scan: Scan): Promise<SourceRecord[]> {
+    const { state, cursor } = scan;
+    const count = Math.max(this.config['batch.max.rows'], FETCH_ROWS_MIN);
+    const fetched = await cursor.read(count);
+    const isLast = fetched.length < count;
+    const rows = [...scan.held, ...fetched];
+    const offsets = rows.map(scan.offsetOf);
+    scan.held = isLast ? [] : rows.splice(-1);
+
+    const { topic, partitions } = state.feed;
+    const { schema, toStruct } = state.mapping!;
+    const isUnique = this.config.mode !== 'timestamp';
+    let { offset } = state;
+    const records = rows.map((row, index): SourceRecord => {
+      // Several rows can share a timestamp. Only the last of them may store it, or a restart would skip the others.
+      if (isUnique || !isSameTime(offsets[index]!, offsets[index + 1])) offset = offsets[index]!;
+      const position = {
+        partition: partitions[0],
+        offset: offset ?? (isUnique ? null : NOTHING_READ),
+      };
+      const value = { schema, value: toStruct(row) };
+      return {
+        topic,
+        partition: null,
+        timestamp: null,
+        key: NULL_DATA,
+        value,
+        headers: NO_HEADERS,
+        position,
+      };
+    });
+    state.offset = offset;
+    if (isLast) {
+      state.dueMs = nowMs() + this.config['poll.interval.ms'];
+      this.scan = null;
+    }
+    return records;
+  }
+}
+
+const NOTHING_READ = timestampOffset(fromMillis(0));
+
+function isSameTime(a: Flat, b: Flat | null | undefined): boolean {
+  return a['timestamp'] === b?.['timestamp'] && a['timestamp_nanos'] === b?.['timestamp_nanos'];
+}

@@ -1,0 +1,145 @@
+/** The five S3 requests that the sink needs. `aws4fetch` signs them; its own client would use `fetch` and retry. */
+import { createHash } from 'node:crypto';
+import type * as Aws from 'aws4fetch';
+import type { Answer } from '../../../http/ask.ts';
+import { loadOptionalPackage } from '../../../platform/optional-package.ts';
+import { wallMs } from '../../../platform/real-time.ts';
+import { ConnectError, RetriableError } from '../../data/errors.ts';
+import { describeAnswer, encodePath, sendRequest } from '../http-request.ts';
+
+export type S3Credentials = {
+  readonly accessKeyId: string;
+  readonly secretAccessKey: string;
+  readonly sessionToken?: string;
+};
+
+export type S3Options = {
+  /** The URL of the bucket, without a slash at the end. */
+  readonly bucketUrl: string;
+  readonly region: string;
+  readonly credentials: S3Credentials;
+  /** The headers of each new object, such as its encryption and ACL. */
+  readonly objectHeaders: Readonly<Record<string, string>>;
+};
+
+type Request = {
+  readonly method: string;
+  readonly key: string;
+  readonly query?: string;
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly body?: Buffer;
+  /** Default: the task's signal. */
+  readonly signal?: AbortSignal;
+};
+
+const ABORT_TIMEOUT_MS = 2000;
+
+export class S3Client {
+  readonly #options: S3Options;
+  readonly #signal: AbortSignal | undefined;
+  readonly #aws = loadOptionalPackage<typeof Aws>('aws4fetch', 'the S3 sink connector');
+  readonly #signingKeys = new Map<string, ArrayBuffer>();
+
+  constructor(options: S3Options, signal?: AbortSignal) {
+    this.#options = options;
+    this.#signal = signal;
+  }
+
+  /** Throws if the bucket does not exist. Access is not checked, because a writer may lack the right to list. */
+  async checkBucket(): Promise<void> {
+    const { status } = await this.#send({ method: 'HEAD', key: '' });
+    if (status === 404)
+      throw new ConnectError(`Non-existent S3 bucket: ${this.#options.bucketUrl}`);
+  }
+
+  async putObject(key: string, body: Buffer): Promise<void> {
+    await this.#expect({ method: 'PUT', key, body, headers: this.#options.objectHeaders });
+  }
+
+  /** Starts a multipart upload and returns its id. */
+  async createUpload(key: string): Promise<string> {
+    const answer = await this.#expect({
+      method: 'POST',
+      key,
+      query: 'uploads=',
+      headers: this.#options.objectHeaders,
+    });
+    const id = /<UploadId>([^<]+)</.exec(answer.body.toString())?.[1];
+    if (id === undefined)
+      throw new ConnectError(`expected an upload id, but ${describeAnswer('S3', answer)}`);
+    return id;
+  }
+
+  /** Uploads a part, which is numbered from 1, and returns its ETag. */
+  async uploadPart(key: string, uploadId: string, number: number, body: Buffer): Promise<string> {
+    const query = `partNumber=${number}&uploadId=${encodeURIComponent(uploadId)}`;
+    return (await this.#expect({ method: 'PUT', key, query, body })).headers.etag ?? '';
+  }
+
+  async completeUpload(key: string, uploadId: string, etags: readonly string[]): Promise<void> {
+    const parts = etags.map(
+      (etag, index) => `<Part><PartNumber>${index + 1}</PartNumber><ETag>${etag}</ETag></Part>`,
+    );
+    const body = Buffer.from(
+      `<CompleteMultipartUpload>${parts.join('')}</CompleteMultipartUpload>`,
+    );
+    const answer = await this.#expect({
+      method: 'POST',
+      key,
+      query: `uploadId=${encodeURIComponent(uploadId)}`,
+      body,
+    });
+    // S3 sends the status before it assembles the object, so a failure can arrive with status 200.
+    if (answer.body.includes('<Error>')) throw new RetriableError(describeAnswer('S3', answer));
+  }
+
+  async abortUpload(key: string, uploadId: string): Promise<void> {
+    const signal = AbortSignal.timeout(ABORT_TIMEOUT_MS);
+    await this.#send({
+      method: 'DELETE',
+      key,
+      query: `uploadId=${encodeURIComponent(uploadId)}`,
+      signal,
+    });
+  }
+
+  async #expect(request: Request): Promise<Answer> {
+    const answer = await this.#send(request);
+    if (answer.status < 300) return answer;
+    const message = `cannot write ${request.key}: ${describeAnswer('S3', answer)}`;
+    throw answer.body.includes('<Code>RequestTimeout<')
+      ? new RetriableError(message)
+      : new ConnectError(message);
+  }
+
+  async #send({
+    method,
+    key,
+    query,
+    headers,
+    body = Buffer.alloc(0),
+    signal,
+  }: Request): Promise<Answer> {
+    const { bucketUrl, region, credentials } = this.#options;
+    const signer = new this.#aws.AwsV4Signer({
+      ...credentials,
+      method,
+      region,
+      service: 's3',
+      url: `${bucketUrl}/${encodePath(key)}${query === undefined ? '' : `?${query}`}`,
+      headers: {
+        ...headers,
+        'x-amz-content-sha256': createHash('sha256').update(body).digest('hex'),
+      },
+      datetime: new Date(wallMs()).toISOString().replace(/[:-]|\.\d{3}/g, ''),
+      cache: this.#signingKeys,
+    });
+    const signed = await signer.sign();
+    return sendRequest('S3', signed.url, {
+      method,
+      headers: Object.fromEntries(signed.headers),
+      body,
+      signal: signal ?? this.#signal,
+    });
+  }
+}

@@ -1,0 +1,98 @@
+/**
+ * Parses and formats the dates and times of SQL databases with microsecond precision, which `Date` lacks.
+ * The calendar is the proleptic Gregorian one.
+ */
+import { DataError } from '../../data/errors.ts';
+
+export const DAY_SECONDS = 86_400;
+
+/** A time since 1970, or since midnight. `micros` is the non-negative fraction of the second. */
+export type Moment = { readonly seconds: number; readonly micros: number };
+
+/** A moment as a clock shows it. `offsetSeconds` is the clock's UTC offset, or null if the text has none. */
+export type ClockReading = Moment & { readonly offsetSeconds: number | null };
+
+const TIME = /(\d{2,3}):(\d\d)(?::(\d\d)(?:\.(\d+))?)?(Z|[+-]\d\d(?::?\d\d){0,2})?/.source;
+const TIME_ONLY = new RegExp(`^${TIME}$`);
+const DATE_TIME = new RegExp(`^([+-]?\\d{4,})-(\\d\\d)-(\\d\\d)(?:[ T]${TIME})?( BC)?$`);
+
+/** Parses a date, or a date and time, in the ISO style of PostgreSQL, MySQL and SQLite. */
+export function parseDateTime(text: string): ClockReading {
+  const match = DATE_TIME.exec(text);
+  if (match === null || match[2] === '00' || match[3] === '00') {
+    throw new DataError(`"${text}" is not a valid date or timestamp`);
+  }
+  const year = match[9] === undefined ? Number(match[1]) : 1 - Number(match[1]);
+  return readClock(match, 4, epochDay(year, Number(match[2]), Number(match[3])) * DAY_SECONDS);
+}
+
+export function parseTime(text: string): ClockReading {
+  const match = TIME_ONLY.exec(text);
+  if (match === null) throw new DataError(`"${text}" is not a valid time of day`);
+  return readClock(match, 1, 0);
+}
+
+function readClock(match: RegExpExecArray, at: number, midnight: number): ClockReading {
+  const fraction = match[at + 3];
+  const offset = match[at + 4];
+  const seconds =
+    Number(match[at] ?? 0) * 3600 + Number(match[at + 1] ?? 0) * 60 + Number(match[at + 2] ?? 0);
+  return {
+    seconds: midnight + seconds,
+    micros: fraction === undefined ? 0 : Number(fraction.slice(0, 6).padEnd(6, '0')),
+    offsetSeconds: offset === undefined ? null : parseOffset(offset),
+  };
+}
+
+function parseOffset(text: string): number {
+  if (text === '+00' || text === 'Z') return 0;
+  const [hours = 0, minutes = 0, seconds = 0] = text.match(/\d\d/g)!.map(Number);
+  return (text.startsWith('-') ? -1 : 1) * (hours * 3600 + minutes * 60 + seconds);
+}
+
+/** Returns the days since 1970. It counts years from March, so that a leap day is the last day of its year. */
+function epochDay(year: number, month: number, day: number): number {
+  const y = month <= 2 ? year - 1 : year;
+  const leapDays = Math.floor(y / 4) - Math.floor(y / 100) + Math.floor(y / 400);
+  const dayOfYear = Math.floor((153 * ((month + 9) % 12) + 2) / 5) + day - 1;
+  return y * 365 + leapDays + dayOfYear - 719_468;
+}
+
+export function toMillis({ seconds, micros }: Moment): number {
+  return seconds * 1000 + Math.floor(micros / 1000);
+}
+
+export function toMicros({ seconds, micros }: Moment): bigint {
+  return BigInt(seconds) * 1_000_000n + BigInt(micros);
+}
+
+export function fromMillis(ms: number): Moment {
+  const seconds = Math.floor(ms / 1000);
+  return { seconds, micros: (ms - seconds * 1000) * 1000 };
+}
+
+export function fromMicros(total: bigint): Moment {
+  const micros = ((total % 1_000_000n) + 1_000_000n) % 1_000_000n;
+  return { seconds: Number((total - micros) / 1_000_000n), micros: Number(micros) };
+}
+
+/** Formats the day of a moment as ISO 8601 does: `2024-02-29`, `-0043-03-15`, `+12345-06-07`. */
+export function formatDate({ seconds }: Moment): string {
+  const date = new Date(seconds * 1000);
+  const year = date.getUTCFullYear();
+  if (Number.isNaN(year)) throw new DataError(`${seconds} seconds since 1970 is out of range`);
+  const sign = year < 0 ? '-' : year > 9999 ? '+' : '';
+  return `${sign}${pad(Math.abs(year), 4)}-${pad(date.getUTCMonth() + 1)}-${pad(date.getUTCDate())}`;
+}
+
+/** Formats a moment's time of day. The fraction has at least `minDigits` digits, and no further trailing zeros. */
+export function formatTime({ seconds, micros }: Moment, minDigits: number = 0): string {
+  const ofDay = seconds - Math.floor(seconds / DAY_SECONDS) * DAY_SECONDS;
+  const clock = `${pad(Math.floor(ofDay / 3600))}:${pad(Math.floor(ofDay / 60) % 60)}:${pad(ofDay % 60)}`;
+  const fraction = pad(micros, 6).replace(/0+$/, '').padEnd(minDigits, '0');
+  return fraction === '' ? clock : `${clock}.${fraction}`;
+}
+
+function pad(value: number, length: number = 2): string {
+  return String(value).padStart(length, '0');
+}

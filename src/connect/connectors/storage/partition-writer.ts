@@ -1,0 +1,143 @@
+/**
+ * Splits the records of one Kafka partition into files, without I/O. All open files are rotated together, so the files
+ * of a rotation hold a contiguous range of offsets. Unless a rule reads the wall clock, the files depend only on the
+ * records: a task that resumes at the start of a rotation writes the same files again.
+ */
+import type { Data, Schema } from '../../data/data.ts';
+import { DataError } from '../../data/errors.ts';
+import type { SinkRecord } from '../../data/record.ts';
+import type { FileEncoder, FileFormat } from './file-format.ts';
+import type { Partitioner } from './partitioner.ts';
+import { type Compatibility, needsNewFile, project } from './schema-compatibility.ts';
+
+export type RotationRules = {
+  readonly format: FileFormat;
+  readonly partitioner: Partitioner;
+  readonly compatibility: Compatibility;
+  readonly flushSize: number;
+  /** `rotate.interval.ms`, or `Infinity`. It is measured in the partitioner's time, or else in wall-clock time. */
+  readonly intervalMs: number;
+  /** Whether the interval also elapses without records. */
+  readonly rotatesWhenIdle: boolean;
+  /** Whether a record for another directory rotates the open files. */
+  readonly rotatesOnNewDirectory: boolean;
+  /** Returns the time of the next scheduled rotation, or `Infinity`. */
+  nextScheduled(wallMs: number): number;
+  /** Throws `DataError` for a directory that the store cannot hold. */
+  checkDirectory(directory: string): void;
+};
+
+/** A file that is being written, or waits for its upload. */
+export class PendingFile {
+  /** The directory below `topics.dir`. */
+  readonly directory: string;
+  readonly schema: Schema | null;
+  readonly firstOffset: number;
+  lastOffset: number;
+  /** The encoded bytes that have not been uploaded. */
+  chunks: Uint8Array[] = [];
+  sizeBytes = 0;
+  readonly encoder: FileEncoder;
+
+  constructor(directory: string, schema: Schema | null, offset: number, format: FileFormat) {
+    this.directory = directory;
+    this.schema = schema;
+    this.firstOffset = offset;
+    this.lastOffset = offset;
+    this.encoder = format.open(schema, (bytes) => {
+      this.chunks.push(bytes);
+      this.sizeBytes += bytes.length;
+    });
+  }
+}
+
+/** Complete files that must be committed together. */
+export type Rotation = {
+  readonly files: readonly PendingFile[];
+  readonly firstOffset: number;
+  readonly nextOffset: number;
+};
+
+export class PartitionWriter {
+  /** The rotations that wait for their commit, oldest first. The caller removes each after it. */
+  readonly rotations: Rotation[] = [];
+  readonly #rules: RotationRules;
+  readonly #open = new Map<string, PendingFile>();
+  #recordCount = 0;
+  #firstOffset = 0;
+  #nextOffset = 0;
+  #firstTimestamp = 0;
+  #scheduledAtMs = Infinity;
+
+  constructor(rules: RotationRules) {
+    this.#rules = rules;
+  }
+
+  /** The offset of the first record that is in no committed file, or null if there is none. */
+  get firstUncommittedOffset(): number | null {
+    return this.rotations[0]?.firstOffset ?? (this.#recordCount > 0 ? this.#firstOffset : null);
+  }
+
+  /** The files that have not been committed. */
+  get files(): readonly PendingFile[] {
+    return [...this.rotations.flatMap((rotation) => rotation.files), ...this.#open.values()];
+  }
+
+  /** Adds a record and returns its file. Throws `DataError` for a record that cannot be written. */
+  add(record: SinkRecord, wallMs: number): PendingFile {
+    const rules = this.#rules;
+    const timestamp = rules.partitioner.timestampOf?.(record, wallMs) ?? wallMs;
+    const directory = `${record.topic}/${rules.partitioner.directoryOf(record, timestamp)}`;
+    let file = this.#open.get(directory);
+    const isDue =
+      timestamp - this.#firstTimestamp >= rules.intervalMs ||
+      wallMs >= this.#scheduledAtMs ||
+      (file === undefined
+        ? rules.rotatesOnNewDirectory
+        : needsNewFile(rules.compatibility, file.schema, record.value.schema));
+    if (file === undefined || isDue) {
+      // The file is started before the rotation, so that a rejected record does not change where files end.
+      file = this.#start(directory, record.value, record.origin.offset);
+      if (isDue) this.#rotate();
+      this.#open.set(directory, file);
+    } else {
+      file.encoder.write(project(record.value, file.schema));
+    }
+    file.lastOffset = record.origin.offset;
+    this.#nextOffset = record.origin.offset + 1;
+    if (this.#recordCount++ === 0) {
+      this.#firstOffset = record.origin.offset;
+      this.#firstTimestamp = timestamp;
+      this.#scheduledAtMs = rules.nextScheduled(wallMs);
+    }
+    if (this.#recordCount >= rules.flushSize) this.#rotate();
+    return file;
+  }
+
+  /** Rotates the open files if a rule of the wall clock is due. */
+  tick(wallMs: number): void {
+    const hasElapsed =
+      this.#rules.rotatesWhenIdle && wallMs - this.#firstTimestamp >= this.#rules.intervalMs;
+    if (hasElapsed || wallMs >= this.#scheduledAtMs) this.#rotate();
+  }
+
+  #start(directory: string, data: Data, offset: number): PendingFile {
+    // A record's field or topic must not lead out of the topic's directory.
+    if (/(^|\/)\.\.?(\/|$)/.test(directory) || /\p{Surrogate}/u.test(directory)) {
+      throw new DataError(`${JSON.stringify(directory)} is not a valid directory`);
+    }
+    this.#rules.checkDirectory(directory);
+    const file = new PendingFile(directory, data.schema, offset, this.#rules.format);
+    file.encoder.write(data);
+    return file;
+  }
+
+  #rotate(): void {
+    if (this.#recordCount === 0) return;
+    const files = [...this.#open.values()];
+    for (const file of files) file.encoder.end();
+    this.rotations.push({ files, firstOffset: this.#firstOffset, nextOffset: this.#nextOffset });
+    this.#open.clear();
+    this.#recordCount = 0;
+  }
+}

@@ -1,0 +1,106 @@
+/** What runs in Connect's thread: the worker, or the checks of `odradek connect check`. */
+
+import type { BrokerLogger } from '../../base/logger.ts';
+import { UserError } from '../../base/user-error.ts';
+import { Client } from '../../client/client.ts';
+import { withRetries } from '../../client/retries.ts';
+import { openConnectApp } from '../../connect/http/connect-app.ts';
+import type { HttpApp } from '../../http/lazy-server.ts';
+import { variableResolver } from '../../platform/config/config-providers.ts';
+import { findIgnoredSettings } from '../core/ignored-settings.ts';
+import { evictPredecessors } from '../worker/evict-predecessors.ts';
+import { validateConnector } from '../worker/herder/validate.ts';
+import { PluginCatalog } from '../worker/plugins/catalog.ts';
+import { loadPluginFiles } from '../worker/plugins/plugin-files.ts';
+import { checkClientSettings } from '../worker/settings/client-settings.ts';
+import type { Properties, WorkerSettings } from '../worker/settings/worker-settings.ts';
+import { checkWorkerConverters, openTaskRuntime } from '../worker/tasks/open-runtime.ts';
+import type { ConnectHost, ConnectSettings } from './connect-server.ts';
+
+export async function openConnectService(
+  { worker, initTimeoutMs, ...options }: ConnectSettings,
+  logger: BrokerLogger,
+  host: ConnectHost,
+): Promise<HttpApp> {
+  const resolveVariables = variableResolver(worker.configProviders);
+  const runtime = await openTaskRuntime(worker, logger, await loadPlugins(worker));
+  try {
+    await reachCluster(worker, initTimeoutMs, logger);
+    const app = await openConnectApp({
+      ...options,
+      settings: worker,
+      runtime,
+      logger,
+      connectors: await host.initialConnectors(),
+      resolveVariables,
+    });
+    return {
+      routing: (request, response) => app.routing(request, response),
+      close: () => app.close().then(() => runtime.close()),
+    };
+  } catch (error) {
+    await runtime.close();
+    throw error;
+  }
+}
+
+export type CheckSettings = {
+  readonly worker: WorkerSettings;
+  readonly connectors: readonly Properties[];
+};
+export type CheckResult = {
+  readonly errors: readonly string[];
+  readonly warnings: readonly string[];
+};
+/** `results` has an entry for each connector. */
+export type CheckHost = { report(results: readonly CheckResult[]): Promise<void> };
+
+/** Validates the worker's settings and the connectors, and reports the result to the host. It serves no requests. */
+export async function openConnectCheck(
+  { worker, connectors }: CheckSettings,
+  _logger: BrokerLogger,
+  host: CheckHost,
+): Promise<HttpApp> {
+  const plugins = await loadPlugins(worker);
+  await checkWorkerConverters(worker, plugins);
+  const context = {
+    settings: worker,
+    plugins,
+    resolveVariables: variableResolver(worker.configProviders),
+  };
+  const check = (config: Properties): Promise<CheckResult> =>
+    validateConnector(config, context).then(
+      ({ errors, report }) => ({
+        errors: errors.map(({ name, message }) => `${name}: ${message}`),
+        warnings: findIgnoredSettings(report),
+      }),
+      (error: Error) => ({ errors: [error.message], warnings: [] }),
+    );
+  await host.report(await Promise.all(connectors.map(check)));
+  return { routing: (_request, response) => response.destroy(), close: async () => {} };
+}
+
+async function loadPlugins(worker: WorkerSettings): Promise<PluginCatalog> {
+  for (const kind of ['producer', 'consumer', 'admin'] as const) {
+    const [problem] = checkClientSettings(kind, worker[kind]);
+    if (problem !== undefined)
+      throw new UserError(`the worker's ${kind}.${problem.key}: ${problem.message}`);
+  }
+  return new PluginCatalog(await loadPluginFiles(worker.pluginFiles));
+}
+
+/** Fails startup if the cluster stays unavailable, and removes this worker's predecessor from the group. */
+async function reachCluster(
+  { client: options, mode }: WorkerSettings,
+  timeoutMs: number,
+  logger: BrokerLogger,
+): Promise<void> {
+  const client = new Client(options);
+  try {
+    await withRetries(client, () => client.fetchMetadata([]), timeoutMs);
+    if (mode.kind === 'distributed')
+      await evictPredecessors(client, mode.groupId, options.clientId!, logger);
+  } finally {
+    await client.close();
+  }
+}

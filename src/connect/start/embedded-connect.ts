@@ -1,0 +1,85 @@
+/** A Connect worker in the broker's process. By default it is distributed, so its state is part of the broker's data. */
+import { CliError } from '../../base/user-error.ts';
+import type { Login } from '../../client/caller-access.ts';
+import type { CorsSettings } from '../../http/cors.ts';
+import {
+  callerAccess,
+  chooseClientListener,
+  clientOptionsOf,
+  findPlaintextListener,
+  isLoopback,
+  NO_CLIENT_LISTENER,
+} from '../../services/client-listener.ts';
+import type { EmbeddedOptions } from '../../services/embedded-service.ts';
+import { announceService } from '../../services/local-services.ts';
+import { DEFAULT_HOST } from '../../start/node-properties.ts';
+import type { Properties } from '../worker/settings/worker-settings.ts';
+import { type ConnectServer, startConnectServer } from './connect-server.ts';
+import type { WorkerBehavior } from './worker-properties.ts';
+
+/** A running worker, with the credentials and the CA that a client of its API needs. */
+export type EmbeddedConnect = ConnectServer & {
+  readonly login: Login | null;
+  readonly ca: string | undefined;
+};
+
+export type EmbeddedConnectSettings = {
+  readonly behavior: WorkerBehavior;
+  readonly connectors: readonly Properties[];
+  readonly cors?: CorsSettings | undefined;
+  readonly advertisedHost?: string | undefined;
+};
+
+/** The time that a broker of a cluster may need to serve its first request. */
+const INIT_TIMEOUT_MS = 30_000;
+
+/**
+ * Starts the worker. It connects as `login`, or else through a plaintext listener, and its API authenticates callers
+ * against a client listener. The API listens on 127.0.0.1 unless `options.host` is set, whatever the broker binds.
+ */
+export async function startEmbeddedConnect(
+  options: EmbeddedOptions,
+  login: Login | null,
+  { behavior, ...connect }: EmbeddedConnectSettings,
+): Promise<EmbeddedConnect> {
+  const { broker, logger, certificate: local = null, host = DEFAULT_HOST } = options;
+  const { config } = broker;
+  const clientListener = chooseClientListener(config, host);
+  if (clientListener === null) throw new CliError(`Connect cannot start: ${NO_CLIENT_LISTENER}`);
+  const usesLogin = clientListener.authenticates && login !== null;
+  const listener =
+    clientListener.authenticates && !usesLogin ? findPlaintextListener(config) : clientListener.via;
+  if (listener === undefined) {
+    throw new CliError(
+      "Connect in the broker's process needs --user or a plaintext listener: otherwise run odradek connect --command-config FILE",
+    );
+  }
+  if (listener.securityProtocol === 'SASL_SSL' && local === null && !isLoopback(host)) {
+    logger.warn(
+      "Connect's REST API accepts passwords over plain HTTP: put a TLS proxy in front of it",
+    );
+  }
+  const { optionsOfUser } = await import('../../client/broker-passwords.ts');
+  const { HEAP_CONFIG } = await import('../../services/worker/service-worker.ts');
+  const anonymous = {
+    ...(await clientOptionsOf(broker, listener)),
+    clientId: `connect-broker-${config.nodeId}`,
+  };
+  const server = await startConnectServer({
+    ...connect,
+    worker: {
+      ...behavior,
+      client: usesLogin ? optionsOfUser(anonymous, login.name, login.password) : anonymous,
+    },
+    host,
+    port: options.port,
+    certificate: local === null ? undefined : { key: local.key, cert: local.certificate },
+    ca: local?.ca,
+    callers: await callerAccess(broker, clientListener, 'odradek-connect'),
+    initTimeoutMs: INIT_TIMEOUT_MS,
+    heapMegabytes: config.int(HEAP_CONFIG),
+    logger,
+  });
+  announceService(config, 'connect', { url: server.url, ca: local?.ca });
+  return { ...server, login, ca: local?.ca };
+}

@@ -1,0 +1,60 @@
+/** Resolves a connector's variables and computes its task configs. */
+import { within } from '../../../client/within.ts';
+import { classNameOf, type Properties } from '../../core/config-records.ts';
+import { TASK_LIMIT_CONFIG } from '../../core/framework-config.ts';
+import { ConnectError } from '../../data/errors.ts';
+import type { Flat } from '../../data/record.ts';
+import type { PluginCatalog } from '../plugins/catalog.ts';
+
+/** Replaces the `${provider:path:key}` variables in a value. Throws if a configured provider has no value for one. */
+export type ResolveVariables = (text: string) => string;
+
+/** The time limit for a plug-in's `validate` and `taskConfigs`, which may connect to an external system. */
+const PLUGIN_TIMEOUT_MS = 60_000;
+
+export function resolveConfig(config: Properties, resolve: ResolveVariables): Properties {
+  return new Map([...config].map(([name, value]) => [name, resolve(value)]));
+}
+
+/** Returns a complete config for each task. Variables stay unresolved, so that no secret reaches the config topic. */
+export async function computeTaskConfigs(
+  config: Properties,
+  plugins: PluginCatalog,
+  resolve: ResolveVariables,
+): Promise<Properties[]> {
+  const plugin = await plugins.find('connector', classNameOf(config));
+  const resolved = Object.fromEntries(resolveConfig(config, resolve));
+  const { 'tasks.max': maxTasks, 'tasks.max.enforce': isEnforced } =
+    TASK_LIMIT_CONFIG.parse(resolved);
+  const parsed = plugin.config.parse(resolved);
+  const additions: readonly Flat[] = plugin.taskConfigs
+    ? await withPluginTimeout('compute its task configs', plugin.taskConfigs(parsed, maxTasks))
+    : Array.from({ length: plugin.kind === 'source' ? 1 : maxTasks }, () => ({}));
+  if (isEnforced && additions.length > maxTasks) {
+    throw new ConnectError(
+      `The connector has generated ${additions.length} tasks, which is more than its tasks.max of ${maxTasks}`,
+    );
+  }
+  return additions.map((added) => {
+    const task = new Map(config).set('task.class', plugin.taskClassName ?? plugin.className);
+    for (const [name, value] of Object.entries(added)) {
+      if (value === null) task.delete(name);
+      else if (String(value) !== resolved[name]) task.set(name, String(value));
+    }
+    return task;
+  });
+}
+
+/** Rejects if a plug-in does not respond in time. */
+export async function withPluginTimeout<Result>(
+  action: string,
+  work: Promise<Result>,
+): Promise<Result> {
+  let isDone = false;
+  await within(
+    work.then(() => (isDone = true)),
+    PLUGIN_TIMEOUT_MS,
+  );
+  if (isDone) return work;
+  throw new ConnectError(`The connector did not ${action} within ${PLUGIN_TIMEOUT_MS / 1000} s`);
+}

@@ -1,0 +1,186 @@
+/** Validates the converters, transforms and predicates that a connector's config names. */
+import type { ConfigReport } from '../../core/config-report.ts';
+import { inGroup, type Settings } from '../../core/framework-config.ts';
+import { checkPluginVersion } from '../../core/plugin-version.ts';
+import { invalidValue, type Setting, setting, withPrefix } from '../../data/config.ts';
+import { ConnectConfigError } from '../../data/errors.ts';
+import {
+  type ConverterPlugin,
+  type ConverterRole,
+  createConverter,
+  type Plugin,
+} from '../../data/plugin.ts';
+import { type PluginCatalog, UnknownPluginError } from '../plugins/catalog.ts';
+import type { WorkerSettings } from '../settings/worker-settings.ts';
+
+const ROLES: readonly ConverterRole[] = ['key', 'value', 'header'];
+const IMPORTANCES = ['HIGH', 'MEDIUM', 'LOW'];
+
+const STAGES = [
+  { list: 'transforms', kind: 'transformation', group: 'Transforms', title: 'Transformation' },
+  { list: 'predicates', kind: 'predicate', group: 'Predicates', title: 'Predicate' },
+] as const;
+
+/** The settings that the worker adds to every transformation. */
+const CONDITION_SETTINGS: Settings = {
+  predicate: setting.string({
+    default: null,
+    doc: 'The alias of the predicate that selects the records to transform.',
+  }),
+  negate: setting.boolean({ default: false, doc: 'Whether the predicate is inverted.' }),
+};
+
+export async function validateStages(report: ConfigReport, plugins: PluginCatalog): Promise<void> {
+  for (const stage of STAGES) {
+    for (const alias of new Set(report.list(stage.list)))
+      await validateStage(report, plugins, stage, alias);
+  }
+}
+
+async function validateStage(
+  report: ConfigReport,
+  plugins: PluginCatalog,
+  { list, kind, group: groupTitle, title }: (typeof STAGES)[number],
+  alias: string,
+): Promise<void> {
+  const prefix = `${list}.${alias}.`;
+  const group = `${groupTitle}: ${alias}`;
+  const describe = inGroup(group);
+  const type = setting.className(
+    describe(0, 'HIGH', 'LONG', `${title} type for ${alias}`, `The class of the ${kind}.`),
+  );
+  report.add({ type }, prefix);
+  const plugin = await findOrReport(report, `${prefix}type`, (name) => plugins.find(kind, name));
+  const version = describe(
+    1,
+    'HIGH',
+    'LONG',
+    `${title} version for ${alias}`,
+    `The required version of the ${kind}.`,
+  );
+  report.add(
+    { 'plugin.version': { ...setting.string(version), default: plugin?.version ?? null } },
+    prefix,
+  );
+  if (plugin === null) return;
+  checkVersion(report, plugin, `${prefix}type`, `${prefix}plugin.version`);
+  const own = { ...plugin.config.settings, ...(kind === 'transformation' && CONDITION_SETTINGS) };
+  const isParsed = report.add(embed(own, group), prefix);
+  if (kind === 'transformation') checkCondition(report, prefix);
+  try {
+    if (isParsed) plugin.create(plugin.config.parse(withPrefix(report.raw, prefix)));
+  } catch (error) {
+    addFailure(report, error, prefix, `${prefix}type`);
+  }
+}
+
+/** Moves settings into a group, in the order of Java's `ConfigDef.embed`: required and important ones first. */
+function embed(settings: Settings, group: string): Settings {
+  const rank = ({ default: fallback, importance = 'MEDIUM' }: Setting): number => {
+    return (fallback === undefined ? 0 : IMPORTANCES.length) + IMPORTANCES.indexOf(importance);
+  };
+  const sorted = Object.entries(settings).sort(
+    ([a, left], [b, right]) => rank(left) - rank(right) || (a < b ? -1 : 1),
+  );
+  return Object.fromEntries(
+    sorted.map(([name, one], index) => [name, { ...one, group, orderInGroup: index + 2 }]),
+  );
+}
+
+function checkCondition(report: ConfigReport, prefix: string): void {
+  const predicate = report.text(`${prefix}predicate`);
+  if (predicate === '' && Object.hasOwn(report.raw, `${prefix}negate`)) {
+    report.addError(
+      `${prefix}type`,
+      `Config '${prefix}negate' was provided but there is no config '${prefix}predicate' defining a predicate to be negated.`,
+    );
+  } else if (predicate !== '' && !report.list('predicates').includes(predicate)) {
+    const name = `${prefix}predicate`;
+    report.addError(name, invalidValue(name, predicate, 'The alias is not listed in predicates.'));
+  }
+}
+
+export async function validateConverters(
+  report: ConfigReport,
+  { settings, plugins }: { readonly settings: WorkerSettings; readonly plugins: PluginCatalog },
+): Promise<void> {
+  for (const role of ROLES) {
+    const name = `${role}.converter`;
+    const versionName = `${name}.plugin.version`;
+    const withDefault = (key: string, value: string | null): Settings => {
+      return { [key]: { ...report.settings.get(key)!.definition!, default: value } };
+    };
+    report.add(withDefault(name, settings.converters.get(name) ?? null));
+    const plugin = await findOrReport(report, name, (className) =>
+      plugins.find('converter', className),
+    );
+    if (plugin === null) continue;
+    report.add(withDefault(versionName, plugin.version));
+    checkVersion(report, plugin, name, versionName);
+    if (!hasRole(plugin, role)) {
+      report.addError(
+        name,
+        invalidValue(name, plugin.className, `The class cannot convert ${role}s.`),
+      );
+    } else if (Object.hasOwn(report.raw, name)) {
+      // As in Apache Kafka, a connector's converter settings count only if it also names the converter.
+      const raw = { ...withPrefix(report.raw, `${name}.`), 'converter.type': role };
+      try {
+        if (report.add(plugin.config.settings, `${name}.`, raw)) createConverter(plugin, raw, role);
+      } catch (error) {
+        addFailure(report, error, `${name}.`, name);
+      }
+    }
+  }
+}
+
+export function hasRole(
+  { roles = ['key', 'value'] }: ConverterPlugin,
+  role: ConverterRole,
+): boolean {
+  return roles.includes(role);
+}
+
+export function checkVersion(
+  report: ConfigReport,
+  plugin: Plugin,
+  className: string,
+  versionName: string,
+): void {
+  const problem = checkPluginVersion(plugin, report.text(versionName));
+  if (problem === undefined) return;
+  report.addError(className, problem);
+  report.addError(versionName, problem);
+}
+
+/** Reports what a plug-in has thrown, at the setting that the error names or else at `fallbackName`. */
+export function addFailure(
+  report: ConfigReport,
+  error: unknown,
+  prefix: string,
+  fallbackName: string,
+): void {
+  const key = error instanceof ConnectConfigError ? error.key : null;
+  report.addError(
+    key === null ? fallbackName : prefix + key,
+    error instanceof Error ? error.message : String(error),
+  );
+}
+
+/** Returns the plug-in that a setting names, or null if the setting is absent or the plug-in is unknown. */
+async function findOrReport<Found extends Plugin>(
+  report: ConfigReport,
+  name: string,
+  find: (className: string) => Promise<Found>,
+): Promise<Found | null> {
+  if (report.settings.get(name)?.value === null) return null;
+  try {
+    const plugin = await find(report.text(name));
+    report.setValue(name, plugin.className);
+    return plugin;
+  } catch (error) {
+    if (!(error instanceof UnknownPluginError)) throw error;
+    report.addError(name, invalidValue(name, report.text(name), error.message));
+    return null;
+  }
+}

@@ -1,0 +1,192 @@
+/**
+ * Validates a connector's config: the worker's settings, the connector's own, and those of its converters, transforms
+ * and predicates. It loads plug-ins and lets the connector check its external system, but starts nothing.
+ */
+import type { Properties } from '../../core/config-records.ts';
+import {
+  ConfigReport,
+  checkSinkTopics,
+  checkTopicCreation,
+  type SettingError,
+} from '../../core/config-report.ts';
+import { frameworkSettings } from '../../core/framework-config.ts';
+import { findIgnoredSettings } from '../../core/ignored-settings.ts';
+import { invalidValue } from '../../data/config.ts';
+import type { ConnectorPlugin, SourcePlugin } from '../../data/plugin.ts';
+import { type PluginCatalog, UnknownPluginError } from '../plugins/catalog.ts';
+import { checkClientOverrides } from '../settings/client-settings.ts';
+import type { WorkerSettings } from '../settings/worker-settings.ts';
+import { ApiError } from './api-error.ts';
+import { type ResolveVariables, withPluginTimeout } from './task-configs.ts';
+import {
+  addFailure,
+  checkVersion,
+  validateConverters,
+  validateStages,
+} from './validate-plugins.ts';
+
+/** A config as a request gives it. JSON's null is a validation error, except in a patch. */
+export type SubmittedConfig = ReadonlyMap<string, string | null>;
+
+export type ValidationContext = {
+  readonly settings: WorkerSettings;
+  readonly plugins: PluginCatalog;
+  readonly resolveVariables: ResolveVariables;
+};
+
+export type Validation = {
+  readonly plugin: ConnectorPlugin;
+  readonly report: ConfigReport;
+  /** The report's errors. They show variables in place of the values of config providers. */
+  readonly errors: readonly SettingError[];
+  readonly errorCount: number;
+};
+
+/** @throws {ApiError} If `connector.class` is missing or unknown. */
+export async function validateConnector(
+  config: SubmittedConfig,
+  context: ValidationContext,
+): Promise<Validation> {
+  const plugin = await findConnector(config, context.plugins);
+  const { resolved, problems } = resolveAll(config, context.resolveVariables);
+  const report = new ConfigReport(resolved);
+  report.add(frameworkSettings(plugin));
+  checkVersion(report, plugin, 'connector.class', 'connector.plugin.version');
+  if (plugin.kind === 'sink') checkSinkTopics(report);
+  else checkTopicCreation(report);
+  await validateStages(report, context.plugins);
+  const isParsed = report.add(plugin.config.settings) && problems.length === 0;
+  await validateConverters(report, context);
+  for (const { key, message } of checkClientOverrides(
+    new Map(Object.entries(resolved)),
+    context.settings,
+  )) {
+    report.addError(key, message);
+  }
+  for (const { name, message } of problems) report.addError(name, message);
+  if (isParsed) await validateWithPlugin(report, plugin);
+  if (plugin.kind === 'source') checkExactlyOnce(report, plugin, context.settings);
+  const errors = report.errors.map(({ name, message }) => {
+    return { name, message: hideResolved({ name, message }, config.get(name), resolved[name]) };
+  });
+  return { plugin, report, errors, errorCount: errors.length };
+}
+
+/**
+ * Returns a config that is valid, with warnings about settings that have no effect.
+ *
+ * @throws {ApiError} With all errors of the config.
+ */
+export async function checkConnector(
+  config: SubmittedConfig,
+  context: ValidationContext,
+): Promise<{
+  readonly config: Properties;
+  readonly plugin: ConnectorPlugin;
+  readonly warnings: readonly string[];
+}> {
+  const { plugin, report, errors } = await validateConnector(config, context);
+  if (errors.length === 0)
+    return { config: config as Properties, plugin, warnings: findIgnoredSettings(report) };
+  const lines = [
+    `Connector configuration is invalid and contains the following ${errors.length} error(s):`,
+    ...errors.map(({ message }) => message),
+    'You can also find the above list of errors at the endpoint `/connector-plugins/{connectorType}/config/validate`',
+  ];
+  throw new ApiError(400, lines.join('\n'));
+}
+
+async function findConnector(
+  config: SubmittedConfig,
+  plugins: PluginCatalog,
+): Promise<ConnectorPlugin> {
+  const className = config.get('connector.class')?.trim() ?? '';
+  if (className === '')
+    throw new ApiError(400, 'Connector config contains no connector type: set connector.class');
+  try {
+    return await plugins.find('connector', className);
+  } catch (error) {
+    throw error instanceof UnknownPluginError ? new ApiError(400, error.message) : error;
+  }
+}
+
+function resolveAll(
+  config: SubmittedConfig,
+  resolve: ResolveVariables,
+): {
+  readonly resolved: Readonly<Record<string, string>>;
+  readonly problems: readonly SettingError[];
+} {
+  const resolved = new Map<string, string>();
+  const problems: SettingError[] = [];
+  for (const [name, value] of config) {
+    try {
+      if (value === null)
+        problems.push({
+          name,
+          message: 'Null value can not be supplied as the configuration value.',
+        });
+      else resolved.set(name, resolve(value));
+    } catch (error) {
+      resolved.set(name, value!);
+      problems.push({ name, message: `Cannot resolve ${name}: ${(error as Error).message}` });
+    }
+  }
+  return { resolved: Object.fromEntries(resolved), problems };
+}
+
+/** Replaces a message that quotes a config provider's value, or an item of it, because the value may be a secret. */
+function hideResolved(
+  { name, message }: SettingError,
+  given: string | null | undefined,
+  resolved: string | undefined,
+): string {
+  if (typeof given !== 'string' || resolved === undefined || given === resolved) return message;
+  const items = resolved.split(',').map((item) => item.trim());
+  if (!items.some((item) => item !== '' && message.includes(item))) return message;
+  return invalidValue(
+    name,
+    given,
+    'the value from the config provider is not valid for this setting',
+  );
+}
+
+async function validateWithPlugin(report: ConfigReport, plugin: ConnectorPlugin): Promise<void> {
+  try {
+    const checking = plugin.validate?.(plugin.config.parse(report.raw)) ?? Promise.resolve([]);
+    for (const { key, message } of await withPluginTimeout('validate its config', checking)) {
+      report.addError(key, message);
+    }
+  } catch (error) {
+    addFailure(report, error, '', 'connector.class');
+  }
+}
+
+function checkExactlyOnce(
+  report: ConfigReport,
+  plugin: SourcePlugin,
+  { mode }: WorkerSettings,
+): void {
+  if (report.text('transaction.boundary') === 'connector') {
+    report.addError(
+      'transaction.boundary',
+      'The connector does not support connector-defined transaction boundaries with the given configuration. ' +
+        'Please reconfigure it to use a different transaction boundary definition.',
+    );
+  }
+  const name = 'exactly.once.support';
+  if (report.text(name) !== 'required') return;
+  if (mode.kind !== 'distributed' || mode.exactlyOnce !== 'enabled') {
+    report.addError(name, 'This worker does not have exactly-once source support enabled.');
+    return;
+  }
+  const isParsable = Object.keys(plugin.config.settings).every(
+    (key) => report.settings.get(key)?.errors.length === 0,
+  );
+  if (isParsable && plugin.exactlyOnce?.(plugin.config.parse(report.raw)) !== true) {
+    report.addError(
+      name,
+      'The connector does not support exactly-once semantics with the provided configuration.',
+    );
+  }
+}

@@ -1,0 +1,91 @@
+/**
+ * Source offsets in the format of Java's offsets topic: the key is `["connector",{partition}]` and the value a flat
+ * JSON object. Java finds an offset by the bytes of its key, so keys are written exactly as Java writes them.
+ */
+
+import { jsonMembers } from '../../../base/json/json-members.ts';
+import { javaNumberText } from '../../../base/text/java-number.ts';
+import { ConnectError } from '../../data/errors.ts';
+import type { Flat } from '../../data/record.ts';
+
+/** A request to change offsets is malformed, or the connector has rejected it. */
+export class InvalidOffsetsError extends ConnectError {}
+
+export type OffsetKey = { readonly connector: string; readonly partition: Flat };
+
+/** The size of a new `java.util.HashMap`, which doubles when it is three quarters full. */
+const INITIAL_BUCKETS = 16;
+
+export function offsetKeyText({ connector, partition }: OffsetKey): string {
+  return `[${JSON.stringify(connector)},${flatText(partition)}]`;
+}
+
+/** Returns the JSON of a partition or an offset, with the members in the order of a Java `HashMap`. */
+export function flatText(flat: Flat): string {
+  const names = Object.keys(flat);
+  let buckets = INITIAL_BUCKETS;
+  while (names.length > buckets * 0.75) buckets *= 2;
+  const bucketOf = (name: string): number => javaHash(name) & (buckets - 1);
+  return membersText(
+    flat,
+    names.sort((a, b) => bucketOf(a) - bucketOf(b)),
+  );
+}
+
+/** Returns a text that is equal for equal partitions, whatever the order of their members. */
+export function partitionId(partition: Flat): string {
+  return membersText(partition, Object.keys(partition).sort());
+}
+
+/** Parses the key of a stored offset. Throws if it is malformed. */
+export function parseOffsetKey(text: string): OffsetKey {
+  const parsed: unknown = JSON.parse(text);
+  if (!Array.isArray(parsed) || parsed.length !== 2 || typeof parsed[0] !== 'string') {
+    throw new InvalidOffsetsError('expected the key ["connector",{partition}]');
+  }
+  return { connector: parsed[0], partition: parseFlat(jsonMembers(text)[1]!.text) ?? {} };
+}
+
+/** Parses a partition or an offset. An integer is a `number` if it is safe, and a `bigint` otherwise. */
+export function parseFlat(json: string): Flat | null {
+  const parsed: unknown = JSON.parse(json);
+  if (parsed === null) return null;
+  if (typeof parsed !== 'object' || Array.isArray(parsed)) {
+    throw new InvalidOffsetsError('a partition or an offset must be a JSON object');
+  }
+  return Object.fromEntries(
+    jsonMembers(json).map(({ name, text }) => {
+      const isLarge = /^-?\d+$/.test(text) && !Number.isSafeInteger(Number(text));
+      return [name, checkPrimitive(name, isLarge ? BigInt(text) : JSON.parse(text))];
+    }),
+  );
+}
+
+function membersText(flat: Flat, names: readonly string[]): string {
+  const members = names.map((name) => {
+    return `${JSON.stringify(name)}:${valueText(checkPrimitive(name, flat[name] ?? null))}`;
+  });
+  return `{${members.join(',')}}`;
+}
+
+function valueText(value: Flat[string]): string {
+  if (typeof value === 'bigint') return String(value);
+  const isFraction =
+    typeof value === 'number' && Number.isFinite(value) && !Number.isSafeInteger(value);
+  return isFraction ? javaNumberText(value) : JSON.stringify(value);
+}
+
+function checkPrimitive(name: string, value: unknown): Flat[string] {
+  if (value === null || typeof value !== 'object') return value as Flat[string];
+  const type = Array.isArray(value) ? 'ARRAY' : 'MAP';
+  throw new InvalidOffsetsError(
+    `Offsets may only contain primitive types as values, but field ${name} contains ${type}`,
+  );
+}
+
+/** `String.hashCode`, spread as `HashMap` spreads it. */
+function javaHash(text: string): number {
+  let hash = 0;
+  for (let at = 0; at < text.length; at++) hash = (Math.imul(hash, 31) + text.charCodeAt(at)) | 0;
+  return hash ^ (hash >>> 16);
+}

@@ -1,0 +1,61 @@
+/** The modules of `src/connect/connectors`. Each is loaded when one of its classes is first used. */
+import type { Plugin } from '../../data/plugin.ts';
+
+export type PluginModule = {
+  /** The `className` of every plug-in in the module. */
+  readonly classNames: readonly string[];
+  load(): Promise<{ readonly default: readonly Plugin[] }>;
+};
+
+export const BUILT_IN_MODULES: readonly PluginModule[] = [
+  {
+    classNames: ['io.confluent.kafka.connect.datagen.DatagenConnector'],
+    load: () => import('../../connectors/datagen/index.ts'),
+  },
+  {
+    classNames: [
+      'org.apache.kafka.connect.file.FileStreamSinkConnector',
+      'org.apache.kafka.connect.file.FileStreamSourceConnector',
+    ],
+    load: () => import('../../connectors/file/index.ts'),
+  },
+  {
+    classNames: [
+      'io.confluent.connect.avro.AvroConverter',
+      'io.confluent.connect.protobuf.ProtobufConverter',
+      'io.confluent.connect.json.JsonSchemaConverter',
+    ],
+    load: () => import('../../connectors/registry-converters/index.ts'),
+  },
+  {
+    classNames: ['io.confluent.connect.s3.S3SinkConnector'],
+    load: () => import('../../connectors/s3/index.ts'),
+  },
+  {
+    classNames: [
+      'io.confluent.connect.hdfs.HdfsSinkConnector',
+      'io.confluent.connect.hdfs3.Hdfs3SinkConnector',
+    ],
+    load: () => import('../../connectors/hdfs/index.ts'),
+  },
+  {
+    classNames: ['io.confluent.connect.elasticsearch.ElasticsearchSinkConnector'],
+    load: () => import('../../connectors/elasticsearch/index.ts'),
+  },
+  {
+    classNames: [
+      'io.debezium.connector.postgresql.PostgresConnector',
+      'io.debezium.transforms.ExtractNewRecordState',
+      'io.debezium.transforms.outbox.EventRouter',
+    ],
+    load: () => import('../../connectors/debezium/index.ts'),
+  },
+  {
+    classNames: [
+      'io.confluent.connect.jdbc.JdbcSourceConnector',
+      'io.confluent.connect.jdbc.JdbcSinkConnector',
+      'io.debezium.connector.jdbc.JdbcSinkConnector',
+    ],
+    load: () => import('../../connectors/jdbc/index.ts'),
+  },
+];

@@ -1,0 +1,206 @@
+/**
+ * The options of a task's Kafka clients, from Java's client properties: the worker's `producer.*`, `consumer.*` and
+ * `admin.*`, and over them the connector's `producer.override.*`, `consumer.override.*` and `admin.override.*`.
+ */
+import { type ClientOptions, parseBootstrapServers } from '../../../client/client.ts';
+import type { ConsumerOptions } from '../../../client/consumer/consumer-options.ts';
+import { cooperativeStickyAssignor } from '../../../client/group/sticky-assignor.ts';
+import type { ProducerOptions } from '../../../client/producer/producer-types.ts';
+import { findCompressionType } from '../../../protocol/compression/compression.ts';
+import {
+  atLeast,
+  defineConfig,
+  type Problem,
+  type RawConfig,
+  setting,
+  unsupported,
+  validateSetting,
+} from '../../data/config.ts';
+import { type Properties, propertiesWithPrefix, type WorkerSettings } from './worker-settings.ts';
+
+export type ClientKind = 'producer' | 'consumer' | 'admin';
+
+const MIB = 1024 * 1024;
+/** The producer sends only with unexpired metadata. Java's also refreshes it at most every `retry.backoff.ms`. */
+const METADATA_AGE_MIN_MS = 100;
+const SECURITY = /^(?:security\.protocol$|ssl\.|sasl\.)/;
+const JAVA_CLASS = unsupported(setting.string({ default: null }), 'It cannot load Java classes.');
+
+const commonSettings = {
+  'bootstrap.servers': setting.string({ default: null, check: checkServers }),
+  'client.id': setting.string({ default: null }),
+};
+
+/** A setting that is not listed only tunes Java's client, and has no effect here. */
+const producerDefinition = defineConfig({
+  ...commonSettings,
+  acks: setting.choice(['all', '-1', '0', '1'], { default: 'all', ignoreCase: true }),
+  'compression.type': setting.choice(['none', 'gzip', 'snappy', 'lz4', 'zstd'], {
+    default: 'none',
+  }),
+  'enable.idempotence': setting.boolean({ default: true }),
+  'linger.ms': setting.long({ default: 0, check: atLeast(0) }),
+  'batch.size': setting.int({ default: MIB / 2, check: atLeast(0) }),
+  'buffer.memory': setting.long({ default: 4 * MIB, check: atLeast(0) }),
+  'delivery.timeout.ms': setting.int({ default: null, check: atLeast(0) }),
+  'request.timeout.ms': setting.int({ default: 30_000, check: atLeast(0) }),
+  'metadata.max.age.ms': setting.long({ default: 300_000, check: atLeast(0) }),
+  'transaction.timeout.ms': setting.int({ default: null, check: atLeast(1) }),
+  'transactional.id': unsupported(setting.string({ default: null }), 'The worker chooses the id.'),
+  'partitioner.class': JAVA_CLASS,
+  'partitioner.ignore.keys': unsupported(setting.boolean({ default: false })),
+  'interceptor.classes': JAVA_CLASS,
+  'key.serializer': byteArrayClass('Serializer'),
+  'value.serializer': byteArrayClass('Serializer'),
+});
+
+const consumerDefinition = defineConfig({
+  ...commonSettings,
+  'group.id': setting.string({ default: null }),
+  'group.instance.id': setting.string({ default: null }),
+  'group.protocol': setting.choice(['classic', 'consumer'], {
+    default: 'classic',
+    ignoreCase: true,
+  }),
+  'auto.offset.reset': setting.choice(['earliest', 'latest', 'none'], { default: 'earliest' }),
+  'isolation.level': setting.choice(['read_uncommitted', 'read_committed'], {
+    default: 'read_uncommitted',
+  }),
+  'allow.auto.create.topics': setting.boolean({ default: true }),
+  'partition.assignment.strategy': setting.list({ default: [] }),
+  'max.poll.records': setting.int({ default: 500, check: atLeast(1) }),
+  'max.poll.interval.ms': setting.int({ default: 300_000, check: atLeast(1) }),
+  'session.timeout.ms': setting.int({ default: 10_000, check: atLeast(1) }),
+  'heartbeat.interval.ms': setting.int({ default: 1000, check: atLeast(1) }),
+  'fetch.max.bytes': setting.int({ default: 4 * MIB, check: atLeast(0) }),
+  'fetch.max.wait.ms': setting.int({ default: 500, check: atLeast(0) }),
+  'metadata.max.age.ms': setting.long({ default: 5000, check: atLeast(0) }),
+  'enable.auto.commit': unsupported(setting.boolean({ default: false })),
+  'interceptor.classes': JAVA_CLASS,
+  'key.deserializer': byteArrayClass('Deserializer'),
+  'value.deserializer': byteArrayClass('Deserializer'),
+});
+
+const DEFINITIONS = {
+  producer: producerDefinition,
+  consumer: consumerDefinition,
+  admin: defineConfig(commonSettings),
+};
+const KINDS: readonly ClientKind[] = ['producer', 'consumer', 'admin'];
+
+export type SinkConsumerOptions = ConsumerOptions & {
+  readonly groupId: string;
+  /** `max.poll.records`: the most records in one `put`. */
+  readonly recordsPerPut: number;
+};
+
+/** The client settings of one connector. Its methods throw `ConnectConfigError` for an invalid setting. */
+export class ClientSettings {
+  private readonly worker: WorkerSettings;
+  private readonly connectorConfig: Properties;
+
+  constructor(worker: WorkerSettings, connectorConfig: Properties) {
+    this.worker = worker;
+    this.connectorConfig = connectorConfig;
+  }
+
+  /** Returns the connection options. A client inherits the worker's credentials only for the worker's own cluster. */
+  client(kind: ClientKind, defaultClientId: string): ClientOptions {
+    const raw = this.raw(kind);
+    const own = this.worker.client;
+    const bootstrapServers = raw['bootstrap.servers']?.trim() || own.bootstrapServers;
+    const base = bootstrapServers === own.bootstrapServers ? own : { bootstrapServers };
+    const security = Object.entries(raw).filter(([name]) => SECURITY.test(name));
+    const properties = new Map([...((base as ClientOptions).properties ?? []), ...security]);
+    const clientId = raw['client.id'] ?? defaultClientId;
+    return { ...base, clientId, properties: properties.size === 0 ? undefined : properties };
+  }
+
+  producer(): ProducerOptions {
+    const config = producerDefinition.parse(this.raw('producer'));
+    const transactionTimeoutMs = config['transaction.timeout.ms'];
+    return {
+      acks: config.acks === 'all' ? -1 : (Number(config.acks) as -1 | 0 | 1),
+      compressionType: findCompressionType(config['compression.type'])!,
+      isIdempotent: config['enable.idempotence'],
+      lingerMs: config['linger.ms'],
+      batchBytes: config['batch.size'],
+      bufferBytes: config['buffer.memory'],
+      retryMs: config['delivery.timeout.ms'] ?? Infinity,
+      timeoutMs: config['request.timeout.ms'],
+      metadataMaxAgeMs: Math.max(config['metadata.max.age.ms'], METADATA_AGE_MIN_MS),
+      allowAutoTopicCreation: true,
+      ...(transactionTimeoutMs !== null && { transactionTimeoutMs }),
+    };
+  }
+
+  consumer(connector: string): SinkConsumerOptions {
+    const config = consumerDefinition.parse(this.raw('consumer'));
+    const groupInstanceId = config['group.instance.id'];
+    const isCooperative = config['partition.assignment.strategy'][0]?.endsWith(
+      '.CooperativeStickyAssignor',
+    );
+    return {
+      groupId: config['group.id'] ?? `connect-${connector}`,
+      groupProtocol: config['group.protocol'],
+      offsetReset: config['auto.offset.reset'],
+      isCommittedOnly: config['isolation.level'] === 'read_committed',
+      allowAutoTopicCreation: config['allow.auto.create.topics'],
+      recordsPerPut: config['max.poll.records'],
+      rebalanceTimeoutMs: config['max.poll.interval.ms'],
+      sessionTimeoutMs: config['session.timeout.ms'],
+      heartbeatIntervalMs: config['heartbeat.interval.ms'],
+      maxBytes: config['fetch.max.bytes'],
+      maxWaitMs: config['fetch.max.wait.ms'],
+      metadataMaxAgeMs: config['metadata.max.age.ms'],
+      ...(groupInstanceId !== null && { groupInstanceId }),
+      ...(isCooperative && { assignor: cooperativeStickyAssignor }),
+    };
+  }
+
+  private raw(kind: ClientKind): Record<string, string> {
+    const overrides = propertiesWithPrefix(this.connectorConfig, `${kind}.override.`);
+    return Object.fromEntries([...this.worker[kind], ...overrides]);
+  }
+}
+
+/** Returns the client overrides of a connector that are invalid, or that the worker's policy forbids. */
+export function checkClientOverrides(
+  config: Properties,
+  { overridePolicy }: WorkerSettings,
+): Problem[] {
+  return KINDS.flatMap((kind) => {
+    const prefix = `${kind}.override.`;
+    const overrides = propertiesWithPrefix(config, prefix);
+    const forbidden = [...overrides.keys()]
+      .filter((name) => overridePolicy !== 'all' && !overridePolicy.includes(name))
+      .map((key) => ({
+        key,
+        message: `connector.client.config.override.policy does not allow overriding ${key}`,
+      }));
+    const problems = [...forbidden, ...checkClientSettings(kind, overrides)];
+    return problems.map(({ key, message }) => ({ key: prefix + key, message }));
+  });
+}
+
+/** Returns the invalid settings among the properties of one client. */
+export function checkClientSettings(kind: ClientKind, properties: Properties): Problem[] {
+  const raw: RawConfig = Object.fromEntries([...properties].filter(([, value]) => value !== ''));
+  return Object.entries(DEFINITIONS[kind].settings).flatMap(([key, definition]) => {
+    return validateSetting(key, definition, raw).errors.map((message) => ({ key, message }));
+  });
+}
+
+function byteArrayClass(suffix: string): ReturnType<typeof setting.string> {
+  const className = `org.apache.kafka.common.serialization.ByteArray${suffix}`;
+  return unsupported(setting.string({ default: className }), 'Use a converter.');
+}
+
+function checkServers(servers: string): string | undefined {
+  try {
+    parseBootstrapServers(servers);
+    return undefined;
+  } catch (error) {
+    return (error as Error).message;
+  }
+}

@@ -1,0 +1,28 @@
+/** Describes errors for task statuses and dead letter headers. A plug-in may throw any value. */
+import { ConnectError } from '../../data/errors.ts';
+
+const CAUSES_MAX = 10;
+
+export function errorMessage(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}
+
+/** Returns the name of Java's exception for a Connect error, which existing tools match on, or else the error's name. */
+export function errorClassName(error: unknown): string {
+  if (error instanceof ConnectError) return error.javaClass;
+  return error instanceof Error ? error.name : 'Error';
+}
+
+/** Returns the error and its causes, each with its stack frames, in the layout of a Java stack trace. */
+export function errorTrace(error: unknown): string {
+  const parts: string[] = [];
+  for (let at = error; parts.length === 0 || (at != null && parts.length < CAUSES_MAX); ) {
+    const stack = at instanceof Error ? (at.stack ?? '') : '';
+    const frames = stack.split('\n').filter((line) => line.startsWith('    at '));
+    parts.push(
+      `${errorClassName(at)}: ${errorMessage(at)}\n${frames.map((it) => `\t${it.trim()}\n`).join('')}`,
+    );
+    at = at instanceof Error ? at.cause : undefined;
+  }
+  return parts.join('Caused by: ');
+}

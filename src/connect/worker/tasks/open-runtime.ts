@@ -1,0 +1,103 @@
+/** Assembles the `TaskRuntime` of a worker. */
+import type { BrokerLogger } from '../../../base/logger.ts';
+import { UserError } from '../../../base/user-error.ts';
+import { FileOffsetStore } from '../offsets/file-offset-store.ts';
+import { OffsetAdmin } from '../offsets/offset-admin.ts';
+import type { OffsetStore } from '../offsets/offset-store.ts';
+import { SourceOffsets } from '../offsets/source-offsets.ts';
+import { TopicOffsetStore } from '../offsets/topic-offset-store.ts';
+import { PluginCatalog } from '../plugins/catalog.ts';
+import { ClientSettings } from '../settings/client-settings.ts';
+import { parseTaskSettings } from '../settings/task-settings.ts';
+import type { WorkerSettings } from '../settings/worker-settings.ts';
+import { errorMessage } from './error-trace.ts';
+import { openConverter, Pipeline } from './pipeline.ts';
+import { SinkRunner } from './sink-runner.ts';
+import { transactionalId } from './source-delivery.ts';
+import { SourceRunner } from './source-runner.ts';
+import { TaskControl } from './task-control.ts';
+import type { TaskRuntime, TaskSpec } from './task-runtime.ts';
+
+type Shared = {
+  readonly worker: WorkerSettings;
+  readonly plugins: PluginCatalog;
+  readonly store: OffsetStore;
+};
+
+/**
+ * Opens the runtime. It does not connect to the cluster until a task or an offset request needs it.
+ *
+ * @throws {UserError} If a converter of the worker is invalid, or the standalone offsets file is unusable.
+ */
+export async function openTaskRuntime(
+  worker: WorkerSettings,
+  logger: BrokerLogger,
+  plugins: PluginCatalog = new PluginCatalog(),
+): Promise<TaskRuntime> {
+  await checkWorkerConverters(worker, plugins);
+  const { mode, client } = worker;
+  const store =
+    mode.kind === 'standalone'
+      ? await FileOffsetStore.open(mode.offsetFile)
+      : new TopicOffsetStore(client, mode.offsetTopic, logger);
+  const offsets = new OffsetAdmin(worker, plugins, store, logger);
+  return {
+    plugins,
+    startTask(spec, listener) {
+      const control = new TaskControl(spec, listener, logger, worker.taskShutdownTimeoutMs);
+      void control.run(() => runTask(spec, control, { worker, plugins, store }));
+      return control;
+    },
+    readOffsets: (connector) => offsets.read(connector),
+    alterOffsets: (connector, positions) => offsets.alter(connector, positions),
+    resetOffsets: (connector) => offsets.reset(connector),
+    fenceProducers: (connector, taskCount) =>
+      offsets.withAdmin(connector, async ({ transactions }) => {
+        const ids = Array.from({ length: taskCount }, (_, task) =>
+          transactionalId(worker, connector.name, task),
+        );
+        await Promise.all(ids.map((id) => transactions.fence(id)));
+      }),
+    close: () => store.close(),
+  };
+}
+
+/** Throws a `UserError` if the worker's default converters cannot be created. */
+export async function checkWorkerConverters(
+  { converters }: WorkerSettings,
+  plugins: PluginCatalog,
+): Promise<void> {
+  for (const role of ['key', 'value', 'header'] as const) {
+    await openConverter(plugins, converters, role).catch((cause: unknown) => {
+      throw new UserError(`the worker's ${role}.converter is invalid: ${errorMessage(cause)}`, {
+        cause,
+      });
+    });
+  }
+}
+
+async function runTask(
+  spec: TaskSpec,
+  control: TaskControl,
+  { worker, plugins, store }: Shared,
+): Promise<void> {
+  const { config } = spec.connector;
+  const plugin = await plugins.find('connector', config.get('connector.class') ?? '');
+  const parts = {
+    spec,
+    control,
+    worker,
+    pluginConfig: plugin.config.parse(Object.fromEntries(spec.taskConfig)),
+    pipeline: await Pipeline.open(plugins, config, worker.converters, control.log),
+    settings: parseTaskSettings(config, worker),
+    clients: new ClientSettings(worker, config),
+  };
+  if (control.isStopping) return;
+  if (plugin.kind === 'sink') return new SinkRunner({ plugin, ...parts }).run();
+  const offsets = new SourceOffsets(spec.connector, worker, store, control.log);
+  try {
+    await new SourceRunner({ plugin, ...parts }, offsets).run();
+  } finally {
+    await offsets.close();
+  }
+}

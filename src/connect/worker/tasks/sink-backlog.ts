@@ -1,0 +1,141 @@
+/**
+ * The records that a sink task has fetched and its plug-in has not accepted yet. They stay in their encoded batches
+ * until they are needed, so memory is bounded by one fetch response and the records of one `put`.
+ */
+import type { FetchedBatch, FetchedRecord } from '../../../client/consumer/fetched-batch.ts';
+import { topicPartitionKey } from '../../../client/partition-offsets.ts';
+import type { SinkRecord, TopicPartition, TopicPartitionOffset } from '../../data/record.ts';
+import type { ErrorPolicy } from './error-policy.ts';
+import type { Pipeline } from './pipeline.ts';
+
+/** A range of offsets of one partition, including those of the records that the pipeline has dropped. */
+type Span = TopicPartition & { readonly firstOffset: number; readonly nextOffset: number };
+
+/** The records of one call of `put`. */
+export type Chunk = { readonly records: readonly SinkRecord[]; readonly spans: readonly Span[] };
+
+type OpenBatch = {
+  readonly batch: FetchedBatch;
+  readonly records: readonly FetchedRecord[];
+  at: number;
+};
+
+/** The origin of a record in a task with a dead letter queue. It keeps the original bytes, hidden from the plug-in. */
+class RetainingOrigin implements TopicPartitionOffset {
+  readonly topic: string;
+  readonly partition: number;
+  readonly offset: number;
+  readonly #fetched: FetchedRecord;
+
+  constructor(fetched: FetchedRecord) {
+    this.topic = fetched.topic;
+    this.partition = fetched.partition;
+    this.offset = fetched.offset;
+    this.#fetched = fetched;
+  }
+
+  static fetchedOf(origin: TopicPartitionOffset): FetchedRecord | null {
+    return #fetched in origin ? (origin as RetainingOrigin).#fetched : null;
+  }
+}
+
+/** Returns the consumed record from which a sink record was made, or null if it was not retained. */
+export function fetchedRecordOf({ origin }: SinkRecord): FetchedRecord | null {
+  return RetainingOrigin.fetchedOf(origin);
+}
+
+export class SinkBacklog {
+  private readonly pipeline: Pipeline;
+  private readonly errors: ErrorPolicy;
+  private readonly retainsBytes: boolean;
+  /** The unopened batches, the next one last. */
+  private batches: FetchedBatch[] = [];
+  private open: OpenBatch | null = null;
+  private chunk: Chunk | null = null;
+
+  constructor(pipeline: Pipeline, errors: ErrorPolicy, retainsBytes: boolean) {
+    this.pipeline = pipeline;
+    this.errors = errors;
+    this.retainsBytes = retainsBytes;
+  }
+
+  get isEmpty(): boolean {
+    return this.chunk === null && this.open === null && this.batches.length === 0;
+  }
+
+  /** Fills an empty backlog. */
+  fill(batches: readonly FetchedBatch[]): void {
+    this.batches = batches.toReversed();
+  }
+
+  /** Returns the next records. It returns the same ones again until `shift` is called. */
+  async peek(countMax: number): Promise<Chunk> {
+    this.chunk ??= await this.decodeChunk(countMax);
+    return this.chunk;
+  }
+
+  shift(): void {
+    this.chunk = null;
+  }
+
+  /** Drops the records of partitions that were revoked or repositioned. */
+  drop(partitions: readonly TopicPartition[]): void {
+    const keys = new Set(partitions.map(topicPartitionKey));
+    const isKept = (it: TopicPartition): boolean => !keys.has(topicPartitionKey(it));
+    this.batches = this.batches.filter(isKept);
+    if (this.open !== null && !isKept(this.open.batch)) this.open = null;
+    if (this.chunk === null) return;
+    const { records, spans } = this.chunk;
+    this.chunk = {
+      records: records.filter(({ origin }) => isKept(origin)),
+      spans: spans.filter(isKept),
+    };
+  }
+
+  private async decodeChunk(countMax: number): Promise<Chunk> {
+    const records: SinkRecord[] = [];
+    const spans: Span[] = [];
+    for (let left = countMax; left > 0 && (this.open !== null || this.batches.length > 0); ) {
+      this.open ??= openBatch(this.batches.pop()!);
+      const { batch, records: all, at } = this.open;
+      const slice = all.slice(at, at + left);
+      await this.decode(slice, records);
+      const { topic, partition } = batch;
+      const nextOffset = all[at + slice.length]?.offset ?? batch.nextOffset;
+      spans.push({
+        topic,
+        partition,
+        firstOffset: slice[0]?.offset ?? batch.firstOffset,
+        nextOffset,
+      });
+      left -= slice.length;
+      this.open.at += slice.length;
+      if (this.open.at === all.length) this.open = null;
+    }
+    return { records, spans };
+  }
+
+  private async decode(slice: readonly FetchedRecord[], out: SinkRecord[]): Promise<void> {
+    const { pipeline } = this;
+    for (const fetched of slice) {
+      const { topic, partition, offset } = fetched;
+      const origin = this.retainsBytes
+        ? new RetainingOrigin(fetched)
+        : { topic, partition, offset };
+      let record: SinkRecord | null;
+      try {
+        const decoded = pipeline.decode(fetched, origin);
+        record = decoded instanceof Promise ? await decoded : decoded;
+      } catch (error) {
+        record = await this.errors.recover(error, pipeline, { origin, fetched }, () =>
+          pipeline.decode(fetched, origin),
+        );
+      }
+      if (record !== null) out.push(record);
+    }
+  }
+}
+
+function openBatch(batch: FetchedBatch): OpenBatch {
+  return { batch, records: batch.records(), at: 0 };
+}

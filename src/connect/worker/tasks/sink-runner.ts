@@ -1,0 +1,263 @@
+/**
+ * Runs a sink task: consumes its topics as a member of the connector's group, passes the records to the plug-in, and
+ * commits the offsets that the plug-in has flushed.
+ *
+ * One loop makes every call to the plug-in, so no two overlap. The task fetches only when the plug-in has accepted all
+ * earlier records. While the sink's server is down it therefore stays in its group, keeps one fetch response in memory,
+ * and retries.
+ */
+import { JavaRegex } from '../../../base/text/java-regex/java-regex.ts';
+import type { Client } from '../../../client/client.ts';
+import { Consumer } from '../../../client/consumer/consumer.ts';
+import { KafkaError } from '../../../client/kafka-error.ts';
+import { topicPartitionKey } from '../../../client/partition-offsets.ts';
+import { clearTimeout, nowMs, setTimeout } from '../../../platform/real-time.ts';
+import { RetriableError } from '../../data/errors.ts';
+import type { SinkContext, SinkPlugin, SinkTask } from '../../data/plugin.ts';
+import type { TopicPartition, TopicPartitionOffset } from '../../data/record.ts';
+import { evictPredecessors } from '../evict-predecessors.ts';
+import type { SinkConsumerOptions } from '../settings/client-settings.ts';
+import { DeadLetterQueue } from './dead-letters.ts';
+import { ErrorPolicy } from './error-policy.ts';
+import { errorMessage } from './error-trace.ts';
+import { isMissingTopic } from './record-writer.ts';
+import { fetchedRecordOf, SinkBacklog } from './sink-backlog.ts';
+import { SinkProgress } from './sink-progress.ts';
+import { isRetriable, nextTurn, type TaskControl } from './task-control.ts';
+import type { TaskParts } from './task-parts.ts';
+
+/** How often an idle task calls `put` without records, and a paused task checks for a rebalance. */
+const IDLE_MS = 1000;
+
+export class SinkRunner {
+  private readonly parts: TaskParts<SinkPlugin>;
+  private readonly control: TaskControl;
+  private readonly options: SinkConsumerOptions;
+  private readonly defaultClientId: string;
+  private readonly client: Client;
+  private readonly consumer: Consumer;
+  private readonly deadLetters: DeadLetterQueue | null;
+  private readonly errors: ErrorPolicy;
+  private readonly backlog: SinkBacklog;
+  private readonly progress: SinkProgress = new SinkProgress();
+  private readonly pluginAbort: AbortController = new AbortController();
+  /** The offsets that the plug-in has asked to continue at, by `topicPartitionKey`. */
+  private readonly seeks: Map<string, TopicPartitionOffset> = new Map();
+  private task!: SinkTask;
+  /** False after the plug-in has thrown a permanent error. It may have lost buffered records, so nothing is committed. */
+  private isPluginIntact = true;
+  private commitDueAtMs = 0;
+  private idlePutDueAtMs = 0;
+
+  constructor(parts: TaskParts<SinkPlugin>) {
+    const { control, clients, spec, settings } = parts;
+    const { name } = spec.connector;
+    this.parts = parts;
+    this.control = control;
+    this.options = clients.consumer(name);
+    this.defaultClientId = `connector-consumer-${name}-${spec.task}`;
+    this.client = control.newClient(clients.client('consumer', this.defaultClientId));
+    this.consumer = new Consumer(this.client, {
+      ...this.options,
+      listener: {
+        onAssigned: (partitions) => this.onAssigned(partitions),
+        onRevoked: (partitions, isLost) => this.onRevoked(partitions, isLost),
+      },
+    });
+    this.deadLetters =
+      settings.deadLetters && new DeadLetterQueue(settings.deadLetters, spec, control, clients);
+    this.errors = new ErrorPolicy(settings.errors, control, this.deadLetters);
+    this.backlog = new SinkBacklog(parts.pipeline, this.errors, this.deadLetters !== null);
+  }
+
+  async run(): Promise<void> {
+    const { control, parts } = this;
+    // The plug-in's signal is aborted late, so that it can finish a write and flush its buffers during the shutdown.
+    let grace: NodeJS.Timeout | undefined;
+    control.stopSignal.addEventListener('abort', () => {
+      this.consumer.wakeup();
+      grace = setTimeout(
+        () => this.pluginAbort.abort(),
+        parts.worker.taskShutdownTimeoutMs / 2,
+      ).unref();
+    });
+    await this.deadLetters?.open();
+    this.task = await control.retry('starting the task', () =>
+      parts.plugin.create(parts.pluginConfig, this.context()),
+    );
+    await this.loop().catch((error: unknown) => control.fail(error));
+    await control.attempt('committing the last offsets', () => this.consumer.close());
+    await control.attempt('writing dead letters', async () => this.deadLetters?.flush());
+    clearTimeout(grace);
+    this.pluginAbort.abort();
+    await control.attempt('closing the task', () => this.task.close());
+  }
+
+  private context(): SinkContext {
+    const stage = {
+      name: 'TASK_PUT',
+      className: this.parts.plugin.taskClassName ?? this.parts.plugin.className,
+    };
+    return {
+      ...this.control.pluginContext(this.pluginAbort.signal),
+      seek: (next) => void this.seeks.set(topicPartitionKey(next), next),
+      reject: (record, error) =>
+        this.errors.report(error, stage, {
+          origin: record.origin,
+          fetched: fetchedRecordOf(record),
+        }),
+    };
+  }
+
+  private async loop(): Promise<void> {
+    const { control } = this;
+    await Promise.all([
+      this.subscribe(),
+      evictPredecessors(this.client, this.options.groupId, this.defaultClientId, control.log),
+    ]);
+    this.commitDueAtMs = nowMs() + this.parts.worker.offsetFlushIntervalMs;
+    for (let failures = 0; !control.isStopping; ) {
+      try {
+        await this.step();
+        if (failures > 0) control.log.info('the task has recovered');
+        failures = 0;
+      } catch (error) {
+        // The consumer rejoins its group when a topic has been deleted.
+        if (!this.isPluginIntact || !(isRetriable(error) || isMissingTopic(error))) throw error;
+        await control.backOff(
+          error instanceof KafkaError ? 'consuming' : 'writing to the sink',
+          error,
+          ++failures,
+        );
+      }
+    }
+  }
+
+  private async subscribe(): Promise<void> {
+    const { topics, topicsRegex } = this.parts.settings;
+    if (topicsRegex !== '') {
+      const { whole } = new JavaRegex(topicsRegex);
+      this.consumer.subscribe((name) => whole.test(name));
+      return;
+    }
+    // Wait for topics that the broker creates, which saves a second rebalance. The consumer reports any failure later.
+    if (this.options.allowAutoTopicCreation)
+      await Promise.allSettled(topics.map((it) => this.client.openTopic(it)));
+    this.consumer.subscribe(topics);
+  }
+
+  private async step(): Promise<void> {
+    const { control, consumer, backlog } = this;
+    this.applySeeks();
+    if (nowMs() >= this.commitDueAtMs) await this.commit();
+    if (consumer.mayRebalance) await consumer.update();
+    if (control.isStopping) return;
+    if (control.isPaused) return control.sleep(IDLE_MS);
+    if (backlog.isEmpty) {
+      for (const it of consumer.assignment) this.progress.catchUp(it, consumer.position(it));
+      const batches = await this.fetch();
+      for (const { topic } of batches) control.noteTopic(topic);
+      backlog.fill(batches);
+      if (!backlog.isEmpty || nowMs() < this.idlePutDueAtMs || control.isPaused) return;
+    }
+    await this.put();
+    await nextTurn();
+  }
+
+  /** Polls, but returns in time for the next commit. */
+  private async fetch(): ReturnType<Consumer['poll']> {
+    const waitMs = Math.max(0, Math.min(this.commitDueAtMs - nowMs(), IDLE_MS));
+    const timer = setTimeout(() => this.consumer.wakeup(), waitMs);
+    try {
+      return await this.consumer.poll();
+    } finally {
+      clearTimeout(timer);
+    }
+  }
+
+  private async put(): Promise<void> {
+    const { records, spans } = await this.backlog.peek(this.options.recordsPerPut);
+    await this.callPlugin(() => this.task.put(records));
+    this.backlog.shift();
+    for (const span of spans) this.progress.accept(span, span.firstOffset, span.nextOffset);
+    this.idlePutDueAtMs = nowMs() + IDLE_MS;
+  }
+
+  private async commit(): Promise<void> {
+    this.commitDueAtMs = nowMs() + this.parts.worker.offsetFlushIntervalMs;
+    const accepted = this.progress.accepted();
+    if (accepted.length === 0) return;
+    let flushed: readonly TopicPartitionOffset[];
+    try {
+      flushed = await this.callPlugin(async () => this.task.flush?.(accepted) ?? accepted);
+    } catch (error) {
+      // As in Java, assume that the plug-in has lost its buffered records, and deliver them again.
+      if (error instanceof RetriableError)
+        for (const next of this.progress.rewind()) this.seek(next);
+      throw error;
+    }
+    await this.deadLetters?.flush();
+    const offsets = this.progress.changed(flushed);
+    if (offsets.length === 0) return;
+    const positions = offsets.map(({ topic, partition, offset }) => ({
+      topic,
+      partition,
+      nextOffset: offset,
+    }));
+    if (await this.consumer.tryCommit(positions)) this.progress.markCommitted(offsets);
+    else this.commitDueAtMs = Math.min(this.commitDueAtMs, nowMs() + IDLE_MS);
+  }
+
+  private async onAssigned(partitions: readonly TopicPartition[]): Promise<void> {
+    const { control, task } = this;
+    if (partitions.length > 0) {
+      await control.retry('opening partitions', () =>
+        this.callPlugin(async () => task.assigned?.(partitions)),
+      );
+    }
+    this.applySeeks();
+    control.markRunning();
+  }
+
+  private async onRevoked(partitions: readonly TopicPartition[], isLost: boolean): Promise<void> {
+    try {
+      if (!isLost && this.isPluginIntact) await this.commit();
+    } catch (error) {
+      if (!isRetriable(error)) throw error;
+      this.control.log.warn(
+        `committing offsets failed, so records are delivered again: ${errorMessage(error)}`,
+      );
+    } finally {
+      this.backlog.drop(partitions);
+      this.progress.remove(partitions);
+    }
+    await this.callPlugin(async () => this.task.revoked?.(partitions));
+  }
+
+  /** Applies the plug-in's seeks. One for a partition that is not assigned yet waits for the assignment. */
+  private applySeeks(): void {
+    if (this.seeks.size === 0) return;
+    for (const partition of this.consumer.assignment) {
+      const key = topicPartitionKey(partition);
+      const next = this.seeks.get(key);
+      if (next === undefined) continue;
+      this.seeks.delete(key);
+      this.progress.accept(next, next.offset, next.offset);
+      this.seek(next);
+    }
+  }
+
+  private seek({ topic, partition, offset }: TopicPartitionOffset): void {
+    this.backlog.drop([{ topic, partition }]);
+    this.consumer.seek({ topic, partition, nextOffset: offset });
+  }
+
+  private async callPlugin<Result>(call: () => Promise<Result>): Promise<Result> {
+    try {
+      return await call();
+    } catch (error) {
+      if (!(error instanceof RetriableError)) this.isPluginIntact = false;
+      throw error;
+    }
+  }
+}

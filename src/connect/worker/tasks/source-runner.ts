@@ -1,0 +1,177 @@
+/** Runs a source task: polls the plug-in, passes its records through the pipeline, produces them, and stores offsets. */
+import { within } from '../../../client/within.ts';
+import { nowMs, wallMs } from '../../../platform/real-time.ts';
+import type { SourcePlugin, SourceTask } from '../../data/plugin.ts';
+import type { SourceRecord } from '../../data/record.ts';
+import { flatText } from '../offsets/positions.ts';
+import { isExactlyOnce, type SourceOffsets } from '../offsets/source-offsets.ts';
+import { topicCreationRules } from '../settings/topic-creation.ts';
+import type { StorageTopic } from '../settings/worker-settings.ts';
+import { ErrorPolicy } from './error-policy.ts';
+import { errorMessage } from './error-trace.ts';
+import type { OutgoingRecord, Stage } from './pipeline.ts';
+import { AtLeastOnce, type Delivery, ExactlyOnce } from './source-delivery.ts';
+import { nextTurn, type TaskControl } from './task-control.ts';
+import type { TaskParts } from './task-parts.ts';
+
+/** The shortest interval between polls that return nothing. */
+const IDLE_MS = 50;
+/** How long a stopping task waits for a pending `poll` before it closes the plug-in's task regardless. */
+const LAST_POLL_MS = 1000;
+/** How often a task whose `poll` is waiting checks whether its producer has failed. */
+const HEALTH_INTERVAL_MS = 1000;
+const PRODUCE_STAGE: Stage = {
+  name: 'KAFKA_PRODUCE',
+  className: 'org.apache.kafka.clients.producer.KafkaProducer',
+};
+
+export class SourceRunner {
+  private readonly parts: TaskParts<SourcePlugin>;
+  private readonly control: TaskControl;
+  private readonly offsets: SourceOffsets;
+  private readonly delivery: Delivery;
+  private readonly errors: ErrorPolicy;
+  private readonly creationOf: ((name: string) => StorageTopic) | null;
+  /** Whether a record that the broker rejects is skipped (KIP-779). A transaction cannot skip one. */
+  private readonly skipsRejected: boolean;
+  private lastPoll: Promise<unknown> = Promise.resolve();
+
+  constructor(parts: TaskParts<SourcePlugin>, offsets: SourceOffsets) {
+    const { control, worker, settings, spec } = parts;
+    this.parts = parts;
+    this.control = control;
+    this.offsets = offsets;
+    this.delivery = new (isExactlyOnce(worker) ? ExactlyOnce : AtLeastOnce)(parts, offsets);
+    this.errors = new ErrorPolicy(settings.errors, control, null);
+    this.creationOf = worker.createsTopics ? topicCreationRules(spec.connector.config) : null;
+    this.skipsRejected = settings.errors.isTolerant && !isExactlyOnce(worker);
+  }
+
+  async run(): Promise<void> {
+    const { control, parts } = this;
+    await this.delivery.prepare();
+    const task = await control.retry('starting the task', () => {
+      const context = control.pluginContext(control.stopSignal);
+      return parts.plugin.create(parts.pluginConfig, {
+        ...context,
+        offset: async (it) => this.offsets.offset(it),
+      });
+    });
+    control.markRunning();
+    const fail = (error: unknown): void => control.fail(error);
+    await Promise.all([this.pollLoop(task).catch(fail), this.commitLoop(task).catch(fail)]);
+    const committing = control.attempt('committing the last offsets', () => this.commit(task));
+    await within(committing, parts.worker.offsetFlushTimeoutMs);
+    await within(this.lastPoll.catch(fail), LAST_POLL_MS);
+    await control.attempt('closing the task', () => task.close());
+  }
+
+  private async pollLoop(task: SourceTask): Promise<void> {
+    const { control, delivery } = this;
+    while (!control.isStopping) {
+      const startedAtMs = nowMs();
+      const records = await control.retry('polling', () => this.poll(task));
+      await control.untilResumed();
+      if (control.isStopping) return;
+      if (records.length === 0) {
+        await control.sleep(Math.max(0, IDLE_MS - (nowMs() - startedAtMs)));
+      } else {
+        await delivery.write(records, (onWritten) => this.writeBatch(records, onWritten));
+        await (delivery.commitIntervalMs === null ? this.commit(task) : nextTurn());
+      }
+      await control.untilResumed();
+    }
+  }
+
+  /** Polls, but returns no records as soon as the task is stopping, even if the plug-in ignores the signal. */
+  private poll(task: SourceTask): Promise<readonly SourceRecord[]> {
+    const { stopSignal } = this.control;
+    return new Promise((resolve, reject) => {
+      const onStop = (): void => resolve([]);
+      const polled = Promise.resolve(task.poll());
+      stopSignal.addEventListener('abort', onStop);
+      this.lastPoll = polled
+        .then(resolve, reject)
+        .finally(() => stopSignal.removeEventListener('abort', onStop));
+    });
+  }
+
+  private async commitLoop(task: SourceTask): Promise<void> {
+    const { control } = this;
+    const { commitIntervalMs, writer } = this.delivery;
+    if (commitIntervalMs === null) return;
+    let dueAtMs = nowMs() + commitIntervalMs;
+    while (!control.isStopping) {
+      await control.sleep(Math.max(0, Math.min(dueAtMs - nowMs(), HEALTH_INTERVAL_MS)));
+      if (writer.producer.isFull) await writer.waitForRoom();
+      if (control.isStopping || nowMs() < dueAtMs) continue;
+      await this.commit(task);
+      dueAtMs = nowMs() + commitIntervalMs;
+    }
+  }
+
+  private async commit(task: SourceTask): Promise<void> {
+    const positions = await this.delivery.commit();
+    if (positions.length === 0) return;
+    // As in Java, a failure of this hook does not fail the task: the offsets are already stored.
+    await this.control.attempt('notifying the connector of stored offsets', async () =>
+      task.committed?.(positions),
+    );
+  }
+
+  private async writeBatch(
+    records: readonly SourceRecord[],
+    onWritten: (count: number) => void,
+  ): Promise<void> {
+    const { pipeline } = this.parts;
+    const { writer } = this.delivery;
+    const timestampMs = wallMs();
+    let lastTopic: string | null = null;
+    let count = 0;
+    try {
+      for (; count < records.length; count++) {
+        const source = records[count]!;
+        let record: OutgoingRecord | null;
+        try {
+          const encoded = pipeline.encode(source, timestampMs);
+          record = encoded instanceof Promise ? await encoded : encoded;
+        } catch (error) {
+          record = await this.errors.recover(error, pipeline, { source }, () =>
+            pipeline.encode(source, timestampMs),
+          );
+        }
+        if (record === null) continue;
+        const { topic } = record;
+        if (topic !== lastTopic) {
+          if (!writer.isOpen(topic)) await writer.open(topic, this.creationOf?.(topic) ?? null);
+          this.control.noteTopic(topic);
+          lastTopic = topic;
+        }
+        if (this.skipsRejected) this.sendOrSkip(record, source);
+        else writer.producer.append(topic, record);
+        if (writer.producer.isFull) await writer.waitForRoom();
+      }
+    } finally {
+      onWritten(resumableCount(records, count));
+    }
+  }
+
+  private sendOrSkip(record: OutgoingRecord, source: SourceRecord): void {
+    this.delivery.writer.sendOrSkip(record.topic, record, (error) => {
+      this.control.log.warn(`skipped a record of ${record.topic}: ${errorMessage(error)}`);
+      this.errors.log(error, PRODUCE_STAGE, { source });
+    });
+  }
+}
+
+/**
+ * Returns how many of the first `count` records a restart may skip. Several records can share an offset, and storing
+ * the offset of an unwritten record would lose that record.
+ */
+function resumableCount(records: readonly SourceRecord[], count: number): number {
+  if (count === records.length) return count;
+  const textAt = (at: number): string => flatText(records[at]!.position.offset ?? {});
+  let resumable = count;
+  while (resumable > 0 && textAt(resumable - 1) === textAt(count)) resumable--;
+  return resumable;
+}

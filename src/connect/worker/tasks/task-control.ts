@@ -1,0 +1,242 @@
+/** The life cycle that source and sink tasks share: start, pause, failure, graceful shutdown and abandonment. */
+import type { BrokerLogger } from '../../../base/logger.ts';
+import { Client, type ClientOptions } from '../../../client/client.ts';
+import { KafkaError } from '../../../client/kafka-error.ts';
+import { clearTimeout, setImmediate, setTimeout } from '../../../platform/real-time.ts';
+import { ErrorCode } from '../../../protocol/error-codes.ts';
+import { RetriableError } from '../../data/errors.ts';
+import type { TaskContext } from '../../data/plugin.ts';
+import { errorMessage, errorTrace } from './error-trace.ts';
+import type { TaskHandle, TaskListener, TaskSpec, TaskState } from './task-runtime.ts';
+
+const BACKOFF_MIN_MS = 100;
+const BACKOFF_MAX_MS = 5000;
+const TIMER_MAX_MS = 2 ** 31 - 1;
+
+export class TaskControl implements TaskHandle {
+  readonly log: BrokerLogger;
+  isPaused: boolean;
+  /** True from the call of `stop`, or from a failure, on. The task then commits what it can and closes. */
+  isStopping = false;
+  /** True once the task has ended or was abandoned. It must not store offsets after that. */
+  isFinished = false;
+  private readonly spec: TaskSpec;
+  private readonly shutdownTimeoutMs: number;
+  private listener: TaskListener | null;
+  private readonly stopController: AbortController = new AbortController();
+  private readonly clients: Client[] = [];
+  private readonly sleepers: Set<() => void> = new Set();
+  private readonly reportedTopics: Set<string> = new Set();
+  private reportedState: TaskState['state'] | null = null;
+  private isRunning = false;
+  private failure: { readonly error: unknown } | null = null;
+  private deadline: NodeJS.Timeout | null = null;
+  private readonly finished: Promise<void>;
+  private resolveFinished: () => void = () => {};
+
+  constructor(
+    spec: TaskSpec,
+    listener: TaskListener,
+    logger: BrokerLogger,
+    shutdownTimeoutMs: number,
+  ) {
+    this.log = prefixedLogger(spec.logger ?? logger, `[${spec.connector.name}|task-${spec.task}]`);
+    this.isPaused = spec.isPaused;
+    this.spec = spec;
+    this.listener = listener;
+    this.shutdownTimeoutMs = shutdownTimeoutMs;
+    this.finished = new Promise((resolve) => {
+      this.resolveFinished = resolve;
+    });
+  }
+
+  /** Aborted when `isStopping` becomes true. */
+  get stopSignal(): AbortSignal {
+    return this.stopController.signal;
+  }
+
+  /** Runs the task. As in Java, a task that starts paused is not created until it is resumed. */
+  async run(body: () => Promise<void>): Promise<void> {
+    await nextTurn();
+    try {
+      this.reportState();
+      await this.untilResumed();
+      if (!this.isStopping) await body();
+    } catch (error) {
+      this.fail(error);
+    }
+    this.finish();
+  }
+
+  pause(): void {
+    this.setPaused(true);
+  }
+
+  resume(): void {
+    this.setPaused(false);
+  }
+
+  forgetTopics(): void {
+    this.reportedTopics.clear();
+  }
+
+  stop(): Promise<void> {
+    this.listener = null;
+    this.beginStop();
+    return this.finished;
+  }
+
+  /** Stops the task, which then reports FAILED. An error during shutdown is usually caused by it, and only logged. */
+  fail(error: unknown): void {
+    if (this.isStopping) {
+      this.log.debug(`error during shutdown: ${errorMessage(error)}`);
+      return;
+    }
+    this.failure = { error };
+    const cause =
+      error instanceof Error && error.cause instanceof Error ? `: ${error.cause.message}` : '';
+    this.log.error(`the task has failed: ${errorMessage(error)}${cause}`);
+    this.beginStop();
+  }
+
+  markRunning(): void {
+    this.isRunning = true;
+    this.reportState();
+  }
+
+  noteTopic(topic: string): void {
+    if (this.reportedTopics.has(topic)) return;
+    this.reportedTopics.add(topic);
+    this.listener?.onTopic(topic);
+  }
+
+  pluginContext(signal: AbortSignal): TaskContext {
+    const { connector, task } = this.spec;
+    const reconfigure = (): void => this.listener?.onReconfigure();
+    return { connector: connector.name, taskId: task, signal, log: this.log, reconfigure };
+  }
+
+  /** Returns a client that is closed when the task ends, which is what cuts off an abandoned task. */
+  newClient(options: ClientOptions): Client {
+    const client = new Client(options);
+    this.clients.push(client);
+    if (this.isFinished) void client.close();
+    return client;
+  }
+
+  /** Waits for `delayMs`, or until the task is paused, resumed or stopping. */
+  sleep(delayMs: number): Promise<void> {
+    if (this.isStopping) return Promise.resolve();
+    return new Promise((resolve) => {
+      const wake = (): void => {
+        clearTimeout(timer);
+        this.sleepers.delete(wake);
+        resolve();
+      };
+      const timer = setTimeout(wake, Math.min(delayMs, TIMER_MAX_MS));
+      this.sleepers.add(wake);
+    });
+  }
+
+  async untilResumed(): Promise<void> {
+    while (this.isPaused && !this.isStopping) await this.sleep(Infinity);
+  }
+
+  /** Waits before the next attempt after `failures` consecutive ones, and logs the first. */
+  backOff(what: string, error: unknown, failures: number): Promise<void> {
+    this.log[failures === 1 ? 'warn' : 'debug'](`${what} failed, retrying: ${errorMessage(error)}`);
+    return this.sleep(Math.min(BACKOFF_MIN_MS * 2 ** (failures - 1), BACKOFF_MAX_MS));
+  }
+
+  /** Repeats `attempt` while its error is temporary and the task is not stopping. */
+  async retry<Result>(
+    what: string,
+    attempt: () => Promise<Result>,
+    isTemporary: (error: unknown) => boolean = isRetriable,
+  ): Promise<Result> {
+    for (let failures = 1; ; failures++) {
+      try {
+        return await attempt();
+      } catch (error) {
+        if (this.isStopping || !isTemporary(error)) throw error;
+        await this.backOff(what, error, failures);
+        if (this.isStopping) throw error;
+      }
+    }
+  }
+
+  /** Runs a step of the shutdown, which continues if the step fails. */
+  async attempt(what: string, step: () => Promise<unknown>): Promise<void> {
+    try {
+      await step();
+    } catch (error) {
+      this.log[this.isFinished ? 'debug' : 'warn'](`${what} failed: ${errorMessage(error)}`);
+    }
+  }
+
+  private setPaused(isPaused: boolean): void {
+    this.isPaused = isPaused;
+    for (const wake of this.sleepers) wake();
+    setImmediate(() => this.reportState());
+  }
+
+  private reportState(): void {
+    const state = this.isPaused ? 'PAUSED' : this.isRunning ? 'RUNNING' : null;
+    if (state === null || state === this.reportedState || this.isStopping) return;
+    this.reportedState = state;
+    this.listener?.onState({ state });
+  }
+
+  private beginStop(): void {
+    if (this.isStopping) return;
+    this.isStopping = true;
+    this.deadline = setTimeout(
+      () => {
+        this.log.warn(`abandoned the task, which did not stop within ${this.shutdownTimeoutMs} ms`);
+        this.finish();
+      },
+      Math.min(this.shutdownTimeoutMs, TIMER_MAX_MS),
+    );
+    for (const wake of this.sleepers) wake();
+    this.stopController.abort();
+  }
+
+  private finish(): void {
+    if (this.isFinished) return;
+    this.beginStop();
+    this.isFinished = true;
+    clearTimeout(this.deadline!);
+    for (const client of this.clients) void client.close('the task has stopped');
+    if (this.failure !== null) {
+      const { error } = this.failure;
+      this.listener?.onState({
+        state: 'FAILED',
+        trace: errorTrace(error),
+        isFenced: isFenced(error),
+      });
+    }
+    this.listener = null;
+    this.resolveFinished();
+  }
+}
+
+export function isRetriable(error: unknown): boolean {
+  return error instanceof RetriableError || (error instanceof KafkaError && error.retriable);
+}
+
+function isFenced(error: unknown): boolean {
+  const code = error instanceof KafkaError ? error.code : null;
+  return code === ErrorCode.PRODUCER_FENCED || code === ErrorCode.INVALID_PRODUCER_EPOCH;
+}
+
+/** Lets the event loop serve sockets, timers and the other tasks of the worker. */
+export function nextTurn(): Promise<void> {
+  return new Promise((resolve) => setImmediate(resolve));
+}
+
+function prefixedLogger(logger: BrokerLogger, prefix: string): BrokerLogger {
+  const at = (level: 'debug' | 'info' | 'warn' | 'error') => (message: string, fields?: object) => {
+    logger[level](`${prefix} ${message}`, fields);
+  };
+  return { debug: at('debug'), info: at('info'), warn: at('warn'), error: at('error') };
+}

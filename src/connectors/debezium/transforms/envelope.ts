@@ -1,7 +1,0 @@
-import { Struct } from '../../../core/connect-data/data.ts';
-import type { ConnectRecord } from '../../../core/connect-data/record.ts';
-
-/** Returns the value of a change event, or null for any other record, such as a heartbeat. */
-export function envelopeOf({ value: { value } }: ConnectRecord): Struct | null {
-  return value instanceof Struct && value.schema.name?.endsWith('.Envelope') ? value : null;
-}

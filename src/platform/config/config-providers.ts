@@ -1,0 +1,160 @@
+/**
+ * Resolves `${provider:path:key}` in configs (KIP-297, ConfigTransformer), for the providers that ship with Apache
+ * Kafka. Unlike in Kafka, an unresolved variable is an error instead of being used literally as a path or a password.
+ */
+import { existsSync } from 'node:fs';
+import { basename, isAbsolute, join, normalize, sep } from 'node:path';
+import { JavaRegex, JavaRegexError } from '../../base/text/java-regex/java-regex.ts';
+import { parseProperties } from '../../base/text/properties.ts';
+import { CliError } from '../../base/user-error.ts';
+import { findBrokerDefinition } from '../../protocol/config/config-definitions.ts';
+import { readUserText } from '../files/user-file.ts';
+import { type ConfigSources, configSentence, type Environment } from './config-sources.ts';
+
+/** Looks up a value. Returns undefined if the key does not exist or may not be read. */
+type Provider = (path: string, key: string) => string | undefined;
+
+type ProviderClass = {
+  /** The provider's only parameter, which restricts what it may read. */
+  readonly parameter: string;
+  /** Creates the provider. Throws a `RangeError` if the parameter is invalid. */
+  configure(limit: string | undefined, environment: Environment): Provider;
+};
+
+const PACKAGE = 'org.apache.kafka.common.config.provider.';
+const VARIABLE = /\$\{([^}]*?):(?:([^}]*?):)?([^}]*?)\}/g;
+
+const PROVIDER_CLASSES: { readonly [className: string]: ProviderClass } = {
+  [`${PACKAGE}EnvVarConfigProvider`]: {
+    parameter: 'allowlist.pattern',
+    configure: (pattern, environment) => {
+      const isAllowed = pattern === undefined ? () => true : variableMatcher(pattern);
+      return (path, key) => (path === '' && isAllowed(key) ? environment[key] : undefined);
+    },
+  },
+  [`${PACKAGE}FileConfigProvider`]: {
+    parameter: 'allowed.paths',
+    configure: (paths) => {
+      const isAllowed = pathMatcher(paths);
+      return (path, key) =>
+        isAllowed(path) ? parseProperties(readUserText(path)).get(key) : undefined;
+    },
+  },
+  [`${PACKAGE}DirectoryConfigProvider`]: {
+    parameter: 'allowed.paths',
+    configure: (paths) => {
+      const isAllowed = pathMatcher(paths);
+      return (path, key) =>
+        isAllowed(path) && key === basename(key) ? readUserText(join(path, key)) : undefined;
+    },
+  },
+};
+
+function variableMatcher(pattern: string): (name: string) => boolean {
+  const { whole } = new JavaRegex(pattern);
+  return (name) => whole.test(name);
+}
+
+/** Returns a check for `allowed.paths`, like Apache Kafka's AllowedPaths. */
+function pathMatcher(paths: string | undefined): (path: string) => boolean {
+  if (paths === undefined || paths === '') return () => true;
+  const allowed = paths.split(',').map((path) => {
+    if (!isAbsolute(path)) throw new RangeError(`${path} is not absolute`);
+    if (!existsSync(path)) throw new RangeError(`${path} does not exist`);
+    return `${normalize(path)}${sep}`;
+  });
+  return (path) => allowed.some((one) => `${normalize(path)}${sep}`.startsWith(one));
+}
+
+/** Reads a client properties file and resolves its config provider variables. */
+export function readPropertiesFile(path: string): Map<string, string> {
+  return resolveProviders(parseProperties(readUserText(path)), { configFile: path });
+}
+
+/** Resolves all variables in `properties`. `sources` lets errors name the file or variable that a config came from. */
+export function resolveProviders(
+  properties: ReadonlyMap<string, string>,
+  sources: ConfigSources,
+): Map<string, string> {
+  const providers = findProviders(properties, sources);
+  const resolved = new Map<string, string>();
+  for (const [config, text] of properties) {
+    const value = text.replace(VARIABLE, (variable, name: string, path: string = '', key) => {
+      const found = providers.get(name)?.(path, key as string);
+      if (found !== undefined) return found;
+      const why = providers.has(name)
+        ? `no value was found for ${variable}`
+        : `${variable}: provider ${name} is not listed in config.providers`;
+      // A literal password may happen to look like a variable, so it is kept if it names no configured provider.
+      const isPassword = findBrokerDefinition(config)?.type === 'PASSWORD';
+      if (isPassword && !providers.has(name)) return variable;
+      throw new CliError(configSentence(config, why, sources));
+    });
+    resolved.set(config, value);
+  }
+  return resolved;
+}
+
+/**
+ * Returns a function that resolves the variables in a value of a connector's config, with the providers that a Connect
+ * worker's `properties` configure. A variable that names no configured provider is kept, because some connectors have
+ * placeholders of their own. The function throws a `CliError` if a provider has no value.
+ */
+export function variableResolver(
+  properties: ReadonlyMap<string, string>,
+): (text: string) => string {
+  const providers = findProviders(properties, {});
+  return (text) =>
+    text.replace(VARIABLE, (variable, name: string, path: string = '', key) => {
+      const provider = providers.get(name);
+      const found = provider === undefined ? variable : provider(path, key as string);
+      if (found === undefined) throw new CliError(`no value was found for ${variable}`);
+      return found;
+    });
+}
+
+function findProviders(
+  properties: ReadonlyMap<string, string>,
+  sources: ConfigSources,
+): Map<string, Provider> {
+  const names = (properties.get('config.providers') ?? '').split(',').map((name) => name.trim());
+  return new Map(
+    names
+      .filter((name) => name !== '')
+      .map((name) => [name, findProvider(name, properties, sources)]),
+  );
+}
+
+function findProvider(
+  name: string,
+  properties: ReadonlyMap<string, string>,
+  sources: ConfigSources,
+): Provider {
+  const refuse = (key: string, why: string): CliError =>
+    new CliError(configSentence(key, why, sources));
+  const classKey = `config.providers.${name}.class`;
+  const className = (properties.get(classKey) ?? '').trim();
+  if (!Object.hasOwn(PROVIDER_CLASSES, className)) {
+    const valid = Object.keys(PROVIDER_CLASSES).join(', ');
+    throw refuse(classKey, `unsupported provider class "${className}": expected one of ${valid}`);
+  }
+  const providerClass = PROVIDER_CLASSES[className]!;
+  const prefix = `config.providers.${name}.param.`;
+  const parameterKey = `${prefix}${providerClass.parameter}`;
+  const other = [...properties.keys()].find(
+    (key) => key.startsWith(prefix) && key !== parameterKey,
+  );
+  // Reject unknown parameters: a misspelled `allowed.paths` would silently leave the provider unrestricted.
+  if (other !== undefined)
+    throw refuse(other, `unknown parameter: this provider supports only ${parameterKey}`);
+  try {
+    return providerClass.configure(
+      properties.get(parameterKey),
+      sources.environment ?? process.env,
+    );
+  } catch (error) {
+    if (error instanceof RangeError || error instanceof JavaRegexError)
+      throw refuse(parameterKey, error.message);
+    throw error;
+  }
+}

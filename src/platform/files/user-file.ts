@@ -1,0 +1,31 @@
+/** Reads a file that the user has named. An unreadable file is a `CliError`, because the user can fix it. */
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { decodeText } from '../../base/text/decode-text.ts';
+import { CliError } from '../../base/user-error.ts';
+
+export function readUserFile(path: string): Buffer {
+  try {
+    return readFileSync(path);
+  } catch (error) {
+    throw new CliError(`cannot read ${path}: ${(error as Error).message}`);
+  }
+}
+
+/** Reads a text file that the user has named, in any encoding that `decodeText` detects. */
+export function readUserText(path: string): string {
+  const text = decodeText(readUserFile(path));
+  if (!text.includes('\0')) return text;
+  throw new CliError(
+    `${path} is binary, or UTF-16 without a byte-order mark: save it as UTF-8 text`,
+  );
+}
+
+/** Returns the file names in a directory, or none if it does not exist. */
+export function listUserDirectory(path: string): string[] {
+  if (!existsSync(path)) return [];
+  try {
+    return readdirSync(path);
+  } catch (error) {
+    throw new CliError(`cannot read ${path}: ${(error as Error).message}`);
+  }
+}

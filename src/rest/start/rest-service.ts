@@ -1,0 +1,33 @@
+/** Opens the REST proxy in its worker thread. */
+import type { FastifyInstance } from 'fastify';
+import type { BrokerLogger } from '../../base/logger.ts';
+import { openRestApp, type RestAppOptions } from '../../rest/rest-routes.ts';
+import type { RegistryOptions } from '../../rest/schemas/registry-requests.ts';
+import type { OpenSchema } from '../../rest/schemas/registry-schemas.ts';
+import { SchemaCache } from '../../schema/schema-cache.ts';
+
+export type RestSettings = Omit<RestAppOptions, 'openSchemas' | 'onFailure'> & {
+  /**
+   * The options for reaching the schema registry in the same process, or null if there is none. The registry has the
+   * same users as the proxy, so the proxy passes on its caller's credentials.
+   */
+  readonly registry: RegistryOptions | null;
+};
+
+export function openRestService(
+  { registry, ...options }: RestSettings,
+  logger: BrokerLogger,
+): Promise<FastifyInstance> {
+  // Every authenticated user may read every schema, so the callers share one cache.
+  const cache = new SchemaCache<OpenSchema>();
+  return openRestApp({
+    ...options,
+    openSchemas:
+      registry &&
+      (async (login) => {
+        const { RegistrySchemas } = await import('../../rest/schemas/registry-schemas.ts');
+        return new RegistrySchemas({ ...registry, login: login ?? undefined }, cache);
+      }),
+    onFailure: (error) => logger.error('the REST proxy failed', { stack: (error as Error).stack }),
+  });
+}

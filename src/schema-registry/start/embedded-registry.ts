@@ -1,0 +1,78 @@
+/** The schema registry in the broker's process. */
+import { CliError } from '../../base/user-error.ts';
+import type { Login } from '../../client/caller-access.ts';
+import {
+  callerAccess,
+  chooseClientListener,
+  clientOptionsOf,
+  findPlaintextListener,
+  hasAuthorizer,
+} from '../../services/client-listener.ts';
+import {
+  type EmbeddedOptions,
+  type Endpoint,
+  startEmbeddedService,
+} from '../../services/embedded-service.ts';
+import type { RegistryBehavior, RegistrySettings } from './registry-service.ts';
+import { REGISTRY_LIMITS, registryUrl, type SchemaRegistry } from './standalone-registry.ts';
+
+const ACLS_CONFIG = 'odradek.schema.registry.acls';
+
+/**
+ * Starts the schema registry in the broker's process. The registry reads and writes `_schemas` under its own identity:
+ * as `login`, or else through a plaintext listener. Its HTTP callers authenticate against a client listener, and cannot
+ * use the registry's identity for any other topic.
+ */
+export async function startEmbeddedRegistry(
+  options: EmbeddedOptions,
+  login: Login | null,
+  behavior: RegistryBehavior = {},
+): Promise<SchemaRegistry & { unref(): void }> {
+  const { broker, logger } = options;
+  const { config } = broker;
+  const clientListener = chooseClientListener(config, options.host);
+  const authenticates = clientListener?.authenticates ?? false;
+  const storeListener =
+    clientListener === null || (authenticates && login === null)
+      ? findPlaintextListener(config)
+      : clientListener.via;
+  if (storeListener === undefined) {
+    throw new CliError(
+      "the schema registry in the broker's process needs --user or a plaintext listener to reach _schemas: " +
+        'otherwise run odradek schema-registry --command-config FILE',
+    );
+  }
+  const authorizes = config.boolean(ACLS_CONFIG);
+  if (hasAuthorizer(config) && !authorizes) {
+    logger.warn(
+      `ACLs do not apply to the schema registry, so any of its users can change or delete any schema: set ${ACLS_CONFIG}=true`,
+    );
+  } else if (authorizes && !hasAuthorizer(config)) {
+    logger.warn(`${ACLS_CONFIG} has no effect without authorizer.class.name`);
+  }
+  const settings = async (endpoint: Endpoint): Promise<RegistrySettings> => {
+    const { optionsOfUser } = await import('../../client/broker-passwords.ts');
+    const store = await clientOptionsOf(broker, storeListener);
+    return {
+      ...behavior,
+      client: authenticates && login ? optionsOfUser(store, login.name, login.password) : store,
+      callers: await callerAccess(broker, endpoint.clientListener, 'odradek-schema-registry'),
+      authorizes,
+      host: endpoint.host,
+      port: endpoint.port,
+      advertisedHost: endpoint.advertisedHost,
+      certificate: endpoint.certificate ?? undefined,
+      ca: options.certificate?.ca,
+      joinsElectionAtStartup: false,
+    };
+  };
+  const { host, port, unref, close } = await startEmbeddedService(
+    { name: 'schema-registry', title: 'schema registry', limits: REGISTRY_LIMITS, settings },
+    options,
+  );
+  return {
+    url: registryUrl(host, port, Boolean(options.certificate)),
+    unref,
+    close,
+  };
+}

@@ -1,0 +1,125 @@
+/** A service with its own port in the broker's process. It listens at once; its worker thread starts at the first request. */
+import type { BrokerLogger } from '../base/logger.ts';
+import { CliError } from '../base/user-error.ts';
+import type { ServerCertificate } from '../http/fastify.ts';
+import {
+  type HttpApp,
+  type LazyServer,
+  type LazyServerOptions,
+  listenLazily,
+} from '../http/lazy-server.ts';
+import { listenError } from '../platform/start-errors.ts';
+import type { LocalCertificate } from '../platform/tls/local-certificate.ts';
+import { hostAndPortText, isAnyHost } from '../protocol/config/config-listeners.ts';
+import {
+  type ClientListener,
+  chooseClientListener,
+  findPlaintextListener,
+  isLoopback,
+  type ListeningBroker,
+  NO_CLIENT_LISTENER,
+} from './client-listener.ts';
+import { announceService } from './local-services.ts';
+import type { ServiceName } from './worker/messages.ts';
+
+export type EmbeddedOptions = {
+  readonly broker: ListeningBroker;
+  /**
+   * Returns a number that changes when the service's state is outdated and must be reloaded
+   * (`ServiceWorkerOptions.epoch`).
+   */
+  readonly epoch?: () => number;
+  readonly logger: BrokerLogger;
+  /** The address that the service binds to. Default: the host of the client listener. */
+  readonly host?: string | undefined;
+  /** The port that the service listens on. Use 0 for any free port. */
+  readonly port: number;
+  /** The server certificate. If it is set, the service uses HTTPS. */
+  readonly certificate?: LocalCertificate | null | undefined;
+};
+
+/** What a service needs from the broker whose process it runs in. */
+export type Embedding = Pick<EmbeddedOptions, 'broker' | 'logger' | 'certificate'>;
+
+/** Where a service listens, and how its callers reach the broker. */
+export type Endpoint = {
+  readonly host: string;
+  /** The bound port. */
+  readonly port: number;
+  readonly advertisedHost: string | undefined;
+  readonly certificate: ServerCertificate | null;
+  readonly clientListener: ClientListener;
+};
+
+export type EmbeddedService<Settings> = {
+  readonly name: ServiceName;
+  /** The name in messages, such as `REST proxy`. */
+  readonly title: string;
+  readonly limits: Pick<LazyServerOptions, 'connectionsMax' | 'requestTimeoutMs'>;
+  /** Returns the settings for the service's worker thread. It is called at the first request. */
+  settings(endpoint: Endpoint): Promise<Settings>;
+};
+
+/**
+ * Starts an HTTP service on its own port in the broker's process. If no Kafka listener is suitable for its callers, the
+ * service refuses every request. Startup still succeeds in that case if there is a plaintext listener, for
+ * compatibility with earlier releases.
+ *
+ * @throws CliError If the port is in use, or there is neither a suitable client listener nor a plaintext listener.
+ */
+export async function startEmbeddedService<Settings>(
+  { name, title, limits, settings }: EmbeddedService<Settings>,
+  options: EmbeddedOptions,
+): Promise<LazyServer & { readonly host: string }> {
+  const { logger, broker, certificate: local = null } = options;
+  const { config } = broker;
+  const clientListener = chooseClientListener(config, options.host);
+  const listener = clientListener?.listener ?? findPlaintextListener(config);
+  if (listener === undefined) throw new CliError(NO_CLIENT_LISTENER);
+  const host = options.host ?? (listener.host === '' ? '0.0.0.0' : listener.host);
+  const certificate = local === null ? null : { key: local.key, cert: local.certificate };
+  const advertisedHost = config.advertisedListeners.find((it) => it.name === listener.name)?.host;
+  const refusal = `the ${title} refuses every request: ${NO_CLIENT_LISTENER}`;
+  const load = async (): Promise<HttpApp> => {
+    if (clientListener === null) return refusingApp(refusal);
+    const endpoint = { host, port: server.port, advertisedHost, certificate, clientListener };
+    const { ServiceWorker, HEAP_CONFIG } = await import('./worker/service-worker.ts');
+    return new ServiceWorker({
+      name,
+      settings: await settings(endpoint),
+      epoch: options.epoch,
+      heapMegabytes: config.int(HEAP_CONFIG),
+      logger,
+      errorBody,
+    });
+  };
+  const describeFailure = (message: string): object => errorBody(500, message);
+  const serverOptions = { ...limits, certificate, describeFailure };
+  const server = await listenLazily(host, options.port, load, serverOptions).catch((error) => {
+    const described = listenError(title, hostAndPortText(host, options.port), error);
+    throw described === error ? error : new CliError((described as Error).message);
+  });
+  if (clientListener === null) logger.warn(refusal);
+  const isDowngrade = listener.securityProtocol === 'SASL_SSL' && local === null;
+  if (isDowngrade && !isLoopback(host)) {
+    logger.warn(`the ${title} accepts passwords over plain HTTP: put a TLS proxy in front of it`);
+  }
+  const address = hostAndPortText(isAnyHost(host) ? 'localhost' : host, server.port);
+  const url = `${local === null ? 'http' : 'https'}://${address}`;
+  announceService(config, name, { url, ca: local?.ca });
+  return { ...server, host };
+}
+
+function errorBody(status: number, message: string): object {
+  return { error_code: status, message };
+}
+
+function refusingApp(message: string): HttpApp {
+  return {
+    routing: (_request, response) => {
+      response.writeHead(403, { 'content-type': 'application/json; charset=utf-8' });
+      response.end(JSON.stringify(errorBody(403, message)));
+    },
+    close: async () => {},
+  };
+}

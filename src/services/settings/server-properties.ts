@@ -1,0 +1,88 @@
+/** The settings that Confluent's Schema Registry and REST Proxy share: listeners, TLS, CORS, the Kafka client. */
+import { CliError } from '../../base/user-error.ts';
+import type { CorsSettings } from '../../http/cors.ts';
+import type { ServerCertificate } from '../../http/fastify.ts';
+import { loadTlsOptions } from '../../platform/tls/tls-options.ts';
+import { ClientProperties } from '../../protocol/config/client-properties.ts';
+import { readClientTlsConfig } from '../../protocol/config/tls-config.ts';
+import { parseHttpListener } from './http-listeners.ts';
+import type { ServiceProperties } from './service-properties.ts';
+
+/** The listener and Kafka client settings of a Confluent service. A field is undefined if no setting determines it. */
+export type ServerProperties = {
+  readonly host: string | undefined;
+  readonly port: number | undefined;
+  readonly advertisedHost: string | undefined;
+  readonly certificate: ServerCertificate | undefined;
+  /** Properties of a Java client: `bootstrap.servers`, `security.protocol`, `ssl.*`, `sasl.*`. */
+  readonly client: ReadonlyMap<string, string>;
+};
+
+const KEY_STORE = /^ssl\.(?:keystore\.|key\.password$)/;
+const CLIENT_SECURITY = /^(?:security\.protocol$|ssl\.|sasl\.)/;
+
+/**
+ * Reads the listener, TLS and Kafka client settings of a Confluent service.
+ *
+ * @param clientPrefix The prefix of the Kafka client's settings: `kafkastore.` or `client.`.
+ * @param hasCertificate Whether the command line supplies a certificate, so that no key store is needed.
+ */
+export function readServerProperties(
+  properties: ServiceProperties,
+  clientPrefix: string,
+  hasCertificate: boolean,
+): ServerProperties {
+  const listener = properties.parsed(['listeners'], (value, origin) => {
+    const [first = '', ...others] = value.split(',').map((entry) => entry.trim());
+    if (others.some(Boolean)) properties.warn(`${origin}: only the first listener is opened`);
+    return parseHttpListener(origin, first);
+  });
+  const port = properties.integer('port', 0, 65_535);
+  const needsKeyStore = listener?.isEncrypted === true && !hasCertificate;
+  return {
+    host: listener?.host,
+    port: listener?.port ?? port,
+    advertisedHost: properties.text('host.name'),
+    certificate: needsKeyStore ? readCertificate(properties) : undefined,
+    client: readClientProperties(properties, clientPrefix),
+  };
+}
+
+function readCertificate(properties: ServiceProperties): ServerCertificate {
+  // Connect has a prefix for its listener's key store, because the names without it also configure its Kafka client.
+  const prefixed = properties.withPrefix('listeners.https.', KEY_STORE);
+  const keyStore = prefixed.size > 0 ? prefixed : properties.withPrefix('', KEY_STORE);
+  const config = readClientTlsConfig(new ClientProperties(keyStore));
+  const { key, cert } = loadTlsOptions(config, true).context;
+  return { key: String([key].flat()[0]), cert: String([cert].flat()[0]) };
+}
+
+function readClientProperties(properties: ServiceProperties, prefix: string): Map<string, string> {
+  const client = properties.withPrefix(prefix, CLIENT_SECURITY);
+  const servers = properties.text(`${prefix}bootstrap.servers`, 'bootstrap.servers');
+  if (servers !== undefined) {
+    // Strip prefixes such as `PLAINTEXT://`, which Confluent allows. Only `security.protocol` selects the protocol.
+    client.set('bootstrap.servers', servers.replace(/\w+:\/\//g, ''));
+    return client;
+  }
+  properties.parsed(['kafkastore.connection.url', 'zookeeper.connect'], (_, origin) => {
+    throw new CliError(`${origin}: ZooKeeper is not supported: set ${prefix}bootstrap.servers`);
+  });
+  return client;
+}
+
+/** Throws for unsupported settings that restrict access to the service, because ignoring them would leave it open. */
+export function rejectUnsupportedSecurity(properties: ServiceProperties): void {
+  const users = "clients authenticate with the credentials of the brokers' SASL users";
+  properties.rejectUnless('authentication.method', 'none', users);
+  properties.rejectUnless('ssl.client.authentication', 'none', users);
+  properties.rejectUnless('ssl.client.auth', 'false', users);
+}
+
+/** Returns the CORS settings. Returns undefined, which disables CORS, unless `access.control.allow.origin` is set. */
+export function readCors(properties: ServiceProperties): CorsSettings | undefined {
+  const origins = properties.list('access.control.allow.origin');
+  const methods = properties.list('access.control.allow.methods');
+  const headers = properties.list('access.control.allow.headers');
+  return origins === undefined ? undefined : { origins, methods, headers };
+}

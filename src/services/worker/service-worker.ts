@@ -1,0 +1,304 @@
+/**
+ * Runs an HTTP service in a worker thread with a heap of its own, so that the service can neither stall the broker's event
+ * loop nor exhaust its heap. The broker's thread keeps the listening socket and relays each request over a message port.
+ *
+ * The thread starts at the first request. If it fails, its open requests get 503, and the next request starts a new one.
+ * A service with background work is started with `start` instead, and is restarted without waiting for a request.
+ */
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { TLSSocket } from 'node:tls';
+import { fileURLToPath } from 'node:url';
+import { Worker } from 'node:worker_threads';
+import type { BrokerLogger } from '../../base/logger.ts';
+import { CliError } from '../../base/user-error.ts';
+import type { HttpApp } from '../../http/lazy-server.ts';
+import { clearTimeout, nowMs, setTimeout } from '../../platform/real-time.ts';
+import type { FromWorker, Post, ServiceName, ToWorker, WorkerData } from './messages.ts';
+import { deliver, type Exchange, PortReader, PortWriter } from './port-streams.ts';
+
+export type ServiceWorkerOptions<Settings> = {
+  readonly name: ServiceName;
+  /** The first argument of the service's open function. It must be structured-cloneable. */
+  readonly settings: Settings;
+  /** Functions that the service may call. They run in the broker's thread, so they must be quick. */
+  readonly host?: { readonly [name: string]: (...args: never[]) => Promise<unknown> };
+  /**
+   * Returns a number that changes when the service's state is outdated. The service's app is then reopened before the
+   * next request.
+   */
+  readonly epoch?: (() => number) | undefined;
+  /** The limit of the thread's heap. Default: Node's limit for a process. */
+  readonly heapMegabytes?: number | undefined;
+  /** How long the service may take to shut down before its thread is terminated. Default: 10 s. */
+  readonly closeTimeoutMs?: number;
+  readonly logger: BrokerLogger;
+  /** Returns the JSON body of an error response in the format of the service. */
+  readonly errorBody: (status: number, message: string) => object;
+};
+
+export const HEAP_CONFIG = 'odradek.service.heap.megabytes';
+const CLOSE_TIMEOUT_MS = 10_000;
+/** A service that keeps failing is restarted after a delay, which doubles from the first value to the second. */
+const RESTART_DELAY_MIN_MS = 250;
+const RESTART_DELAY_MAX_MS = 30_000;
+
+export class ServiceWorker<Settings> implements HttpApp {
+  private readonly options: ServiceWorkerOptions<Settings>;
+  private thread: WorkerThread | null;
+  private isClosed: boolean;
+  private keepsRunning = false;
+  private restartTimer: NodeJS.Timeout | null = null;
+  private restartDelayMs = 0;
+  private restartedAtMs = -Infinity;
+
+  constructor(options: ServiceWorkerOptions<Settings>) {
+    this.options = options;
+    this.thread = null;
+    this.isClosed = false;
+  }
+
+  routing(request: IncomingMessage, response: ServerResponse): void {
+    // The client may have disconnected while this module was loading.
+    if (this.isClosed || request.socket.destroyed) {
+      response.destroy();
+      return;
+    }
+    this.runningThread().relay(request, response);
+  }
+
+  /**
+   * Opens the service now, and keeps it running from then on.
+   *
+   * @throws {CliError} If the service cannot be opened.
+   */
+  async start(): Promise<void> {
+    await this.runningThread().open();
+    this.keepsRunning = true;
+  }
+
+  /** Shuts the service down until the next `start` or request. */
+  async stop(): Promise<void> {
+    this.keepsRunning = false;
+    if (this.restartTimer !== null) clearTimeout(this.restartTimer);
+    await this.thread?.close();
+  }
+
+  close(): Promise<void> {
+    this.isClosed = true;
+    return this.stop();
+  }
+
+  private runningThread(): WorkerThread {
+    if (this.thread === null || this.thread.hasEnded) {
+      this.thread = new WorkerThread(this.options, () => this.scheduleRestart());
+    }
+    return this.thread;
+  }
+
+  /** Restarts a started service, at once unless it has failed recently. Returns false if it is not restarted. */
+  private scheduleRestart(): boolean {
+    if (!this.keepsRunning) return false;
+    const isRepeated = nowMs() - this.restartedAtMs < 2 * RESTART_DELAY_MAX_MS;
+    const doubledMs = Math.min(
+      Math.max(2 * this.restartDelayMs, RESTART_DELAY_MIN_MS),
+      RESTART_DELAY_MAX_MS,
+    );
+    this.restartDelayMs = isRepeated ? doubledMs : 0;
+    if (this.restartTimer !== null) clearTimeout(this.restartTimer);
+    this.restartTimer = setTimeout(() => void this.restart(), this.restartDelayMs).unref();
+    return true;
+  }
+
+  private async restart(): Promise<void> {
+    this.restartedAtMs = nowMs();
+    const thread = this.runningThread();
+    try {
+      await thread.open();
+    } catch (error) {
+      // A thread that has ended has already logged its failure and scheduled a restart.
+      if (thread.hasEnded || !this.scheduleRestart()) return;
+      this.options.logger.warn(
+        `the ${this.options.name} service cannot start: ${(error as Error).message}`,
+      );
+    }
+  }
+}
+
+type RelayedExchange = Exchange & { readonly response: ServerResponse };
+
+/** One worker thread, from its start until it is closed or fails. */
+class WorkerThread {
+  hasEnded: boolean;
+  private readonly options: ServiceWorkerOptions<unknown>;
+  private readonly worker: Worker;
+  private readonly post: Post<ToWorker>;
+  private readonly exchanges: Map<number, RelayedExchange>;
+  private lastId: number;
+  private epoch: number | undefined;
+  private onEnded: () => void;
+  private onOpened: (failure: string | null) => void = () => {};
+  private readonly onFailure: () => boolean;
+
+  /** `onFailure` is called if the thread fails, and returns whether a restart is scheduled. */
+  constructor(options: ServiceWorkerOptions<unknown>, onFailure: () => boolean) {
+    const { name, settings, heapMegabytes } = options;
+    this.onFailure = onFailure;
+    this.hasEnded = false;
+    this.options = options;
+    this.worker = new Worker(entryPath(), {
+      workerData: { name, settings } satisfies WorkerData,
+      resourceLimits: heapMegabytes === undefined ? {} : { maxOldGenerationSizeMb: heapMegabytes },
+      // Do not inherit Node options, such as `--input-type`, that are meant for the embedding program's entry file.
+      execArgv: [],
+    });
+    this.post = (message, transfer = []) => this.worker.postMessage(message, transfer);
+    this.exchanges = new Map();
+    this.lastId = 0;
+    this.epoch = options.epoch?.();
+    this.onEnded = () => {};
+    this.worker.on('message', (message: FromWorker) => this.onMessage(message));
+    this.worker.on('error', (error: Error) => this.fail(error));
+    this.worker.on('exit', (code) => this.fail(new Error(`its thread exited with code ${code}`)));
+    // The worker thread must not keep the process alive. Only the HTTP server does that.
+    this.worker.unref();
+  }
+
+  async open(): Promise<void> {
+    this.worker.ref();
+    const failure = await new Promise<string | null>((resolve) => {
+      this.onOpened = resolve;
+      this.post({ kind: 'open' });
+    });
+    this.worker.unref();
+    if (failure !== null) throw new CliError(failure);
+  }
+
+  relay(request: IncomingMessage, response: ServerResponse): void {
+    const epoch = this.options.epoch?.();
+    if (epoch !== this.epoch) this.post({ kind: 'reopen' });
+    this.epoch = epoch;
+    const id = ++this.lastId;
+    const writer = new PortWriter(id, this.post);
+    const reader = new PortReader(id, this.post);
+    this.exchanges.set(id, { reader, writer, response, reset: () => response.destroy() });
+    const { method = 'GET', url = '/', headers } = request;
+    const encrypted = (request.socket as Partial<TLSSocket>).encrypted === true;
+    this.post({ kind: 'request', id, head: { method, url, headers: { ...headers }, encrypted } });
+    request.pipe(writer);
+    const release = (): void => {
+      if (!this.exchanges.delete(id)) return;
+      if (!reader.readableEnded) this.post({ kind: 'reset', id });
+      // Discard the unread request body, so that the connection stays usable if the service responded early.
+      request.unpipe(writer);
+      request.resume();
+    };
+    response.once('finish', release).once('close', release);
+  }
+
+  async close(): Promise<void> {
+    if (!this.hasEnded) {
+      const ended = new Promise<void>((resolve) => {
+        this.onEnded = resolve;
+      });
+      const { closeTimeoutMs = CLOSE_TIMEOUT_MS } = this.options;
+      const late = new Error(`it did not shut down within ${closeTimeoutMs} ms`);
+      const timer = setTimeout(() => this.fail(late), closeTimeoutMs);
+      this.post({ kind: 'close' });
+      await ended;
+      clearTimeout(timer);
+    }
+    await this.worker.terminate();
+  }
+
+  private onMessage(message: FromWorker): void {
+    if (message.kind === 'log') {
+      this.options.logger[message.level](message.message, message.fields);
+    } else if (message.kind === 'call') {
+      void this.call(message.callId, message.name, message.args);
+    } else if (message.kind === 'closed') {
+      this.end('the service is shutting down');
+    } else if (message.kind === 'opened') {
+      this.onOpened(message.failure);
+    } else if (message.kind === 'response') {
+      this.respond(message);
+    } else if (message.kind === 'unopened') {
+      this.options.logger.warn(`the ${this.options.name} service cannot start: ${message.message}`);
+      this.refuse(this.exchanges.get(message.id), 500, message.message);
+    } else {
+      deliver(message, this.exchanges.get(message.id));
+    }
+  }
+
+  private respond({ id, status, headers, isFlushed }: FromWorker & { kind: 'response' }): void {
+    const exchange = this.exchanges.get(id);
+    if (exchange === undefined || exchange.response.headersSent) return;
+    try {
+      exchange.response.writeHead(status, headers);
+    } catch (error) {
+      // An invalid header from the service must not throw in the broker's thread.
+      this.options.logger.error(`the ${this.options.name} service sent an invalid header`, {
+        error: (error as Error).message,
+      });
+      exchange.reset();
+      return;
+    }
+    if (isFlushed) exchange.response.flushHeaders();
+    exchange.reader.pipe(exchange.response);
+  }
+
+  private async call(callId: number, name: string, args: readonly unknown[]): Promise<void> {
+    try {
+      const value = await this.options.host![name]!(...(args as never[]));
+      this.post({ kind: 'return', callId, value });
+    } catch (error) {
+      this.post({ kind: 'throw', callId, message: (error as Error).message });
+    }
+  }
+
+  private fail(error: Error & { readonly code?: string }): void {
+    if (this.hasEnded) return;
+    const isOutOfMemory = error?.code === 'ERR_WORKER_OUT_OF_MEMORY';
+    // `error` may be null or not an Error, because a thread can throw any value.
+    const cause = isOutOfMemory ? `out of memory (${HEAP_CONFIG})` : (error?.message ?? error);
+    const when = this.onFailure() ? 'now' : 'at the next request';
+    const message = `the ${this.options.name} service failed and restarts ${when}: ${cause}`;
+    this.onOpened(`the ${this.options.name} service failed during startup: ${cause}`);
+    this.options.logger.error(message, isOutOfMemory ? {} : { stack: error?.stack });
+    this.end(message);
+  }
+
+  private end(message: string): void {
+    this.hasEnded = true;
+    for (const exchange of [...this.exchanges.values()]) this.refuse(exchange, 503, message);
+    this.onOpened(message);
+    this.onEnded();
+  }
+
+  /**
+   * Sends an error response. If the headers have already been sent, it aborts the response instead, so that the client
+   * cannot mistake a partial response for a complete one.
+   */
+  private refuse(exchange: RelayedExchange | undefined, status: number, message: string): void {
+    if (exchange === undefined || exchange.response.writableEnded) return;
+    const { response } = exchange;
+    if (response.headersSent) {
+      response.destroy();
+      return;
+    }
+    response.writeHead(status, { 'content-type': 'application/json; charset=utf-8' });
+    response.end(JSON.stringify(this.options.errorBody(status, message)));
+  }
+}
+
+/**
+ * Returns the path of the worker's entry file. In the bundle, it is next to this file. When run from source, it is a
+ * loader, because Node 20 cannot load TypeScript.
+ */
+function entryPath(): string {
+  const url = import.meta.url;
+  const isBundled = !/\/services\/worker\/service-worker\.[jt]s$/.test(url);
+  const unbundled = url.endsWith('.ts')
+    ? '../../../config/build/service-worker-sources.js'
+    : '../../service-worker.js';
+  return fileURLToPath(new URL(isBundled ? './service-worker.js' : unbundled, url));
+}

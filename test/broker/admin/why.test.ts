@@ -1,0 +1,58 @@
+/** Tests `/inspect/why` and `odradek why` against a broker with an active client. */
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import type { Explanation } from '../../../src/broker/inspect/why.ts';
+import { type Broker, startBroker } from '../../../src/index.ts';
+import { runCommand } from '../../cli/run-command.ts';
+import { TcpClient } from '../../support/tcp-client.ts';
+
+let broker: Broker;
+let client: TcpClient;
+
+beforeAll(async () => {
+  broker = await startBroker({ port: 0, memory: true, adminPort: 0 });
+  client = await TcpClient.open(broker.listeners[0]!.port);
+  const topics = [{ name: 'orders', numPartitions: 1, replicationFactor: 1 }];
+  await client.ask('CreateTopics', 7, { topics, timeoutMs: 60_000 });
+});
+afterAll(async () => {
+  await client.close();
+  await broker.stop();
+});
+
+async function get(query: string): Promise<{ status: number; body: Record<string, unknown> }> {
+  const response = await fetch(`${broker.adminUrl}/inspect/why${query}`);
+  return { status: response.status, body: (await response.json()) as Record<string, unknown> };
+}
+
+async function tell(...words: string[]): Promise<string> {
+  const { stdout } = await runCommand(['why', ...words, '--admin', broker.adminUrl!]);
+  return stdout.toString();
+}
+
+it('explains each client and topic, with reasons for those that are stuck', async () => {
+  await client.ask('Metadata', 12, {
+    topics: [{ name: 'invoices' }],
+    allowAutoTopicCreation: false,
+  });
+  const { explanations } = (await get('?name=invoices')).body as { explanations: Explanation[] };
+  const [first] = explanations;
+  expect(first).toMatchObject({ kind: 'client', reasons: [{ cause: 'noTopic' }] });
+  expect(first!.sentence).toContain('it requests topic invoices, which does not exist');
+  expect(await tell('invoices')).toMatch(
+    /^[^\n]* requests topic invoices, which does not exist[^\n]*\n$/,
+  );
+  expect((await get('?stuck=true')).body).toMatchObject({ count: 1 });
+  expect((await get('')).body).toMatchObject({ count: 2, nextOffset: null });
+  expect(await tell('orders')).toBe('orders is not blocked: 1 partition with a leader\n');
+  expect(JSON.parse(await tell('orders', '--json'))).toMatchObject([
+    { name: 'orders', reasons: [] },
+  ]);
+});
+
+it('rejects unknown names and invalid parameters', async () => {
+  const { status, body } = await get('?name=nobody');
+  expect(status).toBe(404);
+  expect(body['error']).toBe('this broker has no group, client, topic or transaction named nobody');
+  await expect(tell('nobody')).rejects.toThrow('no group, client, topic or transaction named');
+  expect((await get('?stuck=maybe')).status).toBe(400);
+});

@@ -1,0 +1,116 @@
+/** Share groups on a whole broker (KIP-932): members, their assignments, and their state in the share coordinator. */
+import { describe, expect, it } from 'vitest';
+import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
+import { SimBroker } from '../../../simulator/sim-broker.ts';
+import type { SimConnection } from '../../../simulator/sim-net.ts';
+import { createTopic } from '../../../simulator/topics.ts';
+
+const NOTHING = { topicPartitions: [] };
+
+class Group {
+  readonly sim: SimBroker;
+  connection: SimConnection;
+  readonly topicId: string;
+
+  constructor(properties: Readonly<Record<string, string>> = {}) {
+    const few = { 'share.coordinator.state.topic.num.partitions': '2' };
+    this.sim = new SimBroker({ properties: { ...few, ...properties } });
+    this.connection = this.sim.connect();
+    this.topicId = createTopic(this.sim, this.connection, 't', 3);
+    const request = { keyType: 0, coordinatorKeys: ['g'] };
+    const { coordinators } = this.sim.ask(this.connection, 'FindCoordinator', 6, request);
+    expect(coordinators).toMatchObject([{ errorCode: ErrorCode.NONE, nodeId: 1 }]);
+  }
+
+  beat(memberId: string, memberEpoch = 0) {
+    const subscribedTopicNames = memberEpoch === 0 ? ['t'] : null;
+    const request = { groupId: 'g', memberId, memberEpoch, subscribedTopicNames };
+    return this.sim.ask(this.connection, 'ShareGroupHeartbeat', 1, request);
+  }
+
+  /**
+   * Sends heartbeats until the member has partitions, which requires the share coordinator's topic to be created first.
+   */
+  join(memberId: string) {
+    let answer = this.beat(memberId);
+    let { assignment } = answer;
+    expect(answer).toMatchObject({ errorCode: ErrorCode.NONE, memberId });
+    for (let i = 0; i < 5 && (assignment?.topicPartitions.length ?? 0) === 0; i++) {
+      this.sim.runFor(answer.heartbeatIntervalMs);
+      answer = this.beat(memberId, answer.memberEpoch);
+      assignment = answer.assignment ?? assignment;
+    }
+    return { ...answer, assignment };
+  }
+
+  describe() {
+    const request = { groupIds: ['g'], includeAuthorizedOperations: false };
+    const ask = () => this.sim.ask(this.connection, 'ShareGroupDescribe', 1, request).groups[0]!;
+    let group = ask();
+    // The coordinator may still be loading, as after a restart.
+    while (group.errorCode === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS) group = ask();
+    return group;
+  }
+}
+
+describe('a share group', () => {
+  it('assigns partitions to its members, and keeps them across a restart', () => {
+    const group = new Group();
+    const { topicId } = group;
+    const startMs = group.sim.clock.nowMs;
+    const joined = group.join('a');
+    // The assignment arrives before a full heartbeat interval has passed.
+    expect(group.sim.clock.nowMs - startMs).toBeLessThan(1000);
+    const all = { topicId, partitions: [0, 1, 2] };
+    expect(joined.assignment).toEqual({ topicPartitions: [all] });
+    for (const restart of [false, true]) {
+      if (restart) {
+        group.sim.restart('process');
+        group.connection = group.sim.connect();
+      }
+      expect(group.describe()).toMatchObject({
+        errorCode: ErrorCode.NONE,
+        groupState: 'Stable',
+        assignorName: 'simple',
+        members: [
+          {
+            memberId: 'a',
+            memberEpoch: joined.memberEpoch,
+            subscribedTopicNames: ['t'],
+            assignment: { topicPartitions: [{ ...all, topicName: 't' }] },
+          },
+        ],
+      });
+    }
+    const again = group.beat('a', joined.memberEpoch);
+    expect(again).toMatchObject({ errorCode: ErrorCode.NONE, assignment: null });
+  });
+
+  it('is deleted together with its share state', () => {
+    const group = new Group();
+    const { memberEpoch } = group.join('a');
+    const remove = () =>
+      group.sim.ask(group.connection, 'DeleteGroups', 2, { groupsNames: ['g'] }).results;
+    expect(remove()).toEqual([{ groupId: 'g', errorCode: ErrorCode.NON_EMPTY_GROUP }]);
+    expect(group.beat('a', -1)).toMatchObject({ errorCode: ErrorCode.NONE, memberEpoch: -1 });
+    expect(group.beat('a', memberEpoch).errorCode).toBe(ErrorCode.UNKNOWN_MEMBER_ID);
+    expect(remove()).toEqual([{ groupId: 'g', errorCode: ErrorCode.NONE }]);
+    expect(group.describe()).toMatchObject({ errorCode: ErrorCode.GROUP_ID_NOT_FOUND });
+    const topics = [{ topicId: group.topicId, partitions: [{ partition: 0, leaderEpoch: 0 }] }];
+    const read = { groupId: 'g', topics };
+    const { results } = group.sim.ask(group.connection, 'ReadShareGroupState', 0, read);
+    expect(results[0]!.partitions[0]!.errorCode).toBe(ErrorCode.INVALID_REQUEST);
+    expect(group.beat('a')).toMatchObject({ errorCode: ErrorCode.NONE, assignment: NOTHING });
+  });
+
+  it('is rejected if share.version is disabled', () => {
+    const group = new Group();
+    const featureUpdates = [{ feature: 'share.version', maxVersionLevel: 0, upgradeType: 2 }];
+    const request = { timeoutMs: 1000, featureUpdates, validateOnly: false };
+    const updated = group.sim.ask(group.connection, 'UpdateFeatures', 2, request);
+    expect(updated.errorCode).toBe(ErrorCode.NONE);
+    const { UNSUPPORTED_VERSION } = ErrorCode;
+    expect(group.beat('a')).toMatchObject({ errorCode: UNSUPPORTED_VERSION, errorMessage: null });
+    expect(group.describe().errorCode).toBe(UNSUPPORTED_VERSION);
+  });
+});

@@ -1,0 +1,362 @@
+/** Members of a share group acquire records of a partition and acknowledge them (KIP-932). */
+import { describe, expect, it } from 'vitest';
+import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
+import type {
+  ShareFetchResponse,
+  ShareFetchResponsePartitionData,
+} from '../../../../src/protocol/generated/share-fetch.ts';
+import { SimBroker } from '../../../simulator/sim-broker.ts';
+import type { SimConnection } from '../../../simulator/sim-net.ts';
+import { batchOf, createTopic, produceRequest } from '../../../simulator/topics.ts';
+
+const GROUP = 'g';
+const UNKNOWN_ID = 'xxxxxxxxxxxxxxxxxxxxxA';
+const { NONE, INVALID_RECORD_STATE, INVALID_SHARE_SESSION_EPOCH } = ErrorCode;
+
+class Bench {
+  readonly sim: SimBroker;
+  readonly topicId: string;
+
+  constructor(properties: Readonly<Record<string, string>> = {}) {
+    this.sim = new SimBroker({
+      properties: { 'share.coordinator.state.topic.num.partitions': '1', ...properties },
+    });
+    this.topicId = createTopic(this.sim, this.sim.connect(), 't', 1);
+    (this.sim.broker.image.features as Map<string, number>).set('share.version', 1);
+    const key = `${GROUP}:${this.topicId}:0`;
+    this.sim.ask(this.sim.connect(), 'FindCoordinator', 6, { keyType: 2, coordinatorKeys: [key] });
+    const partitions = [{ partition: 0, stateEpoch: 1, startOffset: 0 }];
+    const topics = [{ topicId: this.topicId, partitions }];
+    this.sim.ask(this.sim.connect(), 'InitializeShareGroupState', 0, { groupId: GROUP, topics });
+  }
+
+  produce(...values: string[]): void {
+    this.sim.ask(this.sim.connect(), 'Produce', 12, produceRequest('t', 0, batchOf(values)));
+  }
+}
+
+type Said = readonly [first: number, last: number, ...types: number[]];
+
+class Member {
+  readonly connection: SimConnection;
+  private readonly bench: Bench;
+  private readonly memberId: string;
+  epoch = 0;
+
+  constructor(bench: Bench, memberId: string) {
+    this.bench = bench;
+    this.memberId = memberId;
+    this.connection = bench.sim.connect();
+  }
+
+  request(said: readonly Said[] = [], fields: object = {}): object {
+    const acknowledgementBatches = said.map(([firstOffset, lastOffset, ...acknowledgeTypes]) => {
+      return { firstOffset, lastOffset, acknowledgeTypes };
+    });
+    const partitions = [{ partitionIndex: 0, acknowledgementBatches }];
+    const topics =
+      this.epoch === 0 || said.length > 0 ? [{ topicId: this.bench.topicId, partitions }] : [];
+    const limits = {
+      maxWaitMs: 500,
+      minBytes: 1,
+      maxBytes: 100_000,
+      maxRecords: 10,
+      batchSize: 10,
+    };
+    const who = { groupId: GROUP, memberId: this.memberId, shareSessionEpoch: this.epoch };
+    if (this.epoch >= 0) this.epoch++;
+    return { ...who, ...limits, topics, ...fields };
+  }
+
+  fetch(said: readonly Said[] = [], fields: object = {}): ShareFetchResponse {
+    return this.bench.sim.ask(this.connection, 'ShareFetch', 2, this.request(said, fields));
+  }
+
+  /** Fetches, and returns the acquired ranges as `first-last xCount` with any acknowledgement error. */
+  take(said: readonly Said[] = [], fields: object = {}): string {
+    const { errorCode, responses } = this.fetch(said, fields);
+    expect(errorCode).toBe(NONE);
+    const data = responses[0]?.partitions[0];
+    return data === undefined ? 'nothing' : textOf(data);
+  }
+
+  acknowledge(...said: Said[]): number {
+    const request = this.request(said);
+    const response = this.bench.sim.ask(this.connection, 'ShareAcknowledge', 2, request);
+    return response.errorCode || response.responses[0]!.partitions[0]!.errorCode;
+  }
+}
+
+function textOf({
+  acquiredRecords,
+  acknowledgeErrorCode,
+  errorCode,
+}: ShareFetchResponsePartitionData): string {
+  expect(errorCode).toBe(NONE);
+  const ranges = acquiredRecords.map(
+    (it) => `${it.firstOffset}-${it.lastOffset} x${it.deliveryCount}`,
+  );
+  return [
+    ...ranges,
+    ...(acknowledgeErrorCode === NONE ? [] : [`error ${acknowledgeErrorCode}`]),
+  ].join(', ');
+}
+
+describe('a share fetch', () => {
+  it('gives each member different records, with their data, and applies acknowledgements', () => {
+    const bench = new Bench();
+    const [a, b] = [new Member(bench, 'a'), new Member(bench, 'b')];
+    bench.produce('1', '2', '3');
+    bench.produce('4', '5');
+    const { responses, acquisitionLockTimeoutMs } = a.fetch([], { maxRecords: 3 });
+    expect(acquisitionLockTimeoutMs).toBe(30_000);
+    const [data] = responses[0]!.partitions;
+    expect(textOf(data!)).toBe('0-2 x1');
+    expect(data!.records).toEqual(batchOfLog(bench, 0));
+    expect(b.take()).toBe('3-4 x1');
+    expect(a.take([[0, 2, 1]])).toBe('');
+    bench.produce('6');
+    expect(b.take([[3, 4, 2, 1]])).toBe('3-3 x2, 5-5 x1');
+    expect(a.acknowledge([3, 3, 1])).toBe(INVALID_RECORD_STATE);
+    expect(b.acknowledge([3, 3, 1])).toBe(NONE);
+    expect(a.take([[5, 5, 1]])).toBe(`error ${INVALID_RECORD_STATE}`);
+  });
+
+  it('waits for new records, and for records that others release or whose lock expires', () => {
+    const bench = new Bench();
+    const [a, b] = [new Member(bench, 'a'), new Member(bench, 'b')];
+    const wait = { maxWaitMs: 60_000 };
+    const { sim } = bench;
+    const next = (member: Member, act: () => void): string => {
+      const count = member.connection.replies.length;
+      member.connection.send('ShareFetch', 2, member.request([], wait));
+      sim.settle();
+      expect(member.connection.replies).toHaveLength(count);
+      act();
+      sim.runUntil(() => member.connection.replies.length > count, 'records');
+      const { body } = member.connection.replies.pop()!;
+      return textOf((body as ShareFetchResponse).responses[0]!.partitions[0]!);
+    };
+    expect(next(a, () => bench.produce('1'))).toBe('0-0 x1');
+    expect(next(b, () => a.acknowledge([0, 0, 2]))).toBe('0-0 x2');
+    expect(next(a, () => {})).toBe('0-0 x3');
+    expect(next(b, () => a.connection.cut())).toBe('0-0 x4');
+  });
+
+  it('gets a response when its session ends while its acknowledgements are being persisted', () => {
+    const bench = new Bench();
+    const [a, twin] = [new Member(bench, 'a'), new Member(bench, 'a')];
+    bench.produce('1');
+    expect(a.take()).toBe('0-0 x1');
+    a.connection.send('ShareFetch', 2, a.request([[0, 0, 1]]));
+    twin.epoch = -1;
+    twin.connection.send('ShareFetch', 2, twin.request());
+    bench.sim.settle();
+    const codes = [a, twin].map(
+      ({ connection }) => (connection.replies[0]!.body as ShareFetchResponse).errorCode,
+    );
+    expect(codes).toEqual([ErrorCode.SHARE_SESSION_NOT_FOUND, NONE]);
+  });
+
+  it('does not wait for minBytes when maxBytes is smaller', () => {
+    const bench = new Bench();
+    const a = new Member(bench, 'a');
+    for (const value of ['1', '2', '3']) bench.produce(value);
+    const { nowMs } = bench.sim.clock;
+    expect(a.take([], { minBytes: 1000, maxBytes: 100, maxWaitMs: 5000 })).toBe('0-0 x1');
+    expect(bench.sim.clock.nowMs - nowMs).toBeLessThan(5000);
+  });
+
+  it('waits for the other partitions when one partition is unknown', () => {
+    const bench = new Bench();
+    const a = new Member(bench, 'a');
+    const partitions = [{ partitionIndex: 0, acknowledgementBatches: [] }];
+    const topics = [bench.topicId, UNKNOWN_ID].map((topicId) => ({ topicId, partitions }));
+    const { nowMs } = bench.sim.clock;
+    const { responses } = a.fetch([], { topics });
+    expect(responses).toMatchObject([
+      { topicId: UNKNOWN_ID, partitions: [{ errorCode: ErrorCode.UNKNOWN_TOPIC_ID }] },
+    ]);
+    expect(bench.sim.clock.nowMs - nowMs).toBeGreaterThanOrEqual(500);
+  });
+
+  it('delays its error response when the share state cannot be read', () => {
+    const bench = new Bench();
+    const a = new Member(bench, 'a');
+    const { broker, clock } = bench.sim;
+    expect(a.take()).toBe('nothing');
+    const entry = broker.sharePartitions.find(GROUP, broker.partitions.find('t', 0)!)!;
+    entry.fail(ErrorCode.COORDINATOR_NOT_AVAILABLE, null);
+    const { nowMs } = clock;
+    expect(a.fetch().responses).toMatchObject([
+      { partitions: [{ errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE }] },
+    ]);
+    expect(clock.nowMs - nowMs).toBeGreaterThanOrEqual(500);
+    bench.produce('1');
+    expect(a.take()).toBe('0-0 x1');
+  });
+
+  it('with maxRecords 0 gets an immediate response', () => {
+    const bench = new Bench();
+    const { nowMs } = bench.sim.clock;
+    expect(new Member(bench, 'a').take([], { maxRecords: 0 })).toBe('nothing');
+    expect(bench.sim.clock.nowMs - nowMs).toBeLessThan(500);
+  });
+
+  it('keeps acquired records when the same broker stays leader in the next epoch', () => {
+    const bench = new Bench();
+    const [a, b] = [new Member(bench, 'a'), new Member(bench, 'b')];
+    bench.produce('1');
+    expect(a.take()).toBe('0-0 x1');
+    const { broker } = bench.sim;
+    const partition = broker.partitions.find('t', 0)!;
+    partition.leaderEpoch++;
+    broker.sharePartitions.onMetadataDelta(broker.image);
+    expect(b.take()).toBe('nothing');
+    expect(a.acknowledge([0, 0, 1])).toBe(NONE);
+    expect(a.take()).toBe('nothing');
+    // Another broker was leader in between, so the cached state may be stale.
+    bench.produce('2');
+    expect(a.take()).toBe('1-1 x1');
+    partition.leaderEpoch += 2;
+    broker.sharePartitions.onMetadataDelta(broker.image);
+    expect(b.take()).toBe('1-1 x1');
+  });
+
+  it('may acknowledge each offset only once', () => {
+    const bench = new Bench();
+    const a = new Member(bench, 'a');
+    bench.produce('1', '2');
+    expect(a.take()).toBe('0-1 x1');
+    expect(
+      a.take([
+        [0, 1, 4],
+        [1, 1, 4],
+      ]),
+    ).toBe(`error ${ErrorCode.INVALID_REQUEST}`);
+    expect(a.take([[0, 1, 1]])).toBe('');
+  });
+
+  it('resumes from the persisted state after a restart', () => {
+    const bench = new Bench();
+    const a = new Member(bench, 'a');
+    bench.produce('1', '2', '3', '4');
+    expect(a.take()).toBe('0-3 x1');
+    expect(a.acknowledge([0, 2, 1, 2, 1])).toBe(NONE);
+    bench.sim.restart('process');
+    bench.sim.runUntil(() => bench.sim.broker.isReady);
+    (bench.sim.broker.image.features as Map<string, number>).set('share.version', 1);
+    expect(new Member(bench, 'b').take([], { maxWaitMs: 5000 })).toBe('1-1 x2, 3-3 x1');
+  });
+
+  it("uses the group's lock duration, capped by the broker's maximum", () => {
+    const properties = { 'share.coordinator.state.topic.num.partitions': '1' };
+    const bench = new Bench();
+    const { sim } = bench;
+    const configs = [{ name: 'share.record.lock.duration.ms', configOperation: 0, value: '50000' }];
+    const resources = [{ resourceType: 32, resourceName: GROUP, configs }];
+    const { responses } = sim.askOnce('IncrementalAlterConfigs', 1, { resources });
+    expect(responses[0]!.errorCode).toBe(NONE);
+    expect(new Member(bench, 'a').fetch().acquisitionLockTimeoutMs).toBe(50_000);
+    const lockMsMax = { 'group.share.max.record.lock.duration.ms': '40000' };
+    sim.restart('process', { ...properties, ...lockMsMax });
+    sim.runUntil(() => sim.broker.isReady);
+    (sim.broker.image.features as Map<string, number>).set('share.version', 1);
+    expect(new Member(bench, 'b').fetch().acquisitionLockTimeoutMs).toBe(40_000);
+  });
+
+  it('persists its acknowledgements even if it must wait for a new coordinator', () => {
+    const bench = new Bench();
+    const a = new Member(bench, 'a');
+    const { sim } = bench;
+    bench.produce('1');
+    expect(a.take()).toBe('0-0 x1');
+    const { topic } = sim.broker.shareState;
+    const { leaderFor } = topic;
+    topic.leaderFor = () => -1;
+    a.connection.send('ShareAcknowledge', 2, a.request([[0, 0, 1]]));
+    sim.runFor(10_000);
+    expect(a.connection.replies).toEqual([]);
+    topic.leaderFor = leaderFor;
+    sim.runUntil(() => a.connection.replies.length > 0, 'an answer');
+    const { responses } = a.connection.takeReply('ShareAcknowledge');
+    expect(responses[0]!.partitions[0]!.errorCode).toBe(NONE);
+  });
+
+  it('keeps state that is not persisted yet when all members reconnect', () => {
+    const bench = new Bench();
+    const [a, b] = [new Member(bench, 'a'), new Member(bench, 'b')];
+    bench.produce('1');
+    expect(a.take()).toBe('0-0 x1');
+    const { topic } = bench.sim.broker.shareState;
+    const { leaderFor } = topic;
+    topic.leaderFor = () => -1;
+    a.connection.cut();
+    bench.sim.settle();
+    expect(b.take()).toBe('0-0 x2');
+    topic.leaderFor = leaderFor;
+    expect(b.acknowledge([0, 0, 1])).toBe(NONE);
+  });
+
+  it('can close its session, and respects the session limit', () => {
+    const bench = new Bench({ 'group.share.max.share.sessions': '1' });
+    const [a, b] = [new Member(bench, 'a'), new Member(bench, 'b')];
+    bench.produce('1');
+    expect(a.take()).toBe('0-0 x1');
+    const { nowMs } = bench.sim.clock;
+    expect(b.fetch().errorCode).toBe(ErrorCode.SHARE_SESSION_LIMIT_REACHED);
+    expect(bench.sim.clock.nowMs - nowMs).toBeGreaterThanOrEqual(500);
+    a.epoch = 7;
+    expect(a.fetch().errorCode).toBe(INVALID_SHARE_SESSION_EPOCH);
+    a.epoch = -1;
+    expect(a.take([[0, 0, 1]])).toBe('');
+    a.epoch = 1;
+    expect(a.fetch().errorCode).toBe(ErrorCode.SHARE_SESSION_NOT_FOUND);
+    b.epoch = 0;
+    bench.produce('2');
+    expect(b.take()).toBe('1-1 x1');
+  });
+});
+
+describe('a member above its quota', () => {
+  /** Starts a broker with a quota of 1000 bytes per second and records of 2000 bytes. */
+  function startWithQuota(): Bench {
+    const bench = new Bench();
+    for (let i = 0; i < 200; i++) bench.produce('x'.repeat(2000));
+    const entity = [{ entityType: 'user', entityName: null }];
+    const ops = [{ key: 'consumer_byte_rate', value: 1000, remove: false }];
+    const entries = [{ entity, ops }];
+    bench.sim.ask(bench.sim.connect(), 'AlterClientQuotas', 1, { entries });
+    return bench;
+  }
+
+  it('gets the quota rate on average', () => {
+    const bench = startWithQuota();
+    const { clock } = bench.sim;
+    const a = new Member(bench, 'a');
+    const endMs = clock.nowMs + 100_000;
+    let said: Said[] = [];
+    let sizeBytes = 0;
+    while (clock.nowMs < endMs) {
+      const [data] = a.fetch(said, { maxBytes: 5000 }).responses[0]!.partitions;
+      said = data!.acquiredRecords.map((it) => [it.firstOffset, it.lastOffset, 1]);
+      sizeBytes += (data!.records as Buffer).length;
+    }
+    expect(sizeBytes).toBeGreaterThan(60_000);
+    // The quota accumulated while idle allows an extra burst.
+    expect(sizeBytes).toBeLessThan(130_000);
+  });
+
+  it('gets no more bytes in one response than the quota windows allow', () => {
+    const a = new Member(startWithQuota(), 'a');
+    const { throttleTimeMs, responses } = a.fetch([], { maxRecords: 100 });
+    expect(throttleTimeMs).toBe(0);
+    expect(responses[0]!.partitions[0]!.acquiredRecords.at(-1)!.lastOffset).toBe(3);
+  });
+});
+
+function batchOfLog({ sim }: Bench, offset: number): Buffer {
+  const read = sim.broker.partitions.find('t', 0)!.log!.read(offset, 1, 100, true);
+  if (read.kind !== 'data') throw new Error(read.kind);
+  return Buffer.concat(read.chunks);
+}

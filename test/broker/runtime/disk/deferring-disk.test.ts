@@ -1,0 +1,142 @@
+/** Random renames and removals under a virus scanner, with crashes, must look as they do on a disk without one. */
+import { describe, expect, it, vi } from 'vitest';
+import { Prng } from '../../../../src/base/prng.ts';
+import type { Disk } from '../../../../src/broker/log/disk.ts';
+import {
+  type DeferringDisk,
+  withPendingChanges,
+} from '../../../../src/broker/runtime/disk/deferring-disk.ts';
+import { mountDisk } from '../../../simulator/restricted-disk.ts';
+import { SimDisk } from '../../../simulator/sim-disk.ts';
+
+const ROOT = '/data';
+const DIRECTORIES = ['d', 'e', 'f'].map((name) => `${ROOT}/${name}`);
+const FILES = ['a', 'b', 'c'];
+const JOURNAL = `${ROOT}/.pending-changes`;
+
+function newDisk(): SimDisk {
+  const disk = new SimDisk(new Prng(1), { writeLaterProbability: 0, delayMax: 0 });
+  disk.makeDirectory(ROOT);
+  return disk;
+}
+
+function contentsOf(disk: Disk, directory = ROOT): string[] {
+  const lines = disk.list(directory).flatMap(({ name, isDirectory }) => {
+    const path = `${directory}/${name}`;
+    if (path === JOURNAL) return [];
+    return isDirectory ? [path, ...contentsOf(disk, path)] : [`${path}=${disk.readFile(path)}`];
+  });
+  return lines.sort();
+}
+
+/** Returns an operation that is valid on `model`. */
+function drawOperation(model: Disk, prng: Prng, content: Buffer): (disk: Disk) => void {
+  const draw = (items: readonly string[]): string => items[prng.below(items.length)]!;
+  const [directory, otherDirectory] = [draw(DIRECTORIES), draw(DIRECTORIES)];
+  const [path, other] = [`${directory}/${draw(FILES)}`, `${directory}/${draw(FILES)}`];
+  if (!model.exists(directory)) return (disk) => disk.makeDirectory(directory);
+  const kind = prng.below(6);
+  if (kind === 0 && !model.exists(otherDirectory))
+    return (disk) => disk.rename(directory, otherDirectory);
+  if (kind <= 1 && model.list(directory).length === 0)
+    return (disk) => disk.removeDirectory(directory);
+  if (!model.exists(path)) {
+    return (disk) => {
+      const file = disk.open(path, true);
+      disk.writeSync(file, 0, content);
+      disk.close(file);
+    };
+  }
+  if (kind <= 3) return (disk) => disk.remove(path);
+  if (kind === 4 && path !== other) return (disk) => disk.rename(path, other);
+  return (disk) => disk.writeFileAtomic(path, content, true);
+}
+
+describe('DeferringDisk', () => {
+  it.each([1, 2, 3, 4, 5])('hides the refusals of a virus scanner (seed %i)', (seed) => {
+    const prng = new Prng(seed);
+    const [model, physical] = [newDisk(), newDisk()];
+    const rules = { windowsRenames: true, scanProbability: 0.5, ignoresCase: seed % 2 === 0 };
+    let disk = mountDisk(physical, rules, prng, [ROOT]);
+    for (let step = 0; step < 400; step++) {
+      const operation = drawOperation(model, prng, Buffer.from(`${step}`));
+      operation(model);
+      operation(disk);
+      if (prng.chance(0.5)) disk.takeCompletions();
+      if (prng.chance(0.05)) disk = mountDisk(physical, rules, prng, [ROOT]);
+      expect(contentsOf(disk), `step ${step}`).toEqual(contentsOf(model));
+    }
+    expect(physical.exists(JOURNAL)).toBe(true);
+    withPendingChanges(physical, [ROOT]).finish();
+    expect(contentsOf(physical)).toEqual(contentsOf(model));
+    expect(physical.exists(JOURNAL)).toBe(false);
+  });
+
+  it('ignores a journal entry that leads out of the log directory', () => {
+    const disk = newDisk();
+    disk.writeFileAtomic(`${ROOT}/../other`, Buffer.from('kept'), true);
+    disk.writeFileAtomic(JOURNAL, Buffer.from('[{"kind":"remove","path":"../other"}]\n'), true);
+    withPendingChanges(disk, [ROOT]).finish();
+    expect(disk.exists(`${ROOT}/../other`)).toBe(true);
+  });
+
+  it('refuses further changes once the journal cannot be written', () => {
+    const physical = newDisk();
+    physical.writeFileAtomic(`${ROOT}/a`, Buffer.from('a'), true);
+    const disk = mountDisk(physical, { heldPaths: new Set([`${ROOT}/a`]) }, new Prng(1), [ROOT]);
+    physical.failNext('write', 'EIO');
+    expect(() => disk.remove(`${ROOT}/a`)).toThrow('EIO');
+    expect(() => disk.open(`${ROOT}/b`, true)).toThrow('EIO');
+  });
+});
+
+describe('DeferringDisk.shutDown', () => {
+  const CHECKPOINT = `${ROOT}/checkpoint`;
+
+  function replaceHeldCheckpoint() {
+    const physical = newDisk();
+    physical.writeFileAtomic(CHECKPOINT, Buffer.from('old'), true);
+    const heldPaths = new Set([CHECKPOINT]);
+    const warn = vi.fn();
+    const disk = mountDisk(physical, { heldPaths }, new Prng(1), [ROOT], { warn });
+    disk.writeFileAtomic(CHECKPOINT, Buffer.from('new'), true);
+    return { physical, disk, heldPaths, warn };
+  }
+
+  /** The clock of a mounted disk advances by 100 ms with each tick. */
+  function passDeadline(disk: DeferringDisk): void {
+    for (let tick = 0; tick < 20; tick++) disk.takeCompletions();
+  }
+
+  it('waits until another program has closed a file, and leaves no journal', async () => {
+    const { physical, disk, heldPaths, warn } = replaceHeldCheckpoint();
+    const shutdown = disk.shutDown();
+    expect(physical.exists(JOURNAL)).toBe(true);
+    heldPaths.clear();
+    await shutdown;
+    expect(physical.list(ROOT).map(({ name }) => name)).toEqual(['checkpoint']);
+    expect(String(physical.readFile(CHECKPOINT))).toBe('new');
+    expect(warn).not.toHaveBeenCalled();
+  });
+
+  it('warns when a change stays pending, and the next startup applies it', async () => {
+    const { physical, disk, warn } = replaceHeldCheckpoint();
+    const shutdown = disk.shutDown();
+    passDeadline(disk);
+    await shutdown;
+    expect(warn.mock.calls).toEqual([[expect.stringMatching(/pending-changes.*Apache Kafka/)]]);
+    withPendingChanges(physical, [ROOT]).finish();
+    expect(String(physical.readFile(CHECKPOINT))).toBe('new');
+  });
+
+  it('does not fail for a log directory whose journal cannot be read', async () => {
+    const { physical } = replaceHeldCheckpoint();
+    vi.spyOn(physical, 'readFile').mockImplementation(() => {
+      throw new Error('EIO');
+    });
+    const disk = withPendingChanges(physical, [ROOT]);
+    expect(() => disk.list(ROOT)).toThrow('EIO');
+    await disk.shutDown();
+    expect(physical.exists(JOURNAL)).toBe(true);
+  });
+});

@@ -1,0 +1,145 @@
+import { describe, expect, it } from 'vitest';
+import { postgresSource } from '../../../../src/connect/connectors/debezium/postgres/postgres-plugin.ts';
+import { loginOf } from '../../../../src/connect/connectors/jdbc/confluent-settings.ts';
+import { parseJdbcUrl } from '../../../../src/connect/connectors/jdbc/jdbc-url.ts';
+import { confluentJdbcSink } from '../../../../src/connect/connectors/jdbc/sink/confluent-sink.ts';
+import { sourceConfig } from '../../../../src/connect/connectors/jdbc/source/source-config.ts';
+import { jdbcSource } from '../../../../src/connect/connectors/jdbc/source/source-plugin.ts';
+import { TimeZone } from '../../../../src/connect/connectors/jdbc/time-zone.ts';
+import {
+  formatDate,
+  parseDateTime,
+  toMillis,
+} from '../../../../src/connect/connectors/sql/temporal.ts';
+import type { ConnectorPlugin } from '../../../../src/connect/data/plugin.ts';
+
+const login = { user: 'config', password: 'from-config' };
+
+describe('JDBC URLs', () => {
+  it.each([
+    [
+      'jdbc:postgresql:shop',
+      { host: 'localhost', port: 5432, database: 'shop', user: 'config', sslMode: 'prefer' },
+    ],
+    [
+      'jdbc:postgresql://[::1]:1/a%20b?user=u&password=p%26&ssl=true&currentSchema=s',
+      {
+        host: '::1',
+        port: 1,
+        database: 'a b',
+        user: 'u',
+        password: 'p&',
+        sslMode: 'verify-full',
+        searchPath: 's',
+      },
+    ],
+    [
+      'jdbc:mysql://u:p@db/shop?useSSL=false&allowPublicKeyRetrieval=true&serverTimezone=UTC&rewriteBatchedStatements=true',
+      { kind: 'mysql', port: 3306, user: 'u', sslMode: 'disabled', allowPublicKeyRetrieval: true },
+    ],
+    ['jdbc:sqlite:data/shop.db', { kind: 'sqlite', path: 'data/shop.db' }],
+  ])('parses %s', (url, expected) => {
+    expect(parseJdbcUrl(url, login)).toMatchObject(expected);
+  });
+
+  it.each([
+    ['jdbc:oracle:thin:u/secret@db', "Java's Kafka Connect"],
+    ['jdbc:postgresql://a,b/shop?password=secret', 'expected one host'],
+    ['jdbc:postgresql://db:port/shop?password=secret', 'expected one host'],
+    ['jdbc:postgresql://db/shop?sslmode=secret', 'sslmode must be one of'],
+    [
+      'jdbc:mysql://db/shop?sessionVariables=secret',
+      'does not implement the parameter sessionVariables',
+    ],
+  ])('refuses %s without repeating it', (url, reason) => {
+    expect(() => parseJdbcUrl(url, login)).toThrow(reason);
+    expect(() => parseJdbcUrl(url, login)).not.toThrow('secret');
+  });
+
+  it('takes other connection.* settings as parameters that the URL overrides', () => {
+    const url = 'jdbc:postgresql://db/shop?currentSchema=url';
+    const config = sourceConfig.parse({
+      mode: 'bulk',
+      'connection.url': url,
+      'connection.attempts': '5',
+      'connection.sslmode': 'verify-full',
+      'connection.currentSchema': 'setting',
+    });
+    expect(parseJdbcUrl(url, loginOf(config))).toMatchObject({
+      sslMode: 'verify-full',
+      searchPath: 'url',
+    });
+  });
+});
+
+describe('validation', () => {
+  const jdbc = { 'connection.url': 'jdbc:sqlite::memory:' };
+  const debezium = {
+    'database.hostname': '127.0.0.1',
+    'database.user': 'u',
+    'database.dbname': 'd',
+    'topic.prefix': 'p',
+  };
+  const problemsOf = async (plugin: ConnectorPlugin, raw: Record<string, string>) => {
+    try {
+      return (await plugin.validate!(plugin.config.parse(raw)))
+        .map(({ message }) => message)
+        .join();
+    } catch (error) {
+      return (error as Error).message;
+    }
+  };
+
+  it.each([
+    [jdbcSource, { ...jdbc, mode: 'timestamp' }, 'requires timestamp.column.name'],
+    [
+      jdbcSource,
+      { ...jdbc, mode: 'bulk', query: 'select 1', 'table.whitelist': 'a' },
+      'cannot be combined',
+    ],
+    [jdbcSource, { ...jdbc, mode: 'bulk', 'db.timezone': 'Mars' }, 'Expected a time zone'],
+    [confluentJdbcSink, { ...jdbc, 'insert.mode': 'UPSERT' }, 'requires a primary key'],
+    [confluentJdbcSink, { ...jdbc, 'delete.enabled': 'true' }, 'requires pk.mode=record_key'],
+    [
+      confluentJdbcSink,
+      { ...jdbc, 'connection.foreign_keys': 'true' },
+      'the parameter foreign_keys',
+    ],
+    [postgresSource, { ...debezium, 'driver.sslmode': 'verify-full' }, 'use database.sslmode'],
+    [
+      postgresSource,
+      { ...debezium, 'offset.mismatch.strategy': 'trust_offset' },
+      'does not implement',
+    ],
+    [postgresSource, { ...debezium, 'signal.data.collection': 'a.b' }, 'does not implement'],
+    [postgresSource, { ...debezium, 'table.include.list': 'a(' }, 'table.include.list'],
+    [postgresSource, { ...debezium, 'table.whitelist': 'a' }, 'renamed to table.include.list'],
+    [postgresSource, { ...debezium, 'skipped.operations': 'c,x' }, 'Expected c, u, d, t or none'],
+    [postgresSource, { ...debezium, 'column.mask.hash.ROT13.with.salt.s': 'a' }, 'hash algorithm'],
+  ])('reports case %#', async (plugin, raw, reason) => {
+    expect(await problemsOf(plugin, raw)).toContain(reason);
+  });
+});
+
+describe('dates and times', () => {
+  it('agree with Date on every 97th day of twenty thousand years', () => {
+    const wrong = [];
+    for (let seconds = -3_650_000 * 86_400; seconds < 3_650_000 * 86_400; seconds += 97 * 86_400) {
+      const text = formatDate({ seconds, micros: 0 });
+      if (parseDateTime(text).seconds !== seconds) wrong.push(text);
+    }
+    expect(wrong).toEqual([]);
+  });
+
+  it.each([
+    ['2024-01-15 12:00:00', '2024-01-15T11:00:00Z'],
+    ['2024-03-31 01:59:00', '2024-03-31T00:59:00Z'],
+    ['2024-03-31 03:00:00', '2024-03-31T01:00:00Z'],
+    ['2024-10-27 02:30:00', '2024-10-27T01:30:00Z'],
+    ['2024-07-01 12:00:00-03:30', '2024-07-01T15:30:00Z'],
+  ])('reads %s in Prague as %s', (text, instant) => {
+    expect(toMillis(new TimeZone('Europe/Prague').toInstant(parseDateTime(text)))).toBe(
+      Date.parse(instant),
+    );
+  });
+});

@@ -1,0 +1,55 @@
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { ConfigState } from '../../../src/connect/core/config-state.ts';
+import { LocalTasks } from '../../../src/connect/core/local-tasks.ts';
+import { WorkerCore } from '../../../src/connect/core/worker-core.ts';
+import { ConnectSimulation } from './connect-simulation.ts';
+
+const STEPS = 3000;
+const { SEED, SEEDS = '60' } = process.env;
+
+function runSeeds(seeds: number[]): ConnectSimulation['counts'][] {
+  return seeds.map((seed) => {
+    const simulation = new ConnectSimulation(seed);
+    try {
+      simulation.run(STEPS);
+    } catch (cause) {
+      throw new Error(`SEED=${seed}: ${(cause as Error).message}`, { cause });
+    }
+    return simulation.counts;
+  });
+}
+
+const range = (length: number) => Array.from({ length }, (_, seed) => seed);
+
+it('runs every task exactly once while workers are killed, frozen and added', () => {
+  const counts = runSeeds(SEED === undefined ? range(Number(SEEDS)) : [Number(SEED)]);
+  for (const name of SEED === undefined
+    ? (['starts', 'fencings', 'expulsions', 'staleWrites'] as const)
+    : []) {
+    expect(counts.filter((count) => count[name] > 0).length, name).toBeGreaterThan(0);
+  }
+});
+
+describe('the simulation detects a worker that', () => {
+  it.each([
+    [
+      'starts tasks before their predecessors have stopped',
+      () => vi.spyOn(LocalTasks.prototype, 'isStopping', 'get').mockReturnValue(false),
+      /two members|old and new member tasks/,
+    ],
+    [
+      'does not fence',
+      () => vi.spyOn(ConfigState.prototype, 'taskCountToFence').mockReturnValue(0),
+      /unfenced tasks/,
+    ],
+    [
+      'keeps its tasks after it was removed from the group',
+      () => vi.spyOn(WorkerCore.prototype, 'onMembershipLost').mockReturnValue(),
+      /two members|old and new member tasks/,
+    ],
+  ])('%s', (_name, mutate, symptom) => {
+    const spy = mutate();
+    onTestFinished(() => spy.mockRestore());
+    expect(() => runSeeds(range(400))).toThrow(symptom);
+  });
+});

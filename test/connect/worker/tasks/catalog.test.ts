@@ -1,0 +1,96 @@
+import { describe, expect, it } from 'vitest';
+import { definePredicate } from '../../../../src/connect/index.ts';
+import { BUILT_IN_MODULES } from '../../../../src/connect/worker/plugins/built-in.ts';
+import { PluginCatalog } from '../../../../src/connect/worker/plugins/catalog.ts';
+import {
+  ClientSettings,
+  checkClientOverrides,
+} from '../../../../src/connect/worker/settings/client-settings.ts';
+import { defaultWorkerSettings } from '../../../../src/connect/worker/settings/worker-settings.ts';
+import { loadOptionalPackage } from '../../../../src/platform/optional-package.ts';
+
+const mapOf = (object: Record<string, string>) => new Map(Object.entries(object));
+
+describe('the plug-in catalog', () => {
+  it('lists exactly the classes that each built-in module has', async () => {
+    for (const { classNames, load } of BUILT_IN_MODULES) {
+      expect((await load()).default.map(({ className }) => className).sort()).toEqual(
+        classNames.toSorted(),
+      );
+    }
+  });
+
+  it('finds a class by its aliases, and says what is wrong with other names', async () => {
+    const custom = ['a.Same', 'b.Same'].map((className) =>
+      definePredicate({ className, create: () => () => true }),
+    );
+    const catalog = new PluginCatalog(custom);
+    expect(await catalog.find('connector', ' FileStreamSink')).toBe(
+      await catalog.findAny('FileStreamSinkConnector'),
+    );
+    expect((await catalog.find('converter', 'Json')).className).toBe(
+      'org.apache.kafka.connect.json.JsonConverter',
+    );
+    await expect(catalog.find('predicate', 'Same')).rejects.toThrow(
+      'ambiguous. Use one of: a.Same, b.Same',
+    );
+    await expect(catalog.find('connector', 'JsonConverter')).rejects.toThrow(
+      /cannot load Java plug-ins.*FileStreamSourceConnector/,
+    );
+    await expect(catalog.find('connector', 'FileStreamSorce')).rejects.toThrow(
+      'Did you mean FileStreamSource?',
+    );
+  });
+
+  it('names the install command of a missing library', () => {
+    expect(() => loadOptionalPackage('@odradek/absent/sub', 'the test', ['pg'])).toThrow(
+      'the test needs the package @odradek/absent: run "npm install @odradek/absent pg"',
+    );
+  });
+});
+
+describe('client settings', () => {
+  const properties = mapOf({ 'security.protocol': 'SASL_SSL', 'sasl.jaas.config': 'secret' });
+  const worker = {
+    ...defaultWorkerSettings({ bootstrapServers: 'own:9092', properties }),
+    producer: mapOf({ acks: '1', 'linger.ms': '5' }),
+  };
+
+  it("apply a connector's overrides over the worker's", () => {
+    const settings = new ClientSettings(
+      worker,
+      mapOf({ 'producer.override.linger.ms': '9', 'producer.override.sasl.jaas.config': 'mine' }),
+    );
+    expect(settings.producer()).toMatchObject({ acks: 1, lingerMs: 9 });
+    expect(settings.client('producer', 'id').properties).toEqual(
+      new Map(properties).set('sasl.jaas.config', 'mine'),
+    );
+    expect(settings.client('consumer', 'id').properties).toEqual(properties);
+  });
+
+  it("do not send the worker's credentials to another cluster", () => {
+    const settings = new ClientSettings(
+      worker,
+      mapOf({ 'consumer.override.bootstrap.servers': 'other:9092' }),
+    );
+    expect(settings.client('consumer', 'id')).toEqual({
+      bootstrapServers: 'other:9092',
+      clientId: 'id',
+      properties: undefined,
+    });
+  });
+
+  it('reject what is invalid, unsupported or forbidden, and accept tuning', () => {
+    const config = mapOf({
+      'producer.override.acks': '2',
+      'producer.override.partitioner.class': 'com.example.Mine',
+      'consumer.override.max.partition.fetch.bytes': '5',
+    });
+    expect(checkClientOverrides(config, worker).map(({ key }) => key)).toEqual(
+      [...config.keys()].slice(0, 2),
+    );
+    const linger = mapOf({ 'producer.override.linger.ms': '1' });
+    expect(checkClientOverrides(linger, { ...worker, overridePolicy: [] })).toHaveLength(1);
+    expect(checkClientOverrides(linger, { ...worker, overridePolicy: ['linger.ms'] })).toEqual([]);
+  });
+});

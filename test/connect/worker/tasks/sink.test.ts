@@ -1,0 +1,268 @@
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { Client } from '../../../../src/client/client.ts';
+import { Producer } from '../../../../src/client/producer/producer.ts';
+import { DataError, RetriableError } from '../../../../src/connect/index.ts';
+import {
+  broker,
+  connectorOf,
+  listSink,
+  numbered,
+  POLL,
+  type Worker,
+  worker,
+} from './task-fixture.ts';
+
+const SINK = {
+  'connector.class': 'ListSink',
+  topics: 'in',
+  'consumer.override.heartbeat.interval.ms': '50',
+  'consumer.override.session.timeout.ms': '120000',
+  'consumer.override.fetch.max.wait.ms': '20',
+};
+const JSON_SINK = {
+  ...SINK,
+  'value.converter': 'JsonConverter',
+  'value.converter.schemas.enable': 'false',
+};
+const DEAD_LETTERS = {
+  'errors.deadletterqueue.topic.name': 'dead',
+  'errors.deadletterqueue.context.headers.enable': 'true',
+};
+
+const withRecords = (values: readonly string[], partitions = 1) =>
+  broker({
+    topics: {
+      in: {
+        partitions,
+        records: values.map((value, at) => ({ value, partition: at % partitions })),
+      },
+    },
+  });
+
+async function committed({ runtime }: Worker): Promise<unknown[]> {
+  return (await runtime.readOffsets(connectorOf(SINK))).map(
+    ({ offset }) => offset!['kafka_offset'],
+  );
+}
+
+describe('a sink task', () => {
+  it('commits past aborted records and markers although it has received no record', async () => {
+    const kafka = await withRecords([]);
+    const client = new Client({ bootstrapServers: kafka.bootstrapServers });
+    onTestFinished(() => client.close());
+    const producer = new Producer(client, { transactionalId: 'aborted' });
+    await producer.initTransactions();
+    await producer.loadTopic('in');
+    producer.beginTransaction();
+    const value = Buffer.from('aborted');
+    producer.append('in', { key: null, value, headers: [], timestampMs: Date.now(), partition: 0 });
+    await producer.flush();
+    await producer.abortTransaction();
+    const sink = listSink();
+    const host = await worker(kafka, [sink.plugin]);
+    host.start({ ...SINK, 'consumer.override.isolation.level': 'read_committed' });
+    await expect.poll(() => committed(host), POLL).toEqual([2]);
+    expect(sink.values).toEqual([]);
+  });
+
+  it('receives at most max.poll.records at a time, commits at shutdown, and resumes there', async () => {
+    const kafka = await withRecords(numbered(5));
+    const sizes: number[] = [];
+    const sink = listSink(() => ({ put: async (records) => void sizes.push(records.length) }));
+    const host = await worker(kafka, [sink.plugin], { offsetFlushIntervalMs: 1e9 });
+    const first = host.start({ ...SINK, 'consumer.override.max.poll.records': '2' });
+    await expect.poll(() => sink.values, POLL).toEqual(numbered(5));
+    await first.stop();
+    expect(sizes.filter((size) => size > 0)).toEqual([2, 2, 1]);
+    expect([first.states, first.topics, sink.closed, await committed(host)]).toEqual([
+      ['RUNNING'],
+      ['in'],
+      1,
+      [5],
+    ]);
+    await kafka.produce('in', { value: 'r5' });
+    host.start(SINK);
+    await expect.poll(() => sink.values, POLL).toEqual(numbered(6));
+  });
+
+  it('fetches nothing more and commits nothing while its server is down, and then loses nothing', async () => {
+    const kafka = await withRecords(numbered(3));
+    let refusals = 0;
+    let isDown = true;
+    const sink = listSink(() => ({
+      async put(records) {
+        if (isDown && records.length > 0) throw new RetriableError(`refusal ${++refusals}`);
+      },
+    }));
+    const host = await worker(kafka, [sink.plugin]);
+    const task = host.start(SINK);
+    await expect.poll(() => refusals, POLL).toBeGreaterThan(0);
+    const fetches = kafka.requests({ api: 'Fetch' }).length;
+    await kafka.produce('in', { value: 'r3' });
+    const seen = refusals;
+    await expect.poll(() => refusals, POLL).toBeGreaterThan(seen + 1);
+    expect([kafka.requests({ api: 'Fetch' }).length, await committed(host)]).toEqual([fetches, []]);
+    isDown = false;
+    await expect.poll(() => committed(host), POLL).toEqual([4]);
+    expect([sink.values, task.states]).toEqual([numbered(4), ['RUNNING']]);
+    expect(host.log).toEqual(['[test|task-0] writing to the sink failed, retrying: refusal 1']);
+  });
+
+  it('commits only what flush returns, and never beyond what it has received', async () => {
+    const kafka = await withRecords(numbered(10), 2);
+    const sink = listSink(() => ({
+      flush: async (current) =>
+        current.map((it) => ({ ...it, offset: it.partition === 0 ? 2 : 99 })),
+    }));
+    const host = await worker(kafka, [sink.plugin]);
+    const task = host.start(SINK);
+    await expect.poll(() => sink.values.length, POLL).toBe(10);
+    await task.stop();
+    expect(await committed(host)).toEqual([2]);
+  });
+
+  it('receives the records again after a flush has failed temporarily', async () => {
+    const kafka = await withRecords(['a', 'b']);
+    let flushes = 0;
+    const sink = listSink(() => ({
+      async flush(current) {
+        if (flushes++ === 0) throw new RetriableError('the upload failed');
+        return current;
+      },
+    }));
+    const host = await worker(kafka, [sink.plugin]);
+    host.start(SINK);
+    await expect.poll(() => committed(host), POLL).toEqual([2]);
+    expect(sink.values).toEqual(['a', 'b', 'a', 'b']);
+  });
+
+  it('fails without committing if put throws, whatever the tolerance', async () => {
+    const kafka = await withRecords(['a', 'b']);
+    const sink = listSink(() => ({
+      async put(records) {
+        if (records[0]?.value.value === 'b') throw new Error('the table is gone');
+      },
+    }));
+    const host = await worker(kafka, [sink.plugin], { offsetFlushIntervalMs: 1e9 });
+    const task = host.start({
+      ...SINK,
+      'errors.tolerance': 'all',
+      'consumer.override.max.poll.records': '1',
+    });
+    expect(await task.trace()).toMatch(/^Error: the table is gone\n\tat /);
+    expect([sink.closed, await committed(host)]).toEqual([1, []]);
+  });
+
+  it('starts where the plug-in seeks, and reads topics that match topics.regex', async () => {
+    const kafka = await withRecords(numbered(4));
+    await kafka.produce('input', { value: 'another topic' });
+    const sink = listSink((context) => ({
+      assigned: async ([first]) => context.seek({ ...first!, offset: 2 }),
+    }));
+    const host = await worker(kafka, [sink.plugin]);
+    host.start({ ...SINK, topics: '', 'topics.regex': '(?!x)i.' });
+    await expect.poll(() => committed(host), POLL).toEqual([4]);
+    expect(sink.values).toEqual(['r2', 'r3']);
+  });
+
+  it('hands partitions to a second task without a duplicate, also while it is paused', async () => {
+    const kafka = await withRecords(numbered(4), 2);
+    const sink = listSink();
+    const host = await worker(kafka, [sink.plugin], { offsetFlushIntervalMs: 1e9 });
+    const first = host.start(SINK);
+    await expect.poll(() => sink.values.length, POLL).toBe(4);
+    first.pause();
+    const second = host.start(SINK, { task: 1 });
+    await expect.poll(() => second.states, POLL).toEqual(['RUNNING']);
+    await kafka.produce(
+      'in',
+      [0, 1].map((partition) => ({ value: `r${4 + partition}`, partition })),
+    );
+    await expect.poll(() => sink.values.length, POLL).toBe(5);
+    first.resume();
+    await expect.poll(() => sink.values.toSorted(), POLL).toEqual(numbered(6));
+  });
+
+  it('keeps running while the broker drops its connections', async () => {
+    const kafka = await withRecords(['a']);
+    const sink = listSink();
+    const host = await worker(kafka, [sink.plugin]);
+    const task = host.start(SINK);
+    await expect.poll(() => committed(host), POLL).toEqual([1]);
+    const fault = kafka.faults.add({ clientId: 'connector-consumer-test-0', connection: 'close' });
+    await kafka.produce('in', { value: 'b' });
+    await expect.poll(() => host.log.length, POLL).toBeGreaterThan(0);
+    fault.remove();
+    await expect.poll(() => committed(host), POLL).toEqual([2]);
+    expect([sink.values, task.states]).toEqual([['a', 'b'], ['RUNNING']]);
+  });
+});
+
+describe('the dead letter queue', () => {
+  it("receives the original bytes with Java's ten headers, from a converter and from the plug-in", async () => {
+    const records = [
+      { value: '"ok"' },
+      { key: 'k', value: 'not json', headers: { trace: 'abc' }, timestamp: 5 },
+      { value: '"no"' },
+    ];
+    const kafka = await broker({ topics: { in: { records } } });
+    const sink = listSink((context) => ({
+      async put(batch) {
+        for (const it of batch)
+          if (it.value.value === 'no') await context.reject({ ...it }, new DataError('refused'));
+      },
+    }));
+    const host = await worker(kafka, [sink.plugin]);
+    host.start({ ...JSON_SINK, ...DEAD_LETTERS, 'errors.tolerance': 'all' });
+    await expect.poll(() => committed(host), POLL).toEqual([3]);
+    const [unparsed, rejected] = await kafka.records('dead');
+    expect(unparsed).toMatchObject({ key: 'k', value: 'not json', timestamp: 5 });
+    expect(unparsed!.headers).toEqual({
+      trace: 'abc',
+      '__connect.errors.topic': 'in',
+      '__connect.errors.partition': '0',
+      '__connect.errors.offset': '1',
+      '__connect.errors.connector.name': 'test',
+      '__connect.errors.task.id': '0',
+      '__connect.errors.stage': 'VALUE_CONVERTER',
+      '__connect.errors.class.name': 'org.apache.kafka.connect.json.JsonConverter',
+      '__connect.errors.exception.class.name': 'org.apache.kafka.connect.errors.DataException',
+      '__connect.errors.exception.message': expect.any(String),
+      '__connect.errors.exception.stacktrace': expect.stringMatching(
+        /^org.apache.kafka.connect.errors.DataException: /,
+      ),
+    });
+    expect(rejected!.headers).toMatchObject({
+      '__connect.errors.offset': '2',
+      '__connect.errors.stage': 'TASK_PUT',
+    });
+  });
+
+  it('is acknowledged before the offset is committed', async () => {
+    const kafka = await withRecords(['not json']);
+    const fault = kafka.faults.add({ api: 'Produce', topic: 'dead', error: 'NOT_ENOUGH_REPLICAS' });
+    const host = await worker(kafka, [listSink().plugin]);
+    host.start({ ...JSON_SINK, ...DEAD_LETTERS, 'errors.tolerance': 'all' });
+    await expect.poll(() => fault.hits, POLL).toBeGreaterThan(3);
+    expect(await committed(host)).toEqual([]);
+    fault.remove();
+    await expect.poll(() => committed(host), POLL).toEqual([1]);
+    expect(await kafka.records('dead')).toHaveLength(1);
+  });
+
+  it('does not save the task without errors.tolerance=all, and the log shows records only on request', async () => {
+    const kafka = await withRecords(['secret text']);
+    const host = await worker(kafka, [listSink().plugin]);
+    const config = {
+      ...SINK,
+      ...DEAD_LETTERS,
+      'value.converter': 'IntegerConverter',
+      'errors.log.enable': 'true',
+    };
+    expect(await host.start(config).trace()).toContain('failed for in-0 at offset 0');
+    expect([await committed(host), (await kafka.records('dead')).length]).toEqual([[], 1]);
+    expect(host.log.join()).not.toContain('secret text');
+    await host.start({ ...config, 'errors.log.include.messages': 'true' }).trace();
+    expect(host.log.join()).toContain('secret text');
+  });
+});

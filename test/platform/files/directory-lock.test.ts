@@ -1,0 +1,266 @@
+import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import {
+  appendFileSync,
+  closeSync,
+  copyFileSync,
+  fstatSync,
+  mkdtempSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  utimesSync,
+  writeFileSync,
+  writeSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Worker } from 'node:worker_threads';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { HaltError } from '../../../src/base/halt.ts';
+import {
+  checkNotInUse,
+  DirectoryInUseError,
+  lockDirectories,
+} from '../../../src/platform/files/directory-lock.ts';
+import { startOf, thisPlace } from '../../../src/platform/files/lock-file.ts';
+import { makeDirectories } from '../../../src/platform/files/make-directories.ts';
+
+let directory = '';
+let path = '';
+beforeEach(() => {
+  directory = mkdtempSync(join(tmpdir(), 'odradek-lock-'));
+  path = join(directory, '.lock');
+});
+afterEach(() => {
+  rmSync(directory, { recursive: true, force: true });
+});
+
+async function expectFree(): Promise<void> {
+  const locks = await lockDirectories([directory]);
+  locks.release();
+  expect(readdirSync(directory)).toEqual([]);
+}
+
+describe('lockDirectories', () => {
+  it('refuses a second broker in the same process until the first releases the lock', async () => {
+    const first = await lockDirectories([directory]);
+    await expect(lockDirectories([directory])).rejects.toThrow(DirectoryInUseError);
+    expect(() => checkNotInUse(directory)).toThrow(DirectoryInUseError);
+    first.release();
+    await expectFree();
+  });
+
+  it('refuses a broker from another copy of the module', async () => {
+    const first = await lockDirectories([directory]);
+    vi.resetModules();
+    const copy = await import('../../../src/platform/files/directory-lock.ts');
+    await expect(copy.lockDirectories([directory])).rejects.toThrow(copy.DirectoryInUseError);
+    first.release();
+    (await copy.lockDirectories([directory])).release();
+  });
+
+  it.runIf(process.platform !== 'win32')(
+    'refuses a lock that another live thread holds',
+    async () => {
+      const thread = new Worker(
+        `const { openSync, writeSync } = require('node:fs');
+      const { parentPort, workerData } = require('node:worker_threads');
+      writeSync(openSync(workerData.path, 'wx'), workerData.text);
+      parentPort.postMessage('locked');
+      parentPort.on('message', () => {});`,
+        { eval: true, workerData: { path, text: `${process.pid} ${startOf(process.pid)}\n` } },
+      );
+      await once(thread, 'message');
+      await expect(lockDirectories([directory])).rejects.toThrow(DirectoryInUseError);
+      await thread.terminate();
+      await expectFree();
+    },
+  );
+
+  it('releases all locks if one directory is in use', async () => {
+    const first = await lockDirectories([join(directory, 'b')]);
+    const both = [join(directory, 'a'), join(directory, 'b')];
+    await expect(lockDirectories(both)).rejects.toThrow(DirectoryInUseError);
+    first.release();
+    (await lockDirectories(both)).release();
+  });
+
+  it('skips a directory that cannot be locked, if the broker can run without it', async () => {
+    const [good, bad] = [join(directory, 'a'), join(directory, 'b')];
+    writeFileSync(bad, 'a file');
+    await expect(lockDirectories([good, bad])).rejects.toThrow('EEXIST');
+    const locks = await lockDirectories([good, bad], { isSpare: (one) => one === bad });
+    await expect(lockDirectories([good], { isSpare: () => true })).rejects.toThrow(
+      DirectoryInUseError,
+    );
+    // The disk may go away while it is in use.
+    rmSync(good, { recursive: true });
+    locks.release();
+  });
+
+  it.each(['', '0 0\n', '999999999 1\n', 'garbage', '999999999 1\n{"not": whole'])(
+    'takes over a stale lock: %j',
+    async (content) => {
+      writeFileSync(path, content);
+      await expectFree();
+    },
+  );
+
+  it('is acquired by exactly one of many brokers that find the same stale lock', async () => {
+    writeFileSync(path, '999999999 1\n');
+    const all = await Promise.allSettled(
+      Array.from({ length: 20 }, () => lockDirectories([directory])),
+    );
+    const [winner, ...others] = all.flatMap((one) =>
+      one.status === 'fulfilled' ? [one.value] : [],
+    );
+    expect(others).toEqual([]);
+    winner!.release();
+    await expectFree();
+  });
+});
+
+/** Writes a lock file as another process would, including the file's own inode. */
+function writeLock(processId: number, start: string, place: object = {}): void {
+  const file = openSync(path, 'w');
+  const { dev: device, ino: inode } = fstatSync(file);
+  const text = JSON.stringify({ ...thisPlace(), ...place, device, inode });
+  writeSync(file, `${processId} ${start}\n${text}\n`);
+  closeSync(file);
+}
+
+describe('the lock of another process', () => {
+  let other: ChildProcess;
+  beforeEach(() => {
+    other = spawn(process.execPath, ['-e', 'process.stdin.resume()'], { stdio: 'pipe' });
+  });
+
+  async function end(): Promise<void> {
+    const ended = new Promise((resolve) => other.once('exit', resolve));
+    other.kill('SIGKILL');
+    await ended;
+  }
+
+  it.each([
+    ['this release', () => writeLock(other.pid!, startOf(other.pid!))],
+    ['release 0.1.0', () => writeFileSync(path, `${other.pid} ${startOf(other.pid!)}\n`)],
+  ])('is valid while that process runs, when written by %s', async (_, write) => {
+    write();
+    const why = `${directory} is in use by process ${other.pid}`;
+    await expect(lockDirectories([directory], { waitMs: 600_000 })).rejects.toThrow(why);
+    expect(() => checkNotInUse(directory)).toThrow(why);
+    await end();
+    await expectFree();
+  });
+
+  it('does not apply to a copy of the directory', async () => {
+    writeLock(other.pid!, startOf(other.pid!));
+    const copy = join(directory, 'copy');
+    makeDirectories(copy);
+    copyFileSync(path, join(copy, '.lock'));
+    checkNotInUse(copy);
+    (await lockDirectories([copy])).release();
+    await end();
+  });
+});
+
+describe('the lock of a process that cannot be seen from here', () => {
+  const container = { hostName: 'other', pidNamespace: 'pid:[1]' };
+  const who = 'a broker in another container or on another host (process 1 on other)';
+
+  it('is valid while it is touched, and is waited for', async () => {
+    writeLock(1, '1', container);
+    const touching = setInterval(() => utimesSync(path, new Date(), new Date()), 300);
+    const waits: string[] = [];
+    const options = { waitMs: 2000, onWait: (message: string) => waits.push(message) };
+    try {
+      const message = `${directory} is in use by ${who}`;
+      await expect(lockDirectories([directory], options)).rejects.toThrow(message);
+      expect(waits).toEqual([`${message}: waiting for the lock to be released`]);
+      expect(() => checkNotInUse(directory)).toThrow(message);
+    } finally {
+      clearInterval(touching);
+    }
+  });
+
+  it('is acquired as soon as it is released', async () => {
+    writeLock(1, '1', container);
+    const locks = await lockDirectories([directory], {
+      waitMs: 600_000,
+      onWait: () => rmSync(path),
+    });
+    locks.release();
+  });
+
+  it('is taken over when it is no longer touched', async () => {
+    writeLock(1, '1', container);
+    await expectFree();
+  });
+
+  it('is taken over immediately when its kernel lock is gone', async () => {
+    writeLock(1, '1', container);
+    appendFileSync(path, 'guarded\n');
+    const waits: string[] = [];
+    const locks = await lockDirectories([directory], { onWait: (message) => waits.push(message) });
+    locks.release();
+    // Without flock(1), the broker must wait to see that the lock is no longer touched.
+    expect(waits.length).toBe(hasFlock() ? 0 : 1);
+  });
+
+  it.runIf(process.platform === 'linux')('is stale after a reboot', async () => {
+    writeLock(1, '1', { hostName: 'other', bootId: 'an earlier one' });
+    const onWait = (message: string): never => expect.unreachable(message);
+    (await lockDirectories([directory], { onWait })).release();
+  });
+
+  it('is no longer waited for when startup is cancelled', async () => {
+    writeLock(1, '1', container);
+    const checkWait = (): never => {
+      throw new Error('called off');
+    };
+    await expect(lockDirectories([directory], { checkWait })).rejects.toThrow('called off');
+  });
+});
+
+describe('a holder whose lock has been taken', () => {
+  it('is notified, and leaves the new lock in place', async () => {
+    const locks = await lockDirectories([directory]);
+    const lost = new Promise<Error>((resolve) => locks.keep(resolve));
+    writeLock(1, '1', { hostName: 'other' });
+    expect(await lost).toEqual(
+      new HaltError(`another broker has taken over the lock on ${directory}`),
+    );
+    locks.release();
+    expect(readFileSync(path, 'utf8')).toMatch(/^1 1\n/);
+  });
+
+  it('is notified before it writes anything after a long suspend', async () => {
+    const locks = await lockDirectories([directory]);
+    locks.keep((error) => expect.unreachable(error.message));
+    writeLock(1, '1', { hostName: 'other' });
+    locks.check(Date.now());
+    expect(() => locks.check(Date.now() + 60_000)).toThrow(HaltError);
+    locks.release();
+  });
+});
+
+function hasFlock(): boolean {
+  return spawnSync('flock', ['--help']).error === undefined;
+}
+
+describe('makeDirectories', () => {
+  it('creates missing directories and accepts existing ones', () => {
+    const path = join(directory, 'a', 'b', 'c');
+    makeDirectories(path);
+    makeDirectories(path);
+    writeFileSync(join(path, 'file'), '');
+    expect(() => makeDirectories(join(path, 'file', 'd'))).toThrow(/ENOTDIR|ENOENT/);
+    expect(() => makeDirectories(join(path, 'file'))).toThrow(/EEXIST/);
+  });
+
+  it.runIf(process.platform === 'linux')('terminates where no directory can be created', () => {
+    expect(() => makeDirectories('/proc/odradek/data')).toThrow(/ENOENT/);
+  });
+});

@@ -1,0 +1,14 @@
+import { expect, it } from 'vitest';
+import { CliError } from '../../../src/base/user-error.ts';
+import { listUserDirectory } from '../../../src/platform/files/user-file.ts';
+
+it('lists a directory, and nothing where there is none', () => {
+  expect(listUserDirectory(import.meta.dirname)).toContain('user-directory.test.ts');
+  expect(listUserDirectory(`${import.meta.dirname}/missing`)).toEqual([]);
+});
+
+it('tells the user which directory cannot be read', () => {
+  const list = (): unknown => listUserDirectory(import.meta.filename);
+  expect(list).toThrow(CliError);
+  expect(list).toThrow(`cannot read ${import.meta.filename}`);
+});

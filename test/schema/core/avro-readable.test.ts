@@ -1,0 +1,118 @@
+/** Avro data as people read and write it: logical types and field defaults. */
+import { describe, expect, it } from 'vitest';
+import { openDataCodec } from '../../../src/schema/core/data/data-codec.ts';
+
+const record = (name: string, ...fields: object[]) => ({ type: 'record', name, fields });
+const open = (schema: object) => openDataCodec('AVRO', JSON.stringify(schema), []);
+const withField = (type: unknown) => open(record('R', { name: 'a', type }));
+const logical = (type: string, logicalType: string) => ({ type, logicalType });
+const PRICE = { type: 'bytes', logicalType: 'decimal', precision: 5, scale: 2 };
+const UUID = { type: 'fixed', name: 'Id', size: 16, logicalType: 'uuid' };
+
+describe('logical types', () => {
+  it.each<[unknown, string, string]>([
+    [PRICE, '"09"', '123.45'],
+    [PRICE, '"ÿ"', '-0.01'],
+    [PRICE, '"\\u0000"', '0.00'],
+    [{ ...PRICE, type: 'fixed', name: 'F', size: 3 }, '"ÿÿÿ"', '-0.01'],
+    [{ ...PRICE, precision: 38, scale: undefined }, '"AAAAAAAAA"', '1203740476025595838785'],
+    [['null', PRICE], '{"bytes":"09"}', '{"bytes":123.45}'],
+    [{ type: 'map', values: { type: 'array', items: PRICE } }, '{"k":["09"]}', '{"k":[123.45]}'],
+    [UUID, '"0123456789abcdef"', '"30313233-3435-3637-3839-616263646566"'],
+    [logical('int', 'date'), '19782', '"2024-02-29"'],
+    [logical('int', 'date'), '-1', '"1969-12-31"'],
+    [logical('int', 'time-millis'), '86399999', '"23:59:59.999"'],
+    [logical('long', 'time-micros'), '1', '"00:00:00.000001"'],
+    [logical('long', 'timestamp-millis'), '946720800000', '"2000-01-01T10:00:00.000Z"'],
+    [logical('long', 'timestamp-micros'), '-1', '"1969-12-31T23:59:59.999999Z"'],
+    [logical('long', 'timestamp-nanos'), '9223372036854775807', '"2262-04-11T23:47:16.854775807Z"'],
+    [logical('long', 'local-timestamp-millis'), '946728000000', '"2000-01-01T12:00:00.000"'],
+    // These have no readable form.
+    [logical('long', 'timestamp-millis'), '9223372036854775807', '9223372036854775807'],
+    [logical('int', 'time-millis'), '86400000', '86400000'],
+    [logical('long', 'date'), '1', '1'],
+    [{ ...PRICE, scale: 6 }, '"09"', '"09"'],
+    [PRICE, '""', '""'],
+  ])('%j shows %s as %s, and accepts both', (type, encoded, readable) => {
+    const codec = withField(type);
+    const bytes = codec.encode(`{"a":${encoded}}`);
+    expect(codec.decode(bytes)).toBe(`{"a":${encoded}}`);
+    expect(codec.decode(bytes, 'readable')).toBe(`{"a":${readable}}`);
+    expect(codec.encode(`{"a":${readable}}`, 'readable')).toEqual(bytes);
+    expect(codec.encode(`{"a":${encoded}}`, 'readable')).toEqual(bytes);
+  });
+
+  it.each<[object, string, string]>([
+    [PRICE, '1.2e2', '120.00'],
+    [PRICE, '1.500', '1.50'],
+    [
+      logical('long', 'timestamp-millis'),
+      '"2000-01-01T12:00:00+02:00"',
+      '"2000-01-01T10:00:00.000Z"',
+    ],
+  ])('%j as a whole schema accepts %s for %s', (type, given, shown) => {
+    const codec = open(type);
+    expect(codec.decode(codec.encode(given, 'readable'), 'readable')).toBe(shown);
+  });
+
+  it.each<[object, string, string]>([
+    [PRICE, '0.001', 'a decimal with precision 5 and scale 2'],
+    [PRICE, '1000', 'a decimal'],
+    [PRICE, '1e999999999', 'a decimal'],
+    [UUID, '"abc"', 'a UUID'],
+    [logical('int', 'date'), '"2026-02-30"', 'a date'],
+    [logical('long', 'timestamp-millis'), '"2026-01-01T00:00:00"', 'a timestamp'],
+    [logical('long', 'timestamp-millis'), '"2026-01-01T00:00:00.0001Z"', 'a timestamp'],
+  ])('%j rejects %s', (type, json, expected) => {
+    expect(() => withField(type).encode(`{"a":${json}}`, 'readable')).toThrow(
+      `a: expected ${expected}`,
+    );
+  });
+
+  it('warns about a number in quotes, which is the encoding of another decimal', () => {
+    const codec = open(record('R', { name: 'a', type: PRICE, default: '0' }));
+    const warnings: string[] = [];
+    for (const json of ['{"a":"12.50"}', '{"a":12.50}', '{"a":"09"}', '{}']) {
+      codec.encode(json, 'readable', (warning) => warnings.push(warning));
+    }
+    expect(warnings).toEqual([
+      'a: the string "12.50" holds the bytes of the decimal 2112952865.76; for the number 12.50, omit the quotes',
+    ]);
+  });
+});
+
+describe('field defaults', () => {
+  const address = record('Address', { name: 'city', type: ['string', 'null'], default: 'Prague' });
+  const codec = open(
+    record(
+      'Order',
+      { name: 'id', type: 'int' },
+      { name: 'note', type: ['null', 'string'], default: null },
+      { name: 'to', type: { type: 'array', items: address }, default: [{}, { city: null }] },
+    ),
+  );
+  const written = (json: string): string => codec.decode(codec.encode(json, 'readable'));
+
+  it('apply at every level', () => {
+    expect(written('{"id":1}')).toBe(
+      '{"id":1,"note":null,"to":[{"city":{"string":"Prague"}},{"city":null}]}',
+    );
+    expect(written('{"id":1,"note":{"string":"x"},"to":[{}]}')).toBe(
+      '{"id":1,"note":{"string":"x"},"to":[{"city":{"string":"Prague"}}]}',
+    );
+  });
+
+  it('hide neither a missing nor a misspelled field', () => {
+    expect(() => written('{}')).toThrow('id is missing');
+    expect(() => written('{"id":1,"nite":null}')).toThrow('nite is not a field of Order');
+  });
+
+  it("do not apply to Avro's JSON encoding, which the REST proxy takes", () => {
+    expect(() => codec.encode('{"id":1}')).toThrow('note is missing');
+  });
+
+  it('that never end are an error', () => {
+    const endless = open(record('Node', { name: 'next', type: 'Node', default: {} }));
+    expect(() => endless.encode('{}', 'readable')).toThrow('recursive or too large');
+  });
+});

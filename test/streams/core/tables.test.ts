@@ -1,0 +1,72 @@
+import { describe, expect, it } from 'vitest';
+import { Prng } from '../../../src/base/prng.ts';
+import { int64At, int64Bytes } from '../../../src/streams/core/byte-string.ts';
+import { BufferedTable } from '../../../src/streams/core/stores/buffered-table.ts';
+import { scan } from '../../../src/streams/core/stores/engine.ts';
+import { MemoryEngine } from '../../../src/streams/core/stores/memory-engine.ts';
+import { keyBefore, terminated } from '../../../src/streams/core/stores/ordered-key.ts';
+import {
+  decodeOffsetMetadata,
+  encodeOffsetMetadata,
+} from '../../../src/streams/core/task/offset-metadata.ts';
+
+const randomKey = (prng: Prng): string =>
+  Array.from({ length: prng.below(7) }, () => '\0\x01a\xff'[prng.below(4)]).join('');
+
+describe('a table with uncommitted writes', () => {
+  it.each([1, 2, 3])('reads like a sorted map, seed %i', (seed) => {
+    const prng = new Prng(seed);
+    const storage = new MemoryEngine().open('0_0');
+    const table = new BufferedTable(storage.table('t'), { bytes: 0 });
+    const model = new Map<string, string>();
+    for (let step = 0; step < 6000; step++) {
+      const key = randomKey(prng);
+      if (prng.chance(step < 4000 ? 0.2 : 0.8)) {
+        table.put(key, null);
+        model.delete(key);
+      } else {
+        table.put(key, String(step));
+        model.set(key, String(step));
+      }
+      if (prng.chance(0.002)) storage.commit(new Map([['t', table.takeWrites()]]), new Map());
+      if (step % 50 !== 0) continue;
+      const [from, to, isReverse] = [
+        randomKey(prng),
+        prng.chance(0.3) ? null : randomKey(prng),
+        prng.chance(0.5),
+      ];
+      const wanted = [...model].filter(([it]) => it >= from && (to === null || it < to));
+      wanted.sort(([a], [b]) => (a < b !== isReverse ? -1 : 1));
+      expect([...scan(table, from, to, isReverse)]).toEqual(wanted);
+      expect(table.page(from, to, 1, isReverse)).toEqual(wanted.slice(0, 1));
+      expect(table.get(from)).toBe(model.get(from));
+    }
+  });
+});
+
+describe('byte layouts', () => {
+  it('keep the order of keys that are followed by a time', () => {
+    const prng = new Prng(4);
+    for (let round = 0; round < 2000; round++) {
+      const [a, b] = [randomKey(prng), randomKey(prng)];
+      const local = (key: string): string => terminated(key) + int64Bytes(prng.uint32() * 1000);
+      if (a !== b) expect(local(a) < local(b)).toBe(a < b);
+      expect(keyBefore(local(a), 8)).toBe(a);
+    }
+  });
+
+  it.each([0, 1, -1, 2 ** 31, -(2 ** 32) - 5, Number.MAX_SAFE_INTEGER])(
+    'write %d as Java does',
+    (value) => {
+      expect(Buffer.from(int64Bytes(value), 'latin1').readBigInt64BE()).toBe(BigInt(value));
+      expect(int64At(int64Bytes(value), 0)).toBe(value);
+    },
+  );
+
+  it('read the metadata of an offset, and ignore that of other clients', () => {
+    const metadata = { partitionTimeMs: 1_700_000_000_000, timeByName: new Map([['counts', 5]]) };
+    expect(decodeOffsetMetadata(encodeOffsetMetadata(metadata))).toEqual(metadata);
+    for (const text of ['', 'reset by a tool', 'AgA='])
+      expect(decodeOffsetMetadata(text).partitionTimeMs).toBe(-1);
+  });
+});
