@@ -1,9 +1,9 @@
 /** Sends HTTP requests to the admin server of a broker. */
-import { CliError } from '../base/user-error.ts';
+import { UserError } from '../base/user-error.ts';
 
 export type AdminResponse = { readonly status: number; readonly text: string };
 
-/** Sends a GET request to the admin server at the URL `admin`. Throws a `CliError` if the server is unreachable. */
+/** Sends a GET request to the admin server at the URL `admin`. Throws a `UserError` if the server is unreachable. */
 export async function getFromAdmin(admin: string, path: string): Promise<AdminResponse> {
   const answer = await fetchFromAdmin(admin, path, {});
   return { status: answer.status, text: await answer.text() };
@@ -20,11 +20,11 @@ export async function fetchFromAdmin(
 ): Promise<Response> {
   const url = URL.canParse(admin) ? new URL(path, admin) : null;
   if (url === null || !url.protocol.startsWith('http')) {
-    throw new CliError(`invalid --admin "${admin}": expected a URL such as http://127.0.0.1:9644`);
+    throw new UserError(`invalid --admin "${admin}": expected a URL such as http://127.0.0.1:9644`);
   }
   return fetch(url, request).catch((error: Error) => {
     const { message } = (error.cause ?? error) as Error;
-    throw new CliError(`cannot reach the admin server at ${admin}: ${message}`);
+    throw new UserError(`cannot reach the admin server at ${admin}: ${message}`);
   });
 }
 

@@ -2,6 +2,7 @@
  * The entry point of the CLI. It prints an expected error as a message and any other with its stack, and exits with
  * code 1.
  */
+import { UserError } from '../base/user-error.ts';
 import { runCommandLine } from './command-line.ts';
 
 /**
@@ -26,7 +27,7 @@ process.once('beforeExit', reportUnsettled);
 
 runCommandLine(process.argv.slice(2))
   .catch((error: unknown) => {
-    const isExpected = error instanceof Error && ['CliError', 'KafkaError'].includes(error.name);
+    const isExpected = error instanceof UserError;
     const text =
       error instanceof Error ? (isExpected ? error.message : error.stack) : String(error);
     process.stderr.write(`odradek: ${text}\n`);

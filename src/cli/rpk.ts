@@ -1,5 +1,5 @@
 /** `odradek rpk`: maps the commands of Redpanda's `rpk` that scripts and health checks use to `odradek` commands. */
-import { CliError } from '../base/user-error.ts';
+import { UserError } from '../base/user-error.ts';
 import { printLine } from './output.ts';
 import { useClient } from './use-client.ts';
 
@@ -40,7 +40,7 @@ export async function runRpk(
   const own = COMMANDS[command];
   if (own === undefined) {
     const known = ['redpanda start', 'cluster health', 'cluster info', ...Object.keys(COMMANDS)];
-    throw new CliError(
+    throw new UserError(
       `rpk ${command.trim()} is not supported. Supported commands: ${known.join(', ')}`,
     );
   }

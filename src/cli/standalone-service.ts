@@ -1,6 +1,6 @@
 /** Endpoint resolution and signal handling shared by `odradek schema-registry` and `odradek rest`. */
 import { hostname } from 'node:os';
-import { CliError } from '../base/user-error.ts';
+import { UserError } from '../base/user-error.ts';
 import type { ClientOptions } from '../client/client.ts';
 import type { ServerCertificate } from '../http/fastify.ts';
 import { readUserText } from '../platform/files/user-file.ts';
@@ -44,7 +44,7 @@ export function resolveEndpoints(
 ): ServiceEndpoints {
   const { certificate, key } = args;
   if ((certificate === undefined) !== (key === undefined)) {
-    throw new CliError('--certificate and --key must be specified together');
+    throw new UserError('--certificate and --key must be specified together');
   }
   const server = readServerProperties(properties, clientPrefix, certificate !== undefined);
   const bootstrapServer = args.bootstrapServer ?? server.client.get('bootstrap.servers');

@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { constants, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { CliError } from '../base/user-error.ts';
+import { UserError } from '../base/user-error.ts';
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
@@ -32,7 +32,7 @@ function create(): string {
   try {
     return mkdtempSync(join(tmpdir(), 'odradek-'));
   } catch (error) {
-    throw new CliError(
+    throw new UserError(
       `cannot create a temporary directory; set TMPDIR to a writable one: ${(error as Error).message}`,
     );
   }

@@ -1,6 +1,6 @@
 /** Parses the instants and durations that commands accept. */
 import { findShortDuration } from '../base/text/short-duration.ts';
-import { CliError } from '../base/user-error.ts';
+import { UserError } from '../base/user-error.ts';
 
 /** Parses epoch milliseconds, or Kafka's `YYYY-MM-DDTHH:mm:SS.sss`. A time without a zone is UTC. */
 export function parseDatetime(text: string): number {
@@ -10,7 +10,7 @@ export function parseDatetime(text: string): number {
     ? Number(text)
     : Date.parse(hasZone || isDateAlone ? text : `${text}Z`);
   if (Number.isNaN(timeMs)) {
-    throw new CliError(`invalid time "${text}": use 2026-11-20T12:00:00.000 or milliseconds`);
+    throw new UserError(`invalid time "${text}": use 2026-11-20T12:00:00.000 or milliseconds`);
   }
   return timeMs;
 }
@@ -22,7 +22,7 @@ const DURATION =
 export function parseDuration(text: string): number {
   const match = DURATION.exec(text);
   if (match === null || text.length < 3) {
-    throw new CliError(`invalid duration "${text}": use P7D, PT1H30M or P1DT12H`);
+    throw new UserError(`invalid duration "${text}": use P7D, PT1H30M or P1DT12H`);
   }
   const [days, hours, minutes, seconds] = match.slice(1).map((part) => Number(part ?? 0));
   return (((days! * 24 + hours!) * 60 + minutes!) * 60 + seconds!) * 1000;
@@ -36,7 +36,7 @@ export function parseSince(text: string, nowMs: number): number {
   if (agoMs !== undefined) return Math.max(nowMs - agoMs, 0);
   const timeMs = /^[0-9]+$/.test(text) ? Number(text) : Date.parse(text);
   if (Number.isNaN(timeMs)) {
-    throw new CliError(`invalid time "${text}": use 1h30m, 2026-11-20T12:00:00Z or milliseconds`);
+    throw new UserError(`invalid time "${text}": use 1h30m, 2026-11-20T12:00:00Z or milliseconds`);
   }
   return timeMs;
 }

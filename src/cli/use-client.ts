@@ -1,5 +1,5 @@
 /** Provides a client for the cluster that the options name, for the duration of a command. */
-import { CliError, UserError } from '../base/user-error.ts';
+import { UserError } from '../base/user-error.ts';
 import { Client, EndpointType } from '../client/client.ts';
 import { configSentence } from '../platform/config/config-sources.ts';
 import { type ConnectionOptions, clientOptions } from './client-options.ts';
@@ -28,5 +28,5 @@ function withConfigLocation(error: unknown, configFile: string | undefined): unk
   const key = /^((?:security|sasl|ssl)\.[a-z.]+): /.exec(error.message)?.[1];
   return key === undefined
     ? error
-    : new CliError(configSentence(key, error.message, { configFile }));
+    : new UserError(configSentence(key, error.message, { configFile }));
 }

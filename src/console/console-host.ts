@@ -1,9 +1,7 @@
 /** What the console's handlers, which run in a worker thread, can use besides their Kafka client. */
+import type { ServiceAddress } from '../services/local-services.ts';
 import type { FlowClient } from './api-types.ts';
 import type { Downloads } from './records/downloads.ts';
-
-/** The address of an HTTP service in the broker's process. `ca` is set if the service uses HTTPS. */
-export type ServiceAddress = { readonly url: string; readonly ca: string | undefined };
 
 /** The services in the broker's process that the console sends requests to. */
 export type LocalService = 'schema-registry' | 'connect';

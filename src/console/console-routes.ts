@@ -4,6 +4,7 @@
  */
 import type { IncomingHttpHeaders } from 'node:http';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
+import { adminPolicy } from '../broker/admin/admin-policy.ts';
 import type { MoreRoutes } from '../broker/admin/admin-server.ts';
 import { userErrorsAsBadRequests } from '../broker/admin/json-errors.ts';
 import type { ProcessView } from '../broker/inspect/process-view.ts';
@@ -11,7 +12,7 @@ import type { CallerAccess, Login } from '../client/caller-access.ts';
 import type { LazyApp } from '../http/lazy-server.ts';
 import { BadRequestError } from '../http/query.ts';
 import { addRelayRoute } from '../http/relay-route.ts';
-import { adminPolicy, guardRequest } from '../http/request-guard.ts';
+import { guardRequest } from '../http/request-guard.ts';
 import { CONSOLE_ROUTES, DOWNLOAD_PATH, type NewLogin } from './api-types.ts';
 import type { LocalService } from './console-host.ts';
 import { PAGE_HEADERS, type PageFileName, readPageFile } from './page-files.ts';

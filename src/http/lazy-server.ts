@@ -5,7 +5,6 @@
  */
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import type { AdminServer } from '../broker/inspect/process-view.ts';
 import type { ServerCertificate } from './fastify.ts';
 
 /** The request handler behind a lazy server: a fastify app, or a service in a worker thread. */
@@ -25,11 +24,16 @@ export type LazyServerOptions = {
   readonly describeFailure?: (message: string) => object;
 };
 
-export type LazyServer = AdminServer & {
+export type LazyServer = {
+  /** The server's base URL, such as `http://127.0.0.1:9644`. */
+  readonly url: string;
   /** The bound port. */
   readonly port: number;
   /** Opens the app without waiting for a request. Rejects on failure, and the next request then tries again. */
   load(): Promise<void>;
+  /** Stops the server from keeping the process alive. */
+  unref(): void;
+  close(): Promise<void>;
 };
 
 const REQUEST_TIMEOUT_MS = 10_000;

@@ -6,7 +6,6 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import { hostname } from 'node:os';
 import { isIP } from '../base/ip-address.ts';
-import type { Parts } from '../broker/parts.ts';
 import { ForbiddenError } from './query.ts';
 
 export type GuardPolicy = {
@@ -54,23 +53,6 @@ export function apiGuard(names: {
   const own = [names.host, names.advertisedHost ?? names.host].map((name) => name.toLowerCase());
   const policy: GuardPolicy = { audience: 'api', isOwnName: (name) => own.includes(name) };
   return async ({ headers }) => guardRequest(headers, policy);
-}
-
-/**
- * Returns the Host check policy for routes of the admin server. It trusts `adminHost` and the brokers' advertised host
- * names.
- */
-export function adminPolicy(
-  audience: GuardPolicy['audience'],
-  view: { readonly broker: Parts | null },
-  adminHost: string = '',
-): GuardPolicy {
-  const isOwnName = (name: string): boolean =>
-    name === adminHost.toLowerCase() ||
-    [...(view.broker?.image.brokers.values() ?? [])].some(({ endPoints }) =>
-      endPoints.some(({ host }) => host.toLowerCase() === name),
-    );
-  return { audience, isOwnName };
 }
 
 function isTrusted(host: string, { isOwnName }: GuardPolicy): boolean {

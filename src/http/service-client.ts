@@ -1,6 +1,6 @@
 /** Sends requests to a JSON API with Basic authentication, and turns failures into errors that name the service. */
 import { percentDecoded } from '../base/text/percent-encoding.ts';
-import { CliError } from '../base/user-error.ts';
+import { UserError } from '../base/user-error.ts';
 import { ask } from './ask.ts';
 import type { Credentials } from './basic-authentication.ts';
 
@@ -34,7 +34,7 @@ export type ServiceResponse = {
 const CERTIFICATE_ERROR = /CERT|^UNABLE_TO_VERIFY/;
 
 /** The service did not respond. A later request may succeed. */
-export class ServiceUnreachableError extends CliError {}
+export class ServiceUnreachableError extends UserError {}
 
 export class ServiceClient {
   readonly origin: string;
@@ -43,7 +43,7 @@ export class ServiceClient {
   private readonly base: string;
   private readonly authorization: string | null;
 
-  /** @throws CliError If the URL is invalid. */
+  /** @throws UserError If the URL is invalid. */
   constructor(service: Service, options: ServiceClientOptions) {
     const address = parseAddress(service.name, options.url);
     this.origin = address.origin;
@@ -53,7 +53,7 @@ export class ServiceClient {
     this.authorization = authorizationOf(options.login ?? address.login);
   }
 
-  /** @throws CliError If the service is unreachable, rejects the credentials or does not return JSON. */
+  /** @throws UserError If the service is unreachable, rejects the credentials or does not return JSON. */
   async send(method: string, path: string, body: string | null): Promise<ServiceResponse> {
     const { origin, authorization } = this;
     const { name, mediaType } = this.service;
@@ -71,7 +71,7 @@ export class ServiceClient {
     );
     const { status } = answer;
     if (status === 401) {
-      throw new CliError(
+      throw new UserError(
         authorization === null
           ? `the ${name} at ${origin} requires authentication: ${loginHint}`
           : `the ${name} at ${origin} rejected the user name or password`,
@@ -95,7 +95,7 @@ function parseAddress(service: string, text: string): Address {
   } catch {
     // An unparsable URL gets the same error as a wrong scheme, below.
   }
-  throw new CliError(`invalid ${service} URL "${text}": expected http://host:port`);
+  throw new UserError(`invalid ${service} URL "${text}": expected http://host:port`);
 }
 
 function authorizationOf({ name, password }: Credentials): string | null {
@@ -107,7 +107,7 @@ function parseAnswer(service: string, origin: string, text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {
-    throw new CliError(`${origin} is not a ${service}: it returned ${text.slice(0, 100)}`);
+    throw new UserError(`${origin} is not a ${service}: it returned ${text.slice(0, 100)}`);
   }
 }
 
@@ -115,10 +115,10 @@ function connectionError(
   service: string,
   origin: string,
   { message, code }: Error & { readonly code?: string },
-): CliError {
+): UserError {
   const subject = `the ${service} at ${origin}`;
   if (CERTIFICATE_ERROR.test(code ?? '')) {
-    return new CliError(`the TLS certificate of ${subject} is not trusted: ${message}`);
+    return new UserError(`the TLS certificate of ${subject} is not trusted: ${message}`);
   }
   // Fall back to the error code: Node's error has an empty message if every address of the host name fails.
   const reason = message === '' ? (code ?? 'no connection') : message;

@@ -3,7 +3,6 @@
  * The original error becomes the `cause`.
  */
 import { isAbsolute, relative, sep, toNamespacedPath } from 'node:path';
-import type { KafkaConfig } from '../broker/core/config/kafka-config.ts';
 import { ConfigError } from '../protocol/config/config-value.ts';
 
 const LISTEN_REASONS: { readonly [code: string]: string } = {
@@ -68,13 +67,6 @@ export function directoryError(
   const why = DIRECTORY_REASONS[code]?.(path ?? directory) ?? message;
   const text = `${key}: ${directory} cannot be used: ${why}`;
   return because(error, new ConfigError(key, directory, text, 'writable directories'));
-}
-
-/** Applies `directoryError` to a node's `log.dirs` and `metadata.log.dir`. */
-export function logDirError(config: KafkaConfig, error: unknown): unknown {
-  const inLogDirs = directoryError('log.dirs', config.logDirs, error);
-  if (inLogDirs !== error || !config.isSet('metadata.log.dir')) return inLogDirs;
-  return directoryError('metadata.log.dir', [config.metadataLogDir], error);
 }
 
 /** Whether startup failed because the port of a client or controller listener is in use. */

@@ -62,3 +62,12 @@ export function patternTypeName(patternType: number): string {
 export function permissionTypeName(permissionType: number): string {
   return PERMISSION_NAMES[permissionType] ?? 'UNKNOWN';
 }
+
+/** Splits a principal such as `User:ANONYMOUS` into type and name. The name may contain colons. */
+export function splitPrincipal(principal: string): {
+  readonly type: string;
+  readonly name: string;
+} {
+  const at = principal.indexOf(':');
+  return { type: principal.slice(0, at), name: principal.slice(at + 1) };
+}

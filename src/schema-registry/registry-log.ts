@@ -4,7 +4,7 @@
  * topic is recreated.
  */
 import type { BrokerLogger } from '../base/logger.ts';
-import { CliError } from '../base/user-error.ts';
+import { UserError } from '../base/user-error.ts';
 import { type Client, pause } from '../client/client.ts';
 import type { Consumer } from '../client/consumer/consumer.ts';
 import { newTopicReader } from '../client/consumer/topic-reader.ts';
@@ -29,7 +29,7 @@ export type LogReader = {
 };
 
 /** An operation did not complete in time. A write may still take effect. */
-export class TimeoutError extends CliError {}
+export class TimeoutError extends UserError {}
 
 type Waiting = { readonly offset: number; readonly resolve: () => void };
 

@@ -1,5 +1,5 @@
 /** The schemas topic, as Confluent Schema Registry creates it: one partition, compacted, so that no schema expires. */
-import { CliError } from '../base/user-error.ts';
+import { UserError } from '../base/user-error.ts';
 import { Admin } from '../client/admin/admin.ts';
 import { topicResource } from '../client/admin/configs.ts';
 import type { Client } from '../client/client.ts';
@@ -24,7 +24,7 @@ export async function openSchemasTopic(
   }
   const topic = await client.getTopic(name, false);
   if (topic.partitions.length !== 1) {
-    throw new CliError(
+    throw new UserError(
       `${name} has ${topic.partitions.length} partitions: a schema registry requires exactly one`,
     );
   }
@@ -57,7 +57,7 @@ async function checkCompacted(client: Client, name: string): Promise<void> {
   const policy = (await readConfig(client, name, 'cleanup.policy')) ?? 'compact';
   if (policy === 'compact') return;
   const remedy = `odradek topics alter ${name} --config cleanup.policy=compact`;
-  throw new CliError(`${name} has cleanup.policy=${policy}, which deletes schemas: ${remedy}`);
+  throw new UserError(`${name} has cleanup.policy=${policy}, which deletes schemas: ${remedy}`);
 }
 
 async function readConfig(client: Client, topic: string, key: string): Promise<string | null> {

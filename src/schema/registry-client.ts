@@ -1,5 +1,5 @@
 /** An HTTP client for any schema registry that has Confluent's API. */
-import { CliError } from '../base/user-error.ts';
+import { UserError } from '../base/user-error.ts';
 import { ServiceClient, type ServiceClientOptions } from '../http/service-client.ts';
 
 export type RegistryClientOptions = ServiceClientOptions;
@@ -29,7 +29,7 @@ type NamedText = { readonly name: string; readonly text: string };
 const MEDIA_TYPE = 'application/vnd.schemaregistry.v1+json';
 
 /** An error response of the registry, with the registry's own message. */
-export class RegistryResponseError extends CliError {
+export class RegistryResponseError extends UserError {
   readonly status: number;
   /** The `error_code` of the response, such as 40401. */
   readonly code: number | undefined;
@@ -46,7 +46,7 @@ export class RegistryClient {
 
   /**
    * Creates a client without connecting to the registry.
-   * @throws CliError If the URL is invalid.
+   * @throws UserError If the URL is invalid.
    */
   constructor(options: RegistryClientOptions) {
     this.service = new ServiceClient({ name: 'schema registry', mediaType: MEDIA_TYPE }, options);
@@ -54,7 +54,7 @@ export class RegistryClient {
 
   /**
    * Sends a request to an API path and returns the parsed response.
-   * @throws CliError On any failure. It is a `RegistryResponseError` if the registry sent an error response.
+   * @throws UserError On any failure. It is a `RegistryResponseError` if the registry sent an error response.
    */
   async ask(method: string, path: string, body: object | null = null): Promise<unknown> {
     const { origin } = this.service;

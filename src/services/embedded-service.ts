@@ -1,6 +1,6 @@
 /** A service with its own port in the broker's process. It listens at once; its worker thread starts at the first request. */
 import type { BrokerLogger } from '../base/logger.ts';
-import { CliError } from '../base/user-error.ts';
+import { UserError } from '../base/user-error.ts';
 import type { ServerCertificate } from '../http/fastify.ts';
 import {
   type HttpApp,
@@ -65,7 +65,7 @@ export type EmbeddedService<Settings> = {
  * service refuses every request. Startup still succeeds in that case if there is a plaintext listener, for
  * compatibility with earlier releases.
  *
- * @throws CliError If the port is in use, or there is neither a suitable client listener nor a plaintext listener.
+ * @throws UserError If the port is in use, or there is neither a suitable client listener nor a plaintext listener.
  */
 export async function startEmbeddedService<Settings>(
   { name, title, limits, settings }: EmbeddedService<Settings>,
@@ -75,7 +75,7 @@ export async function startEmbeddedService<Settings>(
   const { config } = broker;
   const clientListener = chooseClientListener(config, options.host);
   const listener = clientListener?.listener ?? findPlaintextListener(config);
-  if (listener === undefined) throw new CliError(NO_CLIENT_LISTENER);
+  if (listener === undefined) throw new UserError(NO_CLIENT_LISTENER);
   const host = options.host ?? (listener.host === '' ? '0.0.0.0' : listener.host);
   const certificate = local === null ? null : { key: local.key, cert: local.certificate };
   const advertisedHost = config.advertisedListeners.find((it) => it.name === listener.name)?.host;
@@ -97,7 +97,7 @@ export async function startEmbeddedService<Settings>(
   const serverOptions = { ...limits, certificate, describeFailure };
   const server = await listenLazily(host, options.port, load, serverOptions).catch((error) => {
     const described = listenError(title, hostAndPortText(host, options.port), error);
-    throw described === error ? error : new CliError((described as Error).message);
+    throw described === error ? error : new UserError((described as Error).message);
   });
   if (clientListener === null) logger.warn(refusal);
   const isDowngrade = listener.securityProtocol === 'SASL_SSL' && local === null;

@@ -5,7 +5,9 @@
  */
 
 import type { KafkaConfig } from '../broker/core/config/kafka-config.ts';
-import type { ServiceAddress } from '../console/console-host.ts';
+
+/** The address of an HTTP service in the broker's process. `ca` is set if the service uses HTTPS. */
+export type ServiceAddress = { readonly url: string; readonly ca: string | undefined };
 
 const servicesByBroker: WeakMap<KafkaConfig, Map<string, ServiceAddress>> = new WeakMap();
 

@@ -2,7 +2,7 @@
  * The properties of the nodes of a local cluster (`odradek start --brokers 3` and `startCluster`). All nodes run on one
  * host, and the first ones are also controllers, so that a cluster of three survives the loss of any node.
  */
-import { CliError } from '../base/user-error.ts';
+import { UserError } from '../base/user-error.ts';
 import { ANONYMOUS_PRINCIPAL } from '../broker/connections/request-context.ts';
 import { findFreePorts } from '../platform/net/free-ports.ts';
 import {
@@ -38,7 +38,7 @@ export async function clusterPorts(
   if (firstPort === 0) return findFreePorts(host, count);
   const lastPort = firstPort + count - 1;
   if (lastPort <= 65_535) return Array.from({ length: count }, (_, at) => firstPort + at);
-  throw new CliError(
+  throw new UserError(
     `the cluster needs ports ${firstPort} to ${lastPort}, but the highest port is 65535`,
   );
 }

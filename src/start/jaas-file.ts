@@ -3,7 +3,7 @@
  * `listener.name.NAME.MECHANISM.sasl.jaas.config` (JaasContext.loadServerContext).
  */
 import { fileURLToPath } from 'node:url';
-import { CliError } from '../base/user-error.ts';
+import { UserError } from '../base/user-error.ts';
 import { readUserText } from '../platform/files/user-file.ts';
 import { JaasError, jaasConfigText, parseJaasFile } from '../protocol/sasl/jaas.ts';
 import { BEARER_MODULE, PLAIN_MODULE, SCRAM_MODULE } from '../protocol/sasl/login-modules.ts';
@@ -18,7 +18,7 @@ const MECHANISMS_BY_MODULE: { readonly [moduleName: string]: readonly string[] }
 };
 
 /**
- * Returns the configs that the JAAS file adds. Configs that are already set take precedence. Throws a `CliError` for a
+ * Returns the configs that the JAAS file adds. Configs that are already set take precedence. Throws a `UserError` for a
  * bad file.
  */
 export function jaasFileProperties(
@@ -46,8 +46,8 @@ function readContexts(path: string): ReturnType<typeof parseJaasFile> {
   try {
     return parseJaasFile(readUserText(file));
   } catch (error) {
-    if (!(error instanceof JaasError || error instanceof CliError)) throw error;
-    throw new CliError(`java.security.auth.login.config (in KAFKA_OPTS): ${error.message}`);
+    if (!(error instanceof JaasError || error instanceof UserError)) throw error;
+    throw new UserError(`java.security.auth.login.config (in KAFKA_OPTS): ${error.message}`);
   }
 }
 

@@ -2,12 +2,14 @@
  * Builds the properties that a node starts with. The sources, from lowest to highest precedence: single-node defaults,
  * a properties file, the environment, and options.
  */
+
 import { parseProperties } from '../base/text/properties.ts';
 import { resolveProviders } from '../platform/config/config-providers.ts';
 import type { ConfigSources } from '../platform/config/config-sources.ts';
 import { propertiesFromEnvironment } from '../platform/config/environment.ts';
 import { readUserText } from '../platform/files/user-file.ts';
 import {
+  DEFAULT_HOST,
   DEFAULT_PORT,
   hostAndPortText,
   isAnyHost,
@@ -39,7 +41,6 @@ export type NodeSecurity = {
 };
 
 export const DEFAULT_DATA_DIR = './odradek-data';
-export const DEFAULT_HOST = '127.0.0.1';
 /** The port of the admin server if the console needs one and no port is set. */
 const DEFAULT_ADMIN_PORT = 9644;
 /**
@@ -66,7 +67,7 @@ const SINGLE_NODE: readonly (readonly [string, string])[] = [
 ];
 
 /**
- * Returns the node's properties. Throws a `ConfigError` if options and configs conflict, and a `CliError` for an
+ * Returns the node's properties. Throws a `ConfigError` if options and configs conflict, and a `UserError` for an
  * unreadable file.
  */
 export function nodeProperties(options: NodeOptions): Map<string, string> {

@@ -1,9 +1,9 @@
 /** The schema registry that `startBroker` starts beside the broker. */
 import type { Login } from '../client/caller-access.ts';
+import { DEFAULT_HOST } from '../protocol/config/config-listeners.ts';
 import type { SchemaRegistry } from '../schema-registry/start/standalone-registry.ts';
 import type { EmbeddedOptions } from '../services/embedded-service.ts';
 import type { StartBrokerOptions } from './broker-options.ts';
-import { DEFAULT_HOST } from './node-properties.ts';
 
 /**
  * Starts the schema registry of `startBroker`. Returns null, without loading its code, unless `schemaRegistry` is set.

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { Standstill } from '../base/standstill.ts';
-import { CliError } from '../base/user-error.ts';
+import { UserError } from '../base/user-error.ts';
 import type { KafkaConfig } from '../broker/core/config/kafka-config.ts';
 import { NamesByCase } from '../broker/core/controller/topics/case-collisions.ts';
 import { withPendingChanges } from '../broker/runtime/disk/deferring-disk.ts';
@@ -137,13 +137,13 @@ function checkOwner(disk: MemoryDisk, logDir: string, config: KafkaConfig): void
   const owner = readMetaProperties(disk, logDir);
   if (owner === null) return;
   if (owner.nodeId !== config.nodeId) {
-    throw new CliError(
+    throw new UserError(
       `the snapshot belongs to broker ${owner.nodeId}, not to broker ${config.nodeId}`,
     );
   }
   const clusterId = config.nullableString('odradek.cluster.id') ?? owner.clusterId;
   if (owner.clusterId !== clusterId) {
-    throw new CliError(
+    throw new UserError(
       `the snapshot belongs to cluster ${owner.clusterId}, not to cluster ${clusterId}`,
     );
   }
@@ -191,5 +191,5 @@ function checkHasLog(directory: string, names: readonly string[]): void {
 export function onlyLogDir(config: KafkaConfig): string {
   const [logDir, ...others] = new Set([...config.logDirs, config.metadataLogDir]);
   if (others.length === 0) return logDir!;
-  throw new CliError('snapshots require a broker with exactly one log directory');
+  throw new UserError('snapshots require a broker with exactly one log directory');
 }

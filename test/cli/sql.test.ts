@@ -157,6 +157,6 @@ it.each([
   for (const name of ['TMPDIR', 'TEMP']) vi.stubEnv(name, temporary);
   const error = await sql(query).catch((it: Error) => it);
   vi.unstubAllEnvs();
-  expect(error).toMatchObject({ name: 'CliError', message: expect.stringContaining(message) });
+  expect(error).toMatchObject({ name: 'UserError', message: expect.stringContaining(message) });
   expect(readdirSync(temporary)).toEqual([]);
 });

@@ -1,11 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { KafkaConfig } from '../../src/broker/core/config/kafka-config.ts';
-import {
-  directoryError,
-  isPortTaken,
-  listenError,
-  logDirError,
-} from '../../src/platform/start-errors.ts';
+import { logDirError } from '../../src/broker/runtime/log-dir-error.ts';
+import { directoryError, isPortTaken, listenError } from '../../src/platform/start-errors.ts';
 
 /** Windows has no user ids. */
 const USER_ID = process.getuid === undefined ? '' : ` (${process.getuid()})`;

@@ -2,10 +2,14 @@
  * A JSON parser and printer that preserves member order and the digits of numbers, since the default of an Avro long
  * can exceed the precision of a JavaScript number. Like Avro, it allows comments.
  */
-import { InvalidSchemaError } from '../../schema/core/parsed-schema.ts';
 
 export type Json = null | boolean | string | JsonNumber | Json[] | JsonObject;
 export type JsonObject = ReadonlyMap<string, Json>;
+
+/** The text is not valid JSON, or is nested too deeply. */
+export class JsonSyntaxError extends Error {
+  override readonly name = 'JsonSyntaxError';
+}
 
 export class JsonNumber {
   readonly text: string;
@@ -38,7 +42,7 @@ const WITH_LEADING_ZEROS: Dialect = {
 
 /**
  * Parses JSON text.
- * @throws InvalidSchemaError with the line and column of the error.
+ * @throws JsonSyntaxError with the line and column of the error.
  */
 export function parseJson(text: string): Json {
   const reader = new JsonReader(text.startsWith('\ufeff') ? text.slice(1) : text, WITH_COMMENTS);
@@ -50,7 +54,7 @@ export function parseJson(text: string): Json {
 /**
  * Parses the first JSON value of a text as Kafka Connect's `JsonConverter` does: it allows leading zeros but no
  * comments, ignores the text after the value, and returns null for a blank text.
- * @throws InvalidSchemaError with the line and column of the error.
+ * @throws JsonSyntaxError with the line and column of the error.
  */
 export function parseFirstJson(text: string): Json {
   return new JsonReader(text, WITH_LEADING_ZEROS).first();
@@ -101,7 +105,7 @@ class JsonReader {
 
   value(level: number): Json {
     if (level > LEVELS_MAX)
-      throw new InvalidSchemaError(`JSON is nested more than ${LEVELS_MAX} levels deep`);
+      throw new JsonSyntaxError(`JSON is nested more than ${LEVELS_MAX} levels deep`);
     this.skipSpace();
     switch (this.text[this.at]) {
       case '{':
@@ -198,6 +202,6 @@ class JsonReader {
     const found =
       this.at < this.text.length ? JSON.stringify(this.text[this.at]) : 'the end of the text';
     const place = `line ${before.length}, column ${before.at(-1)!.length + 1}`;
-    throw new InvalidSchemaError(`Invalid JSON at ${place}: expected ${expected}, found ${found}`);
+    throw new JsonSyntaxError(`Invalid JSON at ${place}: expected ${expected}, found ${found}`);
   }
 }

@@ -5,6 +5,7 @@
  */
 
 import { addressBytes } from '../../base/text/java-address.ts';
+import { splitPrincipal } from '../../protocol/acl.ts';
 import { type ApiKey, responseHeaderVersion } from '../../protocol/api-keys.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { EnvelopeRequest, EnvelopeResponse } from '../../protocol/generated/envelope.ts';
@@ -15,7 +16,6 @@ import { writeRequest } from '../../protocol/request-frame.ts';
 import { WireReader } from '../../protocol/wire-reader.ts';
 import { WireWriter } from '../../protocol/wire-writer.ts';
 import type { RequestContext, Requester } from '../connections/request-context.ts';
-import { splitPrincipal } from '../core/metadata/delegation-token.ts';
 import { getPeerApi } from '../peers/peer-apis.ts';
 
 const PRINCIPAL_VERSION = 0;

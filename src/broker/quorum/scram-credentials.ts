@@ -6,7 +6,7 @@
  * Apache Kafka differs: its controllers have no credentials before the election, so they cannot use SCRAM between
  * themselves.
  */
-import type { ScramCredentialImage } from '../core/metadata/image.ts';
+import type { ScramCredentialImage } from '../../protocol/sasl/scram-mechanism.ts';
 import type { MetadataRecord } from '../core/metadata/metadata-record.ts';
 import type { MetadataLoader } from './metadata-loader.ts';
 import type { QuorumHost } from './quorum-host.ts';

@@ -2,7 +2,7 @@
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import { deserialize } from 'node:v8';
 import { crc32c } from '../../base/crc32c.ts';
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import {
   BLOCK_HEADER_BYTES,
   BLOCK_NUMBERS_BYTES,
@@ -39,7 +39,7 @@ export class EventReader {
   /** File position of the next block. */
   private positionBytes: number;
 
-  /** Opens a recording. Throws a `CliError` if the file is not one. */
+  /** Opens a recording. Throws a `UserError` if the file is not one. */
   constructor(path: string) {
     this.file = openRecording(path);
     this.header = Buffer.alloc(BLOCK_HEADER_BYTES);
@@ -135,9 +135,9 @@ function openRecording(path: string): number {
     // Opening a FIFO would block until it has a writer.
     if (statSync(path).isFile()) return openSync(path, 'r');
   } catch (error) {
-    throw new CliError(`the recording cannot be read: ${(error as Error).message}`);
+    throw new UserError(`the recording cannot be read: ${(error as Error).message}`);
   }
-  throw new CliError(`${path} is not a regular file`);
+  throw new UserError(`${path} is not a regular file`);
 }
 
 /** Validates the first line of a recording and returns its length. */
@@ -145,12 +145,12 @@ function readFirstLine(file: number, path: string): number {
   const start = Buffer.alloc(FIRST_LINE_BYTES_MAX);
   const text = start.toString('latin1', 0, readWhole(file, start, 0));
   if (text === '')
-    throw new CliError(`${path} is empty: the broker exited before it recorded anything`);
+    throw new UserError(`${path} is empty: the broker exited before it recorded anything`);
   const [line = '', format] = FIRST_LINE.exec(text) ?? [];
   if (format === undefined)
-    throw new CliError(`${path} is not a recording made by odradek start --record`);
+    throw new UserError(`${path} is not a recording made by odradek start --record`);
   if (Number(format) > FORMAT) {
-    throw new CliError(`${path} was recorded by a newer version of odradek: upgrade to replay it`);
+    throw new UserError(`${path} was recorded by a newer version of odradek: upgrade to replay it`);
   }
   return line.length;
 }

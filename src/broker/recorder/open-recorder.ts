@@ -1,6 +1,6 @@
 /** Validates the recording options and loads the recorder lazily. */
 import type { BrokerLogger } from '../../base/logger.ts';
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import { retrySharingViolations } from '../../platform/files/sharing-violation.ts';
 import type { KafkaConfig } from '../core/config/kafka-config.ts';
 import type { Recorder } from './recorder.ts';
@@ -17,7 +17,7 @@ export type RecordingOptions = {
 
 const MEGABYTE_BYTES = 1e6;
 
-/** Opens the recorder, or returns null if recording is off. Throws a `CliError` if the file cannot be written. */
+/** Opens the recorder, or returns null if recording is off. Throws a `UserError` if the file cannot be written. */
 export async function openRecorder(
   { record, recordMegabytes = Infinity }: RecordingOptions,
   config: KafkaConfig,
@@ -25,14 +25,14 @@ export async function openRecorder(
 ): Promise<Recorder | null> {
   const isLimited = recordMegabytes !== Infinity;
   if (isLimited && !(recordMegabytes >= 1)) {
-    throw new CliError('the size limit of a recording must be at least 1 megabyte');
+    throw new UserError('the size limit of a recording must be at least 1 megabyte');
   }
   if (record === undefined) {
-    if (isLimited) throw new CliError('a recording size limit is set, but no file to record to');
+    if (isLimited) throw new UserError('a recording size limit is set, but no file to record to');
     return null;
   }
   if (isLimited && !config.isAlone) {
-    throw new CliError(
+    throw new UserError(
       'a recording size limit is supported only on a standalone node, not in a cluster',
     );
   }

@@ -111,7 +111,7 @@ const SKIP_BY_CODE: ReadonlyMap<number, Skip> = new Map<number, Skip>([
   [Action.writeSecret, bytes],
 ]);
 
-/** Yields all complete frames of a recording. Throws a `CliError` if the file is not a recording. */
+/** Yields all complete frames of a recording. Throws a `UserError` if the file is not a recording. */
 export function* recordedFrames(path: string): Generator<RecordedFrame> {
   const reader = new EventReader(path);
   try {

@@ -1,7 +1,7 @@
 /** Records the successive broker instances of one process to files that `Replay` can run. */
 import { lstatSync, renameSync } from 'node:fs';
 import type { BrokerLogger } from '../../base/logger.ts';
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import { VERSION } from '../../base/version.ts';
 import type { Broker } from '../../broker/broker.ts';
 import type { BrokerOptions } from '../../broker/node-parts.ts';
@@ -67,7 +67,7 @@ export class Recorder {
 
   /**
    * Opens the recording. `sizeBytesMax` limits the total size of the current file and the `.before` file. Throws a
-   * `CliError` if the file cannot be written.
+   * `UserError` if the file cannot be written.
    */
   constructor(path: string, logger: BrokerLogger, sizeBytesMax: number = Infinity) {
     this.path = path;
@@ -80,7 +80,7 @@ export class Recorder {
     try {
       this.openPart();
     } catch (error) {
-      throw new CliError(`the recording cannot be written: ${(error as Error).message}`, {
+      throw new UserError(`the recording cannot be written: ${(error as Error).message}`, {
         cause: error,
       });
     }

@@ -45,7 +45,7 @@ export class Replay {
    */
   private failure: Error | null;
 
-  /** Opens a recording for replay. Throws a `CliError` if the file cannot be read or is not a recording. */
+  /** Opens a recording for replay. Throws a `UserError` if the file cannot be read or is not a recording. */
   constructor(path: string, watcher: ReplayWatcher = {}) {
     this.reader = new EventReader(path);
     this.watcher = watcher;

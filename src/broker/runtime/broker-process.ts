@@ -14,7 +14,7 @@ import { holdProcess } from '../../platform/process/hold-process.ts';
 import { LoopDelay } from '../../platform/process/loop-delay.ts';
 import { clearTimeout, nowMs, setImmediate, setTimeout, wallMs } from '../../platform/real-time.ts';
 import { SerialQueue } from '../../platform/serial-queue.ts';
-import { listenError, logDirError } from '../../platform/start-errors.ts';
+import { listenError } from '../../platform/start-errors.ts';
 import {
   hostAndPortText,
   type Listener,
@@ -36,6 +36,7 @@ import { DeferringDisk } from './disk/deferring-disk.ts';
 import { FileDisk } from './disk/file-disk.ts';
 import { type DiskFaults, MemoryDisk } from './disk/memory-disk.ts';
 import { isUnformatted } from './is-unformatted.ts';
+import { logDirError } from './log-dir-error.ts';
 import { readConnectionLimits } from './net/connection-limits.ts';
 import { newClient, newServer } from './net/node-sockets.ts';
 import { Relay } from './net/relay.ts';

@@ -1,7 +1,7 @@
 /** `odradek quotas`: manages the quotas of users, client ids and IP addresses (KIP-546). */
 
 import { isIP } from 'node:net';
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import type { Admin } from '../../client/admin/admin.ts';
 import type { QuotaEntityPart } from '../../client/admin/quotas.ts';
 import { QUOTA_ENTITY_TYPES } from '../../client/admin/quotas.ts';
@@ -43,7 +43,7 @@ export async function alterQuota(
   options: AlterOptions,
 ): Promise<void> {
   if (options.set.length + options.delete.length === 0) {
-    throw new CliError('nothing to change: specify --set KEY=VALUE or --delete KEY');
+    throw new UserError('nothing to change: specify --set KEY=VALUE or --delete KEY');
   }
   const set = parseQuotaValues(new Map(options.set.map(splitKeyValue)));
   await admin.quotas.alter(words.map(parseEntity), { set, deleted: options.delete });
@@ -60,9 +60,9 @@ function parseEntity(word: string): QuotaEntityPart {
   const type = QUOTA_ENTITY_TYPES.find((it) => it === (end < 0 ? word : word.slice(0, end)));
   const name = end < 0 ? null : word.slice(end + 1);
   if (type === undefined || name === '') {
-    throw new CliError(`invalid entity "${word}": expected user=NAME, client-id=ID or ip=ADDRESS`);
+    throw new UserError(`invalid entity "${word}": expected user=NAME, client-id=ID or ip=ADDRESS`);
   }
   if (type === 'ip' && name !== null && isIP(name) === 0)
-    throw new CliError(`invalid IP address "${name}"`);
+    throw new UserError(`invalid IP address "${name}"`);
   return { type, name };
 }

@@ -1,6 +1,6 @@
 /** Parses `--add-scram 'SCRAM-SHA-256=[name=alice,password=secret]'`, following Kafka's ScramParser. */
 import { pbkdf2Sync, randomBytes } from 'node:crypto';
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import { credentialRecord } from '../../broker/core/controller/security/scram-credentials.ts';
 import type { MetadataRecord } from '../../broker/core/metadata/metadata-record.ts';
 import {
@@ -15,26 +15,27 @@ const KEYS: readonly string[] = ['name', 'salt', 'iterations', 'password', 'salt
 export function parseScramArgument(argument: string): MetadataRecord {
   const text = argument.trim();
   const at = text.indexOf('=');
-  if (at < 0) throw new CliError(`Failed to find equals sign in SCRAM argument '${text}'`);
+  if (at < 0) throw new UserError(`Failed to find equals sign in SCRAM argument '${text}'`);
   const name = text.slice(0, at);
   const mechanism = findScramMechanism(name);
   if (mechanism === undefined) {
-    throw new CliError(`The add-scram mechanism ${name} is not supported.`);
+    throw new UserError(`The add-scram mechanism ${name} is not supported.`);
   }
   const list = text.slice(at + 1);
-  if (!list.startsWith('[')) throw new CliError('Expected configuration string to start with [');
-  if (!list.endsWith(']')) throw new CliError('Expected configuration string to end with ]');
+  if (!list.startsWith('[')) throw new UserError('Expected configuration string to start with [');
+  if (!list.endsWith(']')) throw new UserError('Expected configuration string to end with ]');
   const parts = new Map(list.slice(1, -1).split(',').map(parsePart));
   const unknown = [...parts.keys()].filter((key) => !KEYS.includes(key));
-  if (unknown.length > 0) throw new CliError(`Unknown SCRAM configurations: ${unknown.join(', ')}`);
+  if (unknown.length > 0)
+    throw new UserError(`Unknown SCRAM configurations: ${unknown.join(', ')}`);
   const user = parts.get('name');
-  if (user === undefined) throw new CliError("You must supply 'name' to add-scram");
+  if (user === undefined) throw new UserError("You must supply 'name' to add-scram");
   return credential(user, mechanism, parts);
 }
 
 function parsePart(part: string): [key: string, value: string] {
   const at = part.indexOf('=');
-  if (at < 0) throw new CliError(`No equals sign found in SCRAM component: ${part}`);
+  if (at < 0) throw new UserError(`No equals sign found in SCRAM component: ${part}`);
   const value = part.slice(at + 1);
   const isQuoted = value.length >= 2 && value.startsWith('"') && value.endsWith('"');
   return [part.slice(0, at), isQuoted ? value.slice(1, -1) : value];
@@ -47,24 +48,24 @@ function credential(
 ): MetadataRecord {
   const iterations = Number(parts.get('iterations') ?? SCRAM_ITERATIONS_MIN);
   if (!Number.isInteger(iterations)) {
-    throw new CliError(`Failed to parse iterations count: ${parts.get('iterations')}`);
+    throw new UserError(`Failed to parse iterations count: ${parts.get('iterations')}`);
   }
   const which = `for add-scram using ${name.replaceAll('-', '_')}`;
   if (iterations < SCRAM_ITERATIONS_MIN) {
-    throw new CliError(`The 'iterations' value must be >= ${SCRAM_ITERATIONS_MIN} ${which}`);
+    throw new UserError(`The 'iterations' value must be >= ${SCRAM_ITERATIONS_MIN} ${which}`);
   }
   if (iterations > SCRAM_ITERATIONS_MAX) {
-    throw new CliError(`The 'iterations' value must be <= ${SCRAM_ITERATIONS_MAX} ${which}`);
+    throw new UserError(`The 'iterations' value must be <= ${SCRAM_ITERATIONS_MAX} ${which}`);
   }
   const givenSalt = parts.get('salt');
   const salt = givenSalt === undefined ? randomBytes(keyBytes) : Buffer.from(givenSalt, 'base64');
   const password = parts.get('password');
   const salted = parts.get('saltedpassword');
   if (password === undefined && salted === undefined) {
-    throw new CliError("You must supply one of 'password' or 'saltedpassword' to add-scram");
+    throw new UserError("You must supply one of 'password' or 'saltedpassword' to add-scram");
   }
   if (password === undefined && givenSalt === undefined) {
-    throw new CliError("You must supply 'salt' with 'saltedpassword' to add-scram");
+    throw new UserError("You must supply 'salt' with 'saltedpassword' to add-scram");
   }
   const saltedPassword =
     password === undefined

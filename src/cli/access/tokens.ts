@@ -1,6 +1,6 @@
 /** `odradek tokens`: delegation tokens (KIP-48), with the options of kafka-delegation-tokens.sh. */
 
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import type { Admin } from '../../client/admin/admin.ts';
 import type { DelegationToken } from '../../client/admin/tokens.ts';
 import { type OutputOptions, printJson, printLine, printTable } from '../output.ts';
@@ -74,7 +74,7 @@ function printTokens(tokens: readonly DelegationToken[], options: OutputOptions)
 
 function parseHmac(text: string): Buffer {
   if (/^[A-Za-z0-9+/]+={0,2}$/.test(text)) return Buffer.from(text, 'base64');
-  throw new CliError('invalid --hmac: expected base64, as printed by `tokens create`');
+  throw new UserError('invalid --hmac: expected base64, as printed by `tokens create`');
 }
 
 function timeText(timeMs: number): string {

@@ -1,7 +1,7 @@
 /**
  * Parses `--user alice:secret`. An omitted password comes from the environment, which keeps it out of process listings.
  */
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 
 const PASSWORD_VARIABLE = 'ODRADEK_PASSWORD';
 
@@ -12,9 +12,9 @@ export function parseUser(text: string, environment: NodeJS.ProcessEnv): UserAnd
   const end = text.indexOf(':');
   const name = end < 0 ? text : text.slice(0, end);
   const password = end < 0 ? environment[PASSWORD_VARIABLE] : text.slice(end + 1);
-  if (name === '') throw new CliError('--user has no user name: expected NAME:PASSWORD');
+  if (name === '') throw new UserError('--user has no user name: expected NAME:PASSWORD');
   if (password) return { name, password };
-  throw new CliError(
+  throw new UserError(
     `--user ${name} has no password: use NAME:PASSWORD, or set ${PASSWORD_VARIABLE}`,
   );
 }

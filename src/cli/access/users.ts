@@ -2,7 +2,7 @@
 
 import { createInterface } from 'node:readline/promises';
 import { Writable } from 'node:stream';
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import type { Admin } from '../../client/admin/admin.ts';
 import { findScramMechanism, SCRAM_MECHANISMS } from '../../protocol/sasl/scram-mechanism.ts';
 import { type OutputOptions, printJson, printLine, printTable } from '../output.ts';
@@ -42,7 +42,7 @@ export async function setUser(
   const name = end < 0 ? user : user.slice(0, end);
   const password = end < 0 ? await readPassword(name) : user.slice(end + 1);
   if (name === '' || password === '')
-    throw new CliError('the user name and password must not be empty');
+    throw new UserError('the user name and password must not be empty');
   for (const mechanism of mechanisms) {
     await admin.users.alter(name, {
       set: [{ mechanism, password, iterations: options.iterations }],
@@ -71,7 +71,9 @@ function mechanismsOf({ mechanism }: MechanismOptions): readonly string[] {
   const unknown = mechanism.find((name) => findScramMechanism(name) === undefined);
   const known = SCRAM_MECHANISMS.map(({ name }) => name);
   if (unknown !== undefined)
-    throw new CliError(`unknown SCRAM mechanism "${unknown}": expected one of ${known.join(', ')}`);
+    throw new UserError(
+      `unknown SCRAM mechanism "${unknown}": expected one of ${known.join(', ')}`,
+    );
   return mechanism.length === 0 ? known : mechanism;
 }
 

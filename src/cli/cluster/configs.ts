@@ -1,6 +1,6 @@
 /** `odradek configs`: describe and alter the configs of topics, brokers, groups, client metrics. */
 
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import { unknownConfigText } from '../../broker/core/config/config-effects.ts';
 import type { Admin } from '../../client/admin/admin.ts';
 import type { ConfigChange, ConfigResource } from '../../client/admin/configs.ts';
@@ -26,7 +26,7 @@ function resourceOf(options: ResourceOptions): ConfigResource {
     if (name === undefined) return;
     const isBroker = type === ConfigResourceType.BROKER && name !== '';
     if (isBroker && !/^[0-9]+$/.test(name))
-      throw new CliError(`invalid broker id "${name}": expected a whole number`);
+      throw new UserError(`invalid broker id "${name}": expected a whole number`);
     found.push({ type, name });
   };
   add(ConfigResourceType.TOPIC, options.topic);
@@ -36,7 +36,7 @@ function resourceOf(options: ResourceOptions): ConfigResource {
   add(ConfigResourceType.CLIENT_METRICS, options.clientMetrics);
   if (found.length !== 1) {
     const choices = '--topic, --broker, --broker-defaults, --group or --client-metrics';
-    throw new CliError(`specify exactly one of ${choices}`);
+    throw new UserError(`specify exactly one of ${choices}`);
   }
   return found[0]!;
 }
@@ -119,7 +119,7 @@ export async function alterResource(admin: Admin, options: AlterResourceOptions)
     ...deletions(options.delete),
   ];
   if (changes.length === 0) {
-    throw new CliError('nothing to change: specify --set, --delete, --append or --subtract');
+    throw new UserError('nothing to change: specify --set, --delete, --append or --subtract');
   }
   const unknown = await findUnknown(admin, resource, options.delete);
   await alterConfigs(admin, resource, changes);

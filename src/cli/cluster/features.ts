@@ -1,6 +1,6 @@
 /** `odradek features`: the feature levels of a cluster (KIP-584), with the options of kafka-features.sh. */
 
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import { METADATA_VERSION_FEATURE } from '../../broker/core/metadata/features.ts';
 import {
   metadataVersionName,
@@ -45,7 +45,7 @@ export async function changeFeatures(
   options: ChangeOptions,
 ): Promise<void> {
   const levels = levelsOf(change, options);
-  if (levels.size === 0) throw new CliError(`no feature to ${change}: specify --feature`);
+  if (levels.size === 0) throw new UserError(`no feature to ${change}: specify --feature`);
   const downgrade = options.unsafe === true ? 'unsafe-downgrade' : 'safe-downgrade';
   const { dryRun = false } = options;
   const response = await admin.cluster.updateFeatures(levels, {
@@ -55,7 +55,7 @@ export async function changeFeatures(
   checkResponse(`to ${change} features`, response.errorCode, response.errorMessage);
   for (const { feature, errorCode, errorMessage } of response.results) {
     if (errorCode === ErrorCode.NONE) continue;
-    throw new CliError(`${feature}: ${errorMessage || errorText(errorCode)}`);
+    throw new UserError(`${feature}: ${errorMessage || errorText(errorCode)}`);
   }
   if (options.json) {
     printJson({ dryRun, features: Object.fromEntries(levels) });
@@ -70,7 +70,7 @@ function levelsOf(change: FeatureChange, options: ChangeOptions): Map<string, nu
   const { feature, releaseVersion } = options;
   if (releaseVersion !== undefined) {
     if (feature.length > 0)
-      throw new CliError('specify either --release-version or --feature, not both');
+      throw new UserError('specify either --release-version or --feature, not both');
     const levels = levelsOfRelease(releaseVersion);
     // For an upgrade, omit the features whose level in the chosen Kafka release is 0: setting level 0 disables a
     // feature.
@@ -79,7 +79,7 @@ function levelsOf(change: FeatureChange, options: ChangeOptions): Map<string, nu
   const levels = new Map<string, number>();
   for (const text of feature) {
     const [name, level] = change === 'disable' ? [text, '0'] : splitKeyValue(text);
-    if (levels.has(name)) throw new CliError(`feature ${name} is specified more than once`);
+    if (levels.has(name)) throw new UserError(`feature ${name} is specified more than once`);
     levels.set(name, parseLevel(name, level));
   }
   return levels;
@@ -90,13 +90,13 @@ function parseLevel(name: string, text: string): number {
   const named = name === METADATA_VERSION_FEATURE ? parseReleaseVersion(text) : null;
   if (named !== null) return named;
   if (/^\d{1,4}$/.test(text)) return Number(text);
-  throw new CliError(`invalid level "${text}" for ${name}: expected a whole number`);
+  throw new UserError(`invalid level "${text}" for ${name}: expected a whole number`);
 }
 
 function levelsOfRelease(text: string): Map<string, number> {
   const metadataVersion = parseReleaseVersion(text);
   if (metadataVersion === null) {
-    throw new CliError(
+    throw new UserError(
       `unknown release version "${text}": expected one of ${releaseVersionNames().join(', ')}`,
     );
   }

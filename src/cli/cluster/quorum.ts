@@ -1,6 +1,6 @@
 /** `odradek quorum`: the commands of kafka-metadata-quorum.sh, sent to brokers or directly to controllers. */
 
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import { isUuid, ZERO_UUID } from '../../base/uuid.ts';
 import { ReadOnlyDisk } from '../../broker/runtime/disk/read-only-disk.ts';
 import type { MetaProperties } from '../../broker/storage/meta-properties.ts';
@@ -16,7 +16,7 @@ import type {
 } from '../../protocol/generated/describe-quorum.ts';
 import type { ConnectionOptions } from '../client-options.ts';
 import { type OutputOptions, printJson, printLine, printTable } from '../output.ts';
-import { readNodeConfig, toCliError } from '../start/node-config.ts';
+import { readNodeConfig, toUserError } from '../start/node-config.ts';
 import { useAdmin } from '../use-admin.ts';
 
 export type QuorumTarget = ConnectionOptions & {
@@ -33,10 +33,10 @@ type DescribeOptions = QuorumTarget &
 export async function describeMetadataQuorum(options: DescribeOptions): Promise<void> {
   const { status, replication, humanReadable, json } = options;
   if (status === true && replication === true) {
-    throw new CliError('specify either --status or --replication, not both');
+    throw new UserError('specify either --status or --replication, not both');
   }
   if (humanReadable === true && replication !== true) {
-    throw new CliError('--human-readable requires --replication');
+    throw new UserError('--human-readable requires --replication');
   }
   const quorum = await fetchQuorum(options);
   if (json === true) printJson(quorum);
@@ -77,7 +77,7 @@ export async function removeVoter(
 ): Promise<void> {
   const { controllerId: voterId, controllerDirectoryId: voterDirectoryId } = options;
   if (!isUuid(voterDirectoryId))
-    throw new CliError(`invalid directory id "${voterDirectoryId}": expected a 22-character UUID`);
+    throw new UserError(`invalid directory id "${voterDirectoryId}": expected a 22-character UUID`);
   if (options.dryRun !== true) {
     await withQuorum(options, ({ quorum }) => quorum.removeVoter({ voterId, voterDirectoryId }));
   }
@@ -178,15 +178,15 @@ export function replicationRows(
 function readVoter(configFile: string): NewVoter {
   const config = readNodeConfig({ configFile });
   if (!config.isController) {
-    throw new CliError(`${configFile}: process.roles does not contain controller`);
+    throw new UserError(`${configFile}: process.roles does not contain controller`);
   }
   const listeners = config.advertisedControllerListeners.map(({ name, host, port }) => {
     return { name, host, port };
   });
   const directory = config.metadataLogDir;
   const properties = findMetaProperties(directory);
-  if (properties === null) throw new CliError(`${directory} is not formatted`);
-  if (properties.directoryId === null) throw new CliError(`${directory} has no directory.id`);
+  if (properties === null) throw new UserError(`${directory} is not formatted`);
+  if (properties.directoryId === null) throw new UserError(`${directory} has no directory.id`);
   return { voterId: config.nodeId, voterDirectoryId: properties.directoryId, listeners };
 }
 
@@ -194,6 +194,6 @@ function findMetaProperties(directory: string): MetaProperties | null {
   try {
     return readMetaProperties(new ReadOnlyDisk(), directory);
   } catch (error) {
-    throw toCliError(error);
+    throw toUserError(error);
   }
 }

@@ -1,5 +1,5 @@
 /** `odradek connect check`: validates connector files and worker properties. It does not connect to Kafka. */
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import type { CheckHost, CheckResult, CheckSettings } from '../../connect/start/connect-service.ts';
 import { readConnectorFiles } from '../../connect/start/connector-files.ts';
 import type { Environment } from '../../platform/config/config-sources.ts';
@@ -12,7 +12,7 @@ export async function checkConnect(
   environment: Environment,
 ): Promise<void> {
   if (args.files.length === 0 && args.worker === undefined) {
-    throw new CliError(
+    throw new UserError(
       'nothing to check: name connector files, or worker properties with --worker',
     );
   }

@@ -1,5 +1,5 @@
 /** A client for the REST API of any Kafka Connect worker. */
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import { pause } from '../../client/client.ts';
 import { ServiceClient, type ServiceResponse } from '../../http/service-client.ts';
 import { readUserText } from '../../platform/files/user-file.ts';
@@ -12,7 +12,7 @@ export type WorkerOptions = {
   readonly tlsCa?: string | undefined;
 };
 
-export class ConnectResponseError extends CliError {
+export class ConnectResponseError extends UserError {
   readonly status: number;
 
   constructor(message: string, status: number) {
@@ -77,6 +77,6 @@ export class ConnectClient {
 
 export function connectorPath(name: string, rest: string = ''): string {
   // A URL treats these as path segments even if they are percent-encoded, so the request would go to another route.
-  if (/^\.{0,2}$/.test(name)) throw new CliError(`invalid connector name "${name}"`);
+  if (/^\.{0,2}$/.test(name)) throw new UserError(`invalid connector name "${name}"`);
   return `/connectors/${encodeURIComponent(name)}${rest}`;
 }

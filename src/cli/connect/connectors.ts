@@ -1,6 +1,6 @@
 /** `odradek connectors`: manages the connectors of Odradek's workers or Apache Kafka's. */
 import { jsonMembers } from '../../base/json/json-members.ts';
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import { pause } from '../../client/client.ts';
 import { haveSameEntries } from '../../connect/core/config-records.ts';
 import type { StatusJson } from '../../connect/http/connector-json.ts';
@@ -110,7 +110,7 @@ export async function applyConnectors(
       if (!isUnchanged) await client.send('PUT', path, JSON.stringify(Object.fromEntries(config)));
     } catch (error) {
       if (!(error instanceof ConnectResponseError)) throw error;
-      throw new CliError(`${origin}: ${error.message.replace(/\nYou can also find .*$/, '')}`);
+      throw new UserError(`${origin}: ${error.message.replace(/\nYou can also find .*$/, '')}`);
     }
     await waitFor(client, name, null, options);
     return { name, result: isUnchanged ? 'unchanged' : stored === null ? 'created' : 'updated' };
@@ -175,7 +175,7 @@ export async function connectorOffsets(
   } catch (error) {
     if (!(error instanceof ConnectResponseError) || !error.message.includes('STOPPED state'))
       throw error;
-    throw new CliError(
+    throw new UserError(
       `${name} must be stopped before its offsets can be changed: use odradek connectors stop`,
     );
   }
@@ -229,7 +229,7 @@ async function waitFor(
       status === null
         ? 'it has no status'
         : `it is ${status.connector.state}; tasks: ${taskSummary(status)}`;
-    throw new CliError(`timed out after ${options.timeoutMs} ms waiting for ${name}: ${found}`);
+    throw new UserError(`timed out after ${options.timeoutMs} ms waiting for ${name}: ${found}`);
   }
 }
 
@@ -241,7 +241,7 @@ function hasSettled(status: StatusJson, expected: string | null): boolean {
   const instances = instancesOf(status);
   const failed = instances.find((instance) => instance.state === 'FAILED');
   if (failed !== undefined)
-    throw new CliError(`${name}: ${failed.label} failed:\n${causesOf(failed.trace ?? '')}`);
+    throw new UserError(`${name}: ${failed.label} failed:\n${causesOf(failed.trace ?? '')}`);
   // A Java worker reports a running connector before it has created the tasks.
   return (
     instances.every((instance) => instance.state === state) &&

@@ -1,6 +1,6 @@
 /** Resolves the arguments that select groups and partitions. */
 
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import type { Admin } from '../../client/admin/admin.ts';
 
 export type GroupSelection = {
@@ -15,10 +15,11 @@ export async function selectGroups(
 ): Promise<string[]> {
   const groupIds = new Set([...named, ...(options.group ?? [])]);
   if (options.allGroups === true) {
-    if (groupIds.size > 0) throw new CliError('specify either group ids or --all-groups, not both');
+    if (groupIds.size > 0)
+      throw new UserError('specify either group ids or --all-groups, not both');
     return (await admin.groups.list()).map(({ groupId }) => groupId);
   }
-  if (groupIds.size === 0) throw new CliError('specify a group id or --all-groups');
+  if (groupIds.size === 0) throw new UserError('specify a group id or --all-groups');
   return [...groupIds];
 }
 
@@ -31,7 +32,7 @@ export function parseTopicArgument(text: string): {
   if (at === -1) return { topic: text, partitions: null };
   const parts = text.slice(at + 1).split(',');
   if (!parts.every((part) => /^[0-9]+$/.test(part))) {
-    throw new CliError(`invalid topic "${text}": expected topic or topic:partition,partition`);
+    throw new UserError(`invalid topic "${text}": expected topic or topic:partition,partition`);
   }
   return { topic: text.slice(0, at), partitions: [...new Set(parts.map(Number))] };
 }
@@ -47,7 +48,7 @@ export async function resolvePartitions(
     const topic = await admin.topics.withLeaders(name);
     const indexes = topic.partitions.map(({ partitionIndex }) => partitionIndex);
     const missing = partitions?.find((partition) => !indexes.includes(partition));
-    if (missing !== undefined) throw new CliError(`${name} has no partition ${missing}`);
+    if (missing !== undefined) throw new UserError(`${name} has no partition ${missing}`);
     const both = new Set([...(byTopic.get(name) ?? []), ...(partitions ?? indexes)]);
     byTopic.set(
       name,

@@ -1,6 +1,6 @@
 /** `odradek groups describe`: state, members with their assignments, and offsets with lag. */
 
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import type { Admin } from '../../client/admin/admin.ts';
 import type {
   DescribedGroup,
@@ -61,7 +61,7 @@ export async function describeGroup(
     const group = await admin.groups.describeCommitting(groupId);
     const lags = await fetchLags(admin, group);
     if (group.state === 'Dead' && lags.length === 0) {
-      throw new CliError(`group ${groupId} does not exist`);
+      throw new UserError(`group ${groupId} does not exist`);
     }
     described.push({ group, lags, shareOffsets: null });
   }

@@ -1,7 +1,7 @@
 /** `odradek groups reset-offsets`: prints the new offsets of groups, and commits them with `--execute`. */
 
 import { nearestWord } from '../../base/text/nearest-word.ts';
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import type { Admin } from '../../client/admin/admin.ts';
 import type { ResetPlan, ResetTarget } from '../../client/admin/offset-resets.ts';
 import type { Offsets } from '../../client/admin/offsets.ts';
@@ -69,11 +69,11 @@ export async function resetOffsets(
   options: ResetOptions,
 ): Promise<void> {
   if (options.dryRun && options.execute)
-    throw new CliError('specify either --dry-run or --execute, not both');
+    throw new UserError('specify either --dry-run or --execute, not both');
   const groupIds = await selectGroups(admin, named, options);
   const hasTopics = options.deleteAllInternalTopics || options.deleteInternalTopic?.length;
   if (hasTopics && !options.execute)
-    throw new CliError('deleting internal topics requires --execute');
+    throw new UserError('deleting internal topics requires --execute');
   const topics = new Set<string>();
   for (const groupId of hasTopics ? groupIds : []) {
     for (const topic of await findInternalTopics(admin, groupId, options)) topics.add(topic);
@@ -142,7 +142,7 @@ function targetOf(options: ResetOptions, groupIds: readonly string[], wallMs: nu
     targets.push({ kind: 'file', byGroup: parseOffsetsFile(text, groupIds) });
   }
   if (targets.length !== 1) {
-    throw new CliError(
+    throw new UserError(
       'specify exactly one of --to-earliest, --to-latest, --to-current, --to-offset, ' +
         '--to-datetime, --by-duration, --shift-by, --from-file',
     );
@@ -165,18 +165,18 @@ export function parseOffsetsFile(
     const [group, topic, partition, offset] = fields.length === 3 ? ['', ...fields] : fields;
     const isWhole = (word: string | undefined): boolean => /^[0-9]+$/.test(word ?? '');
     if (fields.length > 4 || !topic || !isWhole(partition) || !isWhole(offset)) {
-      throw new CliError(
+      throw new UserError(
         `line ${i + 1}: expected topic,partition,offset or group,topic,partition,offset: ${line}`,
       );
     }
     if (group === '' && groupIds.length > 1) {
-      throw new CliError(`line ${i + 1}: a group id is required when several groups are reset`);
+      throw new UserError(`line ${i + 1}: a group id is required when several groups are reset`);
     }
     const offsets = byGroup.get(group!) ?? new Map<string, Map<number, number>>();
     const byPartition = offsets.get(topic) ?? new Map<number, number>();
     byGroup.set(group!, offsets.set(topic, byPartition.set(Number(partition), Number(offset))));
   });
-  if (byGroup.size === 0) throw new CliError('the file contains no offsets');
+  if (byGroup.size === 0) throw new UserError('the file contains no offsets');
   return byGroup;
 }
 
@@ -191,7 +191,7 @@ async function planGroup(
   const committed = new Map(group.offsets);
   if (options.allInputTopics) {
     if (streams === undefined) {
-      throw new CliError(`group ${groupId} is not a streams group: use --all-topics`);
+      throw new UserError(`group ${groupId} is not a streams group: use --all-topics`);
     }
     const inputs = inputTopics(streams);
     for (const topic of committed.keys()) if (!inputs.has(topic)) committed.delete(topic);
@@ -223,16 +223,16 @@ async function partitionsOf(
     [...offsets].map(([name, byPartition]) => `${name}:${[...byPartition.keys()].join(',')}`);
   if (fromFile !== undefined) {
     if (topics.length > 0 || allTopics) {
-      throw new CliError('--from-file cannot be combined with --topic or --all-topics');
+      throw new UserError('--from-file cannot be combined with --topic or --all-topics');
     }
-    if (inFile === undefined) throw new CliError(`the file has no offsets for group ${groupId}`);
+    if (inFile === undefined) throw new UserError(`the file has no offsets for group ${groupId}`);
     return resolvePartitions(admin, argumentsOf(inFile));
   }
   if (topics.length > 0 === (allTopics === true)) {
-    throw new CliError('specify either --topic or --all-topics');
+    throw new UserError('specify either --topic or --all-topics');
   }
   if (allTopics && committed.size === 0) {
-    throw new CliError(`group ${groupId} has no committed offsets: use --topic`);
+    throw new UserError(`group ${groupId} has no committed offsets: use --topic`);
   }
   return resolvePartitions(admin, allTopics ? argumentsOf(committed) : topics);
 }

@@ -1,6 +1,6 @@
 /** `odradek groups`: list and delete groups, delete offsets, remove members. */
 
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import type { Admin } from '../../client/admin/admin.ts';
 import type { MemberIdentity } from '../../client/admin/groups.ts';
 import { inputTopics } from '../../client/admin/streams-groups.ts';
@@ -67,7 +67,7 @@ function parseFilter(what: string, text: string | undefined, known: readonly str
     .map((word) => {
       const found = known.find((one) => one.toLowerCase() === word.toLowerCase());
       if (found !== undefined) return found;
-      throw new CliError(`unknown group ${what} "${word}": expected one of ${known.join(', ')}`);
+      throw new UserError(`unknown group ${what} "${word}": expected one of ${known.join(', ')}`);
     });
 }
 
@@ -93,7 +93,7 @@ export async function deleteGroup(
   }
   if (options.json) printJson(rows);
   else for (const { group, deleted } of rows) if (deleted) printLine(`deleted ${group}`);
-  if (refusals.length > 0) throw new CliError(refusals.join('; '));
+  if (refusals.length > 0) throw new UserError(refusals.join('; '));
 }
 
 function refusalOf(groupId: string, errorCode: number): string {
@@ -104,14 +104,14 @@ function refusalOf(groupId: string, errorCode: number): string {
   return `group ${groupId} was not deleted (${errorName(errorCode)})`;
 }
 
-function doesNotExist(groupId: string): CliError {
-  return new CliError(`group ${groupId} does not exist`);
+function doesNotExist(groupId: string): UserError {
+  return new UserError(`group ${groupId} does not exist`);
 }
 
 function oneGroup(named: string | undefined, option: string | undefined): string {
   const groupId = named ?? option;
   if (groupId === undefined || (named !== undefined && option !== undefined)) {
-    throw new CliError('specify exactly one group id');
+    throw new UserError('specify exactly one group id');
   }
   return groupId;
 }
@@ -132,7 +132,7 @@ export async function deleteGroupOffsets(
   const groupId = oneGroup(group, options.group);
   const named = [...options.topic, ...options.inputTopic];
   if (named.length > 0 === (options.allInputTopics === true)) {
-    throw new CliError('specify either --topic or, for a streams group, --all-input-topics');
+    throw new UserError('specify either --topic or, for a streams group, --all-input-topics');
   }
   if (!options.allInputTopics && (await admin.shareGroups.find(groupId)) !== null) {
     return deleteShareOffsets(admin, groupId, named, options);
@@ -140,7 +140,7 @@ export async function deleteGroupOffsets(
   const committed = await admin.groups.offsetsByTopic(groupId);
   if (options.allInputTopics) {
     const group = await admin.streamsGroups.find(groupId);
-    if (group === null) throw new CliError(`group ${groupId} is not a streams group: use --topic`);
+    if (group === null) throw new UserError(`group ${groupId} is not a streams group: use --topic`);
     named.push(...[...inputTopics(group)].filter((topic) => committed.has(topic)));
   }
   const topics = named.map((argument) => {
@@ -152,12 +152,12 @@ export async function deleteGroupOffsets(
     // A topic has no committed offsets. Check whether the whole group is missing, to report the right error.
     const { state } = await admin.groups.describeCommitting(groupId);
     if (state === 'Dead' && committed.size === 0) throw doesNotExist(groupId);
-    throw new CliError(`group ${groupId} has no offsets for topic ${empty.topic}`);
+    throw new UserError(`group ${groupId} has no offsets for topic ${empty.topic}`);
   }
   const response = await admin.groups.deleteOffsets(groupId, topics);
   if (response.errorCode === ErrorCode.GROUP_ID_NOT_FOUND) throw doesNotExist(groupId);
   if (response.errorCode === ErrorCode.NON_EMPTY_GROUP) {
-    throw new CliError(
+    throw new UserError(
       `group ${groupId} has members whose subscriptions are unknown: its offsets cannot be deleted ` +
         'while it is active (NON_EMPTY_GROUP)',
     );
@@ -184,7 +184,7 @@ async function deleteShareOffsets(
 ): Promise<void> {
   const partitions = topics.find((topic) => topic.includes(':'));
   if (partitions !== undefined) {
-    throw new CliError(
+    throw new UserError(
       `${partitions}: the offsets of a share group can only be deleted for a whole topic`,
     );
   }
@@ -204,7 +204,7 @@ async function deleteShareOffsets(
 
 function checkRows(rows: readonly { readonly error: string | null }[], failure: string): void {
   const failed = rows.filter(({ error }) => error !== null).length;
-  if (failed > 0) throw new CliError(`${failed} of ${rows.length} ${failure}`);
+  if (failed > 0) throw new UserError(`${failed} of ${rows.length} ${failure}`);
 }
 
 type RemoveMembersOptions = OutputOptions & {
@@ -227,11 +227,11 @@ export async function removeMembers(
     ...options.member.map((memberId) => ({ memberId })),
   ];
   if (members.length > 0 === (options.all === true)) {
-    throw new CliError('specify members with --member or --instance, or use --all');
+    throw new UserError('specify members with --member or --instance, or use --all');
   }
   const group = await admin.groups.describe(groupId);
   if (group.type === 'share' || group.type === 'streams') {
-    throw new CliError(
+    throw new UserError(
       `members of a ${group.type} group cannot be removed: stop the client instead`,
     );
   }
@@ -241,7 +241,7 @@ export async function removeMembers(
       members.push(instanceId === null ? { memberId } : { instanceId });
     }
   }
-  if (members.length === 0) throw new CliError(`group ${groupId} has no members`);
+  if (members.length === 0) throw new UserError(`group ${groupId} has no members`);
   const results = await admin.groups.removeMembers(groupId, members, REASON);
   const rows = results.map(({ memberId, groupInstanceId, errorCode }) => ({
     member: memberId === '' ? null : memberId,

@@ -1,6 +1,6 @@
 /** Deletes the internal topics of a streams group, together with the group or when its offsets are reset. */
 
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import type { Admin } from '../../client/admin/admin.ts';
 import { internalTopics } from '../../client/admin/streams-groups.ts';
 import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
@@ -20,7 +20,7 @@ export async function findInternalTopics(
   if (!deleteAllInternalTopics) return deleteInternalTopic;
   const group = await admin.streamsGroups.find(groupId);
   if (group === null)
-    throw new CliError(`group ${groupId} is not a streams group: it has no internal topics`);
+    throw new UserError(`group ${groupId} is not a streams group: it has no internal topics`);
   const { own, others } = internalTopics(group);
   for (const topic of others)
     printNote(`keeping ${topic}: its name does not match an internal topic of ${groupId}`);
@@ -35,5 +35,5 @@ export async function deleteInternalTopics(admin: Admin, topics: readonly string
       printNote(`topic ${topic} does not exist`);
     } else failures.push(`topic ${topic} was not deleted (${errorName(errorCode)})`);
   }
-  if (failures.length > 0) throw new CliError(failures.join('; '));
+  if (failures.length > 0) throw new UserError(failures.join('; '));
 }

@@ -2,7 +2,7 @@
  * Reads the properties of Kafka's producers, consumers, line readers and formatters from `--x-config FILE` and
  * `--x-property key=value`. The latter takes precedence. Deprecated option names are accepted with a warning.
  */
-import { CliError, UserError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import { readPropertiesFile } from '../../platform/config/config-providers.ts';
 import { configSentence } from '../../platform/config/config-sources.ts';
 import { printNote } from '../output.ts';
@@ -18,7 +18,7 @@ export type PropertyOptions = {
    * properties file it is ignored silently, because other clients may use the same file.
    */
   readonly known: readonly string[];
-  /** A validator for each key. It throws a `CliError` for an invalid value. */
+  /** A validator for each key. It throws a `UserError` for an invalid value. */
   readonly checks: { readonly [key: string]: (text: string) => unknown };
 };
 
@@ -59,13 +59,13 @@ function checkProperty(
     check(text);
   } catch (error) {
     if (!(error instanceof UserError)) throw error;
-    throw new CliError(configSentence(key, error.message, { configFile }));
+    throw new UserError(configSentence(key, error.message, { configFile }));
   }
 }
 
 function noteUnknown(property: string, key: string): void {
   if (CONNECTION.test(key)) {
-    throw new CliError(
+    throw new UserError(
       `--${property} ${key}: set connection properties with --command-config, --user or --tls`,
     );
   }

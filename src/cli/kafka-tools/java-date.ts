@@ -1,5 +1,5 @@
 /** Formats times in the local time zone with a pattern of java.text.SimpleDateFormat. */
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 
 /** The supported pattern letters, all of which are numeric fields. */
 const FIELDS: { readonly [letter: string]: (date: Date) => number } = {
@@ -21,7 +21,7 @@ export function javaDateFormat(pattern: string): (wallMs: number) => string {
       return (date) => String(field(date)).padStart(part.length, '0');
     }
     if (/^[a-zA-Z]/.test(part)) {
-      throw new CliError(`unsupported date pattern ${part}: use yyyy, MM, dd, HH, mm, ss, SSS`);
+      throw new UserError(`unsupported date pattern ${part}: use yyyy, MM, dd, HH, mm, ss, SSS`);
     }
     const text = part === "''" ? "'" : part.replace(/^'|'$/g, '').replaceAll("''", "'");
     return () => text;

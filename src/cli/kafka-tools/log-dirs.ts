@@ -1,6 +1,6 @@
 /** `odradek kafka-log-dirs`: LogDirsCommand of Apache Kafka. */
 
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import type { Admin } from '../../client/admin/admin.ts';
 import { topicPartitionKey } from '../../client/partition-offsets.ts';
 import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
@@ -40,7 +40,7 @@ async function describe(admin: Admin, options: ToolOptions): Promise<void> {
   const existing = brokers.map(({ nodeId }) => String(nodeId)).sort();
   const missing = wanted.filter((id) => !existing.includes(id));
   if (missing.length > 0) {
-    throw new CliError(
+    throw new UserError(
       `ERROR: The given brokers do not exist from --broker-list: ${missing}. Current existent brokers: ${existing}`,
     );
   }

@@ -1,5 +1,5 @@
 /** `odradek kafka-metadata-quorum`: MetadataQuorumCommand of Apache Kafka. */
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import {
   addVoter,
   COLUMNS,
@@ -59,7 +59,7 @@ export const metadataQuorumTool: KafkaTool = {
     else if (subcommand === 'add-controller') {
       const { commandConfig } = target;
       if (commandConfig === undefined) {
-        throw new CliError(
+        throw new UserError(
           'You must supply the configuration file of the controller you are adding when using add-controller.',
         );
       }
@@ -79,17 +79,17 @@ export const metadataQuorumTool: KafkaTool = {
 async function describe(target: QuorumTarget, options: ToolOptions): Promise<void> {
   const isReplication = options.has('replication');
   if (options.has('status') && isReplication) {
-    throw new CliError(
+    throw new UserError(
       'Only one of --status or --replication should be specified with describe sub-command',
     );
   }
   if (!options.has('status') && !isReplication) {
-    throw new CliError(
+    throw new UserError(
       'One of --status or --replication must be specified with describe sub-command',
     );
   }
   if (options.has('human-readable') && !isReplication) {
-    throw new CliError('The option --human-readable is only supported along with --replication');
+    throw new UserError('The option --human-readable is only supported along with --replication');
   }
   const quorum = await fetchQuorum(target);
   if (!isReplication) {

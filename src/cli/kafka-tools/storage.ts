@@ -5,7 +5,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseProperties } from '../../base/text/properties.ts';
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import {
   ELIGIBLE_LEADER_REPLICAS_FEATURE,
   GROUP_VERSION_FEATURE,
@@ -120,7 +120,7 @@ function printVersionMapping(options: ToolOptions): void {
   const level = parseReleaseVersion(release);
   if (level === null) {
     const known = releaseVersionNames().join(', ');
-    throw new CliError(
+    throw new UserError(
       `Unknown metadata.version '${release}'. Supported metadata.version are: ${known}`,
     );
   }
@@ -132,19 +132,19 @@ function printVersionMapping(options: ToolOptions): void {
 function printDependencies(text: string): void {
   const [, name = '', levelText = ''] = /^([^=]*)=(.*)$/s.exec(text)?.map((it) => it.trim()) ?? [];
   if (!text.includes('=')) {
-    throw new CliError(
+    throw new UserError(
       `Invalid feature format: ${text}. Expected format: 'feature=version' (e.g. 'group.version=1')`,
     );
   }
   if (!/^[+-]?\d{1,5}$/.test(levelText)) {
-    throw new CliError(`Invalid version format: ${levelText} for feature ${name}`);
+    throw new UserError(`Invalid version format: ${levelText} for feature ${name}`);
   }
   const level = Number(levelText);
   const feature = SUPPORTED_FEATURES.find((one) => one.name === name);
-  if (feature === undefined) throw new CliError(`Unknown feature: ${name}`);
+  if (feature === undefined) throw new UserError(`Unknown feature: ${name}`);
   const isMetadataVersion = name === METADATA_VERSION_FEATURE;
   if (level < feature.minSupportedVersion || level > feature.maxSupportedVersion) {
-    throw new CliError(
+    throw new UserError(
       isMetadataVersion
         ? `Unknown metadata.version ${level}`
         : `Feature level ${level} is not supported for feature ${name}`,

@@ -3,10 +3,10 @@
  * flags, and options with an optional value. Error messages match Kafka's, because scripts depend on them.
  */
 
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 
 /** An error that is printed together with the tool's usage text. */
-export class UsageError extends CliError {}
+export class UsageError extends UserError {}
 
 /**
  * The options of a tool, by name. The entry of a flag is its description. The entry of an option that takes a value is
@@ -91,7 +91,9 @@ export class ToolOptions {
   find(name: string): string | undefined {
     const values = this.all(name);
     if (values.length > 1) {
-      throw new CliError(`Found multiple arguments for option ${name}, but you asked for only one`);
+      throw new UserError(
+        `Found multiple arguments for option ${name}, but you asked for only one`,
+      );
     }
     return values[0];
   }
@@ -100,7 +102,7 @@ export class ToolOptions {
     const text = this.find(name);
     if (text === undefined) return undefined;
     if (!/^[+-]?[0-9]+$/.test(text) || !Number.isSafeInteger(Number(text))) {
-      throw new CliError(`Cannot parse argument '${text}' of option ${name}`);
+      throw new UserError(`Cannot parse argument '${text}' of option ${name}`);
     }
     return Number(text);
   }

@@ -1,5 +1,5 @@
 /** Lists the drop-in replacements for Kafka's tools. Each tool's code is imported lazily. */
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import type { KafkaTool } from './kafka-tool.ts';
 
 const TOOLS: { readonly [name: string]: () => Promise<KafkaTool> } = {
@@ -78,5 +78,5 @@ export async function loadKafkaTool(name: string): Promise<KafkaTool> {
     own === undefined
       ? `the available tools are ${KAFKA_TOOL_NAMES.join(', ')}`
       : `use odradek ${own}`;
-  throw new CliError(`${name} is not supported: ${known}`);
+  throw new UserError(`${name} is not supported: ${known}`);
 }

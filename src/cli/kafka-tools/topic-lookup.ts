@@ -1,6 +1,6 @@
 /** Resolves the `--topic` option, a name or a pattern, to topics. */
 
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import type { Admin } from '../../client/admin/admin.ts';
 import { topicPattern } from '../topics/topic-selection.ts';
 import type { ToolOptions } from './tool-options.ts';
@@ -20,7 +20,7 @@ export async function findTopics(admin: Admin, options: ToolOptions): Promise<st
     .filter((name) => pattern?.test(name) ?? true);
   const mustExist = !options.has('if-exists') && !options.has('list');
   if (names.length === 0 && wanted && mustExist) {
-    throw new CliError(`Topic '${wanted}' does not exist as expected`);
+    throw new UserError(`Topic '${wanted}' does not exist as expected`);
   }
   return names;
 }

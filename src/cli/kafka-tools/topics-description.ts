@@ -1,6 +1,6 @@
 /** `odradek kafka-topics --describe`. The output matches Kafka's line for line, because scripts parse it. */
 
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import type { Admin } from '../../client/admin/admin.ts';
 import type { ConfigEntry } from '../../client/admin/configs.ts';
 import { topicResource } from '../../client/admin/configs.ts';
@@ -53,7 +53,7 @@ async function findDescribed(admin: Admin, options: ToolOptions): Promise<string
   const topics = await admin.topics.list();
   const found = topics.find(({ topicId }) => topicId === id);
   if (found === undefined && !options.has('if-exists')) {
-    throw new CliError(`TopicId '${id}' does not exist as expected`);
+    throw new UserError(`TopicId '${id}' does not exist as expected`);
   }
   return found === undefined ? [] : [found.name!];
 }

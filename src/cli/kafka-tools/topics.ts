@@ -1,6 +1,6 @@
 /** `odradek kafka-topics`: TopicCommand of Apache Kafka. */
 
-import { CliError, UserError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import type { Admin } from '../../client/admin/admin.ts';
 import { checkResult } from '../../client/admin/result.ts';
 import type { ReplicaAssignment } from '../../client/admin/topics.ts';
@@ -93,7 +93,7 @@ function checkOptions(options: ToolOptions): void {
   }
   if (options.has('delete-config'))
     printNote('delete-config is no longer supported: it is ignored');
-  if (!hasBootstrapServer(options)) throw new CliError('--bootstrap-server must be specified');
+  if (!hasBootstrapServer(options)) throw new UserError('--bootstrap-server must be specified');
   const [action] = actions;
   if (action === 'describe' && options.has('if-exists')) {
     if (!options.has('topic') && !options.has('topic-id')) {
@@ -147,10 +147,10 @@ async function createTopic(admin: Admin, options: ToolOptions): Promise<void> {
   }
   if (!isWithin(replicationFactor, REPLICATION_FACTOR_MAX)) {
     const range = `between 1 and ${REPLICATION_FACTOR_MAX} inclusive`;
-    throw new CliError(`The replication factor must be ${range}`);
+    throw new UserError(`The replication factor must be ${range}`);
   }
   if (!isWithin(partitions, Number.MAX_SAFE_INTEGER)) {
-    throw new CliError('The partitions must be greater than 0');
+    throw new UserError('The partitions must be greater than 0');
   }
   const topic = { name, partitions, replicationFactor, assignments, configs };
   const result = await retry(
@@ -170,7 +170,7 @@ function isWithin(count: number | undefined, max: number): boolean {
 function parseConfig(text: string): [name: string, value: string] {
   const [name, value, more] = text.split(/\s*=\s*/);
   if (!value || more !== undefined) {
-    throw new CliError(
+    throw new UserError(
       'requirement failed: Invalid topic config: all configs to be added must be in the format "key=val".',
     );
   }
@@ -187,18 +187,18 @@ function parseAssignments(options: ToolOptions): ReplicaAssignment[] {
   const assignments = text.split(',').map((part, partitionIndex) => {
     const brokerIds = part.split(':').map((id) => {
       if (/^\s*[0-9]+\s*$/.test(id)) return Number(id);
-      throw new CliError(`For input string: "${id.trim()}"`);
+      throw new UserError(`For input string: "${id.trim()}"`);
     });
     const twice = brokerIds.filter((id, at) => brokerIds.indexOf(id) !== at);
     if (twice.length === 0) return { partitionIndex, brokerIds };
-    throw new CliError(`Partition replica lists may not contain duplicate entries: ${twice}`);
+    throw new UserError(`Partition replica lists may not contain duplicate entries: ${twice}`);
   });
   const uneven = assignments.find(
     (one) => one.brokerIds.length !== assignments[0]!.brokerIds.length,
   );
   if (uneven === undefined) return assignments;
   const { partitionIndex, brokerIds } = uneven;
-  throw new CliError(
+  throw new UserError(
     `Partition ${partitionIndex} has different replication factor: [${brokerIds.join(', ')}]`,
   );
 }

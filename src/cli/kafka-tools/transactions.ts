@@ -1,6 +1,6 @@
 /** `odradek kafka-transactions`: TransactionsCommand of Apache Kafka. */
 
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import type { Admin } from '../../client/admin/admin.ts';
 import { type Cell, printLine } from '../output.ts';
 import { searchHanging } from '../transactions/find-hanging.ts';
@@ -112,7 +112,7 @@ async function describe(admin: Admin, options: ToolOptions): Promise<void> {
   const id = required(options, 'transactional-id');
   const found = await admin.transactions.find(id);
   if (found === null) {
-    throw new CliError(`Failed to describe transaction state of transactional-id \`${id}\``);
+    throw new UserError(`Failed to describe transaction state of transactional-id \`${id}\``);
   }
   const headings = ['CoordinatorId', 'TransactionalId', 'ProducerId', 'ProducerEpoch'];
   headings.push('TransactionState', 'TransactionTimeoutMs', 'CurrentTransactionStartTimeMs');

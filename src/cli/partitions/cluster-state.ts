@@ -1,5 +1,5 @@
 /** Reads what the partition commands need to know about a cluster: replicas, their log directories, and reassignments. */
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import type { Admin } from '../../client/admin/admin.ts';
 import type { Reassignment } from '../../client/admin/partitions.ts';
 import { checkResponse } from '../../client/kafka-error.ts';
@@ -57,7 +57,7 @@ export async function selectPartitions(
     const lists = wanted.filter(({ topic }) => topic === name).map((it) => it.partitions);
     const listed = new Set(lists.flatMap((list) => list ?? []));
     const missing = [...listed].find((partition) => partition >= partitions.length);
-    if (missing !== undefined) throw new CliError(`${name} has no partition ${missing}`);
+    if (missing !== undefined) throw new UserError(`${name} has no partition ${missing}`);
     const isWhole = lists.length === 0 || lists.includes(null);
     return partitions
       .filter(({ partitionIndex }) => isWhole || listed.has(partitionIndex))

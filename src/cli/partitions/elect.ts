@@ -1,5 +1,5 @@
 /** `odradek partitions elect`: shows the partitions that need a leader election, and holds it with `--execute`. */
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import type { Admin } from '../../client/admin/admin.ts';
 import type { ElectionType, PartitionResult } from '../../client/admin/partitions.ts';
 import { checkResponse } from '../../client/kafka-error.ts';
@@ -64,7 +64,7 @@ export async function electAfterMove(
   const [first, ...others] = await elect(admin, 'preferred', partitions);
   if (first === undefined) return;
   const more = others.length === 0 ? '' : ` and ${others.length} more`;
-  throw new CliError(
+  throw new UserError(
     `the replicas have moved, but the preferred leader of ${topicPartitionKey(first)}${more} could not be elected: ` +
       'run "odradek partitions elect"',
   );

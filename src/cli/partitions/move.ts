@@ -1,6 +1,6 @@
 /** `odradek partitions move` and `balance`: plan reassignments, show them, and start them with `--execute`. */
 import { byteSizeText } from '../../base/text/byte-size.ts';
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import type { Admin } from '../../client/admin/admin.ts';
 import { topicPartitionKey } from '../../client/partition-offsets.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
@@ -61,14 +61,14 @@ export async function balancePartitions(
     .flatMap(({ replicas }) => replicas)
     .find((id) => !runningIds.includes(id));
   if (down !== undefined && options.brokers === undefined) {
-    throw new CliError(
+    throw new UserError(
       `broker ${down} has replicas but is not running: start it, or move its replicas away with --brokers ${sorted(ids)}`,
     );
   }
   for (const partition of partitions) {
     const factor = options.replicationFactor ?? partition.replicas.length;
     if (factor <= ids.length) continue;
-    throw new CliError(
+    throw new UserError(
       `${topicPartitionKey(partition)} needs ${factor} replicas, but the plan has only ${countText(ids.length, 'broker')}: ` +
         'add brokers, or lower --replication-factor',
     );
@@ -89,7 +89,7 @@ function sorted(ids: readonly number[]): string {
 function checkRunning(ids: readonly number[], runningIds: readonly number[]): void {
   const missing = ids.find((id) => !runningIds.includes(id));
   if (missing === undefined) return;
-  throw new CliError(
+  throw new UserError(
     `broker ${missing} is not running: the running brokers are ${sorted(runningIds)}`,
   );
 }
@@ -100,7 +100,7 @@ async function selectSettled(admin: Admin, args: readonly string[]): Promise<Par
   const partitions = await selectPartitions(admin, args);
   const unsettled = partitions.map(topicPartitionKey).find((key) => moving.has(key));
   if (unsettled === undefined) return partitions;
-  throw new CliError(
+  throw new UserError(
     `${unsettled} is already being reassigned: run "odradek partitions status --wait" or "odradek partitions cancel"`,
   );
 }

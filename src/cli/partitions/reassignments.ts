@@ -1,6 +1,6 @@
 /** `odradek partitions status` and `cancel`: show, follow and cancel the reassignments in progress. */
 import { byteSizeText } from '../../base/text/byte-size.ts';
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import type { Admin } from '../../client/admin/admin.ts';
 import type { PartitionResult, Reassignment } from '../../client/admin/partitions.ts';
 import { pause } from '../../client/client.ts';
@@ -39,7 +39,7 @@ export function checkPartitionResults(action: string, results: readonly Partitio
       (it) =>
         responseError(`${action} ${topicPartitionKey(it)}`, it.errorCode, it.errorMessage).message,
     );
-  if (failures.length > 0) throw new CliError(failures.join('\n'));
+  if (failures.length > 0) throw new UserError(failures.join('\n'));
 }
 
 export async function showStatus(

@@ -1,4 +1,4 @@
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 
 const NOTE_AFTER_MS = 10_000;
 const END_AFTER_MS = 60_000;
@@ -23,7 +23,7 @@ export class AssignmentWatch {
 
   /**
    * Tracks how long the member has had no partitions. Returns a warning, only once, when that has lasted 10 s, and
-   * otherwise null. Throws a `CliError` after 60 s, unless the command is meant to run until it is interrupted.
+   * otherwise null. Throws a `UserError` after 60 s, unless the command is meant to run until it is interrupted.
    */
   update(isAssigned: boolean, nowMs: number): string | null {
     if (isAssigned) {
@@ -35,7 +35,7 @@ export class AssignmentWatch {
     const reason =
       `group ${this.groupId} has assigned no partitions: the share state topic may be missing because ` +
       'share.coordinator.state.topic.replication.factor exceeds the number of brokers';
-    if (this.endsByItself && waitedMs >= END_AFTER_MS) throw new CliError(reason);
+    if (this.endsByItself && waitedMs >= END_AFTER_MS) throw new UserError(reason);
     if (this.hasWarned || waitedMs < NOTE_AFTER_MS) return null;
     this.hasWarned = true;
     return `${reason}: waiting`;

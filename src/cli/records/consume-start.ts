@@ -1,5 +1,5 @@
 /** Determines the offset at which `odradek consume` starts in each partition. */
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import type { Client } from '../../client/client.ts';
 import { checkResponse } from '../../client/kafka-error.ts';
 import {
@@ -45,7 +45,7 @@ export function parseStart(options: StartOptions, nowMs: number): Start {
   if (since !== undefined) starts.push({ kind: 'time', timestampMs: parseSince(since, nowMs) });
   const [start, other] = starts;
   if (other !== undefined && (other.kind !== start!.kind || starts.length > 2)) {
-    throw new CliError('specify only one of --from-beginning, --offset, --since');
+    throw new UserError('specify only one of --from-beginning, --offset, --since');
   }
   // With `--exit`, the default start is the earliest offset, because starting at the end would print nothing.
   return start ?? { kind: exit === true ? 'earliest' : 'latest' };
@@ -55,7 +55,7 @@ function parseOffset(text: string): Start {
   const place = LOG_ENDS.get(text.toLowerCase());
   if (place !== undefined) return { kind: place };
   if (!/^-?[0-9]+$/.test(text)) {
-    throw new CliError(
+    throw new UserError(
       `--offset must be beginning, end, an offset, or -N for the last N, got ${text}`,
     );
   }
@@ -91,7 +91,7 @@ export async function findBounds(
     switch (start.kind) {
       case 'offset':
         if (start.offset >= first && start.offset <= end) return start.offset;
-        throw new CliError(
+        throw new UserError(
           `${topic}: offset ${start.offset} is out of range for partition ${partition}: expected ${first} to ${end}`,
         );
       case 'last':

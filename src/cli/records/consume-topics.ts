@@ -1,5 +1,5 @@
 /** The topics that a consume command reads: selects them, waits for them, and notices when they change. */
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import type { Client } from '../../client/client.ts';
 import { UnavailableError } from '../../client/kafka-error.ts';
 import {
@@ -42,7 +42,7 @@ export class ConsumeTopics {
       const last = topic.partitions.length - 1;
       const missing = this.wantedPartitions?.find((partition) => partition > last);
       if (missing !== undefined) {
-        throw new CliError(
+        throw new UserError(
           `${topic.name}: partition ${missing} does not exist: the last partition is ${last}`,
         );
       }
@@ -80,7 +80,7 @@ export class ConsumeTopics {
     const names = await selectTopics(this.client, this.selection);
     if (names.length === 0) {
       const patterns = 'a pattern is a regular expression for the whole name, such as orders.*';
-      throw new CliError(`no topic matches: ${patterns}`);
+      throw new UserError(`no topic matches: ${patterns}`);
     }
     const topics = await this.client.lookUpTopics(names);
     const wanted = topics.flatMap((topic) => ledPartitions(topic, this.wantedPartitions));

@@ -1,5 +1,5 @@
 /** `odradek consume`: validates the options and converts them to a `ConsumePlan`. */
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import type { Client } from '../../client/client.ts';
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
 import { parseWholeNumber } from '../key-values.ts';
@@ -33,10 +33,10 @@ export async function consumeRecords(
 ): Promise<void> {
   const { key, encoding, partition } = options;
   if (options.release || options.reject) {
-    throw new CliError('--release and --reject require --share GROUP');
+    throw new UserError('--release and --reject require --share GROUP');
   }
   if (options.group !== undefined && partition.length > 0) {
-    throw new CliError(
+    throw new UserError(
       '--partition cannot be combined with --group: the group assigns the partitions',
     );
   }
@@ -66,12 +66,12 @@ export async function consumedPrinter(options: ConsumeOptions): Promise<Consumed
   const show = showsKeys ? [...options.show, 'key'] : options.show;
   const print = recordPrinter({ ...options, show });
   if (options.schema !== true) {
-    if (options.registry !== undefined) throw new CliError('--registry requires --schema');
-    if (options.logicalTypes === true) throw new CliError('--logical-types requires --schema');
+    if (options.registry !== undefined) throw new UserError('--registry requires --schema');
+    if (options.logicalTypes === true) throw new UserError('--logical-types requires --schema');
     return { print };
   }
   if (options.encoding !== 'utf8')
-    throw new CliError('--encoding cannot be combined with --schema, which prints JSON');
+    throw new UserError('--encoding cannot be combined with --schema, which prints JSON');
   const { SchemaRecords } = await import('./schema-records.ts');
   const schemas = new SchemaRecords(options, options.logicalTypes ? 'readable' : 'encoded');
   return {

@@ -3,7 +3,7 @@
  * Windows PowerShell 5) is converted to UTF-8. All other bytes pass through unchanged.
  */
 import { TextDecoder } from 'node:util';
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 
 const LINE_FEED = 10;
 const CARRIAGE_RETURN = 13;
@@ -18,7 +18,7 @@ const UTF16_MARKS: readonly (readonly [string, Buffer])[] = [
 const LINE_BYTES_MAX = 256 * 1024 * 1024;
 
 /** An error in the input. The lines before it are valid and are still produced. */
-export class InputError extends CliError {}
+export class InputError extends UserError {}
 
 export class LineSplitter {
   private readonly lineBytesMax: number;

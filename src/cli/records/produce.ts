@@ -1,7 +1,7 @@
 /** `odradek produce`: produces records from the arguments, from a file, or from the lines of standard input. */
 
 import { statSync } from 'node:fs';
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import type { Client } from '../../client/client.ts';
 import { UnavailableError } from '../../client/kafka-error.ts';
 import { Producer } from '../../client/producer/producer.ts';
@@ -84,7 +84,7 @@ async function appendRows(
     /\.[ct]sv$/i.test(topic) &&
     isFile(topic)
   ) {
-    throw new CliError(`the topic is missing: use odradek produce TOPIC --csv ${topic}`);
+    throw new UserError(`the topic is missing: use odradek produce TOPIC --csv ${topic}`);
   }
   const { produceCsv } = await import('./csv/produce-csv.ts');
   const encode = await loadEncoder(topic, options);
@@ -165,13 +165,13 @@ function checkCsvOptions(options: ProduceOptions): void {
       'decimal',
       'dateOrder',
     );
-    if (idle !== undefined) throw new CliError(`--${idle} requires --csv`);
+    if (idle !== undefined) throw new UserError(`--${idle} requires --csv`);
     return;
   }
   const conflict = options.encoding === 'utf8' ? given('jsonInput', 'keySeparator') : 'encoding';
-  if (conflict !== undefined) throw new CliError(`--csv cannot be combined with --${conflict}`);
+  if (conflict !== undefined) throw new UserError(`--csv cannot be combined with --${conflict}`);
   if (options.key !== undefined && options.keyColumn !== undefined) {
-    throw new CliError('specify either --key or --key-column, not both');
+    throw new UserError('specify either --key or --key-column, not both');
   }
 }
 
@@ -179,7 +179,7 @@ function checkOptions(values: readonly string[], options: ProduceOptions): void 
   const { file, jsonInput, keySeparator, key, nullValue, schema, registry, encoding } = options;
   const { message, keyMessage } = options;
   const refuse = (why: string): never => {
-    throw new CliError(why);
+    throw new UserError(why);
   };
   if (file !== undefined && values.length > 0) refuse('specify either values or --file, not both');
   if (file !== undefined && jsonInput === true)
@@ -251,7 +251,8 @@ function lineParser(options: ProduceOptions): LineParser {
   const separator = Buffer.from(withEscapes(toByteText(options.keySeparator)), 'latin1');
   return (line) => {
     const end = line.indexOf(separator);
-    if (end < 0) throw new CliError(`no key separator in ${line.toString('utf8', 0, SHOWN_BYTES)}`);
+    if (end < 0)
+      throw new UserError(`no key separator in ${line.toString('utf8', 0, SHOWN_BYTES)}`);
     const key = decodeBytes(line.subarray(0, end), options.encoding);
     const value = toValue(line.subarray(end + separator.length));
     return { ...common, key, value, timestampMs: now() };
@@ -286,7 +287,7 @@ export function parseAcks(text: string): -1 | 0 | 1 {
     case '1':
       return 1;
     default:
-      throw new CliError(`acks must be all, 1 or 0, got ${text}`);
+      throw new UserError(`acks must be all, 1 or 0, got ${text}`);
   }
 }
 
@@ -294,7 +295,7 @@ function parseCompression(name: string): CompressionType {
   const type = findCompressionType(name);
   if (type === undefined) {
     const known = Object.keys(CompressionType).join(', ').toLowerCase();
-    throw new CliError(`--compression must be one of ${known}, got ${name}`);
+    throw new UserError(`--compression must be one of ${known}, got ${name}`);
   }
   return type;
 }

@@ -4,7 +4,7 @@
  */
 import { isUtf8 } from 'node:buffer';
 import { jsonMembers } from '../../base/json/json-members.ts';
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
 import type { ProducerRecord } from '../../client/producer/producer-types.ts';
 import { NO_TIMESTAMP } from '../../protocol/records/record-batch.ts';
@@ -41,13 +41,13 @@ export function parseRecordJson(
   encoding: Encoding,
   defaults: Pick<ProducerRecord, 'key' | 'timestampMs'>,
 ): ProducerRecord | null {
-  if (!isUtf8(line)) throw new CliError('invalid UTF-8: JSON input must be UTF-8');
+  if (!isUtf8(line)) throw new UserError('invalid UTF-8: JSON input must be UTF-8');
   const json = line.toString('utf8').trim();
   if (json === '') return null;
   const fields = readFields(json);
   const value = fields.get('value');
   if (value === undefined) {
-    throw new CliError('the field "value" is missing: use {"value": null} for a null value');
+    throw new UserError('the field "value" is missing: use {"value": null} for a null value');
   }
   const key = fields.get('key');
   return {
@@ -69,21 +69,21 @@ function readFields(json: string): Map<string, string> {
     const advice = isPart
       ? ` (each record must be on one line: convert the input with jq -c ${filter})`
       : '';
-    throw new CliError(`invalid JSON: ${(error as Error).message}${advice}`);
+    throw new UserError(`invalid JSON: ${(error as Error).message}${advice}`);
   }
   if (value === null || typeof value !== 'object' || Array.isArray(value)) {
-    throw new CliError(`expected an object with value, key, headers: ${excerpt(json)}`);
+    throw new UserError(`expected an object with value, key, headers: ${excerpt(json)}`);
   }
   const fields = new Map<string, string>();
   for (const { name, text } of jsonMembers(json)) {
     const field = name.trim().toLowerCase();
     if (!FIELDS.includes(field)) {
       const known = FIELDS.slice(0, 5).join(', ');
-      throw new CliError(
+      throw new UserError(
         `unknown field ${name}: expected one of ${known} (omit --json-input to produce each line unchanged)`,
       );
     }
-    if (fields.has(field)) throw new CliError(`field ${field} occurs more than once`);
+    if (fields.has(field)) throw new UserError(`field ${field} occurs more than once`);
     fields.set(field, text);
   }
   return fields;
@@ -122,8 +122,8 @@ function namedHeaders(json: string, encoding: Encoding): RecordHeader[] {
   return jsonMembers(json).map(({ name, text }) => ({ key: name, value: bytesOf(text, encoding) }));
 }
 
-function headersError(json: string): CliError {
-  return new CliError(
+function headersError(json: string): UserError {
+  return new UserError(
     `headers must be {"name": "value"} or [{"key": "name", "value": "value"}]: ${excerpt(json)}`,
   );
 }
@@ -133,7 +133,7 @@ function partitionOf(json: string): number | null {
   // Spreadsheets and other exports put numbers into quotes.
   const partition = Number(/^"\s*(\d+)\s*"$/.exec(json)?.[1] ?? json);
   if (!Number.isSafeInteger(partition) || partition < 0) {
-    throw new CliError(`partition must be a whole number, got ${excerpt(json)}`);
+    throw new UserError(`partition must be a whole number, got ${excerpt(json)}`);
   }
   return partition;
 }
@@ -146,7 +146,7 @@ function timestampOf(json: string): number | null {
   const timeMs = typeof value === 'string' ? parseTimestamp(value.trim()) : value;
   if (timeMs === NO_TIMESTAMP) return null;
   if (typeof timeMs !== 'number' || !Number.isSafeInteger(timeMs) || timeMs < 0) {
-    throw new CliError(
+    throw new UserError(
       `timestamp must be milliseconds, or a time with a zone (2026-11-20T12:00:00Z), got ${excerpt(json)}`,
     );
   }

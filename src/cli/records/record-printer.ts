@@ -1,6 +1,6 @@
 /** Formats a record for `odradek consume`: as tab-separated columns, with a kcat format, or as JSON. */
 import { isUtf8 } from 'node:buffer';
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
 import { EMPTY_BYTES } from '../../protocol/wire-reader.ts';
 import { type OutputOptions, printNote } from '../output.ts';
@@ -31,10 +31,10 @@ export function recordPrinter(options: PrintOptions): RecordPrinter {
   const show = options.show.flatMap((text) => text.split(','));
   const unknown = show.find((one) => !SHOWN.includes(one));
   if (unknown !== undefined) {
-    throw new CliError(`invalid --show "${unknown}": expected one of ${SHOWN.join(', ')}`);
+    throw new UserError(`invalid --show "${unknown}": expected one of ${SHOWN.join(', ')}`);
   }
   if (format !== undefined && (options.json === true || show.length > 0)) {
-    throw new CliError(
+    throw new UserError(
       `--format cannot be combined with ${options.json === true ? '--json' : '--show'}`,
     );
   }

@@ -1,6 +1,6 @@
 /** Converts records to and from text: the encodings of keys and values, and kcat's format tokens. */
 
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
 import type { RecordHeader } from '../../protocol/records/record-cursor.ts';
 
@@ -31,10 +31,10 @@ const BASE64 = /^(?:[\w+/-]{4})*(?:[\w+/-]{2,3}={0,2})?$/;
 export function decodeText(text: string, encoding: Encoding): Buffer {
   const bytes = Buffer.from(text, encoding);
   if (encoding === 'hex' && bytes.length * 2 !== text.length) {
-    throw new CliError(`${text} is not hexadecimal`);
+    throw new UserError(`${text} is not hexadecimal`);
   }
   if (encoding === 'base64' && !BASE64.test(text.replace(/\s+/g, ''))) {
-    throw new CliError(`${text} is not base64`);
+    throw new UserError(`${text} is not base64`);
   }
   return bytes;
 }
@@ -100,7 +100,7 @@ function tokenText(token: string, encoding: Encoding): RecordText {
     case 'S':
       return ({ value }) => String(value?.length ?? -1);
     default:
-      throw new CliError(
+      throw new UserError(
         `unknown token %${token} in --format: the tokens are %t %p %o %k %s %h %T %K %S, and %% for a percent sign`,
       );
   }

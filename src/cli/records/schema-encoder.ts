@@ -3,7 +3,7 @@
  * (TopicNameStrategy).
  */
 import { isUtf8 } from 'node:buffer';
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import type { ProducerRecord } from '../../client/producer/producer-types.ts';
 import { InvalidRecordError, InvalidSchemaError } from '../../schema/core/parsed-schema.ts';
 import { withSchemaId } from '../../schema/core/schema-id.ts';
@@ -12,7 +12,7 @@ import { printNote } from '../output.ts';
 import type { RegistryOptions } from '../schemas/registry-client.ts';
 import { openSchema } from '../schemas/registry-schemas.ts';
 
-/** Encodes a record's JSON key and value. Throws a `CliError` that describes any mismatch with the schema. */
+/** Encodes a record's JSON key and value. Throws a `UserError` that describes any mismatch with the schema. */
 export type RecordEncoder = (record: ProducerRecord) => ProducerRecord;
 
 type BytesEncoder = (json: Buffer) => Buffer;
@@ -54,11 +54,11 @@ async function openEncoder(
   const opening = openSchema(options, path, messageName ?? null);
   const { id, type, codec } = await opening.catch((error: Error) => {
     throw error instanceof InvalidSchemaError
-      ? new CliError(`${subject}: ${error.message}`)
+      ? new UserError(`${subject}: ${error.message}`)
       : error;
   });
   if (messageName !== undefined && type !== 'PROTOBUF') {
-    throw new CliError(`cannot select a message type: ${subject} is not a Protobuf schema`);
+    throw new UserError(`cannot select a message type: ${subject} is not a Protobuf schema`);
   }
   let hasWarned = false;
   const warnOnce = (warning: string): void => {
@@ -66,13 +66,13 @@ async function openEncoder(
     hasWarned = true;
   };
   return (json) => {
-    if (!isUtf8(json)) throw new CliError('invalid UTF-8: JSON input must be UTF-8');
+    if (!isUtf8(json)) throw new UserError('invalid UTF-8: JSON input must be UTF-8');
     try {
       return withSchemaId(id!, codec.encode(json.toString(), 'readable', warnOnce));
     } catch (error) {
-      if (error instanceof InvalidSchemaError) throw new CliError(`${subject}: ${error.message}`);
+      if (error instanceof InvalidSchemaError) throw new UserError(`${subject}: ${error.message}`);
       if (!(error instanceof InvalidRecordError)) throw error;
-      throw new CliError(`the data does not match the schema of ${subject}: ${error.message}`);
+      throw new UserError(`the data does not match the schema of ${subject}: ${error.message}`);
     }
   };
 }

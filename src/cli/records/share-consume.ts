@@ -1,5 +1,5 @@
 /** `odradek consume --share GROUP`: validates the options and converts them to a `SharePlan`. */
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import type { Client } from '../../client/client.ts';
 import { AcknowledgeType } from '../../protocol/acknowledge-type.ts';
 import { parseTopics } from '../topics/topic-selection.ts';
@@ -40,28 +40,30 @@ export async function consumeForShareGroup(
 }
 
 function checkOptions(group: string, options: ConsumeOptions): void {
-  if (group === '') throw new CliError('--share requires a group id');
+  if (group === '') throw new UserError('--share requires a group id');
   if (options.group !== undefined)
-    throw new CliError('specify either --group or --share, not both');
+    throw new UserError('specify either --group or --share, not both');
   if (options.partition.length > 0 || typeof options.key === 'string') {
     const option = options.partition.length > 0 ? '--partition' : '--key';
-    throw new CliError(`${option} cannot be combined with --share: the broker chooses the records`);
+    throw new UserError(
+      `${option} cannot be combined with --share: the broker chooses the records`,
+    );
   }
   for (const [name, option, config] of GROUP_CONFIG_OPTIONS) {
     if (options[name] === undefined) continue;
     const command = `odradek configs alter --group ${group} --set ${config}`;
     const move = name === 'readCommitted' ? '' : ', or run odradek groups reset-offsets';
-    throw new CliError(`${option} cannot be combined with --share: run ${command}${move}`);
+    throw new UserError(`${option} cannot be combined with --share: run ${command}${move}`);
   }
   if (options.release && options.exit) {
-    throw new CliError(
+    throw new UserError(
       '--release cannot be combined with --exit, because released records are redelivered: use --max-records',
     );
   }
 }
 
 function acknowledgeTypeOf({ release, reject }: ConsumeOptions): number {
-  if (release && reject) throw new CliError('specify either --release or --reject, not both');
+  if (release && reject) throw new UserError('specify either --release or --reject, not both');
   if (release) return AcknowledgeType.RELEASE;
   return reject ? AcknowledgeType.REJECT : AcknowledgeType.ACCEPT;
 }

@@ -1,5 +1,5 @@
 /** Runs a share consume command: fetches records from a share group, prints them, and acknowledges them. */
-import { CliError, UserError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import { type Client, pause } from '../../client/client.ts';
 import { UnavailableError } from '../../client/kafka-error.ts';
 import { topicPartitionKey } from '../../client/partition-offsets.ts';
@@ -121,7 +121,7 @@ class SharedReader {
         if (missing !== undefined) await this.client.getTopic(missing.name!, false);
         else {
           const patterns = 'a pattern is a regular expression for the whole name, such as orders.*';
-          throw new CliError(`no topic matches: ${patterns}`);
+          throw new UserError(`no topic matches: ${patterns}`);
         }
       }
       if (nowMs() - this.lastRecordAtMs >= idleMsMax) this.isStopped = true;

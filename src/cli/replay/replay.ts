@@ -1,5 +1,5 @@
 /** `odradek replay`: replays a recording made by `odradek start --record`, and prints the selected events. */
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import { VERSION } from '../../base/version.ts';
 import { inspectConnections } from '../../broker/admin/inspect-connections.ts';
 import { inspectPartitions } from '../../broker/admin/inspect-partitions.ts';
@@ -193,12 +193,12 @@ function reportEnding(
       const by = start === null ? '' : versionsText(start);
       const when = `after ${ticks}, at ${new Date(wallMs).toISOString()},`;
       const hint = printsRequests ? '' : '. Use --print requests to show all recorded requests';
-      throw new CliError(
+      throw new UserError(
         `${when} the replay diverges from the recording: ${ending.error.message}${by}${hint}`,
       );
     }
     case 'damaged':
-      throw new CliError(`after ${ticks} with identical output: ${ending.error.message}`);
+      throw new UserError(`after ${ticks} with identical output: ${ending.error.message}`);
   }
 }
 

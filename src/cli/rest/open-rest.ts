@@ -1,5 +1,5 @@
 /** Starts a REST proxy, and lazily creates its schema registry client. */
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import { listenError } from '../../platform/start-errors.ts';
 import { hostAndPortText } from '../../protocol/config/config-listeners.ts';
 import {
@@ -17,7 +17,7 @@ export async function openRest(options: RestServerOptions): Promise<RestServer> 
     return await startRestServer({ ...options, client });
   } catch (error) {
     const told = listenError('REST proxy', hostAndPortText(options.host, options.port), error);
-    throw told === error ? error : new CliError((told as Error).message);
+    throw told === error ? error : new UserError((told as Error).message);
   }
 }
 

@@ -1,5 +1,5 @@
 /** `odradek rest`: a standalone REST proxy for any cluster. */
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import type { Environment } from '../../platform/config/config-sources.ts';
 import { readUserText } from '../../platform/files/user-file.ts';
 import type { SchemaPort } from '../../rest/schema-port.ts';
@@ -26,7 +26,7 @@ export type RestCommandOptions = ServiceArguments & {
 export async function serveRest(args: RestCommandOptions, environment: Environment): Promise<void> {
   const { user, basicAuth = false } = args;
   if (basicAuth && user !== undefined) {
-    throw new CliError(
+    throw new UserError(
       '--user cannot be combined with --basic-auth, which uses the credentials of each caller',
     );
   }
@@ -58,7 +58,7 @@ function schemasOf(
   if (!/^https?:/i.test(url) || !URL.canParse(url)) {
     const origin =
       schemaRegistryUrl === undefined ? 'schema.registry.url' : '--schema-registry-url';
-    throw new CliError(`${origin}: invalid URL ${url}: expected http://host:port`);
+    throw new UserError(`${origin}: invalid URL ${url}: expected http://host:port`);
   }
   const ca = tlsCa === undefined ? undefined : readUserText(tlsCa);
   // All callers share one registry client with the proxy's credentials. Their own passwords are meant for the brokers.

@@ -13,7 +13,7 @@ export type RegistryOptions = {
 const DEFAULT_URL = 'http://127.0.0.1:8081';
 
 /**
- * Returns a client for `--registry`, `$SCHEMA_REGISTRY_URL` or the default URL. Throws a `CliError` for invalid
+ * Returns a client for `--registry`, `$SCHEMA_REGISTRY_URL` or the default URL. Throws a `UserError` for invalid
  * options.
  */
 export function registryOf({ registry, user, tlsCa }: RegistryOptions): RegistryClient {

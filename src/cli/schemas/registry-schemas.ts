@@ -16,7 +16,7 @@ export type OpenSchema = {
  *
  * @param path The path of the schema in the registry's API.
  * @param messageName The message type to encode, for a Protobuf schema that has several.
- * @throws CliError
+ * @throws UserError
  * @throws InvalidSchemaError
  */
 export async function openSchema(

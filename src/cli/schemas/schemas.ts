@@ -1,5 +1,5 @@
 /** `odradek schemas`: manages the schemas of Odradek's registry or any other registry with Confluent's API. */
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import { readUserText } from '../../platform/files/user-file.ts';
 import { type OutputOptions, printJson, printLine, printTable } from '../output.ts';
 import { type RegistryOptions as Registry, registryOf } from './registry-client.ts';
@@ -59,7 +59,7 @@ export async function showSchema(
   options: RegistryOptions & { readonly id?: number },
 ): Promise<void> {
   if ((subject === undefined) === (options.id === undefined)) {
-    throw new CliError('specify either a subject or --id');
+    throw new UserError('specify either a subject or --id');
   }
   const path =
     subject === undefined
@@ -119,7 +119,7 @@ export async function deleteSchema(
 function bodyOf(file: string, { type, reference }: SchemaOptions): object {
   const schemaType = type?.toUpperCase() ?? TYPES_BY_ENDING[file.split('.').at(-1)!.toLowerCase()];
   if (schemaType === undefined)
-    throw new CliError(`${file}: unknown schema type: specify --type avro, json or protobuf`);
+    throw new UserError(`${file}: unknown schema type: specify --type avro, json or protobuf`);
   const schema = readUserText(file);
   return { schemaType, schema, references: reference.map(parseReference) };
 }
@@ -127,6 +127,6 @@ function bodyOf(file: string, { type, reference }: SchemaOptions): object {
 function parseReference(text: string): object {
   const [, name, subject, version] = /^([^=]+)=(.+):(\d+|latest)$/.exec(text) ?? [];
   if (name === undefined)
-    throw new CliError(`invalid --reference "${text}": expected NAME=SUBJECT:VERSION`);
+    throw new UserError(`invalid --reference "${text}": expected NAME=SUBJECT:VERSION`);
   return { name, subject, version: version === 'latest' ? -1 : Number(version) };
 }

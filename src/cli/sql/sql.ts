@@ -8,7 +8,7 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import type * as DuckDb from '@duckdb/node-api';
 import { nearestWord } from '../../base/text/nearest-word.ts';
-import { CliError, UserError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import { Admin } from '../../client/admin/admin.ts';
 import type { Client } from '../../client/client.ts';
 import { loadOptionalPackage } from '../../platform/optional-package.ts';
@@ -42,7 +42,7 @@ const SHOW_TABLES = /^\s*show\s+tables[\s;]*$/i;
 const PROGRESS_INTERVAL_MS = 250;
 
 export async function runSql(client: Client, query: string, options: SqlOptions): Promise<void> {
-  if (/^[\s;]*$/.test(query)) throw new CliError('the query is empty');
+  if (/^[\s;]*$/.test(query)) throw new UserError('the query is empty');
   const reading = await readingOf(options);
   const duckDb = loadOptionalPackage<typeof DuckDb>('@duckdb/node-api', 'odradek sql');
   await withTemporaryDirectory(async (directory) => {
@@ -97,7 +97,7 @@ function queryRunner(
     for (; next < statements.count; next++) {
       const statement = await statements.prepare(next);
       if (/LOAD|EXTENSION/.test(StatementType[statement.statementType])) {
-        throw new CliError('odradek sql does not install or load extensions');
+        throw new UserError('odradek sql does not install or load extensions');
       }
       await withProgress(connection, async () => {
         if (next < statements.count - 1) await statement.run();
@@ -109,9 +109,10 @@ function queryRunner(
 
 async function readingOf(options: SqlOptions): Promise<Reading> {
   const { schema, registry, encoding, since } = options;
-  if (schema !== true && registry !== undefined) throw new CliError('--registry requires --schema');
+  if (schema !== true && registry !== undefined)
+    throw new UserError('--registry requires --schema');
   if (schema === true && encoding !== 'utf8')
-    throw new CliError('--encoding cannot be combined with --schema');
+    throw new UserError('--encoding cannot be combined with --schema');
   return {
     start: parseStart({ since, exit: true }, Date.now()),
     isCommittedOnly: options.readUncommitted !== true,
@@ -149,7 +150,7 @@ async function withTopics(
       const table = (MISSING_TABLE.exec(message) ?? MISSING_FILE.exec(message))?.[1];
       if (table === undefined || loaded.has(table)) throw error;
       if (message.includes('because schema')) {
-        throw new CliError(`a topic name with a dot needs double quotes: ${quoteName(table)}`);
+        throw new UserError(`a topic name with a dot needs double quotes: ${quoteName(table)}`);
       }
       loaded.add(table);
       const topics = await new Admin(client).topics.names();
@@ -167,7 +168,7 @@ function checkNoTwin(topic: string, topics: readonly string[], query: string): v
     (it) => it !== topic && it.toLowerCase() === topic.toLowerCase() && words.includes(it),
   );
   if (twin === undefined) return;
-  throw new CliError(
+  throw new UserError(
     `topics ${topic} and ${twin} cannot be in one query, because SQL ignores the case of table names`,
   );
 }
@@ -182,7 +183,7 @@ function findTopic(table: string, topics: readonly string[]): string {
     near === null
       ? 'list the topics with "odradek topics list"'
       : `did you mean ${quoteName(near)}?`;
-  throw new CliError(`topic ${table} does not exist: ${advice}`);
+  throw new UserError(`topic ${table} does not exist: ${advice}`);
 }
 
 async function withProgress(
@@ -207,7 +208,7 @@ function explained(error: unknown, query: string): unknown {
     return error;
   const message = error.message.replace(/^Failed to extract statements: /, '');
   if (message.includes('Out of Memory Error')) {
-    return new CliError(
+    return new UserError(
       `the query needs more memory, even with data on disk: raise --memory-mb\n${message.split('\n')[0]}`,
     );
   }
@@ -215,5 +216,5 @@ function explained(error: unknown, query: string): unknown {
     message.startsWith('Parser Error') && /\bfrom\s+[\w.]+-|(?<!")\boffset\b(?!\s+\d)/i.test(query);
   const advice =
     '\nThe column "offset", and topic names with a hyphen or a dot, need double quotes.';
-  return new CliError(message.trimEnd() + (needsQuotes ? advice : ''));
+  return new UserError(message.trimEnd() + (needsQuotes ? advice : ''));
 }

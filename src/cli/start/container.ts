@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { propertiesText } from '../../base/text/properties.ts';
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import { health } from '../../broker/admin/health.ts';
 import type { BrokerProcess } from '../../broker/runtime/broker-process.ts';
 import type { Environment } from '../../platform/config/config-sources.ts';
@@ -59,14 +59,14 @@ export async function runContainer(
 ): Promise<void> {
   if (args.container !== true) {
     const [first] = settings;
-    throw new CliError(
+    throw new UserError(
       first === undefined || first.includes('=')
         ? '--print-config and KEY=VALUE arguments require --container'
         : `unexpected argument ${first}: pass a properties file with --config`,
     );
   }
   if (args.brokers !== undefined) {
-    throw new CliError(
+    throw new UserError(
       '--container cannot be combined with --brokers: start one container per broker',
     );
   }

@@ -1,7 +1,7 @@
 /** Loads the directory of `odradek start --from`. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import {
   ClusterSnapshot,
   findClusterSnapshot,
@@ -21,12 +21,12 @@ export async function loadSnapshot(
   const isCluster = brokers !== undefined || existsSync(join(directory, memberDirectory(1)));
   const reading = isCluster ? findClusterSnapshot(directory) : readSnapshot(directory);
   const snapshot = await reading.catch((error: Error) => {
-    throw new CliError(`--from: ${error.message}`);
+    throw new UserError(`--from: ${error.message}`);
   });
   if (!(snapshot instanceof ClusterSnapshot)) return { broker: snapshot };
   const { brokerCount } = snapshot;
   if ((brokers ?? brokerCount) === brokerCount) return { cluster: snapshot };
-  throw new CliError(
+  throw new UserError(
     `--from: ${directory} contains ${brokerCount} brokers, but --brokers is ${brokers}`,
   );
 }

@@ -2,7 +2,7 @@
  * Creates the topics of `odradek start --topic`. The test packages use this instead of the HTTP API, whose first call
  * loads a web framework and a worker thread, and takes longer than the broker's startup.
  */
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import { Client } from '../../client/client.ts';
 import { clientOptionsOf, findPlaintextListener } from '../../services/client-listener.ts';
 import { CLIENT_ID } from '../../testing/client-id.ts';
@@ -18,7 +18,7 @@ export function initialTopics(names: readonly string[]): ServiceStarter {
   return async ({ listeners, clusterServers }, config) => {
     const listener = findPlaintextListener(config);
     if (listener === undefined) {
-      throw new CliError(
+      throw new UserError(
         '--topic requires a PLAINTEXT listener: run odradek topics create instead',
       );
     }

@@ -1,5 +1,5 @@
 /** Reads a node's config for a command, and turns config and storage errors into messages for the user. */
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import { unknownConfigText } from '../../broker/core/config/config-effects.ts';
 import { KafkaConfig } from '../../broker/core/config/kafka-config.ts';
 import { StorageError } from '../../broker/storage/storage-format.ts';
@@ -22,7 +22,7 @@ export function readNodeConfig(
   try {
     return new KafkaConfig(nodeProperties(options), hostName);
   } catch (error) {
-    throw toCliError(error, options);
+    throw toUserError(error, options);
   }
 }
 
@@ -64,16 +64,16 @@ export function unusedDataDirWarnings({ memory, dataDir }: NodeOptions): string[
 }
 
 /**
- * Converts an error that the user can fix (config, storage, system call) to a `CliError`. Other errors keep their
+ * Converts an error that the user can fix (config, storage, system call) to a `UserError`. Other errors keep their
  * stack.
  */
-export function toCliError(error: unknown, sources: ConfigSources = {}): unknown {
-  if (error instanceof ConfigError) return new CliError(configErrorText(error, sources));
+export function toUserError(error: unknown, sources: ConfigSources = {}): unknown {
+  if (error instanceof ConfigError) return new UserError(configErrorText(error, sources));
   if (error instanceof DirectoryInUseError || error instanceof StorageError) {
-    return new CliError(error.message);
+    return new UserError(error.message);
   }
   const { code, syscall, message } = error as NodeJS.ErrnoException;
-  return code !== undefined && syscall !== undefined ? new CliError(message) : error;
+  return code !== undefined && syscall !== undefined ? new UserError(message) : error;
 }
 
 /** Formats a config error as one sentence, followed by one line each for the key, the value and the valid values. */

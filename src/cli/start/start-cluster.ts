@@ -5,7 +5,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { resolve } from 'node:path';
 import { createInterface } from 'node:readline';
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import { configWarnings } from '../../broker/core/config/config-effects.ts';
 import { KafkaConfig } from '../../broker/core/config/kafka-config.ts';
 import { checkListenersFree } from '../../platform/net/free-ports.ts';
@@ -14,13 +14,13 @@ import {
   exitIfOutputIsStuck,
   NonBlockingOutput,
 } from '../../platform/process/non-blocking-output.ts';
-import { DEFAULT_PORT } from '../../protocol/config/config-listeners.ts';
+import { DEFAULT_HOST, DEFAULT_PORT } from '../../protocol/config/config-listeners.ts';
 import { findClusterDirectories, makeClusterDirectories } from '../../start/cluster-directories.ts';
 import { clusterPorts, layOut, memberProperties } from '../../start/cluster-properties.ts';
-import { DEFAULT_DATA_DIR, DEFAULT_HOST, givenProperties } from '../../start/node-properties.ts';
+import { DEFAULT_DATA_DIR, givenProperties } from '../../start/node-properties.ts';
 import { announce } from './announce.ts';
 import {
-  toCliError,
+  toUserError,
   unknownConfigWarning,
   unusedDataDirWarnings,
   valueMistakeWarnings,
@@ -100,14 +100,14 @@ async function layOutMembers(
     if (directories !== null) makeClusterDirectories(directories);
     return all;
   } catch (error) {
-    throw toCliError(error, options);
+    throw toUserError(error, options);
   }
 }
 
 class ChildCluster {
   /** Resolves to the brokers once all are ready, or to null if the cluster stops before that. */
   readonly serving: Promise<readonly ServingBroker[] | null>;
-  /** Settles when all brokers have exited. Rejects with a `CliError` if one exited unexpectedly. */
+  /** Settles when all brokers have exited. Rejects with a `UserError` if one exited unexpectedly. */
   readonly closed: Promise<void>;
   private readonly children: ReadonlyMap<number, ChildProcess>;
   private readonly addresses: Map<number, ServingBroker>;
@@ -184,7 +184,7 @@ class ChildCluster {
     if (this.runningIds.size > 0) return;
     this.resolveServing(null);
     if (this.lost === null) this.resolveClosed();
-    else this.rejectClosed(new CliError(`the cluster has stopped: ${this.lost}`));
+    else this.rejectClosed(new UserError(`the cluster has stopped: ${this.lost}`));
   }
 }
 

@@ -1,6 +1,6 @@
 /** Defines `odradek start` and its options, and selects what it runs: a broker, a cluster or a container's entry point. */
 import { type Command, Option, type OptionValues } from 'commander';
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import { BROKERS_MAX } from '../../start/cluster-size.ts';
 import type { NodeOptions } from '../../start/node-properties.ts';
 import { collect, logLevelOption, wholeNumber } from '../client-command.ts';
@@ -91,7 +91,7 @@ async function runStart(settings: string[], options: OptionValues): Promise<void
   } else if (brokers === undefined) {
     await start(startOptions);
   } else if (options['recordMegabytes'] !== undefined) {
-    throw new CliError('--record-megabytes cannot be combined with --brokers');
+    throw new UserError('--record-megabytes cannot be combined with --brokers');
   } else if (options['testing'] === true) {
     const { runTestingCluster } = await import('./start-testing-cluster.ts');
     await runTestingCluster(startOptions, brokers, snapshot?.cluster);
@@ -106,7 +106,9 @@ async function findSnapshot(options: OptionValues): Promise<LoadedSnapshot | nul
   if (from === undefined) return null;
   if (dataDir !== undefined || container === true) {
     const other = container === true ? '--container' : '--data-dir';
-    throw new CliError(`--from cannot be combined with ${other}: a snapshot is loaded into memory`);
+    throw new UserError(
+      `--from cannot be combined with ${other}: a snapshot is loaded into memory`,
+    );
   }
   return (await import('./from-snapshot.ts')).loadSnapshot(from, brokers);
 }
@@ -125,18 +127,18 @@ function runsConnect({
 function checkForProcessCluster(options: OptionValues): void {
   const { from, schemaRegistry, rest } = options;
   if (runsConnect(options)) {
-    throw new CliError(
+    throw new UserError(
       '--connect cannot be combined with --brokers: run odradek connect separately',
     );
   }
-  if (options['topic'].length > 0) throw new CliError('--topic requires --testing for a cluster');
-  if (from !== undefined) throw new CliError('--from requires --testing for a cluster');
+  if (options['topic'].length > 0) throw new UserError('--topic requires --testing for a cluster');
+  if (from !== undefined) throw new UserError('--from requires --testing for a cluster');
   if (schemaRegistry !== undefined) {
     const remedy = 'run odradek schema-registry separately';
-    throw new CliError(`--schema-registry cannot be combined with --brokers: ${remedy}`);
+    throw new UserError(`--schema-registry cannot be combined with --brokers: ${remedy}`);
   }
   if (rest !== undefined) {
-    throw new CliError('--rest cannot be combined with --brokers: run odradek rest separately');
+    throw new UserError('--rest cannot be combined with --brokers: run odradek rest separately');
   }
 }
 
@@ -219,7 +221,7 @@ async function secure(
 ): Promise<SecuredStart | undefined> {
   if (user.length === 0 && tls !== true) return undefined;
   if (brokers !== undefined) {
-    throw new CliError('--user and --tls cannot be combined with --brokers');
+    throw new UserError('--user and --tls cannot be combined with --brokers');
   }
   const { secureStart } = await import('./start-security.ts');
   return secureStart(options, user, tls === true);

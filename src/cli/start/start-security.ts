@@ -5,7 +5,7 @@
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import { makeDirectories } from '../../platform/files/make-directories.ts';
 import { directoryError } from '../../platform/start-errors.ts';
 import {
@@ -23,7 +23,7 @@ import {
 import { certificateNames, nodeSecurity } from '../../start/node-security.ts';
 import { parseUser } from '../access/user-argument.ts';
 import type { ConnectionOptions } from '../client-options.ts';
-import { toCliError } from './node-config.ts';
+import { toUserError } from './node-config.ts';
 
 export type SecuredStart = {
   readonly security: NodeSecurity;
@@ -42,7 +42,7 @@ export function secureStart(
   const parsed = users.map((text) => parseUser(text, options.environment ?? {}));
   const passwords = new Map(parsed.map(({ name, password }) => [name, password]));
   if (passwords.size < parsed.length)
-    throw new CliError('--user: a user name is specified more than once');
+    throw new UserError('--user: a user name is specified more than once');
   try {
     const kept = isEncrypted ? keepCertificate(options) : null;
     const security = nodeSecurity(users.length === 0 ? null : passwords, kept?.certificate ?? null);
@@ -55,7 +55,7 @@ export function secureStart(
       invitation: (servers) => `odradek: try odradek topics list -b ${servers}${trust}${login}`,
     };
   } catch (error) {
-    throw toCliError(error, options);
+    throw toUserError(error, options);
   }
 }
 

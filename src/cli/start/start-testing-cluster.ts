@@ -8,7 +8,7 @@ import type { ClusterSnapshot } from '../../testing/cluster/cluster-snapshot.ts'
 import type { FindConnect, FindRegistry } from '../../testing/http/test-target.ts';
 import { startTestingCluster, type TestingCluster } from '../../testing/http/testing-cluster.ts';
 import { announce } from './announce.ts';
-import { toCliError, unusedDataDirWarnings } from './node-config.ts';
+import { toUserError, unusedDataDirWarnings } from './node-config.ts';
 import { ServiceGroup } from './service-group.ts';
 import { stopOnSignals, stopWithOwner } from './shutdown.ts';
 import type { StartOptions } from './start.ts';
@@ -82,6 +82,6 @@ async function launch(options: StartOptions, layout: Layout): Promise<TestingClu
       properties: givenProperties(options),
     });
   } catch (error) {
-    throw toCliError(error, options);
+    throw toUserError(error, options);
   }
 }

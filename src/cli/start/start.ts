@@ -20,7 +20,7 @@ import type { MemorySnapshot } from '../../testing/snapshot.ts';
 import { announce } from './announce.ts';
 import {
   readNodeConfig,
-  toCliError,
+  toUserError,
   unknownConfigWarning,
   unusedDataDirWarnings,
   valueMistakeWarnings,
@@ -79,7 +79,7 @@ export async function start(options: StartOptions): Promise<void> {
     logger.flush();
     if (options.member !== undefined) disconnectFromParent();
     if (error instanceof StoppedAtStartError) return;
-    throw toCliError(error, options);
+    throw toUserError(error, options);
   }
   const lines = await serviceGroup.start(options.services ?? [], config, logger);
   const { adminUrl, bootstrapServers } = broker;
@@ -151,7 +151,7 @@ async function newBroker(
     const { TestProcess } = await import('../../testing/test-process.ts');
     return new TestProcess({ ...processOptions, from });
   } catch (error) {
-    throw toCliError(error, options);
+    throw toUserError(error, options);
   }
 }
 

@@ -13,7 +13,7 @@ import {
 } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { crc32c } from '../../base/crc32c.ts';
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import { parseEpochs, parseOffsets } from '../../broker/log/checkpoints.ts';
 import {
   INDEX_SUFFIX,
@@ -76,7 +76,7 @@ export function dumpLogs(paths: readonly string[], options: DumpOptions): void {
     try {
       dumpFile(path, options, emit);
     } catch (error) {
-      if (error instanceof CliError) throw error;
+      if (error instanceof UserError) throw error;
       emit({ kind: 'damaged', reason: (error as Error).message });
     }
   }
@@ -91,7 +91,7 @@ function expandPath(path: string): string[] {
   try {
     if (!statSync(path).isDirectory()) return [path];
   } catch (error) {
-    throw new CliError(`cannot read ${path}: ${(error as Error).message}`);
+    throw new UserError(`cannot read ${path}: ${(error as Error).message}`);
   }
   return readdirSync(path)
     .filter((name) => KNOWN_FILE.test(name))
@@ -119,7 +119,7 @@ function dumpFile(path: string, options: DumpOptions, emit: Emit): void {
     for (const text of readFileSync(path, 'utf8').trimEnd().split('\n'))
       emit({ kind: 'line', text });
   } else {
-    throw new CliError(`${path}: unknown file type. Segments end in .log, indexes in .index`);
+    throw new UserError(`${path}: unknown file type. Segments end in .log, indexes in .index`);
   }
 }
 

@@ -3,7 +3,7 @@
  * Kafka can each start on directories that the other has formatted.
  */
 
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import { isUuid } from '../../base/uuid.ts';
 import type { KafkaConfig } from '../../broker/core/config/kafka-config.ts';
 import {
@@ -14,13 +14,13 @@ import type { Voter } from '../../broker/core/raft/voters/voter-set.ts';
 import { controllerEndpointOf } from '../../broker/open-node.ts';
 import { withPendingChanges } from '../../broker/runtime/disk/deferring-disk.ts';
 import { FileDisk } from '../../broker/runtime/disk/file-disk.ts';
+import { logDirError } from '../../broker/runtime/log-dir-error.ts';
 import { type FormatOptions, formatStorage } from '../../broker/storage/format-storage.ts';
 import { newVoter } from '../../broker/storage/storage-format.ts';
 import { lockDirectories } from '../../platform/files/directory-lock.ts';
 import { newUuid } from '../../platform/new-uuid.ts';
-import { logDirError } from '../../platform/start-errors.ts';
 import { parseScramArgument } from '../access/scram-argument.ts';
-import { readNodeConfig, toCliError } from '../start/node-config.ts';
+import { readNodeConfig, toUserError } from '../start/node-config.ts';
 
 export type FormatArguments = {
   readonly clusterId: string;
@@ -47,19 +47,19 @@ function formatOptions(args: FormatArguments, config: KafkaConfig): FormatOption
   const hasNoVoters = config.quorumVoters.length === 0;
   const flags = [standalone, initialControllers !== undefined, noInitialControllers];
   if (flags.filter((isGiven) => isGiven).length > 1) {
-    throw new CliError(
+    throw new UserError(
       '--standalone, --initial-controllers and --no-initial-controllers are mutually exclusive',
     );
   }
   if (!hasNoVoters && (standalone || initialControllers !== undefined)) {
-    throw new CliError(
+    throw new UserError(
       'You cannot specify controller.quorum.voters and format the node with ' +
         '--initial-controllers or --standalone. If you want to use dynamic quorum, please remove ' +
         'controller.quorum.voters and specify controller.quorum.bootstrap.servers instead.',
     );
   }
   if (config.isController && hasNoVoters && flags.every((isGiven) => !isGiven)) {
-    throw new CliError(
+    throw new UserError(
       'Because controller.quorum.voters is not set on this controller, you must specify one of ' +
         'the following: --standalone, --initial-controllers, or --no-initial-controllers.',
     );
@@ -95,7 +95,7 @@ async function formatDirectories(
       locks.release();
     }
   } catch (error) {
-    throw toCliError(logDirError(config, error), { configFile });
+    throw toUserError(logDirError(config, error), { configFile });
   }
 }
 
@@ -104,7 +104,7 @@ function releaseVersionOf(text: string | undefined): number | null {
   const level = parseReleaseVersion(text);
   if (level !== null) return level;
   const known = releaseVersionNames().join(', ');
-  throw new CliError(
+  throw new UserError(
     `Unknown metadata.version '${text}'. Supported metadata.version are: ${known}`,
   );
 }
@@ -112,10 +112,10 @@ function releaseVersionOf(text: string | undefined): number | null {
 function parseFeature(text: string): [name: string, level: number] {
   const at = text.indexOf('=');
   const parse = `Can't parse feature=level string ${text}:`;
-  if (at < 0) throw new CliError(`${parse} equals sign not found.`);
+  if (at < 0) throw new UserError(`${parse} equals sign not found.`);
   const level = text.slice(at + 1).trim();
   if (!/^[+-]?\d+$/.test(level) || Math.abs(Number(level)) > 0x7fff) {
-    throw new CliError(`${parse} unable to parse ${level} as a short.`);
+    throw new UserError(`${parse} unable to parse ${level} as a short.`);
   }
   return [text.slice(0, at).trim(), Number(level)];
 }
@@ -125,7 +125,7 @@ function initialVotersOf(args: FormatArguments, config: KafkaConfig): Voter[] | 
   if (args.initialControllers !== undefined) return parseVoters(args.initialControllers, name);
   if (!args.standalone) return null;
   const own = controllerEndpointOf(config);
-  if (own === null) throw new CliError('You can only use --standalone on a controller.');
+  if (own === null) throw new UserError('You can only use --standalone on a controller.');
   return [newVoter(config.nodeId, newUuid(), { ...own, name })];
 }
 
@@ -137,11 +137,11 @@ function parseVoters(text: string, listenerName: string): Voter[] {
     .split(',')
     .filter((part) => part.trim() !== '')
     .map((part) => parseVoter(part.trim(), listenerName));
-  if (voters.length === 0) throw new CliError('No voters given.');
+  if (voters.length === 0) throw new UserError('No voters given.');
   voters.sort((a, b) => a.voterId - b.voterId);
   const twice = voters.find(({ voterId }, at) => voters[at + 1]?.voterId === voterId);
   if (twice !== undefined) {
-    throw new CliError(`Node id ${twice.voterId} was specified more than once.`);
+    throw new UserError(`Node id ${twice.voterId} was specified more than once.`);
   }
   return voters;
 }
@@ -149,9 +149,10 @@ function parseVoters(text: string, listenerName: string): Voter[] {
 function parseVoter(text: string, listenerName: string): Voter {
   const [, id, host6, host, port, directoryId] = VOTER.exec(text) ?? [];
   if (id === undefined || port === undefined || directoryId === undefined) {
-    throw new CliError(`invalid voter "${text}": expected id@host:port:directoryId`);
+    throw new UserError(`invalid voter "${text}": expected id@host:port:directoryId`);
   }
-  const refuse = (problem: string): CliError => new CliError(`invalid voter "${text}": ${problem}`);
+  const refuse = (problem: string): UserError =>
+    new UserError(`invalid voter "${text}": ${problem}`);
   if (!/^\d+$/.test(id)) throw refuse(`node id ${id} is not a whole number`);
   if (!/^\d+$/.test(port) || Number(port) > 0xffff) {
     throw refuse(`port ${port} is not a whole number from 0 to 65535`);

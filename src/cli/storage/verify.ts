@@ -8,7 +8,7 @@ import { join, resolve } from 'node:path';
 import { crc32c } from '../../base/crc32c.ts';
 import type { BrokerLogger } from '../../base/logger.ts';
 import { Prng } from '../../base/prng.ts';
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import { ZERO_UUID } from '../../base/uuid.ts';
 import type { Disk } from '../../broker/log/disk.ts';
 import { CLEAN_SHUTDOWN_FILE } from '../../broker/log/file-names.ts';
@@ -82,14 +82,14 @@ function checkStopped(directory: string): void {
     checkNotInUse(directory);
   } catch (error) {
     if (!(error instanceof DirectoryInUseError)) throw error;
-    throw new CliError(`${error.message}: stop that broker first`);
+    throw new UserError(`${error.message}: stop that broker first`);
   }
 }
 
 export function verifyDirectory(path: string): Verdict {
   const directory = resolve(path);
   if (!existsSync(directory) || !statSync(directory).isDirectory()) {
-    throw new CliError(`${path} is not a directory`);
+    throw new UserError(`${path} is not a directory`);
   }
   checkStopped(directory);
   const isClean = existsSync(join(directory, CLEAN_SHUTDOWN_FILE));
@@ -119,7 +119,7 @@ export function verifyDirectory(path: string): Verdict {
   progress.clear();
   if (logs.length === 0 && !existsSync(join(directory, META_PROPERTIES_FILE))) {
     const what = `it contains neither ${META_PROPERTIES_FILE} nor a log`;
-    throw new CliError(`${path} is not a data directory: ${what}`);
+    throw new UserError(`${path} is not a data directory: ${what}`);
   }
   const changes = readOnly.changes.filter((change) => !change.endsWith(CLEAN_SHUTDOWN_FILE));
   return { directory, isClean, logs, warnings, changes, problems };

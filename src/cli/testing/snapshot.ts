@@ -4,7 +4,7 @@ import { mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import { makeEmptyDirectory } from '../../testing/empty-directory.ts';
 import {
   CONTENTS_FILE,
@@ -22,7 +22,7 @@ const PATH = /^(?!\.{1,2}(?:\/|$))[\w.-]+(?:\/(?!\.{1,2}(?:\/|$))[\w.-]+)*$/;
 
 export async function saveSnapshot(directory: string, options: TestingOptions): Promise<void> {
   await makeEmptyDirectory(directory).catch((error: Error) => {
-    throw new CliError(error.message);
+    throw new UserError(error.message);
   });
   const { id } = (await ask(options, 'POST', 'snapshots')) as { id: number };
   try {
@@ -33,7 +33,7 @@ export async function saveSnapshot(directory: string, options: TestingOptions): 
       await writeContents(directory, contents);
     for (const { path } of files) {
       if (!PATH.test(path))
-        throw new CliError(`the snapshot contains an invalid file path: ${path}`);
+        throw new UserError(`the snapshot contains an invalid file path: ${path}`);
       const content = await request(options, 'GET', `snapshots/${id}/files?path=${path}`);
       const target = join(directory, path);
       await mkdir(dirname(target), { recursive: true });

@@ -1,5 +1,5 @@
 /** Implements `odradek testing`: calls the broker's testing API over HTTP and prints the responses. */
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import { FAULT_FIELDS, FaultError, fieldsFromText } from '../../testing/faults/fault-fields.ts';
 import type { ListedFault } from '../../testing/faults/faults.ts';
 import type { SentRequest } from '../../testing/faults/types.ts';
@@ -31,7 +31,7 @@ export async function removeFaults(
   options: TestingOptions & { readonly all?: boolean },
 ): Promise<void> {
   if ((id === undefined) !== (options.all === true)) {
-    throw new CliError('specify either a fault id or --all');
+    throw new UserError('specify either a fault id or --all');
   }
   await ask(options, 'DELETE', id === undefined ? 'faults' : `faults/${id}`);
   if (options.json !== true) printLine(id === undefined ? 'removed all faults' : `removed ${id}`);
@@ -74,7 +74,7 @@ function readFault(fields: readonly string[]): object {
   try {
     return fieldsFromText('a fault', Object.fromEntries(fields.map(splitKeyValue)), FAULT_FIELDS);
   } catch (error) {
-    throw error instanceof FaultError ? new CliError(error.message) : error;
+    throw error instanceof FaultError ? new UserError(error.message) : error;
   }
 }
 
@@ -88,7 +88,7 @@ export async function ask(
   return text === '' ? null : JSON.parse(text);
 }
 
-/** Sends a request to the testing API. Throws a `CliError` with the broker's message for an error response. */
+/** Sends a request to the testing API. Throws a `UserError` with the broker's message for an error response. */
 export async function request(
   { admin }: TestingOptions,
   method: string,
@@ -104,7 +104,7 @@ export async function request(
   const { status } = answer;
   const text = await answer.text();
   if (status === 404 && !text.includes('no fault')) {
-    throw new CliError(`the broker at ${admin} was not started with --testing`);
+    throw new UserError(`the broker at ${admin} was not started with --testing`);
   }
-  throw new CliError(adminErrorOf({ status, text }));
+  throw new UserError(adminErrorOf({ status, text }));
 }

@@ -1,6 +1,6 @@
 /** `odradek topics empty` and `delete-records`: delete the records before an offset and keep the partitions. */
 
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import type { Admin } from '../../client/admin/admin.ts';
 import type { Deletion } from '../../client/admin/offsets.ts';
 import { ALL_RECORDS } from '../../client/admin/offsets.ts';
@@ -35,7 +35,7 @@ export async function deleteOldRecords(
 ): Promise<void> {
   const { beforeOffset, beforeTime } = options;
   if ((beforeOffset === undefined) === (beforeTime === undefined)) {
-    throw new CliError(
+    throw new UserError(
       'specify either --before-offset or --before-time (topics empty deletes all records)',
     );
   }
@@ -54,7 +54,7 @@ export async function deleteOldRecords(
   const targets = partitions.map((partition) => {
     const { offset, errorCode } = listed.get(topicPartitionKey(partition))!;
     if (errorCode !== ErrorCode.NONE) {
-      throw new CliError(`offsets of ${topicPartitionKey(partition)}: ${errorText(errorCode)}`);
+      throw new UserError(`offsets of ${topicPartitionKey(partition)}: ${errorText(errorCode)}`);
     }
     // ListOffsets returns -1 if every record is older than the given time. In that case all records are deleted.
     return { ...partition, beforeOffset: offset < 0 ? ALL_RECORDS : offset };
@@ -78,7 +78,7 @@ function report(deletions: readonly Deletion[], options: OutputOptions): void {
   if (failed.length === 0) return;
   const isCompacted = failed.some(({ errorCode }) => errorCode === ErrorCode.POLICY_VIOLATION);
   const advice = isCompacted ? ': records cannot be deleted from a compacted topic' : '';
-  throw new CliError(
+  throw new UserError(
     `deleting records failed for ${failed.length} of ${deletions.length} partitions${advice}`,
   );
 }

@@ -1,6 +1,6 @@
 /** `odradek topics describe`: the partitions of topics with their offsets, and config overrides. */
 
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import type { Admin } from '../../client/admin/admin.ts';
 import { topicResource } from '../../client/admin/configs.ts';
 import type { OffsetRange } from '../../client/admin/offsets.ts';
@@ -19,7 +19,7 @@ export async function describeTopics(
   const topics = await (names.length === 0 ? admin.topics.list() : admin.topics.describe(names));
   for (const { name, errorCode } of topics) {
     const isMissing = errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
-    if (isMissing) throw new CliError(`topic ${name} does not exist`);
+    if (isMissing) throw new UserError(`topic ${name} does not exist`);
     checkResponse(`topic ${name}`, errorCode, null);
   }
   const configsByTopic = await fetchOverrides(admin, topics);

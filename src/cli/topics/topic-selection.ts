@@ -1,6 +1,6 @@
 /** Selects topics by name or by regular expression. */
 import { JavaRegex } from '../../base/text/java-regex/java-regex.ts';
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import type { Client } from '../../client/client.ts';
 
 /** Matches a valid topic name. An argument with any other character is treated as a regular expression. */
@@ -23,7 +23,7 @@ export function topicPattern(text: string): RegExp {
   try {
     return new JavaRegex(text).whole;
   } catch (error) {
-    throw new CliError(
+    throw new UserError(
       `${text} is neither a topic name nor a valid regular expression: ${(error as Error).message}`,
     );
   }

@@ -1,6 +1,6 @@
 /** `odradek topics`: create, list, delete and alter. */
 
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import type { Admin } from '../../client/admin/admin.ts';
 import { topicResource } from '../../client/admin/configs.ts';
 import { checkResponse } from '../../client/kafka-error.ts';
@@ -90,7 +90,7 @@ export async function deleteTopic(
   for (const { name, errorCode, errorMessage } of results) {
     const isMissing = errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
     if (isMissing && options.ifExists === true) continue;
-    if (isMissing) throw new CliError(`topic ${name} does not exist`);
+    if (isMissing) throw new UserError(`topic ${name} does not exist`);
     checkResponse(`deleting topic ${name}`, errorCode, errorMessage);
   }
   const deleted = results.map(({ name, errorCode }) => ({
@@ -114,7 +114,7 @@ export type AlterOptions = OutputOptions & {
 export async function alterTopic(admin: Admin, name: string, options: AlterOptions): Promise<void> {
   const changes = [...parseChanges('set', options.config), ...deletions(options.deleteConfig)];
   if (options.partitions === undefined && changes.length === 0) {
-    throw new CliError('nothing to change: specify --partitions, --config or --delete-config');
+    throw new UserError('nothing to change: specify --partitions, --config or --delete-config');
   }
   const resource = topicResource(name);
   const unknown = await findUnknown(admin, resource, options.deleteConfig);

@@ -1,6 +1,6 @@
 /** `odradek transactions find-hanging`: finds open transactions that no coordinator will end. */
 
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import type { Admin } from '../../client/admin/admin.ts';
 import { checkResponse } from '../../client/kafka-error.ts';
 import type { TopicPartition } from '../../client/partition-offsets.ts';
@@ -47,10 +47,10 @@ export async function searchHanging(
 ): Promise<OpenTransaction[]> {
   const { topic, partition, brokerId } = options;
   if (partition !== undefined && topic === undefined) {
-    throw new CliError('--partition requires --topic');
+    throw new UserError('--partition requires --topic');
   }
   if (topic === undefined && brokerId === undefined) {
-    throw new CliError('specify --topic or --broker-id to limit the search');
+    throw new UserError('specify --topic or --broker-id to limit the search');
   }
   const nowMs = Date.now();
   const idleSinceMs = nowMs - options.maxTransactionTimeout * MS_PER_MINUTE;
@@ -81,7 +81,7 @@ async function partitionsByBroker(
   let isFound = onlyPartition === undefined;
   for (const { name, errorCode, partitions } of topics) {
     if (errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION && onlyTopic !== undefined) {
-      throw new CliError(`topic ${onlyTopic} does not exist`);
+      throw new UserError(`topic ${onlyTopic} does not exist`);
     }
     checkResponse(`topic ${name}`, errorCode, null);
     for (const { partitionIndex, leaderId, replicaNodes } of partitions) {
@@ -89,12 +89,12 @@ async function partitionsByBroker(
       isFound = true;
       if (brokerId !== undefined && !replicaNodes.includes(brokerId)) continue;
       const queried = brokerId ?? leaderId;
-      if (queried < 0) throw new CliError(`${name}-${partitionIndex} has no leader`);
+      if (queried < 0) throw new UserError(`${name}-${partitionIndex} has no leader`);
       const ofBroker = byBroker.get(queried) ?? [];
       ofBroker.push({ topic: name!, partition: partitionIndex });
       byBroker.set(queried, ofBroker);
     }
   }
-  if (!isFound) throw new CliError(`${onlyTopic} has no partition ${onlyPartition}`);
+  if (!isFound) throw new UserError(`${onlyTopic} has no partition ${onlyPartition}`);
   return byBroker;
 }

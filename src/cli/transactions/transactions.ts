@@ -1,6 +1,6 @@
 /** `odradek transactions`: the commands, options and columns of kafka-transactions.sh, except `find-hanging`. */
 
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import type { Admin } from '../../client/admin/admin.ts';
 import type { AbortMarker, DescribedTransaction } from '../../client/admin/transactions.ts';
 import { NO_OFFSET } from '../../client/admin/transactions.ts';
@@ -38,7 +38,7 @@ async function getTransaction(
   transactionalId: string,
 ): Promise<DescribedTransaction> {
   const found = await admin.transactions.find(transactionalId);
-  if (found === null) throw new CliError(`transactional id ${transactionalId} does not exist`);
+  if (found === null) throw new UserError(`transactional id ${transactionalId} does not exist`);
   return found;
 }
 
@@ -94,7 +94,7 @@ export async function printProducers(
 export async function leaderOf(admin: Admin, topic: string, partition: number): Promise<number> {
   const { partitions } = await admin.topics.withLeaders(topic);
   const found = partitions.find(({ partitionIndex }) => partitionIndex === partition);
-  if (found === undefined) throw new CliError(`${topic} has no partition ${partition}`);
+  if (found === undefined) throw new UserError(`${topic} has no partition ${partition}`);
   return found.leaderId;
 }
 
@@ -123,12 +123,12 @@ export async function abortTransaction(admin: Admin, options: AbortOptions): Pro
   const what = `the transaction of producer ${marker.producerId} on ${topic}-${partition}`;
   const errorCode = await admin.transactions.abort(leaderId, { topic, partition }, marker);
   if (errorCode === ErrorCode.INVALID_PRODUCER_EPOCH) {
-    throw new CliError(
+    throw new UserError(
       `cannot abort ${what}: producer epoch ${marker.producerEpoch} is not the current epoch`,
     );
   }
   if (errorCode === ErrorCode.TRANSACTION_COORDINATOR_FENCED) {
-    throw new CliError(
+    throw new UserError(
       `cannot abort ${what}: coordinator epoch ${marker.coordinatorEpoch} is fenced by a newer coordinator`,
     );
   }
@@ -145,13 +145,13 @@ async function markerOf(
   const { topic, partition, startOffset, producerId, producerEpoch, coordinatorEpoch } = options;
   if (startOffset === undefined) {
     if (producerId === undefined) {
-      throw new CliError(
+      throw new UserError(
         'specify the transaction with --start-offset, ' +
           'or with --producer-id, --producer-epoch and --coordinator-epoch',
       );
     }
-    if (producerEpoch === undefined) throw new CliError('--producer-epoch is missing');
-    if (coordinatorEpoch === undefined) throw new CliError('--coordinator-epoch is missing');
+    if (producerEpoch === undefined) throw new UserError('--producer-epoch is missing');
+    if (coordinatorEpoch === undefined) throw new UserError('--coordinator-epoch is missing');
     return { producerId, producerEpoch, coordinatorEpoch: Math.max(coordinatorEpoch, 0) };
   }
   const producers = await fetchProducers(admin, leaderId, topic, partition);
@@ -159,7 +159,7 @@ async function markerOf(
     ({ currentTxnStartOffset }) => currentTxnStartOffset === startOffset,
   );
   if (found === undefined) {
-    throw new CliError(
+    throw new UserError(
       `no open transaction starts at offset ${startOffset} of ${topic}-${partition}`,
     );
   }

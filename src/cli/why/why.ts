@@ -2,7 +2,7 @@
  * Implements `odradek why`: queries the admin server of each broker and prints the explanations. Each broker explains
  * only the groups and transactions that it coordinates, its own clients, and the partitions that it leads.
  */
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import { counted } from '../../broker/core/why/phrases.ts';
 import type { Explanation } from '../../broker/inspect/why.ts';
 import { adminErrorOf, getFromAdmin } from '../admin-http.ts';
@@ -21,7 +21,7 @@ export async function printWhy(name: string | undefined, options: WhyOptions): P
   const admins = options.admin.split(',').map((it) => it.trim());
   const { count, explanations } = await queryBrokers(admins, name);
   if (count === 0 && name !== undefined) {
-    throw new CliError(`the broker knows no group, client, topic or transaction named ${name}`);
+    throw new UserError(`the broker knows no group, client, topic or transaction named ${name}`);
   }
   const related = admins.length > 1 ? await queryRelated(admins, name, explanations) : [];
   const found = [...explanations, ...related];
@@ -76,7 +76,7 @@ async function queryBrokers(
   const known = answers.flatMap((answer, i): WhyResponse[] => {
     if (answer.status === 200) return [JSON.parse(answer.text)];
     if (answer.status === 404 && !answer.text.includes('there is nothing at')) return [];
-    throw new CliError(`${admins[i]}: ${adminErrorOf(answer)}`);
+    throw new UserError(`${admins[i]}: ${adminErrorOf(answer)}`);
   });
   return {
     count: known.reduce((sum, it) => sum + it.count, 0),

@@ -1,6 +1,6 @@
 /** Creates, describes, renews and expires delegation tokens (KIP-48). Principals have the form `User:alice`. */
 
-import { splitPrincipal } from '../../broker/core/metadata/delegation-token.ts';
+import { splitPrincipal } from '../../protocol/acl.ts';
 import { createDelegationToken } from '../../protocol/generated/create-delegation-token.ts';
 import { describeDelegationToken } from '../../protocol/generated/describe-delegation-token.ts';
 import { expireDelegationToken } from '../../protocol/generated/expire-delegation-token.ts';

@@ -4,7 +4,7 @@
  */
 import { hostname } from 'node:os';
 import type { BrokerLogger } from '../../base/logger.ts';
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import type { CallerAccess } from '../../client/caller-access.ts';
 import type { CorsSettings } from '../../http/cors.ts';
 import type { ServerCertificate } from '../../http/fastify.ts';
@@ -67,7 +67,7 @@ const CLOSE_MARGIN_MS = 10_000;
 /**
  * Resolves when the worker has joined its group and stored the connectors.
  *
- * @throws {CliError} If the port is in use, the cluster is unavailable, or a setting or connector is invalid.
+ * @throws {UserError} If the port is in use, the cluster is unavailable, or a setting or connector is invalid.
  */
 export async function startConnectServer(options: ConnectServerOptions): Promise<ConnectServer> {
   const { host, port, certificate } = options;
@@ -77,7 +77,7 @@ export async function startConnectServer(options: ConnectServerOptions): Promise
     certificate,
   }).catch((error) => {
     const described = listenError('Connect REST API', hostAndPortText(host, port), error);
-    throw described === error ? error : new CliError((described as Error).message);
+    throw described === error ? error : new UserError((described as Error).message);
   });
   let hasStarted = false;
   // A distributed worker has stored its connectors. Storing them again would undo changes made through the API.

@@ -1,14 +1,14 @@
 /** Reads connector configs from files: Java properties, the REST API's `{"name","config"}`, or a flat JSON object. */
 import { jsonMembers } from '../../base/json/json-members.ts';
 import { parseProperties } from '../../base/text/properties.ts';
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import { readUserText } from '../../platform/files/user-file.ts';
 import type { Properties } from '../worker/settings/worker-settings.ts';
 
 /** `origin` names the file or option that the config came from, for error messages. */
 export type ConnectorSource = { readonly origin: string; readonly config: Properties };
 
-/** Reads the files. A JSON file may also hold an array of connectors. Throws a `CliError` that names the file. */
+/** Reads the files. A JSON file may also hold an array of connectors. Throws a `UserError` that names the file. */
 export function readConnectorFiles(paths: readonly string[]): ConnectorSource[] {
   return checkNames(paths.flatMap((path) => parseConnectors(readUserText(path), path)));
 }
@@ -22,12 +22,12 @@ export function checkNames(connectors: readonly ConnectorSource[]): ConnectorSou
       const hint = config.has('bootstrap.servers')
         ? ': it looks like the properties of a worker'
         : '';
-      throw new CliError(`${origin} does not set connector.class${hint}`);
+      throw new UserError(`${origin} does not set connector.class${hint}`);
     }
-    if (name === '') throw new CliError(`${origin} does not set the connector's name`);
+    if (name === '') throw new UserError(`${origin} does not set the connector's name`);
     const other = originByName.get(name);
     if (other !== undefined)
-      throw new CliError(`${other} and ${origin} both define the connector ${name}`);
+      throw new UserError(`${other} and ${origin} both define the connector ${name}`);
     originByName.set(name, origin);
   }
   return [...connectors];
@@ -40,7 +40,7 @@ export function parseConnectors(text: string, origin: string): ConnectorSource[]
   try {
     parsed = JSON.parse(text);
   } catch (error) {
-    throw new CliError(
+    throw new UserError(
       `${origin} is not valid JSON: ${withoutExcerpt((error as Error).message, text)}`,
     );
   }
@@ -66,7 +66,7 @@ function withTrimmedName(config: Map<string, string>, origin: string): Connector
 
 function parseJsonConnector(json: string, origin: string): Map<string, string> {
   if (!json.startsWith('{'))
-    throw new CliError(`${origin}: expected a JSON object for each connector`);
+    throw new UserError(`${origin}: expected a JSON object for each connector`);
   const members = new Map(jsonMembers(json).map(({ name, text }) => [name, text]));
   const inner = members.get('config');
   if (!inner?.startsWith('{')) return parseSettings(json, origin);
@@ -76,14 +76,14 @@ function parseJsonConnector(json: string, origin: string): Map<string, string> {
     initial_state?: unknown;
   };
   if (state != null && String(state).toUpperCase() !== 'RUNNING') {
-    throw new CliError(
+    throw new UserError(
       `${origin}: initial_state ${state} is not supported in a file: use the REST API`,
     );
   }
   if (name == null) return config;
   if ((config.get('name') ?? String(name)) === String(name))
     return config.set('name', String(name));
-  throw new CliError(
+  throw new UserError(
     `${origin}: the name ${name} differs from config.name, which is ${config.get('name')}`,
   );
 }
@@ -94,7 +94,7 @@ function parseSettings(json: string, origin: string): Map<string, string> {
   return new Map(
     members.map(({ name, text }) => {
       if (/^[{[]/.test(text))
-        throw new CliError(`${origin}: the value of ${name} must be a string`);
+        throw new UserError(`${origin}: the value of ${name} must be a string`);
       return [name, text.startsWith('"') ? (JSON.parse(text) as string) : text];
     }),
   );

@@ -1,7 +1,8 @@
 /** A Connect worker in the broker's process. By default it is distributed, so its state is part of the broker's data. */
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import type { Login } from '../../client/caller-access.ts';
 import type { CorsSettings } from '../../http/cors.ts';
+import { DEFAULT_HOST } from '../../protocol/config/config-listeners.ts';
 import {
   callerAccess,
   chooseClientListener,
@@ -12,7 +13,6 @@ import {
 } from '../../services/client-listener.ts';
 import type { EmbeddedOptions } from '../../services/embedded-service.ts';
 import { announceService } from '../../services/local-services.ts';
-import { DEFAULT_HOST } from '../../start/node-properties.ts';
 import type { Properties } from '../worker/settings/worker-settings.ts';
 import { type ConnectServer, startConnectServer } from './connect-server.ts';
 import type { WorkerBehavior } from './worker-properties.ts';
@@ -45,12 +45,12 @@ export async function startEmbeddedConnect(
   const { broker, logger, certificate: local = null, host = DEFAULT_HOST } = options;
   const { config } = broker;
   const clientListener = chooseClientListener(config, host);
-  if (clientListener === null) throw new CliError(`Connect cannot start: ${NO_CLIENT_LISTENER}`);
+  if (clientListener === null) throw new UserError(`Connect cannot start: ${NO_CLIENT_LISTENER}`);
   const usesLogin = clientListener.authenticates && login !== null;
   const listener =
     clientListener.authenticates && !usesLogin ? findPlaintextListener(config) : clientListener.via;
   if (listener === undefined) {
-    throw new CliError(
+    throw new UserError(
       "Connect in the broker's process needs --user or a plaintext listener: otherwise run odradek connect --command-config FILE",
     );
   }

@@ -1,6 +1,6 @@
 /** A Connect worker's settings: Java's worker properties file, and the `CONNECT_*` variables of its container images. */
 import { resolve } from 'node:path';
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import type { ClientOptions } from '../../client/client.ts';
 import { rejectUnsupportedSecurity } from '../../services/settings/server-properties.ts';
 import {
@@ -50,7 +50,7 @@ export function connectProperties(sources: ServiceSources): ServiceProperties {
   return properties;
 }
 
-/** Reads everything but the listener and the connection. Throws a `CliError` for an invalid setting. */
+/** Reads everything but the listener and the connection. Throws a `UserError` for an invalid setting. */
 export function readWorkerBehavior(
   properties: ServiceProperties,
   defaults: WorkerDefaults,
@@ -105,7 +105,7 @@ function readMode(
   const groupId = defaults.groupId ?? properties.text('group.id');
   const offsetFile = properties.text('offset.storage.file.filename');
   if (!defaults.isModeFixed && groupId !== undefined && offsetFile !== undefined) {
-    throw new CliError(
+    throw new UserError(
       'group.id selects distributed mode and offset.storage.file.filename selects standalone mode: set only one',
     );
   }
@@ -145,12 +145,12 @@ function readDistributedMode(properties: ServiceProperties, groupId: string): Di
       'disabled',
   };
   if (new Set([mode.configTopic.name, mode.offsetTopic.name, mode.statusTopic.name]).size < 3) {
-    throw new CliError(
+    throw new UserError(
       'config.storage.topic, offset.storage.topic and status.storage.topic must be three topics',
     );
   }
   if (mode.heartbeatIntervalMs >= mode.sessionTimeoutMs) {
-    throw new CliError(
+    throw new UserError(
       `heartbeat.interval.ms (${mode.heartbeatIntervalMs}) must be less than session.timeout.ms`,
     );
   }
@@ -190,7 +190,7 @@ function readOverridePolicy(properties: ServiceProperties): OverridePolicy {
   const policy = properties.parsed(['connector.client.config.override.policy'], (value, origin) => {
     const name = value.replace(/^.*\.|ConnectorClientConfigOverridePolicy$/g, '').toLowerCase();
     if (Object.hasOwn(policies, name)) return policies[name as keyof typeof policies];
-    throw new CliError(
+    throw new UserError(
       `${origin}: invalid value "${value}": expected All, None, Principal or Allowlist`,
     );
   });

@@ -21,7 +21,7 @@ export class OtherRegistry {
   /** The fetched schemas, by their API path. */
   private readonly schemas: SchemaCache<OtherSchema>;
 
-  /** Creates a client for the registry at `url`. Throws a `CliError` if the URL is invalid. */
+  /** Creates a client for the registry at `url`. Throws a `UserError` if the URL is invalid. */
   constructor(url: string) {
     const loginHint = 'put user:password@ before the host in its URL';
     this.client = new RegistryClient({ url, loginHint, timeoutMs: TIMEOUT_MS });
@@ -30,7 +30,7 @@ export class OtherRegistry {
 
   /**
    * Returns the schema, or a string that explains why it is not available.
-   * @throws CliError If the registry is unreachable or refuses the request.
+   * @throws UserError If the registry is unreachable or refuses the request.
    */
   async find(schemaPath: string): Promise<OtherSchema | string> {
     try {

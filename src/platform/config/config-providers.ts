@@ -6,7 +6,7 @@ import { existsSync } from 'node:fs';
 import { basename, isAbsolute, join, normalize, sep } from 'node:path';
 import { JavaRegex, JavaRegexError } from '../../base/text/java-regex/java-regex.ts';
 import { parseProperties } from '../../base/text/properties.ts';
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import { findBrokerDefinition } from '../../protocol/config/config-definitions.ts';
 import { readUserText } from '../files/user-file.ts';
 import { type ConfigSources, configSentence, type Environment } from './config-sources.ts';
@@ -88,7 +88,7 @@ export function resolveProviders(
       // A literal password may happen to look like a variable, so it is kept if it names no configured provider.
       const isPassword = findBrokerDefinition(config)?.type === 'PASSWORD';
       if (isPassword && !providers.has(name)) return variable;
-      throw new CliError(configSentence(config, why, sources));
+      throw new UserError(configSentence(config, why, sources));
     });
     resolved.set(config, value);
   }
@@ -98,7 +98,7 @@ export function resolveProviders(
 /**
  * Returns a function that resolves the variables in a value of a connector's config, with the providers that a Connect
  * worker's `properties` configure. A variable that names no configured provider is kept, because some connectors have
- * placeholders of their own. The function throws a `CliError` if a provider has no value.
+ * placeholders of their own. The function throws a `UserError` if a provider has no value.
  */
 export function variableResolver(
   properties: ReadonlyMap<string, string>,
@@ -108,7 +108,7 @@ export function variableResolver(
     text.replace(VARIABLE, (variable, name: string, path: string = '', key) => {
       const provider = providers.get(name);
       const found = provider === undefined ? variable : provider(path, key as string);
-      if (found === undefined) throw new CliError(`no value was found for ${variable}`);
+      if (found === undefined) throw new UserError(`no value was found for ${variable}`);
       return found;
     });
 }
@@ -130,8 +130,8 @@ function findProvider(
   properties: ReadonlyMap<string, string>,
   sources: ConfigSources,
 ): Provider {
-  const refuse = (key: string, why: string): CliError =>
-    new CliError(configSentence(key, why, sources));
+  const refuse = (key: string, why: string): UserError =>
+    new UserError(configSentence(key, why, sources));
   const classKey = `config.providers.${name}.class`;
   const className = (properties.get(classKey) ?? '').trim();
   if (!Object.hasOwn(PROVIDER_CLASSES, className)) {

@@ -1,13 +1,13 @@
-/** Reads a file that the user has named. An unreadable file is a `CliError`, because the user can fix it. */
+/** Reads a file that the user has named. An unreadable file is a `UserError`, because the user can fix it. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { decodeText } from '../../base/text/decode-text.ts';
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 
 export function readUserFile(path: string): Buffer {
   try {
     return readFileSync(path);
   } catch (error) {
-    throw new CliError(`cannot read ${path}: ${(error as Error).message}`);
+    throw new UserError(`cannot read ${path}: ${(error as Error).message}`);
   }
 }
 
@@ -15,7 +15,7 @@ export function readUserFile(path: string): Buffer {
 export function readUserText(path: string): string {
   const text = decodeText(readUserFile(path));
   if (!text.includes('\0')) return text;
-  throw new CliError(
+  throw new UserError(
     `${path} is binary, or UTF-16 without a byte-order mark: save it as UTF-8 text`,
   );
 }
@@ -26,6 +26,6 @@ export function listUserDirectory(path: string): string[] {
   try {
     return readdirSync(path);
   } catch (error) {
-    throw new CliError(`cannot read ${path}: ${(error as Error).message}`);
+    throw new UserError(`cannot read ${path}: ${(error as Error).message}`);
   }
 }

@@ -28,6 +28,8 @@ export type Listener = {
 
 /** The default broker port, the same as Apache Kafka's. */
 export const DEFAULT_PORT = 9092;
+/** The address that every server binds unless it is configured otherwise. */
+export const DEFAULT_HOST = '127.0.0.1';
 
 /**
  * The kind of node that this node connects to: a broker or a controller. Each kind is reached through its own listener.

@@ -1,10 +1,8 @@
 /**
- * Reads the `ssl.*` configs of a listener or of outgoing connections (SslFactory, DefaultSslEngineFactory). This file
+ * Reads the `ssl.*` configs that listeners and clients have in common (SslFactory, DefaultSslEngineFactory). This file
  * only resolves the paths of the stores; it does not read them.
  */
 
-import type { KafkaConfig } from '../../broker/core/config/kafka-config.ts';
-import { ListenerConfig } from '../../broker/core/config/listener-config.ts';
 import type { ConfigError } from './config-value.ts';
 
 /** A source of `ssl.*` configs: a listener's configs, or a client's properties (`client-properties.ts`). */
@@ -51,15 +49,6 @@ export type TlsConfig = {
   readonly checksHostName: boolean;
 };
 
-/** Returns a listener's TLS config. Throws a `ConfigError` if it is invalid. */
-export function readTlsConfig(config: KafkaConfig, listenerName: string): TlsConfig {
-  const listener = new ListenerConfig(config, listenerName);
-  const isSasl = config.listeners.some(
-    ({ name, securityProtocol }) => name === listenerName && securityProtocol === 'SASL_SSL',
-  );
-  return { ...readClientTlsConfig(listener), clientAuth: readClientAuth(listener, isSasl) };
-}
-
 /** Returns the TLS config for outgoing connections only. Throws a `ConfigError` if it is invalid. */
 export function readClientTlsConfig(configs: SslConfigs): TlsConfig {
   if (configs.text('ssl.engine.factory.class') !== null) {
@@ -81,16 +70,6 @@ function checksHostName(configs: SslConfigs): boolean {
   const algorithm = configs.text(key)?.trim().toLowerCase() ?? '';
   if (algorithm === '' || algorithm === 'https') return algorithm !== '';
   throw configs.refuse(key, `unknown algorithm ${algorithm}`, 'https, or an empty value');
-}
-
-/**
- * Returns the listener's `ssl.client.auth`. A SASL_SSL listener uses only the key with the listener prefix, and returns
- * `none` if that key is not set.
- */
-function readClientAuth(listener: ListenerConfig, isSasl: boolean): ClientAuth {
-  const key = 'ssl.client.auth';
-  const value = isSasl ? (listener.findOwn(key) ?? 'none') : listener.text(key);
-  return String(value).toLowerCase() as ClientAuth;
 }
 
 function readKeyStoreSource(listener: SslConfigs): StoreSource | null {

@@ -1,6 +1,5 @@
 /** Kafka's two SCRAM mechanisms (ScramMechanism), and the credential that is stored for a password (RFC 5802). */
 import { digest, type HashName, hmac } from '../../base/hash.ts';
-import type { ScramCredentialImage } from '../../broker/core/metadata/image.ts';
 
 export type ScramMechanism = {
   readonly name: string;
@@ -9,6 +8,14 @@ export type ScramMechanism = {
   readonly hash: HashName;
   /** The length of the salted password and of each key. */
   readonly keyBytes: number;
+};
+
+/** What a server stores of a password. */
+export type ScramCredentialImage = {
+  readonly salt: Buffer;
+  readonly storedKey: Buffer;
+  readonly serverKey: Buffer;
+  readonly iterations: number;
 };
 
 export const SCRAM_MECHANISMS: readonly ScramMechanism[] = [

@@ -1,5 +1,5 @@
 /** Confluent REST Proxy's settings: `kafka-rest.properties` and `KAFKA_REST_*`. */
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import type { Credentials } from '../../http/basic-authentication.ts';
 import type { RestBehavior } from '../../rest/rest-routes.ts';
 import { readCors, rejectUnsupportedSecurity } from '../../services/settings/server-properties.ts';
@@ -39,7 +39,7 @@ export function readRegistryAccess(properties: ServiceProperties): {
   const names = prefixes.map((prefix) => `${prefix}basic.auth.user.info`);
   const login = properties.parsed(names, (value, origin) => {
     const colon = value.indexOf(':');
-    if (colon < 0) throw new CliError(`${origin}: expected name:password`);
+    if (colon < 0) throw new UserError(`${origin}: expected name:password`);
     return { name: value.slice(0, colon), password: value.slice(colon + 1) };
   });
   return { url, login };

@@ -1,5 +1,5 @@
 /** The schema registry in the broker's process. */
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import type { Login } from '../../client/caller-access.ts';
 import {
   callerAccess,
@@ -37,7 +37,7 @@ export async function startEmbeddedRegistry(
       ? findPlaintextListener(config)
       : clientListener.via;
   if (storeListener === undefined) {
-    throw new CliError(
+    throw new UserError(
       "the schema registry in the broker's process needs --user or a plaintext listener to reach _schemas: " +
         'otherwise run odradek schema-registry --command-config FILE',
     );

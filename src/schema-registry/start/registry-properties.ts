@@ -1,5 +1,5 @@
 /** Confluent Schema Registry's settings: `schema-registry.properties` and `SCHEMA_REGISTRY_*`. */
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import { readCors, rejectUnsupportedSecurity } from '../../services/settings/server-properties.ts';
 import {
   ServiceProperties,
@@ -25,7 +25,7 @@ export function readRegistryBehavior(properties: ServiceProperties): RegistryBeh
   return {
     topic: properties.parsed(['kafkastore.topic'], (name, origin) => {
       if (/^[\w.-]{1,249}$/.test(name)) return name;
-      throw new CliError(`${origin}: "${name}" is not a valid topic name`);
+      throw new UserError(`${origin}: "${name}" is not a valid topic name`);
     }),
     replicationFactor: properties.integer('kafkastore.topic.replication.factor', 1, 32_767),
     groupId: properties.text('schema.registry.group.id'),

@@ -1,6 +1,6 @@
 /** A schema registry in a process of its own. `schema-registry/start/embedded-registry.ts` runs one in the broker's process. */
 import type { FastifyInstance } from 'fastify';
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import { type LazyServer, listenLazily } from '../../http/lazy-server.ts';
 import { listenError } from '../../platform/start-errors.ts';
 import { hostAndPortText, isAnyHost } from '../../protocol/config/config-listeners.ts';
@@ -20,7 +20,7 @@ export type SchemaRegistry = {
 export const REGISTRY_LIMITS = { connectionsMax: 2000 } as const;
 
 /**
- * Starts a standalone registry, and resolves when it has read its schemas. Throws a `CliError` if the port is in use.
+ * Starts a standalone registry, and resolves when it has read its schemas. Throws a `UserError` if the port is in use.
  */
 export async function startSchemaRegistry(options: SchemaRegistryOptions): Promise<SchemaRegistry> {
   const server: LazyServer = await listen(options, async () => {
@@ -57,6 +57,6 @@ async function listen(
     });
   } catch (error) {
     const why = listenError('schema registry', hostAndPortText(host, port), error);
-    throw why === error ? error : new CliError((why as Error).message);
+    throw why === error ? error : new UserError((why as Error).message);
   }
 }

@@ -1,6 +1,7 @@
 /** Tags inside a schema's text (`confluent:tags`), by which data contract rules select fields. */
-import { type Json, type JsonObject, parseJson, printJson } from '../../base/json/lossless-json.ts';
+import { type Json, type JsonObject, printJson } from '../../base/json/lossless-json.ts';
 import { InvalidSchemaError } from './parsed-schema.ts';
+import { parseSchemaJson } from './schema-json.ts';
 
 export const ENTITY_TYPES = ['sr_field', 'sr_record'] as const;
 
@@ -25,7 +26,7 @@ export type EntityFinder = {
 const TAGS = 'confluent:tags';
 
 export function listInlineTags(finder: EntityFinder, text: string): EntityTags[] {
-  return [...finder.list(parseJson(text))]
+  return [...finder.list(parseSchemaJson(text))]
     .map(([entity, node]) => ({ tags: tagsOf(node), ...entity }))
     .filter(({ tags }) => tags.length > 0);
 }
@@ -40,7 +41,7 @@ export function editInlineTags(
   toAdd: readonly EntityTags[],
   toRemove: readonly EntityTags[],
 ): string {
-  const root = parseJson(text);
+  const root = parseSchemaJson(text);
   const keyOf = ({ entityType, entityPath }: SchemaEntity): string => `${entityType} ${entityPath}`;
   const listed = new Map([...finder.list(root)].map(([entity, node]) => [keyOf(entity), node]));
   const edit = (entity: SchemaEntity, change: (tags: string[]) => string[]): void => {

@@ -1,5 +1,5 @@
 /** Parses the `listeners` of Confluent's HTTP servers: `http://0.0.0.0:8081,http://0.0.0.0:8085`. */
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import type { HostAndPort } from '../../protocol/config/config-listeners.ts';
 
 const LISTENER = /^(?:(https?):\/\/)?(?:\[([\da-f:.]+)\]|([^/:[\]\s]*)):(\d+)\/?$/i;
@@ -11,7 +11,7 @@ export function parseHttpListeners(origin: string, text: string): HostAndPort[] 
     const { host, port, isEncrypted } = parseHttpListener(origin, entry);
     // Reject an https listener: serving plain HTTP on it instead would expose passwords to the network.
     if (isEncrypted) {
-      throw new CliError(
+      throw new UserError(
         `${origin}: ${entry}: a service in the broker's container supports only http`,
       );
     }
@@ -26,7 +26,7 @@ export function parseHttpListener(
 ): HostAndPort & { readonly isEncrypted: boolean } {
   const [, scheme, ipv6, host, port] = LISTENER.exec(entry) ?? [];
   if (port === undefined || Number(port) > 65_535) {
-    throw new CliError(`${origin}: invalid listener ${entry}: expected http://host:port`);
+    throw new UserError(`${origin}: invalid listener ${entry}: expected http://host:port`);
   }
   const isEncrypted = scheme?.toLowerCase() === 'https';
   return { host: ipv6 ?? (host || '0.0.0.0'), port: Number(port), isEncrypted };

@@ -1,5 +1,5 @@
 /** The settings that Confluent's Schema Registry and REST Proxy share: listeners, TLS, CORS, the Kafka client. */
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import type { CorsSettings } from '../../http/cors.ts';
 import type { ServerCertificate } from '../../http/fastify.ts';
 import { loadTlsOptions } from '../../platform/tls/tls-options.ts';
@@ -66,7 +66,7 @@ function readClientProperties(properties: ServiceProperties, prefix: string): Ma
     return client;
   }
   properties.parsed(['kafkastore.connection.url', 'zookeeper.connect'], (_, origin) => {
-    throw new CliError(`${origin}: ZooKeeper is not supported: set ${prefix}bootstrap.servers`);
+    throw new UserError(`${origin}: ZooKeeper is not supported: set ${prefix}bootstrap.servers`);
   });
   return client;
 }

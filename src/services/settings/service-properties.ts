@@ -3,7 +3,7 @@
  * image. `ServiceProperties` records which settings were read, so that it can warn about the unread ones.
  */
 import { nearestWord } from '../../base/text/nearest-word.ts';
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import { readPropertiesFile, resolveProviders } from '../../platform/config/config-providers.ts';
 import type { Environment } from '../../platform/config/config-sources.ts';
 import { configNameOf } from '../../platform/config/environment.ts';
@@ -76,7 +76,7 @@ export class ServiceProperties {
     return this.parsed([name], (value, origin) => {
       if (/^-?\d+$/.test(value) && Number(value) >= min && Number(value) <= max)
         return Number(value);
-      throw new CliError(
+      throw new UserError(
         `${origin}: invalid value "${value}": expected an integer from ${min} to ${max}`,
       );
     });
@@ -95,7 +95,7 @@ export class ServiceProperties {
     return this.parsed(names, (value, origin) => {
       const choice = choices.find((each) => each.toLowerCase() === value.toLowerCase());
       if (choice !== undefined) return choice;
-      throw new CliError(
+      throw new UserError(
         `${origin}: invalid value "${value}": expected one of ${choices.join(', ')}`,
       );
     });
@@ -139,7 +139,7 @@ export class ServiceProperties {
   rejectUnless(name: string, harmless: string, advice: string): void {
     this.parsed([name], (value, origin) => {
       if (value.toLowerCase() !== harmless)
-        throw new CliError(`${origin} is not supported: ${advice}`);
+        throw new UserError(`${origin} is not supported: ${advice}`);
     });
   }
 

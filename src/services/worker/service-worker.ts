@@ -10,7 +10,7 @@ import type { TLSSocket } from 'node:tls';
 import { fileURLToPath } from 'node:url';
 import { Worker } from 'node:worker_threads';
 import type { BrokerLogger } from '../../base/logger.ts';
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import type { HttpApp } from '../../http/lazy-server.ts';
 import { clearTimeout, nowMs, setTimeout } from '../../platform/real-time.ts';
 import type { FromWorker, Post, ServiceName, ToWorker, WorkerData } from './messages.ts';
@@ -69,7 +69,7 @@ export class ServiceWorker<Settings> implements HttpApp {
   /**
    * Opens the service now, and keeps it running from then on.
    *
-   * @throws {CliError} If the service cannot be opened.
+   * @throws {UserError} If the service cannot be opened.
    */
   async start(): Promise<void> {
     await this.runningThread().open();
@@ -170,7 +170,7 @@ class WorkerThread {
       this.post({ kind: 'open' });
     });
     this.worker.unref();
-    if (failure !== null) throw new CliError(failure);
+    if (failure !== null) throw new UserError(failure);
   }
 
   relay(request: IncomingMessage, response: ServerResponse): void {

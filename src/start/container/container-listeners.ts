@@ -2,7 +2,7 @@
  * Completes the listener configs of a container, which often have stray commas, only advertised listeners, or no quorum
  * for the controller listener. Clients are outside the container, so derived listeners bind to all interfaces.
  */
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import { DEFAULT_PORT } from '../../protocol/config/config-listeners.ts';
 
 const LISTS: readonly string[] = [
@@ -51,7 +51,7 @@ function refuseSharedPort(listeners: readonly string[]): void {
   const ports = listeners.map(portOf);
   const shared = ports.find((port, at) => ports.indexOf(port) !== at);
   if (shared === undefined) return;
-  throw new CliError(
+  throw new UserError(
     `KAFKA_LISTENERS is required, because several listeners advertise port ${shared} and cannot all bind to it`,
   );
 }

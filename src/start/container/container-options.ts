@@ -24,7 +24,7 @@ export type ContainerFiles = {
   exists(directory: string): boolean;
   /** Returns the file names in a directory, or none if it does not exist. */
   list(directory: string): readonly string[];
-  /** Returns a file's text. Throws a `CliError` if it cannot be read. */
+  /** Returns a file's text. Throws a `UserError` if it cannot be read. */
   readText(path: string): string;
 };
 

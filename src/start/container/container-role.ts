@@ -1,5 +1,5 @@
 /** Decides from a container's variables which image it replaces: a broker's, or that of one of the services. */
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import type { Environment } from '../../platform/config/config-sources.ts';
 
 export type ContainerRole = 'broker' | 'schema-registry' | 'rest' | 'connect';
@@ -33,7 +33,7 @@ export function containerRole(variables: Environment): ContainerRole {
     return name === undefined ? [] : [{ role, name }];
   });
   if (first !== undefined && second !== undefined) {
-    throw new CliError(
+    throw new UserError(
       `${first.name} and ${second.name} are both set: use one container for each service`,
     );
   }

@@ -3,7 +3,7 @@
  * and flags override the file. Settings for cores, memory and Redpanda's own RPC protocol are ignored.
  */
 import { loadPackage } from '../../base/load-package.ts';
-import { CliError } from '../../base/user-error.ts';
+import { UserError } from '../../base/user-error.ts';
 import {
   type HostAndPort,
   hostAndPortText,
@@ -66,7 +66,7 @@ function parseFlags(words: readonly string[]): Map<string, string> {
   for (let at = 0; at < split.length; at++) {
     const [, name, attached] = /^--?([\w-]+)(?:=(.*))?$/s.exec(split[at]!) ?? [];
     if (name === undefined)
-      throw new CliError(`rpk redpanda start: unexpected argument ${split[at]}`);
+      throw new UserError(`rpk redpanda start: unexpected argument ${split[at]}`);
     const next = split[at + 1];
     const hasNext = attached === undefined && next !== undefined && !next.startsWith('-');
     flags.set(name === 'c' ? 'config' : name, attached ?? (hasNext ? next : 'true'));
@@ -82,7 +82,7 @@ function readYaml(path: string, readFile: (path: string) => string | null): Tabl
   try {
     return tableOf(parse(text));
   } catch (error) {
-    throw new CliError(`${path}: ${(error as Error).message}`);
+    throw new UserError(`${path}: ${(error as Error).message}`);
   }
 }
 
@@ -91,9 +91,9 @@ function readYaml(path: string, readFile: (path: string) => string | null): Tabl
  * ignoring a seed list would make each node form a cluster of its own.
  */
 function refuseUnsupported(node: Table, cluster: Table, flags: ReadonlyMap<string, string>): void {
-  const refuse = (what: string): CliError => {
+  const refuse = (what: string): UserError => {
     const instead = "configure it with the KAFKA_* variables of Apache Kafka's image instead";
-    return new CliError(`${what} is not supported by rpk redpanda start: ${instead}`);
+    return new UserError(`${what} is not supported by rpk redpanda start: ${instead}`);
   };
   const methods = listOf(node['kafka_api']).map((one) => one['authentication_method'] ?? 'none');
   if (methods.some((method) => method !== 'none')) throw refuse('authentication_method');
@@ -133,7 +133,7 @@ function addressOf(table: Table, at: number, port: number): Address {
 function parseAddress(flag: string, text: string, at: number): Address {
   const [, name, host, port] = /^(?:(.+):\/\/)?\[?([^/]*?)\]?:(\d+)$/.exec(text) ?? [];
   if (port === undefined) {
-    throw new CliError(`--${flag}: invalid address "${text}": expected name://host:port`);
+    throw new UserError(`--${flag}: invalid address "${text}": expected name://host:port`);
   }
   return { name: listenerName(name, at), host: host!, port: Number(port) };
 }

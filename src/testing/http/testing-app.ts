@@ -1,11 +1,12 @@
 /** The admin server of `odradek start --testing`: a node's usual routes, and the testing API under `/testing`. */
 import type { FastifyInstance, FastifyRequest } from 'fastify';
+import { adminPolicy } from '../../broker/admin/admin-policy.ts';
 import { newAdminApp } from '../../broker/admin/admin-server.ts';
 import type { ConsoleRoutes } from '../../console/console-routes.ts';
 import type { Url } from '../../http/fastify.ts';
 import { BadRequestError, ForbiddenError, word } from '../../http/query.ts';
 import { addRelayRoute } from '../../http/relay-route.ts';
-import { adminPolicy, guardRequest } from '../../http/request-guard.ts';
+import { guardRequest } from '../../http/request-guard.ts';
 import { adminCallerAccess, adminService } from '../../services/admin-service.ts';
 import { routesOfConsole } from '../../start/admin.ts';
 import { CLIENT_ID } from '../client-id.ts';

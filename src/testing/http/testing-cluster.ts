@@ -8,10 +8,13 @@ import type { ProcessView, ReachableProcess } from '../../broker/inspect/process
 import type { RunningBroker } from '../../broker/runtime/broker-process.ts';
 import { listenLazily } from '../../http/lazy-server.ts';
 import { listenError } from '../../platform/start-errors.ts';
-import { hostAndPortText, parseAdminListener } from '../../protocol/config/config-listeners.ts';
+import {
+  DEFAULT_HOST,
+  hostAndPortText,
+  parseAdminListener,
+} from '../../protocol/config/config-listeners.ts';
 import type { ListeningBroker } from '../../services/client-listener.ts';
 import type { ClusterBroker } from '../../start/cluster-options.ts';
-import { DEFAULT_HOST } from '../../start/node-properties.ts';
 import type { TestClusterOptions } from '../cluster/cluster-types.ts';
 import { type LaunchedTestCluster, launchTestCluster } from '../cluster/launch-test-cluster.ts';
 import type { FindConnect, FindRegistry, TestTarget } from './test-target.ts';

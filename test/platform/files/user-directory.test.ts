@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { CliError } from '../../../src/base/user-error.ts';
+import { UserError } from '../../../src/base/user-error.ts';
 import { listUserDirectory } from '../../../src/platform/files/user-file.ts';
 
 it('lists a directory, and nothing where there is none', () => {
@@ -9,6 +9,6 @@ it('lists a directory, and nothing where there is none', () => {
 
 it('tells the user which directory cannot be read', () => {
   const list = (): unknown => listUserDirectory(import.meta.filename);
-  expect(list).toThrow(CliError);
+  expect(list).toThrow(UserError);
   expect(list).toThrow(`cannot read ${import.meta.filename}`);
 });

@@ -7,11 +7,11 @@
  */
 import { type AreEqual, digest, hmac } from '../../../base/hash.ts';
 import type { SaltPassword } from '../../../protocol/sasl/sasl-work.ts';
+import type { ScramCredentialImage } from '../../../protocol/sasl/scram-mechanism.ts';
 import {
   SCRAM_ITERATIONS_MIN,
   type ScramMechanism,
 } from '../../../protocol/sasl/scram-mechanism.ts';
-import type { ScramCredentialImage } from '../metadata/image.ts';
 import { refusedSilently, type SaslExchange, type SaslStep } from './sasl-exchange.ts';
 
 export type ScramLogin = {

@@ -3,8 +3,8 @@
  * with an unusable key store fails immediately. Listeners whose TLS configs do not change are not checked.
  */
 import { ConfigError } from '../../../protocol/config/config-value.ts';
-import { readTlsConfig } from '../../../protocol/config/tls-config.ts';
 import type { KafkaConfig } from './kafka-config.ts';
+import { readTlsConfig } from './listener-tls-config.ts';
 
 /** Returns the reason why a listener cannot use the key stores in `config`, or null if it can. */
 export type FindKeyStoreProblem = (config: KafkaConfig, listenerName: string) => string | null;

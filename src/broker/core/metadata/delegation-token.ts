@@ -15,12 +15,3 @@ export function readTokenKey(config: KafkaConfig): Buffer | null {
 export function tokenHmac(key: Buffer, tokenId: string): Buffer {
   return hmac('sha512', key, Buffer.from(tokenId));
 }
-
-/** Splits a principal such as `User:ANONYMOUS` into type and name. The name may contain colons. */
-export function splitPrincipal(principal: string): {
-  readonly type: string;
-  readonly name: string;
-} {
-  const at = principal.indexOf(':');
-  return { type: principal.slice(0, at), name: principal.slice(at + 1) };
-}

@@ -9,7 +9,9 @@
  * - `topicsById` and `topicsByName` hold the same `TopicImage` objects.
  * - `partitions` has no holes: partition indexes start at 0 and only grow.
  */
+
 import { type Uuid, ZERO_UUID } from '../../../base/uuid.ts';
+import type { ScramCredentialImage } from '../../../protocol/sasl/scram-mechanism.ts';
 import {
   METADATA_VERSION_FEATURE,
   MetadataVersion,
@@ -103,13 +105,6 @@ export type ClientQuotaEntity = readonly {
 export type ClientQuotaImage = {
   readonly entity: ClientQuotaEntity;
   readonly values: Map<string, number>;
-};
-
-export type ScramCredentialImage = {
-  readonly salt: Buffer;
-  readonly storedKey: Buffer;
-  readonly serverKey: Buffer;
-  readonly iterations: number;
 };
 
 export type AclImage = {

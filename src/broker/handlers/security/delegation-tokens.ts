@@ -4,7 +4,7 @@
  * unauthenticated clients may not, and neither may clients that authenticated with a token.
  */
 
-import { AclOperation } from '../../../protocol/acl.ts';
+import { AclOperation, splitPrincipal } from '../../../protocol/acl.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type {
   CreateDelegationTokenRequest,
@@ -30,7 +30,7 @@ import {
   ownerOf,
   refusedCreation,
 } from '../../core/controller/security/delegation-tokens.ts';
-import { readTokenKey, splitPrincipal, tokenHmac } from '../../core/metadata/delegation-token.ts';
+import { readTokenKey, tokenHmac } from '../../core/metadata/delegation-token.ts';
 import type { DelegationTokenImage } from '../../core/metadata/image.ts';
 import type { SecurityPorts } from './security-ports.ts';
 

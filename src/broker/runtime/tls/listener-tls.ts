@@ -8,9 +8,10 @@ import { createSecureContext, type SecureContextOptions } from 'node:tls';
 import { subjectOf } from '../../../platform/tls/distinguished-name.ts';
 import { certificatesOf } from '../../../platform/tls/pem.ts';
 import { loadTlsOptions, type TlsOptions } from '../../../platform/tls/tls-options.ts';
-import { readTlsConfig, type TlsConfig } from '../../../protocol/config/tls-config.ts';
+import type { TlsConfig } from '../../../protocol/config/tls-config.ts';
 import type { KafkaConfig } from '../../core/config/kafka-config.ts';
 import { ListenerConfig } from '../../core/config/listener-config.ts';
+import { readTlsConfig } from '../../core/config/listener-tls-config.ts';
 import { Handshakes } from './handshakes.ts';
 import { stateOf } from './tls-state.ts';
 

@@ -7,8 +7,8 @@ import {
   tlsProblemOf,
 } from '../../../platform/tls/client-tls.ts';
 import type { PeerRole } from '../../../protocol/config/config-listeners.ts';
-import { readTlsConfig } from '../../../protocol/config/tls-config.ts';
 import type { KafkaConfig } from '../../core/config/kafka-config.ts';
+import { readTlsConfig } from '../../core/config/listener-tls-config.ts';
 import { stateOf } from './tls-state.ts';
 
 const CLOSED_AT_ONCE =

@@ -6,6 +6,7 @@
 import type { LimitedWarnings } from '../../../base/limited-warnings.ts';
 import { OAUTHBEARER } from '../../../protocol/sasl/login-modules.ts';
 import type { SaslOutcome, SaslWork } from '../../../protocol/sasl/sasl-work.ts';
+import type { ScramCredentialImage } from '../../../protocol/sasl/scram-mechanism.ts';
 import {
   findScramMechanism,
   SCRAM_NONCE_BYTES,
@@ -34,7 +35,6 @@ import {
 } from '../../core/authentication/sasl-session.ts';
 import { type FindScramLogin, ScramExchange } from '../../core/authentication/scram-exchange.ts';
 import { judgeUnsecuredToken } from '../../core/authentication/unsecured-token.ts';
-import type { ScramCredentialImage } from '../../core/metadata/image.ts';
 import type { Answers } from '../../node/answers.ts';
 import type { NodeView } from '../../node/node-view.ts';
 import { plainUsersByScram, type ScramUsers } from './plain-users-by-scram.ts';

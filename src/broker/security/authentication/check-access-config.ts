@@ -5,11 +5,11 @@
 
 import type { PeerRole } from '../../../protocol/config/config-listeners.ts';
 import { ConfigError } from '../../../protocol/config/config-value.ts';
-import { readTlsConfig } from '../../../protocol/config/tls-config.ts';
 import { readPeerCredentials } from '../../core/authentication/peer-credentials.ts';
 import { readPrincipalMapper } from '../../core/authentication/principal-mapper.ts';
 import { readSaslConfig } from '../../core/authentication/sasl-config.ts';
 import type { KafkaConfig } from '../../core/config/kafka-config.ts';
+import { readTlsConfig } from '../../core/config/listener-tls-config.ts';
 import { newAuthorizer } from '../../core/metadata/authorizer.ts';
 
 /** Throws a `ConfigError` if a security config is invalid or unsupported. */

@@ -3,13 +3,13 @@
  * hashing a password takes milliseconds, which is too long for a tick.
  */
 
+import type { ScramCredentialImage } from '../../../protocol/sasl/scram-mechanism.ts';
 import {
   findScramMechanism,
   SCRAM_ITERATIONS_MIN,
   scramCredential,
 } from '../../../protocol/sasl/scram-mechanism.ts';
 import type { SaslConfig } from '../../core/authentication/sasl-config.ts';
-import type { ScramCredentialImage } from '../../core/metadata/image.ts';
 import type { Secrets } from './secrets.ts';
 
 /** SCRAM credentials by mechanism type, then by user name, as in the metadata image. */

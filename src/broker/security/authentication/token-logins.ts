@@ -3,15 +3,16 @@
  * from it. That takes milliseconds, so it is done lazily, when the token is first used.
  */
 import { hmac } from '../../../base/hash.ts';
+import { splitPrincipal } from '../../../protocol/acl.ts';
 import type { SaltPassword } from '../../../protocol/sasl/sasl-work.ts';
+import type { ScramCredentialImage } from '../../../protocol/sasl/scram-mechanism.ts';
 import {
   SCRAM_ITERATIONS_MIN,
   type ScramMechanism,
   scramCredential,
 } from '../../../protocol/sasl/scram-mechanism.ts';
 import type { ScramLogin } from '../../core/authentication/scram-exchange.ts';
-import { readTokenKey, splitPrincipal, tokenHmac } from '../../core/metadata/delegation-token.ts';
-import type { ScramCredentialImage } from '../../core/metadata/image.ts';
+import { readTokenKey, tokenHmac } from '../../core/metadata/delegation-token.ts';
 import type { NodeView } from '../../node/node-view.ts';
 
 const SALT_BYTES = 16;

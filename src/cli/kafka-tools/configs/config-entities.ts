@@ -1,6 +1,6 @@
 /** Parses the options that select the entities of `odradek kafka-configs`: `--topic a`, or `--entity-type topics …`. */
 import { isIP } from 'node:net';
-import { CliError } from '../../../base/user-error.ts';
+import { UserError } from '../../../base/user-error.ts';
 import { type ToolOptions, UsageError } from '../tool-options.ts';
 
 export type EntityType =
@@ -65,18 +65,18 @@ export function parseEntities(options: ToolOptions): Entity[] {
   }
   const invalid = types.find((type) => !TYPES.includes(type as EntityType));
   if (invalid !== undefined) {
-    throw new CliError(
+    throw new UserError(
       `Invalid entity type ${invalid}, the entity type must be one of ${TYPES.join(', ')} with a ` +
         '--bootstrap-server or --bootstrap-controller argument',
     );
   }
   if (names.length > types.length) {
-    throw new CliError('More entity names specified than entity types');
+    throw new UserError('More entity names specified than entity types');
   }
   const typed = types.map((type, at) => ({ type: type as EntityType, name: names[at] }));
   const entities = checkEntities([...typed, ...flags], options);
   if (flags.length > 0 && types.length + names.length > 0) {
-    throw new CliError(
+    throw new UserError(
       '--entity-{type,name,default} should not be used in conjunction with specific entity flags',
     );
   }
@@ -86,30 +86,30 @@ export function parseEntities(options: ToolOptions): Entity[] {
 function checkEntities(entities: Entity[], options: ToolOptions): Entity[] {
   const types = entities.map(({ type }) => type);
   const twice = types.filter((type, at) => types.indexOf(type) !== at);
-  if (twice.length > 0) throw new CliError(`Duplicate entity type(s) specified: ${twice}`);
-  if (types.length === 0) throw new CliError('At least one entity type must be specified');
+  if (twice.length > 0) throw new UserError(`Duplicate entity type(s) specified: ${twice}`);
+  if (types.length === 0) throw new UserError('At least one entity type must be specified');
   const areUsersAndClients = types.every((type) => type === 'users' || type === 'clients');
   if (types.length > 1 && !areUsersAndClients) {
-    throw new CliError("Only 'users' and 'clients' entity types may be specified together");
+    throw new UserError("Only 'users' and 'clients' entity types may be specified together");
   }
   for (const { type, name } of entities) {
     if ((type === 'brokers' || type === 'broker-loggers') && name && !/^[0-9]+$/.test(name)) {
-      throw new CliError(
+      throw new UserError(
         `The entity name for ${type} must be a valid integer broker id, but it is: ${name}`,
       );
     }
     if (type === 'ips' && name && isIP(name) === 0) {
-      throw new CliError(`The entity name for ips must be a valid IP, but it is: ${name}`);
+      throw new UserError(`The entity name for ips must be a valid IP, but it is: ${name}`);
     }
     if (name === '' && !WITH_DEFAULTS.includes(type)) {
-      throw new CliError(`--entity-default must not be specified with ${type}`);
+      throw new UserError(`--entity-default must not be specified with ${type}`);
     }
   }
   if (options.has('alter') && entities.some(({ name }) => name === undefined)) {
     const what = WITH_DEFAULTS.includes(types[0]!)
       ? 'An entity-name or default entity must be specified with --alter of users, clients, brokers or ips'
       : `An entity name must be specified with --alter of ${types}`;
-    throw new CliError(what);
+    throw new UserError(what);
   }
   return entities;
 }
@@ -121,11 +121,11 @@ export function checkAction(options: ToolOptions): void {
   options.checkExclusive('describe', ['add-config', 'delete-config']);
   if (!options.has('alter')) return;
   if (options.has('add-config') && options.has('add-config-file')) {
-    throw new CliError('Only one of --add-config or --add-config-file must be specified');
+    throw new UserError('Only one of --add-config or --add-config-file must be specified');
   }
   const changes = ['add-config', 'add-config-file', 'delete-config'];
   if (!changes.some((change) => options.has(change))) {
-    throw new CliError(
+    throw new UserError(
       'At least one of --add-config, --add-config-file, or --delete-config must be specified with --alter',
     );
   }

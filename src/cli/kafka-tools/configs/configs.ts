@@ -1,7 +1,7 @@
 /** `odradek kafka-configs`: ConfigCommand of Apache Kafka. */
 
 import { parseProperties } from '../../../base/text/properties.ts';
-import { CliError } from '../../../base/user-error.ts';
+import { UserError } from '../../../base/user-error.ts';
 import type { Admin } from '../../../client/admin/admin.ts';
 import { ResultError } from '../../../client/admin/result.ts';
 import { readUserText } from '../../../platform/files/user-file.ts';
@@ -54,7 +54,7 @@ export const configsTool: KafkaTool = {
   async run(options) {
     checkAction(options);
     if (!hasBootstrapServer(options)) {
-      throw new CliError('Either --bootstrap-server or --bootstrap-controller must be specified.');
+      throw new UserError('Either --bootstrap-server or --bootstrap-controller must be specified.');
     }
     const entities = parseEntities(options);
     const changes = readChanges(options);
@@ -68,7 +68,7 @@ export const configsTool: KafkaTool = {
     } catch (error) {
       if (!(error instanceof ResultError)) throw error;
       const words = options.words.join(' ');
-      throw new CliError(
+      throw new UserError(
         `Error while executing config command with args '${words}'\n${error.message}`,
       );
     }
@@ -117,18 +117,18 @@ async function alterQuotasOrUser(
     const what = { users: 'quota and SCRAM credential', clients: 'quota', ips: 'connection quota' };
     const verb = changes.deleted.includes(unknown[0]!) ? 'deleted' : 'added';
     const known = what[isUser ? 'users' : type === 'ips' ? 'ips' : 'clients'];
-    throw new CliError(
+    throw new UserError(
       `Only ${known} configs can be ${verb} for '${type}' using --bootstrap-server. Unexpected config names: ${unknown}`,
     );
   }
   if (!keys.some(isScramMechanism)) return alterQuotas(admin, entities, changes);
   if (!keys.every(isScramMechanism)) {
-    throw new CliError(
+    throw new UserError(
       "Cannot alter both quota and SCRAM credential configs simultaneously for 'users' using --bootstrap-server.",
     );
   }
   if (!name) {
-    throw new CliError(
+    throw new UserError(
       'The use of --entity-default or --user-defaults is not allowed with User SCRAM Credentials using --bootstrap-server.',
     );
   }
@@ -143,7 +143,7 @@ function readChanges(options: ToolOptions): ConfigChanges {
       : parseProperties(readUserText(file));
   const invalid = [...added.keys()].find((key) => !/^[$a-zA-Z0-9._-]*$/.test(key));
   if (invalid !== undefined) {
-    throw new CliError(`Invalid character found for config key: ${invalid}`);
+    throw new UserError(`Invalid character found for config key: ${invalid}`);
   }
   const deleted = options.all('delete-config').flatMap((text) => text.split(','));
   return { added, deleted: deleted.map((key) => key.trim()) };
@@ -156,7 +156,7 @@ function parseAddedConfigs(text: string): Map<string, string> {
   for (const pair of text.split(/,(?![^[\]]*\])/)) {
     const [, key, value] = /^\s*([^=]+?)\s*=\s*(.*?)\s*$/s.exec(pair) ?? [];
     if (key === undefined) {
-      throw new CliError(
+      throw new UserError(
         'requirement failed: Invalid entity config: all configs to be added must be in the format "key=val" or  ' +
           '"key=[val1,val2]" to group values which contain commas.',
       );

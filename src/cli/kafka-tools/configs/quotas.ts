@@ -1,7 +1,7 @@
 /** Prints and alters quotas for `odradek kafka-configs`. */
 
 import { javaNumberText } from '../../../base/text/java-number.ts';
-import { CliError } from '../../../base/user-error.ts';
+import { UserError } from '../../../base/user-error.ts';
 import type { Admin } from '../../../client/admin/admin.ts';
 import type { QuotaEntityType } from '../../../client/admin/quotas.ts';
 import { printLine } from '../../output.ts';
@@ -61,6 +61,6 @@ export function parseQuotaValues(
   return Array.from(texts, ([key, text]) => {
     const value = Number(text);
     if (text !== '' && Number.isFinite(value)) return [key, value];
-    throw new CliError(`Cannot parse quota configuration value for ${key}: ${text}`);
+    throw new UserError(`Cannot parse quota configuration value for ${key}: ${text}`);
   });
 }

@@ -1,6 +1,6 @@
 /** Prints and alters the configs of topics, brokers, groups and client metrics for `odradek kafka-configs`. */
 
-import { CliError } from '../../../base/user-error.ts';
+import { UserError } from '../../../base/user-error.ts';
 import type { Admin } from '../../../client/admin/admin.ts';
 import type { ConfigChange } from '../../../client/admin/configs.ts';
 import { configSourceName } from '../../../client/admin/configs.ts';
@@ -26,7 +26,7 @@ export async function describeResources(
   isAll: boolean,
 ): Promise<void> {
   if (name === undefined && type === 'broker-loggers') {
-    throw new CliError(`An entity name must be specified with --describe of ${type}`);
+    throw new UserError(`An entity name must be specified with --describe of ${type}`);
   }
   const existing =
     name === '' || (isAll && name !== undefined) ? null : await listNames(admin, type);

@@ -1,6 +1,6 @@
 /** Prints and alters SCRAM credentials for `odradek kafka-configs`. */
 
-import { CliError } from '../../../base/user-error.ts';
+import { UserError } from '../../../base/user-error.ts';
 import type { Admin } from '../../../client/admin/admin.ts';
 import { checkResult } from '../../../client/admin/result.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
@@ -34,7 +34,7 @@ export async function alterScram(
   const set = Array.from(added, ([mechanism, text]) => {
     const [, count = '-1', password] = /^(?:iterations=(-?\d+),)?password=(.*)$/s.exec(text) ?? [];
     if (password === undefined)
-      throw new CliError(`Invalid credential property ${mechanism}=${text}`);
+      throw new UserError(`Invalid credential property ${mechanism}=${text}`);
     return { mechanism, password, iterations: count === '-1' ? undefined : Number(count) };
   });
   await admin.users.alter(user, { set, deleted });

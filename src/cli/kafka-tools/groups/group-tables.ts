@@ -1,6 +1,6 @@
 /** `odradek kafka-consumer-groups --describe`: offsets, members or state of groups, in the columns that scripts read. */
 
-import { CliError } from '../../../base/user-error.ts';
+import { UserError } from '../../../base/user-error.ts';
 import type { Admin } from '../../../client/admin/admin.ts';
 import type {
   DescribedGroup,
@@ -26,7 +26,7 @@ export async function describeGroups(
     const group = await admin.groups.describeCommitting(groupId);
     if (group.state === 'Dead' || group.streams !== undefined) {
       const exception = 'org.apache.kafka.common.errors.GroupIdNotFoundException';
-      throw new CliError(`${exception}: Group ${groupId} not found.`);
+      throw new UserError(`${exception}: Group ${groupId} not found.`);
     }
     groups.push(group);
   }

@@ -1,6 +1,6 @@
 /** `odradek kafka-share-groups --reset-offsets`, `--delete-offsets` and `--delete`. */
 
-import { CliError } from '../../../base/user-error.ts';
+import { UserError } from '../../../base/user-error.ts';
 import type { Admin } from '../../../client/admin/admin.ts';
 import type { ListedGroup } from '../../../client/admin/groups.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
@@ -19,7 +19,7 @@ export async function resetShareOffsets(
 ): Promise<void> {
   const group = await admin.shareGroups.find(groupId);
   if (group !== null && group.groupState !== 'Empty') {
-    throw new CliError(`Share group '${groupId}' is not empty.`);
+    throw new UserError(`Share group '${groupId}' is not empty.`);
   }
   const isAll = !options.has('topic');
   for (const argument of options.all('topic')) await checkPartitions(admin, argument);
@@ -32,11 +32,11 @@ export async function resetShareOffsets(
 async function checkPartitions(admin: Admin, argument: string): Promise<void> {
   const { topic, partitions } = parseTopicArgument(argument);
   const found = await admin.topics.describeOne(topic);
-  if (found.errorCode !== ErrorCode.NONE) throw new CliError(messageOf(found.errorCode));
+  if (found.errorCode !== ErrorCode.NONE) throw new UserError(messageOf(found.errorCode));
   const missing = (partitions ?? []).filter((one) => one >= found.partitions.length);
   if (missing.length === 0) return;
   const names = missing.map((one) => `${topic}-${one}`).join(',');
-  throw new CliError(`The partitions "${names}" do not exist`);
+  throw new UserError(`The partitions "${names}" do not exist`);
 }
 
 export async function deleteShareGroups(

@@ -1,6 +1,6 @@
 /** `odradek kafka-share-groups --describe`: offsets, members or state, in the columns that scripts read. */
 
-import { CliError } from '../../../base/user-error.ts';
+import { UserError } from '../../../base/user-error.ts';
 import type { Admin } from '../../../client/admin/admin.ts';
 import type { ShareGroup } from '../../../client/admin/share-groups.ts';
 import { type Cell, printLine, printNote } from '../../output.ts';
@@ -28,7 +28,7 @@ async function lookUpShareGroup(admin: Admin, groupId: string): Promise<ShareGro
   const group = await admin.shareGroups.find(groupId);
   if (group !== null) return group;
   const exception = 'org.apache.kafka.common.errors.GroupIdNotFoundException';
-  throw new CliError(`${exception}: Group ${groupId} not found.`);
+  throw new UserError(`${exception}: Group ${groupId} not found.`);
 }
 
 async function printOffsets(admin: Admin, groupId: string, isVerbose: boolean): Promise<void> {

@@ -1,6 +1,6 @@
 /** `odradek kafka-streams-groups --describe`: offsets, members or state of groups, in the columns that scripts read. */
 
-import { CliError } from '../../../base/user-error.ts';
+import { UserError } from '../../../base/user-error.ts';
 import type { Admin } from '../../../client/admin/admin.ts';
 import type { StreamsGroup, StreamsTasks } from '../../../client/admin/streams-groups.ts';
 import { type Cell, printLine } from '../../output.ts';
@@ -17,7 +17,7 @@ export async function describeStreamsGroups(
     const group = await admin.streamsGroups.find(groupId);
     if (group === null) {
       const exception = 'org.apache.kafka.common.errors.GroupIdNotFoundException';
-      throw new CliError(`${exception}: Group ${groupId} not found.`);
+      throw new UserError(`${exception}: Group ${groupId} not found.`);
     }
     if (options.has('state')) await printState(admin, group, isVerbose);
     // Kafka's tool prints neither members nor offsets for an empty group.

@@ -1,5 +1,5 @@
 /** `odradek kafka-console-consumer`: ConsoleConsumer of Apache Kafka. */
-import { CliError, UserError } from '../../../base/user-error.ts';
+import { UserError } from '../../../base/user-error.ts';
 import { printLine, printNote } from '../../output.ts';
 import { type ConsumePlan, consume } from '../../records/consume-loop.ts';
 import type { Start } from '../../records/consume-start.ts';
@@ -119,7 +119,7 @@ function readPlan(options: ToolOptions): ConsumePlan {
 function oneOf(valid: readonly string[]): (text: string) => void {
   return (text) => {
     if (!valid.includes(text))
-      throw new CliError(`invalid value "${text}": expected one of ${valid.join(', ')}`);
+      throw new UserError(`invalid value "${text}": expected one of ${valid.join(', ')}`);
   };
 }
 
@@ -143,7 +143,7 @@ function checkOptions(options: ToolOptions): void {
 function parseStart(options: ToolOptions, reset: string | undefined): Start {
   const isFromBeginning = options.has('from-beginning');
   if (isFromBeginning && reset !== undefined && reset !== 'earliest') {
-    throw new CliError(
+    throw new UserError(
       `Can't simultaneously specify --from-beginning and 'auto.offset.reset=${reset}', please remove one option`,
     );
   }
@@ -165,7 +165,7 @@ export function newPrinter(options: ToolOptions): RecordPrinter {
   );
   if (formatter === 'NoOpMessageFormatter') return () => '';
   if (formatter !== 'DefaultMessageFormatter') {
-    throw new CliError(`unsupported formatter ${formatter}: Odradek cannot load Java classes`);
+    throw new UserError(`unsupported formatter ${formatter}: Odradek cannot load Java classes`);
   }
   const properties = readClientProperties(options, {
     property: 'formatter-property',

@@ -1,5 +1,5 @@
 /** `odradek kafka-console-producer`: ConsoleProducer of Apache Kafka. */
-import { CliError } from '../../../base/user-error.ts';
+import { UserError } from '../../../base/user-error.ts';
 import type { ProducerOptions } from '../../../client/producer/producer-types.ts';
 import { openProducer } from '../../records/produce.ts';
 import { produceInput } from '../../records/produce-input.ts';
@@ -68,7 +68,9 @@ export const consoleProducerTool: KafkaTool = {
     }
     const lineReader = options.find('line-reader') ?? LINE_READER;
     if (lineReader !== LINE_READER)
-      throw new CliError(`unsupported line reader ${lineReader}: only ${LINE_READER} is available`);
+      throw new UserError(
+        `unsupported line reader ${lineReader}: only ${LINE_READER} is available`,
+      );
     const parse = newLineReader(
       readClientProperties(options, {
         property: 'reader-property',
@@ -105,6 +107,6 @@ function readProducerOptions(options: ToolOptions): ProducerOptions {
   const delivery = deliveryOptions(properties);
   const timeoutMs = options.findNumber('request-timeout-ms') ?? TIMEOUT_MS;
   if (timeoutMs < 1)
-    throw new CliError(`--request-timeout-ms must be at least 1, got ${timeoutMs}`);
+    throw new UserError(`--request-timeout-ms must be at least 1, got ${timeoutMs}`);
   return { ...delivery, timeoutMs };
 }

@@ -1,6 +1,6 @@
 /** `odradek kafka-consumer-perf-test`: ConsumerPerformance of Apache Kafka. */
 import { randomInt } from 'node:crypto';
-import { CliError } from '../../../base/user-error.ts';
+import { UserError } from '../../../base/user-error.ts';
 import type { Client } from '../../../client/client.ts';
 import type { NewOffset } from '../../../client/commit-offsets.ts';
 import { Consumer } from '../../../client/consumer/consumer.ts';
@@ -84,7 +84,7 @@ export const consumerPerfTool: KafkaTool = {
 function oneOf<Word extends string>(text: string, ...words: readonly Word[]): Word {
   const word = words.find((it) => it === text.trim().toLowerCase());
   if (word !== undefined) return word;
-  throw new CliError(`must be ${words.join(' or ')}, got ${text}`);
+  throw new UserError(`must be ${words.join(' or ')}, got ${text}`);
 }
 
 function readConsumerOptions(options: ToolOptions): ConsumerOptions {
@@ -97,7 +97,7 @@ function readConsumerOptions(options: ToolOptions): ConsumerOptions {
   });
   const partitionMaxBytes = options.findNumber('fetch-size');
   if (partitionMaxBytes !== undefined && (partitionMaxBytes < 1 || partitionMaxBytes >= 2 ** 31)) {
-    throw new CliError(`--fetch-size must be 1 to ${2 ** 31 - 1}, got ${partitionMaxBytes}`);
+    throw new UserError(`--fetch-size must be 1 to ${2 ** 31 - 1}, got ${partitionMaxBytes}`);
   }
   const isolation = PROPERTY_CHECKS['isolation.level'](
     properties.get('isolation.level') ?? 'read_uncommitted',

@@ -1,6 +1,6 @@
 /** `odradek kafka-delete-records`: DeleteRecordsCommand of Apache Kafka. */
 
-import { CliError } from '../../../base/user-error.ts';
+import { UserError } from '../../../base/user-error.ts';
 import type { Admin } from '../../../client/admin/admin.ts';
 import {
   ledPartitions,
@@ -42,24 +42,24 @@ function parseTargets(text: string): Target[] {
   try {
     json = JSON.parse(text) ?? {};
   } catch {
-    throw new CliError('The input string is not a valid JSON');
+    throw new UserError('The input string is not a valid JSON');
   }
   if ((json.version ?? 1) !== 1) {
-    throw new CliError(`Not supported version field value ${json.version}`);
+    throw new UserError(`Not supported version field value ${json.version}`);
   }
-  if (!Array.isArray(json.partitions)) throw new CliError('Missing partitions field');
+  if (!Array.isArray(json.partitions)) throw new UserError('Missing partitions field');
   const targets = json.partitions.map((target: Partial<Target> | null) => {
     const { topic, partition, offset } = target ?? {};
     if (typeof topic === 'string' && Number.isInteger(partition) && Number.isInteger(offset)) {
       return { topic, partition: partition!, offset: offset! };
     }
-    throw new CliError('each entry of "partitions" requires a topic, a partition and an offset');
+    throw new UserError('each entry of "partitions" requires a topic, a partition and an offset');
   });
   const places = targets.map(topicPartitionKey);
   const twice = new Set(places.filter((place, at) => places.indexOf(place) !== at));
   if (twice.size === 0) return targets;
   const names = [...twice].join(',');
-  throw new CliError(`Offset json file contains duplicate topic partitions: ${names}`);
+  throw new UserError(`Offset json file contains duplicate topic partitions: ${names}`);
 }
 
 async function deleteBefore(admin: Admin, targets: readonly Target[]): Promise<void> {

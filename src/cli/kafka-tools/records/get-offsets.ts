@@ -1,5 +1,5 @@
 /** `odradek kafka-get-offsets`: GetOffsetShell of Apache Kafka. */
-import { CliError, UserError } from '../../../base/user-error.ts';
+import { UserError } from '../../../base/user-error.ts';
 import type { Client } from '../../../client/client.ts';
 import {
   ledPartitions,
@@ -61,7 +61,7 @@ export const getOffsetsTool: KafkaTool = {
       return 0;
     } catch (error) {
       if (!(error instanceof UserError)) throw error;
-      throw new CliError(`Error occurred: ${error.message}`);
+      throw new UserError(`Error occurred: ${error.message}`);
     }
   },
 };
@@ -71,7 +71,7 @@ function parseTime(text: string): number {
   if (place !== undefined) return place;
   if (/^-?[0-9]+$/.test(text)) return Number(text);
   const places = Object.entries(TIMESTAMP_BY_NAME).map(([name, value]) => `${value} or ${name}`);
-  throw new CliError(
+  throw new UserError(
     `Malformed time argument ${text}. Please use ${places.join(' / ')}, or a specified long format timestamp`,
   );
 }
@@ -81,13 +81,13 @@ function parseFilter(options: ToolOptions): Filter {
   const ids = options.find('partitions');
   if (patterns !== undefined) {
     if (options.has('topic') || ids !== undefined) {
-      throw new CliError('--topic-partitions cannot be used with --topic or --partitions');
+      throw new UserError('--topic-partitions cannot be used with --topic or --partitions');
     }
     const filters = patterns.split(',').map(parsePattern);
     return (topic, partition) => filters.some((filter) => filter(topic, partition));
   }
   if (ids !== undefined && !/^[0-9]+(,[0-9]+)*$/.test(ids)) {
-    throw new CliError(
+    throw new UserError(
       `--partitions expects a comma separated list of numeric partition ids, but received: ${ids}`,
     );
   }
@@ -99,7 +99,7 @@ function parseFilter(options: ToolOptions): Filter {
 /** Parses a partition pattern: `topic:5`, `topic:1-3` (the end is exclusive), `topic:5-` or `:-3`. */
 function parsePattern(text: string): Filter {
   const match = /^([^:,]*)(?::(?:([0-9]+)|([0-9]*)-([0-9]*))?)?$/.exec(text);
-  if (match === null) throw new CliError(`Invalid rule specification: ${text}`);
+  if (match === null) throw new UserError(`Invalid rule specification: ${text}`);
   const [, topic, only, from, end] = match;
   const pattern = topicPattern(topic || '.*');
   const first = Number(only ?? (from || 0));
@@ -119,7 +119,7 @@ async function printOffsets(
     .flatMap((topic) => ledPartitions(topic))
     .filter(({ topic, partition }) => filter(topic, partition));
   if (partitions.length === 0) {
-    throw new CliError('Could not match any topic-partitions with the specified filters');
+    throw new UserError('Could not match any topic-partitions with the specified filters');
   }
   const listed = await listOffsetsAt(client, partitions, timestamp);
   const lines: string[] = [];

@@ -2,7 +2,7 @@
  * Parses input lines as the console producer's LineMessageReader does: optional headers, an optional key, then the
  * value.
  */
-import { CliError } from '../../../base/user-error.ts';
+import { UserError } from '../../../base/user-error.ts';
 import type { ProducerRecord } from '../../../client/producer/producer-types.ts';
 import type { RecordHeader } from '../../../protocol/records/record-cursor.ts';
 import { InputError } from '../../records/input-lines.ts';
@@ -73,7 +73,7 @@ function configure(properties: ReadonlyMap<string, string>): Reader {
     const same = all.slice(0, at).find(([, other]) => other === value);
     // The key separator may equal a header separator, because the headers and the key are parsed one after the other.
     if (same === undefined || name === 'key.separator') continue;
-    throw new CliError(`${same[0]} and ${name} may not be equal`);
+    throw new UserError(`${same[0]} and ${name} may not be equal`);
   }
   return {
     parsesKey: isTrue(properties.get('parse.key')),

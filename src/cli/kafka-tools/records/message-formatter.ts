@@ -1,7 +1,7 @@
 /** Formats records as the console consumer's DefaultMessageFormatter does. */
 
 import { javaNumberText, shortestFloat } from '../../../base/text/java-number.ts';
-import { CliError } from '../../../base/user-error.ts';
+import { UserError } from '../../../base/user-error.ts';
 import type { FetchedRecord } from '../../../client/consumer/fetched-batch.ts';
 import { TimestampType } from '../../../protocol/records/record-batch.ts';
 import type { RecordPrinter } from '../../records/record-printer.ts';
@@ -22,7 +22,7 @@ type Deserializer = (bytes: Buffer) => string;
 function fixedSize(sizeBytes: number, read: (bytes: Buffer) => string): Deserializer {
   return (bytes) => {
     if (bytes.length === sizeBytes) return read(bytes);
-    throw new CliError(`cannot deserialize ${bytes.length} bytes: expected ${sizeBytes} bytes`);
+    throw new UserError(`cannot deserialize ${bytes.length} bytes: expected ${sizeBytes} bytes`);
   };
 }
 
@@ -97,5 +97,5 @@ export function findDeserializer(className: string | undefined): Deserializer | 
   const found = DESERIALIZERS[name];
   if (found !== undefined) return found;
   const known = Object.keys(DESERIALIZERS).join(', ');
-  throw new CliError(`unsupported deserializer ${className}: expected one of ${known}`);
+  throw new UserError(`unsupported deserializer ${className}: expected one of ${known}`);
 }

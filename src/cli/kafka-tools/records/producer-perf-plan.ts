@@ -1,7 +1,7 @@
 /** Validates the options of kafka-producer-perf-test, and converts them to a plan. */
 import { randomBytes, randomInt, randomUUID } from 'node:crypto';
 import { resolve } from 'node:path';
-import { CliError } from '../../../base/user-error.ts';
+import { UserError } from '../../../base/user-error.ts';
 import type { ProducerOptions } from '../../../client/producer/producer-types.ts';
 import { readUserText } from '../../../platform/files/user-file.ts';
 import type { ConnectionOptions } from '../../client-options.ts';
@@ -146,7 +146,7 @@ function payloadSource(options: ToolOptions): (index: number) => Buffer {
   }
   const size = positive(options, 'record-size')!;
   if (size > RECORD_BYTES_MAX)
-    throw new CliError(`--record-size must be at most ${RECORD_BYTES_MAX}`);
+    throw new UserError(`--record-size must be at most ${RECORD_BYTES_MAX}`);
   const slices = Math.ceil(LETTERS_BYTES / size);
   const letters = randomBytes(slices * size);
   for (let at = 0; at < letters.length; at++) letters[at] = 65 + (letters[at]! % 26);
@@ -159,7 +159,7 @@ function readPayloads(path: string, delimiter: string): Buffer[] {
   const payloads = (delimiter === '\\n' ? text.split(/\r\n?|\n/) : text.split(delimiter)).filter(
     (it) => it !== '',
   );
-  if (payloads.length === 0) throw new CliError('File does not exist or empty file provided.');
+  if (payloads.length === 0) throw new UserError('File does not exist or empty file provided.');
   printLine(`Number of records read: ${payloads.length}`);
   return payloads.map((payload) => Buffer.from(payload));
 }

@@ -1,5 +1,5 @@
 /** Reads the properties of Kafka's producer that decide how records are delivered. */
-import { CliError } from '../../../base/user-error.ts';
+import { UserError } from '../../../base/user-error.ts';
 import type { ProducerOptions } from '../../../client/producer/producer-types.ts';
 import {
   type CompressionType,
@@ -20,7 +20,7 @@ export function deliveryOptions(properties: ReadonlyMap<string, string>): Produc
   const idempotence = properties.get('enable.idempotence');
   const isIdempotent = idempotence === undefined ? acks === -1 : parseBoolean(idempotence);
   if (isIdempotent && acks !== -1) {
-    throw new CliError(
+    throw new UserError(
       'Must set acks to all in order to use the idempotent producer. Otherwise we cannot guarantee idempotence.',
     );
   }
@@ -29,7 +29,7 @@ export function deliveryOptions(properties: ReadonlyMap<string, string>): Produc
 
 function parseCodec(name: string): CompressionType {
   const type = findCompressionType(name);
-  if (type === undefined) throw new CliError(`Unknown compression name: ${name}`);
+  if (type === undefined) throw new UserError(`Unknown compression name: ${name}`);
   return type;
 }
 
@@ -37,5 +37,5 @@ function parseCodec(name: string): CompressionType {
 function parseBoolean(text: string): boolean {
   const value = text.trim().toLowerCase();
   if (value === 'true' || value === 'false') return value === 'true';
-  throw new CliError(`must be true or false, got ${text}`);
+  throw new UserError(`must be true or false, got ${text}`);
 }

@@ -1,5 +1,5 @@
 /** `kafka-reassign-partitions --execute`: validates a reassignment file, sets the throttles, and starts the reassignment. */
-import { CliError } from '../../../base/user-error.ts';
+import { UserError } from '../../../base/user-error.ts';
 import type { Admin } from '../../../client/admin/admin.ts';
 import type { PartitionResult } from '../../../client/admin/partitions.ts';
 import { compareTopicPartitions, topicPartitionKey } from '../../../client/partition-offsets.ts';
@@ -80,13 +80,13 @@ export function failureLines(results: readonly PartitionResult[]): string[] {
 }
 
 function checkAssignments(assignments: readonly Assignment[]): void {
-  if (assignments.length === 0) throw new CliError('Partition reassignment list cannot be empty');
+  if (assignments.length === 0) throw new UserError('Partition reassignment list cannot be empty');
   if (assignments.some(({ replicas }) => replicas.length === 0)) {
-    throw new CliError('Partition replica list cannot be empty');
+    throw new UserError('Partition replica list cannot be empty');
   }
   const repeated = duplicatesOf(assignments.map(topicPartitionKey));
   if (repeated.length > 0) {
-    throw new CliError(`Partition reassignment contains duplicate topic partitions: ${repeated}`);
+    throw new UserError(`Partition reassignment contains duplicate topic partitions: ${repeated}`);
   }
   const problems = assignments.flatMap((assignment) => {
     const ids = duplicatesOf(assignment.replicas).sort((a, b) => a - b);
@@ -95,7 +95,7 @@ function checkAssignments(assignments: readonly Assignment[]): void {
       : [`${topicPartitionKey(assignment)} contains multiple entries for ${ids}`];
   });
   if (problems.length === 0) return;
-  throw new CliError(
+  throw new UserError(
     `Partition replica lists may not contain duplicate entries: ${problems.join('. ')}`,
   );
 }
@@ -107,7 +107,7 @@ async function resolveMoves(admin: Admin, assignments: readonly Assignment[]): P
     .flatMap(({ replicas }) => replicas)
     .filter((id) => !known.includes(id));
   if (unknown.length > 0)
-    throw new CliError(`Unknown broker id ${unknown.sort((a, b) => a - b)[0]}`);
+    throw new UserError(`Unknown broker id ${unknown.sort((a, b) => a - b)[0]}`);
   const current = await describeAssignments(
     admin,
     assignments.map(({ topic }) => topic),
@@ -115,7 +115,7 @@ async function resolveMoves(admin: Admin, assignments: readonly Assignment[]): P
   const byKey = new Map(current.map((it) => [topicPartitionKey(it), it]));
   const missing = assignments.map(topicPartitionKey).filter((key) => !byKey.has(key));
   if (missing.length > 0) {
-    throw new CliError(`${UNKNOWN_PARTITION}: Unable to find partition: ${missing.join(', ')}`);
+    throw new UserError(`${UNKNOWN_PARTITION}: Unable to find partition: ${missing.join(', ')}`);
   }
   return assignments.map((it) => ({
     ...byKey.get(topicPartitionKey(it))!,

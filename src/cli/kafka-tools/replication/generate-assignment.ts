@@ -1,7 +1,7 @@
 /** `kafka-reassign-partitions --generate`: proposes new replicas for topics, placed as for new topics. */
 import { randomInt } from 'node:crypto';
 import { Prng } from '../../../base/prng.ts';
-import { CliError } from '../../../base/user-error.ts';
+import { UserError } from '../../../base/user-error.ts';
 import {
   placeReplicas,
   type UsableBroker,
@@ -27,7 +27,7 @@ export async function generateAssignment(admin: Admin, options: ToolOptions): Pr
   const ids = parseBrokerList(options.find('broker-list')!);
   const repeated = duplicatesOf(topics);
   if (repeated.length > 0) {
-    throw new CliError(
+    throw new UserError(
       `List of topics to reassign contains duplicate entries: [${repeated.join(', ')}]`,
     );
   }
@@ -42,7 +42,7 @@ export async function generateAssignment(admin: Admin, options: ToolOptions): Pr
       partitions[0]!.replicas.length,
       prng,
     );
-    if (placement.kind === 'refused') throw new CliError(placement.error.errorMessage!);
+    if (placement.kind === 'refused') throw new UserError(placement.error.errorMessage!);
     return partitions.map((partition, at) => ({ ...partition, replicas: placement.replicas[at]! }));
   });
   printLine(`Current partition replica assignment\n${reassignmentJson(current, logs)}\n`);
@@ -59,7 +59,7 @@ export async function describeAssignments(
   return described.flatMap(({ name, errorCode, partitions }) => {
     if (errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
       if (skipsMissing) return [];
-      throw new CliError(`${UNKNOWN_PARTITION}: Topic ${name} not found.`);
+      throw new UserError(`${UNKNOWN_PARTITION}: Topic ${name} not found.`);
     }
     checkResponse(`topic ${name}`, errorCode);
     return partitions.map((it) => ({
@@ -73,11 +73,11 @@ export async function describeAssignments(
 function parseBrokerList(text: string): number[] {
   const words = text.split(',');
   const invalid = words.find((word) => !/^[+-]?\d+$/.test(word));
-  if (invalid !== undefined) throw new CliError(`For input string: "${invalid}"`);
+  if (invalid !== undefined) throw new UserError(`For input string: "${invalid}"`);
   const ids = words.map(Number);
   const repeated = duplicatesOf(ids).sort((a, b) => a - b);
   if (repeated.length === 0) return ids;
-  throw new CliError(`Broker list contains duplicate entries: [${repeated.join(', ')}]`);
+  throw new UserError(`Broker list contains duplicate entries: [${repeated.join(', ')}]`);
 }
 
 async function usableBrokers(
@@ -93,7 +93,7 @@ async function usableBrokers(
       fenced: false,
     }));
   if (new Set(brokers.map(({ rack }) => rack === null)).size < 2) return brokers;
-  throw new CliError(
+  throw new UserError(
     'Not all brokers have rack information. ' +
       'Add --disable-rack-aware in command line to make replica assignment without rack information.',
   );

@@ -1,5 +1,5 @@
 /** Reads and writes the JSON files of kafka-reassign-partitions and kafka-leader-election. */
-import { CliError } from '../../../base/user-error.ts';
+import { UserError } from '../../../base/user-error.ts';
 import {
   compareTopicPartitions,
   type TopicPartition,
@@ -35,7 +35,7 @@ export function readReassignmentFile(path: string): ReassignmentFile {
         ? replicas.map(() => ANY_LOG_DIR)
         : field(entry, 'log_dirs', 'a list of paths', isListOf(isString));
     if (logDirs.length !== replicas.length) {
-      throw new CliError(
+      throw new UserError(
         `Size of replicas list [${replicas.join(', ')}] is different from size of log dirs list ` +
           `[${logDirs.join(', ')}] for partition ${topicPartitionKey(partition)}`,
       );
@@ -73,12 +73,12 @@ export function readTopicsFile(path: string): string[] {
 export function readElectionFile(path: string): TopicPartition[] {
   const json = readObject(path, 'Replica election data is empty');
   if (json['partitions'] === undefined) {
-    throw new CliError('Replica election data is missing "partitions" field');
+    throw new UserError('Replica election data is missing "partitions" field');
   }
   const partitions = entriesOf(json, 'partitions').map(partitionOf);
   const repeated = duplicatesOf(partitions.map(topicPartitionKey));
   if (repeated.length === 0) return partitions;
-  throw new CliError(
+  throw new UserError(
     `Replica election data contains duplicate partitions: [${repeated.join(', ')}]`,
   );
 }
@@ -95,7 +95,7 @@ function readVersioned(path: string): JsonObject {
   const json = readObject(path, 'The input string is not a valid JSON');
   const { version = 1 } = json;
   if (version !== 1)
-    throw new CliError(`Not supported version field value ${JSON.stringify(version)}`);
+    throw new UserError(`Not supported version field value ${JSON.stringify(version)}`);
   return json;
 }
 
@@ -106,10 +106,10 @@ function readObject(path: string, problem: string): JsonObject {
   try {
     json = JSON.parse(text);
   } catch (error) {
-    throw new CliError(`${problem}\n${path}: ${(error as Error).message}`);
+    throw new UserError(`${problem}\n${path}: ${(error as Error).message}`);
   }
   if (isObject(json)) return json;
-  throw new CliError(`${problem}\n${path} must contain a JSON object`);
+  throw new UserError(`${problem}\n${path} must contain a JSON object`);
 }
 
 function entriesOf(json: JsonObject, name: string): JsonObject[] {
@@ -131,7 +131,7 @@ function field<Value>(
 ): Value {
   const value = json[name];
   if (isValid(value)) return value;
-  throw new CliError(`"${name}" must be ${expected} in ${JSON.stringify(json).slice(0, 200)}`);
+  throw new UserError(`"${name}" must be ${expected} in ${JSON.stringify(json).slice(0, 200)}`);
 }
 
 function isObject(value: unknown): value is JsonObject {

@@ -1,7 +1,7 @@
 /** `odradek kafka-leader-election`: LeaderElectionCommand of Apache Kafka. */
 
 import { inHashOrder, javaHashCode } from '../../../base/text/java-hash.ts';
-import { CliError } from '../../../base/user-error.ts';
+import { UserError } from '../../../base/user-error.ts';
 import type { Admin } from '../../../client/admin/admin.ts';
 import type { ElectionType, PartitionResult } from '../../../client/admin/partitions.ts';
 import { checkResponse } from '../../../client/kafka-error.ts';
@@ -55,28 +55,28 @@ function electionTypeOf(options: ToolOptions): ElectionType {
     ...(hasBootstrapServer(options) ? [] : ['bootstrap-server']),
     ...(text === undefined ? ['election-type'] : []),
   ];
-  if (missing.length > 0) throw new CliError(`Missing required option(s): ${missing.join(', ')}`);
+  if (missing.length > 0) throw new UserError(`Missing required option(s): ${missing.join(', ')}`);
   const type = text!.toLowerCase();
   if (type === 'preferred' || type === 'unclean') return type;
-  throw new CliError(`Cannot parse argument '${text}' of option election-type`);
+  throw new UserError(`Cannot parse argument '${text}' of option election-type`);
 }
 
 /** Returns the selected partitions, or null for `--all-topic-partitions`. */
 function partitionsOf(options: ToolOptions): TopicPartition[] | null {
   options.checkExclusive('admin.config', ['command-config']);
   if (SELECTIONS.filter((name) => options.has(name)).length !== 1) {
-    throw new CliError(
+    throw new UserError(
       `One and only one of the following options is required: ${SELECTIONS.join(', ')}`,
     );
   }
   const topic = options.find('topic');
   const partition = options.findNumber('partition');
   if (topic !== undefined) {
-    if (partition === undefined) throw new CliError('Missing required option(s): partition');
+    if (partition === undefined) throw new UserError('Missing required option(s): partition');
     return [{ topic, partition }];
   }
   if (partition !== undefined)
-    throw new CliError('Option partition is only allowed if topic is used');
+    throw new UserError('Option partition is only allowed if topic is used');
   const file = options.find('path-to-json-file');
   return file === undefined ? null : readElectionFile(file);
 }
@@ -90,7 +90,7 @@ async function elect(
   if (errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED) {
     const message = 'Not authorized to perform leader election';
     printLine(message);
-    throw new CliError(message);
+    throw new UserError(message);
   }
   checkResponse('the leader election', errorCode);
   const where = (isWanted: (code: number) => boolean): PartitionResult[] =>
@@ -111,7 +111,7 @@ async function elect(
       `Error completing ${election} for partition: ${topicPartitionKey(result)}: ${exceptionText(result)}`,
     );
   }
-  if (failed.length > 0) throw new CliError(`${failed.length} replica(s) could not be elected`);
+  if (failed.length > 0) throw new UserError(`${failed.length} replica(s) could not be elected`);
 }
 
 /** TopicPartition.hashCode of Kafka's Java client. Kafka's tool prints partitions in the order of a hash set. */

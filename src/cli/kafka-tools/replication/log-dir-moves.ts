@@ -1,5 +1,5 @@
 /** The part of kafka-reassign-partitions that moves replicas between the log directories of a broker. */
-import { CliError } from '../../../base/user-error.ts';
+import { UserError } from '../../../base/user-error.ts';
 import type { Admin } from '../../../client/admin/admin.ts';
 import { pause } from '../../../client/client.ts';
 import { errorText } from '../../../client/error-text.ts';
@@ -54,7 +54,7 @@ async function tryMoves(admin: Admin, moves: readonly LogDirMove[]): Promise<Set
       const key = replicaKey({ ...result, brokerId });
       if (result.errorCode === ErrorCode.NONE) started.add(key);
       else if (result.errorCode !== ErrorCode.REPLICA_NOT_AVAILABLE) {
-        throw new CliError(
+        throw new UserError(
           `Failed to alter dir for ${key}\n${logDir}: ${errorText(result.errorCode)}`,
         );
       }

@@ -2,7 +2,7 @@
  * Determines the type of a CSV column from all its cells. A column has one format throughout, so that a field has the
  * same JSON type in every record. Where two readings are possible and nothing in the file decides, it throws.
  */
-import { CliError } from '../../../base/user-error.ts';
+import { UserError } from '../../../base/user-error.ts';
 import type { CellFormat } from './cell-formats.ts';
 
 type Cell = { readonly line: number; readonly text: string };
@@ -82,7 +82,7 @@ export class ColumnSurvey {
       return null;
     }
     if (this.hasOnlyDateSerials) {
-      throw new CliError(
+      throw new UserError(
         `column ${this.name} holds a spreadsheet's serial numbers instead of dates: ` +
           'format the column as dates and save the file again, or keep the digits with --text-column',
       );
@@ -92,7 +92,7 @@ export class ColumnSurvey {
     if (suggested.length === 1) return suggested[0]!;
     const { line, text } = firstAmbiguous;
     const readings = formats.map((format) => `${format.convert(text)} (${format.option})`);
-    throw new CliError(
+    throw new UserError(
       `line ${line}: "${text}" in column ${this.name} is ambiguous: it is ${readings.join(' or ')}`,
     );
   }
@@ -110,7 +110,7 @@ export class ColumnSurvey {
       .sort((a, b) => b.count - a.count);
     if (best === undefined || this.hasCodes || 2 * best.count <= this.cellCount) return;
     const { line, text } = best.firstMisfit!;
-    throw new CliError(
+    throw new UserError(
       `line ${line}: column ${this.name} has numbers, but "${text.slice(0, 100)}" is not one: correct or remove the line, ` +
         'name a missing value with --null-value, or read the column as text with --text-column',
     );

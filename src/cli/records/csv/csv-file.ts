@@ -4,7 +4,7 @@ import { Readable } from 'node:stream';
 import { TextDecoder } from 'node:util';
 import type { Options, Parser } from 'csv-parse';
 import { loadPackage } from '../../../base/load-package.ts';
-import { CliError } from '../../../base/user-error.ts';
+import { UserError } from '../../../base/user-error.ts';
 
 export type Row = { readonly line: number; readonly cells: readonly string[] };
 
@@ -53,7 +53,7 @@ export async function* readRows({ path, charset, delimiter }: CsvFile): AsyncGen
     }
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
-    throw code?.startsWith('CSV_') ? new CliError(`invalid CSV: ${message}`) : error;
+    throw code?.startsWith('CSV_') ? new UserError(`invalid CSV: ${message}`) : error;
   } finally {
     text.destroy();
   }
@@ -88,7 +88,7 @@ function decode(decoder: TextDecoder, bytes: Buffer | null): string {
   try {
     return bytes === null ? decoder.decode() : decoder.decode(bytes, { stream: true });
   } catch {
-    throw new CliError(
+    throw new UserError(
       `the text is not valid ${decoder.encoding}: specify its encoding with --charset`,
     );
   }
@@ -98,7 +98,7 @@ async function* readBytes(path: string): AsyncGenerator<Buffer> {
   try {
     yield* createReadStream(path);
   } catch (error) {
-    throw new CliError(`cannot read the file: ${(error as Error).message}`);
+    throw new UserError(`cannot read the file: ${(error as Error).message}`);
   }
 }
 
@@ -128,16 +128,16 @@ async function detectCharset(path: string, wanted: string | undefined): Promise<
   }
   if (isUtf8) return 'utf-8';
   if (hasUtf8Letters && isWestern)
-    throw new CliError('the text mixes UTF-8 with another encoding: save all of it as UTF-8');
+    throw new UserError('the text mixes UTF-8 with another encoding: save all of it as UTF-8');
   if (isWestern) return 'windows-1252';
-  throw new CliError(
+  throw new UserError(
     'the text is not UTF-8: specify its encoding, such as --charset windows-1251 or --charset shift_jis',
   );
 }
 
 function declaredCharset(start: string, wanted: string | undefined): string | null {
   if (WORKBOOK_MARKS.includes(start.slice(0, 4)))
-    throw new CliError('the file is a workbook or an archive: save the sheet as CSV');
+    throw new UserError('the file is a workbook or an archive: save the sheet as CSV');
   if (start.startsWith('\xef\xbb\xbf')) return 'utf-8';
   if (start.startsWith('\xff\xfe')) return 'utf-16le';
   if (start.startsWith('\xfe\xff')) return 'utf-16be';
@@ -145,13 +145,13 @@ function declaredCharset(start: string, wanted: string | undefined): string | nu
     try {
       return new TextDecoder(wanted).encoding;
     } catch {
-      throw new CliError(
+      throw new UserError(
         `unknown --charset ${wanted}: expected a name such as windows-1250, shift_jis or utf-16le`,
       );
     }
   }
   if (!start.slice(0, 8).includes('\0')) return null;
-  throw new CliError(
+  throw new UserError(
     'the file is binary, or UTF-16 without a byte-order mark: save it as UTF-8, or use --charset utf-16le',
   );
 }

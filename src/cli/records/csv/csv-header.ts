@@ -1,5 +1,5 @@
 /** Finds the header row of a CSV file, below any title, and checks the other rows against it. */
-import { CliError } from '../../../base/user-error.ts';
+import { UserError } from '../../../base/user-error.ts';
 import { CELL_FORMATS } from './cell-formats.ts';
 import type { Row } from './csv-file.ts';
 
@@ -12,7 +12,7 @@ function filledCount({ cells }: Row): number {
 
 /** Returns the header among the first rows of a file: the first row that is too full to be a title. */
 export function findHeader(sample: readonly Row[]): Row {
-  if (sample.length === 0) throw new CliError('the file is empty');
+  if (sample.length === 0) throw new UserError('the file is empty');
   const width = Math.max(...sample.map(filledCount));
   const header = sample.find((row) => {
     const count = filledCount(row);
@@ -25,7 +25,7 @@ export function findHeader(sample: readonly Row[]): Row {
     (cell) => !isYear(cell) && CELL_FORMATS.some((it) => it.convert(cell) !== null),
   );
   if (value === undefined) return header;
-  throw new CliError(
+  throw new UserError(
     `line ${header.line} should name the columns, but "${value}" looks like data: ` +
       'add a header row, or select it with --header-line',
   );
@@ -37,7 +37,7 @@ export function columnNames({ line, cells }: Row): string[] {
   const seen = new Set<string>();
   const repeated = names.find((name) => seen.size === seen.add(name).size);
   if (repeated === undefined) return names;
-  throw new CliError(
+  throw new UserError(
     `line ${line} names two columns "${repeated}": rename one, or select the header with --header-line`,
   );
 }
@@ -50,7 +50,7 @@ export function checkWidth({ line, cells }: Row, header: Row): void {
   if (longer.slice(shorter.length).every((cell) => cell === '')) return;
   const advice =
     longer === cells ? 'quote values that contain the delimiter' : 'complete or remove the line';
-  throw new CliError(
+  throw new UserError(
     `line ${line} has ${cells.length} ${cells.length === 1 ? 'cell' : 'cells'}, ` +
       `but the header in line ${header.line} has ${header.cells.length}: ${advice}`,
   );

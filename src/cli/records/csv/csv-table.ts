@@ -2,7 +2,7 @@
  * Converts the rows of a CSV file to JSON objects. The file is read twice: once to validate it and determine the column
  * types, and once to convert it. An invalid file therefore yields no record at all.
  */
-import { CliError } from '../../../base/user-error.ts';
+import { UserError } from '../../../base/user-error.ts';
 import { CELL_FORMATS, type CellFormat, DECIMAL_POINT } from './cell-formats.ts';
 import { ColumnSurvey } from './column-survey.ts';
 import { type CsvFile, openCsvFile, type Row, readRows, sampleRows } from './csv-file.ts';
@@ -90,7 +90,7 @@ function describe({ name, format }: Column, survey: ColumnSurvey): string {
 
 async function rowAt(file: CsvFile, line: number): Promise<Row> {
   for await (const row of readRows(file)) if (row.line === line) return row;
-  throw new CliError(`--header-line ${line}: no row starts in that line`);
+  throw new UserError(`--header-line ${line}: no row starts in that line`);
 }
 
 function indexOf(names: readonly string[], wanted: string, option: string): number {
@@ -99,7 +99,7 @@ function indexOf(names: readonly string[], wanted: string, option: string): numb
     ? names.indexOf(wanted)
     : names.findIndex((it) => folded(it) === folded(wanted));
   if (at >= 0) return at;
-  throw new CliError(`${option} ${wanted}: the columns are ${names.join(', ')}`);
+  throw new UserError(`${option} ${wanted}: the columns are ${names.join(', ')}`);
 }
 
 /** Returns false for the header, the rows above it, and its repetitions in concatenated files. */
@@ -134,9 +134,9 @@ async function survey(
     });
     last = row;
   }
-  if (last === null) throw new CliError(`there is no row below the header in line ${header.line}`);
+  if (last === null) throw new UserError(`there is no row below the header in line ${header.line}`);
   if (await isTotalsRow(file, header, last, surveys)) {
-    throw new CliError(`line ${last.line} is a totals row, not a record: remove it`);
+    throw new UserError(`line ${last.line} is a totals row, not a record: remove it`);
   }
   return surveys;
 }

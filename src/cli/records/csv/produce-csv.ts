@@ -2,7 +2,7 @@
 import { createReadStream, createWriteStream, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { CliError, UserError } from '../../../base/user-error.ts';
+import { UserError } from '../../../base/user-error.ts';
 import type { Producer } from '../../../client/producer/producer.ts';
 import type { ProducerRecord } from '../../../client/producer/producer-types.ts';
 import { printableText, printNote } from '../../output.ts';
@@ -27,7 +27,7 @@ export function produceCsv(
   target: CsvTarget,
 ): Promise<Producer> {
   const { delimiter, keyColumn } = options;
-  if (delimiter === '') throw new CliError('--delimiter must not be empty');
+  if (delimiter === '') throw new UserError('--delimiter must not be empty');
   const reading = { ...options, delimiter: delimiter && withEscapes(delimiter) };
   const forEachRecord = async (
     table: CsvTable,
@@ -56,7 +56,7 @@ export function produceCsv(
         tables.push(table);
       } catch (error) {
         throw error instanceof UserError
-          ? new CliError(`${name}: ${printableText(error.message)}`)
+          ? new UserError(`${name}: ${printableText(error.message)}`)
           : error;
       }
     }
@@ -79,7 +79,7 @@ function withPlace<Result>(place: string, work: () => Result): Result {
   try {
     return work();
   } catch (error) {
-    throw error instanceof UserError ? new CliError(`${place}: ${error.message}`) : error;
+    throw error instanceof UserError ? new UserError(`${place}: ${error.message}`) : error;
   }
 }
 
@@ -92,6 +92,6 @@ async function rereadable(path: string, copy: string): Promise<string> {
     await pipeline(path === '-' ? process.stdin : createReadStream(path), createWriteStream(copy));
     return copy;
   } catch (error) {
-    throw new CliError(`cannot read the file: ${(error as Error).message}`);
+    throw new UserError(`cannot read the file: ${(error as Error).message}`);
   }
 }

@@ -4,9 +4,9 @@ import {
   type Json,
   JsonNumber,
   type JsonObject,
-  parseJson,
 } from '../../../base/json/lossless-json.ts';
 import type { NamedSchema } from '../../../schema/core/parsed-schema.ts';
+import { parseSchemaJson } from '../../../schema/core/schema-json.ts';
 import { JsonValueReader } from '../converters/json-reader.ts';
 import {
   type Field,
@@ -44,7 +44,7 @@ export class JsonSchemaReader {
 
   /** @param hasOptionalFields Whether a property that is not `required` becomes an optional field. */
   constructor(references: readonly NamedSchema[], hasOptionalFields: boolean) {
-    this.#documents = new Map(references.map(({ name, text }) => [name, parseJson(text)]));
+    this.#documents = new Map(references.map(({ name, text }) => [name, parseSchemaJson(text)]));
     this.#hasOptionalFields = hasOptionalFields;
   }
 

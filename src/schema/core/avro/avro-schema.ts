@@ -1,5 +1,5 @@
-import { parseJson } from '../../../base/json/lossless-json.ts';
 import type { NamedSchema, SchemaText } from '../parsed-schema.ts';
+import { parseSchemaJson } from '../schema-json.ts';
 import { type AvroType, definitionOf } from './avro-type.ts';
 import { AvroParser } from './parse-avro.ts';
 import { printAvro } from './print-avro.ts';
@@ -59,8 +59,8 @@ export function parseAvroSchema(
   const parser = new AvroParser();
   const defined: string[] = [];
   for (const reference of references) {
-    const type = definitionOf(parser.parse(parseJson(reference.text), false));
+    const type = definitionOf(parser.parse(parseSchemaJson(reference.text), false));
     if ('name' in type) defined.push(type.name.fullName);
   }
-  return new AvroSchema(parser.parse(parseJson(text), !isLenient), defined);
+  return new AvroSchema(parser.parse(parseSchemaJson(text), !isLenient), defined);
 }

@@ -1,12 +1,13 @@
 /** The data of a JSON Schema is JSON text. It is stored as written, with every digit of its numbers. */
 import { compactJson } from '../../../base/json/json-members.ts';
-import { isJsonObject, parseJson } from '../../../base/json/lossless-json.ts';
+import { isJsonObject } from '../../../base/json/lossless-json.ts';
 import { compileJsonValidator, type JsonValidator } from '../json/validation/json-validator.ts';
 import { InvalidRecordError, type NamedSchema } from '../parsed-schema.ts';
+import { parseSchemaJson } from '../schema-json.ts';
 import type { DataCodec } from './codec.ts';
 
 export function openJson(text: string, references: readonly NamedSchema[]): DataCodec {
-  const schema = parseJson(text);
+  const schema = parseSchemaJson(text);
   const title = isJsonObject(schema) ? schema.get('title') : undefined;
   // The validator is compiled lazily, because only encoding needs it.
   let validate: JsonValidator | null = null;

@@ -1,5 +1,6 @@
-import { type Json, parseJson, printJson, sortJson } from '../../../base/json/lossless-json.ts';
+import { type Json, printJson, sortJson } from '../../../base/json/lossless-json.ts';
 import type { NamedSchema, SchemaText } from '../parsed-schema.ts';
+import { parseSchemaJson } from '../schema-json.ts';
 import type { JsonNode } from './json-node.ts';
 import { loadJsonSchema } from './load-json-schema.ts';
 
@@ -10,9 +11,9 @@ export type JsonSchema = SchemaText & { readonly type: 'JSON'; readonly json: Js
  * @throws InvalidSchemaError
  */
 export function parseJsonSchema(text: string, references: readonly NamedSchema[]): JsonSchema {
-  const schema = parseJson(text);
+  const schema = parseSchemaJson(text);
   const others = new Map(
-    references.map((each): [string, Json] => [each.name, parseJson(each.text)]),
+    references.map((each): [string, Json] => [each.name, parseSchemaJson(each.text)]),
   );
   return {
     type: 'JSON',

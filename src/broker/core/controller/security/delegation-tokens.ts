@@ -5,11 +5,12 @@
  * Soft state: the index `tokenIdBySecret` is built lazily, on the first request to renew or expire a token.
  */
 import { randomUuid } from '../../../../base/uuid.ts';
+import { splitPrincipal } from '../../../../protocol/acl.ts';
 import { ErrorCode } from '../../../../protocol/error-codes.ts';
 import type { CreateDelegationTokenResponse } from '../../../../protocol/generated/create-delegation-token.ts';
 import type { ExpireDelegationTokenResponse } from '../../../../protocol/generated/expire-delegation-token.ts';
 import type { RenewDelegationTokenResponse } from '../../../../protocol/generated/renew-delegation-token.ts';
-import { readTokenKey, splitPrincipal, tokenHmac } from '../../metadata/delegation-token.ts';
+import { readTokenKey, tokenHmac } from '../../metadata/delegation-token.ts';
 import { MetadataVersion } from '../../metadata/features.ts';
 import { type DelegationTokenImage, metadataVersionOf } from '../../metadata/image.ts';
 import type { MetadataRecord } from '../../metadata/metadata-record.ts';

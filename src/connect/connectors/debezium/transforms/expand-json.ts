@@ -5,9 +5,9 @@ import {
   type Json,
   JsonNumber,
   type JsonObject,
+  JsonSyntaxError,
   parseJson,
 } from '../../../../base/json/lossless-json.ts';
-import { InvalidSchemaError } from '../../../../schema/core/parsed-schema.ts';
 import { type Data, type Schema, Struct, type Value } from '../../../data/data.ts';
 import { DataError } from '../../../data/errors.ts';
 import { arraySchema, primitiveSchema, structSchema } from '../../../data/schemas.ts';
@@ -27,7 +27,7 @@ export function expandJson(text: string, name: string, keepsNulls: boolean): Dat
     const schema = inferSchema([json], name, keepsNulls)!;
     return { schema, value: convert(json, schema) };
   } catch (error) {
-    if (error instanceof InvalidSchemaError || error instanceof DataError) return null;
+    if (error instanceof JsonSyntaxError || error instanceof DataError) return null;
     throw error;
   }
 }

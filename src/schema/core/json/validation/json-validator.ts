@@ -10,15 +10,11 @@
  * give it different meanings.
  */
 
-import {
-  isJsonObject,
-  type Json,
-  type JsonObject,
-  parseJson,
-} from '../../../../base/json/lossless-json.ts';
+import { isJsonObject, type Json, type JsonObject } from '../../../../base/json/lossless-json.ts';
 import { StepBudget, StepLimitError } from '../../../../base/text/java-regex/bounded-matcher.ts';
 import { JavaRegexError } from '../../../../base/text/java-regex/java-regex.ts';
 import { InvalidSchemaError, type NamedSchema } from '../../parsed-schema.ts';
+import { parseSchemaJson } from '../../schema-json.ts';
 import { baseUriOf, JsonDocuments, type Located } from '../json-documents.ts';
 import { type JsonPattern, JsonPatterns } from '../json-pattern.ts';
 import { arrayChecks, unevaluatedItemsChecks } from './array-keywords.ts';
@@ -68,8 +64,8 @@ export function compileJsonValidator(
 
 function compile(text: string, references: readonly NamedSchema[]): Check {
   try {
-    const others = new Map(references.map((each) => [each.name, parseJson(each.text)]));
-    return new Compiler(new JsonDocuments(parseJson(text), others)).compileAll();
+    const others = new Map(references.map((each) => [each.name, parseSchemaJson(each.text)]));
+    return new Compiler(new JsonDocuments(parseSchemaJson(text), others)).compileAll();
   } catch (error) {
     if (!(error instanceof InvalidSchemaError)) throw error;
     throw new InvalidSchemaError(`The schema cannot be used for validation: ${error.message}`);
