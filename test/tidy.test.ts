@@ -8,100 +8,16 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { ApiKey } from '../src/protocol/api-keys.ts';
 import { generateAll } from '../src/protocol/generator/generate.ts';
+import { isDeterministic, LAYERS, layerOf, mayImport } from './layers.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
-/** The folders of src/ that each folder may import, besides itself. `core/*` stands for every folder of src/broker/core. */
-const layers: Record<string, readonly string[]> = {
-  base: [],
-  protocol: ['base'],
-  'protocol/generator': ['base', 'protocol'],
-  core: ['base'],
-  'core/raft': ['base', 'protocol', 'core'],
-  'core/config': ['base', 'protocol'],
-  'core/metadata': ['base', 'protocol', 'core', 'core/config'],
-  'core/quota': ['base', 'protocol', 'core', 'core/config', 'core/metadata'],
-  'core/controller': ['base', 'protocol', 'core', 'core/config', 'core/metadata', 'core/quota'],
-  'core/authentication': ['base', 'protocol', 'core', 'core/config', 'core/metadata'],
-  'core/group': ['base', 'protocol', 'core'],
-  'core/transaction': ['base', 'protocol', 'core'],
-  'core/share-partition': ['base', 'protocol', 'core', 'core/share-state'],
-  'core/share-state': ['base', 'protocol', 'core'],
-  'core/why': ['base', 'protocol', 'core/group'],
-  'core/telemetry': ['base', 'protocol', 'core', 'core/config', 'core/metadata'],
-  'core/replica': ['base', 'protocol', 'core'],
-  'core/streams': ['base'],
-  'core/schema': ['base'],
-  'core/schema-registry': ['base', 'core/schema'],
-  'core/connect-data': ['base', 'core/schema'],
-  'core/connect': ['base', 'core/connect-data'],
-  log: ['base', 'protocol'],
-  broker: ['base', 'protocol', 'core', 'core/*', 'log'],
-  platform: ['base', 'log', 'broker', 'core/config', 'core/metadata', 'core/authentication'],
-  http: ['base', 'broker'],
-  rest: [
-    ...['base', 'protocol', 'core/config', 'core/metadata', 'core/authentication', 'core/schema'],
-    ...['platform', 'client', 'http'],
-  ],
-  client: ['base', 'protocol', 'core/config', 'core/metadata', 'core/authentication', 'platform'],
-  'schema-registry': ['base', 'protocol', 'core/schema-registry', 'client', 'platform', 'http'],
-  console: [
-    ...['base', 'protocol', 'core/config', 'core/metadata', 'core/authentication', 'core/schema'],
-    ...['core/schema-registry', 'core/why', 'broker', 'platform', 'client', 'http'],
-  ],
-  streams: ['base', 'protocol', 'core/streams', 'core/schema', 'client', 'platform', 'http'],
-  connect: [
-    ...['base', 'protocol', 'core/connect', 'core/connect-data', 'platform', 'client', 'http'],
-    'connectors',
-  ],
-  connectors: ['base', 'core/connect-data', 'core/schema', 'platform', 'client', 'http'],
-  start: [
-    ...['base', 'protocol', 'core/config', 'core/authentication', 'broker', 'platform', 'client'],
-    ...['core/schema-registry', 'http', 'rest', 'schema-registry', 'console'],
-    ...['core/connect', 'core/connect-data', 'connect', 'connectors'],
-  ],
-  testing: [
-    ...['base', 'protocol', 'core/config', 'core/controller', 'broker', 'platform', 'client'],
-    ...['core/schema', 'http', 'console', 'start'],
-  ],
-  cli: [
-    ...['base', 'protocol', 'core/*', 'log', 'broker', 'platform', 'client', 'http', 'rest'],
-    ...['schema-registry', 'connect', 'connectors', 'start', 'testing'],
-  ],
-  index: ['base', 'core/config', 'platform', 'console', 'start', 'testing'],
-};
-
-/** The modules of src/broker from the bottom up: each may import those before it. '' is the folder's own files. */
-const brokerModules: readonly string[] = [
-  'node',
-  'connections',
-  'storage',
-  'authentication',
-  'peers',
-  'access',
-  'quotas',
-  'quorum',
-  'controller',
-  'partitions',
-  'coordinators',
-  'schemas',
-  'groups',
-  'transactions',
-  'share-state',
-  'share-partitions',
-  'handlers',
-  'requests',
-  '',
-  'inspect',
-];
-
-const deterministic = /^(base|protocol|core|log|broker)(\/|$)/;
 const ambient =
   /\b(Date\.now|new Date\(\)|Math\.random|performance\.|setTimeout|setInterval|setImmediate|queueMicrotask|process\.(?:env|argv|exit|on|hrtime|nextTick|memoryUsage|cwd|pid|platform|std|version)|randomUUID|localeCompare|async |await |new Promise)/;
 
-/** The folders that must keep real timers when a test installs fake ones, and the globals that a test can fake. */
-const inTestProcess =
-  /^(platform|http|rest|client|schema-registry|connect|connectors|start|testing|console(?!\/page))\//;
+/** The layers that never run in a test's process. The others must keep real timers when a test installs fake ones. */
+const OUTSIDE_TESTS = ['cli', 'console/page', 'protocol/generator', 'streams'];
+/** The globals that a test can fake. */
 const global =
   /(?<![.\w])(?:(?:set|clear)(?:Timeout|Interval|Immediate)(?=\()|queueMicrotask|Date\.now|performance\.now|process\.(?:nextTick|hrtime))/g;
 
@@ -119,9 +35,6 @@ const bareImportsAllowed: Record<string, readonly string[]> = {
   ],
 };
 
-/** Tools for developers: not shipped in the broker's import graph, free to read files. */
-const exempt = /^protocol\/generator\//;
-
 /** The names of the client-side descriptors in src/protocol/generated: `createTopics` for CreateTopics. */
 const API_DESCRIPTORS = Object.keys(ApiKey).map((name) => name[0]!.toLowerCase() + name.slice(1));
 
@@ -130,27 +43,12 @@ const FOLDER_FILES_MAX = 25;
 const FILE_LINES_MAX = 600;
 const FUNCTION_LINES_MAX = 70;
 
-function sourcesBelow(folder: string, endings: readonly string[] = ['.ts']): string[] {
+function sourcesBelow(folder: string, endings: readonly string[] = ['.ts', '.tsx']): string[] {
   return readdirSync(join(root, folder), { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile() && endings.some((ending) => entry.name.endsWith(ending)))
     .map((entry) => relative(join(root, folder), join(entry.parentPath, entry.name)))
     .map((path) => path.replaceAll('\\', '/'))
     .sort();
-}
-
-function folderOf(path: string): string {
-  const folder = dirname(path);
-  if (folder === '.') return 'index';
-  if (/^protocol\/generator/.test(folder)) return 'protocol/generator';
-  if (/^core\/[^/]+/.test(folder)) return folder.split('/').slice(0, 2).join('/');
-  return folder.split('/')[0]!;
-}
-
-function isAllowed(from: string, to: string): boolean {
-  if (from === to) return true;
-  const allowed = layers[from] ?? [];
-  if (allowed.includes(to)) return true;
-  return to.startsWith('core/') && allowed.includes('core/*');
 }
 
 function isBareImportAllowed(path: string, name: string): boolean {
@@ -177,12 +75,13 @@ function read(folder: string, path: string): Source {
 }
 
 const sources = sourcesBelow('src').map((path) => read('src', path));
+const deterministic = sources.filter(({ path }) => isDeterministic(layerOf(path)));
 const written = sources.filter(({ path }) => !path.includes('generated/'));
 /**
  * The files that the size limits apply to. The client suites install packages under test/, so node_modules is excluded.
  */
 const sized = ['src', 'test', 'config'].flatMap((folder) =>
-  sourcesBelow(folder, ['.ts', '.js', '.java', '.go', '.rs', '.c', '.sh'])
+  sourcesBelow(folder, ['.ts', '.tsx', '.js', '.java', '.go', '.rs', '.c', '.sh'])
     .filter((path) => !/generated\/|node_modules\//.test(path))
     .map((path) => read('', `${folder}/${path}`)),
 );
@@ -198,52 +97,65 @@ const importsByPath: ReadonlyMap<string, readonly string[]> = new Map(
 
 describe('tidy', () => {
   it('imports go down only', () => {
-    const wrong: string[] = [];
-    for (const { path, text } of sources) {
-      const from = folderOf(path);
-      for (const match of withoutComments(text).matchAll(
-        /^(?:import|export|\}).*?\bfrom '([^']+)'|\bimport\('([^']+)'\)/gm,
-      )) {
-        const name = (match[1] ?? match[2])!;
-        if (name.startsWith('.')) {
-          const to = folderOf(posix.normalize(posix.join(posix.dirname(path), name)));
-          if (!isAllowed(from, to)) {
-            wrong.push(
-              `${path}: ${from} may not import ${to}. Leave data for the caller instead (docs/internals/design.md).`,
-            );
-          }
-        } else if (
-          deterministic.test(path) &&
-          !exempt.test(path) &&
-          !isBareImportAllowed(path, name)
-        ) {
-          wrong.push(
-            `${path}: ${name} is the outside world; it belongs in platform/, http/, start/ or cli/.`,
-          );
-        }
-      }
-    }
+    const wrong = [...importsByPath].flatMap(([path, targets]) =>
+      targets
+        .filter((target) => !mayImport(path, target))
+        .map(
+          (target) =>
+            `${path} may not import ${target}: return data to the caller (test/layers.ts)`,
+        ),
+    );
     expect(wrong).toEqual([]);
   });
 
-  it('the allowed imports form no cycle between folders', () => {
-    const folders = Object.keys(layers);
-    const allowed = folders.map((from) => {
-      return [from, folders.filter((to) => to !== from && isAllowed(from, to))] as const;
-    });
-    expect(findCycle(new Map(allowed))).toBeNull();
+  it('deterministic layers import no package and no Node module that reaches the outside world', () => {
+    const wrong = deterministic.flatMap(({ path, text }) =>
+      [
+        ...withoutComments(text).matchAll(
+          /^(?:import|export|\}).*?\bfrom '([^.'][^']*)'|\bimport\('([^.'][^']*)'\)/gm,
+        ),
+      ]
+        .map((match) => (match[1] ?? match[2])!)
+        .filter((name) => !isBareImportAllowed(path, name))
+        .map((name) => `${path} may not import ${name}: I/O belongs in a layer above`),
+    );
+    expect(wrong).toEqual([]);
   });
 
-  it('every folder has a list of allowed imports, and none may import the command line', () => {
-    const folders = new Set(sources.map(({ path }) => folderOf(path)));
-    expect([...folders].sort()).toEqual(Object.keys(layers).sort());
-    expect([...folders].filter((folder) => isAllowed(folder, 'cli'))).toEqual(['cli']);
+  it('each layer may import only layers that are listed before it', () => {
+    const names = Object.keys(LAYERS);
+    const upward = names.flatMap((name, at) =>
+      LAYERS[name]!.filter((other) => !names.slice(0, at).includes(other)).map(
+        (other) => `${name}: ${other}`,
+      ),
+    );
+    expect(upward).toEqual([]);
+  });
+
+  it('every folder of src is in a layer, and every core is a layer of its own', () => {
+    const paths = sources.map(({ path }) => path);
+    expect(paths.filter((path) => layerOf(path) === '' && path.includes('/'))).toEqual([]);
+    expect(
+      paths.filter((path) => path.includes('/core/') && !layerOf(path).endsWith('/core')),
+    ).toEqual([]);
+    expect([...new Set(paths.map(layerOf))].sort()).toEqual(Object.keys(LAYERS).sort());
+  });
+
+  it('the client, the schemas and Streams reach no broker code', () => {
+    const reached = new Set(
+      [...importsByPath.keys()].filter((path) =>
+        /^(client|http|platform|schema|streams)\//.test(path),
+      ),
+    );
+    for (const path of reached)
+      for (const target of importsByPath.get(path) ?? []) reached.add(target);
+    expect([...reached].filter((path) => path.startsWith('broker/'))).toEqual([]);
   });
 
   it('each kind of client request is built in one file of src/client', () => {
     const buildersByApi = new Map<string, string[]>();
     for (const source of sources) {
-      if (deterministic.test(source.path)) continue;
+      if (deterministic.includes(source) || layerOf(source.path) === 'protocol/generator') continue;
       for (const api of requestsBuiltBy(source)) {
         buildersByApi.set(api, [...(buildersByApi.get(api) ?? []), source.path]);
       }
@@ -260,7 +172,7 @@ describe('tidy', () => {
 
   it('folders stay small enough to read at a glance', () => {
     const counts = new Map<string, number>();
-    for (const path of sourcesBelow('src', ['.ts', '.tsx'])) {
+    for (const path of sourcesBelow('src')) {
       if (!path.includes('generated/'))
         counts.set(dirname(path), (counts.get(dirname(path)) ?? 0) + 1);
     }
@@ -273,31 +185,13 @@ describe('tidy', () => {
     expect(wrong).toEqual([]);
   });
 
-  it('the modules of src/broker import only lower modules', () => {
-    const wrong: string[] = [];
-    for (const [path, targets] of importsByPath) {
-      if (!path.startsWith('broker/')) continue;
-      const level = brokerModules.indexOf(moduleOf(path));
-      if (level < 0) wrong.push(`${path}: its module is missing from \`brokerModules\``);
-      for (const target of targets) {
-        if (!target.startsWith('broker/') || brokerModules.indexOf(moduleOf(target)) <= level)
-          continue;
-        wrong.push(
-          `${path} may not import ${target}: return data, or let the higher module call this one.`,
-        );
-      }
-    }
-    expect(wrong).toEqual([]);
-  });
-
   it('files form no import cycle', () => {
     expect(findCycle(importsByPath)).toBeNull();
   });
 
   it('deterministic folders use no ambient time, randomness or async', () => {
     const wrong: string[] = [];
-    for (const { path, text } of sources) {
-      if (!deterministic.test(path) || exempt.test(path)) continue;
+    for (const { path, text } of deterministic) {
       withoutStrings(withoutComments(text))
         .split('\n')
         .forEach((line, index) => {
@@ -315,7 +209,7 @@ describe('tidy', () => {
   it('a broker in a test runs on real time', () => {
     const wrong: string[] = [];
     for (const { path, text } of written) {
-      if (!inTestProcess.test(path) || path === 'platform/real-time.ts') continue;
+      if (OUTSIDE_TESTS.includes(layerOf(path)) || path === 'platform/real-time.ts') continue;
       const code = withoutStrings(withoutComments(text));
       const taken = /import \{([^}]*)\} from '[^']*real-time\.ts'/.exec(text)?.[1] ?? '';
       for (const [name] of code.matchAll(global)) {
@@ -383,12 +277,6 @@ describe('tidy', () => {
     expect(stale).toEqual([]);
   });
 });
-
-/** `broker/handlers/groups/join-group.ts` is in the module `handlers`; the broker's own files are in ''. */
-function moduleOf(path: string): string {
-  const [, module, file] = path.split('/');
-  return file === undefined ? '' : module!;
-}
 
 /**
  * Returns the APIs whose requests a file builds. Sending a request takes the API's descriptor, such as `createTopics`, so

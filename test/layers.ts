@@ -1,0 +1,140 @@
+/**
+ * The layers of src/ from the bottom up, and the layers that each may import. A file belongs to the layer with the longest
+ * matching folder. `tidy.test.ts` enforces these lists, and docs/internals/design.md explains them.
+ */
+
+const PURE = ['base', 'protocol'];
+/** What every program that talks to a cluster may use. None of it knows the broker. */
+const SHARED = [...PURE, 'platform', 'http', 'client'];
+const SCHEMAS = ['schema/core', 'schema'];
+const BROKER = ['broker/core', 'broker/log', 'broker', 'broker/runtime', 'broker/admin'];
+
+/** The parts of `broker/core`, and the other parts that each may import. */
+const BROKER_CORES: Record<string, readonly string[]> = {
+  config: [],
+  raft: [],
+  replica: [],
+  group: [],
+  transaction: [],
+  'share-state': [],
+  'share-partition': ['share-state'],
+  why: ['group'],
+  metadata: ['config'],
+  authentication: ['config', 'metadata'],
+  telemetry: ['config', 'metadata'],
+  quota: ['config', 'metadata'],
+  controller: ['config', 'metadata', 'quota'],
+};
+
+export const LAYERS: Record<string, readonly string[]> = {
+  base: [],
+  protocol: ['base'],
+  'protocol/generator': PURE,
+  platform: PURE,
+  http: [...PURE, 'platform'],
+  client: [...PURE, 'platform'],
+
+  'schema/core': ['base'],
+  schema: ['base', 'http', 'schema/core'],
+  'schema-registry/core': ['base', 'schema/core'],
+
+  'broker/core': PURE,
+  'broker/log': PURE,
+  // Broker-side schema validation replays `_schemas` with the registry's core.
+  broker: [...PURE, 'broker/core', 'broker/log', 'schema/core', 'schema-registry/core'],
+  'broker/runtime': [...PURE, 'platform', 'broker/core', 'broker/log', 'broker'],
+  'broker/admin': [...PURE, 'http', 'broker'],
+  services: [...SHARED, 'broker/core', 'broker'],
+
+  'streams/core': ['base'],
+  streams: [...SHARED, ...SCHEMAS, 'streams/core'],
+
+  'connect/data': ['base', 'schema/core'],
+  'connect/core': ['base', 'connect/data'],
+  'connect/connectors': [...SHARED, ...SCHEMAS, 'connect/data'],
+  connect: [...SHARED, 'connect/data', 'connect/core', 'connect/connectors'],
+  'connect/start': [...SHARED, 'services', 'connect/core', 'connect'],
+
+  'schema-registry': [...SHARED, 'schema-registry/core'],
+  'schema-registry/start': [...SHARED, 'services', 'schema-registry/core', 'schema-registry'],
+
+  rest: [...SHARED, ...SCHEMAS],
+  'rest/start': [...SHARED, ...SCHEMAS, 'services', 'rest'],
+
+  console: [
+    ...[...SHARED, ...SCHEMAS, 'schema-registry/core', 'services'],
+    ...['broker/core', 'broker', 'broker/admin'],
+  ],
+  'console/page': [...PURE, 'broker/core', 'console'],
+
+  start: [...SHARED, ...BROKER, 'services', 'schema-registry/start', 'console'],
+  testing: [...SHARED, ...SCHEMAS, ...BROKER, 'services', 'connect/start', 'console', 'start'],
+  cli: [
+    ...[...SHARED, ...SCHEMAS, ...BROKER, 'services', 'start', 'testing'],
+    ...['connect/core', 'connect', 'connect/start', 'schema-registry/start', 'rest', 'rest/start'],
+  ],
+  // The entry points at the top of src/.
+  '': [
+    ...[...PURE, 'broker/runtime', 'services', 'start', 'testing'],
+    ...['connect/start', 'schema-registry/start', 'rest/start', 'console'],
+  ],
+};
+
+/** The modules of the deterministic broker from the bottom up: each may import those before it. */
+const BROKER_MODULES: readonly string[] = [
+  'broker/node',
+  'broker/connections',
+  'broker/storage',
+  'broker/security/authentication',
+  'broker/peers',
+  'broker/security/authorization',
+  'broker/quotas',
+  'broker/quorum',
+  'broker/controller',
+  'broker/replication',
+  'broker/coordinators/shards',
+  'broker/schemas',
+  'broker/coordinators/groups',
+  'broker/coordinators/transactions',
+  'broker/coordinators/share-state',
+  'broker/coordinators/share-partitions',
+  'broker/handlers',
+  'broker/server',
+  'broker',
+  'broker/inspect',
+];
+
+/** Returns the layer of a file, given by its path below src/. */
+export function layerOf(path: string): string {
+  // The recorder wraps the runtime's ports and the runtime opens the recorder, so they form one layer.
+  if (path.startsWith('broker/recorder/')) return 'broker/runtime';
+  return longestFolder(Object.keys(LAYERS), path);
+}
+
+/** Whether the layer is deterministic: it has no I/O, real time, randomness or asynchronous code of its own. */
+export function isDeterministic(layer: string): boolean {
+  return /\/core$/.test(layer) || [...PURE, 'broker/log', 'broker', 'connect/data'].includes(layer);
+}
+
+/** Whether the rules allow the file `from` to import the file `to`. */
+export function mayImport(from: string, to: string): boolean {
+  const layer = layerOf(from);
+  if (layer !== layerOf(to)) return LAYERS[layer]!.includes(layerOf(to));
+  if (layer === 'broker') return brokerLevelOf(to) <= brokerLevelOf(from);
+  if (layer !== 'broker/core') return true;
+  const [own, other] = [from, to].map((path) => /^broker\/core\/([^/]+)\//.exec(path)?.[1]);
+  // The files at the top of `broker/core` are shared by all of its parts.
+  return other === undefined || other === own || BROKER_CORES[own ?? '']?.includes(other) === true;
+}
+
+function brokerLevelOf(path: string): number {
+  const module = longestFolder(BROKER_MODULES, path);
+  if (module === 'broker' && path.split('/').length > 2)
+    throw new Error(`${path}: its folder is missing from BROKER_MODULES`);
+  return BROKER_MODULES.indexOf(module);
+}
+
+function longestFolder(folders: readonly string[], path: string): string {
+  const matching = folders.filter((folder) => path.startsWith(`${folder}/`));
+  return matching.sort((a, b) => b.length - a.length)[0] ?? '';
+}
