@@ -5,7 +5,7 @@ import type { Broker, StartBrokerOptions } from './start/broker-options.ts';
 import type { Cluster, StartClusterOptions } from './start/cluster-options.ts';
 import { BROKER_OPTION_TYPES, launchBroker } from './start/launch-broker.ts';
 import { CLUSTER_OPTION_TYPES, launchCluster } from './start/local-cluster.ts';
-import { checkOptions } from './start/program-options.ts';
+import { checkOptions } from './start/option-validation.ts';
 
 export type { DurationsView } from './base/durations.ts';
 export { ConfigError } from './protocol/config/config-value.ts';

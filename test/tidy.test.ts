@@ -27,7 +27,7 @@ const bareImportsAllowed: Record<string, readonly string[]> = {
   'base/ip-address.ts': ['node:net'],
   'base/load-package.ts': ['node:module'],
   'base/zlib.ts': ['node:zlib'],
-  'schema/core/protobuf/packages.ts': [
+  'schema/core/protobuf/protobuf-runtime.ts': [
     '@bufbuild/protobuf',
     '@bufbuild/protobuf/reflect',
     '@bufbuild/protobuf/wkt',

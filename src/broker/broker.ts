@@ -6,8 +6,9 @@
  * The constructor loads the on-disk state synchronously. Later ticks make `isReady` true: a controller is known, the
  * broker is registered and unfenced, and its partitions have logs. A controller-only node is ready immediately.
  */
+
+import { type HandedClient, takeClients } from './connection-handover.ts';
 import type { ConnectionInfo, TransportEvents } from './connections/transport.ts';
-import { type HandedClient, takeClients } from './hand-over.ts';
 import { type Intervention, intervene } from './interventions.ts';
 import type { BrokerOptions } from './node-parts.ts';
 import { Parts } from './parts.ts';

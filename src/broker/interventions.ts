@@ -3,9 +3,9 @@
  * store and replay them.
  */
 import { unreachable } from '../base/assert.ts';
+import type { Standstill } from '../base/data-age.ts';
 import { isInternalTopic } from '../base/internal-topics.ts';
-import type { Standstill } from '../base/standstill.ts';
-import type { RememberedByClients } from './core/controller/outdated.ts';
+import type { RememberedByClients } from './core/controller/bump-after-restore.ts';
 import type { Parts } from './parts.ts';
 
 export type Intervention =

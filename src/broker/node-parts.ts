@@ -4,9 +4,10 @@
  *
  * `NodeParts` also implements `NodeView`, the read-only view of the node that every part may use.
  */
-import { LimitedWarnings } from '../base/limited-warnings.ts';
+
 import type { BrokerLogger } from '../base/logger.ts';
 import type { Prng } from '../base/prng.ts';
+import { LimitedWarnings } from '../base/rate-limited-warnings.ts';
 import { randomUuid } from '../base/uuid.ts';
 import { Connections, queueLimits } from './connections/connections.ts';
 import type { Transport } from './connections/transport.ts';
@@ -22,13 +23,13 @@ import { newAuthorizer } from './core/metadata/authorizer.ts';
 import type { EndPoint, MetadataImageView } from './core/metadata/image.ts';
 import type { Disk } from './log/disk.ts';
 import type { LogManager } from './log/manager/log-manager.ts';
-import { Answers } from './node/answers.ts';
 import { BrokerCounters } from './node/broker-counters.ts';
-import { IdleConfigs } from './node/idle-configs.ts';
+import { IdleConfigs } from './node/ineffective-configs.ts';
+import { OwnTickets } from './node/internal-tickets.ts';
 import type { NodeView } from './node/node-view.ts';
-import { OwnTickets } from './node/own-tickets.ts';
+import { Answers } from './node/response-queue.ts';
 import { type FrameMemory, openNode } from './open-node.ts';
-import { PeerLogins } from './peers/peer-logins.ts';
+import { PeerLogins } from './peers/peer-authenticator.ts';
 import { Peers } from './peers/peers.ts';
 import { MetadataLoader } from './quorum/metadata-loader.ts';
 import { QuorumHost } from './quorum/quorum-host.ts';
@@ -39,13 +40,13 @@ import { QuotaHost } from './quotas/quota-host.ts';
 import type { Stopwatch } from './quotas/request-time.ts';
 import type { EndOffsetTag } from './replication/end-offsets.ts';
 import type { FollowerTag } from './replication/follower-requests.ts';
-import type { SchemasTag } from './schemas/ask-for-schemas.ts';
+import type { SchemasTag } from './schemas/fetch-schemas.ts';
 import { Authenticator } from './security/authentication/authenticator.ts';
 import type { SaslWorker } from './security/authentication/sasl-worker.ts';
 import type { Secrets } from './security/authentication/secrets.ts';
 import { Access } from './security/authorization/access.ts';
-import { ClientRefusals } from './server/client-refusals.ts';
 import type { FaultPort } from './server/fault-port.ts';
+import { ClientRefusals } from './server/recent-client-errors.ts';
 import type { FollowUp } from './server/request-ports.ts';
 import { readBootstrapRecords, type Storage } from './storage/storage-format.ts';
 

@@ -6,7 +6,7 @@
 import type { BrokerLogger } from '../base/logger.ts';
 import type { Prng } from '../base/prng.ts';
 import { ZERO_UUID } from '../base/uuid.ts';
-import { DEFAULT_PORT, type Listener } from '../protocol/config/config-listeners.ts';
+import { DEFAULT_PORT, type Listener } from '../protocol/config/endpoints.ts';
 import type { KafkaConfig } from './core/config/kafka-config.ts';
 import type { RaftOptions } from './core/raft/raft-command.ts';
 import { KRAFT_VERSIONS_UNTOLD, type VoterEndpoint } from './core/raft/voters/voter-set.ts';

@@ -8,14 +8,14 @@
  */
 import { assert, unreachable } from '../base/assert.ts';
 import { type Connection, isFetchNext, isProduce } from './connections/connection.ts';
-import { applyCommitted } from './follow-metadata.ts';
 import { serveFetch } from './handlers/records/fetch.ts';
 import { serveShareFetch } from './handlers/share-records/share-fetch-read.ts';
 import type { Parts } from './parts.ts';
 import type { PeerOutcome } from './peers/peers.ts';
+import { applyCommitted } from './publish-metadata.ts';
 import { onRaftOutcome } from './quorum/quorum-ports.ts';
-import type { ParkedFetch } from './replication/waiting.ts';
-import { deliver, deliverDue, nextDueMs } from './server/deliver.ts';
+import type { ParkedFetch } from './replication/produce-fetch-purgatory.ts';
+import { deliver, deliverDue, nextDueMs } from './server/deliver-responses.ts';
 import { dispatchFrame } from './server/dispatch.ts';
 
 const FRAMES_PER_CONNECTION_MAX = 64;

@@ -3,7 +3,7 @@
  * belongs here.
  */
 import type { ClientOptions } from '../client/client.ts';
-import { securityProtocolOf } from '../protocol/config/config-listeners.ts';
+import { securityProtocolOf } from '../protocol/config/endpoints.ts';
 import { jaasConfigText } from '../protocol/sasl/jaas.ts';
 import { SCRAM_MODULE } from '../protocol/sasl/login-modules.ts';
 import { parseUser } from './access/user-argument.ts';

@@ -7,7 +7,7 @@ import type { Socket } from 'node:net';
 import { ZERO_UUID } from '../base/uuid.ts';
 import { nowMs, setTimeout } from '../platform/real-time.ts';
 import type { Api } from '../protocol/api.ts';
-import { DEFAULT_PORT } from '../protocol/config/config-listeners.ts';
+import { DEFAULT_PORT } from '../protocol/config/endpoints.ts';
 import { ErrorCode, isRetriable } from '../protocol/error-codes.ts';
 import type { DescribeClusterResponse } from '../protocol/generated/describe-cluster.ts';
 import { describeCluster } from '../protocol/generated/describe-cluster.ts';
@@ -24,9 +24,9 @@ import {
   responseError,
   UnavailableError,
 } from './kafka-error.ts';
+import { apiVersionsRequest } from './request-builders.ts';
 import type { SecureConnections } from './secure-connections.ts';
-import { apiVersionsRequest } from './shared-requests.ts';
-import { within } from './within.ts';
+import { within } from './wait-at-most.ts';
 
 const RETRIES_MAX = 20;
 const RETRY_BACKOFF_MS = 100;

@@ -5,7 +5,7 @@ import { offsetFetch } from './apis.ts';
 import { type Client, retry } from './client.ts';
 import { checkResponse } from './kafka-error.ts';
 import { groupByTopic, type TopicPartition } from './partition-offsets.ts';
-import { offsetFetchRequest } from './shared-requests.ts';
+import { offsetFetchRequest } from './request-builders.ts';
 
 export type CommittedOffset = TopicPartition & {
   readonly offset: number;

@@ -8,7 +8,7 @@ import { FrameSplitter } from '../platform/net/frame-splitter.ts';
 import { clearTimeout, nowMs, setTimeout } from '../platform/real-time.ts';
 import type { Api } from '../protocol/api.ts';
 import { ApiKey, responseHeaderVersion } from '../protocol/api-keys.ts';
-import { hostAndPortText } from '../protocol/config/config-listeners.ts';
+import { hostAndPortText } from '../protocol/config/endpoints.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 import { readResponseHeader } from '../protocol/generated/headers.ts';
 import { writeRequest } from '../protocol/request-frame.ts';
@@ -17,7 +17,7 @@ import { WireWriter } from '../protocol/wire-writer.ts';
 import { apiVersions } from './apis.ts';
 import { errorText } from './error-text.ts';
 import { KafkaError, RefusedError, UnavailableError } from './kafka-error.ts';
-import { apiVersionsRequest } from './shared-requests.ts';
+import { apiVersionsRequest } from './request-builders.ts';
 
 const CONNECT_TIMEOUT_MS = 10_000;
 /** `request.timeout.ms` of Kafka's clients. */

@@ -16,7 +16,7 @@ import { OAUTHBEARER } from '../protocol/sasl/login-modules.ts';
 import { fetchBearerToken } from './bearer-token.ts';
 import { Connection, type Dial } from './connection.ts';
 import { KafkaError } from './kafka-error.ts';
-import { type Credentials, logIn } from './log-in.ts';
+import { type Credentials, logIn } from './sasl-authentication.ts';
 
 /** The mechanisms to try, strongest first. OAUTHBEARER has no password, so it must be requested explicitly. */
 const MECHANISMS: readonly string[] = ['SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN'];

@@ -1,4 +1,4 @@
-/** Adds and removes the SCRAM users, ACLs and quotas that the tables of `sheets.ts` show. */
+/** Adds and removes the SCRAM users, ACLs and quotas that the tables of `cluster-tables.ts` show. */
 import type { AclBinding } from '../client/admin/acls.ts';
 import { parsePrincipal } from '../client/admin/acls.ts';
 import type { Admin } from '../client/admin/admin.ts';

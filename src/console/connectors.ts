@@ -12,8 +12,8 @@ import type {
 } from './api-types.ts';
 import type { ConsoleContext } from './console-host.ts';
 import { localService, pathSegment, type ServiceCall } from './local-service.ts';
-import type { OwnClient } from './own-client.ts';
 import { bodyOf, integerOf, nameOf } from './request-fields.ts';
+import type { OwnClient } from './user-client.ts';
 
 type RestState = { readonly state: string; readonly worker_id: string; readonly trace?: string };
 type RestStatus = {

@@ -18,18 +18,18 @@ import type {
   TopicList,
   TopicView,
 } from './api-types.ts';
+import { SHEETS } from './cluster-tables.ts';
 import * as configs from './configs.ts';
 import * as connectors from './connectors.ts';
 import type { ConsoleContext } from './console-host.ts';
 import * as flow from './flow.ts';
 import * as groupList from './group-list.ts';
 import * as groups from './groups.ts';
-import type { OwnClient } from './own-client.ts';
 import * as records from './records/record-api.ts';
 import { bodyOf, integerOf, nameOf, pageOf } from './request-fields.ts';
 import * as schemas from './schemas/schema-api.ts';
-import { SHEETS } from './sheets.ts';
 import * as topics from './topics.ts';
+import type { OwnClient } from './user-client.ts';
 
 type Answer = (own: OwnClient, request: Request, context: ConsoleContext) => Promise<unknown>;
 

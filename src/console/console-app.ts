@@ -5,17 +5,17 @@
 import type { FastifyInstance } from 'fastify';
 import type { BrokerLogger } from '../base/logger.ts';
 import { sendErrorsAsJson, userErrorsAsBadRequests } from '../broker/admin/json-errors.ts';
-import type { CallerAccess } from '../client/caller-access.ts';
+import type { CallerAccess } from '../client/caller-authorization.ts';
 import { newApp, type Url } from '../http/fastify.ts';
 import { word } from '../http/query.ts';
 import { CONSOLE_ROUTES, DOWNLOAD_PATH } from './api-types.ts';
 import { answers } from './console-api.ts';
 import type { ConsoleHost } from './console-host.ts';
-import { OwnClients } from './own-clients.ts';
 import { PAGE_HEADERS } from './page-files.ts';
 import { Downloads } from './records/downloads.ts';
 import { attachedLogin } from './sessions.ts';
 import { StreamedBody } from './streamed-body.ts';
+import { OwnClients } from './user-clients.ts';
 
 export type ConsoleSettings = {
   readonly access: CallerAccess;

@@ -8,7 +8,7 @@ import { adminPolicy } from '../broker/admin/admin-policy.ts';
 import type { MoreRoutes } from '../broker/admin/admin-server.ts';
 import { userErrorsAsBadRequests } from '../broker/admin/json-errors.ts';
 import type { ProcessView } from '../broker/inspect/process-view.ts';
-import type { CallerAccess, Login } from '../client/caller-access.ts';
+import type { CallerAccess, Login } from '../client/caller-authorization.ts';
 import type { LazyApp } from '../http/lazy-server.ts';
 import { BadRequestError } from '../http/query.ts';
 import { addRelayRoute } from '../http/relay-route.ts';
@@ -107,7 +107,7 @@ async function authenticate(access: CallerAccess, body: unknown): Promise<Login>
     throw new BadRequestError('user and password are required and must be strings');
   }
   const login = { name: user, password };
-  const { asCaller } = await import('../client/caller-access.ts');
+  const { asCaller } = await import('../client/caller-authorization.ts');
   await userErrorsAsBadRequests(() => asCaller(access, login, (it) => it.fetchMetadata([])));
   return login;
 }

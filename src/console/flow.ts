@@ -3,7 +3,7 @@
  * is authorized to describe.
  */
 import { Admin } from '../client/admin/admin.ts';
-import { authorizedTopics, isAuthorizedOnCluster } from '../client/caller-access.ts';
+import { authorizedTopics, isAuthorizedOnCluster } from '../client/caller-authorization.ts';
 import type { Client } from '../client/client.ts';
 import { AclOperation } from '../protocol/acl.ts';
 import type { FlowClient, FlowView } from './api-types.ts';

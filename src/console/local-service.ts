@@ -2,8 +2,8 @@
  * Sends requests to the schema registry and the Connect worker in the broker's process. A request carries the console
  * user's own credentials, so the service authorizes it like any other of that user.
  */
-import type { Login } from '../client/caller-access.ts';
-import { ask } from '../http/ask.ts';
+import type { Login } from '../client/caller-authorization.ts';
+import { ask } from '../http/http-request.ts';
 import { BadRequestError, ForbiddenError, NotFoundError } from '../http/query.ts';
 import type { ConsoleHost, LocalService } from './console-host.ts';
 

@@ -4,7 +4,7 @@
  */
 import { randomBytes } from 'node:crypto';
 import type { IncomingHttpHeaders } from 'node:http';
-import type { Login } from '../client/caller-access.ts';
+import type { Login } from '../client/caller-authorization.ts';
 
 /** The maximum number of sessions. Beyond it, the least recently used session is ended. */
 export const SESSIONS_MAX = 50;

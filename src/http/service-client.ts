@@ -1,8 +1,8 @@
 /** Sends requests to a JSON API with Basic authentication, and turns failures into errors that name the service. */
 import { percentDecoded } from '../base/text/percent-encoding.ts';
 import { UserError } from '../base/user-error.ts';
-import { ask } from './ask.ts';
 import type { Credentials } from './basic-authentication.ts';
+import { ask } from './http-request.ts';
 
 export type ServiceClientOptions = {
   /** The service's URL, `http://host:port`. It may include credentials and a context path. */

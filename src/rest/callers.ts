@@ -3,12 +3,12 @@
  * authentication, each caller gets a separate Kafka client, so the brokers authorize every operation under that user's
  * principal.
  */
-import { optionsOfUser } from '../client/broker-passwords.ts';
+import { optionsOfUser } from '../client/broker-password-verifier.ts';
 import { Client, type ClientOptions } from '../client/client.ts';
 import { Producer } from '../client/producer/producer.ts';
 import { type Credentials, parseCredentials } from '../http/basic-authentication.ts';
 import { clearInterval, nowMs, setInterval } from '../platform/real-time.ts';
-import { securityProtocolOf } from '../protocol/config/config-listeners.ts';
+import { securityProtocolOf } from '../protocol/config/endpoints.ts';
 import { RestError } from './rest-error.ts';
 import { lazySchemas, type OpenSchemas, type SchemaPort } from './schema-port.ts';
 

@@ -1,6 +1,6 @@
 /** Assembles the REST proxy from its routes, the callers' Kafka clients and the consumer instances. */
 import type { FastifyInstance } from 'fastify';
-import { BrokerPasswords } from '../client/broker-passwords.ts';
+import { BrokerPasswords } from '../client/broker-password-verifier.ts';
 import type { ClientOptions } from '../client/client.ts';
 import { basicAuthentication } from '../http/basic-authentication.ts';
 import { allowCrossOrigin, type CorsSettings } from '../http/cors.ts';

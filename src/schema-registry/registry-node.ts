@@ -24,9 +24,9 @@ import {
   type RegistryView,
   replay,
 } from './core/registry-state.ts';
+import { type RegistryAddress, urlOf, WriterElection } from './leader-election.ts';
 import { type LogEntry, type ReadEntry, RegistryLog, TimeoutError } from './registry-log.ts';
 import { readRecordBytesMax } from './schemas-topic.ts';
-import { type RegistryAddress, urlOf, WriterElection } from './writer-election.ts';
 
 /**
  * The registry's settings, which correspond to those of Confluent Schema Registry. They are plain, serializable data.

@@ -1,6 +1,6 @@
 /** A service whose routes are on the admin server, such as the console's API. */
 import type { ReachableProcess } from '../broker/inspect/process-view.ts';
-import type { CallerAccess } from '../client/caller-access.ts';
+import type { CallerAccess } from '../client/caller-authorization.ts';
 import { LazyApp } from '../http/lazy-server.ts';
 import { BadRequestError } from '../http/query.ts';
 import {

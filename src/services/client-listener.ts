@@ -6,9 +6,9 @@
 import type { KafkaConfig } from '../broker/core/config/kafka-config.ts';
 import { readTlsConfig } from '../broker/core/config/listener-tls-config.ts';
 import type { ReachableProcess } from '../broker/inspect/process-view.ts';
-import type { CallerAccess } from '../client/caller-access.ts';
+import type { CallerAccess } from '../client/caller-authorization.ts';
 import type { ClientOptions } from '../client/client.ts';
-import { hostAndPortText, isAnyHost, type Listener } from '../protocol/config/config-listeners.ts';
+import { hostAndPortText, isAnyHost, type Listener } from '../protocol/config/endpoints.ts';
 
 export type ListeningBroker = Pick<ReachableProcess, 'config' | 'listeners'> & {
   /** The addresses of all brokers, if the service must keep working while this broker is down. */

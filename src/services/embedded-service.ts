@@ -10,7 +10,7 @@ import {
 } from '../http/lazy-server.ts';
 import { listenError } from '../platform/start-errors.ts';
 import type { LocalCertificate } from '../platform/tls/local-certificate.ts';
-import { hostAndPortText, isAnyHost } from '../protocol/config/config-listeners.ts';
+import { hostAndPortText, isAnyHost } from '../protocol/config/endpoints.ts';
 import {
   type ClientListener,
   chooseClientListener,

@@ -4,7 +4,7 @@ import { isIP } from 'node:net';
 import type { KafkaConfig } from '../broker/core/config/kafka-config.ts';
 import { readTlsConfig } from '../broker/core/config/listener-tls-config.ts';
 import { loadTlsOptions } from '../platform/tls/tls-options.ts';
-import { isAnyHost } from '../protocol/config/config-listeners.ts';
+import { isAnyHost } from '../protocol/config/endpoints.ts';
 
 export type ListenerTrust = {
   /** The host to connect to, chosen so that verification of the listener's certificate succeeds. */

@@ -5,15 +5,11 @@
 import { UserError } from '../base/user-error.ts';
 import { ANONYMOUS_PRINCIPAL } from '../broker/connections/request-context.ts';
 import { findFreePorts } from '../platform/net/free-ports.ts';
-import {
-  hostAndPortText,
-  isAnyHost,
-  parseAdminListener,
-} from '../protocol/config/config-listeners.ts';
 import { ConfigError } from '../protocol/config/config-value.ts';
+import { hostAndPortText, isAnyHost, parseAdminListener } from '../protocol/config/endpoints.ts';
 import { controllerCountOf } from './cluster-size.ts';
 import { ANY_HOST_REACHED_AT } from './node-properties.ts';
-import { quickHeartbeats } from './quick-heartbeats.ts';
+import { quickHeartbeats } from './short-heartbeats.ts';
 
 export type ClusterLayout = {
   readonly host: string;

@@ -21,7 +21,7 @@ import {
   warnOfConfigs,
   warnOfUnusedDataDir,
   withPortAdvice,
-} from './program-options.ts';
+} from './option-validation.ts';
 
 /** The option types of `startBroker`. */
 export const BROKER_OPTION_TYPES: OptionTypes<StartBrokerOptions> = {

@@ -11,7 +11,7 @@ import { newUuid } from '../platform/new-uuid.ts';
 import { LazyPinoLogger, LOG_LEVELS, type LogLevel } from '../platform/process/pino-logger.ts';
 import { announceBrokerStopped } from '../platform/process/stop-channel.ts';
 import { isPortTaken } from '../platform/start-errors.ts';
-import { DEFAULT_HOST, hostAndPortText } from '../protocol/config/config-listeners.ts';
+import { DEFAULT_HOST, hostAndPortText } from '../protocol/config/endpoints.ts';
 import { startAdmin } from './admin.ts';
 import {
   type ClusterDirectories,
@@ -22,7 +22,7 @@ import type { Cluster, ClusterBroker, StartClusterOptions } from './cluster-opti
 import { clusterPorts, layOut, memberProperties } from './cluster-properties.ts';
 import { BROKERS_MAX } from './cluster-size.ts';
 import { givenProperties, overridesFrom } from './node-properties.ts';
-import { type OptionTypes, warnOfConfigs } from './program-options.ts';
+import { type OptionTypes, warnOfConfigs } from './option-validation.ts';
 
 /** The option types of `startCluster`. */
 export const CLUSTER_OPTION_TYPES: OptionTypes<StartClusterOptions> = {

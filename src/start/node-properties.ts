@@ -8,16 +8,16 @@ import { resolveProviders } from '../platform/config/config-providers.ts';
 import type { ConfigSources } from '../platform/config/config-sources.ts';
 import { propertiesFromEnvironment } from '../platform/config/environment.ts';
 import { readUserText } from '../platform/files/user-file.ts';
+import { ConfigError } from '../protocol/config/config-value.ts';
 import {
   DEFAULT_HOST,
   DEFAULT_PORT,
   hostAndPortText,
   isAnyHost,
   type SecurityProtocolName,
-} from '../protocol/config/config-listeners.ts';
-import { ConfigError } from '../protocol/config/config-value.ts';
+} from '../protocol/config/endpoints.ts';
 import { jaasFileProperties } from './jaas-file.ts';
-import { quickHeartbeats } from './quick-heartbeats.ts';
+import { quickHeartbeats } from './short-heartbeats.ts';
 
 export type NodeOptions = ConfigSources & {
   readonly host?: string | undefined;

@@ -4,8 +4,8 @@
  */
 
 import type { LocalCertificate } from '../platform/tls/local-certificate.ts';
-import { isAnyHost, securityProtocolOf } from '../protocol/config/config-listeners.ts';
 import { ConfigError } from '../protocol/config/config-value.ts';
+import { isAnyHost, securityProtocolOf } from '../protocol/config/endpoints.ts';
 import { jaasConfigText } from '../protocol/sasl/jaas.ts';
 import { PLAIN_MODULE } from '../protocol/sasl/login-modules.ts';
 import type { NodeSecurity } from './node-properties.ts';

@@ -1,6 +1,6 @@
 /** The schema registry that `startBroker` starts beside the broker. */
-import type { Login } from '../client/caller-access.ts';
-import { DEFAULT_HOST } from '../protocol/config/config-listeners.ts';
+import type { Login } from '../client/caller-authorization.ts';
+import { DEFAULT_HOST } from '../protocol/config/endpoints.ts';
 import type { SchemaRegistry } from '../schema-registry/start/standalone-registry.ts';
 import type { EmbeddedOptions } from '../services/embedded-service.ts';
 import type { StartBrokerOptions } from './broker-options.ts';

@@ -4,7 +4,11 @@ import { int64 } from './api/codecs.ts';
 import type { GlobalKTable, KStream, KTable } from './api/dsl.ts';
 import { DEFAULT_KEY_CODEC, DEFAULT_VALUE_CODEC } from './api/json.ts';
 import type { Duration, JavaNames, Naming, SourceOptions, StepOptions } from './api/options.ts';
-import type { ConnectionOptions, RunningApplication, StartOptions } from './api/running.ts';
+import type {
+  ConnectionOptions,
+  RunningApplication,
+  StartOptions,
+} from './api/running-application.ts';
 import type { TestDriver, TestOptions } from './api/test-driver.ts';
 import type { OutputTopic, Topic } from './api/topic.ts';
 import { TopologyError } from './core/errors.ts';
@@ -14,8 +18,8 @@ import { addStream } from './core/plan/stream-steps.ts';
 import { addGlobalTable, addTable } from './core/plan/table-steps.ts';
 import { buildTopology, type InternalTopic, type Topology } from './core/plan/topology.ts';
 import { Options, requireCodec, requireName } from './dsl/check-options.ts';
-import { GlobalTableDsl, StreamDsl, TableDsl } from './dsl/flows.ts';
 import { STEP_OPTIONS, sourceTopic, stateOptions, stepOptions } from './dsl/step-options.ts';
+import { GlobalTableDsl, StreamDsl, TableDsl } from './dsl/streams-and-tables.ts';
 import { Driver } from './testing/driver.ts';
 
 type AnyCodec = OutputTopic<never, never>['key'] & { readonly decode: (bytes: Buffer) => unknown };

@@ -41,7 +41,7 @@ export type {
   StartOptions,
   StoreQueries,
   TaskStatus,
-} from './api/running.ts';
+} from './api/running-application.ts';
 export {
   type RegistryCodecOptions,
   type RegistryOptions,

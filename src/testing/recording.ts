@@ -1,10 +1,10 @@
 /** `openRecording`: replays a recorded broker run inside a test. */
 import { types } from 'node:util';
 import { Replay } from '../broker/recorder/replay.ts';
-import { checkOptions, type OptionTypes } from '../start/program-options.ts';
+import { checkOptions, type OptionTypes } from '../start/option-validation.ts';
+import { reportText, waitingIn } from './failure-report.ts';
 import { TestFaults } from './faults/faults.ts';
 import type { Recording, RunOptions } from './recording-types.ts';
-import { reportText, waitingIn } from './report.ts';
 
 const RUN_OPTION_TYPES: OptionTypes<RunOptions> = { until: 'any' };
 

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import type { Standstill } from '../base/standstill.ts';
+import type { Standstill } from '../base/data-age.ts';
 import { UserError } from '../base/user-error.ts';
 import type { KafkaConfig } from '../broker/core/config/kafka-config.ts';
 import { NamesByCase } from '../broker/core/controller/topics/case-collisions.ts';
@@ -19,7 +19,7 @@ import {
   type SnapshotFile,
   UNKNOWN_AGE,
   writeContents,
-} from './snapshot-contents.ts';
+} from './snapshot-manifest.ts';
 import type { Snapshot } from './snapshot-type.ts';
 
 /** Files that belong to the directory itself and not to the broker's state. */

@@ -1,19 +1,19 @@
 /** `startTestBroker`: a broker like that of `startBroker`, with helpers that control and inspect it. */
 import type { FaultPort } from '../broker/server/fault-port.ts';
 import { Client } from '../client/client.ts';
-import { holdProcess } from '../platform/process/hold-process.ts';
+import { holdProcess } from '../platform/process/keep-process-alive.ts';
 import type { Broker, StartBrokerOptions } from '../start/broker-options.ts';
 import { BROKER_OPTION_TYPES, type LaunchedBroker, launchBroker } from '../start/launch-broker.ts';
-import { checkOptions, type OptionTypes } from '../start/program-options.ts';
-import { localPlaintextClient } from './beside-broker.ts';
+import { checkOptions, type OptionTypes } from '../start/option-validation.ts';
 import { CLIENT_ID } from './client-id.ts';
 import type { ConnectAccess, TestConnectOptions } from './connect/connect-types.ts';
 import { OptionalConnect } from './connect/optional-connect.ts';
+import { reportOf } from './failure-report.ts';
 import { TestFaults } from './faults/faults.ts';
 import type { Faults, RequestFilter, SentRequest } from './faults/types.ts';
 import { freePort } from './free-port.ts';
-import { insightIn } from './groups/group-insight.ts';
-import { reportOf } from './report.ts';
+import { insightIn } from './groups/group-inspector.ts';
+import { localPlaintextClient } from './local-client.ts';
 import { MemorySnapshot, readSnapshot } from './snapshot.ts';
 import type { Snapshot } from './snapshot-type.ts';
 import { endText, TestProcess } from './test-process.ts';

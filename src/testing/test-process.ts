@@ -3,13 +3,13 @@
  * behind the same sockets, so clients stay connected.
  */
 
-import type { Standstill } from '../base/standstill.ts';
+import type { Standstill } from '../base/data-age.ts';
 import type { Broker } from '../broker/broker.ts';
-import type { RememberedByClients } from '../broker/core/controller/outdated.ts';
+import type { RememberedByClients } from '../broker/core/controller/bump-after-restore.ts';
 import { BrokerProcess, type BrokerProcessOptions } from '../broker/runtime/broker-process.ts';
 import { MemoryDisk } from '../broker/runtime/disk/memory-disk.ts';
 import { MemorySnapshot, onlyLogDir } from './snapshot.ts';
-import type { SnapshotAge } from './snapshot-contents.ts';
+import type { SnapshotAge } from './snapshot-manifest.ts';
 import { type ClockFollower, followClock, untilIdle } from './time/follow-clock.ts';
 import { TestClock } from './time/test-clock.ts';
 import type { Timed } from './time/time.ts';

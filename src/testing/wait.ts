@@ -1,7 +1,7 @@
 /** Polls for a condition until a timeout. The timeout error describes the last state that was seen. */
 import { pause } from '../client/client.ts';
-import { holdProcess } from '../platform/process/hold-process.ts';
-import type { OptionTypes } from '../start/program-options.ts';
+import { holdProcess } from '../platform/process/keep-process-alive.ts';
+import type { OptionTypes } from '../start/option-validation.ts';
 import { Deadline, TIMED_OUT } from './deadline.ts';
 
 /** The options of every test helper that waits. */

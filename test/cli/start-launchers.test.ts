@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { isForegroundScript } from '../../src/cli/start/parent.ts';
+import { isForegroundScript } from '../../src/cli/start/parent-exit.ts';
 import { accepts, buildProgram, killAll, Program } from './program-process.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));

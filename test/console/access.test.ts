@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Acl, NewQuota, NewUser, Sheet } from '../../src/console/api-types.ts';
 import { type Broker, startBroker } from '../../src/index.ts';
-import { type Answer, askOf, tokenOf } from './ask.ts';
+import { type Answer, askOf, tokenOf } from './api-client.ts';
 
 let broker: Broker;
 let token: string;

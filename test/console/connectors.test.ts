@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import type { ConnectorView, Session } from '../../src/console/api-types.ts';
 import { startTestBroker } from '../../src/testing/index.ts';
-import { askOf, tokenOf } from './ask.ts';
+import { askOf, tokenOf } from './api-client.ts';
 
 it('reports a failed task, restarts it, lists its offsets, and pauses it', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'odradek-sink-'));

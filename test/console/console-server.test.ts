@@ -14,11 +14,11 @@ import {
   type TopicList,
   type TopicView,
 } from '../../src/console/api-types.ts';
-import { shownBytes } from '../../src/console/records/shown-bytes.ts';
+import { shownBytes } from '../../src/console/records/display-bytes.ts';
 import { type Broker, startBroker } from '../../src/index.ts';
 import { startTestBroker } from '../../src/testing/index.ts';
 import { runCommand } from '../cli/run-command.ts';
-import { type Answer, askOf, tokenOf } from './ask.ts';
+import { type Answer, askOf, tokenOf } from './api-client.ts';
 
 const GZIPPED_BYTES_MAX = 150 * 1024;
 

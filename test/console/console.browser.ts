@@ -8,9 +8,9 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type Broker, startBroker } from '../../src/index.ts';
 import { runCommand } from '../cli/run-command.ts';
-import { askOf, tokenOf } from './ask.ts';
+import { askOf, tokenOf } from './api-client.ts';
 import { ConsolePage, NARROW, WIDE } from './console-page.ts';
-import { type Shop, startShop, startStuck, writeEvil } from './shop.ts';
+import { type Shop, startShop, startStuck, writeEvil } from './sample-workload.ts';
 
 const EVIL = '<img src=x onerror="window.isHacked=true">';
 

@@ -1,7 +1,7 @@
 /** Tests the console's expression language for filtering records. */
 import { describe, expect, it } from 'vitest';
 import { matchesOf } from '../../src/console/filter/matches.ts';
-import { OpenedRecord } from '../../src/console/records/opened-record.ts';
+import { OpenedRecord } from '../../src/console/records/decoded-record.ts';
 import { TimestampType } from '../../src/protocol/records/record-batch.ts';
 
 type Parts = {

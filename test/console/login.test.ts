@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import type { Session, TopicList } from '../../src/console/api-types.ts';
 import { startBroker } from '../../src/index.ts';
 import { runCommand } from '../cli/run-command.ts';
-import { askOf, tokenOf } from './ask.ts';
+import { askOf, tokenOf } from './api-client.ts';
 
 type Refusal = { readonly error: string };
 

@@ -3,7 +3,8 @@ import { expect, it } from 'vitest';
 import { csvCell } from '../../src/base/text/csv-cell.ts';
 import type { RecordView, ShownBytes } from '../../src/console/api-types.ts';
 import { produceCommand } from '../../src/console/page/command.ts';
-import { time } from '../../src/console/page/figures.ts';
+import { isWritable } from '../../src/console/page/display-value.ts';
+import { time } from '../../src/console/page/format.ts';
 import { CommitWatch } from '../../src/console/page/groups/group-health.ts';
 import {
   axisTop,
@@ -13,17 +14,16 @@ import {
   lineOf,
 } from '../../src/console/page/groups/lag-history.ts';
 import { sortRows } from '../../src/console/page/lists/sort-rows.ts';
-import { pauseAfter } from '../../src/console/page/pause.ts';
-import { isWritable } from '../../src/console/page/readable.ts';
+import { pauseAfter } from '../../src/console/page/poll-delay.ts';
 import { hexLines, numberIn } from '../../src/console/page/records/hex.ts';
-import { differences } from '../../src/console/page/schemas/differences.ts';
+import { differences } from '../../src/console/page/schemas/line-diff.ts';
 import {
   indentedJson,
   readableSchema,
   reasonsOf,
 } from '../../src/console/page/schemas/schema-text.ts';
+import { OpenedRecord } from '../../src/console/records/decoded-record.ts';
 import { FILE_FORMATS } from '../../src/console/records/export-formats.ts';
-import { OpenedRecord } from '../../src/console/records/opened-record.ts';
 
 const text = (it: string): ShownBytes => ({
   text: it,

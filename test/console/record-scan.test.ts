@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Download, RecordRequest, ScanProgress } from '../../src/console/api-types.ts';
 import { openDecoder } from '../../src/console/records/decoders.ts';
 import { type Broker, startBroker } from '../../src/index.ts';
-import { askOf, tokenOf } from './ask.ts';
+import { askOf, tokenOf } from './api-client.ts';
 import { fillTopic } from './fill-topic.ts';
 
 let broker: Broker;

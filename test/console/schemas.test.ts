@@ -15,7 +15,7 @@ import { withSchemaId } from '../../src/schema/core/schema-id.ts';
 import { givenProperties } from '../../src/start/node-properties.ts';
 import { runCommand } from '../cli/run-command.ts';
 import { ask as askRegistry } from '../schema-registry/registry-client.ts';
-import { type Answer, askOf, tokenOf } from './ask.ts';
+import { type Answer, askOf, tokenOf } from './api-client.ts';
 
 let broker: Broker;
 let token: string;

@@ -1,8 +1,8 @@
 /** Tests that the console's page is the only web page that can call the `/testing` routes. */
 import { expect, it } from 'vitest';
 import { startBroker } from '../../src/index.ts';
-import { tokenOf } from './ask.ts';
-import { startTestedBroker } from './tested-broker.ts';
+import { tokenOf } from './api-client.ts';
+import { startTestedBroker } from './testing-broker.ts';
 
 const TESTED = '<meta name="odradek-tested" content="true" />';
 

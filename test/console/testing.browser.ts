@@ -4,8 +4,8 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { BrokerProcess } from '../../src/broker/runtime/broker-process.ts';
 import { runCommand } from '../cli/run-command.ts';
 import { openBrowser } from './browser.ts';
-import { writeEvil } from './shop.ts';
-import { startTestedBroker } from './tested-broker.ts';
+import { writeEvil } from './sample-workload.ts';
+import { startTestedBroker } from './testing-broker.ts';
 
 let broker: BrokerProcess;
 let browser: Browser;

@@ -1,7 +1,7 @@
 /** The Host and Origin guard, as one table for every service. */
 import { hostname } from 'node:os';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { tokenOf } from '../console/ask.ts';
+import { tokenOf } from '../console/api-client.ts';
 import { type AllServices, send, startAllServices } from '../services/all-services.ts';
 
 type Headers = Readonly<Record<string, string>>;

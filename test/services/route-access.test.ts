@@ -15,7 +15,7 @@ import { newLocalCertificate } from '../../src/platform/tls/local-certificate.ts
 import { openRestApp } from '../../src/rest/rest-routes.ts';
 import { newRegistryApp } from '../../src/schema-registry/http/registry-app.ts';
 import type { RegistryPort } from '../../src/schema-registry/http/registry-port.ts';
-import { askOf, tokenOf } from '../console/ask.ts';
+import { askOf, tokenOf } from '../console/api-client.ts';
 import { silent } from '../schema-registry/registry-client.ts';
 import { type AllServices, type Sent, send, startAllServices } from './all-services.ts';
 import { PARAMS, ROUTE_TABLE, type Row, SCHEMA } from './route-table.ts';

@@ -4,8 +4,8 @@
  */
 import { describe, expect, it } from 'vitest';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
-import { type Ask, logInBy } from './login-tokens.ts';
 import type { ApiName, ResponseOf, SomeRequest } from './messages.ts';
+import { type Ask, logInBy } from './sasl-exchange.ts';
 import { SimCluster } from './sim-cluster.ts';
 
 const PROPERTIES = {

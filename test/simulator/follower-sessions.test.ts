@@ -1,7 +1,7 @@
 /** Tests followers' incremental fetch sessions: each Fetch request lists only the partitions that changed. */
 import { expect, it, vi } from 'vitest';
 import type { FetchRequest } from '../../src/protocol/generated/fetch.ts';
-import { askNode } from './ask-node.ts';
+import { askNode } from './request-node.ts';
 import { SimCluster } from './sim-cluster.ts';
 import { batchOf, PRODUCE_BY_NAME, produceRequest } from './topics.ts';
 

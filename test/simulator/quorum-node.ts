@@ -20,9 +20,9 @@ import type {
   RaftResponse,
 } from '../../src/broker/core/raft/raft-message.ts';
 import type { Raft } from '../../src/broker/core/raft/raft-state.ts';
+import { tellEffect } from './describe-quorum-effect.ts';
 import { type SimBatch, SimQuorumLog, type SimSnapshot } from './quorum-log.ts';
 import type { QuorumSimulation } from './quorum-simulation.ts';
-import { tellEffect } from './quorum-story.ts';
 
 type Effect<K extends RaftEffect['kind']> = Extract<RaftEffect, { readonly kind: K }>;
 

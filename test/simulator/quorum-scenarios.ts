@@ -1,13 +1,11 @@
 /**
  * Named scenarios for a simulated quorum: those of Kafka's RaftEventSimulationTest, plus one for each known KRaft
- * pitfall, built from `quorum-troubles.ts`. Every scenario ends by healing all faults, after which the quorum must
+ * pitfall, built from `quorum-faults.ts`. Every scenario ends by healing all faults, after which the quorum must
  * commit a new record on every node.
  */
 import { assert } from '../../src/base/assert.ts';
 import { currentVoters } from '../../src/broker/core/raft/raft-state.ts';
 import { Violation } from './quorum-checker.ts';
-import type { QuorumMutation } from './quorum-mutations.ts';
-import { CALM, type QuorumSetting, QuorumSimulation } from './quorum-simulation.ts';
 import {
   addOne,
   addUntilVoter,
@@ -35,7 +33,9 @@ import {
   trimOne,
   until,
   voterIdsOf,
-} from './quorum-troubles.ts';
+} from './quorum-faults.ts';
+import type { QuorumMutation } from './quorum-mutations.ts';
+import { CALM, type QuorumSetting, QuorumSimulation } from './quorum-simulation.ts';
 
 export type QuorumScenario = {
   readonly name: string;

@@ -1,5 +1,5 @@
 /** Sets up the minimum that members of a share group need in a cluster: initialized share state for a topic. */
-import { askNode } from './ask-node.ts';
+import { askNode } from './request-node.ts';
 import type { SimCluster } from './sim-cluster.ts';
 
 export const GROUP = 'g';

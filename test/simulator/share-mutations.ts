@@ -4,7 +4,7 @@ import { SharePartitionEntry } from '../../src/broker/coordinators/share-partiti
 import { SharePartitions } from '../../src/broker/coordinators/share-partitions/share-partitions.ts';
 import { DeliveryState } from '../../src/broker/core/share-partition/deliveries.ts';
 import type { StateBatch } from '../../src/broker/core/share-state/state-batches.ts';
-import { type Answers, NO_TICKET } from '../../src/broker/node/answers.ts';
+import { type Answers, NO_TICKET } from '../../src/broker/node/response-queue.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
 import { type Mutation, replace } from './mutation.ts';
 

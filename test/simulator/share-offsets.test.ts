@@ -4,7 +4,7 @@
  */
 import { expect, it } from 'vitest';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
-import { askNode } from './ask-node.ts';
+import { askNode } from './request-node.ts';
 import { GROUP, initializeGroup, leaderOf, STATE_TOPIC } from './share-groups.ts';
 import { SimCluster } from './sim-cluster.ts';
 import { batchOf, PRODUCE_BY_NAME, produceRequest } from './topics.ts';

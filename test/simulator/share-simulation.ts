@@ -4,8 +4,8 @@
  * partition with a consistent history (`share-history.ts`).
  */
 import { ShareStateClient } from '../../src/broker/coordinators/share-state/share-state-client.ts';
-import { askNode } from './ask-node.ts';
 import { replace, type Undo } from './mutation.ts';
+import { askNode } from './request-node.ts';
 import { GROUP, initializeGroup, leaderOf, STATE_TOPIC } from './share-groups.ts';
 import { ShareHistory, type Term } from './share-history.ts';
 import { ShareMember, type ShareWorld } from './share-member.ts';

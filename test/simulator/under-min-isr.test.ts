@@ -1,7 +1,7 @@
 /** Tests which errors clients get, and when, while the ISR is smaller than `min.insync.replicas`. */
 import { describe, expect, it } from 'vitest';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
-import { askNode } from './ask-node.ts';
+import { askNode } from './request-node.ts';
 import { SimCluster } from './sim-cluster.ts';
 import { batchOf, PRODUCE_BY_NAME, produceRequest } from './topics.ts';
 

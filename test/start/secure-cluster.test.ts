@@ -12,7 +12,7 @@ import { findFreePorts } from '../../src/platform/net/free-ports.ts';
 import { clientTlsOf, connectByTls } from '../../src/platform/tls/client-tls.ts';
 import { startAdmin } from '../../src/start/admin.ts';
 import { batchOf, PRODUCE_BY_NAME, produceRequest } from '../simulator/topics.ts';
-import { logIn } from '../support/log-in.ts';
+import { logIn } from '../support/authenticate.ts';
 import { TcpClient } from '../support/tcp-client.ts';
 
 const NODE_IDS = [1, 2, 3];

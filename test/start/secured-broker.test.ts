@@ -7,7 +7,7 @@ import { afterAll, afterEach, describe, expect, it } from 'vitest';
 import { secureStart } from '../../src/cli/start/start-security.ts';
 import { type Broker, startBroker } from '../../src/index.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
-import { logIn } from '../support/log-in.ts';
+import { logIn } from '../support/authenticate.ts';
 import { TcpClient } from '../support/tcp-client.ts';
 
 const users = { alice: 'alice-secret', 'böb "b"': 'p=a,s\\s:"ö' };

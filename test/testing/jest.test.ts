@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { BrokerProcess } from '../../src/broker/runtime/broker-process.ts';
 import { Client } from '../../src/client/client.ts';
-import { ENDINGS_KEY, type Ending } from '../../src/testing/jest/endings.ts';
+import { ENDINGS_KEY, type Ending } from '../../src/testing/jest/cleanups.ts';
 import { ownBroker, ownTopics, sharedBroker } from '../../src/testing/jest/index.ts';
 import { openRecording } from '../../src/testing/recording.ts';
 

@@ -1,5 +1,5 @@
 /** Remembers recently rejected connections and the reasons, so that `odradek why` can explain a stuck client. */
-import { Recent } from '../../base/collections/recent.ts';
+import { Recent } from '../../base/collections/recent-items.ts';
 
 type ClientIdentity = {
   /** The client id. Empty if the client has not sent one. */

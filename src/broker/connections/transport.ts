@@ -3,7 +3,7 @@
  * the simulator with queues. Inbound events are calls on the broker's inbox (`TransportEvents`). They only enqueue; the
  * broker handles them in its next tick.
  */
-import type { PeerRole } from '../../protocol/config/config-listeners.ts';
+import type { PeerRole } from '../../protocol/config/endpoints.ts';
 
 export interface Transport {
   /** If true, callers of `send` must flag data that contains secrets, so that a recording can omit it. */

@@ -15,9 +15,9 @@ import { MetadataVersion, SUPPORTED_FEATURES } from '../core/metadata/features.t
 import { type EndPoint, metadataVersionOf } from '../core/metadata/image.ts';
 import type { LogDirectory } from '../log/log-directory.ts';
 import type { LogManager } from '../log/manager/log-manager.ts';
-import { NO_TICKET } from '../node/answers.ts';
+import type { TicketOpener } from '../node/internal-tickets.ts';
 import type { NodeView } from '../node/node-view.ts';
-import type { TicketOpener } from '../node/own-tickets.ts';
+import { NO_TICKET } from '../node/response-queue.ts';
 import type { ControllerChannel, ControllerReply } from './controller-channel.ts';
 
 /** Routes the controller's response to `onRegistered` or `onHeartbeat`. */

@@ -11,8 +11,8 @@ import type { CreateTopicsResponse } from '../../protocol/generated/create-topic
 import type { EnvelopeRequest, EnvelopeResponse } from '../../protocol/generated/envelope.ts';
 import type { Connections } from '../connections/connections.ts';
 import type { RequestContext } from '../connections/request-context.ts';
-import { type Answers, NO_TICKET } from '../node/answers.ts';
 import type { NodeView } from '../node/node-view.ts';
+import { type Answers, NO_TICKET } from '../node/response-queue.ts';
 import type { NotePlace } from '../node/ticket-place.ts';
 import type { PeerOutcome, PeerSender } from '../peers/peers.ts';
 import type { QuorumHost } from '../quorum/quorum-host.ts';

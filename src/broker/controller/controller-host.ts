@@ -13,6 +13,7 @@ import type { Prng } from '../../base/prng.ts';
 import { ConfigError } from '../../protocol/config/config-value.ts';
 import { ConfigResourceType } from '../../protocol/config/resource-type.ts';
 import type { KafkaConfig } from '../core/config/kafka-config.ts';
+import type { RememberedByClients } from '../core/controller/bump-after-restore.ts';
 import { decide, newControllerSoft } from '../core/controller/controller.ts';
 import type { ControllerCommand } from '../core/controller/controller-command.ts';
 import {
@@ -20,15 +21,14 @@ import {
   type ControllerSoft,
   newControllerOutbox,
 } from '../core/controller/controller-context.ts';
-import type { RememberedByClients } from '../core/controller/outdated.ts';
 import { nextDeadlineMs } from '../core/controller/periodic-tasks.ts';
 import { RECORDS_MAX } from '../core/controller/record-limits.ts';
 import { newMetadataDelta } from '../core/metadata/delta.ts';
 import { configsOf, type MetadataImage, type MetadataImageView } from '../core/metadata/image.ts';
 import type { MetadataRecord } from '../core/metadata/metadata-record.ts';
 import { replay } from '../core/metadata/replay.ts';
-import type { Answers } from '../node/answers.ts';
 import type { NodeView } from '../node/node-view.ts';
+import type { Answers } from '../node/response-queue.ts';
 import type { NotePlace } from '../node/ticket-place.ts';
 
 /** The part of the quorum that the controller uses. */
@@ -244,7 +244,7 @@ export class ControllerHost {
     const defaults = configsOf(image, ConfigResourceType.BROKER, '');
     const own = configsOf(image, ConfigResourceType.BROKER, String(this.config.nodeId));
     try {
-      // Invalid configs are skipped silently here, because `follow-metadata.ts` already logs them.
+      // Invalid configs are skipped silently here, because `publish-metadata.ts` already logs them.
       this.config = this.config.withUsableDynamic(defaults, own, () => {});
     } catch (error) {
       if (!(error instanceof ConfigError)) throw error;

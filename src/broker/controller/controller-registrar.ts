@@ -8,9 +8,9 @@ import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { ControllerRegistrationResponse } from '../../protocol/generated/controller-registration.ts';
 import { SUPPORTED_FEATURES } from '../core/metadata/features.ts';
 import type { EndPoint } from '../core/metadata/image.ts';
-import { NO_TICKET } from '../node/answers.ts';
+import type { TicketOpener } from '../node/internal-tickets.ts';
 import type { NodeView } from '../node/node-view.ts';
-import type { TicketOpener } from '../node/own-tickets.ts';
+import { NO_TICKET } from '../node/response-queue.ts';
 import type { ControllerChannel, ControllerReply } from './controller-channel.ts';
 
 /** Routes the active controller's response to `onRegistered`. */

@@ -4,7 +4,7 @@
  */
 import { apiName } from '../../protocol/api-keys.ts';
 import type { ReplySlot } from '../connections/connection.ts';
-import { NO_TICKET } from '../node/answers.ts';
+import { NO_TICKET } from '../node/response-queue.ts';
 import type { TicketPlace } from '../node/ticket-place.ts';
 import type { Parts } from '../parts.ts';
 

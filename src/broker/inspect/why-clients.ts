@@ -11,10 +11,10 @@ import {
   limitOf,
   measuredAs,
 } from '../core/quota/client-quota-limits.ts';
-import { listed } from '../core/why/phrases.ts';
+import { listed } from '../core/why/formatting.ts';
 import type { ClientFacts, FetchFacts, ProduceFacts } from '../core/why/why-view.ts';
 import type { Parts } from '../parts.ts';
-import { REFUSALS_KEPT_MS } from '../server/client-refusals.ts';
+import { REFUSALS_KEPT_MS } from '../server/recent-client-errors.ts';
 import { openRequests } from './open-requests.ts';
 
 const QUOTA_KINDS: readonly ClientQuotaKind[] = [

@@ -10,7 +10,7 @@ import {
   type TransactionMetadata,
   TransactionStatus,
 } from '../core/transaction/transaction-hard.ts';
-import { fetchedPartitionKey, readerOf } from '../core/why/reader.ts';
+import { fetchedPartitionKey, readerOf } from '../core/why/fetch-activity.ts';
 import type {
   ClientFacts,
   DeliveryFacts,

@@ -3,9 +3,10 @@
  * (`Tail`), reads of older records from disk (`ColdReads`), and the queues of pending work and events. The store
  * enforces one rule: any I/O error takes its log directory offline until restart, and nothing is retried (KIP-112).
  */
+
+import type { Standstill } from '../../base/data-age.ts';
 import type { BrokerLogger } from '../../base/logger.ts';
 import type { Prng } from '../../base/prng.ts';
-import type { Standstill } from '../../base/standstill.ts';
 import { Deletions } from './deletions.ts';
 import type { Disk } from './disk.ts';
 import { FilePool } from './file-pool.ts';
@@ -75,10 +76,10 @@ export class LogStore {
   wallMs: number;
   /**
    * Bytes that this tick may still read from the logs to check whether an out-of-order batch is a producer's retry
-   * (`producer-recall.ts`).
+   * (`duplicate-search.ts`).
    */
   recallBytesLeft: number;
-  /** Reusable read buffer for `producer-recall.ts`. Allocating one each time would cost more than the read. */
+  /** Reusable read buffer for `duplicate-search.ts`. Allocating one each time would cost more than the read. */
   recallWindow: Buffer | null;
   /** Whether a log was truncated below its recovery point. The checkpoint must be rewritten before new writes. */
   recoveryPointMovedBack: boolean;

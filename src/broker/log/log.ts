@@ -29,14 +29,14 @@ import { rollAt } from './log-roll.ts';
 import { type LogParts, LogState } from './log-state.ts';
 import type { LogStore } from './log-store.ts';
 import { truncateFully, truncateLog } from './log-truncation.ts';
+import { recallBatch } from './producers/duplicate-search.ts';
 import type { AppendOrigin } from './producers/producer-append.ts';
-import { recallBatch } from './producers/producer-recall.ts';
 import { type LogRead, readLog } from './reading/log-read.ts';
 import {
   type FoundOffset,
   findOffsetByTimestamp,
   findOffsetOfMaxTimestamp,
-} from './reading/time-look-up.ts';
+} from './reading/timestamp-lookup.ts';
 import type { Segment } from './segments/segment.ts';
 import type { AbortedEntry, AbortedTransaction } from './segments/transaction-index.ts';
 import { WriteQueue } from './write-queue.ts';

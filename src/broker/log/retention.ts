@@ -7,7 +7,7 @@
  * Retention runs every `log.retention.check.interval.ms`. For compacted logs it also runs whenever the cleaner looks
  * for work, as in Kafka's LogCleaner.
  */
-import { ageMs } from '../../base/standstill.ts';
+import { ageMs } from '../../base/data-age.ts';
 import type { Log } from './log.ts';
 import { deleteSegment } from './log-deletion.ts';
 import { rollAt } from './log-roll.ts';

@@ -3,7 +3,7 @@
  * backs off exponentially between attempts.
  */
 import type { BrokerLogger } from '../../base/logger.ts';
-import { hostAndPortText } from '../../protocol/config/config-listeners.ts';
+import { hostAndPortText } from '../../protocol/config/endpoints.ts';
 import type { PeerAddress } from './peer-connection.ts';
 
 const BACKOFF_MS_MIN = 100;

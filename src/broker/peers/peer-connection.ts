@@ -1,12 +1,12 @@
 /** One outbound connection to another node. It frames requests, and matches responses to them. */
 import { RingQueue } from '../../base/collections/ring-queue.ts';
 import { ApiKey, responseHeaderVersion } from '../../protocol/api-keys.ts';
-import type { PeerRole } from '../../protocol/config/config-listeners.ts';
+import type { PeerRole } from '../../protocol/config/endpoints.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { readResponseHeader } from '../../protocol/generated/headers.ts';
 import { ProtocolError } from '../../protocol/protocol-error.ts';
 import { writeRequest } from '../../protocol/request-frame.ts';
-import type { SaslLogin } from '../../protocol/sasl/sasl-login.ts';
+import type { SaslLogin } from '../../protocol/sasl/sasl-client-authenticator.ts';
 import { WireReader } from '../../protocol/wire-reader.ts';
 import { WireWriter } from '../../protocol/wire-writer.ts';
 import { getPeerApi, type PeerApi } from './peer-apis.ts';

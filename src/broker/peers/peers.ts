@@ -16,9 +16,10 @@ import type { ApiVersionsResponse } from '../../protocol/generated/api-versions.
 import type { SaslAuthenticateResponse } from '../../protocol/generated/sasl-authenticate.ts';
 import type { SaslHandshakeResponse } from '../../protocol/generated/sasl-handshake.ts';
 import { ProtocolError } from '../../protocol/protocol-error.ts';
-import type { LoginStep, SaslLogin } from '../../protocol/sasl/sasl-login.ts';
+import type { LoginStep, SaslLogin } from '../../protocol/sasl/sasl-client-authenticator.ts';
 import type { Transport } from '../connections/transport.ts';
 import { findPeerApi } from './peer-apis.ts';
+import type { PeerLogins } from './peer-authenticator.ts';
 import { PeerBackoff } from './peer-backoff.ts';
 import {
   type AwaitedReply,
@@ -26,7 +27,6 @@ import {
   type PeerReply,
   type PeerRequest,
 } from './peer-connection.ts';
-import type { PeerLogins } from './peer-logins.ts';
 
 export type PeerFailure =
   /** The connection could not be opened, or closed before the response arrived. */

@@ -13,8 +13,8 @@ import {
   newMetadataImage,
 } from '../core/metadata/image.ts';
 import { replay } from '../core/metadata/replay.ts';
+import type { CommittedBatch } from './metadata-log-tail.ts';
 import type { LoadedSnapshot } from './metadata-snapshots.ts';
-import type { CommittedBatch } from './metadata-tail.ts';
 
 export class MetadataLoader {
   /** The number of snapshots loaded, including the one at startup. */

@@ -9,12 +9,12 @@ import { ProtocolError } from '../../protocol/protocol-error.ts';
 import type { RaftBatch, RaftRequest, RaftResponse } from '../core/raft/raft-message.ts';
 import { toWireRequest } from '../core/raft/raft-wire-request.ts';
 import { fromWireResponse, toWireResponse } from '../core/raft/raft-wire-response.ts';
-import type { Answers } from '../node/answers.ts';
 import type { NodeView } from '../node/node-view.ts';
+import type { Answers } from '../node/response-queue.ts';
 import type { PeerAddress } from '../peers/peer-connection.ts';
 import type { PeerOutcome, PeerSender } from '../peers/peers.ts';
 import { decodeMetadataBatch } from '../storage/metadata-batch.ts';
-import type { FetchedBatch } from './metadata-tail.ts';
+import type { FetchedBatch } from './metadata-log-tail.ts';
 import type { QuorumHost, QuorumPorts } from './quorum-host.ts';
 
 export type RaftTag = {

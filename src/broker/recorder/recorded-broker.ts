@@ -2,13 +2,13 @@
 
 import { Broker } from '../../broker/broker.ts';
 import type { ConnectionInfo } from '../../broker/connections/transport.ts';
-import type { HandedClient } from '../../broker/hand-over.ts';
 import { findBatchHeaders } from '../../broker/inspect/batch-headers.ts';
 import type { Intervention } from '../../broker/interventions.ts';
 import type { BrokerOptions } from '../../broker/node-parts.ts';
-import { withoutReplySecrets } from '../../broker/peers/hidden-replies.ts';
-import { withoutSecrets } from '../security/authentication/hidden-requests.ts';
+import type { HandedClient } from '../connection-handover.ts';
+import { withoutReplySecrets } from '../peers/redact-responses.ts';
 import type { PasswordRedactor } from '../security/authentication/password-redactor.ts';
+import { withoutSecrets } from '../security/authentication/redact-requests.ts';
 import type { RecordingTape } from './recording-tape.ts';
 import { Action, Entry } from './tape.ts';
 

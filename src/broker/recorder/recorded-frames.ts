@@ -3,7 +3,7 @@
  * length of each other event is derived from its code, and the event is skipped.
  */
 import { assert } from '../../base/assert.ts';
-import type { HandedClient } from '../../broker/hand-over.ts';
+import type { HandedClient } from '../connection-handover.ts';
 import { skipSamples } from './chunk-sample.ts';
 import { EventReader, RecordingCutError, RecordingDamagedError } from './event-reader.ts';
 import type { RecordedStart } from './recorder.ts';

@@ -10,14 +10,14 @@ import type { EndPoint } from '../core/metadata/image.ts';
 import { systemSecrets } from '../runtime/secrets.ts';
 import { PasswordRedactor } from '../security/authentication/password-redactor.ts';
 import { EMPTY_BYTES, EventWriter } from './event-writer.ts';
-import { LentFrames } from './lent-frames.ts';
-import { OwnFiles } from './own-files.ts';
 import { RecordedBroker } from './recorded-broker.ts';
 import { RecordingFile } from './recording-file.ts';
 import { RecordingTape } from './recording-tape.ts';
 import { Entry } from './tape.ts';
 import type { DiskTraits } from './taped-disk.ts';
 import { tapedOptions } from './taped-ports.ts';
+import { OwnFiles } from './written-files.ts';
+import { LentFrames } from './zero-copy-frames.ts';
 
 const KEY_BYTES = 32;
 /** Suffix of the older file of a size-limited recording. A full file is renamed to it, as in log rotation. */

@@ -5,8 +5,8 @@
 import { assert } from '../../base/assert.ts';
 import { writeSamples } from './chunk-sample.ts';
 import type { EventWriter } from './event-writer.ts';
-import { LentFrames } from './lent-frames.ts';
 import { type ActionCode, type AnswerCode, Entry, type Tape, THREW } from './tape.ts';
+import { LentFrames } from './zero-copy-frames.ts';
 
 /** A serializable error. It loses its class but keeps Node's properties, such as `code` and `path`. */
 export type PlainError = { readonly message: string };

@@ -4,8 +4,8 @@
  * inspected like a live one.
  */
 import { Broker } from '../../broker/broker.ts';
-import { clientsOf } from '../../broker/hand-over.ts';
 import { RecentRequests } from '../../broker/inspect/recent-requests.ts';
+import { clientsOf } from '../connection-handover.ts';
 import { EventReader, RecordingCutError, RecordingDamagedError } from './event-reader.ts';
 import type { RecordedStart } from './recorder.ts';
 import type { PlainError } from './recording-tape.ts';
@@ -13,7 +13,7 @@ import type { ReplayEnding } from './replay-ending.ts';
 import { DivergenceError, ReplayTape } from './replay-tape.ts';
 import { replayedOptions } from './replayed-options.ts';
 import { Action, codeName, Entry, type EntryCode } from './tape.ts';
-import { TemporaryBytes } from './temporary-bytes.ts';
+import { TemporaryBytes } from './temp-file-store.ts';
 import type { ReplayWatcher } from './watched-fault-port.ts';
 
 export class Replay {

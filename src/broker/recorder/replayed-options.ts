@@ -12,11 +12,11 @@ import { MemoryDisk } from '../runtime/disk/memory-disk.ts';
 import { PasswordRedactor } from '../security/authentication/password-redactor.ts';
 import type { SaslWorker } from '../security/authentication/sasl-worker.ts';
 import type { FaultPort } from '../server/fault-port.ts';
-import { OwnFiles, type WrittenBytes } from './own-files.ts';
 import type { RecordedStart } from './recorder.ts';
 import type { Tape } from './tape.ts';
 import { tapedOptions } from './taped-ports.ts';
 import { type ReplayWatcher, WatchedFaultPort } from './watched-fault-port.ts';
+import { OwnFiles, type WrittenBytes } from './written-files.ts';
 
 /** A SASL worker that does nothing, because a replay reads the authentication results from the recording. */
 const IDLE_WORKER: SaslWorker = { start: () => {}, hasDone: false, takeDone: () => [] };

@@ -5,11 +5,14 @@
  */
 
 import type { Disk, DiskCompletion, FileHandle, FileInfo } from '../log/disk.ts';
-import { hasMetadataRecords, hideInPiece } from '../security/authentication/hidden-records.ts';
 import type { PasswordRedactor } from '../security/authentication/password-redactor.ts';
-import type { OwnFile, OwnFiles } from './own-files.ts';
+import {
+  hasMetadataRecords,
+  hideInPiece,
+} from '../security/authentication/redact-metadata-records.ts';
 import { errorFrom, type PlainError, plainError } from './recording-tape.ts';
 import { Action, Answer, type Tape, tapedAct, tapedBoolean } from './tape.ts';
+import type { OwnFile, OwnFiles } from './written-files.ts';
 
 type PlainCompletion = Omit<DiskCompletion, 'error'> & { readonly error: PlainError | null };
 

@@ -2,21 +2,21 @@
  * Wraps a broker's I/O interfaces (ports) for record and replay. Calls go through a `Tape`, which records their results
  * or plays them back. In a replay, the underlying ports are stubs that do no I/O. The disk wrapper is in `taped-disk.ts`.
  */
-import { withOtherBytes } from '../../base/other-bytes.ts';
+import { withOtherBytes } from '../../base/map-buffers.ts';
 import { isSecretReply, type ReplySlot } from '../../broker/connections/connection.ts';
 import type { Transport } from '../../broker/connections/transport.ts';
-import type { Answer as BrokerAnswer } from '../../broker/node/answers.ts';
 import type { BrokerOptions } from '../../broker/node-parts.ts';
-import type { PeerRole } from '../../protocol/config/config-listeners.ts';
+import type { PeerRole } from '../../protocol/config/endpoints.ts';
 import type { SaslWork } from '../../protocol/sasl/sasl-work.ts';
-import { isOwnLogin, isPassedOn } from '../security/authentication/hidden-requests.ts';
+import type { Answer as BrokerAnswer } from '../node/response-queue.ts';
 import type { PasswordRedactor } from '../security/authentication/password-redactor.ts';
+import { isOwnLogin, isPassedOn } from '../security/authentication/redact-requests.ts';
 import type { SaslWorkDone, SaslWorker } from '../security/authentication/sasl-worker.ts';
 import type { Secrets } from '../security/authentication/secrets.ts';
 import type { FaultPort, ResponseDelivery, TakenRequest } from '../server/fault-port.ts';
-import type { OwnFiles } from './own-files.ts';
 import { Action, Answer, type Tape, tapedBoolean } from './tape.ts';
 import { type DiskTraits, TapedDisk } from './taped-disk.ts';
+import type { OwnFiles } from './written-files.ts';
 
 /**
  * What fault injection did with a request or response: withheld it (`none`), passed it on unchanged (`same`), or

@@ -1,6 +1,6 @@
 /** Lets a caller observe requests and responses during a replay without changing them. */
 import type { ReplySlot } from '../../broker/connections/connection.ts';
-import type { Answer } from '../../broker/node/answers.ts';
+import type { Answer } from '../node/response-queue.ts';
 import type { FaultPort, ResponseDelivery, TakenRequest } from '../server/fault-port.ts';
 
 export type ReplayWatcher = {

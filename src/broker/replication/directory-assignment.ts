@@ -12,9 +12,9 @@ import type {
 } from '../../protocol/generated/assign-replicas-to-dirs.ts';
 import type { ControllerChannel } from '../controller/controller-channel.ts';
 import type { LogManager } from '../log/manager/log-manager.ts';
-import { NO_TICKET } from '../node/answers.ts';
+import type { TicketOpener } from '../node/internal-tickets.ts';
 import type { NodeView } from '../node/node-view.ts';
-import type { TicketOpener } from '../node/own-tickets.ts';
+import { NO_TICKET } from '../node/response-queue.ts';
 import type { PartitionTable } from './partition-table.ts';
 import type { ReplicaDirectory, ReplicaManager } from './replica-manager.ts';
 

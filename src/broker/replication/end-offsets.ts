@@ -7,9 +7,9 @@ import { ErrorCode } from '../../protocol/error-codes.ts';
 import { FIRST_LIST_OFFSETS_WITH_LEADER_EPOCHS } from '../../protocol/first-versions.ts';
 import type { ListOffsetsResponse } from '../../protocol/generated/list-offsets.ts';
 import { LATEST_TIMESTAMP } from '../../protocol/list-offsets-timestamps.ts';
-import type { Answers } from '../node/answers.ts';
 import { findPeer } from '../node/metadata-view.ts';
 import type { NodeView } from '../node/node-view.ts';
+import type { Answers } from '../node/response-queue.ts';
 import type { PeerOutcome, PeerSender } from '../peers/peers.ts';
 import type { PartitionTable } from './partition-table.ts';
 

@@ -35,7 +35,7 @@ import {
 } from './follower-requests.ts';
 import type { Partition } from './partition.ts';
 import type { PartitionTable } from './partition-table.ts';
-import type { Waiting } from './waiting.ts';
+import type { Waiting } from './produce-fetch-purgatory.ts';
 
 type Source = {
   readonly leaderId: number;

@@ -25,8 +25,8 @@ import type { NodeView } from '../node/node-view.ts';
 import type { FollowerFetcher } from './follower-fetcher.ts';
 import { Partition } from './partition.ts';
 import type { PartitionTable } from './partition-table.ts';
+import type { Waiting } from './produce-fetch-purgatory.ts';
 import type { Replication } from './replication.ts';
-import type { Waiting } from './waiting.ts';
 
 export type ReplicaDirectory = {
   readonly topicId: Uuid;

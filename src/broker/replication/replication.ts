@@ -19,10 +19,10 @@ import {
   type ProposedIsr,
 } from '../core/replica/leader.ts';
 import type { Log } from '../log/log.ts';
-import { NO_TICKET } from '../node/answers.ts';
 import type { BrokerCounters } from '../node/broker-counters.ts';
+import type { TicketOpener } from '../node/internal-tickets.ts';
 import type { NodeView } from '../node/node-view.ts';
-import type { TicketOpener } from '../node/own-tickets.ts';
+import { NO_TICKET } from '../node/response-queue.ts';
 import type { Partition } from './partition.ts';
 import type { PartitionTable } from './partition-table.ts';
 

@@ -10,22 +10,22 @@ import type { BrokerLogger } from '../../base/logger.ts';
 import { Prng } from '../../base/prng.ts';
 import { type DirectoryLocks, lockDirectories } from '../../platform/files/directory-lock.ts';
 import { checkListenersFree } from '../../platform/net/free-ports.ts';
-import { holdProcess } from '../../platform/process/hold-process.ts';
+import { holdProcess } from '../../platform/process/keep-process-alive.ts';
 import { LoopDelay } from '../../platform/process/loop-delay.ts';
 import { clearTimeout, nowMs, setImmediate, setTimeout, wallMs } from '../../platform/real-time.ts';
 import { SerialQueue } from '../../platform/serial-queue.ts';
 import { listenError } from '../../platform/start-errors.ts';
+import { ConfigError } from '../../protocol/config/config-value.ts';
 import {
   hostAndPortText,
   type Listener,
   SecurityProtocol,
-} from '../../protocol/config/config-listeners.ts';
-import { ConfigError } from '../../protocol/config/config-value.ts';
+} from '../../protocol/config/endpoints.ts';
 import { Broker } from '../broker.ts';
+import { clientsOf } from '../connection-handover.ts';
 import type { Transport } from '../connections/transport.ts';
 import type { KafkaConfig } from '../core/config/kafka-config.ts';
 import type { EndPoint } from '../core/metadata/image.ts';
-import { clientsOf } from '../hand-over.ts';
 import type { AdminServer, ProcessView, StartAdmin } from '../inspect/process-view.ts';
 import { openRecorder, type RecordingOptions } from '../recorder/open-recorder.ts';
 import type { Recorder } from '../recorder/recorder.ts';
@@ -39,7 +39,7 @@ import { isUnformatted } from './is-unformatted.ts';
 import { logDirError } from './log-dir-error.ts';
 import { readConnectionLimits } from './net/connection-limits.ts';
 import { newClient, newServer } from './net/node-sockets.ts';
-import { Relay } from './net/relay.ts';
+import { Relay } from './net/socket-event-relay.ts';
 import type { TcpClient } from './net/tcp-client.ts';
 import { ListenError, type TcpServer } from './net/tcp-server.ts';
 import { TcpTransport } from './net/tcp-transport.ts';

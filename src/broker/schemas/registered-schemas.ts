@@ -18,14 +18,14 @@ import { type SchemaRules, schemaRulesOf } from '../../schema-registry/core/sche
 import type { Coordinator } from '../coordinators/shards/coordinator.ts';
 import type { MetadataDeltaView } from '../core/metadata/delta.ts';
 import { configsOf, type MetadataImageView } from '../core/metadata/image.ts';
-import type { Answers } from '../node/answers.ts';
 import type { NodeView } from '../node/node-view.ts';
+import type { Answers } from '../node/response-queue.ts';
 import type { NotePlace } from '../node/ticket-place.ts';
 import type { PeerOutcome, PeerSender } from '../peers/peers.ts';
 import type { Partition } from '../replication/partition.ts';
 import type { PartitionTable } from '../replication/partition-table.ts';
-import { askForSchemas, type SchemasTag } from './ask-for-schemas.ts';
-import { SchemasCopy } from './schemas-copy.ts';
+import { askForSchemas, type SchemasTag } from './fetch-schemas.ts';
+import { SchemasCopy } from './schemas-cache.ts';
 
 /** The result for a waiting ticket. REQUEST_TIMED_OUT means that `_schemas` could not be read. */
 export type SchemasRead = { readonly errorCode: ErrorCode };

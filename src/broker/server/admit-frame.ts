@@ -7,7 +7,7 @@ import { ApiKey } from '../../protocol/api-keys.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { Connection } from '../connections/connection.ts';
 import type { SaslSession } from '../core/authentication/sasl-session.ts';
-import { bareError } from './bare-error.ts';
+import { bareError } from './generic-error-response.ts';
 import type { RequestPorts } from './request-ports.ts';
 
 /** The size of the API key, API version and correlation id. */

@@ -18,7 +18,7 @@ import type { Connection } from '../connections/connection.ts';
 import type { ServedApi } from '../handlers/served-api.ts';
 import { admitFrame } from './admit-frame.ts';
 import { unsupportedApiVersions } from './api-versions.ts';
-import { deliver } from './deliver.ts';
+import { deliver } from './deliver-responses.ts';
 import { forwardRequest } from './forwarder.ts';
 import { handleGuarded } from './guarded-handler.ts';
 import type { RequestPorts } from './request-ports.ts';

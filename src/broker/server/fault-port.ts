@@ -5,8 +5,8 @@
 import type { Api } from '../../protocol/api.ts';
 import type { ReplySlot } from '../connections/connection.ts';
 import type { RequestContext } from '../connections/request-context.ts';
-import type { Answer } from '../node/answers.ts';
 import type { NodeView } from '../node/node-view.ts';
+import type { Answer } from '../node/response-queue.ts';
 
 /** A response after fault injection, and how it is delivered. */
 export type ResponseDelivery = {

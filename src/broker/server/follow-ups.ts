@@ -12,7 +12,7 @@ import { recordFollowUps } from '../handlers/records/record-apis.ts';
 import { shareRecordFollowUps } from '../handlers/share-records/share-record-apis.ts';
 import { shareStateFollowUps } from '../handlers/share-state/share-state-apis.ts';
 import { transactionFollowUps } from '../handlers/transactions/transaction-apis.ts';
-import type { Due, FollowUps } from '../node/own-tickets.ts';
+import type { Due, FollowUps } from '../node/internal-tickets.ts';
 import { onForwarded } from './forwarder.ts';
 import type { FollowUp, RequestPorts } from './request-ports.ts';
 

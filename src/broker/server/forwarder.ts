@@ -15,7 +15,7 @@ import type { Requester } from '../connections/request-context.ts';
 import { envelopeOf } from '../controller/client-envelope.ts';
 import type { ControllerReply } from '../controller/controller-channel.ts';
 import { apiError } from '../core/controller/api-error.ts';
-import type { FollowUpOf } from '../node/own-tickets.ts';
+import type { FollowUpOf } from '../node/internal-tickets.ts';
 import {
   type DecidedConfigs,
   decideConfigsHere,

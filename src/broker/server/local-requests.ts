@@ -5,7 +5,7 @@ import { assert } from '../../base/assert.ts';
 import type { EnvelopeRequest } from '../../protocol/generated/envelope.ts';
 import { ANONYMOUS_PRINCIPAL, type Requester } from '../connections/request-context.ts';
 import type { ChannelRequest } from '../controller/controller-channel.ts';
-import { NO_TICKET } from '../node/answers.ts';
+import { NO_TICKET } from '../node/response-queue.ts';
 import { handleForwardedHere } from './forwarder.ts';
 import { handleGuarded } from './guarded-handler.ts';
 import type { RequestPorts } from './request-ports.ts';

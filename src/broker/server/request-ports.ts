@@ -2,7 +2,7 @@
  * The interface that request dispatch and response delivery use: everything that handlers use, plus the parts that make
  * internal requests and handle their responses.
  */
-import type { LimitedWarnings } from '../../base/limited-warnings.ts';
+import type { LimitedWarnings } from '../../base/rate-limited-warnings.ts';
 import type { BrokerLifecycle, LifecycleFollowUp } from '../controller/broker-lifecycle.ts';
 import type { ChannelRequest } from '../controller/controller-channel.ts';
 import type { ControllerRegistrar, RegistrarFollowUp } from '../controller/controller-registrar.ts';
@@ -30,16 +30,16 @@ import type {
   TransactionFollowUp,
   TransactionPorts,
 } from '../handlers/transactions/transaction-ports.ts';
-import type { OwnTickets } from '../node/own-tickets.ts';
+import type { OwnTickets } from '../node/internal-tickets.ts';
 import type {
   DirectoryAssignment,
   DirectoryFollowUp,
 } from '../replication/directory-assignment.ts';
 import type { ReplicationFollowUp } from '../replication/replication.ts';
 import type { ApiTable } from './api-table.ts';
-import type { ClientRefusals } from './client-refusals.ts';
 import type { DecidedConfigs } from './config-forwarding.ts';
 import type { FaultPort } from './fault-port.ts';
+import type { ClientRefusals } from './recent-client-errors.ts';
 
 export interface RequestPorts
   extends ClusterPorts,

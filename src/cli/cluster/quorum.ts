@@ -9,7 +9,7 @@ import type { Admin } from '../../client/admin/admin.ts';
 import type { NewVoter, QuorumState } from '../../client/admin/quorum.ts';
 import { quorumReplicas } from '../../client/admin/quorum.ts';
 import { EndpointType } from '../../client/client.ts';
-import { hostAndPortText } from '../../protocol/config/config-listeners.ts';
+import { hostAndPortText } from '../../protocol/config/endpoints.ts';
 import type {
   DescribeQuorumResponseNode,
   DescribeQuorumResponseReplicaState,

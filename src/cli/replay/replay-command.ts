@@ -1,6 +1,6 @@
 /** Defines `odradek replay` and its options. */
 import { type Command, InvalidArgumentError } from 'commander';
-import { REPLAY_PRINTS, type ReplayPrint } from './replay-prints.ts';
+import { REPLAY_PRINTS, type ReplayPrint } from './print-kinds.ts';
 
 export function addReplay(program: Command): void {
   program

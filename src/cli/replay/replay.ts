@@ -13,8 +13,8 @@ import type { Request } from '../../http/fastify.ts';
 import { apiName } from '../../protocol/api-keys.ts';
 import { type OutputOptions, printableText, printJson, printLine, printNote } from '../output.ts';
 import { parseDatetime } from '../times.ts';
+import type { ReplayPrint } from './print-kinds.ts';
 import { recordedRequests } from './recorded-requests.ts';
-import type { ReplayPrint } from './replay-prints.ts';
 
 type Moment = Pick<Replay, 'tickCount' | 'wallMs'>;
 

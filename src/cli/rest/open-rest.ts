@@ -1,7 +1,7 @@
 /** Starts a REST proxy, and lazily creates its schema registry client. */
 import { UserError } from '../../base/user-error.ts';
 import { listenError } from '../../platform/start-errors.ts';
-import { hostAndPortText } from '../../protocol/config/config-listeners.ts';
+import { hostAndPortText } from '../../protocol/config/endpoints.ts';
 import {
   REST_CLIENT_ID,
   type RestServer,

@@ -7,7 +7,7 @@ import { health } from '../../broker/admin/health.ts';
 import type { BrokerProcess } from '../../broker/runtime/broker-process.ts';
 import type { Environment } from '../../platform/config/config-sources.ts';
 import { listUserDirectory, readUserText } from '../../platform/files/user-file.ts';
-import type { HostAndPort } from '../../protocol/config/config-listeners.ts';
+import type { HostAndPort } from '../../protocol/config/endpoints.ts';
 import { parseHttpListeners } from '../../services/settings/http-listeners.ts';
 import { type ContainerFiles, containerOptions } from '../../start/container/container-options.ts';
 import {
@@ -15,15 +15,15 @@ import {
   containerRole,
   debeziumVariables,
 } from '../../start/container/container-role.ts';
-import { openReadyPort, readyFile } from '../../start/container/ready-port.ts';
-import { redpandaOptions } from '../../start/container/redpanda-options.ts';
-import { ROOT_LOG_LEVEL, rootLogLevel } from '../../start/container/root-log-level.ts';
-import { kafkaLines, REDPANDA_LINES } from '../../start/container/started-lines.ts';
 import {
   openUnservedPort,
   type UnservedPort,
   zookeeperPorts,
-} from '../../start/container/unserved-ports.ts';
+} from '../../start/container/placeholder-ports.ts';
+import { kafkaLines, REDPANDA_LINES } from '../../start/container/ready-log-lines.ts';
+import { openReadyPort, readyFile } from '../../start/container/ready-port.ts';
+import { redpandaOptions } from '../../start/container/redpanda-options.ts';
+import { ROOT_LOG_LEVEL, rootLogLevel } from '../../start/container/root-log-level.ts';
 import { nodeProperties } from '../../start/node-properties.ts';
 import { splitKeyValue } from '../key-values.ts';
 import { printNote } from '../output.ts';

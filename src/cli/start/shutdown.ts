@@ -1,6 +1,11 @@
 /** Shuts down what `odradek start` runs in this process: on a signal, or when the process that owns it has gone. */
 import type { LazyPinoLogger } from '../../platform/process/pino-logger.ts';
-import { isForegroundScript, type Ownership, onOwnerExit, onPackageManagerExit } from './parent.ts';
+import {
+  isForegroundScript,
+  type Ownership,
+  onOwnerExit,
+  onPackageManagerExit,
+} from './parent-exit.ts';
 import { onStopSignal } from './signals.ts';
 
 type Stoppable = { stop(stopsWholeCluster?: boolean): Promise<void> };

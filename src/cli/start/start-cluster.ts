@@ -14,7 +14,7 @@ import {
   exitIfOutputIsStuck,
   NonBlockingOutput,
 } from '../../platform/process/non-blocking-output.ts';
-import { DEFAULT_HOST, DEFAULT_PORT } from '../../protocol/config/config-listeners.ts';
+import { DEFAULT_HOST, DEFAULT_PORT } from '../../protocol/config/endpoints.ts';
 import { findClusterDirectories, makeClusterDirectories } from '../../start/cluster-directories.ts';
 import { clusterPorts, layOut, memberProperties } from '../../start/cluster-properties.ts';
 import { DEFAULT_DATA_DIR, givenProperties } from '../../start/node-properties.ts';
@@ -25,7 +25,7 @@ import {
   unusedDataDirWarnings,
   valueMistakeWarnings,
 } from './node-config.ts';
-import { isForegroundScript, onOwnerExit, onPackageManagerExit } from './parent.ts';
+import { isForegroundScript, onOwnerExit, onPackageManagerExit } from './parent-exit.ts';
 import { onStopSignal } from './signals.ts';
 import type { StartOptions } from './start.ts';
 

@@ -2,7 +2,7 @@
 import { resolve } from 'node:path';
 import { exitIfOutputIsStuck } from '../../platform/process/non-blocking-output.ts';
 import { LazyPinoLogger } from '../../platform/process/pino-logger.ts';
-import { DEFAULT_PORT } from '../../protocol/config/config-listeners.ts';
+import { DEFAULT_PORT } from '../../protocol/config/endpoints.ts';
 import { DEFAULT_DATA_DIR, givenProperties } from '../../start/node-properties.ts';
 import type { ClusterSnapshot } from '../../testing/cluster/cluster-snapshot.ts';
 import type { FindConnect, FindRegistry } from '../../testing/http/test-target.ts';

@@ -12,7 +12,7 @@ import { isUnformatted } from '../../broker/runtime/is-unformatted.ts';
 import { checkPortFree } from '../../platform/net/free-ports.ts';
 import { exitIfOutputIsStuck } from '../../platform/process/non-blocking-output.ts';
 import { LazyPinoLogger, type LogLevel } from '../../platform/process/pino-logger.ts';
-import { isAnyHost } from '../../protocol/config/config-listeners.ts';
+import { isAnyHost } from '../../protocol/config/endpoints.ts';
 import { startAdmin } from '../../start/admin.ts';
 import { ANY_HOST_REACHED_AT, type NodeOptions } from '../../start/node-properties.ts';
 import type { FindConnect, FindRegistry } from '../../testing/http/test-target.ts';
@@ -25,7 +25,7 @@ import {
   unusedDataDirWarnings,
   valueMistakeWarnings,
 } from './node-config.ts';
-import type { Ownership } from './parent.ts';
+import type { Ownership } from './parent-exit.ts';
 import { ServiceGroup, type ServiceStarter } from './service-group.ts';
 import { stopOnSignals, stopWithCluster, stopWithOwner } from './shutdown.ts';
 import type { SecuredStart } from './start-security.ts';

@@ -10,7 +10,7 @@ import {
   CONTENTS_FILE,
   type SnapshotContents,
   writeContents,
-} from '../../testing/snapshot-contents.ts';
+} from '../../testing/snapshot-manifest.ts';
 import { printJson, printLine } from '../output.ts';
 import { ask, request, type TestingOptions } from './testing.ts';
 

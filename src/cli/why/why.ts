@@ -3,7 +3,7 @@
  * only the groups and transactions that it coordinates, its own clients, and the partitions that it leads.
  */
 import { UserError } from '../../base/user-error.ts';
-import { counted } from '../../broker/core/why/phrases.ts';
+import { counted } from '../../broker/core/why/formatting.ts';
 import type { Explanation } from '../../broker/inspect/why.ts';
 import { adminErrorOf, getFromAdmin } from '../admin-http.ts';
 import { printJson, printLine } from '../output.ts';

@@ -13,7 +13,7 @@ import {
 import { apiVersions } from '../apis.ts';
 import type { Client } from '../client.ts';
 import { checkResponse } from '../kafka-error.ts';
-import { apiVersionsRequest } from '../shared-requests.ts';
+import { apiVersionsRequest } from '../request-builders.ts';
 import type { TopicPartitions } from './group-description.ts';
 import { OPERATION_TIMEOUT_MS } from './requests.ts';
 

@@ -16,7 +16,7 @@ import { commitOffsets, type NewOffset } from '../commit-offsets.ts';
 import { askForCommitted, type CommittedOffset } from '../committed-offsets.ts';
 import { checkResponse, LostBrokerError } from '../kafka-error.ts';
 import type { TopicPartition } from '../partition-offsets.ts';
-import { leaveGroupRequest, offsetFetchRequest } from '../shared-requests.ts';
+import { leaveGroupRequest, offsetFetchRequest } from '../request-builders.ts';
 import {
   type DescribedGroup,
   fromClassicGroup,

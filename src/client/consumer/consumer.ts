@@ -9,7 +9,7 @@ import { GroupMember } from '../group/group-member.ts';
 import type { Member, RebalanceListener } from '../group/member.ts';
 import { KafkaError } from '../kafka-error.ts';
 import { type Position, type TopicPartition, topicPartitionKey } from '../partition-offsets.ts';
-import { within } from '../within.ts';
+import { within } from '../wait-at-most.ts';
 import { Assignment } from './assignment.ts';
 import { LogTruncationError, OutOfRangeError } from './consumer-errors.ts';
 import type { ConsumerOptions, LogEnd } from './consumer-options.ts';

@@ -12,8 +12,8 @@ import { type Client, pause } from '../client.ts';
 import { Coordinator } from '../coordinator.ts';
 import { errorText } from '../error-text.ts';
 import { RefusedError, UnavailableError } from '../kafka-error.ts';
+import { leaveGroupRequest } from '../request-builders.ts';
 import { RETRY_BACKOFF_MS } from '../retries.ts';
-import { leaveGroupRequest } from '../shared-requests.ts';
 import { type MemberOptions, REBALANCE_TIMEOUT_MS } from './member.ts';
 
 export type GroupProtocol = {

@@ -6,7 +6,7 @@ import { askForCommitted, type CommittedOffset } from '../committed-offsets.ts';
 import type { Coordinator } from '../coordinator.ts';
 import type { Position } from '../partition-offsets.ts';
 import { type TopicPartition, topicPartitionKey } from '../partition-offsets.ts';
-import { within } from '../within.ts';
+import { within } from '../wait-at-most.ts';
 import type { Assignor } from './assignor.ts';
 
 /**

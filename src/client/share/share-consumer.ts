@@ -24,7 +24,7 @@ import { errorText } from '../error-text.ts';
 import { KafkaError, RefusedError, UnavailableError } from '../kafka-error.ts';
 import { topicPartitionKey } from '../partition-offsets.ts';
 import { RETRY_BACKOFF_MS } from '../retries.ts';
-import { within } from '../within.ts';
+import { within } from '../wait-at-most.ts';
 import { ShareMember } from './share-member.ts';
 import {
   ackedRecordCount,

@@ -1,6 +1,6 @@
 /** The HTTP requests of sink connectors, with the distinction between temporary and permanent failures. */
 import { percentDecoded } from '../../base/text/percent-encoding.ts';
-import { type Answer, ask, type Question } from '../../http/ask.ts';
+import { type Answer, ask, type Question } from '../../http/http-request.ts';
 import { ConnectError, RetriableError } from '../data/errors.ts';
 
 /** Large enough for a part of 25 MiB on a slow link. */

@@ -8,7 +8,7 @@
 import type { GroupAssignment, Subscription } from './assignment.ts';
 import { classNameOf, type Properties } from './config-records.ts';
 import { ConfigState } from './config-state.ts';
-import { LedConnectors } from './led-connectors.ts';
+import { LedConnectors } from './leader-jobs.ts';
 import { LocalTasks } from './local-tasks.ts';
 import type { InstanceRecord, Status, StatusRecord, TopicUse } from './status-records.ts';
 import { StatusState } from './status-state.ts';

@@ -3,7 +3,11 @@
  * and can read the worker's files, and its config holds passwords. So a caller may do through the API only what the
  * ACLs let it do to the config topic directly.
  */
-import { asCaller, authorizedTopics, type CallerAccess } from '../../client/caller-access.ts';
+import {
+  asCaller,
+  authorizedTopics,
+  type CallerAccess,
+} from '../../client/caller-authorization.ts';
 import { parseCredentials } from '../../http/basic-authentication.ts';
 import type { Request } from '../../http/fastify.ts';
 import { AclOperation } from '../../protocol/acl.ts';

@@ -2,8 +2,8 @@
 import type { FastifyInstance } from 'fastify';
 import type { BrokerLogger } from '../../base/logger.ts';
 import { UserError } from '../../base/user-error.ts';
-import { BrokerPasswords } from '../../client/broker-passwords.ts';
-import type { CallerAccess } from '../../client/caller-access.ts';
+import { BrokerPasswords } from '../../client/broker-password-verifier.ts';
+import type { CallerAccess } from '../../client/caller-authorization.ts';
 import { Client } from '../../client/client.ts';
 import { unroutedStatus } from '../../http/allowed-methods.ts';
 import { basicAuthentication } from '../../http/basic-authentication.ts';

@@ -3,8 +3,8 @@
  * Apache Kafka's worker responds with 409.
  */
 import { pause } from '../../client/client.ts';
-import { type Answer, ask } from '../../http/ask.ts';
 import type { Request } from '../../http/fastify.ts';
+import { type Answer, ask } from '../../http/http-request.ts';
 import { nowMs } from '../../platform/real-time.ts';
 import { ApiError, WrongWorkerError } from '../worker/herder/api-error.ts';
 import { queryFlag, type Response, type Route, type Worker } from './routes.ts';

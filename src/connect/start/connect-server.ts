@@ -5,13 +5,13 @@
 import { hostname } from 'node:os';
 import type { BrokerLogger } from '../../base/logger.ts';
 import { UserError } from '../../base/user-error.ts';
-import type { CallerAccess } from '../../client/caller-access.ts';
+import type { CallerAccess } from '../../client/caller-authorization.ts';
 import type { CorsSettings } from '../../http/cors.ts';
 import type { ServerCertificate } from '../../http/fastify.ts';
 import { type HttpApp, type LazyServer, listenLazily } from '../../http/lazy-server.ts';
 import { SerialQueue } from '../../platform/serial-queue.ts';
 import { listenError } from '../../platform/start-errors.ts';
-import { hostAndPortText, isAnyHost } from '../../protocol/config/config-listeners.ts';
+import { hostAndPortText, isAnyHost } from '../../protocol/config/endpoints.ts';
 import type { Properties, WorkerSettings } from '../worker/settings/worker-settings.ts';
 
 export type ConnectServerOptions = {

@@ -1,8 +1,8 @@
 /** A Connect worker in the broker's process. By default it is distributed, so its state is part of the broker's data. */
 import { UserError } from '../../base/user-error.ts';
-import type { Login } from '../../client/caller-access.ts';
+import type { Login } from '../../client/caller-authorization.ts';
 import type { CorsSettings } from '../../http/cors.ts';
-import { DEFAULT_HOST } from '../../protocol/config/config-listeners.ts';
+import { DEFAULT_HOST } from '../../protocol/config/endpoints.ts';
 import {
   callerAccess,
   chooseClientListener,
@@ -59,7 +59,7 @@ export async function startEmbeddedConnect(
       "Connect's REST API accepts passwords over plain HTTP: put a TLS proxy in front of it",
     );
   }
-  const { optionsOfUser } = await import('../../client/broker-passwords.ts');
+  const { optionsOfUser } = await import('../../client/broker-password-verifier.ts');
   const { HEAP_CONFIG } = await import('../../services/worker/service-worker.ts');
   const anonymous = {
     ...(await clientOptionsOf(broker, listener)),

@@ -1,5 +1,5 @@
 /** Selects the records that match the console's search text and filter. */
-import type { OpenedRecord } from '../records/opened-record.ts';
+import type { OpenedRecord } from '../records/decoded-record.ts';
 import { parseFilter } from './parse-filter.ts';
 import { FilteredRecord } from './record-data.ts';
 

@@ -5,8 +5,8 @@
 
 import { isJsonObject, type Json, JsonNumber, parseJson } from '../../base/json/lossless-json.ts';
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
-import type { OpenedRecord } from '../records/opened-record.ts';
-import { textIn } from '../records/shown-bytes.ts';
+import type { OpenedRecord } from '../records/decoded-record.ts';
+import { textIn } from '../records/display-bytes.ts';
 import type { SchemaData } from '../schemas/record-schemas.ts';
 
 export type Data =

@@ -3,9 +3,9 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { AclOperation, CLUSTER_NAME, ResourceType } from '../../protocol/acl.ts';
 import type { Acl, NewQuota, NewUser } from '../api-types.ts';
-import { ask, pathOf } from './ask.ts';
+import { ask, pathOf } from './api-client.ts';
+import { Choice, Field } from './components.tsx';
 import { DialogButton } from './dialog.tsx';
-import { Choice, Field } from './parts.tsx';
 
 type Props = { readonly whenDone: () => void };
 

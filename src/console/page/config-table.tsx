@@ -2,10 +2,10 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { ConfigView } from '../api-types.ts';
-import { ask } from './ask.ts';
+import { ask } from './api-client.ts';
+import { Check, Choice, Field, Table } from './components.tsx';
 import { Dialog } from './dialog.tsx';
-import { Check, Choice, Field, Table } from './parts.tsx';
-import { useParams } from './place.ts';
+import { useParams } from './location.ts';
 
 type Target = {
   /** The API URL of the topic or the broker. */

@@ -1,7 +1,7 @@
 /** A modal form for a change: its fields, a submit button, and the error if the change fails. */
 import type { ComponentChildren, JSX } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { Problem } from './parts.tsx';
+import { Problem } from './components.tsx';
 
 type Props = {
   readonly title: string;

@@ -1,10 +1,10 @@
 /** The form that adds a fault. Its fields come from the broker's OpenAPI document, so they are always complete. */
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { ask, get } from './ask.ts';
+import { ask, get } from './api-client.ts';
+import { Choice, Field, Problem } from './components.tsx';
 import { DialogButton } from './dialog.tsx';
-import { Choice, Field, Problem } from './parts.tsx';
-import { useAnswer } from './use-answer.ts';
+import { useAnswer } from './use-polling.ts';
 
 type FieldSchema = {
   readonly type: string;

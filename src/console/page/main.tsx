@@ -2,6 +2,7 @@
 import { type JSX, render } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import { HAS_CONNECT, IS_TESTED } from './features.ts';
+import { linkTo, type Place, usePlace } from './location.ts';
 import { ClusterPage } from './pages/cluster-page.tsx';
 import { ConnectPage } from './pages/connect-page.tsx';
 import { ConnectorPage } from './pages/connector-page.tsx';
@@ -15,7 +16,6 @@ import { TestingPage } from './pages/testing-page.tsx';
 import { TopicPage } from './pages/topic-page.tsx';
 import { TopicsPage } from './pages/topics-page.tsx';
 import { WhyPage } from './pages/why-page.tsx';
-import { linkTo, type Place, usePlace } from './place.ts';
 
 const PAGES: readonly (readonly [page: string, name: string])[] = [
   ['topics', 'Topics'],

@@ -2,7 +2,7 @@
 
 import { BadRequestError } from '../../http/query.ts';
 import { InvalidRecordError } from '../../schema/core/parsed-schema.ts';
-import { findVersion } from '../../schema-registry/core/look-up.ts';
+import { findVersion } from '../../schema-registry/core/lookup.ts';
 import type { RegistryView } from '../../schema-registry/core/registry-state.ts';
 import {
   DECODER_NAMES,

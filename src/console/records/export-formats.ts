@@ -2,8 +2,8 @@
 import { csvCell } from '../../base/text/csv-cell.ts';
 import type { ExportFormat } from '../api-types.ts';
 import type { SchemaData } from '../schemas/record-schemas.ts';
-import type { OpenedRecord } from './opened-record.ts';
-import { textIn } from './shown-bytes.ts';
+import type { OpenedRecord } from './decoded-record.ts';
+import { textIn } from './display-bytes.ts';
 
 export type FileFormat = {
   readonly extension: string;

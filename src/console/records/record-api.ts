@@ -1,8 +1,8 @@
 /** The handlers of the console's requests for records: a page, a streamed search, an export, and producing. */
 import { UserError } from '../../base/user-error.ts';
-import { authorizedTopics } from '../../client/caller-access.ts';
+import { authorizedTopics } from '../../client/caller-authorization.ts';
 import { responseError } from '../../client/kafka-error.ts';
-import { within } from '../../client/within.ts';
+import { within } from '../../client/wait-at-most.ts';
 import type { Request } from '../../http/fastify.ts';
 import { BadRequestError } from '../../http/query.ts';
 import { nowMs } from '../../platform/real-time.ts';
@@ -18,12 +18,12 @@ import {
   type WrittenRecord,
 } from '../api-types.ts';
 import type { ConsoleContext } from '../console-host.ts';
-import type { OwnClient } from '../own-client.ts';
 import { bodyOf, integerOf } from '../request-fields.ts';
 import { bytesOf } from '../schemas/schema-api.ts';
 import { StreamedBody } from '../streamed-body.ts';
+import type { OwnClient } from '../user-client.ts';
+import { OpenedRecord } from './decoded-record.ts';
 import { FILE_FORMATS, type FileFormat } from './export-formats.ts';
-import { OpenedRecord } from './opened-record.ts';
 import * as producing from './produce-record.ts';
 import { readRanges } from './read-ranges.ts';
 import { parseRecordQuery, type RecordQuery, type Selection, select } from './record-query.ts';

@@ -7,10 +7,10 @@ import { BadRequestError, wholeNumber, word } from '../../http/query.ts';
 import type { MetadataResponseTopic } from '../../protocol/generated/metadata.ts';
 import type { Cursor } from '../api-types.ts';
 import { type MatchCriteria, type Matches, matchesOf } from '../filter/matches.ts';
-import type { OwnClient } from '../own-client.ts';
 import { integerOf } from '../request-fields.ts';
 import type { RecordSchemas } from '../schemas/record-schemas.ts';
 import { findTopic } from '../topics.ts';
+import type { OwnClient } from '../user-client.ts';
 import { type Decoders, openDecoder } from './decoders.ts';
 
 /** A `RecordRequest` with its defaults applied. */

@@ -7,10 +7,10 @@
  */
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
 import type { RecordView, ScanProgress } from '../api-types.ts';
-import { OpenedRecord } from './opened-record.ts';
+import { OpenedRecord } from './decoded-record.ts';
+import { recordView } from './display-bytes.ts';
 import { type PartitionRange, readRanges } from './read-ranges.ts';
 import { cursorOf, type RecordQuery, type Selection } from './record-query.ts';
-import { recordView } from './shown-bytes.ts';
 
 type PartitionScan = {
   readonly partition: number;

@@ -7,7 +7,7 @@
  * ACL on `_schemas` at every call.
  */
 import { Admin } from '../../client/admin/admin.ts';
-import { isAuthorizedOnTopic } from '../../client/caller-access.ts';
+import { isAuthorizedOnTopic } from '../../client/caller-authorization.ts';
 import type { Client } from '../../client/client.ts';
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
 import { newTopicReader } from '../../client/consumer/topic-reader.ts';

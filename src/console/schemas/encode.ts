@@ -4,7 +4,7 @@ import { BadRequestError } from '../../http/query.ts';
 import { openDataCodec } from '../../schema/core/data/data-codec.ts';
 import { InvalidRecordError, InvalidSchemaError } from '../../schema/core/parsed-schema.ts';
 import { withSchemaId } from '../../schema/core/schema-id.ts';
-import { findVersion } from '../../schema-registry/core/look-up.ts';
+import { findVersion } from '../../schema-registry/core/lookup.ts';
 import { referencedSchemas } from '../../schema-registry/core/parsed-schemas.ts';
 import { RegistryError } from '../../schema-registry/core/registry-error.ts';
 import type { RegistryView } from '../../schema-registry/core/registry-state.ts';

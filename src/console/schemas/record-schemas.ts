@@ -7,14 +7,14 @@ import { openDataCodec } from '../../schema/core/data/data-codec.ts';
 import { InvalidRecordError, InvalidSchemaError } from '../../schema/core/parsed-schema.ts';
 import { type FramedRecord, framedKey, framedValue } from '../../schema/core/schema-id.ts';
 import type { SchemaVersion } from '../../schema-registry/core/entities.ts';
-import { findById, idsOfGuid, listContexts } from '../../schema-registry/core/look-up.ts';
+import { findById, idsOfGuid, listContexts } from '../../schema-registry/core/lookup.ts';
 import { referencedSchemas } from '../../schema-registry/core/parsed-schemas.ts';
 import { RegistryError } from '../../schema-registry/core/registry-error.ts';
 import type { RegistryView } from '../../schema-registry/core/registry-state.ts';
 import { contextPrefix } from '../../schema-registry/core/subject-name.ts';
 import { SCHEMA_TYPE_NAMES } from '../api-types.ts';
 import type { ClusterSchemas } from './cluster-schemas.ts';
-import type { OtherRegistry } from './other-registry.ts';
+import type { OtherRegistry } from './external-registry.ts';
 
 export type SchemaData = {
   /** The data as JSON, or as the text of a chosen decoder. Null if it could not be decoded. */

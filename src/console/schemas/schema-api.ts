@@ -11,8 +11,8 @@ import type {
 } from '../api-types.ts';
 import type { ConsoleContext } from '../console-host.ts';
 import { localService, pathSegment } from '../local-service.ts';
-import type { OwnClient } from '../own-client.ts';
 import { bodyOf, nameOf, pageOf } from '../request-fields.ts';
+import type { OwnClient } from '../user-client.ts';
 import { encodeBySubject } from './encode.ts';
 import * as subjects from './subjects.ts';
 

@@ -5,7 +5,7 @@ import { InvalidSchemaError } from '../../schema/core/parsed-schema.ts';
 import { incompatibilities, type ParsedSchema } from '../../schema/core/schema.ts';
 import { testCompatibility } from '../../schema-registry/core/compatibility.ts';
 import type { SchemaContents } from '../../schema-registry/core/entities.ts';
-import { findVersion, listSubjects, versionsOf } from '../../schema-registry/core/look-up.ts';
+import { findVersion, listSubjects, versionsOf } from '../../schema-registry/core/lookup.ts';
 import { ParsedSchemas } from '../../schema-registry/core/parsed-schemas.ts';
 import { RegistryError } from '../../schema-registry/core/registry-error.ts';
 import type { RegistryView } from '../../schema-registry/core/registry-state.ts';

@@ -1,6 +1,6 @@
 /** The console in the broker's process. */
 import type { ReachableProcess } from '../../broker/inspect/process-view.ts';
-import type { CallerAccess } from '../../client/caller-access.ts';
+import type { CallerAccess } from '../../client/caller-authorization.ts';
 import { CONSOLE_CLIENT_ID } from '../../console/api-types.ts';
 import type { ConsoleSettings } from '../../console/console-app.ts';
 import type { ConsoleHost, LocalService } from '../../console/console-host.ts';

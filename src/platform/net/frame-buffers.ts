@@ -6,7 +6,7 @@
  * A buffer is lent to one frame at a time and returns when the broker releases that frame. A buffer that is never
  * released, because its connection closed, is left to the garbage collector.
  */
-import { FRAME_SIZES_BYTES, frameCapacity } from '../../protocol/frame-capacity.ts';
+import { FRAME_SIZES_BYTES, frameCapacity } from '../../protocol/buffer-size-classes.ts';
 
 const KEPT_BYTES_MAX = 32 * 1024 * 1024;
 

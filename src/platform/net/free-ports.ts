@@ -5,7 +5,7 @@
  */
 import { randomInt } from 'node:crypto';
 import { createServer } from 'node:net';
-import { hostAndPortText, type Listener } from '../../protocol/config/config-listeners.ts';
+import { hostAndPortText, type Listener } from '../../protocol/config/endpoints.ts';
 import { listenError } from '../start-errors.ts';
 import { listenOn } from './listen.ts';
 

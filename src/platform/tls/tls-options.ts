@@ -4,8 +4,8 @@ import { createSecureContext, type SecureContextOptions } from 'node:tls';
 import { ConfigError } from '../../protocol/config/config-value.ts';
 import type { StoreSource, TlsConfig } from '../../protocol/config/tls-config.ts';
 import { cipherName, protocolOptions, SERVER_OPTIONS } from './cipher-suites.ts';
-import { chooseKeys } from './key-choice.ts';
 import { type KeyEntries, type KeyEntry, KeyStoreError } from './key-entries.ts';
+import { chooseKeys } from './key-selection.ts';
 import { readKeyStore } from './key-store.ts';
 import { certificatesOf, pemOf, privateKeyOf } from './pem.ts';
 

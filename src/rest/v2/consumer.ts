@@ -18,7 +18,7 @@ import {
   topicPartitionKey,
 } from '../../client/partition-offsets.ts';
 import { RETRY_BACKOFF_MS } from '../../client/retries.ts';
-import { within } from '../../client/within.ts';
+import { within } from '../../client/wait-at-most.ts';
 import { nowMs } from '../../platform/real-time.ts';
 import type { EmbeddedFormat } from '../embedded-format.ts';
 import { illegalState, partitionNotFound } from '../rest-error.ts';

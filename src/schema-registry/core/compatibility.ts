@@ -1,11 +1,11 @@
 /** Checks a schema against the earlier versions of its subject, under the subject's config. */
 import { checkCompatibility, topLevelFields } from '../../schema/core/schema.ts';
-import { inherit } from './contents.ts';
 import type { RegistryConfig, SchemaContents, SchemaVersion } from './entities.ts';
-import { findVersion, versionsOf, type WantedVersion } from './look-up.ts';
+import { findVersion, versionsOf, type WantedVersion } from './lookup.ts';
 import type { CanonicalSchema, ParsedSchemas } from './parsed-schemas.ts';
 import { versionNotFound } from './registry-error.ts';
 import type { RegistryView } from './registry-state.ts';
+import { inherit } from './schema-contents.ts';
 import { configInScope, validatesNewSchemas } from './settings.ts';
 
 /** The metadata property that lists, separated by commas, the field names that must stay unused. */

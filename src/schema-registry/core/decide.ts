@@ -4,7 +4,7 @@
  */
 import { unreachable } from '../../base/assert.ts';
 import type { Mode, RegistryConfig, SchemaVersion, TagRequest } from './entities.ts';
-import { findVersion, hasSubject, referrersOf, versionsOf, type WantedVersion } from './look-up.ts';
+import { findVersion, hasSubject, referrersOf, versionsOf, type WantedVersion } from './lookup.ts';
 import type { ParsedSchemas } from './parsed-schemas.ts';
 import { decideRegister, type Registration, recordOf } from './register.ts';
 import {

@@ -12,7 +12,7 @@ import {
 } from '../../schema/core/schema.ts';
 import type { Reference, SchemaContents, SchemaVersion } from './entities.ts';
 import { estimateHeapBytes } from './heap-size.ts';
-import { findVersion } from './look-up.ts';
+import { findVersion } from './lookup.ts';
 import { invalidSchema, RegistryError } from './registry-error.ts';
 import type { RegistryView } from './registry-state.ts';
 import { resolveSubjectName } from './subject-name.ts';

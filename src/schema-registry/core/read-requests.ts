@@ -4,7 +4,6 @@
  */
 import { nearestWord } from '../../base/text/nearest-word.ts';
 import { ENTITY_TYPES, type EntityTags } from '../../schema/core/inline-tags.ts';
-import { checkRuleSet } from './contents.ts';
 import {
   COMPATIBILITY_POLICIES,
   MODES,
@@ -29,6 +28,7 @@ import {
   readTextList,
 } from './read-entities.ts';
 import { invalidMode, invalidRuleSet, RegistryError } from './registry-error.ts';
+import { checkRuleSet } from './schema-contents.ts';
 
 /**
  * The allowed field names of a request object. Each name maps to the shape of its value or of its list items, or to

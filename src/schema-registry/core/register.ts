@@ -1,6 +1,5 @@
 /** Registers a schema as a version of a subject. The checks run in the same order as in Confluent Schema Registry. */
 import { findIncompatibilities } from './compatibility.ts';
-import { guidOf, hasVersionProperty, inherit, withoutVersionProperty } from './contents.ts';
 import type {
   Mode,
   RegistryConfig,
@@ -8,7 +7,7 @@ import type {
   SchemaDraft,
   SchemaVersion,
 } from './entities.ts';
-import { versionsOf } from './look-up.ts';
+import { versionsOf } from './lookup.ts';
 import {
   type CanonicalSchema,
   inFormat,
@@ -23,6 +22,7 @@ import {
 } from './registry-error.ts';
 import type { RegistryRecord } from './registry-record.ts';
 import type { RegistryView } from './registry-state.ts';
+import { guidOf, hasVersionProperty, inherit, withoutVersionProperty } from './schema-contents.ts';
 import { configInScope, modeInScope, validatesNewSchemas } from './settings.ts';
 import { contextOf, DEFAULT_CONTEXT } from './subject-name.ts';
 import { applyTagChanges } from './tags.ts';

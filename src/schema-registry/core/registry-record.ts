@@ -2,7 +2,7 @@
  * The records of the `_schemas` topic, in the JSON format of Confluent Schema Registry. The topic is compacted, so both
  * registries must write byte-identical keys.
  */
-import { guidOf, guidText } from './contents.ts';
+
 import { MODES, type Mode, type RegistryConfig, type SchemaVersion } from './entities.ts';
 import {
   type Fields,
@@ -16,6 +16,7 @@ import {
   readSchemaType,
   readText,
 } from './read-entities.ts';
+import { guidOf, guidText } from './schema-contents.ts';
 import { DEFAULT_CONTEXT } from './subject-name.ts';
 
 export const SCHEMAS_TOPIC_NAME = '_schemas';

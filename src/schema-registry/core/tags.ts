@@ -2,7 +2,6 @@
 
 import type { EntityTags } from '../../schema/core/inline-tags.ts';
 import { editSchemaTags, listSchemaTags } from '../../schema/core/schema-tags.ts';
-import { mergeRuleSets } from './contents.ts';
 import {
   RULE_LISTS,
   type RuleSet,
@@ -10,10 +9,11 @@ import {
   type SchemaVersion,
   type TagRequest,
 } from './entities.ts';
-import { findVersion, hasSubject, type WantedVersion } from './look-up.ts';
+import { findVersion, hasSubject, type WantedVersion } from './lookup.ts';
 import { type ParsedSchemas, referencedSchemas, rethrowAsInvalid } from './parsed-schemas.ts';
 import { invalidSchema, subjectNotFound, versionNotFound } from './registry-error.ts';
 import type { RegistryView } from './registry-state.ts';
+import { mergeRuleSets } from './schema-contents.ts';
 
 export type { EntityTags };
 

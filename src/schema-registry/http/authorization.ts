@@ -8,7 +8,7 @@ import {
   authorizedTopics,
   type CallerAccess,
   isAuthorizedOnCluster,
-} from '../../client/caller-access.ts';
+} from '../../client/caller-authorization.ts';
 import { parseCredentials } from '../../http/basic-authentication.ts';
 import type { Request } from '../../http/fastify.ts';
 import { AclOperation } from '../../protocol/acl.ts';

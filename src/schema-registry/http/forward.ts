@@ -1,7 +1,7 @@
 /** Forwards write requests to the leader registry. */
 
-import { type Answer, ask } from '../../http/ask.ts';
 import type { Request } from '../../http/fastify.ts';
+import { type Answer, ask } from '../../http/http-request.ts';
 import { RegistryError } from '../core/registry-error.ts';
 
 /** Marks a forwarded request, so that it is not forwarded again. Confluent's registries use the same header. */

@@ -11,7 +11,7 @@ import {
   parseWantedVersion,
   subjectVersionsOfId,
   type WantedVersion,
-} from '../core/look-up.ts';
+} from '../core/lookup.ts';
 import { readDraft } from '../core/read-requests.ts';
 import { INVALID_SCHEMA, RegistryError, schemaNotFound } from '../core/registry-error.ts';
 import type { RegistryView } from '../core/registry-state.ts';

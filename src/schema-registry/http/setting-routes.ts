@@ -2,7 +2,7 @@
 import { VERSION } from '../../base/version.ts';
 import type { Request } from '../../http/fastify.ts';
 import type { RegistryConfig } from '../core/entities.ts';
-import { listContexts } from '../core/look-up.ts';
+import { listContexts } from '../core/lookup.ts';
 import { readConfigUpdate, readModeUpdate } from '../core/read-requests.ts';
 import {
   compatibilityNotConfigured,

@@ -1,7 +1,6 @@
 /** Routes for subjects and their versions. */
 
 import type { Request } from '../../http/fastify.ts';
-import { checkRuleSet } from '../core/contents.ts';
 import type { SchemaVersion } from '../core/entities.ts';
 import {
   type Deletion,
@@ -13,7 +12,7 @@ import {
   parseWantedVersion,
   referrersOf,
   versionsOf,
-} from '../core/look-up.ts';
+} from '../core/lookup.ts';
 import { readDraft, readTagRequest } from '../core/read-requests.ts';
 import { findRegistered, lookUpSchema, type Registration } from '../core/register.ts';
 import {
@@ -22,6 +21,7 @@ import {
   subjectNotFound,
   versionNotFound,
 } from '../core/registry-error.ts';
+import { checkRuleSet } from '../core/schema-contents.ts';
 import { ALL_CONTEXTS, isValidSubject } from '../core/subject-name.ts';
 import type { RegistryPort } from './registry-port.ts';
 import {

@@ -1,6 +1,6 @@
 /** The schema registry in the broker's process. */
 import { UserError } from '../../base/user-error.ts';
-import type { Login } from '../../client/caller-access.ts';
+import type { Login } from '../../client/caller-authorization.ts';
 import {
   callerAccess,
   chooseClientListener,
@@ -51,7 +51,7 @@ export async function startEmbeddedRegistry(
     logger.warn(`${ACLS_CONFIG} has no effect without authorizer.class.name`);
   }
   const settings = async (endpoint: Endpoint): Promise<RegistrySettings> => {
-    const { optionsOfUser } = await import('../../client/broker-passwords.ts');
+    const { optionsOfUser } = await import('../../client/broker-password-verifier.ts');
     const store = await clientOptionsOf(broker, storeListener);
     return {
       ...behavior,

@@ -3,12 +3,12 @@
  */
 import type { FastifyInstance } from 'fastify';
 import type { BrokerLogger } from '../../base/logger.ts';
-import { BrokerPasswords } from '../../client/broker-passwords.ts';
-import type { CallerAccess } from '../../client/caller-access.ts';
+import { BrokerPasswords } from '../../client/broker-password-verifier.ts';
+import type { CallerAccess } from '../../client/caller-authorization.ts';
 import type { ClientOptions } from '../../client/client.ts';
 import type { CorsSettings } from '../../http/cors.ts';
 import type { ServerCertificate } from '../../http/fastify.ts';
-import { isAnyHost } from '../../protocol/config/config-listeners.ts';
+import { isAnyHost } from '../../protocol/config/endpoints.ts';
 import { authorizeChange } from '../http/authorization.ts';
 import { newRegistryApp } from '../http/registry-app.ts';
 import { RegistryNode, type StoreSettings } from '../registry-node.ts';

@@ -3,7 +3,7 @@ import type { FastifyInstance } from 'fastify';
 import { UserError } from '../../base/user-error.ts';
 import { type LazyServer, listenLazily } from '../../http/lazy-server.ts';
 import { listenError } from '../../platform/start-errors.ts';
-import { hostAndPortText, isAnyHost } from '../../protocol/config/config-listeners.ts';
+import { hostAndPortText, isAnyHost } from '../../protocol/config/endpoints.ts';
 import type { RegistryOptions } from './registry-service.ts';
 
 export type SchemaRegistryOptions = RegistryOptions & {

@@ -5,7 +5,7 @@
 import { avroIncompatibilities } from './avro/avro-incompatibilities.ts';
 import { type AvroSchema, parseAvroSchema, resolveAvroSchema } from './avro/avro-schema.ts';
 import { definitionOf } from './avro/avro-type.ts';
-import { IncomparableError, TOO_MANY_TYPES } from './compared-pairs.ts';
+import { IncomparableError, TOO_MANY_TYPES } from './comparison-cache.ts';
 import { type CompatibilityPolicy, jsonIncompatibilities } from './json/json-incompatibilities.ts';
 import { propertyNamesOf } from './json/json-node.ts';
 import { type JsonSchema, parseJsonSchema } from './json/json-schema.ts';

@@ -1,6 +1,6 @@
 /** Parses the `listeners` of Confluent's HTTP servers: `http://0.0.0.0:8081,http://0.0.0.0:8085`. */
 import { UserError } from '../../base/user-error.ts';
-import type { HostAndPort } from '../../protocol/config/config-listeners.ts';
+import type { HostAndPort } from '../../protocol/config/endpoints.ts';
 
 const LISTENER = /^(?:(https?):\/\/)?(?:\[([\da-f:.]+)\]|([^/:[\]\s]*)):(\d+)\/?$/i;
 

@@ -3,7 +3,7 @@
  * for the controller listener. Clients are outside the container, so derived listeners bind to all interfaces.
  */
 import { UserError } from '../../base/user-error.ts';
-import { DEFAULT_PORT } from '../../protocol/config/config-listeners.ts';
+import { DEFAULT_PORT } from '../../protocol/config/endpoints.ts';
 
 const LISTS: readonly string[] = [
   'listeners',

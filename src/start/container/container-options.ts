@@ -9,7 +9,7 @@ import { META_PROPERTIES_FILE } from '../../broker/storage/meta-properties.ts';
 import type { ConfigSources, Environment } from '../../platform/config/config-sources.ts';
 import { configNameOf, propertiesFromEnvironment } from '../../platform/config/environment.ts';
 import { completeListeners, entriesOf } from './container-listeners.ts';
-import { isForeignVariable } from './other-variables.ts';
+import { isForeignVariable } from './non-config-variables.ts';
 
 export type ContainerInput = {
   readonly environment: Environment;

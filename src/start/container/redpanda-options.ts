@@ -4,11 +4,7 @@
  */
 import { loadPackage } from '../../base/load-package.ts';
 import { UserError } from '../../base/user-error.ts';
-import {
-  type HostAndPort,
-  hostAndPortText,
-  isAnyHost,
-} from '../../protocol/config/config-listeners.ts';
+import { type HostAndPort, hostAndPortText, isAnyHost } from '../../protocol/config/endpoints.ts';
 import { ANY_HOST_REACHED_AT, type NodeOptions } from '../node-properties.ts';
 
 const CONFIG_FILE = '/etc/redpanda/redpanda.yaml';

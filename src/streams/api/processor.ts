@@ -4,7 +4,7 @@ import { TopologyError } from '../core/errors.ts';
 import type { Header } from '../core/message.ts';
 import { keyValuePlan, type StoreIdentity, windowPlan } from '../core/stores/store-plan.ts';
 import { Options, requireName } from '../dsl/check-options.ts';
-import { Stored } from '../dsl/stored.ts';
+import { Stored } from '../dsl/queryable-store.ts';
 import { DEFAULT_KEY_CODEC, DEFAULT_VALUE_CODEC } from './json.ts';
 import type { Duration, StepOptions } from './options.ts';
 import type { Queryable, StoreReader } from './stores.ts';

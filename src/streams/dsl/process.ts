@@ -16,7 +16,7 @@ import type { WindowStore } from '../core/stores/window-store.ts';
 import { requireTimestamp } from '../core/task/input-queue.ts';
 import { encodeKey, localReader, requireWindow } from '../queries/store-reader.ts';
 import { invalid, syncCallback, toMs } from './check-options.ts';
-import { requireStore } from './stored.ts';
+import { requireStore } from './queryable-store.ts';
 
 export type AnyProcessor = Processor<unknown, unknown, unknown, unknown>;
 

@@ -1,7 +1,7 @@
 /** Sends an interactive query to the instances that run the store's tasks, and merges their rows. */
 import { partitionOfKey } from '../../client/producer/partitioner.ts';
 import { nowMs } from '../../platform/real-time.ts';
-import type { StoreQueries } from '../api/running.ts';
+import type { StoreQueries } from '../api/running-application.ts';
 import { fromByteString } from '../core/byte-string.ts';
 import { StreamsError, TopologyError } from '../core/errors.ts';
 import type { Layout } from '../core/plan/partition-counts.ts';

@@ -4,7 +4,7 @@ import { clearTimeout, setTimeout } from '../../platform/real-time.ts';
 import type { AsyncCallContext } from '../api/options.ts';
 import { copyValue } from '../core/message.ts';
 import type { AsyncStep } from '../core/plan/graph.ts';
-import type { AsyncCall, CallOutcome } from '../core/task/stages.ts';
+import type { AsyncCall, CallOutcome } from '../core/task/async-stages.ts';
 import type { Task } from '../core/task/task.ts';
 
 const BACKOFF_MAX_MS = 10_000;

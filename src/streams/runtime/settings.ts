@@ -1,7 +1,7 @@
 /** Validates the options of `start()` and applies their defaults. */
 import type { ClientOptions } from '../../client/client.ts';
 import { CompressionType } from '../../protocol/compression/compression.ts';
-import type { Logger } from '../api/running.ts';
+import type { Logger } from '../api/running-application.ts';
 import { TopologyError } from '../core/errors.ts';
 import type { Topology } from '../core/plan/topology.ts';
 import { invalid, Options } from '../dsl/check-options.ts';

@@ -10,13 +10,13 @@ import {
   type DirectoryLocks,
   lockDirectories,
 } from '../../platform/files/directory-lock.ts';
-import type { RunningApplication } from '../api/running.ts';
+import type { RunningApplication } from '../api/running-application.ts';
 import { messageOf, StreamsError } from '../core/errors.ts';
 import type { Topology } from '../core/plan/topology.ts';
 import type { Engine } from '../core/stores/engine.ts';
 import { MemoryEngine } from '../core/stores/memory-engine.ts';
 import { Options } from '../dsl/check-options.ts';
-import { requireStore } from '../dsl/stored.ts';
+import { requireStore } from '../dsl/queryable-store.ts';
 import { answerLocally, QueryRouter } from '../queries/query-router.ts';
 import { QueryTransport } from '../queries/query-transport.ts';
 import { Instance } from './instance.ts';

@@ -1,6 +1,6 @@
 /** An instance's status with its explanations, and its metrics. */
 import { nowMs } from '../../platform/real-time.ts';
-import type { InstanceStatus, TaskStatus } from '../api/running.ts';
+import type { InstanceStatus, TaskStatus } from '../api/running-application.ts';
 import { isRestored, lagOf, type Replica } from './changelog-reader.ts';
 import type { Instance } from './instance.ts';
 import type { HostedTask, RunningTask } from './task-set.ts';

@@ -9,7 +9,7 @@ import type { Admin } from '../../client/admin/admin.ts';
 import type { Member } from '../../client/group/member.ts';
 import { type TopicPartition, topicPartitionKey } from '../../client/partition-offsets.ts';
 import { nowMs, wallMs } from '../../platform/real-time.ts';
-import type { TaskStatus } from '../api/running.ts';
+import type { TaskStatus } from '../api/running-application.ts';
 import type { InstanceAssignment } from '../core/assignment/task-assignor.ts';
 import { StreamsError } from '../core/errors.ts';
 import type { InputRecord } from '../core/message.ts';

@@ -1,5 +1,5 @@
 import { nowMs } from '../../platform/real-time.ts';
-import type { Logger } from '../api/running.ts';
+import type { Logger } from '../api/running-application.ts';
 
 const PERIOD_MS = 10_000;
 const WARNINGS_PER_PERIOD_MAX = 20;

@@ -16,8 +16,8 @@ import { applyGlobalRecord, GLOBAL_TASK_ID, openGlobalState } from '../core/task
 import { type CommittedOffset, Task } from '../core/task/task.ts';
 import { TaskState } from '../core/task/task-state.ts';
 import { invalid, Options, requireInteger, toMs } from '../dsl/check-options.ts';
+import { requireStore } from '../dsl/queryable-store.ts';
 import { requireTopic, type TopicCodecs } from '../dsl/step-options.ts';
-import { requireStore } from '../dsl/stored.ts';
 import { localReader } from '../queries/store-reader.ts';
 import { AsyncCalls } from '../runtime/async-calls.ts';
 import { prepareCodecs } from '../runtime/prepare-codecs.ts';

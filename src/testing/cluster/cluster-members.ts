@@ -1,7 +1,7 @@
 /** Manages the brokers of a test cluster as a unit: they share one clock, and restore a snapshot together. */
-import type { Standstill } from '../../base/standstill.ts';
+import type { Standstill } from '../../base/data-age.ts';
 import type { Transport } from '../../broker/connections/transport.ts';
-import type { RememberedByClients } from '../../broker/core/controller/outdated.ts';
+import type { RememberedByClients } from '../../broker/core/controller/bump-after-restore.ts';
 import type { BrokerProcess, BrokerProcessOptions } from '../../broker/runtime/broker-process.ts';
 import { MemoryDisk } from '../../broker/runtime/disk/memory-disk.ts';
 import type { FaultPort } from '../../broker/server/fault-port.ts';

@@ -1,16 +1,16 @@
 /** Assembles a test cluster, for `startTestCluster` and for `odradek start --brokers 3 --testing`. */
 import { Client } from '../../client/client.ts';
-import { holdProcess } from '../../platform/process/hold-process.ts';
+import { holdProcess } from '../../platform/process/keep-process-alive.ts';
 import { LazyPinoLogger } from '../../platform/process/pino-logger.ts';
 import type { Embedding } from '../../services/embedded-service.ts';
 import type { StartClusterOptions } from '../../start/cluster-options.ts';
 import { launchCluster } from '../../start/local-cluster.ts';
-import { checkOptions } from '../../start/program-options.ts';
+import { checkOptions } from '../../start/option-validation.ts';
 import { CLIENT_ID } from '../client-id.ts';
 import { OptionalConnect } from '../connect/optional-connect.ts';
 import { TestFaults } from '../faults/faults.ts';
 import type { RequestFilter, SentRequest } from '../faults/types.ts';
-import { insightIn } from '../groups/group-insight.ts';
+import { insightIn } from '../groups/group-inspector.ts';
 import type { Snapshot } from '../snapshot-type.ts';
 import { testTime } from '../time/time.ts';
 import { topicAccess } from '../topics/topic-access.ts';

@@ -6,7 +6,7 @@ import { noPartitionText } from '../../client/partition-offsets.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { MetadataResponseTopic } from '../../protocol/generated/metadata.ts';
 import type { Deadline } from '../deadline.ts';
-import { despiteOutages } from '../despite-outages.ts';
+import { despiteOutages } from '../tolerate-outages.ts';
 import { type Look, waitFor } from '../wait.ts';
 
 export async function moveLeader(

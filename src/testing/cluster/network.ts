@@ -6,7 +6,7 @@
  * from the original brokers, which have the same ids and epochs.
  */
 import type { Transport } from '../../broker/connections/transport.ts';
-import type { PeerRole } from '../../protocol/config/config-listeners.ts';
+import type { PeerRole } from '../../protocol/config/endpoints.ts';
 
 export class TestNetwork {
   private readonly portsByNode: Map<number, readonly number[]> = new Map();

@@ -1,6 +1,6 @@
 /** `startTestCluster`: a cluster like that of `startCluster`, with helpers that control and inspect it. */
 import { CLUSTER_OPTION_TYPES } from '../../start/local-cluster.ts';
-import { checkOptions, type OptionTypes } from '../../start/program-options.ts';
+import { checkOptions, type OptionTypes } from '../../start/option-validation.ts';
 import type { TopicValues } from '../topics/topic-types.ts';
 import type { TestCluster, TestClusterOptions } from './cluster-types.ts';
 import { launchTestCluster } from './launch-test-cluster.ts';

@@ -9,7 +9,7 @@ import { connectProperties, readWorkerBehavior } from '../../connect/start/worke
 import { readUserText } from '../../platform/files/user-file.ts';
 import type { Embedding } from '../../services/embedded-service.ts';
 import type { StartBrokerOptions } from '../../start/broker-options.ts';
-import { checkOptions, type OptionTypes } from '../../start/program-options.ts';
+import { checkOptions, type OptionTypes } from '../../start/option-validation.ts';
 import type { TestConnectOptions } from './connect-types.ts';
 
 const OPTION_TYPES: OptionTypes<TestConnectOptions> = {

@@ -1,8 +1,8 @@
 /** The helpers of `kafka.connector(name)`, which use Connect's REST API. */
 
 import type { EmbeddedConnect } from '../../connect/start/embedded-connect.ts';
-import { ask } from '../../http/ask.ts';
-import { checkOptions } from '../../start/program-options.ts';
+import { ask } from '../../http/http-request.ts';
+import { checkOptions } from '../../start/option-validation.ts';
 import {
   SEED_TIMEOUT_MS,
   WAIT_OPTION_TYPES,

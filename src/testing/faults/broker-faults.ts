@@ -2,18 +2,24 @@
  * Fault injection for one broker (its `FaultPort`). It finds the fault that matches a request, plans the change to the
  * response, and applies that change. At most one fault applies to a request: the oldest that matches.
  */
-import { withOtherBytes } from '../../base/other-bytes.ts';
+import { withOtherBytes } from '../../base/map-buffers.ts';
 import type { ReplySlot } from '../../broker/connections/connection.ts';
-import type { Answer } from '../../broker/node/answers.ts';
+import type { Answer } from '../../broker/node/response-queue.ts';
 import type { FaultPort, ResponseDelivery, TakenRequest } from '../../broker/server/fault-port.ts';
 import { ApiKey } from '../../protocol/api-keys.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { PositionTracker, ResponseListener } from '../groups/position-tracker.ts';
-import { editAnswer, emptyMessage, mergeAnswers, splitRequest } from './error-answer.ts';
+import { editAnswer, emptyMessage, mergeAnswers, splitRequest } from './error-response.ts';
 import { shapesOf } from './fault-options.ts';
 import type { FaultRule, VersionPlace } from './fault-rule.ts';
-import type { KeptRequest, SentRequests } from './sent-requests.ts';
-import { type Fields, isSelected, type Subject, subjectOf, type TopicNames } from './subject.ts';
+import type { KeptRequest, SentRequests } from './request-log.ts';
+import {
+  type Fields,
+  isSelected,
+  type Subject,
+  subjectOf,
+  type TopicNames,
+} from './resource-ids.ts';
 
 /** Applies a fault to a response. Returns null if the response contains nothing that the fault selects. */
 type Change = (answer: Answer) => ResponseDelivery | null;

@@ -5,9 +5,9 @@
 import { type ApiName, apis, findApi } from '../../protocol/api-keys.ts';
 import { apiShapes } from '../../protocol/generated/api-shapes.ts';
 import type { ApiShape } from '../../protocol/message-shape.ts';
-import { askedFor, type ErrorPlace, errorPlaces, placeOf } from './error-place.ts';
+import { askedFor, type ErrorPlace, errorPlaces, placeOf } from './error-location.ts';
 import { checkFields, FAULT_FIELDS, FaultError } from './fault-fields.ts';
-import { rolesIn, type SubjectSelector } from './subject.ts';
+import { rolesIn, type SubjectSelector } from './resource-ids.ts';
 import type { FaultOptions } from './types.ts';
 
 const DISK_FAULT_FIELDS: readonly string[] = ['disk', 'delayMs', 'times', 'probability', 'seed'];

@@ -7,9 +7,9 @@ import type { RequestContext } from '../../broker/connections/request-context.ts
 import { ApiKey, type ApiName } from '../../protocol/api-keys.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { ApiShape, FieldShape } from '../../protocol/message-shape.ts';
-import { askedFor, type ErrorPlace } from './error-place.ts';
+import { askedFor, type ErrorPlace } from './error-location.ts';
 import { errorPlaceOf, isAfter, shapesOf } from './fault-options.ts';
-import { type Fields, isSelected, subjectsIn, type TopicNames } from './subject.ts';
+import { type Fields, isSelected, subjectsIn, type TopicNames } from './resource-ids.ts';
 import type { FaultOptions } from './types.ts';
 
 /** The response field that carries a fault's error in one API version, and the corresponding arrays of the request. */

@@ -1,15 +1,15 @@
 /** Implements `kafka.faults` and `kafka.requests`: fault injection and the request log. */
 import type { FaultPort } from '../../broker/server/fault-port.ts';
 import { ApiKey } from '../../protocol/api-keys.ts';
-import { checkOptions, type OptionTypes } from '../../start/program-options.ts';
+import { checkOptions, type OptionTypes } from '../../start/option-validation.ts';
 import { PositionTracker } from '../groups/position-tracker.ts';
 import { checkCount, WAIT_TIMEOUT_MS, waitFor } from '../wait.ts';
-import { BrokenDisk } from './broken-disk.ts';
 import { BrokerFaults } from './broker-faults.ts';
+import { BrokenDisk } from './disk-faults.ts';
 import { checkFields, FaultError, REQUEST_FIELDS } from './fault-fields.ts';
 import { checkFault } from './fault-options.ts';
 import { FaultRule } from './fault-rule.ts';
-import { SentRequests } from './sent-requests.ts';
+import { SentRequests } from './request-log.ts';
 import type {
   Fault,
   FaultOptions,

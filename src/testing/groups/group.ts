@@ -2,11 +2,12 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Client } from '../../client/client.ts';
 import { topicPartitionKey } from '../../client/partition-offsets.ts';
-import { checkOptions, type OptionTypes } from '../../start/program-options.ts';
+import { checkOptions, type OptionTypes } from '../../start/option-validation.ts';
 import type { Deadline } from '../deadline.ts';
-import { despiteOutages } from '../despite-outages.ts';
+import { despiteOutages } from '../tolerate-outages.ts';
 import { checkCount, type Look, WAIT_OPTION_TYPES, waitFor } from '../wait.ts';
-import { findPositionGap, type GroupInsight } from './group-insight.ts';
+import { reasonsOf } from './explain-group.ts';
+import { findPositionGap, type GroupInsight } from './group-inspector.ts';
 import type { GroupMember, ReadyOptions, ResetOptions, TestGroup } from './group-types.ts';
 import {
   type GroupView,
@@ -16,7 +17,6 @@ import {
   viewGroup,
 } from './group-view.ts';
 import { checkReset, resetGroup } from './reset-group.ts';
-import { reasonsOf } from './why-group.ts';
 
 const READY_OPTION_TYPES: OptionTypes<ReadyOptions> = {
   ...WAIT_OPTION_TYPES,

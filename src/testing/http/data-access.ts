@@ -1,13 +1,13 @@
 /** Authenticates and authorizes the `/testing` routes that expose or replace a broker's data. */
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import type { KafkaConfig } from '../../broker/core/config/kafka-config.ts';
-import { BrokerPasswords } from '../../client/broker-passwords.ts';
+import { BrokerPasswords } from '../../client/broker-password-verifier.ts';
 import {
   asCaller,
   type CallerAccess,
   isAuthorizedOnCluster,
   type Login,
-} from '../../client/caller-access.ts';
+} from '../../client/caller-authorization.ts';
 import type { ConsoleRoutes } from '../../console/console-routes.ts';
 import { parseCredentials } from '../../http/basic-authentication.ts';
 import { ForbiddenError, UnauthorizedError } from '../../http/query.ts';

@@ -6,14 +6,14 @@
 import type { FastifyInstance } from 'fastify';
 import type { BrokerLogger } from '../../base/logger.ts';
 import { sendErrorsAsJson } from '../../broker/admin/json-errors.ts';
-import { asCaller, type CallerAccess, callerClient } from '../../client/caller-access.ts';
+import { asCaller, type CallerAccess, callerClient } from '../../client/caller-authorization.ts';
 import type { Client } from '../../client/client.ts';
 import { parseCredentials } from '../../http/basic-authentication.ts';
 import { newApp, type Request, type Url } from '../../http/fastify.ts';
 import { BadRequestError, flag, wholeNumber } from '../../http/query.ts';
 import { nowMs } from '../../platform/real-time.ts';
 import { testGroup } from '../groups/group.ts';
-import type { GroupInsight } from '../groups/group-insight.ts';
+import type { GroupInsight } from '../groups/group-inspector.ts';
 import type { ResetOptions, TestGroup } from '../groups/group-types.ts';
 import { JsonText } from '../topics/json-numbers.ts';
 import type { RegistryAddress } from '../topics/registry-records.ts';

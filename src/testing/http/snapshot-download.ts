@@ -6,7 +6,7 @@ import {
   contentsText,
   type SnapshotAge,
   type SnapshotFile,
-} from '../snapshot-contents.ts';
+} from '../snapshot-manifest.ts';
 import type { Snapshot } from '../snapshot-type.ts';
 
 type DownloadFile = SnapshotFile & { content(): Iterable<Buffer> };

@@ -12,7 +12,7 @@ import {
   DEFAULT_HOST,
   hostAndPortText,
   parseAdminListener,
-} from '../../protocol/config/config-listeners.ts';
+} from '../../protocol/config/endpoints.ts';
 import type { ListeningBroker } from '../../services/client-listener.ts';
 import type { ClusterBroker } from '../../start/cluster-options.ts';
 import type { TestClusterOptions } from '../cluster/cluster-types.ts';

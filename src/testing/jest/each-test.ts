@@ -1,5 +1,5 @@
 /** Opens a new resource for each Jest test, behind one proxy object. */
-import { ENDINGS_KEY, type Ending } from './endings.ts';
+import { ENDINGS_KEY, type Ending } from './cleanups.ts';
 
 export type Opened<Kafka> = {
   readonly kafka: Kafka;

@@ -3,7 +3,7 @@
  * `odradek/jest`.
  */
 import { loadPackage } from '../../base/load-package.ts';
-import { ENDINGS_KEY, type Ending } from './endings.ts';
+import { ENDINGS_KEY, type Ending } from './cleanups.ts';
 
 /**
  * The part of Jest's environment that is used here. It is declared locally, so that this package's types do not depend

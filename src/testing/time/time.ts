@@ -1,7 +1,7 @@
 /** Implements `kafka.time`, which moves the clock of a test broker or test cluster. */
 import { findShortDuration } from '../../base/text/short-duration.ts';
-import { holdProcess } from '../../platform/process/hold-process.ts';
-import { checkOptions, type OptionTypes } from '../../start/program-options.ts';
+import { holdProcess } from '../../platform/process/keep-process-alive.ts';
+import { checkOptions, type OptionTypes } from '../../start/option-validation.ts';
 import type { TestClock } from './test-clock.ts';
 import type { AdvanceOptions, Duration, TestTime } from './time-types.ts';
 

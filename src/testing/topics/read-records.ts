@@ -10,7 +10,7 @@ import { fetchOffsets, noPartitionText } from '../../client/partition-offsets.ts
 import type { MetadataResponseTopic } from '../../protocol/generated/metadata.ts';
 import { EARLIEST_TIMESTAMP, LATEST_TIMESTAMP } from '../../protocol/list-offsets-timestamps.ts';
 import type { Deadline } from '../deadline.ts';
-import { despiteOutages } from '../despite-outages.ts';
+import { despiteOutages } from '../tolerate-outages.ts';
 import { checkCount, type Look, waitFor } from '../wait.ts';
 import type { ReadOptions, TestRecord } from './record-types.ts';
 import { decodeRecords, type ReadRecord } from './records.ts';

@@ -1,8 +1,8 @@
 /** Implements `produce`, `records` and `group` for a broker or a cluster. */
 import { inspect } from 'node:util';
-import { checkOptions, type OptionTypes } from '../../start/program-options.ts';
+import { checkOptions, type OptionTypes } from '../../start/option-validation.ts';
 import { testGroup } from '../groups/group.ts';
-import type { GroupInsight } from '../groups/group-insight.ts';
+import type { GroupInsight } from '../groups/group-inspector.ts';
 import { WAIT_OPTION_TYPES } from '../wait.ts';
 import type { NewRecord, ProduceOptions, ReadOptions } from './record-types.ts';
 import { decodeRecords } from './records.ts';

@@ -2,7 +2,7 @@
 import type { Client } from '../../client/client.ts';
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
 import { framedKey, framedValue } from '../../schema/core/schema-id.ts';
-import { checkOptions, type OptionTypes } from '../../start/program-options.ts';
+import { checkOptions, type OptionTypes } from '../../start/option-validation.ts';
 import { SEED_TIMEOUT_MS, withinTimeout } from '../wait.ts';
 import { readRecords } from './read-records.ts';
 import type { NewRecord, ReadOptions } from './record-types.ts';

@@ -9,7 +9,7 @@ import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
 import type { MetadataResponseTopic } from '../../protocol/generated/metadata.ts';
 import { type ConfigOptions, overridesFrom } from '../../start/node-properties.ts';
 import type { Deadline } from '../deadline.ts';
-import { despiteOutages } from '../despite-outages.ts';
+import { despiteOutages } from '../tolerate-outages.ts';
 import { type Look, NotReadyError, poll } from '../wait.ts';
 import type { NewRecord } from './record-types.ts';
 import { bytesOf, checkIsRecord, encodeRecord } from './records.ts';

@@ -6,8 +6,8 @@ import {
   type ControllerQuorum,
 } from '../../../src/broker/controller/controller-host.ts';
 import type { MetadataRecord } from '../../../src/broker/core/metadata/metadata-record.ts';
-import { Answers } from '../../../src/broker/node/answers.ts';
 import type { NodeView } from '../../../src/broker/node/node-view.ts';
+import { Answers } from '../../../src/broker/node/response-queue.ts';
 import { CLUSTER_ID, ControllerHarness, topic } from '../core/controller/controller-harness.ts';
 
 const silent: BrokerLogger = { debug() {}, info() {}, warn() {}, error() {} };

@@ -1,7 +1,7 @@
 /** Ten reasons why a client can be stuck, each with its explanation, on a whole broker in virtual time. */
 import { expect, it } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
-import { askNode } from '../../simulator/ask-node.ts';
+import { askNode } from '../../simulator/request-node.ts';
 import { SimCluster } from '../../simulator/sim-cluster.ts';
 import { SimDisk } from '../../simulator/sim-disk.ts';
 import {

@@ -6,7 +6,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
 import { openRequests } from '../../../src/broker/inspect/open-requests.ts';
 import { Replay } from '../../../src/broker/recorder/replay.ts';
-import { Waiting } from '../../../src/broker/replication/waiting.ts';
+import { Waiting } from '../../../src/broker/replication/produce-fetch-purgatory.ts';
 import { replace, type Undo } from '../../simulator/mutation.ts';
 import { SimBroker } from '../../simulator/sim-broker.ts';
 import type { SimConnection } from '../../simulator/sim-net.ts';

@@ -14,7 +14,7 @@ import { findScramMechanism, scramCredential } from '../../../src/protocol/sasl/
 import { openRecording, startTestBroker, startTestCluster } from '../../../src/testing/index.ts';
 import { runCommand } from '../../cli/run-command.ts';
 import { batchOf, PRODUCE_BY_NAME, produceRequest } from '../../simulator/topics.ts';
-import { logIn } from '../../support/log-in.ts';
+import { logIn } from '../../support/authenticate.ts';
 import { TcpClient } from '../../support/tcp-client.ts';
 
 const hashPassword = promisify(pbkdf2);

@@ -7,12 +7,12 @@ import { Prng } from '../../../src/base/prng.ts';
 import type { Disk } from '../../../src/broker/log/disk.ts';
 import { EventReader } from '../../../src/broker/recorder/event-reader.ts';
 import { EventWriter } from '../../../src/broker/recorder/event-writer.ts';
-import { OwnFiles } from '../../../src/broker/recorder/own-files.ts';
 import { RecordingFile } from '../../../src/broker/recorder/recording-file.ts';
 import { RecordingTape } from '../../../src/broker/recorder/recording-tape.ts';
 import { ReplayTape } from '../../../src/broker/recorder/replay-tape.ts';
 import { TapedDisk } from '../../../src/broker/recorder/taped-disk.ts';
-import { TemporaryBytes } from '../../../src/broker/recorder/temporary-bytes.ts';
+import { TemporaryBytes } from '../../../src/broker/recorder/temp-file-store.ts';
+import { OwnFiles } from '../../../src/broker/recorder/written-files.ts';
 import { MemoryDisk } from '../../../src/broker/runtime/disk/memory-disk.ts';
 import { PasswordRedactor } from '../../../src/broker/security/authentication/password-redactor.ts';
 

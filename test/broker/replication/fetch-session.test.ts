@@ -3,7 +3,7 @@ import { Prng } from '../../../src/base/prng.ts';
 import type { FetchPartition } from '../../../src/broker/replication/fetch-item.ts';
 import { FetchSessions } from '../../../src/broker/replication/fetch-session.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
-import { asked } from '../coordinators/shards/asked-partition.ts';
+import { asked } from '../coordinators/shards/fetch-partition.ts';
 
 const partition = (topic: string, index = 0): FetchPartition => asked(topic, index);
 

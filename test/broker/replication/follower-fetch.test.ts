@@ -4,8 +4,8 @@
  */
 import { describe, expect, it } from 'vitest';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
-import { askNode } from '../../simulator/ask-node.ts';
 import type { ResponseOf, SomeRequest } from '../../simulator/messages.ts';
+import { askNode } from '../../simulator/request-node.ts';
 import { SimCluster } from '../../simulator/sim-cluster.ts';
 import type { SimConnection } from '../../simulator/sim-net.ts';
 import {

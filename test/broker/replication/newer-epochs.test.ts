@@ -1,7 +1,7 @@
 /** Fetch responses from a broker that has lost leadership in the meantime (KAFKA-18723). */
 import { expect, it } from 'vitest';
 import type { Partition } from '../../../src/broker/replication/partition.ts';
-import { askNode } from '../../simulator/ask-node.ts';
+import { askNode } from '../../simulator/request-node.ts';
 import { SimCluster } from '../../simulator/sim-cluster.ts';
 import { batchOf, PRODUCE_BY_NAME, produceRequest } from '../../simulator/topics.ts';
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
 import { randomUuid } from '../../../src/base/uuid.ts';
 import { SessionPartitions } from '../../../src/broker/replication/session-partitions.ts';
-import { asked } from '../coordinators/shards/asked-partition.ts';
+import { asked } from '../coordinators/shards/fetch-partition.ts';
 
 function order(partitions: SessionPartitions): string[] {
   return [...partitions.values()].map((it) => `${it.topic}-${it.partitionIndex}`);

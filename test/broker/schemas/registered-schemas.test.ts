@@ -4,8 +4,8 @@ import { CompressionType } from '../../../src/protocol/compression/compression.t
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { RecordBatchBuilder } from '../../../src/protocol/records/record-batch-builder.ts';
 import { withSchemaId } from '../../../src/schema/core/schema-id.ts';
-import { TestRegistry } from '../../schema-registry/core/registry.ts';
-import { askNode } from '../../simulator/ask-node.ts';
+import { TestRegistry } from '../../schema-registry/core/test-registry.ts';
+import { askNode } from '../../simulator/request-node.ts';
 import { SimBroker } from '../../simulator/sim-broker.ts';
 import { SimCluster } from '../../simulator/sim-cluster.ts';
 import type { SimConnection } from '../../simulator/sim-net.ts';

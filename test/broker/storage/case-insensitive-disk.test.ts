@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
-import { askNode } from '../../simulator/ask-node.ts';
+import { askNode } from '../../simulator/request-node.ts';
 import { SimBroker } from '../../simulator/sim-broker.ts';
 import { SimCluster } from '../../simulator/sim-cluster.ts';
 import { SimDisk } from '../../simulator/sim-disk.ts';

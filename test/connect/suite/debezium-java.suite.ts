@@ -12,7 +12,7 @@ import {
   until,
 } from './debezium/capture.ts';
 import { startJava } from './debezium/java-capture.ts';
-import { startOwn } from './debezium/own-capture.ts';
+import { startOwn } from './debezium/odradek-capture.ts';
 import { comparable, readRecording, writeRecording } from './debezium/recording.ts';
 import { SCENARIOS } from './debezium/scenarios.ts';
 import type { DatabaseServer } from './servers/database-server.ts';

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { startTestBroker } from '../../../src/testing/index.ts';
 import { startWorker } from '../worker/herder/test-worker.ts';
 import { isStreaming, runScenario } from './debezium/capture.ts';
-import { startOwn } from './debezium/own-capture.ts';
+import { startOwn } from './debezium/odradek-capture.ts';
 import { comparable, readRecording, withoutPositions } from './debezium/recording.ts';
 import { SCENARIOS } from './debezium/scenarios.ts';
 import type { DatabaseServer } from './servers/database-server.ts';

@@ -1,8 +1,8 @@
 /** The cache of parsed schemas is bounded in bytes, and holds a subject with many wide versions. */
 import { expect, it } from 'vitest';
-import { versionsOf } from '../../../src/schema-registry/core/look-up.ts';
+import { versionsOf } from '../../../src/schema-registry/core/lookup.ts';
 import { ParsedSchemas } from '../../../src/schema-registry/core/parsed-schemas.ts';
-import { draft, record, refusal, TestRegistry } from './registry.ts';
+import { draft, record, refusal, TestRegistry } from './test-registry.ts';
 
 function wideRecord(fieldCount: number, name = 'Wide'): object {
   const field = (_: unknown, index: number): object => ({

@@ -6,9 +6,9 @@ import {
   listSubjects,
   subjectVersionsOfId,
   versionsOf,
-} from '../../../src/schema-registry/core/look-up.ts';
+} from '../../../src/schema-registry/core/lookup.ts';
 import { lookUpSchema } from '../../../src/schema-registry/core/register.ts';
-import { draft, record, refusal, TestRegistry } from './registry.ts';
+import { draft, record, refusal, TestRegistry } from './test-registry.ts';
 
 const ID = { name: 'id', type: 'long' };
 const NOTE = { name: 'note', type: 'string', default: '' };

@@ -4,14 +4,14 @@ import { describe, expect, it } from 'vitest';
 import { openDataCodec } from '../../../src/schema/core/data/data-codec.ts';
 import { serializeProtobufSchema } from '../../../src/schema/core/schema.ts';
 import { testCompatibility } from '../../../src/schema-registry/core/compatibility.ts';
-import { guidOf } from '../../../src/schema-registry/core/contents.ts';
 import { inFormat } from '../../../src/schema-registry/core/parsed-schemas.ts';
 import {
   findRegistered,
   lookUpSchema,
   recordOf,
 } from '../../../src/schema-registry/core/register.ts';
-import { draft, refusal, TestRegistry } from './registry.ts';
+import { guidOf } from '../../../src/schema-registry/core/schema-contents.ts';
+import { draft, refusal, TestRegistry } from './test-registry.ts';
 
 type Stored = { name: string; registered: string; stored: string; normalized: string };
 

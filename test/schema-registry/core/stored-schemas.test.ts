@@ -1,10 +1,10 @@
 /** The records that release 0.1.0 wrote to `_schemas` load, and their schemas keep their ids. */
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { listSchemas } from '../../../src/schema-registry/core/look-up.ts';
+import { listSchemas } from '../../../src/schema-registry/core/lookup.ts';
 import { readRecord } from '../../../src/schema-registry/core/registry-record.ts';
 import { ownConfig } from '../../../src/schema-registry/core/settings.ts';
-import { TestRegistry } from './registry.ts';
+import { TestRegistry } from './test-registry.ts';
 
 it('loads the records, and registers no stored schema a second time', () => {
   const registry = new TestRegistry();

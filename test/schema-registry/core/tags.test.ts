@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { SchemaVersion } from '../../../src/schema-registry/core/entities.ts';
 import { readTagRequest } from '../../../src/schema-registry/core/read-requests.ts';
 import { tagsOfVersion } from '../../../src/schema-registry/core/tags.ts';
-import { record, refusal, TestRegistry } from './registry.ts';
+import { record, refusal, TestRegistry } from './test-registry.ts';
 
 let registry: TestRegistry;
 

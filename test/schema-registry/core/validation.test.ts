@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { testCompatibility } from '../../../src/schema-registry/core/compatibility.ts';
 import { readConfigUpdate, readDraft } from '../../../src/schema-registry/core/read-requests.ts';
 import { lookUpSchema } from '../../../src/schema-registry/core/register.ts';
-import { draft, record, refusal, TestRegistry } from './registry.ts';
+import { draft, record, refusal, TestRegistry } from './test-registry.ts';
 
 let registry: TestRegistry;
 

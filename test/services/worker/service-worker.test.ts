@@ -5,7 +5,7 @@ import type { Worker } from 'node:worker_threads';
 import { Kafka, logLevel } from 'kafkajs';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { startTestBroker } from '../../../src/testing/index.ts';
-import { askOf, tokenOf } from '../../console/ask.ts';
+import { askOf, tokenOf } from '../../console/api-client.ts';
 import { send, startAllServices } from '../all-services.ts';
 
 const V2_JSON = { 'content-type': 'application/vnd.kafka.json.v2+json' };

@@ -2,9 +2,10 @@
  * The group coordinator of this broker: one shard for each partition of `__consumer_offsets` that it leads. The topic
  * is created when the first client looks up its coordinator.
  */
+
+import type { Standstill } from '../../../base/data-age.ts';
 import { GROUP_METADATA_TOPIC_NAME } from '../../../base/internal-topics.ts';
 import type { Prng } from '../../../base/prng.ts';
-import type { Standstill } from '../../../base/standstill.ts';
 import type { CompressionType } from '../../../protocol/compression/compression.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { ControllerChannel } from '../../controller/controller-channel.ts';
@@ -17,12 +18,12 @@ import type {
   ListGroupsCommand,
 } from '../../core/group/group-command.ts';
 import type { GroupRecord } from '../../core/group/group-hard.ts';
-import type { GroupStanding } from '../../core/group/group-standing.ts';
 import type { GroupConfig, GroupContinuation } from '../../core/group/group-state.ts';
+import type { GroupStanding } from '../../core/group/group-status.ts';
 import type { MetadataDeltaView } from '../../core/metadata/delta.ts';
 import type { MetadataImageView } from '../../core/metadata/image.ts';
-import type { Answers } from '../../node/answers.ts';
 import type { NodeView } from '../../node/node-view.ts';
+import type { Answers } from '../../node/response-queue.ts';
 import type { NotePlace } from '../../node/ticket-place.ts';
 import type { Partition } from '../../replication/partition.ts';
 import type { PartitionTable } from '../../replication/partition-table.ts';
@@ -31,7 +32,7 @@ import type { Coordinator } from '../shards/coordinator.ts';
 import { InternalTopic } from '../shards/internal-topic.ts';
 import type { TransactionMarker } from '../shards/shard-host.ts';
 import { ShardTable } from '../shards/shard-table.ts';
-import { GroupCluster } from './group-cluster.ts';
+import { GroupCluster } from './group-cluster-view.ts';
 import { GroupCore, groupErrorResponse } from './group-shard.ts';
 
 type GroupShards = ShardTable<GroupCommand, GroupRecord, GroupContinuation, GroupCore>;

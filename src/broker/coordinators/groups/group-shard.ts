@@ -28,13 +28,13 @@ import {
 } from '../../core/group/group-hard.ts';
 import { decodeGroupRecord, encodeGroupRecord } from '../../core/group/group-record-codec.ts';
 import { joinErrorResponse, syncErrorResponse } from '../../core/group/group-replies.ts';
-import { type GroupStanding, groupIdsOf, groupStanding } from '../../core/group/group-standing.ts';
 import type {
   GroupConfig,
   GroupContinuation,
   GroupOutbox,
   GroupSoft,
 } from '../../core/group/group-state.ts';
+import { type GroupStanding, groupIdsOf, groupStanding } from '../../core/group/group-status.ts';
 import type { ShareRequest } from '../../core/group/share/share-command.ts';
 import { describedShareError } from '../../core/group/share/share-describe.ts';
 import { shareHeartbeatError } from '../../core/group/share/share-heartbeat.ts';

@@ -12,9 +12,13 @@ import type { AlterPartitionReassignmentsRequest } from '../../../protocol/gener
 import type { CreateTopicsRequest } from '../../../protocol/generated/create-topics.ts';
 import type { ControllerChannel } from '../../controller/controller-channel.ts';
 import { hasUsableDirectory } from '../../core/controller/brokers/directories.ts';
-import { autoTopic, isMoving, missingReplicas } from '../../core/controller/topics/auto-topics.ts';
-import { type Answers, NO_TICKET } from '../../node/answers.ts';
+import {
+  autoTopic,
+  isMoving,
+  missingReplicas,
+} from '../../core/controller/topics/auto-topic-creation.ts';
 import type { NodeView } from '../../node/node-view.ts';
+import { type Answers, NO_TICKET } from '../../node/response-queue.ts';
 import type { NotePlace } from '../../node/ticket-place.ts';
 import { coordinatorPartition } from './coordinator-partition.ts';
 

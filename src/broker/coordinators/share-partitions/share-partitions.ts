@@ -15,17 +15,17 @@ import {
 import { type ShareSession, ShareSessions } from '../../core/share-partition/share-sessions.ts';
 import type { ShareStateResult } from '../../core/share-state/share-state-coordinator.ts';
 import type { StateBatch } from '../../core/share-state/state-batches.ts';
-import { type Answers, NO_TICKET } from '../../node/answers.ts';
+import type { TicketOpener } from '../../node/internal-tickets.ts';
 import type { NodeView } from '../../node/node-view.ts';
-import type { TicketOpener } from '../../node/own-tickets.ts';
+import { type Answers, NO_TICKET } from '../../node/response-queue.ts';
 import type { NotePlace } from '../../node/ticket-place.ts';
 import type { Partition } from '../../replication/partition.ts';
 import type { Coordinator } from '../shards/coordinator.ts';
 import type { ShareStateClient } from '../share-state/share-state-client.ts';
 import { type ShareGroupSettings, shareGroupSettings } from './share-config.ts';
 import type { AcknowledgeOutcome } from './share-fetch-plan.ts';
+import { WaitingShareFetches } from './share-fetch-purgatory.ts';
 import { errorOf, SharePartitionEntry } from './share-partition-entry.ts';
-import { WaitingShareFetches } from './waiting-share-fetches.ts';
 
 export type SharePartitionFollowUp =
   /** Handles the share coordinator's response to a state read. */

@@ -11,10 +11,10 @@ import type {
   ShareStateResult,
 } from '../../core/share-state/share-state-coordinator.ts';
 import { shareKey } from '../../core/share-state/share-state-hard.ts';
-import type { Answers } from '../../node/answers.ts';
+import type { TicketOpener } from '../../node/internal-tickets.ts';
 import { findPeer } from '../../node/metadata-view.ts';
 import type { NodeView } from '../../node/node-view.ts';
-import type { TicketOpener } from '../../node/own-tickets.ts';
+import type { Answers } from '../../node/response-queue.ts';
 import type { NotePlace } from '../../node/ticket-place.ts';
 import type { PeerOutcome, PeerSender } from '../../peers/peers.ts';
 import type { ShareStateHost } from './share-state-host.ts';

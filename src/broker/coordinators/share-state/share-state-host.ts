@@ -14,8 +14,8 @@ import type {
   ShareStateRequest,
 } from '../../core/share-state/share-state-coordinator.ts';
 import { type ShareStateRecord, shareKey } from '../../core/share-state/share-state-hard.ts';
-import type { Answers } from '../../node/answers.ts';
 import type { NodeView } from '../../node/node-view.ts';
+import type { Answers } from '../../node/response-queue.ts';
 import type { NotePlace } from '../../node/ticket-place.ts';
 import type { Partition } from '../../replication/partition.ts';
 import type { PartitionTable } from '../../replication/partition-table.ts';

@@ -12,9 +12,9 @@ import {
   PRODUCER_ID_BLOCK_SIZE,
   type ProducerIdBlockReply,
 } from '../../core/controller/producer-ids.ts';
-import { type Answers, NO_TICKET } from '../../node/answers.ts';
+import type { TicketOpener } from '../../node/internal-tickets.ts';
 import type { NodeView } from '../../node/node-view.ts';
-import type { TicketOpener } from '../../node/own-tickets.ts';
+import { type Answers, NO_TICKET } from '../../node/response-queue.ts';
 import type { NotePlace } from '../../node/ticket-place.ts';
 
 /** Routes the controller's response to `onBlock`. */

@@ -33,9 +33,9 @@ import type {
   TransactionConfig,
   TransactionContinuation,
 } from '../../core/transaction/transaction-state.ts';
-import { type Answers, NO_TICKET } from '../../node/answers.ts';
+import type { TicketOpener } from '../../node/internal-tickets.ts';
 import type { NodeView } from '../../node/node-view.ts';
-import type { TicketOpener } from '../../node/own-tickets.ts';
+import { type Answers, NO_TICKET } from '../../node/response-queue.ts';
 import type { NotePlace } from '../../node/ticket-place.ts';
 import type { PeerOutcome, PeerSender } from '../../peers/peers.ts';
 import type { Partition } from '../../replication/partition.ts';

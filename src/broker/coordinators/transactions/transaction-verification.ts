@@ -11,8 +11,8 @@ import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { AddPartitionsReply } from '../../core/transaction/transaction-command.ts';
 import type { TransactionTopic } from '../../core/transaction/transaction-hard.ts';
 import type { ProducerVerification } from '../../log/producers/producer-verification.ts';
-import type { Answers } from '../../node/answers.ts';
 import type { NodeView } from '../../node/node-view.ts';
+import type { Answers } from '../../node/response-queue.ts';
 import type { NotePlace } from '../../node/ticket-place.ts';
 import type { TransactionChannel } from './transaction-channel.ts';
 import {

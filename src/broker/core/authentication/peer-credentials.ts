@@ -3,10 +3,11 @@
  * `sasl.mechanism.controller.protocol`, and the `username` and `password` options of the login module that also
  * configures the listener's server side (JaasContext.loadServerContext).
  */
-import type { PeerRole } from '../../../protocol/config/config-listeners.ts';
+
 import { ConfigError } from '../../../protocol/config/config-value.ts';
+import type { PeerRole } from '../../../protocol/config/endpoints.ts';
 import { PLAIN_MODULE, SCRAM_MODULE } from '../../../protocol/sasl/login-modules.ts';
-import type { SaslCredentials } from '../../../protocol/sasl/sasl-login.ts';
+import type { SaslCredentials } from '../../../protocol/sasl/sasl-client-authenticator.ts';
 import { findScramMechanism } from '../../../protocol/sasl/scram-mechanism.ts';
 import type { KafkaConfig } from '../config/kafka-config.ts';
 import { ListenerConfig } from '../config/listener-config.ts';

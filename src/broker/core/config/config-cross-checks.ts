@@ -2,12 +2,9 @@
  * Validates constraints between the configs of one node: KafkaConfig.validateValues and the checks of
  * GroupCoordinatorConfig and ShareGroupConfig. Throws a `ConfigError` for the first violation.
  */
-import type {
-  HostAndPort,
-  Listener,
-  QuorumVoter,
-} from '../../../protocol/config/config-listeners.ts';
+
 import { ConfigError, type ConfigValue } from '../../../protocol/config/config-value.ts';
+import type { HostAndPort, Listener, QuorumVoter } from '../../../protocol/config/endpoints.ts';
 
 /** The part of `KafkaConfig` that the checks read: config values and the settings derived from them. */
 export type ConfigReader = {

@@ -14,6 +14,13 @@ import {
   findBrokerDefinition,
 } from '../../../protocol/config/config-definitions.ts';
 import {
+  ConfigError,
+  type ConfigValue,
+  defaultConfigValue,
+  type ParsedConfig,
+  parseConfigValue,
+} from '../../../protocol/config/config-value.ts';
+import {
   type HostAndPort,
   isAnyHost,
   isReachedAt,
@@ -27,14 +34,7 @@ import {
   parseQuorumVoters,
   type QuorumVoter,
   type SecurityProtocolName,
-} from '../../../protocol/config/config-listeners.ts';
-import {
-  ConfigError,
-  type ConfigValue,
-  defaultConfigValue,
-  type ParsedConfig,
-  parseConfigValue,
-} from '../../../protocol/config/config-value.ts';
+} from '../../../protocol/config/endpoints.ts';
 import { checkKafkaConfig } from './config-cross-checks.ts';
 import { lockOutError } from './connection-limits.ts';
 

@@ -25,8 +25,8 @@ import type { UnregisterBrokerRequest } from '../../../protocol/generated/unregi
 import type { UpdateFeaturesRequest } from '../../../protocol/generated/update-features.ts';
 import type { MetadataRecord } from '../metadata/metadata-record.ts';
 import type { MutationQuota } from '../quota/mutation-quota.ts';
+import type { RememberedByClients } from './bump-after-restore.ts';
 import type { AlterConfigsCommand } from './configs/alter-configs.ts';
-import type { RememberedByClients } from './outdated.ts';
 import type {
   CreatePartitionsAccess,
   CreateTopicsAccess,

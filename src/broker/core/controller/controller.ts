@@ -19,10 +19,10 @@ import {
   decideRegisterController,
   decideUnregisterBroker,
 } from './brokers/register-broker.ts';
+import { decideOutdated } from './bump-after-restore.ts';
 import { decideAlterConfigs } from './configs/alter-configs.ts';
 import type { ControllerCommand, ControllerRequest, RequestOf } from './controller-command.ts';
 import type { ControllerContext, ControllerOutbox, ControllerSoft } from './controller-context.ts';
-import { decideOutdated } from './outdated.ts';
 import { decideAlterPartition } from './partitions/alter-partition.ts';
 import { decideElectLeaders } from './partitions/elect-leaders.ts';
 import {

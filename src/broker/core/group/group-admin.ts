@@ -9,7 +9,7 @@ import type {
 import type { ListGroupsResponse } from '../../../protocol/generated/list-groups.ts';
 import { memberMetadata } from './classic/classic-group.ts';
 import { forgetConsumerTimers } from './consumer/consumer-timers.ts';
-import { consumerGroupState, emitGroupGone, openWork } from './consumer/consumer-work.ts';
+import { consumerGroupState, emitGroupGone, openWork } from './consumer/consumer-working-state.ts';
 import type {
   DeleteGroupsCommand,
   DescribeGroupsCommand,
@@ -22,7 +22,7 @@ import { deleteAllOffsets } from './offsets.ts';
 import type { ShareDeletionReply, SharePartitionRef } from './share/share-command.ts';
 import { shareGroupState } from './share/share-describe.ts';
 import { startDeletingAll } from './share/share-states.ts';
-import { emitShareGroupGone, openShareWork } from './share/share-work.ts';
+import { emitShareGroupGone, openShareWork } from './share/share-working-state.ts';
 import { streamsGroupState } from './streams/streams-describe.ts';
 import { removeStreamsGroup } from './streams/streams-membership.ts';
 

@@ -36,7 +36,7 @@ import { regexRefused, resolveRegexes } from './consumer/consumer-regex.ts';
 import { scheduleMember } from './consumer/consumer-timers.ts';
 import { onConnectionClosed } from './evict-on-disconnect.ts';
 import { deleteGroups, describeGroups, listGroups } from './group-admin.ts';
-import { cleanUp, skipCleanUp } from './group-clean-up.ts';
+import { cleanUp, skipCleanUp } from './group-cleanup.ts';
 import type { GroupCommand } from './group-command.ts';
 import {
   type GroupHardView,

@@ -6,8 +6,8 @@
  * full session timeout.
  */
 import type { Deadline, DeadlineHeap } from '../../../base/collections/deadline-heap.ts';
+import type { Standstill } from '../../../base/data-age.ts';
 import type { Prng } from '../../../base/prng.ts';
-import type { Standstill } from '../../../base/standstill.ts';
 import type { Re2 } from '../../../base/text/re2.ts';
 import type { Uuid } from '../../../base/uuid.ts';
 import type { Outbox } from '../outbox.ts';
@@ -297,7 +297,7 @@ export type GroupOutbox = Outbox<GroupRecord> & { readonly continuations: GroupC
  */
 export type Draft = { -readonly [Field in keyof ConsumerGroup]: ConsumerGroup[Field] };
 
-/** The working state of one consumer group while the coordinator processes one command (see `consumer-work.ts`). */
+/** The working state of one consumer group while the coordinator processes one command (see `consumer-working-state.ts`). */
 export type Work = {
   readonly d: Decision;
   readonly groupId: string;

@@ -25,7 +25,7 @@ import {
   findConsumerFetchError,
   hasLongMetadata,
 } from './consumer/consumer-offsets.ts';
-import { subscribedTopicNames } from './consumer/consumer-work.ts';
+import { subscribedTopicNames } from './consumer/consumer-working-state.ts';
 import type {
   OffsetCommitCommand,
   OffsetCommitPartition,

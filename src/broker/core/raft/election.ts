@@ -18,7 +18,7 @@ import {
   type Prospective,
   type Raft,
 } from './raft-state.ts';
-import { leaderFields } from './replies.ts';
+import { leaderFields } from './responses.ts';
 import {
   becomeCandidate,
   becomeFollower,

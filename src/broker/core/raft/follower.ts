@@ -31,8 +31,8 @@ import {
 import { raiseHighWatermark } from './replicas.ts';
 import { fetchSnapshotRequest, startSnapshot } from './snapshot-fetch.ts';
 import { becomeProspective } from './transitions.ts';
-import { announceVoter } from './voters/voter-announce.ts';
 import { noteControls, truncateHistory } from './voters/voter-history.ts';
+import { announceVoter } from './voters/voter-self-update.ts';
 
 const FETCH_MAX_WAIT_MS = 500;
 

@@ -7,7 +7,7 @@ import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { RaftEffect } from './raft-command.ts';
 import type { NodeEndpoint } from './raft-message.ts';
 import { currentVoters, knownLeaderEndpoints, knownLeaderId, type Raft } from './raft-state.ts';
-import type { LeaderFields } from './replies.ts';
+import type { LeaderFields } from './responses.ts';
 import { becomeFollower, becomeUnattached } from './transitions.ts';
 import { findVoter, type VoterEndpoint } from './voters/voter-set.ts';
 

@@ -32,13 +32,13 @@ import {
   type Role,
 } from './raft-state.ts';
 import { onFlushed } from './replicas.ts';
-import { errorResponse } from './replies.ts';
 import {
   handleBeginQuorumEpochRequest,
   handleEndQuorumEpochRequest,
   handleEndQuorumEpochResponse,
   pollResigned,
 } from './resign.ts';
+import { errorResponse } from './responses.ts';
 import { forgetTicket, handleFetchRequest, handleFetchSnapshotRequest } from './serve-fetch.ts';
 import {
   handleFetchSnapshotResponse,
@@ -47,7 +47,6 @@ import {
 } from './snapshot-fetch.ts';
 import { becomeProspective, becomeUnattached, transition } from './transitions.ts';
 import { upgradeKraftVersion } from './voters/kraft-version.ts';
-import { handleJoinResponse, handleUpdateVoterResponse } from './voters/voter-announce.ts';
 import {
   handleAddVoterRequest,
   handleRemoveVoterRequest,
@@ -55,6 +54,7 @@ import {
   onNewVoterAnswered,
 } from './voters/voter-change.ts';
 import { newVoterHistory, trimHistory } from './voters/voter-history.ts';
+import { handleJoinResponse, handleUpdateVoterResponse } from './voters/voter-self-update.ts';
 import { findVoter } from './voters/voter-set.ts';
 
 /**

@@ -15,7 +15,7 @@ import type {
   EndQuorumEpochResponse,
 } from './raft-message.ts';
 import { currentVoters, type Raft, type Resigned } from './raft-state.ts';
-import { leaderFields } from './replies.ts';
+import { leaderFields } from './responses.ts';
 import { hasOtherCluster } from './serve-fetch.ts';
 import { becomeUnattached } from './transitions.ts';
 

@@ -14,7 +14,7 @@ import type {
 } from './raft-message.ts';
 import type { Leader, ParkedFetch, Raft } from './raft-state.ts';
 import { noteContact, noteFetch } from './replicas.ts';
-import { emptyFetchResponse, leaderFields } from './replies.ts';
+import { emptyFetchResponse, leaderFields } from './responses.ts';
 import type { ReplicaKey } from './voters/voter-set.ts';
 
 /**

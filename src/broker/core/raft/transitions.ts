@@ -21,7 +21,7 @@ import {
   type Raft,
   type Role,
 } from './raft-state.ts';
-import { emptyFetchResponse, voterChangeResponse } from './replies.ts';
+import { emptyFetchResponse, voterChangeResponse } from './responses.ts';
 import type { ReplicaKey, VoterEndpoint } from './voters/voter-set.ts';
 
 export function becomeUnattached(

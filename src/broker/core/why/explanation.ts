@@ -1,6 +1,6 @@
 /** The diagnosis of a client, group, transaction or topic: a summary sentence and the reasons why it is blocked. */
 
-import { withoutControls } from './phrases.ts';
+import { withoutControls } from './formatting.ts';
 
 /** The stable identifier of a reason. Programs should match on it, because sentences may change between releases. */
 export type Cause =

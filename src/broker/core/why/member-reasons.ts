@@ -1,7 +1,7 @@
 /** Explains which members block a rebalance, are unresponsive but still own partitions, or have no partitions. */
-import type { GroupStanding, MemberStanding } from '../group/group-standing.ts';
+import type { GroupStanding, MemberStanding } from '../group/group-status.ts';
 import type { Reason } from './explanation.ts';
-import { counted, durationText, listed, named, partitionNamed } from './phrases.ts';
+import { counted, durationText, listed, named, partitionNamed } from './formatting.ts';
 import type { Place, Reader } from './why-view.ts';
 
 /** A group member. `reader` combines the fetch activity of the clients that match its client id and host. */

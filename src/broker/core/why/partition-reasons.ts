@@ -8,7 +8,7 @@ import {
   named,
   numberText,
   partitionNamed,
-} from './phrases.ts';
+} from './formatting.ts';
 import type { PartitionFacts, Place, WhyView } from './why-view.ts';
 
 /** A consumer's position in a partition. */

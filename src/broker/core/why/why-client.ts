@@ -2,12 +2,12 @@
  * Explains why a client cannot consume or produce: denied operations, error responses, and requests that are waiting.
  */
 import { ErrorCode } from '../../../protocol/error-codes.ts';
+import { refusedReason } from './error-code-reasons.ts';
 import { type Explanation, explanation, type Reason } from './explanation.ts';
+import { readerOf } from './fetch-activity.ts';
+import { ago, counted, durationText, named } from './formatting.ts';
 import { offlineReason, readReason, replicationReason } from './partition-reasons.ts';
-import { ago, counted, durationText, named } from './phrases.ts';
-import { readerOf } from './reader.ts';
-import { busyReason, quotaReason } from './reading-reasons.ts';
-import { refusedReason } from './refusal-reasons.ts';
+import { busyReason, quotaReason } from './stalled-consumer-reasons.ts';
 import type {
   ClientFacts,
   ClosingFacts,

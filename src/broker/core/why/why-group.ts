@@ -2,8 +2,10 @@
  * Explains why a group makes no progress: a member has not rejoined during a rebalance, has died but still owns
  * partitions, or does not fetch its partitions; or no records are available.
  */
-import type { GroupStanding } from '../group/group-standing.ts';
+import type { GroupStanding } from '../group/group-status.ts';
 import { type Explanation, explanation, type Reason } from './explanation.ts';
+import { fetchedPartitionKey } from './fetch-activity.ts';
+import { counted, durationText, named, numberText, partitionNamed } from './formatting.ts';
 import {
   isUnresponsive,
   type Member,
@@ -14,15 +16,13 @@ import {
   unresponsiveReasons,
 } from './member-reasons.ts';
 import { missingReason, readReason } from './partition-reasons.ts';
-import { counted, durationText, named, numberText, partitionNamed } from './phrases.ts';
-import { fetchedPartitionKey } from './reader.ts';
 import {
   busyReason,
   lagOf,
   pausedReason,
   quotaReason,
   STALL_THRESHOLD_MS,
-} from './reading-reasons.ts';
+} from './stalled-consumer-reasons.ts';
 import type { Place, WhyView } from './why-view.ts';
 
 export function whyGroup(view: WhyView, group: GroupStanding): Explanation {

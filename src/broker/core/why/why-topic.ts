@@ -1,7 +1,7 @@
 /** Explains the problems of a topic's partitions that affect all of its consumers and producers. */
 import { type Explanation, explanation } from './explanation.ts';
+import { counted, named } from './formatting.ts';
 import { offlineReason, replicationReason, transactionReason } from './partition-reasons.ts';
-import { counted, named } from './phrases.ts';
 import type { WhyView } from './why-view.ts';
 
 export function whyTopic(view: WhyView, topic: string): Explanation {

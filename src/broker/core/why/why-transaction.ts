@@ -1,7 +1,7 @@
 /** Explains why a transaction has not completed. */
 import { type Explanation, explanation, type Reason } from './explanation.ts';
+import { counted, listed, named, partitionNamed } from './formatting.ts';
 import { offlineReason, timesOf } from './partition-reasons.ts';
-import { counted, listed, named, partitionNamed } from './phrases.ts';
 import type { TransactionFacts, WhyView } from './why-view.ts';
 
 const STATE_NAMES: ReadonlyMap<string, string> = new Map([

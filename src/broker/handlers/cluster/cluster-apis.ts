@@ -12,7 +12,7 @@ import { describeLogDirsApi } from '../../../protocol/generated/describe-log-dir
 import { describeTopicPartitionsApi } from '../../../protocol/generated/describe-topic-partitions.ts';
 import { listConfigResourcesApi } from '../../../protocol/generated/list-config-resources.ts';
 import { metadataApi } from '../../../protocol/generated/metadata.ts';
-import type { FollowUps } from '../../node/own-tickets.ts';
+import type { FollowUps } from '../../node/internal-tickets.ts';
 import { onCluster } from '../../security/authorization/request-rules.ts';
 import { type ServedApi, serve } from '../served-api.ts';
 import { handleAlterReplicaLogDirs } from './alter-replica-log-dirs.ts';

@@ -5,7 +5,7 @@ import type { RequestContext } from '../../connections/request-context.ts';
 import type { ControllerChannel } from '../../controller/controller-channel.ts';
 import type { Disk } from '../../log/disk.ts';
 import type { LogManager } from '../../log/manager/log-manager.ts';
-import type { TicketOpener } from '../../node/own-tickets.ts';
+import type { TicketOpener } from '../../node/internal-tickets.ts';
 import type { QuorumHost } from '../../quorum/quorum-host.ts';
 import type { PartitionTable } from '../../replication/partition-table.ts';
 import type { ReplicaManager } from '../../replication/replica-manager.ts';

@@ -18,7 +18,7 @@ import type {
   MetadataResponseTopic,
 } from '../../../protocol/generated/metadata.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
-import { autoTopic } from '../../core/controller/topics/auto-topics.ts';
+import { autoTopic } from '../../core/controller/topics/auto-topic-creation.ts';
 import { isCaseCollision } from '../../core/controller/topics/case-collisions.ts';
 import { topicNameError } from '../../core/controller/topics/topic-names.ts';
 import type { TopicView } from '../../core/metadata/image.ts';

@@ -12,7 +12,7 @@ import type { RequestContext } from '../../connections/request-context.ts';
 import type { ShareStartReply } from '../../core/group/share/share-command.ts';
 import { shareOffsetsError } from '../../core/group/share/share-offsets.ts';
 import { hasShareGroups } from '../../core/metadata/image.ts';
-import type { FollowUpOf } from '../../node/own-tickets.ts';
+import type { FollowUpOf } from '../../node/internal-tickets.ts';
 import type { GroupFollowUp, GroupPorts } from './group-ports.ts';
 import { initializeStates } from './share-group-states.ts';
 

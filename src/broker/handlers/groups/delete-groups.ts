@@ -10,7 +10,7 @@ import type {
 import type { RequestContext } from '../../connections/request-context.ts';
 import type { ShareDeletionReply } from '../../core/group/share/share-command.ts';
 import type { ShareStateResult } from '../../core/share-state/share-state-coordinator.ts';
-import type { FollowUpOf } from '../../node/own-tickets.ts';
+import type { FollowUpOf } from '../../node/internal-tickets.ts';
 import type { GroupFollowUp, GroupPorts } from './group-ports.ts';
 import { deletionError } from './share-group-states.ts';
 

@@ -15,7 +15,7 @@ import type { RequestContext } from '../../connections/request-context.ts';
 import type { ShareDeletionReply, ShareNotedReply } from '../../core/group/share/share-command.ts';
 import { shareOffsetsError } from '../../core/group/share/share-offsets.ts';
 import type { ShareStateResult } from '../../core/share-state/share-state-coordinator.ts';
-import type { FollowUpOf } from '../../node/own-tickets.ts';
+import type { FollowUpOf } from '../../node/internal-tickets.ts';
 import { refusesOffsets } from './alter-share-group-offsets.ts';
 import type { GroupFollowUp, GroupPorts } from './group-ports.ts';
 import { deletionError } from './share-group-states.ts';

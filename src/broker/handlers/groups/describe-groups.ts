@@ -9,8 +9,8 @@ import type {
 } from '../../../protocol/generated/describe-groups.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
 import { describedError } from '../../core/group/group-admin.ts';
-import type { FollowUpOf } from '../../node/own-tickets.ts';
-import { describeEach } from './describe-each.ts';
+import type { FollowUpOf } from '../../node/internal-tickets.ts';
+import { describeEach } from './describe-each-group.ts';
 import type { GroupFollowUp, GroupPorts } from './group-ports.ts';
 
 export function handleDescribeGroups(

@@ -17,7 +17,7 @@ import type { RequestContext } from '../../connections/request-context.ts';
 import type { ShareStatesReply } from '../../core/group/share/share-command.ts';
 import { hasShareGroups } from '../../core/metadata/image.ts';
 import type { ShareStateResult } from '../../core/share-state/share-state-coordinator.ts';
-import type { FollowUpOf } from '../../node/own-tickets.ts';
+import type { FollowUpOf } from '../../node/internal-tickets.ts';
 import type { EndOffset } from '../../replication/end-offsets.ts';
 import type { GroupFollowUp, GroupPorts } from './group-ports.ts';
 import type { NamedSharePartition } from './share-group-follow-up.ts';

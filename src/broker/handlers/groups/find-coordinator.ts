@@ -12,8 +12,8 @@ import type {
   FindCoordinatorResponseCoordinator,
 } from '../../../protocol/generated/find-coordinator.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
+import type { FollowUpOf } from '../../node/internal-tickets.ts';
 import { findReachable } from '../../node/metadata-view.ts';
-import type { FollowUpOf } from '../../node/own-tickets.ts';
 import type { GroupFollowUp, GroupPorts } from './group-ports.ts';
 
 const CoordinatorType = { GROUP: 0, TRANSACTION: 1, SHARE: 2 } as const;

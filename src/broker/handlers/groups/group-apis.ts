@@ -23,7 +23,7 @@ import { shareGroupHeartbeatApi } from '../../../protocol/generated/share-group-
 import { streamsGroupDescribeApi } from '../../../protocol/generated/streams-group-describe.ts';
 import { streamsGroupHeartbeatApi } from '../../../protocol/generated/streams-group-heartbeat.ts';
 import { syncGroupApi } from '../../../protocol/generated/sync-group.ts';
-import type { FollowUps } from '../../node/own-tickets.ts';
+import type { FollowUps } from '../../node/internal-tickets.ts';
 import { type ServedApi, serve } from '../served-api.ts';
 import {
   handleAlterShareGroupOffsets,

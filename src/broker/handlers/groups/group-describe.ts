@@ -14,7 +14,7 @@ import { describedConsumerError } from '../../core/group/consumer/consumer-descr
 import { describedShareError } from '../../core/group/share/share-describe.ts';
 import { describedStreamsError } from '../../core/group/streams/streams-describe.ts';
 import { namedTopics } from '../../core/group/streams/streams-validation.ts';
-import { type DescribeCommand, describeEach } from './describe-each.ts';
+import { type DescribeCommand, describeEach } from './describe-each-group.ts';
 import type { GroupPorts, PendingDescribe } from './group-ports.ts';
 import { type GroupProtocol, groupAccessError, topicAccessError } from './group-protocols.ts';
 

@@ -17,7 +17,7 @@ import type { StreamsTopics } from '../../coordinators/groups/streams-topics.ts'
 import type { ShareStateClient } from '../../coordinators/share-state/share-state-client.ts';
 import type { ShareStateHost } from '../../coordinators/share-state/share-state-host.ts';
 import type { TransactionHost } from '../../coordinators/transactions/transaction-host.ts';
-import type { TicketOpener } from '../../node/own-tickets.ts';
+import type { TicketOpener } from '../../node/internal-tickets.ts';
 import type { EndOffsets } from '../../replication/end-offsets.ts';
 import type { HandlerPorts } from '../handler-ports.ts';
 import type { ShareGroupFollowUp } from './share-group-follow-up.ts';

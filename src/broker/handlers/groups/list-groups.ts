@@ -6,7 +6,7 @@ import type {
   ListGroupsResponse,
 } from '../../../protocol/generated/list-groups.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
-import type { FollowUpOf } from '../../node/own-tickets.ts';
+import type { FollowUpOf } from '../../node/internal-tickets.ts';
 import type { GroupFollowUp, GroupPorts } from './group-ports.ts';
 
 export function handleListGroups(

@@ -15,7 +15,7 @@ import type {
 import type { RequestContext } from '../../connections/request-context.ts';
 import type { OffsetFetchTopic } from '../../core/group/group-command.ts';
 import { noOffset } from '../../core/group/offsets.ts';
-import type { FollowUpOf } from '../../node/own-tickets.ts';
+import type { FollowUpOf } from '../../node/internal-tickets.ts';
 import type { GroupFollowUp, GroupPorts } from './group-ports.ts';
 
 const FIRST_VERSION_WITH_GROUPS = 8;

@@ -12,8 +12,8 @@ import {
   type ShareStartReply,
 } from '../../core/group/share/share-command.ts';
 import { shareHeartbeatError } from '../../core/group/share/share-heartbeat.ts';
-import { NO_TICKET } from '../../node/answers.ts';
-import type { FollowUpOf } from '../../node/own-tickets.ts';
+import type { FollowUpOf } from '../../node/internal-tickets.ts';
+import { NO_TICKET } from '../../node/response-queue.ts';
 import type { GroupFollowUp, GroupPorts } from './group-ports.ts';
 import { groupAccessError, memberClient, topicAccessError } from './group-protocols.ts';
 import { initializeStates } from './share-group-states.ts';

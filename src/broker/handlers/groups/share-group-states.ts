@@ -11,8 +11,8 @@ import type {
   ShareStartReply,
 } from '../../core/group/share/share-command.ts';
 import type { ShareStateResult } from '../../core/share-state/share-state-coordinator.ts';
-import { NO_TICKET } from '../../node/answers.ts';
-import type { FollowUpOf } from '../../node/own-tickets.ts';
+import type { FollowUpOf } from '../../node/internal-tickets.ts';
+import { NO_TICKET } from '../../node/response-queue.ts';
 import type { GroupFollowUp, GroupPorts } from './group-ports.ts';
 import type { AlteringOffsets } from './share-group-follow-up.ts';
 

@@ -18,8 +18,8 @@ import { topicNameError } from '../../core/controller/topics/topic-names.ts';
 import type { StreamsHeartbeatReply } from '../../core/group/streams/streams-command.ts';
 import { streamsHeartbeatError } from '../../core/group/streams/streams-heartbeat.ts';
 import { namedTopics } from '../../core/group/streams/streams-validation.ts';
-import { NO_TICKET } from '../../node/answers.ts';
-import type { FollowUpOf } from '../../node/own-tickets.ts';
+import type { FollowUpOf } from '../../node/internal-tickets.ts';
+import { NO_TICKET } from '../../node/response-queue.ts';
 import type { GroupFollowUp, GroupPorts } from './group-ports.ts';
 import { groupAccessError, memberClient, topicAccessError } from './group-protocols.ts';
 

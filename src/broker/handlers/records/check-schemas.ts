@@ -11,9 +11,9 @@ import { fail, ValidationResult } from '../../../protocol/records/validation-res
 import type { RequestContext } from '../../connections/request-context.ts';
 import type { Partition } from '../../replication/partition.ts';
 import { findSchemaErrors } from '../../schemas/schema-errors.ts';
-import { holdProduce } from './hold-produce.ts';
-import { findProducedName, findProducedPartition } from './produced-topic.ts';
+import { holdProduce } from './defer-produce.ts';
 import type { RecordPorts } from './record-ports.ts';
+import { findProducedName, findProducedPartition } from './resolve-produce-topic.ts';
 
 const precheck: ValidationResult = new ValidationResult();
 

@@ -9,7 +9,7 @@ import type {
   DeleteRecordsResponse,
 } from '../../../protocol/generated/delete-records.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
-import { type DeleteWait, NO_LOW_WATERMARK } from '../../replication/delete-records-waiting.ts';
+import { type DeleteWait, NO_LOW_WATERMARK } from '../../replication/delete-records-purgatory.ts';
 import type { RecordPorts } from './record-ports.ts';
 
 const HIGH_WATERMARK = -1;

@@ -12,8 +12,8 @@ import { findReachable } from '../../node/metadata-view.ts';
 import type { FetchItem, FetchPartition } from '../../replication/fetch-item.ts';
 import type { FetchPlan } from '../../replication/fetch-plan.ts';
 import type { Partition } from '../../replication/partition.ts';
-import type { PlanRead } from './fetch-answer.ts';
-import { failedAtOnce, failedPartition, NO_LEADER } from './partition-data.ts';
+import { failedAtOnce, failedPartition, NO_LEADER } from './fetch-partition-errors.ts';
+import type { PlanRead } from './fetch-response.ts';
 import type { RecordPorts } from './record-ports.ts';
 
 /** Records that a follower has everything before its fetch offsets, unless its log has diverged. */

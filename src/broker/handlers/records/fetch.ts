@@ -5,10 +5,10 @@
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { FetchRequest } from '../../../protocol/generated/fetch.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
-import type { ParkedFetch } from '../../replication/waiting.ts';
-import { answerFetch, failedFetch, refuseFetch } from './fetch-answer.ts';
+import type { ParkedFetch } from '../../replication/produce-fetch-purgatory.ts';
 import { planFetch, replicaIdOf } from './fetch-planner.ts';
 import { noteFollower, readPlan } from './fetch-read.ts';
+import { answerFetch, failedFetch, refuseFetch } from './fetch-response.ts';
 import { isIsolationLevel } from './isolation-level.ts';
 import type { RecordPorts } from './record-ports.ts';
 

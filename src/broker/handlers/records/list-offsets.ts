@@ -22,8 +22,8 @@ import {
 import { ProtocolError } from '../../../protocol/protocol-error.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
 import type { Log } from '../../log/log.ts';
+import { repeatsIndex } from '../../replication/duplicate-partitions.ts';
 import type { Partition } from '../../replication/partition.ts';
-import { repeatsIndex } from '../../replication/repeated-partitions.ts';
 import { isIsolationLevel, READ_COMMITTED } from './isolation-level.ts';
 import type { RecordPorts } from './record-ports.ts';
 

@@ -29,8 +29,8 @@ import type { VerificationMode } from '../../coordinators/transactions/verificat
 import type { TransactionTopic } from '../../core/transaction/transaction-hard.ts';
 import type { Log } from '../../log/log.ts';
 import type { ProducerVerification } from '../../log/producers/producer-verification.ts';
-import { findProducedName, findProducedPartition } from './produced-topic.ts';
 import type { RecordPorts } from './record-ports.ts';
+import { findProducedName, findProducedPartition } from './resolve-produce-topic.ts';
 
 const FIRST_VERSION_THAT_ADDS = 12;
 const FIRST_VERSION_WITH_ABORTABLE = 11;

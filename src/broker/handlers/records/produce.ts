@@ -16,14 +16,14 @@ import {
   type Verifications,
   verificationKey,
 } from '../../coordinators/transactions/transaction-verification.ts';
+import type { FollowUpOf } from '../../node/internal-tickets.ts';
 import { nodeEndpoints } from '../../node/metadata-view.ts';
-import type { FollowUpOf } from '../../node/own-tickets.ts';
+import { repeatsIndex } from '../../replication/duplicate-partitions.ts';
 import type { ParkedProduce, Partition, ProduceWait } from '../../replication/partition.ts';
-import { repeatsIndex } from '../../replication/repeated-partitions.ts';
 import type { SchemasRead } from '../../schemas/registered-schemas.ts';
 import { ACKS_ALL, appendRecords, isOneBatch } from './append-records.ts';
 import { waitsForSchemas } from './check-schemas.ts';
-import { holdProduce } from './hold-produce.ts';
+import { holdProduce } from './defer-produce.ts';
 import {
   findProduceTransaction,
   mayProduce,
@@ -31,8 +31,8 @@ import {
   produceError,
   produceVerificationMode,
 } from './produce-transactions.ts';
-import { findProducedName, findProducedPartition } from './produced-topic.ts';
 import type { RecordFollowUp, RecordPorts } from './record-ports.ts';
+import { findProducedName, findProducedPartition } from './resolve-produce-topic.ts';
 
 type PartitionWait = { readonly partition: Partition; readonly wait: ProduceWait };
 

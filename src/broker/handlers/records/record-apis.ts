@@ -9,7 +9,7 @@ import { fetchApi } from '../../../protocol/generated/fetch.ts';
 import { listOffsetsApi } from '../../../protocol/generated/list-offsets.ts';
 import { offsetForLeaderEpochApi } from '../../../protocol/generated/offset-for-leader-epoch.ts';
 import { produceApi } from '../../../protocol/generated/produce.ts';
-import type { FollowUps } from '../../node/own-tickets.ts';
+import type { FollowUps } from '../../node/internal-tickets.ts';
 import { type ServedApi, serve } from '../served-api.ts';
 import { handleDeleteRecords } from './delete-records.ts';
 import { handleDescribeProducers } from './describe-producers.ts';

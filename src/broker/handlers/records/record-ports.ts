@@ -1,22 +1,22 @@
 /** The dependencies of the record handlers: the partitions and the requests that are parked on them. */
-import type { LimitedWarnings } from '../../../base/limited-warnings.ts';
+import type { LimitedWarnings } from '../../../base/rate-limited-warnings.ts';
 import type { ProduceRequest } from '../../../protocol/generated/produce.ts';
 import type { Connections } from '../../connections/connections.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
 import type { TransactionHost } from '../../coordinators/transactions/transaction-host.ts';
 import type { Verifications } from '../../coordinators/transactions/transaction-verification.ts';
 import type { LogManager } from '../../log/manager/log-manager.ts';
-import type { Answers } from '../../node/answers.ts';
 import type { BrokerCounters } from '../../node/broker-counters.ts';
-import type { TicketOpener } from '../../node/own-tickets.ts';
+import type { TicketOpener } from '../../node/internal-tickets.ts';
+import type { Answers } from '../../node/response-queue.ts';
 import type { QuotaHost } from '../../quotas/quota-host.ts';
-import type { DeleteRecordsWaiting } from '../../replication/delete-records-waiting.ts';
+import type { DeleteRecordsWaiting } from '../../replication/delete-records-purgatory.ts';
 import type { FetchSessions } from '../../replication/fetch-session.ts';
 import type { LastFetches } from '../../replication/last-fetches.ts';
 import type { PartitionTable } from '../../replication/partition-table.ts';
-import type { ProduceWatch } from '../../replication/produce-watch.ts';
+import type { ProduceWatch } from '../../replication/produce-counters.ts';
+import type { Waiting } from '../../replication/produce-fetch-purgatory.ts';
 import type { Replication } from '../../replication/replication.ts';
-import type { Waiting } from '../../replication/waiting.ts';
 import type { RegisteredSchemas } from '../../schemas/registered-schemas.ts';
 import type { HandlerPorts } from '../handler-ports.ts';
 

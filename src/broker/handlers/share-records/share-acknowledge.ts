@@ -7,9 +7,9 @@ import type {
 import { FINAL_EPOCH, INITIAL_EPOCH } from '../../../protocol/session-epochs.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
 import type { AcknowledgeOutcome } from '../../coordinators/share-partitions/share-fetch-plan.ts';
-import type { FollowUpOf } from '../../node/own-tickets.ts';
+import type { FollowUpOf } from '../../node/internal-tickets.ts';
 import { acknowledgeAll, findRequestError, settle } from './acknowledgements.ts';
-import { endpointsFor, leaderOf } from './share-leaders.ts';
+import { endpointsFor, leaderOf } from './share-leader-hints.ts';
 import type { ShareRecordFollowUp, ShareRecordPorts } from './share-record-ports.ts';
 
 export function handleShareAcknowledge(

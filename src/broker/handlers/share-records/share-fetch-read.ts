@@ -23,7 +23,7 @@ import { fetchOffset } from '../../core/share-partition/share-partition.ts';
 import type { Log } from '../../log/log.ts';
 import type { AbortedTransaction } from '../../log/segments/transaction-index.ts';
 import type { Partition } from '../../replication/partition.ts';
-import { answerShareFetch, emptyShareFetch, refusedPartition } from './share-fetch-answer.ts';
+import { answerShareFetch, emptyShareFetch, refusedPartition } from './share-fetch-response.ts';
 import type { ShareRecordPorts } from './share-record-ports.ts';
 
 /** The read limit per partition. A member acquires a few hundred records at a time, so reading more would be wasted. */

@@ -16,10 +16,10 @@ import {
   read,
   type ShareSession,
 } from '../../core/share-partition/share-sessions.ts';
-import type { FollowUpOf } from '../../node/own-tickets.ts';
+import type { FollowUpOf } from '../../node/internal-tickets.ts';
 import type { Partition } from '../../replication/partition.ts';
 import { acknowledgeAll, findReadable, findRequestError, settle } from './acknowledgements.ts';
-import { emptyShareFetch, refusedPartition } from './share-fetch-answer.ts';
+import { emptyShareFetch, refusedPartition } from './share-fetch-response.ts';
 import type {
   PartitionAcknowledgement,
   ShareRecordFollowUp,

@@ -4,7 +4,7 @@
  */
 import { shareAcknowledgeApi } from '../../../protocol/generated/share-acknowledge.ts';
 import { shareFetchApi } from '../../../protocol/generated/share-fetch.ts';
-import type { FollowUps } from '../../node/own-tickets.ts';
+import type { FollowUps } from '../../node/internal-tickets.ts';
 import { type ServedApi, serve } from '../served-api.ts';
 import { answerShareAcknowledge, handleShareAcknowledge } from './share-acknowledge.ts';
 import { fetchForMember, handleShareFetch } from './share-fetch.ts';

@@ -9,7 +9,7 @@ import type {
 } from '../../coordinators/share-partitions/share-fetch-plan.ts';
 import type { SharePartitions } from '../../coordinators/share-partitions/share-partitions.ts';
 import type { BrokerCounters } from '../../node/broker-counters.ts';
-import type { TicketOpener } from '../../node/own-tickets.ts';
+import type { TicketOpener } from '../../node/internal-tickets.ts';
 import type { QuotaHost } from '../../quotas/quota-host.ts';
 import type { PartitionTable } from '../../replication/partition-table.ts';
 import type { HandlerPorts } from '../handler-ports.ts';

@@ -4,8 +4,8 @@
  */
 import type { DeleteShareGroupStateRequest } from '../../../protocol/generated/delete-share-group-state.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
-import { askShareState } from './ask-share-state.ts';
 import type { ShareStatePorts } from './share-state-ports.ts';
+import { askShareState } from './submit-share-state.ts';
 
 export function handleDeleteShareGroupState(
   broker: ShareStatePorts,

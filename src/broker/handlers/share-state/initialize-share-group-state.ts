@@ -3,8 +3,8 @@
  */
 import type { InitializeShareGroupStateRequest } from '../../../protocol/generated/initialize-share-group-state.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
-import { askShareState } from './ask-share-state.ts';
 import type { ShareStatePorts } from './share-state-ports.ts';
+import { askShareState } from './submit-share-state.ts';
 
 export function handleInitializeShareGroupState(
   broker: ShareStatePorts,

@@ -1,8 +1,8 @@
 /** ReadShareGroupStateSummary (KIP-932) returns a share group's progress, for DescribeShareGroupOffsets. */
 import type { ReadShareGroupStateSummaryRequest } from '../../../protocol/generated/read-share-group-state-summary.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
-import { askShareState } from './ask-share-state.ts';
 import type { ShareStatePorts } from './share-state-ports.ts';
+import { askShareState } from './submit-share-state.ts';
 
 export function handleReadShareGroupStateSummary(
   broker: ShareStatePorts,

@@ -1,8 +1,8 @@
 /** ReadShareGroupState (KIP-932) lets a partition leader resume from the state that the previous leader stored. */
 import type { ReadShareGroupStateRequest } from '../../../protocol/generated/read-share-group-state.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
-import { askShareState } from './ask-share-state.ts';
 import type { ShareStatePorts } from './share-state-ports.ts';
+import { askShareState } from './submit-share-state.ts';
 
 export function handleReadShareGroupState(
   broker: ShareStatePorts,

@@ -8,15 +8,15 @@ import { initializeShareGroupStateApi } from '../../../protocol/generated/initia
 import { readShareGroupStateApi } from '../../../protocol/generated/read-share-group-state.ts';
 import { readShareGroupStateSummaryApi } from '../../../protocol/generated/read-share-group-state-summary.ts';
 import { writeShareGroupStateApi } from '../../../protocol/generated/write-share-group-state.ts';
-import type { FollowUps } from '../../node/own-tickets.ts';
+import type { FollowUps } from '../../node/internal-tickets.ts';
 import { onCluster } from '../../security/authorization/request-rules.ts';
 import { type ServedApi, serve } from '../served-api.ts';
-import { answerShareState } from './ask-share-state.ts';
 import { handleDeleteShareGroupState } from './delete-share-group-state.ts';
 import { handleInitializeShareGroupState } from './initialize-share-group-state.ts';
 import { handleReadShareGroupState } from './read-share-group-state.ts';
 import { handleReadShareGroupStateSummary } from './read-share-group-state-summary.ts';
 import type { ShareStateFollowUp, ShareStatePorts } from './share-state-ports.ts';
+import { answerShareState } from './submit-share-state.ts';
 import { handleWriteShareGroupState } from './write-share-group-state.ts';
 
 const byNodes = onCluster(AclOperation.CLUSTER_ACTION);

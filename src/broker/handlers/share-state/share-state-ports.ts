@@ -2,7 +2,7 @@
 import type { Uuid } from '../../../base/uuid.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
 import type { ShareStateHost } from '../../coordinators/share-state/share-state-host.ts';
-import type { TicketOpener } from '../../node/own-tickets.ts';
+import type { TicketOpener } from '../../node/internal-tickets.ts';
 import type { HandlerPorts } from '../handler-ports.ts';
 
 export interface ShareStatePorts extends HandlerPorts {

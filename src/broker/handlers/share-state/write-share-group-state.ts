@@ -1,8 +1,8 @@
 /** WriteShareGroupState (KIP-932) lets a partition leader persist delivery state. */
 import type { WriteShareGroupStateRequest } from '../../../protocol/generated/write-share-group-state.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
-import { askShareState } from './ask-share-state.ts';
 import type { ShareStatePorts } from './share-state-ports.ts';
+import { askShareState } from './submit-share-state.ts';
 
 export function handleWriteShareGroupState(
   broker: ShareStatePorts,

@@ -14,7 +14,7 @@ import type {
 } from '../../../protocol/generated/add-partitions-to-txn.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
 import type { AddPartitionsReply } from '../../core/transaction/transaction-command.ts';
-import type { FollowUpOf } from '../../node/own-tickets.ts';
+import type { FollowUpOf } from '../../node/internal-tickets.ts';
 import { fenceErrorFor } from './fence-error.ts';
 import type {
   PendingAddPartitions,

@@ -9,7 +9,7 @@ import type {
 } from '../../../protocol/generated/describe-transactions.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
 import { describedError } from '../../core/transaction/transaction-admin.ts';
-import type { FollowUpOf } from '../../node/own-tickets.ts';
+import type { FollowUpOf } from '../../node/internal-tickets.ts';
 import type { TransactionFollowUp, TransactionPorts } from './transaction-ports.ts';
 
 export function handleDescribeTransactions(

@@ -7,7 +7,7 @@ import type { EndTxnRequest, EndTxnResponse } from '../../../protocol/generated/
 import type { RequestContext } from '../../connections/request-context.ts';
 import { endErrorReply } from '../../core/transaction/end-transaction.ts';
 import type { EndTransactionReply } from '../../core/transaction/transaction-command.ts';
-import type { FollowUpOf } from '../../node/own-tickets.ts';
+import type { FollowUpOf } from '../../node/internal-tickets.ts';
 import { fenceErrorFor } from './fence-error.ts';
 import type { TransactionFollowUp, TransactionPorts } from './transaction-ports.ts';
 

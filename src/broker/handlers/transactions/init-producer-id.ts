@@ -10,7 +10,7 @@ import type {
 } from '../../../protocol/generated/init-producer-id.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
 import { refusedProducer } from '../../coordinators/transactions/producer-id-blocks.ts';
-import type { FollowUpOf } from '../../node/own-tickets.ts';
+import type { FollowUpOf } from '../../node/internal-tickets.ts';
 import { fenceErrorFor } from './fence-error.ts';
 import type { TransactionFollowUp, TransactionPorts } from './transaction-ports.ts';
 

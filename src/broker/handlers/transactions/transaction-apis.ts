@@ -12,7 +12,7 @@ import { initProducerIdApi } from '../../../protocol/generated/init-producer-id.
 import { listTransactionsApi } from '../../../protocol/generated/list-transactions.ts';
 import { txnOffsetCommitApi } from '../../../protocol/generated/txn-offset-commit.ts';
 import { writeTxnMarkersApi } from '../../../protocol/generated/write-txn-markers.ts';
-import type { FollowUps } from '../../node/own-tickets.ts';
+import type { FollowUps } from '../../node/internal-tickets.ts';
 import { onCluster } from '../../security/authorization/request-rules.ts';
 import { type ServedApi, serve } from '../served-api.ts';
 import { addOffsets, answerAddOffsetsToTxn, handleAddOffsetsToTxn } from './add-offsets-to-txn.ts';

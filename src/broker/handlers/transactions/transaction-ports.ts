@@ -11,7 +11,7 @@ import type { GroupHost } from '../../coordinators/groups/group-host.ts';
 import type { TransactionHost } from '../../coordinators/transactions/transaction-host.ts';
 import type { TxnOffsetCommitCommand } from '../../core/group/group-command.ts';
 import type { ProducerVerification } from '../../log/producers/producer-verification.ts';
-import type { TicketOpener } from '../../node/own-tickets.ts';
+import type { TicketOpener } from '../../node/internal-tickets.ts';
 import type { PartitionTable } from '../../replication/partition-table.ts';
 import type { HandlerPorts } from '../handler-ports.ts';
 

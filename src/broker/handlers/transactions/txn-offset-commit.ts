@@ -18,7 +18,7 @@ import type { VerificationMode } from '../../coordinators/transactions/verificat
 import type { TxnOffsetCommitCommand } from '../../core/group/group-command.ts';
 import { txnOffsetCommitResponse } from '../../core/group/txn-offsets.ts';
 import type { ProducerState } from '../../log/producers/producer-state.ts';
-import type { FollowUpOf } from '../../node/own-tickets.ts';
+import type { FollowUpOf } from '../../node/internal-tickets.ts';
 import type { TransactionFollowUp, TransactionPorts } from './transaction-ports.ts';
 
 const FIRST_VERSION_THAT_ADDS = 5;

@@ -3,7 +3,7 @@
  * to its cleaner checkpoint and dirty from there to the first uncleanable segment. The active segment, records at or
  * past the last stable offset, and records younger than `min.compaction.lag.ms` are never cleaned.
  */
-import { ageMs } from '../../../base/standstill.ts';
+import { ageMs } from '../../../base/data-age.ts';
 import type { Log } from '../log.ts';
 import { NEVER } from '../log-config.ts';
 

@@ -11,7 +11,7 @@ import type { LogDirectory } from '../log-directory.ts';
 import type { LogStore } from '../log-store.ts';
 import { findFilthiest } from './cleanable.ts';
 import { CleanerDiskError, CleanerIo, type CleanerSteps } from './cleaner-io.ts';
-import { Cleaning } from './cleaning.ts';
+import { Cleaning } from './compaction-round.ts';
 import { KeyHash } from './key-hash.ts';
 import { MAP_ENTRY_BYTES, OffsetMap } from './offset-map.ts';
 import { finishSwapSync } from './segment-swap.ts';

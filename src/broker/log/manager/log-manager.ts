@@ -7,7 +7,7 @@
  */
 
 import { takeAll } from '../../../base/collections/take-all.ts';
-import type { Standstill } from '../../../base/standstill.ts';
+import type { Standstill } from '../../../base/data-age.ts';
 import { type Uuid, ZERO_UUID } from '../../../base/uuid.ts';
 import { type CleanerOptions, defaultCleanerOptions, LogCleaner } from '../cleaner/log-cleaner.ts';
 import type { Disk, DiskCompletion } from '../disk.ts';

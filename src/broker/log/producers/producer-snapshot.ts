@@ -2,7 +2,7 @@
  * Parses and formats `.snapshot` files, which hold a partition's producer state at the offset in the file name (Kafka's
  * ProducerStateManager.writeSnapshot, schema ProducerSnapshot version 1).
  *
- * A snapshot holds only the last batch of each producer. `producer-recall.ts` finds earlier ones in the log.
+ * A snapshot holds only the last batch of each producer. `duplicate-search.ts` finds earlier ones in the log.
  */
 import { crc32c } from '../../../base/crc32c.ts';
 import { readInt64, writeInt64 } from '../../../protocol/records/int64.ts';

@@ -25,7 +25,7 @@ export type CompletedTransaction = {
 
 /**
  * Maximum number of bytes of one log that are scanned, after a producer snapshot is loaded, for batches that producers
- * may retry (`producer-recall.ts`). Reading this much takes a fraction of a second.
+ * may retry (`duplicate-search.ts`). Reading this much takes a fraction of a second.
  */
 const RECALL_BYTES_MAX = 64 * 1024 * 1024;
 
@@ -37,11 +37,11 @@ export class ProducerState {
   /** Offset of the newest producer snapshot. A new snapshot is written only if `mapEndOffset` is beyond it. */
   lastSnapshotOffset: number;
   /**
-   * Offset down to which the log has been scanned for producers' recent batches (`producer-recall.ts`). Below it, only
+   * Offset down to which the log has been scanned for producers' recent batches (`duplicate-search.ts`). Below it, only
    * the last batch of each producer is known, from the snapshot.
    */
   recalledFromOffset: number;
-  /** Bytes of this log that may still be scanned for batches that producers may retry (`producer-recall.ts`). */
+  /** Bytes of this log that may still be scanned for batches that producers may retry (`duplicate-search.ts`). */
   recallBytesLeft: number;
   private readonly producers: Map<number, ProducerEntry>;
   /**

@@ -19,8 +19,8 @@ import type { Disk } from '../disk.ts';
 import type { FilePool } from '../file-pool.ts';
 import type { IsHeld, LogDirectory } from '../log-directory.ts';
 import type { Segment } from '../segments/segment.ts';
-import { KeptWindow, OPEN_BYTES } from './kept-window.ts';
 import { capacityFor, ReadBuffers } from './read-buffers.ts';
+import { KeptWindow, OPEN_BYTES } from './read-cache-sizer.ts';
 
 /** The log that a read belongs to. Logs are compared by object identity. */
 export type ReadLog = { readonly directory: string; readonly logDirectory: LogDirectory };

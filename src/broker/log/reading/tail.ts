@@ -10,7 +10,7 @@
  * all those slices were only for sending and have been sent.
  */
 
-import { frameCapacity } from '../../../protocol/frame-capacity.ts';
+import { frameCapacity } from '../../../protocol/buffer-size-classes.ts';
 import { EMPTY_BYTES } from '../../../protocol/wire-reader.ts';
 import type { IsHeld } from '../log-directory.ts';
 

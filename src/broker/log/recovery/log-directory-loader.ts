@@ -16,9 +16,9 @@ import type { LogConfig } from '../log-config.ts';
 import type { LogDirectory } from '../log-directory.ts';
 import type { LogParts } from '../log-state.ts';
 import type { LogStore } from '../log-store.ts';
+import { OldFormatError } from './legacy-message-format.ts';
 import { type LoadRequest, loadLog, readTopicId } from './log-loader.ts';
-import { OldFormatError } from './old-format.ts';
-import { RecoveryHelp } from './recovery-help.ts';
+import { RecoveryHelp } from './parallel-recovery.ts';
 
 export type LoadedDirectory = {
   readonly logs: Log[];

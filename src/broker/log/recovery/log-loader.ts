@@ -46,7 +46,7 @@ import { Segments } from '../segments/segments.ts';
 import { TIME_ENTRY_BYTES } from '../segments/time-index.ts';
 import { ABORTED_ENTRY_BYTES } from '../segments/transaction-index.ts';
 import type { CheckedBatches } from './batch-checks.ts';
-import { OLD_HEADER_BYTES, OldFormatError, oldMessageBytes } from './old-format.ts';
+import { OLD_HEADER_BYTES, OldFormatError, oldMessageBytes } from './legacy-message-format.ts';
 import { recoverSegment } from './recovery.ts';
 
 export type LoadRequest = {

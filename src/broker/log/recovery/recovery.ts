@@ -24,7 +24,12 @@ import { ProducerAppend } from '../producers/producer-append.ts';
 import type { ProducerState } from '../producers/producer-state.ts';
 import type { Segment } from '../segments/segment.ts';
 import { checkedSizeBytes } from './batch-checks.ts';
-import { isOldMessage, OLD_HEADER_BYTES, OldFormatError, oldMessageBytes } from './old-format.ts';
+import {
+  isOldMessage,
+  OLD_HEADER_BYTES,
+  OldFormatError,
+  oldMessageBytes,
+} from './legacy-message-format.ts';
 
 const WINDOW_BYTES = 256 * 1024;
 

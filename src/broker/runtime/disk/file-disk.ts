@@ -40,8 +40,8 @@ import type { Disk, DiskCompletion, FileHandle, FileInfo } from '../../log/disk.
 import { reservedFiles } from '../../log/file-pool.ts';
 import type { BatchChecks, UncheckedLog } from '../../log/recovery/batch-checks.ts';
 import { type DescriptorBudget, processDescriptors } from '../descriptor-budget.ts';
-import { ReadPace } from './read-pace.ts';
-import { startThreadChecks } from './thread-checks.ts';
+import { startThreadChecks } from './batch-check-threads.ts';
+import { ReadPace } from './read-latency-tracker.ts';
 
 const SLOW_WRITE_MS = 5;
 /** IOV_MAX on Linux. */

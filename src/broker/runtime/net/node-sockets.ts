@@ -2,7 +2,7 @@
 import type { BrokerLogger } from '../../../base/logger.ts';
 import type { KafkaConfig } from '../../core/config/kafka-config.ts';
 import { ListenerConfig } from '../../core/config/listener-config.ts';
-import type { LoginLimits } from './served-socket.ts';
+import type { LoginLimits } from './server-connection.ts';
 import { TcpClient } from './tcp-client.ts';
 import { TcpServer } from './tcp-server.ts';
 

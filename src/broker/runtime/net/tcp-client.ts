@@ -7,7 +7,7 @@ import type { BrokerLogger } from '../../../base/logger.ts';
 import { FrameBuffers } from '../../../platform/net/frame-buffers.ts';
 import { FrameSplitter, FrameTooLargeError } from '../../../platform/net/frame-splitter.ts';
 import { clearTimeout, setTimeout } from '../../../platform/real-time.ts';
-import type { PeerRole } from '../../../protocol/config/config-listeners.ts';
+import type { PeerRole } from '../../../protocol/config/endpoints.ts';
 import type { TransportEvents } from '../../connections/transport.ts';
 import type { PeerTls } from '../tls/peer-tls.ts';
 import { receiveDirectly } from './direct-receive.ts';

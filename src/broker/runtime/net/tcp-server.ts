@@ -9,8 +9,8 @@
  * it early are held until `serve`.
  */
 import { createServer, type Server, type Socket } from 'node:net';
-import { LimitedWarnings } from '../../../base/limited-warnings.ts';
 import type { BrokerLogger } from '../../../base/logger.ts';
+import { LimitedWarnings } from '../../../base/rate-limited-warnings.ts';
 import { hostAddress } from '../../../base/text/java-address.ts';
 import { FrameBuffers } from '../../../platform/net/frame-buffers.ts';
 import { PreAuthMemory } from '../../../platform/net/frame-splitter.ts';
@@ -20,8 +20,8 @@ import type { TransportEvents } from '../../connections/transport.ts';
 import { processDescriptors } from '../descriptor-budget.ts';
 import type { Handshaken, Handshakes } from '../tls/handshakes.ts';
 import { type ConnectionLimits, ConnectionSlots } from './connection-slots.ts';
-import { watchHeldSocket } from './held-socket.ts';
-import { type LoginLimits, ServedSocket, type SocketCommons } from './served-socket.ts';
+import { type LoginLimits, ServedSocket, type SocketCommons } from './server-connection.ts';
+import { watchHeldSocket } from './waiting-socket.ts';
 
 export type ListenAddress = {
   readonly name: string;

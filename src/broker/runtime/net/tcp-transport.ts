@@ -1,6 +1,6 @@
 /** Implements the Transport port over TCP, for both incoming and outgoing connections. */
 
-import type { PeerRole } from '../../../protocol/config/config-listeners.ts';
+import type { PeerRole } from '../../../protocol/config/endpoints.ts';
 import type { Transport } from '../../connections/transport.ts';
 import type { TcpClient } from './tcp-client.ts';
 import type { TcpServer } from './tcp-server.ts';

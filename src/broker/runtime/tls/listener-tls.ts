@@ -13,7 +13,7 @@ import type { KafkaConfig } from '../../core/config/kafka-config.ts';
 import { ListenerConfig } from '../../core/config/listener-config.ts';
 import { readTlsConfig } from '../../core/config/listener-tls-config.ts';
 import { Handshakes } from './handshakes.ts';
-import { stateOf } from './tls-state.ts';
+import { stateOf } from './tls-fingerprint.ts';
 
 export class ListenerTls {
   readonly listenerName: string;

@@ -6,10 +6,10 @@ import {
   newClientTls,
   tlsProblemOf,
 } from '../../../platform/tls/client-tls.ts';
-import type { PeerRole } from '../../../protocol/config/config-listeners.ts';
+import type { PeerRole } from '../../../protocol/config/endpoints.ts';
 import type { KafkaConfig } from '../../core/config/kafka-config.ts';
 import { readTlsConfig } from '../../core/config/listener-tls-config.ts';
-import { stateOf } from './tls-state.ts';
+import { stateOf } from './tls-fingerprint.ts';
 
 const CLOSED_AT_ONCE =
   'the peer closed the TLS connection immediately: it may not trust this node, or may use a different protocol';

@@ -3,7 +3,7 @@
  * failed authentication, the response and the close of the connection are delayed to slow down password guessing
  * (`connection.failed.authentication.delay.ms`).
  */
-import type { LimitedWarnings } from '../../../base/limited-warnings.ts';
+import type { LimitedWarnings } from '../../../base/rate-limited-warnings.ts';
 import { OAUTHBEARER } from '../../../protocol/sasl/login-modules.ts';
 import type { SaslOutcome, SaslWork } from '../../../protocol/sasl/sasl-work.ts';
 import type { ScramCredentialImage } from '../../../protocol/sasl/scram-mechanism.ts';
@@ -35,12 +35,12 @@ import {
 } from '../../core/authentication/sasl-session.ts';
 import { type FindScramLogin, ScramExchange } from '../../core/authentication/scram-exchange.ts';
 import { judgeUnsecuredToken } from '../../core/authentication/unsecured-token.ts';
-import type { Answers } from '../../node/answers.ts';
 import type { NodeView } from '../../node/node-view.ts';
-import { plainUsersByScram, type ScramUsers } from './plain-users-by-scram.ts';
+import type { Answers } from '../../node/response-queue.ts';
+import { TokenLogins } from './delegation-token-credentials.ts';
 import type { SaslWorker } from './sasl-worker.ts';
+import { plainUsersByScram, type ScramUsers } from './scram-for-plain-users.ts';
 import type { Secrets } from './secrets.ts';
-import { TokenLogins } from './token-logins.ts';
 
 /** A failed authentication whose response is delayed. If `response` is null, the connection closes without one. */
 type FailedLogin = { readonly ticket: number; readonly response: object | null };

@@ -3,8 +3,8 @@
  * startup, because ignoring it could give every client access.
  */
 
-import type { PeerRole } from '../../../protocol/config/config-listeners.ts';
 import { ConfigError } from '../../../protocol/config/config-value.ts';
+import type { PeerRole } from '../../../protocol/config/endpoints.ts';
 import { readPeerCredentials } from '../../core/authentication/peer-credentials.ts';
 import { readPrincipalMapper } from '../../core/authentication/principal-mapper.ts';
 import { readSaslConfig } from '../../core/authentication/sasl-config.ts';

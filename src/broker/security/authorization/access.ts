@@ -1,6 +1,6 @@
 /**
  * The authorization checks that handlers make: may this connection's principal perform an operation on a resource?
- * Without an authorizer everything is allowed, at the cost of one null check. Denials are logged (`denials.ts`).
+ * Without an authorizer everything is allowed, at the cost of one null check. Denials are logged (`denial-log.ts`).
  *
  * A "quiet" check does not log a denial. It is for resources that the client did not name, as when a list is filtered,
  * and for permissions that would be sufficient but are not required.
@@ -16,7 +16,7 @@ import type { Requester } from '../../connections/request-context.ts';
 import type { StandardAuthorizer } from '../../core/metadata/authorizer.ts';
 import type { MetadataDeltaView } from '../../core/metadata/delta.ts';
 import type { MetadataImageView } from '../../core/metadata/image.ts';
-import { Denials, type RememberedDenial } from './denials.ts';
+import { Denials, type RememberedDenial } from './denial-log.ts';
 
 export class Access {
   /** The authorizer. Null if authorization is disabled. */

@@ -11,8 +11,8 @@ import {
 } from '../kafka-tool.ts';
 import { type ToolOptions, UsageError } from '../tool-options.ts';
 import { executeAssignment } from './execute-assignment.ts';
-import { cancelAssignment, listAssignments, verifyAssignment } from './follow-assignment.ts';
 import { generateAssignment } from './generate-assignment.ts';
+import { cancelAssignment, listAssignments, verifyAssignment } from './ongoing-reassignments.ts';
 import { ReassignmentFailure } from './tool-output.ts';
 
 type Action = {

@@ -4,7 +4,7 @@
  */
 import { UserError } from '../../../base/user-error.ts';
 import { CELL_FORMATS, type CellFormat, DECIMAL_POINT } from './cell-formats.ts';
-import { ColumnSurvey } from './column-survey.ts';
+import { ColumnSurvey } from './column-type-inference.ts';
 import { type CsvFile, openCsvFile, type Row, readRows, sampleRows } from './csv-file.ts';
 import { checkWidth, columnNames, findHeader } from './csv-header.ts';
 

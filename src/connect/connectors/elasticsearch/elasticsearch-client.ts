@@ -1,6 +1,6 @@
 /** The requests that the sink needs. Elasticsearch 7 and later and OpenSearch answer them alike. */
 
-import type { Answer } from '../../../http/ask.ts';
+import type { Answer } from '../../../http/http-request.ts';
 import { ConnectError, RetriableError } from '../../data/errors.ts';
 import { describeAnswer, jsonOf, sendRequest, userInfoOf } from '../http-request.ts';
 import type { ElasticsearchConfig } from './elasticsearch-settings.ts';

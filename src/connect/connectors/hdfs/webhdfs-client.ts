@@ -1,6 +1,6 @@
 /** A client of Hadoop's WebHDFS REST API, with simple authentication. */
 
-import type { Answer } from '../../../http/ask.ts';
+import type { Answer } from '../../../http/http-request.ts';
 import { ConnectError, RetriableError } from '../../data/errors.ts';
 import { describeAnswer, encodePath, jsonOf, sendRequest } from '../http-request.ts';
 

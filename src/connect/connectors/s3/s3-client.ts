@@ -1,7 +1,7 @@
 /** The five S3 requests that the sink needs. `aws4fetch` signs them; its own client would use `fetch` and retry. */
 import { createHash } from 'node:crypto';
 import type * as Aws from 'aws4fetch';
-import type { Answer } from '../../../http/ask.ts';
+import type { Answer } from '../../../http/http-request.ts';
 import { loadOptionalPackage } from '../../../platform/optional-package.ts';
 import { wallMs } from '../../../platform/real-time.ts';
 import { ConnectError, RetriableError } from '../../data/errors.ts';

@@ -6,7 +6,7 @@ import { type AvroSchema, parseAvroSchema } from '../../../schema/core/avro/avro
 import { ByteWriter } from '../../../schema/core/data/byte-writer.ts';
 import type { Schema } from '../../data/data.ts';
 import { DataError } from '../../data/errors.ts';
-import type { AvroOptions } from '../../data/formats/avro-names.ts';
+import type { AvroOptions } from '../../data/formats/avro-constants.ts';
 import { printAvroSchema } from '../../data/formats/avro-schema-writer.ts';
 import { AvroValueWriter } from '../../data/formats/avro-value-writer.ts';
 import { cachedBySchema } from '../../data/schemas.ts';

@@ -14,7 +14,7 @@ import {
 } from '../../data/data.ts';
 import { Decimal } from '../../data/decimal.ts';
 import { DataError } from '../../data/errors.ts';
-import { AvroMark, DEFAULT_PRECISION } from '../../data/formats/avro-names.ts';
+import { AvroMark, DEFAULT_PRECISION } from '../../data/formats/avro-constants.ts';
 import { scaleOf, toPhysical } from '../../data/schemas.ts';
 import type { FileFormat } from './file-format.ts';
 import type { StorageConfig } from './storage-settings.ts';

@@ -5,7 +5,7 @@ import { ByteWriter } from '../../../schema/core/data/byte-writer.ts';
 import { DataReader } from '../../../schema/core/data/data-reader.ts';
 import type { Schema } from '../data.ts';
 import { fromPhysical } from '../schemas.ts';
-import type { AvroOptions } from './avro-names.ts';
+import type { AvroOptions } from './avro-constants.ts';
 import { connectSchemaOfAvro } from './avro-schema-reader.ts';
 import { printAvroSchema } from './avro-schema-writer.ts';
 import { readAnything, readAvro } from './avro-value-reader.ts';

@@ -20,7 +20,7 @@ import { Decimal } from '../decimal.ts';
 import { DataError } from '../errors.ts';
 import { castNumber, isNumericType } from '../numbers.ts';
 import { arraySchema, fromPhysical, mapSchema, structSchema } from '../schemas.ts';
-import { AvroMark, type AvroOptions, DEFAULT_PRECISION, LOGICAL_TYPES } from './avro-names.ts';
+import { AvroMark, type AvroOptions, DEFAULT_PRECISION, LOGICAL_TYPES } from './avro-constants.ts';
 import { parametersOf, textMember } from './data-format.ts';
 
 type Concrete = Exclude<AvroDefinition, AvroUnion>;

@@ -20,7 +20,7 @@ import {
   DEFAULT_PRECISION,
   LOGICAL_TYPES,
   NAMESPACE,
-} from './avro-names.ts';
+} from './avro-constants.ts';
 import { identifierOf, jsonObject, splitName } from './data-format.ts';
 
 const PRIMITIVES = {

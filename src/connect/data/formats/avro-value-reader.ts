@@ -9,7 +9,7 @@ import type { DataReader } from '../../../schema/core/data/data-reader.ts';
 import { Narrow, type Schema, Struct, type Value } from '../data.ts';
 import { DataError } from '../errors.ts';
 import { fromPhysical } from '../schemas.ts';
-import { AvroMark } from './avro-names.ts';
+import { AvroMark } from './avro-constants.ts';
 import { nonNullBranches } from './avro-schema-reader.ts';
 import { ANYTHING_FIELDS } from './avro-schema-writer.ts';
 

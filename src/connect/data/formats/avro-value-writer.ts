@@ -25,7 +25,7 @@ import {
 import { DataError } from '../errors.ts';
 import { numericOf, typeOf } from '../numbers.ts';
 import { itemSchemaOf, keySchemaOf, toPhysical } from '../schemas.ts';
-import { AvroMark, type AvroOptions } from './avro-names.ts';
+import { AvroMark, type AvroOptions } from './avro-constants.ts';
 import { isAnything, unionFieldName } from './avro-schema-reader.ts';
 import { ANYTHING_FIELDS } from './avro-schema-writer.ts';
 import { scrubbed } from './data-format.ts';

@@ -7,10 +7,10 @@ import {
   type DescMessage,
   loadProtobuf,
   loadReflection,
-} from '../../../schema/core/protobuf/packages.ts';
+} from '../../../schema/core/protobuf/protobuf-runtime.ts';
 import type { StructSchema } from '../data.ts';
 import type { DataFormat } from './data-format.ts';
-import type { ProtobufOptions } from './protobuf-names.ts';
+import type { ProtobufOptions } from './protobuf-constants.ts';
 import { ProtobufSchemaReader } from './protobuf-schema-reader.ts';
 import { printProtobufSchema } from './protobuf-schema-writer.ts';
 import { readMessage, writeMessage } from './protobuf-values.ts';

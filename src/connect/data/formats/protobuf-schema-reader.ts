@@ -4,7 +4,7 @@ import {
   type DescMessage,
   type FileRegistry,
   loadProtobuf,
-} from '../../../schema/core/protobuf/packages.ts';
+} from '../../../schema/core/protobuf/protobuf-runtime.ts';
 import {
   type Field,
   LogicalName,
@@ -22,7 +22,7 @@ import {
   timestampSchema,
 } from '../schemas.ts';
 import { parametersOf } from './data-format.ts';
-import { LOGICAL_MESSAGES, ProtobufMark } from './protobuf-names.ts';
+import { LOGICAL_MESSAGES, ProtobufMark } from './protobuf-constants.ts';
 
 /** Connect's type for each `FieldDescriptorProto.Type` of a scalar. An unsigned int32 needs an int64. */
 const SCALARS: Readonly<Record<number, PrimitiveType>> = {

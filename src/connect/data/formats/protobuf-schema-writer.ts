@@ -3,7 +3,7 @@ import { type Field, LogicalName, type Schema, type StructSchema, schemasEqual }
 import { DataError } from '../errors.ts';
 import { parameterEntries, scaleOf } from '../schemas.ts';
 import { identifierOf, splitName } from './data-format.ts';
-import { LOGICAL_MESSAGES, ProtobufMark, type ProtobufOptions } from './protobuf-names.ts';
+import { LOGICAL_MESSAGES, ProtobufMark, type ProtobufOptions } from './protobuf-constants.ts';
 
 const SCALARS = {
   int8: 'int32',

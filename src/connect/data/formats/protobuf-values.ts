@@ -6,7 +6,7 @@ import {
   type ReflectList,
   type ReflectMap,
   type ReflectMessage,
-} from '../../../schema/core/protobuf/packages.ts';
+} from '../../../schema/core/protobuf/protobuf-runtime.ts';
 import {
   isList,
   isMap,
@@ -23,7 +23,7 @@ import { numericOf } from '../numbers.ts';
 import { DAY_MS, dateOf, epochMsOf, itemSchemaOf, splitDate } from '../schemas.ts';
 import { civilDateOf, daysOf } from '../text/calendar.ts';
 import { scrubbed } from './data-format.ts';
-import { ProtobufMark, type ProtobufOptions } from './protobuf-names.ts';
+import { ProtobufMark, type ProtobufOptions } from './protobuf-constants.ts';
 import { plainFieldsOf } from './protobuf-schema-reader.ts';
 
 /** The `FieldDescriptorProto.Type` of the scalars that the runtime represents as a `bigint`. */

@@ -1,5 +1,5 @@
 /** Resolves a connector's variables and computes its task configs. */
-import { within } from '../../../client/within.ts';
+import { within } from '../../../client/wait-at-most.ts';
 import { classNameOf, type Properties } from '../../core/config-records.ts';
 import { TASK_LIMIT_CONFIG } from '../../core/framework-config.ts';
 import { ConnectError } from '../../data/errors.ts';

@@ -7,7 +7,7 @@ import { UserError } from '../../../base/user-error.ts';
 import { Client, type ClientOptions } from '../../../client/client.ts';
 import { GroupSession, type GroupSessionOptions } from '../../../client/group/group-session.ts';
 import { KafkaError } from '../../../client/kafka-error.ts';
-import { within } from '../../../client/within.ts';
+import { within } from '../../../client/wait-at-most.ts';
 import { clearInterval, nowMs, setInterval } from '../../../platform/real-time.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { GroupAssignment, Member, Subscription } from '../../core/assignment.ts';

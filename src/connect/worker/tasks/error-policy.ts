@@ -5,7 +5,7 @@ import { nowMs } from '../../../platform/real-time.ts';
 import { ConnectError, RetriableError } from '../../data/errors.ts';
 import type { ConnectRecord, TopicPartitionOffset } from '../../data/record.ts';
 import type { ErrorSettings } from '../settings/task-settings.ts';
-import type { DeadLetterQueue } from './dead-letters.ts';
+import type { DeadLetterQueue } from './dead-letter-queue.ts';
 import { errorMessage } from './error-trace.ts';
 import type { Pipeline, Stage } from './pipeline.ts';
 import type { TaskControl } from './task-control.ts';

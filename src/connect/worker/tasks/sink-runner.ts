@@ -15,16 +15,16 @@ import { clearTimeout, nowMs, setTimeout } from '../../../platform/real-time.ts'
 import { RetriableError } from '../../data/errors.ts';
 import type { SinkContext, SinkPlugin, SinkTask } from '../../data/plugin.ts';
 import type { TopicPartition, TopicPartitionOffset } from '../../data/record.ts';
-import { evictPredecessors } from '../evict-predecessors.ts';
+import { evictPredecessors } from '../remove-stale-members.ts';
 import type { SinkConsumerOptions } from '../settings/client-settings.ts';
-import { DeadLetterQueue } from './dead-letters.ts';
+import { DeadLetterQueue } from './dead-letter-queue.ts';
 import { ErrorPolicy } from './error-policy.ts';
 import { errorMessage } from './error-trace.ts';
 import { isMissingTopic } from './record-writer.ts';
 import { fetchedRecordOf, SinkBacklog } from './sink-backlog.ts';
 import { SinkProgress } from './sink-progress.ts';
 import { isRetriable, nextTurn, type TaskControl } from './task-control.ts';
-import type { TaskParts } from './task-parts.ts';
+import type { TaskParts } from './task-dependencies.ts';
 
 /** How often an idle task calls `put` without records, and a paused task checks for a rebalance. */
 const IDLE_MS = 1000;

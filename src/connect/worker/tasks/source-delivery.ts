@@ -15,7 +15,7 @@ import type { WorkerSettings } from '../settings/worker-settings.ts';
 import { errorMessage } from './error-trace.ts';
 import { RecordWriter } from './record-writer.ts';
 import { isRetriable, type TaskControl } from './task-control.ts';
-import type { TaskParts } from './task-parts.ts';
+import type { TaskParts } from './task-dependencies.ts';
 
 /** Appends the records of one poll, and calls `onWritten` with the number of records whose offsets may be stored. */
 export type WriteBatch = (onWritten: (count: number) => void) => Promise<void>;

@@ -1,5 +1,5 @@
 /** Runs a source task: polls the plug-in, passes its records through the pipeline, produces them, and stores offsets. */
-import { within } from '../../../client/within.ts';
+import { within } from '../../../client/wait-at-most.ts';
 import { nowMs, wallMs } from '../../../platform/real-time.ts';
 import type { SourcePlugin, SourceTask } from '../../data/plugin.ts';
 import type { SourceRecord } from '../../data/record.ts';
@@ -12,7 +12,7 @@ import { errorMessage } from './error-trace.ts';
 import type { OutgoingRecord, Stage } from './pipeline.ts';
 import { AtLeastOnce, type Delivery, ExactlyOnce } from './source-delivery.ts';
 import { nextTurn, type TaskControl } from './task-control.ts';
-import type { TaskParts } from './task-parts.ts';
+import type { TaskParts } from './task-dependencies.ts';
 
 /** The shortest interval between polls that return nothing. */
 const IDLE_MS = 50;

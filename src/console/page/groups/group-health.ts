@@ -1,6 +1,6 @@
 /** Decides whether a group is stuck although Kafka reports it as `Stable`, which only means that it is not rebalancing. */
 import type { Cause, Explanation } from '../../../broker/core/why/explanation.ts';
-import { duration } from '../figures.ts';
+import { duration } from '../format.ts';
 
 /** Causes that the group's state already shows, or that do not block it. */
 const HARMLESS: readonly Cause[] = ['noMembers', 'rebalance', 'noPartitionLeft'];

@@ -1,8 +1,8 @@
 /** The state of groups: Kafka's own, and whether the group is stuck. */
 import type { JSX } from 'preact';
 import type { Explanation } from '../../../broker/core/why/explanation.ts';
-import { get } from '../ask.ts';
-import { State } from '../parts.tsx';
+import { get } from '../api-client.ts';
+import { State } from '../components.tsx';
 import { blockingReason, CommitWatch } from './group-health.ts';
 
 type Progress = {

@@ -1,7 +1,7 @@
 /** Line charts of a value over time. */
 import type { JSX, TargetedPointerEvent } from 'preact';
 import { useState } from 'preact/hooks';
-import { clockTime, compact, duration, figures } from '../figures.ts';
+import { clockTime, compact, duration, figures } from '../format.ts';
 import { axisTop, lineOf, type Sample } from './lag-history.ts';
 
 const SMALL = { width: 60, height: 16 };

@@ -1,10 +1,10 @@
 /** A list with a search field, sortable columns and pages. All three are kept in the URL. */
 import type { ComponentChildren, JSX } from 'preact';
 import { useEffect } from 'preact/hooks';
-import { figures } from '../figures.ts';
-import { Field, Problem, Table } from '../parts.tsx';
-import { type Params, useParams } from '../place.ts';
-import { type LoadState, useAnswer } from '../use-answer.ts';
+import { Field, Problem, Table } from '../components.tsx';
+import { figures } from '../format.ts';
+import { type Params, useParams } from '../location.ts';
+import { type LoadState, useAnswer } from '../use-polling.ts';
 import { type SortValue, sortRows } from './sort-rows.ts';
 
 export type Column<Row> = {

@@ -4,13 +4,13 @@
 import type { JSX } from 'preact';
 import type { BrokerView, ColumnKind, Sheet } from '../../api-types.ts';
 import { ADD_BUTTONS } from '../access-forms.tsx';
-import { ask, get, pathOf } from '../ask.ts';
+import { ask, get, pathOf } from '../api-client.ts';
+import { Choice, Head, Problem, Table, Tabs } from '../components.tsx';
 import { ConfigTable } from '../config-table.tsx';
 import { DialogButton } from '../dialog.tsx';
-import { duration, figures, size } from '../figures.ts';
-import { Choice, Head, Problem, Table, Tabs } from '../parts.tsx';
-import { linkTo, useParams } from '../place.ts';
-import { useAnswer } from '../use-answer.ts';
+import { duration, figures, size } from '../format.ts';
+import { linkTo, useParams } from '../location.ts';
+import { useAnswer } from '../use-polling.ts';
 
 const EVERY_MS = 5000;
 const TABS = [

@@ -1,10 +1,10 @@
 /** The list of the connectors that run beside the broker. */
 import type { JSX } from 'preact';
 import type { ConnectorList, ConnectorSummary } from '../../api-types.ts';
-import { get } from '../ask.ts';
+import { get } from '../api-client.ts';
+import { Head, State } from '../components.tsx';
 import { type Column, ListView, useList } from '../lists/list.tsx';
-import { Head, State } from '../parts.tsx';
-import { linkTo } from '../place.ts';
+import { linkTo } from '../location.ts';
 
 const EVERY_MS = 2000;
 

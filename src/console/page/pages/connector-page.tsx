@@ -2,11 +2,11 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { ConnectorAction, ConnectorOffset, ConnectorView } from '../../api-types.ts';
-import { ask, get, pathOf } from '../ask.ts';
-import { figures } from '../figures.ts';
-import { Head, Problem, Table } from '../parts.tsx';
-import { linkTo } from '../place.ts';
-import { useAnswer } from '../use-answer.ts';
+import { ask, get, pathOf } from '../api-client.ts';
+import { Head, Problem, Table } from '../components.tsx';
+import { figures } from '../format.ts';
+import { linkTo } from '../location.ts';
+import { useAnswer } from '../use-polling.ts';
 import { ConnectState, overallState, shortClassName } from './connect-page.tsx';
 
 const EVERY_MS = 2000;

@@ -1,13 +1,13 @@
 /** The flow page: a diagram of producers, topics and groups, and a table of the clients. */
 import type { JSX } from 'preact';
 import type { FlowClient, FlowView } from '../../api-types.ts';
-import { get } from '../ask.ts';
-import { figures } from '../figures.ts';
-import { type Card, type Line, type Picture, pictureOf } from '../flow-picture.ts';
-import { Head, Problem, Table } from '../parts.tsx';
-import { linkTo } from '../place.ts';
+import { get } from '../api-client.ts';
+import { Head, Problem, Table } from '../components.tsx';
+import { type Card, type Line, type Picture, pictureOf } from '../flow-diagram.ts';
+import { figures } from '../format.ts';
+import { linkTo } from '../location.ts';
 import { useRates } from '../rates.ts';
-import { useAnswer } from '../use-answer.ts';
+import { useAnswer } from '../use-polling.ts';
 
 const EVERY_MS = 2000;
 /** The height of a card including its margin. It must match the style sheet. */

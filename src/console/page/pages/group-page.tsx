@@ -2,9 +2,10 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { GroupProgress, GroupView, OffsetReset, ResetView } from '../../api-types.ts';
-import { ask, get, pathOf } from '../ask.ts';
+import { ask, get, pathOf } from '../api-client.ts';
+import { Choice, Field, Head, Problem, Table } from '../components.tsx';
 import { DialogButton } from '../dialog.tsx';
-import { count, duration, figures } from '../figures.ts';
+import { count, duration, figures } from '../format.ts';
 import { GroupState, loadDiagnosis } from '../groups/group-state.tsx';
 import {
   lagHistory,
@@ -14,9 +15,8 @@ import {
   partitionKey,
 } from '../groups/lag-history.ts';
 import { LargeTrend, SmallTrend } from '../groups/trend.tsx';
-import { Choice, Field, Head, Problem, Table } from '../parts.tsx';
-import { linkTo } from '../place.ts';
-import { useAnswer } from '../use-answer.ts';
+import { linkTo } from '../location.ts';
+import { useAnswer } from '../use-polling.ts';
 import { Reasons } from './why-page.tsx';
 
 const EVERY_MS = 2000;

@@ -1,14 +1,14 @@
 /** The list of groups, with their state, committed lag, consumption rate and topics. */
 import type { JSX } from 'preact';
 import type { GroupList, GroupSummary } from '../../api-types.ts';
-import { get } from '../ask.ts';
-import { figures } from '../figures.ts';
+import { get } from '../api-client.ts';
+import { Head } from '../components.tsx';
+import { figures } from '../format.ts';
 import { GroupState, loadDiagnosis } from '../groups/group-state.tsx';
 import { lagHistory, lagOfTopics } from '../groups/lag-history.ts';
 import { SmallTrend } from '../groups/trend.tsx';
 import { type Column, type List, ListView, useList } from '../lists/list.tsx';
-import { Head } from '../parts.tsx';
-import { linkTo } from '../place.ts';
+import { linkTo } from '../location.ts';
 import { useRates } from '../rates.ts';
 
 const EVERY_MS = 2000;

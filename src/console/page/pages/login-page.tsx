@@ -2,8 +2,8 @@
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import type { NewLogin, Session } from '../../api-types.ts';
-import { ask } from '../ask.ts';
-import { Field, Head, Problem, ToolForm } from '../parts.tsx';
+import { ask } from '../api-client.ts';
+import { Field, Head, Problem, ToolForm } from '../components.tsx';
 import { findSession, SESSION_EVENT, setSession } from '../session.ts';
 
 /** Returns whether the server has asked for a login. */

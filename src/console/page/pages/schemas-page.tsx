@@ -1,12 +1,12 @@
 /** The list of subjects of all schema registries that store their schemas in this cluster. */
 import type { JSX } from 'preact';
 import { SCHEMA_TYPE_NAMES, type SubjectList, type SubjectSummary } from '../../api-types.ts';
-import { get } from '../ask.ts';
+import { get } from '../api-client.ts';
+import { Head } from '../components.tsx';
 import { HAS_REGISTRY } from '../features.ts';
-import { figures } from '../figures.ts';
+import { figures } from '../format.ts';
 import { type Column, ListView, useList } from '../lists/list.tsx';
-import { Head } from '../parts.tsx';
-import { linkTo } from '../place.ts';
+import { linkTo } from '../location.ts';
 import { NewSubjectButton } from '../schemas/schema-forms.tsx';
 
 const EVERY_MS = 5000;

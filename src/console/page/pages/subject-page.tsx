@@ -6,15 +6,15 @@ import {
   type SchemaVersionView,
   type SubjectView,
 } from '../../api-types.ts';
-import { get, pathOf } from '../ask.ts';
+import { get, pathOf } from '../api-client.ts';
+import { Choice, Head, Problem } from '../components.tsx';
 import { HAS_REGISTRY } from '../features.ts';
-import { count, time } from '../figures.ts';
-import { Choice, Head, Problem } from '../parts.tsx';
-import { linkTo, type Params, useParams } from '../place.ts';
+import { count, time } from '../format.ts';
+import { linkTo, type Params, useParams } from '../location.ts';
+import { SchemaDiff, Verdict } from '../schemas/schema-components.tsx';
 import { DeleteSchemaButton, NextVersionForm } from '../schemas/schema-forms.tsx';
-import { SchemaDiff, Verdict } from '../schemas/schema-parts.tsx';
 import { readableSchema } from '../schemas/schema-text.ts';
-import { useAnswer } from '../use-answer.ts';
+import { useAnswer } from '../use-polling.ts';
 
 const EVERY_MS = 5000;
 

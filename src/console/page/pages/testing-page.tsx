@@ -1,12 +1,12 @@
 /** The page for a broker with `--testing`: faults, virtual time, snapshots and the request log. */
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { ask, get } from '../ask.ts';
+import { ask, get } from '../api-client.ts';
+import { Check, Field, Head, Problem, Table, Tabs, ToolForm } from '../components.tsx';
 import { FaultButton } from '../fault-form.tsx';
-import { figures, time } from '../figures.ts';
-import { Check, Field, Head, Problem, Table, Tabs, ToolForm } from '../parts.tsx';
-import { linkTo } from '../place.ts';
-import { useAnswer } from '../use-answer.ts';
+import { figures, time } from '../format.ts';
+import { linkTo } from '../location.ts';
+import { useAnswer } from '../use-polling.ts';
 
 const EVERY_MS = 2000;
 const TABS = [

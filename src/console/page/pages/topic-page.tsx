@@ -2,14 +2,14 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { TopicPartitionView, TopicView } from '../../api-types.ts';
-import { ask, get, pathOf } from '../ask.ts';
+import { ask, get, pathOf } from '../api-client.ts';
+import { Field, Head, Problem, Table, Tabs } from '../components.tsx';
 import { ConfigTable } from '../config-table.tsx';
 import { DialogButton } from '../dialog.tsx';
-import { count, figures } from '../figures.ts';
-import { Field, Head, Problem, Table, Tabs } from '../parts.tsx';
-import { linkTo } from '../place.ts';
+import { count, figures } from '../format.ts';
+import { linkTo } from '../location.ts';
 import { RecordsView } from '../records/records-view.tsx';
-import { useAnswer } from '../use-answer.ts';
+import { useAnswer } from '../use-polling.ts';
 import { Groups } from './groups-page.tsx';
 
 const EVERY_MS = 3000;

@@ -2,12 +2,12 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { NewTopic, TopicList, TopicSummary } from '../../api-types.ts';
-import { ask, get } from '../ask.ts';
+import { ask, get } from '../api-client.ts';
+import { Check, Field, Head, type Pair, PairFields } from '../components.tsx';
 import { DialogButton } from '../dialog.tsx';
-import { figures, size } from '../figures.ts';
+import { figures, size } from '../format.ts';
 import { type Column, ListView, useList } from '../lists/list.tsx';
-import { Check, Field, Head, type Pair, PairFields } from '../parts.tsx';
-import { linkTo } from '../place.ts';
+import { linkTo } from '../location.ts';
 import { type Rates, useRates } from '../rates.ts';
 
 const EVERY_MS = 2000;

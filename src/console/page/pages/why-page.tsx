@@ -2,11 +2,11 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { Explanation, ExplanationKind } from '../../../broker/core/why/explanation.ts';
-import { get } from '../ask.ts';
-import { figures } from '../figures.ts';
-import { Field, Head, Problem, ToolForm } from '../parts.tsx';
-import { linkTo } from '../place.ts';
-import { useAnswer } from '../use-answer.ts';
+import { get } from '../api-client.ts';
+import { Field, Head, Problem, ToolForm } from '../components.tsx';
+import { figures } from '../format.ts';
+import { linkTo } from '../location.ts';
+import { useAnswer } from '../use-polling.ts';
 
 type Listed = { readonly explanations: readonly Explanation[] };
 /** One page of explanations. `count` is the total number. */

@@ -2,10 +2,10 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { Download, RecordRequest } from '../../api-types.ts';
-import { ask } from '../ask.ts';
+import { ask } from '../api-client.ts';
+import { Choice, type Choices } from '../components.tsx';
 import { DialogButton } from '../dialog.tsx';
-import { time } from '../figures.ts';
-import { Choice, type Choices } from '../parts.tsx';
+import { time } from '../format.ts';
 
 const FORMATS: Choices = [
   ['csv', 'CSV, for spreadsheets'],

@@ -2,11 +2,11 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { NewRecord, RecordView, ShownBytes, SubjectList } from '../../api-types.ts';
-import { ask, get } from '../ask.ts';
+import { ask, get } from '../api-client.ts';
+import { Check, Choice, Field, PairFields, partitionChoices, TextArea } from '../components.tsx';
 import { Dialog } from '../dialog.tsx';
-import { Check, Choice, Field, PairFields, partitionChoices, TextArea } from '../parts.tsx';
-import { readable } from '../readable.ts';
-import { useAnswer } from '../use-answer.ts';
+import { readable } from '../display-value.ts';
+import { useAnswer } from '../use-polling.ts';
 
 type Props = {
   readonly topic: string;

@@ -6,10 +6,10 @@ import {
   SUBJECT_DECODER,
   type SubjectList,
 } from '../../api-types.ts';
-import { get } from '../ask.ts';
-import { Choice, type Choices, Field, partitionChoices, ToolForm } from '../parts.tsx';
-import type { Params } from '../place.ts';
-import { useAnswer } from '../use-answer.ts';
+import { get } from '../api-client.ts';
+import { Choice, type Choices, Field, partitionChoices, ToolForm } from '../components.tsx';
+import type { Params } from '../location.ts';
+import { useAnswer } from '../use-polling.ts';
 
 /** The form's fields, by their names in the URL. `at` is the offset or the time as the user typed it. */
 const FIELDS = ['from', 'at', 'partition', 'contains', 'where', 'key', 'value'] as const;

@@ -4,8 +4,8 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { RecordView, ShownBytes } from '../../api-types.ts';
-import { figures, size, time } from '../figures.ts';
-import { readable } from '../readable.ts';
+import { readable } from '../display-value.ts';
+import { figures, size, time } from '../format.ts';
 import { RecordDetails } from './record-details.tsx';
 
 const EXCERPT_CHARS = 200;

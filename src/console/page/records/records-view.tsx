@@ -2,9 +2,9 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import type { RecordRequest, RecordView } from '../../api-types.ts';
-import { figures } from '../figures.ts';
-import { Check, Problem, Table } from '../parts.tsx';
-import { useParams } from '../place.ts';
+import { Check, Problem, Table } from '../components.tsx';
+import { figures } from '../format.ts';
+import { useParams } from '../location.ts';
 import { ExportButton } from './export-button.tsx';
 import { ProduceButton } from './produce-form.tsx';
 import {

@@ -1,6 +1,6 @@
 /** The state of a streamed search for one page of records, and how the page describes it. */
 import type { RecordView, ScanProgress } from '../../api-types.ts';
-import { count, figures } from '../figures.ts';
+import { count, figures } from '../format.ts';
 
 /** The reports of a search so far, merged. `records` are in the direction of the search. */
 export type Found = ScanProgress & { readonly isForward: boolean };

@@ -1,7 +1,7 @@
 /** The hooks that load records: one page by a streamed search, or new records as they arrive. */
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { RecordPage, RecordRequest, RecordView, ScanProgress } from '../../api-types.ts';
-import { askLines, get } from '../ask.ts';
+import { askLines, get } from '../api-client.ts';
 import { type Found, withReport } from './search.ts';
 
 const SEARCH_PATH = '/console/api/records/search';

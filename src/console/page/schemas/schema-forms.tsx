@@ -7,12 +7,12 @@ import {
   type SchemaCheck,
   type SchemaVersionView,
 } from '../../api-types.ts';
-import { ask, pathOf } from '../ask.ts';
+import { ask, pathOf } from '../api-client.ts';
+import { Choice, Field, Problem, TextArea } from '../components.tsx';
 import { DialogButton } from '../dialog.tsx';
 import { HAS_REGISTRY } from '../features.ts';
-import { Choice, Field, Problem, TextArea } from '../parts.tsx';
-import { linkTo } from '../place.ts';
-import { SchemaDiff, Verdict } from './schema-parts.tsx';
+import { linkTo } from '../location.ts';
+import { SchemaDiff, Verdict } from './schema-components.tsx';
 import { readableSchema } from './schema-text.ts';
 
 export function NewSubjectButton(): JSX.Element {

@@ -2,7 +2,7 @@
  * Checks whether a reader schema can read data of a writer schema, by Avro's schema resolution rules. It reports every
  * incompatibility with its location, like `SchemaCompatibility` of Avro's Java library.
  */
-import { ComparedPairs, IncomparableError } from '../compared-pairs.ts';
+import { ComparedPairs, IncomparableError } from '../comparison-cache.ts';
 import type { Roles } from '../roles.ts';
 import {
   type AvroDefinition,

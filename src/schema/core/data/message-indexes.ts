@@ -8,7 +8,7 @@
  * whose indexes select no message in Java's numbering is read in the other two.
  */
 import { InvalidRecordError, InvalidSchemaError } from '../parsed-schema.ts';
-import type { DescFile, DescMessage, DescriptorProto } from '../protobuf/packages.ts';
+import type { DescFile, DescMessage, DescriptorProto } from '../protobuf/protobuf-runtime.ts';
 import type { ProtoSource } from '../protobuf/source.ts';
 import type { ByteWriter } from './byte-writer.ts';
 import type { DataReader } from './data-reader.ts';

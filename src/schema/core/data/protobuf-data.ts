@@ -5,7 +5,7 @@
 import { isJsonObject, type Json, JsonNumber } from '../../../base/json/lossless-json.ts';
 import { InvalidRecordError, type NamedSchema } from '../parsed-schema.ts';
 import { compileProto } from '../protobuf/compile.ts';
-import { type DescMessage, type JsonValue, loadProtobuf } from '../protobuf/packages.ts';
+import { type DescMessage, type JsonValue, loadProtobuf } from '../protobuf/protobuf-runtime.ts';
 import { ByteWriter } from './byte-writer.ts';
 import { type DataCodec, parseData } from './codec.ts';
 import { DataReader } from './data-reader.ts';

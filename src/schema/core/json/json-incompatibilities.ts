@@ -3,8 +3,9 @@
  * Schema Registry. The rules compare keyword by keyword; changes that only accept more are not reported.
  */
 import { StepBudget, StepLimitError } from '../../../base/text/java-regex/bounded-matcher.ts';
-import { ComparedPairs, IncomparableError } from '../compared-pairs.ts';
+import { ComparedPairs, IncomparableError } from '../comparison-cache.ts';
 import type { Roles } from '../roles.ts';
+import { coversSmallerSide } from './bipartite-matching.ts';
 import {
   below,
   type JsonDifference,
@@ -22,7 +23,6 @@ import {
   type StringNode,
   targetOf,
 } from './json-node.ts';
-import { coversSmallerSide } from './matching.ts';
 
 type Target = ReturnType<typeof targetOf>;
 

@@ -2,7 +2,7 @@
  * The files that a schema can import without a reference, as in Confluent Schema Registry. Serializers do not register them.
  * Only their definitions matter here, so the texts omit comments and code generation options.
  */
-import { type FileDescriptorProto, loadDescriptors } from './packages.ts';
+import { type FileDescriptorProto, loadDescriptors } from './protobuf-runtime.ts';
 
 /** `google/type/NAME.proto`, from https://github.com/googleapis/googleapis (Apache License 2.0). */
 const GOOGLE_TYPES = {

@@ -1,14 +1,14 @@
 /** Compiles a Protobuf schema, given as a .proto file or as a serialized descriptor, into a complete `FileDescriptorProto`. */
 import { InvalidSchemaError, type NamedSchema } from '../parsed-schema.ts';
 import { builtInFiles, CONFLUENT_META } from './built-in-files.ts';
+import { hasCustomOptions, spellDescriptor } from './descriptor-to-source.ts';
 import { legacyTextOfDescriptor, legacyTextOfFile } from './legacy-text.ts';
 import { ProtoSourceError } from './lexer.ts';
 import { Linker } from './linker.ts';
-import { type FileDescriptorProto, loadDescriptors, loadProtobuf } from './packages.ts';
 import { parseProto } from './parser.ts';
 import { printProto } from './print-proto.ts';
+import { type FileDescriptorProto, loadDescriptors, loadProtobuf } from './protobuf-runtime.ts';
 import type { ProtoSource } from './source.ts';
-import { hasCustomOptions, spellDescriptor } from './spell-descriptor.ts';
 import { validateProto } from './validate.ts';
 
 /** The file name that Confluent Schema Registry gives every serialized schema. */

@@ -12,7 +12,7 @@ import {
   type MethodDescriptorProto,
   type OneofDescriptorProto,
   type ServiceDescriptorProto,
-} from './packages.ts';
+} from './protobuf-runtime.ts';
 
 export const Label = { OPTIONAL: 1, REQUIRED: 2, REPEATED: 3 } as const;
 export const FieldType = { STRING: 9, GROUP: 10, MESSAGE: 11, BYTES: 12, ENUM: 14 } as const;

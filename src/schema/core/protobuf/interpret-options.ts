@@ -16,7 +16,7 @@ import {
   loadTextFormat,
   type Message,
   type UninterpretedOption,
-} from './packages.ts';
+} from './protobuf-runtime.ts';
 import { isPseudoOption, type ProtoSource, type WrittenOption } from './source.ts';
 
 export type Extensions = {

@@ -4,10 +4,10 @@
  * finds its existing version.
  */
 import { elementsOf, FieldType } from './descriptor.ts';
+import { spellDescriptor } from './descriptor-to-source.ts';
 import { tokenize } from './lexer.ts';
-import { type FileDescriptorProto, loadDescriptors, loadProtobuf } from './packages.ts';
 import { printProto } from './print-proto.ts';
-import { spellDescriptor } from './spell-descriptor.ts';
+import { type FileDescriptorProto, loadDescriptors, loadProtobuf } from './protobuf-runtime.ts';
 
 /**
  * Returns the text that earlier releases stored for a descriptor: custom options are omitted, groups are printed as

@@ -4,14 +4,14 @@ import { builtInFiles } from './built-in-files.ts';
 import { type Element, elementsOf, FieldType, Label } from './descriptor.ts';
 import { interpretOptions } from './interpret-options.ts';
 import { bytesOf, scalarDefault } from './literals.ts';
+import { parseProto } from './parser.ts';
 import {
   type FieldDescriptorProto,
   type FileDescriptorProto,
   type FileRegistry,
   loadDescriptors,
   loadProtobuf,
-} from './packages.ts';
-import { parseProto } from './parser.ts';
+} from './protobuf-runtime.ts';
 import { isOption, type ProtoSource, type WrittenOption } from './source.ts';
 import { isType, type Resolver, SymbolTable } from './symbols.ts';
 

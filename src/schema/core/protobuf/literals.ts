@@ -1,7 +1,7 @@
 /** The values of literals in a .proto file, and the form in which a descriptor stores a field's default. */
 import { typeNameOf } from './descriptor.ts';
 import type { Token } from './lexer.ts';
-import type { FieldDescriptorProto } from './packages.ts';
+import type { FieldDescriptorProto } from './protobuf-runtime.ts';
 
 const ESCAPED_BYTES = new Map(
   Object.entries({ a: '\x07', b: '\b', f: '\f', n: '\n', r: '\r', t: '\t', v: '\v' }),

@@ -27,7 +27,7 @@ import {
   loadProtobuf,
   type MessageShape,
   type MethodDescriptorProto,
-} from './packages.ts';
+} from './protobuf-runtime.ts';
 import { type ExtendBlock, isOption, ProtoSource, type Spelling } from './source.ts';
 import { TokenReader } from './token-reader.ts';
 

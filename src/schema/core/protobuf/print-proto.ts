@@ -23,7 +23,7 @@ import type {
   FileDescriptorProto,
   MethodDescriptorProto,
   ServiceDescriptorProto,
-} from './packages.ts';
+} from './protobuf-runtime.ts';
 import { type ExtendBlock, isPseudoOption, type ProtoSource } from './source.ts';
 
 type Lines = readonly string[];

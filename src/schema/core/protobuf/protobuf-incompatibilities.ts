@@ -3,7 +3,7 @@
  * are identified by number, so names may change and fields may be added or removed. Only changes that would cause data
  * to be misread are reported.
  */
-import { ComparedPairs } from '../compared-pairs.ts';
+import { ComparedPairs } from '../comparison-cache.ts';
 import type { Roles } from '../roles.ts';
 import {
   type Element,
@@ -14,7 +14,11 @@ import {
   oneofIndexOf,
   typeNameOf,
 } from './descriptor.ts';
-import { type DescriptorProto, type FieldDescriptorProto, loadDescriptors } from './packages.ts';
+import {
+  type DescriptorProto,
+  type FieldDescriptorProto,
+  loadDescriptors,
+} from './protobuf-runtime.ts';
 import type { LinkedProto } from './protobuf-schema.ts';
 
 type Path = readonly string[];

@@ -1,8 +1,8 @@
 import { InvalidSchemaError, type NamedSchema, type SchemaText } from '../parsed-schema.ts';
 import { compileProto, findLegacyText } from './compile.ts';
 import { removeLostNumbers } from './legacy-text.ts';
-import { type FileDescriptorProto, loadDescriptors, loadProtobuf } from './packages.ts';
 import { printProto } from './print-proto.ts';
+import { type FileDescriptorProto, loadDescriptors, loadProtobuf } from './protobuf-runtime.ts';
 import type { SymbolTable } from './symbols.ts';
 
 /** A descriptor, with the definitions of everything that it imports. */

@@ -7,9 +7,9 @@ import { InvalidSchemaError, type NamedSchema } from '../parsed-schema.ts';
 import { CONFLUENT_META } from './built-in-files.ts';
 import { type CompiledProto, compileProto } from './compile.ts';
 import { type Element, elementsOf, optionsSchemaOf } from './descriptor.ts';
-import { type DescExtension, loadProtobuf, type Message } from './packages.ts';
+import { valueTexts } from './descriptor-to-source.ts';
 import { printProto } from './print-proto.ts';
-import { valueTexts } from './spell-descriptor.ts';
+import { type DescExtension, loadProtobuf, type Message } from './protobuf-runtime.ts';
 import { parseOption } from './token-reader.ts';
 
 type Taggable = Element<'message' | 'field'>;

@@ -4,7 +4,7 @@
  * in Confluent Schema Registry, because schemas are looked up by that text.
  */
 import { errorAt, type ProtoSourceError, type Token } from './lexer.ts';
-import type { DescriptorProto, FileDescriptorProto } from './packages.ts';
+import type { DescriptorProto, FileDescriptorProto } from './protobuf-runtime.ts';
 
 export type OptionNamePart = { readonly name: string; readonly isExtension: boolean };
 

@@ -1,6 +1,6 @@
 /** The names that .proto files define, and their resolution: https://protobuf.com/docs/language-spec#reference-resolution */
 import { type Element, qualify } from './descriptor.ts';
-import type { FileDescriptorProto } from './packages.ts';
+import type { FileDescriptorProto } from './protobuf-runtime.ts';
 
 /** The maximum number of dot-separated parts in a name that `findBySuffix` can match. */
 const SUFFIX_PARTS_MAX = 4;

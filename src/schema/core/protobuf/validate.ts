@@ -15,7 +15,11 @@ import {
   Label,
   typeNameOf,
 } from './descriptor.ts';
-import { type DescriptorProto, type FieldDescriptorProto, loadDescriptors } from './packages.ts';
+import {
+  type DescriptorProto,
+  type FieldDescriptorProto,
+  loadDescriptors,
+} from './protobuf-runtime.ts';
 import type { ProtoSource } from './source.ts';
 import type { SymbolTable } from './symbols.ts';
 

@@ -3,7 +3,7 @@ import { copyValue, type Message, newMessage, type Receiver, withValue } from '.
 import type { TaskContext } from '../operators/operator.ts';
 import type { Node } from '../plan/graph.ts';
 import type { Subtopology } from '../plan/topology.ts';
-import type { AsyncCall, Stages } from './stages.ts';
+import type { AsyncCall, Stages } from './async-stages.ts';
 
 /** Handles an error of a step. It throws to stop the task, or returns to continue without the record. */
 export type StepFailure = (node: Node, message: Message, error: unknown) => void;

@@ -22,12 +22,12 @@ import type { Node, OnError } from '../plan/graph.ts';
 import type { TaskSpec } from '../plan/partition-counts.ts';
 import type { Store } from '../stores/store.ts';
 import type { StorePlan } from '../stores/store-plan.ts';
+import { type AsyncCall, type CallOutcome, Stages } from './async-stages.ts';
 import { connect } from './dataflow.ts';
 import { deadLetter } from './dead-letter.ts';
 import { InputQueue } from './input-queue.ts';
 import { decodeOffsetMetadata, encodeOffsetMetadata } from './offset-metadata.ts';
 import { Punctuations } from './punctuations.ts';
-import { type AsyncCall, type CallOutcome, Stages } from './stages.ts';
 import type { TaskState } from './task-state.ts';
 
 export type CommittedOffset = { readonly offset: number; readonly metadata: string };

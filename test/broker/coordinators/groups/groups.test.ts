@@ -6,8 +6,8 @@ import type { ControllerChannel } from '../../../../src/broker/controller/contro
 import { GroupHost } from '../../../../src/broker/coordinators/groups/group-host.ts';
 import { newMetadataDelta } from '../../../../src/broker/core/metadata/delta.ts';
 import type { MetadataImageView } from '../../../../src/broker/core/metadata/image.ts';
-import { Answers } from '../../../../src/broker/node/answers.ts';
 import type { NodeView } from '../../../../src/broker/node/node-view.ts';
+import { Answers } from '../../../../src/broker/node/response-queue.ts';
 import type { Partition } from '../../../../src/broker/replication/partition.ts';
 import type { PartitionTable } from '../../../../src/broker/replication/partition-table.ts';
 import type { Access } from '../../../../src/broker/security/authorization/access.ts';

@@ -6,7 +6,7 @@ import type { StreamsGroupHeartbeatRequestTopology } from '../../../../src/proto
 import { creationOf } from '../../../simulator/topics.ts';
 import { type Message, TcpClient } from '../../../support/tcp-client.ts';
 import { subscription } from '../../core/group/subscription-bytes.ts';
-import { GroupTalk } from './group-talk.ts';
+import { GroupTalk } from './group-conversation-base.ts';
 
 const GROUP_CONFIG = 32;
 const NO_ID = 'AAAAAAAAAAAAAAAAAAAAAA';

@@ -4,8 +4,8 @@ import type { ControllerChannel } from '../../../../src/broker/controller/contro
 import { InternalTopic } from '../../../../src/broker/coordinators/shards/internal-topic.ts';
 import { KafkaConfig } from '../../../../src/broker/core/config/kafka-config.ts';
 import type { MetadataImageView } from '../../../../src/broker/core/metadata/image.ts';
-import { Answers } from '../../../../src/broker/node/answers.ts';
 import type { NodeView } from '../../../../src/broker/node/node-view.ts';
+import { Answers } from '../../../../src/broker/node/response-queue.ts';
 import { ApiKey } from '../../../../src/protocol/api-keys.ts';
 import type { AlterPartitionReassignmentsRequest } from '../../../../src/protocol/generated/alter-partition-reassignments.ts';
 

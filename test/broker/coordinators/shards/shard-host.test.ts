@@ -3,8 +3,8 @@ import { describe, expect, it } from 'vitest';
 import type { TopicConfig } from '../../../../src/broker/core/config/topic-config.ts';
 import type { GroupRequest } from '../../../../src/broker/core/group/group-command.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
-import { groupBench } from './shard-bench.ts';
 import { commitCommand, fetchCommand, joinCommand, syncCommand } from './shard-commands.ts';
+import { groupBench } from './shard-harness.ts';
 
 const heartbeatCommand: GroupRequest = {
   kind: 'heartbeat',

@@ -16,8 +16,8 @@ import type { ConsumerGroupDescribeResponse } from '../../../../src/protocol/gen
 import { FakeCluster } from '../../core/group/fake-cluster.ts';
 import { defaultTransactionConfig } from '../../core/transaction/transaction-harness.ts';
 import { FakePartition } from './fake-partition.ts';
-import { type GroupBench, groupBench, ShardBench } from './shard-bench.ts';
 import { beatCommand, commitCommand } from './shard-commands.ts';
+import { type GroupBench, groupBench, ShardBench } from './shard-harness.ts';
 
 const LONG = 'x'.repeat(400);
 const SMALL = { maxMessageBytes: 400, segmentBytes: 100_000 };

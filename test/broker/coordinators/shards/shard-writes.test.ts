@@ -13,7 +13,6 @@ import type { TransactionRecord } from '../../../../src/broker/core/transaction/
 import type { TransactionContinuation } from '../../../../src/broker/core/transaction/transaction-state.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import { defaultTransactionConfig } from '../../core/transaction/transaction-harness.ts';
-import { type GroupBench, groupBench, ShardBench } from './shard-bench.ts';
 import {
   beatCommand,
   commitCommand,
@@ -21,6 +20,7 @@ import {
   joinCommand,
   syncCommand,
 } from './shard-commands.ts';
+import { type GroupBench, groupBench, ShardBench } from './shard-harness.ts';
 
 function committed(errorCode: ErrorCode): object {
   return { topics: [{ partitions: [{ errorCode }] }] };

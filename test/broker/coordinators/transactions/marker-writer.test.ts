@@ -4,8 +4,8 @@ import {
   MarkerWriter,
   type PendingWriteTxnMarkers,
 } from '../../../../src/broker/coordinators/transactions/marker-writer.ts';
-import type { Answers } from '../../../../src/broker/node/answers.ts';
 import type { NodeView } from '../../../../src/broker/node/node-view.ts';
+import type { Answers } from '../../../../src/broker/node/response-queue.ts';
 import type { Partition } from '../../../../src/broker/replication/partition.ts';
 import type { PartitionTable } from '../../../../src/broker/replication/partition-table.ts';
 import { ErrorCode, errorName } from '../../../../src/protocol/error-codes.ts';

@@ -1,7 +1,7 @@
 /** Brokers get the IDs for idempotent producers from the controller. */
 import { expect, it } from 'vitest';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
-import { askNode } from '../../../simulator/ask-node.ts';
+import { askNode } from '../../../simulator/request-node.ts';
 import { SimCluster } from '../../../simulator/sim-cluster.ts';
 
 it('InitProducerId fails within seconds while there is no controller', () => {

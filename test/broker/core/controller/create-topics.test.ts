@@ -4,7 +4,7 @@ import { ZERO_UUID } from '../../../../src/base/uuid.ts';
 import {
   autoTopic,
   missingReplicas,
-} from '../../../../src/broker/core/controller/topics/auto-topics.ts';
+} from '../../../../src/broker/core/controller/topics/auto-topic-creation.ts';
 import { assigned, ControllerHarness, LOG_DIR, outcome, topic } from './controller-harness.ts';
 
 function newController(properties: Record<string, string> = {}): ControllerHarness {

@@ -2,7 +2,7 @@
 import { readdirSync } from 'node:fs';
 import { describe, it } from 'vitest';
 import { runTranscript } from '../../../interaction/transcript.ts';
-import { Story } from './group-story.ts';
+import { Story } from './group-transcript-runner.ts';
 
 const folder = new URL('../../../interaction/', import.meta.url);
 

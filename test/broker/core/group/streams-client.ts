@@ -10,7 +10,7 @@ import type {
   StreamsGroupHeartbeatRequestTaskIds,
   StreamsGroupHeartbeatResponse,
 } from '../../../../src/protocol/generated/streams-group-heartbeat.ts';
-import { topologyOf } from './streams-story-requests.ts';
+import { topologyOf } from './streams-transcript-requests.ts';
 
 type TaskIds = readonly StreamsGroupHeartbeatRequestTaskIds[];
 type Tasks = { readonly active: TaskIds; readonly standby: TaskIds };

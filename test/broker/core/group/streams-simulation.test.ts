@@ -18,7 +18,7 @@ import { FakeCluster } from './fake-cluster.ts';
 import { compacted, defaultGroupConfig, GroupHarness } from './group-harness.ts';
 import { runSeeds } from './run-seeds.ts';
 import { StreamsClient } from './streams-client.ts';
-import { EMPTY_HEARTBEAT } from './streams-story-requests.ts';
+import { EMPTY_HEARTBEAT } from './streams-transcript-requests.ts';
 
 const GROUP = 'g';
 const STEPS = 140;

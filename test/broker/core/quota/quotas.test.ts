@@ -1,12 +1,12 @@
 /** Rates, token buckets and quota precedence, compared with the results of Apache Kafka 4.3.1's own classes. */
 import { describe, expect, it } from 'vitest';
 import type { ClientQuotaView } from '../../../../src/broker/core/metadata/image.ts';
-import { ClientMeters } from '../../../../src/broker/core/quota/client-meters.ts';
 import {
   clientQuotaLimits,
   limitOf,
   measuredAs,
 } from '../../../../src/broker/core/quota/client-quota-limits.ts';
+import { ClientMeters } from '../../../../src/broker/core/quota/client-quota-sensors.ts';
 import { ConnectionQuotas } from '../../../../src/broker/core/quota/connection-quotas.ts';
 import {
   type MutationQuota,

@@ -1,7 +1,7 @@
 /** Tests groups whose partitions are led by other brokers, so that this broker does not know their offsets. */
 import { expect, it } from 'vitest';
-import type { GroupStanding } from '../../../../src/broker/core/group/group-standing.ts';
-import { readerOf } from '../../../../src/broker/core/why/reader.ts';
+import type { GroupStanding } from '../../../../src/broker/core/group/group-status.ts';
+import { readerOf } from '../../../../src/broker/core/why/fetch-activity.ts';
 import { whyGroup } from '../../../../src/broker/core/why/why-group.ts';
 import type { WhyView } from '../../../../src/broker/core/why/why-view.ts';
 

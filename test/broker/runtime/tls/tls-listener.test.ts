@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, it } from 'vitest';
 import { type Broker, type ConfigOptions, startBroker } from '../../../../src/index.ts';
 import { clientTlsOf } from '../../../../src/platform/tls/client-tls.ts';
-import { chooseKeys } from '../../../../src/platform/tls/key-choice.ts';
+import { chooseKeys } from '../../../../src/platform/tls/key-selection.ts';
 import { readKeyStore } from '../../../../src/platform/tls/key-store.ts';
 import { pemOf } from '../../../../src/platform/tls/pem.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';

@@ -3,7 +3,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { type Broker, startBroker } from '../../../../src/index.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import type { CreateDelegationTokenResponse } from '../../../../src/protocol/generated/create-delegation-token.ts';
-import { logIn } from '../../../support/log-in.ts';
+import { logIn } from '../../../support/authenticate.ts';
 import { TcpClient } from '../../../support/tcp-client.ts';
 
 const PLAIN_MODULE = 'org.apache.kafka.common.security.plain.PlainLoginModule';

@@ -9,7 +9,7 @@ import {
 } from '../../../../src/broker/runtime/broker-process.ts';
 import { startAdmin } from '../../../../src/start/admin.ts';
 import { nodeProperties } from '../../../../src/start/node-properties.ts';
-import { logIn } from '../../../support/log-in.ts';
+import { logIn } from '../../../support/authenticate.ts';
 import { TcpClient } from '../../../support/tcp-client.ts';
 
 const PLAIN_MODULE = 'org.apache.kafka.common.security.plain.PlainLoginModule';

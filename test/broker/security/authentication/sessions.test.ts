@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type Broker, startBroker } from '../../../../src/index.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import { encodeRequest } from '../../../simulator/messages.ts';
-import { logIn } from '../../../support/log-in.ts';
+import { logIn } from '../../../support/authenticate.ts';
 import { framed, TcpClient } from '../../../support/tcp-client.ts';
 
 const PLAIN_MODULE = 'org.apache.kafka.common.security.plain.PlainLoginModule';

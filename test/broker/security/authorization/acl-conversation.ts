@@ -10,7 +10,7 @@ import { ApiKey, apiName } from '../../../../src/protocol/api-keys.ts';
 import { ErrorCode, errorName } from '../../../../src/protocol/error-codes.ts';
 import { type ApiName, encodeRequest } from '../../../simulator/messages.ts';
 import { TcpClient } from '../../../support/tcp-client.ts';
-import { type AuthLine, GROUP, TOPIC } from './auth-line.ts';
+import { type AuthLine, GROUP, TOPIC } from './auth-row.ts';
 import { clusterLines, resourceLines, TRANSACTIONAL_ID } from './auth-table.ts';
 
 export const ACL_CONFIGS: Readonly<Record<string, string>> = {

@@ -1,7 +1,7 @@
 /** The part of `auth-table.ts` about share and streams groups. */
 import { ApiKey } from '../../../../src/protocol/api-keys.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
-import { type AuthLine, GROUP, line, onGroup, TOPIC } from './auth-line.ts';
+import { type AuthLine, GROUP, line, onGroup, TOPIC } from './auth-row.ts';
 
 const { GROUP_AUTHORIZATION_FAILED } = ErrorCode;
 

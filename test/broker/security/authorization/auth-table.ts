@@ -5,7 +5,7 @@
 import { ApiKey } from '../../../../src/protocol/api-keys.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import { batchOf } from '../../../simulator/topics.ts';
-import { type AuthLine, GROUP, line, onGroup, onTopic, TOPIC } from './auth-line.ts';
+import { type AuthLine, GROUP, line, onGroup, onTopic, TOPIC } from './auth-row.ts';
 import { shareGroupLines, streamsGroupLines } from './auth-table-groups.ts';
 
 export const TRANSACTIONAL_ID = 'writer';

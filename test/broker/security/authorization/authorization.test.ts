@@ -13,7 +13,7 @@ import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import type { ApiName } from '../../../simulator/messages.ts';
 import { SimBroker } from '../../../simulator/sim-broker.ts';
 import type { SimConnection } from '../../../simulator/sim-net.ts';
-import { type AuthLine, GROUP, TOPIC } from './auth-line.ts';
+import { type AuthLine, GROUP, TOPIC } from './auth-row.ts';
 import { clusterLines, controllerLines, resourceLines, TRANSACTIONAL_ID } from './auth-table.ts';
 
 const STANDARD = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer';

@@ -8,7 +8,7 @@ import { ErrorCode } from '../../../../protocol/error-codes.ts';
 import { FIRST_JOIN_WITH_REQUIRED_MEMBER_ID } from '../../../../protocol/first-versions.ts';
 import { joinConsumerGroup } from '../consumer/consumer-classic.ts';
 import { forgetConsumerTimers } from '../consumer/consumer-timers.ts';
-import { emitGroupGone, openWork } from '../consumer/consumer-work.ts';
+import { emitGroupGone, openWork } from '../consumer/consumer-working-state.ts';
 import { trackConnection } from '../evict-on-disconnect.ts';
 import type { JoinCommand } from '../group-command.ts';
 import {

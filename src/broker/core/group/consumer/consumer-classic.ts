@@ -32,9 +32,9 @@ import {
   subscribe,
 } from './consumer-membership.ts';
 import { canDowngradeWithout, convertToClassic } from './consumer-migration.ts';
-import { ownedByTopicId, readSubscription, writeAssignment } from './consumer-protocol-bytes.ts';
+import { ownedByTopicId, readSubscription, writeAssignment } from './consumer-protocol-codec.ts';
 import { cancelMember, isMemberScheduled, scheduleMember } from './consumer-timers.ts';
-import { openWork } from './consumer-work.ts';
+import { openWork } from './consumer-working-state.ts';
 
 /** Handles JoinGroup for a consumer group. `newMemberId` is used if the request has no member id. */
 export function joinConsumerGroup(d: Decision, command: JoinCommand, newMemberId: string): void {

@@ -12,7 +12,7 @@ import { hasGroup } from '../group-kinds.ts';
 import type { Decision } from '../group-state.ts';
 import { preferredAssignor } from './consumer-epochs.ts';
 import { type ConsumerGroupView, type ConsumerMember, EMPTY_TARGET } from './consumer-hard.ts';
-import { consumerGroupState } from './consumer-work.ts';
+import { consumerGroupState } from './consumer-working-state.ts';
 
 /** The `MemberType` field of version 1: the group protocol that a member uses. */
 const MemberType = { CLASSIC: 0, CONSUMER: 1 } as const;

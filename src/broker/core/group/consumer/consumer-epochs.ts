@@ -11,7 +11,7 @@ import { groupHash } from '../metadata-hash.ts';
 import { type ConsumerGroupView, type ConsumerMember, EMPTY_TARGET } from './consumer-hard.ts';
 import { isSameTarget } from './consumer-reconcile.ts';
 import { consumerTimersOf } from './consumer-timers.ts';
-import { emit, subscribedTopicIds, subscribedTopicNames } from './consumer-work.ts';
+import { emit, subscribedTopicIds, subscribedTopicNames } from './consumer-working-state.ts';
 
 const assignors: readonly Assignor[] = [uniformAssignor, rangeAssignor];
 /** Maps the Java class names that `group.consumer.assignors` accepts to the assignors' short names. */

@@ -8,7 +8,7 @@ import { bumpGroupEpoch, hashOfTopics } from './consumer-epochs.ts';
 import { downgradeWithout } from './consumer-migration.ts';
 import { forgetUnusedRegexes } from './consumer-regex.ts';
 import { cancelMemberTimers } from './consumer-timers.ts';
-import { emitMemberGone, openWork, subscribedTopicNames } from './consumer-work.ts';
+import { emitMemberGone, openWork, subscribedTopicNames } from './consumer-working-state.ts';
 
 export function fenceMembers(work: Work, memberIds: ReadonlySet<string>): void {
   const { d, groupId } = work;

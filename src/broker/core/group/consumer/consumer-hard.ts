@@ -4,7 +4,7 @@
  *
  * `applyConsumerRecord` is the only writer. Only records with a value create groups and members, tombstones never do,
  * so any legal compaction of the log rebuilds the same state. A member and the maps inside it are immutable: a record
- * replaces them, so a draft of the group (consumer-work.ts) can share them.
+ * replaces them, so a draft of the group (consumer-working-state.ts) can share them.
  */
 import { unreachable } from '../../../../base/assert.ts';
 import type { MutableMap } from '../../../../base/collections/draft-map.ts';

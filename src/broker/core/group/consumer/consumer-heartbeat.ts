@@ -38,7 +38,7 @@ import { openForHeartbeat } from './consumer-migration.ts';
 import { isSameEpochs } from './consumer-reconcile.ts';
 import { findRegexError, followRegex } from './consumer-regex.ts';
 import { scheduleMember } from './consumer-timers.ts';
-import { currentOf, emitCurrent, emitMember, openWork } from './consumer-work.ts';
+import { currentOf, emitCurrent, emitMember, openWork } from './consumer-working-state.ts';
 
 /** The first ConsumerGroupHeartbeat version in which the client generates its own member id. */
 const FIRST_VERSION_WITH_OWN_MEMBER_ID = 1;

@@ -27,7 +27,7 @@ import {
   emitMemberGone,
   memberMetadataOf,
   subscribedTopicIds,
-} from './consumer-work.ts';
+} from './consumer-working-state.ts';
 
 /** A rejected request: the error code and Kafka's message for it. */
 export type Refusal = {

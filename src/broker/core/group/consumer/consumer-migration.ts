@@ -34,7 +34,7 @@ import {
   NO_PARTITIONS,
 } from './consumer-hard.ts';
 import { type Refusal, refusal } from './consumer-membership.ts';
-import { readAssignment, readSubscription, writeAssignment } from './consumer-protocol-bytes.ts';
+import { readAssignment, readSubscription, writeAssignment } from './consumer-protocol-codec.ts';
 import { forgetConsumerTimers, scheduleMember } from './consumer-timers.ts';
 import {
   emit,
@@ -43,7 +43,7 @@ import {
   emitMember,
   openWork,
   subscribedTopicNames,
-} from './consumer-work.ts';
+} from './consumer-working-state.ts';
 
 type Joining = {
   readonly groupId: string;

@@ -17,7 +17,7 @@ import type {
 import { bumpGroupEpoch, hashOfTopics } from './consumer-epochs.ts';
 import { type ConsumerMember, hasRegex } from './consumer-hard.ts';
 import { consumerTimersOf } from './consumer-timers.ts';
-import { emit, openWork, subscribedTopicNames } from './consumer-work.ts';
+import { emit, openWork, subscribedTopicNames } from './consumer-working-state.ts';
 import { matchedTopics, matchSlice, startMatching } from './regex-matching.ts';
 
 const REFRESH_INTERVAL_MS_MIN = 10_000;

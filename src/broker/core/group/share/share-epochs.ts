@@ -10,7 +10,12 @@ import { isSameTarget } from '../consumer/consumer-reconcile.ts';
 import { consumerTimersOf } from '../consumer/consumer-timers.ts';
 import { assignShares } from './share-assignor.ts';
 import type { ShareMember } from './share-hard.ts';
-import { emitShare, type ShareWork, shareTopicIds, shareTopicNames } from './share-work.ts';
+import {
+  emitShare,
+  type ShareWork,
+  shareTopicIds,
+  shareTopicNames,
+} from './share-working-state.ts';
 
 /** Bumps the group epoch if `mustBump` is set or topic metadata changed. Returns true if it did. */
 export function updateShareEpoch(work: ShareWork, mustBump: boolean): boolean {

@@ -28,7 +28,12 @@ import {
   shareSoftOf,
   startInitializing,
 } from './share-states.ts';
-import { emitShare, openShareWork, type ShareWork, shareTopicNames } from './share-work.ts';
+import {
+  emitShare,
+  openShareWork,
+  type ShareWork,
+  shareTopicNames,
+} from './share-working-state.ts';
 
 /** A shortened heartbeat interval for a member whose assignment is about to change. */
 const SOON_MS = 250;

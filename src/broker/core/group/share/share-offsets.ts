@@ -24,7 +24,7 @@ import type {
 } from './share-command.ts';
 import { notShareGroup } from './share-heartbeat.ts';
 import { startDeleting, startInitializing } from './share-states.ts';
-import { openShareWork } from './share-work.ts';
+import { openShareWork } from './share-working-state.ts';
 
 const UNKNOWN_PARTITION = {
   errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,

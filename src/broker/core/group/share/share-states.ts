@@ -15,7 +15,12 @@ import type {
   ShareStatesReply,
 } from './share-command.ts';
 import type { ShareGroupView, SharePartitionStates, StateTopics } from './share-hard.ts';
-import { emitShare, openShareWork, type ShareWork, shareTopicNames } from './share-work.ts';
+import {
+  emitShare,
+  openShareWork,
+  type ShareWork,
+  shareTopicNames,
+} from './share-working-state.ts';
 
 /**
  * The delay before a failed initialization of share state is retried. If the share coordinator does not respond at all,

@@ -30,7 +30,7 @@ import {
   type VoterChange,
 } from '../raft-state.ts';
 import { findReplica, noteContact } from '../replicas.ts';
-import { leaderFields, voterChangeResponse } from '../replies.ts';
+import { leaderFields, voterChangeResponse } from '../responses.ts';
 import { checkLeaderRequest, hasOtherCluster } from '../serve-fetch.ts';
 import { lastVoterSet } from './voter-history.ts';
 import {

@@ -4,7 +4,7 @@ import { wallMs } from '../../../../platform/real-time.ts';
 import { RetriableError } from '../../../data/errors.ts';
 import type { SourceContext, SourceTask } from '../../../data/plugin.ts';
 import type { Flat, Position, SourceRecord } from '../../../data/record.ts';
-import { pause } from '../../sql/pause.ts';
+import { pause } from '../../sql/abortable-sleep.ts';
 import { PostgresConnection } from '../../sql/postgres-connection.ts';
 import { ChangeEvents } from './events/change-events.ts';
 import { checkOffset, commitLsnOf } from './offsets.ts';

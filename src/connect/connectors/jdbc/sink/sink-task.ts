@@ -8,7 +8,7 @@ import type { DatabaseAddress } from '../jdbc-url.ts';
 import { type Change, ChangeMapper, type Shape } from './changes.ts';
 import type { SinkOptions } from './sink-options.ts';
 import { type Batch, batchChanges, batchStatement } from './statements.ts';
-import { TableKeeper } from './table-keeper.ts';
+import { TableKeeper } from './table-manager.ts';
 
 type Rejection = readonly [SinkRecord, DataError];
 

@@ -2,7 +2,7 @@ import type { SourcePlugin } from '../../../data/plugin.ts';
 import { CONFLUENT_VERSION, loginOf } from '../confluent-settings.ts';
 import { Connection, checkConnectionUrl } from '../databases/connection.ts';
 import { parseJdbcUrl } from '../jdbc-url.ts';
-import { checkOffset } from './progress.ts';
+import { checkOffset } from './incremental-query.ts';
 import { checkSourceConfig, type SourceConfig, sourceConfig } from './source-config.ts';
 import { JdbcSourceTask } from './source-task.ts';
 

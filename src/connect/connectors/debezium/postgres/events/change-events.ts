@@ -7,8 +7,8 @@ import { DEBEZIUM_VERSION } from '../../version.ts';
 import { type SnapshotPoint, snapshotOffset } from '../offsets.ts';
 import type { PostgresConfig } from '../postgres-config.ts';
 import type { Tuple } from '../replication/pgoutput.ts';
-import type { TableDefinition } from './definitions.ts';
 import { SOURCE } from './event-schemas.ts';
+import type { TableDefinition } from './table-definition.ts';
 import { TableMapping } from './table-mapping.ts';
 
 export type SnapshotMarker =

@@ -1,6 +1,6 @@
 /** The values that stand in for a column's value: its default, and the placeholder of an unchanged TOAST value. */
 import { hasType, type Schema, type Value } from '../../../../data/data.ts';
-import type { ColumnDefinition } from './definitions.ts';
+import type { ColumnDefinition } from './table-definition.ts';
 import type { TypeMapping } from './type-mapping.ts';
 
 const LITERAL = /^\(*(?:'((?:[^']|'')*)'|(-?[\d.]+|true|false))\)*(?:::[\w ."(),]+)*$/s;

@@ -3,7 +3,7 @@ import { createHash, getHashes } from 'node:crypto';
 import type { Problem, RawConfig } from '../../../../data/config.ts';
 import type { Schema, Value } from '../../../../data/data.ts';
 import { checkPatterns, matchesAny } from '../../../sql/name-patterns.ts';
-import type { PgType } from './definitions.ts';
+import type { PgType } from './table-definition.ts';
 
 export type Mask = { readonly parameters: Record<string, string>; apply(value: Value): Value };
 

@@ -4,7 +4,7 @@ import { ConnectError, DataError } from '../../../../data/errors.ts';
 import { arraySchema, mapSchema, primitiveSchema, structSchema } from '../../../../data/schemas.ts';
 import type { PostgresConfig } from '../postgres-config.ts';
 import { mapMoney, mapNumeric } from './decimal-types.ts';
-import type { PgType } from './definitions.ts';
+import type { PgType } from './table-definition.ts';
 import { mapTimeType } from './time-types.ts';
 import { debeziumSchema, type TypeMapping } from './type-mapping.ts';
 

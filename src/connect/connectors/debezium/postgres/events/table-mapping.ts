@@ -15,8 +15,8 @@ import type { Tuple } from '../replication/pgoutput.ts';
 import { defaultOf, placeholderOf } from './column-defaults.ts';
 import { maskOf } from './column-masks.ts';
 import { mapType, withSchema } from './column-types.ts';
-import type { ColumnDefinition, TableDefinition } from './definitions.ts';
 import { envelopeSchema } from './event-schemas.ts';
+import type { ColumnDefinition, TableDefinition } from './table-definition.ts';
 
 type MappedField = {
   readonly name: string;

@@ -1,6 +1,6 @@
 /** Reads from PostgreSQL's catalog what the replication stream does not say: types, defaults, NOT NULL and keys. */
 import type { PostgresConnection } from '../../../sql/postgres-connection.ts';
-import type { ColumnDefinition, PgType, TableDefinition } from '../events/definitions.ts';
+import type { ColumnDefinition, PgType, TableDefinition } from '../events/table-definition.ts';
 import type { Relation } from './pgoutput.ts';
 
 export type ListedTable = Pick<Relation, 'id' | 'schema' | 'name'> & {

@@ -4,7 +4,7 @@ import { nowMs } from '../../../../../platform/real-time.ts';
 import { ConnectError } from '../../../../data/errors.ts';
 import type { TaskContext } from '../../../../data/plugin.ts';
 import type { Flat, SourceRecord } from '../../../../data/record.ts';
-import { pause } from '../../../sql/pause.ts';
+import { pause } from '../../../sql/abortable-sleep.ts';
 import { PostgresConnection } from '../../../sql/postgres-connection.ts';
 import type { ChangeEvents } from '../events/change-events.ts';
 import { StreamEvents } from '../events/stream-events.ts';

@@ -1,0 +1,293 @@
+/**
+ * A protocol-independent status report of a group: its members, their heartbeats, the members that a rebalance is
+ * waiting for, and its committed offsets. It is used only for diagnostics (core/why), never for decisions.
+ */
+import type { Uuid } from '../../../base/uuid.ts';
+import { memberMetadata } from './classic/classic-group.ts';
+import { type ConsumerGroupView, MemberState } from './consumer/consumer-hard.ts';
+import { readAssignment } from './consumer/consumer-protocol-codec.ts';
+import { consumerGroupState, regexTopics } from './consumer/consumer-working-state.ts';
+import type { GroupHardView } from './group-hard.ts';
+import type {
+  ClassicGroup,
+  ClassicMember,
+  GroupDeadline,
+  GroupSoft,
+  MemberTimer,
+} from './group-state.ts';
+import { groupTimeouts } from './group-timeouts.ts';
+import { shareGroupState } from './share/share-describe.ts';
+import type { ShareGroupView } from './share/share-hard.ts';
+import { sourcesOf } from './streams/partition-counts.ts';
+import { streamsGroupState } from './streams/streams-describe.ts';
+import { type StreamsGroupView, StreamsMemberState } from './streams/streams-hard.ts';
+import { readSubscribedTopics } from './subscription.ts';
+
+export type TopicPartitions = { readonly topic: string; readonly partitions: readonly number[] };
+
+export type MemberStanding = {
+  readonly memberId: string;
+  readonly clientId: string;
+  /** The client's address in Kafka's format: `/127.0.0.1`. */
+  readonly clientHost: string;
+  /**
+   * The time since the member's last heartbeat. Null while its session timer is not running because its request is
+   * pending.
+   */
+  readonly silentMs: number | null;
+  readonly sessionEndsInMs: number | null;
+  /** The member's `group.instance.id`, or null for a dynamic member. */
+  readonly instanceId: string | null;
+  /** True if the rebalance cannot complete until this member responds or its session expires. */
+  readonly isAwaited: boolean;
+  /** The time until the rebalance continues without this member, or null if no such timer is running. */
+  readonly awaitedEndsInMs: number | null;
+  /** The topic names that the member subscribes to, including topics that do not exist. */
+  readonly subscribedTopics: readonly string[];
+  readonly assignment: readonly TopicPartitions[];
+};
+
+export type GroupStanding = {
+  readonly groupId: string;
+  /** The group's protocol. `offsets` means that no member has joined and the group only has committed offsets. */
+  readonly protocol: 'classic' | 'consumer' | 'share' | 'streams' | 'offsets';
+  /** The group's state, as ListGroups reports it. */
+  readonly state: string;
+  /** The time that the group has been in its current state, or null if its protocol does not record that. */
+  readonly stateMs: number | null;
+  /** The time left of the initial rebalance delay, or null if the group is not in that delay. */
+  readonly gatheringEndsInMs: number | null;
+  /** Pending members: they have received a member id, and the rebalance waits for them to rejoin with it. */
+  readonly expected: readonly { readonly memberId: string; readonly endsInMs: number | null }[];
+  /** Kafka's status message for why a streams group is not ready, or null. */
+  readonly problem: string | null;
+  readonly members: readonly MemberStanding[];
+  readonly offsets: readonly {
+    readonly topic: string;
+    readonly partition: number;
+    readonly offset: number;
+  }[];
+};
+
+/** The coordinator state and the current time that a group's status is computed from. */
+export type GroupLookupContext = {
+  readonly hard: GroupHardView;
+  readonly soft: GroupSoft;
+  readonly nowMs: number;
+  readonly wallMs: number;
+};
+
+/** Returns the ids of all groups of every type, including those that only have committed offsets. */
+export function groupIdsOf({ hard, soft }: Pick<GroupLookupContext, 'hard' | 'soft'>): Set<string> {
+  return new Set([
+    ...soft.groupById.keys(),
+    ...hard.consumerGroupById.keys(),
+    ...hard.shareGroupById.keys(),
+    ...hard.streamsGroupById.keys(),
+    ...hard.offsetsByGroup.keys(),
+  ]);
+}
+
+/** Returns the status of a group, or undefined if it does not exist. */
+export function groupStanding(
+  books: GroupLookupContext,
+  groupId: string,
+): GroupStanding | undefined {
+  const { hard, soft } = books;
+  const offsets = offsetsOf(hard, groupId);
+  const classic = soft.groupById.get(groupId);
+  if (classic !== undefined) return { ...classicStanding(books, classic), offsets };
+  const consumer = hard.consumerGroupById.get(groupId);
+  if (consumer !== undefined) return { ...consumerStanding(books, consumer), offsets };
+  const share = hard.shareGroupById.get(groupId);
+  if (share !== undefined) return { ...shareStanding(books, share), offsets };
+  const streams = hard.streamsGroupById.get(groupId);
+  if (streams !== undefined) return { ...streamsStanding(books, streams), offsets };
+  if (offsets.length === 0) return undefined;
+  return { ...ofMembers(groupId, 'offsets', 'Empty', []), offsets };
+}
+
+type WithoutOffsets = Omit<GroupStanding, 'offsets'>;
+
+function ofMembers(
+  groupId: string,
+  protocol: GroupStanding['protocol'],
+  state: string,
+  members: readonly MemberStanding[],
+): WithoutOffsets {
+  const unknown = { stateMs: null, gatheringEndsInMs: null, expected: [], problem: null };
+  return { groupId, protocol, state, ...unknown, members };
+}
+
+function offsetsOf(hard: GroupHardView, groupId: string): GroupStanding['offsets'] {
+  return [...(hard.offsetsByGroup.get(groupId) ?? [])].flatMap(([topic, byPartition]) =>
+    [...byPartition].map(([partition, { offset }]) => ({ topic, partition, offset })),
+  );
+}
+
+function timeLeft(
+  { soft, nowMs }: GroupLookupContext,
+  timer: GroupDeadline | undefined,
+): number | null {
+  if (timer === undefined || !soft.timers.isScheduled(timer)) return null;
+  return Math.max(0, timer.deadlineMs - nowMs);
+}
+
+function classicStanding(books: GroupLookupContext, group: ClassicGroup): WithoutOffsets {
+  const { state, currentStateTimestampMs, protocolName } = group;
+  const isJoining = state === 'PreparingRebalance';
+  const endsInMs = timeLeft(books, isJoining ? group.joinTimer : group.syncTimer);
+  const isGathering = isJoining && group.isInitialJoin;
+  const members = [...group.memberById.values()].map((member): MemberStanding => {
+    const { memberId, clientId, clientHost, groupInstanceId, sessionTimeoutMs } = member;
+    const isWaiting = member.awaitedJoin !== null || member.awaitedSyncTicket !== null;
+    const sessionEndsInMs = isWaiting ? null : timeLeft(books, member.session);
+    const subscription = memberMetadata(member, protocolName ?? member.protocols[0]?.name ?? null);
+    const awaited = !isGathering && isAwaited(group, member);
+    return {
+      memberId,
+      clientId,
+      clientHost,
+      instanceId: groupInstanceId,
+      sessionEndsInMs,
+      silentMs: sessionEndsInMs === null ? null : Math.max(0, sessionTimeoutMs - sessionEndsInMs),
+      isAwaited: awaited,
+      awaitedEndsInMs: awaited ? endsInMs : null,
+      subscribedTopics: readSubscribedTopics(subscription) ?? [],
+      assignment: readAssignment(member.assignment)?.assignedPartitions ?? [],
+    };
+  });
+  return {
+    ...ofMembers(group.groupId, 'classic', state, members),
+    stateMs:
+      currentStateTimestampMs < 0 ? null : Math.max(0, books.wallMs - currentStateTimestampMs),
+    gatheringEndsInMs: isGathering ? endsInMs : null,
+    expected: isJoining
+      ? [...group.pendingMemberById].map(([memberId, { session }]) => {
+          return { memberId, endsInMs: timeLeft(books, session) };
+        })
+      : [],
+  };
+}
+
+/** Returns true if the rebalance is waiting for this member's JoinGroup or, if it is the leader, for its SyncGroup. */
+function isAwaited(group: ClassicGroup, member: ClassicMember): boolean {
+  if (group.state === 'PreparingRebalance') return member.awaitedJoin === null;
+  const isLeader = member.memberId === group.leaderId;
+  return group.state === 'CompletingRebalance' && isLeader && member.awaitedSyncTicket === null;
+}
+
+function consumerStanding(books: GroupLookupContext, group: ConsumerGroupView): WithoutOffsets {
+  const { groupId } = group;
+  const members = [...group.memberById.values()].map((member): MemberStanding => {
+    const own = member.classic?.sessionTimeoutMs;
+    const partitions = new Map(
+      [...member.assigned].map(([id, epochs]) => [id, [...epochs.keys()]]),
+    );
+    const isLate = member.state === MemberState.UNREVOKED_PARTITIONS;
+    return {
+      ...memberOf(books, groupId, member, 'consumer', own),
+      ...awaitedFor(books, groupId, member, isLate, 'consumerRebalance'),
+      instanceId: member.instanceId,
+      subscribedTopics: [...member.subscribedTopicNames, ...regexTopics(group, member)],
+      assignment: withNames(books, partitions),
+    };
+  });
+  return ofMembers(groupId, 'consumer', consumerGroupState(group), members);
+}
+
+function awaitedFor(
+  books: GroupLookupContext,
+  groupId: string,
+  { memberId }: Named,
+  isAwaited: boolean,
+  timer: 'consumerRebalance' | 'streamsRebalance',
+): Pick<MemberStanding, 'isAwaited' | 'awaitedEndsInMs'> {
+  const awaitedEndsInMs = isAwaited
+    ? timeLeft(books, timerOf(books, groupId, memberId, timer))
+    : null;
+  return { isAwaited, awaitedEndsInMs };
+}
+
+function shareStanding(books: GroupLookupContext, group: ShareGroupView): WithoutOffsets {
+  const members = [...group.memberById.values()].map((member) => ({
+    ...memberOf(books, group.groupId, member, 'share'),
+    instanceId: null,
+    isAwaited: false,
+    awaitedEndsInMs: null,
+    subscribedTopics: member.subscribedTopicNames,
+    assignment: withNames(books, member.assigned),
+  }));
+  return ofMembers(group.groupId, 'share', shareGroupState(group), members);
+}
+
+/**
+ * Returns the status of a streams group. Each member is reported as subscribed to all source topics of the topology,
+ * and as assigned the partitions of its active tasks.
+ */
+function streamsStanding(books: GroupLookupContext, group: StreamsGroupView): WithoutOffsets {
+  const { groupId } = group;
+  const sources = new Map(
+    (group.topology?.subtopologies ?? []).map((it) => [it.subtopologyId, sourcesOf(it)]),
+  );
+  const subscribedTopics = [...new Set([...sources.values()].flat())];
+  const members = [...group.memberById.values()].map((member): MemberStanding => {
+    const assignment = [...member.assigned.active].flatMap(([subtopologyId, tasks]) =>
+      (sources.get(subtopologyId) ?? []).map((topic) => {
+        const partitionCount = books.soft.cluster.findTopicByName(topic)?.partitionCount ?? 0;
+        return { topic, partitions: [...tasks.keys()].filter((it) => it < partitionCount) };
+      }),
+    );
+    const isLate = member.state === StreamsMemberState.UNREVOKED_TASKS;
+    return {
+      ...memberOf(books, groupId, member, 'streams'),
+      ...awaitedFor(books, groupId, member, isLate, 'streamsRebalance'),
+      instanceId: member.instanceId,
+      subscribedTopics,
+      assignment,
+    };
+  });
+  const soft = books.soft.streamsSoftByGroup.get(groupId);
+  return {
+    ...ofMembers(groupId, 'streams', streamsGroupState(group), members),
+    gatheringEndsInMs: timeLeft(books, soft?.initialDelay),
+    problem: soft?.resolvedTopology?.configured.status?.statusDetail ?? null,
+  };
+}
+
+type Named = Pick<MemberStanding, 'memberId' | 'clientId' | 'clientHost'>;
+
+/**
+ * Returns a member's identity and session status. `ownTimeoutMs` is given for a member with its own session timeout.
+ */
+function memberOf(
+  books: GroupLookupContext,
+  groupId: string,
+  { memberId, clientId, clientHost }: Named,
+  kind: 'consumer' | 'share' | 'streams',
+  ownTimeoutMs: number = groupTimeouts(books, groupId, kind).sessionTimeoutMs,
+): Named & Pick<MemberStanding, 'silentMs' | 'sessionEndsInMs'> {
+  const sessionEndsInMs = timeLeft(books, timerOf(books, groupId, memberId, `${kind}Session`));
+  const silentMs = sessionEndsInMs === null ? null : Math.max(0, ownTimeoutMs - sessionEndsInMs);
+  return { memberId, clientId, clientHost, silentMs, sessionEndsInMs };
+}
+
+function timerOf(
+  { soft }: GroupLookupContext,
+  groupId: string,
+  memberId: string,
+  kind: MemberTimer,
+): GroupDeadline | undefined {
+  return soft.consumerTimersByGroup.get(groupId)?.byMember.get(memberId)?.get(kind);
+}
+
+/** Replaces topic ids with names. Deleted topics are omitted. */
+function withNames(
+  { soft }: GroupLookupContext,
+  partitionsById: ReadonlyMap<Uuid, readonly number[]>,
+): TopicPartitions[] {
+  return [...partitionsById].flatMap(([topicId, partitions]) => {
+    const topic = soft.cluster.findTopicById(topicId)?.name;
+    return topic === undefined ? [] : [{ topic, partitions }];
+  });
+}

@@ -1,0 +1,73 @@
+/**
+ * This node's SASL credentials for its peers, from the current config, and the background work of authenticating with
+ * them.
+ */
+
+import type { PeerRole } from '../../protocol/config/endpoints.ts';
+import { type SaslCredentials, SaslLogin } from '../../protocol/sasl/sasl-client-authenticator.ts';
+import type { SaltPassword } from '../../protocol/sasl/sasl-work.ts';
+import { SCRAM_NONCE_BYTES } from '../../protocol/sasl/scram-mechanism.ts';
+import { readPeerCredentials } from '../core/authentication/peer-credentials.ts';
+import type { KafkaConfig } from '../core/config/kafka-config.ts';
+import type { NodeView } from '../node/node-view.ts';
+import type { SaslWorkDone, SaslWorker } from '../security/authentication/sasl-worker.ts';
+import type { Secrets } from '../security/authentication/secrets.ts';
+
+export class PeerLogins {
+  private readonly node: Pick<NodeView, 'config'>;
+  private readonly secrets: Secrets;
+  private readonly worker: SaslWorker;
+  private readonly credentialsByRole: Map<PeerRole, SaslCredentials | null>;
+  /** The config from which `credentialsByRole` was read. */
+  private config: KafkaConfig;
+
+  constructor(node: Pick<NodeView, 'config'>, secrets: Secrets, worker: SaslWorker) {
+    this.node = node;
+    this.secrets = secrets;
+    this.worker = worker;
+    this.credentialsByRole = new Map();
+    this.config = node.config;
+  }
+
+  /**
+   * Starts an authentication, or returns null if the listener has no SASL. Throws a `ConfigError` if this node has no
+   * credentials.
+   */
+  newLogin(role: PeerRole): SaslLogin | null {
+    const credentials = this.credentialsOf(role);
+    if (credentials === null) return null;
+    const nonce = this.secrets.randomBytes(SCRAM_NONCE_BYTES).toString('base64url');
+    return new SaslLogin(credentials, nonce, this.secrets.areEqual);
+  }
+
+  listenerNameOf(role: PeerRole): string {
+    return this.node.config.peerListenerName(role);
+  }
+
+  /** Starts hashing a password for a connection. `takeDone` returns the outcome under the connection's id. */
+  start(connectionId: number, work: SaltPassword): void {
+    this.worker.start(connectionId, work);
+  }
+
+  get hasDone(): boolean {
+    return this.worker.hasDone;
+  }
+
+  takeDone(): readonly SaslWorkDone[] {
+    return this.worker.takeDone();
+  }
+
+  private credentialsOf(role: PeerRole): SaslCredentials | null {
+    const { config } = this.node;
+    if (config !== this.config) {
+      this.config = config;
+      this.credentialsByRole.clear();
+    }
+    let credentials = this.credentialsByRole.get(role);
+    if (credentials === undefined) {
+      credentials = readPeerCredentials(config, role);
+      this.credentialsByRole.set(role, credentials);
+    }
+    return credentials;
+  }
+}

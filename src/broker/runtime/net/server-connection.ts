@@ -1,0 +1,158 @@
+/**
+ * One accepted connection: it receives request frames and sends responses. A broker has thousands of these, so each is
+ * kept small. Shared state lives in `SocketCommons`, and the event handlers are bound methods, which take less memory
+ * than closures.
+ */
+import type { Socket } from 'node:net';
+import type { FrameBuffers } from '../../../platform/net/frame-buffers.ts';
+import {
+  FrameSplitter,
+  FrameTooLargeError,
+  type PreAuthMemory,
+} from '../../../platform/net/frame-splitter.ts';
+import { clearTimeout, setTimeout } from '../../../platform/real-time.ts';
+import type { TransportEvents } from '../../connections/transport.ts';
+import { joinSmall } from './coalesce-chunks.ts';
+import { type Receiver, receiveDirectly } from './direct-receive.ts';
+import { ChunksLeaving } from './unsent-chunks.ts';
+
+export type LoginLimits = {
+  /** Maximum frame size before authentication (`sasl.server.max.receive.size`). */
+  readonly frameBytesMax: number;
+  /** `connection.failed.authentication.delay.ms`. It also delays closing a connection that exceeds the frame size. */
+  readonly failureDelayMs: number;
+};
+
+/** State that all sockets of one listener share. */
+export type SocketCommons = {
+  readonly isController: boolean;
+  /** Limits for unauthenticated connections, or null if the listener does not use SASL. */
+  readonly logins: LoginLimits | null;
+  readonly frameBytesMax: number;
+  readonly frameBuffers: FrameBuffers;
+  readonly preAuthMemory: PreAuthMemory;
+  /**
+   * For each large buffer, the number of its slices that sockets have not sent yet. A listed buffer must not be reused.
+   */
+  readonly leavingByMemory: Map<ArrayBufferLike, number>;
+  /** Whether timers are unref'd, so that they do not keep the process alive. */
+  readonly unref: boolean;
+  readonly events: TransportEvents;
+  /** Schedules a tick after something was delivered to `events`. */
+  readonly wake: () => void;
+  /** Called before a socket is closed because it sent an invalid frame. */
+  readonly onRefused: (socket: Socket, reason: string) => void;
+  /** Called when a socket has closed, before `events` is notified. */
+  readonly forget: (connectionId: number) => void;
+};
+
+/** A closing connection whose peer does not read is destroyed after this time. */
+const CLOSE_TIMEOUT_MS = 10_000;
+
+export class ServedSocket implements Receiver {
+  readonly socket: Socket;
+  private readonly connectionId: number;
+  private readonly commons: SocketCommons;
+  private readonly splitter: FrameSplitter;
+  /** Tracks unsent large buffers. Created lazily, because most connections never get a large response. */
+  private leaving: ChunksLeaving | null = null;
+  /** Whether the connection is about to be closed because it sent an invalid frame. */
+  private isRefused = false;
+
+  /** Starts reading `socket`, which must be unconsumed. No frame is delivered before the constructor returns. */
+  constructor(connectionId: number, socket: Socket, commons: SocketCommons) {
+    const { events, frameBytesMax, frameBuffers, logins, preAuthMemory } = commons;
+    this.socket = socket;
+    this.connectionId = connectionId;
+    this.commons = commons;
+    const onFrame = events.onFrame.bind(events, connectionId);
+    this.splitter = new FrameSplitter(frameBytesMax, onFrame, frameBuffers);
+    if (logins !== null) this.splitter.limitFrames(logins.frameBytesMax, preAuthMemory);
+    socket.on('drain', this.onDrained.bind(this));
+    socket.on('close', this.onClosed.bind(this));
+    const isDirect = socket.readableLength === 0 && receiveDirectly(socket, this);
+    if (!isDirect) socket.on('data', this.received.bind(this)).resume();
+  }
+
+  get isController(): boolean {
+    return this.commons.isController;
+  }
+
+  send(chunks: readonly Uint8Array[]): void {
+    const { socket } = this;
+    if (socket.destroyed) return;
+    const small = joinSmall(chunks);
+    if (small !== null) {
+      socket.write(small);
+      return;
+    }
+    const last = chunks.length - 1;
+    this.leaving ??= new ChunksLeaving(this.commons.leavingByMemory);
+    const onLeft = this.leaving.add(chunks);
+    if (last > 0) socket.cork();
+    for (let i = 0; i < last; i++) socket.write(chunks[i]!);
+    socket.write(chunks[last]!, onLeft);
+    if (last > 0) socket.uncork();
+  }
+
+  /** Closes the connection after all pending data has been sent. */
+  close(): void {
+    const { socket } = this;
+    if (socket.destroyed) return;
+    socket.destroySoon();
+    if (socket.writableLength === 0) return;
+    const timer = destroyAfter(socket, CLOSE_TIMEOUT_MS);
+    if (this.commons.unref) timer.unref();
+  }
+
+  onLoggedIn(): void {
+    this.splitter.limitFrames(this.commons.frameBytesMax, null);
+  }
+
+  target(): Buffer {
+    return this.splitter.target();
+  }
+
+  /** Handles incoming data: either a chunk, or the number of bytes read into the buffer from `target`. */
+  received(bytes: Buffer | number): void {
+    // Ignore data after an invalid frame. A paused socket can still deliver some, since a TLS write or `resume`
+    // restarts it.
+    if (this.isRefused) return;
+    try {
+      if (typeof bytes === 'number') this.splitter.received(bytes);
+      else this.splitter.push(bytes);
+    } catch (error) {
+      if (!(error instanceof FrameTooLargeError)) throw error;
+      this.refuse(error.message);
+    }
+    this.commons.wake();
+  }
+
+  private refuse(reason: string): void {
+    const { socket, commons } = this;
+    this.isRefused = true;
+    commons.onRefused(socket, reason);
+    const delayMs = commons.logins?.failureDelayMs ?? 0;
+    if (delayMs === 0) socket.destroy();
+    else destroyAfter(socket.pause(), delayMs);
+  }
+
+  private onDrained(): void {
+    if (this.commons.events.onDrained(this.connectionId)) this.commons.wake();
+  }
+
+  private onClosed(): void {
+    const { commons, connectionId } = this;
+    commons.forget(connectionId);
+    this.leaving?.clear();
+    this.splitter.close();
+    commons.events.onClosed(connectionId);
+    commons.wake();
+  }
+}
+
+function destroyAfter(socket: Socket, delayMs: number): NodeJS.Timeout {
+  const timer = setTimeout(() => socket.destroy(), delayMs);
+  socket.once('close', () => clearTimeout(timer));
+  return timer;
+}

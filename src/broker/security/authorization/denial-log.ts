@@ -1,0 +1,94 @@
+/**
+ * Logs denied operations, like Apache Kafka's `kafka.authorizer.logger`, which writes a line for every denial. Here a
+ * repeated denial is not logged again until the ACLs change or a thousand other denials have been logged. Above the
+ * rate limit, only the number of denials is logged. A client that keeps retrying or invents names therefore cannot fill
+ * the disk.
+ */
+
+import { Recent } from '../../../base/collections/recent-items.ts';
+import { LineLimit } from '../../../base/log-rate-limit.ts';
+import type { BrokerLogger } from '../../../base/logger.ts';
+import {
+  type AclOperation,
+  operationName,
+  type ResourceType,
+  resourceTypeName,
+} from '../../../protocol/acl.ts';
+import type { Requester } from '../../connections/request-context.ts';
+
+const REMEMBERED_MAX = 1000;
+const LINES_PER_MINUTE_MAX = 100;
+/**
+ * The maximum length of a resource name in a logged denial. It equals the limit for topic names; group ids can be
+ * longer.
+ */
+const NAME_CHARS_MAX = 249;
+
+export type Denial = {
+  readonly requester: Requester;
+  readonly operation: AclOperation;
+  readonly type: ResourceType;
+  readonly name: string;
+};
+
+/** A denial that occurred since the ACLs last changed. */
+export type RememberedDenial = Denial & {
+  readonly clientId: string;
+  readonly ruleOf: () => string;
+  readonly atMs: number;
+};
+
+export class Denials {
+  private readonly logger: BrokerLogger;
+  private readonly recent: Recent<RememberedDenial>;
+  private readonly loggedKeys: Set<string>;
+  private readonly limit: LineLimit;
+
+  constructor(logger: BrokerLogger) {
+    this.logger = logger;
+    this.recent = new Recent(REMEMBERED_MAX);
+    this.loggedKeys = new Set();
+    this.limit = new LineLimit(LINES_PER_MINUTE_MAX);
+  }
+
+  /** Clears the remembered denials after an ACL change, since later denials may have a different reason. */
+  forget(): void {
+    this.loggedKeys.clear();
+    this.recent.clear();
+  }
+
+  values(): IterableIterator<RememberedDenial> {
+    return this.recent.values();
+  }
+
+  /**
+   * Records and logs a denial. `ruleOf` describes the rule that caused the denial. It is called lazily: when the line
+   * is logged, or by a reader of `values`.
+   */
+  note(denial: Denial, nowMs: number, ruleOf: () => string): void {
+    const { requester, operation, type, name } = denial;
+    const { principal, host } = requester;
+    const what =
+      `principal ${principal} is denied ${operationName(operation)} from host ${host} ` +
+      `on a resource of type ${resourceTypeName(type)}`;
+    const shown = name.length > NAME_CHARS_MAX ? `${name.slice(0, NAME_CHARS_MAX)}...` : name;
+    const key = `${what} ${shown}`;
+    const { clientId } = requester;
+    this.recent.put(JSON.stringify([key, clientId]), {
+      ...denial,
+      name: shown,
+      clientId,
+      ruleOf,
+      atMs: nowMs,
+    });
+    if (this.loggedKeys.has(key)) return;
+    if (!this.limit.take(nowMs)) return;
+    const untold = this.limit.takeSuppressedCount();
+    if (untold > 0)
+      this.logger.info(`${untold} further denials were not logged: rate limit exceeded`);
+    if (this.loggedKeys.size === REMEMBERED_MAX) this.loggedKeys.clear();
+    this.loggedKeys.add(key);
+    // The resource name comes from the client, so it is logged as an escaped field to prevent log injection.
+    this.logger.info(what, { name: shown, rule: ruleOf() });
+  }
+}

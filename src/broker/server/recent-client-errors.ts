@@ -1,0 +1,116 @@
+/**
+ * The errors that clients received recently, so that `odradek why` can explain a stuck client. Only informative errors
+ * are kept (`isExplainableError`). Repeats are counted in one entry and old entries are evicted, so a retrying client uses
+ * bounded memory.
+ */
+import { Recent } from '../../base/collections/recent-items.ts';
+import { ApiKey } from '../../protocol/api-keys.ts';
+import type { ReplySlot } from '../connections/connection.ts';
+import type { Requester } from '../connections/request-context.ts';
+import { isExplainableError } from '../core/why/error-code-reasons.ts';
+import { errorsIn, isSuccessFor, type PlacedError } from './response-errors.ts';
+
+export type ClientRefusal = PlacedError & {
+  readonly apiKey: number;
+  readonly clientId: string;
+  readonly host: string;
+  readonly principal: string;
+  readonly requestBytes: number;
+  readonly count: number;
+  readonly lastAtMs: number;
+  /**
+   * Whether the error is resolved: the client has since had a success for the same API and partition, or the error has
+   * expired.
+   */
+  isOver: boolean;
+};
+
+/** How long `odradek why` keeps reporting an error that a client received. */
+export const REFUSALS_KEPT_MS: number = 10 * 60_000;
+const CLIENT_IDS_MAX = 200;
+const KEPT_PER_ID_MAX = 20;
+const MESSAGE_CHARS_MAX = 200;
+
+type OfClientId = {
+  readonly refusals: Recent<ClientRefusal>;
+  /** Whether all of this client's errors are resolved. */
+  isOver: boolean;
+};
+
+export class ClientRefusals {
+  private readonly byClientId: Recent<OfClientId> = new Recent(CLIENT_IDS_MAX);
+  private isEmpty = true;
+
+  /**
+   * Returns whether the client has unresolved errors that this response could resolve. This check runs for every
+   * response, and is false for nearly all clients.
+   */
+  concerns({ apiKey, clientId }: ReplySlot): boolean {
+    if (this.isEmpty || apiKey === ApiKey.Fetch) return false;
+    return this.byClientId.find(clientId)?.isOver === false;
+  }
+
+  /** Marks the errors that this response shows to be resolved. Call it only if `concerns` returned true. */
+  noteSuccess(slot: ReplySlot, requester: Requester, response: object, nowMs: number): void {
+    const known = this.byClientId.find(slot.clientId);
+    if (known === undefined) return;
+    known.isOver = true;
+    for (const refusal of known.refusals.values()) {
+      if (refusal.isOver) continue;
+      refusal.isOver =
+        nowMs - refusal.lastAtMs > REFUSALS_KEPT_MS ||
+        (isSameRequest(refusal, slot, requester) && isSuccessFor(slot.apiKey, response, refusal));
+      if (!refusal.isOver) known.isOver = false;
+    }
+  }
+
+  /** Records the errors of a response. Fetch is skipped, because `LastFetches` keeps each connection's latest fetch. */
+  noteErrors(slot: ReplySlot, requester: Requester, response: object, nowMs: number): void {
+    if (slot.apiKey === ApiKey.Fetch || slot.inner !== null || requester.isController) return;
+    for (const error of errorsIn(slot.apiKey, response)) {
+      if (isExplainableError(error.errorCode)) this.noteError(slot, requester, error, nowMs);
+    }
+  }
+
+  *values(): IterableIterator<ClientRefusal> {
+    for (const { refusals } of this.byClientId.values()) yield* refusals.values();
+  }
+
+  private noteError(
+    { apiKey, clientId, principal, sizeBytes }: ReplySlot,
+    { host }: Requester,
+    { errorCode, topic, topicId, partition, message }: PlacedError,
+    nowMs: number,
+  ): void {
+    const refusals =
+      this.byClientId.find(clientId)?.refusals ?? new Recent<ClientRefusal>(KEPT_PER_ID_MAX);
+    this.byClientId.put(clientId, { refusals, isOver: false });
+    this.isEmpty = false;
+    const key = JSON.stringify([host, principal, apiKey, errorCode, topic, topicId, partition]);
+    refusals.put(key, {
+      errorCode,
+      topic,
+      topicId,
+      partition,
+      message: message?.slice(0, MESSAGE_CHARS_MAX) ?? null,
+      apiKey,
+      clientId,
+      host,
+      principal,
+      requestBytes: sizeBytes,
+      count: (refusals.find(key)?.count ?? 0) + 1,
+      lastAtMs: nowMs,
+      isOver: false,
+    });
+  }
+}
+
+/** Returns whether a response is for the same client and API as the recorded error. */
+function isSameRequest(
+  refusal: ClientRefusal,
+  { apiKey, principal, inner }: ReplySlot,
+  { host }: Requester,
+): boolean {
+  if (inner !== null || refusal.apiKey !== apiKey) return false;
+  return refusal.host === host && refusal.principal === principal;
+}

@@ -1,0 +1,190 @@
+/** The log of client requests, in a bounded ring buffer. Requests are decoded lazily, when they are listed. */
+import { RingQueue } from '../../base/collections/ring-queue.ts';
+import type { Requester } from '../../broker/connections/request-context.ts';
+import type { Answer } from '../../broker/node/response-queue.ts';
+import type { TakenRequest } from '../../broker/server/fault-port.ts';
+import type { Api } from '../../protocol/api.ts';
+import { ApiKey, requestHeaderVersion } from '../../protocol/api-keys.ts';
+import { errorName } from '../../protocol/error-codes.ts';
+import { readRequestHeader } from '../../protocol/generated/headers.ts';
+import type { ProduceRequest } from '../../protocol/generated/produce.ts';
+import {
+  batchSizeBytes,
+  compressionType,
+  hasWholeBatch,
+  recordCount,
+} from '../../protocol/records/record-batch.ts';
+import { WireReader } from '../../protocol/wire-reader.ts';
+import { type ErrorPlace, errorPlaces, errorsAt } from './error-location.ts';
+import { shapesOf } from './fault-options.ts';
+import { isOfClient } from './fault-rule.ts';
+import { type Fields, type Subject, subjectsIn, type TopicNames } from './resource-ids.ts';
+import type { ErrorName, SentRequest } from './types.ts';
+
+const CODECS = ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const;
+
+const COUNT_MAX = 1000;
+const BYTES_MAX = 4 * 1024 * 1024;
+const EMPTY_FRAME: Buffer = Buffer.alloc(0);
+
+export type KeptRequest = {
+  readonly api: Api<object, object>;
+  readonly version: number;
+  readonly clientId: string | null;
+  readonly requester: Requester;
+  readonly principal: string;
+  readonly broker: number;
+  readonly timestamp: number;
+  readonly topicNames: TopicNames;
+  /**
+   * The raw request. Empty for Produce, whose records would fill the ring buffer: `produce` holds a summary instead.
+   */
+  readonly frame: Buffer;
+  readonly produce: Produced | null;
+  /** The error codes in the response. Null if there is no response yet, or if it came from another node. */
+  errorCodes: readonly number[] | null;
+};
+
+type Produced = Pick<SentRequest, 'acks' | 'codec' | 'recordCount'> & { readonly fields: Fields };
+
+export class SentRequests {
+  private readonly ring: RingQueue<KeptRequest>;
+  /** Caches the locations of the error code fields in responses, by API key and version. */
+  private readonly errorPlaces: Map<string, readonly ErrorPlace[]>;
+  private sizeBytes: number;
+
+  constructor() {
+    this.ring = new RingQueue();
+    this.errorPlaces = new Map();
+    this.sizeBytes = 0;
+  }
+
+  /** Logs a request. Returns null if it comes from a broker, the test helpers or the console. */
+  note({ node, api, context, request, frame }: TakenRequest): KeptRequest | null {
+    const { requester, clientId, apiVersion: version } = context;
+    if (!isOfClient(clientId)) return null;
+    const isProduce = api.key === ApiKey.Produce;
+    const { image } = node;
+    const kept: KeptRequest = {
+      api,
+      version,
+      clientId,
+      requester,
+      principal: requester.principal,
+      broker: node.nodeId,
+      timestamp: node.wallMs,
+      topicNames: (topicId) => image.topicsById.get(topicId)?.name,
+      frame: isProduce ? EMPTY_FRAME : Buffer.from(frame),
+      produce: isProduce ? produced(request as ProduceRequest) : null,
+      errorCodes: null,
+    };
+    this.ring.push(kept);
+    this.sizeBytes += kept.frame.length;
+    // The newest request is always kept, however large it is.
+    while (this.ring.size > COUNT_MAX || (this.sizeBytes > BYTES_MAX && this.ring.size > 1)) {
+      this.sizeBytes -= this.ring.shift()!.frame.length;
+    }
+    return kept;
+  }
+
+  /** Logs the error codes of a response. Forwarded responses from another node are not decoded. */
+  noteAnswer(kept: KeptRequest, { kind, response }: Answer): void {
+    if (kind !== 'response') return;
+    const key = `${kept.api.key}/${kept.version}`;
+    let places = this.errorPlaces.get(key);
+    if (places === undefined) {
+      places = errorPlaces(shapesOf(kept.api.key).response, kept.version);
+      this.errorPlaces.set(key, places);
+    }
+    kept.errorCodes = errorsAt(places, response as Fields);
+  }
+
+  clear(): void {
+    this.sizeBytes = 0;
+    while (this.ring.shift() !== undefined);
+  }
+
+  /** Returns the matching requests in arrival order. */
+  list(apiKey: number | undefined, isWanted: (request: SentRequest) => boolean): SentRequest[] {
+    const found: SentRequest[] = [];
+    for (let i = 0; i < this.ring.size; i++) {
+      const kept = this.ring.at(i)!;
+      if (apiKey !== undefined && kept.api.key !== apiKey) continue;
+      const request = describe(kept);
+      if (isWanted(request)) found.push(request);
+    }
+    return found;
+  }
+}
+
+function describe(kept: KeptRequest): SentRequest {
+  const { api, version, clientId, requester, principal, broker, timestamp, produce } = kept;
+  const { errorCodes } = kept;
+  const { clientSoftwareName, clientSoftwareVersion } = requester;
+  const fields = produce?.fields ?? decode(kept);
+  const named = [...subjectsIn(shapesOf(api.key).request, fields, version)];
+  const transactionalId = named.find((it) => it.transactionalId)?.transactionalId ?? null;
+  const groups = named.flatMap(({ group }) => (typeof group === 'string' ? [group] : []));
+  return {
+    api: api.name,
+    version,
+    clientId,
+    software: `${clientSoftwareName} ${clientSoftwareVersion}`.trim(),
+    principal,
+    broker,
+    timestamp,
+    topics: topicsOf(named, kept.topicNames),
+    groups: [...new Set(groups)],
+    transactionalId: transactionalId as string | null,
+    ...(errorCodes === null ? {} : { errors: errorCodes.map((it) => errorName(it) as ErrorName) }),
+    ...(produce === null
+      ? {}
+      : { acks: produce.acks!, codec: produce.codec!, recordCount: produce.recordCount! }),
+  };
+}
+
+function decode({ api, version, frame }: KeptRequest): Fields {
+  const reader = new WireReader(frame);
+  readRequestHeader(reader, requestHeaderVersion(api.key, version));
+  return api.read(reader, version) as Fields;
+}
+
+function topicsOf(named: readonly Subject[], topicNames: TopicNames): SentRequest['topics'] {
+  const partitionsByTopic = new Map<string, Set<number>>();
+  for (const { topic, topicId, partition } of named) {
+    const name = topic || (topicId && (topicNames(String(topicId)) ?? topicId));
+    if (!name) continue;
+    const partitions = partitionsByTopic.get(String(name)) ?? new Set();
+    partitionsByTopic.set(String(name), partitions);
+    if (typeof partition === 'number') partitions.add(partition);
+  }
+  return [...partitionsByTopic].map(([topic, partitions]) => ({
+    topic,
+    partitions: [...partitions],
+  }));
+}
+
+/** Summarizes a Produce request without keeping its records. */
+function produced({ transactionalId, acks, topicData }: ProduceRequest): Produced {
+  let codec = 0;
+  let count = 0;
+  const topics = topicData.map(({ name, topicId, partitionData }) => ({
+    name,
+    topicId,
+    partitionData: partitionData.map(({ index, records }) => {
+      let at = 0;
+      while (records !== null && hasWholeBatch(records, at, records.length)) {
+        codec = Math.max(codec, compressionType(records, at));
+        count += recordCount(records, at);
+        at += batchSizeBytes(records, at);
+      }
+      return { index };
+    }),
+  }));
+  return {
+    acks,
+    codec: CODECS[codec] ?? 'none',
+    recordCount: count,
+    fields: { transactionalId, topicData: topics },
+  };
+}

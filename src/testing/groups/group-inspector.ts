@@ -1,0 +1,90 @@
+/** What the brokers know about a group but do not report over the Kafka protocol. */
+import type { ProcessView } from '../../broker/inspect/process-view.ts';
+import { topicPartitionKey } from '../../client/partition-offsets.ts';
+import { type WhyGroup, whyAt, whyIn } from './explain-group.ts';
+import type { GroupMember } from './group-types.ts';
+import type { GroupView } from './group-view.ts';
+import type { PositionTracker, TrackedMember } from './position-tracker.ts';
+
+export type GroupPositions = {
+  /** The members that joined while the brokers were running. */
+  readonly members: readonly TrackedMember[];
+  /** The partitions, as `topic-partition`, whose leader has fixed the start offset of a share group. */
+  readonly sharePartitions: readonly string[];
+};
+
+export type GroupInsight = {
+  readonly why: WhyGroup;
+  readonly positions: (groupId: string) => Promise<GroupPositions>;
+};
+
+/** The real `fetch`, captured at load time because a test may mock the global one. */
+const { fetch } = globalThis;
+
+/** Returns the insight of the brokers in this process. */
+export function insightIn(
+  processes: () => readonly ProcessView[],
+  tracker: PositionTracker,
+): GroupInsight {
+  return {
+    why: whyIn(processes),
+    positions: async (groupId) => ({
+      members: tracker.membersOf(groupId),
+      sharePartitions: processes()
+        .flatMap(({ broker }) => [...(broker?.sharePartitions.values() ?? [])])
+        .filter((entry) => entry.groupId === groupId && entry.state !== null)
+        .map(({ partition: { topic, partitionIndex } }) => {
+          return topicPartitionKey({ topic, partition: partitionIndex });
+        }),
+    }),
+  };
+}
+
+/** Returns the insight of a broker in another process, through its admin server. */
+export function insightAt(adminUrl: string): GroupInsight {
+  return {
+    why: whyAt(adminUrl),
+    positions: async (groupId) => {
+      const response = await fetch(
+        `${adminUrl}/testing/positions?${new URLSearchParams({ group: groupId })}`,
+      );
+      if (response.ok) return (await response.json()) as GroupPositions;
+      throw new Error(`cannot read the positions of group ${groupId}: ${await response.text()}`);
+    },
+  };
+}
+
+/**
+ * Returns why the group could still skip a new record, or null if it cannot. A member that joined before the broker
+ * started is assumed to have its positions. A member that has been idle for `idleMsMax` is not considered.
+ */
+export function findPositionGap(
+  group: GroupView,
+  positions: GroupPositions,
+  idleMsMax: number,
+): string | null {
+  const trackedById = new Map(positions.members.map((it) => [it.memberId, it]));
+  const started = new Set(positions.sharePartitions);
+  const owned = new Set(group.members.flatMap(assignedKeys));
+  const missing = new Set<string>();
+  for (const member of group.members) {
+    const tracked = trackedById.get(member.memberId);
+    if (tracked === undefined || tracked.idleMs >= idleMsMax) continue;
+    if (!tracked.hasAssignment) return `${member.clientId} has not received its assignment`;
+    const unowned = tracked.revoked.filter((key) => !owned.has(key));
+    if (unowned.length > 0) return `the rebalance has not reassigned ${unowned.join(', ')}`;
+    const pending = new Set(tracked.withoutPosition);
+    for (const key of assignedKeys(member)) {
+      if (group.isShareGroup ? !started.has(key) : pending.has(key)) missing.add(key);
+    }
+  }
+  if (missing.size === 0) return null;
+  const advice = 'for a consumer that is paused or does not poll, set positions to false';
+  return `it has no position in ${[...missing].join(', ')} (${advice})`;
+}
+
+function assignedKeys({ assignment }: GroupMember): string[] {
+  return Object.entries(assignment).flatMap(([topic, partitions]) =>
+    partitions.map((partition) => topicPartitionKey({ topic, partition })),
+  );
+}

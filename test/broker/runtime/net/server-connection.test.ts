@@ -1,0 +1,75 @@
+import { once } from 'node:events';
+import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import type { TransportEvents } from '../../../../src/broker/connections/transport.ts';
+import {
+  type LoginLimits,
+  ServedSocket,
+} from '../../../../src/broker/runtime/net/server-connection.ts';
+import { FrameBuffers } from '../../../../src/platform/net/frame-buffers.ts';
+import { PreAuthMemory } from '../../../../src/platform/net/frame-splitter.ts';
+
+type Served = {
+  readonly served: ServedSocket;
+  readonly client: Socket;
+  /** The events that the socket has reported, in order. */
+  readonly told: string[];
+};
+
+async function serveOne(logins: LoginLimits | null): Promise<Served> {
+  const server = createServer({ pauseOnConnect: true }).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const client = connect((server.address() as AddressInfo).port, '127.0.0.1');
+  const [accepted] = (await once(server, 'connection')) as [Socket];
+  onTestFinished(() => {
+    client.destroy();
+    accepted.destroy();
+    server.close();
+  });
+  const told: string[] = [];
+  const events: TransportEvents = {
+    onConnected: () => {},
+    onFrame: (connectionId, frame) => told.push(`${connectionId}: ${frame}`),
+    onClosed: (connectionId) => told.push(`${connectionId} closed`),
+    onTurnedAway: () => {},
+    onDrained: () => false,
+  };
+  const served = new ServedSocket(7, accepted, {
+    isController: false,
+    logins,
+    frameBytesMax: 100,
+    frameBuffers: new FrameBuffers(),
+    preAuthMemory: new PreAuthMemory(0),
+    leavingByMemory: new Map(),
+    unref: false,
+    events,
+    wake: () => accepted.emit('woken'),
+    onRefused: (_socket, reason) => told.push(reason),
+    forget: (connectionId) => told.push(`${connectionId} forgotten`),
+  });
+  return { served, client, told };
+}
+
+function frameOf(text: string): Buffer {
+  return Buffer.concat([Buffer.of(0, 0, 0, text.length), Buffer.from(text)]);
+}
+
+describe('a socket that is served', () => {
+  it('reports its complete frames, and then its close', async () => {
+    const { served, client, told } = await serveOne(null);
+    client.end(Buffer.concat([frameOf('one'), frameOf('two'), frameOf('three').subarray(0, 6)]));
+    await once(served.socket, 'close');
+    expect(told).toEqual(['7: one', '7: two', '7 forgotten', '7 closed']);
+  });
+
+  it('ignores data after a rejected frame while it waits to close', async () => {
+    const { served, client, told } = await serveOne({ frameBytesMax: 3, failureDelayMs: 60_000 });
+    client.write(frameOf('long'));
+    await once(served.socket, 'woken');
+    served.socket.resume();
+    client.end(frameOf('one'));
+    await once(served.socket, 'close');
+    const reason = 'invalid frame size of 4 bytes; sasl.server.max.receive.size is 3';
+    expect(told).toEqual([reason, '7 forgotten', '7 closed']);
+  });
+});
