@@ -96,7 +96,7 @@ const importsByPath: ReadonlyMap<string, readonly string[]> = new Map(
 );
 
 describe('tidy', () => {
-  it('imports go down only', () => {
+  it('imports go only to lower layers', () => {
     const wrong = [...importsByPath].flatMap(([path, targets]) =>
       targets
         .filter((target) => !mayImport(path, target))
@@ -240,7 +240,7 @@ describe('tidy', () => {
     expect(wrong).toEqual([]);
   });
 
-  it('nothing is left unfinished', () => {
+  it('no unfinished-work markers or skipped tests remain', () => {
     const marks = written.filter(({ text }) => /\b(TODO|FIXME|XXX|HACK)\b/.test(text));
     expect(marks.map(({ path }) => path)).toEqual([]);
     const skipped = sourcesBelow('test')

@@ -4,10 +4,14 @@
  */
 
 /** A period that data spent in a test snapshot. The period does not count towards the data's age. */
-export type Standstill = { readonly fromMs: number; readonly toMs: number };
+export type SnapshotPeriod = { readonly fromMs: number; readonly toMs: number };
 
 /** Returns the time from `sinceMs` to `wallMs`, excluding the periods spent in a test snapshot (`standstills`). */
-export function ageMs(sinceMs: number, wallMs: number, standstills: readonly Standstill[]): number {
+export function ageMs(
+  sinceMs: number,
+  wallMs: number,
+  standstills: readonly SnapshotPeriod[],
+): number {
   let age = wallMs - sinceMs;
   for (const { fromMs, toMs } of standstills) {
     age -= Math.max(0, toMs - Math.max(fromMs, sinceMs));

@@ -2,7 +2,7 @@
 
 const MINUTE_MS = 60_000;
 
-export class LineLimit {
+export class LogRateLimit {
   private readonly linesPerMinute: number;
   private minuteEndMs: number;
   private linesInMinute: number;

@@ -2,18 +2,18 @@
  * Rate-limits warnings that any client can trigger, such as for a malformed request. The first few per minute are
  * logged as warnings and the rest at debug level. The next warning reports how many were suppressed.
  */
-import { LineLimit } from './log-rate-limit.ts';
+import { LogRateLimit } from './log-rate-limit.ts';
 import type { BrokerLogger } from './logger.ts';
 
 const WARNINGS_PER_MINUTE = 10;
 
-export class LimitedWarnings {
+export class RateLimitedWarnings {
   private readonly logger: BrokerLogger;
-  private readonly limit: LineLimit;
+  private readonly limit: LogRateLimit;
 
   constructor(logger: BrokerLogger) {
     this.logger = logger;
-    this.limit = new LineLimit(WARNINGS_PER_MINUTE);
+    this.limit = new LogRateLimit(WARNINGS_PER_MINUTE);
   }
 
   /** Logs a warning, or a debug line if the limit is reached. `nowMs` is monotonic time. */

@@ -71,7 +71,7 @@ type ZstdStream = Zlib.ZstdDecompress & {
  * The zstd stream that `zstdDecompressInto` reuses. It is null before the first call, and after a frame that the stream
  * did not decompress completely.
  */
-let keptStream: ZstdStream | null = null;
+let cachedStream: ZstdStream | null = null;
 
 /**
  * Decompresses into the caller's buffer with a reused context. `zstdDecompress` allocates a new context, window and
@@ -85,13 +85,13 @@ let keptStream: ZstdStream | null = null;
  */
 export function zstdDecompressInto(frame: Buffer, output: Buffer): number {
   const { createZstdDecompress, constants } = zlib();
-  keptStream ??= createZstdDecompress().on('error', () => {});
-  const { _handle: handle, _writeState: left } = keptStream;
+  cachedStream ??= createZstdDecompress().on('error', () => {});
+  const { _handle: handle, _writeState: left } = cachedStream;
   if (typeof handle?.writeSync !== 'function' || left === undefined) return 0;
   // Write the frame in two parts. Given a whole frame at once, zstd takes a shortcut that validates less than
   // consumers' streaming decoders do.
   handle.writeSync(constants.ZSTD_e_continue, frame, 0, 1, output, 0, output.length);
-  if (!keptStream.destroyed) {
+  if (!cachedStream.destroyed) {
     handle.writeSync(
       constants.ZSTD_e_continue,
       frame,
@@ -103,10 +103,10 @@ export function zstdDecompressInto(frame: Buffer, output: Buffer): number {
     );
   }
   const roomBytes = left[0]!;
-  const hasEnded = !keptStream.destroyed && roomBytes > 0 && left[1] === 0;
+  const hasEnded = !cachedStream.destroyed && roomBytes > 0 && left[1] === 0;
   if (hasEnded && roomBytes < output.length) return output.length - roomBytes;
-  keptStream.destroy();
-  keptStream = null;
+  cachedStream.destroy();
+  cachedStream = null;
   return 0;
 }
 

@@ -7,7 +7,7 @@
  * broker is registered and unfenced, and its partitions have logs. A controller-only node is ready immediately.
  */
 
-import { type HandedClient, takeClients } from './connection-handover.ts';
+import { type HandoverClient, takeClients } from './connection-handover.ts';
 import type { ConnectionInfo, TransportEvents } from './connections/transport.ts';
 import { type Intervention, intervene } from './interventions.ts';
 import type { BrokerOptions } from './node-parts.ts';
@@ -107,7 +107,7 @@ export class Broker extends Parts implements TransportEvents {
     const isController = this.config.controllerListenerNames.includes(connection.listenerName);
     const session = this.authenticator.newSession(connection.listenerName);
     const opened = this.connections.open(connection, isController, session, this.nowMs);
-    this.authenticator.recognize(opened);
+    this.authenticator.authenticateByCertificate(opened);
     this.admission.onConnected(opened);
   }
 
@@ -145,7 +145,7 @@ export class Broker extends Parts implements TransportEvents {
   }
 
   /** Adopts the client connections of the `Broker` instance that this one replaces (see `clientsOf`). */
-  takeClients(clients: readonly HandedClient[]): void {
+  takeClients(clients: readonly HandoverClient[]): void {
     takeClients(this, clients);
   }
 }

@@ -9,7 +9,7 @@ import type { SaslSessionState } from './core/authentication/sasl-session.ts';
 import type { Parts } from './parts.ts';
 
 /** The state of one client connection, as plain data that a recording can store. */
-export type HandedClient = {
+export type HandoverClient = {
   readonly requester: Requester;
   /** The SASL state of the connection. Null if the listener does not use SASL. */
   readonly session: SaslSessionState | null;
@@ -24,18 +24,18 @@ export type HandedClient = {
  * Returns the state of a broker's client connections, for its replacement to adopt with `takeClients`. The broker must
  * have no request in flight (`isDrained`) and must have stopped reading requests (`takesRequests`).
  */
-export function clientsOf(from: Parts): HandedClient[] {
-  const clients: HandedClient[] = [];
+export function clientsOf(from: Parts): HandoverClient[] {
+  const clients: HandoverClient[] = [];
   for (const connection of from.connections.values()) {
     const { isGone, isClosing, slots } = connection;
     // Include a closing connection only if it has a pending response, so that the new broker closes it. The transport
     // is already closing those without one.
-    if (!isGone && (!isClosing || slots.size > 0)) clients.push(handedClient(connection));
+    if (!isGone && (!isClosing || slots.size > 0)) clients.push(toHandoverClient(connection));
   }
   return clients;
 }
 
-function handedClient(connection: Connection): HandedClient {
+function toHandoverClient(connection: Connection): HandoverClient {
   const { requester, session, isPaused, isSilent, slots } = connection;
   const isUnfinished = slots.size > 0 || session?.isInExchange === true;
   const frames: Buffer[] = [];
@@ -46,7 +46,7 @@ function handedClient(connection: Connection): HandedClient {
   return { requester, session: state, frames, isPaused, isSilent, isUnfinished };
 }
 
-export function takeClients(to: Parts, clients: readonly HandedClient[]): void {
+export function takeClients(to: Parts, clients: readonly HandoverClient[]): void {
   const { authenticator, connections, transport } = to;
   for (const client of clients) {
     const { requester, session, frames, isPaused, isSilent, isUnfinished } = client;

@@ -3,9 +3,9 @@
  * store and replay them.
  */
 import { unreachable } from '../base/assert.ts';
-import type { Standstill } from '../base/data-age.ts';
+import type { SnapshotPeriod } from '../base/data-age.ts';
 import { isInternalTopic } from '../base/internal-topics.ts';
-import type { RememberedByClients } from './core/controller/bump-after-restore.ts';
+import type { StateSeenByClients } from './core/controller/bump-after-restore.ts';
 import type { Parts } from './parts.ts';
 
 export type Intervention =
@@ -20,13 +20,13 @@ export type Intervention =
   | { readonly kind: 'closeSilent' }
   | { readonly kind: 'takeRequests'; readonly takesRequests: boolean }
   /** Raises leader epochs and the next producer id above the values that clients saw before a snapshot was restored. */
-  | { readonly kind: 'goAbove'; readonly remembered: RememberedByClients }
+  | { readonly kind: 'goAbove'; readonly remembered: StateSeenByClients }
   | { readonly kind: 'forgetProducers' }
   /**
    * Sets the time intervals that the data spent in a test snapshot. They are subtracted from the age of records and
    * committed offsets, so that retention does not expire data while it is in a snapshot.
    */
-  | { readonly kind: 'standStill'; readonly standstills: readonly Standstill[] }
+  | { readonly kind: 'standStill'; readonly standstills: readonly SnapshotPeriod[] }
   /** Fires all group timers, such as session timeouts, that are due by `atMs`. */
   | { readonly kind: 'expireSessions'; readonly atMs: number; readonly wallMs: number }
   /** Reports a jump of the wall clock. */
@@ -59,13 +59,13 @@ export function intervene(broker: Parts, intervention: Intervention): void {
       broker.takesRequests = intervention.takesRequests;
       return;
     case 'goAbove':
-      controller.goAbove(intervention.remembered);
+      controller.bumpAfterRestore(intervention.remembered);
       return;
     case 'forgetProducers':
       forgetProducers(broker);
       return;
     case 'standStill':
-      logs.standStill(intervention.standstills);
+      logs.setSnapshotPeriods(intervention.standstills);
       groups.standStill(intervention.standstills);
       return;
     case 'expireSessions':

@@ -7,7 +7,7 @@
 
 import type { BrokerLogger } from '../base/logger.ts';
 import type { Prng } from '../base/prng.ts';
-import { LimitedWarnings } from '../base/rate-limited-warnings.ts';
+import { RateLimitedWarnings } from '../base/rate-limited-warnings.ts';
 import { randomUuid } from '../base/uuid.ts';
 import { Connections, queueLimits } from './connections/connections.ts';
 import type { Transport } from './connections/transport.ts';
@@ -24,12 +24,12 @@ import type { EndPoint, MetadataImageView } from './core/metadata/image.ts';
 import type { Disk } from './log/disk.ts';
 import type { LogManager } from './log/manager/log-manager.ts';
 import { BrokerCounters } from './node/broker-counters.ts';
-import { IdleConfigs } from './node/ineffective-configs.ts';
-import { OwnTickets } from './node/internal-tickets.ts';
+import { IneffectiveConfigs } from './node/ineffective-configs.ts';
+import { InternalTickets } from './node/internal-tickets.ts';
 import type { NodeView } from './node/node-view.ts';
-import { Answers } from './node/response-queue.ts';
+import { ResponseQueue } from './node/response-queue.ts';
 import { type FrameMemory, openNode } from './open-node.ts';
-import { PeerLogins } from './peers/peer-authenticator.ts';
+import { PeerAuthenticator } from './peers/peer-authenticator.ts';
 import { Peers } from './peers/peers.ts';
 import { MetadataLoader } from './quorum/metadata-loader.ts';
 import { QuorumHost } from './quorum/quorum-host.ts';
@@ -46,7 +46,7 @@ import type { SaslWorker } from './security/authentication/sasl-worker.ts';
 import type { Secrets } from './security/authentication/secrets.ts';
 import { Access } from './security/authorization/access.ts';
 import type { FaultPort } from './server/fault-port.ts';
-import { ClientRefusals } from './server/recent-client-errors.ts';
+import { RecentClientErrors } from './server/recent-client-errors.ts';
 import type { FollowUp } from './server/request-ports.ts';
 import { readBootstrapRecords, type Storage } from './storage/storage-format.ts';
 
@@ -109,13 +109,13 @@ export class NodeParts implements NodeView {
 
   readonly disk: Disk;
   readonly transport: Transport;
-  readonly refusals: LimitedWarnings;
-  readonly clientRefusals: ClientRefusals;
+  readonly refusals: RateLimitedWarnings;
+  readonly clientRefusals: RecentClientErrors;
   readonly counters: BrokerCounters;
-  readonly idleConfigs: IdleConfigs;
-  readonly answers: Answers;
+  readonly idleConfigs: IneffectiveConfigs;
+  readonly answers: ResponseQueue;
   readonly faultPort: FaultPort | null;
-  readonly tickets: OwnTickets<FollowUp>;
+  readonly tickets: InternalTickets<FollowUp>;
   readonly connections: Connections;
   readonly storage: Storage;
   readonly logs: LogManager;
@@ -148,21 +148,21 @@ export class NodeParts implements NodeView {
 
     this.disk = disk;
     this.transport = transport;
-    this.refusals = new LimitedWarnings(logger);
-    this.clientRefusals = new ClientRefusals();
+    this.refusals = new RateLimitedWarnings(logger);
+    this.clientRefusals = new RecentClientErrors();
     this.counters = new BrokerCounters();
-    this.idleConfigs = new IdleConfigs(logger);
+    this.idleConfigs = new IneffectiveConfigs(logger);
     this.metadata = new MetadataLoader();
-    this.answers = new Answers();
+    this.answers = new ResponseQueue();
     this.faultPort = options.faultPort ?? null;
-    this.tickets = new OwnTickets(this.answers);
+    this.tickets = new InternalTickets(this.answers);
     this.connections = new Connections(transport, queueLimits(config), nowMs);
     const { answers, tickets, connections, refusals } = this;
     const memory = frameMemory(answers, connections);
     const node = openNode(disk, config, prng, logger, nowMs, wallMs, memory);
     this.storage = node.storage;
     this.logs = node.logs;
-    const peerLogins = new PeerLogins(this, options.secrets, options.peerLoginWorker);
+    const peerLogins = new PeerAuthenticator(this, options.secrets, options.peerLoginWorker);
     this.peers = new Peers(transport, `odradek-${config.nodeId}`, peerLogins, logger);
     this.access = new Access(newAuthorizer(config), this, logger);
     this.quotas = new QuotaHost(this, connections, options.stopwatch);
@@ -218,7 +218,7 @@ export class NodeParts implements NodeView {
   }
 }
 
-function frameMemory(answers: Answers, connections: Connections): FrameMemory {
+function frameMemory(answers: ResponseQueue, connections: Connections): FrameMemory {
   return {
     // While any response is queued in `answers`, treat all memory as in use, since that response may reference it.
     isHeld: (memory) => !answers.isEmpty || connections.holds(memory),

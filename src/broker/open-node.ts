@@ -9,7 +9,7 @@ import { ZERO_UUID } from '../base/uuid.ts';
 import { DEFAULT_PORT, type Listener } from '../protocol/config/endpoints.ts';
 import type { KafkaConfig } from './core/config/kafka-config.ts';
 import type { RaftOptions } from './core/raft/raft-command.ts';
-import { KRAFT_VERSIONS_UNTOLD, type VoterEndpoint } from './core/raft/voters/voter-set.ts';
+import { DEFAULT_KRAFT_VERSIONS, type VoterEndpoint } from './core/raft/voters/voter-set.ts';
 import { parseCleanShutdown } from './log/checkpoints.ts';
 import type { CleanerOptions } from './log/cleaner/log-cleaner.ts';
 import type { Disk } from './log/disk.ts';
@@ -123,7 +123,7 @@ function raftOptions(
       voterId: id,
       voterDirectoryId: ZERO_UUID,
       endpoints: [{ name: listenerName, host, port }],
-      kRaftVersionFeature: KRAFT_VERSIONS_UNTOLD,
+      kRaftVersionFeature: DEFAULT_KRAFT_VERSIONS,
     })),
     bootstrapServers: config.quorumBootstrapServers.map(({ host, port }) => ({
       name: listenerName,

@@ -26,8 +26,8 @@ export function applyCommitted(broker: Parts): boolean {
     followLeadership(broker);
     return false;
   }
-  if (snapshot !== null) act(broker, metadata.applySnapshot(snapshot));
-  if (batches.length > 0) act(broker, metadata.apply(batches));
+  if (snapshot !== null) publishDelta(broker, metadata.applySnapshot(snapshot));
+  if (batches.length > 0) publishDelta(broker, metadata.apply(batches));
   // Mark the ACLs as loaded only after committed batches arrive, because a snapshot alone may be stale.
   if (batches.length > 0) broker.access.onLoaded();
   releaseControllerResponses(broker);
@@ -61,7 +61,7 @@ function followLeadership({ controller, quorum, metadata, channel }: Parts): voi
 }
 
 /** Passes a metadata change to the parts of this node. A null `delta` means that nothing relevant has changed. */
-function act(broker: Parts, delta: MetadataDelta | null): void {
+function publishDelta(broker: Parts, delta: MetadataDelta | null): void {
   const { image, nowMs, wallMs } = broker;
   if (delta !== null) broker.access.onMetadataDelta(image, delta);
   if (delta?.clientQuotasChanged === true) {

@@ -2,7 +2,7 @@
 import { nearestWord } from '../base/text/nearest-word.ts';
 import { unknownConfigText } from '../broker/core/config/config-effects.ts';
 import { readPropertiesFile } from '../platform/config/config-providers.ts';
-import { findConfigPlace } from '../platform/config/config-sources.ts';
+import { findConfigOrigin } from '../platform/config/config-sources.ts';
 import { configDefinitions } from '../protocol/config/config-definitions.ts';
 import { printNote } from './output.ts';
 
@@ -32,7 +32,7 @@ export function readClientFile(path: string | undefined): Map<string, string> {
   for (const key of properties.keys()) {
     if (known.includes(key)) continue;
     if (!CONNECTION.test(key) && nearestWord(key, known, TYPO_DISTANCE_MAX) === null) continue;
-    printNote(unknownConfigText(key, findConfigPlace(key, { configFile: path }), known));
+    printNote(unknownConfigText(key, findConfigOrigin(key, { configFile: path }), known));
   }
   return properties;
 }

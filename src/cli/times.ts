@@ -1,5 +1,5 @@
 /** Parses the instants and durations that commands accept. */
-import { findShortDuration } from '../base/text/short-duration.ts';
+import { tryParseShortDuration } from '../base/text/short-duration.ts';
 import { UserError } from '../base/user-error.ts';
 
 /** Parses epoch milliseconds, or Kafka's `YYYY-MM-DDTHH:mm:SS.sss`. A time without a zone is UTC. */
@@ -32,7 +32,7 @@ export function parseDuration(text: string): number {
  * Parses an instant, or a duration before `nowMs` such as `1h30m` or `PT90M`. An instant without a zone is local time.
  */
 export function parseSince(text: string, nowMs: number): number {
-  const agoMs = /^P/i.test(text) ? parseDuration(text) : findShortDuration(text);
+  const agoMs = /^P/i.test(text) ? parseDuration(text) : tryParseShortDuration(text);
   if (agoMs !== undefined) return Math.max(nowMs - agoMs, 0);
   const timeMs = /^[0-9]+$/.test(text) ? Number(text) : Date.parse(text);
   if (Number.isNaN(timeMs)) {

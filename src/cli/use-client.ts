@@ -1,7 +1,7 @@
 /** Provides a client for the cluster that the options name, for the duration of a command. */
 import { UserError } from '../base/user-error.ts';
 import { Client, EndpointType } from '../client/client.ts';
-import { configSentence } from '../platform/config/config-sources.ts';
+import { configErrorMessage } from '../platform/config/config-sources.ts';
 import { type ConnectionOptions, clientOptions } from './client-options.ts';
 
 export async function useClient<Result>(
@@ -28,5 +28,5 @@ function withConfigLocation(error: unknown, configFile: string | undefined): unk
   const key = /^((?:security|sasl|ssl)\.[a-z.]+): /.exec(error.message)?.[1];
   return key === undefined
     ? error
-    : new UserError(configSentence(key, error.message, { configFile }));
+    : new UserError(configErrorMessage(key, error.message, { configFile }));
 }

@@ -27,7 +27,7 @@ export async function fetchBearerToken(
   try {
     if (url?.protocol === 'file:') return (await readFile(url, 'utf8')).trim();
     if (url !== null && /^https?:$/.test(url.protocol)) {
-      return await askIssuer(url, properties, options);
+      return await requestToken(url, properties, options);
     }
   } catch (error) {
     const { message, cause } = error as Error;
@@ -37,7 +37,11 @@ export async function fetchBearerToken(
   throw new KafkaError(`${URL_KEY}: ${text} is not an https, http or file URL`);
 }
 
-async function askIssuer(url: URL, properties: Properties, options: Properties): Promise<string> {
+async function requestToken(
+  url: URL,
+  properties: Properties,
+  options: Properties,
+): Promise<string> {
   const id = properties.get(ID_KEY) ?? options.get('clientId') ?? '';
   const secret = properties.get(SECRET_KEY) ?? options.get('clientSecret') ?? '';
   const scope = properties.get('sasl.oauthbearer.scope') ?? options.get('scope');

@@ -12,20 +12,20 @@ import { UnavailableError } from './kafka-error.ts';
 import { LoginRefusedError } from './secure-connections.ts';
 
 /** How long a successful password check is cached. An old password keeps working for this long after it is changed. */
-const KEPT_MS = 60_000;
-const KEPT_MAX = 1000;
-/** The maximum numbers of password checks that run concurrently (`ASKING_MAX`) and that are queued (`WAITING_MAX`). */
-const ASKING_MAX = 20;
-const WAITING_MAX = 500;
+const CACHE_TTL_MS = 60_000;
+const CACHE_ENTRIES_MAX = 1000;
+/** The maximum numbers of password checks that run concurrently and that are queued. */
+const CONCURRENT_CHECKS_MAX = 20;
+const QUEUED_CHECKS_MAX = 500;
 
-type Kept = { readonly isRight: Promise<boolean>; readonly endMs: number };
+type CachedCheck = { readonly isRight: Promise<boolean>; readonly endMs: number };
 
-export class BrokerPasswords {
+export class BrokerPasswordVerifier {
   private readonly options: ClientOptions;
   /** The key for hashing credentials, so that the cache holds no password and is useless to another process. */
   private readonly secret: Buffer;
-  private readonly keptByDigest: Map<string, Kept>;
-  private askingCount: number;
+  private readonly cachedByDigest: Map<string, CachedCheck>;
+  private activeCheckCount: number;
   /** The queued password checks. Each function starts one check, and is called when a running check ends. */
   private readonly waiting: (() => void)[];
 
@@ -33,8 +33,8 @@ export class BrokerPasswords {
   constructor(options: ClientOptions) {
     this.options = options;
     this.secret = randomBytes(32);
-    this.keptByDigest = new Map();
-    this.askingCount = 0;
+    this.cachedByDigest = new Map();
+    this.activeCheckCount = 0;
     this.waiting = [];
   }
 
@@ -42,16 +42,16 @@ export class BrokerPasswords {
   async check(name: string, password: string): Promise<boolean> {
     if (name === '' || password === '' || `${name}${password}`.includes('\0')) return false;
     const digest = hmac('sha256', this.secret, Buffer.from(`${name}\0${password}`)).toString('hex');
-    const kept = this.keptByDigest.get(digest);
+    const kept = this.cachedByDigest.get(digest);
     if (kept !== undefined && kept.endMs > nowMs()) return kept.isRight;
     const isRight = this.checkWithLimit(name, password);
-    this.keptByDigest.delete(digest);
-    this.keptByDigest.set(digest, { isRight, endMs: nowMs() + KEPT_MS });
-    if (this.keptByDigest.size > KEPT_MAX) {
-      this.keptByDigest.delete(this.keptByDigest.keys().next().value!);
+    this.cachedByDigest.delete(digest);
+    this.cachedByDigest.set(digest, { isRight, endMs: nowMs() + CACHE_TTL_MS });
+    if (this.cachedByDigest.size > CACHE_ENTRIES_MAX) {
+      this.cachedByDigest.delete(this.cachedByDigest.keys().next().value!);
     }
     // A failed authentication is not cached, because the user may be created before the next attempt.
-    const forget = (): boolean => this.keptByDigest.delete(digest);
+    const forget = (): boolean => this.cachedByDigest.delete(digest);
     void isRight.then((it) => it || forget(), forget);
     return isRight;
   }
@@ -61,14 +61,14 @@ export class BrokerPasswords {
    * name would open another broker connection.
    */
   private async checkWithLimit(name: string, password: string): Promise<boolean> {
-    if (this.askingCount < ASKING_MAX) this.askingCount++;
-    else if (this.waiting.length < WAITING_MAX) await this.untilNext();
+    if (this.activeCheckCount < CONCURRENT_CHECKS_MAX) this.activeCheckCount++;
+    else if (this.waiting.length < QUEUED_CHECKS_MAX) await this.untilNext();
     else throw new UnavailableError('too many concurrent authentication attempts');
     try {
-      return await this.ask(name, password);
+      return await this.verify(name, password);
     } finally {
       const next = this.waiting.shift();
-      if (next === undefined) this.askingCount--;
+      if (next === undefined) this.activeCheckCount--;
       else next();
     }
   }
@@ -79,7 +79,7 @@ export class BrokerPasswords {
     });
   }
 
-  private async ask(name: string, password: string): Promise<boolean> {
+  private async verify(name: string, password: string): Promise<boolean> {
     const client = new Client(optionsOfUser(this.options, name, password));
     try {
       await client.fetchMetadata([]);

@@ -26,7 +26,7 @@ import {
 } from './kafka-error.ts';
 import { apiVersionsRequest } from './request-builders.ts';
 import type { SecureConnections } from './secure-connections.ts';
-import { within } from './wait-at-most.ts';
+import { waitAtMost } from './wait-at-most.ts';
 
 const RETRIES_MAX = 20;
 const RETRY_BACKOFF_MS = 100;
@@ -177,7 +177,7 @@ export class Client {
    */
   async isDown(brokerId: number, timeoutMs: number): Promise<boolean> {
     try {
-      await within(this.requestFrom(brokerId, apiVersions, apiVersionsRequest()), timeoutMs);
+      await waitAtMost(this.requestFrom(brokerId, apiVersions, apiVersionsRequest()), timeoutMs);
       return false;
     } catch (error) {
       if (error instanceof UnavailableError) return true;
@@ -355,7 +355,7 @@ export class Client {
   }
 
   /** Sets the `host:port` that is tried first for requests that any broker can serve. */
-  askFirst(address: string): void {
+  preferBroker(address: string): void {
     this.lastReached = parseBootstrapServers(address)[0]!;
   }
 

@@ -29,7 +29,7 @@ export type GroupMetadata = Membership & { readonly groupId: string };
 const NO_MEMBER: Membership = { memberId: '', generationId: -1 };
 
 /** Sends one OffsetCommit request. The response has an error code for each partition. */
-export function askToCommit(
+export function sendOffsetCommit(
   client: Client,
   coordinatorId: number,
   groupId: string,
@@ -67,7 +67,7 @@ export async function commitOffsets(
 ): Promise<void> {
   const { topics } = await retry(async () => {
     const coordinatorId = await client.findGroupCoordinator(groupId);
-    return askToCommit(client, coordinatorId, groupId, offsets, membership);
+    return sendOffsetCommit(client, coordinatorId, groupId, offsets, membership);
   }, decisiveError);
   for (const { name, partitions } of topics) {
     for (const { partitionIndex, errorCode } of partitions) {

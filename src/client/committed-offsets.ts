@@ -26,7 +26,7 @@ export type CommittedOffsets = {
  * the error is UNSTABLE_OFFSET_COMMIT while an open transaction may still commit one of them (KIP-447), so that a
  * pending offset is never mistaken for a missing one.
  */
-export async function askForCommitted(
+export async function sendOffsetFetch(
   client: Client,
   coordinatorId: number,
   groupId: string,
@@ -74,7 +74,7 @@ export async function fetchCommittedOffsets(
   const { errorCode, offsets } = await retry(
     async () => {
       const coordinatorId = await client.findGroupCoordinator(groupId);
-      return askForCommitted(client, coordinatorId, groupId, partitions);
+      return sendOffsetFetch(client, coordinatorId, groupId, partitions);
     },
     (committed) => committed.errorCode,
   );

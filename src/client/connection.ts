@@ -21,11 +21,11 @@ import { apiVersionsRequest } from './request-builders.ts';
 
 const CONNECT_TIMEOUT_MS = 10_000;
 /** `request.timeout.ms` of Kafka's clients. */
-const ANSWER_TIMEOUT_MS = 30_000;
+const RESPONSE_TIMEOUT_MS = 30_000;
 /**
  * Extra time for a response, on top of the time that the request allows the broker to wait (`timeoutMs`, `maxWaitMs`).
  */
-const HELD_ANSWER_GRACE_MS = 5_000;
+const DELAYED_RESPONSE_GRACE_MS = 5_000;
 /**
  * The timeout of JoinGroup and SyncGroup. They wait for the slowest member, up to `max.poll.interval.ms` of Kafka's
  * consumers.
@@ -86,7 +86,7 @@ export class Connection {
     socket: Socket,
     address: string,
     clientId: string,
-    answerTimeoutMs: number = ANSWER_TIMEOUT_MS,
+    answerTimeoutMs: number = RESPONSE_TIMEOUT_MS,
   ) {
     this.socket = socket;
     this.address = address;
@@ -151,7 +151,7 @@ export class Connection {
   }
 
   /** Stops using the connection for new requests after `durationMs`, because its SASL session expires. */
-  endAfter(durationMs: number): void {
+  expireAfter(durationMs: number): void {
     this.endsAtMs = nowMs() + durationMs;
   }
 
@@ -161,7 +161,7 @@ export class Connection {
     if (this.waiting.length === 0) this.close();
   }
 
-  serves(api: Api<unknown, never>): boolean {
+  supportsApi(api: Api<unknown, never>): boolean {
     const [min, max] = this.rangeByApiKey.get(api.key) ?? [0, -1];
     return Math.min(max, api.maxVersion) >= Math.max(min, api.minVersion);
   }
@@ -173,7 +173,7 @@ export class Connection {
 
   /** Returns the highest version of the API that both this client and the broker support. */
   versionOf(api: Api<unknown, never>): number {
-    if (!this.serves(api)) {
+    if (!this.supportsApi(api)) {
       throw new KafkaError(
         `${this.address} supports no version of ${api.name} that this client supports`,
       );
@@ -242,7 +242,7 @@ export class Connection {
     const isOfGroup = apiKey === ApiKey.JoinGroup || apiKey === ApiKey.SyncGroup;
     const heldMs = isOfGroup ? REBALANCE_TIMEOUT_MS : Math.max(timeoutMs, maxWaitMs);
     return heldMs > 0
-      ? Math.max(this.answerTimeoutMs, heldMs + HELD_ANSWER_GRACE_MS)
+      ? Math.max(this.answerTimeoutMs, heldMs + DELAYED_RESPONSE_GRACE_MS)
       : this.answerTimeoutMs;
   }
 

@@ -17,7 +17,7 @@ export type Position = TopicPartition & {
   leaderEpoch?: number | undefined;
 };
 
-export type LedPartition = TopicPartition & { readonly leaderId: number };
+export type PartitionWithLeader = TopicPartition & { readonly leaderId: number };
 
 /** Returns `topic-partition`, as Kafka prints it. It is unique, because only a number follows the last dash. */
 export function topicPartitionKey({ topic, partition }: TopicPartition): string {
@@ -30,10 +30,10 @@ export function noPartitionText({ topic, partition }: TopicPartition, count: num
 }
 
 /** Returns the topic's partitions with their leaders: all of them, or the `wanted` ones. */
-export function ledPartitions(
+export function partitionsWithLeaders(
   topic: MetadataResponseTopic,
   wanted: readonly number[] | null = null,
-): LedPartition[] {
+): PartitionWithLeader[] {
   const isWanted = wanted === null ? null : new Set(wanted);
   return topic.partitions
     .filter(({ partitionIndex }) => isWanted?.has(partitionIndex) ?? true)
@@ -63,7 +63,7 @@ export function groupByTopic<Place extends TopicPartition>(
 }
 
 /** Groups partitions by leader and then by topic, as requests need them. */
-export function groupByLeader<Led extends LedPartition>(
+export function groupByLeader<Led extends PartitionWithLeader>(
   partitions: readonly Led[],
 ): Map<number, Map<string, Led[]>> {
   const byLeader: Map<number, Map<string, Led[]>> = new Map();
@@ -89,12 +89,12 @@ export type ListedOffset = {
  */
 export async function listOffsetsAt(
   client: Client,
-  partitions: readonly LedPartition[],
+  partitions: readonly PartitionWithLeader[],
   timestamp: number,
   isCommittedOnly: boolean = false,
 ): Promise<Map<string, ListedOffset>> {
   const listed: Map<string, ListedOffset> = new Map();
-  const askLeader = async (leaderId: number, byTopic: Map<string, LedPartition[]>) => {
+  const askLeader = async (leaderId: number, byTopic: Map<string, PartitionWithLeader[]>) => {
     const response = await client.requestFrom(leaderId, listOffsets, {
       replicaId: -1,
       isolationLevel: isCommittedOnly ? 1 : 0,
@@ -144,7 +144,7 @@ export async function fetchOffsets(
   timestamp: number,
   isCommittedOnly: boolean,
 ): Promise<Map<number, number>> {
-  const wanted = ledPartitions(topic, partitions);
+  const wanted = partitionsWithLeaders(topic, partitions);
   const listed = await listOffsetsAt(client, wanted, timestamp, isCommittedOnly);
   return new Map(
     wanted.map((partition) => {

@@ -3,7 +3,7 @@ import { pbkdf2, randomBytes } from 'node:crypto';
 import { promisify } from 'node:util';
 import { saslAuthenticate } from '../protocol/generated/sasl-authenticate.ts';
 import { saslHandshake } from '../protocol/generated/sasl-handshake.ts';
-import { SaslLogin } from '../protocol/sasl/sasl-client-authenticator.ts';
+import { SaslClientAuthenticator } from '../protocol/sasl/sasl-client-authenticator.ts';
 import { SCRAM_NONCE_BYTES } from '../protocol/sasl/scram-mechanism.ts';
 import type { Connection } from './connection.ts';
 
@@ -14,7 +14,7 @@ export type Credentials = {
   readonly isToken: boolean;
 };
 
-export type LoginResult = {
+export type SaslResult = {
   /** Why authentication failed, or null if it succeeded. After a failure, the connection is unusable. */
   readonly refusal: string | null;
   /** The mechanisms that the broker offers. */
@@ -28,13 +28,13 @@ export type LoginResult = {
 
 const derive = promisify(pbkdf2);
 
-export async function logIn(
+export async function authenticateWithSasl(
   connection: Connection,
   mechanism: string,
   { user: username, ...secret }: Credentials,
-): Promise<LoginResult> {
+): Promise<SaslResult> {
   const nonce = randomBytes(SCRAM_NONCE_BYTES).toString('hex');
-  const login = new SaslLogin({ mechanism, username, ...secret }, nonce);
+  const login = new SaslClientAuthenticator({ mechanism, username, ...secret }, nonce);
   const handshake = await connection.request(saslHandshake, login.handshake);
   const { mechanisms } = handshake;
   for (let step = login.onHandshake(handshake); ; ) {

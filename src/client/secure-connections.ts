@@ -7,7 +7,7 @@ import type { Socket } from 'node:net';
 import {
   type ClientTls,
   clientTlsOf,
-  connectByTls,
+  connectTls,
   tlsProblemOf,
 } from '../platform/tls/client-tls.ts';
 import { ConfigError } from '../protocol/config/config-value.ts';
@@ -16,13 +16,13 @@ import { OAUTHBEARER } from '../protocol/sasl/login-modules.ts';
 import { fetchBearerToken } from './bearer-token.ts';
 import { Connection, type Dial } from './connection.ts';
 import { KafkaError } from './kafka-error.ts';
-import { type Credentials, logIn } from './sasl-authentication.ts';
+import { authenticateWithSasl, type Credentials } from './sasl-authentication.ts';
 
 /** The mechanisms to try, strongest first. OAUTHBEARER has no password, so it must be requested explicitly. */
 const MECHANISMS: readonly string[] = ['SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN'];
 const PROTOCOLS: readonly string[] = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'];
 /** The fraction of a SASL session's lifetime after which it is renewed, as in the Java client. */
-const SESSION_PART = 0.85;
+const SESSION_RENEWAL_FRACTION = 0.85;
 const LOOPBACK = /^(?:localhost|127\.\d+\.\d+\.\d+|::1)$/;
 
 /** The broker rejected the credentials. */
@@ -74,10 +74,10 @@ export class SecureConnections {
         break;
       }
       const connection = await open();
-      const result = await logIn(connection, mechanism, credentials);
+      const result = await authenticateWithSasl(connection, mechanism, credentials);
       if (result.refusal === null) {
         this.mechanisms = [mechanism];
-        connection.endAfter(result.sessionMs * SESSION_PART);
+        connection.expireAfter(result.sessionMs * SESSION_RENEWAL_FRACTION);
         return connection;
       }
       connection.close();
@@ -99,7 +99,7 @@ function protocolOf(properties: ReadonlyMap<string, string>): string {
 
 function dialOf(tls: ClientTls): Dial {
   return {
-    connect: (host, port) => connectByTls(host, port, tls),
+    connect: (host, port) => connectTls(host, port, tls),
     readyEvent: 'secureConnect',
     problemOf: (error) => tlsProblemOf(error) ?? resetProblemOf(error),
   };

@@ -129,7 +129,7 @@ export type TopicChange = {
 };
 
 /** Bytes prepared for display: as text if they are text, otherwise in hexadecimal. */
-export type ShownBytes = {
+export type DisplayBytes = {
   readonly text: string;
   readonly isHex: boolean;
   readonly sizeBytes: number;
@@ -155,9 +155,9 @@ export type RecordView = {
   readonly partition: number;
   readonly offset: number;
   readonly timestampMs: number;
-  readonly key: ShownBytes | null;
-  readonly value: ShownBytes | null;
-  readonly headers: readonly { readonly key: string; readonly value: ShownBytes | null }[];
+  readonly key: DisplayBytes | null;
+  readonly value: DisplayBytes | null;
+  readonly headers: readonly { readonly key: string; readonly value: DisplayBytes | null }[];
   /** The producer id, or null if the producer was not idempotent. */
   readonly producerId: number | null;
   readonly isTransactional: boolean;
@@ -336,7 +336,7 @@ export type FlowView = {
 };
 
 /** A generic table for the cluster page. */
-export type Sheet = {
+export type ClusterTable = {
   readonly columns: readonly { readonly name: string; readonly kind: ColumnKind }[];
   /** The total number of rows. `rows` holds the requested page of them. */
   readonly count: number;

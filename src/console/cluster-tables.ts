@@ -11,34 +11,35 @@ import {
 } from '../protocol/acl.ts';
 import { hostAndPortText } from '../protocol/config/endpoints.ts';
 import { ErrorCode, errorName } from '../protocol/error-codes.ts';
-import type { Acl, ColumnKind, QuotaTarget, Sheet, UserTarget } from './api-types.ts';
+import type { Acl, ClusterTable, ColumnKind, QuotaTarget, UserTarget } from './api-types.ts';
 
-type Row = Sheet['rows'][number];
+type Row = ClusterTable['rows'][number];
 
 /** The maximum number of rows in a console table. Users can list all rows with the CLI. */
 const ROWS_MAX = 500;
 /** The maximum number of open transactions that are described in detail, because each needs its own request. */
 const OPEN_TRANSACTIONS_MAX = 50;
 
-export const SHEETS: { readonly [name: string]: (admin: Admin) => Promise<Sheet> } = {
-  brokers,
-  directories,
-  quorum,
-  transactions,
-  users,
-  acls,
-  quotas,
-};
+export const CLUSTER_TABLES: { readonly [name: string]: (admin: Admin) => Promise<ClusterTable> } =
+  {
+    brokers,
+    directories,
+    quorum,
+    transactions,
+    users,
+    acls,
+    quotas,
+  };
 
 /**
  * Builds a console table, truncated to `ROWS_MAX` rows. `targets` holds, for each row, the request body that removes
  * it.
  */
-function sheet(
+function clusterTable(
   columns: Readonly<Record<string, ColumnKind>>,
   rows: readonly Row[],
   targets?: readonly object[],
-): Sheet {
+): ClusterTable {
   const all = Object.entries(columns).map(([name, kind]) => ({ name, kind }));
   return {
     columns: all,
@@ -48,15 +49,15 @@ function sheet(
   };
 }
 
-async function brokers(admin: Admin): Promise<Sheet> {
+async function brokers(admin: Admin): Promise<ClusterTable> {
   const found = (await admin.cluster.brokers()).sort((a, b) => a.nodeId - b.nodeId);
-  return sheet(
+  return clusterTable(
     { Broker: 'number', Address: 'text', Rack: 'text' },
     found.map(({ nodeId, host, port, rack }) => [nodeId, hostAndPortText(host, port), rack]),
   );
 }
 
-async function directories(admin: Admin): Promise<Sheet> {
+async function directories(admin: Admin): Promise<ClusterTable> {
   const rows: Row[] = [];
   for (const brokerId of await admin.cluster.nodeIds()) {
     for (const { logDir, errorCode, topics, usableBytes } of await admin.cluster.logDirs(
@@ -69,7 +70,7 @@ async function directories(admin: Admin): Promise<Sheet> {
       rows.push([brokerId, logDir, state, partitions.length, sizeBytes, freeBytes]);
     }
   }
-  return sheet(
+  return clusterTable(
     {
       Broker: 'number',
       Directory: 'text',
@@ -82,12 +83,12 @@ async function directories(admin: Admin): Promise<Sheet> {
   );
 }
 
-async function quorum(admin: Admin): Promise<Sheet> {
+async function quorum(admin: Admin): Promise<ClusterTable> {
   const replicas = quorumReplicas(await admin.quorum.describe());
   const nowMs = wallMs();
   const ago = (atMs: number): string | number =>
     atMs < 0 ? atMs : `${Math.max(0, nowMs - atMs)} ms ago`;
-  return sheet(
+  return clusterTable(
     {
       Node: 'number',
       Directory: 'text',
@@ -109,7 +110,7 @@ async function quorum(admin: Admin): Promise<Sheet> {
   );
 }
 
-async function transactions(admin: Admin): Promise<Sheet> {
+async function transactions(admin: Admin): Promise<ClusterTable> {
   const found = await admin.transactions.list();
   const isOpen = ({ state }: { readonly state: string }): boolean =>
     !/^(Empty|Complete)/.test(state);
@@ -128,7 +129,7 @@ async function transactions(admin: Admin): Promise<Sheet> {
       it?.partitions.join(', ') ?? null,
     ];
   });
-  return sheet(
+  return clusterTable(
     {
       'Transactional id': 'text',
       Producer: 'number',
@@ -141,16 +142,16 @@ async function transactions(admin: Admin): Promise<Sheet> {
   );
 }
 
-async function users(admin: Admin): Promise<Sheet> {
+async function users(admin: Admin): Promise<ClusterTable> {
   const found = await admin.users.credentials();
-  return sheet(
+  return clusterTable(
     { User: 'text', Mechanism: 'text', Iterations: 'number' },
     found.map(({ user, mechanism, iterations }) => [user, mechanism, iterations]),
     found.map(({ user, mechanism }): UserTarget => ({ user, mechanism })),
   );
 }
 
-async function acls(admin: Admin): Promise<Sheet> {
+async function acls(admin: Admin): Promise<ClusterTable> {
   const found = (await admin.acls.list()).flatMap(({ resource, entries }) =>
     entries.map(({ principal, host, permissionType, operation }): Acl => {
       return {
@@ -164,7 +165,7 @@ async function acls(admin: Admin): Promise<Sheet> {
       };
     }),
   );
-  return sheet(
+  return clusterTable(
     {
       Principal: 'text',
       Host: 'text',
@@ -185,11 +186,11 @@ const QUOTA_FIELDS: { readonly [entityType: string]: string } = {
   ip: 'ip',
 };
 
-async function quotas(admin: Admin): Promise<Sheet> {
+async function quotas(admin: Admin): Promise<ClusterTable> {
   const found = (await admin.quotas.describe([], false)).flatMap(({ entity, values }) =>
     values.map(({ key, value }) => ({ entity, key, value })),
   );
-  return sheet(
+  return clusterTable(
     { Entity: 'text', Quota: 'text', Value: 'number' },
     found.map(({ entity, key, value }) => {
       const who = entity.map((it) => `${it.type} ${it.name ?? '(default)'}`);

@@ -13,7 +13,7 @@ import type {
 import type { ConsoleContext } from './console-host.ts';
 import { localService, pathSegment, type ServiceCall } from './local-service.ts';
 import { bodyOf, integerOf, nameOf } from './request-fields.ts';
-import type { OwnClient } from './user-client.ts';
+import type { UserClient } from './user-client.ts';
 
 type RestState = { readonly state: string; readonly worker_id: string; readonly trace?: string };
 type RestStatus = {
@@ -29,12 +29,12 @@ const REQUESTS: { readonly [action in ConnectorAction['action']]: readonly [stri
   restart: ['POST', 'restart?includeTasks=true'],
 };
 
-function connect({ login }: OwnClient, { host }: ConsoleContext): Promise<ServiceCall> {
+function connect({ login }: UserClient, { host }: ConsoleContext): Promise<ServiceCall> {
   return localService(host, 'connect', login);
 }
 
 export async function listConnectors(
-  own: OwnClient,
+  own: UserClient,
   _request: Request,
   context: ConsoleContext,
 ): Promise<ConnectorList> {
@@ -48,7 +48,7 @@ export async function listConnectors(
 }
 
 export async function describeConnector(
-  own: OwnClient,
+  own: UserClient,
   request: Request,
   context: ConsoleContext,
 ): Promise<ConnectorView> {
@@ -66,7 +66,7 @@ export async function describeConnector(
 }
 
 export async function controlConnector(
-  own: OwnClient,
+  own: UserClient,
   request: Request,
   context: ConsoleContext,
 ): Promise<void> {

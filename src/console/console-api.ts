@@ -1,11 +1,12 @@
 /** Validates the requests of the console's API and dispatches them to their handlers. */
 import { Admin } from '../client/admin/admin.ts';
 import type { Request } from '../http/fastify.ts';
-import { BadRequestError, flag, NotFoundError, word } from '../http/query.ts';
+import { BadRequestError, booleanParam, NotFoundError, stringParam } from '../http/query.ts';
 import { ADDITIONS, type Change, REMOVALS } from './access.ts';
 import type {
   BrokerChange,
   BrokerView,
+  ClusterTable,
   ConsoleRoute,
   FlowView,
   GroupList,
@@ -13,12 +14,11 @@ import type {
   NewTopic,
   OffsetReset,
   ResetView,
-  Sheet,
   TopicChange,
   TopicList,
   TopicView,
 } from './api-types.ts';
-import { SHEETS } from './cluster-tables.ts';
+import { CLUSTER_TABLES } from './cluster-tables.ts';
 import * as configs from './configs.ts';
 import * as connectors from './connectors.ts';
 import type { ConsoleContext } from './console-host.ts';
@@ -29,11 +29,15 @@ import * as records from './records/record-api.ts';
 import { bodyOf, integerOf, nameOf, pageOf } from './request-fields.ts';
 import * as schemas from './schemas/schema-api.ts';
 import * as topics from './topics.ts';
-import type { OwnClient } from './user-client.ts';
+import type { UserClient } from './user-client.ts';
 
-type Answer = (own: OwnClient, request: Request, context: ConsoleContext) => Promise<unknown>;
+type RouteHandler = (
+  own: UserClient,
+  request: Request,
+  context: ConsoleContext,
+) => Promise<unknown>;
 
-export const answers: { readonly [route in ConsoleRoute]: Answer } = {
+export const routeHandlers: { readonly [route in ConsoleRoute]: RouteHandler } = {
   'GET topics': listTopics,
   'POST topics': createTopic,
   'GET topic': describeTopic,
@@ -51,7 +55,7 @@ export const answers: { readonly [route in ConsoleRoute]: Answer } = {
   'DELETE group': deleteGroup,
   'POST group/offsets': resetGroup,
   'GET flow': readFlow,
-  'GET sheet': readSheet,
+  'GET sheet': readClusterTable,
   'POST sheet': addRow,
   'DELETE sheet': removeRow,
   'GET schemas': schemas.listSchemas,
@@ -67,13 +71,13 @@ export const answers: { readonly [route in ConsoleRoute]: Answer } = {
 
 const TOPICS_DEFAULT = 200;
 
-function listTopics({ client }: OwnClient, { query }: Request): Promise<TopicList> {
-  const search = word('search', query['search']) ?? '';
-  const withInternal = flag('internal', query['internal']);
+function listTopics({ client }: UserClient, { query }: Request): Promise<TopicList> {
+  const search = stringParam('search', query['search']) ?? '';
+  const withInternal = booleanParam('internal', query['internal']);
   return topics.listTopics(new Admin(client), search, withInternal, pageOf(query, TOPICS_DEFAULT));
 }
 
-function createTopic({ client }: OwnClient, { body }: Request): Promise<void> {
+function createTopic({ client }: UserClient, { body }: Request): Promise<void> {
   const { name, partitions = null, replicas = null, ...given } = bodyOf<NewTopic>(body);
   if (typeof name !== 'string' || name === '')
     throw new BadRequestError('name is required and must be a non-empty string');
@@ -85,11 +89,11 @@ function createTopic({ client }: OwnClient, { body }: Request): Promise<void> {
   });
 }
 
-function describeTopic({ client }: OwnClient, request: Request): Promise<TopicView> {
+function describeTopic({ client }: UserClient, request: Request): Promise<TopicView> {
   return topics.describeTopic(new Admin(client), nameOf(request));
 }
 
-function changeTopic({ client }: OwnClient, request: Request): Promise<void> {
+function changeTopic({ client }: UserClient, request: Request): Promise<void> {
   const { partitions, configs: changes } = bodyOf<TopicChange>(request.body);
   return topics.changeTopic(new Admin(client), nameOf(request), {
     ...(partitions !== undefined && { partitions: integerOf('partitions', partitions, 1) }),
@@ -97,19 +101,19 @@ function changeTopic({ client }: OwnClient, request: Request): Promise<void> {
   });
 }
 
-function deleteTopic({ client }: OwnClient, request: Request): Promise<void> {
+function deleteTopic({ client }: UserClient, request: Request): Promise<void> {
   return topics.deleteTopic(new Admin(client), nameOf(request));
 }
 
-function emptyTopic({ client }: OwnClient, request: Request): Promise<void> {
+function emptyTopic({ client }: UserClient, request: Request): Promise<void> {
   return topics.emptyTopic(new Admin(client), nameOf(request));
 }
 
-function describeBroker({ client }: OwnClient, { query }: Request): Promise<BrokerView> {
-  return configs.describeBroker(new Admin(client), word('name', query['name']) ?? '');
+function describeBroker({ client }: UserClient, { query }: Request): Promise<BrokerView> {
+  return configs.describeBroker(new Admin(client), stringParam('name', query['name']) ?? '');
 }
 
-function changeBroker({ client }: OwnClient, request: Request): Promise<void> {
+function changeBroker({ client }: UserClient, request: Request): Promise<void> {
   const change = bodyOf<BrokerChange>(request.body);
   return configs.changeBroker(new Admin(client), nameOf(request), {
     configs: configsOf(change.configs ?? {}),
@@ -117,23 +121,24 @@ function changeBroker({ client }: OwnClient, request: Request): Promise<void> {
   });
 }
 
-function listGroups({ client }: OwnClient, { query }: Request): Promise<GroupList> {
-  const topic = word('topic', query['topic']);
+function listGroups({ client }: UserClient, { query }: Request): Promise<GroupList> {
+  const topic = stringParam('topic', query['topic']);
   const page = pageOf(query, groupList.GROUPS_DEFAULT);
-  const search = word('search', query['search']) ?? '';
-  if (topic !== undefined) return groupList.listReaders(new Admin(client), topic, search, page);
+  const search = stringParam('search', query['search']) ?? '';
+  if (topic !== undefined)
+    return groupList.listGroupsOfTopic(new Admin(client), topic, search, page);
   return groupList.listGroups(new Admin(client), search, page);
 }
 
-function describeGroup({ client }: OwnClient, request: Request): Promise<GroupView> {
+function describeGroup({ client }: UserClient, request: Request): Promise<GroupView> {
   return groups.describeGroup(new Admin(client), nameOf(request));
 }
 
-function deleteGroup({ client }: OwnClient, request: Request): Promise<void> {
+function deleteGroup({ client }: UserClient, request: Request): Promise<void> {
   return groups.deleteGroup(new Admin(client), nameOf(request));
 }
 
-function resetGroup({ client }: OwnClient, request: Request): Promise<ResetView[]> {
+function resetGroup({ client }: UserClient, request: Request): Promise<ResetView[]> {
   const { topic, to, isExecuted } = bodyOf<OffsetReset>(request.body);
   if (typeof topic !== 'string' || topic === '')
     throw new BadRequestError('topic is required and must be a non-empty string');
@@ -151,24 +156,24 @@ function targetOf(to: unknown): OffsetReset['to'] {
 }
 
 function readFlow(
-  { client }: OwnClient,
+  { client }: UserClient,
   _request: Request,
   { host }: ConsoleContext,
 ): Promise<FlowView> {
   return flow.readFlow(client, host);
 }
 
-function readSheet({ client }: OwnClient, request: Request): Promise<Sheet> {
+function readClusterTable({ client }: UserClient, request: Request): Promise<ClusterTable> {
   const name = nameOf(request);
-  if (!Object.hasOwn(SHEETS, name)) throw new NotFoundError(`there is no table ${name}`);
-  return SHEETS[name]!(new Admin(client));
+  if (!Object.hasOwn(CLUSTER_TABLES, name)) throw new NotFoundError(`there is no table ${name}`);
+  return CLUSTER_TABLES[name]!(new Admin(client));
 }
 
-function addRow({ client }: OwnClient, request: Request): Promise<unknown> {
+function addRow({ client }: UserClient, request: Request): Promise<unknown> {
   return changeOf(ADDITIONS, nameOf(request))(new Admin(client), request.body);
 }
 
-function removeRow({ client }: OwnClient, request: Request): Promise<unknown> {
+function removeRow({ client }: UserClient, request: Request): Promise<unknown> {
   return changeOf(REMOVALS, nameOf(request))(new Admin(client), request.body);
 }
 

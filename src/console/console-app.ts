@@ -7,15 +7,15 @@ import type { BrokerLogger } from '../base/logger.ts';
 import { sendErrorsAsJson, userErrorsAsBadRequests } from '../broker/admin/json-errors.ts';
 import type { CallerAccess } from '../client/caller-authorization.ts';
 import { newApp, type Url } from '../http/fastify.ts';
-import { word } from '../http/query.ts';
+import { stringParam } from '../http/query.ts';
 import { CONSOLE_ROUTES, DOWNLOAD_PATH } from './api-types.ts';
-import { answers } from './console-api.ts';
+import { routeHandlers } from './console-api.ts';
 import type { ConsoleHost } from './console-host.ts';
 import { PAGE_HEADERS } from './page-files.ts';
 import { Downloads } from './records/downloads.ts';
 import { attachedLogin } from './sessions.ts';
 import { StreamedBody } from './streamed-body.ts';
-import { OwnClients } from './user-clients.ts';
+import { UserClients } from './user-clients.ts';
 
 export type ConsoleSettings = {
   readonly access: CallerAccess;
@@ -31,7 +31,7 @@ export async function openConsoleApp(
   logger: BrokerLogger,
   host: ConsoleHost,
 ): Promise<FastifyInstance> {
-  const clients = new OwnClients(access, registryUrl);
+  const clients = new UserClients(access, registryUrl);
   const context = { host, downloads: new Downloads() };
   const app = newApp({ bodyBytesMax: BODY_BYTES_MAX });
   sendErrorsAsJson(app, (stack) => logger.error('the console failed', { stack }));
@@ -44,14 +44,16 @@ export async function openConsoleApp(
       onRequest: async ({ headers }) => clients.of(attachedLogin(headers)).checkLogin(),
       handler: async (request, reply) => {
         const own = clients.of(attachedLogin(request.headers));
-        const answer = await userErrorsAsBadRequests(() => answers[route](own, request, context));
+        const answer = await userErrorsAsBadRequests(() =>
+          routeHandlers[route](own, request, context),
+        );
         if (answer instanceof StreamedBody) return answer.send(reply);
         return reply.headers(PAGE_HEADERS).send(answer ?? {});
       },
     });
   }
   app.get<Url>(DOWNLOAD_PATH, ({ query }, reply) =>
-    context.downloads.redeem(word('ticket', query['ticket']) ?? '').send(reply),
+    context.downloads.redeem(stringParam('ticket', query['ticket']) ?? '').send(reply),
   );
   app.delete('/console/api/login', async ({ headers }) => {
     await clients.logOut(attachedLogin(headers));

@@ -5,7 +5,7 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { adminPolicy } from '../broker/admin/admin-policy.ts';
-import type { MoreRoutes } from '../broker/admin/admin-server.ts';
+import type { ExtraRoutes } from '../broker/admin/admin-server.ts';
 import { userErrorsAsBadRequests } from '../broker/admin/json-errors.ts';
 import type { ProcessView } from '../broker/inspect/process-view.ts';
 import type { CallerAccess, Login } from '../client/caller-authorization.ts';
@@ -39,7 +39,7 @@ export type ConsoleOptions = {
   readonly api: LazyApp;
 };
 
-export type ConsoleRoutes = MoreRoutes & {
+export type ConsoleRoutes = ExtraRoutes & {
   /** Returns whether a request comes from the console's page. Throws a `ForbiddenError` if its CSRF token is wrong. */
   isFromPage(headers: IncomingHttpHeaders): boolean;
   /** Returns the credentials of the request's console session, if it has one. */

@@ -45,9 +45,14 @@ export function flowClients(broker: Parts, nowMs: number): FlowClient[] {
     client.software ||= `${requester.clientSoftwareName} ${requester.clientSoftwareVersion}`.trim();
     for (const { asked } of plan?.items ?? []) client.reads.add(asked.topic);
   }
-  for (const { clientId, host, topic, records, sizeBytes, codecs } of broker.produceWatch.look(
-    nowMs,
-  )) {
+  for (const {
+    clientId,
+    host,
+    topic,
+    records,
+    sizeBytes,
+    codecs,
+  } of broker.produceWatch.readTotals(nowMs)) {
     const names = [...codecs].map((type) => compressionNames[type] ?? String(type));
     clientOf(clientId, host).writes.push({ topic, records, bytes: sizeBytes, codecs: names });
   }

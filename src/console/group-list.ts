@@ -5,7 +5,7 @@ import type { ListedGroup } from '../client/admin/groups.ts';
 import type { PartitionOffset } from '../client/admin/offsets.ts';
 import type { ShareOffset } from '../client/admin/share-groups.ts';
 import { groupByTopic, topicPartitionKey } from '../client/partition-offsets.ts';
-import { type Page, paged } from '../http/query.ts';
+import { type Page, paginate } from '../http/query.ts';
 import type { GroupList, TopicProgress } from './api-types.ts';
 
 /** A group's position in one partition. */
@@ -25,7 +25,7 @@ export async function listGroups(admin: Admin, search: string, page: Page): Prom
 }
 
 /** Lists the groups that have an offset in the topic. */
-export async function listReaders(
+export async function listGroupsOfTopic(
   admin: Admin,
   topic: string,
   search: string,
@@ -59,7 +59,7 @@ async function groupList(
   page: Page,
   known?: Positions,
 ): Promise<GroupList> {
-  const shown = paged(found, page).items;
+  const shown = paginate(found, page).items;
   const positions = known ?? (await positionsOf(admin, shown));
   const ofShown = shown.flatMap(({ groupId }) => positions.get(groupId) ?? []);
   const ends = await admin.offsets.ends(ofShown);

@@ -3,7 +3,7 @@
  * user's own credentials, so the service authorizes it like any other of that user.
  */
 import type { Login } from '../client/caller-authorization.ts';
-import { ask } from '../http/http-request.ts';
+import { sendHttpRequest } from '../http/http-request.ts';
 import { BadRequestError, ForbiddenError, NotFoundError } from '../http/query.ts';
 import type { ConsoleHost, LocalService } from './console-host.ts';
 
@@ -35,7 +35,7 @@ export async function localService(
     };
     const body = json === undefined ? null : Buffer.from(JSON.stringify(json));
     const question = { method, headers, body, ca: address.ca };
-    const response = await ask(new URL(address.url + path), question, TIMEOUT_MS).catch(
+    const response = await sendHttpRequest(new URL(address.url + path), question, TIMEOUT_MS).catch(
       (error: Error) => {
         throw new BadRequestError(`no response from ${title}: ${error.message}`);
       },

@@ -1,9 +1,9 @@
 /** Validates the parameters and bodies of the console's requests. */
 import type { Request } from '../http/fastify.ts';
-import { BadRequestError, type Page, wholeNumber, word } from '../http/query.ts';
+import { BadRequestError, integerParam, type Page, stringParam } from '../http/query.ts';
 
 export function nameOf({ query }: Request): string {
-  const name = word('name', query['name']);
+  const name = stringParam('name', query['name']);
   if (name === undefined) throw new BadRequestError('the query parameter name is required');
   return name;
 }
@@ -24,7 +24,7 @@ export function integerOf(name: string, value: unknown, min: number = 0): number
 /** Parses `offset` and `limit`. The limit has no maximum, because the page sorts a list by loading all of it. */
 export function pageOf(query: Request['query'], defaultLimit: number): Page {
   return {
-    offset: wholeNumber('offset', query['offset'], 0),
-    limit: wholeNumber('limit', query['limit'], defaultLimit),
+    offset: integerParam('offset', query['offset'], 0),
+    limit: integerParam('limit', query['limit'], defaultLimit),
   };
 }

@@ -5,8 +5,12 @@ import { topicResource } from '../client/admin/configs.ts';
 import type { OffsetRange } from '../client/admin/offsets.ts';
 import { ALL_RECORDS } from '../client/admin/offsets.ts';
 import { checkResponse } from '../client/kafka-error.ts';
-import { groupByLeader, ledPartitions, topicPartitionKey } from '../client/partition-offsets.ts';
-import { BadRequestError, NotFoundError, type Page, paged } from '../http/query.ts';
+import {
+  groupByLeader,
+  partitionsWithLeaders,
+  topicPartitionKey,
+} from '../client/partition-offsets.ts';
+import { BadRequestError, NotFoundError, type Page, paginate } from '../http/query.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 import type { MetadataResponseTopic } from '../protocol/generated/metadata.ts';
 import type {
@@ -37,7 +41,7 @@ export async function listTopics(
     if (!topic.name!.toLowerCase().includes(wanted)) continue;
     (topic.isInternal ? internal : regular).push(topic);
   }
-  const { count, items } = paged([...regular, ...internal], page);
+  const { count, items } = paginate([...regular, ...internal], page);
   const topics: TopicSummary[] = [];
   for (let i = 0; i < items.length; i += TOPICS_PER_REQUEST) {
     const batch = items.slice(i, i + TOPICS_PER_REQUEST);
@@ -53,7 +57,7 @@ function summaryOf(
   ranges: ReadonlyMap<string, OffsetRange>,
   sizes: ReadonlyMap<string, number>,
 ): TopicSummary {
-  const keys = ledPartitions(topic).map(topicPartitionKey);
+  const keys = partitionsWithLeaders(topic).map(topicPartitionKey);
   const known = keys.flatMap((key) => ranges.get(key) ?? []);
   const isComplete = known.length === keys.length;
   const sum = (numbers: readonly number[]): number => numbers.reduce((a, b) => a + b, 0);
@@ -73,7 +77,9 @@ async function leaderSizes(
   admin: Admin,
   topics: readonly MetadataResponseTopic[],
 ): Promise<Map<string, number>> {
-  const led = topics.flatMap((topic) => ledPartitions(topic)).filter((it) => it.leaderId >= 0);
+  const led = topics
+    .flatMap((topic) => partitionsWithLeaders(topic))
+    .filter((it) => it.leaderId >= 0);
   const sizes = new Map<string, number>();
   for (const [leaderId, byTopic] of groupByLeader(led)) {
     const wanted = Array.from(byTopic, ([topic, ofTopic]) => {
@@ -144,7 +150,7 @@ export async function changeTopic(admin: Admin, name: string, change: TopicChang
 /** Deletes all records and keeps the topic. */
 export async function emptyTopic(admin: Admin, name: string): Promise<void> {
   const topic = await findTopic(admin, name);
-  const targets = ledPartitions(topic).map((it) => ({ ...it, beforeOffset: ALL_RECORDS }));
+  const targets = partitionsWithLeaders(topic).map((it) => ({ ...it, beforeOffset: ALL_RECORDS }));
   for (const deletion of await admin.offsets.deleteRecords(targets)) {
     checkResponse(`emptying ${topicPartitionKey(deletion)}`, deletion.errorCode);
   }

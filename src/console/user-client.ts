@@ -7,17 +7,17 @@ import type { Client } from '../client/client.ts';
 import { UnauthorizedError } from '../http/query.ts';
 import type { RegistryView } from '../schema-registry/core/registry-state.ts';
 import type { ClusterSchemas } from './schemas/cluster-schemas.ts';
-import type { OtherRegistry } from './schemas/external-registry.ts';
+import type { ExternalRegistry } from './schemas/external-registry.ts';
 import { RecordSchemas } from './schemas/record-schemas.ts';
 
-export class OwnClient {
+export class UserClient {
   private readonly access: CallerAccess;
   /** The user's credentials. Null for an anonymous caller. */
   readonly login: Login | null;
   /** The cache of the schemas stored in this cluster, which all console users share. */
   private readonly schemas: ClusterSchemas;
   /** The client for an external schema registry. Null if all schemas are stored in this cluster. */
-  private readonly other: OtherRegistry | null;
+  private readonly other: ExternalRegistry | null;
   private opened: Client | null;
 
   /** Creates the client for the user with the credentials `login`, which is null for an anonymous caller. */
@@ -25,7 +25,7 @@ export class OwnClient {
     access: CallerAccess,
     login: Login | null,
     schemas: ClusterSchemas,
-    other: OtherRegistry | null,
+    other: ExternalRegistry | null,
   ) {
     this.access = access;
     this.login = login;

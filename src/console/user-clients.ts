@@ -1,16 +1,16 @@
 /** The console's Kafka clients: one for each user who has logged in, and one for anonymous callers. */
 import type { CallerAccess, Login } from '../client/caller-authorization.ts';
 import { ClusterSchemas } from './schemas/cluster-schemas.ts';
-import { OtherRegistry } from './schemas/external-registry.ts';
+import { ExternalRegistry } from './schemas/external-registry.ts';
 import { SESSIONS_MAX } from './sessions.ts';
-import { OwnClient } from './user-client.ts';
+import { UserClient } from './user-client.ts';
 
-export class OwnClients {
+export class UserClients {
   private readonly access: CallerAccess;
   private readonly schemas: ClusterSchemas;
-  private readonly other: OtherRegistry | null;
+  private readonly other: ExternalRegistry | null;
   /** The client of each user, keyed by the serialized credentials, from least to most recently used. */
-  private readonly clientByLogin: Map<string, OwnClient>;
+  private readonly clientByLogin: Map<string, UserClient>;
 
   /**
    * Creates an empty set of clients. `registryUrl` names an external schema registry, and is empty if there is none.
@@ -18,14 +18,14 @@ export class OwnClients {
   constructor(access: CallerAccess, registryUrl: string) {
     this.access = access;
     this.schemas = new ClusterSchemas();
-    this.other = registryUrl === '' ? null : new OtherRegistry(registryUrl);
+    this.other = registryUrl === '' ? null : new ExternalRegistry(registryUrl);
     this.clientByLogin = new Map();
   }
 
-  of(login: Login | null): OwnClient {
+  of(login: Login | null): UserClient {
     const key = JSON.stringify(login);
     const client =
-      this.clientByLogin.get(key) ?? new OwnClient(this.access, login, this.schemas, this.other);
+      this.clientByLogin.get(key) ?? new UserClient(this.access, login, this.schemas, this.other);
     this.clientByLogin.delete(key);
     this.clientByLogin.set(key, client);
     if (this.clientByLogin.size > SESSIONS_MAX + 1) {

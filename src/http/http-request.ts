@@ -2,7 +2,7 @@
 import type * as Http from 'node:http';
 import { loadPackage } from '../base/load-package.ts';
 
-export type Question = {
+export type HttpRequestOptions = {
   readonly method: string;
   readonly headers: { readonly [name: string]: string };
   readonly body: Buffer | null;
@@ -12,7 +12,7 @@ export type Question = {
   readonly signal?: AbortSignal | undefined;
 };
 
-export type Answer = {
+export type BufferedResponse = {
   readonly status: number;
   readonly type: string;
   readonly headers: Http.IncomingHttpHeaders;
@@ -24,11 +24,11 @@ const TIMEOUT_MS = 60_000;
 const BODY_BYTES_MAX = 64 * 1024 * 1024;
 
 /** Sends a request. Rejects with the cause if no complete response arrives. */
-export function ask(
+export function sendHttpRequest(
   url: URL,
-  { method, headers, body, ca, signal: cancellation }: Question,
+  { method, headers, body, ca, signal: cancellation }: HttpRequestOptions,
   timeoutMs: number = TIMEOUT_MS,
-): Promise<Answer> {
+): Promise<BufferedResponse> {
   const signal = AbortSignal.timeout(timeoutMs);
   const options = {
     method,

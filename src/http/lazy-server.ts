@@ -53,7 +53,7 @@ export async function listenLazily(
   const app = new LazyApp(load);
   const answer = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
     try {
-      (app.made ?? (await app.make())).routing(request, response);
+      (app.opened ?? (await app.open())).routing(request, response);
     } catch (error) {
       response.writeHead(500, { 'content-type': 'application/json; charset=utf-8' });
       response.end(JSON.stringify(describeFailure((error as Error).message)));
@@ -75,7 +75,7 @@ export async function listenLazily(
     url: urlOf(options.certificate ? 'https' : 'http', address, boundPort),
     port: boundPort,
     load: async () => {
-      await app.make();
+      await app.open();
     },
     unref: () => {
       for (const server of servers) {
@@ -93,17 +93,17 @@ export async function listenLazily(
 /** Opens an app once, on first use. After a failure, the next use tries again. */
 export class LazyApp {
   /** The app, or null until it has been opened. */
-  made: HttpApp | null;
+  opened: HttpApp | null;
   private readonly load: () => Promise<HttpApp>;
   private making: Promise<HttpApp> | null;
 
   constructor(load: () => Promise<HttpApp>) {
-    this.made = null;
+    this.opened = null;
     this.load = load;
     this.making = null;
   }
 
-  make(): Promise<HttpApp> {
+  open(): Promise<HttpApp> {
     this.making ??= this.makeNow();
     return this.making;
   }
@@ -115,8 +115,8 @@ export class LazyApp {
 
   private async makeNow(): Promise<HttpApp> {
     try {
-      this.made = await this.load();
-      return this.made;
+      this.opened = await this.load();
+      return this.opened;
     } catch (error) {
       this.making = null;
       throw error;

@@ -24,26 +24,26 @@ const LIMIT_DEFAULT = 100;
 const LIMIT_MAX = 1000;
 
 export function pageOf({ query }: Request): Page {
-  const offset = wholeNumber('offset', query['offset'], 0);
-  const limit = wholeNumber('limit', query['limit'], LIMIT_DEFAULT);
+  const offset = integerParam('offset', query['offset'], 0);
+  const limit = integerParam('limit', query['limit'], LIMIT_DEFAULT);
   if (limit < 1 || limit > LIMIT_MAX)
     throw new BadRequestError(`limit must be from 1 to ${LIMIT_MAX}`);
   return { offset, limit };
 }
 
 /** Returns a string parameter, or undefined if it is absent. */
-export function word(name: string, text: unknown): string | undefined {
+export function stringParam(name: string, text: unknown): string | undefined {
   if (text === undefined || typeof text === 'string') return text;
   throw new BadRequestError(`${name} is given more than once`);
 }
 
-export function flag(name: string, text: unknown): boolean {
+export function booleanParam(name: string, text: unknown): boolean {
   if (text === undefined || text === 'false') return false;
   if (text === 'true') return true;
   throw new BadRequestError(`${name} must be true or false, not ${JSON.stringify(text)}`);
 }
 
-export function wholeNumber(name: string, text: unknown, fallback?: number): number {
+export function integerParam(name: string, text: unknown, fallback?: number): number {
   if (text === undefined && fallback !== undefined) return fallback;
   if (typeof text !== 'string' || !/^\d{1,15}$/.test(text)) {
     throw new BadRequestError(
@@ -54,7 +54,7 @@ export function wholeNumber(name: string, text: unknown, fallback?: number): num
 }
 
 /** Returns the items of one page. `nextOffset` is null on the last page. */
-export function paged<T>(
+export function paginate<T>(
   items: readonly T[],
   { offset, limit }: Page,
 ): { count: number; offset: number; nextOffset: number | null; items: readonly T[] } {

@@ -15,7 +15,7 @@ export function addRelayRoute(
   const [method = '', url = ''] = route.split(' ');
   const relay = async (request: FastifyRequest, reply: FastifyReply): Promise<void> => {
     await check(request, reply);
-    const made = await target.make();
+    const made = await target.open();
     reply.hijack();
     made.routing(request.raw, reply.raw);
   };

@@ -2,7 +2,7 @@
 import { percentDecoded } from '../base/text/percent-encoding.ts';
 import { UserError } from '../base/user-error.ts';
 import type { Credentials } from './basic-authentication.ts';
-import { ask } from './http-request.ts';
+import { sendHttpRequest } from './http-request.ts';
 
 export type ServiceClientOptions = {
   /** The service's URL, `http://host:port`. It may include credentials and a context path. */
@@ -64,7 +64,7 @@ export class ServiceClient {
       ...(authorization !== null && { authorization }),
     };
     const question = { method, headers, body: body === null ? null : Buffer.from(body), ca };
-    const answer = await ask(new URL(this.base + path), question, timeoutMs).catch(
+    const answer = await sendHttpRequest(new URL(this.base + path), question, timeoutMs).catch(
       (error: Error) => {
         throw connectionError(name, origin, error);
       },
@@ -79,7 +79,7 @@ export class ServiceClient {
     }
     const text = answer.body.toString();
     const isEmpty = text === '' && (status === 202 || status === 204);
-    return { status, text, json: isEmpty ? null : parseAnswer(name, origin, text) };
+    return { status, text, json: isEmpty ? null : parseResponse(name, origin, text) };
   }
 }
 
@@ -103,7 +103,7 @@ function authorizationOf({ name, password }: Credentials): string | null {
   return `Basic ${Buffer.from(`${name}:${password}`).toString('base64')}`;
 }
 
-function parseAnswer(service: string, origin: string, text: string): unknown {
+function parseResponse(service: string, origin: string, text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {

@@ -70,12 +70,12 @@ export function directoryError(
 }
 
 /** Whether startup failed because the port of a client or controller listener is in use. */
-export function isPortTaken(error: unknown): boolean {
-  return error instanceof ConfigError && error.key === 'listeners' && isAddressTaken(error);
+export function isListenerPortInUse(error: unknown): boolean {
+  return error instanceof ConfigError && error.key === 'listeners' && isAddressInUse(error);
 }
 
 /** Whether the error means that a port is in use, for any listener including the admin server's. */
-export function isAddressTaken({ cause }: ConfigError): boolean {
+export function isAddressInUse({ cause }: ConfigError): boolean {
   return (cause as NodeJS.ErrnoException | undefined)?.code === 'EADDRINUSE';
 }
 

@@ -18,7 +18,7 @@ const {
 } = AclOperation;
 
 /** The value of an authorized-operations field that the client did not request. */
-export const OPERATIONS_NOT_ASKED: number = -2147483648;
+export const AUTHORIZED_OPERATIONS_OMITTED: number = -2147483648;
 export const TOPIC_OPERATIONS: number = operationBits([
   READ,
   WRITE,

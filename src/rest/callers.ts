@@ -128,7 +128,7 @@ export class Callers {
 }
 
 /** Returns client options with a SASL security protocol, to which each caller's credentials are added later. */
-export function forLogins(options: ClientOptions): ClientOptions {
+export function withSaslProtocol(options: ClientOptions): ClientOptions {
   const properties = new Map(options.properties);
   const isEncrypted = /SSL\s*$/i.test(properties.get('security.protocol') ?? '');
   properties.set('security.protocol', securityProtocolOf(true, isEncrypted));

@@ -1,12 +1,12 @@
 /** Assembles the REST proxy from its routes, the callers' Kafka clients and the consumer instances. */
 import type { FastifyInstance } from 'fastify';
-import { BrokerPasswords } from '../client/broker-password-verifier.ts';
+import { BrokerPasswordVerifier } from '../client/broker-password-verifier.ts';
 import type { ClientOptions } from '../client/client.ts';
 import { basicAuthentication } from '../http/basic-authentication.ts';
 import { allowCrossOrigin, type CorsSettings } from '../http/cors.ts';
 import type { ServerCertificate, Url } from '../http/fastify.ts';
 import { apiGuard } from '../http/request-guard.ts';
-import { Callers, forLogins } from './callers.ts';
+import { Callers, withSaslProtocol } from './callers.ts';
 import { JsonList } from './json-list.ts';
 import { openApi } from './open-api.ts';
 import { checkMediaType, limitBody, newRestApp, type Route, sendJson } from './rest-app.ts';
@@ -50,7 +50,7 @@ export type RestAppOptions = RestBehavior & {
 
 /** Opens the proxy's app. Closing it closes all consumer instances, which leave their groups. */
 export async function openRestApp(options: RestAppOptions): Promise<FastifyInstance> {
-  const client = options.logIn ? forLogins(options.client) : options.client;
+  const client = options.logIn ? withSaslProtocol(options.client) : options.client;
   const callers = new Callers(client, options.logIn, options.openSchemas);
   const consumers = new Consumers(
     options.consumers?.instanceTimeoutMs,
@@ -65,7 +65,7 @@ export async function openRestApp(options: RestAppOptions): Promise<FastifyInsta
   const routes = [...v2Routes(consumers), ...v3Routes()];
   const stream = v3StreamRoute();
   if (options.logIn) {
-    const passwords = new BrokerPasswords(client);
+    const passwords = new BrokerPasswordVerifier(client);
     const check = basicAuthentication('Kafka', (...login) => passwords.check(...login));
     app.addHook('onRequest', check);
   } else if (options.certificate === null) {

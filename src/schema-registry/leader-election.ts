@@ -28,14 +28,14 @@ const SESSION_TIMEOUT_MS = 10_000;
 const HEARTBEAT_INTERVAL_MS = 1_000;
 const RETRY_BACKOFF_MS = 500;
 
-export class WriterElection {
+export class LeaderElection {
   readonly groupId: string;
   private readonly client: Client;
   private readonly ownUrl: string;
   private readonly session: GroupSession;
   private readonly logger: BrokerLogger;
   /** The leader's URL. Null during an election. */
-  private writerUrl: string | null;
+  private leaderUrl: string | null;
   private waiting: Waiting[];
   private running: Promise<void> | null;
   private isClosed: boolean;
@@ -65,14 +65,14 @@ export class WriterElection {
       heartbeatIntervalMs: HEARTBEAT_INTERVAL_MS,
     });
     this.logger = logger;
-    this.writerUrl = null;
+    this.leaderUrl = null;
     this.waiting = [];
     this.running = null;
     this.isClosed = false;
   }
 
   /**
-   * Joins the election group in the background, if it has not joined yet. `findWriter` calls this on demand, so a
+   * Joins the election group in the background, if it has not joined yet. `findLeader` calls this on demand, so a
    * registry instance that only serves reads need not join.
    */
   start(): void {
@@ -80,9 +80,9 @@ export class WriterElection {
   }
 
   /** Returns the leader's URL, or null if none is known within the timeout. */
-  findWriter(timeoutMs: number): Promise<string | null> {
+  findLeader(timeoutMs: number): Promise<string | null> {
     this.start();
-    if (this.writerUrl !== null || this.isClosed) return Promise.resolve(this.writerUrl);
+    if (this.leaderUrl !== null || this.isClosed) return Promise.resolve(this.leaderUrl);
     return new Promise((resolve) => {
       const timer = setTimeout(() => {
         this.waiting = this.waiting.filter((it) => it.timer !== timer);
@@ -94,7 +94,7 @@ export class WriterElection {
 
   async close(): Promise<void> {
     this.isClosed = true;
-    this.setWriter(null);
+    this.setLeader(null);
     try {
       // Send LeaveGroup only if no rejoin is in progress, because it would queue behind the pending JoinGroup.
       if (!this.session.mustRejoin) await this.session.leave('the registry is shutting down');
@@ -112,7 +112,7 @@ export class WriterElection {
       try {
         const assignment = await this.session.join();
         if (this.isClosed) return;
-        this.setWriter(readWriterUrl(assignment));
+        this.setLeader(readLeaderUrl(assignment));
         problem = '';
         await this.session.untilLost();
       } catch (error) {
@@ -124,17 +124,17 @@ export class WriterElection {
         this.session.reconnect();
         await pause(RETRY_BACKOFF_MS);
       }
-      this.setWriter(null);
+      this.setLeader(null);
     }
   }
 
-  private setWriter(url: string | null): void {
-    if (url !== null && url !== this.writerUrl) {
+  private setLeader(url: string | null): void {
+    if (url !== null && url !== this.leaderUrl) {
       this.logger.info(`the schema registry at ${url} is the leader`, {
         isThisOne: url === this.ownUrl,
       });
     }
-    this.writerUrl = url;
+    this.leaderUrl = url;
     if (url === null && !this.isClosed) return;
     for (const { resolve, timer } of this.waiting.splice(0)) {
       clearTimeout(timer);
@@ -164,7 +164,7 @@ function assign({ members }: JoinGroupResponse): { memberId: string; assignment:
 }
 
 /** Returns the leader's URL from an assignment, or null if no member is eligible. */
-function readWriterUrl(assignment: Buffer): string | null {
+function readLeaderUrl(assignment: Buffer): string | null {
   if (assignment.length === 0) return null;
   const { master_identity: identity } = JSON.parse(assignment.toString()) as {
     readonly master_identity?: Identity;

@@ -7,9 +7,14 @@ import { UserError } from '../base/user-error.ts';
 import { Client, type ClientOptions } from '../client/client.ts';
 import { RefusedRecordsError } from '../client/producer/producer-types.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
-import { decide, type RegistryCommand, type Replies, type Reply } from './core/decide.ts';
+import {
+  type CommandResult,
+  type CommandResults,
+  decide,
+  type RegistryCommand,
+} from './core/decide.ts';
 import type { RegistryConfig } from './core/entities.ts';
-import { ParsedSchemas } from './core/parsed-schemas.ts';
+import { ParsedSchemaCache } from './core/parsed-schemas.ts';
 import { notPermitted, RegistryError, schemaTooLarge } from './core/registry-error.ts';
 import {
   type RegistryRecord,
@@ -24,7 +29,7 @@ import {
   type RegistryView,
   replay,
 } from './core/registry-state.ts';
-import { type RegistryAddress, urlOf, WriterElection } from './leader-election.ts';
+import { LeaderElection, type RegistryAddress, urlOf } from './leader-election.ts';
 import { type LogEntry, type ReadEntry, RegistryLog, TimeoutError } from './registry-log.ts';
 import { readRecordBytesMax } from './schemas-topic.ts';
 
@@ -53,16 +58,16 @@ export type RegistryNodeOptions = StoreSettings & {
 
 const DEFAULT_GROUP_ID = 'schema-registry';
 const DEFAULT_REPLICATION_FACTOR = 3;
-const FIND_WRITER_TIMEOUT_MS = 20_000;
+const FIND_LEADER_TIMEOUT_MS = 20_000;
 const WAITING_MAX = 1000;
 /**
  * The maximum number of attempts for a command whose write conflicts with that of another registry instance. Conflicts
  * occur during a leader change, when two instances briefly both act as leader.
  */
-const TRIES_MAX = 3;
+const ATTEMPTS_MAX = 3;
 
 export class RegistryNode {
-  readonly schemas: ParsedSchemas;
+  readonly schemas: ParsedSchemaCache;
   readonly groupId: string;
   clusterId: string;
   private state: RegistryState;
@@ -71,7 +76,7 @@ export class RegistryNode {
   private readonly ownUrl: string;
   private readonly client: Client;
   private readonly log: RegistryLog;
-  private readonly election: WriterElection;
+  private readonly election: LeaderElection;
   private readonly logger: BrokerLogger;
   /**
    * Maps a record key, as this registry serializes it, to equivalent keys in the topic whose JSON text differs, for
@@ -89,7 +94,7 @@ export class RegistryNode {
     const { topic = SCHEMAS_TOPIC_NAME, replicationFactor = DEFAULT_REPLICATION_FACTOR } = options;
     this.topic = topic;
     this.isModeMutable = options.isModeMutable ?? true;
-    this.schemas = new ParsedSchemas();
+    this.schemas = new ParsedSchemaCache();
     this.groupId = groupId;
     this.clusterId = '';
     this.state = newRegistryState(options.defaultConfig);
@@ -100,7 +105,7 @@ export class RegistryNode {
       onRestart: () => this.onRestart(),
     };
     this.log = new RegistryLog(this.client, { name: topic, replicationFactor }, reader, logger);
-    this.election = new WriterElection(new Client(client), groupId, address, logger);
+    this.election = new LeaderElection(new Client(client), groupId, address, logger);
     this.logger = logger;
     this.spellingsByKey = new Map();
     this.refused = new Map();
@@ -141,8 +146,8 @@ export class RegistryNode {
   }
 
   /** Returns the leader's URL, or null if this registry is the leader. */
-  async findWriter(): Promise<string | null> {
-    const url = await this.election.findWriter(FIND_WRITER_TIMEOUT_MS);
+  async findLeader(): Promise<string | null> {
+    const url = await this.election.findLeader(FIND_LEADER_TIMEOUT_MS);
     if (url === null) throw new RegistryError(50004, 'Leader not known.');
     return url === this.ownUrl ? null : url;
   }
@@ -153,7 +158,7 @@ export class RegistryNode {
    */
   async submit<Command extends RegistryCommand>(
     command: Command,
-  ): Promise<Replies[Command['kind']]> {
+  ): Promise<CommandResults[Command['kind']]> {
     const changesMode = command.kind === 'setMode' || command.kind === 'deleteMode';
     if (changesMode && !this.isModeMutable) throw notPermitted('Mode changes are not allowed');
     if (this.waitingCount >= WAITING_MAX) {
@@ -163,7 +168,7 @@ export class RegistryNode {
     const done = this.lastCommand.then(() => this.executeCommand(command));
     this.lastCommand = done.catch(() => {});
     try {
-      return (await done) as Replies[Command['kind']];
+      return (await done) as CommandResults[Command['kind']];
     } catch (error) {
       throw toRegistryError(error);
     } finally {
@@ -177,8 +182,8 @@ export class RegistryNode {
     await this.client.close();
   }
 
-  private async executeCommand(command: RegistryCommand): Promise<Reply> {
-    for (let i = 0; i < TRIES_MAX; i++) {
+  private async executeCommand(command: RegistryCommand): Promise<CommandResult> {
+    for (let i = 0; i < ATTEMPTS_MAX; i++) {
       await this.log.catchUp();
       const { records, reply } = decide(this.state, this.schemas, command);
       if (records.length === 0) return reply;

@@ -56,7 +56,7 @@ export class RegistryClient {
    * Sends a request to an API path and returns the parsed response.
    * @throws UserError On any failure. It is a `RegistryResponseError` if the registry sent an error response.
    */
-  async ask(method: string, path: string, body: object | null = null): Promise<unknown> {
+  async request(method: string, path: string, body: object | null = null): Promise<unknown> {
     const { origin } = this.service;
     const { status, json } = await this.service.send(method, path, body && JSON.stringify(body));
     if (status < 300) return json;
@@ -67,9 +67,9 @@ export class RegistryClient {
     throw new RegistryResponseError(message, status, code);
   }
 
-  /** Fetches a schema and its references, including soft-deleted ones. Throws like `ask`. */
+  /** Fetches a schema and its references, including soft-deleted ones. Throws like `request`. */
   async load(path: string): Promise<LoadedSchema> {
-    const stored = (await this.ask('GET', path)) as StoredSchema;
+    const stored = (await this.request('GET', path)) as StoredSchema;
     const references: NamedText[] = [];
     await this.collect(stored, references, new Set());
     return { stored, references };
@@ -84,7 +84,7 @@ export class RegistryClient {
       if (visited.has(name)) continue;
       visited.add(name);
       const path = `/subjects/${encodeURIComponent(subject)}/versions/${version}?deleted=true`;
-      const found = (await this.ask('GET', path)) as StoredSchema;
+      const found = (await this.request('GET', path)) as StoredSchema;
       await this.collect(found, into, visited);
       into.push({ name, text: found.schema });
     }

@@ -93,7 +93,10 @@ function javaLogin({ username, password }: Login): { [key: string]: string } {
  * Returns the credentials of the named user, or of the first user if `name` is undefined. Returns null if there are no
  * users.
  */
-export function findLogin(passwords: Passwords | null, name: string | undefined): Login | null {
+export function findCredentials(
+  passwords: Passwords | null,
+  name: string | undefined,
+): Login | null {
   const username = name ?? passwords?.keys().next().value;
   if (username === undefined) return null;
   const password = passwords?.get(username);

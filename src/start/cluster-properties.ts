@@ -8,8 +8,8 @@ import { findFreePorts } from '../platform/net/free-ports.ts';
 import { ConfigError } from '../protocol/config/config-value.ts';
 import { hostAndPortText, isAnyHost, parseAdminListener } from '../protocol/config/endpoints.ts';
 import { controllerCountOf } from './cluster-size.ts';
-import { ANY_HOST_REACHED_AT } from './node-properties.ts';
-import { quickHeartbeats } from './short-heartbeats.ts';
+import { WILDCARD_ADVERTISED_HOST } from './node-properties.ts';
+import { shortHeartbeatConfigs } from './short-heartbeats.ts';
 
 export type ClusterLayout = {
   readonly host: string;
@@ -72,7 +72,7 @@ const LAYOUT_CONFIGS: readonly string[] = [
 ];
 
 /** Shorter timeouts than Kafka's. Nodes on one host have no network delays, so failures can be detected quickly. */
-const QUICK: readonly (readonly [string, string])[] = [
+const SHORT_TIMEOUTS: readonly (readonly [string, string])[] = [
   ['controller.quorum.election.timeout.ms', '300'],
   ['controller.quorum.election.backoff.max.ms', '300'],
   ['controller.quorum.fetch.timeout.ms', '1000'],
@@ -96,7 +96,7 @@ export function memberProperties(
   }
   if (layout.members.length > 1) checkSuperUsers(overrides);
   const { host, clusterId, members } = layout;
-  const reached = isAnyHost(host) ? ANY_HOST_REACHED_AT : host;
+  const reached = isAnyHost(host) ? WILDCARD_ADVERTISED_HOST : host;
   const { nodeId, port, controllerPort } = member;
   const voters = members.filter((it) => it.controllerPort !== null);
   const listenersAt = (at: string): string => {
@@ -128,8 +128,8 @@ export function memberProperties(
     ['share.coordinator.state.topic.min.isr', minIsr],
     ['group.initial.rebalance.delay.ms', '0'],
     ['group.streams.initial.rebalance.delay.ms', '0'],
-    ...QUICK,
-    ...quickHeartbeats(overrides),
+    ...SHORT_TIMEOUTS,
+    ...shortHeartbeatConfigs(overrides),
     ...overrides,
     ...adminProperties(overrides, nodeId - 1),
   ]);

@@ -11,7 +11,7 @@ import type { Embedding } from '../services/embedded-service.ts';
 import { startAdmin } from './admin.ts';
 import type { Broker, StartBrokerOptions } from './broker-options.ts';
 import { TemporaryCa } from './broker-tls.ts';
-import { type ClientSettings, clientSettings, findLogin } from './client-settings.ts';
+import { type ClientSettings, clientSettings, findCredentials } from './client-settings.ts';
 import { nodeProperties, overridesFrom } from './node-properties.ts';
 import { certificateNames, nodeSecurity } from './node-security.ts';
 import { OpenBroker } from './open-broker.ts';
@@ -20,7 +20,7 @@ import {
   type OptionTypes,
   warnOfConfigs,
   warnOfUnusedDataDir,
-  withPortAdvice,
+  withPortInUseHint,
 } from './option-validation.ts';
 
 /** The option types of `startBroker`. */
@@ -77,13 +77,13 @@ export async function launchBroker<Running extends RunningBroker>(
   const { unref = false, record, recordMegabytes } = options;
   const starting = start({ config, logger, startAdmin, unref, record, recordMegabytes });
   const running = await starting.catch((error: unknown) => {
-    throw withPortAdvice(error);
+    throw withPortInUseHint(error);
   });
   const tls = certificate === null ? null : new TemporaryCa(certificate.ca);
   const { bootstrapServers } = running;
   const protocol = security?.protocol ?? 'PLAINTEXT';
   const settingsOf = (user?: string): ClientSettings => {
-    return clientSettings(bootstrapServers, protocol, tls, findLogin(passwords, user));
+    return clientSettings(bootstrapServers, protocol, tls, findCredentials(passwords, user));
   };
   const open = new OpenBroker(running, tls);
   const embedding = { broker: { config, listeners: running.listeners }, logger, certificate };

@@ -10,7 +10,7 @@ import { MemoryDisk } from '../broker/runtime/disk/memory-disk.ts';
 import { newUuid } from '../platform/new-uuid.ts';
 import { LazyPinoLogger, LOG_LEVELS, type LogLevel } from '../platform/process/pino-logger.ts';
 import { announceBrokerStopped } from '../platform/process/stop-channel.ts';
-import { isPortTaken } from '../platform/start-errors.ts';
+import { isListenerPortInUse } from '../platform/start-errors.ts';
 import { DEFAULT_HOST, hostAndPortText } from '../protocol/config/endpoints.ts';
 import { startAdmin } from './admin.ts';
 import {
@@ -21,7 +21,7 @@ import {
 import type { Cluster, ClusterBroker, StartClusterOptions } from './cluster-options.ts';
 import { clusterPorts, layOut, memberProperties } from './cluster-properties.ts';
 import { BROKERS_MAX } from './cluster-size.ts';
-import { givenProperties, overridesFrom } from './node-properties.ts';
+import { overridesFrom, userProperties } from './node-properties.ts';
 import { type OptionTypes, warnOfConfigs } from './option-validation.ts';
 
 /** The option types of `startCluster`. */
@@ -65,7 +65,7 @@ export async function launchCluster(
       return clusterOf(members);
     } catch (error) {
       await Promise.all(members.map((member) => member.kill()));
-      if (!isPortTaken(error) || firstPort !== 0 || attempt === PORT_ATTEMPTS) throw error;
+      if (!isListenerPortInUse(error) || firstPort !== 0 || attempt === PORT_ATTEMPTS) throw error;
     }
   }
 }
@@ -85,7 +85,7 @@ function layOutMembers(
     unref = false,
     record,
   } = options;
-  const given = givenProperties({ adminPort, overrides: overridesFrom(config) });
+  const given = userProperties({ adminPort, overrides: overridesFrom(config) });
   const clusterId = directories?.clusterId ?? newUuid();
   const layout = layOut(host, clusterId, brokers, ports);
   const configs = layout.members.map((member, at) => {

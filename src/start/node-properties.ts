@@ -17,7 +17,7 @@ import {
   type SecurityProtocolName,
 } from '../protocol/config/endpoints.ts';
 import { jaasFileProperties } from './jaas-file.ts';
-import { quickHeartbeats } from './short-heartbeats.ts';
+import { shortHeartbeatConfigs } from './short-heartbeats.ts';
 
 export type NodeOptions = ConfigSources & {
   readonly host?: string | undefined;
@@ -47,7 +47,7 @@ const DEFAULT_ADMIN_PORT = 9644;
  * The host that is advertised for a listener on a wildcard address, such as 0.0.0.0. Clients cannot connect to a
  * wildcard address, whereas `localhost` always works on the same machine.
  */
-export const ANY_HOST_REACHED_AT = 'localhost';
+export const WILDCARD_ADVERTISED_HOST = 'localhost';
 
 /**
  * The defaults of a single node: it is its own quorum, needs no controller listener, and its internal topics have one
@@ -71,7 +71,7 @@ const SINGLE_NODE: readonly (readonly [string, string])[] = [
  * unreadable file.
  */
 export function nodeProperties(options: NodeOptions): Map<string, string> {
-  const given = givenProperties(options);
+  const given = userProperties(options);
   // A config that sets `process.roles` counts as complete, so the single-node defaults do not apply.
   const isComplete = given.has('process.roles');
   const properties = new Map(isComplete ? [] : SINGLE_NODE);
@@ -85,7 +85,7 @@ export function nodeProperties(options: NodeOptions): Map<string, string> {
   }
   // Shorten group heartbeat intervals only without a properties file, which must behave as it does on Apache Kafka.
   if (!isComplete && options.configFile === undefined) {
-    for (const [key, value] of quickHeartbeats(given)) properties.set(key, value);
+    for (const [key, value] of shortHeartbeatConfigs(given)) properties.set(key, value);
   }
   for (const [key, value] of options.security?.properties ?? []) properties.set(key, value);
   for (const [key, value] of given) properties.set(key, value);
@@ -116,7 +116,7 @@ export function overridesFrom(config: ConfigOptions): Map<string, string> {
 }
 
 /** Returns the properties that the user has set, without any defaults. */
-export function givenProperties(options: NodeOptions): Map<string, string> {
+export function userProperties(options: NodeOptions): Map<string, string> {
   const { configFile, environment = {}, overrides = [] } = options;
   const inFile = configFile === undefined ? '' : readUserText(configFile);
   const said = [parseProperties(inFile), propertiesFromEnvironment(environment), overrides];
@@ -165,6 +165,6 @@ function setListeners(
   const name = security?.protocol ?? 'PLAINTEXT';
   properties.set('listeners', `${name}://${hostAndPortText(listenHost, listenPort)}`);
   if (isAnyHost(listenHost) && !properties.has('advertised.listeners')) {
-    properties.set('advertised.listeners', `${name}://${ANY_HOST_REACHED_AT}:${listenPort}`);
+    properties.set('advertised.listeners', `${name}://${WILDCARD_ADVERTISED_HOST}:${listenPort}`);
   }
 }

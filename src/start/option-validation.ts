@@ -5,7 +5,7 @@
 
 import { configWarnings, unknownConfigText } from '../broker/core/config/config-effects.ts';
 import type { KafkaConfig } from '../broker/core/config/kafka-config.ts';
-import { isAddressTaken } from '../platform/start-errors.ts';
+import { isAddressInUse } from '../platform/start-errors.ts';
 import { ConfigError } from '../protocol/config/config-value.ts';
 import type { StartBrokerOptions } from './broker-options.ts';
 
@@ -65,8 +65,8 @@ const PORT_OPTIONS: { readonly [key: string]: string } = {
 /**
  * Adds a hint to a port-in-use error, which is usually the first error that users see when test files run in parallel.
  */
-export function withPortAdvice(error: unknown): unknown {
-  if (!(error instanceof ConfigError) || !isAddressTaken(error)) return error;
+export function withPortInUseHint(error: unknown): unknown {
+  if (!(error instanceof ConfigError) || !isAddressInUse(error)) return error;
   const option = PORT_OPTIONS[error.key];
   if (option !== undefined) error.message += ` Set ${option}: 0 to use any free port`;
   return error;

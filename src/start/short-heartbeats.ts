@@ -8,7 +8,7 @@ const GROUP_TYPES = ['consumer', 'share', 'streams'];
 const HEARTBEAT_INTERVAL_MS = '300';
 
 /** Returns the heartbeat configs for each group type for which the user has set none. */
-export function quickHeartbeats(given: ReadonlyMap<string, string>): [string, string][] {
+export function shortHeartbeatConfigs(given: ReadonlyMap<string, string>): [string, string][] {
   return GROUP_TYPES.flatMap((type): [string, string][] => {
     const interval = `group.${type}.heartbeat.interval.ms`;
     const min = `group.${type}.min.heartbeat.interval.ms`;

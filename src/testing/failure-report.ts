@@ -5,7 +5,7 @@ import type { Parts } from '../broker/parts.ts';
 import type { SentRequest } from './faults/types.ts';
 
 /** A pending request, in the form that `/inspect/tickets` also returns. */
-export type WaitingRequest = {
+export type PendingRequest = {
   readonly api: string;
   readonly ageMs: number;
   readonly place: { readonly kind: string };
@@ -22,7 +22,7 @@ export function reportOf(
   brokers: readonly ProcessView[],
 ): string {
   const waiting = brokers.flatMap((it) =>
-    it.broker === null ? [] : waitingIn(it.broker, it.nowMs()),
+    it.broker === null ? [] : pendingRequestsOf(it.broker, it.nowMs()),
   );
   return reportText(
     requests,
@@ -30,7 +30,7 @@ export function reportOf(
   );
 }
 
-export function waitingIn(broker: Parts, nowMs: number): WaitingRequest[] {
+export function pendingRequestsOf(broker: Parts, nowMs: number): PendingRequest[] {
   return openRequests(broker).map(({ api, takenAtMs, place }) => {
     return { api, ageMs: nowMs - takenAtMs, place };
   });
@@ -42,7 +42,7 @@ export function waitingIn(broker: Parts, nowMs: number): WaitingRequest[] {
  */
 export function reportText(
   requests: readonly SentRequest[],
-  waiting: readonly WaitingRequest[],
+  waiting: readonly PendingRequest[],
 ): string {
   const seen = new Map<string, { readonly timestamp: number; readonly count: number }>();
   for (const request of requests) {
@@ -56,7 +56,7 @@ export function reportText(
     return `${new Date(timestamp).toISOString().slice(11, 23)} ${text}${times}`;
   });
   const held = waiting.map(({ api, ageMs, place }) => {
-    return `${api}, for ${Math.round(ageMs)} ms: ${shortened(placeText(place))}`;
+    return `${api}, for ${Math.round(ageMs)} ms: ${shortened(waitReasonText(place))}`;
   });
   return [
     sent.length === 0 ? 'Clients have sent nothing.' : 'Recent client requests, oldest first:',
@@ -97,7 +97,7 @@ function sentText({ api, version, clientId, ...request }: SentRequest): string {
   );
 }
 
-function placeText(place: WaitingRequest['place']): string {
+function waitReasonText(place: PendingRequest['place']): string {
   const details = Object.entries(place).flatMap(([name, value]: [string, unknown]) => {
     if (OMITTED_FIELDS.has(name) || value === null) return [];
     return [Array.isArray(value) ? value.map(partitionText).join(' ') : `${name} ${value}`];

@@ -2,7 +2,7 @@
 import { types } from 'node:util';
 import { Replay } from '../broker/recorder/replay.ts';
 import { checkOptions, type OptionTypes } from '../start/option-validation.ts';
-import { reportText, waitingIn } from './failure-report.ts';
+import { pendingRequestsOf, reportText } from './failure-report.ts';
 import { TestFaults } from './faults/faults.ts';
 import type { Recording, RunOptions } from './recording-types.ts';
 
@@ -51,7 +51,7 @@ export function openRecording(path: string): Recording {
     requests: (filter) => seen.requests(filter),
     report: () => {
       const { broker, nowMs } = replay;
-      return reportText(seen.requests(), broker === null ? [] : waitingIn(broker, nowMs));
+      return reportText(seen.requests(), broker === null ? [] : pendingRequestsOf(broker, nowMs));
     },
     close: () => replay.close(),
   };

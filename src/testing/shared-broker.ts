@@ -14,10 +14,10 @@ import { CLIENT_ID } from './client-id.ts';
 import type { ConnectAccess, TestConnectOptions } from './connect/connect-types.ts';
 import { OptionalConnect } from './connect/optional-connect.ts';
 import { deleteConnectors, testConnector } from './connect/test-connector.ts';
-import { reportText, type WaitingRequest } from './failure-report.ts';
+import { type PendingRequest, reportText } from './failure-report.ts';
 import type { SentRequest } from './faults/types.ts';
 import { freePort } from './free-port.ts';
-import { insightAt } from './groups/group-inspector.ts';
+import { remoteGroupInspector } from './groups/group-inspector.ts';
 import type { RegistryAddress } from './topics/registry-records.ts';
 import { checkName, topicAccess } from './topics/topic-access.ts';
 import { seed, TopicState } from './topics/topic-helpers.ts';
@@ -158,7 +158,7 @@ export async function openShared(
     throw error;
   }
   return {
-    ...topicAccess(context, timeoutMs, insightAt(adminUrl)),
+    ...topicAccess(context, timeoutMs, remoteGroupInspector(adminUrl)),
     bootstrapServers,
     adminUrl,
     schemaRegistryUrl: schemaRegistryUrl ?? '',
@@ -193,7 +193,7 @@ async function reportOf(adminUrl: string, ending: string): Promise<string> {
   const isOwn = (request: object): boolean => JSON.stringify(request).includes(ending);
   try {
     const { items } = (await ask('/testing/requests')) as { items: SentRequest[] };
-    const { tickets } = (await ask('/inspect/tickets?limit=1000')) as { tickets: WaitingRequest[] };
+    const { tickets } = (await ask('/inspect/tickets?limit=1000')) as { tickets: PendingRequest[] };
     return reportText(items.filter(isOwn), tickets.filter(isOwn));
   } catch (error) {
     const { message } = ((error as Error).cause ?? error) as Error;

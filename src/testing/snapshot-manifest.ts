@@ -4,7 +4,7 @@
  */
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Standstill } from '../base/data-age.ts';
+import type { SnapshotPeriod } from '../base/data-age.ts';
 import { CLUSTER_METADATA_TOPIC_NAME } from '../base/internal-topics.ts';
 import { decodeText } from '../base/text/decode-text.ts';
 
@@ -17,10 +17,10 @@ export type SnapshotFile = { readonly path: string; readonly sizeBytes: number }
  */
 export type SnapshotAge = {
   readonly takenAtMs: number;
-  readonly standstills: readonly Standstill[];
+  readonly standstills: readonly SnapshotPeriod[];
 };
 
-export type SnapshotContents = Partial<SnapshotAge> & { readonly files: readonly SnapshotFile[] };
+export type SnapshotManifest = Partial<SnapshotAge> & { readonly files: readonly SnapshotFile[] };
 
 /**
  * The timing that is assumed for a data directory without a snapshot manifest. When a broker starts from such a
@@ -28,7 +28,7 @@ export type SnapshotContents = Partial<SnapshotAge> & { readonly files: readonly
  */
 export const UNKNOWN_AGE: SnapshotAge = { takenAtMs: 0, standstills: [] };
 /** The name of the manifest. Snapshots from earlier releases have none, and are loaded unchecked. */
-export const CONTENTS_FILE = 'odradek-snapshot.json';
+export const MANIFEST_FILE = 'odradek-snapshot.json';
 /**
  * Matches the files that hold records. Only these files are checked against the manifest: git may change the line
  * endings of text files, and the remaining files can be rebuilt.
@@ -37,17 +37,17 @@ const RECORDS = /\.(log|checkpoint)$/;
 const METADATA_RECORDS = new RegExp(`^${CLUSTER_METADATA_TOPIC_NAME}-0/.*${RECORDS.source}`);
 
 /** Returns the text of the manifest. `files` lists all files of the snapshot. */
-export function contentsText({ files, ...age }: SnapshotContents): string {
+export function manifestText({ files, ...age }: SnapshotManifest): string {
   const contents = { ...age, files: files.filter(({ path }) => RECORDS.test(path)) };
   return `${JSON.stringify(contents, null, 2)}\n`;
 }
 
-export async function writeContents(directory: string, contents: SnapshotContents): Promise<void> {
-  await writeFile(join(directory, CONTENTS_FILE), contentsText(contents));
+export async function writeManifest(directory: string, contents: SnapshotManifest): Promise<void> {
+  await writeFile(join(directory, MANIFEST_FILE), manifestText(contents));
 }
 
 /** Throws if a file is missing or shorter than the manifest says. `present` lists the files that exist now. */
-export function checkContents(
+export function checkManifest(
   directory: string,
   saved: readonly SnapshotFile[],
   present: readonly SnapshotFile[],
@@ -69,11 +69,11 @@ export function checkContents(
 }
 
 /** Reads the manifest. Throws if it cannot be parsed. */
-export async function readContents(directory: string): Promise<SnapshotContents> {
-  const path = join(directory, CONTENTS_FILE);
+export async function readManifest(directory: string): Promise<SnapshotManifest> {
+  const path = join(directory, MANIFEST_FILE);
   const text = decodeText(await readFile(path));
   try {
-    const contents = JSON.parse(text) as SnapshotContents;
+    const contents = JSON.parse(text) as SnapshotManifest;
     return { ...contents, files: [...contents.files] };
   } catch {
     throw new Error(

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import type { Standstill } from '../base/data-age.ts';
+import type { SnapshotPeriod } from '../base/data-age.ts';
 import { UserError } from '../base/user-error.ts';
 import type { KafkaConfig } from '../broker/core/config/kafka-config.ts';
 import { NamesByCase } from '../broker/core/controller/topics/case-collisions.ts';
@@ -12,18 +12,18 @@ import { META_PROPERTIES_FILE } from '../broker/storage/meta-properties.ts';
 import { readMetaProperties } from '../broker/storage/storage-format.ts';
 import { GITIGNORE_FILE, makeEmptyDirectory } from './empty-directory.ts';
 import {
-  CONTENTS_FILE,
-  checkContents,
-  readContents,
+  checkManifest,
+  MANIFEST_FILE,
+  readManifest,
   type SnapshotAge,
   type SnapshotFile,
   UNKNOWN_AGE,
-  writeContents,
+  writeManifest,
 } from './snapshot-manifest.ts';
 import type { Snapshot } from './snapshot-type.ts';
 
 /** Files that belong to the directory itself and not to the broker's state. */
-const NOT_COPIED: readonly string[] = ['.lock', CONTENTS_FILE];
+const NOT_COPIED: readonly string[] = ['.lock', MANIFEST_FILE];
 const PIECE_BYTES = 1024 * 1024;
 /**
  * The minimum time between taking and restoring a snapshot that is subtracted from the age of the data. A shorter time
@@ -48,7 +48,7 @@ export class MemorySnapshot implements Snapshot {
    * until its restore at `wallMs`. The broker subtracts them from the age of records and committed offsets, so that
    * retention does not expire data while it is in a snapshot.
    */
-  standstillsUntil(wallMs: number): readonly Standstill[] {
+  pausesUntil(wallMs: number): readonly SnapshotPeriod[] {
     const { takenAtMs, standstills } = this.age;
     if (wallMs - takenAtMs < SHORT_MS) return standstills;
     return [...standstills, { fromMs: takenAtMs, toMs: wallMs }];
@@ -105,7 +105,7 @@ export class MemorySnapshot implements Snapshot {
     await makeEmptyDirectory(directory);
     await this.checkCase(directory);
     const files = this.files();
-    await writeContents(directory, { ...this.age, files });
+    await writeManifest(directory, { ...this.age, files });
     for (const file of files) {
       const path = join(directory, file.path);
       await mkdir(dirname(path), { recursive: true });
@@ -158,10 +158,10 @@ export async function readSnapshot(directory: string): Promise<MemorySnapshot> {
   }
   await readBelow(disk, directory, directory);
   withPendingChanges(disk, [directory]).finish();
-  if (!names.includes(CONTENTS_FILE)) return new MemorySnapshot(disk, directory, UNKNOWN_AGE);
-  const { files, ...age } = await readContents(directory);
+  if (!names.includes(MANIFEST_FILE)) return new MemorySnapshot(disk, directory, UNKNOWN_AGE);
+  const { files, ...age } = await readManifest(directory);
   const snapshot = new MemorySnapshot(disk, directory, { ...UNKNOWN_AGE, ...age });
-  checkContents(directory, files, snapshot.files());
+  checkManifest(directory, files, snapshot.files());
   return snapshot;
 }
 

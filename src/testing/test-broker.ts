@@ -1,7 +1,7 @@
 /** `startTestBroker`: a broker like that of `startBroker`, with helpers that control and inspect it. */
 import type { FaultPort } from '../broker/server/fault-port.ts';
 import { Client } from '../client/client.ts';
-import { holdProcess } from '../platform/process/keep-process-alive.ts';
+import { keepProcessAlive } from '../platform/process/keep-process-alive.ts';
 import type { Broker, StartBrokerOptions } from '../start/broker-options.ts';
 import { BROKER_OPTION_TYPES, type LaunchedBroker, launchBroker } from '../start/launch-broker.ts';
 import { checkOptions, type OptionTypes } from '../start/option-validation.ts';
@@ -12,11 +12,11 @@ import { reportOf } from './failure-report.ts';
 import { TestFaults } from './faults/faults.ts';
 import type { Faults, RequestFilter, SentRequest } from './faults/types.ts';
 import { freePort } from './free-port.ts';
-import { insightIn } from './groups/group-inspector.ts';
+import { localGroupInspector } from './groups/group-inspector.ts';
 import { localPlaintextClient } from './local-client.ts';
 import { MemorySnapshot, readSnapshot } from './snapshot.ts';
 import type { Snapshot } from './snapshot-type.ts';
-import { endText, TestProcess } from './test-process.ts';
+import { failureText, TestProcess } from './test-process.ts';
 import { testTime } from './time/time.ts';
 import type { TestTime } from './time/time-types.ts';
 import { topicAccess } from './topics/topic-access.ts';
@@ -157,7 +157,7 @@ export async function startTestBroker<Values extends TopicValues = TopicValues>(
   };
   const client = newClient(running(), broker, options);
   // If the broker fails, close the client with that error, so that pending helper calls report the real cause.
-  running().closed.catch((error: Error) => client.close(endText(error)));
+  running().closed.catch((error: Error) => client.close(failureText(error)));
   const context: TopicContext = {
     client,
     state: new TopicState(),
@@ -187,7 +187,7 @@ export async function startTestBroker<Values extends TopicValues = TopicValues>(
     ...topicAccess<Values>(
       context,
       timeoutMs,
-      insightIn(() => [running()], faults.positions),
+      localGroupInspector(() => [running()], faults.positions),
     ),
     faults: faults.whileServing(running),
     requests: (filter?: RequestFilter): SentRequest[] => faults.requests(filter),
@@ -196,9 +196,9 @@ export async function startTestBroker<Values extends TopicValues = TopicValues>(
     connectUrl: connect.url,
     connector: (name: string) => connect.connector(name, timeoutMs),
     snapshot: () => connect.whileStopped(async () => running().snapshot()),
-    cutPower: async () => holdProcess(running().cutPower()),
+    cutPower: async () => keepProcessAlive(running().cutPower()),
     restore: (earlier: Snapshot) =>
-      connect.whileStopped(async () => holdProcess(running().restore(ownSnapshot(earlier)))),
+      connect.whileStopped(async () => keepProcessAlive(running().restore(ownSnapshot(earlier)))),
     stop,
     [Symbol.asyncDispose]: stop,
   });

@@ -3,16 +3,16 @@
  * behind the same sockets, so clients stay connected.
  */
 
-import type { Standstill } from '../base/data-age.ts';
+import type { SnapshotPeriod } from '../base/data-age.ts';
 import type { Broker } from '../broker/broker.ts';
-import type { RememberedByClients } from '../broker/core/controller/bump-after-restore.ts';
+import type { StateSeenByClients } from '../broker/core/controller/bump-after-restore.ts';
 import { BrokerProcess, type BrokerProcessOptions } from '../broker/runtime/broker-process.ts';
 import { MemoryDisk } from '../broker/runtime/disk/memory-disk.ts';
 import { MemorySnapshot, onlyLogDir } from './snapshot.ts';
 import type { SnapshotAge } from './snapshot-manifest.ts';
 import { type ClockFollower, followClock, untilIdle } from './time/follow-clock.ts';
 import { TestClock } from './time/test-clock.ts';
-import type { Timed } from './time/time.ts';
+import type { ClockTarget } from './time/time.ts';
 
 /**
  * How long a restore waits for in-flight requests. Requests that wait for a rebalance or for records are completed
@@ -28,14 +28,14 @@ export type TestProcessOptions = BrokerProcessOptions & {
   readonly from?: MemorySnapshot | undefined;
 };
 
-export class TestProcess extends BrokerProcess implements ClockFollower, Timed {
+export class TestProcess extends BrokerProcess implements ClockFollower, ClockTarget {
   readonly clock: TestClock;
   tickCount: number;
   restoreCount: number;
   /**
    * The time ranges between taking a snapshot and restoring it. Retention does not count them towards the data's age.
    */
-  standstills: readonly Standstill[];
+  standstills: readonly SnapshotPeriod[];
   /**
    * Holds the startup error of the broker instance that is replacing the current one, so that its failure does not end
    * the process. Null while no replacement is starting.
@@ -51,7 +51,7 @@ export class TestProcess extends BrokerProcess implements ClockFollower, Timed {
     this.clock = clock;
     this.tickCount = 0;
     this.restoreCount = 0;
-    this.standstills = options.from?.standstillsUntil(clock.nowMs()) ?? [];
+    this.standstills = options.from?.pausesUntil(clock.nowMs()) ?? [];
     this.trial = null;
     this.endedBy = null;
     this.closed.catch((error: Error) => {
@@ -112,9 +112,9 @@ export class TestProcess extends BrokerProcess implements ClockFollower, Timed {
     const present = disk.fork();
     const { standstills } = this;
     try {
-      this.standstills = snapshot.standstillsUntil(this.wallMs());
+      this.standstills = snapshot.pausesUntil(this.wallMs());
       await this.replaceBrokerWith(content);
-      await this.goAbove(rememberedOf(before));
+      await this.advanceEpochsAndIds(stateSeenByClientsOf(before));
       if (!isPowerCut) {
         this.broker!.intervene({ kind: 'forgetProducers' });
         await this.forgetMembers();
@@ -204,7 +204,7 @@ export class TestProcess extends BrokerProcess implements ClockFollower, Timed {
    * Raises leader epochs and producer ids above the values that clients saw before a restore. Call it on the active
    * controller, before serving clients.
    */
-  async goAbove(remembered: RememberedByClients): Promise<void> {
+  async advanceEpochsAndIds(remembered: StateSeenByClients): Promise<void> {
     const broker = this.broker!;
     broker.intervene({ kind: 'goAbove', remembered });
     const endOffset = broker.quorum.nextOffset;
@@ -215,7 +215,7 @@ export class TestProcess extends BrokerProcess implements ClockFollower, Timed {
   /** Throws with the reason if the broker has stopped or failed. */
   checkServing(): void {
     if (this.broker === null || this.isStopping) throw new Error('the broker has stopped');
-    if (this.endedBy !== null) throw new Error(endText(this.endedBy));
+    if (this.endedBy !== null) throw new Error(failureText(this.endedBy));
   }
 
   /**
@@ -257,11 +257,11 @@ function withDiskOf({ from, ...options }: TestProcessOptions): BrokerProcessOpti
 }
 
 /** Returns the error message for calls to a broker that has failed. */
-export function endText({ message }: Error): string {
+export function failureText({ message }: Error): string {
   return `the broker has failed: ${message}`;
 }
 
-export function rememberedOf({ image }: Broker): RememberedByClients {
+export function stateSeenByClientsOf({ image }: Broker): StateSeenByClients {
   let leaderEpoch = -1;
   for (const { partitions } of image.topicsByName.values()) {
     for (const partition of partitions) leaderEpoch = Math.max(leaderEpoch, partition.leaderEpoch);

@@ -2,16 +2,16 @@
 import type { Client } from '../client/client.ts';
 import { UnavailableError } from '../client/kafka-error.ts';
 import type { Deadline } from './deadline.ts';
-import type { Look } from './wait.ts';
+import type { PollResult } from './wait.ts';
 
 /**
  * Wraps a poll that uses `client`, so that an unavailable broker does not end the wait: the broker may come back, or
  * another broker may take over. If `client` has been closed, the poll throws the reason for closing it.
  */
-export function despiteOutages<Thing>(
+export function tolerateOutages<Thing>(
   client: Client,
-  look: (deadline: Deadline) => Promise<Look<Thing>>,
-): (deadline: Deadline) => Promise<Look<Thing>> {
+  look: (deadline: Deadline) => Promise<PollResult<Thing>>,
+): (deadline: Deadline) => Promise<PollResult<Thing>> {
   return async (deadline) => {
     try {
       return await look(deadline);

@@ -1,6 +1,6 @@
 /** Polls for a condition until a timeout. The timeout error describes the last state that was seen. */
 import { pause } from '../client/client.ts';
-import { holdProcess } from '../platform/process/keep-process-alive.ts';
+import { keepProcessAlive } from '../platform/process/keep-process-alive.ts';
 import type { OptionTypes } from '../start/option-validation.ts';
 import { Deadline, TIMED_OUT } from './deadline.ts';
 
@@ -25,13 +25,13 @@ export class WaitError extends Error {
 export class NotReadyError extends Error {}
 
 /** The result of one poll: the awaited value, or a description of the current state. */
-export type Look<Thing> = { readonly found: Thing } | { readonly instead: string };
+export type PollResult<Thing> = { readonly found: Thing } | { readonly instead: string };
 
 export const WAIT_OPTION_TYPES: OptionTypes<WaitOptions> = { timeoutMs: 'number' };
 export const WAIT_TIMEOUT_MS = 4000;
 /** The default timeout for creating topics with their initial records. */
 export const SEED_TIMEOUT_MS = 30_000;
-const LOOK_INTERVAL_MS = 10;
+const POLL_INTERVAL_MS = 10;
 const NO_RESPONSE = 'the brokers did not respond';
 
 /**
@@ -41,10 +41,10 @@ const NO_RESPONSE = 'the brokers did not respond';
 export function waitFor<Thing>(
   wanted: string,
   timeoutMs: number,
-  look: (deadline: Deadline) => Promise<Look<Thing>>,
+  look: (deadline: Deadline) => Promise<PollResult<Thing>>,
   why: () => Promise<string> = async () => '',
 ): Promise<Thing> {
-  return holdProcess(lookUntil(wanted, timeoutMs, look, why));
+  return keepProcessAlive(pollUntil(wanted, timeoutMs, look, why));
 }
 
 /**
@@ -68,7 +68,7 @@ export async function withinTimeout<Result>(
 /** Polls `look` until it finds a value. Throws a `NotReadyError` with the last state if the deadline passes first. */
 export async function poll<Thing>(
   deadline: Deadline,
-  look: (deadline: Deadline) => Promise<Look<Thing>>,
+  look: (deadline: Deadline) => Promise<PollResult<Thing>>,
 ): Promise<Thing> {
   for (;;) {
     // The last poll starts after the deadline, because on a busy machine the condition may have come true since the
@@ -77,7 +77,7 @@ export async function poll<Thing>(
     const seen = await look(deadline);
     if ('found' in seen) return seen.found;
     if (isLast || deadline.isAbandoned) throw new NotReadyError(seen.instead);
-    await pause(LOOK_INTERVAL_MS);
+    await pause(POLL_INTERVAL_MS);
   }
 }
 
@@ -93,10 +93,10 @@ export function checkCount(name: string, count: number | undefined): void {
   throw new RangeError(`${name} must be a non-negative integer, not ${count}`);
 }
 
-async function lookUntil<Thing>(
+async function pollUntil<Thing>(
   wanted: string,
   timeoutMs: number,
-  look: (deadline: Deadline) => Promise<Look<Thing>>,
+  look: (deadline: Deadline) => Promise<PollResult<Thing>>,
   why: () => Promise<string>,
 ): Promise<Thing> {
   checkTimeout(timeoutMs);

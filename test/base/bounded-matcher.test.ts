@@ -12,7 +12,7 @@ const ATOMS = ['a', 'b', '.', '[^a]', '😀', '^', '$', '\\b', '\\B', '\\1', '\\
 const GROUPS = ['(', '(', '(?:', '(?=', '(?!', '(?<=', '(?<!', '(?>'];
 const QUANTIFIERS = ['', '', '', '*', '+', '?', '*?', '+?', '{2}', '{0,2}', '{1,}?', '++'];
 
-it('agrees with RegExp on random patterns', () => {
+it('BoundedMatcher agrees with RegExp on random patterns', () => {
   let seed = 1;
   const pick = <Item>(items: readonly Item[]): Item => {
     seed = (seed * 48271) % 2147483647;
@@ -51,7 +51,10 @@ it('agrees with RegExp on random patterns', () => {
   expect(Math.min(results.true, results.false)).toBeGreaterThan(500);
 });
 
-it.each(['^(?=a)(a+)+b', '(?:(?:){1000000}){1000000}'])('stops %s at the step limit', (pattern) => {
-  const matcher = new BoundedMatcher(translate(pattern, 'javascript').source);
-  expect(() => matcher.find('a'.repeat(100), new StepBudget(100_000))).toThrow(StepLimitError);
-});
+it.each(['^(?=a)(a+)+b', '(?:(?:){1000000}){1000000}'])(
+  'BoundedMatcher stops %s at the step limit',
+  (pattern) => {
+    const matcher = new BoundedMatcher(translate(pattern, 'javascript').source);
+    expect(() => matcher.find('a'.repeat(100), new StepBudget(100_000))).toThrow(StepLimitError);
+  },
+);

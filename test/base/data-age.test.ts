@@ -15,6 +15,6 @@ it.each([
     ],
     50,
   ],
-])('ageMs excludes standstills: %s', (_, standstills, expected) => {
+])('ageMs excludes periods spent in a snapshot: %s', (_, standstills, expected) => {
   expect(ageMs(10, 100, standstills)).toBe(expected);
 });

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { DraftMap } from '../../src/base/collections/draft-map.ts';
 import { Prng } from '../../src/base/prng.ts';
 
-it('behaves like a copy of the original, in the same order, without modifying it', () => {
+it('DraftMap behaves like a copy of the original, in the same order, without modifying it', () => {
   const prng = new Prng(3);
   for (let round = 0; round < 50; round++) {
     const original = new Map(Array.from({ length: prng.below(8) }, (_, key) => [key, 'old']));

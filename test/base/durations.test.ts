@@ -3,7 +3,7 @@ import { Durations } from '../../src/base/durations.ts';
 import { startBroker } from '../../src/index.ts';
 
 describe('tick durations', () => {
-  it('are counted in histogram buckets', () => {
+  it('tick durations are counted in histogram buckets', () => {
     const times = new Durations();
     for (const ms of [0.05, 0.1, 3, 20, 21, 5000]) times.add(ms);
     expect(times).toMatchObject({ count: 6, longestMs: 5000 });
@@ -14,7 +14,7 @@ describe('tick durations', () => {
     expect(times.countAbove(20)).toBe(2);
   });
 
-  it('are reported by a broker for the time that it was serving', async () => {
+  it('tick durations are reported by a broker for the time that it was serving', async () => {
     const broker = await startBroker({ port: 0 });
     await broker.stop();
     const { count, longestMs, totalMs } = broker.tickTimes;

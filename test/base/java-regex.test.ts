@@ -28,10 +28,13 @@ describe('a Java pattern', () => {
     expect(texts.filter((text) => mark(text) !== text)).toEqual(matchedIn(search));
   });
 
-  it.each(rows.filter((row) => 'error' in row))('$pattern is refused: $error', ({ pattern }) => {
-    expect(() => new JavaRegex(pattern)).toThrow(JavaRegexError);
-    expect(compileJavaLinear(pattern, 'whole')).toBeInstanceOf(JavaRegexError);
-  });
+  it.each(rows.filter((row) => 'error' in row))(
+    'the Java pattern $pattern is rejected: $error',
+    ({ pattern }) => {
+      expect(() => new JavaRegex(pattern)).toThrow(JavaRegexError);
+      expect(compileJavaLinear(pattern, 'whole')).toBeInstanceOf(JavaRegexError);
+    },
+  );
 
   it.each([
     ['\\p{InGreek}', 'the character property \\p{InGreek}'],
@@ -39,7 +42,7 @@ describe('a Java pattern', () => {
     ['(a)?\\1', 'a back reference to an optional group'],
     ['(?i)(a)\\1', 'a case-insensitive back reference'],
     ['('.repeat(5000), 'nesting deeper than 200 groups'],
-  ])('is refused if it cannot be translated (%#)', (pattern, construct) => {
+  ])('a Java pattern that cannot be translated is rejected (%#)', (pattern, construct) => {
     expect(() => new JavaRegex(pattern)).toThrow(`${construct} is not supported`);
   });
 });
@@ -60,13 +63,13 @@ describe('a Java pattern on the linear-time engine', () => {
   });
 
   it.each(valid.filter((row) => !linear.includes(row)))(
-    '$pattern is unsupported',
+    '$pattern is unsupported on the linear-time engine',
     ({ pattern }) => {
       expect(compileJavaLinear(pattern, 'search')).toMatchObject({ isUnsupported: true });
     },
   );
 
-  it('finishes where a backtracking engine would not', () => {
+  it('the linear-time engine finishes where a backtracking engine would not', () => {
     const compiled = compileJavaLinear('^(a+)+$', 'search');
     if (compiled instanceof JavaRegexError) throw compiled;
     expect(compiled.matches(`${'a'.repeat(10_000)}!`)).toBe(false);

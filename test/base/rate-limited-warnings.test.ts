@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { BrokerLogger } from '../../src/base/logger.ts';
-import { LimitedWarnings } from '../../src/base/rate-limited-warnings.ts';
+import { RateLimitedWarnings } from '../../src/base/rate-limited-warnings.ts';
 
 type Line = { readonly level: string; readonly message: string; readonly fields: object };
 
@@ -14,9 +14,9 @@ function collect(lines: Line[]): BrokerLogger {
 }
 
 describe('warnings that any client can trigger', () => {
-  it('are limited to ten per minute, and the next warning counts the suppressed ones', () => {
+  it('client-triggered warnings are limited to ten per minute, and the next warning counts the suppressed ones', () => {
     const lines: Line[] = [];
-    const warnings = new LimitedWarnings(collect(lines));
+    const warnings = new RateLimitedWarnings(collect(lines));
     for (let i = 0; i < 25; i++) warnings.warn(1000 + i, 'what', { i });
     expect(lines.map(({ level }) => level)).toEqual([
       ...Array.from({ length: 10 }, () => 'warn'),

@@ -3,7 +3,7 @@ import { RingQueue } from '../../src/base/collections/ring-queue.ts';
 import { Prng } from '../../src/base/prng.ts';
 
 describe('RingQueue', () => {
-  it('keeps FIFO order, also when it grows after wrapping around', () => {
+  it('RingQueue keeps FIFO order, also when it grows after wrapping around', () => {
     const prng = new Prng(7);
     const queue = new RingQueue<number>();
     const model: number[] = [];

@@ -11,7 +11,7 @@ import { type ConfigOptions, startBroker } from '../../src/index.ts';
 type Hold = (port: number) => Promise<readonly string[]>;
 
 /** Runs the exchange and compares it with `fixture`, a path under `test/fixtures`. */
-export async function expectSameAnswers(
+export async function expectSameResponses(
   fixture: string,
   hold: Hold,
   config: ConfigOptions = {},

@@ -1,6 +1,6 @@
 /** Compares the responses with those recorded from Apache Kafka 4.3.1. */
 import { it } from 'vitest';
-import { expectSameAnswers } from './conformance.ts';
+import { expectSameResponses } from './conformance.ts';
 import { CoordinationConversation } from './coordination-conversation.ts';
 
 it('matches Apache Kafka on replica placement, offset commits, group members and deleted topics', async () => {
@@ -9,5 +9,5 @@ it('matches Apache Kafka on replica placement, offset commits, group members and
     // This is Apache Kafka's default. Test brokers use a shorter interval.
     'group.consumer.heartbeat.interval.ms': '5000',
   };
-  await expectSameAnswers('coordination.txt', CoordinationConversation.hold, config);
+  await expectSameResponses('coordination.txt', CoordinationConversation.hold, config);
 });

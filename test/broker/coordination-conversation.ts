@@ -4,7 +4,7 @@
  */
 import { errorName } from '../../src/protocol/error-codes.ts';
 import type { ApiName } from '../simulator/messages.ts';
-import { creationOf } from '../simulator/topics.ts';
+import { createTopicsRequest } from '../simulator/topics.ts';
 import { type Message, TcpClient } from '../support/tcp-client.ts';
 import { subscription } from './core/group/subscription-bytes.ts';
 
@@ -65,7 +65,7 @@ export class CoordinationConversation {
       resourceName,
       configs,
     }));
-    await this.client.askAny('IncrementalAlterConfigs', 1, { resources, validateOnly: false });
+    await this.client.requestAny('IncrementalAlterConfigs', 1, { resources, validateOnly: false });
     for (const keyType of [0, 1]) {
       await this.until(
         'FindCoordinator',
@@ -221,7 +221,7 @@ export class CoordinationConversation {
     await this.until('CreateTopics', 7, probe(), ({ topics }) => {
       return (topics as Message[])[0]?.['errorCode'] !== 0;
     });
-    await this.say('CreateTopics', 7, creationOf(['co-late'], 1));
+    await this.say('CreateTopics', 7, createTopicsRequest(['co-late'], 1));
     const assignments = [{ partitionIndex: 0, brokerIds: [1] }];
     const manual = { name: 'co-late', numPartitions: -1, replicationFactor: -1, assignments };
     await this.say('CreateTopics', 7, {
@@ -241,7 +241,7 @@ export class CoordinationConversation {
       allowReplicationFactorChange: true,
     });
     await this.describeDirectories(wanted);
-    const { results } = await this.client.askAny('DescribeLogDirs', 5, wanted);
+    const { results } = await this.client.requestAny('DescribeLogDirs', 5, wanted);
     const [{ logDir }] = results as [{ logDir: string }];
     for (const [path, topic] of [
       [logDir, 'co-a'],
@@ -259,7 +259,7 @@ export class CoordinationConversation {
   }
 
   private async describeDirectories(request: Message): Promise<void> {
-    const { results } = await this.client.askAny('DescribeLogDirs', 5, request);
+    const { results } = await this.client.requestAny('DescribeLogDirs', 5, request);
     const told = (results as Message[]).map(({ errorCode, isCordoned, topics }) => {
       return { errorCode, isCordoned, topicCount: (topics as Message[]).length };
     });
@@ -270,13 +270,17 @@ export class CoordinationConversation {
     const configs = [{ name: 'cordoned.log.dirs', configOperation: 0, value }];
     const resources = [{ resourceType: BROKER, resourceName: '1', configs }];
     const request = { resources, validateOnly: false };
-    const { responses } = await this.client.askAny('IncrementalAlterConfigs', 1, request);
+    const { responses } = await this.client.requestAny('IncrementalAlterConfigs', 1, request);
     const [{ errorCode }] = responses as [Message];
     this.lines.push(`cordoned.log.dirs=${value} ${errorName(errorCode as number)}`);
   }
 
   private async create(names: readonly string[], partitions: number): Promise<void> {
-    const created = await this.client.askAny('CreateTopics', 7, creationOf(names, partitions));
+    const created = await this.client.requestAny(
+      'CreateTopics',
+      7,
+      createTopicsRequest(names, partitions),
+    );
     for (const { name, topicId } of created['topics'] as Message[]) {
       this.aliases.set(topicId as string, `ID-OF-${name}`);
     }
@@ -293,7 +297,7 @@ export class CoordinationConversation {
 
   private async delete(name: string): Promise<void> {
     const topics = [{ name, topicId: NO_ID }];
-    await this.client.askAny('DeleteTopics', 6, { topics, topicNames: [], timeoutMs: 5000 });
+    await this.client.requestAny('DeleteTopics', 6, { topics, topicNames: [], timeoutMs: 5000 });
     const request = {
       topics,
       allowAutoTopicCreation: false,
@@ -352,7 +356,7 @@ export class CoordinationConversation {
   ): Promise<Message> {
     const deadlineMs = performance.now() + PATIENCE_MS;
     for (;;) {
-      const response = await this.client.askAny(api, version, body);
+      const response = await this.client.requestAny(api, version, body);
       if (isDone(response)) return response;
       const answer = JSON.stringify(this.normalize('', response));
       if (performance.now() > deadlineMs) throw new Error(`${api} still answers ${answer}`);
@@ -360,7 +364,7 @@ export class CoordinationConversation {
   }
 
   private async say(api: ApiName, version: number, body: Message): Promise<Message> {
-    const response = await this.client.askAny(api, version, body);
+    const response = await this.client.requestAny(api, version, body);
     this.lines.push(`${api} v${version} ${JSON.stringify(this.normalize('', response))}`);
     return response;
   }
@@ -425,5 +429,5 @@ function classicJoin(groupId: string, topic: string): Message {
 }
 
 function probe(): Message {
-  return { ...creationOf(['co-probe'], 1), validateOnly: true };
+  return { ...createTopicsRequest(['co-probe'], 1), validateOnly: true };
 }

@@ -42,7 +42,7 @@ function threadsOf({ sim }: SimNode): number {
 }
 
 describe('dynamic configs of brokers', () => {
-  it('are set through the broker that they apply to, whichever node is the controller', () => {
+  it('dynamic broker configs are set through the broker that they apply to, whichever node is the controller', () => {
     const cluster = new SimCluster({ seed: 11 }).start();
     for (const node of cluster.nodes) {
       expect(alter(cluster, node, [threads(node.nodeId, '2')])).toEqual(['0 ']);
@@ -57,7 +57,7 @@ describe('dynamic configs of brokers', () => {
     }
   });
 
-  it('of one request are split between the broker and the controller, and loggers apply immediately', () => {
+  it('dynamic broker configs of one request are split between the broker and the controller, and loggers apply immediately', () => {
     const cluster = new SimCluster({ seed: 12 }).start();
     const node = cluster.nodes.find((it) => it !== cluster.findController())!;
     const ownLogger = { resourceType: LOGGER, resourceName: String(node.nodeId), name: 'root' };
@@ -81,7 +81,7 @@ describe('dynamic configs of brokers', () => {
     expect(cluster.clock.nowMs - partitionedAtMs).toBeLessThan(1000);
   });
 
-  it('are accepted by the controller for any registered node', () => {
+  it('dynamic broker configs are accepted by the controller for any registered node', () => {
     const cluster = new SimCluster({ seed: 13 }).start();
     const controller = cluster.findController()!;
     const other = cluster.nodes.find((it) => it !== controller)!;
@@ -93,7 +93,7 @@ describe('dynamic configs of brokers', () => {
 });
 
 describe('dynamic configs of a controller-only node', () => {
-  it('are applied, and survive a restart', () => {
+  it('dynamic configs of a controller-only node are applied, and survive a restart', () => {
     const cluster = new SimCluster({
       nodes: 1,
       properties: {

@@ -2,18 +2,18 @@ import { describe, expect, it } from 'vitest';
 import { LeaderRecoveryState, type PartitionImage } from '../../src/broker/core/metadata/image.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
 import { SimBroker } from '../simulator/sim-broker.ts';
-import { createTopic, creationOf } from '../simulator/topics.ts';
+import { createTopic, createTopicsRequest } from '../simulator/topics.ts';
 
 function partition(sim: SimBroker): PartitionImage {
   return sim.broker.image.topicsByName.get('t')!.partitions[0]!;
 }
 
 function creationError(sim: SimBroker, topic: string): number {
-  return sim.askOnce('CreateTopics', 7, creationOf([topic], 1)).topics[0]!.errorCode;
+  return sim.requestOnce('CreateTopics', 7, createTopicsRequest([topic], 1)).topics[0]!.errorCode;
 }
 
 describe('a single broker', () => {
-  it('is elected leader as RECOVERED after a clean shutdown', () => {
+  it('a single broker is elected leader as RECOVERED after a clean shutdown', () => {
     const sim = new SimBroker();
     createTopic(sim, sim.connect(), 't', 1);
     for (let times = 0; times < 2; times++) {
@@ -28,7 +28,7 @@ describe('a single broker', () => {
     }
   });
 
-  it('is elected leader immediately as RECOVERING after it was killed', () => {
+  it('a single broker is elected leader immediately as RECOVERING after it was killed', () => {
     const sim = new SimBroker();
     createTopic(sim, sim.connect(), 't', 1);
     const { nowMs } = sim.clock;
@@ -43,10 +43,10 @@ describe('a single broker', () => {
     });
   });
 
-  it('leads no partitions after it is unregistered while running, and recovers with a restart', () => {
+  it('a single broker leads no partitions after it is unregistered while running, and recovers with a restart', () => {
     const sim = new SimBroker();
     createTopic(sim, sim.connect(), 't', 1);
-    expect(sim.askOnce('UnregisterBroker', 0, { brokerId: 1 }).errorCode).toBe(ErrorCode.NONE);
+    expect(sim.requestOnce('UnregisterBroker', 0, { brokerId: 1 }).errorCode).toBe(ErrorCode.NONE);
     expect(partition(sim)).toMatchObject({ leader: -1, isr: [], elr: [1] });
     expect(creationError(sim, 'u')).toBe(ErrorCode.INVALID_REPLICATION_FACTOR);
     sim.runFor(10_000);
@@ -56,12 +56,12 @@ describe('a single broker', () => {
     expect(creationError(sim, 'u')).toBe(ErrorCode.NONE);
   });
 
-  it('keeps its dynamic configs after a restart, except one that is no longer valid', () => {
+  it('a single broker keeps its dynamic configs after a restart, except one that is no longer valid', () => {
     const sim = new SimBroker({ properties: { 'log.dirs': '/a,/b' } });
     const set = (resourceName: string, name: string, value: string): void => {
       const configs = [{ name, configOperation: 0, value }];
       const resources = [{ resourceType: 4, resourceName, configs }];
-      const { responses } = sim.askOnce('IncrementalAlterConfigs', 1, { resources });
+      const { responses } = sim.requestOnce('IncrementalAlterConfigs', 1, { resources });
       expect(responses).toMatchObject([{ errorCode: ErrorCode.NONE }]);
     };
     set('', 'log.roll.ms', '6000');

@@ -28,7 +28,7 @@ function factRanges(): Map<string, string> {
 }
 
 describe('responses', () => {
-  it('are sent in request order, even behind a long poll (19)', () => {
+  it('responses are sent in request order, even behind a long poll (19)', () => {
     const sim = new SimBroker();
     const consumer = sim.connect();
     const producer = sim.connect();
@@ -44,7 +44,7 @@ describe('responses', () => {
     expect(names).toEqual(['Fetch', 'Metadata', 'ApiVersions']);
   });
 
-  it('echo correlation ids of any value (20)', () => {
+  it('responses echo correlation ids of any value (20)', () => {
     const sim = new SimBroker();
     const connection = sim.connect();
     for (const correlationId of [0, -1, 0x7fff_ffff, -0x8000_0000]) {
@@ -58,7 +58,7 @@ describe('responses', () => {
     }
   });
 
-  it('are not sent for a produce with acks=0, and later responses are not shifted', () => {
+  it('responses are not sent for a produce with acks=0, and later responses are not shifted', () => {
     const sim = new SimBroker();
     const connection = sim.connect();
     createTopic(sim, connection, 't');
@@ -68,7 +68,7 @@ describe('responses', () => {
     }
     sim.settle();
     const asked = { partitions: [{ partitionIndex: 0, timestamp: -1 }], name: 't' };
-    const found = sim.ask(connection, 'ListOffsets', 7, { topics: [asked] });
+    const found = sim.request(connection, 'ListOffsets', 7, { topics: [asked] });
     expect(found.topics[0]!.partitions[0]).toMatchObject({ errorCode: 0, offset: 3 });
   });
 });
@@ -76,7 +76,7 @@ describe('responses', () => {
 describe('ApiVersions', () => {
   it('advertises the same version ranges as Apache Kafka, and no extra APIs (12, 16, 17)', () => {
     const sim = new SimBroker();
-    const { apiKeys } = sim.ask(sim.connect(), 'ApiVersions', 3, {
+    const { apiKeys } = sim.request(sim.connect(), 'ApiVersions', 3, {
       clientSoftwareName: 'test',
       clientSoftwareVersion: '1.0',
     });
@@ -91,7 +91,7 @@ describe('ApiVersions', () => {
 
   it('advertises Produce and JoinGroup from version 0 (4, 5), and no telemetry APIs (14, 18, 65)', () => {
     const sim = new SimBroker();
-    const { apiKeys } = sim.ask(sim.connect(), 'ApiVersions', 0, {});
+    const { apiKeys } = sim.request(sim.connect(), 'ApiVersions', 0, {});
     const minOf = (key: number): number | undefined =>
       apiKeys.find(({ apiKey }) => apiKey === key)?.minVersion;
     expect(minOf(ApiKey.Produce)).toBe(0);
@@ -118,7 +118,7 @@ describe('ApiVersions', () => {
         errorCode: 35,
         apiKeys: [{ apiKey: ApiKey.ApiVersions, minVersion: 0, maxVersion: 4 }],
       });
-      expect(sim.ask(connection, 'ApiVersions', 0, {}).errorCode).toBe(0);
+      expect(sim.request(connection, 'ApiVersions', 0, {}).errorCode).toBe(0);
     },
   );
 
@@ -126,13 +126,13 @@ describe('ApiVersions', () => {
     const sim = new SimBroker();
     const connection = sim.connect();
     const request = { clientSoftwareName: 'a b', clientSoftwareVersion: '1' };
-    expect(sim.ask(connection, 'ApiVersions', 3, request).errorCode).toBe(42);
-    expect(sim.ask(connection, 'ApiVersions', 0, {}).errorCode).toBe(0);
+    expect(sim.request(connection, 'ApiVersions', 3, request).errorCode).toBe(42);
+    expect(sim.request(connection, 'ApiVersions', 0, {}).errorCode).toBe(0);
   });
 
   it('returns the finalized features (11)', () => {
     const sim = new SimBroker();
-    const response = sim.ask(sim.connect(), 'ApiVersions', 4, {
+    const response = sim.request(sim.connect(), 'ApiVersions', 4, {
       clientSoftwareName: 'a',
       clientSoftwareVersion: '1',
     });
@@ -143,7 +143,7 @@ describe('ApiVersions', () => {
   });
 });
 
-describe('the broker closes the connection and logs the reason for', () => {
+describe('an invalid request', () => {
   const header = (apiKey: number, apiVersion: number): Buffer => {
     const frame = Buffer.from('000000000000000100036b6774', 'hex');
     frame.writeInt16BE(apiKey, 0);
@@ -159,7 +159,7 @@ describe('the broker closes the connection and logs the reason for', () => {
     { what: 'a version that is too old', frame: header(1, 3), line: 'Fetch version 3' },
     { what: 'Produce 0', frame: header(0, 0), line: 'Produce version 0' },
     { what: 'Produce 2', frame: header(0, 2), line: 'Produce version 2' },
-  ])('$what', ({ frame, line }) => {
+  ])('closes the connection and logs the reason for $what', ({ frame, line }) => {
     const sim = new SimBroker();
     const connection = sim.connect();
     connection.sendFrame(frame);
@@ -178,17 +178,17 @@ describe('the broker closes the connection and logs the reason for', () => {
       what: 'a count that is larger than the frame',
       frame: Buffer.concat([header(ApiKey.Metadata, 1), Buffer.from('7fffffff', 'hex')]),
     },
-  ])('$what (26)', ({ frame }) => {
+  ])('closes the connection for $what, and keeps serving others (26)', ({ frame }) => {
     const sim = new SimBroker();
     const connection = sim.connect();
     connection.sendFrame(frame);
     sim.settle();
     expect(connection.isClosed).toBe(true);
     expect(sim.linesWith('closing connection')).toHaveLength(1);
-    expect(sim.ask(sim.connect(), 'ApiVersions', 0, {}).errorCode).toBe(0);
+    expect(sim.request(sim.connect(), 'ApiVersions', 0, {}).errorCode).toBe(0);
   });
 
-  it('a bad frame, after responding to the earlier requests', () => {
+  it('closes the connection for a bad frame, after responding to the earlier requests', () => {
     const sim = new SimBroker();
     const connection = sim.connect();
     connection.send('ApiVersions', 0, {});
@@ -200,7 +200,7 @@ describe('the broker closes the connection and logs the reason for', () => {
     expect(connection.isClosed).toBe(true);
   });
 
-  it('a bad frame behind a long poll, after responding to the poll', () => {
+  it('closes the connection for a bad frame behind a long poll, after responding to the poll', () => {
     const sim = new SimBroker();
     const connection = sim.connect();
     createTopic(sim, connection, 't');
@@ -210,7 +210,7 @@ describe('the broker closes the connection and logs the reason for', () => {
     expect(connection.replies.map(({ apiName }) => apiName)).toEqual(['Fetch']);
   });
 
-  it('a failed produce with acks=0', () => {
+  it('closes the connection for a failed produce with acks=0', () => {
     const sim = new SimBroker();
     const connection = sim.connect();
     const request = produceRequest('missing', 0, batchOf(['a']), 0);
@@ -231,7 +231,7 @@ describe('connections.max.idle.ms', () => {
     const busy = sim.connect();
     for (let i = 0; i < 10; i++) {
       sim.runFor(10_000);
-      sim.ask(busy, 'ApiVersions', 0, {});
+      sim.request(busy, 'ApiVersions', 0, {});
     }
     expect([idle.isClosed, busy.isClosed]).toEqual([true, false]);
   });
@@ -320,7 +320,7 @@ describe('back-pressure', () => {
 });
 
 describe('a graceful shutdown', () => {
-  it('responds to a long poll, a produce with a write in flight and a pending JoinGroup (99)', () => {
+  it('a graceful shutdown responds to a long poll, a produce with a write in flight and a pending JoinGroup (99)', () => {
     const disk = new SimDisk(new Prng(1), { writeLaterProbability: 1, delayMax: 3 });
     const properties = { 'group.initial.rebalance.delay.ms': '60000' };
     const sim = new SimBroker({ disk, properties });
@@ -328,7 +328,7 @@ describe('a graceful shutdown', () => {
     const producer = sim.connect();
     const member = sim.connect();
     createTopic(sim, consumer, 't');
-    sim.ask(member, 'FindCoordinator', 4, { keyType: 0, coordinatorKeys: ['g'] });
+    sim.request(member, 'FindCoordinator', 4, { keyType: 0, coordinatorKeys: ['g'] });
     sim.settle();
     const request = fetchRequest('t', 0, 0, { maxWaitMs: 60_000 });
     consumer.send('Fetch', FETCH_BY_NAME, request);
@@ -348,22 +348,22 @@ describe('a graceful shutdown', () => {
     expect([16, 15, 27, 14]).toContain(member.takeReply('JoinGroup').errorCode);
   });
 
-  it('and a restart lose no state', () => {
+  it('a graceful shutdown and a restart lose no state', () => {
     const sim = new SimBroker();
     let connection = sim.connect();
     const topicId = createTopic(sim, connection, 't', 2, { 'max.message.bytes': '1000' });
     produce(sim, connection, 't', 1, batchOf(['a', 'b']));
-    const { producerId } = sim.ask(connection, 'InitProducerId', 4, { transactionalId: null });
+    const { producerId } = sim.request(connection, 'InitProducerId', 4, { transactionalId: null });
     for (const kind of ['clean', 'process'] as const) {
       sim.restart(kind);
       connection = sim.connect();
-      const { topics } = sim.ask(connection, 'Metadata', 12, { topics: [{ name: 't' }] });
+      const { topics } = sim.request(connection, 'Metadata', 12, { topics: [{ name: 't' }] });
       expect(topics[0]).toMatchObject({ errorCode: 0, topicId });
       expect(topics[0]!.partitions).toHaveLength(2);
       const asked = { partitions: [{ partitionIndex: 1, timestamp: -1 }], name: 't' };
-      const found = sim.ask(connection, 'ListOffsets', 7, { topics: [asked] });
+      const found = sim.request(connection, 'ListOffsets', 7, { topics: [asked] });
       expect(found.topics[0]!.partitions[0]!.offset).toBe(2);
-      const next = sim.ask(connection, 'InitProducerId', 4, { transactionalId: null });
+      const next = sim.request(connection, 'InitProducerId', 4, { transactionalId: null });
       expect(next.producerId).toBeGreaterThan(producerId);
       const large = batchOf(['x'.repeat(2000)]);
       expect(produce(sim, connection, 't', 1, large).errorCode).toBe(10);
@@ -372,13 +372,13 @@ describe('a graceful shutdown', () => {
 });
 
 describe('listeners', () => {
-  it('each advertise their own address (32)', () => {
+  it('each listener advertises its own address (32)', () => {
     const sim = new SimBroker();
-    const inner = sim.ask(sim.connect('INNER'), 'Metadata', 12, { topics: [] });
+    const inner = sim.request(sim.connect('INNER'), 'Metadata', 12, { topics: [] });
     expect(inner.brokers).toMatchObject([{ nodeId: 1, host: 'inner', port: 9095 }]);
-    const plain = sim.ask(sim.connect('PLAINTEXT'), 'Metadata', 12, { topics: [] });
+    const plain = sim.request(sim.connect('PLAINTEXT'), 'Metadata', 12, { topics: [] });
     expect(plain.brokers).toMatchObject([{ nodeId: 1, host: '127.0.0.1', port: 9092 }]);
-    const found = sim.ask(sim.connect('INNER'), 'FindCoordinator', 4, {
+    const found = sim.request(sim.connect('INNER'), 'FindCoordinator', 4, {
       coordinatorKeys: ['g'],
     });
     expect(found.coordinators[0]).toMatchObject({ errorCode: 0, host: 'inner', port: 9095 });

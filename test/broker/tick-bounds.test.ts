@@ -10,7 +10,7 @@ import type { SimConnection } from '../simulator/sim-net.ts';
 import {
   batchOf,
   createTopic,
-  creationOf,
+  createTopicsRequest,
   fetchRequest,
   PRODUCE_BY_NAME,
   produceRequest,
@@ -44,12 +44,12 @@ function bytesByTick(sim: SimBroker, connections: readonly SimConnection[]): num
 }
 
 describe('large responses', () => {
-  it('to new fetches are spread over ticks', () => {
+  it('large responses to new fetches are spread over ticks', () => {
     const sim = new SimBroker();
     const connection = sim.connect();
     createTopic(sim, connection, 't');
     const batch = batchOf(['x'.repeat(LARGE_BYTES)]);
-    sim.ask(connection, 'Produce', PRODUCE_BY_NAME, produceRequest('t', 0, batch, -1));
+    sim.request(connection, 'Produce', PRODUCE_BY_NAME, produceRequest('t', 0, batch, -1));
     const consumers = connectMany(sim, CONSUMERS);
     for (const consumer of consumers) consumer.send('Fetch', 12, fetchRequest('t', 0, 0));
     const byTick = bytesByTick(sim, consumers);
@@ -57,12 +57,12 @@ describe('large responses', () => {
     expect(byTick.length).toBeLessThanOrEqual(4);
   });
 
-  it('do not delay requests of other APIs', () => {
+  it('large responses do not delay requests of other APIs', () => {
     const sim = new SimBroker();
     const connection = sim.connect();
     createTopic(sim, connection, 't');
     const batch = batchOf(['x'.repeat(LARGE_BYTES)]);
-    sim.ask(connection, 'Produce', PRODUCE_BY_NAME, produceRequest('t', 0, batch, -1));
+    sim.request(connection, 'Produce', PRODUCE_BY_NAME, produceRequest('t', 0, batch, -1));
     const consumers = connectMany(sim, CONSUMERS);
     for (const consumer of consumers) consumer.send('Fetch', 12, fetchRequest('t', 0, 0));
     const other = sim.connect();
@@ -74,7 +74,7 @@ describe('large responses', () => {
     bytesByTick(sim, consumers);
   });
 
-  it('to waiting fetches are spread over ticks, in request order', () => {
+  it('large responses to waiting fetches are spread over ticks, in request order', () => {
     const sim = new SimBroker();
     const connection = sim.connect();
     createTopic(sim, connection, 't');
@@ -100,12 +100,12 @@ describe('large responses', () => {
 });
 
 describe('a topic with many partitions', () => {
-  it('has its directories created over several ticks, all before the CreateTopics response', () => {
+  it('a topic with many partitions has its directories created over several ticks, all before the CreateTopics response', () => {
     const sim = new SimBroker();
     const connection = sim.connect();
     const countDirectories = (): number =>
       sim.disk.list('/data').filter(({ name }) => name.startsWith('wide-')).length;
-    connection.send('CreateTopics', 7, creationOf(['wide'], WIDE));
+    connection.send('CreateTopics', 7, createTopicsRequest(['wide'], WIDE));
     let mostInOneTick = 0;
     while (connection.replies.length === 0) {
       const before = countDirectories();
@@ -118,7 +118,7 @@ describe('a topic with many partitions', () => {
 });
 
 describe('compressed batches', () => {
-  it('count with their decompressed size', () => {
+  it('compressed batches count with their decompressed size', () => {
     const sim = new SimBroker();
     const connection = sim.connect();
     createTopic(sim, connection, 't');

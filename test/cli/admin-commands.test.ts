@@ -84,7 +84,7 @@ describe('administration', { shuffle: false }, () => {
     await expect(runAs(alice, 'acls list')).rejects.toThrow('Request');
   });
 
-  it('quotas are altered and listed', async () => {
+  it('alters and lists quotas', async () => {
     expect(await run('quotas list')).toBe('no quotas\n');
     await run('quotas alter user=alice client-id=app --set producer_byte_rate=1024');
     await run('quotas alter user --set consumer_byte_rate=2048 --set request_percentage=50');
@@ -101,7 +101,7 @@ describe('administration', { shuffle: false }, () => {
     await expect(run('quotas alter user=alice')).rejects.toThrow('nothing to change');
   });
 
-  it('tokens are created, described, renewed, expired', async () => {
+  it('creates, describes, renews and expires delegation tokens', async () => {
     expect(await run('tokens describe')).toBe('no tokens\n');
     const create = 'tokens create --renewer-principal User:alice --max-life-time-period 3600000';
     const [created] = JSON.parse(await run(`${create} --json`));
@@ -116,7 +116,7 @@ describe('administration', { shuffle: false }, () => {
     await expect(run('tokens renew --hmac ä')).rejects.toThrow('expected base64');
   });
 
-  it('features are described, and changed as far as the cluster allows', async () => {
+  it('describes features, and changes them as far as the cluster allows', async () => {
     expect(await run('features describe')).toContain('metadata.version');
     expect(await run('features upgrade --release-version 4.3 --dry-run')).toContain(
       'metadata.version can be set to 30 (4.3-IV0)\n',

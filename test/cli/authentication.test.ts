@@ -31,7 +31,7 @@ async function run(broker: Broker, words: readonly string[]): Promise<string> {
 const LIST = ['topics', 'list'];
 
 describe('commands', () => {
-  it('authenticate with and without TLS', async () => {
+  it('commands authenticate with and without TLS', async () => {
     const trust = ['--tls-ca', encrypted.tls!.caFile];
     for (const [name, password] of Object.entries(users)) {
       const login = ['--user', `${name}:${password}`];
@@ -40,7 +40,7 @@ describe('commands', () => {
     }
   });
 
-  it('accept a Java client properties file', async () => {
+  it('commands accept a Java client properties file', async () => {
     for (const broker of [plain, encrypted]) {
       for (const name of Object.keys(users)) {
         const file = join(directory, 'client.properties');
@@ -56,7 +56,7 @@ describe('commands', () => {
     }
   });
 
-  it('explain TLS and authentication failures', async () => {
+  it('commands explain TLS and authentication failures', async () => {
     const trust = ['--tls-ca', encrypted.tls!.caFile];
     const why = 'it may require TLS (--tls-ca) or authentication (--user)';
     await expect(run(plain, LIST)).rejects.toThrow(why);

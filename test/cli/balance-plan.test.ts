@@ -35,7 +35,7 @@ function countsOf(ids: readonly number[], brokerCount: number): number[] {
 const spreadOf = (counts: readonly number[]) => Math.max(...counts) - Math.min(...counts);
 const allReplicas = (plan: readonly Assignment[]) => plan.flatMap(({ replicas }) => replicas);
 
-it('evens out replicas and leaders with the fewest possible copies, and is then done', () => {
+it('balances replicas and leaders with the fewest replica moves, and then plans no further moves', () => {
   for (let seed = 1; seed <= 300; seed++) {
     const prng = new Prng(seed);
     const before = 1 + prng.below(5);
@@ -70,7 +70,7 @@ it('evens out replicas and leaders with the fewest possible copies, and is then 
   }
 });
 
-it('empties brokers, changes the replication factor, and spreads each partition over the racks', () => {
+it('drains brokers, changes the replication factor, and spreads each partition over the racks', () => {
   for (let seed = 1; seed <= 200; seed++) {
     const prng = new Prng(seed);
     const racks = 1 + prng.below(3);

@@ -39,7 +39,7 @@ async function runJson(...words: string[]): Promise<unknown> {
 // Each test depends on the state that the earlier tests leave.
 describe('commands against one broker', { shuffle: false }, () => {
   describe('topics', () => {
-    it('are created, listed, described, altered, deleted', async () => {
+    it('creates, lists, describes, alters and deletes topics', async () => {
       expect(await run('topics', 'list')).toBe('no topics\n');
       expect(await run('topics', 'create', 'one', '-p', '3', '-c', 'retention.ms=1000000')).toBe(
         'created one, 3 partitions\n',
@@ -71,7 +71,7 @@ describe('commands against one broker', { shuffle: false }, () => {
       expect(await run('topics', 'delete', 'one', '--if-exists')).toBe('one does not exist\n');
     });
 
-    it('with an invalid name or config are rejected with a clear error', async () => {
+    it('rejects a topic with an invalid name or config with a clear error', async () => {
       await expect(run('topics', 'create', 'no/slash')).rejects.toThrow('INVALID_TOPIC_EXCEPTION');
       await expect(run('topics', 'create', 'bad', '-c', 'retention.ms=x')).rejects.toThrow(
         'Invalid value x for configuration retention.ms: Not a number of type LONG',
@@ -80,7 +80,7 @@ describe('commands against one broker', { shuffle: false }, () => {
   });
 
   describe('produce and consume', () => {
-    it('return what was produced, with every codec', async () => {
+    it('consumes what was produced, with every codec', async () => {
       for (const codec of ['none', 'gzip', 'snappy', 'lz4', 'zstd']) {
         const topic = `codec-${codec}`;
         await run('topics', 'create', topic);
@@ -92,7 +92,7 @@ describe('commands against one broker', { shuffle: false }, () => {
       }
     });
 
-    it('keep keys, headers, timestamps, nulls, partitions', async () => {
+    it('preserves keys, headers, timestamps, nulls and partitions', async () => {
       await run('topics', 'create', 'all', '-p', '2');
       const record = ['-k', 'key', '-H', 'a=1', '-H', 'b=2', '-t', '1700000000000', '-p', '1'];
       await run('produce', 'all', 'välue', ...record);
@@ -129,7 +129,7 @@ describe('commands against one broker', { shuffle: false }, () => {
       );
     });
 
-    it('start at the requested offset or time', async () => {
+    it('consumes from the requested offset or time', async () => {
       await run('topics', 'create', 'places');
       for (let i = 0; i < 5; i++) {
         await run('produce', 'places', `${i}`, '-t', `${1_700_000_000_000 + i * 1000}`);
@@ -156,7 +156,7 @@ describe('commands against one broker', { shuffle: false }, () => {
   });
 
   describe('several topics', () => {
-    it('are read by name and by pattern', async () => {
+    it('consumes several topics by name and by pattern', async () => {
       await run('topics', 'create', 'eu.orders', 'us.orders', 'eu.bills', '-p', '2');
       for (const topic of ['eu.orders', 'us.orders', 'eu.bills']) {
         await run('produce', topic, `of ${topic}`, '-k', topic);
@@ -174,7 +174,7 @@ describe('commands against one broker', { shuffle: false }, () => {
   });
 
   describe('keys', () => {
-    it('filter records, or are printed', async () => {
+    it('--key filters records by key, or prints the keys', async () => {
       await run('topics', 'create', 'keyed');
       for (const key of ['a', 'b', 'a']) await run('produce', 'keyed', `of ${key}`, '-k', key);
       expect(await run('consume', 'keyed', '-x', '--key', 'a')).toBe('of a\nof a\n');
@@ -186,7 +186,7 @@ describe('commands against one broker', { shuffle: false }, () => {
   });
 
   describe('old records', () => {
-    it('are counted and deleted', async () => {
+    it('counts and deletes old records', async () => {
       await run('topics', 'create', 'old', '-p', '2');
       for (let i = 0; i < 4; i++) {
         await run('produce', 'old', `${i}`, '-p', '0', '-t', `${1_700_000_000_000 + i * 1000}`);
@@ -215,7 +215,7 @@ describe('commands against one broker', { shuffle: false }, () => {
       );
     });
 
-    it('cannot be deleted from a compacted topic', async () => {
+    it('refuses to delete records from a compacted topic', async () => {
       await run('topics', 'create', 'compacted', '-c', 'cleanup.policy=compact');
       await expect(run('topics', 'empty', 'compacted')).rejects.toThrow(
         'records cannot be deleted from a compacted topic',
@@ -224,7 +224,7 @@ describe('commands against one broker', { shuffle: false }, () => {
   });
 
   describe('groups', () => {
-    it('commit offsets and show their lag', async () => {
+    it('commits the offsets of a group and shows its lag', async () => {
       await run('topics', 'create', 'grouped', '-p', '2');
       await run('produce', 'grouped', 'a', 'b', 'c', '-p', '0');
       const asGroup = ['-x', '-g', 'readers', '-f', '%s,'];
@@ -244,7 +244,7 @@ describe('commands against one broker', { shuffle: false }, () => {
   });
 
   describe('configs', () => {
-    it('of a topic are described and altered', async () => {
+    it('describes and alters topic configs', async () => {
       await run('topics', 'create', 'configured');
       const set = ['--set', 'retention.ms=5000', '--append', 'cleanup.policy=compact'];
       expect(await run('configs', 'alter', '--topic', 'configured', ...set)).toBe(
@@ -262,7 +262,7 @@ describe('commands against one broker', { shuffle: false }, () => {
       );
     });
 
-    it('of a broker are described', async () => {
+    it('describes broker configs', async () => {
       const described = await run('configs', 'describe', '--broker', '1');
       expect(described).toMatch(/offsets\.topic\.num\.partitions +2 +broker \(static\)\n/);
       await expect(run('configs', 'describe', '--broker', '9')).rejects.toThrow(
@@ -270,7 +270,7 @@ describe('commands against one broker', { shuffle: false }, () => {
       );
     });
 
-    it('specific to Odradek are listed only while they are overridden', async () => {
+    it('lists Odradek-specific configs only while they are overridden', async () => {
       const name = 'odradek.client.metrics';
       const described = () => runJson('configs', 'describe', '--broker', '1');
       const altered = expect.objectContaining({ name, value: 'true', readOnly: false });
@@ -282,7 +282,7 @@ describe('commands against one broker', { shuffle: false }, () => {
       await expect.poll(described).not.toContainEqual(expect.objectContaining({ name }));
     });
 
-    it('with a misspelled odradek.* name are stored with a warning', async () => {
+    it('stores a config with a misspelled odradek.* name, with a warning', async () => {
       const slip = 'odradek.client.metric';
       expect(await run('configs', 'alter', '--broker-defaults', '--set', `${slip}=true`)).toBe(
         `altered ${slip}\nunknown config ${slip} is ignored: did you mean odradek.client.metrics?\n`,
@@ -292,7 +292,7 @@ describe('commands against one broker', { shuffle: false }, () => {
       );
     });
 
-    it('that are invalid are refused at once', async () => {
+    it('rejects invalid configs immediately', async () => {
       await expect(
         run('configs', 'alter', '--topic', 'configured', '--set', 'retention.ms=-5'),
       ).rejects.toThrow('Value must be at least -1');

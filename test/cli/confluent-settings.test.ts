@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { promisify } from 'node:util';
 import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest';
 import { type Broker, startBroker } from '../../src/index.ts';
-import { ask } from '../schema-registry/registry-client.ts';
+import { sendRequest } from '../schema-registry/registry-client.ts';
 import { buildProgram, killAll, Program } from './program-process.ts';
 
 const PAGE = 'http://ui.example.com';
@@ -62,7 +62,7 @@ it('replaces cp-schema-registry and cp-kafka-rest', async () => {
     ['int', 1, 1],
     ['string', 'a', 2],
   ] as const) {
-    const produced = await ask(
+    const produced = await sendRequest(
       rest,
       'POST /topics/orders',
       { value_schema: `"${type}"`, records: [{ value }] },
@@ -70,15 +70,15 @@ it('replaces cp-schema-registry and cp-kafka-rest', async () => {
     );
     expect(produced.body).toMatchObject({ value_schema_id: id });
   }
-  const { body: topics } = await ask(rest, 'GET /topics');
+  const { body: topics } = await sendRequest(rest, 'GET /topics');
   expect(topics).toContain('schemas');
   expect(topics).not.toContain('_schemas');
-  expect((await ask(registry, 'PUT /mode', { mode: 'READONLY' })).body).toMatchObject({
+  expect((await sendRequest(registry, 'PUT /mode', { mode: 'READONLY' })).body).toMatchObject({
     error_code: 42205,
   });
   // The name is free again once the idle instance has timed out.
   const create = () =>
-    ask(rest, 'POST /consumers/g', { name: 'one' }, { 'content-type': 'application/json' });
+    sendRequest(rest, 'POST /consumers/g', { name: 'one' }, { 'content-type': 'application/json' });
   expect((await create()).status).toBe(200);
   await vi.waitFor(async () => expect((await create()).status).toBe(200), {
     timeout: 60_000,

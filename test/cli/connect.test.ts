@@ -106,7 +106,7 @@ describe('odradek connect', () => {
     ]);
   });
 
-  it('warns of settings that a mistake leaves without effect, in check and in the log', async () => {
+  it('warns about misspelled and unused settings, in check and in the log', async () => {
     await using kafka = await startTestBroker({ timeoutMs });
     write({
       'typos.properties': `${SOURCE}errors.tolerence=all\ntransforms.m.type=MaskField$Value\njava.tuning=1\n`,

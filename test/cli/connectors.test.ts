@@ -4,7 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { startTestBroker, type TestBroker } from '../../src/testing/index.ts';
-import { POLL, startWorker, type TestWorker } from '../connect/worker/herder/test-worker.ts';
+import {
+  POLL_OPTIONS,
+  startWorker,
+  type TestWorker,
+} from '../connect/worker/herder/test-worker.ts';
 import { runCommand } from './run-command.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'odradek-'));
@@ -12,7 +16,7 @@ let kafka: TestBroker;
 let worker: TestWorker;
 
 beforeAll(async () => {
-  kafka = await startTestBroker({ timeoutMs: POLL.timeout });
+  kafka = await startTestBroker({ timeoutMs: POLL_OPTIONS.timeout });
   worker = await startWorker(kafka.bootstrapServers);
 });
 
@@ -57,7 +61,7 @@ it('manages a connector from its creation to its deletion', async () => {
   expect(await run('restart', 'a/b', '--task', '0')).toBe('a/b: restarted task 0\n');
 
   await expect
-    .poll(() => run('offsets', 'a/b'), POLL)
+    .poll(() => run('offsets', 'a/b'), POLL_OPTIONS)
     .toMatch(/^PARTITION +OFFSET\n{"filename":.* {"position":8}\n$/);
   await expect(run('offsets', 'a/b', '--reset')).rejects.toThrow('a/b must be stopped');
   expect(await run('stop', 'a/b', '--wait')).toBe('a/b: stopped\n');
@@ -87,7 +91,7 @@ it('shows why a task has failed', async () => {
   await run('delete', 'out');
 });
 
-it('names the file of an invalid config, and a worker that is unreachable', async () => {
+it('reports the file of an invalid config, and an unreachable worker', async () => {
   const file = write('bad.json', { name: 'bad', 'connector.class': 'FileStreamSource' });
   await expect(run('apply', file)).rejects.toThrow(
     /bad.json: .*\nMissing required configuration "topic".*value.$/,

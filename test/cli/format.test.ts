@@ -84,7 +84,7 @@ describe('odradek format', () => {
     ]);
   });
 
-  it('makes this node the only voter, with a directory id of its own', async () => {
+  it('makes this node the only voter, with its own directory id', async () => {
     writeConfig();
     await format('--standalone');
     const snapshot = decodeSnapshot(readFileSync(join(root, 'a/__cluster_metadata-0', CHECKPOINT)));
@@ -126,7 +126,7 @@ describe('odradek format', () => {
     ]);
   });
 
-  it('leaves formatted directories alone, when asked to', async () => {
+  it('skips formatted directories on request', async () => {
     writeConfig();
     await format('-s');
     const before = readFileSync(join(root, 'a/meta.properties'));
@@ -159,7 +159,7 @@ describe('odradek format', () => {
         'transaction.version': 2,
       },
     ],
-  ])('with %j starts with the features %j', async (args, expected) => {
+  ])('formatting with %j starts with the features %j', async (args, expected) => {
     writeConfig();
     await format('-s', ...args);
     const { records } = decodeSnapshot(readFileSync(join(root, 'a/bootstrap.checkpoint')))!;
@@ -216,31 +216,34 @@ describe('odradek format', () => {
       ['-s', '-S', 'SCRAM-SHA-256=[name=a,password=b]', '-r', '3.4'],
       'SCRAM is only supported in metadata.version 3.5-IV2 or later.',
     ],
-  ])('%j is refused: %s', async (args, message, more) => {
+  ])('rejects %j: %s', async (args, message, more) => {
     writeConfig(more);
     await expect(format(...args)).rejects.toThrow(message);
     expect(existsSync(join(root, 'a/meta.properties'))).toBe(false);
   });
 
-  it('with a static quorum needs no flag', async () => {
+  it('needs no flag with a static quorum', async () => {
     writeConfig(STATIC);
     expect((await format())[0]).toContain('Formatting metadata directory');
   });
 
-  it.each(['', '0.0.0.0'])('a voter on all interfaces, //%s:, is at localhost', async (host) => {
-    const file = writeConfig();
-    const text = readFileSync(file, 'utf8');
-    writeFileSync(file, text.replace('CONTROLLER://127.0.0.1:', `CONTROLLER://${host}:`));
-    await format('-s');
-    const { voters } = decodeSnapshot(
-      readFileSync(join(root, 'a/__cluster_metadata-0', CHECKPOINT)),
-    )!;
-    expect(voters).toMatchObject([
-      { voterId: 1, endpoints: [{ name: 'CONTROLLER', host: 'localhost', port: 39193 }] },
-    ]);
-  });
+  it.each(['', '0.0.0.0'])(
+    'records localhost for a voter that listens on all interfaces (//%s:)',
+    async (host) => {
+      const file = writeConfig();
+      const text = readFileSync(file, 'utf8');
+      writeFileSync(file, text.replace('CONTROLLER://127.0.0.1:', `CONTROLLER://${host}:`));
+      await format('-s');
+      const { voters } = decodeSnapshot(
+        readFileSync(join(root, 'a/__cluster_metadata-0', CHECKPOINT)),
+      )!;
+      expect(voters).toMatchObject([
+        { voterId: 1, endpoints: [{ name: 'CONTROLLER', host: 'localhost', port: 39193 }] },
+      ]);
+    },
+  );
 
-  it('names a log directory that is a regular file', async () => {
+  it('rejects a log directory that is a regular file', async () => {
     writeConfig();
     writeFileSync(join(root, 'b'), '');
     await expect(format('-s')).rejects.toThrow(

@@ -207,7 +207,7 @@ describe('the groups commands against one broker', { shuffle: false }, () => {
   });
 
   describe('groups reset-offsets', () => {
-    it('is a dry run by default, and commits with --execute', async () => {
+    it('reset-offsets is a dry run by default, and commits with --execute', async () => {
       const group = ['r1', '--topic', 'orders'];
       expect(await reset(...group, '--to-latest')).toEqual({
         'orders-0': 4,
@@ -274,7 +274,7 @@ describe('the groups commands against one broker', { shuffle: false }, () => {
       ).rejects.toThrow(/^cannot read .*\.no: ENOENT/);
     });
 
-    it('rejects invalid requests without changing any offset', async () => {
+    it('rejects invalid resets without changing any offset', async () => {
       const attempt = (...words: string[]): Promise<string> =>
         run('groups', 'reset-offsets', ...words, '--execute');
       const where = ['--topic', 'orders', '--to-earliest'];
@@ -309,7 +309,7 @@ describe('the groups commands against one broker', { shuffle: false }, () => {
       await expect(run('groups', 'describe', 'r')).rejects.toThrow('does not exist');
     });
 
-    it('reads times, durations and files as Kafka writes them', () => {
+    it('parses times, durations and files in the formats of Apache Kafka', () => {
       expect(parseDatetime('2026-11-20T12:00:00.000')).toBe(Date.UTC(2026, 10, 20, 12));
       expect(parseDatetime('2026-11-20T12:00:00.000+02:00')).toBe(Date.UTC(2026, 10, 20, 10));
       expect(parseDatetime('2026-11-20')).toBe(Date.UTC(2026, 10, 20));

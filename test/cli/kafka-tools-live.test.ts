@@ -96,7 +96,7 @@ it('kafka-share-groups shows members, and kafka-share-consumer-perf-test reports
 });
 
 describe('the smaller tools', () => {
-  it('kafka-broker-api-versions', async () => {
+  it('kafka-broker-api-versions prints the API versions of a broker', async () => {
     const lines = (await run('kafka-broker-api-versions')).split('\n');
     expect(lines[0]).toBe(`${broker.bootstrapServers} (id: 1 rack: null isFenced: false) -> (`);
     expect(lines[1]).toBe('\tProduce(0): 0 to 13 [usable: 13],');
@@ -119,7 +119,7 @@ describe('the smaller tools', () => {
     }
   });
 
-  it('kafka-log-dirs', async () => {
+  it('kafka-log-dirs describes log directories as JSON', async () => {
     await run('kafka-topics --create --topic stored --partitions 1');
     const lines = (await run('kafka-log-dirs --describe --topic-list stored')).split('\n');
     expect(lines[1]).toBe('Received log directory information from brokers 1');
@@ -139,7 +139,7 @@ describe('the smaller tools', () => {
     });
   });
 
-  it('kafka-metadata-quorum', async () => {
+  it('kafka-metadata-quorum describes the status and replication of the quorum', async () => {
     expect(await run('kafka-metadata-quorum describe --status')).toMatch(
       /^ClusterId: +\S+\nLeaderId: +1\n/,
     );
@@ -148,7 +148,7 @@ describe('the smaller tools', () => {
     );
   });
 
-  it('kafka-storage', async () => {
+  it('kafka-storage prints a random UUID, version mappings and feature dependencies', async () => {
     expect(await run('kafka-storage random-uuid')).toMatch(/^\S{22}\n$/);
     expect(await run('kafka-storage version-mapping -r 3.9')).toBe(
       'metadata.version=21 (3.9)\nkraft.version=1\ntransaction.version=0\ngroup.version=0\n' +
@@ -161,7 +161,7 @@ describe('the smaller tools', () => {
     );
   });
 
-  it('kafka-storage info', async () => {
+  it('kafka-storage info describes the log directories', async () => {
     const directory = mkdtempSync(join(tmpdir(), 'odradek-storage-'));
     const config = join(directory, 'server.properties');
     const [first, second] = [join(directory, 'a'), join(directory, 'b')];
@@ -178,7 +178,7 @@ describe('the smaller tools', () => {
     rmSync(directory, { recursive: true });
   });
 
-  it('accept their script names, and reject unsupported tools', async () => {
+  it('accepts the script names of the tools, and rejects unsupported tools', async () => {
     expect(await run('kafka-topics.sh --list')).toContain('stored\n');
     await expect(run('kafka-mirror-maker --list')).rejects.toThrow(
       'kafka-mirror-maker is not supported',

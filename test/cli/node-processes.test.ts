@@ -66,7 +66,7 @@ type Partition = ResponseOf<'Metadata'>['topics'][number]['partitions'][number];
 function partitionsOf(names: readonly string[]): Promise<Partition[]> {
   return withClient(1, async (client) => {
     const request = { topics: names.map((name) => ({ name })), allowAutoTopicCreation: false };
-    const { topics } = await client.ask('Metadata', 12, request);
+    const { topics } = await client.request('Metadata', 12, request);
     return topics.flatMap(({ partitions }) => partitions);
   });
 }
@@ -89,7 +89,7 @@ async function produce(index: number, baseSequence: number): Promise<number> {
     const leader = (await partitionsOf(['t'])).find((it) => it.partitionIndex === index)!.leaderId;
     const request = produceRequest('t', index, batchOf([`${baseSequence}`], producer, Date.now()));
     const { responses } = await withClient(leader, (client) =>
-      client.ask('Produce', PRODUCE_BY_NAME, request),
+      client.request('Produce', PRODUCE_BY_NAME, request),
     );
     const { errorCode, baseOffset } = responses[0]!.partitionResponses[0]!;
     if (errorCode === ErrorCode.NONE) return baseOffset;
@@ -103,7 +103,7 @@ async function askForCoordinators(): Promise<void> {
   await withClient(1, async (client) => {
     for (const keyType of [0, 1]) {
       const request = { keyType, coordinatorKeys: ['x'] };
-      const { coordinators } = await client.ask('FindCoordinator', 4, request);
+      const { coordinators } = await client.request('FindCoordinator', 4, request);
       expect(coordinators).toMatchObject([{ errorCode: 0, nodeId: 1 }]);
     }
   });
@@ -130,7 +130,7 @@ it('internal topics gain replicas as brokers join, and an operator can remove th
   });
   const topics = [{ name: INTERNAL[0]!, partitions }];
   const answer = await withClient(1, (client) =>
-    client.askAny('AlterPartitionReassignments', 0, { topics, timeoutMs: 5000 }),
+    client.requestAny('AlterPartitionReassignments', 0, { topics, timeoutMs: 5000 }),
   );
   expect(answer).toMatchObject({ errorCode: ErrorCode.NONE });
   await untilReplicated(INTERNAL.slice(0, 1), 1);
@@ -142,7 +142,7 @@ it('a producer’s earlier batches are deduplicated after all brokers have resta
   });
   const topic = { name: 't', numPartitions: -1, replicationFactor: -1, assignments };
   await withClient(1, (client) =>
-    client.ask('CreateTopics', 7, { topics: [topic], timeoutMs: 5000 }),
+    client.request('CreateTopics', 7, { topics: [topic], timeoutMs: 5000 }),
   );
   for (const { partitionIndex } of assignments) {
     for (let i = 0; i < 5; i++) expect(await produce(partitionIndex, i)).toBe(i);

@@ -25,12 +25,12 @@ describe('the bootstrap servers', () => {
   }
 });
 
-describe('the file of --command-config', () => {
+describe('the --command-config file', () => {
   const directory = mkdtempSync(join(tmpdir(), 'odradek-client-'));
   const commandConfig = join(directory, 'client.properties');
   afterAll(() => rmSync(directory, { recursive: true }));
 
-  it('supplies the bootstrap servers if no option or variable does', () => {
+  it('--command-config supplies the bootstrap servers if no option or variable does', () => {
     writeFileSync(commandConfig, '\ufeffbootstrap.servers=e:5\r\n');
     const read = (options: ConnectionOptions, environment: NodeJS.ProcessEnv): string => {
       return clientOptions({ ...options, commandConfig }, environment).bootstrapServers;
@@ -40,7 +40,7 @@ describe('the file of --command-config', () => {
     expect(read({ bootstrapServer: 'd:4' }, {})).toBe('d:4');
   });
 
-  it('causes warnings for typos, but not for other client configs', () => {
+  it('--command-config warns about typos, but not about other client configs', () => {
     const lines = [
       'security.protocl=SSL',
       'sasl.mechanisms=PLAIN',
@@ -75,7 +75,7 @@ it('reports an invalid property with its file and line', async () => {
 });
 
 describe('the start position of consume', () => {
-  it('accepts the names that Kafka and kcat use', () => {
+  it('accepts the start position names of Kafka and kcat', () => {
     expect(parseStart({}, 0)).toEqual({ kind: 'latest' });
     expect(parseStart({ exit: true }, 0)).toEqual({ kind: 'earliest' });
     expect(parseStart({ exit: true, offset: 'end' }, 0)).toEqual({ kind: 'latest' });
@@ -104,7 +104,7 @@ describe('the start position of consume', () => {
 });
 
 describe('topics', () => {
-  it('are names, or expressions for whole names', () => {
+  it('parses topic arguments as names, or as patterns that match whole names', () => {
     const { names, patterns } = parseTopics(['a.b', 'a.b', 'orders-.*', '(?i)x|y']);
     expect(names).toEqual(['a.b']);
     const matches = (name: string): boolean => patterns.some((pattern) => pattern.test(name));

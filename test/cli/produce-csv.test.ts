@@ -27,7 +27,7 @@ const RECORDS = [
   '{"id":3,"city":"Oslo","total":null,"day":"2026-03-01"}',
 ];
 
-describe('the same table', () => {
+describe('the same table in different CSV dialects', () => {
   it.each(
     Object.entries({
       clean: CLEAN,

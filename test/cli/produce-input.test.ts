@@ -110,7 +110,7 @@ describe('produce --json-input', () => {
 });
 
 describe('produce', () => {
-  it('drops the byte-order mark of a text', async () => {
+  it('strips the byte-order mark from text input', async () => {
     const { records } = await produce(fixture('bom.txt'));
     expect(records).toMatchObject([{ value: 'first' }, { value: 'second' }]);
   });

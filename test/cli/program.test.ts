@@ -25,14 +25,14 @@ async function refusalOf(...words: string[]): Promise<string> {
   return '';
 }
 
-it('the version is that of the package', () => {
+it('prints the package version', () => {
   const { version } = JSON.parse(
     readFileSync(new URL('../../package.json', import.meta.url), 'utf8'),
   );
   expect(newProgram().version()).toBe(version);
 });
 
-describe('arguments are refused with the reason', () => {
+describe('rejects invalid arguments with the reason', () => {
   const cases: readonly (readonly [string, string])[] = [
     ['strat', 'Did you mean start?'],
     ['start --prot 1', "unknown option '--prot'"],
@@ -69,7 +69,7 @@ describe('arguments are refused with the reason', () => {
     });
   }
 
-  it('a port with no listener', async () => {
+  it('reports a port with no listener', async () => {
     // The local port of the test's own connection is reserved but accepts no connections.
     const server = createServer().listen(0, '127.0.0.1');
     await once(server, 'listening');

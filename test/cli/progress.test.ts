@@ -23,11 +23,11 @@ function written(isTTY: boolean, isHidden: boolean): string[] {
 }
 
 describe('progress', () => {
-  it('appears after a second, is rate-limited, and is erased at the end', () => {
+  it('progress appears after a second, is rate-limited, and is erased at the end', () => {
     expect(written(true, false)).toEqual(['\r\x1b[K1000', '\r\x1b[K1300', '\r\x1b[K']);
   });
 
-  it('is erased for a note, and then redrawn', () => {
+  it('progress is erased for a note, and then redrawn', () => {
     const texts: string[] = [];
     const write = (text: string | Uint8Array): boolean => texts.push(String(text)) > 0;
     const stderr = vi.spyOn(process.stderr, 'write').mockImplementation(write);
@@ -42,7 +42,7 @@ describe('progress', () => {
     expect(texts.join('')).toBe('\r\x1b[K7 lines\r\x1b[Ktrying again\n\r\x1b[K8 lines\r\x1b[K');
   });
 
-  it('appears only on a terminal that shows no records', () => {
+  it('progress appears only on a terminal that shows no records', () => {
     expect(written(false, false)).toEqual([]);
     expect(written(true, true)).toEqual([]);
   });

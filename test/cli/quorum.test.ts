@@ -140,7 +140,7 @@ describe('a quorum that grows and shrinks', { shuffle: false }, () => {
     await expect(run(...add, '-b', brokerOf(1))).rejects.toThrow('DUPLICATE_VOTER');
   });
 
-  it('removes the voter again', async () => {
+  it('removes the added voter', async () => {
     const { partition } = await describeJson('-b', brokerOf(1));
     const { replicaDirectoryId } = partition.currentVoters.find((it) => it.replicaId === 2)!;
     const who = ['-i', '2', '-d', replicaDirectoryId];

@@ -10,7 +10,7 @@ function parse(line: string): ProducerRecord | null {
 }
 
 describe('records as JSON', () => {
-  it('survive a round trip', () => {
+  it('records survive a JSON round trip', () => {
     const record: FetchedRecord = {
       topic: 'topic',
       partition: 2,
@@ -48,7 +48,7 @@ describe('records as JSON', () => {
     ['{"value":[ ]}', '[ ]'],
   ];
   for (const [line, value] of values) {
-    it(`produce the value of ${line}`, () => {
+    it(`parses the value of ${line}`, () => {
       expect(parse(line)?.value?.toString() ?? null).toBe(value);
     });
   }
@@ -62,7 +62,7 @@ describe('records as JSON', () => {
     ['[]', ''],
   ];
   for (const [json, expected] of headers) {
-    it(`produce the headers ${json}`, () => {
+    it(`parses the headers ${json}`, () => {
       const record = parse(`{"value":"v","headers":${json}}`);
       const text = record?.headers.map(({ key, value }) => `${key}=${value?.toString() ?? null}`);
       expect(text?.join(' ')).toBe(expected);
@@ -78,12 +78,12 @@ describe('records as JSON', () => {
     ['-1', 5],
   ];
   for (const [json, expected] of times) {
-    it(`produce the timestamp ${json}`, () => {
+    it(`parses the timestamp ${json}`, () => {
       expect(parse(`{"value":"v","timestamp":${json}}`)?.timestampMs).toBe(expected);
     });
   }
 
-  it('skip blank lines', () => {
+  it('skips blank lines', () => {
     for (const line of ['', '  \t', '\r']) expect(parse(line)).toBeNull();
   });
 
@@ -109,10 +109,10 @@ describe('records as JSON', () => {
     ['{"value":1,"timestamp":""}', 'timestamp must be milliseconds'],
   ];
   for (const [line, reason] of refused) {
-    it(`refuse ${line}`, () => expect(() => parse(line)).toThrow(reason));
+    it(`rejects ${line}`, () => expect(() => parse(line)).toThrow(reason));
   }
 
-  it('reject invalid UTF-8', () => {
+  it('rejects invalid UTF-8', () => {
     const line = Buffer.from('{"value":"café"}', 'latin1');
     expect(() => parseRecordJson(line, 'utf8', DEFAULTS)).toThrow('invalid UTF-8');
   });

@@ -23,14 +23,14 @@ const record: FetchedRecord = {
 };
 
 describe('records as text', () => {
-  it('in the format of kcat', () => {
+  it('formats records with a kcat format string', () => {
     const format = withEscapes('%t %p %o %k=%s [%h] %T %K %S %% %%x\\t\\x41\\n');
     expect(recordFormatter(format, 'utf8')(record)).toBe(
       toByteText('topic 2 41 k=välue [a=1,b=NULL] 1700000000000 1 6 % %x\tA\n'),
     );
   });
 
-  it('preserve arbitrary bytes', () => {
+  it('preserves arbitrary bytes', () => {
     const value = Buffer.from([0x63, 0xe9, 0x00, 0xff]);
     expect(() => recordFormatter('%q', 'utf8')).toThrow('unknown token %q in --format');
     const format = withEscapes(toByteText('é\\xff%s'));
@@ -43,7 +43,7 @@ describe('records as text', () => {
     expect(recordFormatter('(%k)(%s)%K%S', 'utf8')(tombstone)).toBe('()()-1-1');
   });
 
-  it('reject invalid base64 and hex', () => {
+  it('rejects invalid base64 and hex', () => {
     expect(decodeText('YWI_ cQ==', 'base64')).toEqual(Buffer.from([0x61, 0x62, 0x3f, 0x71]));
     for (const text of ['a', 'YWJj!', '====']) {
       expect(() => decodeText(text, 'base64')).toThrow('is not base64');
@@ -55,7 +55,7 @@ describe('records as text', () => {
 });
 
 describe('tables', () => {
-  it('align text to the left and numbers to the right', () => {
+  it('aligns table text to the left and numbers to the right', () => {
     const text = tableText(
       ['NAME', 'COUNT'],
       [

@@ -22,7 +22,7 @@ function findCommand(words: readonly string[]): Command {
 /** The fixture writes `--key <key>` as `-k --key 1`. The digit says whether the option requires a value. */
 for (const line of lines) {
   const [words = '', takes = '', ...options] = line.split('\t');
-  it(`odradek ${words}`, () => {
+  it(`odradek ${words} accepts its released arguments and options`, () => {
     const command = findCommand(words.split(' ').filter((word) => word !== ''));
     const { registeredArguments } = command;
     const required = registeredArguments.filter((one) => one.required).length;

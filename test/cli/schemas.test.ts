@@ -33,7 +33,7 @@ async function run(...words: readonly string[]): Promise<string> {
   return stdout.toString();
 }
 
-it('registers, lists, shows, checks and deletes', async () => {
+it('registers, lists, shows, checks and deletes schemas', async () => {
   expect(await run('list')).toBe('no schemas\n');
   // Write the file with a BOM and CRLF, as a Windows editor does.
   writeFileSync(file, `\ufeff${JSON.stringify(order, null, 2).replaceAll('\n', '\r\n')}`);

@@ -49,7 +49,7 @@ it('lists the topics for "show tables"', async () => {
   expect(await sql('SHOW TABLES;')).toMatch(/^name\n.*^eu\.Cities\n.*^orders\n/ms);
 });
 
-it('has the metadata of records and nested fields as columns, and keeps every digit', async () => {
+it('exposes record metadata and nested fields as columns, without losing numeric precision', async () => {
   const query = `select id, items, "by".name, key, headers, partition, "offset", timestamp, 1.50 as d, 1.1::float as f from orders limit 1`;
   expect(await sql(query, '--json')).toBe(
     '{"id":9007199254740993,"items":[{"sku":"a","n":2}],"name":"Ann","key":"k","headers":{"trace":"t1"},' +
@@ -90,7 +90,7 @@ it('gives every field a type that all its values fit, whatever its name', async 
   expect(await sql('select count(mixed) as n from odd', '--json')).toBe('{"n":2}\n');
 });
 
-it('decodes Avro with its nullable fields, and says so if --schema is missing', async () => {
+it('decodes Avro with its nullable fields, and reports a missing --schema', async () => {
   const schema = join(directory, 'bill.avsc');
   writeFileSync(
     schema,
@@ -115,7 +115,7 @@ it('decodes Avro with its nullable fields, and says so if --schema is missing', 
   );
 });
 
-it('leaves out aborted transactions and records before --since', async () => {
+it('omits aborted transactions and records before --since', async () => {
   const client = new Client(kafka);
   const producer = new Producer(client, { transactionalId: 'sql', allowAutoTopicCreation: true });
   await producer.initTransactions();

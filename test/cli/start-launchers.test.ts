@@ -90,7 +90,7 @@ it('--with-parent stops the broker when the process that ran npx is killed', () 
   return expectNoSurvivor(['-e', test, JSON.stringify(npx)], 'SIGKILL');
 });
 
-describe('a taken port', () => {
+describe('a port in use', () => {
   async function takePort(): Promise<string> {
     const server = createServer().listen(0, '127.0.0.1');
     onTestFinished(() => void server.close());
@@ -111,13 +111,16 @@ describe('a taken port', () => {
     ['--brokers', '2', '--port'],
     ['--port', '0', '--schema-registry'],
     ['--port', '0', '--rest'],
-  ])('fails startup before the data directory is created (%s %s %s)', async (...args) => {
-    const dataDir = join(project, 'data');
-    await expectFailure(['--data-dir', dataDir, ...args, await takePort()]);
-    expect(existsSync(dataDir)).toBe(false);
-  });
+  ])(
+    'a port in use fails startup before the data directory is created (%s %s %s)',
+    async (...args) => {
+      const dataDir = join(project, 'data');
+      await expectFailure(['--data-dir', dataDir, ...args, await takePort()]);
+      expect(existsSync(dataDir)).toBe(false);
+    },
+  );
 
-  it('of the schema registry fails startup before "serving on" is printed', async () => {
+  it('a schema registry port in use fails startup before "serving on" is printed', async () => {
     await expectFailure([...IN_MEMORY, '--schema-registry', await takePort()]);
   });
 });

@@ -55,7 +55,7 @@ describe('a broker keeps running', () => {
   it.each([
     ['one broker', []],
     ['a cluster', ['--brokers', '3']],
-  ])('when its output pipes are closed: %s', async (_, more) => {
+  ])('a broker keeps running when its output pipes are closed: %s', async (_, more) => {
     const program = new Program([...ONE, '--memory', ...more]);
     const addresses = await program.serving();
     program.child.stdout!.destroy();
@@ -66,29 +66,35 @@ describe('a broker keeps running', () => {
   });
 
   // Windows terminates the processes of a closed console, so the broker shuts down there.
-  it.runIf(process.platform !== 'win32')('when its terminal closes', async () => {
-    const program = new Program([...ONE, '--memory']);
-    const addresses = await program.serving();
-    program.child.kill('SIGHUP');
-    await expectToServeOn(addresses);
-    expect(await program.stop()).toBe(0);
-  });
+  it.runIf(process.platform !== 'win32')(
+    'a broker keeps running when its terminal closes',
+    async () => {
+      const program = new Program([...ONE, '--memory']);
+      const addresses = await program.serving();
+      program.child.kill('SIGHUP');
+      await expectToServeOn(addresses);
+      expect(await program.stop()).toBe(0);
+    },
+  );
 
-  it.runIf(process.platform === 'linux')('when the disk of its log file is full', async () => {
-    const full = openSync('/dev/full', 'w');
-    const program = new Program([...ONE, '--memory', '--log-level', 'debug'], {
-      stdio: ['ignore', 'pipe', full],
-    });
-    await expectToServeOn(await program.serving());
-    expect(await program.stop()).toBe(0);
-  });
+  it.runIf(process.platform === 'linux')(
+    'a broker keeps running when the disk of its log file is full',
+    async () => {
+      const full = openSync('/dev/full', 'w');
+      const program = new Program([...ONE, '--memory', '--log-level', 'debug'], {
+        stdio: ['ignore', 'pipe', full],
+      });
+      await expectToServeOn(await program.serving());
+      expect(await program.stop()).toBe(0);
+    },
+  );
 });
 
 describe('a --data-dir that --memory ignores', () => {
   it.each([
     ['one broker', []],
     ['a cluster', ['--brokers', '2']],
-  ])('is named in a warning: %s', async (_, more) => {
+  ])('warns that --memory ignores --data-dir: %s', async (_, more) => {
     const unused = join(directory, 'unused');
     const program = new Program([...ONE, '--memory', '--data-dir', unused, ...more]);
     await program.serving();
@@ -100,7 +106,7 @@ describe('a --data-dir that --memory ignores', () => {
 });
 
 describe('the directory of a running broker', () => {
-  it('is locked against a second broker, but a copy of it can be used', async () => {
+  it('locks the data directory against a second broker, but a copy of it can be used', async () => {
     const [original, copy] = [join(directory, 'original'), join(directory, 'copy')];
     const first = new Program([...ONE, '--data-dir', original]);
     await first.serving();
@@ -115,7 +121,7 @@ describe('the directory of a running broker', () => {
 });
 
 describe('a dynamic config that would lock out all clients', () => {
-  it('is refused, and others can still connect, also after kill -9', async () => {
+  it('rejects a dynamic config that would lock out all clients, which can still connect, also after kill -9', async () => {
     const args = [...ONE, '--data-dir', directory];
     const before = new Program(args);
     const [address] = await before.serving();
@@ -123,21 +129,21 @@ describe('a dynamic config that would lock out all clients', () => {
     for (const name of ['max.connections', 'max.connection.creation.rate']) {
       const configs = [{ name, configOperation: 0, value: '0' }];
       const resources = [{ resourceType: 4, resourceName: '', configs }];
-      const { responses } = await client.ask('IncrementalAlterConfigs', 1, { resources });
+      const { responses } = await client.request('IncrementalAlterConfigs', 1, { resources });
       expect(responses).toMatchObject([{ errorCode: ErrorCode.INVALID_REQUEST }]);
     }
     await before.stop('SIGKILL');
     const after = new Program(args);
     const [newAddress] = await after.serving();
     const another = await TcpClient.open(portOf(newAddress!));
-    expect(await another.ask('ApiVersions', 0, {})).toMatchObject({ errorCode: 0 });
+    expect(await another.request('ApiVersions', 0, {})).toMatchObject({ errorCode: 0 });
     await another.close();
     expect(await after.stop()).toBe(0);
   });
 });
 
 describe('a cluster whose parent was killed', () => {
-  it('shuts down, even if its directory is removed meanwhile', async () => {
+  it('a cluster whose parent was killed shuts down, even if its directory is removed meanwhile', async () => {
     const program = new Program([...ONE, '--brokers', '3', '--data-dir', directory]);
     const addresses = await program.serving();
     await program.stop('SIGKILL');

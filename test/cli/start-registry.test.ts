@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
-import { ask } from '../schema-registry/registry-client.ts';
+import { sendRequest } from '../schema-registry/registry-client.ts';
 import { buildProgram, killAll, Program } from './program-process.ts';
 
 let directory = '';
@@ -31,12 +31,16 @@ it('keeps its schemas with the data of the broker', async () => {
   const args = ['start', '--port', '0', '--schema-registry', '0', '--data-dir', directory];
   const before = new Program(args);
   const schema = { schema: '"int"' };
-  expect(await ask(await registryOf(before), 'POST /subjects/a/versions', schema)).toMatchObject({
+  expect(
+    await sendRequest(await registryOf(before), 'POST /subjects/a/versions', schema),
+  ).toMatchObject({
     body: { id: 1 },
   });
   expect(await before.stop()).toBe(0);
   const after = new Program(args);
-  expect(await ask(await registryOf(after), 'GET /subjects')).toMatchObject({ body: ['a'] });
+  expect(await sendRequest(await registryOf(after), 'GET /subjects')).toMatchObject({
+    body: ['a'],
+  });
   expect(await after.stop()).toBe(0);
 });
 
@@ -49,7 +53,7 @@ it('works in a container that cannot reach the advertised address of its broker'
     KAFKA_LOG_DIRS: directory,
   };
   const program = new Program(['start', '--container'], { env });
-  const registered = await ask(await registryOf(program), 'POST /subjects/a/versions', {
+  const registered = await sendRequest(await registryOf(program), 'POST /subjects/a/versions', {
     schema: '"int"',
   });
   expect(registered).toMatchObject({ body: { id: 1 } });

@@ -141,7 +141,7 @@ describe('a streams group', { shuffle: false }, () => {
     });
   });
 
-  it('is described with its tasks', async () => {
+  it('describes a streams group with its tasks', async () => {
     await join();
     const active = ['0_0', '0_1', '1_0', '1_1'];
     expect(await runJson('groups describe words')).toMatchObject([
@@ -170,7 +170,7 @@ describe('a streams group', { shuffle: false }, () => {
     expect(await run('groups describe words')).toContain(active.join(' '));
   });
 
-  it('is described in the format of kafka-streams-groups', async () => {
+  it('describes a streams group in the format of kafka-streams-groups', async () => {
     const describe = 'kafka-streams-groups --describe --group words';
     expect(await run('kafka-streams-groups --list')).toBe('words\n');
     expect(columns(await run('kafka-streams-groups --list --state stable'))).toEqual([
@@ -196,7 +196,7 @@ describe('a streams group', { shuffle: false }, () => {
     );
   });
 
-  it('is neither reset nor deleted while it has members', async () => {
+  it('neither resets nor deletes a streams group while it has members', async () => {
     const reset = '--reset-offsets --group words --input-topic lines --to-latest --execute';
     expect(await run(`kafka-streams-groups ${reset}`)).toContain('but the current state is Stable');
     await expect(
@@ -211,7 +211,7 @@ describe('a streams group', { shuffle: false }, () => {
     );
   });
 
-  it('is reset', async () => {
+  it('resets the offsets of a streams group', async () => {
     await beat({ memberEpoch: -1 });
     expect(await run('groups reset-offsets words --topic lines --to-latest --execute')).toMatch(
       /words +lines +0 +- +3/,
@@ -234,7 +234,7 @@ describe('a streams group', { shuffle: false }, () => {
     expect(await run('topics list')).not.toContain('changelog');
   });
 
-  it('has the offsets of its input topics deleted', async () => {
+  it('deletes the input topic offsets of a streams group', async () => {
     expect(
       await run('kafka-streams-groups --delete-offsets --group words --input-topic lines:1'),
     ).toContain('Request succeeded for deleting offsets from group words.');
@@ -243,7 +243,7 @@ describe('a streams group', { shuffle: false }, () => {
     ]);
   });
 
-  it('is deleted with the topics of the application', async () => {
+  it('deletes a streams group with the topics of the application', async () => {
     expect(
       (await run('kafka-streams-groups --delete --group words --delete-all-internal-topics')).split(
         '\n',

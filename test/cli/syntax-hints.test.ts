@@ -27,13 +27,13 @@ describe('hints for the syntax of Kafka’s tools', () => {
     );
   }
 
-  it('are not given for other mistakes', () => {
+  it('syntax hints are not given for other mistakes', () => {
     for (const typed of ['', 'topics lst', 'consume a --frm-beginning', 'start --prot 1']) {
       expect(findHint(typed.split(' '))).toBeNull();
     }
   });
 
-  it('are printed after the error', async () => {
+  it('syntax hints are printed after the error', async () => {
     const words = ['topics', '--list'];
     const { stderr } = await runCommand(words, [], () => runCommandLine(words));
     expect(stderr).toBe(
@@ -43,7 +43,7 @@ describe('hints for the syntax of Kafka’s tools', () => {
     expect(process.exitCode).toBe(1);
   });
 
-  it('are not printed for --help', async () => {
+  it('syntax hints are not printed for --help', async () => {
     const { stdout, stderr } = await runCommand([], [], () => runCommandLine(['topics', '--help']));
     expect(stdout.toString()).toContain('Usage: odradek topics');
     expect(stderr).toBe('');

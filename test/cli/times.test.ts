@@ -18,7 +18,7 @@ describe('parseSince', () => {
     it(text, () => expect(parseSince(text, NOW_MS)).toBe(NOW_MS - durationMs));
   }
 
-  it('an instant', () => {
+  it('parses an instant, and clamps a long duration to the epoch', () => {
     expect(parseSince('1700000000000', NOW_MS)).toBe(1_700_000_000_000);
     expect(parseSince('2026-11-20T12:00:00Z', 0)).toBe(NOW_MS);
     expect(parseSince('100000w', NOW_MS)).toBe(0);

@@ -60,14 +60,14 @@ async function json<T>(...words: string[]): Promise<T> {
 
 async function call(api: 'InitProducerId' | 'EndTxn', version: number, body: Message) {
   for (let tries = 0; ; tries++) {
-    const response = await client.askAny(api, version, body);
+    const response = await client.requestAny(api, version, body);
     if (!RETRIED.includes(response['errorCode']) || tries === TRIES_MAX) return response;
     await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
   }
 }
 
 async function initProducer(transactionalId: string): Promise<Producer> {
-  await client.askAny('FindCoordinator', 4, {
+  await client.requestAny('FindCoordinator', 4, {
     keyType: 1,
     coordinatorKeys: [transactionalId],
     key: '',
@@ -95,7 +95,7 @@ async function produce(
   const records = batchOf(values, { ...producer, baseSequence: 0, isTransactional: true });
   const { transactionalId } = producer;
   const request = { ...produceRequest('t', partition, records), transactionalId, acks: -1 };
-  const response = await client.askAny('Produce', version, request as Message);
+  const response = await client.requestAny('Produce', version, request as Message);
   expect(response).toMatchObject({ responses: [{ partitionResponses: [{ errorCode: 0 }] }] });
 }
 
@@ -152,7 +152,7 @@ describe('transactions of one broker', { shuffle: false }, () => {
   });
 
   describe('a hanging transaction', () => {
-    it('is seen, found and aborted', async () => {
+    it('shows, finds and aborts a hanging transaction', async () => {
       const old = await initProducer('old');
       await produce(old, 1, ['h1', 'h2'], 9);
       await run('produce', 't', 'behind', '-p', '1', '-q');
@@ -199,7 +199,7 @@ describe('transactions of one broker', { shuffle: false }, () => {
       );
     });
 
-    it('is aborted by producer and epochs, unless they are wrong', async () => {
+    it('aborts a hanging transaction by producer id and epochs, unless they are wrong', async () => {
       const old = await initProducer('older');
       await produce(old, 1, ['h'], 9);
       const epochs = ['--producer-epoch', '0', '--coordinator-epoch', '-1'];
@@ -211,7 +211,7 @@ describe('transactions of one broker', { shuffle: false }, () => {
       );
     });
 
-    it('is not reported if its coordinator knows it', async () => {
+    it('does not report a transaction as hanging if its coordinator knows it', async () => {
       const one = await initProducer('alive');
       await produce(one, 0, ['x'], 12);
       const found = await json('find-hanging', '--topic', 't', '--max-transaction-timeout', '0');
@@ -249,7 +249,7 @@ describe('transactions of one broker', { shuffle: false }, () => {
         'broker 7 is not available',
         ['describe-producers', '--topic', 't', '--partition', '0', '--broker-id', '7'],
       ],
-    ])('says %s', async (message, words) => {
+    ])('fails with: %s', async (message, words) => {
       await expect(transactions(...words)).rejects.toThrow(message);
     });
   });

@@ -8,7 +8,7 @@ import { LogManager } from '../../src/broker/log/manager/log-manager.ts';
 import { FileDisk } from '../../src/broker/runtime/disk/file-disk.ts';
 import { verifyDirectory } from '../../src/cli/storage/verify.ts';
 import { lockDirectories } from '../../src/platform/files/directory-lock.ts';
-import { batchOf, Lines, smallConfig, WALL_MS } from '../broker/log/store.ts';
+import { batchOf, CapturingLogger, smallConfig, WALL_MS } from '../broker/log/store.ts';
 
 let root = '';
 
@@ -29,7 +29,7 @@ function fill(stopsCleanly: boolean): void {
   const config = smallConfig();
   const manager = new LogManager(disk, {
     directories: [{ path: root, directoryId: ZERO_UUID }],
-    logger: new Lines(),
+    logger: new CapturingLogger(),
     prng: new Prng(1),
   });
   manager.loadAll(0, WALL_MS, () => config);

@@ -35,13 +35,15 @@ async function iterate(): Promise<{ topics: string[]; requests: string[] }> {
   return { topics, requests: request.mock.calls.map(([api]) => api.name) };
 }
 
-it('yields each topic once and whole, without an all-topics Metadata request', async () => {
+it('describes each topic once with all its partitions, without an all-topics Metadata request', async () => {
   const requests = Array(4).fill('DescribeTopicPartitions');
   expect(await iterate()).toEqual({ topics: EXPECTED, requests });
 });
 
 it('falls back to Metadata on a broker without DescribeTopicPartitions', async () => {
-  using _serves = vi.spyOn(await client.connectionToAny(), 'serves').mockReturnValueOnce(false);
+  using _serves = vi
+    .spyOn(await client.connectionToAny(), 'supportsApi')
+    .mockReturnValueOnce(false);
   expect(await iterate()).toEqual({ topics: EXPECTED, requests: ['Metadata'] });
 });
 

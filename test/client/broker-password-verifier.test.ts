@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, it } from 'vitest';
-import { BrokerPasswords } from '../../src/client/broker-password-verifier.ts';
+import { BrokerPasswordVerifier } from '../../src/client/broker-password-verifier.ts';
 import { startBroker } from '../../src/index.ts';
 
 it('checks the password, even for a server that authenticates with a token itself', async () => {
@@ -20,7 +20,7 @@ it('checks the password, even for a server that authenticates with a token itsel
       ['sasl.oauthbearer.token.endpoint.url', pathToFileURL(token).href],
     ]);
     const { bootstrapServers } = broker;
-    const passwords = new BrokerPasswords({ bootstrapServers, properties });
+    const passwords = new BrokerPasswordVerifier({ bootstrapServers, properties });
     expect(await passwords.check('alice', 'secret')).toBe(true);
     expect(await passwords.check('alice', 'wrong')).toBe(false);
   } finally {
@@ -47,7 +47,10 @@ it('limits concurrent password checks, and completes all of them', async () => {
   await new Promise<void>((resolve) => broker.listen(0, '127.0.0.1', resolve));
   const { port } = broker.address() as AddressInfo;
   const properties = new Map([['security.protocol', 'SASL_PLAINTEXT']]);
-  const passwords = new BrokerPasswords({ bootstrapServers: `127.0.0.1:${port}`, properties });
+  const passwords = new BrokerPasswordVerifier({
+    bootstrapServers: `127.0.0.1:${port}`,
+    properties,
+  });
   const names = Array.from({ length: 100 }, (_, at) => `user${at}`);
   const answers = await Promise.allSettled(names.map((name) => passwords.check(name, 'secret')));
   broker.close();
@@ -61,7 +64,7 @@ it('rejects a wrong password when only one of the brokers is reachable', async (
   await new Promise<void>((resolve) => gone.listen(0, '127.0.0.1', resolve));
   const { port } = gone.address() as AddressInfo;
   const broker = await startBroker({ port: 0, users: { alice: 'secret' } });
-  const passwords = new BrokerPasswords({
+  const passwords = new BrokerPasswordVerifier({
     bootstrapServers: `127.0.0.1:${port},${broker.bootstrapServers}`,
     properties: new Map([['security.protocol', 'SASL_PLAINTEXT']]),
   });

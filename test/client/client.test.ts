@@ -28,7 +28,7 @@ describe('bootstrap servers', () => {
     it(text, () => expect(parseBootstrapServers(text)).toEqual(expected));
   }
   for (const text of ['', 'a:b', 'a:0', 'a:70000', '::1:9092', 'http://a:1']) {
-    it(`refuses ${JSON.stringify(text)}`, () => {
+    it(`rejects the bootstrap servers ${JSON.stringify(text)}`, () => {
       expect(() => parseBootstrapServers(text)).toThrow('is not a valid broker address');
     });
   }

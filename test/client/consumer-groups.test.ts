@@ -124,7 +124,7 @@ it('completes a cooperative handover although the revocation listener throws', a
   await client.close();
 });
 
-it('passes user data through an assignor of the caller, without a consumer', async () => {
+it('passes user data through a custom assignor, without a consumer', async () => {
   const topic = await newTopic();
   const assignor: Assignor = {
     name: 'last-only',
@@ -143,7 +143,7 @@ it('passes user data through an assignor of the caller, without a consumer', asy
   await client.close();
 });
 
-it('balances with the sticky assignor, and moves only what it must', async () => {
+it('balances with the sticky assignor, and moves as few partitions as possible', async () => {
   const member = (memberId: string, topics: string[], owned: number[]): MemberSubscription => {
     const partitions = owned.map((partition) => ({ topic: 'a', partition }));
     return { memberId, groupInstanceId: null, topics, owned: partitions, userData: null };

@@ -48,7 +48,7 @@ async function read(consumer: Consumer, count: number): Promise<string[]> {
   return values;
 }
 
-it('returns whole batches, and the records from the position on', async () => {
+it('returns whole batches, and only the records at or after the position', async () => {
   const { first, consumer, write } = await open();
   await write(0, 'a', 'b', 'c');
   consumer.seek({ ...first, nextOffset: 1 });
@@ -82,7 +82,7 @@ it('discards a response that arrives after a seek', async () => {
   expect(fault.hits).toBe(1);
 });
 
-it('knows its lag', async () => {
+it('reports its lag after the first fetch', async () => {
   const { first, consumer, write } = await open({ maxBytes: 1 });
   await write(0, 'a');
   await write(0, 'b', 'c');

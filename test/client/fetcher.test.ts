@@ -105,7 +105,7 @@ function fetcherOf(response: FetchResponse, partitionCount: number): Fetcher {
   return fetcher;
 }
 
-it('fetches the partitions that had to wait first, across topics', async () => {
+it('fetches the partitions that were not served last time first, across topics', async () => {
   const client = {
     // One partition fills each response, and a-1 is empty.
     fetchFrom: async (_leaderId: number, _: unknown, { topics }: FetchRequest) => {

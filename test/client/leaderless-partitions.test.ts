@@ -84,7 +84,7 @@ async function waitForPrinted(names: readonly string[], expected: string[]): Pro
   }
 }
 
-it('are read as soon as they have a leader, whether it was missing at startup or lost later', async () => {
+it('reads leaderless partitions as soon as they have a leader, whether it was missing at startup or lost later', async () => {
   const assigned = newConsumer('assigned');
   const subscribed = newConsumer('subscribed');
   const { stderr } = await runCommand([], [], async () => {
@@ -123,7 +123,7 @@ it('are read as soon as they have a leader, whether it was missing at startup or
   await Promise.all([assigned.close(), subscribed.close()]);
 });
 
-it('are reported once, however many responses arrive for the other partitions', async () => {
+it('reports leaderless partitions once, however many responses arrive for the other partitions', async () => {
   const { stderr } = await runCommand([], [], async () => {
     const following = consume('patient', '-n', '13');
     const seen = ['0=a', '0=b', '1=a', '1=b', '2=a', '2=b'];
@@ -143,7 +143,7 @@ it('are reported once, however many responses arrive for the other partitions', 
   expect(new Set(notes).size).toBe(notes.length);
 });
 
-it('are waited for when there is nothing else to read', async () => {
+it('waits for leaderless partitions when there is nothing else to read', async () => {
   const { lookUpTopics } = Client.prototype;
   // Simulate an election that has finished by the next metadata lookup.
   const first = vi.spyOn(Client.prototype, 'lookUpTopics').mockImplementationOnce(async function (
@@ -164,7 +164,7 @@ it('are waited for when there is nothing else to read', async () => {
   first.mockRestore();
 });
 
-it('do not block a test from producing to the other partitions', async () => {
+it('leaderless partitions do not block a test from producing to the other partitions', async () => {
   const written = async (partition: number): Promise<unknown[]> => {
     const records = await kafka.records('written', { partition });
     return records.map(({ value }) => value);
@@ -185,7 +185,7 @@ it('do not block a test from producing to the other partitions', async () => {
   expect(await written(led)).toEqual(expect.arrayContaining(['there', 'any']));
 });
 
-it('get no records without a key while the metadata still lists their leader', async () => {
+it('leaderless partitions get no keyless records while the metadata still lists their leader', async () => {
   await client.getTopics(['written']);
   await last.kill();
   const records = ['x', 'y', 'z'].map((value) => ({ value }));
@@ -196,7 +196,7 @@ it('get no records without a key while the metadata still lists their leader', a
   }, 60_000);
 });
 
-it('do not make a member leave its group', async () => {
+it('leaderless partitions do not make a member leave its group', async () => {
   const names = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h'];
   const coordinators = await Promise.all(names.map((name) => client.findGroupCoordinator(name)));
   const groupId = names[coordinators.findIndex((nodeId) => nodeId !== last.nodeId)]!;

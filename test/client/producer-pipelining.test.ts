@@ -129,7 +129,7 @@ it('leaves no gap when a batch is rejected, and can be used again', async () => 
   expect(await stored(topic)).toEqual([...VALUES.slice(0, 150), 'later']);
 });
 
-it('holds its caller back while the buffer is full', async () => {
+it('applies backpressure while the buffer is full', async () => {
   const topic = await newTopic();
   const producer = new Producer(client, { bufferBytes: 500, lingerMs: Infinity });
   let unacknowledgedMax = 0;
@@ -137,14 +137,14 @@ it('holds its caller back while the buffer is full', async () => {
     producer.append(topic, recordOf(value));
     const acknowledged = producer.deliveries(topic).get(0)?.count ?? 0;
     unacknowledgedMax = Math.max(unacknowledgedMax, index + 1 - acknowledged);
-    if (producer.isFull) await producer.waitForRoom();
+    if (producer.isFull) await producer.waitForBufferSpace();
   }
   await producer.flush();
   expect(unacknowledgedMax).toBeLessThan(60);
   expect(await stored(topic)).toEqual(VALUES);
 });
 
-it('sends without a flush once the linger time is over', async () => {
+it('sends without a flush once the linger time has elapsed', async () => {
   const topic = await newTopic();
   new Producer(client, { lingerMs: 20 }).append(topic, recordOf('a'));
   expect(await kafka.records(topic, { count: 1 })).toMatchObject([{ value: 'a' }]);

@@ -45,7 +45,7 @@ async function valuesIn(topic: string): Promise<unknown[]> {
 }
 
 describe('records', () => {
-  it('share batches, and each gets its own offset', async () => {
+  it('records share batches, and each gets its own offset', async () => {
     const values = Array.from({ length: 500 }, (_, i) => `v${i}`);
     const sent = await Promise.all(values.map((value) => send('orders', value)));
     expect(sent.map(({ offset }) => offset)).toEqual(values.map((_, i) => i));
@@ -54,7 +54,7 @@ describe('records', () => {
     expect(produces.length).toBeLessThan(5);
   });
 
-  it('are written once when the response is lost', async () => {
+  it('records are written once when the response is lost', async () => {
     const fault = kafka.faults.add({
       api: 'Produce',
       topic: 'lost',
@@ -75,7 +75,7 @@ describe('records', () => {
     'OUT_OF_ORDER_SEQUENCE_NUMBER',
     'UNKNOWN_PRODUCER_ID',
     'INVALID_PRODUCER_EPOCH',
-  ])('are written once when the leader does not know the producer: %s', async (error) => {
+  ])('records are written once when the leader does not know the producer: %s', async (error) => {
     await send(error, 'a');
     const fault = kafka.faults.add({ api: 'Produce', topic: error, error, times: 1 });
     for (const value of ['b', 'c']) await send(error, value);
@@ -83,7 +83,7 @@ describe('records', () => {
     expect(await valuesIn(error)).toEqual(['a', 'b', 'c']);
   });
 
-  it('are not resent without a producer id when the response is lost', async () => {
+  it('records are not resent without a producer id when the response is lost', async () => {
     const other = new Client({ ...kafka, clientId: 'without-id' });
     const error = 'CLUSTER_AUTHORIZATION_FAILED';
     kafka.faults.add({ api: 'InitProducerId', clientId: 'without-id', error });
@@ -99,7 +99,7 @@ describe('records', () => {
     expect(await valuesIn('unsure')).toEqual(['a']);
   });
 
-  it('without a key go to partitions that have a leader', async () => {
+  it('records without a key go to partitions that have a leader', async () => {
     const answer = { errorCode: 0, baseOffset: 0, logAppendTimeMs: -1, recordErrors: [] };
     const response = {
       responses: [
@@ -120,7 +120,7 @@ describe('records', () => {
     expect(sent.map(({ partition }) => partition)).toEqual([0, 2, 0, 2]);
   });
 
-  it('can go to a newly added partition', async () => {
+  it('records can go to a newly added partition', async () => {
     const to = (partition: number): Promise<SentRecord> => {
       const record = { key: null, value: null, headers: [], timestampMs: Date.now(), partition };
       return producer.send('growing', record);
@@ -134,7 +134,7 @@ describe('records', () => {
     expect(await to(1)).toMatchObject({ partition: 1, offset: 0 });
   });
 
-  it('are sent in smaller batches when the topic limits the batch size', async () => {
+  it('records are sent in smaller batches when the topic limits the batch size', async () => {
     const values = Array.from({ length: 20 }, (_, i) => `${i}`.padEnd(200));
     const tooLarge = send('small', 'x'.repeat(2000));
     const sent = Promise.all(values.map((value) => send('small', value)));
@@ -143,7 +143,7 @@ describe('records', () => {
     expect(await valuesIn('small')).toEqual(values);
   });
 
-  it('that are tiny are also sent in smaller batches', async () => {
+  it('tiny records are also sent in smaller batches', async () => {
     const { length } = await valuesIn('small');
     const sent = await Promise.all(
       Array.from({ length: 500 }, (_, i) => send('small', `${i % 10}`)),
@@ -151,7 +151,7 @@ describe('records', () => {
     expect(sent.map(({ offset }) => offset)).toEqual(sent.map((_, i) => length + i));
   });
 
-  it('that are rejected do not fail the other records of their batch', async () => {
+  it('rejected records do not fail the other records of their batch', async () => {
     const sent = await Promise.allSettled([
       send('keyed', 'a', 'k1'),
       send('keyed', 'without a key'),

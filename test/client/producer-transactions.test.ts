@@ -52,7 +52,7 @@ async function open(version: number, name = `t${nameCount++}`, options: Producer
 }
 
 describe.each([1, 2])('transaction version %i', (version) => {
-  it('shows committed records and hides aborted ones', async () => {
+  it('makes committed records visible, but not aborted ones', async () => {
     const { name, producer, write, commit, read } = await open(version);
     await commit('a', 'b');
     producer.beginTransaction();

@@ -58,7 +58,7 @@ async function stored(): Promise<unknown[][]> {
 }
 
 describe('records are written once and in order', () => {
-  it('when half of the responses are lost', async () => {
+  it('writes records once and in order when half of the responses are lost', async () => {
     const fault = kafka.faults.add({
       api: 'Produce',
       connection: 'close',
@@ -78,7 +78,7 @@ describe('records are written once and in order', () => {
     expect([first!.lastOffset, second!.lastOffset]).toEqual(sent.map(({ length }) => length - 1));
   });
 
-  it('when the leader moves during retries', async () => {
+  it('writes records once and in order when the leader moves during retries', async () => {
     await kafka.moveLeader(topicName, 0, 1);
     const fault = kafka.faults.add({ api: 'Produce', connection: 'close', when: 'after' });
     const producer = await newProducer();
@@ -105,7 +105,7 @@ describe('records are written once and in order', () => {
     },
   );
 
-  it('when there is no leader for a while', async () => {
+  it('writes records once and in order when there is no leader for a while', async () => {
     const producer = await newProducer();
     kafka.faults.add({ api: 'Produce', error: 'NOT_LEADER_OR_FOLLOWER', times: 1 });
     const error = 'LEADER_NOT_AVAILABLE';
@@ -116,7 +116,7 @@ describe('records are written once and in order', () => {
     expect(await stored()).toEqual(sent);
   });
 
-  it('when retries take a while, and the producer reports why', async () => {
+  it('writes records once and in order when retries take a while, and the producer reports why', async () => {
     const fault = kafka.faults.add({ api: 'Produce', error: 'NOT_ENOUGH_REPLICAS' });
     const told: string[] = [];
     const onTrouble = ({ message }: Error): void => {
@@ -130,7 +130,7 @@ describe('records are written once and in order', () => {
     expect(await stored()).toEqual(sent);
   });
 
-  it('when the leader returns DUPLICATE_SEQUENCE_NUMBER', async () => {
+  it('writes records once and in order when the leader returns DUPLICATE_SEQUENCE_NUMBER', async () => {
     const error = 'DUPLICATE_SEQUENCE_NUMBER';
     kafka.faults.add({ api: 'Produce', error, when: 'after', partition: 0, times: 1 });
     const producer = await newProducer();
@@ -144,16 +144,19 @@ describe('records are written once and in order', () => {
     'OUT_OF_ORDER_SEQUENCE_NUMBER',
     'UNKNOWN_PRODUCER_ID',
     'INVALID_PRODUCER_EPOCH',
-  ])('when the leader does not know the producer: %s', async (error) => {
-    const fault = kafka.faults.add({ api: 'Produce', error, partition: 0, times: 1 });
-    const producer = await newProducer();
-    for (let i = 0; i < 2; i++) {
-      add(producer);
-      await producer.flush();
-    }
-    expect(fault.hits).toBe(1);
-    expect(await stored()).toEqual(sent);
-  });
+  ])(
+    'writes records once and in order when the leader does not know the producer: %s',
+    async (error) => {
+      const fault = kafka.faults.add({ api: 'Produce', error, partition: 0, times: 1 });
+      const producer = await newProducer();
+      for (let i = 0; i < 2; i++) {
+        add(producer);
+        await producer.flush();
+      }
+      expect(fault.hits).toBe(1);
+      expect(await stored()).toEqual(sent);
+    },
+  );
 });
 
 it('uses the other known brokers when the bootstrap server is gone', async () => {
@@ -169,7 +172,7 @@ it('uses the other known brokers when the bootstrap server is gone', async () =>
 describe('a producer id', () => {
   const count = (): number => kafka.requests({ api: 'InitProducerId' }).length;
 
-  it('is reused by consecutive producers', async () => {
+  it('a producer id is reused by consecutive producers', async () => {
     for (let i = 0; i < 2; i++) {
       const before = count();
       for (let j = 0; j < 3; j++) {
@@ -182,7 +185,7 @@ describe('a producer id', () => {
     expect(await stored()).toEqual(sent);
   });
 
-  it('is not requested without acks=all or without idempotence', async () => {
+  it('a producer id is not requested without acks=all or without idempotence', async () => {
     const before = count();
     for (const options of [{ acks: 1 }, { isIdempotent: false }] as const) {
       const producer = await newProducer(options);
@@ -193,7 +196,7 @@ describe('a producer id', () => {
     expect(await stored()).toEqual(sent);
   });
 
-  it('is not required when the principal is not authorized to get one', async () => {
+  it('a producer id is not required when the principal is not authorized to get one', async () => {
     const other = new Client(kafka);
     const error = 'CLUSTER_AUTHORIZATION_FAILED';
     const fault = kafka.faults.add({ api: 'InitProducerId', error });

@@ -14,8 +14,8 @@ function assigned(
   );
 }
 
-describe('ranges of partitions', () => {
-  it('are assigned in member id order, and the first members get one more partition', () => {
+describe('the range assignor', () => {
+  it('assigns ranges in member id order, and gives the first members one more partition', () => {
     expect(assigned({ b: ['t'], a: ['t'], c: ['t'] }, { t: 5 })).toEqual({
       a: 't:0,1',
       b: 't:2,3',
@@ -23,7 +23,7 @@ describe('ranges of partitions', () => {
     });
   });
 
-  it('are assigned only to subscribers of the topic', () => {
+  it('assigns ranges only to subscribers of the topic', () => {
     expect(assigned({ a: ['t', 'u'], b: ['u'], c: [] }, { t: 2, u: 1 })).toEqual({
       a: 't:0,1 u:0',
       b: '',
@@ -31,7 +31,7 @@ describe('ranges of partitions', () => {
     });
   });
 
-  it('skip topics that do not exist', () => {
+  it('skips topics that do not exist', () => {
     expect(assigned({ a: ['gone', 't'] }, { t: 1 })).toEqual({ a: 't:0' });
   });
 });

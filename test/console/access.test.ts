@@ -1,8 +1,8 @@
 /** Tests how the console manages SCRAM users, ACLs and quotas. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import type { Acl, NewQuota, NewUser, Sheet } from '../../src/console/api-types.ts';
+import type { Acl, ClusterTable, NewQuota, NewUser } from '../../src/console/api-types.ts';
 import { type Broker, startBroker } from '../../src/index.ts';
-import { type Answer, askOf, tokenOf } from './api-client.ts';
+import { type ApiResponse, callApi, tokenOf } from './api-client.ts';
 
 let broker: Broker;
 let token: string;
@@ -21,18 +21,18 @@ function ask<T = { readonly error?: string }>(
   method: string,
   table: string,
   body?: object,
-): Promise<Answer<T>> {
-  return askOf<T>(broker, method, `sheet?name=${table}`, { 'x-odradek-token': token }, body);
+): Promise<ApiResponse<T>> {
+  return callApi<T>(broker, method, `sheet?name=${table}`, { 'x-odradek-token': token }, body);
 }
 
 /** Adds an entry, checks that the table lists it as `row`, and removes it through that row's delete target. */
 async function expectRow(table: string, made: object, row: readonly unknown[]): Promise<void> {
   expect(await ask('POST', table, made)).toEqual({ status: 200, body: {} });
-  const { body } = await ask<Sheet>('GET', table);
+  const { body } = await ask<ClusterTable>('GET', table);
   const at = body.rows.findIndex((it) => JSON.stringify(it) === JSON.stringify(row));
   expect([body.rows, at]).not.toEqual([body.rows, -1]);
   expect((await ask('DELETE', table, body.targets![at])).status).toBe(200);
-  const after = (await ask<Sheet>('GET', table)).body;
+  const after = (await ask<ClusterTable>('GET', table)).body;
   expect(after.rows).not.toContainEqual(row);
 }
 
@@ -56,7 +56,7 @@ it('adds and removes ACLs', async () => {
   await ask('POST', 'acls', { ...acl, operation: 'WRITE' });
   // Deleting the READ ACL must leave the WRITE ACL in place.
   await ask('DELETE', 'acls', acl);
-  expect((await ask<Sheet>('GET', 'acls')).body.rows).toEqual([
+  expect((await ask<ClusterTable>('GET', 'acls')).body.rows).toEqual([
     Object.values({ ...acl, operation: 'WRITE' }),
   ]);
   expect((await ask('DELETE', 'acls', acl)).status).toBe(404);
@@ -96,6 +96,6 @@ it('rejects incomplete or invalid entries, and changes nothing', async () => {
   expect(answers.filter(({ body }) => !body.error)).toEqual([]);
   expect((await ask('POST', 'brokers', {})).status).toBe(404);
   for (const table of ['users', 'quotas']) {
-    expect((await ask<Sheet>('GET', table)).body.rows).toEqual([]);
+    expect((await ask<ClusterTable>('GET', table)).body.rows).toEqual([]);
   }
 });

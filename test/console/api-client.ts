@@ -8,15 +8,15 @@ export async function tokenOf({ adminUrl }: Pick<Broker, 'adminUrl'>): Promise<s
   return TOKEN.exec(page)![1]!;
 }
 
-export type Answer<T> = { readonly status: number; readonly body: T };
+export type ApiResponse<T> = { readonly status: number; readonly body: T };
 
-export async function askOf<T>(
+export async function callApi<T>(
   { adminUrl }: Pick<Broker, 'adminUrl'>,
   method: string,
   path: string,
   headers: Record<string, string>,
   body?: object,
-): Promise<Answer<T>> {
+): Promise<ApiResponse<T>> {
   const json = body === undefined ? {} : { 'content-type': 'application/json' };
   const response = await fetch(`${adminUrl}/console/api/${path}`, {
     method,

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import type { ConnectorView, Session } from '../../src/console/api-types.ts';
 import { startTestBroker } from '../../src/testing/index.ts';
-import { askOf, tokenOf } from './api-client.ts';
+import { callApi, tokenOf } from './api-client.ts';
 
 it('reports a failed task, restarts it, lists its offsets, and pauses it', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'odradek-sink-'));
@@ -24,24 +24,24 @@ it('reports a failed task, restarts it, lists its offsets, and pauses it', async
     .connector(name)
     .apply({ 'connector.class': 'FileStreamSink', file, topics: 'orders' });
   const token = { 'x-odradek-token': await tokenOf(kafka) };
-  expect((await askOf(kafka, 'GET', 'connectors', token)).status).toBe(401);
-  const login = await askOf<Session>(kafka, 'POST', 'login', token, {
+  expect((await callApi(kafka, 'GET', 'connectors', token)).status).toBe(401);
+  const login = await callApi<Session>(kafka, 'POST', 'login', token, {
     user: 'alice',
     password: 'secret',
   });
   const own = { ...token, 'x-odradek-session': login.body.session };
   const query = new URLSearchParams({ name });
   const view = async (): Promise<ConnectorView> =>
-    (await askOf<ConnectorView>(kafka, 'GET', `connector?${query}`, own)).body;
+    (await callApi<ConnectorView>(kafka, 'GET', `connector?${query}`, own)).body;
   const act = async (action: object): Promise<void> => {
-    const sent = await askOf(kafka, 'POST', `connector/action?${query}`, own, action);
+    const sent = await callApi(kafka, 'POST', `connector/action?${query}`, own, action);
     expect(sent).toEqual({ status: 200, body: {} });
   };
   const becomes = (expected: object): Promise<void> =>
     expect.poll(view, { timeout: 60_000, interval: 200 }).toMatchObject(expected);
 
   await becomes({ tasks: [{ state: 'FAILED', trace: expect.stringContaining('missing') }] });
-  expect((await askOf(kafka, 'GET', 'connectors', own)).body).toMatchObject({
+  expect((await callApi(kafka, 'GET', 'connectors', own)).body).toMatchObject({
     connectors: [{ name, type: 'sink', className: expect.stringContaining('FileStreamSink') }],
   });
   mkdirSync(join(directory, 'missing'));

@@ -5,20 +5,20 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { Client } from '../../src/client/client.ts';
 import { commitOffsets } from '../../src/client/commit-offsets.ts';
 import {
+  type ClusterTable,
   CONSOLE_ROUTES,
   type FlowView,
   type GroupList,
   type GroupView,
   type RecordPage,
-  type Sheet,
   type TopicList,
   type TopicView,
 } from '../../src/console/api-types.ts';
-import { shownBytes } from '../../src/console/records/display-bytes.ts';
+import { displayBytes } from '../../src/console/records/display-bytes.ts';
 import { type Broker, startBroker } from '../../src/index.ts';
 import { startTestBroker } from '../../src/testing/index.ts';
 import { runCommand } from '../cli/run-command.ts';
-import { type Answer, askOf, tokenOf } from './api-client.ts';
+import { type ApiResponse, callApi, tokenOf } from './api-client.ts';
 
 const GZIPPED_BYTES_MAX = 150 * 1024;
 
@@ -35,8 +35,8 @@ function ask<T = { error?: string }>(
   method: string,
   path: string,
   body?: object,
-): Promise<Answer<T>> {
-  return askOf<T>(broker, method, path, { 'x-odradek-token': token }, body);
+): Promise<ApiResponse<T>> {
+  return callApi<T>(broker, method, path, { 'x-odradek-token': token }, body);
 }
 
 it('serves a small page that loads nothing from other hosts', async () => {
@@ -72,13 +72,13 @@ it('rejects every API request that lacks the token of the page or comes from ano
     const [method = '', path = ''] = route.split(' ');
     const body = method === 'GET' ? undefined : wanted;
     for (const headers of strangers) {
-      const { status } = await askOf(broker, method, path, headers, body);
+      const { status } = await callApi(broker, method, path, headers, body);
       expect([route, headers, status]).toEqual([route, headers, 403]);
     }
   }
   expect((await ask<TopicList>('GET', 'topics?search=theirs')).body.topics).toEqual([]);
   const origin = broker.adminUrl!;
-  expect((await askOf(broker, 'POST', 'topics', { ...own, origin }, wanted)).status).toBe(200);
+  expect((await callApi(broker, 'POST', 'topics', { ...own, origin }, wanted)).status).toBe(200);
 });
 
 it('creates, alters, produces to, truncates and deletes a topic', async () => {
@@ -178,7 +178,7 @@ it('pages through a topic in both directions, and searches it', async () => {
 it('filters records by an expression', async () => {
   const values = Array.from({ length: 30 }, (_, id) => JSON.stringify({ id, total: id * 10 }));
   await runCommand(['produce', 'chosen', ...values, '-b', broker.bootstrapServers]);
-  const page = (filter: string): Promise<Answer<RecordPage & { readonly error?: string }>> =>
+  const page = (filter: string): Promise<ApiResponse<RecordPage & { readonly error?: string }>> =>
     ask('GET', `records?${new URLSearchParams({ topic: 'chosen', filter })}`);
   const { body } = await page('value.total > 270 || value.id == 3');
   expect(body.records.map(({ offset }) => offset)).toEqual([29, 28, 3]);
@@ -237,7 +237,7 @@ it.each(['older', 'newer'] as const)(
     const offsets: number[] = [];
     for (let cursor = '', page = 0; page < 15; page++) {
       const path = `records?topic=dense&search=hit&limit=3&direction=${direction}${cursor}`;
-      const { body } = await askOf<RecordPage>(kafka, 'GET', path, headers);
+      const { body } = await callApi<RecordPage>(kafka, 'GET', path, headers);
       offsets.push(...body.records.map(({ offset }) => offset));
       if (body[direction] === null) break;
       cursor = `&cursor=${body[direction]}`;
@@ -299,7 +299,7 @@ it('reports which client produces to which topic, starting at the first request 
 it('serves each cluster table, or the reason why it is unavailable', async () => {
   const sheets = ['brokers', 'directories', 'quorum', 'transactions', 'users', 'quotas'];
   for (const name of sheets) {
-    const { status, body } = await ask<Sheet>('GET', `sheet?name=${name}`);
+    const { status, body } = await ask<ClusterTable>('GET', `sheet?name=${name}`);
     expect([name, status]).toEqual([name, 200]);
     for (const row of body.rows) expect(row.length).toBe(body.columns.length);
   }
@@ -314,12 +314,12 @@ it('has only the permissions of an anonymous client', async () => {
   };
   const guarded = await startBroker({ port: 0, adminPort: 0, console: true, config });
   const headers = { 'x-odradek-token': await tokenOf(guarded) };
-  const made = await askOf<{ error: string }>(guarded, 'POST', 'topics', headers, { name: 'x' });
+  const made = await callApi<{ error: string }>(guarded, 'POST', 'topics', headers, { name: 'x' });
   await guarded.stop();
   expect(made.body.error).toContain('AUTHORIZATION_FAILED');
 });
 
-it('reaches a broker whose advertised address is unusable from inside', async () => {
+it('connects to a broker whose advertised address is unreachable from its own host', async () => {
   // Simulates a container whose published port differs from its own. The advertised port drops every connection.
   const outside = createServer((socket) => socket.destroy());
   await new Promise<void>((resolve) => outside.listen(0, '127.0.0.1', resolve));
@@ -329,10 +329,10 @@ it('reaches a broker whose advertised address is unusable from inside', async ()
   const headers = { 'x-odradek-token': await tokenOf(inside) };
   const record = { topic: 'orders', value: 'a', headers: [] };
   const made = [
-    await askOf(inside, 'POST', 'topics', headers, { name: 'orders' }),
-    await askOf(inside, 'POST', 'records', headers, record),
+    await callApi(inside, 'POST', 'topics', headers, { name: 'orders' }),
+    await callApi(inside, 'POST', 'records', headers, record),
   ];
-  const { body } = await askOf<RecordPage>(inside, 'GET', 'records?topic=orders', headers);
+  const { body } = await callApi<RecordPage>(inside, 'GET', 'records?topic=orders', headers);
   await inside.stop();
   outside.close();
   expect(made.map(({ status }) => status)).toEqual([200, 200]);
@@ -340,21 +340,21 @@ it('reaches a broker whose advertised address is unusable from inside', async ()
 });
 
 it('shows bytes as text or hex, and truncates long values', () => {
-  expect(shownBytes(null)).toBeNull();
-  expect(shownBytes(Buffer.from('é\n'))).toEqual({
+  expect(displayBytes(null)).toBeNull();
+  expect(displayBytes(Buffer.from('é\n'))).toEqual({
     text: 'é\n',
     isHex: false,
     sizeBytes: 3,
     isCut: false,
   });
-  expect(shownBytes(Buffer.from([0xff, 1]))).toMatchObject({ text: 'ff01', isHex: true });
-  expect(shownBytes(Buffer.from([0, 0, 0, 42]))).toMatchObject({ text: '0000002a', isHex: true });
-  const long = shownBytes(Buffer.from(`a${'é'.repeat(50_000)}`))!;
+  expect(displayBytes(Buffer.from([0xff, 1]))).toMatchObject({ text: 'ff01', isHex: true });
+  expect(displayBytes(Buffer.from([0, 0, 0, 42]))).toMatchObject({ text: '0000002a', isHex: true });
+  const long = displayBytes(Buffer.from(`a${'é'.repeat(50_000)}`))!;
   expect(long).toMatchObject({ isCut: true, sizeBytes: 100_001 });
   expect(long.text).toMatch(/^aé+$/);
 });
 
-it('is disabled by default', async () => {
+it('the console is disabled by default', async () => {
   const plain = await startBroker({ port: 0, adminPort: 0 });
   const { status } = await fetch(plain.adminUrl!);
   await plain.stop();

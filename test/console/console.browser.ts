@@ -8,9 +8,14 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type Broker, startBroker } from '../../src/index.ts';
 import { runCommand } from '../cli/run-command.ts';
-import { askOf, tokenOf } from './api-client.ts';
+import { callApi, tokenOf } from './api-client.ts';
 import { ConsolePage, NARROW, WIDE } from './console-page.ts';
-import { type Shop, startShop, startStuck, writeEvil } from './sample-workload.ts';
+import {
+  type Shop,
+  startHtmlInjectionClients,
+  startShop,
+  startStuckClients,
+} from './sample-workload.ts';
 
 const EVIL = '<img src=x onerror="window.isHacked=true">';
 
@@ -176,7 +181,7 @@ it('draws the flow of records', async () => {
 });
 
 it('explains why clients are stuck', async () => {
-  const stuck = await startStuck(broker.bootstrapServers);
+  const stuck = await startStuckClients(broker.bootstrapServers);
   await ui.open('why');
   const reasons = [
     /^archive has had no members .*: the next member resumes at offset \d+ of orders-\d/,
@@ -220,12 +225,12 @@ async function nameEverything(name: string): Promise<void> {
     ['records', { topic: 'evil', value: '{}', valueSubject: name }],
   ];
   for (const [path, body] of made) {
-    expect(await askOf(broker, 'POST', path, own, body)).toMatchObject({ status: 200 });
+    expect(await callApi(broker, 'POST', path, own, body)).toMatchObject({ status: 200 });
   }
 }
 
 it('escapes HTML in user-supplied text on every page', async () => {
-  const stop = await writeEvil(broker.bootstrapServers, EVIL);
+  const stop = await startHtmlInjectionClients(broker.bootstrapServers, EVIL);
   await nameEverything(EVIL);
   await ui.open('topics/evil');
   await page.getByRole('cell', { name: EVIL }).first().waitFor();
@@ -335,7 +340,7 @@ it('rejects requests from a page of another origin', async () => {
   other.close();
   const own = { 'x-odradek-token': await tokenOf(broker) };
   for (const path of ['topics?search=theirs', 'sheet?name=quotas']) {
-    const { body } = await askOf(broker, 'GET', path, own);
+    const { body } = await callApi(broker, 'GET', path, own);
     expect(JSON.stringify(body)).not.toContain('theirs');
   }
 });

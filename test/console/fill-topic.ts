@@ -42,7 +42,7 @@ export function fillTopic(
         partition,
         timestampMs,
       });
-      if (producer.isFull) await producer.waitForRoom();
+      if (producer.isFull) await producer.waitForBufferSpace();
     }
     await producer.flush();
   });

@@ -1,7 +1,7 @@
 /** Tests the console's expression language for filtering records. */
 import { describe, expect, it } from 'vitest';
 import { matchesOf } from '../../src/console/filter/matches.ts';
-import { OpenedRecord } from '../../src/console/records/decoded-record.ts';
+import { DecodedRecord } from '../../src/console/records/decoded-record.ts';
 import { TimestampType } from '../../src/protocol/records/record-batch.ts';
 
 type Parts = {
@@ -10,7 +10,7 @@ type Parts = {
   readonly headers?: Readonly<Record<string, string>>;
 };
 
-function recordOf({ key = null, value = null, headers = {} }: Parts): OpenedRecord {
+function recordOf({ key = null, value = null, headers = {} }: Parts): DecodedRecord {
   const bytes = (it: string | Buffer | null): Buffer | null => {
     return typeof it === 'string' ? Buffer.from(it) : it;
   };
@@ -24,7 +24,7 @@ function recordOf({ key = null, value = null, headers = {} }: Parts): OpenedReco
     value: bytes(value),
     headers: Object.entries(headers).map(([name, text]) => ({ key: name, value: bytes(text) })),
   };
-  return new OpenedRecord(record, { read: () => null });
+  return new DecodedRecord(record, { read: () => null });
 }
 
 function isMet(filter: string, parts: Parts): boolean {

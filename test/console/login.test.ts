@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import type { Session, TopicList } from '../../src/console/api-types.ts';
 import { startBroker } from '../../src/index.ts';
 import { runCommand } from '../cli/run-command.ts';
-import { askOf, tokenOf } from './api-client.ts';
+import { callApi, tokenOf } from './api-client.ts';
 
 type Refusal = { readonly error: string };
 
@@ -13,14 +13,14 @@ it.each([false, true])(
     const users = { alice: 'secret', bob: 'other' };
     await using broker = await startBroker({ port: 0, adminPort: 0, console: true, users, tls });
     const own = { 'x-odradek-token': await tokenOf(broker) };
-    const refused = await askOf<Refusal>(broker, 'GET', 'topics', own);
+    const refused = await callApi<Refusal>(broker, 'GET', 'topics', own);
     expect(refused).toMatchObject({
       status: 401,
       body: { error: expect.stringContaining('log in') },
     });
 
     const logIn = (user: string, password: string) =>
-      askOf<Session & Refusal>(broker, 'POST', 'login', own, { user, password });
+      callApi<Session & Refusal>(broker, 'POST', 'login', own, { user, password });
     const wrong = await logIn('alice', 'other');
     expect([wrong.status, wrong.body.error]).toEqual([400, expect.stringContaining('alice')]);
     expect((await logIn('alice', '')).status).toBe(400);
@@ -28,15 +28,15 @@ it.each([false, true])(
     expect(body.session.length).toBeGreaterThan(30);
 
     const asAlice = { ...own, 'x-odradek-session': body.session };
-    const made = await askOf(broker, 'POST', 'topics', asAlice, { name: 'hers' });
+    const made = await callApi(broker, 'POST', 'topics', asAlice, { name: 'hers' });
     expect(made).toEqual({ status: 200, body: {} });
-    const { body: list } = await askOf<TopicList>(broker, 'GET', 'topics', asAlice);
+    const { body: list } = await callApi<TopicList>(broker, 'GET', 'topics', asAlice);
     expect(list.topics.map(({ name }) => name)).toEqual(['hers']);
     // A session is rejected without the page's token.
     const session = { 'x-odradek-session': body.session };
-    expect((await askOf(broker, 'GET', 'topics', session)).status).toBe(403);
-    expect((await askOf(broker, 'DELETE', 'login', asAlice)).status).toBe(200);
-    expect((await askOf(broker, 'GET', 'topics', asAlice)).status).toBe(401);
+    expect((await callApi(broker, 'GET', 'topics', session)).status).toBe(403);
+    expect((await callApi(broker, 'DELETE', 'login', asAlice)).status).toBe(200);
+    expect((await callApi(broker, 'GET', 'topics', asAlice)).status).toBe(401);
   },
 );
 
@@ -50,9 +50,9 @@ it('has the permissions of the authenticated user', async () => {
   const own = { 'x-odradek-token': await tokenOf(broker) };
   const make = async (user: keyof typeof users): Promise<number> => {
     const login = { user, password: users[user] };
-    const { body } = await askOf<Session>(broker, 'POST', 'login', own, login);
+    const { body } = await callApi<Session>(broker, 'POST', 'login', own, login);
     const headers = { ...own, 'x-odradek-session': body.session };
-    return (await askOf(broker, 'POST', 'topics', headers, { name: `of-${user}` })).status;
+    return (await callApi(broker, 'POST', 'topics', headers, { name: `of-${user}` })).status;
   };
   expect([await make('bob'), await make('alice')]).toEqual([400, 200]);
   const place = ['-b', broker.bootstrapServers, '--user', 'alice:secret'];

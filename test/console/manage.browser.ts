@@ -66,7 +66,7 @@ it('pages and sorts 300 topics, and keeps the filters in the URL', async () => {
   await expectFirst('shop-200');
 });
 
-it('marks a stable group as stuck, and tells committed lag from unread records', async () => {
+it('marks a stable group as stuck, and distinguishes committed lag from unread records', async () => {
   await commit('packing', 5);
   const consumer = kafkaOf('packer').consumer({ groupId: 'packing' });
   await consumer.connect();
@@ -155,7 +155,7 @@ it('draws no focus ring around the page after navigation by keyboard', async () 
   expect(outline).toBe('none');
 });
 
-it("omits the console's own refused requests from Why?", async () => {
+it("omits the console's own rejected requests from the Why? page", async () => {
   await fillTopic(broker, 'small', 1, []);
   const limit = { name: 'max.message.bytes', operation: 'set', value: '100' } as const;
   await withClient(broker, (_, admin) => admin.configs.alterOne(topicResource('small'), [limit]));

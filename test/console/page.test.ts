@@ -1,10 +1,10 @@
 /** Tests the page's formatting and export functions without a browser. */
 import { expect, it } from 'vitest';
 import { csvCell } from '../../src/base/text/csv-cell.ts';
-import type { RecordView, ShownBytes } from '../../src/console/api-types.ts';
+import type { DisplayBytes, RecordView } from '../../src/console/api-types.ts';
 import { produceCommand } from '../../src/console/page/command.ts';
 import { isWritable } from '../../src/console/page/display-value.ts';
-import { time } from '../../src/console/page/format.ts';
+import { formatTime } from '../../src/console/page/format.ts';
 import { CommitWatch } from '../../src/console/page/groups/group-health.ts';
 import {
   axisTop,
@@ -14,18 +14,18 @@ import {
   lineOf,
 } from '../../src/console/page/groups/lag-history.ts';
 import { sortRows } from '../../src/console/page/lists/sort-rows.ts';
-import { pauseAfter } from '../../src/console/page/poll-delay.ts';
+import { nextPollDelayMs } from '../../src/console/page/poll-delay.ts';
 import { hexLines, numberIn } from '../../src/console/page/records/hex.ts';
-import { differences } from '../../src/console/page/schemas/line-diff.ts';
+import { diffLines } from '../../src/console/page/schemas/line-diff.ts';
 import {
   indentedJson,
   readableSchema,
   reasonsOf,
 } from '../../src/console/page/schemas/schema-text.ts';
-import { OpenedRecord } from '../../src/console/records/decoded-record.ts';
+import { DecodedRecord } from '../../src/console/records/decoded-record.ts';
 import { FILE_FORMATS } from '../../src/console/records/export-formats.ts';
 
-const text = (it: string): ShownBytes => ({
+const text = (it: string): DisplayBytes => ({
   text: it,
   isHex: false,
   sizeBytes: it.length,
@@ -62,14 +62,14 @@ it('copies a record as a correctly quoted shell command', () => {
   expect(produceCommand('t', { ...record, value: text('$(id)'), headers: [] })).toBe(
     `printf '%s\\n' '${value}' | odradek produce 't' --json-input`,
   );
-  const bytes: ShownBytes = { text: 'ff00', isHex: true, sizeBytes: 2, isCut: false };
+  const bytes: DisplayBytes = { text: 'ff00', isHex: true, sizeBytes: 2, isCut: false };
   expect(produceCommand('t', { ...record, key: text('é'), value: bytes, headers: [] })).toContain(
     `'{"key":"c3a9","value":"ff00","headers":[]}' | odradek produce 't' --json-input --encoding hex`,
   );
 });
 
 it('allows editing only for values that can be written back unchanged', () => {
-  const bytes: ShownBytes = { text: '0000000001', isHex: true, sizeBytes: 6, isCut: false };
+  const bytes: DisplayBytes = { text: '0000000001', isHex: true, sizeBytes: 6, isCut: false };
   const decoded = {
     text: '{"id":1}',
     isCut: false,
@@ -87,7 +87,7 @@ it('allows editing only for values that can be written back unchanged', () => {
   expect(others.map(isWritable)).toEqual([false, false, false]);
 });
 
-it('shows bytes as hex editors do', () => {
+it('formats bytes as a hex dump', () => {
   expect(hexLines('0000002a41')).toBe(`0000  00 00 00 2a 41${' '.repeat(35)}···*A`);
   expect(hexLines('00'.repeat(17)).split('\n')[1]).toMatch(/^0010 {2}00 /);
   expect(numberIn('0000002a')).toBe(42);
@@ -97,23 +97,23 @@ it('shows bytes as hex editors do', () => {
 });
 
 it('polls less often when the broker responds slowly', () => {
-  expect(pauseAfter(20, 2000)).toBe(2000);
-  expect(pauseAfter(1300, 2000)).toBe(13_000);
+  expect(nextPollDelayMs(20, 2000)).toBe(2000);
+  expect(nextPollDelayMs(1300, 2000)).toBe(13_000);
   // A very long request means that the machine was suspended, so the pause is capped.
-  expect(pauseAfter(3_600_000, 2000)).toBe(60_000);
+  expect(nextPollDelayMs(3_600_000, 2000)).toBe(60_000);
 });
 
 it('shows an out-of-range timestamp as a number', () => {
   const nanoseconds = 1.7e18;
-  expect(time(nanoseconds)).toBe('1700000000000000000');
+  expect(formatTime(nanoseconds)).toBe('1700000000000000000');
   const fetched = { topic: 't', partition: 0, offset: 0, key: null, value: null, headers: [] };
-  const opened = new OpenedRecord(
+  const opened = new DecodedRecord(
     { ...fetched, timestamp: nanoseconds, timestampType: 0 },
     { read: () => null },
   );
   expect(FILE_FORMATS.csv.line(opened)).toContain('"1700000000000000000"');
-  expect(time(-1)).toBe('–');
-  expect(time(0)).toMatch(/^(?:1970-01-01|1969-12-31) \d\d:\d\d:00\.000$/);
+  expect(formatTime(-1)).toBe('–');
+  expect(formatTime(0)).toMatch(/^(?:1970-01-01|1969-12-31) \d\d:\d\d:00\.000$/);
 });
 
 it('indents a schema without changing its values', () => {
@@ -127,7 +127,7 @@ it('indents a schema without changing its values', () => {
 it('computes a line-by-line diff', () => {
   const marks = { same: ' ', added: '+', removed: '-' };
   const show = (older: string, newer: string): string =>
-    differences(older, newer)
+    diffLines(older, newer)
       .map(({ kind, text }) => marks[kind] + text)
       .join('|');
   expect(show('a\nb\nc\nd', 'a\nc\nx\nd')).toBe(' a|-b| c|+x| d');
@@ -136,7 +136,7 @@ it('computes a line-by-line diff', () => {
   expect(show('', 'b')).toBe('-|+b');
   const long = Array.from({ length: 3000 }, (_, i) => `${i}`);
   const other = long.map((it) => `${it}!`);
-  expect(differences(['x', ...long].join('\n'), ['x', ...other].join('\n')).length).toBe(6001);
+  expect(diffLines(['x', ...long].join('\n'), ['x', ...other].join('\n')).length).toBe(6001);
 });
 
 it('extracts the description from the compatibility messages of a registry', () => {

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Download, RecordRequest, ScanProgress } from '../../src/console/api-types.ts';
 import { openDecoder } from '../../src/console/records/decoders.ts';
 import { type Broker, startBroker } from '../../src/index.ts';
-import { askOf, tokenOf } from './api-client.ts';
+import { callApi, tokenOf } from './api-client.ts';
 import { fillTopic } from './fill-topic.ts';
 
 let broker: Broker;
@@ -57,7 +57,7 @@ it.each(['older', 'newer'] as const)(
 
 it('serves an export once, and only with its ticket', async () => {
   const request = { topic: 'skewed', search: 'hit', partition: 0, offset: 1, format: 'json' };
-  const { body } = await askOf<Download>(broker, 'POST', 'records/export', own, request);
+  const { body } = await callApi<Download>(broker, 'POST', 'records/export', own, request);
   const download = (url: string): Promise<Response> => fetch(`${broker.adminUrl}${url}`);
   expect((await download(`${body.url}x`)).status).toBe(404);
   const lines = (await (await download(body.url)).text()).trimEnd().split('\n');
@@ -77,7 +77,7 @@ it.each([
   ['schema?name=..', { type: 'AVRO', schema: '"int"' }, 'not a valid name'],
   ['connector/action?name=a', { action: 'pause' }, 'start it with --connect'],
 ])('rejects POST %s with %j', async (path, request, message) => {
-  const { status, body } = await askOf<{ error: string }>(broker, 'POST', path, own, request);
+  const { status, body } = await callApi<{ error: string }>(broker, 'POST', path, own, request);
   expect(status).toBeOneOf([400, 404]);
   expect(body.error).toContain(message);
 });

@@ -51,7 +51,7 @@ async function throttledConnectionId(): Promise<number> {
   return (await vi.waitUntil(find, { timeout: 60_000 })).connectionId;
 }
 
-it('searches 60,001 records from the beginning by itself, and keeps the query in the URL', async () => {
+it('searches 60,001 records from the beginning without user action, and keeps the query in the URL', async () => {
   await ui.open('topics/haystack');
   await ui.page.getByLabel('From').selectOption('oldest');
   await ui.row(/^0 0 /).waitFor();

@@ -69,7 +69,7 @@ export async function startShop(bootstrapServers: string): Promise<Shop> {
  * Starts three stuck clients: a producer with an open transaction, a consumer blocked by it, and a producer whose
  * record is too large.
  */
-export async function startStuck(bootstrapServers: string): Promise<Shop> {
+export async function startStuckClients(bootstrapServers: string): Promise<Shop> {
   const kafkaOf = (clientId: string): Kafka =>
     new Kafka({ clientId, brokers: [bootstrapServers], logLevel: logLevel.NOTHING });
   const refunds = kafkaOf('refunds').producer({ transactionalId: 'refunds-1' });
@@ -96,7 +96,7 @@ export async function startStuck(bootstrapServers: string): Promise<Shop> {
  * Starts clients whose client id, group id, transactional id, key, value and headers are all `text`. Returns a function
  * that disconnects them.
  */
-export async function writeEvil(
+export async function startHtmlInjectionClients(
   bootstrapServers: string,
   text: string,
 ): Promise<() => Promise<void>> {

@@ -12,10 +12,10 @@ import { type Broker, startBroker } from '../../src/index.ts';
 import { openDataCodec } from '../../src/schema/core/data/data-codec.ts';
 import type { SchemaType } from '../../src/schema/core/parsed-schema.ts';
 import { withSchemaId } from '../../src/schema/core/schema-id.ts';
-import { givenProperties } from '../../src/start/node-properties.ts';
+import { userProperties } from '../../src/start/node-properties.ts';
 import { runCommand } from '../cli/run-command.ts';
-import { ask as askRegistry } from '../schema-registry/registry-client.ts';
-import { type Answer, askOf, tokenOf } from './api-client.ts';
+import { sendRequest as askRegistry } from '../schema-registry/registry-client.ts';
+import { type ApiResponse, callApi, tokenOf } from './api-client.ts';
 
 let broker: Broker;
 let token: string;
@@ -26,8 +26,8 @@ beforeAll(async () => {
 });
 afterAll(() => broker.stop());
 
-function ask<T>(method: string, path: string, body?: object): Promise<Answer<T>> {
-  return askOf<T>(broker, method, path, { 'x-odradek-token': token }, body);
+function ask<T>(method: string, path: string, body?: object): Promise<ApiResponse<T>> {
+  return callApi<T>(broker, method, path, { 'x-odradek-token': token }, body);
 }
 
 async function register(
@@ -191,7 +191,7 @@ it('reports the compatibility of two versions, and of a candidate schema', async
   expect(body.newReadsOld).toEqual([]);
   expect(body.oldReadsNew).toEqual([expect.stringContaining('READER_FIELD_MISSING_DEFAULT_VALUE')]);
 
-  const check = async (draft: object): Promise<Answer<SchemaCheck & { error?: string }>> =>
+  const check = async (draft: object): Promise<ApiResponse<SchemaCheck & { error?: string }>> =>
     ask('POST', 'schema/check?name=changed-value', { type: 'AVRO', ...draft });
   expect((await check({ schema: without })).body.problems).toEqual([]);
   expect((await check({ schema: ORDER })).body.problems.length).toBeGreaterThan(0);
@@ -251,7 +251,7 @@ it('shows the Protobuf message type of a record, and produces the requested type
   const messages = 'message Order { string id = 1; } message Cancel { string id = 1; }';
   await register('mixed-value', 'PROTOBUF', `syntax = "proto3"; ${messages}`);
   await runCommand(['topics', 'create', 'mixed', '-b', broker.bootstrapServers]);
-  const produceAs = (valueMessage?: string): Promise<Answer<{ readonly error?: string }>> => {
+  const produceAs = (valueMessage?: string): Promise<ApiResponse<{ readonly error?: string }>> => {
     const record = { topic: 'mixed', value: '{"id":"a"}', headers: [] };
     return ask('POST', 'records', { ...record, valueSubject: 'mixed-value', valueMessage });
   };
@@ -280,7 +280,7 @@ it('decodes records with an external registry', async () => {
     await runCommand([...words, '-b', other.bootstrapServers]);
   }
   const own = { 'x-odradek-token': await tokenOf(other) };
-  const { body } = await askOf<RecordPage>(other, 'GET', 'records?topic=far', own);
+  const { body } = await callApi<RecordPage>(other, 'GET', 'records?topic=far', own);
   expect(body.records.map((it) => it.value!.decoded)).toEqual([
     expect.objectContaining({ text: null, note: expect.stringMatching(/^schema 4711: .+/) }),
     { text: '{"id":1,"total":2.0}', isCut: false, note: `Avro, schema ${id}`, subject: null },
@@ -289,10 +289,10 @@ it('decodes records with an external registry', async () => {
 
 it('validates the --registry option', () => {
   const registry = 'http://127.0.0.1:8081';
-  expect(() => givenProperties({ registry })).toThrow('--registry requires --console');
-  const given = givenProperties({ registry, console: true });
+  expect(() => userProperties({ registry })).toThrow('--registry requires --console');
+  const given = userProperties({ registry, console: true });
   expect(given.get('odradek.console.registry')).toBe(registry);
-  expect(() => givenProperties({ registry: 'localhost:8081', console: true })).toThrow(
+  expect(() => userProperties({ registry: 'localhost:8081', console: true })).toThrow(
     'invalid schema registry URL "localhost:8081": expected http://host:port',
   );
 });

@@ -5,7 +5,7 @@ import { LazyPinoLogger } from '../../src/platform/process/pino-logger.ts';
 import { nodeProperties } from '../../src/start/node-properties.ts';
 import { newTestingProcess } from '../../src/testing/http/testing-process.ts';
 
-export async function startTestedBroker(): Promise<BrokerProcess> {
+export async function startTestingBroker(): Promise<BrokerProcess> {
   const properties = nodeProperties({ port: 0, adminPort: 0, memory: true, console: true });
   const logger = new LazyPinoLogger({ level: 'silent', fd: 2, pretty: false });
   const broker = newTestingProcess({ config: new KafkaConfig(properties), logger });

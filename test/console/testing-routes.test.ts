@@ -2,12 +2,12 @@
 import { expect, it } from 'vitest';
 import { startBroker } from '../../src/index.ts';
 import { tokenOf } from './api-client.ts';
-import { startTestedBroker } from './testing-broker.ts';
+import { startTestingBroker } from './testing-broker.ts';
 
 const TESTED = '<meta name="odradek-tested" content="true" />';
 
-it('lets no web page but its own change the clock', async () => {
-  const broker = await startTestedBroker();
+it('allows only the console page, and no other web page, to change the clock', async () => {
+  const broker = await startTestingBroker();
   const url = broker.adminUrl!;
   const token = await tokenOf(broker);
   const turn = async (headers: Record<string, string>): Promise<number> => {

@@ -4,15 +4,15 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { BrokerProcess } from '../../src/broker/runtime/broker-process.ts';
 import { runCommand } from '../cli/run-command.ts';
 import { openBrowser } from './browser.ts';
-import { writeEvil } from './sample-workload.ts';
-import { startTestedBroker } from './testing-broker.ts';
+import { startHtmlInjectionClients } from './sample-workload.ts';
+import { startTestingBroker } from './testing-broker.ts';
 
 let broker: BrokerProcess;
 let browser: Browser;
 let page: Page;
 
 beforeAll(async () => {
-  broker = await startTestedBroker();
+  broker = await startTestingBroker();
   browser = await openBrowser();
   page = await browser.newPage();
 });
@@ -66,7 +66,7 @@ it('advances the clock, and restores a snapshot', async () => {
 
 it('escapes HTML in user-supplied text', async () => {
   const name = '<img src=x onerror="window.isHacked=true">';
-  const stop = await writeEvil(broker.bootstrapServers, name);
+  const stop = await startHtmlInjectionClients(broker.bootstrapServers, name);
   await stop();
   await fetch(`${broker.adminUrl}/testing/faults`, {
     method: 'POST',

@@ -1,9 +1,9 @@
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, it } from 'vitest';
-import { ask } from '../../src/http/http-request.ts';
+import { sendHttpRequest } from '../../src/http/http-request.ts';
 
-it('times out on a response that keeps trickling in', async () => {
+it('an HTTP request times out on a response that keeps trickling in', async () => {
   const server = createServer((_request, response) => {
     const drops = setInterval(() => response.write('.'), 10);
     response.on('close', () => clearInterval(drops));
@@ -11,7 +11,7 @@ it('times out on a response that keeps trickling in', async () => {
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const { port } = server.address() as AddressInfo;
   const question = { method: 'GET', headers: {}, body: null };
-  const asked = ask(new URL(`http://127.0.0.1:${port}`), question, 200);
+  const asked = sendHttpRequest(new URL(`http://127.0.0.1:${port}`), question, 200);
   await expect(asked).rejects.toThrow('no complete response within 0.2 s');
   server.close();
 });

@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import { newApp } from '../../src/http/fastify.ts';
 import { listenLazily } from '../../src/http/lazy-server.ts';
 
-it('creates its app once, at the first request, and closes it', async () => {
+it('a lazy server creates its app once, at the first request, and closes it', async () => {
   const calls: string[] = [];
   const server = await listenLazily('localhost', 0, async () => {
     calls.push('made');
@@ -28,7 +28,7 @@ it('creates its app once, at the first request, and closes it', async () => {
   await expect(fetch(server.url)).rejects.toThrow();
 });
 
-it('returns the error if its app fails to load, and retries at the next request', async () => {
+it('a lazy server returns the error if its app fails to load, and retries at the next request', async () => {
   const results = [new Error('no app'), newApp().get('/', () => 'here')];
   const load = async (): Promise<FastifyInstance> => {
     const result = results.shift()!;
@@ -43,7 +43,7 @@ it('returns the error if its app fails to load, and retries at the next request'
   await server.close();
 });
 
-it('preserves request bodies that arrive while the app is loading', async () => {
+it('a lazy server preserves request bodies that arrive while the app is loading', async () => {
   let finishLoading = (): void => {};
   const loading = new Promise<void>((resolve) => {
     finishLoading = resolve;
@@ -64,7 +64,7 @@ it('preserves request bodies that arrive while the app is loading', async () => 
   await server.close();
 });
 
-it('survives an accept error', async () => {
+it('a lazy server survives an accept error', async () => {
   const server = await listenLazily('127.0.0.1', 0, async () => {
     const app = newApp();
     app.get('/', ({ raw }) => {

@@ -51,14 +51,14 @@ async function run(command: string): Promise<string> {
 const clientFile = join(directory, 'client.properties');
 
 describe('docs/operating/security.md', () => {
-  it('a password on localhost', async () => {
+  it('the example of a password on localhost works', async () => {
     const { commands } = setUpOf('A password on localhost');
     const [, name, password] = /^start --user (\w+):(\S+)$/.exec(commands[0]!)!;
     broker = await startBroker({ port: 0, users: { [name!]: password! } });
     expect(await run(commands[1]!)).toBe('no topics\n');
   });
 
-  it.each(['TLS with SCRAM', 'Mutual TLS'])('%s', async (heading) => {
+  it.each(['TLS with SCRAM', 'Mutual TLS'])('the example of %s works', async (heading) => {
     const { files, commands } = setUpOf(heading);
     await start(files.get('server.properties')!);
     const client = files.get('client.properties')!.replaceAll('/etc/kafka', keystores);

@@ -1,7 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { KafkaConfig } from '../../src/broker/core/config/kafka-config.ts';
 import { logDirError } from '../../src/broker/runtime/log-dir-error.ts';
-import { directoryError, isPortTaken, listenError } from '../../src/platform/start-errors.ts';
+import {
+  directoryError,
+  isListenerPortInUse,
+  listenError,
+} from '../../src/platform/start-errors.ts';
 
 /** Windows has no user ids. */
 const USER_ID = process.getuid === undefined ? '' : ` (${process.getuid()})`;
@@ -11,7 +15,7 @@ function systemError(code: string, path?: string): NodeJS.ErrnoException {
   return Object.assign(error, { code, syscall: 'open', ...(path === undefined ? {} : { path }) });
 }
 
-describe('why a node cannot listen', () => {
+describe('listenError', () => {
   it.each([
     ['EADDRINUSE', 'the port is in use: is another broker running?'],
     ['EADDRNOTAVAIL', 'this machine has no such address'],
@@ -23,7 +27,7 @@ describe('why a node cannot listen', () => {
         : 'this user has no permission to bind that port',
     ],
     ['ENOBUFS', 'ENOBUFS: what the system says'],
-  ])('%s', (code, why) => {
+  ])('listenError explains %s', (code, why) => {
     const cause = systemError(code);
     const error = listenError('listeners', 'PLAINTEXT://x:80', cause);
     expect(error).toMatchObject({
@@ -32,22 +36,22 @@ describe('why a node cannot listen', () => {
       message: `listeners: cannot listen on PLAINTEXT://x:80: ${why}`,
       cause,
     });
-    expect(isPortTaken(error)).toBe(code === 'EADDRINUSE');
+    expect(isListenerPortInUse(error)).toBe(code === 'EADDRINUSE');
   });
 
-  it('returns an error without a system code unchanged', () => {
+  it('listenError returns an error without a system code unchanged', () => {
     const error = new TypeError('ours');
     expect(listenError('listeners', 'PLAINTEXT://x:80', error)).toBe(error);
-    expect(isPortTaken(error)).toBe(false);
+    expect(isListenerPortInUse(error)).toBe(false);
   });
 
-  it('isPortTaken ignores the port of the admin server', () => {
+  it('isListenerPortInUse ignores the port of the admin server', () => {
     const taken = systemError('EADDRINUSE');
-    expect(isPortTaken(listenError('odradek.admin.listener', 'x:80', taken))).toBe(false);
+    expect(isListenerPortInUse(listenError('odradek.admin.listener', 'x:80', taken))).toBe(false);
   });
 });
 
-describe('why directories cannot be used', () => {
+describe('directoryError', () => {
   it.each([
     [
       'EACCES',
@@ -58,25 +62,25 @@ describe('why directories cannot be used', () => {
     ['EROFS', '/data/a/b', 'its file system is read-only'],
     ['ENOSPC', '/data/a/b/x', 'no space is left on the device'],
     ['EIO', '/data/a/b/x', 'EIO: what the system says'],
-  ])('%s of %s', (code, path, why) => {
+  ])('directoryError explains %s for %s', (code, path, why) => {
     expect(
       directoryError('log.dirs', ['/other', '/data/a/b'], systemError(code, path)),
     ).toMatchObject({ key: 'log.dirs', message: `log.dirs: /data/a/b cannot be used: ${why}` });
   });
 
-  it('names all directories for an error without a path', () => {
+  it('directoryError names all directories for an error without a path', () => {
     const error = directoryError('log.dirs', ['/a', '/b'], systemError('ENOSPC'));
     expect(error).toMatchObject({ value: '/a,/b' });
   });
 
-  it('ignores unrelated paths, even with the same prefix', () => {
+  it('directoryError ignores unrelated paths, even with the same prefix', () => {
     for (const path of ['/elsewhere', '/a2/x']) {
       const error = systemError('EACCES', path);
       expect(directoryError('log.dirs', ['/a'], error)).toBe(error);
     }
   });
 
-  it('names metadata.log.dir when the error concerns it', () => {
+  it('a directory error names metadata.log.dir when it concerns that directory', () => {
     const config = new KafkaConfig(
       new Map([
         ['process.roles', 'broker,controller'],

@@ -13,7 +13,7 @@ const samples = parseSamples(gunzipSync(readFileSync(fixture)).toString('utf8'))
 const checker = new SampleChecker();
 
 describe('samples encoded by Apache Kafka', () => {
-  it('decode to the same values and encode to the same bytes', () => {
+  it('samples from Apache Kafka decode to the same values and encode to the same bytes', () => {
     const problems = samples
       .map((sample) => ({ sample, problem: checker.check(sample) }))
       .filter(({ problem }) => problem !== null)
@@ -22,7 +22,7 @@ describe('samples encoded by Apache Kafka', () => {
     expect(samples.length).toBe(5784);
   });
 
-  it('cover every message that has a version', () => {
+  it('samples from Apache Kafka cover every message that has a version', () => {
     const messages = new Set(samples.map((sample) => sample.message));
     expect(messages.size).toBe(267);
   });
@@ -35,7 +35,7 @@ describe('the sample checker', () => {
     return checker.check({ ...sample!, ...change });
   }
 
-  it('finds a wrong byte, a wrong value, a missing and a superfluous byte', () => {
+  it('the sample checker finds a wrong byte, a wrong value, a missing and a superfluous byte', () => {
     const { hex, json } = sample!;
     expect(changed({})).toBeNull();
     expect(changed({ hex: `${hex.slice(0, -2)}05` })).toContain('does not decode');
@@ -46,7 +46,7 @@ describe('the sample checker', () => {
     expect(changed({ message: 'Nothing' })).toBe('unknown message');
   });
 
-  it('reads integers beyond 2^53 exactly, and leaves strings and doubles alone', () => {
+  it('the sample checker reads integers beyond 2^53 exactly, and leaves strings and doubles alone', () => {
     const text = '{"a":9223372036854775807,"b":-9223372036854775808,"c":"9223372036854775807",';
     expect(parseJsonExactly(`${text}"d":1.7976931348623157E308,"e":12,"f":"x\\"1"}`)).toEqual({
       a: 9223372036854775807n,

@@ -82,7 +82,7 @@ describe('compression', () => {
       }
     });
 
-    it(`${name}: refuses one byte more than the bound`, () => {
+    it(`${name}: rejects output one byte above the limit`, () => {
       const input = words(new Prng(7), 100_000);
       const packed = compress(codec, input);
       expect(kindOf(() => decompress(codec, packed, 99_999))).toBe('tooLarge');
@@ -123,13 +123,13 @@ describe('compression', () => {
     });
   }
 
-  it('passes uncompressed bytes through, within the bound', () => {
+  it('passes uncompressed bytes through, within the limit', () => {
     const input = Buffer.from('abc');
     expect(decompress(NONE, input, 3)).toBe(input);
     expect(kindOf(() => decompress(NONE, input, 2))).toBe('tooLarge');
   });
 
-  it('knows the names of compression.type', () => {
+  it('recognizes the names of compression.type', () => {
     expect(findCompressionType('uncompressed')).toBe(NONE);
     expect(findCompressionType('zstd')).toBe(ZSTD);
     expect(findCompressionType('producer')).toBeUndefined();
@@ -140,7 +140,7 @@ describe('compression', () => {
 });
 
 describe('scratch memory', () => {
-  it('is reused as long as it is large enough', () => {
+  it('scratch memory is reused as long as it is large enough', () => {
     const scratch = new Scratch();
     const first = scratch.take(100_000);
     expect(scratch.take(131_072).buffer).toBe(first.buffer);
@@ -152,7 +152,7 @@ describe('scratch memory', () => {
 });
 
 describe('snappy framing', () => {
-  it('reads raw snappy, as librdkafka writes it', () => {
+  it('decodes raw snappy, as librdkafka writes it', () => {
     // "abc" as one literal.
     expect(decompress(SNAPPY, Buffer.from([3, 0x08, 97, 98, 99]), 10).toString()).toBe('abc');
   });
@@ -163,13 +163,13 @@ describe('snappy framing', () => {
     expect(packed.readInt32BE(16)).toBeLessThan(32 * 1024);
   });
 
-  it('reads concatenated streams', () => {
+  it('decodes concatenated snappy streams', () => {
     const one = compress(SNAPPY, Buffer.from('one '));
     const two = compress(SNAPPY, Buffer.from('two'));
     expect(decompress(SNAPPY, Buffer.concat([one, two]), 10).toString()).toBe('one two');
   });
 
-  it('rejects a truncated header and wrong block sizes', () => {
+  it('rejects a truncated snappy header and wrong block sizes', () => {
     const packed = compress(SNAPPY, Buffer.from('hello hello hello'));
     for (let size = 1; size < packed.length; size++) {
       if (size === 16) continue; // A header without blocks: no bytes.
@@ -188,20 +188,20 @@ describe('snappy framing', () => {
 });
 
 describe('lz4 frames', () => {
-  it('hashes as xxHash32 does', () => {
+  it('the LZ4 checksum matches xxHash32', () => {
     expect(xxHash32(Buffer.alloc(0), 0, 0)).toBe(0x02cc5d05);
     expect(xxHash32(Buffer.from('abc'), 0, 3)).toBe(0x32d153ff);
     const long = Buffer.from('Nobody inspects the spammish repetition');
     expect(xxHash32(long, 0, long.length)).toBe(0xe2293b2f);
   });
 
-  it('embeds the WebAssembly build of the current source', () => {
+  it('the LZ4 codec embeds the WebAssembly build of the current source', () => {
     const url = new URL('../../src/protocol/compression/lz4-block.wat', import.meta.url);
     const source = readFileSync(url, 'utf8').replaceAll('\r\n', '\n');
     expect(createHash('sha256').update(source).digest('hex')).toBe(LZ4_BLOCK_SOURCE_SHA256);
   });
 
-  it('decodes overlapping matches, and matches into linked blocks', () => {
+  it('the LZ4 codec decodes overlapping matches, and matches into linked blocks', () => {
     const text = Buffer.from('abcdefghijklmnopqrstuvwxyz');
     for (let offset = 1; offset <= 20; offset++) {
       for (const length of [4, 7, 8, 9, 15, 16, 17, 18]) {
@@ -222,7 +222,7 @@ describe('lz4 frames', () => {
     }
   });
 
-  it('refuses blocks that are larger than the frame says, or claim to be', () => {
+  it('the LZ4 codec rejects blocks that exceed, or claim to exceed, the block size of the frame', () => {
     const lengths = Buffer.alloc(70_000, 255);
     for (const token of [0xf0, 0x0f]) {
       const block = Buffer.concat([Buffer.from([token, 1, 0]), lengths]);
@@ -235,7 +235,7 @@ describe('lz4 frames', () => {
     expect(kindOf(() => decompress(LZ4, frame, 2 ** 31))).toBe('malformed');
   });
 
-  it('reads blocks with checksums and refuses a wrong one', () => {
+  it('the LZ4 codec reads blocks with checksums and rejects a wrong checksum', () => {
     const payload = Buffer.from('block with a checksum');
     const frame = Buffer.alloc(7 + 4 + payload.length + 4 + 4);
     frame.writeUInt32LE(0x184d2204, 0);
@@ -250,7 +250,7 @@ describe('lz4 frames', () => {
     expect(kindOf(() => decompress(LZ4, frame, 100))).toBe('malformed');
   });
 
-  it('writes frames that Kafka reads: independent blocks, no dictionary', () => {
+  it('the LZ4 codec writes frames that Kafka reads: independent blocks, no dictionary', () => {
     const packed = compress(LZ4, words(new Prng(3), 200_000));
     expect(packed.readUInt32LE(0)).toBe(0x184d2204);
     expect((packed[4] as number) & 0b1110_0011).toBe(0b0110_0000);
@@ -284,7 +284,7 @@ function zstdFrameOf(header: string, ...blocks: readonly ZstdBlock[]): Buffer {
 }
 
 describe('zstd', () => {
-  it('round-trips between the default and WebAssembly implementations', () => {
+  it('zstd round-trips between the default and WebAssembly implementations', () => {
     const prng = new Prng(11);
     for (const size of [0, 1, 100, 131_072, 131_073, 900_000]) {
       const input = words(prng, size);
@@ -298,7 +298,7 @@ describe('zstd', () => {
     expect(kindOf(() => decompressZstdWasm(packed.subarray(0, 8), 999))).toBe('malformed');
   });
 
-  it('reads several frames, and skippable ones, as Apache Kafka does', () => {
+  it('zstd reads several frames, and skippable ones, as Apache Kafka does', () => {
     const [one, two] = ['one', 'two'].map((text) => compress(ZSTD, Buffer.from(text)));
     const skippable = Buffer.from('5f2a4d1802000000abcd', 'hex');
     for (const scratch of [null, new Scratch()]) {
@@ -315,7 +315,7 @@ describe('zstd', () => {
     ['a frame that is cut off', zstdFrameOf('0000', [0, 3, '616263']).subarray(0, -1)],
     ['a frame without its checksum', zstdFrameOf('0400', [0, 3, '616263'])],
     ['a skippable frame that is cut off', Buffer.from('502a4d1802000000ab', 'hex')],
-  ])('rejects %s after a frame, where consumers would fail', (_, more) => {
+  ])('zstd rejects %s after a frame, where consumers would fail', (_, more) => {
     const input = Buffer.concat([compress(ZSTD, Buffer.from('one')), more]);
     for (const scratch of [null, new Scratch()]) {
       expect(outcomeOf(input, 100, scratch)).toBe('malformed');
@@ -330,13 +330,16 @@ describe('zstd', () => {
     ],
     ['a window of 256 MB', zstdFrameOf('8090204e0000', [1, 20_000, '61'])],
     ['a block of 200 KB', zstdFrameOf('a0400d0300', [1, 200_000, '61'])],
-  ])('judges %s the same with scratch memory, after a frame with a large window', (_, frame) => {
-    const scratch = new Scratch();
-    expect(outcomeOf(zstdFrameOf('0058', [1, 3, '61']), 2 ** 30, scratch)).toBe('aaa');
-    expect(outcomeOf(frame, 2 ** 30, scratch) === outcomeOf(frame, 2 ** 30, null)).toBe(true);
-  });
+  ])(
+    'zstd gives the same result for %s with scratch memory, after a frame with a large window',
+    (_, frame) => {
+      const scratch = new Scratch();
+      expect(outcomeOf(zstdFrameOf('0058', [1, 3, '61']), 2 ** 30, scratch)).toBe('aaa');
+      expect(outcomeOf(frame, 2 ** 30, scratch) === outcomeOf(frame, 2 ** 30, null)).toBe(true);
+    },
+  );
 
-  it('gives the same result with and without scratch memory, regardless of the previous frame', () => {
+  it('zstd gives the same result with and without scratch memory, regardless of the previous frame', () => {
     const prng = new Prng(12);
     const pick = <T>(all: readonly T[]): T => all[prng.below(all.length)]!;
     const scratch = new Scratch();

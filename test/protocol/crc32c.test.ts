@@ -4,7 +4,7 @@ import { crc32c, crc32cScript } from '../../src/base/crc32c.ts';
 import { Prng } from '../../src/base/prng.ts';
 
 describe('crc32c', () => {
-  it('matches the test vectors of RFC 3720', () => {
+  it('crc32c matches the test vectors of RFC 3720', () => {
     const ascending = Buffer.from(Array.from({ length: 32 }, (_, i) => i));
     const answers: [Buffer, number][] = [
       [Buffer.alloc(0), 0],
@@ -20,7 +20,7 @@ describe('crc32c', () => {
     }
   });
 
-  it('gives the same result for a range of a buffer below and above the native threshold', () => {
+  it('crc32c gives the same result for a range of a buffer below and above the native threshold', () => {
     const prng = new Prng(1);
     const bytes = prng.bytes(20_000);
     for (let i = 0; i < 200; i++) {

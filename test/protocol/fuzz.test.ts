@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { describeFailure, runFuzz } from '../../src/protocol/generator/fuzz-run.ts';
 
 describe('the fuzzer', () => {
-  it('finds nothing in 100,000 cases', () => {
+  it('the fuzzer finds no failure in 100,000 cases', () => {
     const result = runFuzz(1, 0, 100_000);
     expect(result.failures.map(describeFailure)).toEqual([]);
     // Both outcomes must be common, or the mutations are too tame or too wild.
@@ -10,7 +10,7 @@ describe('the fuzzer', () => {
     expect(result.refused).toBeGreaterThan(20_000);
   });
 
-  it('gives the same outcome for the same case again', () => {
+  it('the fuzzer is deterministic for a given case', () => {
     const whole = runFuzz(7, 100, 50);
     const first = runFuzz(7, 100, 20);
     const second = runFuzz(7, 120, 30);

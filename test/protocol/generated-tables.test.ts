@@ -130,12 +130,12 @@ describe('the message tables', () => {
   // Four ZooKeeper-era APIs have a key but no valid version.
   const alive = all.filter((fact) => fact.validVersions !== 'none');
 
-  it('hold exactly the messages that Kafka has', () => {
+  it('the message tables hold exactly the messages that Kafka has', () => {
     expect(all.length).toBe(198 + 26 + 50 + 6);
     expect([...messageByName.keys()].sort()).toEqual(alive.map((fact) => fact.name).sort());
   });
 
-  it('define each message as Kafka does', () => {
+  it('the message tables define each message as Kafka does', () => {
     for (const fact of alive) {
       const message = messageByName.get(fact.name)!;
       expect(messageFromTable(message), fact.name).toEqual(messageFromFact(fact));
@@ -145,7 +145,7 @@ describe('the message tables', () => {
 });
 
 describe('the table of errors', () => {
-  it("has Kafka's codes, names and retriable marks", () => {
+  it("the error table has Kafka's codes, names and retriable flags", () => {
     const rows = facts<{ code: number; name: string; retriable: boolean }>('errors');
     expect(Object.keys(ErrorCode).length).toBe(rows.length);
     for (const { code, name, retriable } of rows) {
@@ -158,7 +158,7 @@ describe('the table of errors', () => {
 });
 
 describe('the table of APIs', () => {
-  it("has Kafka's keys, versions and marks", () => {
+  it("the API table has Kafka's keys, versions and flags", () => {
     type ApiFact = {
       key: number;
       name: string;
@@ -191,7 +191,7 @@ describe('the table of APIs', () => {
     });
   });
 
-  it('agrees with the message tables on versions', () => {
+  it('the API table agrees with the message tables on versions', () => {
     for (const api of apis) {
       const request = messageByName.get(`${api.name}Request`);
       if (request === undefined) expect(api.maxVersion).toBe(-1);
@@ -201,7 +201,7 @@ describe('the table of APIs', () => {
 });
 
 describe('the generated files', () => {
-  it("match the generator's output for the tables", () => {
+  it("the generated files match the generator's output for the tables", () => {
     const files = generateAll();
     for (const [path, content] of files) {
       const committed = readFileSync(`${packageRoot}/${path}`, 'utf8');

@@ -45,7 +45,7 @@ function randomBatch(prng: Prng): Buffer {
 }
 
 describe('skimming a batch', () => {
-  it('skips only records that next accepts as ordinary, and leaves the rest to next', () => {
+  it('skim() skips only records that next() accepts as ordinary, and leaves the rest to next()', () => {
     const prng = new Prng(1);
     const thorough = new RecordCursor();
     const quick = new RecordCursor();

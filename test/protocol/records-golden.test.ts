@@ -151,14 +151,14 @@ describe('segments of Apache Kafka', () => {
     });
   }
 
-  it('compacted: has a delete horizon', () => {
+  it('a compacted segment has a delete horizon', () => {
     const batch = decodeBatch(segment('compacted'));
     expect(batch.deleteHorizonMs).toBe(1795198921805);
     expect(batch.records[0]).toMatchObject({ offset: 150, timestamp: 1795198920101 });
     expect(batch.lastOffset).toBe(159);
   });
 
-  it('uses the codecs the topics are named after', () => {
+  it('each golden topic uses the codec that it is named after', () => {
     const types: [string, number][] = [
       ['codec-gzip', CompressionType.GZIP],
       ['codec-snappy', CompressionType.SNAPPY],

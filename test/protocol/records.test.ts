@@ -98,7 +98,7 @@ function comparable(records: readonly Plain[]): string {
 }
 
 describe('64-bit numbers', () => {
-  it('are the same as BigInt reads and writes', () => {
+  it('64-bit reads and writes match those of BigInt', () => {
     const prng = new Prng(1);
     const buffer = Buffer.alloc(8);
     const values = [0, -1, 1, 2 ** 32, -(2 ** 32), 2 ** 53 - 1, -(2 ** 53) + 1, NOW];
@@ -120,7 +120,7 @@ describe('64-bit numbers', () => {
 });
 
 describe('varints', () => {
-  it('have the predicted size', () => {
+  it('varints have the predicted size', () => {
     const prng = new Prng(2);
     const buffer = Buffer.alloc(16);
     for (let i = 0; i < 2000; i++) {
@@ -135,7 +135,7 @@ describe('varints', () => {
 });
 
 describe('batch header', () => {
-  it('reads back every field that is set', () => {
+  it('every batch header field reads back as it was set', () => {
     const b = Buffer.alloc(200, 0xee);
     const p = 50;
     header.setBaseOffset(b, p, 2 ** 50);
@@ -175,7 +175,7 @@ describe('batch header', () => {
     expect(b.subarray(p + 61).every((byte) => byte === 0xee)).toBe(true);
   });
 
-  it('knows whether a whole batch is there', () => {
+  it('detects whether a buffer holds a complete batch', () => {
     const batch = build({}, [{ t: 1, k: null, v: null, h: [] }]);
     expect(header.hasWholeBatch(batch, 0, batch.length)).toBe(true);
     expect(header.hasWholeBatch(batch, 0, batch.length - 1)).toBe(false);
@@ -186,7 +186,7 @@ describe('batch header', () => {
 });
 
 describe('builder and cursor', () => {
-  it('round-trip records with every codec', () => {
+  it('the builder and the cursor round-trip records with every codec', () => {
     const prng = new Prng(3);
     const all: Buffer[] = [];
     for (let i = 0; i < 200; i++) {
@@ -206,7 +206,7 @@ describe('builder and cursor', () => {
     expect(decodeBatches(stream.subarray(0, -1)).length).toBe(199);
   });
 
-  it('keep gaps, ranges and horizons for the cleaner', () => {
+  it('the builder preserves offset gaps, the offset range and the delete horizon for the cleaner', () => {
     const builder = new RecordBatchBuilder({ baseOffset: 100, deleteHorizonMs: NOW + 50 });
     builder.appendWithOffset(103, NOW, Buffer.from('a'), null);
     builder.appendWithOffset(107, NOW + 1, Buffer.from('b'), null);
@@ -221,13 +221,13 @@ describe('builder and cursor', () => {
     expect(empty.maxTimestamp).toBe(NOW);
   });
 
-  it('give every record the append time of the batch', () => {
+  it('every record gets the log append time of its batch', () => {
     const options = { timestampType: header.TimestampType.LOG_APPEND_TIME, logAppendTimeMs: NOW };
     const batch = decodeBatch(build(options, randomRecords(new Prng(4))));
     expect(new Set(batch.records.map((record) => record.timestamp))).toEqual(new Set([NOW]));
   });
 
-  it('never read past the records, whatever the bytes are', () => {
+  it('the cursor never reads past the records, whatever the bytes are', () => {
     const prng = new Prng(5);
     const cursor = new RecordCursor();
     let errors = 0;
@@ -277,14 +277,14 @@ describe('search by timestamp', () => {
     });
   }
 
-  it('has no latest record when none has a time', () => {
+  it('finds no offset of the max timestamp when no record has a timestamp', () => {
     const bytes = build({}, [{ t: -1, k: null, v: null, h: [] }]);
     expect(findOffsetOfMaxTimestamp(bytes, 0)).toBeNull();
   });
 });
 
 describe('control records', () => {
-  it('carry their type in the key', () => {
+  it('control records carry their type in the key', () => {
     for (const type of [0, 1, 2, 3, 4, 5, 6] as ControlRecordType[]) {
       expect(decodeControlRecordKey(encodeControlRecordKey(type))).toBe(type);
     }

@@ -62,7 +62,7 @@ function changed(change: (bytes: Buffer) => void, bytes: Buffer = batch()): Buff
 
 describe('accepted batches', () => {
   for (const compressionType of [NONE, GZIP, SNAPPY, LZ4, ZSTD]) {
-    it(`codec ${compressionType} stays as it is`, () => {
+    it(`codec ${compressionType}: a valid batch is accepted unchanged`, () => {
       const bytes = batch({ compressionType });
       expect(run(bytes)).toBe(ErrorCode.NONE);
       expect(result.output.equals(bytes)).toBe(true);
@@ -78,14 +78,14 @@ describe('accepted batches', () => {
       });
     });
 
-    it(`codec ${compressionType}: a max timestamp that was not set is set`, () => {
+    it(`codec ${compressionType}: a missing max timestamp is filled in`, () => {
       const right = batch({ compressionType });
       const bytes = changed((b) => header.setMaxTimestamp(b, 0, -1), batch({ compressionType }));
       expect(run(bytes)).toBe(ErrorCode.NONE);
       expect(result.output.equals(right)).toBe(true);
     });
 
-    it(`codec ${compressionType}: log append time`, () => {
+    it(`codec ${compressionType}: the log append time is applied`, () => {
       const options = { timestampType: header.TimestampType.LOG_APPEND_TIME };
       expect(run(batch({ compressionType }), options)).toBe(ErrorCode.NONE);
       expect(result).toMatchObject({ maxTimestamp: NOW, logAppendTimeMs: NOW, isRebuilt: false });
@@ -97,7 +97,7 @@ describe('accepted batches', () => {
       expect(run(batch({ compressionType }, [NOW * 2]), options)).toBe(ErrorCode.NONE);
     });
 
-    it(`codec ${compressionType}: recompressed to the topic's compression type`, () => {
+    it(`codec ${compressionType}: a batch is recompressed to the topic's compression type`, () => {
       for (const wanted of [NONE, GZIP, SNAPPY, LZ4, ZSTD]) {
         const producer = {
           producerId: 5,
@@ -137,14 +137,14 @@ describe('accepted batches', () => {
     });
   }
 
-  it('a cut-off second batch is ignored', () => {
+  it('a truncated second batch is ignored', () => {
     const bytes = batch();
     const cut = batch().subarray(0, 70);
     expect(run(Buffer.concat([bytes, cut]))).toBe(ErrorCode.NONE);
     expect(result.output.equals(bytes)).toBe(true);
   });
 
-  it('log append time and recompression together', () => {
+  it('log append time and recompression are applied together', () => {
     const options = { timestampType: header.TimestampType.LOG_APPEND_TIME, compressionType: LZ4 };
     expect(run(batch(), options)).toBe(ErrorCode.NONE);
     expect(decodeBatch(result.output).records.map((record) => record.timestamp)).toEqual([
@@ -155,7 +155,7 @@ describe('accepted batches', () => {
   });
 });
 
-describe('refused batches', () => {
+describe('rejected batches', () => {
   const one = batch();
   const cases: [string, Buffer, ErrorCode, Partial<ValidationOptions>?, number?][] = [
     ['nothing', Buffer.alloc(0), ErrorCode.INVALID_RECORD],
@@ -190,7 +190,7 @@ describe('refused batches', () => {
     });
   }
 
-  it('every flipped bit under the CRC', () => {
+  it('rejects a batch with a flipped bit in the range that the CRC covers', () => {
     for (let bit = header.CRC_START * 8; bit < one.length * 8; bit += 5) {
       const bytes = Buffer.from(one);
       bytes[bit >> 3] = (bytes[bit >> 3] as number) ^ (1 << (bit & 7));
@@ -198,7 +198,7 @@ describe('refused batches', () => {
     }
   });
 
-  it('more or fewer records than counted', () => {
+  it('rejects a batch with more or fewer records than its record count', () => {
     for (const count of [2, 4]) {
       for (const compressionType of [NONE, GZIP, SNAPPY, LZ4, ZSTD]) {
         const bytes = changed((b) => {
@@ -210,7 +210,7 @@ describe('refused batches', () => {
     }
   });
 
-  it('a batch that is too large after decompression or recompression', () => {
+  it('rejects a batch that is too large after decompression or recompression', () => {
     const builder = new RecordBatchBuilder({ compressionType: ZSTD });
     builder.append(NOW, null, Buffer.alloc(5_000_000));
     const bytes = builder.build();
@@ -223,7 +223,7 @@ describe('refused batches', () => {
 });
 
 describe('errors of single records', () => {
-  it('keys on compacted topics', () => {
+  it('rejects records without keys on compacted topics', () => {
     expect(run(batch(), { isCompacted: true })).toBe(ErrorCode.NONE);
     const bytes = batch({}, [NOW, NOW, NOW, NOW], null);
     expect(run(bytes, { isCompacted: true })).toBe(ErrorCode.INVALID_RECORD);
@@ -235,14 +235,14 @@ describe('errors of single records', () => {
     expect(result.recordErrors).toEqual([]);
   });
 
-  it('timestamps before and after what the topic allows', () => {
+  it('rejects timestamps outside the range that the topic allows', () => {
     const bytes = batch({}, [NOW, NOW + HOUR_MS, NOW + HOUR_MS + 1, -1, NOW - 1000, NOW - 1001]);
     expect(run(bytes, { timestampBeforeMaxMs: 1000 })).toBe(ErrorCode.INVALID_TIMESTAMP);
     expect(result.recordErrors.map((error) => error.batchIndex)).toEqual([2, 5]);
     expect(result.errorMessage).not.toBeNull();
   });
 
-  it("timestamps that overflow 64 bits, regardless of the topic's timestamp configs", () => {
+  it("rejects timestamps that overflow 64 bits, regardless of the topic's timestamp configs", () => {
     const logAppendTime = { timestampType: header.TimestampType.LOG_APPEND_TIME };
     for (const sign of [-1, 1]) {
       const bytes = changed(
@@ -259,7 +259,7 @@ describe('errors of single records', () => {
     }
   });
 
-  it('a producer that sets LogAppendTime', () => {
+  it('rejects LogAppendTime from a producer on a LogAppendTime topic, and clears it on a CreateTime topic', () => {
     const options = { timestampType: header.TimestampType.LOG_APPEND_TIME, logAppendTimeMs: NOW };
     const append = { timestampType: header.TimestampType.LOG_APPEND_TIME };
     expect(run(batch(options), append)).toBe(ErrorCode.INVALID_TIMESTAMP);

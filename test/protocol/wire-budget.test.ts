@@ -156,7 +156,7 @@ const strangers = [...readSchemas().values()]
   .filter((message) => message.kind !== 'response');
 
 describe('a hostile frame', () => {
-  it('is charged for all that it costs, so that the budget bounds it', () => {
+  it('a hostile frame is charged for all its allocations, so that the budget bounds them', () => {
     const tooMuch: string[] = [];
     for (const message of strangers) {
       const { firstVersion, lastVersion } = message.versions;

@@ -260,16 +260,16 @@ const frames: readonly [string, number, string, JsonObject][] = [
   ['ConsumerProtocolSubscription', 3, '10,000 topics', { topics: many(10_000, name) }],
 ];
 
-describe('frames as large clusters make them', () => {
+describe('dense frames from large clusters', () => {
   for (const [message, version, what, json] of frames) {
-    it(`${message} v${version}: ${what}`, () => {
+    it(`${message} v${version} fits in the allocation budget: ${what}`, () => {
       expect(share(message, version, json)).toBeLessThanOrEqual(1);
     });
   }
 });
 
 describe('a response', () => {
-  it('comes from a node that we called, and has no budget', () => {
+  it('a response from another node has no allocation budget', () => {
     const partitions = many(20_000, (i) => ({
       partitionIndex: i,
       replicaNodes: [1],
@@ -282,7 +282,7 @@ describe('a response', () => {
 });
 
 describe('a frame of empty elements', () => {
-  it('is refused long before it is decoded', () => {
+  it('a frame of empty elements is rejected long before it is fully decoded', () => {
     // A request for the metadata of a million topics without names: three bytes each.
     const frame = Buffer.alloc(3_000_000);
     frame.writeInt32BE(1_000_000);

@@ -22,7 +22,7 @@ function reader(hex: string): WireReader {
 }
 
 describe('integers', () => {
-  it('64 bits survive within 2^53, on both sides of zero', () => {
+  it('64-bit integers round-trip within 2^53, positive and negative', () => {
     const values = [
       0,
       1,
@@ -42,14 +42,14 @@ describe('integers', () => {
     }
   });
 
-  it('2^63 - 1 survives as the double next to it', () => {
+  it('2^63 - 1 round-trips as the nearest double', () => {
     const bytes = written((w) => w.int64(2 ** 63));
     expect(bytes.toString('hex')).toBe('7fffffffffffffff');
     expect(new WireReader(bytes).int64()).toBe(2 ** 63);
     expect(new ExactWireReader(bytes).int64()).toBe(2n ** 63n - 1n);
   });
 
-  it('unsigned varints take up to five bytes and no bit more', () => {
+  it('unsigned varints take at most five bytes, and excess bits are rejected', () => {
     const cases: [number, string][] = [
       [0, '00'],
       [127, '7f'],
@@ -66,7 +66,7 @@ describe('integers', () => {
     expect(() => reader('ffff').unsignedVarint()).toThrow(ProtocolError);
   });
 
-  it('zigzag varints and varlongs', () => {
+  it('zigzag varints and varlongs round-trip', () => {
     for (const value of [0, -1, 1, 63, 64, -64, -65, 2 ** 31 - 1, -(2 ** 31)]) {
       expect(new WireReader(written((w) => w.varint(value))).varint()).toBe(value);
       expect(new WireReader(written((w) => w.varlong(value))).varlong()).toBe(value);
@@ -83,7 +83,7 @@ describe('integers', () => {
 });
 
 describe('strings', () => {
-  it('of every kind survive', () => {
+  it('strings of every kind round-trip', () => {
     const long = 'x'.repeat(0x7fff);
     for (const text of ['', 'a', 'orders', 'é', '漢字', '𝄞', 'ÿ'.repeat(40), long]) {
       expect(new WireReader(written((w) => w.string(text))).string()).toBe(text);
@@ -95,7 +95,7 @@ describe('strings', () => {
     expect(new WireReader(compact).compactNullableString()).toBeNull();
   });
 
-  it('null, negative and too long lengths are refused', () => {
+  it('null, negative and excessive string lengths are rejected', () => {
     expect(() => reader('ffff').string()).toThrow(ProtocolError);
     expect(() => reader('fffe').nullableString()).toThrow(ProtocolError);
     expect(() => reader('00').compactString()).toThrow(ProtocolError);
@@ -140,7 +140,7 @@ describe('uuids, bytes, arrays and tags', () => {
     expect(() => reader('00000004616263').bytes()).toThrow(ProtocolError);
   });
 
-  it('a count must fit into what is left', () => {
+  it('an array count must fit in the remaining bytes', () => {
     expect(reader('000000020102').arrayCount(1, 8)).toBe(2);
     expect(() => reader('000000020102').arrayCount(2, 8)).toThrow(ProtocolError);
     expect(() => reader('7fffffff').arrayCount(1, 8)).toThrow(ProtocolError);
@@ -161,7 +161,7 @@ describe('uuids, bytes, arrays and tags', () => {
 });
 
 describe('the writer', () => {
-  it('keeps large bytes by reference and everything in order', () => {
+  it('the writer keeps large bytes by reference and everything in order', () => {
     const records = Buffer.alloc(100_000, 7);
     const w = new WireWriter();
     w.beginFrame();
@@ -181,7 +181,7 @@ describe('the writer', () => {
 
   // Around the sizes of one, two and three bytes, and bytes that are kept by reference.
   it.each([0, 1, 124, 125, 126, 127, 128, 511, 512, 16_383, 16_384])(
-    'writes the size of a nested tagged field of %i bytes, wherever chunks end',
+    'the writer writes the size of a nested tagged field of %i bytes, wherever chunks end',
     (sizeBytes) => {
       const value = Buffer.from(Array.from({ length: sizeBytes }, (_, index) => index));
       const field = (tag: number, content: Buffer): Buffer => {
@@ -210,7 +210,7 @@ describe('the writer', () => {
     },
   );
 
-  it('grows over many chunks', () => {
+  it('the writer grows over many chunks', () => {
     const w = new WireWriter(16);
     w.beginFrame();
     for (let i = 0; i < 50_000; i++) w.int32(i);
@@ -222,7 +222,7 @@ describe('the writer', () => {
 });
 
 describe('every kind of value', () => {
-  it('round-trips at every position in a chunk', () => {
+  it('every kind of value round-trips at every position in a chunk', () => {
     for (let before = 0; before < 40; before++) {
       const w = new WireWriter(16);
       for (let i = 0; i < before; i++) w.int8(i);
@@ -255,7 +255,7 @@ describe('every kind of value', () => {
 });
 
 describe('headers', () => {
-  it('are flexible when the message is, except for the ApiVersions response', () => {
+  it('headers are flexible when the message is, except for the ApiVersions response', () => {
     expect(requestHeaderVersion(ApiKey.Produce, 8)).toBe(1);
     expect(requestHeaderVersion(ApiKey.Produce, 9)).toBe(2);
     expect(responseHeaderVersion(ApiKey.Produce, 8)).toBe(0);

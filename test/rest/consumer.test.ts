@@ -37,7 +37,7 @@ function valuesOf(records: readonly FetchedRecord[]): string[] {
   return records.map(({ value }) => String(value));
 }
 
-it('loses nothing that it had when the next fetch is refused', async () => {
+it('loses no buffered records when the next fetch is rejected', async () => {
   const consumer = newConsumer('billing');
   await kafka.produce(
     'orders',

@@ -38,7 +38,7 @@ function send(method: string, path: string, type: string, body: object): Promise
 
 it('accepts every documented example body', async () => {
   const { clusterId } = await proxy.cluster();
-  const paths = (await proxy.ask('GET', '/openapi.json')).body.paths as Paths;
+  const paths = (await proxy.request('GET', '/openapi.json')).body.paths as Paths;
   const names = {
     cluster: clusterId,
     topic: 'orders',
@@ -57,7 +57,7 @@ it('accepts every documented example body', async () => {
   for (const [path, methods] of Object.entries({ [MAKE_TOPIC]: topics!, ...others })) {
     // A subscription and a manual assignment are mutually exclusive.
     if (path.endsWith('/instances/{instance}/assignments')) {
-      await proxy.ask('DELETE', pathOf(path.replace('assignments', 'subscription')));
+      await proxy.request('DELETE', pathOf(path.replace('assignments', 'subscription')));
     }
     for (const [method, { requestBody }] of Object.entries(methods)) {
       for (const [type, { example }] of Object.entries(requestBody?.content ?? {})) {

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { expect, it } from 'vitest';
 import { JsonList } from '../../src/rest/json-list.ts';
 
-it.each([0, 1, 20_000])('is the JSON of its fields and %i items', async (length) => {
+it.each([0, 1, 20_000])('streams the JSON of its fields and %i items', async (length) => {
   const data = Array.from({ length }, (_, i) => ({ name: `é${i}` }));
   const text = Buffer.concat(
     await new JsonList({ kind: 'List' }, data, (it) => it).stream().toArray(),
@@ -11,7 +11,7 @@ it.each([0, 1, 20_000])('is the JSON of its fields and %i items', async (length)
   expect(text.toString() === JSON.stringify({ kind: 'List', data })).toBe(true);
 });
 
-it('takes no more items than the reader needs, and stops with the reader', async () => {
+it('pulls items only as the reader consumes them, and stops when the reader does', async () => {
   let [count, isClosed] = [0, false];
   function* endless(): Generator<object> {
     try {

@@ -24,11 +24,11 @@ describe('objects in a stream', () => {
     ['on lines of their own', `${texts.join('\r\n')}\n`],
     ['in an array', `[${texts.join(' , ')}]`],
     ['behind a byte-order mark', `\ufeff${texts.join(' ')}`],
-  ])('are found %s', (_, text) => {
+  ])('splits JSON objects that are %s', (_, text) => {
     for (const chunkBytes of [1, 2, 7, 1000]) expect(split(text, chunkBytes)).toEqual(objects);
   });
 
-  it('must be objects, complete, and within the size limit', () => {
+  it('rejects values that are not objects, are incomplete, or exceed the size limit', () => {
     expect(() => split('{} 12', 1000)).toThrow('expected an object, not "12"');
     expect(() => split('{"a": 1', 3)).toThrow('the input ends inside an object');
     expect(() => split(`{"a": "${'x'.repeat(2000)}"}`, 100)).toThrow(

@@ -15,7 +15,7 @@ describe('a proxy', () => {
   beforeAll(async () => {
     proxy = await RestProxy.start();
     root = `/v3/clusters/${(await proxy.cluster()).clusterId}`;
-    await proxy.makeTopic('orders', 1);
+    await proxy.createTopic('orders', 1);
   });
   afterAll(() => proxy.stop());
 
@@ -47,7 +47,7 @@ describe('a proxy', () => {
     const record = JSON.stringify({ value: { type: 'STRING', data: 'x'.repeat(100) } });
     for (let i = 0; i < 100; i++) deaf.write(record.repeat(100));
     await opened;
-    const { status } = await proxy.ask(
+    const { status } = await proxy.request(
       'POST',
       '/topics/orders',
       { records: [{ value: 'YQ==' }] },
@@ -78,7 +78,7 @@ describe('consumer instances', () => {
     newClient,
   };
 
-  it('are limited to 1,000', async () => {
+  it('limits consumer instances to 1,000', async () => {
     const consumers = new Consumers();
     for (let i = 0; i < 1000; i++) consumers.create(caller, 'group', settings, `${i}`);
     expect(() => consumers.create(caller, 'group', settings)).toThrow('delete some first');
@@ -87,7 +87,7 @@ describe('consumer instances', () => {
     await consumers.close();
   });
 
-  it('expire when idle', async () => {
+  it('expires idle consumer instances', async () => {
     const consumers = new Consumers(1);
     const name = consumers.create(caller, 'group', settings);
     const isThere = (): Promise<unknown> => consumers.use(caller, 'group', name, () => true);

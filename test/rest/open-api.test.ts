@@ -6,7 +6,7 @@ import { Consumers } from '../../src/rest/v2/consumers.ts';
 import { v2Routes } from '../../src/rest/v2/routes.ts';
 import { v3Routes, v3StreamRoute } from '../../src/rest/v3/routes.ts';
 
-it('has every route, and the body of each that takes one', async () => {
+it('the OpenAPI document lists every route and its request body', async () => {
   const consumers = new Consumers();
   const routes = [...v2Routes(consumers), ...v3Routes(), v3StreamRoute()];
   await consumers.close();

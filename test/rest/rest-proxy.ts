@@ -5,8 +5,12 @@ import { type RestServer, startRestServer } from '../../src/rest/rest-server.ts'
 import type { SchemaPort } from '../../src/rest/schema-port.ts';
 
 export type Json = { readonly [name: string]: unknown };
-// biome-ignore lint/suspicious/noExplicitAny: each test asserts the shape of the response body itself.
-export type Answer = { readonly status: number; readonly type: string | null; readonly body: any };
+export type RestResponse = {
+  readonly status: number;
+  readonly type: string | null;
+  // biome-ignore lint/suspicious/noExplicitAny: each test asserts the shape of the response body itself.
+  readonly body: any;
+};
 
 export const V2 = 'application/vnd.kafka.v2+json';
 export const V2_JSON = 'application/vnd.kafka.json.v2+json';
@@ -47,12 +51,12 @@ export class RestProxy {
   }
 
   /** Sends a request. A string `body` is sent unchanged, and any other value as JSON. */
-  async ask(
+  async request(
     method: string,
     path: string,
     body?: unknown,
     headers: Record<string, string> = {},
-  ): Promise<Answer> {
+  ): Promise<RestResponse> {
     const type = path.startsWith('/v3') ? 'application/json' : V2;
     const response = await fetch(`${this.server.url}${path}`, {
       method,
@@ -67,15 +71,15 @@ export class RestProxy {
     };
   }
 
-  async makeTopic(name: string, partitions: number): Promise<void> {
+  async createTopic(name: string, partitions: number): Promise<void> {
     const { clusterId } = await this.cluster();
     const topic = { topic_name: name, partitions_count: partitions };
-    const { status } = await this.ask('POST', `/v3/clusters/${clusterId}/topics`, topic);
+    const { status } = await this.request('POST', `/v3/clusters/${clusterId}/topics`, topic);
     if (status !== 201) throw new Error(`${name} was not made: ${status}`);
   }
 
   async cluster(): Promise<{ readonly clusterId: string }> {
-    const { body } = await this.ask('GET', '/v3/clusters');
+    const { body } = await this.request('GET', '/v3/clusters');
     return { clusterId: body.data[0].cluster_id };
   }
 }

@@ -4,8 +4,8 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { SchemaFormat } from '../../src/rest/schema-port.ts';
 import { RegistrySchemas } from '../../src/rest/schemas/registry-schemas.ts';
-import { ask } from '../schema-registry/registry-client.ts';
-import { type Answer, RestProxy } from './rest-proxy.ts';
+import { sendRequest } from '../schema-registry/registry-client.ts';
+import { RestProxy, type RestResponse } from './rest-proxy.ts';
 
 const AVRO = '{"type": "record", "name": "User", "fields": [{"name": "name", "type": "string"}]}';
 const SCHEMAS: { readonly [format in SchemaFormat]: string } = {
@@ -23,16 +23,16 @@ beforeAll(async () => {
 });
 afterAll(() => proxy.stop());
 
-function produce(topic: string, format: SchemaFormat, body: object): Promise<Answer> {
+function produce(topic: string, format: SchemaFormat, body: object): Promise<RestResponse> {
   const type = `application/vnd.kafka.${format}.v2+json`;
-  return proxy.ask('POST', `/topics/${topic}`, body, { 'content-type': type });
+  return proxy.request('POST', `/topics/${topic}`, body, { 'content-type': type });
 }
 
 describe.each(['avro', 'jsonschema', 'protobuf'] as const)('%s', (format) => {
   const topic = `${format}test`;
   const records = [{ value: { name: 'testUser' } }];
 
-  it('is produced through API v2, first with the schema, then with its id', async () => {
+  it('produces through API v2, first with the schema, then with its id', async () => {
     const first = await produce(topic, format, { value_schema: SCHEMAS[format], records });
     expect(first).toMatchObject({ status: 200, body: { key_schema_id: null } });
     const id = first.body.value_schema_id;
@@ -41,15 +41,15 @@ describe.each(['avro', 'jsonschema', 'protobuf'] as const)('%s', (format) => {
     expect(second.body).toMatchObject({ offsets: [{ offset: 1 }], value_schema_id: id });
   });
 
-  it('is consumed', async () => {
-    const { body } = await proxy.ask('POST', `/consumers/${format}`, {
+  it('consumes the records that were produced with a schema', async () => {
+    const { body } = await proxy.request('POST', `/consumers/${format}`, {
       format,
       'auto.offset.reset': 'earliest',
     });
     const instance = `/consumers/${format}/instances/${body.instance_id}`;
-    await proxy.ask('POST', `${instance}/subscription`, { topics: [topic] });
+    await proxy.request('POST', `${instance}/subscription`, { topics: [topic] });
     const type = `application/vnd.kafka.${format}.v2+json`;
-    const read = await proxy.ask('GET', `${instance}/records?timeout=20000`, undefined, {
+    const read = await proxy.request('GET', `${instance}/records?timeout=20000`, undefined, {
       accept: type,
     });
     const place = { topic, key: null, partition: 0 };
@@ -58,15 +58,15 @@ describe.each(['avro', 'jsonschema', 'protobuf'] as const)('%s', (format) => {
       type,
       body: [0, 1].map((offset) => ({ ...place, value: { name: 'testUser' }, offset })),
     });
-    await proxy.ask('DELETE', instance);
+    await proxy.request('DELETE', instance);
   });
 
-  it('is produced through API v3 with a schema, an id, a version, or the latest version', async () => {
+  it('produces through API v3 with a schema, an id, a version, or the latest version', async () => {
     const data = { name: 'testUser' };
     const type = format.toUpperCase();
     const subject = `${topic}-value`;
     const send = async (value: object): Promise<object> => {
-      return (await proxy.ask('POST', `${root}/${topic}/records`, { value })).body;
+      return (await proxy.request('POST', `${root}/${topic}/records`, { value })).body;
     };
     const written = await send({ type, schema: SCHEMAS[format], data });
     const { schema_id: id } = (written as { value: { schema_id: number } }).value;
@@ -81,8 +81,8 @@ describe.each(['avro', 'jsonschema', 'protobuf'] as const)('%s', (format) => {
 it('decodes a record after its schema and the referenced schemas were deleted', async () => {
   const registry = { url: proxy.broker.schemaRegistryUrl! };
   const item = '{"type": "record", "name": "Item", "fields": [{"name": "sku", "type": "string"}]}';
-  await ask(registry, 'POST /subjects/item/versions', { schema: item });
-  const { body } = await ask(registry, 'POST /subjects/order/versions', {
+  await sendRequest(registry, 'POST /subjects/item/versions', { schema: item });
+  const { body } = await sendRequest(registry, 'POST /subjects/order/versions', {
     schema: '{"type": "record", "name": "Order", "fields": [{"name": "item", "type": "Item"}]}',
     references: [{ name: 'Item', subject: 'item', version: 1 }],
   });
@@ -91,7 +91,7 @@ it('decodes a record after its schema and the referenced schemas were deleted', 
   const json = '{"item":{"sku":"a"}}';
   const bytes = await new RegistrySchemas(registry).encode(schema, json);
   for (const subject of ['order', 'item']) {
-    expect(await ask(registry, `DELETE /subjects/${subject}`)).toMatchObject({ body: [1] });
+    expect(await sendRequest(registry, `DELETE /subjects/${subject}`)).toMatchObject({ body: [1] });
   }
   expect(await new RegistrySchemas(registry).decode('avro', bytes)).toBe(json);
 });
@@ -104,20 +104,20 @@ describe('an error', () => {
     ['no schema', { records }, 422, 42202, 'does not include value schema'],
     ['a schema that is none', { value_schema: '{"type": "x"}', records }, 422, 42205, 'Invalid'],
     ['an id that nobody has', { value_schema_id: 999, records }, 422, 42207, 'schema 999'],
-  ])('is returned for %s', async (_, body, status, code, message) => {
+  ])('returns an error for %s', async (_, body, status, code, message) => {
     const answer = await produce('wrong', 'avro', body);
     expect([answer.status, answer.body.error_code]).toEqual([status, code]);
     expect(answer.body.message).toContain(message);
   });
 
-  it('is returned for data that does not match its JSON Schema', async () => {
+  it('returns an error for data that does not match its JSON Schema', async () => {
     const value_schema = SCHEMAS.jsonschema;
     const answer = await produce('misfit', 'jsonschema', { value_schema, records });
     expect([answer.status, answer.body.error_code]).toEqual([422, 42203]);
     expect(answer.body.message).toContain('name: must be string');
   });
 
-  it('is returned for a schema that the registry rejects as incompatible', async () => {
+  it('returns an error for a schema that the registry rejects as incompatible', async () => {
     await produce('evolving', 'avro', { value_schema: '"int"', records: [{ value: 1 }] });
     const answer = await produce('evolving', 'avro', {
       value_schema: '"string"',
@@ -127,16 +127,16 @@ describe('an error', () => {
     expect(answer.body.message).toContain('incompatible with an earlier schema');
   });
 
-  it('is returned for a record without a schema id', async () => {
-    await proxy.ask('POST', '/topics/plain', { records: [{ value: 'YQ==' }] });
-    await proxy.ask('POST', '/consumers/plain', {
+  it('returns an error for a record without a schema id', async () => {
+    await proxy.request('POST', '/topics/plain', { records: [{ value: 'YQ==' }] });
+    await proxy.request('POST', '/consumers/plain', {
       name: 'a',
       format: 'avro',
       'auto.offset.reset': 'earliest',
     });
     const instance = '/consumers/plain/instances/a';
-    await proxy.ask('POST', `${instance}/subscription`, { topics: ['plain'] });
-    const answer = await proxy.ask('GET', `${instance}/records?timeout=20000`);
+    await proxy.request('POST', `${instance}/subscription`, { topics: ['plain'] });
+    const answer = await proxy.request('GET', `${instance}/records?timeout=20000`);
     expect(answer.body.message).toBe(
       'Kafka error: a record does not begin with a schema id (plain-0, offset 0)',
     );

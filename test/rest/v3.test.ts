@@ -1,7 +1,7 @@
 /** Tests each route of the REST Proxy API v3 with the example from Confluent's API reference. */
 import { request } from 'node:http';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type Answer, RestProxy, V2 } from './rest-proxy.ts';
+import { RestProxy, type RestResponse, V2 } from './rest-proxy.ts';
 
 let proxy: RestProxy;
 let root = '';
@@ -12,19 +12,19 @@ beforeAll(async () => {
     'super.users': 'User:ANONYMOUS',
   });
   root = `/v3/clusters/${(await proxy.cluster()).clusterId}`;
-  await proxy.makeTopic('topic-1', 2);
+  await proxy.createTopic('topic-1', 2);
 });
 afterAll(() => proxy.stop());
 
-const get = (path: string): Promise<Answer> => proxy.ask('GET', `${root}${path}`);
-const post = (path: string, body: unknown): Promise<Answer> =>
-  proxy.ask('POST', `${root}${path}`, body);
+const get = (path: string): Promise<RestResponse> => proxy.request('GET', `${root}${path}`);
+const post = (path: string, body: unknown): Promise<RestResponse> =>
+  proxy.request('POST', `${root}${path}`, body);
 const url = (path: string): string => `${proxy.server.url}${root}${path}`;
 const related = (path: string): object => ({ related: url(path) });
 
 describe('a cluster', () => {
-  it('links to its resources', async () => {
-    const { status, type, body } = await proxy.ask('GET', '/v3/clusters');
+  it('a cluster links to its resources', async () => {
+    const { status, type, body } = await proxy.request('GET', '/v3/clusters');
     expect([status, type]).toEqual([200, 'application/json']);
     const clusterId = root.split('/').at(-1);
     expect(body).toEqual({
@@ -49,13 +49,13 @@ describe('a cluster', () => {
   });
 
   it('returns 404 for another cluster id', async () => {
-    expect(await proxy.ask('GET', '/v3/clusters/other/topics')).toMatchObject({
+    expect(await proxy.request('GET', '/v3/clusters/other/topics')).toMatchObject({
       status: 404,
       body: { error_code: 404, message: 'Cluster other cannot be found.' },
     });
   });
 
-  it('has brokers', async () => {
+  it('lists the brokers of a cluster', async () => {
     const port = Number(proxy.broker.bootstrapServers.split(':')[1]);
     const { body } = await get('/brokers');
     expect(body.data).toHaveLength(1);
@@ -66,7 +66,7 @@ describe('a cluster', () => {
 });
 
 describe('topics', () => {
-  it('are created, given more partitions, and deleted', async () => {
+  it('creates a topic, adds partitions to it, and deletes it', async () => {
     const made = await post('/topics', {
       topic_name: 'topic-X',
       partitions_count: 4,
@@ -89,9 +89,9 @@ describe('topics', () => {
       partition_reassignments: related('/topics/topic-X/partitions/-/reassignment'),
     });
     expect((await get('/topics/topic-X')).body).toEqual(made.body);
-    const grown = await proxy.ask('PATCH', `${root}/topics/topic-X`, { partitions_count: 10 });
+    const grown = await proxy.request('PATCH', `${root}/topics/topic-X`, { partitions_count: 10 });
     expect(grown).toMatchObject({ status: 200, body: { partitions_count: 10 } });
-    expect((await proxy.ask('DELETE', `${root}/topics/topic-X`)).status).toBe(204);
+    expect((await proxy.request('DELETE', `${root}/topics/topic-X`)).status).toBe(204);
     expect(await get('/topics/topic-X')).toMatchObject({
       status: 404,
       body: {
@@ -101,7 +101,7 @@ describe('topics', () => {
     });
   });
 
-  it('are not created with validate_only', async () => {
+  it('does not create a topic with validate_only', async () => {
     const dry = { topic_name: 'dry', partitions_count: 64, replication_factor: 1 };
     expect((await post('/topics', { ...dry, validate_only: true })).status).toBe(200);
     expect((await get('/topics/dry')).status).toBe(404);
@@ -111,7 +111,7 @@ describe('topics', () => {
     });
   });
 
-  it('are created with a manual replica assignment', async () => {
+  it('creates a topic with a manual replica assignment', async () => {
     const assigned = { topic_name: 'assigned', replicas_assignments: [{ 0: [1] }, { 1: [1] }] };
     expect(await post('/topics', assigned)).toMatchObject({
       status: 201,
@@ -119,14 +119,14 @@ describe('topics', () => {
     });
   });
 
-  it('are listed, and report their authorized operations', async () => {
+  it('lists topics, and reports their authorized operations', async () => {
     const { body } = await get('/topics');
     expect(body.data.map((it: { topic_name: string }) => it.topic_name)).toContain('topic-1');
     const one = await get('/topics/topic-1?include_authorized_operations=true');
     expect(one.body.authorized_operations).toContain('WRITE');
   });
 
-  it('have partitions and replicas', async () => {
+  it('describes the partitions and replicas of a topic', async () => {
     const { body } = await get('/topics/topic-1/partitions');
     expect(body.data).toHaveLength(2);
     expect(body.data[1]).toMatchObject({
@@ -147,7 +147,7 @@ describe('topics', () => {
     expect(ofBroker.body.data).toContainEqual(replica.body);
   });
 
-  it('report no reassignments when none is in progress', async () => {
+  it('reports no reassignments when none is in progress', async () => {
     expect((await get('/topics/-/partitions/-/reassignment')).body.data).toEqual([]);
     expect((await get('/topics/topic-1/partitions/-/reassignment')).body.data).toEqual([]);
     expect((await get('/topics/topic-1/partitions/1/reassignment')).status).toBe(404);
@@ -159,9 +159,9 @@ describe('configs', () => {
     ['a topic', '/topics/topic-1/configs', 'DYNAMIC_TOPIC_CONFIG', { topic_name: 'topic-1' }],
     ['a broker', '/brokers/1/configs', 'DYNAMIC_BROKER_CONFIG', { broker_id: 1 }],
     ['all brokers', '/broker-configs', 'DYNAMIC_DEFAULT_BROKER_CONFIG', { config_type: 'BROKER' }],
-  ])('of %s are set and reset', async (_, path, source, owner) => {
+  ])('sets and resets the configs of %s', async (_, path, source, owner) => {
     const one = `${path}/compression.type`;
-    expect((await proxy.ask('PUT', `${root}${one}`, { value: 'gzip' })).status).toBe(204);
+    expect((await proxy.request('PUT', `${root}${one}`, { value: 'gzip' })).status).toBe(204);
     const { body } = await get(one);
     expect(body).toMatchObject({
       ...owner,
@@ -175,7 +175,7 @@ describe('configs', () => {
     expect(body.synonyms[0]).toEqual({ name: 'compression.type', value: 'gzip', source });
     const all = await get(path);
     expect(all.body.data).toContainEqual(body);
-    expect((await proxy.ask('DELETE', `${root}${one}`)).status).toBe(204);
+    expect((await proxy.request('DELETE', `${root}${one}`)).status).toBe(204);
     const data = [{ name: 'compression.type', value: 'zstd' }];
     expect((await post(`${path}:alter`, { data, validate_only: true })).status).toBe(204);
     expect((await post(`${path}:alter`, { data })).status).toBe(204);
@@ -183,7 +183,7 @@ describe('configs', () => {
     await post(`${path}:alter`, { data: [{ name: 'compression.type', operation: 'DELETE' }] });
   });
 
-  it('of several topics are altered in one request, with failures reported per topic', async () => {
+  it('alters the configs of several topics in one request, with failures reported per topic', async () => {
     const configs = [{ name: 'retention.ms', value: '1000000' }];
     const entry = (name: string): object => ({ topic_name: name, configs });
     const path = '/topics/-/configs:alter';
@@ -195,22 +195,27 @@ describe('configs', () => {
     });
   });
 
-  it.each(['topic-1', 'topic-of-tomorrow'])('that %s would have as a new topic', async (name) => {
-    const { body } = await get(`/topics/${name}/default-configs`);
-    const retention = body.data.find((it: { name: string }) => it.name === 'retention.ms');
-    expect(retention).toMatchObject({ value: '604800000', is_default: true, topic_name: name });
-  });
+  it.each(['topic-1', 'topic-of-tomorrow'])(
+    'lists the default configs that %s would have as a new topic',
+    async (name) => {
+      const { body } = await get(`/topics/${name}/default-configs`);
+      const retention = body.data.find((it: { name: string }) => it.name === 'retention.ms');
+      expect(retention).toMatchObject({ value: '604800000', is_default: true, topic_name: name });
+    },
+  );
 
-  it('of all topics and all brokers are listed in one request', async () => {
+  it('lists the configs of all topics and all brokers in one request', async () => {
     const topics = await get('/topics/-/configs');
     const names = topics.body.data.map((it: { topic_name: string }) => it.topic_name);
     expect(names).toContain('topic-1');
     expect((await get('/brokers/-/configs')).body.data[0].broker_id).toBe(1);
   });
 
-  it('with unknown names are refused', async () => {
+  it('rejects configs with unknown names', async () => {
     expect((await get('/topics/topic-1/configs/no.such')).status).toBe(404);
-    const put = await proxy.ask('PUT', `${root}/topics/topic-1/configs/no.such`, { value: '1' });
+    const put = await proxy.request('PUT', `${root}/topics/topic-1/configs/no.such`, {
+      value: '1',
+    });
     expect(put).toMatchObject({ status: 400, body: { error_code: 40002 } });
   });
 });
@@ -226,7 +231,7 @@ describe('ACLs', () => {
     permission: 'ALLOW',
   };
 
-  it('are created, found and deleted', async () => {
+  it('creates, finds and deletes ACLs', async () => {
     expect((await post('/acls', acl)).status).toBe(201);
     const bob = { ...acl, principal: 'User:bob', operation: 'READ' };
     expect((await post('/acls:batch', { data: [bob] })).status).toBe(201);
@@ -234,13 +239,13 @@ describe('ACLs', () => {
     expect(found.body.kind).toBe('KafkaAclList');
     expect(found.body.data).toMatchObject([{ kind: 'KafkaAcl', ...acl }]);
     const filter = 'resource_type=TOPIC&pattern_type=PREFIXED&operation=ANY&permission=ANY';
-    expect((await proxy.ask('DELETE', `${root}/acls`)).status).toBe(400);
-    const deleted = await proxy.ask('DELETE', `${root}/acls?${filter}`);
+    expect((await proxy.request('DELETE', `${root}/acls`)).status).toBe(400);
+    const deleted = await proxy.request('DELETE', `${root}/acls?${filter}`);
     expect(deleted.body.data).toHaveLength(2);
     expect((await get('/acls')).body.data).toEqual([]);
   });
 
-  it('cannot be created for the operation ANY', async () => {
+  it('rejects an ACL for the operation ANY', async () => {
     expect(await post('/acls', { ...acl, operation: 'ANY' })).toMatchObject({
       status: 400,
       body: { message: 'Bad Request: operation cannot be ANY' },
@@ -249,17 +254,17 @@ describe('ACLs', () => {
 });
 
 describe('consumer groups', () => {
-  it('report their members, assignments and lag', async () => {
-    await proxy.makeTopic('lagging', 1);
-    const produce = (): Promise<Answer> =>
-      proxy.ask('POST', '/topics/lagging', { records: [{ value: 'YQ==' }] });
+  it('reports the members, assignments and lag of consumer groups', async () => {
+    await proxy.createTopic('lagging', 1);
+    const produce = (): Promise<RestResponse> =>
+      proxy.request('POST', '/topics/lagging', { records: [{ value: 'YQ==' }] });
     await produce();
     const settings = { name: 'one', 'auto.offset.reset': 'earliest' };
-    await proxy.ask('POST', '/consumers/group-1', settings);
+    await proxy.request('POST', '/consumers/group-1', settings);
     const instance = '/consumers/group-1/instances/one';
-    await proxy.ask('POST', `${instance}/subscription`, { topics: ['lagging'] });
-    expect((await proxy.ask('GET', `${instance}/records?timeout=5000`)).body).toHaveLength(1);
-    await proxy.ask('POST', `${instance}/offsets`, undefined, { accept: V2 });
+    await proxy.request('POST', `${instance}/subscription`, { topics: ['lagging'] });
+    expect((await proxy.request('GET', `${instance}/records?timeout=5000`)).body).toHaveLength(1);
+    await proxy.request('POST', `${instance}/offsets`, undefined, { accept: V2 });
     await produce();
     await produce();
 
@@ -295,7 +300,7 @@ describe('consumer groups', () => {
       max_lag: 2,
       total_lag: 2,
     });
-    await proxy.ask('DELETE', instance);
+    await proxy.request('DELETE', instance);
     expect((await get('/consumer-groups/nobody')).status).toBe(404);
   });
 });
@@ -309,7 +314,7 @@ describe('records', () => {
     timestamp: '2021-02-05T19:14:42Z',
   };
 
-  it('are produced, and the response has their partition and offset', async () => {
+  it('produces records, and returns their partition and offset', async () => {
     const { status, body } = await post('/topics/topic-1/records', record);
     expect(status).toBe(200);
     expect(body).toEqual({
@@ -324,7 +329,7 @@ describe('records', () => {
     });
   });
 
-  it('get one delivery report or error each while the request stays open', async () => {
+  it('streams one delivery report or error per record while the request stays open', async () => {
     const stream = new RecordStream('/topics/topic-1/records');
     stream.write(record);
     expect(await stream.next()).toMatchObject({ error_code: 200 });
@@ -341,13 +346,13 @@ describe('records', () => {
     expect(await stream.next()).toBeNull();
   });
 
-  it('may have the type STRING', async () => {
+  it('produces records of the type STRING', async () => {
     const text = { type: 'STRING', data: 'äöü' };
     const { body } = await post('/topics/topic-1/records', { value: text });
     expect(body.value).toEqual({ type: 'STRING', size: 6 });
   });
 
-  it('are produced in batches', async () => {
+  it('produces records in batches', async () => {
     const entries = [
       { id: '1', ...record },
       { id: '2', ...record, partition_id: 99 },
@@ -364,7 +369,7 @@ describe('records', () => {
     expect([status, body.error_code]).toEqual([422, 42208]);
   });
 
-  it('responds 405 to a method that the path does not have', async () => {
+  it('returns 405 for a method that the path does not support', async () => {
     const response = await fetch(url('/topics/topic-1/records:batch'));
     expect([response.status, response.headers.get('allow')]).toEqual([405, 'POST']);
   });

@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type Broker, startBroker } from '../../src/index.ts';
 import type { SchemaRegistry } from '../../src/schema-registry/start/standalone-registry.ts';
-import { type Answered, ask, JSON_TYPE, startRegistry } from './registry-client.ts';
+import { JSON_TYPE, type RegistryResponse, sendRequest, startRegistry } from './registry-client.ts';
 
 const ORDER = '{"type":"record","name":"Order","fields":[{"name":"id","type":"long"}]}';
 const NEWER = ORDER.replace('}]}', '},{"name":"note","type":"string","default":""}]}');
@@ -21,8 +21,8 @@ afterAll(async () => {
   await broker.stop();
 });
 
-const call = (what: string, body?: unknown, headers = {}): Promise<Answered> =>
-  ask(registry, what, body, headers);
+const call = (what: string, body?: unknown, headers = {}): Promise<RegistryResponse> =>
+  sendRequest(registry, what, body, headers);
 
 /** Sends a request that must succeed, and returns the response body. */
 async function bodyOf(what: string, body?: unknown): Promise<unknown> {
@@ -31,7 +31,7 @@ async function bodyOf(what: string, body?: unknown): Promise<unknown> {
   return answered.body;
 }
 
-async function refusalOf(what: string, body?: unknown): Promise<string> {
+async function errorOf(what: string, body?: unknown): Promise<string> {
   const answered = await call(what, body);
   const { error_code, message } = answered.body as { error_code: number; message: string };
   return `${answered.status} ${error_code} ${message}`;
@@ -94,15 +94,15 @@ it('checks the compatibility of a schema', async () => {
   expect(await bodyOf(`${path}?verbose=true`, { schema: '{' })).toMatchObject({
     is_compatible: false,
   });
-  expect(await refusalOf(`${path}/7`, { schema: ORDER })).toBe('404 40402 Version 7 not found.');
-  expect(await refusalOf('POST /subjects/checked/versions', { schema: BROKEN })).toMatch(
+  expect(await errorOf(`${path}/7`, { schema: ORDER })).toBe('404 40402 Version 7 not found.');
+  expect(await errorOf('POST /subjects/checked/versions', { schema: BROKEN })).toMatch(
     /^409 409 Schema being registered is incompatible with an earlier schema for subject "checked"/,
   );
 });
 
 it('stores configs and modes globally and per subject', async () => {
   expect(await bodyOf('GET /config')).toEqual({ compatibilityLevel: 'BACKWARD' });
-  expect(await refusalOf('GET /config/set')).toBe(
+  expect(await errorOf('GET /config/set')).toBe(
     "404 40408 Subject 'set' does not have subject-level compatibility configured",
   );
   expect(await bodyOf('PUT /config/set', { compatibility: 'full' })).toEqual({
@@ -113,12 +113,12 @@ it('stores configs and modes globally and per subject', async () => {
     compatibilityLevel: 'BACKWARD',
   });
   expect(await bodyOf('DELETE /config/set')).toEqual({ compatibilityLevel: 'FULL' });
-  expect(await refusalOf('PUT /config', { compatibility: 'HALF' })).toMatch(
+  expect(await errorOf('PUT /config', { compatibility: 'HALF' })).toMatch(
     /^422 42203 Invalid comp/,
   );
-  expect(await refusalOf('PUT /config', { validateRules: true })).toMatch(/^422 422 validateRules/);
+  expect(await errorOf('PUT /config', { validateRules: true })).toMatch(/^422 422 validateRules/);
   expect(await bodyOf('PUT /mode/set', { mode: 'READONLY' })).toEqual({ mode: 'READONLY' });
-  expect(await refusalOf('POST /subjects/set/versions', { schema: ORDER })).toBe(
+  expect(await errorOf('POST /subjects/set/versions', { schema: ORDER })).toBe(
     '422 42205 Subject set is in read-only mode',
   );
   expect(await bodyOf('DELETE /mode/set')).toEqual({ mode: 'READONLY' });
@@ -173,12 +173,10 @@ it('inlines Avro references for format=resolved', async () => {
 it('soft-deletes, then deletes permanently', async () => {
   await bodyOf('POST /subjects/gone/versions', { schema: ORDER });
   expect(await bodyOf('DELETE /subjects/gone/versions/1')).toBe(1);
-  expect(await refusalOf('GET /subjects/gone/versions')).toBe(
-    "404 40401 Subject 'gone' not found.",
-  );
+  expect(await errorOf('GET /subjects/gone/versions')).toBe("404 40401 Subject 'gone' not found.");
   expect(await bodyOf('GET /subjects/gone/versions?deleted=true')).toEqual([1]);
   expect(await bodyOf('DELETE /subjects/gone?permanent=true')).toEqual([1]);
-  expect(await refusalOf('DELETE /subjects/gone')).toBe("404 40401 Subject 'gone' not found.");
+  expect(await errorOf('DELETE /subjects/gone')).toBe("404 40401 Subject 'gone' not found.");
 });
 
 describe('an invalid request is rejected', () => {
@@ -208,13 +206,13 @@ describe('an invalid request is rejected', () => {
     ['GET /subjects?deleted=maybe', undefined, /^400 400 deleted must be true or false/],
   ] as const) {
     it(`${what} ${body === undefined ? '' : JSON.stringify(body)}`, async () => {
-      const said = await refusalOf(what, body);
+      const said = await errorOf(what, body);
       if (typeof refusal === 'string') expect(said).toBe(refusal);
       else expect(said).toMatch(refusal);
     });
   }
 
-  it('an oversized body, or an unsupported media type', async () => {
+  it('rejects an oversized body, or an unsupported media type', async () => {
     const path = 'POST /subjects/a/versions';
     expect((await call(path, { schema: 'x'.repeat(9_000_000) })).status).toBe(413);
     const tooLarge = JSON.stringify({
@@ -223,34 +221,32 @@ describe('an invalid request is rejected', () => {
       symbols: ['A'],
       doc: 'x'.repeat(2e6),
     });
-    expect(await refusalOf(path, { schema: tooLarge })).toMatch(/^422 42209 /);
+    expect(await errorOf(path, { schema: tooLarge })).toMatch(/^422 42209 /);
     const form = { 'content-type': 'application/x-www-form-urlencoded' };
     expect((await call(path, 'schema=1', form)).status).toBe(415);
     expect((await call('GET /subjects', undefined, { accept: 'text/html' })).status).toBe(406);
   });
 
-  it('deeply nested JSON', async () => {
+  it('rejects deeply nested JSON', async () => {
     const body = `{"schema":${'['.repeat(20_000)}${']'.repeat(20_000)}}`;
-    expect(await refusalOf('POST /subjects/a/versions', body)).toMatch(
-      /^400 400 the body is nested/,
-    );
+    expect(await errorOf('POST /subjects/a/versions', body)).toMatch(/^400 400 the body is nested/);
   });
 
-  it('a schema that cannot fit into the topic, before it is parsed', async () => {
+  it('rejects a schema that is too large for the topic, before parsing it', async () => {
     const path = 'POST /compatibility/subjects/a/versions';
     const invalid = { schema: 'x'.repeat(2_000_000) };
-    expect(await refusalOf(path, invalid)).toMatch(/^422 42209 /);
+    expect(await errorOf(path, invalid)).toMatch(/^422 42209 /);
     expect(await bodyOf(path, { schema: `"int"${' '.repeat(2_000_000)}` })).toEqual({
       is_compatible: true,
     });
     const roomy = await startBroker({ port: 0, config: { 'message.max.bytes': 3_000_000 } });
     const other = await startRegistry(roomy.bootstrapServers);
-    expect((await ask(other, path, invalid)).body).toMatchObject({ error_code: 42201 });
+    expect((await sendRequest(other, path, invalid)).body).toMatchObject({ error_code: 42201 });
     await other.close();
     await roomy.stop();
   });
 
-  it('a browser request without a content type', async () => {
+  it('rejects a browser request without a content type', async () => {
     const post = async (headers: Record<string, string>): Promise<number> => {
       // For a Buffer body, `fetch` sets no Content-Type.
       const body = Buffer.from(JSON.stringify({ schema: ORDER }));
@@ -306,7 +302,7 @@ it('applies the query parameters of lists and modes', async () => {
   for (const name of [':.query:', ':.query:plain'])
     await bodyOf(`PUT /mode/${name}`, { mode: 'READONLY' });
   await bodyOf('DELETE /mode/:.query:?recursive=true');
-  expect(await refusalOf('GET /mode/:.query:plain')).toMatch(/^404 40409 /);
+  expect(await errorOf('GET /mode/:.query:plain')).toMatch(/^404 40409 /);
 });
 
 it('serves its OpenAPI document and its metadata', async () => {

@@ -8,13 +8,17 @@ import {
 
 export const JSON_TYPE = 'application/vnd.schemaregistry.v1+json';
 
-export type Answered = {
+export type RegistryResponse = {
   readonly status: number;
   readonly type: string | null;
   readonly body: unknown;
 };
 
-export const silent: LazyPinoLogger = new LazyPinoLogger({ level: 'silent', fd: 2, pretty: false });
+export const silentLogger: LazyPinoLogger = new LazyPinoLogger({
+  level: 'silent',
+  fd: 2,
+  pretty: false,
+});
 
 export function startRegistry(
   bootstrapServers: string,
@@ -24,18 +28,18 @@ export function startRegistry(
     client: { bootstrapServers },
     host: '127.0.0.1',
     port: 0,
-    logger: silent,
+    logger: silentLogger,
     joinsElectionAtStartup: false,
     ...options,
   });
 }
 
-export async function ask(
+export async function sendRequest(
   { url }: { readonly url: string },
   methodAndPath: string,
   body?: unknown,
   headers: { readonly [name: string]: string } = {},
-): Promise<Answered> {
+): Promise<RegistryResponse> {
   const [method = '', path = ''] = methodAndPath.split(' ');
   const sent =
     body === undefined ? {} : { body: typeof body === 'string' ? body : JSON.stringify(body) };

@@ -8,7 +8,7 @@ import { Producer } from '../../src/client/producer/producer.ts';
 import { type Broker, type StartBrokerOptions, startBroker } from '../../src/index.ts';
 import type { SchemaRegistry } from '../../src/schema-registry/start/standalone-registry.ts';
 import { startTestBroker } from '../../src/testing/index.ts';
-import { ask, startRegistry } from './registry-client.ts';
+import { sendRequest, startRegistry } from './registry-client.ts';
 
 const closing: (() => Promise<unknown>)[] = [];
 
@@ -50,25 +50,26 @@ it('forwards writes to the leader, whichever of two registries receives them', a
   ]);
   const registered = await Promise.all(
     [first, second, first, second].map((registry, at) => {
-      return ask(registry, `POST /subjects/s${at}/versions`, {
+      return sendRequest(registry, `POST /subjects/s${at}/versions`, {
         schema: `{"type":"enum","name":"E${at}","symbols":["A"]}`,
       });
     }),
   );
   const ids = registered.map(({ body }) => (body as { id: number }).id);
   expect(ids.sort()).toEqual([1, 2, 3, 4]);
-  const broken = await ask(second, 'POST /subjects/s0/versions', { schema: '{' });
+  const broken = await sendRequest(second, 'POST /subjects/s0/versions', { schema: '{' });
   expect(broken).toMatchObject({ status: 422, body: { error_code: 42201 } });
   // Each registry reads its own writes immediately.
   for (const [registry, compatibilityLevel] of [
     [first, 'NONE'],
     [second, 'FULL'],
   ] as const) {
-    await ask(registry, 'PUT /config', { compatibility: compatibilityLevel });
-    expect((await ask(registry, 'GET /config')).body).toEqual({ compatibilityLevel });
+    await sendRequest(registry, 'PUT /config', { compatibility: compatibilityLevel });
+    expect((await sendRequest(registry, 'GET /config')).body).toEqual({ compatibilityLevel });
   }
   // A registry also finds the schemas that were registered through the other one.
-  for (const id of ids) expect((await ask(second, `GET /schemas/ids/${id}`)).status).toBe(200);
+  for (const id of ids)
+    expect((await sendRequest(second, `GET /schemas/ids/${id}`)).status).toBe(200);
 });
 
 it('forwards a write whose request target is an absolute URL', async () => {
@@ -98,7 +99,7 @@ it('retries when the leader of its topic changes', async () => {
   const error = 'NOT_LEADER_OR_FOLLOWER';
   const fault = kafka.faults.add({ api: 'ListOffsets', topic: '_schemas', error, times: 1 });
   const registry = { url: kafka.schemaRegistryUrl! };
-  const added = await ask(registry, 'POST /subjects/a/versions', { schema: '"int"' });
+  const added = await sendRequest(registry, 'POST /subjects/a/versions', { schema: '"int"' });
   expect([added.status, fault.hits]).toEqual([200, 1]);
 });
 
@@ -116,14 +117,18 @@ it('continues from the records that another registry has written', async () => {
     ['no key of a registry', 'x'],
     schema('theirs', 40, '"int"'),
   ]);
-  const added = await ask(before, 'POST /subjects/ours/versions', { schema: '"long"' });
+  const added = await sendRequest(before, 'POST /subjects/ours/versions', { schema: '"long"' });
   expect(added.body).toMatchObject({ id: 41 });
-  expect((await ask(before, 'GET /schemas/ids/40')).body).toMatchObject({ schema: '"int"' });
-  expect((await ask(before, 'GET /config')).body).toEqual({ compatibilityLevel: 'FULL' });
-  await ask(before, 'DELETE /config');
+  expect((await sendRequest(before, 'GET /schemas/ids/40')).body).toMatchObject({
+    schema: '"int"',
+  });
+  expect((await sendRequest(before, 'GET /config')).body).toEqual({ compatibilityLevel: 'FULL' });
+  await sendRequest(before, 'DELETE /config');
   const after = await serve(broker.bootstrapServers);
-  expect((await ask(after, 'GET /config')).body).toEqual({ compatibilityLevel: 'BACKWARD' });
-  expect((await ask(after, 'GET /subjects')).body).toEqual(['ours', 'theirs']);
+  expect((await sendRequest(after, 'GET /config')).body).toEqual({
+    compatibilityLevel: 'BACKWARD',
+  });
+  expect((await sendRequest(after, 'GET /subjects')).body).toEqual(['ours', 'theirs']);
 });
 
 it('authenticates the users of the brokers', async () => {
@@ -136,7 +141,7 @@ it('authenticates the users of the brokers', async () => {
   });
   const statuses = [];
   for (const headers of [{}, as('alice:wrong'), as('mallory:secret'), as('alice:secret')]) {
-    statuses.push((await ask(registry, 'GET /subjects', undefined, headers)).status);
+    statuses.push((await sendRequest(registry, 'GET /subjects', undefined, headers)).status);
   }
   expect(statuses).toEqual([401, 401, 401, 200]);
 });
@@ -158,11 +163,11 @@ it('runs in a test broker, and is restored with its snapshots', async () => {
   const broker = await startTestBroker({ schemaRegistry: true });
   closing.push(() => broker.stop());
   const registry = { url: broker.schemaRegistryUrl! };
-  await ask(registry, 'POST /subjects/a/versions', { schema: '"int"' });
+  await sendRequest(registry, 'POST /subjects/a/versions', { schema: '"int"' });
   const snapshot = await broker.snapshot();
-  await ask(registry, 'POST /subjects/b/versions', { schema: '"long"' });
+  await sendRequest(registry, 'POST /subjects/b/versions', { schema: '"long"' });
   await broker.restore(snapshot);
-  const added = await ask(registry, 'POST /subjects/c/versions', { schema: '"bytes"' });
+  const added = await sendRequest(registry, 'POST /subjects/c/versions', { schema: '"bytes"' });
   expect(added.body).toMatchObject({ id: 2 });
-  expect((await ask(registry, 'GET /subjects')).body).toEqual(['a', 'c']);
+  expect((await sendRequest(registry, 'GET /subjects')).body).toEqual(['a', 'c']);
 });

@@ -12,20 +12,26 @@ it.each([
   ['50%25off', '50%off'],
   // Users often do not percent-encode the password in a URL.
   ['50%off', '50%off'],
-])('authenticates with the password %s from the URL', async (written, password) => {
-  let authorization: string | undefined;
-  const server = createServer(({ headers }, response) => {
-    authorization = headers.authorization;
-    response.end('[]');
-  });
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  const { port } = server.address() as AddressInfo;
-  const url = `http://alice:${written}@127.0.0.1:${port}`;
-  const answer = await new RegistryClient({ url, loginHint: '--user' }).ask('GET', '/subjects');
-  server.close();
-  server.closeAllConnections();
-  expect([answer, authorization]).toEqual([[], `Basic ${btoa(`alice:${password}`)}`]);
-});
+])(
+  'the registry client authenticates with the password %s from the URL',
+  async (written, password) => {
+    let authorization: string | undefined;
+    const server = createServer(({ headers }, response) => {
+      authorization = headers.authorization;
+      response.end('[]');
+    });
+    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+    const { port } = server.address() as AddressInfo;
+    const url = `http://alice:${written}@127.0.0.1:${port}`;
+    const answer = await new RegistryClient({ url, loginHint: '--user' }).request(
+      'GET',
+      '/subjects',
+    );
+    server.close();
+    server.closeAllConnections();
+    expect([answer, authorization]).toEqual([[], `Basic ${btoa(`alice:${password}`)}`]);
+  },
+);
 
 describe('a registry with TLS and passwords', () => {
   const { ca, certificate, key } = newLocalCertificate([], Date.now());
@@ -41,14 +47,14 @@ describe('a registry with TLS and passwords', () => {
   const listSubjects = (prefix: string, trusted?: string) => {
     const url = `${prefix}127.0.0.1:${(server.address() as AddressInfo).port}`;
     const client = new RegistryClient({ url, ca: trusted, loginHint: 'specify --user' });
-    return client.ask('GET', '/subjects');
+    return client.request('GET', '/subjects');
   };
 
-  it('accepts a trust anchor that is not a root certificate', async () => {
+  it('the registry client accepts a trust anchor that is not a root certificate', async () => {
     expect(await listSubjects('https://alice:secret@', certificate)).toEqual([]);
   });
 
-  it('names the cause of a failure', async () => {
+  it('the registry client names the cause of a failure', async () => {
     await expect(listSubjects('https://')).rejects.toThrow(/TLS certificate .* is not trusted/);
     await expect(listSubjects('http://')).rejects.toThrow('it may require https');
     await expect(listSubjects('https://', ca)).rejects.toThrow(

@@ -4,7 +4,7 @@ import { SchemaCache } from '../../src/schema/schema-cache.ts';
 const loaderOf = (chars: number) =>
   vi.fn(async () => ({ stored: { schema: 'x'.repeat(chars) }, references: [] }));
 
-it('loads a schema once for concurrent callers, and again after a failure', async () => {
+it('the schema cache loads a schema once for concurrent callers, and again after a failure', async () => {
   const cache = new SchemaCache<string>();
   const load = loaderOf(10).mockRejectedValueOnce(new Error('no registry'));
   const get = () => cache.get('1', load, () => 'codec');
@@ -17,7 +17,7 @@ it('loads a schema once for concurrent callers, and again after a failure', asyn
   expect(load).toHaveBeenCalledTimes(2);
 });
 
-it('keeps many small schemas, but only a few large ones', async () => {
+it('the schema cache keeps many small schemas, but only a few large ones', async () => {
   const loadsOfFirst = async (chars: number): Promise<number> => {
     const [cache, first] = [new SchemaCache<number>(), loaderOf(chars)];
     await cache.get('first', first, () => 0);

@@ -15,8 +15,8 @@ import { newLocalCertificate } from '../../src/platform/tls/local-certificate.ts
 import { openRestApp } from '../../src/rest/rest-routes.ts';
 import { newRegistryApp } from '../../src/schema-registry/http/registry-app.ts';
 import type { RegistryPort } from '../../src/schema-registry/http/registry-port.ts';
-import { askOf, tokenOf } from '../console/api-client.ts';
-import { silent } from '../schema-registry/registry-client.ts';
+import { callApi, tokenOf } from '../console/api-client.ts';
+import { silentLogger } from '../schema-registry/registry-client.ts';
 import { type AllServices, type Sent, send, startAllServices } from './all-services.ts';
 import { PARAMS, ROUTE_TABLE, type Row, SCHEMA } from './route-table.ts';
 
@@ -154,7 +154,7 @@ async function headersOf({ broker }: AllServices, caller: string) {
   const token = { 'x-odradek-token': await tokenOf(broker) };
   if (caller === 'anonymous') return { console: token, others: {} };
   const login = { user: caller, password: `${caller}-secret` };
-  const { body } = await askOf<{ session: string }>(broker, 'POST', 'login', token, login);
+  const { body } = await callApi<{ session: string }>(broker, 'POST', 'login', token, login);
   return { console: { ...token, 'x-odradek-session': body.session }, others: basic(caller) };
 }
 
@@ -209,10 +209,13 @@ async function violationsOf(
   return wrong;
 }
 
-it.each(Object.entries(TWO_LISTENERS))('enforces the table with %s', async (_name, setup) => {
-  await using services = await setup.start();
-  expect(await violationsOf(services, setup, await seed(services, setup))).toEqual([]);
-});
+it.each(Object.entries(TWO_LISTENERS))(
+  'enforces the route access table with %s',
+  async (_name, setup) => {
+    await using services = await setup.start();
+    expect(await violationsOf(services, setup, await seed(services, setup))).toEqual([]);
+  },
+);
 
 // These tests share a broker, because each worker thread costs most of a second of CPU. Only `dave` is granted ACLs.
 describe('with one SASL listener from --user', () => {
@@ -270,7 +273,7 @@ describe('with one SASL listener from --user', () => {
   });
 
   // This test must be the last one that uses the broker.
-  it('enforces the table', async () => {
+  it('enforces the route access table for users from --user', async () => {
     expect(await violationsOf(services, FROM_USER_OPTION, cluster)).toEqual([]);
   });
 });
@@ -288,7 +291,7 @@ async function routesOf(open: () => Promise<unknown>): Promise<string[]> {
   return routes.sort();
 }
 
-it('has a row for every route', async () => {
+it('the route access table has a row for every route', async () => {
   await using services = await startAllServices();
   const host = '127.0.0.1';
   const client = { bootstrapServers: services.broker.bootstrapServers };
@@ -297,7 +300,8 @@ it('has a row for every route', async () => {
     // The admin server relays only routes that it knows, so these include those of its workers.
     admin: () => send(services.urls.admin, 'GET /health/live'),
     rest: async () => (await openRestApp(rest)).close(),
-    registry: async () => newRegistryApp({} as RegistryPort, { host, logger: silent }).close(),
+    registry: async () =>
+      newRegistryApp({} as RegistryPort, { host, logger: silentLogger }).close(),
   };
   for (const [service, open] of Object.entries(opens)) {
     const rows = ROUTE_TABLE[service as Service].map(([route]) => route);
@@ -327,7 +331,7 @@ const MUTUAL_TLS = {
   'ssl.truststore.certificates': TLS.ca,
 };
 
-it('starts, and refuses every caller, if all client listeners require a certificate', async () => {
+it('the broker starts, and its HTTP services reject every caller, if all client listeners require a certificate', async () => {
   const config = { ...twoListeners('SSL', 'PLAINTEXT'), ...MUTUAL_TLS };
   await using services = await startAllServices({ ...config, 'super.users': 'User:ANONYMOUS' });
   const { registry, rest, admin } = services.urls;

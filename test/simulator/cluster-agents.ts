@@ -4,7 +4,7 @@
  */
 import type { Partition } from '../../src/broker/replication/partition.ts';
 import { ErrorCode, errorName } from '../../src/protocol/error-codes.ts';
-import type { ApiName, ResponseOf, SomeRequest } from './messages.ts';
+import type { ApiName, PartialRequest, ResponseOf } from './messages.ts';
 import type { SimCluster } from './sim-cluster.ts';
 import type { SimConnection } from './sim-net.ts';
 import {
@@ -96,7 +96,7 @@ export class Agent {
     this.connection = node.sim.connect();
     this.askedCount = wish.requests.length;
     for (const request of wish.requests) {
-      this.connection.send(wish.apiName, wish.apiVersion, request as SomeRequest<ApiName>);
+      this.connection.send(wish.apiName, wish.apiVersion, request as PartialRequest<ApiName>);
     }
   }
 }
@@ -105,7 +105,7 @@ function* ask<A extends ApiName>(
   nodeId: number,
   apiName: A,
   apiVersion: number,
-  request: SomeRequest<A>,
+  request: PartialRequest<A>,
   isPatient = false,
 ): Generator<Wish, ResponseOf<A> | null, unknown> {
   const requests = [request];
@@ -360,7 +360,7 @@ export class RoutedConnection implements ClientConnection {
   readonly replies: { body: unknown }[] = [];
   private request: Sent | null = null;
 
-  send<A extends ApiName>(apiName: A, apiVersion: number, body: SomeRequest<A>): number {
+  send<A extends ApiName>(apiName: A, apiVersion: number, body: PartialRequest<A>): number {
     this.request = { apiName, apiVersion, body };
     return 0;
   }
@@ -403,7 +403,7 @@ function* route(
 ): Generator<Wish, number, unknown> {
   if (apiName === 'TxnOffsetCommit') return yield* findCoordinator(cluster, client.group);
   if (apiName !== 'Produce') return yield* findCoordinator(cluster, client.transactionalId, 1);
-  const { topicData } = body as SomeRequest<'Produce'>;
+  const { topicData } = body as PartialRequest<'Produce'>;
   for (;;) {
     const leaderId = leaders[topicData![0]!.partitionData![0]!.index!]!.find();
     if (leaderId !== undefined) return leaderId;

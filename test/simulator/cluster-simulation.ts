@@ -22,7 +22,7 @@ import {
   RoutedConnection,
   transactForever,
 } from './cluster-agents.ts';
-import type { ApiName, ResponseOf, SomeRequest } from './messages.ts';
+import type { ApiName, PartialRequest, ResponseOf } from './messages.ts';
 import { drawDiskRules } from './restricted-disk.ts';
 import { SECURE_NODES } from './secure-nodes.ts';
 import { rackOf, SimCluster, type SimNode } from './sim-cluster.ts';
@@ -450,7 +450,7 @@ export class ClusterSimulation {
     nodeId: number,
     apiName: A,
     apiVersion: number,
-    request: SomeRequest<A>,
+    request: PartialRequest<A>,
   ): ResponseOf<A> {
     const connection = this.cluster.node(nodeId).sim.connect();
     connection.send(apiName, apiVersion, request);

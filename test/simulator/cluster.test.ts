@@ -3,13 +3,13 @@ import type { Partition } from '../../src/broker/replication/partition.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
 import { decodeBatches } from '../../src/protocol/records/decode-batch.ts';
 import type { ResponseOf } from './messages.ts';
-import { askNode } from './request-node.ts';
+import { requestNode } from './request-node.ts';
 import { SimCluster } from './sim-cluster.ts';
 import type { SimConnection } from './sim-net.ts';
 import { batchOf, PRODUCE_BY_NAME, produceRequest } from './topics.ts';
 
 function createTopic(cluster: SimCluster, nodeId: number, name: string, minIsr = 2): void {
-  const { topics } = askNode(cluster, nodeId, 'CreateTopics', 7, {
+  const { topics } = requestNode(cluster, nodeId, 'CreateTopics', 7, {
     topics: [
       {
         name,
@@ -126,7 +126,7 @@ function haveSame(cluster: SimCluster, topic: string): boolean {
 }
 
 describe('three brokers', () => {
-  it('form one cluster, and each of them can create topics', () => {
+  it('three brokers form one cluster, and each of them can create topics', () => {
     const cluster = new SimCluster().start();
     for (const nodeId of [1, 2, 3]) createTopic(cluster, nodeId, `t${nodeId}`);
     cluster.runUntil(
@@ -135,13 +135,13 @@ describe('three brokers', () => {
     );
   });
 
-  it('find each other through controller.quorum.voters when they listen on all interfaces', () => {
+  it('three brokers find each other through controller.quorum.voters when they listen on all interfaces', () => {
     const listeners = 'PLAINTEXT://:9092,NODES://:9094,CONTROLLER://:9093';
     const cluster = new SimCluster({ properties: { listeners } }).start();
     createTopic(cluster, 1, 't');
   });
 
-  it('have the same records, acknowledged only when the whole ISR has them', () => {
+  it('three brokers have the same records, acknowledged only when the whole ISR has them', () => {
     const cluster = new SimCluster().start();
     createTopic(cluster, 1, 't');
     const producer = new Producer(cluster, 't');
@@ -152,7 +152,7 @@ describe('three brokers', () => {
     }
   });
 
-  it('continue when the controller and the leader crash, and let them rejoin', () => {
+  it('three brokers continue when the controller and the leader crash, and let them rejoin', () => {
     const cluster = new SimCluster().start();
     createTopic(cluster, 1, 't');
     const producer = new Producer(cluster, 't');
@@ -171,7 +171,7 @@ describe('three brokers', () => {
     expect(valuesOf(cluster, 3, 't')).toEqual(valuesOf(cluster, 1, 't'));
   });
 
-  it('retain the last five batches of a producer across a rolling restart', () => {
+  it('three brokers retain the last five batches of a producer across a rolling restart', () => {
     const cluster = new SimCluster().start();
     createTopic(cluster, 1, 't');
     const append = (baseSequence: number): object => {
@@ -179,7 +179,7 @@ describe('three brokers', () => {
       const batch = batchOf([`${baseSequence}`], { producerId: 7, producerEpoch: 0, baseSequence });
       const request = { ...produceRequest('t', 0, batch), timeoutMs: 10_000 };
       const leaderId = findLeader(cluster, 't')!;
-      const { responses } = askNode(cluster, leaderId, 'Produce', PRODUCE_BY_NAME, request);
+      const { responses } = requestNode(cluster, leaderId, 'Produce', PRODUCE_BY_NAME, request);
       return responses[0]!.partitionResponses[0]!;
     };
     for (let i = 0; i < 6; i++) expect(append(i)).toMatchObject({ errorCode: 0, baseOffset: i });
@@ -192,21 +192,24 @@ describe('three brokers', () => {
     expect(append(6)).toMatchObject({ errorCode: 0, baseOffset: 6 });
   });
 
-  it('have all advanced their log start offset when DeleteRecords succeeds', () => {
+  it('three brokers have all advanced their log start offset when DeleteRecords succeeds', () => {
     const cluster = new SimCluster().start();
     createTopic(cluster, 1, 't');
     const producer = new Producer(cluster, 't');
     producer.produce(5);
     const topics = [{ name: 't', partitions: [{ partitionIndex: 0, offset: 3 }] }];
     const leaderId = findLeader(cluster, 't')!;
-    const response = askNode(cluster, leaderId, 'DeleteRecords', 2, { topics, timeoutMs: 10_000 });
+    const response = requestNode(cluster, leaderId, 'DeleteRecords', 2, {
+      topics,
+      timeoutMs: 10_000,
+    });
     expect(response.topics[0]!.partitions[0]).toMatchObject({ lowWatermark: 3, errorCode: 0 });
     for (const nodeId of [1, 2, 3]) {
       expect(findPartition(cluster, nodeId, 't')!.log!.logStartOffset).toBe(3);
     }
   });
 
-  it('time out DeleteRecords while a replica is unresponsive', () => {
+  it('three brokers time out DeleteRecords while a replica is unresponsive', () => {
     const cluster = new SimCluster().start();
     createTopic(cluster, 1, 't');
     const producer = new Producer(cluster, 't');
@@ -214,7 +217,10 @@ describe('three brokers', () => {
     const leaderId = findLeader(cluster, 't')!;
     cluster.kill(1 + (leaderId % 3));
     const topics = [{ name: 't', partitions: [{ partitionIndex: 0, offset: 3 }] }];
-    const response = askNode(cluster, leaderId, 'DeleteRecords', 2, { topics, timeoutMs: 1000 });
+    const response = requestNode(cluster, leaderId, 'DeleteRecords', 2, {
+      topics,
+      timeoutMs: 1000,
+    });
     expect(response.topics[0]!.partitions[0]!.errorCode).toBe(ErrorCode.REQUEST_TIMED_OUT);
   });
 });

@@ -6,7 +6,7 @@ import type { Prng } from '../../src/base/prng.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
 import { checkCommittedOffset } from './checkers/committed-offset.ts';
 import { SimClient } from './clients.ts';
-import type { ResponseOf, SomeRequest } from './messages.ts';
+import type { PartialRequest, ResponseOf } from './messages.ts';
 import type { Model, PartitionModel } from './model.ts';
 import type { SimBroker } from './sim-broker.ts';
 import type { SimConnection, SimReply } from './sim-net.ts';
@@ -33,9 +33,9 @@ export class SimCommitter extends SimClient {
   checkNow(connection: SimConnection): void {
     const { partition } = this;
     if (partition === null || partition.topic.isDoomed || this.lastSent < 0) return;
-    this.sim.ask(connection, 'FindCoordinator', 4, { coordinatorKeys: [this.groupId] });
+    this.sim.request(connection, 'FindCoordinator', 4, { coordinatorKeys: [this.groupId] });
     const request = this.fetchRequest(partition);
-    this.check(partition, this.sim.ask(connection, 'OffsetFetch', 5, request));
+    this.check(partition, this.sim.request(connection, 'OffsetFetch', 5, request));
   }
 
   protected override onConnected(): void {
@@ -87,7 +87,7 @@ export class SimCommitter extends SimClient {
     }
   }
 
-  private fetchRequest(partition: PartitionModel): SomeRequest<'OffsetFetch'> {
+  private fetchRequest(partition: PartitionModel): PartialRequest<'OffsetFetch'> {
     const topics = [{ name: partition.topic.name, partitionIndexes: [partition.index] }];
     return { groupId: this.groupId, topics };
   }

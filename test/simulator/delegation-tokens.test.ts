@@ -4,8 +4,8 @@
  */
 import { describe, expect, it } from 'vitest';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
-import type { ApiName, ResponseOf, SomeRequest } from './messages.ts';
-import { type Ask, logInBy } from './sasl-exchange.ts';
+import type { ApiName, PartialRequest, ResponseOf } from './messages.ts';
+import { authenticateVia, type SendRequest } from './sasl-exchange.ts';
 import { SimCluster } from './sim-cluster.ts';
 
 const PROPERTIES = {
@@ -17,12 +17,12 @@ const PROPERTIES = {
 };
 
 /** Opens a new connection to the node's SASL listener. */
-function askOn(cluster: SimCluster, nodeId: number): Ask {
+function askOn(cluster: SimCluster, nodeId: number): SendRequest {
   const connection = cluster.node(nodeId).sim.connect('SASL');
   return <A extends ApiName>(
     apiName: A,
     version: number,
-    request: SomeRequest<A>,
+    request: PartialRequest<A>,
   ): ResponseOf<A> => {
     connection.send(apiName, version, request);
     const isOver = (): boolean => connection.replies.length > 0 || connection.isClosed;
@@ -33,7 +33,7 @@ function askOn(cluster: SimCluster, nodeId: number): Ask {
 
 describe('a delegation token in a cluster', () => {
   it.each([1, 2, 3])(
-    'is created through any broker and is valid until it expires (seed %i)',
+    'a delegation token is created through any broker and is valid until it expires (seed %i)',
     (seed) => {
       const cluster = new SimCluster({
         seed,
@@ -44,9 +44,9 @@ describe('a delegation token in a cluster', () => {
       const others = cluster.nodes.map(({ nodeId }) => nodeId).filter((id) => id !== controllerId);
       const [first, second] = others as [number, number];
       const alice = askOn(cluster, first);
-      expect(logInBy(alice, { mechanism: 'PLAIN', name: 'alice', password: 'a' }).errorCode).toBe(
-        0,
-      );
+      expect(
+        authenticateVia(alice, { mechanism: 'PLAIN', name: 'alice', password: 'a' }).errorCode,
+      ).toBe(0);
       const request = { ownerPrincipalName: null, ownerPrincipalType: null, renewers: [] };
       const token = alice('CreateDelegationToken', 3, { ...request, maxLifetimeMs: 60_000 });
       expect(token.errorCode).toBe(0);
@@ -57,7 +57,7 @@ describe('a delegation token in a cluster', () => {
         isToken: true,
       };
       const logInTo = (nodeId: number): number =>
-        logInBy(askOn(cluster, nodeId), credentials).errorCode;
+        authenticateVia(askOn(cluster, nodeId), credentials).errorCode;
       // The brokers learn of the token shortly afterwards.
       const isKnownTo = (id: number): boolean =>
         cluster.node(id).sim.broker.image.delegationTokens.has(token.tokenId);

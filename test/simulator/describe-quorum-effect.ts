@@ -9,7 +9,7 @@ import type {
 import { ErrorCode, errorName } from '../../src/protocol/error-codes.ts';
 
 /** Returns a description of the effect, or null if it is not worth reporting. */
-export function tellEffect(effect: RaftEffect): string | null {
+export function describeEffect(effect: RaftEffect): string | null {
   switch (effect.kind) {
     case 'persistElection': {
       const { leaderEpoch, leaderId, votedId } = effect.election;

@@ -1,13 +1,13 @@
 // The voter with the lowest id starts a pre-vote at startup, which must not delay or disturb a working quorum.
 import { expect, it } from 'vitest';
-import { CALM, QuorumSimulation } from './quorum-simulation.ts';
+import { NO_FAULTS, QuorumSimulation } from './quorum-simulation.ts';
 
 const SEEDS = [1, 2, 3, 4];
 /** Far below the election timeout. */
 const SOON_MS = 300;
 
 function started(seed: number) {
-  const simulation = new QuorumSimulation(seed, { ...CALM, delayMaxMs: 1, flushMaxMs: 0 });
+  const simulation = new QuorumSimulation(seed, { ...NO_FAULTS, delayMaxMs: 1, flushMaxMs: 0 });
   simulation.startAll();
   for (const node of simulation.nodes) node.decide({ kind: 'electEarly' });
   simulation.runFor(SOON_MS);

@@ -1,7 +1,7 @@
 /** Tests followers' incremental fetch sessions: each Fetch request lists only the partitions that changed. */
 import { expect, it, vi } from 'vitest';
 import type { FetchRequest } from '../../src/protocol/generated/fetch.ts';
-import { askNode } from './request-node.ts';
+import { requestNode } from './request-node.ts';
 import { SimCluster } from './sim-cluster.ts';
 import { batchOf, PRODUCE_BY_NAME, produceRequest } from './topics.ts';
 
@@ -10,7 +10,7 @@ const PARTITIONS = 30;
 function startCluster(): SimCluster {
   const cluster = new SimCluster().start();
   const topic = { name: 't', numPartitions: PARTITIONS, replicationFactor: 3, configs: [] };
-  askNode(cluster, 1, 'CreateTopics', 7, { topics: [topic], timeoutMs: 10_000 });
+  requestNode(cluster, 1, 'CreateTopics', 7, { topics: [topic], timeoutMs: 10_000 });
   cluster.runUntil(() => haveSame(cluster, 0), 'replicas everywhere');
   cluster.runFor(3000);
   return cluster;
@@ -66,12 +66,12 @@ it('lists only the partitions that received records or were removed', () => {
   const leaderId = leaderOf(cluster, 0);
   const requests = watchFetches(cluster, leaderId === 1 ? 2 : 1);
   const produce = produceRequest('t', 0, batchOf(['a']));
-  askNode(cluster, leaderId, 'Produce', PRODUCE_BY_NAME, { ...produce, timeoutMs: 3000 });
+  requestNode(cluster, leaderId, 'Produce', PRODUCE_BY_NAME, { ...produce, timeoutMs: 3000 });
   cluster.runUntil(() => haveSame(cluster, 1), 'the record everywhere');
   cluster.runFor(2000);
   expect(namedIn(requests)).toBe(1);
   requests.length = 0;
-  askNode(cluster, 1, 'DeleteTopics', 5, { topicNames: ['t'], timeoutMs: 10_000 });
+  requestNode(cluster, 1, 'DeleteTopics', 5, { topicNames: ['t'], timeoutMs: 10_000 });
   cluster.runFor(2000);
   // No partitions are left to fetch, and empty sessions are not kept alive.
   expect(requests.length).toBeLessThan(4);
@@ -96,6 +96,6 @@ it('lists all partitions again after a leader restarts', () => {
   cluster.runFor(3000);
   const produce = produceRequest('t', 0, batchOf(['a']));
   const newLeaderId = leaderOf(cluster, 0);
-  askNode(cluster, newLeaderId, 'Produce', PRODUCE_BY_NAME, { ...produce, timeoutMs: 3000 });
+  requestNode(cluster, newLeaderId, 'Produce', PRODUCE_BY_NAME, { ...produce, timeoutMs: 3000 });
   cluster.runUntil(() => haveSame(cluster, 1), 'the record everywhere');
 });

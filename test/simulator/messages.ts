@@ -28,15 +28,15 @@ export type Messages = {
 export type ApiName = keyof Messages;
 
 /** A message whose fields are optional at every depth. */
-export type Some<T> = T extends Uint8Array
+export type DeepPartial<T> = T extends Uint8Array
   ? T
   : T extends (infer Element)[]
-    ? Some<Element>[]
+    ? DeepPartial<Element>[]
     : T extends object
-      ? { [Key in keyof T]?: Some<T[Key]> }
+      ? { [Key in keyof T]?: DeepPartial<T[Key]> }
       : T;
 
-export type SomeRequest<A extends ApiName> = Some<Messages[A][0]>;
+export type PartialRequest<A extends ApiName> = DeepPartial<Messages[A][0]>;
 export type ResponseOf<A extends ApiName> = Messages[A][1];
 
 const CLIENT_ID = 'sim';

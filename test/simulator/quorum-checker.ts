@@ -156,7 +156,7 @@ export class QuorumChecker {
           other.nodeId === voterId &&
           (voterDirectoryId === ZERO_UUID || voterDirectoryId === other.directoryId),
       );
-      if (holder?.log.hasDurably(offset - 1, epoch)) count++;
+      if (holder?.log.isDurable(offset - 1, epoch)) count++;
     }
     if (count > voters.length / 2) return;
     const have = `${count} of ${voters.length} have offset ${offset - 1}`;

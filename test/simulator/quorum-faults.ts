@@ -10,7 +10,7 @@ import type { QuorumSimulation } from './quorum-simulation.ts';
 export const SETTLE_MS = 10_000;
 
 /** Waits for a leader that has committed a record, and returns it. */
-export function settled(simulation: QuorumSimulation): SimNode {
+export function awaitStableLeader(simulation: QuorumSimulation): SimNode {
   const isSettled = (): boolean => {
     const raft = simulation.leader?.raft;
     return raft?.role.kind === 'leader' && raft.role.highWatermark >= 0;
@@ -21,14 +21,14 @@ export function settled(simulation: QuorumSimulation): SimNode {
   return simulation.leader!;
 }
 
-export function load(simulation: QuorumSimulation, times: number, everyMs = 40): void {
+export function applyLoad(simulation: QuorumSimulation, times: number, everyMs = 40): void {
   for (let i = 0; i < times; i++) {
     simulation.propose();
     simulation.runFor(1 + simulation.prng.below(everyMs));
   }
 }
 
-export function others(simulation: QuorumSimulation, node: SimNode): SimNode[] {
+export function otherNodes(simulation: QuorumSimulation, node: SimNode): SimNode[] {
   return simulation.current.filter((other) => other !== node);
 }
 
@@ -61,20 +61,20 @@ export const crashAll: Trouble = (simulation) => {
   for (const node of simulation.current) simulation.crashAndRestart(node);
 };
 
-export const partMinority: Trouble = (simulation) => {
-  simulation.part(minority(simulation));
+export const partitionMinority: Trouble = (simulation) => {
+  simulation.partition(minority(simulation));
 };
 
-export const partLeader: Trouble = (simulation) => {
+export const partitionLeader: Trouble = (simulation) => {
   const { leader } = simulation;
-  if (leader !== undefined) simulation.part([leader.nodeId]);
+  if (leader !== undefined) simulation.partition([leader.nodeId]);
 };
 
 /** Creates a one-way partition: a node can send but not receive, or the reverse. */
-export const partOneWay: Trouble = (simulation) => {
+export const partitionOneWay: Trouble = (simulation) => {
   const one = pick(simulation, simulation.current);
   const isDeaf = simulation.prng.chance(0.5);
-  for (const { nodeId } of others(simulation, one)) {
+  for (const { nodeId } of otherNodes(simulation, one)) {
     if (isDeaf) simulation.block(nodeId, one.nodeId);
     else simulation.block(one.nodeId, nodeId);
   }
@@ -101,7 +101,7 @@ export const addOne: Trouble = (simulation) => {
   const rest = simulation.current.filter(
     ({ nodeId, options }) => options.canBecomeVoter && !voterIds.includes(nodeId),
   );
-  if (rest.length > 0) simulation.askToAdd(pick(simulation, rest));
+  if (rest.length > 0) simulation.requestAddVoter(pick(simulation, rest));
 };
 
 export const removeOne: Trouble = (simulation) => {
@@ -110,7 +110,7 @@ export const removeOne: Trouble = (simulation) => {
   const voters = currentVoters(leader.raft);
   if (voters.length < 3) return;
   const { voterId, voterDirectoryId } = pick(simulation, voters);
-  simulation.askToRemove(voterId, voterDirectoryId);
+  simulation.requestRemoveVoter(voterId, voterDirectoryId);
 };
 
 export function voterIdsOf(simulation: QuorumSimulation): number[] {
@@ -119,13 +119,13 @@ export function voterIdsOf(simulation: QuorumSimulation): number[] {
 }
 
 /** Repeatedly injects a random one of the given faults under load. */
-export function suffer(
+export function injectRandomFaults(
   simulation: QuorumSimulation,
   rounds: number,
   troubles: readonly Trouble[],
 ): void {
   for (let i = 0; i < rounds; i++) {
-    load(simulation, 1 + simulation.prng.below(4));
+    applyLoad(simulation, 1 + simulation.prng.below(4));
     pick(simulation, troubles)(simulation);
     simulation.runFor(simulation.prng.below(simulation.prng.chance(0.2) ? 1500 : 400));
   }
@@ -149,7 +149,7 @@ export function until(
   for (let i = 0; i < 60; i++) {
     if (isDone()) return;
     ask();
-    load(simulation, 2, 100);
+    applyLoad(simulation, 2, 100);
   }
   throw new Violation('ReconfigurationNotStuck', `${what}: ${simulation.describe()}`);
 }
@@ -163,7 +163,7 @@ export function isCommittedVoter(simulation: QuorumSimulation, node: SimNode): b
 }
 
 export function addUntilVoter(simulation: QuorumSimulation, node: SimNode): void {
-  const ask = (): void => simulation.askToAdd(node);
+  const ask = (): void => simulation.requestAddVoter(node);
   until(simulation, `add ${node.nodeId}`, ask, () => isCommittedVoter(simulation, node));
 }
 
@@ -174,6 +174,6 @@ export function removeUntilGone(simulation: QuorumSimulation, node: SimNode): vo
     if (raft === null || entry === undefined || entry.offset >= raft.highWatermark) return false;
     return entry.voters.every((voter) => voter.voterDirectoryId !== node.directoryId);
   };
-  const ask = (): void => simulation.askToRemove(node.nodeId, node.directoryId);
+  const ask = (): void => simulation.requestRemoveVoter(node.nodeId, node.directoryId);
   until(simulation, `remove ${node.nodeId}`, ask, isGone);
 }

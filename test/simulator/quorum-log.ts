@@ -192,13 +192,13 @@ export class SimQuorumLog implements RaftLogView {
   }
 
   /** Returns whether the record would survive a crash. */
-  hasDurably(offset: number, epoch: number): boolean {
+  isDurable(offset: number, epoch: number): boolean {
     if (offset < this.startOffset) return true;
     const index = this.indexOf(offset);
     return index !== -1 && index < this.flushedCount && this.batches[index]!.leaderEpoch === epoch;
   }
 
-  controlsAfter(offset: number): OffsetControlRecord[] {
+  controlRecordsAfter(offset: number): OffsetControlRecord[] {
     const controls: OffsetControlRecord[] = [];
     for (const batch of this.batches) {
       for (const control of batch.controls) {

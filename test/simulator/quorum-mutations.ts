@@ -44,7 +44,7 @@ export type QuorumMutation = {
   readonly imageEnd: (snapshotEnd: number) => number;
 };
 
-export const HONEST: QuorumMutation = {
+export const NO_MUTATION: QuorumMutation = {
   name: 'none',
   scenario: '',
   viewOf: (node) => node.log,
@@ -108,7 +108,7 @@ function bug(
   scenario: string,
   parts: Partial<Omit<QuorumMutation, 'name' | 'scenario'>>,
 ): QuorumMutation {
-  return { ...HONEST, name, scenario, ...parts };
+  return { ...NO_MUTATION, name, scenario, ...parts };
 }
 
 /** Lets a voter change bypass the checks on what is committed. */

@@ -20,7 +20,7 @@ import type {
   RaftResponse,
 } from '../../src/broker/core/raft/raft-message.ts';
 import type { Raft } from '../../src/broker/core/raft/raft-state.ts';
-import { tellEffect } from './describe-quorum-effect.ts';
+import { describeEffect } from './describe-quorum-effect.ts';
 import { type SimBatch, SimQuorumLog, type SimSnapshot } from './quorum-log.ts';
 import type { QuorumSimulation } from './quorum-simulation.ts';
 
@@ -29,7 +29,7 @@ type Effect<K extends RaftEffect['kind']> = Extract<RaftEffect, { readonly kind:
 export type SimChunk = { readonly sizeBytes: number; readonly payload: SimSnapshot };
 
 /** The sender of a request, used to route the response: another node or the test itself. */
-export type Asker =
+export type RequestSender =
   | { readonly kind: 'node'; readonly node: SimNode; readonly correlationId: number; life: number }
   | { readonly kind: 'test'; readonly onReply: (response: RaftResponse) => void };
 
@@ -50,7 +50,7 @@ export class SimNode {
   knownHighWatermark: number;
 
   private readonly simulation: QuorumSimulation;
-  private readonly askerByTicket: Map<number, Asker>;
+  private readonly askerByTicket: Map<number, RequestSender>;
   private nextTicket: number;
   private wakeAtMs: number;
   private receivedSnapshot: { snapshot: SimSnapshot; sizeBytes: number } | null;
@@ -99,7 +99,7 @@ export class SimNode {
     this.knownHighWatermark = -1;
     this.log.recover();
     const snapshot = this.log.snapshots.at(-1) ?? null;
-    const controls = this.log.controlsAfter(snapshot?.snapshotId.endOffset ?? 0);
+    const controls = this.log.controlRecordsAfter(snapshot?.snapshotId.endOffset ?? 0);
     const { election, options } = this;
     const out: RaftEffect[] = [];
     const ports = { log: this.simulation.mutation.viewOf(this), prng: new Prng(this.seed()) };
@@ -128,7 +128,7 @@ export class SimNode {
     this.askerByTicket.clear();
     this.receivedSnapshot = null;
     this.log.crash(this.simulation.prng);
-    this.simulation.tell(this, `crashes; its log ends at ${this.log.endOffset}`);
+    this.simulation.logEvent(this, `crashes; its log ends at ${this.log.endOffset}`);
     this.simulation.trace(this.nodeId, 'crash', this.log.endOffset);
   }
 
@@ -174,9 +174,9 @@ export class SimNode {
     const { checker, lines } = this.simulation;
     for (const effect of effects) {
       if (this.raft === null) return;
-      const story = lines === null ? null : tellEffect(effect);
-      if (story !== null) this.simulation.tell(this, story);
-      if (this.simulation.diesNow()) {
+      const story = lines === null ? null : describeEffect(effect);
+      if (story !== null) this.simulation.logEvent(this, story);
+      if (this.simulation.shouldCrashNow()) {
         this.simulation.crashAndRestart(this);
         return;
       }
@@ -266,7 +266,7 @@ export class SimNode {
     });
   }
 
-  onRequest(asker: Asker, request: RaftRequest): void {
+  onRequest(asker: RequestSender, request: RaftRequest): void {
     const ticket = this.nextTicket++;
     this.askerByTicket.set(ticket, asker);
     this.decide({ kind: 'request', ticket, listenerName: this.options.listenerName, request });
@@ -319,7 +319,7 @@ export class SimNode {
     simulation.checker.onSnapshotLoaded(this, raft, snapshot);
     log.addSnapshot(snapshot);
     simulation.trace(this.nodeId, 'install', snapshot.snapshotId.endOffset);
-    if (simulation.diesNow()) {
+    if (simulation.shouldCrashNow()) {
       simulation.crashAndRestart(this);
       return;
     }

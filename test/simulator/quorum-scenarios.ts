@@ -9,33 +9,33 @@ import { Violation } from './quorum-checker.ts';
 import {
   addOne,
   addUntilVoter,
+  applyLoad,
+  awaitStableLeader,
   crashAll,
   crashLeader,
   crashOne,
   epochOf,
   expectSame,
   heal,
+  injectRandomFaults,
   isCommittedVoter,
-  load,
   minority,
-  others,
-  partLeader,
-  partMinority,
-  partOneWay,
+  otherNodes,
+  partitionLeader,
+  partitionMinority,
+  partitionOneWay,
   pick,
   removeOne,
   removeUntilGone,
   resignOne,
   SETTLE_MS,
-  settled,
   snapshotOne,
-  suffer,
   trimOne,
   until,
   voterIdsOf,
 } from './quorum-faults.ts';
 import type { QuorumMutation } from './quorum-mutations.ts';
-import { CALM, type QuorumSetting, QuorumSimulation } from './quorum-simulation.ts';
+import { NO_FAULTS, type QuorumSetting, QuorumSimulation } from './quorum-simulation.ts';
 
 export type QuorumScenario = {
   readonly name: string;
@@ -59,7 +59,7 @@ export function runScenario(
   mutation?: QuorumMutation,
   isVerbose = false,
 ): QuorumSimulation {
-  const setting = { ...CALM, ...scenario.setting };
+  const setting = { ...NO_FAULTS, ...scenario.setting };
   const simulation = new QuorumSimulation(
     seed,
     { ...setting, electsEarly: seed % 2 === 1 },
@@ -84,43 +84,43 @@ export const QUORUM_SCENARIOS: readonly QuorumScenario[] = [
     name: 'canElectInitialLeader',
     setting: { voterCount: 5 },
     play: (simulation) => {
-      settled(simulation);
-      load(simulation, 10);
+      awaitStableLeader(simulation);
+      applyLoad(simulation, 10);
     },
   },
   {
     name: 'canElectNewLeaderAfterOldLeaderFailure',
     setting: { observerCount: 1, brokerCount: 1 },
     play: (simulation) => {
-      const leader = settled(simulation);
-      load(simulation, 10);
+      const leader = awaitStableLeader(simulation);
+      applyLoad(simulation, 10);
       leader.crash();
       simulation.runFor(1500);
-      const next = settled(simulation);
+      const next = awaitStableLeader(simulation);
       assert(next !== leader);
-      load(simulation, 10);
+      applyLoad(simulation, 10);
     },
   },
   {
     name: 'canElectNewLeaderAfterOldLeaderPartitionedAway',
     setting: { voterCount: 5 },
     play: (simulation) => {
-      const leader = settled(simulation);
-      load(simulation, 5);
-      simulation.part([leader.nodeId]);
+      const leader = awaitStableLeader(simulation);
+      applyLoad(simulation, 5);
+      simulation.partition([leader.nodeId]);
       const before = epochOf(simulation);
-      load(simulation, 20);
+      applyLoad(simulation, 20);
       const isElected = (): boolean => epochOf(simulation) > before;
       if (!simulation.runUntil(isElected, SETTLE_MS)) throw new Violation('Liveness', 'no leader');
-      load(simulation, 10);
+      applyLoad(simulation, 10);
     },
   },
   {
     name: 'canMakeProgressIfMajorityIsReachable',
     setting: { voterCount: 5 },
     play: (simulation) => {
-      settled(simulation);
-      simulation.part(minority(simulation));
+      awaitStableLeader(simulation);
+      simulation.partition(minority(simulation));
       const goal = simulation.checker.committed.length + 10;
       const isDone = (): boolean => {
         if (simulation.prng.chance(0.05)) simulation.propose();
@@ -134,8 +134,8 @@ export const QUORUM_SCENARIOS: readonly QuorumScenario[] = [
     setting: { voterCount: 5 },
     play: (simulation) => {
       for (let i = 0; i < 5; i++) {
-        const leader = settled(simulation);
-        load(simulation, 4);
+        const leader = awaitStableLeader(simulation);
+        applyLoad(simulation, 4);
         simulation.crashAndRestart(leader);
         simulation.runFor(700);
       }
@@ -146,8 +146,8 @@ export const QUORUM_SCENARIOS: readonly QuorumScenario[] = [
     setting: { flushMaxMs: 40 },
     play: (simulation) => {
       for (let i = 0; i < 4; i++) {
-        settled(simulation);
-        load(simulation, 8);
+        awaitStableLeader(simulation);
+        applyLoad(simulation, 8);
         crashAll(simulation);
         simulation.runFor(2000);
       }
@@ -157,11 +157,11 @@ export const QUORUM_SCENARIOS: readonly QuorumScenario[] = [
     name: 'canRecoverFromSingleNodeCommittedDataLoss',
     setting: { voterCount: 5, ...ROUGH },
     play: (simulation) => {
-      settled(simulation);
-      load(simulation, 10);
+      awaitStableLeader(simulation);
+      applyLoad(simulation, 10);
       const lost = pick(simulation, simulation.current);
       const replaced = simulation.newDisk(lost.nodeId);
-      load(simulation, 10);
+      applyLoad(simulation, 10);
       removeUntilGone(simulation, lost);
       addUntilVoter(simulation, replaced);
     },
@@ -170,10 +170,10 @@ export const QUORUM_SCENARIOS: readonly QuorumScenario[] = [
     name: 'leadershipAssignedOnlyOnceWithNetworkPartitionIfThereExistMajority',
     setting: { voterCount: 5 },
     play: (simulation) => {
-      settled(simulation);
+      awaitStableLeader(simulation);
       simulation.runFor(500);
-      const leader = settled(simulation);
-      simulation.part(pick(simulation, [[1], [2], [3], [1, 2], [4, 5]]));
+      const leader = awaitStableLeader(simulation);
+      simulation.partition(pick(simulation, [[1], [2], [3], [1, 2], [4, 5]]));
       const isCutOff = simulation.current.filter(({ raft }) => raft !== leader.raft).length < 4;
       assert(!isCutOff);
       simulation.runFor(6000);
@@ -186,17 +186,17 @@ export const QUORUM_SCENARIOS: readonly QuorumScenario[] = [
     name: 'leadershipWillNotChangeDuringNetworkPartitionIfMajorityStillReachable',
     setting: { voterCount: 5 },
     play: (simulation) => {
-      settled(simulation);
+      awaitStableLeader(simulation);
       simulation.runFor(1000);
-      const leader = settled(simulation);
+      const leader = awaitStableLeader(simulation);
       const before = epochOf(simulation);
-      const [a, b] = others(simulation, leader);
+      const [a, b] = otherNodes(simulation, leader);
       // One or two followers are partitioned from the leader. The other two can reach every node.
       for (const one of [a!, b!].slice(0, 1 + simulation.prng.below(2))) {
         simulation.block(one.nodeId, leader.nodeId);
         simulation.block(leader.nodeId, one.nodeId);
       }
-      for (let i = 0; i < 10; i++) load(simulation, 3, 300);
+      for (let i = 0; i < 10; i++) applyLoad(simulation, 3, 300);
       expectSame(before, epochOf(simulation), 'StableLeadership');
     },
   },
@@ -204,18 +204,18 @@ export const QUORUM_SCENARIOS: readonly QuorumScenario[] = [
     name: 'returningVoterDoesNotDisturb',
     setting: {},
     play: (simulation) => {
-      settled(simulation);
+      awaitStableLeader(simulation);
       simulation.runFor(1000);
-      const leader = settled(simulation);
+      const leader = awaitStableLeader(simulation);
       const before = epochOf(simulation);
-      const away = pick(simulation, others(simulation, leader));
-      simulation.part([away.nodeId]);
+      const away = pick(simulation, otherNodes(simulation, leader));
+      simulation.partition([away.nodeId]);
       // The voter may or may not miss records while it is away.
-      if (simulation.prng.chance(0.5)) load(simulation, 10, 400);
+      if (simulation.prng.chance(0.5)) applyLoad(simulation, 10, 400);
       else simulation.runFor(2000);
       simulation.healNetwork();
       simulation.runFor(200);
-      load(simulation, 10, 200);
+      applyLoad(simulation, 10, 200);
       expectSame(before, epochOf(simulation), 'StableLeadership');
     },
   },
@@ -223,14 +223,14 @@ export const QUORUM_SCENARIOS: readonly QuorumScenario[] = [
     name: 'notStuckInProspective',
     setting: { voterCount: 4 },
     play: (simulation) => {
-      settled(simulation);
+      awaitStableLeader(simulation);
       // Split the quorum in half: neither half can elect a leader, and an election must succeed after healing.
       for (let i = 0; i < 3; i++) {
-        simulation.part([1, 2]);
-        load(simulation, 4);
+        simulation.partition([1, 2]);
+        applyLoad(simulation, 4);
         simulation.runFor(2500);
         simulation.healNetwork();
-        settled(simulation);
+        awaitStableLeader(simulation);
       }
     },
   },
@@ -238,10 +238,11 @@ export const QUORUM_SCENARIOS: readonly QuorumScenario[] = [
     name: 'leaderWithoutMajorityResigns',
     setting: {},
     play: (simulation) => {
-      const leader = settled(simulation);
-      load(simulation, 5);
+      const leader = awaitStableLeader(simulation);
+      applyLoad(simulation, 5);
       // The leader can send but not receive. Without check quorum it would stay leader forever.
-      for (const { nodeId } of others(simulation, leader)) simulation.block(nodeId, leader.nodeId);
+      for (const { nodeId } of otherNodes(simulation, leader))
+        simulation.block(nodeId, leader.nodeId);
       simulation.runFor(2500);
       const raft = leader.raft;
       if (raft?.role.kind === 'leader' && currentVoters(raft).length > 1) {
@@ -254,11 +255,11 @@ export const QUORUM_SCENARIOS: readonly QuorumScenario[] = [
     setting: { flushMaxMs: 60 },
     play: (simulation) => {
       for (let i = 0; i < 5; i++) {
-        const leader = settled(simulation);
-        load(simulation, 4, 10);
+        const leader = awaitStableLeader(simulation);
+        applyLoad(simulation, 4, 10);
         leader.crash();
         leader.start();
-        load(simulation, 6, 60);
+        applyLoad(simulation, 6, 60);
       }
     },
   },
@@ -268,14 +269,14 @@ export const QUORUM_SCENARIOS: readonly QuorumScenario[] = [
     setting: { voterCount: 5, delayMaxMs: 20, flushMaxMs: 30 },
     play: (simulation) => {
       for (let i = 0; i < 12; i++) {
-        load(simulation, 2, 20);
+        applyLoad(simulation, 2, 20);
         const { leader } = simulation;
         const isCut = simulation.prng.chance(0.5);
         if (leader !== undefined && isCut) {
-          const friend = pick(simulation, others(simulation, leader));
+          const friend = pick(simulation, otherNodes(simulation, leader));
           simulation.healNetwork();
-          simulation.part([leader.nodeId, friend.nodeId]);
-          load(simulation, 2, 30);
+          simulation.partition([leader.nodeId, friend.nodeId]);
+          applyLoad(simulation, 2, 30);
         }
         if (leader !== undefined) simulation.crashAndRestart(leader);
         simulation.runFor(simulation.prng.below(900));
@@ -288,11 +289,11 @@ export const QUORUM_SCENARIOS: readonly QuorumScenario[] = [
     setting: { voterCount: 5 },
     play: (simulation) => {
       for (let i = 0; i < 3; i++) {
-        const leader = settled(simulation);
-        simulation.part([leader.nodeId]);
-        load(simulation, 10, 60);
+        const leader = awaitStableLeader(simulation);
+        simulation.partition([leader.nodeId]);
+        applyLoad(simulation, 10, 60);
         simulation.runFor(1500);
-        load(simulation, 5);
+        applyLoad(simulation, 5);
         simulation.healNetwork();
         simulation.runFor(1500);
       }
@@ -302,14 +303,14 @@ export const QUORUM_SCENARIOS: readonly QuorumScenario[] = [
     name: 'laggardCatchesUpBySnapshot',
     setting: { observerCount: 1, brokerCount: 1, lossRate: 0.02 },
     play: (simulation) => {
-      const leader = settled(simulation);
+      const leader = awaitStableLeader(simulation);
       for (let i = 0; i < 4; i++) {
-        const away = pick(simulation, others(simulation, leader));
-        simulation.part([away.nodeId]);
-        load(simulation, 12);
+        const away = pick(simulation, otherNodes(simulation, leader));
+        simulation.partition([away.nodeId]);
+        applyLoad(simulation, 12);
         for (const node of simulation.current) {
           node.takeSnapshot();
-          load(simulation, 3);
+          applyLoad(simulation, 3);
           node.takeSnapshot();
           node.trimLog();
         }
@@ -322,24 +323,32 @@ export const QUORUM_SCENARIOS: readonly QuorumScenario[] = [
     name: 'leaderChangesDuringSnapshot',
     setting: { voterCount: 3, observerCount: 1, lossRate: 0.05, delayMaxMs: 30 },
     play: (simulation) => {
-      settled(simulation);
-      suffer(simulation, 18, [trimOne, trimOne, partMinority, heal, heal, crashLeader, resignOne]);
+      awaitStableLeader(simulation);
+      injectRandomFaults(simulation, 18, [
+        trimOne,
+        trimOne,
+        partitionMinority,
+        heal,
+        heal,
+        crashLeader,
+        resignOne,
+      ]);
     },
   },
   {
     name: 'addVotersUnderLoad',
     setting: { voterCount: 1, observerCount: 4, ...ROUGH },
     play: (simulation) => {
-      settled(simulation);
+      awaitStableLeader(simulation);
       for (const node of simulation.current.slice(1)) addUntilVoter(simulation, node);
-      suffer(simulation, 4, [crashOne, partMinority, heal]);
+      injectRandomFaults(simulation, 4, [crashOne, partitionMinority, heal]);
     },
   },
   {
     name: 'removeVotersUnderLoad',
     setting: { voterCount: 5, ...ROUGH },
     play: (simulation) => {
-      settled(simulation);
+      awaitStableLeader(simulation);
       for (let i = 0; i < 3; i++) {
         const voterIds = voterIdsOf(simulation);
         const voters = simulation.current.filter(({ nodeId }) => voterIds.includes(nodeId));
@@ -352,10 +361,10 @@ export const QUORUM_SCENARIOS: readonly QuorumScenario[] = [
     setting: { voterCount: 3, flushMaxMs: 20 },
     play: (simulation) => {
       for (let i = 0; i < 2; i++) {
-        const leader = settled(simulation);
-        load(simulation, 3);
+        const leader = awaitStableLeader(simulation);
+        applyLoad(simulation, 3);
         removeUntilGone(simulation, leader);
-        load(simulation, 3, 200);
+        applyLoad(simulation, 3, 200);
         addUntilVoter(simulation, leader);
       }
     },
@@ -365,15 +374,15 @@ export const QUORUM_SCENARIOS: readonly QuorumScenario[] = [
     setting: { voterCount: 3, observerCount: 2, flushMaxMs: 20 },
     play: (simulation) => {
       for (let i = 0; i < 6; i++) {
-        const leader = settled(simulation);
-        load(simulation, 3);
-        simulation.part([leader.nodeId]);
+        const leader = awaitStableLeader(simulation);
+        applyLoad(simulation, 3);
+        simulation.partition([leader.nodeId]);
         pick(simulation, [addOne, removeOne])(simulation);
-        load(simulation, 4, 200);
+        applyLoad(simulation, 4, 200);
         simulation.runFor(600);
         pick(simulation, [addOne, removeOne])(simulation);
         simulation.healNetwork();
-        load(simulation, 4, 100);
+        applyLoad(simulation, 4, 100);
       }
     },
   },
@@ -381,14 +390,14 @@ export const QUORUM_SCENARIOS: readonly QuorumScenario[] = [
     name: 'voterChangesDuringTrouble',
     setting: { voterCount: 3, observerCount: 3, ...ROUGH },
     play: (simulation) => {
-      settled(simulation);
+      awaitStableLeader(simulation);
       const changes = [addOne, removeOne, addOne, removeOne];
-      suffer(simulation, 25, [
+      injectRandomFaults(simulation, 25, [
         ...changes,
         crashOne,
         crashLeader,
-        partMinority,
-        partLeader,
+        partitionMinority,
+        partitionLeader,
         heal,
         heal,
       ]);
@@ -399,15 +408,15 @@ export const QUORUM_SCENARIOS: readonly QuorumScenario[] = [
     setting: { voterCount: 3, ...ROUGH },
     play: (simulation) => {
       for (let i = 0; i < 2; i++) {
-        const leader = settled(simulation);
-        load(simulation, 6);
-        const lost = pick(simulation, others(simulation, leader));
+        const leader = awaitStableLeader(simulation);
+        applyLoad(simulation, 6);
+        const lost = pick(simulation, otherNodes(simulation, leader));
         const replaced = simulation.newDisk(lost.nodeId);
         simulation.runFor(simulation.prng.below(1500));
-        pick(simulation, [crashLeader, partLeader, heal])(simulation);
-        load(simulation, 6, 150);
+        pick(simulation, [crashLeader, partitionLeader, heal])(simulation);
+        applyLoad(simulation, 6, 150);
         simulation.healNetwork();
-        settled(simulation);
+        awaitStableLeader(simulation);
         removeUntilGone(simulation, lost);
         addUntilVoter(simulation, replaced);
       }
@@ -417,9 +426,9 @@ export const QUORUM_SCENARIOS: readonly QuorumScenario[] = [
     name: 'replacedDiskJoinsByItself',
     setting: { voterCount: 3, observerCount: 1, autoJoin: true },
     play: (simulation) => {
-      const leader = settled(simulation);
-      load(simulation, 5);
-      const lost = pick(simulation, others(simulation, leader));
+      const leader = awaitStableLeader(simulation);
+      applyLoad(simulation, 5);
+      const lost = pick(simulation, otherNodes(simulation, leader));
       const replaced = simulation.newDisk(lost.nodeId);
       until(
         simulation,
@@ -434,9 +443,9 @@ export const QUORUM_SCENARIOS: readonly QuorumScenario[] = [
     setting: { voterCount: 5 },
     play: (simulation) => {
       for (let i = 0; i < 4; i++) {
-        const leader = settled(simulation);
+        const leader = awaitStableLeader(simulation);
         simulation.runFor(300);
-        load(simulation, 3);
+        applyLoad(simulation, 3);
         const before = epochOf(simulation);
         leader.resign();
         const isElected = (): boolean => epochOf(simulation) > before;
@@ -449,9 +458,9 @@ export const QUORUM_SCENARIOS: readonly QuorumScenario[] = [
     setting: { voterCount: 3 },
     play: (simulation) => {
       for (let i = 0; i < 3; i++) {
-        const leader = settled(simulation);
+        const leader = awaitStableLeader(simulation);
         simulation.runFor(300);
-        load(simulation, 3);
+        applyLoad(simulation, 3);
         leader.shutDown(5000);
         const isDone = (): boolean => !leader.isUp && simulation.leader !== undefined;
         if (!simulation.runUntil(isDone, 2000)) throw new Violation('HandOver', 'too slow');
@@ -463,7 +472,7 @@ export const QUORUM_SCENARIOS: readonly QuorumScenario[] = [
     name: 'kraftVersionIsUpgraded',
     setting: { voterCount: 3, observerCount: 1, isStatic: true },
     play: (simulation) => {
-      settled(simulation);
+      awaitStableLeader(simulation);
       const isUpgraded = (): boolean => {
         const raft = simulation.leader?.raft ?? null;
         const entry = raft?.voterHistory.entries.at(-1);
@@ -477,58 +486,94 @@ export const QUORUM_SCENARIOS: readonly QuorumScenario[] = [
         simulation.leader?.decide({ kind: 'upgradeKraftVersion', ...upgrade });
       };
       until(simulation, 'upgrade', ask, isUpgraded);
-      suffer(simulation, 6, [crashOne, addOne, crashLeader, heal]);
+      injectRandomFaults(simulation, 6, [crashOne, addOne, crashLeader, heal]);
     },
   },
   {
     name: 'lossyNetwork',
     setting: { voterCount: 5, delayMaxMs: 150, lossRate: 0.1, duplicateRate: 0.1 },
-    play: (simulation) => suffer(simulation, 15, [heal, snapshotOne]),
+    play: (simulation) => injectRandomFaults(simulation, 15, [heal, snapshotOne]),
   },
   {
     name: 'oneWayPartitions',
     setting: { voterCount: 5, ...ROUGH },
-    play: (simulation) => suffer(simulation, 15, [partOneWay, partOneWay, heal, partMinority]),
+    play: (simulation) =>
+      injectRandomFaults(simulation, 15, [
+        partitionOneWay,
+        partitionOneWay,
+        heal,
+        partitionMinority,
+      ]),
   },
   {
     name: 'deathBetweenAnyTwoEffects',
     setting: { voterCount: 3, deathRate: 0.005, flushMaxMs: 30 },
-    play: (simulation) => suffer(simulation, 20, [heal, trimOne, crashLeader, snapshotOne]),
+    play: (simulation) =>
+      injectRandomFaults(simulation, 20, [heal, trimOne, crashLeader, snapshotOne]),
   },
   {
     name: 'staticVotersInTrouble',
     setting: { voterCount: 3, observerCount: 1, isStatic: true, deathRate: 0.002, ...ROUGH },
     play: (simulation) => {
-      const troubles = [crashOne, crashLeader, partMinority, partOneWay, heal, heal, trimOne];
-      suffer(simulation, 20, [...troubles, resignOne]);
+      const troubles = [
+        crashOne,
+        crashLeader,
+        partitionMinority,
+        partitionOneWay,
+        heal,
+        heal,
+        trimOne,
+      ];
+      injectRandomFaults(simulation, 20, [...troubles, resignOne]);
     },
   },
   {
     name: 'everythingAtOnce',
     setting: { voterCount: 5, observerCount: 1, brokerCount: 1, deathRate: 0.001, ...ROUGH },
     play: (simulation) => {
-      const troubles = [crashOne, crashLeader, crashAll, partMinority, partLeader, partOneWay];
+      const troubles = [
+        crashOne,
+        crashLeader,
+        crashAll,
+        partitionMinority,
+        partitionLeader,
+        partitionOneWay,
+      ];
       const repairs = [heal, heal, heal, addOne, removeOne, trimOne, snapshotOne, resignOne];
-      suffer(simulation, 30, [...troubles, ...repairs]);
+      injectRandomFaults(simulation, 30, [...troubles, ...repairs]);
     },
   },
   {
     // KIP-996: if a voter does not support pre-vote, the candidate starts the election immediately.
     name: 'someVotersKnowNoPreVote',
     setting: { voterCount: 3, brokerCount: 1, oldNodeIds: [2], ...ROUGH },
-    play: (simulation) => suffer(simulation, 12, [crashOne, crashLeader, partMinority, heal]),
+    play: (simulation) =>
+      injectRandomFaults(simulation, 12, [crashOne, crashLeader, partitionMinority, heal]),
   },
   {
     name: 'brokersFollow',
     setting: { voterCount: 3, brokerCount: 3, ...ROUGH },
     play: (simulation) =>
-      suffer(simulation, 12, [crashOne, trimOne, partMinority, partOneWay, heal]),
+      injectRandomFaults(simulation, 12, [
+        crashOne,
+        trimOne,
+        partitionMinority,
+        partitionOneWay,
+        heal,
+      ]),
   },
   {
     name: 'nineVotersInTrouble',
     setting: { voterCount: 9, ...ROUGH },
     play: (simulation) => {
-      suffer(simulation, 8, [crashOne, partMinority, partOneWay, heal, trimOne, crashLeader]);
+      injectRandomFaults(simulation, 8, [
+        crashOne,
+        partitionMinority,
+        partitionOneWay,
+        heal,
+        trimOne,
+        crashLeader,
+      ]);
     },
   },
 ];

@@ -22,8 +22,8 @@ import { lastVoterSet } from '../../src/broker/core/raft/voters/voter-history.ts
 import type { Voter, VoterEndpoint } from '../../src/broker/core/raft/voters/voter-set.ts';
 import { EventQueue } from './event-queue.ts';
 import { mix, QuorumChecker, Violation } from './quorum-checker.ts';
-import { HONEST, type QuorumMutation } from './quorum-mutations.ts';
-import { type Asker, type SimChunk, SimNode } from './quorum-node.ts';
+import { NO_MUTATION, type QuorumMutation } from './quorum-mutations.ts';
+import { type RequestSender, type SimChunk, SimNode } from './quorum-node.ts';
 
 export type QuorumSetting = {
   readonly voterCount: number;
@@ -47,7 +47,7 @@ export type QuorumSetting = {
   readonly flushMaxMs: number;
 };
 
-export const CALM: QuorumSetting = {
+export const NO_FAULTS: QuorumSetting = {
   voterCount: 3,
   observerCount: 0,
   brokerCount: 0,
@@ -96,7 +96,7 @@ export class QuorumSimulation {
   constructor(
     seed: number,
     setting: QuorumSetting,
-    mutation: QuorumMutation = HONEST,
+    mutation: QuorumMutation = NO_MUTATION,
     isVerbose = false,
   ) {
     this.seed = seed;
@@ -236,7 +236,7 @@ export class QuorumSimulation {
   }
 
   /** Partitions `group` from the other nodes, in both directions. */
-  part(group: readonly number[]): void {
+  partition(group: readonly number[]): void {
     for (const { nodeId } of this.nodes) {
       if (group.includes(nodeId)) continue;
       for (const inside of group) {
@@ -292,11 +292,15 @@ export class QuorumSimulation {
   private answerApiVersions(from: SimNode, to: SimNode, life: number, correlationId: number): void {
     const supported = { minSupportedVersion: 0, maxSupportedVersion: 1 };
     const response: RaftResponse = { kind: 'ApiVersions', errorCode: 0, ...supported };
-    const asker: Asker = { kind: 'node', node: to, correlationId, life };
+    const asker: RequestSender = { kind: 'node', node: to, correlationId, life };
     this.respond(from, asker, { response, batches: [], chunk: null });
   }
 
-  respond(from: SimNode, asker: Extract<Asker, { readonly kind: 'node' }>, answer: Answer): void {
+  respond(
+    from: SimNode,
+    asker: Extract<RequestSender, { readonly kind: 'node' }>,
+    answer: Answer,
+  ): void {
     const { node, correlationId, life } = asker;
     const command: RaftCommand = { kind: 'response', correlationId, ...answer };
     this.deliver(from.nodeId, node.nodeId, () => {
@@ -316,7 +320,7 @@ export class QuorumSimulation {
 
   // Host services for the nodes.
 
-  diesNow(): boolean {
+  shouldCrashNow(): boolean {
     const { deathRate } = this.setting;
     return deathRate > 0 && this.prng.chance(deathRate);
   }
@@ -345,7 +349,7 @@ export class QuorumSimulation {
     if (candidate !== undefined) this.checker.onVoteGranted(by, quorumEpoch, candidate);
   }
 
-  tell(node: SimNode, text: string): void {
+  logEvent(node: SimNode, text: string): void {
     this.lines?.push(`${this.nowMs - START_MS} n${node.nodeId} ${text}`);
   }
 
@@ -375,11 +379,11 @@ export class QuorumSimulation {
     node.decide({ kind: 'propose', leaderEpoch, recordCount, payload });
   }
 
-  ask(node: SimNode, request: RaftRequest, onReply: (response: RaftResponse) => void): void {
+  request(node: SimNode, request: RaftRequest, onReply: (response: RaftResponse) => void): void {
     if (node.isUp) node.onRequest({ kind: 'test', onReply }, request);
   }
 
-  askToAdd(node: SimNode, onReply: (response: RaftResponse) => void = () => {}): void {
+  requestAddVoter(node: SimNode, onReply: (response: RaftResponse) => void = () => {}): void {
     const { leader } = this;
     if (leader === undefined) return;
     const request: RaftRequest = {
@@ -391,10 +395,10 @@ export class QuorumSimulation {
       listeners: endpointsOf(node.nodeId),
       ackWhenCommitted: true,
     };
-    this.ask(leader, request, onReply);
+    this.request(leader, request, onReply);
   }
 
-  askToRemove(
+  requestRemoveVoter(
     voterId: number,
     voterDirectoryId: string,
     onReply: (response: RaftResponse) => void = () => {},
@@ -407,7 +411,7 @@ export class QuorumSimulation {
       voterId,
       voterDirectoryId,
     };
-    this.ask(leader, request, onReply);
+    this.request(leader, request, onReply);
   }
 
   // Final checks.

@@ -1,13 +1,13 @@
 /** Sends a request to one node of a cluster on a new connection and waits for the response. */
-import type { ApiName, ResponseOf, SomeRequest } from './messages.ts';
+import type { ApiName, PartialRequest, ResponseOf } from './messages.ts';
 import type { SimCluster } from './sim-cluster.ts';
 
-export function askNode<A extends ApiName>(
+export function requestNode<A extends ApiName>(
   cluster: SimCluster,
   nodeId: number,
   apiName: A,
   apiVersion: number,
-  request: SomeRequest<A>,
+  request: PartialRequest<A>,
 ): ResponseOf<A> {
   const connection = cluster.node(nodeId).sim.connect();
   const correlationId = connection.send(apiName, apiVersion, request);

@@ -3,7 +3,7 @@ import { pbkdf2Sync, randomBytes } from 'node:crypto';
 import type { SaslAuthenticateResponse } from '../../src/protocol/generated/sasl-authenticate.ts';
 import { plainClient, type SaslClient, ScramClient } from '../../src/protocol/sasl/sasl-client.ts';
 import { findScramMechanism } from '../../src/protocol/sasl/scram-mechanism.ts';
-import type { ApiName, ResponseOf, SomeRequest } from './messages.ts';
+import type { ApiName, PartialRequest, ResponseOf } from './messages.ts';
 
 /** If `isToken` is set, the name and password are those of a delegation token. */
 export type Credentials = {
@@ -14,7 +14,7 @@ export type Credentials = {
 };
 
 /** Yields each SASL token to send and receives its response. Returns the last response, whether success or failure. */
-export function* loginTokens({
+export function* saslTokens({
   mechanism,
   name,
   password,
@@ -39,16 +39,19 @@ export function* loginTokens({
 }
 
 /** Sends a request on one connection and advances time until the response arrives. */
-export type Ask = <A extends ApiName>(
+export type SendRequest = <A extends ApiName>(
   apiName: A,
   apiVersion: number,
-  request: SomeRequest<A>,
+  request: PartialRequest<A>,
 ) => ResponseOf<A>;
 
 /** Authenticates a simulated client. */
-export function logInBy(ask: Ask, credentials: Credentials): SaslAuthenticateResponse {
+export function authenticateVia(
+  ask: SendRequest,
+  credentials: Credentials,
+): SaslAuthenticateResponse {
   ask('SaslHandshake', 1, { mechanism: credentials.mechanism });
-  const tokens = loginTokens(credentials);
+  const tokens = saslTokens(credentials);
   for (let next = tokens.next(); ; ) {
     if (next.done === true) return next.value;
     next = tokens.next(ask('SaslAuthenticate', 2, { authBytes: next.value }));

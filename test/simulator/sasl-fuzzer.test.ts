@@ -3,7 +3,7 @@
  * test -- strangers`.
  */
 import { describe, expect, it } from 'vitest';
-import { Strangers } from './sasl-fuzzer.ts';
+import { SaslFuzzer } from './sasl-fuzzer.ts';
 
 const CASES = Number(process.env['CASES'] ?? 3000);
 const SEED = Number(process.env['SEED'] ?? 1);
@@ -12,7 +12,7 @@ describe('a SASL listener', () => {
   it(`serves no unauthenticated client (${CASES} clients, seed ${SEED})`, {
     timeout: 3_600_000,
   }, () => {
-    const strangers = new Strangers(SEED);
+    const strangers = new SaslFuzzer(SEED);
     let [loggedInCount, servedCount] = [0, 0];
     for (let count = 0; count < CASES; count++) {
       const outcome = strangers.runOne();

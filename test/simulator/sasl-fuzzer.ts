@@ -54,7 +54,7 @@ type Outcome = {
   readonly servedCount: number;
 };
 
-export class Strangers {
+export class SaslFuzzer {
   private readonly sim: SimBroker;
   private readonly prng: Prng;
 

@@ -8,7 +8,7 @@ import { bootstrapRecords, formatLogDirs } from '../../src/broker/storage/storag
 import { parseScramArgument } from '../../src/cli/access/scram-argument.ts';
 import { AclOperation } from '../../src/protocol/acl.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
-import type { ApiName, ResponseOf, SomeRequest } from './messages.ts';
+import type { ApiName, PartialRequest, ResponseOf } from './messages.ts';
 import { SimCluster, type SimClusterOptions } from './sim-cluster.ts';
 import { SimDisk } from './sim-disk.ts';
 import type { SimConnection } from './sim-net.ts';
@@ -50,7 +50,11 @@ class Client {
     expect(this.ask('SaslAuthenticate', 2, { authBytes }).errorCode).toBe(0);
   }
 
-  ask<A extends ApiName>(apiName: A, apiVersion: number, request: SomeRequest<A>): ResponseOf<A> {
+  ask<A extends ApiName>(
+    apiName: A,
+    apiVersion: number,
+    request: PartialRequest<A>,
+  ): ResponseOf<A> {
     const { connection, cluster } = this;
     connection.send(apiName, apiVersion, request);
     cluster.runUntil(() => connection.replies.length > 0, `the reply to ${apiName}`);
@@ -90,7 +94,7 @@ function loginsAt(cluster: SimCluster, nodeId: number): number {
 }
 
 describe('nodes that authenticate to each other', () => {
-  it('elect a leader, replicate, and authorize clients by principal', () => {
+  it('nodes that authenticate to each other elect a leader, replicate, and authorize clients by principal', () => {
     // Controllers vote before they know any ACLs. Brokers can be granted ClusterAction by an ACL.
     const properties = {
       'listener.name.plaintext.plain.sasl.jaas.config': plainAs('bob-secret', 'bob'),
@@ -110,7 +114,7 @@ describe('nodes that authenticate to each other', () => {
     waitForIsr(cluster, 't', 3);
   });
 
-  it('can use SCRAM before there is a leader, and after all nodes have crashed', () => {
+  it('nodes that authenticate to each other can use SCRAM before there is a leader, and after all nodes have crashed', () => {
     const password = 'node-secret';
     const credential = parseScramArgument(`SCRAM-SHA-512=[name=node,password=${password}]`);
     const newDisk = (nodeId: number): SimDisk => {
@@ -144,7 +148,7 @@ describe('nodes that authenticate to each other', () => {
     waitForIsr(cluster, 't', 3);
   });
 
-  it('re-authenticate before their sessions expire', () => {
+  it('nodes that authenticate to each other re-authenticate before their sessions expire', () => {
     const cluster = newCluster({ properties: { 'connections.max.reauth.ms': '2000' } }).start();
     expect(new Client(cluster, 1, 'node').createTopic('t')).toBe(0);
     const before = loginsAt(cluster, 1);
@@ -154,7 +158,7 @@ describe('nodes that authenticate to each other', () => {
     for (const { sim } of cluster.nodes) expect(sim.linesWith('closing connection')).toEqual([]);
   });
 
-  it('log an authentication failure once, continue without that node, and let it rejoin', () => {
+  it('nodes that authenticate to each other log an authentication failure once, continue without that node, and let it rejoin', () => {
     const cluster = newCluster().start();
     expect(new Client(cluster, 1, 'node').createTopic('t')).toBe(0);
     const key = 'listener.name.controller.plain.sasl.jaas.config';

@@ -1,5 +1,5 @@
 /** Sets up the minimum that members of a share group need in a cluster: initialized share state for a topic. */
-import { askNode } from './request-node.ts';
+import { requestNode } from './request-node.ts';
 import type { SimCluster } from './sim-cluster.ts';
 
 export const GROUP = 'g';
@@ -20,7 +20,7 @@ export function initializeGroup(
   const indexes = Array.from({ length: partitionCount }, (_, partition) => partition);
   const coordinatorKeys = indexes.map((partition) => `${GROUP}:${topicId}:${partition}`);
   const find = (): readonly number[] =>
-    askNode(cluster, 1, 'FindCoordinator', 6, { keyType: 2, coordinatorKeys }).coordinators.map(
+    requestNode(cluster, 1, 'FindCoordinator', 6, { keyType: 2, coordinatorKeys }).coordinators.map(
       ({ nodeId }) => nodeId,
     );
   cluster.runUntil(() => find().every((nodeId) => nodeId > 0), 'the share coordinators');
@@ -30,7 +30,7 @@ export function initializeGroup(
     const state = { groupId: GROUP, topics: [{ topicId, partitions }] };
     cluster.runUntil(() => {
       const nodeId = coordinators[partition]!;
-      const { results } = askNode(cluster, nodeId, 'InitializeShareGroupState', 0, state);
+      const { results } = requestNode(cluster, nodeId, 'InitializeShareGroupState', 0, state);
       return results[0]!.partitions[0]!.errorCode === 0;
     }, 'the state of the group');
   }

@@ -27,7 +27,7 @@ type RecordHistory = {
   hold: Hold | null;
 };
 
-export type Given = {
+export type Delivery = {
   readonly memberId: string;
   readonly term: Term;
   readonly offset: number;
@@ -60,7 +60,7 @@ export class ShareHistory {
     });
   }
 
-  noteGiven({ memberId, term, offset, deliveryCount, askedAtMs, nowMs }: Given): void {
+  noteDelivered({ memberId, term, offset, deliveryCount, askedAtMs, nowMs }: Delivery): void {
     const record = this.records[offset]!;
     const { hold } = record;
     if (
@@ -84,7 +84,7 @@ export class ShareHistory {
   }
 
   /** Records that the member's lock can no longer be relied on. */
-  noteLetGo(memberId: string, offset: number): void {
+  noteLockLost(memberId: string, offset: number): void {
     const record = this.records[offset]!;
     if (record.hold?.memberId === memberId) record.hold = null;
   }
@@ -108,7 +108,7 @@ export class ShareHistory {
     record.doneInEpoch = term?.leaderEpoch ?? 0;
   }
 
-  noteLostAnswer(nowMs: number): void {
+  noteLostResponse(nowMs: number): void {
     this.lostAtMs.push(nowMs);
   }
 

@@ -71,7 +71,7 @@ export class ShareMember {
     const { asked, link, world } = this;
     link?.connection.cut();
     if (asked !== null) {
-      if (asked.isFetch) world.history.noteLostAnswer(world.nowMs());
+      if (asked.isFetch) world.history.noteLostResponse(world.nowMs());
       this.settle(asked, null, null);
     }
     world.history.noteLeft(this.memberId);
@@ -130,7 +130,7 @@ export class ShareMember {
       return isEnding ? ACCEPT : SOME_TYPES[prng.below(SOME_TYPES.length)]!;
     });
     if (!isRenewal) {
-      for (const offset of held.splice(from, count)) history.noteLetGo(this.memberId, offset);
+      for (const offset of held.splice(from, count)) history.noteLockLost(this.memberId, offset);
     }
     return { firstOffset, acknowledgeTypes };
   }
@@ -158,7 +158,7 @@ export class ShareMember {
     for (const { firstOffset, lastOffset, deliveryCount } of acquiredRecords) {
       for (let offset = firstOffset; offset <= lastOffset; offset++) {
         const given = { memberId, term, offset, deliveryCount, askedAtMs, nowMs };
-        world.history.noteGiven(given);
+        world.history.noteDelivered(given);
         if (!held.includes(offset)) held.push(offset);
       }
     }

@@ -4,7 +4,7 @@ import { SharePartitionEntry } from '../../src/broker/coordinators/share-partiti
 import { SharePartitions } from '../../src/broker/coordinators/share-partitions/share-partitions.ts';
 import { DeliveryState } from '../../src/broker/core/share-partition/deliveries.ts';
 import type { StateBatch } from '../../src/broker/core/share-state/state-batches.ts';
-import { type Answers, NO_TICKET } from '../../src/broker/node/response-queue.ts';
+import { NO_TICKET, type ResponseQueue } from '../../src/broker/node/response-queue.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
 import { type Mutation, replace } from './mutation.ts';
 
@@ -92,7 +92,7 @@ export const SHARE_MUTATIONS: readonly Mutation[] = [
         'write',
         (original) =>
           function (this: SharePartitions, entry, stateBatches, transitionId, ticket) {
-            const { answers } = this as unknown as { answers: Answers };
+            const { answers } = this as unknown as { answers: ResponseQueue };
             if (ticket !== NO_TICKET) answers.put(ticket, { errorCode: 0, errorMessage: null });
             original.call(this, entry, stateBatches, transitionId, NO_TICKET);
           },

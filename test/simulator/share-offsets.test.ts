@@ -4,7 +4,7 @@
  */
 import { expect, it } from 'vitest';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
-import { askNode } from './request-node.ts';
+import { requestNode } from './request-node.ts';
 import { GROUP, initializeGroup, leaderOf, STATE_TOPIC } from './share-groups.ts';
 import { SimCluster } from './sim-cluster.ts';
 import { batchOf, PRODUCE_BY_NAME, produceRequest } from './topics.ts';
@@ -17,7 +17,7 @@ function createTopic(cluster: SimCluster): string {
   });
   const topic = { name: 't', numPartitions: -1, replicationFactor: -1, assignments, configs: [] };
   const request = { topics: [topic], timeoutMs: 10_000 };
-  return askNode(cluster, 1, 'CreateTopics', 7, request).topics[0]!.topicId;
+  return requestNode(cluster, 1, 'CreateTopics', 7, request).topics[0]!.topicId;
 }
 
 /** Acquires the first `count` records for a member, which accepts all but the first. */
@@ -53,7 +53,7 @@ it('reports the start offsets and the lag through any broker', () => {
   for (let partition = 0; partition < PARTITIONS; partition++) {
     const batch = batchOf(['a', 'b', 'c', 'd', 'e', 'f']);
     const produce = produceRequest('t', partition, batch);
-    askNode(cluster, partition + 1, 'Produce', PRODUCE_BY_NAME, produce);
+    requestNode(cluster, partition + 1, 'Produce', PRODUCE_BY_NAME, produce);
     read(cluster, topicId, partition, 2 + partition);
   }
   expect([1, 2, 3]).toContain(leaderOf(cluster, STATE_TOPIC));
@@ -61,7 +61,7 @@ it('reports the start offsets and the lag through any broker', () => {
   const groups = [{ groupId: GROUP, topics: [{ topicName: 't', partitions }] }];
   // Any broker can be the group coordinator, and each has to query the others.
   for (const { nodeId } of cluster.nodes) {
-    const described = askNode(cluster, nodeId, 'DescribeShareGroupOffsets', 1, { groups });
+    const described = requestNode(cluster, nodeId, 'DescribeShareGroupOffsets', 1, { groups });
     expect(described.groups[0]).toMatchObject({
       errorCode: ErrorCode.NONE,
       topics: [

@@ -24,15 +24,18 @@ describe('a share group whose brokers and members fail and restart', () => {
 });
 
 describe('a deliberate bug', () => {
-  it.each(SHARE_MUTATIONS)('is detected: $bug', ({ apply }) => {
-    const undo = apply();
-    try {
-      for (let seed = 1; seed <= SEEDS_MAX; seed++) {
-        if (new ShareSimulation(seed).run().length > 0) return;
+  it.each(SHARE_MUTATIONS)(
+    'the share group simulation detects a deliberate bug: $bug',
+    ({ apply }) => {
+      const undo = apply();
+      try {
+        for (let seed = 1; seed <= SEEDS_MAX; seed++) {
+          if (new ShareSimulation(seed).run().length > 0) return;
+        }
+      } finally {
+        undo();
       }
-    } finally {
-      undo();
-    }
-    expect.fail(`${SEEDS_MAX} seeds have not found it`);
-  });
+      expect.fail(`${SEEDS_MAX} seeds have not found it`);
+    },
+  );
 });

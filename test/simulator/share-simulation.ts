@@ -5,7 +5,7 @@
  */
 import { ShareStateClient } from '../../src/broker/coordinators/share-state/share-state-client.ts';
 import { replace, type Undo } from './mutation.ts';
-import { askNode } from './request-node.ts';
+import { requestNode } from './request-node.ts';
 import { GROUP, initializeGroup, leaderOf, STATE_TOPIC } from './share-groups.ts';
 import { ShareHistory, type Term } from './share-history.ts';
 import { ShareMember, type ShareWorld } from './share-member.ts';
@@ -161,13 +161,13 @@ export class ShareSimulation {
     const { cluster } = this;
     const topic = { name: TOPIC, numPartitions: 1, replicationFactor: 3, configs: [] };
     const request = { topics: [topic], timeoutMs: 10_000 };
-    const { topicId } = askNode(cluster, 1, 'CreateTopics', 7, request).topics[0]!;
+    const { topicId } = requestNode(cluster, 1, 'CreateTopics', 7, request).topics[0]!;
     initializeGroup(cluster, topicId, 1);
     cluster.runUntil(() => this.isWhole(), 'replicas everywhere');
     for (let i = 0; i < BATCHES; i++) {
       const batch = batchOf(Array.from({ length: BATCH_RECORDS }, (_, at) => `${i}-${at}`));
       const produce = produceRequest(TOPIC, 0, batch);
-      askNode(cluster, leaderOf(cluster, TOPIC), 'Produce', PRODUCE_BY_NAME, produce);
+      requestNode(cluster, leaderOf(cluster, TOPIC), 'Produce', PRODUCE_BY_NAME, produce);
     }
     return topicId;
   }
@@ -179,7 +179,7 @@ export class ShareSimulation {
     if (nodeId < 0 || !cluster.areAllReady) return false;
     const partitions = [{ partition: 0, leaderEpoch: -1 }];
     const request = { groupId: GROUP, topics: [{ topicId: world.topicId, partitions }] };
-    const { results } = askNode(cluster, nodeId, 'ReadShareGroupStateSummary', 1, request);
+    const { results } = requestNode(cluster, nodeId, 'ReadShareGroupStateSummary', 1, request);
     const { errorCode, startOffset, deliveryCompleteCount } = results[0]!.partitions[0]!;
     return errorCode === 0 && startOffset + deliveryCompleteCount === RECORDS;
   }

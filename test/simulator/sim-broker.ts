@@ -12,7 +12,7 @@ import type { Disk } from '../../src/broker/log/disk.ts';
 import { Recorder } from '../../src/broker/recorder/recorder.ts';
 import { MemoryDisk } from '../../src/broker/runtime/disk/memory-disk.ts';
 import type { FaultPort } from '../../src/broker/server/fault-port.ts';
-import type { ApiName, ResponseOf, SomeRequest } from './messages.ts';
+import type { ApiName, PartialRequest, ResponseOf } from './messages.ts';
 import { SimClock } from './sim-clock.ts';
 import type { SimDisk } from './sim-disk.ts';
 import { type SimConnection, SimNet } from './sim-net.ts';
@@ -122,28 +122,28 @@ export class SimBroker {
     return this.net.openClient(listenerName);
   }
 
-  ask<A extends ApiName>(
+  request<A extends ApiName>(
     connection: SimConnection,
     apiName: A,
     apiVersion: number,
-    request: SomeRequest<A>,
+    request: PartialRequest<A>,
   ): ResponseOf<A> {
-    return this.askAny(connection, apiName, apiVersion, request) as ResponseOf<A>;
+    return this.requestAny(connection, apiName, apiVersion, request) as ResponseOf<A>;
   }
 
   /** Sends a request on a new connection and returns the response. */
-  askOnce<A extends ApiName>(
+  requestOnce<A extends ApiName>(
     apiName: A,
     apiVersion: number,
-    request: SomeRequest<A>,
+    request: PartialRequest<A>,
   ): ResponseOf<A> {
     const connection = this.connect();
-    const response = this.ask(connection, apiName, apiVersion, request);
+    const response = this.request(connection, apiName, apiVersion, request);
     connection.cut();
     return response;
   }
 
-  askAny(
+  requestAny(
     connection: SimConnection,
     apiName: ApiName,
     apiVersion: number,
@@ -178,7 +178,7 @@ export class SimBroker {
   }
 
   /** Simulates a process crash or a power loss. `revive` starts the broker again. */
-  die(kind: 'process' | 'power'): void {
+  crash(kind: 'process' | 'power'): void {
     this.simDisk?.crash(kind);
     this.net.loseAll();
   }

@@ -190,7 +190,7 @@ export class SimCluster {
     const node = this.node(nodeId);
     node.isUp = false;
     node.life++;
-    node.sim.die(kind);
+    node.sim.crash(kind);
     for (const link of this.links) {
       if (link.source !== node && link.target !== node) continue;
       this.links.delete(link);

@@ -9,8 +9,8 @@ import {
   type ApiName,
   decodeResponse,
   encodeRequest,
+  type PartialRequest,
   type ResponseOf,
-  type SomeRequest,
 } from './messages.ts';
 
 export type SimReply = {
@@ -53,7 +53,7 @@ export class SimConnection {
   }
 
   /** Puts a request into the broker's inbox and returns its correlation id. */
-  send<A extends ApiName>(apiName: A, apiVersion: number, request: SomeRequest<A>): number {
+  send<A extends ApiName>(apiName: A, apiVersion: number, request: PartialRequest<A>): number {
     return this.sendAny(apiName, apiVersion, request);
   }
 

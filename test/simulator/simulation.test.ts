@@ -9,17 +9,17 @@ const ONLY_SEED = process.env['SEED'];
 const seeds = ONLY_SEED === undefined ? Array.from({ length: SEEDS }, (_, i) => i) : [+ONLY_SEED];
 
 describe('a simulated broker with its clients', () => {
-  it.each(seeds)('upholds its guarantees, seed %i', (seed) => {
+  it.each(seeds)('a simulated broker upholds its guarantees, seed %i', (seed) => {
     new Simulation(seed).run(STEPS);
   });
 
-  it('acknowledges records and is restarted', () => {
+  it('the simulation covers acknowledged records and broker restarts', () => {
     const results = [0, 1, 2, 3, 4].map((seed) => new Simulation(seed).run(STEPS));
     expect(results.reduce((sum, { ackedCount }) => sum + ackedCount, 0)).toBeGreaterThan(200);
     expect(results.some(({ restarts }) => restarts > 0)).toBe(true);
   });
 
-  it.each([1, 2, 3])('is deterministic, seed %i', (seed) => {
+  it.each([1, 2, 3])('a simulated broker is deterministic, seed %i', (seed) => {
     const first = new Simulation(seed).run(STEPS);
     const second = new Simulation(seed).run(STEPS);
     expect(second).toEqual(first);

@@ -176,7 +176,7 @@ export class Simulation {
   private readPartition(connection: SimConnection, partition: PartitionModel): Content {
     const { topic, index, name } = partition;
     const asked = { partitionIndex: index, timestamp: -2 };
-    const found = this.sim.ask(connection, 'ListOffsets', 7, {
+    const found = this.sim.request(connection, 'ListOffsets', 7, {
       topics: [{ name: topic.name, partitions: [asked] }],
     });
     const logStartOffset = found.topics[0]!.partitions[0]!.offset;

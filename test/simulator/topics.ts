@@ -8,7 +8,7 @@ import {
   RecordBatchBuilder,
   type RecordBatchOptions,
 } from '../../src/protocol/records/record-batch-builder.ts';
-import type { Messages, Some } from './messages.ts';
+import type { DeepPartial, Messages } from './messages.ts';
 import type { SimBroker } from './sim-broker.ts';
 import type { SimConnection } from './sim-net.ts';
 
@@ -27,7 +27,7 @@ export function createTopic(
   numPartitions = 1,
   configs: Readonly<Record<string, string>> = {},
 ): string {
-  const { topics } = sim.ask(connection, 'CreateTopics', 7, {
+  const { topics } = sim.request(connection, 'CreateTopics', 7, {
     topics: [
       {
         name,
@@ -44,10 +44,10 @@ export function createTopic(
 }
 
 /** Returns a CreateTopics request for topics with replication factor 1. */
-export function creationOf(
+export function createTopicsRequest(
   names: readonly string[],
   numPartitions: number,
-): Some<Messages['CreateTopics'][0]> {
+): DeepPartial<Messages['CreateTopics'][0]> {
   const topics = names.map((name) => {
     return { name, numPartitions, replicationFactor: 1, assignments: [], configs: [] };
   });
@@ -78,7 +78,7 @@ export function produceRequest(
   index: number,
   records: Buffer | null,
   acks = -1,
-): Some<Messages['Produce'][0]> {
+): DeepPartial<Messages['Produce'][0]> {
   return {
     acks,
     timeoutMs: 30_000,
@@ -94,7 +94,7 @@ export function produce(
   records: Buffer | null,
 ): ProducedPartition {
   const request = produceRequest(topic, partition, records);
-  const response = sim.ask(connection, 'Produce', PRODUCE_BY_NAME, request);
+  const response = sim.request(connection, 'Produce', PRODUCE_BY_NAME, request);
   return response.responses[0]!.partitionResponses[0]!;
 }
 
@@ -102,8 +102,8 @@ export function fetchRequest(
   topic: string,
   partition: number,
   fetchOffset: number,
-  more: Some<Messages['Fetch'][0]> = {},
-): Some<Messages['Fetch'][0]> {
+  more: DeepPartial<Messages['Fetch'][0]> = {},
+): DeepPartial<Messages['Fetch'][0]> {
   return {
     replicaId: -1,
     maxWaitMs: 0,
@@ -121,10 +121,10 @@ export function fetch(
   topic: string,
   partition: number,
   fetchOffset: number,
-  more: Some<Messages['Fetch'][0]> = {},
+  more: DeepPartial<Messages['Fetch'][0]> = {},
 ): FetchedPartition {
   const request = fetchRequest(topic, partition, fetchOffset, more);
-  const response = sim.ask(connection, 'Fetch', FETCH_BY_NAME, request);
+  const response = sim.request(connection, 'Fetch', FETCH_BY_NAME, request);
   return response.responses[0]!.partitions[0]!;
 }
 

@@ -17,7 +17,7 @@ for (let seed = firstSeed; seed < endSeed; seed += SEEDS_PER_TEST) {
 }
 
 describe('simulated transactions', () => {
-  it.each(groups)('show no anomaly, seeds %i to %i', (first, last) => {
+  it.each(groups)('simulated transactions show no anomaly, seeds %i to %i', (first, last) => {
     const total: Partial<TransactionCounts> = {};
     for (let seed = first; seed <= last; seed++) {
       const simulation = new TransactionSimulation(seed);
@@ -44,20 +44,23 @@ function expectVariety(total: Partial<TransactionCounts>, seeds: number): void {
 }
 
 describe('a deliberate bug', () => {
-  it.each(TRANSACTION_MUTATIONS)('is detected: $bug', ({ bug, apply }) => {
-    const undo = apply();
-    // Rare bugs need a crash within one particular tick, and any I/O change alters which seed has it.
-    const seedsMax = 10 * SEEDS;
-    try {
-      for (let seed = 1; seed <= seedsMax; seed++) {
-        const anomalies = new TransactionSimulation(seed, MANY_KILLS_PER_MILLE).run();
-        if (anomalies.length === 0) continue;
-        if (process.env['VERBOSE'] !== undefined) console.log(bug, seed, anomalies.slice(0, 3));
-        return;
+  it.each(TRANSACTION_MUTATIONS)(
+    'the transaction simulation detects a deliberate bug: $bug',
+    ({ bug, apply }) => {
+      const undo = apply();
+      // Rare bugs need a crash within one particular tick, and any I/O change alters which seed has it.
+      const seedsMax = 10 * SEEDS;
+      try {
+        for (let seed = 1; seed <= seedsMax; seed++) {
+          const anomalies = new TransactionSimulation(seed, MANY_KILLS_PER_MILLE).run();
+          if (anomalies.length === 0) continue;
+          if (process.env['VERBOSE'] !== undefined) console.log(bug, seed, anomalies.slice(0, 3));
+          return;
+        }
+      } finally {
+        undo();
       }
-    } finally {
-      undo();
-    }
-    expect.fail(`${seedsMax} seeds have not found it`);
-  });
+      expect.fail(`${seedsMax} seeds have not found it`);
+    },
+  );
 });

@@ -91,8 +91,8 @@ export class TransactionSimulation {
     this.reader = this.sim.connect();
     this.zombie = this.sim.connect();
     createTopic(this.sim, this.reader, TOPIC, PARTITIONS);
-    this.sim.ask(this.reader, 'FindCoordinator', 4, { keyType: 1, coordinatorKeys: ['x'] });
-    this.sim.ask(this.reader, 'FindCoordinator', 4, { keyType: 0, coordinatorKeys: ['x'] });
+    this.sim.request(this.reader, 'FindCoordinator', 4, { keyType: 1, coordinatorKeys: ['x'] });
+    this.sim.request(this.reader, 'FindCoordinator', 4, { keyType: 0, coordinatorKeys: ['x'] });
     this.world = {
       prng: this.prng,
       transactions: [],
@@ -189,7 +189,7 @@ export class TransactionSimulation {
 
   private readOffset(group: string): void {
     const topics = [{ name: TOPIC, partitionIndexes: [0] }];
-    const response = this.sim.ask(this.reader, 'OffsetFetch', 5, { groupId: group, topics });
+    const response = this.sim.request(this.reader, 'OffsetFetch', 5, { groupId: group, topics });
     if (response.errorCode !== 0) return;
     const { errorCode, committedOffset: offset } = response.topics[0]!.partitions[0]!;
     if (errorCode === 0) this.offsetReads.push({ group, at: this.world.now, offset });

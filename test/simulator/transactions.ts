@@ -26,9 +26,9 @@ export function initProducer(
   transactionalId: string,
   transactionTimeoutMs = 60_000,
 ): TestProducer {
-  sim.ask(connection, 'FindCoordinator', 4, { keyType: 1, coordinatorKeys: [transactionalId] });
+  sim.request(connection, 'FindCoordinator', 4, { keyType: 1, coordinatorKeys: [transactionalId] });
   for (let i = 0; i < INIT_RETRIES_MAX; i++) {
-    const response = sim.ask(connection, 'InitProducerId', 4, {
+    const response = sim.request(connection, 'InitProducerId', 4, {
       transactionalId,
       transactionTimeoutMs,
     });
@@ -64,7 +64,7 @@ export function produceInTransaction(
   const records = transactionalBatch(producer, values, more.baseSequence);
   const request = produceRequest(topic, partition, records);
   const { transactionalId } = producer;
-  const response = sim.ask(connection, 'Produce', more.apiVersion ?? 12, {
+  const response = sim.request(connection, 'Produce', more.apiVersion ?? 12, {
     ...request,
     transactionalId,
   });
@@ -79,7 +79,7 @@ export function endTransaction(
   committed: boolean,
 ): number {
   const { transactionalId, producerId, producerEpoch } = producer;
-  const response = sim.ask(connection, 'EndTxn', 5, {
+  const response = sim.request(connection, 'EndTxn', 5, {
     transactionalId,
     producerId,
     producerEpoch,

@@ -1,7 +1,7 @@
 /** Tests which errors clients get, and when, while the ISR is smaller than `min.insync.replicas`. */
 import { describe, expect, it } from 'vitest';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
-import { askNode } from './request-node.ts';
+import { requestNode } from './request-node.ts';
 import { SimCluster } from './sim-cluster.ts';
 import { batchOf, PRODUCE_BY_NAME, produceRequest } from './topics.ts';
 
@@ -14,7 +14,7 @@ function isrOf(cluster: SimCluster, nodeId: number, topic: string): readonly num
 
 function produce(cluster: SimCluster, nodeId: number, value: string): number {
   const request = { ...produceRequest('t', 0, batchOf([value])), timeoutMs: 3000 };
-  const response = askNode(cluster, nodeId, 'Produce', PRODUCE_BY_NAME, request);
+  const response = requestNode(cluster, nodeId, 'Produce', PRODUCE_BY_NAME, request);
   return response.responses[0]!.partitionResponses[0]!.errorCode;
 }
 
@@ -24,7 +24,7 @@ describe('with the ISR below min.insync.replicas', () => {
     const assignments = [{ partitionIndex: 0, brokerIds: [1, 2] }];
     const configs = [{ name: 'min.insync.replicas', value: '2' }];
     const topic = { name: 't', numPartitions: -1, replicationFactor: -1, assignments, configs };
-    askNode(cluster, 1, 'CreateTopics', 7, { topics: [topic], timeoutMs: 10_000 });
+    requestNode(cluster, 1, 'CreateTopics', 7, { topics: [topic], timeoutMs: 10_000 });
     cluster.runUntil(() => isrOf(cluster, 1, 't').length === 2, 'two replicas');
     expect(produce(cluster, 1, 'a')).toBe(ErrorCode.NONE);
     cluster.kill(2);
@@ -50,7 +50,7 @@ describe('with the ISR below min.insync.replicas', () => {
         committedLeaderEpoch: -1,
         committedMetadata: null,
       };
-      const response = askNode(cluster, nodeId, 'OffsetCommit', 9, {
+      const response = requestNode(cluster, nodeId, 'OffsetCommit', 9, {
         groupId: 'g',
         generationIdOrMemberEpoch: -1,
         memberId: '',
@@ -59,10 +59,10 @@ describe('with the ISR below min.insync.replicas', () => {
       return response.topics[0]!.partitions[0]!.errorCode;
     };
     const topic = { name: 't', numPartitions: 1, replicationFactor: 3, configs: [] };
-    askNode(cluster, 1, 'CreateTopics', 7, { topics: [topic], timeoutMs: 10_000 });
+    requestNode(cluster, 1, 'CreateTopics', 7, { topics: [topic], timeoutMs: 10_000 });
     const find = (): number => {
       const keys = { keyType: 0, coordinatorKeys: ['g'] };
-      const response = askNode(cluster, 1, 'FindCoordinator', 4, keys);
+      const response = requestNode(cluster, 1, 'FindCoordinator', 4, keys);
       return response.coordinators[0]!.nodeId;
     };
     cluster.runUntil(() => find() > 0, 'a coordinator');

@@ -16,26 +16,26 @@ afterEach(() => {
 async function produceAndFetch({ listeners }: Broker): Promise<void> {
   const client = await TcpClient.open(listeners[0]!.port);
   const topics = [{ name: 'orders', numPartitions: 1, replicationFactor: 1 }];
-  await client.ask('CreateTopics', 7, { topics, timeoutMs: 60_000 });
-  await client.ask('Produce', 9, produceRequest('orders', 0, batchOf(['first'])));
-  const fetched = await client.ask('Fetch', 12, fetchRequest('orders', 0, 0));
+  await client.request('CreateTopics', 7, { topics, timeoutMs: 60_000 });
+  await client.request('Produce', 9, produceRequest('orders', 0, batchOf(['first'])));
+  const fetched = await client.request('Fetch', 12, fetchRequest('orders', 0, 0));
   const [batch] = batchesOf(fetched.responses[0]!.partitions[0]!);
   expect(batch!.records.map(({ value }) => String(value))).toEqual(['first']);
   // A fetch at the log end offset is parked until the broker's timer for `maxWaitMs` fires.
   const atEnd = { ...fetchRequest('orders', 0, 1), maxWaitMs: 20, minBytes: 1 };
-  expect((await client.ask('Fetch', 12, atEnd)).responses[0]!.partitions[0]!.errorCode).toBe(0);
+  expect((await client.request('Fetch', 12, atEnd)).responses[0]!.partitions[0]!.errorCode).toBe(0);
   await client.close();
 }
 
 describe('with fake timers', () => {
-  it('a running broker keeps serving, and shuts down', async () => {
+  it('a running broker keeps serving under fake timers, and shuts down', async () => {
     const broker = await startBroker({ port: 0 });
     vi.useFakeTimers({ now: LONG_AGO });
     await produceAndFetch(broker);
     await broker.stop();
   });
 
-  it('a broker starts, with its admin server', async () => {
+  it('a broker starts under fake timers, with its admin server', async () => {
     vi.useFakeTimers({ now: LONG_AGO });
     const broker = await startBroker({ port: 0, adminPort: 0 });
     await produceAndFetch(broker);
@@ -64,24 +64,24 @@ describe('what keeps the process alive', () => {
     return process.getActiveResourcesInfo().filter((name) => name.startsWith('TCP'));
   };
 
-  it('with unref: neither a broker nor its connections', async () => {
+  it('with unref, neither a broker nor its connections keep the process alive', async () => {
     const broker = await startBroker({ port: 0, adminPort: 0, unref: true });
     expect(held()).toEqual([]);
     const client = await TcpClient.open(broker.listeners[0]!.port);
     client.socket.unref();
-    await client.ask('ApiVersions', 0, {});
+    await client.request('ApiVersions', 0, {});
     expect(held()).toEqual([]);
     await client.close();
     await broker.stop();
   });
 
-  it('with unref: no socket of a cluster', async () => {
+  it('with unref, no socket of a cluster keeps the process alive', async () => {
     const cluster = await startCluster({ brokers: 3, unref: true });
     expect(held()).toEqual([]);
     await cluster.stop();
   });
 
-  it('with unref: a test broker, but only during a pending call', async () => {
+  it('with unref, a test broker keeps the process alive only during a pending call', async () => {
     const timers = (): number => {
       return process.getActiveResourcesInfo().filter((name) => name === 'Timeout').length;
     };
@@ -105,7 +105,7 @@ describe('what keeps the process alive', () => {
     await kafka.stop();
   });
 
-  it('without unref: a broker, like any server', async () => {
+  it('without unref, a broker keeps the process alive', async () => {
     const broker = await startBroker({ port: 0 });
     expect(held()).toEqual(['TCPServerWrap']);
     await broker.stop();

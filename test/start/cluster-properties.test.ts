@@ -24,14 +24,14 @@ function configsOf(brokers: number, host = '127.0.0.1', overrides = NONE): Kafka
 }
 
 describe('the nodes of a local cluster', () => {
-  it('include an odd number of controllers, at most five', () => {
+  it('local cluster nodes include an odd number of controllers, at most five', () => {
     const counts = [1, 2, 3, 4, 5, 6, 9].map((brokers) => {
       return configsOf(brokers).filter(({ isController }) => isController).length;
     });
     expect(counts).toEqual([1, 1, 3, 3, 5, 5, 5]);
   });
 
-  it('use the first ports for clients, and the following ports for controllers', () => {
+  it('local cluster nodes use the first ports for clients, and the following ports for controllers', () => {
     const [, second] = configsOf(3);
     expect(second!.brokerListeners[0]).toMatchObject({ host: '127.0.0.1', port: 9093 });
     expect(second!.controllerListeners[0]).toMatchObject({ host: '127.0.0.1', port: 9096 });
@@ -42,7 +42,7 @@ describe('the nodes of a local cluster', () => {
     ]);
   });
 
-  it('have admin servers on consecutive ports, or on free ports', () => {
+  it('local cluster nodes have admin servers on consecutive ports, or on free ports', () => {
     const portsOf = (listener: string): (number | undefined)[] =>
       configsOf(3, '127.0.0.1', new Map([['odradek.admin.listener', listener]])).map(
         ({ adminListener }) => adminListener?.port,
@@ -51,7 +51,7 @@ describe('the nodes of a local cluster', () => {
     expect(portsOf('[::1]:0')).toEqual([0, 0, 0]);
   });
 
-  it('default to a replication factor equal to the broker count, at most three', () => {
+  it('local cluster nodes default to a replication factor equal to the broker count, at most three', () => {
     for (const [brokers, replicas, minIsr] of [
       [1, 1, 1],
       [2, 2, 1],
@@ -66,14 +66,14 @@ describe('the nodes of a local cluster', () => {
     }
   });
 
-  it('advertise localhost when they listen on all interfaces', () => {
+  it('local cluster nodes advertise localhost when they listen on all interfaces', () => {
     const [first] = configsOf(3, '0.0.0.0');
     expect(first!.brokerListeners[0]).toMatchObject({ host: '0.0.0.0', port: 9092 });
     expect(first!.advertisedListeners[0]).toMatchObject({ host: 'localhost', port: 9092 });
     expect(first!.quorumVoters[0]).toMatchObject({ host: 'localhost', port: 9095 });
   });
 
-  it('accept any config override, except for those that define the cluster', () => {
+  it('local cluster nodes accept any config override, except for those that define the cluster', () => {
     const [first] = configsOf(3, '127.0.0.1', new Map([['min.insync.replicas', '1']]));
     expect(first!.int('min.insync.replicas')).toBe(1);
     expect(() => configsOf(3, '127.0.0.1', new Map([['node.id', '7']]))).toThrow(
@@ -81,7 +81,7 @@ describe('the nodes of a local cluster', () => {
     );
   });
 
-  it('require the inter-broker principal to be a super user if an authorizer is set', () => {
+  it('local cluster nodes require the inter-broker principal to be a super user if an authorizer is set', () => {
     const authorizer = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer';
     const start = (superUsers: string, brokers = 3) => {
       const overrides = [
@@ -107,7 +107,7 @@ describe('the directories of a local cluster', () => {
     return directory;
   };
 
-  it('determine the broker count and the cluster id', () => {
+  it('local cluster directories determine the broker count and the cluster id', () => {
     const dataDir = newDirectory();
     const directories = findClusterDirectories(dataDir, 3);
     expect(directories.clusterId).toBeNull();
@@ -123,7 +123,7 @@ describe('the directories of a local cluster', () => {
     }
   });
 
-  it('are not created inside the data directory of a single broker', () => {
+  it('local cluster directories are not created inside the data directory of a single broker', () => {
     const dataDir = newDirectory();
     mkdirSync(dataDir, { recursive: true });
     writeFileSync(join(dataDir, 'meta.properties'), '');

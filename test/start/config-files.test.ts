@@ -8,8 +8,8 @@ import { parseProperties } from '../../src/base/text/properties.ts';
 import { KafkaConfig } from '../../src/broker/core/config/kafka-config.ts';
 import {
   readNodeConfig,
+  suspiciousValueWarnings,
   unknownConfigWarning,
-  valueMistakeWarnings,
 } from '../../src/cli/start/node-config.ts';
 import { startBroker } from '../../src/index.ts';
 import { findFreePorts } from '../../src/platform/net/free-ports.ts';
@@ -34,14 +34,14 @@ function read(configFile: string, environment = {}): KafkaConfig {
 }
 
 describe('a properties file', () => {
-  it('with one key configures a standalone node', () => {
+  it('a properties file with one key configures a standalone node', () => {
     const config = read(`${fixtures}only-one-key.properties`);
     expect(config.isStandalone).toBe(true);
     expect(config.int('num.partitions')).toBe(3);
     expect(config.advertisedListeners[0]).toMatchObject({ host: '127.0.0.1', port: 9092 });
   });
 
-  it('from a ZooKeeper-based release configures a standalone node, with one warning', () => {
+  it('a properties file from a ZooKeeper-based release configures a standalone node, with one warning', () => {
     const config = read(`${fixtures}zookeeper-3.5.properties`);
     expect(config.isStandalone).toBe(true);
     expect(config.nodeId).toBe(0);
@@ -49,7 +49,7 @@ describe('a properties file', () => {
     expect(config.unknownKeys).toEqual(['zookeeper.connect']);
   });
 
-  it('with an unknown key causes a warning that names the line', () => {
+  it('a properties file with an unknown key causes a warning that names the line', () => {
     const configFile = write('num.partitons=3');
     expect(read(configFile).unknownKeys).toEqual(['num.partitons']);
     expect(unknownConfigWarning('num.partitons', { configFile })).toBe(
@@ -57,14 +57,14 @@ describe('a properties file', () => {
     );
   });
 
-  it('is read in the UTF-16 that PowerShell writes', () => {
+  it('a properties file is read in the UTF-16 that PowerShell writes', () => {
     const config = read(`${fixtures}utf-16-by-powershell.properties`);
     expect(config.controllerListeners).toHaveLength(1);
     expect(config.logDirs).toEqual(['./kafka-logs']);
     expect(config.unknownKeys).toEqual([]);
   });
 
-  it('means the same in every encoding', () => {
+  it('a properties file means the same in every encoding', () => {
     const text = 'log.dirs=/srv/café\r\n num.partitions = 7 \r\n';
     const utf16 = Buffer.from(`\uFEFF${text}`, 'utf16le');
     const files = [Buffer.from(text), Buffer.from(`\uFEFF${text}`), Buffer.from(text, 'latin1')];
@@ -112,7 +112,7 @@ describe('the error for a mistake in a properties file names the file, line and 
     });
   }
 
-  it('names the environment variable if the value came from one', () => {
+  it('a config error names the environment variable if the value came from one', () => {
     const environment = { KAFKA_CFG_NUM_PARTITIONS: 'many' };
     const configFile = write('num.partitions=3');
     expect(messageOf(() => readNodeConfig({ configFile, environment }))).toMatch(
@@ -120,17 +120,17 @@ describe('the error for a mistake in a properties file names the file, line and 
     );
   });
 
-  it('names only the file if a required key is missing', () => {
+  it('a config error names only the file if a required key is missing', () => {
     const configFile = write('process.roles=broker', 'node.id=1');
     expect(messageOf(() => readNodeConfig({ configFile }))).toMatch(
       /^\S+server.properties: Missing required configuration "controller.listener.names"/,
     );
   });
 
-  it('is a warning if a comment or quotes become part of a string value', () => {
+  it('a warning is emitted if a comment or quotes become part of a string value', () => {
     const lines = ['log.dirs=/data # here', 'num.partitions=3', "broker.rack='a'"];
     const configFile = write(...lines);
-    expect(valueMistakeWarnings(readNodeConfig({ configFile }), { configFile })).toEqual([
+    expect(suspiciousValueWarnings(readNodeConfig({ configFile }), { configFile })).toEqual([
       `${configFile}:2: log.dirs: "# here" is part of the value: a comment needs a line of its own`,
       `${configFile}:4: broker.rack: the quotes are part of the value`,
     ]);
@@ -161,13 +161,13 @@ it('a bootstrap server on localhost matches a controller on 127.0.0.1', async ()
 });
 
 describe('config.providers', () => {
-  it('resolve variables in config values', () => {
+  it('config providers resolve variables in config values', () => {
     const file = `${fixtures}providers.properties`;
     expect(read(file, { PARTITIONS: '5' }).int('num.partitions')).toBe(5);
     expect(() => read(file)).toThrow(`num.partitions: no value was found for \${env:PARTITIONS}`);
   });
 
-  it('enforce allowlist.pattern and allowed.paths', () => {
+  it('config providers enforce allowlist.pattern and allowed.paths', () => {
     const provider = 'org.apache.kafka.common.config.provider.';
     writeFileSync(join(directory, 'allowed'), 'partitions=8');
     const configFile = (allowed: string, variable: string): string =>
@@ -192,7 +192,7 @@ describe('config.providers', () => {
     );
   });
 
-  it('also resolve configs that come from environment variables', () => {
+  it('config providers also resolve configs that come from environment variables', () => {
     const environment = {
       KAFKA_CONFIG_PROVIDERS: 'env',
       KAFKA_CONFIG_PROVIDERS_ENV_CLASS:
@@ -203,7 +203,7 @@ describe('config.providers', () => {
     expect(new KafkaConfig(nodeProperties({ environment })).logDirs).toEqual(['/srv/logs']);
   });
 
-  it('read files and directories', () => {
+  it('config providers read files and directories', () => {
     const provider = 'org.apache.kafka.common.config.provider.';
     writeFileSync(join(directory, 'secrets'), 'partitions=6');
     writeFileSync(join(directory, 'dir'), '/data');

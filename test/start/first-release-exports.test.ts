@@ -16,7 +16,7 @@ const brokerOptions: Required<Pick<StartBrokerOptions, 'port' | 'host' | 'memory
   { port: 0, host: '127.0.0.1', memory: true, adminPort: 0 };
 const clusterOptions: StartClusterOptions = { brokers: 1, host: '127.0.0.1', adminPort: 0, config };
 
-it('startBroker', async () => {
+it('the startBroker API of the first release still works', async () => {
   const broker: Broker = await startBroker({ ...brokerOptions, config, logLevel: 'silent' });
   const times: DurationsView = broker.tickTimes;
   const [listener] = broker.listeners;
@@ -30,7 +30,7 @@ it('startBroker', async () => {
   );
 });
 
-it('startCluster', async () => {
+it('the startCluster API of the first release still works', async () => {
   const cluster: Cluster = await startCluster(clusterOptions);
   const [broker] = cluster.brokers as [ClusterBroker];
   expect(broker.bootstrapServers).toBe(cluster.bootstrapServers);

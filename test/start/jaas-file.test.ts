@@ -50,7 +50,7 @@ describe('the JAAS file of KAFKA_OPTS', () => {
     ['as it is', Buffer.from(file)],
     ['with a mark and other line ends', Buffer.from(`\uFEFF${file.replaceAll('\n', '\r\n')}`)],
     ['in UTF-16', Buffer.from(`\uFEFF${file}`, 'utf16le')],
-  ])('configures the users of each listener, %s', (_, bytes) => {
+  ])('the JAAS file configures the users of each listener, %s', (_, bytes) => {
     const properties = propertiesWith(bytes);
     const alice = { user_alice: `it's "quoted", \\ and = ;` };
     expect(optionsOf(properties, 'sasl_plaintext', 'plain')).toEqual(alice);
@@ -59,23 +59,23 @@ describe('the JAAS file of KAFKA_OPTS', () => {
     expect(optionsOf(properties, 'inner', 'scram-sha-256')).toBeUndefined();
   });
 
-  it('configures how this node authenticates to controllers, including remote ones', () => {
+  it('the JAAS file configures how this node authenticates to controllers, including remote ones', () => {
     const properties = propertiesWith(file, { 'controller.listener.names': 'CONTROLLER' });
     expect(optionsOf(properties, 'controller', 'scram-sha-512')).toEqual({ username: 'node' });
   });
 
-  it('is overridden by sasl.jaas.config', () => {
+  it('the JAAS file is overridden by sasl.jaas.config', () => {
     const key = 'listener.name.sasl_plaintext.plain.sasl.jaas.config';
     const own = `${PLAIN} required user_carol="c";`;
     expect(propertiesWith(file, { [key]: own }).get(key)).toBe(own);
   });
 
-  it('is not read without a SASL listener', () => {
+  it('the JAAS file is not read without a SASL listener', () => {
     const plain = { listeners: 'PLAINTEXT://:9092', 'listener.security.protocol.map': '' };
     expect(() => propertiesWith('no such {', plain)).not.toThrow();
   });
 
-  it('must be readable and valid, and its error reveals no password', () => {
+  it('the JAAS file must be readable and valid, and its error reveals no password', () => {
     const secret = `KafkaServer { ${PLAIN} required user_alice="secret" };`;
     const message = /^java\.security\.auth\.login\.config \(in KAFKA_OPTS\): (?!.*secret)/;
     expect(() => propertiesWith(secret)).toThrow(message);

@@ -48,7 +48,7 @@ function cacheFiles(): number[] {
     .map((path) => statSync(join(compiled, path)).ino);
 }
 
-it('saves one cache per chunk in parallel first runs, and reuses it', async () => {
+it('the library saves one cache per chunk in parallel first runs, and reuses it', async () => {
   expect(await Promise.all([run('program.js'), run('program.js')])).toEqual(['first\n', 'first\n']);
   const saved = cacheFiles();
   expect(saved).toHaveLength(2);
@@ -56,18 +56,18 @@ it('saves one cache per chunk in parallel first runs, and reuses it', async () =
   expect(cacheFiles()).toEqual(saved);
 });
 
-it('runs where no cache can be saved', async () => {
+it('the library runs where no cache can be saved', async () => {
   writeFileSync(join(directory, 'dist/compiled'), '');
   expect(await run('program.js')).toBe('first\n');
 });
 
-it('gives import and require the same copy', async () => {
+it('the library gives import and require the same copy', async () => {
   const code =
     "import('odradek/testing').then((it) => console.log(it.ConfigError === require('odradek').ConfigError))";
   expect(await run('-e', code)).toBe('true\n');
 });
 
-it('can be bundled into a program', async () => {
+it('the library can be bundled into a program', async () => {
   const output = { dir: join(directory, 'out') };
   await build({ cwd: directory, input: './program.js', platform: 'node', output });
   // The broker requires these files at run time, which no bundler follows.

@@ -71,7 +71,7 @@ async function until<T>(what: string, ask: () => Promise<T | null>): Promise<T> 
 function createTopic(cluster: Cluster, name: string): Promise<void> {
   return withClient(cluster, async (client) => {
     const topics = [{ name, numPartitions: 1, replicationFactor: -1 }];
-    const created = await client.ask('CreateTopics', 7, { topics, timeoutMs: 10_000 });
+    const created = await client.request('CreateTopics', 7, { topics, timeoutMs: 10_000 });
     expect(created.topics[0]).toMatchObject({ errorCode: 0 });
   });
 }
@@ -81,7 +81,7 @@ type PartitionState = { leaderId: number; isrNodes: number[]; replicaNodes: numb
 /** Returns the state of the topic's only partition, as a running broker reports it. */
 function findPartition(cluster: Cluster, topic: string): Promise<PartitionState | null> {
   return withClient(cluster, async (client) => {
-    const metadata = await client.ask('Metadata', 9, { topics: [{ name: topic }] });
+    const metadata = await client.request('Metadata', 9, { topics: [{ name: topic }] });
     return metadata.topics[0]?.partitions[0] ?? null;
   });
 }
@@ -108,7 +108,7 @@ async function produce(cluster: Cluster, topic: string, value: string): Promise<
     const leader = await runningLeader(cluster, topic);
     const request = produceRequest(topic, 0, batchOf([value]));
     const response = await withBroker(leader.bootstrapServers, (client) =>
-      client.ask('Produce', 9, request),
+      client.request('Produce', 9, request),
     );
     return response.responses[0]!.partitionResponses[0]!.errorCode === 0 ? true : null;
   });
@@ -131,7 +131,7 @@ async function fetchFrom(
 ): Promise<DecodedBatch[] | null> {
   const leader = await runningLeader(cluster, topic);
   return withBroker(leader.bootstrapServers, async (client) => {
-    const response = await client.ask('Fetch', 12, fetchRequest(topic, 0, offset));
+    const response = await client.request('Fetch', 12, fetchRequest(topic, 0, offset));
     const [partition] = response.responses[0]!.partitions;
     return partition!.errorCode === 0 ? batchesOf(partition!) : null;
   });
@@ -140,7 +140,7 @@ async function fetchFrom(
 const isWhole = ({ isrNodes }: PartitionState): boolean => isrNodes.length === 3;
 
 describe('a cluster in one process', () => {
-  it('has three brokers, and topics of three replicas', async () => {
+  it('a local cluster has three brokers, and topics of three replicas', async () => {
     const cluster = await start();
     expect(cluster.bootstrapServers.split(',')).toHaveLength(3);
     await createTopic(cluster, 'orders');
@@ -151,7 +151,7 @@ describe('a cluster in one process', () => {
     expect(await readValues(cluster, 'orders')).toEqual(['one']);
   });
 
-  it('fails over when the leader is killed, and returns it to the ISR after a restart', async () => {
+  it('a local cluster fails over when the leader is killed, and returns it to the ISR after a restart', async () => {
     const cluster = await start();
     await createTopic(cluster, 'orders');
     const leader = await leaderAmong(cluster, 'orders', isWhole);
@@ -177,7 +177,7 @@ describe('a cluster in one process', () => {
     expect(state!.isrNodes).not.toContain(leader.nodeId);
   });
 
-  it('keeps its data across a restart', async () => {
+  it('a local cluster keeps its data across a restart', async () => {
     const dataDir = newDirectory();
     const first = await start({ dataDir });
     await createTopic(first, 'orders');
@@ -195,7 +195,7 @@ describe('a cluster in one process', () => {
     expect(await readValues(second, 'orders')).toEqual(['one']);
   });
 
-  it('loses no acknowledged record when all brokers are killed', async () => {
+  it('a local cluster loses no acknowledged record when all brokers are killed', async () => {
     const cluster = await start({ dataDir: newDirectory() });
     await createTopic(cluster, 'orders');
     await produce(cluster, 'orders', 'one');
@@ -224,13 +224,13 @@ describe('a cluster in one process', () => {
     expect(broker.isRunning).toBe(true);
   });
 
-  it('shuts down one broker after another, even when the controller quorum is gone', async () => {
+  it('a local cluster shuts down one broker after another, even when the controller quorum is gone', async () => {
     const cluster = await start();
     for (const broker of cluster.brokers) await broker.stop();
     expect(cluster.brokers.some(({ isRunning }) => isRunning)).toBe(false);
   });
 
-  it('works with one broker, and with two', async () => {
+  it('a local cluster works with one broker, and with two', async () => {
     for (const brokers of [1, 2]) {
       const cluster = await start({ brokers });
       await createTopic(cluster, 'orders');

@@ -18,7 +18,7 @@ const CRC_AT = 17;
 const ATTRIBUTES_AT = 21;
 const SNAPPY = 2;
 
-it('names the missing package in the response and in a warning', () => {
+it('names the missing codec package in the response and in a warning', () => {
   const sim = new SimBroker();
   const connection = sim.connect();
   createTopic(sim, connection, 'orders', 1);
@@ -26,7 +26,7 @@ it('names the missing package in the response and in a warning', () => {
   records.writeInt16BE(SNAPPY, ATTRIBUTES_AT);
   records.writeUInt32BE(crc32c(records, ATTRIBUTES_AT, records.length) >>> 0, CRC_AT);
   const topicData = [{ name: 'orders', partitionData: [{ index: 0, records }] }];
-  const { responses } = sim.ask(connection, 'Produce', PRODUCE_BY_NAME, {
+  const { responses } = sim.request(connection, 'Produce', PRODUCE_BY_NAME, {
     acks: 1,
     timeoutMs: 1000,
     topicData,

@@ -37,7 +37,7 @@ function configOf(options: NodeOptions): KafkaConfig {
 }
 
 describe('a node without a config file', () => {
-  it('is a standalone node on 127.0.0.1:9092', () => {
+  it('a node without a config file is a standalone node on 127.0.0.1:9092', () => {
     const config = configOf({});
     expect(config.isStandalone).toBe(true);
     expect(config.advertisedListeners).toEqual([
@@ -53,26 +53,26 @@ describe('a node without a config file', () => {
     expect(config.unknownKeys).toEqual([]);
   });
 
-  it('takes host, port, directory, memory from options', () => {
+  it('a node without a config file takes host, port, directory, memory from options', () => {
     const config = configOf({ host: '::1', port: 0, dataDir: '/data', memory: true });
     expect(config.listeners[0]).toMatchObject({ host: '::1', port: 0 });
     expect(config.logDirs).toEqual(['/data']);
     expect(config.boolean('odradek.memory')).toBe(true);
   });
 
-  it('has no admin server by default, and binds it to loopback', () => {
+  it('a node without a config file has no admin server by default, and binds it to loopback', () => {
     expect(configOf({}).adminListener).toBeNull();
     const config = configOf({ host: '0.0.0.0', adminPort: 9644 });
     expect(config.adminListener).toEqual({ host: '127.0.0.1', port: 9644 });
   });
 
-  it('advertises localhost when it listens on all interfaces', () => {
+  it('a node without a config file advertises localhost when it listens on all interfaces', () => {
     const config = configOf({ host: '0.0.0.0', port: 9192 });
     expect(config.listeners[0]).toMatchObject({ host: '0.0.0.0', port: 9192 });
     expect(config.advertisedListeners[0]).toMatchObject({ host: 'localhost', port: 9192 });
   });
 
-  it('applies the environment over the defaults, and overrides over the environment', () => {
+  it('a node without a config file applies the environment over the defaults, and overrides over the environment', () => {
     const config = configOf({
       environment: { KAFKA_NUM_PARTITIONS: '2', KAFKA_DEFAULT_REPLICATION_FACTOR: '1' },
       overrides: new Map([['num.partitions', '3']]),
@@ -83,7 +83,7 @@ describe('a node without a config file', () => {
 });
 
 describe('a node with a config of its own', () => {
-  it("falls back to Kafka's defaults", () => {
+  it("a node with its own config falls back to Kafka's defaults", () => {
     const config = configOf({ configFile: file });
     expect(config.nodeId).toBe(4);
     expect(config.isStandalone).toBe(false);
@@ -93,7 +93,7 @@ describe('a node with a config of its own', () => {
     expect(config.int('group.consumer.heartbeat.interval.ms')).toBe(5000);
   });
 
-  it('keeps an explicit heartbeat interval', () => {
+  it('a node with its own config keeps an explicit heartbeat interval', () => {
     const overrides = new Map([['group.consumer.heartbeat.interval.ms', '6000']]);
     const config = configOf({ overrides });
     expect(config.int('group.consumer.heartbeat.interval.ms')).toBe(6000);
@@ -101,7 +101,7 @@ describe('a node with a config of its own', () => {
     expect(config.int('group.share.heartbeat.interval.ms')).toBe(300);
   });
 
-  it('may come from the environment alone, as in a container', () => {
+  it('a node config may come from the environment alone, as in a container', () => {
     const config = configOf({
       environment: {
         KAFKA_PROCESS_ROLES: 'broker,controller',
@@ -115,7 +115,7 @@ describe('a node with a config of its own', () => {
     expect(config.controllerListeners).toHaveLength(1);
   });
 
-  it('lets environment, overrides and the data directory win over the file', () => {
+  it('a node with its own config lets environment, overrides and the data directory win over the file', () => {
     const config = configOf({
       configFile: file,
       environment: { KAFKA_NUM_PARTITIONS: '8' },
@@ -127,13 +127,13 @@ describe('a node with a config of its own', () => {
     expect(config.logDirs).toEqual(['/elsewhere']);
   });
 
-  it('refuses --port, because the config sets the listeners', () => {
+  it('a node with its own config rejects --port, because the config sets the listeners', () => {
     expect(() => nodeProperties({ configFile: file, port: 1 })).toThrow(ConfigError);
   });
 });
 
 describe('an invalid config', () => {
-  it('is reported with its key, its value and the valid values', () => {
+  it('an invalid config is reported with its key, its value and the valid values', () => {
     try {
       configOf({ overrides: new Map([['num.partitions', 'many']]) });
       expect.unreachable();
@@ -162,7 +162,7 @@ describe('the examples', () => {
 });
 
 describe('configs passed as options', () => {
-  it('are converted to the strings of a properties file', () => {
+  it('configs passed as options are converted to the strings of a properties file', () => {
     const overrides = overridesFrom({
       'num.partitions': 3,
       'auto.create.topics.enable': false,
@@ -175,7 +175,7 @@ describe('configs passed as options', () => {
     ]);
   });
 
-  it('are refused unless they are strings, numbers or booleans', () => {
+  it('configs passed as options are rejected unless they are strings, numbers or booleans', () => {
     for (const value of [undefined, null, {}, ['a']]) {
       const config = { 'log.dirs': value } as unknown as ConfigOptions;
       expect(() => overridesFrom(config)).toThrow(

@@ -9,10 +9,10 @@ import { readNodeConfig } from '../../src/cli/start/node-config.ts';
 import { format } from '../../src/cli/storage/format.ts';
 import { type Broker, startBroker } from '../../src/index.ts';
 import { findFreePorts } from '../../src/platform/net/free-ports.ts';
-import { clientTlsOf, connectByTls } from '../../src/platform/tls/client-tls.ts';
+import { clientTlsOf, connectTls } from '../../src/platform/tls/client-tls.ts';
 import { startAdmin } from '../../src/start/admin.ts';
 import { batchOf, PRODUCE_BY_NAME, produceRequest } from '../simulator/topics.ts';
-import { logIn } from '../support/authenticate.ts';
+import { authenticateClient } from '../support/authenticate.ts';
 import { TcpClient } from '../support/tcp-client.ts';
 
 const NODE_IDS = [1, 2, 3];
@@ -92,13 +92,13 @@ async function open(
   properties: Record<string, string>,
 ): Promise<TcpClient> {
   const tls = clientTlsOf(new Map(Object.entries(properties)));
-  const socket = connectByTls(listener!.host, listener!.port, tls);
+  const socket = connectTls(listener!.host, listener!.port, tls);
   return TcpClient.over(socket, 'secureConnect');
 }
 
 async function createTopic(client: TcpClient, name: string, replicas: number): Promise<void> {
   const topics = [{ name, numPartitions: 1, replicationFactor: replicas }];
-  const created = await client.ask('CreateTopics', 7, { topics, timeoutMs: 30_000 });
+  const created = await client.request('CreateTopics', 7, { topics, timeoutMs: 30_000 });
   expect(created.topics[0]!.errorCode).toBe(0);
 }
 
@@ -107,7 +107,7 @@ async function produce(clients: readonly TcpClient[], topic: string): Promise<vo
   for (;;) {
     for (const client of clients) {
       const request = { ...produceRequest(topic, 0, batchOf(['one'])), timeoutMs: 30_000 };
-      const { responses } = await client.ask('Produce', PRODUCE_BY_NAME, request);
+      const { responses } = await client.request('Produce', PRODUCE_BY_NAME, request);
       if (responses[0]!.partitionResponses[0]!.errorCode === 0) return;
     }
   }
@@ -115,7 +115,7 @@ async function produce(clients: readonly TcpClient[], topic: string): Promise<vo
 
 async function isrOf(client: TcpClient, topic: string): Promise<number> {
   const request = { topics: [{ name: topic }], allowAutoTopicCreation: false };
-  const { topics } = await client.ask('Metadata', 9, request);
+  const { topics } = await client.request('Metadata', 9, request);
   return topics[0]!.partitions[0]!.isrNodes.length;
 }
 
@@ -123,7 +123,7 @@ it('three nodes with TLS and SASL between them elect a leader, replicate, and fo
   const clients = await Promise.all(
     nodes.map(async (node) => {
       const client = await open(node, TRUST);
-      const login = await logIn(client, 'SCRAM-SHA-512', 'node', 'node-secret');
+      const login = await authenticateClient(client, 'SCRAM-SHA-512', 'node', 'node-secret');
       expect(login.errorCode).toBe(0);
       return client;
     }),

@@ -7,7 +7,7 @@ import { afterAll, afterEach, describe, expect, it } from 'vitest';
 import { secureStart } from '../../src/cli/start/start-security.ts';
 import { type Broker, startBroker } from '../../src/index.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
-import { logIn } from '../support/authenticate.ts';
+import { authenticateClient } from '../support/authenticate.ts';
 import { TcpClient } from '../support/tcp-client.ts';
 
 const users = { alice: 'alice-secret', 'böb "b"': 'p=a,s\\s:"ö' };
@@ -38,14 +38,14 @@ async function codeOfLogin(
   password: string,
 ): Promise<number> {
   const client = await open(broker);
-  const { errorCode } = await logIn(client, mechanism, name, password);
-  if (errorCode === 0) await client.ask('Metadata', 12, { topics: [] });
+  const { errorCode } = await authenticateClient(client, mechanism, name, password);
+  if (errorCode === 0) await client.request('Metadata', 12, { topics: [] });
   await client.close();
   return errorCode;
 }
 
 describe('startBroker', () => {
-  it('authenticates its users with every mechanism, and rejects a wrong password', async () => {
+  it('startBroker authenticates its users with every mechanism, and rejects a wrong password', async () => {
     for (const tls of [false, true]) {
       const broker = await start({ users, tls });
       for (const mechanism of ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512']) {
@@ -59,7 +59,7 @@ describe('startBroker', () => {
     }
   });
 
-  it('writes its CA certificate to a file, and deletes it at shutdown', async () => {
+  it('startBroker writes its CA certificate to a file, and deletes it at shutdown', async () => {
     const broker = await startBroker({ port: 0, tls: true });
     const { ca, caFile } = broker.tls!;
     expect(readFileSync(caFile, 'utf8')).toBe(ca);
@@ -71,7 +71,7 @@ describe('startBroker', () => {
     expect(existsSync(caFile)).toBe(false);
   });
 
-  it('refuses empty users or passwords, and users combined with explicit listeners', async () => {
+  it('startBroker rejects empty users or passwords, and users combined with explicit listeners', async () => {
     await expect(start({ users: {} })).rejects.toThrow('at least one user is required');
     await expect(start({ users: { alice: '' } })).rejects.toThrow('must be a non-empty string');
     const config = { listeners: 'PLAINTEXT://127.0.0.1:0' };
@@ -83,7 +83,7 @@ describe('startBroker', () => {
 });
 
 describe('odradek start', () => {
-  it('keeps its certificate beside the data', () => {
+  it('odradek start keeps its certificate beside the data', () => {
     const options = { dataDir: join(directory, 'data') };
     const { security, invitation } = secureStart(options, ['alice:se:cret'], true);
     const caFile = join(options.dataDir, 'ca.pem');
@@ -102,7 +102,7 @@ describe('odradek start', () => {
     );
   });
 
-  it('refuses users without a name or a password', () => {
+  it('odradek start rejects users without a name or a password', () => {
     expect(() => secureStart({}, [':secret'], false)).toThrow('has no user name');
     expect(() => secureStart({}, ['alice'], false)).toThrow('ODRADEK_PASSWORD');
     expect(() => secureStart({}, ['alice:a', 'alice:b'], false)).toThrow('more than once');

@@ -33,7 +33,7 @@ const valuesOf = <V>(records: readonly { value: V }[]): V[] => records.map((it) 
 const keyed = (...values: string[]) => values.map((value) => ({ key: 'k', value }));
 
 describe('types and names', () => {
-  it('flow from the codecs through every step', () => {
+  it('infers types from the codecs through every step', () => {
     const app = streams('app');
     const totals = app
       .stream(orders)
@@ -55,7 +55,7 @@ describe('types and names', () => {
     ]);
   });
 
-  it('require a name for state, unless the names are those of Java', () => {
+  it('requires a name for a stateful step, unless Java naming is enabled', () => {
     // @ts-expect-error The name is required.
     expect(() => streams('app').stream(input).groupByKey().count()).toThrow(
       /count\(\) keeps state.*"name"/,
@@ -67,7 +67,7 @@ describe('types and names', () => {
     );
   });
 
-  it('draw the topology with its topics and stores', () => {
+  it('describes the topology with its topics and stores', () => {
     const app = streams('app');
     app.stream(input, { name: 'read' }).groupByKey().count({ name: 'n' });
     expect(app.describe({ format: 'mermaid' }).split('\n')).toEqual([
@@ -107,12 +107,12 @@ describe('invalid topologies', () => {
       /windows need 60000 ms/,
       () => stream().groupByKey().windowedBy(tumbling('1m')).count({ name: 'n', retention: 5 }),
     ],
-  ])('are refused: %s', (message, build) => {
+  ])('rejects an invalid topology: %s', (message, build) => {
     expect(build).toThrow(TopologyError);
     expect(build).toThrow(message);
   });
 
-  it('include joined topics with different partition counts', () => {
+  it('rejects a join of topics with different partition counts', () => {
     const app = streams('app');
     app.stream(orders).join(app.table(users), (order) => order);
     expect(() => app.test({ partitions: { orders: 3, users: 2 } })).toThrow(
@@ -121,7 +121,7 @@ describe('invalid topologies', () => {
     expect(() => app.stream(input)).toThrow(/cannot be added after/);
   });
 
-  it('include a join whose sides encode keys differently', () => {
+  it('rejects a join whose sides encode keys differently', () => {
     const app = streams('app');
     const counts = app
       .stream(orders)
@@ -138,7 +138,7 @@ describe('invalid topologies', () => {
 });
 
 describe('codecs', () => {
-  it('name the output topic and the part of the record that they cannot encode', async () => {
+  it('an encoding error names the output topic and the part of the record', async () => {
     const app = streams('app');
     const counts = app
       .stream(input)
@@ -156,11 +156,11 @@ describe('codecs', () => {
     [json, 'a function'],
     [[text], 'an array'],
     [new Date(0), 'a Date'],
-  ])('are not replaced by another value, whose kind the error names (%#)', (value, kind) => {
+  ])('rejects a value that is not a codec, and names its type in the error (%#)', (value, kind) => {
     expect(() => topic('wrong', { value: value as never })).toThrow(`but is ${kind}`);
   });
 
-  it('write the bytes of Java, and refuse what they cannot represent', () => {
+  it('codecs encode the same bytes as Java, and reject values that they cannot represent', () => {
     const hex = (data: Uint8Array) => Buffer.from(data).toString('hex');
     expect([
       hex(int32.encode(-2)),
@@ -173,7 +173,7 @@ describe('codecs', () => {
     expect(json().decode(Buffer.from('\ufeff{"a":1}\r\n'))).toEqual({ a: 1 });
   });
 
-  it('repartition a stream with the key codec of the table that it joins', async () => {
+  it('repartitions a stream with the key codec of the table that it joins', async () => {
     const app = streams('app');
     const names = ['ann', 'bob', 'cy', 'di', 'ed'];
     const byUser = app.stream(orders).selectKey((order) => order.userId);
@@ -190,7 +190,7 @@ describe('codecs', () => {
     expect(valuesOf(test.read(output))).toEqual(names);
   });
 
-  it('treat object keys as equal whatever the order of their properties, and refuse a Set', async () => {
+  it('the default key codec ignores the order of properties, and rejects a Set', async () => {
     const app = streams('app');
     const grouped = app
       .stream(input)
@@ -208,7 +208,7 @@ describe('codecs', () => {
   });
 });
 
-describe('records that fail', () => {
+describe('failed records', () => {
   const positive: StandardSchema<number> = {
     '~standard': {
       validate: (it) =>
@@ -217,7 +217,7 @@ describe('records that fail', () => {
   };
   const numbers = topic('input', { key: text, value: json(positive) });
 
-  it('stop the application with their position', async () => {
+  it('a failed record stops the application, and the error includes its position', async () => {
     const app = streams('app');
     app.stream(numbers).mapValues(String).to(output);
     const failure = app.test().send(input, keyed('1', '-1'));
@@ -227,7 +227,7 @@ describe('records that fail', () => {
     );
   });
 
-  it('go to a dead letter topic with the headers of Java', async () => {
+  it("sends a failed record to a dead letter topic with Java's headers", async () => {
     const app = streams('app', { onError: { deadLetter: 'failed' } });
     app
       .stream(numbers)
@@ -247,7 +247,7 @@ describe('records that fail', () => {
     });
   });
 
-  it('follow the option of the step that threw, not of a step before it', async () => {
+  it('applies the onError option of the step that threw, not of an earlier step', async () => {
     const app = streams('app');
     app
       .stream(input)
@@ -256,7 +256,7 @@ describe('records that fail', () => {
     await expect(app.test().send(input, keyed('{'))).rejects.toThrow(/step parse cannot process/);
   });
 
-  it('include those with an invalid extracted timestamp', async () => {
+  it('treats a record with an invalid extracted timestamp as failed', async () => {
     const app = streams('app', { onError: 'skip' });
     app.stream(input, { timestamp: (it) => Date.parse(it) }).to(output);
     const test = app.test();
@@ -267,7 +267,7 @@ describe('records that fail', () => {
 });
 
 describe('state', () => {
-  it('is not affected by callbacks that modify their arguments', async () => {
+  it('state is not affected by callbacks that modify their arguments', async () => {
     const app = streams('app');
     const stream = app.stream(orders);
     stream.peek((order) => Object.assign(order, { total: 0 }));
@@ -310,7 +310,7 @@ describe('state', () => {
     expect(test.read(output).map((it) => `${it.key}:${it.value}`)).toEqual(['100:1', '150:2']);
   });
 
-  it('is read by key, range, window and time', async () => {
+  it('queries stores by key, range, window and time', async () => {
     const app = streams('app');
     const visits = app
       .stream(input)
@@ -358,7 +358,7 @@ describe('state', () => {
     expect(test.store(names).get('k')).toBe('old');
   });
 
-  it('is written by processors, and survives a crash', async () => {
+  it('state that processors write survives a crash', async () => {
     const seen = windowStore('seen', { key: text, value: bytes, size: 10, retention: 20 });
     const app = streams('app');
     const dropRepeats = app.stream(input).processValues(
@@ -387,7 +387,7 @@ describe('state', () => {
 });
 
 describe('async steps', () => {
-  it('run up to `concurrency` calls, and keep the order also where another path joins', async () => {
+  it('an async step runs up to `concurrency` calls, and preserves order also where another path merges', async () => {
     const app = streams('app');
     const stream = app.stream(input);
     const pending: (() => void)[] = [];
@@ -409,7 +409,7 @@ describe('async steps', () => {
     expect([valuesOf(test.read(output)).join(''), mostPending]).toEqual(['AaBbCcDdEe', 3]);
   });
 
-  it('retry, time out with an aborted signal, and then follow onError', async () => {
+  it('an async step retries, times out with an aborted signal, and then applies onError', async () => {
     const app = streams('app');
     const signals: AbortSignal[] = [];
     const call = (
@@ -433,7 +433,7 @@ describe('async steps', () => {
     ]);
   });
 
-  it('cannot lie between two uses of a store', () => {
+  it('rejects an async step between two uses of the same store', () => {
     const app = streams('app');
     const table = app.table(users);
     table

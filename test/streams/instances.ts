@@ -14,13 +14,13 @@ import { startTestBroker, type TestBroker } from '../../src/testing/index.ts';
 
 export const input: Topic<string, string> = topic('input', { key: text, value: text });
 export const output: Topic<string, string> = topic('output', { key: text, value: text });
-export const WAIT = { timeout: 120_000, interval: 20 };
+export const WAIT_OPTIONS = { timeout: 120_000, interval: 20 };
 
 export async function startKafka(
   topics: Record<string, { partitions?: number }> = {},
 ): Promise<TestBroker> {
   const kafka = await startTestBroker({
-    timeoutMs: WAIT.timeout,
+    timeoutMs: WAIT_OPTIONS.timeout,
     topics: { input: { partitions: 4 }, output: { partitions: 2 }, ...topics },
   });
   onTestFinished(() => kafka.stop());

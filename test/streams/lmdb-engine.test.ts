@@ -7,7 +7,7 @@ import type { Entry } from '../../src/streams/core/stores/engine.ts';
 import { MemoryEngine } from '../../src/streams/core/stores/memory-engine.ts';
 import { LmdbEngine } from '../../src/streams/runtime/lmdb-engine.ts';
 
-it('behaves like the engine in memory, also with empty and very long keys, and after reopening', async () => {
+it('the LMDB engine behaves like the in-memory engine, also with empty and very long keys, and after reopening', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'odradek-lmdb-'));
   onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
   const prng = new Prng(1);

@@ -25,7 +25,7 @@ async function startRegistry() {
   return { kafka, registry: schemaRegistry({ url: kafka.schemaRegistryUrl! }) };
 }
 
-it("writes Confluent's wire format, and reads other versions in the shape of its own", async () => {
+it("writes Confluent's wire format, and resolves other schema versions to its own", async () => {
   const { registry } = await startRegistry();
   const avro1 = await registry.codec('a', avro(id));
   const avro2 = await registry.codec('a', avro(id, note));
@@ -52,7 +52,7 @@ it("writes Confluent's wire format, and reads other versions in the shape of its
   await expect(registry.codec('absent')).rejects.toThrow(/cannot load subject "absent"/);
 });
 
-it('loads a schema that was registered after the start, and treats an unknown one as a bad record', async () => {
+it('loads a schema that was registered after startup, and treats an unknown one as a bad record', async () => {
   const { kafka, registry } = await startRegistry();
   const app = streams('app', { onError: { deadLetter: 'failed' } });
   app

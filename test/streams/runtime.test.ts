@@ -26,23 +26,25 @@ import {
   start,
   startKafka,
   tasksOf,
-  WAIT,
+  WAIT_OPTIONS,
   wordCount,
 } from './instances.ts';
 
 describe.each([false, true])('with exactlyOnce: %s', (exactlyOnce) => {
-  it('counts, and continues from its changelogs and offsets after a restart', async () => {
+  it('counts words, and resumes from its changelogs and offsets after a restart', async () => {
     const kafka = await startKafka();
     const { app, words } = wordCount();
     await kafka.produce('input', lines('to be or', 'not to be'));
     const first = await start(app, kafka, { exactlyOnce });
-    await expect.poll(() => latest(kafka), WAIT).toEqual({ to: '2', be: '2', or: '1', not: '1' });
+    await expect
+      .poll(() => latest(kafka), WAIT_OPTIONS)
+      .toEqual({ to: '2', be: '2', or: '1', not: '1' });
     await first.close();
     await first.closed;
     await kafka.produce('input', lines('be quick'));
     const second = await start(app, kafka, { exactlyOnce });
     await expect
-      .poll(() => latest(kafka), WAIT)
+      .poll(() => latest(kafka), WAIT_OPTIONS)
       .toEqual({ to: '2', be: '3', or: '1', not: '1', quick: '1' });
     expect(await second.query(words).get('to')).toBe(2);
     await kafka.group('app').caughtUp();
@@ -102,7 +104,7 @@ it.each([1, 2])(
       (await kafka.records('output', { decode: String }))
         .map((it) => `${it.key}=${it.value}`)
         .sort();
-    await expect.poll(updates, WAIT).toEqual(expected.sort());
+    await expect.poll(updates, WAIT_OPTIONS).toEqual(expected.sort());
     expect(
       metric(instances[0]!, 'recoveries_total') + metric(instances[1]!, 'recoveries_total'),
     ).toBeGreaterThan(0);
@@ -130,20 +132,20 @@ it('continues a join after a rollback while the table has no new records', async
 });
 
 describe('several instances', () => {
-  it("share the tasks after a warm-up, and query each other's stores", async () => {
+  it("instances share the tasks after a warm-up, and query each other's stores", async () => {
     const kafka = await startKafka();
     const { app, words } = wordCount();
     const queries = { host: '127.0.0.1', port: 0, token: 'secret' };
     const messages: string[] = [];
     await kafka.produce('input', lines('a b c d e f g h', 'a'));
     const first = await start(app, kafka, { queries });
-    await expect.poll(() => latest(kafka), WAIT).toMatchObject({ a: '2', h: '1' });
+    await expect.poll(() => latest(kafka), WAIT_OPTIONS).toMatchObject({ a: '2', h: '1' });
     const second = await start(app, kafka, {
       queries,
       logger: { info: (it) => messages.push(it), warn: () => {} },
     });
     await expect
-      .poll(() => [first, second].map((it) => tasksOf(it, 'active').length), WAIT)
+      .poll(() => [first, second].map((it) => tasksOf(it, 'active').length), WAIT_OPTIONS)
       .toEqual([4, 4]);
     expect(messages[0]).toMatch(/active tasks \[\], .*warm-up \[1_\d,1_\d\]/);
     expect(
@@ -162,25 +164,25 @@ describe('several instances', () => {
     await expect(misconfigured.query(words).entries()).rejects.toThrow(/the query token is wrong/);
   });
 
-  it('keep standby copies, which take over', async () => {
+  it('instances keep standby replicas, which take over', async () => {
     const kafka = await startKafka();
     const { app, words } = wordCount();
     const [first, second] = await Promise.all(
       [1, 2].map(() => start(app, kafka, { standbyReplicas: 1 })),
     );
     await expect
-      .poll(() => [first!, second!].map((it) => tasksOf(it, 'standby').length), WAIT)
+      .poll(() => [first!, second!].map((it) => tasksOf(it, 'standby').length), WAIT_OPTIONS)
       .toEqual([2, 2]);
     await kafka.produce('input', lines('a b c d e f g h'));
     await expect
       .poll(
         () => metric(first!, 'restored_records_total') + metric(second!, 'restored_records_total'),
-        WAIT,
+        WAIT_OPTIONS,
       )
       .toBe(8);
     const restored = metric(second!, 'restored_records_total');
     await first!.close();
-    await expect.poll(() => tasksOf(second!, 'active'), WAIT).toHaveLength(8);
+    await expect.poll(() => tasksOf(second!, 'active'), WAIT_OPTIONS).toHaveLength(8);
     expect(await second!.query(words).entries()).toHaveLength(8);
     expect(metric(second!, 'restored_records_total')).toBe(restored);
   });
@@ -194,7 +196,7 @@ it('keeps state on disk, and discards it after a reset', async () => {
   const { bootstrapServers } = kafka;
   await kafka.produce('input', lines('a b a'));
   const first = await start(app, kafka, { stateDir, exactlyOnce: true });
-  await expect.poll(() => latest(kafka), WAIT).toEqual({ a: '2', b: '1' });
+  await expect.poll(() => latest(kafka), WAIT_OPTIONS).toEqual({ a: '2', b: '1' });
   await expect(start(app, kafka, { stateDir })).rejects.toThrow(
     /Each instance needs its own "stateDir"/,
   );
@@ -212,7 +214,7 @@ it('keeps state on disk, and discards it after a reset', async () => {
   });
   await kafka.produce('input', [{ key: 'k0', value: 'c' }]);
   const third = await start(app, kafka, { stateDir });
-  await expect.poll(() => latest(kafka), WAIT).toEqual({ a: '2', b: '1', c: '1' });
+  await expect.poll(() => latest(kafka), WAIT_OPTIONS).toEqual({ a: '2', b: '1', c: '1' });
   expect(await third.query(words).get('a')).toBe(2);
 });
 
@@ -232,7 +234,7 @@ it('loads global tables first, and finishes async calls before it commits', asyn
   await kafka.produce('input', [{ key: 'x', value: 'k1' }]);
   const running = await start(app, kafka);
   await expect
-    .poll(() => running.status().tasks.flatMap((task) => task.notes), WAIT)
+    .poll(() => running.status().tasks.flatMap((task) => task.notes), WAIT_OPTIONS)
     .toContain('1 async calls are open.');
   const closing = running.close();
   pending[0]!();
@@ -277,7 +279,7 @@ it('commits before its caches hold a whole backlog for an async step', async () 
     .to(output);
   await kafka.produce('input', lines(...Array.from({ length: 1000 }, () => 'v')));
   const running = await start(app, kafka, { commitInterval: '1h' });
-  await expect.poll(() => processed, WAIT).toBe(1000);
+  await expect.poll(() => processed, WAIT_OPTIONS).toBe(1000);
   await running.close();
   expect(processedAtFirstCall).toBeLessThan(200);
   expect(await kafka.records('output')).toHaveLength(1000);
@@ -301,7 +303,7 @@ it('writes to the new partitions of an output topic that has grown', async () =>
   expect(records).toMatchObject([{ partition: 1 }, { partition: 2 }]);
 });
 
-it('says why a window stays open, and that a joined topic has another partitioner', async () => {
+it('reports why a window stays open, and that a joined topic uses a different partitioner', async () => {
   const kafka = await startKafka({ names: { partitions: 4 } });
   const app = streams('app');
   const joined = app
@@ -318,12 +320,12 @@ it('says why a window stays open, and that a joined topic has another partitione
   const running = await start(app, kafka);
   const notes = () => running.status().tasks[0]!.notes.join('\n');
   await expect
-    .poll(notes, WAIT)
+    .poll(notes, WAIT_OPTIONS)
     .toMatch(/Stream time has stood at 5000 .* windows of clicks-count close only/);
   expect(notes()).toMatch(/Topic "input" is joined, but is not partitioned by murmur2/);
 });
 
-it('refuses to start with topics or options that do not fit', async () => {
+it('fails startup with incompatible topics or options', async () => {
   const kafka = await startKafka();
   const joined = streams('joined');
   joined.stream(input).join(joined.table(output), (it) => it);

@@ -24,12 +24,15 @@ const MODES: readonly Mode[] = [true, false].flatMap((exactlyOnce) => [
 ]);
 
 describe.each(MODES)('a $groupProtocol group with exactlyOnce: $exactlyOnce', (mode) => {
-  it.each(seeds)('keeps its guarantee while instances and brokers fail, seed %i', async (seed) => {
-    const simulation = new StreamsSimulation(seed, mode);
-    if (ONLY_SEED !== undefined) onTestFinished(() => console.log(simulation.trace.join('\n')));
-    await simulation.run();
-    expect(simulation.trace.filter((line) => line.includes('fault:')).length).toBeGreaterThan(2);
-  });
+  it.each(seeds)(
+    'keeps its processing guarantee while instances and brokers fail, seed %i',
+    async (seed) => {
+      const simulation = new StreamsSimulation(seed, mode);
+      if (ONLY_SEED !== undefined) onTestFinished(() => console.log(simulation.trace.join('\n')));
+      await simulation.run();
+      expect(simulation.trace.filter((line) => line.includes('fault:')).length).toBeGreaterThan(2);
+    },
+  );
 });
 
 it('repeats a run exactly for the same seed', async () => {

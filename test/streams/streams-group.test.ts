@@ -3,7 +3,16 @@ import { expect, it, onTestFinished } from 'vitest';
 import { Admin } from '../../src/client/admin/admin.ts';
 import { Client } from '../../src/client/client.ts';
 import { startTestBroker } from '../../src/testing/index.ts';
-import { latest, lines, metric, start, startKafka, tasksOf, WAIT, wordCount } from './instances.ts';
+import {
+  latest,
+  lines,
+  metric,
+  start,
+  startKafka,
+  tasksOf,
+  WAIT_OPTIONS,
+  wordCount,
+} from './instances.ts';
 
 const groupProtocol = 'streams';
 
@@ -11,7 +20,7 @@ it.each([false, true])(
   "shares the tasks that the broker assigns, and queries the other instance's stores, with exactlyOnce: %s",
   async (exactlyOnce) => {
     const kafka = await startTestBroker({
-      timeoutMs: WAIT.timeout,
+      timeoutMs: WAIT_OPTIONS.timeout,
       topics: { input: { partitions: 4 }, output: { partitions: 2 } },
       config: { 'group.streams.num.standby.replicas': '1' },
     });
@@ -21,11 +30,11 @@ it.each([false, true])(
     const options = { groupProtocol, exactlyOnce, queries } as const;
     await kafka.produce('input', lines('a b c d e f g h', 'a'));
     const first = await start(app, kafka, options);
-    await expect.poll(() => latest(kafka), WAIT).toMatchObject({ a: '2', h: '1' });
+    await expect.poll(() => latest(kafka), WAIT_OPTIONS).toMatchObject({ a: '2', h: '1' });
     const second = await start(app, kafka, options);
     const counts = (role: string) => [first, second].map((it) => tasksOf(it, role).length);
-    await expect.poll(() => counts('active'), WAIT).toEqual([4, 4]);
-    await expect.poll(() => counts('standby').reduce((a, b) => a + b), WAIT).toBe(4);
+    await expect.poll(() => counts('active'), WAIT_OPTIONS).toEqual([4, 4]);
+    await expect.poll(() => counts('standby').reduce((a, b) => a + b), WAIT_OPTIONS).toBe(4);
     for (const running of [first, second])
       expect((await running.query(words).entries()).map((it) => it.key).join('')).toBe('abcdefgh');
 
@@ -37,22 +46,24 @@ it.each([false, true])(
 
     await first.close();
     await kafka.produce('input', lines('a h'));
-    await expect.poll(() => latest(kafka), WAIT).toMatchObject({ a: '3', h: '2' });
+    await expect.poll(() => latest(kafka), WAIT_OPTIONS).toMatchObject({ a: '3', h: '2' });
     expect(metric(second, 'recoveries_total')).toBe(0);
   },
 );
 
-it('joins again after a lost heartbeat response, and repeats no record', async () => {
+it('rejoins after a lost heartbeat response, and duplicates no record', async () => {
   const kafka = await startKafka();
   const { app } = wordCount();
   const running = await start(app, kafka, { groupProtocol });
   await kafka.produce('input', lines('a a'));
-  await expect.poll(() => latest(kafka), WAIT).toEqual({ a: '2' });
+  await expect.poll(() => latest(kafka), WAIT_OPTIONS).toEqual({ a: '2' });
   const rebalances = metric(running, 'rebalances_total');
   kafka.faults.add({ api: 'StreamsGroupHeartbeat', connection: 'close', when: 'after', times: 1 });
-  await expect.poll(() => metric(running, 'rebalances_total'), WAIT).toBeGreaterThan(rebalances);
+  await expect
+    .poll(() => metric(running, 'rebalances_total'), WAIT_OPTIONS)
+    .toBeGreaterThan(rebalances);
   await kafka.produce('input', lines('a'));
-  await expect.poll(() => latest(kafka), WAIT).toEqual({ a: '3' });
+  await expect.poll(() => latest(kafka), WAIT_OPTIONS).toEqual({ a: '3' });
 });
 
 it('keeps offsets and state when the protocol changes, which also allows a new topology', async () => {
@@ -64,7 +75,7 @@ it('keeps offsets and state when the protocol changes, which also allows a new t
   const countOnce = async (...args: Parameters<typeof start>) => {
     const running = await start(...args);
     await kafka.produce('input', lines('a'));
-    await expect.poll(() => latest(kafka), WAIT).toEqual({ a: String(++count) });
+    await expect.poll(() => latest(kafka), WAIT_OPTIONS).toEqual({ a: String(++count) });
     return running;
   };
 

@@ -5,8 +5,8 @@ import {
   type ApiName,
   decodeResponse,
   encodeRequest,
+  type PartialRequest,
   type ResponseOf,
-  type SomeRequest,
 } from '../simulator/messages.ts';
 
 /** An untyped message, as in recorded conversations. */
@@ -56,22 +56,22 @@ export class TcpClient {
     return new TcpClient(socket, clientId);
   }
 
-  ask<A extends ApiName>(
+  request<A extends ApiName>(
     apiName: A,
     apiVersion: number,
-    request: SomeRequest<A>,
+    request: PartialRequest<A>,
   ): Promise<ResponseOf<A>> {
-    return this.askAny(apiName, apiVersion, request) as Promise<ResponseOf<A>>;
+    return this.requestAny(apiName, apiVersion, request) as Promise<ResponseOf<A>>;
   }
 
-  askAny(apiName: ApiName, apiVersion: number, body: object): Promise<Message> {
+  requestAny(apiName: ApiName, apiVersion: number, body: object): Promise<Message> {
     const correlationId = ++this.lastCorrelationId;
     const { clientId } = this;
     this.socket.write(framed(encodeRequest(apiName, apiVersion, body, correlationId, clientId)));
-    return this.expectReply(apiName, apiVersion, correlationId) as Promise<Message>;
+    return this.expectResponse(apiName, apiVersion, correlationId) as Promise<Message>;
   }
 
-  async expectReply<A extends ApiName>(
+  async expectResponse<A extends ApiName>(
     apiName: A,
     apiVersion: number,
     correlationId: number,

@@ -21,7 +21,7 @@ afterAll(async () => {
 
 async function produce(value: string): Promise<number> {
   const request = produceRequest('orders', 0, batchOf([value]));
-  const { responses } = await client.ask('Produce', PRODUCE_BY_NAME, request);
+  const { responses } = await client.request('Produce', PRODUCE_BY_NAME, request);
   return responses[0]!.partitionResponses[0]!.errorCode;
 }
 

@@ -94,7 +94,7 @@ describe('Connect in a test broker', () => {
   });
 });
 
-it('ends the requests to a Connect worker that does not respond at their timeout', async () => {
+it('times out requests to a Connect worker that does not respond', async () => {
   const server = createServer(() => {}).listen(0, '127.0.0.1');
   await once(server, 'listening');
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;

@@ -12,7 +12,7 @@ beforeAll(async () => {
 
 afterAll(() => kafka.stop());
 
-it('ends a wait whose poll never returns, with the last state that it saw', async () => {
+it('times out a wait whose poll never returns, and reports the last state that it saw', async () => {
   const states = [Promise.resolve({ instead: 'it is empty' })];
   await expect(waitFor('a', 1000, () => states.pop() ?? new Promise(() => {}))).rejects.toThrow(
     'waited 1000 ms for a: it is empty',

@@ -8,7 +8,7 @@ import { TcpClient } from '../support/tcp-client.ts';
 
 const topics = { orders: { records: [{ value: 'a' }] } };
 
-it('a power cut loses unflushed records, and clients reconnect', async () => {
+it('a power failure loses unflushed records, and clients reconnect', async () => {
   await using kafka = await startTestBroker({ topics });
   const { port } = kafka.listeners[0]!;
   const client = await TcpClient.open(port);
@@ -19,7 +19,7 @@ it('a power cut loses unflushed records, and clients reconnect', async () => {
   expect((await kafka.records('orders')).map(({ value }) => value)).toEqual(['b']);
 });
 
-it('a power cut keeps flushed records', async () => {
+it('a power failure keeps flushed records', async () => {
   const config = { 'log.flush.interval.messages': 1 };
   await using kafka = await startTestBroker({ topics, config });
   await kafka.cutPower();
@@ -27,7 +27,7 @@ it('a power cut keeps flushed records', async () => {
   expect((await kafka.records('orders')).map(({ value }) => value)).toEqual(['a', 'b']);
 });
 
-it('a wait for records continues after a power cut, without the lost records', async () => {
+it('a wait for records continues after a power failure, without the lost records', async () => {
   await using kafka = await startTestBroker({ topics, timeoutMs: 60_000 });
   const fault = kafka.faults.add({ api: 'Fetch', clientId: 'odradek-testing', delayMs: 0 });
   const waiting = kafka.records('orders', { count: 2 });
@@ -67,7 +67,7 @@ it('a full disk shuts the broker down, as in Apache Kafka, and stop() still work
   const client = await TcpClient.open(kafka.listeners[0]!.port);
   const fault = kafka.faults.add({ disk: 'full' });
   const request = produceRequest('orders', 0, batchOf(['b']));
-  await expect(client.ask('Produce', PRODUCE_BY_NAME, request)).rejects.toThrow('closed');
+  await expect(client.request('Produce', PRODUCE_BY_NAME, request)).rejects.toThrow('closed');
   await fault.hit();
   await kafka.stop();
 });

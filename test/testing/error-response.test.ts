@@ -8,15 +8,19 @@ import { messageRegistry } from '../../src/protocol/generated/message-registry.t
 import type { FieldShape, MessageShape } from '../../src/protocol/message-shape.ts';
 import { WireReader } from '../../src/protocol/wire-reader.ts';
 import { WireWriter } from '../../src/protocol/wire-writer.ts';
-import { askedFor, type ErrorPlace, errorPlaces } from '../../src/testing/faults/error-location.ts';
 import {
-  editAnswer,
+  type ErrorLocation,
+  errorLocations,
+  requestArraysFor,
+} from '../../src/testing/faults/error-location.ts';
+import {
+  editResponse,
   emptyMessage,
-  mergeAnswers,
+  mergeResponses,
   splitRequest,
 } from '../../src/testing/faults/error-response.ts';
 import { shapesOf } from '../../src/testing/faults/fault-options.ts';
-import type { Fields, Subject } from '../../src/testing/faults/resource-ids.ts';
+import type { Fields, ResourceIds } from '../../src/testing/faults/resource-ids.ts';
 
 const ERROR_CODE = 87;
 
@@ -51,7 +55,7 @@ function uuid(index: number): string {
 }
 
 /** Returns the error codes at the given place of a response. */
-function codesAt(response: Fields, { path, name }: ErrorPlace): unknown[] {
+function codesAt(response: Fields, { path, name }: ErrorLocation): unknown[] {
   let structs = [response];
   for (const array of path) structs = structs.flatMap((it) => it[array.name] as Fields[]);
   return structs.map((it) => it[name]);
@@ -70,19 +74,19 @@ const places = apis
   .flatMap(({ key, name, minVersion, maxVersion }) => {
     const { response } = shapesOf(key);
     return Array.from({ length: maxVersion - minVersion + 1 }, (_, index) => minVersion + index)
-      .flatMap((version) => errorPlaces(response, version).map((place) => ({ version, place })))
+      .flatMap((version) => errorLocations(response, version).map((place) => ({ version, place })))
       .map(({ version, place }) => ({ key, name, version, place }));
   });
 
 describe('every error field of a response', () => {
-  it('can be built from the request, for the selected partitions only', () => {
+  it('builds every error field from the request, for the selected partitions only', () => {
     expect(places.length).toBeGreaterThan(300);
     for (const { key, name, version, place } of places) {
       const shapes = shapesOf(key);
-      const asked = askedFor(shapes.request, version, place.path);
+      const asked = requestArraysFor(shapes.request, version, place.path);
       if (asked === null) continue;
       const where = `${name} ${version} ${place.level}`;
-      const isTargeted = (subject: Subject): boolean =>
+      const isTargeted = (subject: ResourceIds): boolean =>
         subject.partition === undefined || subject.partition === 1;
       const walk = { place, errorCode: ERROR_CODE, version, isTargeted };
       const { rest, answer } = splitRequest(shapes, sample(shapes.request), asked, walk);
@@ -95,7 +99,7 @@ describe('every error field of a response', () => {
       // once.
       const other = { ...walk, errorCode: 0, isTargeted: () => true };
       const done = splitRequest(shapes, rest, asked, other).answer;
-      const joined = mergeAnswers(done, answer, place.path, version);
+      const joined = mergeResponses(done, answer, place.path, version);
       const [first] = place.path;
       expect(joined[first!.name], where).toHaveLength((done[first!.name] as unknown[]).length);
       expect(codesAt(throughTheWire(key, version, joined), place).sort(), where).toEqual(
@@ -104,11 +108,11 @@ describe('every error field of a response', () => {
     }
   });
 
-  it('can be overwritten in the response of the handler', () => {
+  it('overwrites every error field in the response of the handler', () => {
     for (const { key, name, version, place } of places) {
       const { response } = shapesOf(key);
       const walk = { place, errorCode: ERROR_CODE, version, isTargeted: () => true };
-      const edited = editAnswer(response, sample(response), walk);
+      const edited = editResponse(response, sample(response), walk);
       const codes = codesAt(throughTheWire(key, version, edited!), place);
       expect(new Set(codes), `${name} ${version} ${place.level}`).toEqual(new Set([ERROR_CODE]));
     }

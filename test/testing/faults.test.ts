@@ -38,7 +38,7 @@ function produce(version = PRODUCE_BY_NAME): { index: number; errorCode: number 
     timeoutMs: 1000,
     topicData: [{ name: 'orders', topicId, partitionData }],
   };
-  const { responses } = sim.ask(connection, 'Produce', version, request);
+  const { responses } = sim.request(connection, 'Produce', version, request);
   return responses
     .flatMap(({ partitionResponses }) => partitionResponses)
     .map(({ index, errorCode }) => ({ index, errorCode }))
@@ -49,13 +49,13 @@ function produce(version = PRODUCE_BY_NAME): { index: number; errorCode: number 
 function endOffsets(): number[] {
   const partitions = [0, 1].map((partitionIndex) => ({ partitionIndex, timestamp: -1 }));
   const topics = [{ name: 'orders', partitions }];
-  const answer = sim.askOnce('ListOffsets', 5, { replicaId: -1, topics });
+  const answer = sim.requestOnce('ListOffsets', 5, { replicaId: -1, topics });
   return answer.topics[0]!.partitions.map(({ offset }) => offset);
 }
 
 describe('an injected error', () => {
   it.each([PRODUCE_BY_NAME, 13])(
-    'refuses one partition, and the other is written (version %i)',
+    'an injected error rejects one partition, and the other is written (version %i)',
     (version) => {
       const fault = faults.add({
         api: 'Produce',
@@ -79,13 +79,13 @@ describe('an injected error', () => {
     },
   );
 
-  it('is returned after the append if it is REQUEST_TIMED_OUT', () => {
+  it('an injected REQUEST_TIMED_OUT is returned after the append', () => {
     faults.add({ api: 'Produce', topic: 'orders', error: 'REQUEST_TIMED_OUT', times: 1 });
     expect(produce().map(({ errorCode }) => errorCode)).toEqual([7, 7]);
     expect(endOffsets()).toEqual([1, 1]);
   });
 
-  it('closes the connection of a producer with acks=0', () => {
+  it('an injected error closes the connection of a producer with acks=0', () => {
     faults.add({ api: 'Produce', error: 'INVALID_REQUIRED_ACKS' });
     const partitionData = [{ index: 0, records: batchOf(['x']) }];
     const topicData = [{ name: 'orders', partitionData }];
@@ -95,10 +95,10 @@ describe('an injected error', () => {
     expect(endOffsets()).toEqual([0, 0]);
   });
 
-  it('reaches an incremental fetch that does not list its partitions', () => {
+  it('an injected error reaches an incremental fetch that does not list its partitions', () => {
     produce();
     const fetch = (sessionId: number, sessionEpoch: number, partitions: number[]) =>
-      sim.ask(connection, 'Fetch', FETCH_BY_NAME, {
+      sim.request(connection, 'Fetch', FETCH_BY_NAME, {
         maxWaitMs: 500,
         maxBytes: 1e6,
         sessionId,
@@ -134,19 +134,19 @@ describe('an injected error', () => {
     expect(fetch(0, 0, [0, 1]).sessionId).toBeGreaterThan(0);
   });
 
-  it('for one topic does not hide the fault for another topic', () => {
+  it('an injected error for one topic does not hide the fault for another topic', () => {
     createTopic(sim, connection, 'bills');
     const error = 'OFFSET_OUT_OF_RANGE';
     const added = ['orders', 'bills'].map((topic) => faults.add({ api: 'Fetch', topic, error }));
-    const { responses } = sim.askOnce('Fetch', FETCH_BY_NAME, fetchRequest('bills', 0, 0));
+    const { responses } = sim.requestOnce('Fetch', FETCH_BY_NAME, fetchRequest('bills', 0, 0));
     expect(responses[0]!.partitions[0]!.errorCode).toBe(ErrorCode[error]);
     expect(added.map(({ hits }) => hits)).toEqual([0, 1]);
   });
 
-  it('is injected into a Metadata response for all topics', () => {
+  it('injects an error into a Metadata response for all topics', () => {
     faults.add({ api: 'Metadata', topic: 'orders', error: 'LEADER_NOT_AVAILABLE', times: 1 });
     createTopic(sim, connection, 'others');
-    const ask = () => sim.ask(connection, 'Metadata', 12, { topics: null });
+    const ask = () => sim.request(connection, 'Metadata', 12, { topics: null });
     const codes = ({ topics }: ReturnType<typeof ask>) =>
       Object.fromEntries(topics.map(({ name, errorCode }) => [name, errorCode]));
     const first = ask();
@@ -155,7 +155,7 @@ describe('an injected error', () => {
     expect(codes(ask())).toEqual({ orders: 0, others: 0 });
   });
 
-  it('of a coordinator is placed in the field that each API version uses', () => {
+  it('an injected coordinator error is placed in the field that each API version uses', () => {
     const error = 'NOT_COORDINATOR';
     const errorCode = ErrorCode[error];
     faults.add({ api: 'OffsetFetch', group: 'billing', error });
@@ -163,23 +163,24 @@ describe('an injected error', () => {
     faults.add({ api: 'OffsetCommit', group: 'billing', error });
     faults.add({ api: 'FindCoordinator', group: 'billing', error: 'COORDINATOR_NOT_AVAILABLE' });
     const coordinatorKeys = ['others', 'billing'];
-    const find = () => sim.ask(connection, 'FindCoordinator', 4, { keyType: 0, coordinatorKeys });
+    const find = () =>
+      sim.request(connection, 'FindCoordinator', 4, { keyType: 0, coordinatorKeys });
     const [others, billing] = find().coordinators;
     expect(others).toMatchObject({ key: 'others' });
     expect(billing).toMatchObject({ key: 'billing', errorCode: 15, nodeId: -1 });
     sim.runUntil(() => find().coordinators[0]!.errorCode === 0);
-    const old = sim.ask(connection, 'OffsetFetch', 7, { groupId: 'billing', topics: null });
+    const old = sim.request(connection, 'OffsetFetch', 7, { groupId: 'billing', topics: null });
     expect(old).toMatchObject({ errorCode, topics: [] });
     const groups = ['billing', 'others'].map((groupId) => ({ groupId, topics: null }));
-    expect(sim.ask(connection, 'OffsetFetch', 8, { groups }).groups).toMatchObject([
+    expect(sim.request(connection, 'OffsetFetch', 8, { groups }).groups).toMatchObject([
       { groupId: 'billing', errorCode },
       { groupId: 'others', errorCode: 0 },
     ]);
-    const joined = sim.ask(connection, 'JoinGroup', 5, { groupId: 'billing' });
+    const joined = sim.request(connection, 'JoinGroup', 5, { groupId: 'billing' });
     expect(joined).toMatchObject({ errorCode, generationId: -1 });
     const topics = [{ name: 'orders', partitions: [{ partitionIndex: 1, committedOffset: 5 }] }];
     const commit = { groupId: 'billing', generationIdOrMemberEpoch: -1, topics };
-    expect(sim.ask(connection, 'OffsetCommit', 8, commit).topics).toEqual([
+    expect(sim.request(connection, 'OffsetCommit', 8, commit).topics).toEqual([
       {
         name: 'orders',
         topicId: expect.any(String),
@@ -188,7 +189,7 @@ describe('an injected error', () => {
     ]);
   });
 
-  it('with a probability is reproducible from its seed', () => {
+  it('a fault with a probability is reproducible from its seed', () => {
     const draw = (seed: number): number[] => {
       const fault = faults.add({
         api: 'Produce',
@@ -208,14 +209,14 @@ describe('an injected error', () => {
 });
 
 describe('a response', () => {
-  it('is delayed by delayMs', () => {
+  it('delays a response by delayMs', () => {
     const startMs = sim.clock.nowMs;
     faults.add({ api: 'ListGroups', delayMs: DELAY_MS, times: 1 });
-    sim.ask(connection, 'ListGroups', 4, LIST_GROUPS);
+    sim.request(connection, 'ListGroups', 4, LIST_GROUPS);
     expect(sim.clock.nowMs - startMs).toBe(DELAY_MS);
   });
 
-  it('that is delayed is sent immediately at shutdown', () => {
+  it('sends a delayed response immediately at shutdown', () => {
     const delayMs = 3_600_000;
     faults.add({ api: 'Fetch', delayMs });
     const maxWaitMs = delayMs;
@@ -227,7 +228,7 @@ describe('a response', () => {
     expect(sim.clock.nowMs - startMs).toBeLessThan(delayMs);
   });
 
-  it('that is delayed keeps its records after they are evicted from the tail cache', () => {
+  it('a delayed response keeps its records after they are evicted from the tail cache', () => {
     const properties = { 'odradek.tail.bytes': `${4 * 1024 * 1024}` };
     sim = new SimBroker({ faultPort: faults.newPort(), properties });
     connection = sim.connect();
@@ -235,7 +236,7 @@ describe('a response', () => {
     const write = (partition: number, letter: string): void => {
       const records = batchOf([letter.repeat(900_000)]);
       const request = produceRequest('orders', partition, records);
-      const { responses } = sim.askOnce('Produce', PRODUCE_BY_NAME, request);
+      const { responses } = sim.requestOnce('Produce', PRODUCE_BY_NAME, request);
       expect(responses[0]!.partitionResponses[0]!.errorCode).toBe(0);
     };
     write(0, 'a');
@@ -254,7 +255,7 @@ describe('a response', () => {
     [{ connection: 'close' }, [0, 0]],
     [{ connection: 'close', when: 'after' }, [1, 1]],
     [{ connection: 'cut' }, [1, 1]],
-  ])('is replaced by a closed connection: %j', (options, written) => {
+  ])('closes the connection instead of responding: %j', (options, written) => {
     faults.add({ api: 'Produce', clientId: 'sim', times: 1, ...options });
     const receivedBytes = connection.receivedBytes;
     expect(() => produce()).toThrow('the connection was closed');
@@ -262,7 +263,7 @@ describe('a response', () => {
     expect(endOffsets()).toEqual(written);
   });
 
-  it('that is never sent, because its client disconnected, leaves the fault for the next client', () => {
+  it('a response that is never sent, because its client disconnected, leaves the fault for the next client', () => {
     const fault = faults.add({ api: 'Fetch', connection: 'close', when: 'after', times: 1 });
     const request = fetchRequest('orders', 0, 0, { maxWaitMs: DELAY_MS });
     connection.send('Fetch', FETCH_BY_NAME, request);
@@ -270,12 +271,14 @@ describe('a response', () => {
     connection.cut();
     sim.runFor(DELAY_MS);
     expect(fault.hits).toBe(0);
-    expect(() => sim.askOnce('Fetch', FETCH_BY_NAME, request)).toThrow('the connection was closed');
+    expect(() => sim.requestOnce('Fetch', FETCH_BY_NAME, request)).toThrow(
+      'the connection was closed',
+    );
     expect(fault.hits).toBe(1);
-    expect(sim.askOnce('Fetch', FETCH_BY_NAME, request).errorCode).toBe(0);
+    expect(sim.requestOnce('Fetch', FETCH_BY_NAME, request).errorCode).toBe(0);
   });
 
-  it('is unchanged if the fault is removed before it is sent', () => {
+  it('a response is unchanged if the fault is removed before it is sent', () => {
     const fault = faults.add({ api: 'Fetch', connection: 'close', when: 'after' });
     const request = fetchRequest('orders', 0, 0, { maxWaitMs: DELAY_MS });
     connection.send('Fetch', FETCH_BY_NAME, request);
@@ -286,7 +289,7 @@ describe('a response', () => {
     expect(fault.hits).toBe(0);
   });
 
-  it('is never sent on a silenced connection, and shutdown does not wait for it', () => {
+  it('a response is never sent on a silenced connection, and shutdown does not wait for it', () => {
     faults.add({ api: 'ListGroups', connection: 'silent', times: 1 });
     const receivedBytes = connection.receivedBytes;
     connection.send('ListGroups', 4, LIST_GROUPS);
@@ -294,7 +297,7 @@ describe('a response', () => {
     sim.runFor(10_000);
     expect(connection.receivedBytes).toBe(receivedBytes);
     expect(connection.isClosed).toBe(false);
-    expect(sim.askOnce('ListGroups', 4, LIST_GROUPS).errorCode).toBe(0);
+    expect(sim.requestOnce('ListGroups', 4, LIST_GROUPS).errorCode).toBe(0);
     expect(sim.broker.isDrained).toBe(true);
     connection.cut();
     sim.settle();
@@ -340,12 +343,12 @@ describe('an invalid fault', () => {
     [{ delayMs: 1, probability: 0 }, 'probability must be above 0 and at most 1'],
     [{ disk: 'full', probability: 1.5 }, 'probability must be above 0 and at most 1'],
     [{ broker: 7, delayMs: 1 }, 'there is no broker 7: valid ids are 1'],
-  ])('is refused: %j', (options, message) => {
+  ])('rejects an invalid fault: %j', (options, message) => {
     expect(() => faults.add(options as FaultOptions)).toThrow(message);
     expect(faults.list()).toEqual([]);
   });
 
-  it('is refused above 1,000 active faults, until one is used up', () => {
+  it('rejects more than 1,000 active faults, until one is exhausted', () => {
     faults.add({ api: 'Produce', error: 'NOT_ENOUGH_REPLICAS', times: 1 });
     for (let i = 1; i < 1000; i++) faults.add({ clientId: 'nobody', delayMs: 1 });
     const add = (): unknown => faults.add({ clientId: 'nobody', delayMs: 1 });
@@ -357,9 +360,9 @@ describe('an invalid fault', () => {
 });
 
 describe('waiting for a hit', () => {
-  it('resolves at the hit, or reports what clients have sent instead', async () => {
+  it('hit() resolves when the fault is hit, or reports what clients have sent instead', async () => {
     const fault = faults.add({ api: 'Produce', error: 'NOT_ENOUGH_REPLICAS' });
-    sim.ask(connection, 'ListGroups', 4, LIST_GROUPS);
+    sim.request(connection, 'ListGroups', 4, LIST_GROUPS);
     await expect(fault.hit({ timeoutMs: 1 })).rejects.toThrow(
       'it had 0, and clients have sent 1 CreateTopics, 1 ListGroups',
     );
@@ -371,7 +374,7 @@ describe('waiting for a hit', () => {
     );
   });
 
-  it('is refused for more hits than `times` allows', async () => {
+  it('hit() rejects a count above what `times` allows', async () => {
     const fault = faults.add({ api: 'Produce', error: 'NOT_ENOUGH_REPLICAS', times: 2 });
     await expect(fault.hit({ count: 3 })).rejects.toThrow(
       'cannot wait for 3 hits: the fault has times: 2',
@@ -381,7 +384,7 @@ describe('waiting for a hit', () => {
 
 it("reproduces Kafka's first response for an auto-created topic", () => {
   const errorOf = (name: string): number =>
-    sim.ask(connection, 'Metadata', 12, { topics: [{ name }], allowAutoTopicCreation: true })
+    sim.request(connection, 'Metadata', 12, { topics: [{ name }], allowAutoTopicCreation: true })
       .topics[0]!.errorCode;
   expect(errorOf('at-once')).toBe(ErrorCode.NONE);
   faults.add({ api: 'Metadata', topic: 'later', error: 'UNKNOWN_TOPIC_OR_PARTITION', times: 1 });

@@ -80,7 +80,7 @@ it('does not mistake another group with the same client id for the member', asyn
   expect(await kafka.group('second').ready(NOW)).toHaveLength(1);
 });
 
-it('gives up on a member that does not poll, but not on one that has begun to look up its offsets', async () => {
+it('times out on a member that does not poll, but not on one that has begun to look up its offsets', async () => {
   const group = kafka.group('idle');
   await join('idle', 'idle');
   expect(await group.ready({ timeoutMs: 4000 })).toHaveLength(1);
@@ -89,7 +89,7 @@ it('gives up on a member that does not poll, but not on one that has begun to lo
   await expect(group.ready({ timeoutMs: 0 })).rejects.toThrow('no position in idle-0');
 });
 
-it('waits until the leader has fixed the start offset of a share group', async () => {
+it('waits until the leader has initialized the start offset of a share group', async () => {
   const group = kafka.group('workers');
   const consumer = new ShareConsumer(newClient(), 'workers', ['jobs']);
   await consumer.join();
@@ -127,7 +127,7 @@ it('waits for the second round of a cooperative rebalance', async () => {
       protocolType: 'consumer',
       protocols: [{ name: 'cooperative-sticky', metadata }],
     };
-    const joined = await raw.ask('JoinGroup', 3, {
+    const joined = await raw.request('JoinGroup', 3, {
       groupId: 'rounds',
       memberId,
       ...timeouts,
@@ -141,7 +141,7 @@ it('waits for the second round of a cooperative rebalance', async () => {
     const assignments = [
       { memberId, assignment: versioned((w) => writeConsumerProtocolAssignment(w, partitions, 1)) },
     ];
-    await raw.ask('SyncGroup', 2, {
+    await raw.request('SyncGroup', 2, {
       groupId: 'rounds',
       memberId,
       generationId: joined.generationId,
@@ -154,7 +154,7 @@ it('waits for the second round of a cooperative rebalance', async () => {
     partitionIndex,
     timestamp: LATEST_TIMESTAMP,
   }));
-  await raw.ask('ListOffsets', 2, { replicaId: -1, topics: [{ name: 'eager', partitions }] });
+  await raw.request('ListOffsets', 2, { replicaId: -1, topics: [{ name: 'eager', partitions }] });
   await rebalance([0, 1], [0]);
   await expect(group.ready(NOW)).rejects.toThrow('the rebalance has not reassigned eager-1');
   await rebalance([0], [0]);

@@ -35,7 +35,7 @@ beforeAll(async () => {
   await broker.start();
   client = await TcpClient.open(broker.listeners[0]!.port);
   const topics = [{ name: 'orders', numPartitions: 1, replicationFactor: 1 }];
-  await client.ask('CreateTopics', 7, { topics, timeoutMs: 60_000 });
+  await client.request('CreateTopics', 7, { topics, timeoutMs: 60_000 });
 });
 
 afterAll(async () => {
@@ -75,7 +75,7 @@ async function ask(method: string, path: string, body?: unknown): Promise<Answer
 
 async function produce(): Promise<number> {
   const request = produceRequest('orders', 0, batchOf(['a', 'b']));
-  const { responses } = await client.ask('Produce', PRODUCE_BY_NAME, request);
+  const { responses } = await client.request('Produce', PRODUCE_BY_NAME, request);
   return responses[0]!.partitionResponses[0]!.errorCode;
 }
 
@@ -131,7 +131,7 @@ describe('/testing/faults', () => {
 describe('/testing/requests', () => {
   it('lists the requests of clients, and filters them by topic and partition', async () => {
     await produce();
-    await client.ask('ListGroups', 4, {});
+    await client.request('ListGroups', 4, {});
     const { items } = (await ask('GET', '/testing/requests?topic=orders&partition=0')).body;
     expect(items).toEqual([
       {
@@ -161,7 +161,7 @@ describe('/testing/requests', () => {
 });
 
 describe('topics, records, groups, time and snapshots', () => {
-  it('fill a topic, wait for its records, and restore a snapshot', async () => {
+  it('fills a topic, waits for its records, and restores a snapshot', async () => {
     const records = [{ key: 'a', value: { total: 3 } }];
     const topic = { name: 'filled', partitions: 2, config: { 'max.message.bytes': 9999 }, records };
     expect((await ask('POST', '/testing/topics', topic)).status).toBe(201);
@@ -186,7 +186,7 @@ describe('topics, records, groups, time and snapshots', () => {
     });
   });
 
-  it('do not create a topic whose initial records are invalid', async () => {
+  it('does not create a topic whose initial records are invalid', async () => {
     const topic = { name: 'whole', records: [{ value: 'a' }, { valu: 'b' }] };
     expect(await ask('POST', '/testing/topics', topic)).toMatchObject({
       status: 400,
@@ -196,7 +196,7 @@ describe('topics, records, groups, time and snapshots', () => {
     expect((await ask('POST', '/testing/topics', { ...topic, records })).status).toBe(201);
   });
 
-  it('refuse an invalid time', async () => {
+  it('rejects an invalid time', async () => {
     for (const set of ['in day 5', '5', 'soon']) {
       const error = expect.stringContaining(`${set} is not a valid time`);
       expect(await ask('POST', '/testing/time', { set })).toMatchObject({
@@ -206,7 +206,7 @@ describe('topics, records, groups, time and snapshots', () => {
     }
   });
 
-  it('advance time, and report the offsets of groups', async () => {
+  it('advances time, and reports the offsets of groups', async () => {
     const before = (await ask('GET', '/testing/time')).body as unknown as { now: string };
     const after = (await ask('POST', '/testing/time', { advance: '8d' }))
       .body as unknown as typeof before;
@@ -215,7 +215,7 @@ describe('topics, records, groups, time and snapshots', () => {
     expect((await ask('GET', '/testing/groups/nobody?members=1&timeoutMs=20')).status).toBe(408);
   });
 
-  it('reject cross-origin requests from browsers', async () => {
+  it('rejects cross-origin requests from browsers', async () => {
     const headers = { origin: 'http://shop.example' };
     const url = `${broker.adminUrl}/testing/power-cut`;
     const answer = await fetch(url, { method: 'POST', headers });
@@ -224,7 +224,7 @@ describe('topics, records, groups, time and snapshots', () => {
     expect(await produce()).toBe(ErrorCode.NONE);
   });
 
-  it('reject DNS rebinding and unknown query parameters', async () => {
+  it('rejects DNS rebinding and unknown query parameters', async () => {
     const { port } = new URL(broker.adminUrl!);
     const statusOf = (host: string, path = '/testing/requests'): Promise<number | undefined> =>
       new Promise((resolve, reject) => {
@@ -246,7 +246,7 @@ describe('topics, records, groups, time and snapshots', () => {
     }
   });
 
-  it('return at most 16 MiB of records, and serve a smaller count from a larger topic', async () => {
+  it('returns at most 16 MiB of records, and serves a smaller count from a larger topic', async () => {
     const value = 'x'.repeat(900_000);
     await ask('POST', '/testing/topics', { name: 'large', partitions: 1 });
     for (let round = 0; round < 2; round++) {
@@ -259,7 +259,7 @@ describe('topics, records, groups, time and snapshots', () => {
     expect((await ask('GET', '/testing/records/large?count=2')).body.items).toHaveLength(2);
   });
 
-  it('name the required content type', async () => {
+  it('reports the required content type', async () => {
     const url = `${broker.adminUrl}/testing/faults`;
     const headers = { 'content-type': 'application/x-www-form-urlencoded' };
     const answer = await fetch(url, { method: 'POST', headers, body: JSON.stringify(FAULT) });
@@ -267,7 +267,7 @@ describe('topics, records, groups, time and snapshots', () => {
     expect(await answer.text()).toContain('content-type must be application/json');
   });
 
-  it('retry a produce until timeoutMs', async () => {
+  it('retries a produce request until timeoutMs', async () => {
     const error = 'NOT_ENOUGH_REPLICAS';
     await ask('POST', '/testing/faults', { api: 'Produce', clientId: 'odradek-testing', error });
     const answer = await ask('POST', '/testing/records/orders?timeoutMs=20', { value: 'a' });
@@ -275,7 +275,7 @@ describe('topics, records, groups, time and snapshots', () => {
     expect(answer.body.error).toMatch(/^waited 20 ms for records to be acknowledged: .*replicas/);
   });
 
-  it('serve again after a power cut', async () => {
+  it('serves requests again after a power failure', async () => {
     expect((await ask('POST', '/testing/power-cut')).status).toBe(204);
     await client.closed;
     client = await TcpClient.open(broker.listeners[0]!.port);
@@ -305,7 +305,7 @@ describe('topics, records, groups, time and snapshots', () => {
     ],
     ['no partitions', '/testing/topics', { name: 'none', partitions: 0 }, 'partitions'],
     ['no change of time', '/testing/time', {}, 'must contain advance, set or frozen'],
-  ])('refuse %s', async (_, path, body, message) => {
+  ])('rejects %s', async (_, path, body, message) => {
     const answer = await ask('POST', path, body);
     expect(answer.status).toBe(400);
     expect(answer.body.error).toContain(message);
@@ -313,7 +313,7 @@ describe('topics, records, groups, time and snapshots', () => {
 });
 
 describe('the OpenAPI document', () => {
-  it('names every route and every field', async () => {
+  it('the OpenAPI document lists every route and every field', async () => {
     const { paths, components } = (await ask('GET', '/testing/openapi.json')).body;
     const fieldsOf = (name: string): string[] => Object.keys(components.schemas[name]!.properties);
     const { paths: served } = (await ask('GET', '/testing')).body;

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { isOfClient } from '../../src/testing/faults/fault-rule.ts';
+import { isClientRequest } from '../../src/testing/faults/fault-rule.ts';
 
 it.each([
   ['orders', true],
@@ -10,5 +10,5 @@ it.each([
   ['odradek-testing', false],
   ['odradek-console', false],
 ])('faults apply to the client id %s: %s', (clientId, isClient) => {
-  expect(isOfClient(clientId)).toBe(isClient);
+  expect(isClientRequest(clientId)).toBe(isClient);
 });

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { BrokerProcess } from '../../src/broker/runtime/broker-process.ts';
 import { Client } from '../../src/client/client.ts';
-import { ENDINGS_KEY, type Ending } from '../../src/testing/jest/cleanups.ts';
+import { CLEANUPS_KEY, type Cleanup } from '../../src/testing/jest/cleanups.ts';
 import { ownBroker, ownTopics, sharedBroker } from '../../src/testing/jest/index.ts';
 import { openRecording } from '../../src/testing/recording.ts';
 
@@ -16,9 +16,9 @@ type Hook = () => Promise<void>;
  */
 function inJest(): { begin(): Promise<void>; end(hasFailed?: boolean): Promise<void> } {
   const hooks: Hook[] = [];
-  const endings: Ending[] = [];
+  const endings: Cleanup[] = [];
   vi.stubGlobal('beforeEach', (hook: Hook) => hooks.push(hook));
-  Object.assign(globalThis, { [ENDINGS_KEY]: endings });
+  Object.assign(globalThis, { [CLEANUPS_KEY]: endings });
   return {
     begin: async () => {
       for (const hook of hooks) await hook();
@@ -32,7 +32,7 @@ function inJest(): { begin(): Promise<void>; end(hasFailed?: boolean): Promise<v
 afterEach(() => {
   vi.unstubAllGlobals();
   vi.unstubAllEnvs();
-  Reflect.deleteProperty(globalThis, ENDINGS_KEY);
+  Reflect.deleteProperty(globalThis, CLEANUPS_KEY);
 });
 
 async function ask(bootstrapServers: string, topic: string): Promise<void> {
@@ -42,7 +42,7 @@ async function ask(bootstrapServers: string, topic: string): Promise<void> {
 }
 
 describe('a broker for each test', () => {
-  it('starts with its initial topics, and stops when the test ends', async () => {
+  it('the broker of a test starts with its initial topics, and stops when the test ends', async () => {
     const runner = inJest();
     const kafka = ownBroker({ topics: { orders: { records: [{ value: { total: 3 } }] } } });
     expect(() => kafka.bootstrapServers).toThrow('bootstrapServers is available only in a test');
@@ -57,7 +57,7 @@ describe('a broker for each test', () => {
     for (const address of addresses) await expect(ask(address, 'orders')).rejects.toThrow();
   });
 
-  it('prints what clients have sent when the test has failed, and only then', async () => {
+  it('prints the client requests only when the test has failed', async () => {
     const runner = inJest();
     const print = vi.spyOn(console, 'error').mockImplementation(() => {});
     const kafka = ownBroker();
@@ -75,7 +75,7 @@ describe('a broker for each test', () => {
     ]);
   });
 
-  it('leaves the recording of the first test that has failed', async () => {
+  it('keeps the recording of the first failed test', async () => {
     const runner = inJest();
     const print = vi.spyOn(console, 'error').mockImplementation(() => {});
     const directory = mkdtempSync(join(tmpdir(), 'odradek-jest-'));
@@ -100,7 +100,7 @@ describe('a broker for each test', () => {
     rmSync(directory, { recursive: true });
   });
 
-  it('is stopped, and not given to the next test, if it finishes startup after its test has ended', async () => {
+  it('a broker is stopped, and not given to the next test, if it finishes startup after its test has ended', async () => {
     const runner = inJest();
     const kafka = ownBroker();
     const started = vi.spyOn(BrokerProcess.prototype, 'start');
@@ -122,7 +122,7 @@ describe('a broker for each test', () => {
 });
 
 describe('one broker for all files', () => {
-  it('serves every run, and gives each test topics of its own', async () => {
+  it('the shared broker serves every run, and gives each test its own topics', async () => {
     vi.stubEnv('ODRADEK_SHARED_BROKER', undefined);
     const runner = inJest();
     const kafka = ownTopics({ topics: { orders: { records: [{ value: 'a' }] } } });

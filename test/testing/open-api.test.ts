@@ -85,7 +85,7 @@ async function refusal(route: string, body?: object | string): Promise<string> {
 }
 
 describe('records', () => {
-  it('keep every digit, in seeds, writes and reads', async () => {
+  it('preserves numeric precision in initial, produced and read records', async () => {
     const value = '{"id":9007199254740993,"price":10.0,"2":1e400,"1":[-0.10]}';
     await ok('POST topics', `{"name": "exact", "records": [{"value": ${value}}]}`);
     await ok(`POST records/exact?${WAIT}`, `{"value": ${value.replaceAll(',', ',\n ')}}`);
@@ -95,7 +95,7 @@ describe('records', () => {
     expect(text.split(`"value":${value}`)).toHaveLength(4);
   });
 
-  it('keep an edit of the last digit of a record that was read, but not the rounding of a client', async () => {
+  it('keeps an edit to the last digit of a record that was read, but ignores client-side rounding', async () => {
     const [id, edited] = ['1234567890123456789', '1234567890123456790'];
     await ok(`POST records/edited?${WAIT}`, `{"value": {"id": ${id}}}`);
     const { text, body } = await ask(`GET records/edited?${WAIT}`);
@@ -108,7 +108,7 @@ describe('records', () => {
     expect(stored).toEqual([id, id, id, edited].map((it) => `{"id":${it}}`));
   });
 
-  it('carry bytes in both directions, and can be produced as they were read', async () => {
+  it('carries bytes in both directions, and produces records as they were read', async () => {
     const headers = { text: 'a', bytes: [{ base64: 'AP8=' }, null] };
     await ok(`POST records/bytes?${WAIT}`, { keyBase64: 'AAE=', valueBase64: '/wA=', headers });
     const [first] = (await ok(`GET records/bytes?${WAIT}`)).items;
@@ -131,11 +131,11 @@ describe('records', () => {
     [{ value: 'a', valueBase64: 'Yg==' }, '400 a record has both value and valueBase64'],
     [{ value: 1 }, '400 the value of a record must be an object, text, bytes or null, not number'],
     [{ key: 1, value: 'a' }, '400 the key of a record must be text, bytes or null, not number'],
-  ])('refuse %j', async (record, message) => {
+  ])('rejects %j', async (record, message) => {
     expect(await refusal(`POST records/bytes?${WAIT}`, record)).toContain(message);
   });
 
-  it('use the schemas of their topic', async () => {
+  it('applies the schemas of the topic to its records', async () => {
     const schema = { type: 'record', name: 'Order', fields: [{ name: 'id', type: 'long' }] };
     const topic = { name: 'avro', keySchema: { schema: '"int"' }, valueSchema: { schema } };
     await ok(`POST topics?${WAIT}`, { ...topic, records: [{ key: 1, value: { id: 2 } }] });
@@ -281,7 +281,7 @@ describe('a cluster', () => {
   });
 });
 
-it('has called every operation, and each has an id of its own', () => {
+it('the tests call every OpenAPI operation, and each has a unique id', () => {
   const ids = Object.values(paths).flatMap((it) => Object.values(it).map((op) => op.operationId));
   expect([...succeeded].sort()).toEqual(ids.sort());
 });

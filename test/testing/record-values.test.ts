@@ -32,7 +32,7 @@ const bytesOf = async (topic: string): Promise<string[]> => {
   return records.map(({ value }) => value);
 };
 
-it('rounds no number', async () => {
+it('preserves the precision of numbers', async () => {
   const cases = new Map<string, unknown>([
     ['9007199254740991', 9007199254740991],
     ['9007199254740993', 9007199254740993n],

@@ -28,7 +28,7 @@ async function valuesOf(kafka: TestBroker, topic: string): Promise<unknown[]> {
 const topics = { orders: { partitions: 2, records: [{ value: 'a' }, { value: 'b' }] } };
 
 describe('a snapshot', () => {
-  it('can be restored repeatedly', async () => {
+  it('a snapshot can be restored repeatedly', async () => {
     await using kafka = await startTestBroker({ topics });
     const before = await kafka.snapshot();
     for (const value of ['c', 'd']) {
@@ -48,7 +48,7 @@ describe('a snapshot', () => {
     await expect(kafka.restore(undefined as never)).rejects.toThrow('expected a snapshot');
   });
 
-  it('keeps a pending read from returning records that the restore removed', async () => {
+  it('a pending read does not return records that a restore removed', async () => {
     await using kafka = await startTestBroker({ topics });
     const before = await kafka.snapshot();
     await kafka.produce('orders', { value: 'c' });
@@ -69,14 +69,14 @@ describe('a snapshot', () => {
       'belongs to cluster',
     ],
     ['that has no place', { 'log.dirs': '/a,/b' }, 'with exactly one log directory'],
-  ])('%s is refused, and the broker keeps running', async (_, config, message) => {
+  ])('rejects a snapshot %s, and the broker keeps running', async (_, config, message) => {
     await using other = await startTestBroker();
     await using kafka = await startTestBroker({ config, topics });
     await expect(kafka.restore(await other.snapshot())).rejects.toThrow(message);
     expect(await valuesOf(kafka, 'orders')).toEqual(['a', 'b']);
   });
 
-  it('that fails to start leaves the current broker serving', async () => {
+  it('a snapshot that fails to start leaves the current broker serving', async () => {
     await using kafka = await startTestBroker({ topics });
     const broken = (await kafka.snapshot()) as MemorySnapshot;
     const path = `${broken['logDir']}/__cluster_metadata-0/quorum-state`;
@@ -90,7 +90,7 @@ describe('a snapshot', () => {
     expect(await valuesOf(kafka, 'orders')).toEqual(['a', 'b', 'c']);
   });
 
-  it('starts other brokers that are isolated from each other', async () => {
+  it('a snapshot starts other brokers that are isolated from each other', async () => {
     await using kafka = await startTestBroker({ topics });
     const before = await kafka.snapshot();
     const twins = await Promise.all([0, 1].map(() => startTestBroker({ from: before })));
@@ -100,7 +100,7 @@ describe('a snapshot', () => {
     await Promise.all(twins.map((it) => it.stop()));
   });
 
-  it('is saved as a data directory', async () => {
+  it('a snapshot is saved as a data directory', async () => {
     const saved = join(directory, 'saved');
     await using kafka = await startTestBroker({ topics });
     await (await kafka.snapshot()).save(saved);
@@ -127,7 +127,7 @@ describe('a snapshot', () => {
     }
   });
 
-  it('with a corrupt or missing file is refused, and the error names the file', async () => {
+  it('rejects a snapshot with a corrupt or missing file, and the error names the file', async () => {
     const saved = join(directory, 'damaged');
     await using kafka = await startTestBroker({ topics });
     await (await kafka.snapshot()).save(saved);
@@ -142,7 +142,7 @@ describe('a snapshot', () => {
     );
   });
 
-  it('with a truncated file is refused, but opens unchecked without odradek-snapshot.json', async () => {
+  it('rejects a snapshot with a truncated file, but opens it unchecked without odradek-snapshot.json', async () => {
     const saved = join(directory, 'short');
     await using kafka = await startTestBroker({ topics });
     await (await kafka.snapshot()).save(saved);
@@ -168,7 +168,7 @@ describe('a snapshot', () => {
 });
 
 describe('the data in a snapshot does not age', () => {
-  it('when it is restored days later', async () => {
+  it('snapshot data does not age when it is restored days later', async () => {
     const dated = { records: [{ value: 'old', timestamp: new Date('2020-01-01') }] };
     await using kafka = await startTestBroker({ topics: { ...topics, dated } });
     const group = kafka.group('billing');
@@ -188,7 +188,7 @@ describe('the data in a snapshot does not age', () => {
     }
   });
 
-  it('when a broker starts from it years after it was saved', async () => {
+  it('snapshot data does not age when a broker starts from it years after it was saved', async () => {
     const saved = join(directory, 'years');
     await using kafka = await startTestBroker();
     await kafka.time.set('2020-01-01');
@@ -209,18 +209,22 @@ describe('the data in a snapshot does not age', () => {
 });
 
 describe('a client that is connected during a restore', () => {
-  it('gets its pending response, and stays connected', async () => {
+  it('during a restore, a client gets its pending response, and stays connected', async () => {
     await using kafka = await startTestBroker({ topics, users: { alice: 'secret' } });
     const plain = await startTestBroker({ topics });
     const client = await TcpClient.open(plain.listeners[0]!.port);
     const before = await plain.snapshot();
     // This fetch is parked at the log end offset, and is still pending when the snapshot is restored.
     const atEnd = { ...fetchRequest('orders', 0, 1), maxWaitMs: 600_000, minBytes: 1 };
-    const poll = client.ask('Fetch', 12, atEnd);
+    const poll = client.request('Fetch', 12, atEnd);
     await plain.restore(before);
     await plain.produce('orders', { value: 'c', partition: 0 });
     expect((await poll).responses[0]!.partitions[0]!.errorCode).toBe(0);
-    const produced = await client.ask('Produce', 9, produceRequest('orders', 0, batchOf(['d'])));
+    const produced = await client.request(
+      'Produce',
+      9,
+      produceRequest('orders', 0, batchOf(['d'])),
+    );
     expect(produced.responses[0]!.partitionResponses[0]!.baseOffset).toBe(2);
     await client.close();
     await plain.stop();
@@ -229,12 +233,12 @@ describe('a client that is connected during a restore', () => {
     expect(await valuesOf(kafka, 'orders')).toEqual(['a', 'b']);
   });
 
-  it('is disconnected if a fault had silenced its connection', async () => {
+  it('during a restore, a client is disconnected if a fault had silenced its connection', async () => {
     await using kafka = await startTestBroker({ topics });
     const before = await kafka.snapshot();
     const client = await TcpClient.open(kafka.listeners[0]!.port);
     const fault = kafka.faults.add({ api: 'ListGroups', connection: 'silent', times: 1 });
-    const asked = [1, 2].map(() => client.ask('ListGroups', 4, { statesFilter: [] }));
+    const asked = [1, 2].map(() => client.request('ListGroups', 4, { statesFilter: [] }));
     const answers = Promise.allSettled(asked);
     await fault.hit();
     await kafka.restore(before);
@@ -242,18 +246,18 @@ describe('a client that is connected during a restore', () => {
     expect(await answers).toEqual([1, 2].map(() => ({ status: 'rejected', reason: closed })));
   });
 
-  it('sees increasing leader epochs and unique producer ids', async () => {
+  it('after a restore, a client sees increasing leader epochs and unique producer ids', async () => {
     await using kafka = await startTestBroker({ topics });
     const client = await TcpClient.open(kafka.listeners[0]!.port);
     const before = await kafka.snapshot();
     const epochs: number[] = [];
     const producerIds: number[] = [];
     for (let i = 0; i < 3; i++) {
-      const { topics: seen } = await client.ask('Metadata', 12, { topics: null });
+      const { topics: seen } = await client.request('Metadata', 12, { topics: null });
       const orders = seen.find(({ name }) => name === 'orders')!;
       epochs.push(orders.partitions[0]!.leaderEpoch);
       const init = { transactionalId: null, transactionTimeoutMs: 1000 };
-      producerIds.push((await client.ask('InitProducerId', 4, init)).producerId);
+      producerIds.push((await client.request('InitProducerId', 4, init)).producerId);
       await kafka.restore(before);
     }
     expect(epochs[1]).toBeGreaterThan(epochs[0]!);
@@ -262,7 +266,7 @@ describe('a client that is connected during a restore', () => {
     await client.close();
   });
 
-  it('rejoins its group at the restored offsets', async () => {
+  it('after a restore, a client rejoins its group at the restored offsets', async () => {
     await using kafka = await startTestBroker({ topics });
     const client = new Client(kafka);
     const member = new GroupMember(client, 'billing', ['orders']);

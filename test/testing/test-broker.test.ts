@@ -338,7 +338,7 @@ describe('options', () => {
 });
 
 describe('a stopped broker', () => {
-  it('releases its memory even if the test keeps a reference', async () => {
+  it('a stopped broker releases its memory even if the test keeps a reference', async () => {
     const { start } = BrokerProcess.prototype;
     let running: WeakRef<BrokerProcess> | null = null;
     BrokerProcess.prototype.start = function (this: BrokerProcess) {
@@ -363,7 +363,7 @@ describe('a stopped broker', () => {
     await broker.stop();
   });
 
-  it('rejects pending waits', async () => {
+  it('a stopped broker rejects pending waits', async () => {
     const broker = await startTestBroker();
     const clientId = 'odradek-testing';
     const fault = broker.faults.add({ api: 'Metadata', clientId, delayMs: 3_600_000 });
@@ -376,7 +376,7 @@ describe('a stopped broker', () => {
     await fault.hit();
   });
 
-  it('rejects further calls, but keeps its request log', async () => {
+  it('a stopped broker rejects further calls, but keeps its request log', async () => {
     const broker = await startTestBroker();
     const other = new Client({ ...broker, clientId: 'billing' });
     await other.fetchMetadata(['bills']);
@@ -460,7 +460,7 @@ describe('groups', () => {
     expect((await group.offsets()).map(({ offset }) => offset)).toEqual([0, 0]);
   });
 
-  it('is not caught up while a joining member is about to get unread partitions', async () => {
+  it('a group is not caught up while a joining member is about to get unread partitions', async () => {
     const records = [0, 1].map((partition) => ({ value: 'x', partition }));
     await using broker = await startTestBroker({ topics: { bills: { partitions: 2, records } } });
     const own = new Client(broker);
@@ -481,7 +481,7 @@ describe('groups', () => {
     await expect(joining).rejects.toThrow();
   });
 
-  it('supports share groups', async () => {
+  it('the group helpers support share groups', async () => {
     const records = [{ value: 'a' }, { value: 'b' }];
     await using broker = await startTestBroker({ topics: { bills: { records } }, timeoutMs });
     const earliest = ['--group', 'sharing', '--set', 'share.auto.offset.reset=earliest'];

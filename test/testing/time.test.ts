@@ -18,7 +18,7 @@ async function valuesOf(kafka: TestBroker, topic: string): Promise<unknown[]> {
 }
 
 describe('time', () => {
-  it('advances by a duration, jumps to a date, and freezes', async () => {
+  it('virtual time advances by a duration, jumps to a date, and freezes', async () => {
     await using kafka = await startTestBroker();
     const startedMs = Date.now();
     await kafka.time.advance('1d12h');
@@ -59,7 +59,7 @@ describe('time', () => {
     }
   });
 
-  it('expires records after their retention', async () => {
+  it('advancing time expires records after their retention', async () => {
     vi.useFakeTimers();
     const topics = {
       week: { records: [{ value: 'old' }] },
@@ -74,7 +74,7 @@ describe('time', () => {
     expect(await valuesOf(kafka, 'month')).toEqual(['old']);
   });
 
-  it('triggers log compaction', async () => {
+  it('advancing time triggers log compaction', async () => {
     const config = {
       'cleanup.policy': 'compact',
       'min.compaction.lag.ms': DAY_MS,
@@ -94,26 +94,28 @@ describe('time', () => {
     expect(await valuesOf(kafka, 'latest')).toEqual(['2', '3']);
   });
 
-  it('aborts transactions that exceed their timeout', async () => {
+  it('advancing time aborts transactions that exceed their timeout', async () => {
     await using kafka = await startTestBroker({ topics: { orders: {} } });
     const client = await TcpClient.open(kafka.listeners[0]!.port);
     const coordinator = { keyType: 1, coordinatorKeys: ['t'] };
     await vi.waitFor(async () => {
-      const { coordinators } = await client.ask('FindCoordinator', 4, coordinator);
+      const { coordinators } = await client.request('FindCoordinator', 4, coordinator);
       expect(coordinators[0]!.errorCode).toBe(0);
     }, PATIENT);
     const init = { transactionalId: 't', transactionTimeoutMs: 60_000 };
-    const { producerId, producerEpoch } = await client.ask('InitProducerId', 4, init);
+    const { producerId, producerEpoch } = await client.request('InitProducerId', 4, init);
     expect(producerId).toBeGreaterThanOrEqual(0);
     const topics = [{ name: 'orders', partitions: [0] }];
-    await client.ask('AddPartitionsToTxn', 3, {
+    await client.request('AddPartitionsToTxn', 3, {
       v3AndBelowTransactionalId: 't',
       v3AndBelowProducerId: producerId,
       v3AndBelowProducerEpoch: producerEpoch,
       v3AndBelowTopics: topics,
     });
     const stateOf = async (): Promise<string> => {
-      const described = await client.ask('DescribeTransactions', 0, { transactionalIds: ['t'] });
+      const described = await client.request('DescribeTransactions', 0, {
+        transactionalIds: ['t'],
+      });
       return described.transactionStates[0]!.transactionState;
     };
     await kafka.time.advance('50s');
@@ -123,7 +125,7 @@ describe('time', () => {
     await client.close();
   });
 
-  it('keeps members in their groups, unless expireSessions is set', async () => {
+  it('advancing time keeps members in their groups, unless expireSessions is set', async () => {
     await using kafka = await startTestBroker({ topics: { orders: {} } });
     const client = new Client(kafka);
     const member = new GroupMember(client, 'billing', ['orders']);

@@ -35,7 +35,7 @@ describe('a broker for each test', () => {
     expect(Reflect.ownKeys(handed[0]!)).toEqual([]);
   });
 
-  it('leaves a recording of a test that has failed, and only then', async () => {
+  it('keeps a recording only when the test has failed', async () => {
     const print = vi.spyOn(console, 'error').mockImplementation(() => {});
     const record = mkdtempSync(join(tmpdir(), 'odradek-vitest-'));
     for (const state of ['pass', 'fail']) {
@@ -55,7 +55,7 @@ describe('a broker for each test', () => {
     rmSync(record, { recursive: true });
   });
 
-  it('leaves the recording of each attempt that has failed', async () => {
+  it('keeps the recording of each failed attempt', async () => {
     const print = vi.spyOn(console, 'error').mockImplementation(() => {});
     const record = mkdtempSync(join(tmpdir(), 'odradek-vitest-'));
     // Imitates vitest with `repeats: 2`: the state stays `fail` after the first failure, and errors accumulate.
@@ -75,7 +75,7 @@ describe('a broker for each test', () => {
     rmSync(record, { recursive: true });
   });
 
-  it('can also be scoped to a file, without a test context', async () => {
+  it('the broker fixture can also be scoped to a file, without a test context', async () => {
     const seen: string[] = [];
     await ownBroker()({}, async ({ bootstrapServers }) => {
       seen.push(bootstrapServers);
@@ -87,7 +87,7 @@ describe('a broker for each test', () => {
     await expect(named).rejects.toThrow('test.extend({ kafka: ownBroker() })');
   });
 
-  it('prints what clients have sent when the test has failed, and only then', async () => {
+  it('prints the client requests only when the test has failed', async () => {
     const print = vi.spyOn(console, 'error').mockImplementation(() => {});
     for (const state of ['pass', 'fail']) {
       await ownBroker()({ task: { result: { state } } }, async (kafka) => {
@@ -167,7 +167,7 @@ describe('one broker for all files', () => {
   });
 });
 
-it('a report stays short, however much clients have sent', () => {
+it('a failure report stays short, however many requests clients have sent', () => {
   const request = { version: 1, clientId: 'a', software: '', principal: '', broker: 1 } as const;
   const requests = Array.from({ length: 1000 }, (_, i): SentRequest => {
     const topics = [{ topic: `${i % 50}${'x'.repeat(249)}`, partitions: [0] }];

@@ -1,5 +1,5 @@
 /** Keeps the latest item for each key, up to `countMax` keys. The least recently updated key is evicted first. */
-export class Recent<Thing> {
+export class RecentItems<Thing> {
   private readonly countMax: number;
   /** The items, least recently updated first. */
   private readonly byKey: Map<string, Thing> = new Map();

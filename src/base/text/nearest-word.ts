@@ -14,7 +14,7 @@ export function nearestWord(
   let leastChanges = Math.min(Math.floor(word.length / 3), mostChanges) + 1;
   for (const candidate of words) {
     if (Math.abs(candidate.length - word.length) >= leastChanges) continue;
-    const changes = changesBetween(wanted, candidate.toLowerCase());
+    const changes = editDistance(wanted, candidate.toLowerCase());
     if (changes >= leastChanges) continue;
     nearest = candidate;
     leastChanges = changes;
@@ -23,7 +23,7 @@ export function nearestWord(
 }
 
 /** Returns the edit distance: the number of insertions, removals, replacements and swaps of adjacent characters. */
-function changesBetween(a: string, b: string): number {
+function editDistance(a: string, b: string): number {
   let earlierRow: number[] = [];
   let row = Array.from({ length: b.length + 1 }, (_, index) => index);
   for (let i = 1; i <= a.length; i++) {

@@ -11,7 +11,7 @@ const UNIT_MS: { readonly [unit: string]: number } = {
 const PART = /(\d+(?:\.\d+)?)(ms|min|[smhdw])/g;
 
 /** Returns the duration in milliseconds, or undefined if the text is not a duration of this form. */
-export function findShortDuration(text: string): number | undefined {
+export function tryParseShortDuration(text: string): number | undefined {
   const word = text.toLowerCase().replace(/\s+/g, '');
   if (word === '' || word.replace(PART, '') !== '') return undefined;
   let durationMs = 0;

@@ -35,7 +35,7 @@ const PATHS: readonly string[] = [
 type Inspect = (broker: Parts, request: Request, nowMs: number) => object | Promise<object>;
 
 /** Additional routes on the admin server, such as those of the console. */
-export type MoreRoutes = {
+export type ExtraRoutes = {
   readonly paths: readonly string[];
   add(app: FastifyInstance): void;
 };
@@ -43,7 +43,7 @@ export type MoreRoutes = {
 /** Builds the admin app. It does not listen itself: a server that already listens routes requests to it. */
 export async function newAdminApp(
   view: ProcessView,
-  more: readonly MoreRoutes[] = [],
+  more: readonly ExtraRoutes[] = [],
 ): Promise<FastifyInstance> {
   const app = newApp();
   const paths = [...PATHS, ...more.flatMap((it) => it.paths)];
@@ -75,14 +75,14 @@ export async function newAdminApp(
     ['/inspect/why', (broker, request) => inspectWhy(view, broker, request)],
   ];
   for (const [path, inspect] of inspections) {
-    app.get<Url>(path, guard, (request, reply) => answer(view, inspect, request, reply));
+    app.get<Url>(path, guard, (request, reply) => respond(view, inspect, request, reply));
   }
   for (const it of more) it.add(app);
   await app.ready();
   return app;
 }
 
-async function answer(
+async function respond(
   view: ProcessView,
   inspect: Inspect,
   request: Request,

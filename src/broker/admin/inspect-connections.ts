@@ -3,10 +3,10 @@
 import type { Connection } from '../../broker/connections/connection.ts';
 import type { Parts } from '../../broker/parts.ts';
 import type { Request } from '../../http/fastify.ts';
-import { paged, pageOf } from '../../http/query.ts';
+import { pageOf, paginate } from '../../http/query.ts';
 
 export function inspectConnections(broker: Parts, request: Request, nowMs: number): object {
-  const { items, ...rest } = paged([...broker.connections.values()], pageOf(request));
+  const { items, ...rest } = paginate([...broker.connections.values()], pageOf(request));
   return { ...rest, connections: items.map((connection) => describe(broker, connection, nowMs)) };
 }
 

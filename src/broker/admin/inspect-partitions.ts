@@ -4,13 +4,13 @@
 
 import type { Parts } from '../../broker/parts.ts';
 import type { Request } from '../../http/fastify.ts';
-import { NotFoundError, paged, pageOf, word } from '../../http/query.ts';
+import { NotFoundError, pageOf, paginate, stringParam } from '../../http/query.ts';
 import type { Partition } from '../replication/partition.ts';
 
 /** Lists partitions. `?topic=orders` filters by topic. */
 export function inspectPartitions(broker: Parts, request: Request): object {
-  const { items, ...rest } = paged(
-    chosen(broker, word('topic', request.query['topic'])),
+  const { items, ...rest } = paginate(
+    chosen(broker, stringParam('topic', request.query['topic'])),
     pageOf(request),
   );
   return { ...rest, partitions: items.map((partition) => describe(broker, partition)) };

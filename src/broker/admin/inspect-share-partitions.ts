@@ -8,23 +8,23 @@ import type { Parts } from '../../broker/parts.ts';
 import type { Request } from '../../http/fastify.ts';
 import {
   BadRequestError,
+  integerParam,
   NotFoundError,
-  paged,
   pageOf,
-  wholeNumber,
-  word,
+  paginate,
+  stringParam,
 } from '../../http/query.ts';
 
 /** Lists share partitions. `?group=workers` and `?topic=jobs` filter them. */
 export function inspectSharePartitions(broker: Parts, request: Request, nowMs: number): object {
-  const group = word('group', request.query['group']);
-  const topic = word('topic', request.query['topic']);
+  const group = stringParam('group', request.query['group']);
+  const topic = stringParam('topic', request.query['topic']);
   const chosen = [...broker.sharePartitions.values()].filter(
     ({ groupId, partition }) =>
       (group === undefined || groupId === group) &&
       (topic === undefined || partition.topic === topic),
   );
-  const { items, ...rest } = paged(chosen, pageOf(request));
+  const { items, ...rest } = paginate(chosen, pageOf(request));
   return { ...rest, sharePartitions: items.map((one) => sharePartitionView(broker, one, nowMs)) };
 }
 
@@ -34,14 +34,14 @@ export function inspectSharePartitions(broker: Parts, request: Request, nowMs: n
  */
 export function inspectDeliveries(broker: Parts, request: Request, nowMs: number): object {
   const { query } = request;
-  const group = word('group', query['group']);
-  const topic = word('topic', query['topic']);
+  const group = stringParam('group', query['group']);
+  const topic = stringParam('topic', query['topic']);
   if (group === undefined || topic === undefined) {
     throw new BadRequestError(
       'group, topic and partition are required, as in ?group=workers&topic=jobs&partition=0',
     );
   }
-  const index = wholeNumber('partition', query['partition']);
+  const index = integerParam('partition', query['partition']);
   const partition = broker.partitions.find(topic, index);
   const entry = partition && broker.sharePartitions.find(group, partition);
   if (entry === undefined) {
@@ -49,6 +49,6 @@ export function inspectDeliveries(broker: Parts, request: Request, nowMs: number
       `share group ${group} does not consume ${topic}-${index} from this broker`,
     );
   }
-  const { items, ...rest } = paged(entry.state?.runs ?? [], pageOf(request));
+  const { items, ...rest } = paginate(entry.state?.runs ?? [], pageOf(request));
   return { ...rest, deliveries: items.map((run) => deliveryView(broker, entry, run, nowMs)) };
 }

@@ -10,11 +10,11 @@ import type { Parts } from '../../broker/parts.ts';
 import type { Request } from '../../http/fastify.ts';
 import {
   BadRequestError,
+  integerParam,
   NotFoundError,
-  paged,
   pageOf,
-  wholeNumber,
-  word,
+  paginate,
+  stringParam,
 } from '../../http/query.ts';
 
 const PLACES: { readonly [place in TicketPlace['kind']]: true } = {
@@ -41,24 +41,24 @@ const PLACES: { readonly [place in TicketPlace['kind']]: true } = {
 /** Lists pending requests, oldest first. `?place=parkedFetch` and `?connection=7` filter them. */
 export function inspectTickets(broker: Parts, request: Request, nowMs: number): object {
   const { query } = request;
-  const place = word('place', query['place']);
+  const place = stringParam('place', query['place']);
   if (place !== undefined && !Object.hasOwn(PLACES, place)) {
     throw new BadRequestError(
       `invalid place "${place}": expected one of ${Object.keys(PLACES).join(', ')}`,
     );
   }
   const connection = query['connection'];
-  const connectionId = connection === undefined ? null : wholeNumber('connection', connection);
+  const connectionId = connection === undefined ? null : integerParam('connection', connection);
   const chosen = openRequests(broker).filter((one) => {
     if (place !== undefined && one.place.kind !== place) return false;
     return connectionId === null || one.connectionId === connectionId;
   });
-  const { items, ...rest } = paged(chosen, pageOf(request));
+  const { items, ...rest } = paginate(chosen, pageOf(request));
   return { ...rest, tickets: items.map((one) => describe(broker, one, nowMs)) };
 }
 
 export function inspectTicket(broker: Parts, { params }: Request, nowMs: number): object {
-  const ticket = wholeNumber('the ticket', params['ticket']);
+  const ticket = integerParam('the ticket', params['ticket']);
   const found = openRequests(broker).find((one) => one.ticket === ticket);
   if (found === undefined) throw new NotFoundError(`no request with ticket ${ticket} is open`);
   return describe(broker, found, nowMs);

@@ -3,13 +3,20 @@ import type { ProcessView } from '../../broker/inspect/process-view.ts';
 import {
   type Explanation,
   explanationsAbout,
+  relatedSubjects,
   type Subject,
-  subjectsAround,
   whySubjects,
 } from '../../broker/inspect/why.ts';
 import type { Parts } from '../../broker/parts.ts';
 import type { Request } from '../../http/fastify.ts';
-import { BadRequestError, flag, NotFoundError, paged, pageOf, word } from '../../http/query.ts';
+import {
+  BadRequestError,
+  booleanParam,
+  NotFoundError,
+  pageOf,
+  paginate,
+  stringParam,
+} from '../../http/query.ts';
 
 /**
  * The time for which explanations are computed before yielding to the event loop, so that the broker keeps serving
@@ -32,10 +39,10 @@ export async function inspectWhy(
   broker: Parts,
   request: Request,
 ): Promise<object> {
-  const name = word('name', request.query['name']);
-  const isStuckOnly = flag('stuck', request.query['stuck']);
+  const name = stringParam('name', request.query['name']);
+  const isStuckOnly = booleanParam('stuck', request.query['stuck']);
   const page = pageOf(request);
-  const kind = word('kind', request.query['kind']);
+  const kind = stringParam('kind', request.query['kind']);
   if (kind !== undefined && !KINDS.includes(kind)) {
     throw new BadRequestError(
       `kind must be one of ${KINDS.join(', ')}, not ${JSON.stringify(kind)}`,
@@ -44,8 +51,8 @@ export async function inspectWhy(
   const all = whySubjects(broker, view.nowMs(), view.wallMs());
   const subjects = kind === undefined ? all : all.filter((it) => it.kind === kind);
   if (name === undefined && !isStuckOnly) {
-    const { items, ...rest } = paged(subjects, page);
-    return { ...rest, explanations: (await explainAll(view, items)).map(inShort) };
+    const { items, ...rest } = paginate(subjects, page);
+    return { ...rest, explanations: (await explainAll(view, items)).map(summarize) };
   }
   const chosen =
     name === undefined
@@ -55,8 +62,8 @@ export async function inspectWhy(
     throw new NotFoundError(`this broker has no group, client, topic or transaction named ${name}`);
   }
   const shown = isStuckOnly ? chosen.filter(({ reasons }) => reasons.length > 0) : chosen;
-  const { items, ...rest } = paged(shown, page);
-  return { ...rest, explanations: items.map(inShort) };
+  const { items, ...rest } = paginate(shown, page);
+  return { ...rest, explanations: items.map(summarize) };
 }
 
 async function explainAround(
@@ -68,11 +75,11 @@ async function explainAround(
     view,
     subjects.filter((it) => it.name === name),
   );
-  const others = await explainAll(view, subjectsAround(subjects, own, name));
+  const others = await explainAll(view, relatedSubjects(subjects, own, name));
   return explanationsAbout([...own, ...others], name);
 }
 
-function inShort({ about, ...rest }: Explanation): Explanation {
+function summarize({ about, ...rest }: Explanation): Explanation {
   return { ...rest, about: about.slice(0, NAMES_MAX) };
 }
 

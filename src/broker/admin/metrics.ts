@@ -9,7 +9,7 @@ import { Readable } from 'node:stream';
 import type { ProcessView } from '../../broker/inspect/process-view.ts';
 import type { Parts } from '../../broker/parts.ts';
 import type { Reply, Request } from '../../http/fastify.ts';
-import { flag } from '../../http/query.ts';
+import { booleanParam } from '../../http/query.ts';
 import { writeClientMetrics } from './client-metrics.ts';
 import { writeClusterMetrics } from './cluster-metrics.ts';
 import { writeCoordinatorMetrics } from './coordinator-metrics.ts';
@@ -30,7 +30,7 @@ const PARTITIONS_PER_SLICE = 500;
 
 export function metricsReply(view: ProcessView, request: Request, reply: Reply): Reply {
   const format = formatFor(request.headers['accept']);
-  const withPartitions = flag('partitions', request.query['partitions']);
+  const withPartitions = booleanParam('partitions', request.query['partitions']);
   reply.type(CONTENT_TYPES[format]);
   return reply.send(Readable.from(slices(view, new MetricsText(format), withPartitions)));
 }

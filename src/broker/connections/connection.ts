@@ -166,7 +166,7 @@ export function isProduceNext(connection: Connection): boolean {
 }
 
 /** The APIs whose responses contain secrets, with which an attacker could authenticate or guess passwords offline. */
-const SECRET_REPLIES: ReadonlySet<number> = new Set([
+const SENSITIVE_RESPONSE_APIS: ReadonlySet<number> = new Set([
   ApiKey.SaslAuthenticate,
   ApiKey.CreateDelegationToken,
   ApiKey.DescribeDelegationToken,
@@ -174,7 +174,7 @@ const SECRET_REPLIES: ReadonlySet<number> = new Set([
 ]);
 
 /** Returns whether a response contains secrets. Fetches of the metadata log count, as it holds SCRAM credentials. */
-export function isSecretReply({ apiKey, inner, isController }: ReplySlot): boolean {
+export function isSensitiveResponse({ apiKey, inner, isController }: ReplySlot): boolean {
   if (isController && apiKey === ApiKey.Fetch) return true;
-  return SECRET_REPLIES.has(inner === null ? apiKey : inner.apiKey);
+  return SENSITIVE_RESPONSE_APIS.has(inner === null ? apiKey : inner.apiKey);
 }

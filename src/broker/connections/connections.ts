@@ -14,7 +14,7 @@ import {
   Connection,
   isNextRequestAllowed,
   isProduceNext,
-  isSecretReply,
+  isSensitiveResponse,
   type ReplySlot,
   trackBootstrap,
 } from './connection.ts';
@@ -313,7 +313,7 @@ export class Connections {
       const slot = connection.slots.peek();
       if (slot === undefined || slot.chunks === null) break;
       connection.slots.shift();
-      if (hidesSecrets && isSecretReply(slot)) hasSecrets = true;
+      if (hidesSecrets && isSensitiveResponse(slot)) hasSecrets = true;
       for (let i = 0; i < slot.chunks.length; i++) {
         const chunk = slot.chunks[i]!;
         connection.repliesSizeBytes -= chunk.length;

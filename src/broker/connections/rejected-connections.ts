@@ -1,5 +1,5 @@
 /** Remembers recently rejected connections and the reasons, so that `odradek why` can explain a stuck client. */
-import { Recent } from '../../base/collections/recent-items.ts';
+import { RecentItems } from '../../base/collections/recent-items.ts';
 
 type ClientIdentity = {
   /** The client id. Empty if the client has not sent one. */
@@ -17,7 +17,7 @@ export type RejectedClient = ClientIdentity & {
 const KEPT_MAX = 200;
 
 export class RejectedConnections {
-  private readonly recent: Recent<RejectedClient> = new Recent(KEPT_MAX);
+  private readonly recent: RecentItems<RejectedClient> = new RecentItems(KEPT_MAX);
 
   note({ clientId, host, listenerName }: ClientIdentity, reason: string, nowMs: number): void {
     const key = JSON.stringify([clientId, host, listenerName, reason]);

@@ -51,7 +51,7 @@ const RETRY_BACKOFF_MS = 100;
  * The number of election timeouts for which controlled shutdown waits for a controller to respond. Two timeouts leave
  * time for one failed and one successful election.
  */
-const ELECTIONS_AWAITED = 2;
+const SHUTDOWN_ELECTION_TIMEOUTS = 2;
 
 export class BrokerLifecycle {
   phase: LifecyclePhase;
@@ -271,7 +271,7 @@ export class BrokerLifecycle {
 
   private awaitController(): void {
     const electionMs = this.node.config.int('controller.quorum.election.timeout.ms');
-    const silentAtMs = this.node.nowMs + ELECTIONS_AWAITED * electionMs;
+    const silentAtMs = this.node.nowMs + SHUTDOWN_ELECTION_TIMEOUTS * electionMs;
     this.stopDeadlineMs = Math.min(silentAtMs, this.shutdownDeadlineMs);
   }
 

@@ -48,7 +48,7 @@ export function envelopeFor(
  * Decodes the response inside an Envelope response, for a request that `envelopeFor` wrapped. Returns null if the
  * Envelope failed, or if the inner response is missing or malformed.
  */
-export function replyIn(
+export function unwrapEnvelopeResponse(
   { errorCode, responseData }: EnvelopeResponse,
   apiKey: ApiKey,
 ): object | null {

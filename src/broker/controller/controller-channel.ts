@@ -12,11 +12,11 @@ import type { EnvelopeRequest, EnvelopeResponse } from '../../protocol/generated
 import type { Connections } from '../connections/connections.ts';
 import type { RequestContext } from '../connections/request-context.ts';
 import type { NodeView } from '../node/node-view.ts';
-import { type Answers, NO_TICKET } from '../node/response-queue.ts';
+import { NO_TICKET, type ResponseQueue } from '../node/response-queue.ts';
 import type { NotePlace } from '../node/ticket-place.ts';
 import type { PeerOutcome, PeerSender } from '../peers/peers.ts';
 import type { QuorumHost } from '../quorum/quorum-host.ts';
-import { envelopeFor, replyIn } from './client-envelope.ts';
+import { envelopeFor, unwrapEnvelopeResponse } from './client-envelope.ts';
 import type { ControllerHost } from './controller-host.ts';
 
 /** The controller's response. Null if the request timed out or cannot be served. */
@@ -64,7 +64,7 @@ export class ControllerChannel {
   private readonly controller: ControllerHost;
   private readonly peers: PeerSender<ControllerTag>;
   private readonly connections: Connections;
-  private readonly answers: Answers;
+  private readonly answers: ResponseQueue;
   /** Every request in flight, with the location of the controller that it was sent to. */
   private readonly open: Map<ChannelRequest, 'unknown' | 'here' | 'remote'>;
   /** The requests for the controller in this process that `takeLocal` has not returned yet. */
@@ -79,7 +79,7 @@ export class ControllerChannel {
     controller: ControllerHost,
     peers: PeerSender<ControllerTag>,
     connections: Connections,
-    answers: Answers,
+    answers: ResponseQueue,
   ) {
     this.node = node;
     this.quorum = quorum;
@@ -210,7 +210,7 @@ export class ControllerChannel {
       this.onResponse(channelRequest, response);
       return;
     }
-    const reply = replyIn(response as EnvelopeResponse, apiKey);
+    const reply = unwrapEnvelopeResponse(response as EnvelopeResponse, apiKey);
     if (reply === null) this.end(channelRequest, null);
     else this.onResponse(channelRequest, reply);
   }

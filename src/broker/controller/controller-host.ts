@@ -13,7 +13,7 @@ import type { Prng } from '../../base/prng.ts';
 import { ConfigError } from '../../protocol/config/config-value.ts';
 import { ConfigResourceType } from '../../protocol/config/resource-type.ts';
 import type { KafkaConfig } from '../core/config/kafka-config.ts';
-import type { RememberedByClients } from '../core/controller/bump-after-restore.ts';
+import type { StateSeenByClients } from '../core/controller/bump-after-restore.ts';
 import { decide, newControllerSoft } from '../core/controller/controller.ts';
 import type { ControllerCommand } from '../core/controller/controller-command.ts';
 import {
@@ -28,7 +28,7 @@ import { configsOf, type MetadataImage, type MetadataImageView } from '../core/m
 import type { MetadataRecord } from '../core/metadata/metadata-record.ts';
 import { replay } from '../core/metadata/replay.ts';
 import type { NodeView } from '../node/node-view.ts';
-import type { Answers } from '../node/response-queue.ts';
+import type { ResponseQueue } from '../node/response-queue.ts';
 import type { NotePlace } from '../node/ticket-place.ts';
 
 /** The part of the quorum that the controller uses. */
@@ -58,7 +58,7 @@ type ParkedReply = {
 
 export class ControllerHost {
   private readonly node: NodeView;
-  private readonly answers: Answers;
+  private readonly answers: ResponseQueue;
   private readonly quorum: ControllerQuorum;
   /** The records that initialize an empty metadata log, if this controller is the first leader. */
   private readonly bootstrapRecords: readonly MetadataRecord[];
@@ -76,7 +76,7 @@ export class ControllerHost {
 
   constructor(
     node: NodeView,
-    answers: Answers,
+    answers: ResponseQueue,
     quorum: ControllerQuorum,
     prng: Prng,
     bootstrapRecords: readonly MetadataRecord[],
@@ -157,7 +157,7 @@ export class ControllerHost {
    * Raises leader epochs and the next producer id above the values that connected clients have already seen
    * (`remembered`). This method is called after a test has restored a snapshot, which resets those values.
    */
-  goAbove(remembered: RememberedByClients): void {
+  bumpAfterRestore(remembered: StateSeenByClients): void {
     this.run({ kind: 'outdated', ...remembered });
   }
 

@@ -12,14 +12,14 @@ type ListenerKind = 'broker' | 'controller';
 export type ServedApi<Ports> = Api<object, object> & {
   readonly handle: (broker: Ports, context: RequestContext, request: object) => void;
   /** An optional check before the request is handled or forwarded. It returns an error response, or null to proceed. */
-  readonly refuse: Refuse<Ports, object> | null;
+  readonly refuse: Precheck<Ports, object> | null;
   readonly rule: RequestRule;
   readonly listeners: readonly ListenerKind[];
   /** Whether only the active controller handles the API, so that brokers forward it for their clients (KIP-590). */
   readonly isForwardable: boolean;
 };
 
-type Refuse<Ports, Request> = (
+type Precheck<Ports, Request> = (
   broker: Ports,
   context: RequestContext,
   request: Request,
@@ -51,11 +51,11 @@ export function serve<Ports, Request extends object, Response extends object>(
 /**
  * Like `serve`, with a check that can reject a request first. `refuse` returns the error response, or null to proceed.
  */
-export function serveUnless<Ports, Request extends object, Response extends object>(
-  refuse: Refuse<Ports, Request>,
+export function serveWithPrecheck<Ports, Request extends object, Response extends object>(
+  refuse: Precheck<Ports, Request>,
   api: Api<Request, Response>,
   handle: (broker: Ports, context: RequestContext, request: Request) => void,
   rule: RequestRule,
 ): ServedApi<Ports> {
-  return { ...serve(api, handle, rule), refuse: refuse as Refuse<Ports, object> };
+  return { ...serve(api, handle, rule), refuse: refuse as Precheck<Ports, object> };
 }

@@ -52,7 +52,7 @@ function push(
 }
 
 function pushRaft(metrics: Metric[], { quorum }: Parts, nowMs: number): void {
-  const standing = quorum.standing();
+  const standing = quorum.status();
   push(metrics, RAFT, {
     'current-leader': standing.leaderId,
     'current-epoch': standing.leaderEpoch,
@@ -111,7 +111,7 @@ function pushBrokerMetadata(metrics: Metric[], broker: Parts, wallMs: number): v
     'last-applied-record-lag-ms': wallMs - timestampMs,
     'metadata-load-error-count': quorum.loadErrorCount,
     'metadata-apply-error-count': metadata.applyErrorCount,
-    'ignored-static-voters': Number(quorum.standing().ignoresStaticVoters),
+    'ignored-static-voters': Number(quorum.status().ignoresStaticVoters),
   });
 }
 
@@ -128,7 +128,7 @@ function pushController(metrics: Metric[], broker: Parts, wallMs: number): void 
     LastAppliedRecordTimestamp: isActive ? wallMs : metadataTimestampMs,
     LastAppliedRecordLagMs: isActive ? 0 : wallMs - metadataTimestampMs,
     MetadataErrorCount: quorum.loadErrorCount + broker.metadata.applyErrorCount,
-    IgnoredStaticVoters: Number(quorum.standing().ignoresStaticVoters),
+    IgnoredStaticVoters: Number(quorum.status().ignoresStaticVoters),
     ...partitionCounts(image),
   });
   const states = [...image.brokers.values()].map(registrationStateOf);

@@ -18,7 +18,7 @@ export type OpenRequest = {
   readonly place: TicketPlace;
 };
 
-const NOWHERE: TicketPlace = { kind: 'unknown' };
+const UNKNOWN_PLACE: TicketPlace = { kind: 'unknown' };
 
 /** Returns the requests in flight, oldest first. */
 export function openRequests(broker: Parts): OpenRequest[] {
@@ -29,7 +29,7 @@ export function openRequests(broker: Parts): OpenRequest[] {
       const slot = slots.at(i)!;
       const place: TicketPlace =
         slot.chunks === null
-          ? (places.get(slot.ticket) ?? NOWHERE)
+          ? (places.get(slot.ticket) ?? UNKNOWN_PLACE)
           : { kind: 'replyQueue', behindTicket: slots.peek()!.ticket };
       requests.push(openRequest(slot, place));
     }

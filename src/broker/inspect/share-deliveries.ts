@@ -5,7 +5,12 @@
 
 import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
 import type { SharePartitionEntry } from '../coordinators/share-partitions/share-partition-entry.ts';
-import { countOf, DeliveryState, isFree, type Run } from '../core/share-partition/deliveries.ts';
+import {
+  countOf,
+  DeliveryState,
+  type InFlightRange,
+  isAcquirable,
+} from '../core/share-partition/deliveries.ts';
 import type { Parts } from '../parts.ts';
 
 /** A range of consecutive records in the same delivery state. */
@@ -36,7 +41,7 @@ const STATE_NAMES: ReadonlyMap<DeliveryState, DeliveryView['state']> = new Map([
 export function deliveryView(
   broker: Parts,
   { groupId }: SharePartitionEntry,
-  run: Run,
+  run: InFlightRange,
   nowMs: number,
 ): DeliveryView {
   const { firstOffset, lastOffset, state, transition, deliveryCount } = run;
@@ -97,7 +102,7 @@ export function sharePartitionView(
   for (const run of state?.runs ?? []) {
     const records = countOf(run);
     deliveryCountMax = Math.max(deliveryCountMax, run.deliveryCount);
-    if (isFree(run)) availableRecords += records;
+    if (isAcquirable(run)) availableRecords += records;
     const { memberId, heldMs } = deliveryView(broker, entry, run, nowMs);
     if (memberId === null) continue;
     acquiredRecords += records;

@@ -9,12 +9,12 @@ import {
   type ClientQuotaLimits,
   clientQuotaLimits,
   limitOf,
-  measuredAs,
+  quotaMetricTags,
 } from '../core/quota/client-quota-limits.ts';
-import { listed } from '../core/why/formatting.ts';
+import { formatList } from '../core/why/formatting.ts';
 import type { ClientFacts, FetchFacts, ProduceFacts } from '../core/why/why-view.ts';
 import type { Parts } from '../parts.ts';
-import { REFUSALS_KEPT_MS } from '../server/recent-client-errors.ts';
+import { CLIENT_ERROR_RETENTION_MS } from '../server/recent-client-errors.ts';
 import { openRequests } from './open-requests.ts';
 
 const QUOTA_KINDS: readonly ClientQuotaKind[] = [
@@ -49,7 +49,7 @@ export function findClients(
   const servedAtMs = addConnected(broker, nowMs, found);
   for (const refusal of broker.clientRefusals.values()) {
     const agoMs = nowMs - refusal.lastAtMs;
-    if (agoMs > REFUSALS_KEPT_MS) continue;
+    if (agoMs > CLIENT_ERROR_RETENTION_MS) continue;
     const { clientId, host, principal, apiKey, topicId, lastAtMs: _, ...rest } = refusal;
     const isById = refusal.topic === '' && topicId !== null;
     const topic = isById ? (broker.partitions.findTopicName(topicId) ?? '') : refusal.topic;
@@ -59,7 +59,7 @@ export function findClients(
   for (const closing of broker.connections.turnedAway.values()) {
     const { clientId, host, listenerName, reason, count, lastAtMs } = closing;
     const agoMs = nowMs - lastAtMs;
-    if (agoMs > REFUSALS_KEPT_MS) continue;
+    if (agoMs > CLIENT_ERROR_RETENTION_MS) continue;
     // The client has connected successfully since the rejection.
     if ((servedAtMs.get(memberKey(clientId, host)) ?? -Infinity) > lastAtMs) continue;
     const { closings } = found.find(clientId, host, ANONYMOUS_PRINCIPAL);
@@ -69,7 +69,7 @@ export function findClients(
     const { clientId, requester, operation, type, name, atMs, ruleOf } = denial;
     const agoMs = nowMs - atMs;
     const isThere = servedAtMs.has(memberKey(clientId, requester.host));
-    if (agoMs > REFUSALS_KEPT_MS && !isThere) continue;
+    if (agoMs > CLIENT_ERROR_RETENTION_MS && !isThere) continue;
     found.find(clientId, requester.host, requester.principal).denials.unshift({
       operation: operationName(operation),
       resourceType: resourceTypeName(type),
@@ -163,7 +163,7 @@ function advertisedTo({ image }: Parts, { requester }: Connection): string | nul
     const endPoint = endPoints.find(({ name }) => name === requester.listenerName);
     return endPoint === undefined ? [] : [`${endPoint.host}:${endPoint.port}`];
   });
-  return places.length === 0 ? null : listed(places);
+  return places.length === 0 ? null : formatList(places);
 }
 
 function throttledFor({ throttledUntilMs }: Connection, nowMs: number): number {
@@ -181,7 +181,7 @@ function limitsOf({ image }: Parts): Limits {
 function quotasOf({ principal, clientId }: MutableClient, allLimits: Limits): string[] {
   const user = principal.slice(principal.indexOf(':') + 1);
   return allLimits.flatMap(([kind, limits]) => {
-    const limit = limitOf(limits, measuredAs(limits, user, clientId));
+    const limit = limitOf(limits, quotaMetricTags(limits, user, clientId));
     return limit === Infinity ? [] : `${kind}=${limit}`;
   });
 }

@@ -10,13 +10,13 @@ import {
   type TransactionMetadata,
   TransactionStatus,
 } from '../core/transaction/transaction-hard.ts';
-import { fetchedPartitionKey, readerOf } from '../core/why/fetch-activity.ts';
+import { fetchActivityOf, fetchedPartitionKey } from '../core/why/fetch-activity.ts';
 import type {
   ClientFacts,
   DeliveryFacts,
+  FetchActivity,
   OpenTransactionFacts,
   PartitionFacts,
-  Reader,
   TransactionFacts,
   WhyView,
 } from '../core/why/why-view.ts';
@@ -32,7 +32,7 @@ export class WhyFacts implements WhyView {
   private readonly wallMs: number;
   /** The clients by client id and host, which is what a group knows about its members. */
   private readonly clientsByMember: ReadonlyMap<string, readonly ClientFacts[]>;
-  private readonly readerByMember: Map<string, Reader>;
+  private readonly readerByMember: Map<string, FetchActivity>;
   /** Caches partition facts, because thousands of groups may read the same partitions. */
   private readonly factsByPartition: Map<string, PartitionFacts>;
   private readonly openTransactionByPartition: Map<string, OpenTransactionFacts | null>;
@@ -54,11 +54,11 @@ export class WhyFacts implements WhyView {
     this.entriesByGroup = null;
   }
 
-  readerOf(clientId: string, clientHost: string): Reader {
+  fetchActivityOf(clientId: string, clientHost: string): FetchActivity {
     const key = memberKey(clientId, clientHost);
     let reader = this.readerByMember.get(key);
     if (reader === undefined) {
-      reader = readerOf(this.clientsByMember.get(key) ?? []);
+      reader = fetchActivityOf(this.clientsByMember.get(key) ?? []);
       this.readerByMember.set(key, reader);
     }
     return reader;

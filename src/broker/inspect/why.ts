@@ -29,7 +29,7 @@ export function whySubjects(broker: Parts, nowMs: number, wallMs: number): Subje
   };
   for (const groupId of broker.groups.groupIds().sort()) {
     add('group', groupId, () => {
-      const standing = broker.groups.standingOf(groupId, nowMs, wallMs);
+      const standing = broker.groups.statusOf(groupId, nowMs, wallMs);
       return standing === undefined ? null : whyGroup(facts, standing);
     });
   }
@@ -51,7 +51,7 @@ export function whySubjects(broker: Parts, nowMs: number, wallMs: number): Subje
  * the explanations of `name` itself. If `name` is a group, the result has only the clients, and the topics and
  * transactions that the group's explanation mentions. Otherwise it has all other subjects.
  */
-export function subjectsAround(
+export function relatedSubjects(
   subjects: readonly Subject[],
   own: readonly Explanation[],
   name: string,

@@ -67,7 +67,7 @@ export class Deletions {
   }
 
   /** Makes all scheduled deletions due now. */
-  hurry(nowMs: number): void {
+  makeAllDue(nowMs: number): void {
     this.waiting = this.waiting.map((one) => ({ ...one, deadlineMs: nowMs }));
     if (this.waiting.length > 0) this.nextDueAtMs = nowMs;
   }
@@ -96,7 +96,7 @@ export class Deletions {
       if (this.inFlight !== null) return;
       const step = this.steps.pop();
       if (step === undefined) return;
-      this.store.attempt(step.directory, doing(step), () => this.run(step));
+      this.store.attempt(step.directory, describeStep(step), () => this.run(step));
     }
   }
 
@@ -105,7 +105,7 @@ export class Deletions {
     if (this.inFlight?.id !== id) return false;
     const { step } = this.inFlight;
     this.inFlight = null;
-    if (error !== null) this.store.fail(step.directory, doing(step), error);
+    if (error !== null) this.store.fail(step.directory, describeStep(step), error);
     return true;
   }
 
@@ -171,6 +171,6 @@ export class Deletions {
   }
 }
 
-function doing({ kind, path }: Step): string {
+function describeStep({ kind, path }: Step): string {
   return kind === 'flush' ? `flushing ${path}` : `deleting ${path}`;
 }

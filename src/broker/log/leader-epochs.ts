@@ -105,7 +105,7 @@ export class LeaderEpochs {
    * Updates the leader epoch cache from a batch that log recovery has read. Entries that give the batch's offset a
    * higher epoch are dropped. Such entries were written after a truncation that was then lost in a crash.
    */
-  seeBatch(leaderEpoch: number, startOffset: number): void {
+  onRecoveredBatch(leaderEpoch: number, startOffset: number): void {
     while (this.epochForOffset(startOffset) > leaderEpoch) this.drop();
     if (leaderEpoch > this.latestEpoch) this.assign(leaderEpoch, startOffset);
   }

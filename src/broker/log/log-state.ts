@@ -155,7 +155,7 @@ export class LogState {
   /** Creates the directory of a new log if it does not exist yet. Must be called before anything is written to it. */
   ensureDirectory(): void {
     const { directory, store, topicId } = this;
-    if (!store.unmade.delete(this)) return;
+    if (!store.uncreatedLogs.delete(this)) return;
     store.newDirectoriesLeft--;
     store.attempt(this.logDirectory, `creating ${directory}`, () => {
       store.disk.makeDirectory(directory);

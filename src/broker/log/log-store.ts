@@ -4,7 +4,7 @@
  * enforces one rule: any I/O error takes its log directory offline until restart, and nothing is retried (KIP-112).
  */
 
-import type { Standstill } from '../../base/data-age.ts';
+import type { SnapshotPeriod } from '../../base/data-age.ts';
 import type { BrokerLogger } from '../../base/logger.ts';
 import type { Prng } from '../../base/prng.ts';
 import { Deletions } from './deletions.ts';
@@ -58,7 +58,7 @@ export class LogStore {
   /** Logs with a requested flush, each listed once. */
   readonly wantFlush: QueuedFlush[];
   /** New logs whose directories have not been created yet. */
-  readonly unmade: Set<UncreatedLog>;
+  readonly uncreatedLogs: Set<UncreatedLog>;
   /** How many more partition directories this tick may create. */
   newDirectoriesLeft: number;
   readonly failedDirectories: LogDirectory[];
@@ -91,7 +91,7 @@ export class LogStore {
    * Periods that the data spent in a test's snapshot before it was restored. Retention and compaction subtract them
    * from the age of records.
    */
-  standstills: readonly Standstill[];
+  snapshotPeriods: readonly SnapshotPeriod[];
   /** Whether a clean shutdown has begun. Flushes then include the indexes of active segments. */
   isClosing: boolean;
   /** Whether any log has a finite `flush.ms`. */
@@ -118,7 +118,7 @@ export class LogStore {
     this.options = options;
     this.dirty = [];
     this.wantFlush = [];
-    this.unmade = new Set();
+    this.uncreatedLogs = new Set();
     this.newDirectoriesLeft = NEW_DIRECTORIES_PER_TICK_MAX;
     this.failedDirectories = [];
     this.unloadable = new Map();
@@ -134,7 +134,7 @@ export class LogStore {
     this.recoveryPointMovedBack = false;
     this.cleanedOffsetMovedBack = false;
     this.retentionWaits = false;
-    this.standstills = [];
+    this.snapshotPeriods = [];
     this.isClosing = false;
     this.hasTimedFlush = false;
     this.recoveredBytes = 0;
@@ -201,7 +201,7 @@ export class LogStore {
 
   /** Creates the directories of new logs, up to the limit per tick. */
   makeDirectories(): void {
-    for (const log of this.unmade) {
+    for (const log of this.uncreatedLogs) {
       if (this.newDirectoriesLeft <= 0) return;
       log.ensureDirectory();
     }

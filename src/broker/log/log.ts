@@ -29,7 +29,7 @@ import { rollAt } from './log-roll.ts';
 import { type LogParts, LogState } from './log-state.ts';
 import type { LogStore } from './log-store.ts';
 import { truncateFully, truncateLog } from './log-truncation.ts';
-import { recallBatch } from './producers/duplicate-search.ts';
+import { searchLogForDuplicate } from './producers/duplicate-search.ts';
 import type { AppendOrigin } from './producers/producer-append.ts';
 import { type LogRead, readLog } from './reading/log-read.ts';
 import {
@@ -118,7 +118,7 @@ export class Log extends LogState {
     for (let at = 0; at < batches.length; at += batchSizeBytes(batches, at)) {
       let errorCode = append.check(batches, at, nextOffset);
       if (errorCode === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER) {
-        errorCode = recallBatch(this, batches, at);
+        errorCode = searchLogForDuplicate(this, batches, at);
         if (errorCode === ErrorCode.NONE) errorCode = append.check(batches, at, nextOffset);
       }
       if (errorCode !== ErrorCode.NONE) return refuse(info, errorCode);

@@ -63,7 +63,7 @@ function isTooOld(log: Log, segment: Segment, wallMs: number): boolean {
   const { retentionMs } = log.config;
   if (retentionMs < 0) return false;
   // As in Kafka, a timestamp in the future retains the segment until `retention.ms` after that time.
-  return ageMs(segment.retentionTimestamp, wallMs, log.store.standstills) > retentionMs;
+  return ageMs(segment.retentionTimestamp, wallMs, log.store.snapshotPeriods) > retentionMs;
 }
 
 function addWhile(

@@ -8,7 +8,7 @@ import { ROOT_LOGGER } from '../core/controller/configs/config-admin.ts';
 export const LOGGER_NAMES: ReadonlySet<string> = new Set([ROOT_LOGGER]);
 
 /** Maps Kafka's log levels to ours, which range only from `error` to `debug`. */
-const OWN_LEVEL_BY_KAFKAS: ReadonlyMap<string, string> = new Map([
+const LEVEL_BY_KAFKA_LEVEL: ReadonlyMap<string, string> = new Map([
   ['FATAL', 'silent'],
   ['ERROR', 'error'],
   ['WARN', 'warn'],
@@ -20,12 +20,12 @@ const OWN_LEVEL_BY_KAFKAS: ReadonlyMap<string, string> = new Map([
 const DEFAULT_LEVEL = 'INFO';
 
 export function rootLogLevel(logger: BrokerLogger): string {
-  for (const [kafkas, own] of OWN_LEVEL_BY_KAFKAS) if (own === logger.level) return kafkas;
+  for (const [kafkas, own] of LEVEL_BY_KAFKA_LEVEL) if (own === logger.level) return kafkas;
   return DEFAULT_LEVEL;
 }
 
 /** Sets the level of the root logger. `level` is one of `LOG_LEVELS`. */
 export function setRootLogLevel(logger: BrokerLogger, level: string): void {
-  const own = OWN_LEVEL_BY_KAFKAS.get(level);
+  const own = LEVEL_BY_KAFKA_LEVEL.get(level);
   if (own !== undefined) logger.level = own;
 }

@@ -3,10 +3,10 @@
  * properties file.
  */
 import type { BrokerLogger } from '../../base/logger.ts';
-import { findIdleConfigs, idleConfigsText } from '../core/config/config-effects.ts';
+import { findIneffectiveConfigs, ineffectiveConfigsText } from '../core/config/config-effects.ts';
 import type { ConfigResourceView } from '../core/metadata/image.ts';
 
-export class IdleConfigs {
+export class IneffectiveConfigs {
   private readonly logger: BrokerLogger;
   private readonly loggedKeys: Set<string>;
 
@@ -19,7 +19,7 @@ export class IdleConfigs {
     const news = new Map<string, string>();
     for (const { resourceType, values } of resources) {
       if (values.size === 0) continue;
-      for (const [name, reason] of findIdleConfigs(resourceType, values)) {
+      for (const [name, reason] of findIneffectiveConfigs(resourceType, values)) {
         if (!this.loggedKeys.has(name)) news.set(name, reason);
       }
     }
@@ -34,6 +34,6 @@ export class IdleConfigs {
   private warnOf(news: ReadonlyMap<string, string>): void {
     if (news.size === 0) return;
     for (const name of news.keys()) this.loggedKeys.add(name);
-    this.logger.warn(idleConfigsText(news));
+    this.logger.warn(ineffectiveConfigsText(news));
   }
 }

@@ -3,10 +3,10 @@
  * producer id, or the broker's registration. The callee knows only the ticket to respond to. The next step, called the
  * follow-up, is data rather than a callback, so that all pending work can be inspected.
  */
-import { type Answers, NO_TICKET } from './response-queue.ts';
+import { NO_TICKET, type ResponseQueue } from './response-queue.ts';
 
 /** One ticket, or a group of tickets opened together whose responses are collected in ticket order. */
-type Opened<FollowUp> = {
+type OpenTicketGroup<FollowUp> = {
   /** The first ticket of the group. The others count down from it. */
   readonly firstTicket: number;
   readonly asker: number;
@@ -29,18 +29,18 @@ export interface TicketOpener<FollowUp> {
   openAll(count: number, asker: number, followUp: FollowUp): readonly number[];
 }
 
-export type Due<FollowUp> = {
+export type DueFollowUp<FollowUp> = {
   readonly followUp: FollowUp;
   /** The response, or null if there is none. For a group of tickets, the array of their responses in order. */
   readonly response: object | null;
 };
 
-export class OwnTickets<FollowUp> implements TicketOpener<FollowUp> {
-  private readonly answers: Answers;
-  private readonly byTicket: Map<number, Opened<FollowUp>>;
+export class InternalTickets<FollowUp> implements TicketOpener<FollowUp> {
+  private readonly answers: ResponseQueue;
+  private readonly byTicket: Map<number, OpenTicketGroup<FollowUp>>;
   private lastTicket: number;
 
-  constructor(answers: Answers) {
+  constructor(answers: ResponseQueue) {
     this.answers = answers;
     this.byTicket = new Map();
     this.lastTicket = NO_TICKET;
@@ -61,7 +61,13 @@ export class OwnTickets<FollowUp> implements TicketOpener<FollowUp> {
     }
     const firstTicket = this.lastTicket - 1;
     const parts: (object | null)[] = new Array(count).fill(null);
-    const opened: Opened<FollowUp> = { firstTicket, asker, followUp, parts, remaining: count };
+    const opened: OpenTicketGroup<FollowUp> = {
+      firstTicket,
+      asker,
+      followUp,
+      parts,
+      remaining: count,
+    };
     const tickets = parts.map((_, i) => firstTicket - i);
     for (const ticket of tickets) this.byTicket.set(ticket, opened);
     this.lastTicket -= count;
@@ -73,7 +79,7 @@ export class OwnTickets<FollowUp> implements TicketOpener<FollowUp> {
    * Returns undefined if the ticket is already closed, or if other tickets of the same `openAll` call are still
    * pending.
    */
-  close(ticket: number, response: object | null): Due<FollowUp> | undefined {
+  close(ticket: number, response: object | null): DueFollowUp<FollowUp> | undefined {
     const opened = this.byTicket.get(ticket);
     if (opened === undefined) return undefined;
     this.byTicket.delete(ticket);

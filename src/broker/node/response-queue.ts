@@ -1,11 +1,11 @@
 /**
  * The queue of responses that are ready but not delivered. A handler or coordinator never calls the requester. It puts
- * the response here, and `broker/server/deliver-responses.ts` passes it to the client, or to the part of this node that waits for it.
+ * the response here, and `deliver-responses.ts` passes it to the client, or to the part of this node that waits for it.
  * The queue is drained after each handler and in each round of a tick.
  */
 import { RingQueue } from '../../base/collections/ring-queue.ts';
 
-export type Answer = {
+export type QueuedResponse = {
   readonly ticket: number;
   readonly kind: /** A response object of the API. */
     | 'response'
@@ -24,8 +24,8 @@ export type Answer = {
  */
 export const NO_TICKET = 0;
 
-export class Answers {
-  private readonly box: RingQueue<Answer>;
+export class ResponseQueue {
+  private readonly box: RingQueue<QueuedResponse>;
 
   constructor() {
     this.box = new RingQueue();
@@ -55,7 +55,7 @@ export class Answers {
   }
 
   /** Removes and returns the oldest queued response. */
-  take(): Answer | undefined {
+  take(): QueuedResponse | undefined {
     return this.box.shift();
   }
 }

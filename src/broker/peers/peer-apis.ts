@@ -34,7 +34,7 @@ import { writeTxnMarkers } from '../../protocol/generated/write-txn-markers.ts';
 /** The codec of any API, untyped: the sender of a request knows its type. */
 export type PeerApi = Api<object, object>;
 
-const spoken = [
+const peerApiList = [
   addPartitionsToTxn,
   addRaftVoter,
   allocateProducerIds,
@@ -66,7 +66,7 @@ const spoken = [
 ];
 
 const byKey: ReadonlyMap<number, PeerApi> = new Map(
-  spoken.map((api) => [api.key, api as unknown as PeerApi]),
+  peerApiList.map((api) => [api.key, api as unknown as PeerApi]),
 );
 
 export function findPeerApi(apiKey: number): PeerApi | undefined {

@@ -4,7 +4,10 @@
  */
 
 import type { PeerRole } from '../../protocol/config/endpoints.ts';
-import { type SaslCredentials, SaslLogin } from '../../protocol/sasl/sasl-client-authenticator.ts';
+import {
+  SaslClientAuthenticator,
+  type SaslCredentials,
+} from '../../protocol/sasl/sasl-client-authenticator.ts';
 import type { SaltPassword } from '../../protocol/sasl/sasl-work.ts';
 import { SCRAM_NONCE_BYTES } from '../../protocol/sasl/scram-mechanism.ts';
 import { readPeerCredentials } from '../core/authentication/peer-credentials.ts';
@@ -13,7 +16,7 @@ import type { NodeView } from '../node/node-view.ts';
 import type { SaslWorkDone, SaslWorker } from '../security/authentication/sasl-worker.ts';
 import type { Secrets } from '../security/authentication/secrets.ts';
 
-export class PeerLogins {
+export class PeerAuthenticator {
   private readonly node: Pick<NodeView, 'config'>;
   private readonly secrets: Secrets;
   private readonly worker: SaslWorker;
@@ -33,11 +36,11 @@ export class PeerLogins {
    * Starts an authentication, or returns null if the listener has no SASL. Throws a `ConfigError` if this node has no
    * credentials.
    */
-  newLogin(role: PeerRole): SaslLogin | null {
+  newLogin(role: PeerRole): SaslClientAuthenticator | null {
     const credentials = this.credentialsOf(role);
     if (credentials === null) return null;
     const nonce = this.secrets.randomBytes(SCRAM_NONCE_BYTES).toString('base64url');
-    return new SaslLogin(credentials, nonce, this.secrets.areEqual);
+    return new SaslClientAuthenticator(credentials, nonce, this.secrets.areEqual);
   }
 
   listenerNameOf(role: PeerRole): string {

@@ -6,7 +6,7 @@ import { ErrorCode } from '../../protocol/error-codes.ts';
 import { readResponseHeader } from '../../protocol/generated/headers.ts';
 import { ProtocolError } from '../../protocol/protocol-error.ts';
 import { writeRequest } from '../../protocol/request-frame.ts';
-import type { SaslLogin } from '../../protocol/sasl/sasl-client-authenticator.ts';
+import type { SaslClientAuthenticator } from '../../protocol/sasl/sasl-client-authenticator.ts';
 import { WireReader } from '../../protocol/wire-reader.ts';
 import { WireWriter } from '../../protocol/wire-writer.ts';
 import { getPeerApi, type PeerApi } from './peer-apis.ts';
@@ -72,7 +72,7 @@ export class PeerConnection<Tag> {
   /** Whether requests can be sent. They wait until versions are negotiated and authentication is complete. */
   isOpen = false;
   /** The authentication in progress, or null. */
-  login: SaslLogin | null = null;
+  login: SaslClientAuthenticator | null = null;
   /** The time from which the next request triggers re-authentication (KIP-368). */
   renewsAtMs: number = Infinity;
   /** Whether re-authentication is waiting for the requests in flight to complete. */

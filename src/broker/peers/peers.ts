@@ -16,10 +16,13 @@ import type { ApiVersionsResponse } from '../../protocol/generated/api-versions.
 import type { SaslAuthenticateResponse } from '../../protocol/generated/sasl-authenticate.ts';
 import type { SaslHandshakeResponse } from '../../protocol/generated/sasl-handshake.ts';
 import { ProtocolError } from '../../protocol/protocol-error.ts';
-import type { LoginStep, SaslLogin } from '../../protocol/sasl/sasl-client-authenticator.ts';
+import type {
+  AuthenticationStep,
+  SaslClientAuthenticator,
+} from '../../protocol/sasl/sasl-client-authenticator.ts';
 import type { Transport } from '../connections/transport.ts';
 import { findPeerApi } from './peer-apis.ts';
-import type { PeerLogins } from './peer-authenticator.ts';
+import type { PeerAuthenticator } from './peer-authenticator.ts';
 import { PeerBackoff } from './peer-backoff.ts';
 import {
   type AwaitedReply,
@@ -64,14 +67,14 @@ const SETUP_TIMEOUT_MS = 10_000;
  * The fraction of a SASL session's lifetime after which this node re-authenticates. The remainder allows for latency
  * and clock drift (SaslClientAuthenticator).
  */
-const SESSION_SHARE = 0.85;
+const REAUTHENTICATION_FRACTION = 0.85;
 /** The minimum interval between re-authentications that a server accepts. */
 const SESSION_MS_MIN = 1000;
 
 export class Peers<Tag> implements PeerSender<Tag> {
   private readonly transport: Transport;
   private readonly clientId: string;
-  private readonly logins: PeerLogins;
+  private readonly logins: PeerAuthenticator;
   private readonly backoff: PeerBackoff;
   private readonly byKey: Map<string, PeerConnection<Tag>>;
   /** The connections by id, except those that have failed and wait for their backoff to end. */
@@ -83,7 +86,12 @@ export class Peers<Tag> implements PeerSender<Tag> {
   /** The time of the latest `send` or `onDeadlines` call. */
   private nowMs: number;
 
-  constructor(transport: Transport, clientId: string, logins: PeerLogins, logger: BrokerLogger) {
+  constructor(
+    transport: Transport,
+    clientId: string,
+    logins: PeerAuthenticator,
+    logger: BrokerLogger,
+  ) {
     this.transport = transport;
     this.clientId = clientId;
     this.logins = logins;
@@ -161,7 +169,7 @@ export class Peers<Tag> implements PeerSender<Tag> {
   }
 
   /** Describes the response that is expected next on a connection. Returns null if no request is in flight. */
-  awaitedOn(connectionId: number): AwaitedReply | null {
+  nextExpectedResponse(connectionId: number): AwaitedReply | null {
     const connection = this.byId.get(connectionId);
     const next = connection?.inFlight.peek();
     if (connection === undefined || next === undefined) return null;
@@ -245,7 +253,7 @@ export class Peers<Tag> implements PeerSender<Tag> {
   }
 
   private logIn(connection: PeerConnection<Tag>): void {
-    let login: SaslLogin | null;
+    let login: SaslClientAuthenticator | null;
     try {
       login = this.logins.newLogin(connection.role);
     } catch (error) {
@@ -264,7 +272,7 @@ export class Peers<Tag> implements PeerSender<Tag> {
     else this.refuse(connection, 'the node supports no compatible version of the SASL APIs');
   }
 
-  private follow(connection: PeerConnection<Tag>, step: LoginStep): void {
+  private follow(connection: PeerConnection<Tag>, step: AuthenticationStep): void {
     switch (step.kind) {
       case 'authenticate':
         this.askForLogin(connection, ApiKey.SaslAuthenticate, step.request);
@@ -275,7 +283,7 @@ export class Peers<Tag> implements PeerSender<Tag> {
       case 'completed':
         connection.login = null;
         connection.renewsAtMs =
-          this.nowMs + Math.max(SESSION_MS_MIN, step.sessionMs * SESSION_SHARE);
+          this.nowMs + Math.max(SESSION_MS_MIN, step.sessionMs * REAUTHENTICATION_FRACTION);
         this.onOpen(connection);
         return;
       case 'failed':

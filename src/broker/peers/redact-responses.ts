@@ -14,7 +14,7 @@ import type { RecordsData } from '../../protocol/wire-writer.ts';
 import type { KafkaConfig } from '../core/config/kafka-config.ts';
 import { readTokenKey, tokenHmac } from '../core/metadata/delegation-token.ts';
 import type { PasswordRedactor } from '../security/authentication/password-redactor.ts';
-import { hideInBatches } from '../security/authentication/redact-metadata-records.ts';
+import { redactBatches } from '../security/authentication/redact-metadata-records.ts';
 import type { AwaitedReply } from './peer-connection.ts';
 
 /** Matches a delegation token id, which is a Uuid in base64. */
@@ -22,7 +22,7 @@ const TOKEN_ID = /[\w-]{22}/g;
 const CORRELATION_ID_BYTES = 4;
 
 /** Returns a redacted copy of a response frame, or the frame itself if it cannot contain secrets. */
-export function withoutReplySecrets(
+export function redactResponse(
   frame: Buffer,
   { role, apiKey, apiVersion }: AwaitedReply,
   passwords: PasswordRedactor,
@@ -34,7 +34,7 @@ export function withoutReplySecrets(
   const reader = new WireReader(copy);
   try {
     readResponseHeader(reader, responseHeaderVersion(apiKey, apiVersion));
-    hideInBody(reader, apiKey, apiVersion, passwords, config);
+    redactBody(reader, apiKey, apiVersion, passwords, config);
   } catch (error) {
     if (!(error instanceof ProtocolError)) throw error;
     copy.fill(0xff, CORRELATION_ID_BYTES);
@@ -42,7 +42,7 @@ export function withoutReplySecrets(
   return copy;
 }
 
-function hideInBody(
+function redactBody(
   reader: WireReader,
   apiKey: number,
   apiVersion: number,
@@ -50,11 +50,11 @@ function hideInBody(
   config: KafkaConfig,
 ): void {
   const hideMetadata = (records: RecordsData): void => {
-    if (Buffer.isBuffer(records)) hideInBatches(records, passwords);
+    if (Buffer.isBuffer(records)) redactBatches(records, passwords);
   };
   switch (apiKey) {
     case ApiKey.SaslAuthenticate:
-      passwords.inLogin(saslAuthenticate.read(reader, apiVersion).authBytes);
+      passwords.redactSaslMessage(saslAuthenticate.read(reader, apiVersion).authBytes);
       return;
     case ApiKey.Fetch:
       for (const { partitions } of fetch.read(reader, apiVersion).responses) {
@@ -71,7 +71,7 @@ function hideInBody(
       }
       return;
     case ApiKey.Envelope:
-      hideTokens(envelope.read(reader, apiVersion).responseData, readTokenKey(config));
+      redactTokens(envelope.read(reader, apiVersion).responseData, readTokenKey(config));
       return;
     default:
   }
@@ -81,7 +81,7 @@ function hideInBody(
  * Zeroes the HMAC of a new delegation token in a forwarded response. It locates the HMAC by computing it from the token
  * id in the same response.
  */
-function hideTokens(reply: Buffer | null, key: Buffer | null): void {
+function redactTokens(reply: Buffer | null, key: Buffer | null): void {
   if (reply === null || key === null) return;
   for (const [id] of reply.toString('latin1').matchAll(TOKEN_ID)) {
     const secret = tokenHmac(key, id);

@@ -9,7 +9,7 @@ import { findPositionSync, type Segment } from '../log/segments/segment.ts';
 import { decodeMetadataBatch, type MetadataBatch } from '../storage/metadata-batch.ts';
 import { StorageError } from '../storage/storage-format.ts';
 
-const PIECE_BYTES = 1024 * 1024;
+const CHUNK_BYTES = 1024 * 1024;
 
 /** Yields the batches from the one that contains `startOffset` to the end of the log. */
 export function* readMetadataLogSync(log: Log, startOffset: number): Generator<MetadataBatch> {
@@ -25,7 +25,7 @@ function* readSegmentSync(
   startOffset: number,
 ): Generator<MetadataBatch> {
   let positionBytes = findPositionSync(segment, startOffset, null);
-  let pieceBytes = PIECE_BYTES;
+  let pieceBytes = CHUNK_BYTES;
   while (positionBytes < segment.sizeBytes) {
     const sizeBytes = Math.min(pieceBytes, segment.sizeBytes - positionBytes);
     // Each chunk gets a new buffer, because the records of an open metadata transaction are views of it.
@@ -49,7 +49,7 @@ function* readSegmentSync(
       pieceBytes = batchSizeBytes(piece, 0);
       if (positionBytes + pieceBytes > segment.sizeBytes) throw damaged(segment, positionBytes);
     } else {
-      pieceBytes = PIECE_BYTES;
+      pieceBytes = CHUNK_BYTES;
     }
     positionBytes += at;
   }

@@ -31,7 +31,7 @@ export type CommittedBatch = {
 /** The payload of a batch that was fetched from another replica. */
 export type FetchedBatch = { readonly bytes: Buffer; readonly batch: MetadataBatch };
 
-export class MetadataTail {
+export class MetadataLogTail {
   /** The `metadata.version` that determines the record versions that a leader writes. */
   metadataVersion: number;
   private readonly log: Log;

@@ -86,7 +86,7 @@ export class MetadataSnapshots {
     this.writing = { content, encoder: new SnapshotEncoder(content), sizeBytes: 0 };
   }
 
-  giveUp(): void {
+  abortWrite(): void {
     this.writing = null;
   }
 

@@ -1,6 +1,6 @@
 /**
  * Runs the Raft state machine (core/raft) on the metadata log. The host passes it one command at a time and performs
- * its effects in order (`raft-command.ts` explains why the order matters). Decoded batches wait in `MetadataTail` until
+ * its effects in order (`raft-command.ts` explains why the order matters). Decoded batches wait in `MetadataLogTail` until
  * the high watermark passes them, and only then reach the metadata loader and the controller.
  *
  * Invariant: core/raft learns that data is durable only through `flushed`, after the disk has confirmed the fsync.
@@ -19,8 +19,8 @@ import {
   leaderEpochOf,
   leaderOf,
   type QuorumDescription,
-  type QuorumStanding,
-  standingOf,
+  type QuorumStatus,
+  quorumStatusOf,
   votersBefore,
 } from '../core/raft/describe-quorum.ts';
 import { decide, newRaft } from '../core/raft/raft.ts';
@@ -32,7 +32,7 @@ import type {
 } from '../core/raft/raft-command.ts';
 import type { RaftRequest, SnapshotId } from '../core/raft/raft-message.ts';
 import type { Raft } from '../core/raft/raft-state.ts';
-import { refusalOfUpgrade } from '../core/raft/voters/kraft-version.ts';
+import { checkKraftVersionUpgrade } from '../core/raft/voters/kraft-version.ts';
 import { endpointNamed, type VoterSet } from '../core/raft/voters/voter-set.ts';
 import type { Disk } from '../log/disk.ts';
 import type { Log } from '../log/log.ts';
@@ -42,7 +42,7 @@ import type { PeerAddress } from '../peers/peer-connection.ts';
 import { readQuorumState, writeQuorumState } from '../storage/quorum-state.ts';
 import { StorageError } from '../storage/storage-format.ts';
 import { metadataLogFailed, writeOrHalt } from './metadata-log.ts';
-import { type CommittedBatch, MetadataTail } from './metadata-log-tail.ts';
+import { type CommittedBatch, MetadataLogTail } from './metadata-log-tail.ts';
 import { type LoadedSnapshot, MetadataSnapshots } from './metadata-snapshots.ts';
 import { QuorumLatencies } from './quorum-latencies.ts';
 import { QuorumLogView } from './quorum-log-view.ts';
@@ -91,7 +91,7 @@ export class QuorumHost {
    */
   private readonly commands: RaftCommand[];
   private isDeciding: boolean;
-  private readonly tail: MetadataTail;
+  private readonly tail: MetadataLogTail;
   private readonly replies: QuorumReplies;
   private installedSnapshot: LoadedSnapshot | null;
   private reportedFlushedEndOffset: number;
@@ -127,7 +127,7 @@ export class QuorumHost {
     this.out = [];
     this.commands = [];
     this.isDeciding = false;
-    this.tail = new MetadataTail(log);
+    this.tail = new MetadataLogTail(log);
     this.replies = new QuorumReplies(log, this.snapshots);
     this.nowMs = nowMs;
     this.wallMs = wallMs;
@@ -170,7 +170,7 @@ export class QuorumHost {
 
   /** The reason why `upgradeKraftVersion` would fail, or null if it would succeed. */
   get kraftUpgradeRefusal(): string | null {
-    return refusalOfUpgrade(this.raft, KRAFT_VERSION_LATEST);
+    return checkKraftVersionUpgrade(this.raft, KRAFT_VERSION_LATEST);
   }
 
   get voterIds(): readonly number[] {
@@ -198,8 +198,8 @@ export class QuorumHost {
     return this.schedule.lastSnapshotAtMs;
   }
 
-  standing(): QuorumStanding {
-    return standingOf(this.raft);
+  status(): QuorumStatus {
+    return quorumStatusOf(this.raft);
   }
 
   lastFetchAtMs(nodeId: number): number {
@@ -449,7 +449,7 @@ export class QuorumHost {
 
   private installSnapshot(snapshotId: SnapshotId): void {
     // Abandon any local snapshot in progress, because it is older than the one fetched from the leader.
-    this.snapshots.giveUp();
+    this.snapshots.abortWrite();
     const snapshot = this.snapshots.install(snapshotId);
     if (snapshot === null) {
       this.loadErrorCount++;

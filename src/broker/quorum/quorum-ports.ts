@@ -10,7 +10,7 @@ import type { RaftBatch, RaftRequest, RaftResponse } from '../core/raft/raft-mes
 import { toWireRequest } from '../core/raft/raft-wire-request.ts';
 import { fromWireResponse, toWireResponse } from '../core/raft/raft-wire-response.ts';
 import type { NodeView } from '../node/node-view.ts';
-import type { Answers } from '../node/response-queue.ts';
+import type { ResponseQueue } from '../node/response-queue.ts';
 import type { PeerAddress } from '../peers/peer-connection.ts';
 import type { PeerOutcome, PeerSender } from '../peers/peers.ts';
 import { decodeMetadataBatch } from '../storage/metadata-batch.ts';
@@ -32,7 +32,7 @@ const SLACK_MS = 1000;
 export function quorumPorts(
   node: NodeView,
   peers: PeerSender<RaftTag>,
-  answers: Answers,
+  answers: ResponseQueue,
 ): QuorumPorts {
   return {
     send(address: PeerAddress, request: RaftRequest, correlationId: number): void {

@@ -7,13 +7,13 @@ import type { RaftRequest, RaftResponse } from '../core/raft/raft-message.ts';
 import type { Log } from '../log/log.ts';
 import type { MetadataSnapshots } from './metadata-snapshots.ts';
 
-export type AskedRequest = {
+export type InboundRequest = {
   readonly ticket: number;
   readonly listenerName: string;
   readonly request: RaftRequest;
 };
 
-type ParkedRead = AskedRequest & { readonly readId: number };
+type ParkedRead = InboundRequest & { readonly readId: number };
 
 export type ReplyPort = {
   /** Sends a response. `data` is the records of a Fetch response, or the bytes of a FetchSnapshot response. */
@@ -21,13 +21,13 @@ export type ReplyPort = {
 };
 
 /** A shared empty result, because `takeRead` is called in every tick. */
-const NONE: readonly AskedRequest[] = [];
+const NONE: readonly InboundRequest[] = [];
 
 export class QuorumReplies {
   private readonly log: Log;
   private readonly snapshots: MetadataSnapshots;
   private readonly parkedReads: ParkedRead[];
-  private readonly askedByTicket: Map<number, AskedRequest>;
+  private readonly askedByTicket: Map<number, InboundRequest>;
 
   constructor(log: Log, snapshots: MetadataSnapshots) {
     this.log = log;
@@ -36,7 +36,7 @@ export class QuorumReplies {
     this.askedByTicket = new Map();
   }
 
-  begin(asked: AskedRequest): void {
+  begin(asked: InboundRequest): void {
     this.askedByTicket.set(asked.ticket, asked);
   }
 
@@ -51,7 +51,7 @@ export class QuorumReplies {
   }
 
   /** Removes and returns the requests whose reads have completed, so that they can be resubmitted. */
-  takeRead(completedReads: readonly { readonly readId: number }[]): readonly AskedRequest[] {
+  takeRead(completedReads: readonly { readonly readId: number }[]): readonly InboundRequest[] {
     if (completedReads.length === 0 || this.parkedReads.length === 0) return NONE;
     const isRead = (parked: ParkedRead): boolean =>
       completedReads.some(({ readId }) => readId === parked.readId);

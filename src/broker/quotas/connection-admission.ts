@@ -20,7 +20,7 @@ import type { NodeView } from '../node/node-view.ts';
  * The connections of one listener that wait for admission, in arrival order. A connection that closes is removed
  * immediately, so the queue is never longer than the number of open connections.
  */
-type Line = {
+type AdmissionQueue = {
   readonly quotas: ConnectionQuotas;
   /** Whether the node-wide rate applies to this listener. */
   readonly isRated: boolean;
@@ -43,7 +43,7 @@ export class ConnectionAdmission {
   private readonly connections: Connections;
   private readonly ofClients: ConnectionQuotas;
   private readonly ofControllers: ConnectionQuotas;
-  private readonly lines: Map<string, Line>;
+  private readonly lines: Map<string, AdmissionQueue>;
   /** The number of connections in all queues, which is usually 0. */
   private waitingCount: number;
   private readonly closing: DeadlineHeap<number>;
@@ -77,7 +77,7 @@ export class ConnectionAdmission {
     }
   }
 
-  private lineOf(listenerName: string): Line {
+  private lineOf(listenerName: string): AdmissionQueue {
     let line = this.lines.get(listenerName);
     if (line !== undefined) return line;
     const { config, nowMs } = this.node;
@@ -159,7 +159,7 @@ export class ConnectionAdmission {
     return deadlineMs;
   }
 
-  private advanceLine(line: Line, nowMs: number): void {
+  private advanceLine(line: AdmissionQueue, nowMs: number): void {
     const { connections, quotas } = line;
     for (const connection of connections) {
       if (line.firstAtMs < 0) {
@@ -174,7 +174,11 @@ export class ConnectionAdmission {
     }
   }
 
-  private serve(connection: Connection, { quotas, rate, isRated }: Line, nowMs: number): void {
+  private serve(
+    connection: Connection,
+    { quotas, rate, isRated }: AdmissionQueue,
+    nowMs: number,
+  ): void {
     const { connectionId, remoteAddress } = connection.requester;
     const refusedMs = quotas.recordAddress(remoteAddress, nowMs);
     if (refusedMs === 0) {

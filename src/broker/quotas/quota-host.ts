@@ -10,7 +10,7 @@ import type { ReplySlot } from '../connections/connection.ts';
 import type { Connections } from '../connections/connections.ts';
 import type { RequestContext } from '../connections/request-context.ts';
 import { clientQuotaLimits } from '../core/quota/client-quota-limits.ts';
-import { ClientMeters } from '../core/quota/client-quota-sensors.ts';
+import { ClientQuotaSensors } from '../core/quota/client-quota-sensors.ts';
 import type { MutationQuota } from '../core/quota/mutation-quota.ts';
 import { TokenBucket } from '../core/quota/token-bucket.ts';
 import { type QuotaWindows, WindowedRate } from '../core/quota/windowed-rate.ts';
@@ -50,10 +50,10 @@ export class QuotaHost {
   private readonly node: NodeView;
   private readonly connections: Connections;
   private readonly windows: QuotaWindows;
-  private readonly produce: ClientMeters<WindowedRate>;
-  private readonly fetch: ClientMeters<WindowedRate>;
-  private readonly request: ClientMeters<WindowedRate>;
-  private readonly mutations: ClientMeters<TokenBucket>;
+  private readonly produce: ClientQuotaSensors<WindowedRate>;
+  private readonly fetch: ClientQuotaSensors<WindowedRate>;
+  private readonly request: ClientQuotaSensors<WindowedRate>;
+  private readonly mutations: ClientQuotaSensors<TokenBucket>;
   /** The ids of the throttled connections, by the end of their throttle time. */
   private readonly throttled: DeadlineHeap<number>;
 
@@ -80,10 +80,10 @@ export class QuotaHost {
     this.node = node;
     this.connections = connections;
     this.windows = windows;
-    this.produce = new ClientMeters(newRate);
-    this.fetch = new ClientMeters(newRate);
-    this.request = new ClientMeters(newRate);
-    this.mutations = new ClientMeters(
+    this.produce = new ClientQuotaSensors(newRate);
+    this.fetch = new ClientQuotaSensors(newRate);
+    this.request = new ClientQuotaSensors(newRate);
+    this.mutations = new ClientQuotaSensors(
       (limit, nowMs) => new TokenBucket(mutationWindows, limit, nowMs),
     );
     this.throttled = new DeadlineHeap();
@@ -261,7 +261,7 @@ export class QuotaHost {
   }
 
   private recordBytes(
-    meters: ClientMeters<WindowedRate>,
+    meters: ClientQuotaSensors<WindowedRate>,
     { principal, clientId }: ReplySlot,
     sizeBytes: number,
   ): number {

@@ -40,7 +40,7 @@ export class ReplicationThrottle {
    * Returns whether the replica is listed as throttled and the replication rate is over its limit. The caller then
    * delays the replica, unless it is in the ISR.
    */
-  holds(partition: ThrottledReplica, nowMs: number): boolean {
+  shouldThrottle(partition: ThrottledReplica, nowMs: number): boolean {
     return this.names(partition) && this.rate.measure(nowMs) > this.rate.limit;
   }
 

@@ -7,14 +7,14 @@ import {
   BLOCK_HEADER_BYTES,
   BLOCK_NUMBERS_BYTES,
   CHUNK_BYTES,
-  FIRST_WORDS,
+  FILE_SIGNATURE,
   FORMAT,
-  LENT,
+  ZERO_COPY_FLAG,
 } from './event-writer.ts';
 
 const FLOAT_BYTES = 8;
 const FIRST_LINE_BYTES_MAX = 32;
-const FIRST_LINE = new RegExp(`^${FIRST_WORDS}(\\d+)\n`);
+const FIRST_LINE = new RegExp(`^${FILE_SIGNATURE}(\\d+)\n`);
 
 /** The recording ends in the middle of an event, because the process was killed or the disk was full. */
 export class RecordingCutError extends Error {
@@ -115,8 +115,8 @@ export class EventReader {
     const isHeader = crc32c(header, 0, BLOCK_NUMBERS_BYTES) === header.readUInt32LE(8);
     if (!isHeader) throw new RecordingDamagedError(positionBytes);
     const sizeField = header.readUInt32LE(0);
-    const isLent = sizeField >= LENT;
-    const sizeBytes = isLent ? sizeField - LENT : sizeField;
+    const isLent = sizeField >= ZERO_COPY_FLAG;
+    const sizeBytes = isLent ? sizeField - ZERO_COPY_FLAG : sizeField;
     const block = isLent ? Buffer.allocUnsafe(sizeBytes) : memory.subarray(0, sizeBytes);
     const contentAt = positionBytes + BLOCK_HEADER_BYTES;
     if (readWhole(this.file, block, contentAt) < sizeBytes) return false;

@@ -9,8 +9,8 @@ import type { RecordingFile } from './recording-file.ts';
 
 /** Format version in the first line of the file. It is incremented when older releases cannot read the format. */
 export const FORMAT = 3;
-export const FIRST_WORDS = 'odradek recording ';
-const FIRST_LINE = `${FIRST_WORDS}${FORMAT}\n`;
+export const FILE_SIGNATURE = 'odradek recording ';
+const FIRST_LINE = `${FILE_SIGNATURE}${FORMAT}\n`;
 /** A block header has three 4-byte fields: the content size, the content checksum, and a checksum of those two. */
 export const BLOCK_HEADER_BYTES = 12;
 /** Size of the header fields that the header checksum covers. */
@@ -18,7 +18,7 @@ export const BLOCK_NUMBERS_BYTES = 8;
 /**
  * Flag in the size field of a block that was written without a copy or checksum. Record batches have their own CRCs.
  */
-export const LENT: number = 2 ** 31;
+export const ZERO_COPY_FLAG: number = 2 ** 31;
 /** Size of a write buffer, small enough to stay in the CPU cache. */
 export const CHUNK_BYTES: number = 256 * 1024;
 /** Maximum encoded size of a number: ten bytes for an integer, nine for any other number. */
@@ -109,7 +109,7 @@ export class EventWriter {
   lend(source: Uint8Array, onWritten: () => void): void {
     this.endBlock();
     this.reserve(0);
-    this.appendBlock(source.length + LENT, 0);
+    this.appendBlock(source.length + ZERO_COPY_FLAG, 0);
     this.file.append(source, onWritten);
   }
 

@@ -5,10 +5,10 @@ import type { ConnectionInfo } from '../../broker/connections/transport.ts';
 import { findBatchHeaders } from '../../broker/inspect/batch-headers.ts';
 import type { Intervention } from '../../broker/interventions.ts';
 import type { BrokerOptions } from '../../broker/node-parts.ts';
-import type { HandedClient } from '../connection-handover.ts';
-import { withoutReplySecrets } from '../peers/redact-responses.ts';
+import type { HandoverClient } from '../connection-handover.ts';
+import { redactResponse } from '../peers/redact-responses.ts';
 import type { PasswordRedactor } from '../security/authentication/password-redactor.ts';
-import { withoutSecrets } from '../security/authentication/redact-requests.ts';
+import { redactRequest } from '../security/authentication/redact-requests.ts';
 import type { RecordingTape } from './recording-tape.ts';
 import { Action, Entry } from './tape.ts';
 
@@ -42,7 +42,7 @@ export class RecordedBroker extends Broker {
     writer.number(wallMs);
     return this.tape.enter(() => {
       const deadlineMs = super.tick(nowMs, wallMs);
-      this.tape.does(Action.sleep, deadlineMs);
+      this.tape.output(Action.sleep, deadlineMs);
       return deadlineMs;
     });
   }
@@ -69,15 +69,15 @@ export class RecordedBroker extends Broker {
 
   private withoutSecrets(connectionId: number, frame: Buffer): Buffer {
     if (connectionId < 0) {
-      const awaited = this.peers.awaitedOn(connectionId);
+      const awaited = this.peers.nextExpectedResponse(connectionId);
       // The broker does not read an unexpected response, so record zeros.
       if (awaited === null) return Buffer.alloc(frame.length);
-      return withoutReplySecrets(frame, awaited, this.passwords, this.config);
+      return redactResponse(frame, awaited, this.passwords, this.config);
     }
     const { session = null } = this.connections.find(connectionId) ?? {};
-    if (session?.takesRawToken !== true) return withoutSecrets(frame, this.passwords, this);
+    if (session?.takesRawToken !== true) return redactRequest(frame, this.passwords, this);
     const token = Buffer.from(frame);
-    this.passwords.inLogin(token);
+    this.passwords.redactSaslMessage(token);
     return token;
   }
 
@@ -139,11 +139,11 @@ export class RecordedBroker extends Broker {
     this.tape.enter(() => super.intervene(intervention));
   }
 
-  override takeClients(clients: readonly HandedClient[]): void {
+  override takeClients(clients: readonly HandoverClient[]): void {
     this.tape.writer.byte(Entry.takeClients);
     const noted = clients.map((client) => ({
       ...client,
-      frames: client.frames.map((frame) => withoutSecrets(frame, this.passwords, this)),
+      frames: client.frames.map((frame) => redactRequest(frame, this.passwords, this)),
     }));
     this.tape.writer.value(noted);
     this.tape.enter(() => super.takeClients(clients));

@@ -3,12 +3,12 @@
  * length of each other event is derived from its code, and the event is skipped.
  */
 import { assert } from '../../base/assert.ts';
-import type { HandedClient } from '../connection-handover.ts';
+import type { HandoverClient } from '../connection-handover.ts';
 import { skipSamples } from './chunk-sample.ts';
 import { EventReader, RecordingCutError, RecordingDamagedError } from './event-reader.ts';
 import type { RecordedStart } from './recorder.ts';
 import { ReplayTape } from './replay-tape.ts';
-import { Action, Answer, codeName, Entry, THREW } from './tape.ts';
+import { Action, codeName, Entry, PortResult, THREW } from './tape.ts';
 
 export type RecordedFrame = {
   /** The connection of the frame. A negative id means that the frame is a response from another node. */
@@ -78,22 +78,22 @@ const SKIP_BY_CODE: ReadonlyMap<number, Skip> = new Map<number, Skip>([
   [Entry.closeFile, nothing],
   [Entry.askShutDown, nothing],
   [Entry.turnedAway, bytes],
-  // The payload of an `Answer` is a number, unless it is overridden below.
-  ...Object.values(Answer).map((code): [number, Skip] => [code, number]),
+  // The payload of an `PortResult` is a number, unless it is overridden below.
+  ...Object.values(PortResult).map((code): [number, Skip] => [code, number]),
   [
-    Answer.diskRead,
+    PortResult.diskRead,
     (reader) => {
       reader.take(Math.max(0, reader.number()));
     },
   ],
-  [Answer.diskList, bytes],
-  [Answer.diskReadFile, bytes],
-  [Answer.diskCompletions, valueAbove(0)],
-  [Answer.secret, bytes],
-  [Answer.loginsDone, flagOrValue],
-  [Answer.faultOnRequest, valueAbove(1)],
-  [Answer.faultOnAnswer, valueAbove(1)],
-  [Answer.faultsDue, valueAbove(0)],
+  [PortResult.diskList, bytes],
+  [PortResult.diskReadFile, bytes],
+  [PortResult.diskCompletions, valueAbove(0)],
+  [PortResult.secret, bytes],
+  [PortResult.loginsDone, flagOrValue],
+  [PortResult.faultOnRequest, valueAbove(1)],
+  [PortResult.faultOnAnswer, valueAbove(1)],
+  [PortResult.faultsDue, valueAbove(0)],
   [Action.sleep, number],
   [Action.send, numberAndSamples],
   [Action.closeConnection, number],
@@ -142,7 +142,7 @@ function* framesOf(reader: EventReader): Generator<RecordedFrame> {
     } else if (code === Entry.frame) {
       yield { connectionId: reader.number(), frame: tape.takeFrame(), tickCount, wallMs };
     } else if (code === Entry.takeClients) {
-      const clients = reader.value<readonly HandedClient[]>();
+      const clients = reader.value<readonly HandoverClient[]>();
       // Yield the requests that a broker instance inherited only for the first instance in the recording. For later
       // instances, the same frames were already yielded when they arrived.
       if (machineCount > 1) continue;

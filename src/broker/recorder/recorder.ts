@@ -16,8 +16,8 @@ import { RecordingTape } from './recording-tape.ts';
 import { Entry } from './tape.ts';
 import type { DiskTraits } from './taped-disk.ts';
 import { tapedOptions } from './taped-ports.ts';
-import { OwnFiles } from './written-files.ts';
-import { LentFrames } from './zero-copy-frames.ts';
+import { WrittenFiles } from './written-files.ts';
+import { ZeroCopyFrames } from './zero-copy-frames.ts';
 
 const KEY_BYTES = 32;
 /** Suffix of the older file of a size-limited recording. A full file is renamed to it, as in log rotation. */
@@ -59,7 +59,7 @@ export class Recorder {
   /** Size at which the recording file is rotated, not counting startup data. `Infinity` if there is no size limit. */
   private readonly partBytesMax: number;
   private readonly passwords: PasswordRedactor;
-  private readonly lentFrames: LentFrames;
+  private readonly lentFrames: ZeroCopyFrames;
   /** The recording file that is being written. Null after `close`, or if a rotation could not open the next file. */
   private part: Part | null;
   /** One promise for each finished recording file that still has writes in flight. `close` waits for them. */
@@ -74,7 +74,7 @@ export class Recorder {
     this.logger = logger;
     this.partBytesMax = sizeBytesMax / 2;
     this.passwords = new PasswordRedactor(systemSecrets.randomBytes(KEY_BYTES));
-    this.lentFrames = new LentFrames();
+    this.lentFrames = new ZeroCopyFrames();
     this.ending = new Set();
     this.part = null;
     try {
@@ -187,7 +187,7 @@ export class Recorder {
       nowMs,
       wallMs,
       seed,
-      properties: this.passwords.inProperties(config.staticProperties),
+      properties: this.passwords.redactProperties(config.staticProperties),
       hostName: config.hostName,
       endPoints,
       controllerEndPoints,
@@ -202,7 +202,7 @@ export class Recorder {
     writer.byte(Entry.start);
     writer.value(start);
     const tape = new RecordingTape(writer, this.lentFrames);
-    const taped = tapedOptions(tape, options, new OwnFiles(), start, this.passwords);
+    const taped = tapedOptions(tape, options, new WrittenFiles(), start, this.passwords);
     return tape.enter(() => new RecordedBroker(tape, this.passwords, taped, nowMs, wallMs));
   }
 

@@ -5,8 +5,8 @@
 import { assert } from '../../base/assert.ts';
 import { writeSamples } from './chunk-sample.ts';
 import type { EventWriter } from './event-writer.ts';
-import { type ActionCode, type AnswerCode, Entry, type Tape, THREW } from './tape.ts';
-import { LentFrames } from './zero-copy-frames.ts';
+import { type ActionCode, Entry, type PortResultCode, type Tape, THREW } from './tape.ts';
+import { ZeroCopyFrames } from './zero-copy-frames.ts';
 
 /** A serializable error. It loses its class but keeps Node's properties, such as `code` and `path`. */
 export type PlainError = { readonly message: string };
@@ -15,14 +15,14 @@ export class RecordingTape implements Tape {
   readonly writer: EventWriter;
   /** Whether the broker's state machine is executing. */
   private isInside = false;
-  private readonly lentFrames: LentFrames;
+  private readonly lentFrames: ZeroCopyFrames;
 
   /**
    * Creates the recorder of one broker instance's events. `lentFrames` tracks the request buffers that are still being
    * written to the recording. All instances of a process share it, because a new instance takes over the requests of
    * the previous one.
    */
-  constructor(writer: EventWriter, lentFrames: LentFrames = new LentFrames()) {
+  constructor(writer: EventWriter, lentFrames: ZeroCopyFrames = new ZeroCopyFrames()) {
     this.writer = writer;
     this.lentFrames = lentFrames;
   }
@@ -71,7 +71,7 @@ export class RecordingTape implements Tape {
     this.lentFrames.release(frame, free);
   }
 
-  does(action: ActionCode, what: number | string): void {
+  output(action: ActionCode, what: number | string): void {
     if (!this.isInside) return;
     const { writer } = this;
     writer.byte(action);
@@ -79,13 +79,13 @@ export class RecordingTape implements Tape {
     else writer.bytes(Buffer.from(what));
   }
 
-  doesWith(action: ActionCode, what: number | string, chunks: readonly Uint8Array[]): void {
+  outputWithBytes(action: ActionCode, what: number | string, chunks: readonly Uint8Array[]): void {
     if (!this.isInside) return;
-    this.does(action, what);
+    this.output(action, what);
     writeSamples(this.writer, chunks);
   }
 
-  number(answer: AnswerCode, ask: () => number): number {
+  number(answer: PortResultCode, ask: () => number): number {
     if (!this.isInside) return ask();
     const value = this.asked(answer, ask);
     this.writer.byte(answer);
@@ -93,7 +93,7 @@ export class RecordingTape implements Tape {
     return value;
   }
 
-  value<Value>(answer: AnswerCode, ask: () => Value, hide?: (value: Value) => Value): Value {
+  value<Value>(answer: PortResultCode, ask: () => Value, hide?: (value: Value) => Value): Value {
     if (!this.isInside) return ask();
     const value = this.asked(answer, ask);
     this.writer.byte(answer);
@@ -102,7 +102,7 @@ export class RecordingTape implements Tape {
   }
 
   read(
-    answer: AnswerCode,
+    answer: PortResultCode,
     target: Uint8Array,
     ask: () => number | null,
     hide?: (bytes: Uint8Array) => Uint8Array,
@@ -124,7 +124,7 @@ export class RecordingTape implements Tape {
     };
   }
 
-  private asked<Value>(answer: AnswerCode, ask: () => Value): Value {
+  private asked<Value>(answer: PortResultCode, ask: () => Value): Value {
     try {
       return ask();
     } catch (error) {

@@ -8,9 +8,9 @@ import { errorFrom } from './recording-tape.ts';
 import {
   Action,
   type ActionCode,
-  type AnswerCode,
   codeName,
   Entry,
+  type PortResultCode,
   type Tape,
   THREW,
 } from './tape.ts';
@@ -61,7 +61,7 @@ export class ReplayTape implements Tape {
     free();
   }
 
-  does(action: ActionCode, what: number | string): void {
+  output(action: ActionCode, what: number | string): void {
     if (!this.isInside) return;
     this.trying(() => {
       const text = this.compare(action, what);
@@ -69,7 +69,7 @@ export class ReplayTape implements Tape {
     });
   }
 
-  doesWith(action: ActionCode, what: number | string, chunks: readonly Uint8Array[]): void {
+  outputWithBytes(action: ActionCode, what: number | string, chunks: readonly Uint8Array[]): void {
     if (!this.isInside) return;
     this.trying(() => {
       const text = this.compare(action, what);
@@ -82,17 +82,17 @@ export class ReplayTape implements Tape {
     });
   }
 
-  number(answer: AnswerCode, ask: () => number): number {
+  number(answer: PortResultCode, ask: () => number): number {
     if (!this.isInside) return ask();
     return this.answered(answer, () => this.reader.number());
   }
 
-  value<Value>(answer: AnswerCode, ask: () => Value): Value {
+  value<Value>(answer: PortResultCode, ask: () => Value): Value {
     if (!this.isInside) return ask();
     return this.answered(answer, () => this.reader.value<Value>());
   }
 
-  read(answer: AnswerCode, target: Uint8Array, ask: () => number | null): number | null {
+  read(answer: PortResultCode, target: Uint8Array, ask: () => number | null): number | null {
     if (!this.isInside) return ask();
     return this.answered(answer, () => {
       const sizeBytes = this.reader.number();
@@ -124,7 +124,7 @@ export class ReplayTape implements Tape {
     return Object.is(then, what) ? null : `the recording has ${codeName(action)} ${then}`;
   }
 
-  private answered<Value>(answer: AnswerCode, read: () => Value): Value {
+  private answered<Value>(answer: PortResultCode, read: () => Value): Value {
     const { reader } = this;
     const failure = this.trying(() => {
       let code = reader.byte();

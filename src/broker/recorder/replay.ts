@@ -13,7 +13,7 @@ import type { ReplayEnding } from './replay-ending.ts';
 import { DivergenceError, ReplayTape } from './replay-tape.ts';
 import { replayedOptions } from './replayed-options.ts';
 import { Action, codeName, Entry, type EntryCode } from './tape.ts';
-import { TemporaryBytes } from './temp-file-store.ts';
+import { TempFileStore } from './temp-file-store.ts';
 import type { ReplayWatcher } from './watched-fault-port.ts';
 
 export class Replay {
@@ -31,7 +31,7 @@ export class Replay {
   isClosing = false;
   private readonly reader: EventReader;
   private readonly watcher: ReplayWatcher;
-  private readonly written: TemporaryBytes;
+  private readonly written: TempFileStore;
   private readonly requests: RecentRequests;
   private tape: ReplayTape;
   /**
@@ -49,7 +49,7 @@ export class Replay {
   constructor(path: string, watcher: ReplayWatcher = {}) {
     this.reader = new EventReader(path);
     this.watcher = watcher;
-    this.written = new TemporaryBytes();
+    this.written = new TempFileStore();
     this.requests = new RecentRequests();
     this.tape = new ReplayTape(this.reader);
     this.broker = null;
@@ -175,7 +175,7 @@ export class Replay {
     this.wallMs = wallMs;
     const { broker } = this;
     if (broker === null) throw unexpected(Entry.tick);
-    this.enter(() => this.tape.does(Action.sleep, broker.tick(nowMs, wallMs)));
+    this.enter(() => this.tape.output(Action.sleep, broker.tick(nowMs, wallMs)));
     this.tickCount++;
   }
 

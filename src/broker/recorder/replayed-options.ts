@@ -16,7 +16,7 @@ import type { RecordedStart } from './recorder.ts';
 import type { Tape } from './tape.ts';
 import { tapedOptions } from './taped-ports.ts';
 import { type ReplayWatcher, WatchedFaultPort } from './watched-fault-port.ts';
-import { OwnFiles, type WrittenBytes } from './written-files.ts';
+import { type WrittenBytes, WrittenFiles } from './written-files.ts';
 
 /** A SASL worker that does nothing, because a replay reads the authentication results from the recording. */
 const IDLE_WORKER: SaslWorker = { start: () => {}, hasDone: false, takeDone: () => [] };
@@ -58,7 +58,7 @@ export function replayedOptions(
   };
   // Any redaction key works here: the replay only locates secrets, whose values were redacted when they were recorded.
   const passwords = hidesSecrets === true ? new PasswordRedactor(Buffer.alloc(1)) : null;
-  const taped = tapedOptions(tape, options, new OwnFiles(written), start, passwords);
+  const taped = tapedOptions(tape, options, new WrittenFiles(written), start, passwords);
   const isWatched = watcher.onRequest !== undefined || watcher.onAnswer !== undefined;
   if (!isWatched) return taped;
   return { ...taped, faultPort: new WatchedFaultPort(watcher, taped.faultPort ?? null) };

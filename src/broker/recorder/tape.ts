@@ -7,7 +7,7 @@
  * - `Entry`: a call into the broker. This covers startup (config, endpoints and random seed), transport events
  *   (connections, frames from clients and other nodes, disconnects), the two clock values of each tick, the steps of
  *   shutdown, connections above a limit, and a test's interventions between ticks.
- * - `Answer`: the result of a port call. This covers the disk (names, sizes, bytes read, write status, completions,
+ * - `PortResult`: the result of a port call. This covers the disk (names, sizes, bytes read, write status, completions,
  *   failures), the transport (ids of outgoing connections, unsent bytes), keys and nonces, results of asynchronous
  *   authentication, key store errors, the quota stopwatch, and injected faults.
  *
@@ -52,7 +52,7 @@ export const Entry = {
   takeClients: 19,
 } as const;
 
-export const Answer = {
+export const PortResult = {
   diskOpen: 32,
   diskClose: 33,
   diskSize: 34,
@@ -109,10 +109,10 @@ export const Action = {
 } as const;
 
 export type EntryCode = (typeof Entry)[keyof typeof Entry];
-export type AnswerCode = (typeof Answer)[keyof typeof Answer];
+export type PortResultCode = (typeof PortResult)[keyof typeof PortResult];
 export type ActionCode = (typeof Action)[keyof typeof Action];
 
-/** Flag that is added to an `Answer` code in the recording if the I/O call threw an error instead of returning. */
+/** Flag that is added to an `PortResult` code in the recording if the I/O call threw an error instead of returning. */
 export const THREW = 0x80;
 
 export interface Tape {
@@ -120,28 +120,28 @@ export interface Tape {
    * Records an output of the broker or, in a replay, checks that it matches the recording. `what` identifies the
    * output: a connection id, a file path or a time.
    */
-  does(action: ActionCode, what: number | string): void;
+  output(action: ActionCode, what: number | string): void;
   /**
-   * Like `does`, for an output that carries bytes. For a long chunk, only both ends are recorded in full; its middle is
+   * Like `output`, for an output that carries bytes. For a long chunk, only both ends are recorded in full; its middle is
    * reduced to a checksum or omitted (`chunk-sample.ts`).
    */
-  doesWith(action: ActionCode, what: number | string, chunks: readonly Uint8Array[]): void;
+  outputWithBytes(action: ActionCode, what: number | string, chunks: readonly Uint8Array[]): void;
   /**
    * While recording, calls `ask` and records the number that it returns. In a replay, returns the recorded number
    * instead. Errors from `ask` are recorded and rethrown in both cases, as they are by `value` and `read`.
    */
-  number(answer: AnswerCode, ask: () => number): number;
+  number(answer: PortResultCode, ask: () => number): number;
   /**
    * Like `number`, for a result that is a string, a buffer, or an array, map or object of such values. `hide` redacts
    * the recorded copy.
    */
-  value<Value>(answer: AnswerCode, ask: () => Value, hide?: (value: Value) => Value): Value;
+  value<Value>(answer: PortResultCode, ask: () => Value, hide?: (value: Value) => Value): Value;
   /**
    * Records or plays back a read. `ask` fills `target` and returns the byte count, or null if the read would block.
    * `hide` redacts the recorded copy.
    */
   read(
-    answer: AnswerCode,
+    answer: PortResultCode,
     target: Uint8Array,
     ask: () => number | null,
     hide?: (bytes: Uint8Array) => Uint8Array,
@@ -154,12 +154,12 @@ export interface Tape {
   closingFiles(close: () => boolean): () => boolean;
 }
 
-export function tapedBoolean(tape: Tape, answer: AnswerCode, ask: () => boolean): boolean {
+export function tapedBoolean(tape: Tape, answer: PortResultCode, ask: () => boolean): boolean {
   return tape.number(answer, () => Number(ask())) === 1;
 }
 
 /** Runs a port call that has no result, so only its success or failure is recorded. */
-export function tapedAct(tape: Tape, answer: AnswerCode, act: () => void): void {
+export function tapedVoid(tape: Tape, answer: PortResultCode, act: () => void): void {
   tape.number(answer, () => {
     act();
     return 0;
@@ -168,7 +168,7 @@ export function tapedAct(tape: Tape, answer: AnswerCode, act: () => void): void 
 
 /** Returns the name of a code, such as `diskRead`, for messages. */
 export function codeName(code: number): string {
-  const all: Readonly<Record<string, number>> = { ...Entry, ...Answer, ...Action };
+  const all: Readonly<Record<string, number>> = { ...Entry, ...PortResult, ...Action };
   const name = Object.keys(all).find((it) => all[it] === (code & ~THREW)) ?? `code ${code}`;
   return (code & THREW) === 0 ? name : `a failure of ${name}`;
 }

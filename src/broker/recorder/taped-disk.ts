@@ -1,40 +1,40 @@
 /**
  * Wraps a broker's disk for record and replay. Calls go through a `Tape`, which records their results or plays them
  * back. A replay has no disk: pre-existing data comes from the recording, data that the broker wrote itself comes from
- * `OwnFiles`, and writes are compared with the recording.
+ * `WrittenFiles`, and writes are compared with the recording.
  */
 
 import type { Disk, DiskCompletion, FileHandle, FileInfo } from '../log/disk.ts';
 import type { PasswordRedactor } from '../security/authentication/password-redactor.ts';
 import {
   hasMetadataRecords,
-  hideInPiece,
+  redactFileChunk,
 } from '../security/authentication/redact-metadata-records.ts';
 import { errorFrom, type PlainError, plainError } from './recording-tape.ts';
-import { Action, Answer, type Tape, tapedAct, tapedBoolean } from './tape.ts';
-import type { OwnFile, OwnFiles } from './written-files.ts';
+import { Action, PortResult, type Tape, tapedBoolean, tapedVoid } from './tape.ts';
+import type { WrittenFile, WrittenFiles } from './written-files.ts';
 
 type PlainCompletion = Omit<DiskCompletion, 'error'> & { readonly error: PlainError | null };
 
 type OpenFile = {
   readonly path: string;
-  readonly own: OwnFile;
+  readonly own: WrittenFile;
   /** Whether the file's records may contain secrets, which are redacted in the recording. */
   readonly mayHaveSecrets: boolean;
 };
 
 /** Returns a redacted copy of the same length, to be recorded in place of `bytes`. */
-type Hide = (bytes: Uint8Array) => Buffer;
+type Redact = (bytes: Uint8Array) => Buffer;
 
 type ReadInFlight = {
   readonly target: Uint8Array;
   readonly positionBytes: number;
-  readonly hide: Hide | undefined;
+  readonly hide: Redact | undefined;
   /**
-   * The file's entry in `OwnFiles` if the broker wrote the requested bytes itself, so that they need not be recorded.
+   * The file's entry in `WrittenFiles` if the broker wrote the requested bytes itself, so that they need not be recorded.
    * Otherwise null.
    */
-  readonly own: OwnFile | null;
+  readonly own: WrittenFile | null;
 };
 
 /** Constant properties of a disk. They are recorded with each broker startup. */
@@ -51,7 +51,7 @@ export class TapedDisk implements Disk {
   private readonly caseInsensitiveDirs: readonly string[];
   private readonly tape: Tape;
   private readonly disk: Disk;
-  private readonly own: OwnFiles;
+  private readonly own: WrittenFiles;
   /** Redacts secrets, or null if nothing is redacted. */
   private readonly passwords: PasswordRedactor | null;
   private readonly fileByHandle: Map<FileHandle, OpenFile>;
@@ -60,7 +60,7 @@ export class TapedDisk implements Disk {
   constructor(
     tape: Tape,
     disk: Disk,
-    own: OwnFiles,
+    own: WrittenFiles,
     traits: DiskTraits,
     passwords: PasswordRedactor | null,
   ) {
@@ -79,8 +79,8 @@ export class TapedDisk implements Disk {
   }
 
   open(path: string, create: boolean): FileHandle {
-    this.tape.does(Action.openFile, path);
-    const file = this.tape.number(Answer.diskOpen, () => this.disk.open(path, create));
+    this.tape.output(Action.openFile, path);
+    const file = this.tape.number(PortResult.diskOpen, () => this.disk.open(path, create));
     const own = this.own.open(path, () => this.sizeBytes(file));
     this.fileByHandle.set(file, { path, own, mayHaveSecrets: this.mayHaveSecrets(path) });
     return file;
@@ -88,11 +88,11 @@ export class TapedDisk implements Disk {
 
   close(file: FileHandle): void {
     this.fileByHandle.delete(file);
-    tapedAct(this.tape, Answer.diskClose, () => this.disk.close(file));
+    tapedVoid(this.tape, PortResult.diskClose, () => this.disk.close(file));
   }
 
   sizeBytes(file: FileHandle): number {
-    return this.tape.number(Answer.diskSize, () => this.disk.sizeBytes(file));
+    return this.tape.number(PortResult.diskSize, () => this.disk.sizeBytes(file));
   }
 
   write(
@@ -103,7 +103,7 @@ export class TapedDisk implements Disk {
   ): boolean {
     const opened = this.fileByHandle.get(file)!;
     this.noteWrite(opened, positionBytes, buffers);
-    const isDone = tapedBoolean(this.tape, Answer.diskWrite, () =>
+    const isDone = tapedBoolean(this.tape, PortResult.diskWrite, () =>
       this.disk.write(file, positionBytes, buffers, writeId),
     );
     this.own.write(opened.own, positionBytes, buffers);
@@ -113,7 +113,9 @@ export class TapedDisk implements Disk {
   writeSync(file: FileHandle, positionBytes: number, buffer: Uint8Array): void {
     const opened = this.fileByHandle.get(file)!;
     this.noteWrite(opened, positionBytes, [buffer]);
-    tapedAct(this.tape, Answer.diskWrite, () => this.disk.writeSync(file, positionBytes, buffer));
+    tapedVoid(this.tape, PortResult.diskWrite, () =>
+      this.disk.writeSync(file, positionBytes, buffer),
+    );
     this.own.write(opened.own, positionBytes, [buffer]);
   }
 
@@ -136,16 +138,16 @@ export class TapedDisk implements Disk {
     const opened = this.fileByHandle.get(file)!;
     const { own } = opened;
     if (positionBytes < own.startBytes) {
-      return this.tape.read(Answer.diskRead, target, read, this.hiding(opened, positionBytes));
+      return this.tape.read(PortResult.diskRead, target, read, this.hiding(opened, positionBytes));
     }
-    const sizeBytes = this.tape.number(Answer.diskReadOwn, () => read() ?? -1);
+    const sizeBytes = this.tape.number(PortResult.diskReadOwn, () => read() ?? -1);
     if (sizeBytes < 0) return null;
     this.own.readInto(own, positionBytes, target.subarray(0, sizeBytes));
     return sizeBytes;
   }
 
   requestRead(file: FileHandle, positionBytes: number, target: Uint8Array, readId: number): void {
-    tapedAct(this.tape, Answer.diskRequest, () =>
+    tapedVoid(this.tape, PortResult.diskRequest, () =>
       this.disk.requestRead(file, positionBytes, target, readId),
     );
     const opened = this.fileByHandle.get(file)!;
@@ -156,25 +158,27 @@ export class TapedDisk implements Disk {
   }
 
   requestFlush(file: FileHandle, flushId: number): void {
-    tapedAct(this.tape, Answer.diskRequest, () => this.disk.requestFlush(file, flushId));
+    tapedVoid(this.tape, PortResult.diskRequest, () => this.disk.requestFlush(file, flushId));
   }
 
   requestFlushDirectory(path: string, flushId: number): void {
-    tapedAct(this.tape, Answer.diskRequest, () => this.disk.requestFlushDirectory(path, flushId));
+    tapedVoid(this.tape, PortResult.diskRequest, () =>
+      this.disk.requestFlushDirectory(path, flushId),
+    );
   }
 
   flushSync(file: FileHandle): void {
-    tapedAct(this.tape, Answer.diskFlush, () => this.disk.flushSync(file));
+    tapedVoid(this.tape, PortResult.diskFlush, () => this.disk.flushSync(file));
   }
 
   flushDirectorySync(path: string): void {
-    tapedAct(this.tape, Answer.diskFlush, () => this.disk.flushDirectorySync(path));
+    tapedVoid(this.tape, PortResult.diskFlush, () => this.disk.flushDirectorySync(path));
   }
 
   truncate(file: FileHandle, sizeBytes: number): void {
     const { path, own } = this.fileByHandle.get(file)!;
-    this.tape.does(Action.truncate, `${path} to ${sizeBytes}`);
-    tapedAct(this.tape, Answer.diskTruncate, () => this.disk.truncate(file, sizeBytes));
+    this.tape.output(Action.truncate, `${path} to ${sizeBytes}`);
+    tapedVoid(this.tape, PortResult.diskTruncate, () => this.disk.truncate(file, sizeBytes));
     this.own.truncate(own, sizeBytes);
   }
 
@@ -183,75 +187,75 @@ export class TapedDisk implements Disk {
   }
 
   exists(path: string): boolean {
-    return tapedBoolean(this.tape, Answer.diskExists, () => this.disk.exists(path));
+    return tapedBoolean(this.tape, PortResult.diskExists, () => this.disk.exists(path));
   }
 
   makeDirectory(path: string): void {
-    this.tape.does(Action.makeDirectory, path);
-    tapedAct(this.tape, Answer.diskMakeDirectory, () => this.disk.makeDirectory(path));
+    this.tape.output(Action.makeDirectory, path);
+    tapedVoid(this.tape, PortResult.diskMakeDirectory, () => this.disk.makeDirectory(path));
   }
 
   list(path: string, measured?: (name: string) => boolean): FileInfo[] {
-    return this.tape.value(Answer.diskList, () => this.disk.list(path, measured));
+    return this.tape.value(PortResult.diskList, () => this.disk.list(path, measured));
   }
 
   rename(from: string, to: string): void {
-    this.tape.does(Action.rename, `${from} to ${to}`);
-    tapedAct(this.tape, Answer.diskRename, () => this.disk.rename(from, to));
+    this.tape.output(Action.rename, `${from} to ${to}`);
+    tapedVoid(this.tape, PortResult.diskRename, () => this.disk.rename(from, to));
     this.own.rename(from, to);
   }
 
   remove(path: string): void {
-    this.tape.does(Action.remove, path);
-    tapedAct(this.tape, Answer.diskRemove, () => this.disk.remove(path));
+    this.tape.output(Action.remove, path);
+    tapedVoid(this.tape, PortResult.diskRemove, () => this.disk.remove(path));
     this.own.forget(path);
   }
 
   requestRemove(path: string, removeId: number): void {
-    this.tape.does(Action.remove, path);
-    tapedAct(this.tape, Answer.diskRequest, () => this.disk.requestRemove(path, removeId));
+    this.tape.output(Action.remove, path);
+    tapedVoid(this.tape, PortResult.diskRequest, () => this.disk.requestRemove(path, removeId));
     this.own.forget(path);
   }
 
   removeDirectory(path: string): void {
-    this.tape.does(Action.remove, path);
-    tapedAct(this.tape, Answer.diskRemove, () => this.disk.removeDirectory(path));
+    this.tape.output(Action.remove, path);
+    tapedVoid(this.tape, PortResult.diskRemove, () => this.disk.removeDirectory(path));
     this.own.forgetDirectory(path);
   }
 
   readFile(path: string): Buffer | null {
     const hide = this.hiding({ path, mayHaveSecrets: this.mayHaveSecrets(path) }, 0);
     return this.tape.value(
-      Answer.diskReadFile,
+      PortResult.diskReadFile,
       () => this.disk.readFile(path),
       (content) => (content === null || hide === undefined ? content : hide(content)),
     );
   }
 
   writeFileAtomic(path: string, content: Uint8Array, durable: boolean): void {
-    this.tape.doesWith(Action.replaceFile, path, [content]);
-    tapedAct(this.tape, Answer.diskWriteFile, () =>
+    this.tape.outputWithBytes(Action.replaceFile, path, [content]);
+    tapedVoid(this.tape, PortResult.diskWriteFile, () =>
       this.disk.writeFileAtomic(path, content, durable),
     );
     this.own.forget(path);
   }
 
   totalSpaceBytes(path: string): number {
-    return this.tape.number(Answer.diskSpace, () => this.disk.totalSpaceBytes(path));
+    return this.tape.number(PortResult.diskSpace, () => this.disk.totalSpaceBytes(path));
   }
 
   usableSpaceBytes(path: string): number {
-    return this.tape.number(Answer.diskSpace, () => this.disk.usableSpaceBytes(path));
+    return this.tape.number(PortResult.diskSpace, () => this.disk.usableSpaceBytes(path));
   }
 
   takeCompletions(): readonly DiskCompletion[] {
     let taken = NO_COMPLETIONS;
-    const count = this.tape.number(Answer.diskCompletions, () => {
+    const count = this.tape.number(PortResult.diskCompletions, () => {
       taken = this.disk.takeCompletions();
       return taken.length;
     });
     if (count === 0) return NO_COMPLETIONS;
-    const noted = this.tape.value(Answer.diskCompletions, () => taken.map(plainCompletion));
+    const noted = this.tape.value(PortResult.diskCompletions, () => taken.map(plainCompletion));
     const completions = taken.length > 0 ? taken : noted.map(completionFrom);
     for (const completion of completions) {
       if (completion.kind === 'read') this.bringRead(completion);
@@ -262,7 +266,7 @@ export class TapedDisk implements Disk {
   private bringRead({ readId, sizeBytes }: { readId: number; sizeBytes: number }): void {
     const { target, positionBytes, hide, own } = this.readById.get(readId)!;
     this.readById.delete(readId);
-    if (own === null) this.tape.read(Answer.diskRead, target, () => sizeBytes, hide);
+    if (own === null) this.tape.read(PortResult.diskRead, target, () => sizeBytes, hide);
     else this.own.readInto(own, positionBytes, target.subarray(0, sizeBytes));
   }
 
@@ -273,9 +277,10 @@ export class TapedDisk implements Disk {
   ): void {
     const what = `${path} at ${positionBytes}`;
     const hasSecrets =
-      mayHaveSecrets && hideInPiece(path, positionBytes, Buffer.concat(buffers), this.passwords!);
-    if (hasSecrets) this.tape.does(Action.writeSecret, what);
-    else this.tape.doesWith(Action.write, what, buffers);
+      mayHaveSecrets &&
+      redactFileChunk(path, positionBytes, Buffer.concat(buffers), this.passwords!);
+    if (hasSecrets) this.tape.output(Action.writeSecret, what);
+    else this.tape.outputWithBytes(Action.write, what, buffers);
   }
 
   private mayHaveSecrets(path: string): boolean {
@@ -285,12 +290,12 @@ export class TapedDisk implements Disk {
   private hiding(
     { path, mayHaveSecrets }: Omit<OpenFile, 'own'>,
     positionBytes: number,
-  ): Hide | undefined {
+  ): Redact | undefined {
     const { passwords } = this;
     if (passwords === null || !mayHaveSecrets) return undefined;
     return (bytes) => {
       const copy = Buffer.from(bytes);
-      hideInPiece(path, positionBytes, copy, passwords);
+      redactFileChunk(path, positionBytes, copy, passwords);
       return copy;
     };
   }

@@ -2,27 +2,30 @@
  * Wraps a broker's I/O interfaces (ports) for record and replay. Calls go through a `Tape`, which records their results
  * or plays them back. In a replay, the underlying ports are stubs that do no I/O. The disk wrapper is in `taped-disk.ts`.
  */
-import { withOtherBytes } from '../../base/map-buffers.ts';
-import { isSecretReply, type ReplySlot } from '../../broker/connections/connection.ts';
+import { mapBuffers } from '../../base/map-buffers.ts';
+import { isSensitiveResponse, type ReplySlot } from '../../broker/connections/connection.ts';
 import type { Transport } from '../../broker/connections/transport.ts';
 import type { BrokerOptions } from '../../broker/node-parts.ts';
 import type { PeerRole } from '../../protocol/config/endpoints.ts';
 import type { SaslWork } from '../../protocol/sasl/sasl-work.ts';
-import type { Answer as BrokerAnswer } from '../node/response-queue.ts';
+import type { QueuedResponse as BrokerAnswer } from '../node/response-queue.ts';
 import type { PasswordRedactor } from '../security/authentication/password-redactor.ts';
-import { isOwnLogin, isPassedOn } from '../security/authentication/redact-requests.ts';
+import {
+  isEnvelopeRequest,
+  isSaslAuthenticateRequest,
+} from '../security/authentication/redact-requests.ts';
 import type { SaslWorkDone, SaslWorker } from '../security/authentication/sasl-worker.ts';
 import type { Secrets } from '../security/authentication/secrets.ts';
 import type { FaultPort, ResponseDelivery, TakenRequest } from '../server/fault-port.ts';
-import { Action, Answer, type Tape, tapedBoolean } from './tape.ts';
+import { Action, PortResult, type Tape, tapedBoolean } from './tape.ts';
 import { type DiskTraits, TapedDisk } from './taped-disk.ts';
-import type { OwnFiles } from './written-files.ts';
+import type { WrittenFiles } from './written-files.ts';
 
 /**
  * What fault injection did with a request or response: withheld it (`none`), passed it on unchanged (`same`), or
  * changed it (`other`).
  */
-const Fate = { none: 0, same: 1, other: 2 } as const;
+const FaultOutcome = { none: 0, same: 1, other: 2 } as const;
 
 /**
  * Returns broker options whose disk, transport and other ports are recorded or replayed through `tape`. `passwords`
@@ -31,7 +34,7 @@ const Fate = { none: 0, same: 1, other: 2 } as const;
 export function tapedOptions(
   tape: Tape,
   options: BrokerOptions,
-  own: OwnFiles,
+  own: WrittenFiles,
   diskTraits: DiskTraits,
   passwords: PasswordRedactor | null,
 ): BrokerOptions {
@@ -45,9 +48,9 @@ export function tapedOptions(
     secrets: tapedSecrets(tape, secrets, hidesSecrets),
     saslWorker: new TapedSaslWorker(tape, saslWorker),
     peerLoginWorker: new TapedSaslWorker(tape, peerLoginWorker),
-    stopwatch: { micros: () => tape.number(Answer.stopwatch, () => stopwatch.micros()) },
+    stopwatch: { micros: () => tape.number(PortResult.stopwatch, () => stopwatch.micros()) },
     findKeyStoreProblem: (...args) =>
-      tape.value(Answer.keyStores, () => findKeyStoreProblem(...args)),
+      tape.value(PortResult.keyStores, () => findKeyStoreProblem(...args)),
     faultPort: faultPort == null ? null : new TapedFaultPort(tape, faultPort),
   };
 }
@@ -55,11 +58,11 @@ export function tapedOptions(
 function tapedSecrets(tape: Tape, secrets: Secrets, hidesSecrets: boolean): Secrets {
   const { areEqual } = secrets;
   return {
-    randomBytes: (sizeBytes) => tape.value(Answer.secret, () => secrets.randomBytes(sizeBytes)),
+    randomBytes: (sizeBytes) => tape.value(PortResult.secret, () => secrets.randomBytes(sizeBytes)),
     saltPassword: (...args) =>
-      tape.value(Answer.secret, () => secrets.saltPassword(...args), emptied),
+      tape.value(PortResult.secret, () => secrets.saltPassword(...args), emptied),
     areEqual: hidesSecrets
-      ? (...args) => tapedBoolean(tape, Answer.areEqual, () => areEqual(...args))
+      ? (...args) => tapedBoolean(tape, PortResult.areEqual, () => areEqual(...args))
       : areEqual,
   };
 }
@@ -84,14 +87,14 @@ class TapedTransport implements Transport {
   }
 
   connect(host: string, port: number, role: PeerRole): number {
-    this.tape.does(Action.connect, `${host}:${port}`);
-    return this.tape.number(Answer.connect, () => this.transport.connect(host, port, role));
+    this.tape.output(Action.connect, `${host}:${port}`);
+    return this.tape.number(PortResult.connect, () => this.transport.connect(host, port, role));
   }
 
   send(connectionId: number, chunks: readonly Uint8Array[], hasSecrets: boolean = false): void {
     const isSecret = this.isSecret(connectionId, chunks, hasSecrets);
-    if (isSecret) this.tape.does(Action.sendSecret, connectionId);
-    else this.tape.doesWith(Action.send, connectionId, chunks);
+    if (isSecret) this.tape.output(Action.sendSecret, connectionId);
+    else this.tape.outputWithBytes(Action.send, connectionId, chunks);
     this.transport.send(connectionId, chunks);
   }
 
@@ -101,22 +104,22 @@ class TapedTransport implements Transport {
     hasSecrets: boolean,
   ): boolean {
     const isToNode = connectionId < 0;
-    if (isToNode && isOwnLogin(chunks[0]!)) return true;
-    return this.hidesSecrets && (hasSecrets || (isToNode && chunks.some(isPassedOn)));
+    if (isToNode && isSaslAuthenticateRequest(chunks[0]!)) return true;
+    return this.hidesSecrets && (hasSecrets || (isToNode && chunks.some(isEnvelopeRequest)));
   }
 
   close(connectionId: number): void {
-    this.tape.does(Action.closeConnection, connectionId);
+    this.tape.output(Action.closeConnection, connectionId);
     this.transport.close(connectionId);
   }
 
   pause(connectionId: number): void {
-    this.tape.does(Action.pause, connectionId);
+    this.tape.output(Action.pause, connectionId);
     this.transport.pause(connectionId);
   }
 
   resume(connectionId: number): void {
-    this.tape.does(Action.resume, connectionId);
+    this.tape.output(Action.resume, connectionId);
     this.transport.resume(connectionId);
   }
 
@@ -125,7 +128,7 @@ class TapedTransport implements Transport {
   }
 
   unsentBytes(connectionId: number): number {
-    return this.tape.number(Answer.unsentBytes, () => this.transport.unsentBytes(connectionId));
+    return this.tape.number(PortResult.unsentBytes, () => this.transport.unsentBytes(connectionId));
   }
 
   holds(memory: ArrayBufferLike): boolean {
@@ -151,11 +154,11 @@ class TapedSaslWorker implements SaslWorker {
   }
 
   get hasDone(): boolean {
-    return tapedBoolean(this.tape, Answer.loginsDone, () => this.worker.hasDone);
+    return tapedBoolean(this.tape, PortResult.loginsDone, () => this.worker.hasDone);
   }
 
   takeDone(): readonly SaslWorkDone[] {
-    return this.tape.value(Answer.loginsDone, () => this.worker.takeDone(), withoutSalted);
+    return this.tape.value(PortResult.loginsDone, () => this.worker.takeDone(), withoutSalted);
   }
 }
 
@@ -180,42 +183,44 @@ class TapedFaultPort implements FaultPort {
 
   onRequest(taken: TakenRequest): object | null {
     let handled: object | null = null;
-    const fate = this.tape.number(Answer.faultOnRequest, () => {
+    const fate = this.tape.number(PortResult.faultOnRequest, () => {
       handled = this.port.onRequest(taken);
-      if (handled === null) return Fate.none;
-      return handled === taken.request ? Fate.same : Fate.other;
+      if (handled === null) return FaultOutcome.none;
+      return handled === taken.request ? FaultOutcome.same : FaultOutcome.other;
     });
-    if (fate === Fate.none) return null;
-    if (fate === Fate.same) return taken.request;
-    return this.tape.value(Answer.faultOnRequest, () => handled);
+    if (fate === FaultOutcome.none) return null;
+    if (fate === FaultOutcome.same) return taken.request;
+    return this.tape.value(PortResult.faultOnRequest, () => handled);
   }
 
   onAnswer(slot: ReplySlot, answer: BrokerAnswer, nowMs: number): ResponseDelivery | null {
     let leaving: ResponseDelivery | null = null;
-    const fate = this.tape.number(Answer.faultOnAnswer, () => {
+    const fate = this.tape.number(PortResult.faultOnAnswer, () => {
       leaving = this.port.onAnswer(slot, answer, nowMs);
-      if (leaving === null) return Fate.none;
-      return leaving.answer === answer && leaving.arrives === 'whole' ? Fate.same : Fate.other;
+      if (leaving === null) return FaultOutcome.none;
+      return leaving.answer === answer && leaving.arrives === 'whole'
+        ? FaultOutcome.same
+        : FaultOutcome.other;
     });
-    const isSecret = isSecretReply(slot);
-    if (fate === Fate.none) {
+    const isSecret = isSensitiveResponse(slot);
+    if (fate === FaultOutcome.none) {
       if (isSecret) this.secretTickets.add(slot.ticket);
       return null;
     }
-    if (fate === Fate.same) return { answer, arrives: 'whole' };
+    if (fate === FaultOutcome.same) return { answer, arrives: 'whole' };
     const hide = isSecret ? withoutBytes<ResponseDelivery | null> : undefined;
-    return this.tape.value(Answer.faultOnAnswer, () => leaving, hide);
+    return this.tape.value(PortResult.faultOnAnswer, () => leaving, hide);
   }
 
   takeDue(nowMs: number): readonly ResponseDelivery[] {
     let due: readonly ResponseDelivery[] = [];
-    const count = this.tape.number(Answer.faultsDue, () => {
+    const count = this.tape.number(PortResult.faultsDue, () => {
       due = this.port.takeDue(nowMs);
       return due.length;
     });
     if (count === 0) return due;
     const taken = this.tape.value(
-      Answer.faultsDue,
+      PortResult.faultsDue,
       () => due,
       (all) => all.map((it) => (this.secretTickets.has(it.answer.ticket) ? withoutBytes(it) : it)),
     );
@@ -229,11 +234,11 @@ class TapedFaultPort implements FaultPort {
   }
 
   nextDeadlineMs(): number {
-    return this.tape.number(Answer.faultDeadline, () => this.port.nextDeadlineMs());
+    return this.tape.number(PortResult.faultDeadline, () => this.port.nextDeadlineMs());
   }
 }
 
 /** Returns a copy of a response with its byte fields zeroed, so that it has the same size but no credentials. */
 function withoutBytes<Value>(answer: Value): Value {
-  return withOtherBytes(answer, emptied);
+  return mapBuffers(answer, emptied);
 }

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { WrittenBytes } from './written-files.ts';
 
-export class TemporaryBytes implements WrittenBytes {
+export class TempFileStore implements WrittenBytes {
   /** The temporary file, or null until the first write. */
   private file: number | null = null;
   private directory = '';

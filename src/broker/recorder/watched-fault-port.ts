@@ -1,6 +1,6 @@
 /** Lets a caller observe requests and responses during a replay without changing them. */
 import type { ReplySlot } from '../../broker/connections/connection.ts';
-import type { Answer } from '../node/response-queue.ts';
+import type { QueuedResponse } from '../node/response-queue.ts';
 import type { FaultPort, ResponseDelivery, TakenRequest } from '../server/fault-port.ts';
 
 export type ReplayWatcher = {
@@ -9,7 +9,7 @@ export type ReplayWatcher = {
    * Called with each response. `answer` is null if an injected fault delays it; the callback runs again when it is
    * sent.
    */
-  readonly onAnswer?: (slot: ReplySlot, answer: Answer | null) => void;
+  readonly onAnswer?: (slot: ReplySlot, answer: QueuedResponse | null) => void;
   /** Called for each send. The broker owns the chunks and may overwrite them after the call. */
   readonly onSent?: (connectionId: number, chunks: readonly Uint8Array[]) => void;
   /** Called for every log line, regardless of the recorded log level. */
@@ -34,7 +34,7 @@ export class WatchedFaultPort implements FaultPort {
     return this.port === null ? taken.request : this.port.onRequest(taken);
   }
 
-  onAnswer(slot: ReplySlot, answer: Answer, nowMs: number): ResponseDelivery | null {
+  onAnswer(slot: ReplySlot, answer: QueuedResponse, nowMs: number): ResponseDelivery | null {
     const leaving: ResponseDelivery | null =
       this.port === null ? { answer, arrives: 'whole' } : this.port.onAnswer(slot, answer, nowMs);
     if (leaving === null) this.keptSlots.set(slot.ticket, slot);

@@ -6,7 +6,7 @@
  */
 type Piece = { readonly startBytes: number; readonly sizeBytes: number; readonly storedAt: number };
 
-export type OwnFile = {
+export type WrittenFile = {
   /** File position from which all bytes were written by this broker instance. `Infinity` if the file is not tracked. */
   startBytes: number;
   endBytes: number;
@@ -26,10 +26,10 @@ const NOWHERE: WrittenBytes = {
   readInto: () => {},
 };
 
-export class OwnFiles {
+export class WrittenFiles {
   private readonly written: WrittenBytes;
   /** Files by directory and then by name, so that a directory can be renamed in one step. */
-  private readonly byDirectory: Map<string, Map<string, OwnFile>>;
+  private readonly byDirectory: Map<string, Map<string, WrittenFile>>;
 
   constructor(written: WrittenBytes = NOWHERE) {
     this.written = written;
@@ -37,7 +37,7 @@ export class OwnFiles {
   }
 
   /** Returns the entry of a file. `sizeBytes` is called only when the file is first opened. */
-  open(path: string, sizeBytes: () => number): OwnFile {
+  open(path: string, sizeBytes: () => number): WrittenFile {
     const [directory, name] = splitPath(path);
     const files = this.filesIn(directory);
     let file = files.get(name);
@@ -75,7 +75,7 @@ export class OwnFiles {
     if (file !== undefined) this.filesIn(toDirectory).set(toName, file);
   }
 
-  write(file: OwnFile, positionBytes: number, buffers: readonly Uint8Array[]): void {
+  write(file: WrittenFile, positionBytes: number, buffers: readonly Uint8Array[]): void {
     if (positionBytes !== file.endBytes) {
       disown(file);
       return;
@@ -89,7 +89,7 @@ export class OwnFiles {
     file.endBytes += sizeBytes;
   }
 
-  truncate(file: OwnFile, sizeBytes: number): void {
+  truncate(file: WrittenFile, sizeBytes: number): void {
     if (sizeBytes > file.endBytes) {
       disown(file);
       return;
@@ -109,7 +109,7 @@ export class OwnFiles {
    * Fills `target` from the stored writes in a replay. Does nothing while recording, when the disk has already filled
    * it.
    */
-  readInto(file: OwnFile, positionBytes: number, target: Uint8Array): void {
+  readInto(file: WrittenFile, positionBytes: number, target: Uint8Array): void {
     const { pieces } = file;
     let i = Math.max(0, indexOfPiece(pieces, positionBytes));
     for (let done = 0; done < target.length && i < pieces.length; i++) {
@@ -121,14 +121,14 @@ export class OwnFiles {
     }
   }
 
-  private filesIn(directory: string): Map<string, OwnFile> {
-    const files = this.byDirectory.get(directory) ?? new Map<string, OwnFile>();
+  private filesIn(directory: string): Map<string, WrittenFile> {
+    const files = this.byDirectory.get(directory) ?? new Map<string, WrittenFile>();
     this.byDirectory.set(directory, files);
     return files;
   }
 }
 
-function disown(file: OwnFile): void {
+function disown(file: WrittenFile): void {
   file.startBytes = Infinity;
   file.endBytes = Infinity;
   file.pieces = [];

@@ -1,7 +1,7 @@
 /**
  * Tracks frames that are written to the recording without a copy. Their memory is not reused until the write completes.
  */
-export class LentFrames {
+export class ZeroCopyFrames {
   /**
    * The frames that are being written to the recording, each with the callback that frees it afterwards. The callback
    * is null while the broker still uses the frame.

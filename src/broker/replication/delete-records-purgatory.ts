@@ -9,7 +9,7 @@ import type {
   DeleteRecordsResponseDeleteRecordsPartitionResult,
 } from '../../protocol/generated/delete-records.ts';
 import type { NodeView } from '../node/node-view.ts';
-import type { Answers } from '../node/response-queue.ts';
+import type { ResponseQueue } from '../node/response-queue.ts';
 import type { NotePlace } from '../node/ticket-place.ts';
 import type { Partition } from './partition.ts';
 import type { PartitionTable } from './partition-table.ts';
@@ -31,18 +31,18 @@ type ParkedDelete = {
 
 export const NO_LOW_WATERMARK = -1;
 
-export class DeleteRecordsWaiting {
+export class DeleteRecordsPurgatory {
   private readonly node: NodeView;
   private readonly partitions: PartitionTable;
   private readonly replication: Replication;
-  private readonly answers: Answers;
+  private readonly answers: ResponseQueue;
   private readonly parked: Map<number, ParkedDelete>;
 
   constructor(
     node: NodeView,
     partitions: PartitionTable,
     replication: Replication,
-    answers: Answers,
+    answers: ResponseQueue,
   ) {
     this.node = node;
     this.partitions = partitions;

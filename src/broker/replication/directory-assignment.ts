@@ -56,7 +56,7 @@ export class DirectoryAssignment {
   advance(): void {
     const { logs, manager } = this;
     for (const swapped of logs.moves.takeSwapped()) manager.replaceLog(swapped);
-    const misplaced = manager.takeMisplaced();
+    const misplaced = manager.takeDirectoryAssignments();
     const completed = logs.moves.takeCompleted();
     if (misplaced.length + completed.length === 0) return;
     const replicas = [...misplaced];

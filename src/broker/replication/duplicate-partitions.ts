@@ -4,7 +4,7 @@
  */
 
 /** Returns whether an index occurs twice. Most clients send ascending indexes, possibly rotated, which needs no set. */
-export function repeatsIndex<P>(
+export function hasDuplicatePartition<P>(
   partitions: readonly P[],
   indexOf: (partition: P) => number,
 ): boolean {

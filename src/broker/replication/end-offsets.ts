@@ -9,7 +9,7 @@ import type { ListOffsetsResponse } from '../../protocol/generated/list-offsets.
 import { LATEST_TIMESTAMP } from '../../protocol/list-offsets-timestamps.ts';
 import { findPeer } from '../node/metadata-view.ts';
 import type { NodeView } from '../node/node-view.ts';
-import type { Answers } from '../node/response-queue.ts';
+import type { ResponseQueue } from '../node/response-queue.ts';
 import type { PeerOutcome, PeerSender } from '../peers/peers.ts';
 import type { PartitionTable } from './partition-table.ts';
 
@@ -24,13 +24,13 @@ export class EndOffsets {
   private readonly node: NodeView;
   private readonly partitions: PartitionTable;
   private readonly peers: PeerSender<EndOffsetTag>;
-  private readonly answers: Answers;
+  private readonly answers: ResponseQueue;
 
   constructor(
     node: NodeView,
     partitions: PartitionTable,
     peers: PeerSender<EndOffsetTag>,
-    answers: Answers,
+    answers: ResponseQueue,
   ) {
     this.node = node;
     this.partitions = partitions;
@@ -39,7 +39,7 @@ export class EndOffsets {
   }
 
   /** Looks up a partition's high watermark. The ticket gets one `EndOffset`. */
-  ask(ticket: number, topic: string, partitionIndex: number): void {
+  lookUp(ticket: number, topic: string, partitionIndex: number): void {
     const { node, partitions } = this;
     const partition = partitions.find(topic, partitionIndex);
     if (partition === undefined) {

@@ -119,18 +119,22 @@ export class FetchSessions {
     for (const session of this.byId.values()) {
       const isOld = nowMs - session.createdAtMs > this.evictionMs;
       if (!isOld && (session.isPrivileged || !isPrivileged)) continue;
-      if (least === null || isLess(session, least.isPrivileged, least.partitions.size)) {
+      if (least === null || hasLowerPriority(session, least.isPrivileged, least.partitions.size)) {
         least = session;
       }
     }
-    if (least === null || !isLess(least, isPrivileged, partitionCount)) return false;
+    if (least === null || !hasLowerPriority(least, isPrivileged, partitionCount)) return false;
     this.evictedCount++;
     this.byId.delete(least.sessionId);
     return true;
   }
 }
 
-function isLess(session: FetchSession, isPrivileged: boolean, partitionCount: number): boolean {
+function hasLowerPriority(
+  session: FetchSession,
+  isPrivileged: boolean,
+  partitionCount: number,
+): boolean {
   if (session.isPrivileged !== isPrivileged) return isPrivileged;
   return session.partitions.size < partitionCount;
 }

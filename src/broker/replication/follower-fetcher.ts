@@ -13,10 +13,10 @@ import type { ListOffsetsResponse } from '../../protocol/generated/list-offsets.
 import { baseOffset, lastOffset } from '../../protocol/records/record-batch.ts';
 import { FetchSessionClient, isSessionError } from '../core/replica/fetch-session-client.ts';
 import {
-  askFor,
-  type FetchAsk,
+  type FetchPartitionRequest,
   type FollowerStep,
-  onFetchAnswer,
+  fetchRequestFor,
+  onFetchResponse,
   onLeaderRange,
 } from '../core/replica/follower.ts';
 import type { Log } from '../log/log.ts';
@@ -28,25 +28,25 @@ import type { PeerOutcome, PeerSender } from '../peers/peers.ts';
 import type { ReplicationThrottle } from '../quotas/replication-throttle.ts';
 import { batchesUpToEpoch, wholeBatches } from './fetched-batches.ts';
 import {
+  type FollowedPartition,
   FollowerRequests,
   type FollowerTag,
-  type Following,
-  type RangeAsk,
+  type OffsetRangeRequest,
 } from './follower-requests.ts';
 import type { Partition } from './partition.ts';
 import type { PartitionTable } from './partition-table.ts';
-import type { Waiting } from './produce-fetch-purgatory.ts';
+import type { ProduceFetchPurgatory } from './produce-fetch-purgatory.ts';
 
 type Source = {
   readonly leaderId: number;
   readonly session: FetchSessionClient<Partition>;
   /** The partitions that are new, or whose fetch position may differ from the session's. */
-  readonly dirty: Set<Following>;
+  readonly dirty: Set<FollowedPartition>;
   /**
    * The followed partitions whose appended records may not be written (or fsynced, if required) yet. They delay the
    * next fetch.
    */
-  readonly unsafe: Set<Following>;
+  readonly unsafe: Set<FollowedPartition>;
   readonly delays: DeadlineHeap<Partition>;
   isInFlight: boolean;
   /** The end of the backoff after a failure. No request goes to this leader before it. */
@@ -64,19 +64,19 @@ export class FollowerFetcher {
   private readonly node: NodeView;
   private readonly partitions: PartitionTable;
   private readonly logs: LogManager;
-  private readonly waiting: Waiting;
+  private readonly waiting: ProduceFetchPurgatory;
   private readonly requests: FollowerRequests;
   /** The replication throttle for the data that this broker fetches. */
   private readonly throttle: ReplicationThrottle;
   private readonly counters: BrokerCounters;
-  private readonly byPartition: Map<Partition, Following>;
+  private readonly byPartition: Map<Partition, FollowedPartition>;
   private readonly sources: Map<number, Source>;
 
   constructor(
     node: NodeView,
     partitions: PartitionTable,
     logs: LogManager,
-    waiting: Waiting,
+    waiting: ProduceFetchPurgatory,
     peers: PeerSender<FollowerTag>,
     throttle: ReplicationThrottle,
     counters: BrokerCounters,
@@ -103,7 +103,7 @@ export class FollowerFetcher {
     }
     this.forget(partition);
     if (leaderId < 0) return;
-    const following: Following = {
+    const following: FollowedPartition = {
       partition,
       leaderId,
       leaderEpoch,
@@ -157,7 +157,7 @@ export class FollowerFetcher {
     source.isIdle = false;
     const response = outcome.kind === 'replied' ? (outcome.response as FetchResponse) : null;
     if (response === null) {
-      source.session.startOver();
+      source.session.forceFullFetch();
       source.notBeforeMs = this.node.nowMs + this.backoffMs;
     } else if (source.session.onResponse(response.errorCode, response.sessionId)) {
       this.takeAnswers(source, response);
@@ -173,7 +173,7 @@ export class FollowerFetcher {
         const partition = partitions.findById(topic.topicId, answer.partitionIndex);
         const following = partition && this.byPartition.get(partition);
         if (partition === undefined || following?.leaderId !== source.leaderId) continue;
-        const asked = source.session.findAsked(partition);
+        const asked = source.session.findRequested(partition);
         // A new leader epoch began while the request was in flight, so this result is stale.
         if (asked === undefined) continue;
         source.dirty.add(following);
@@ -182,7 +182,7 @@ export class FollowerFetcher {
     }
   }
 
-  onRange({ following, startOffset }: RangeAsk, outcome: PeerOutcome<unknown>): void {
+  onRange({ following, startOffset }: OffsetRangeRequest, outcome: PeerOutcome<unknown>): void {
     following.isAskingRange = false;
     if (!this.isCurrent(following)) return;
     this.mark(following);
@@ -222,7 +222,7 @@ export class FollowerFetcher {
     return source;
   }
 
-  private mark(following: Following): void {
+  private mark(following: FollowedPartition): void {
     const source = this.getSource(following.leaderId);
     source.dirty.add(following);
     source.isIdle = false;
@@ -245,11 +245,11 @@ export class FollowerFetcher {
     return false;
   }
 
-  private isCurrent(following: Following): boolean {
+  private isCurrent(following: FollowedPartition): boolean {
     return this.byPartition.get(following.partition) === following;
   }
 
-  private backOff(following: Following): void {
+  private backOff(following: FollowedPartition): void {
     following.notBeforeMs = this.node.nowMs + this.backoffMs;
   }
 
@@ -260,7 +260,7 @@ export class FollowerFetcher {
     source.dirty.clear();
     // With no partition to fetch, abandon the fetch session. The leader evicts it once it is stale.
     if (source.session.size === 0) {
-      source.session.startOver();
+      source.session.forceFullFetch();
       source.isIdle = true;
       return;
     }
@@ -273,7 +273,7 @@ export class FollowerFetcher {
     this.requests.fetch(source.leaderId, address, source.session.takeRequest());
   }
 
-  private update({ session, delays }: Source, following: Following, nowMs: number): void {
+  private update({ session, delays }: Source, following: FollowedPartition, nowMs: number): void {
     if (this.isThrottled(following)) {
       following.notBeforeMs = Math.max(following.notBeforeMs, nowMs + this.backoffMs);
     }
@@ -283,25 +283,29 @@ export class FollowerFetcher {
     if (isDelayed && notBeforeMs !== Infinity) delays.schedule(delay, notBeforeMs);
     else delays.cancel(delay);
     if (log === null || log.isOffline || isDelayed || isAskingRange) session.forget(partition);
-    else session.want(partition, askFor(log, leaderEpoch));
+    else session.setPartition(partition, fetchRequestFor(log, leaderEpoch));
   }
 
   /**
    * Returns whether the replication throttle delays this lagging replica (RemoteLeaderEndPoint.shouldFollowerThrottle).
    */
-  private isThrottled({ partition, leaderHighWatermark }: Following): boolean {
+  private isThrottled({ partition, leaderHighWatermark }: FollowedPartition): boolean {
     const { throttle } = this;
     if (!throttle.isEnabled) return false;
     const isInSync = partition.log !== null && partition.log.logEndOffset >= leaderHighWatermark;
-    return !isInSync && throttle.holds(partition, this.node.nowMs);
+    return !isInSync && throttle.shouldThrottle(partition, this.node.nowMs);
   }
 
-  private take(following: Following, asked: FetchAsk, answer: FetchResponsePartitionData): void {
+  private take(
+    following: FollowedPartition,
+    asked: FetchPartitionRequest,
+    answer: FetchResponsePartitionData,
+  ): void {
     const { log } = following.partition;
     if (log === null) return;
     const { divergingEpoch, errorCode, highWatermark, logStartOffset } = answer;
     if (errorCode === ErrorCode.NONE) following.leaderHighWatermark = highWatermark;
-    const step = onFetchAnswer(log, asked, {
+    const step = onFetchResponse(log, asked, {
       errorCode,
       highWatermark,
       logStartOffset,
@@ -313,7 +317,12 @@ export class FollowerFetcher {
     this.step(following, log, step, answer.records as Buffer | null);
   }
 
-  private step(following: Following, log: Log, step: FollowerStep, records: Buffer | null): void {
+  private step(
+    following: FollowedPartition,
+    log: Log,
+    step: FollowerStep,
+    records: Buffer | null,
+  ): void {
     const { node } = this;
     const { partition } = following;
     switch (step.kind) {
@@ -354,7 +363,7 @@ export class FollowerFetcher {
   }
 
   /** Appends fetched records. Returns false if that failed and they must be fetched again. */
-  private append(following: Following, log: Log, records: Buffer | null): boolean {
+  private append(following: FollowedPartition, log: Log, records: Buffer | null): boolean {
     if (records === null || records.length === 0) return true;
     const whole = wholeBatches(records);
     const known = batchesUpToEpoch(whole, following.leaderEpoch);
@@ -394,8 +403,8 @@ export class FollowerFetcher {
     return log.appendAsFollower(batches, wallMs).errorCode;
   }
 
-  private askRange(following: Following, startOffset: number | null): void {
-    if (this.requests.askRange(following, startOffset)) following.isAskingRange = true;
+  private askRange(following: FollowedPartition, startOffset: number | null): void {
+    if (this.requests.requestOffsetRange(following, startOffset)) following.isAskingRange = true;
     else this.backOff(following);
   }
 }

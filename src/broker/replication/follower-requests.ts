@@ -24,7 +24,7 @@ const FETCH_VERSION_MIN = FIRST_FETCH_WITH_TOPIC_IDS;
 const LANE = 'replica';
 const RANGE_LANE = 'replica-range';
 
-export type Following = {
+export type FollowedPartition = {
   readonly partition: Partition;
   readonly leaderId: number;
   readonly leaderEpoch: number;
@@ -41,15 +41,15 @@ export type Following = {
   leaderHighWatermark: number;
 };
 
-export type RangeAsk = {
-  readonly following: Following;
+export type OffsetRangeRequest = {
+  readonly following: FollowedPartition;
   /** The leader's log start offset. Null until the first of the two ListOffsets requests has returned. */
   readonly startOffset: number | null;
 };
 
 export type FollowerTag =
   | { readonly kind: 'follower'; readonly leaderId: number }
-  | { readonly kind: 'followerRange'; readonly rangeAsk: RangeAsk };
+  | { readonly kind: 'followerRange'; readonly rangeAsk: OffsetRangeRequest };
 
 export class FollowerRequests {
   private readonly node: NodeView;
@@ -96,7 +96,7 @@ export class FollowerRequests {
    * Requests the leader's log start offset if `startOffset` is null, else its end offset. Returns false if its address
    * is unknown.
    */
-  askRange(following: Following, startOffset: number | null): boolean {
+  requestOffsetRange(following: FollowedPartition, startOffset: number | null): boolean {
     const { node } = this;
     const { partition, leaderId, leaderEpoch } = following;
     const address = findPeer(node, leaderId);

@@ -6,7 +6,7 @@
 import type { FetchPlan } from './fetch-plan.ts';
 import type { Partition } from './partition.ts';
 
-export type LastAsk = { offset: number; atMs: number };
+export type LastFetchPosition = { offset: number; atMs: number };
 
 export type LastFetch = {
   plan: FetchPlan;
@@ -18,7 +18,7 @@ export type LastFetch = {
    */
   changeCount: number;
   /** The last fetch offset and time of each partition, saved whenever the set of requested partitions changed. */
-  readonly before: Map<Partition, LastAsk>;
+  readonly before: Map<Partition, LastFetchPosition>;
 };
 
 /** The limit of remembered partitions per connection. */
@@ -35,11 +35,11 @@ export class LastFetches {
     const changeCount = plan.session?.partitions.changeCount ?? 0;
     const last = this.byConnection.get(connectionId);
     if (last === undefined) {
-      const before = new Map<Partition, LastAsk>();
+      const before = new Map<Partition, LastFetchPosition>();
       this.byConnection.set(connectionId, { plan, ticket, atMs: nowMs, changeCount, before });
       return;
     }
-    if (!asksForTheSame(last, plan, changeCount)) remember(last);
+    if (!requestsSamePartitions(last, plan, changeCount)) remember(last);
     last.plan = plan;
     last.ticket = ticket;
     last.atMs = nowMs;
@@ -55,7 +55,7 @@ export class LastFetches {
   }
 }
 
-function asksForTheSame(
+function requestsSamePartitions(
   last: LastFetch,
   { session, items }: FetchPlan,
   changeCount: number,

@@ -1,11 +1,11 @@
 /**
  * Counts the records and bytes that each client produces to each topic. Counting runs only for a minute after each call
- * of `look`, so it costs nothing while the results are not being polled.
+ * of `readTotals`, so it costs nothing while the results are not being polled.
  */
 import { compressionType } from '../../protocol/records/record-batch.ts';
 import type { RequestContext } from '../connections/request-context.ts';
 
-export type Written = {
+export type ProducedTotals = {
   readonly clientId: string;
   readonly host: string;
   readonly topic: string;
@@ -15,15 +15,15 @@ export type Written = {
   readonly codecs: Set<number>;
 };
 
-/** How long counting continues after the last call to `look`. */
+/** How long counting continues after the last call to `readTotals`. */
 const WATCHED_MS = 60_000;
 /** The maximum number of (client, topic) entries. It bounds the memory when clients keep using new client ids. */
 const ENTRIES_MAX = 10_000;
 
-export class ProduceWatch {
+export class ProduceCounters {
   isOn: boolean;
   private untilMs: number;
-  private readonly byKey: Map<string, Written>;
+  private readonly byKey: Map<string, ProducedTotals>;
 
   constructor() {
     this.isOn = false;
@@ -35,7 +35,7 @@ export class ProduceWatch {
    * Starts or extends counting, and returns the totals per client and topic since it started. The call that starts
    * counting returns no entries.
    */
-  look(nowMs: number): IterableIterator<Written> {
+  readTotals(nowMs: number): IterableIterator<ProducedTotals> {
     if (nowMs > this.untilMs) this.byKey.clear();
     this.isOn = true;
     this.untilMs = nowMs + WATCHED_MS;

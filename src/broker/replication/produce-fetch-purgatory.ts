@@ -24,7 +24,7 @@ type WaitingProduce = {
   readonly waits: readonly { readonly partition: Partition; readonly wait: ProduceWait }[];
 };
 
-export class Waiting {
+export class ProduceFetchPurgatory {
   private readonly fetches: Map<number, ParkedFetch> = new Map();
   private readonly produces: Map<number, WaitingProduce> = new Map();
   private readonly deadlines: DeadlineHeap<number> = new DeadlineHeap();

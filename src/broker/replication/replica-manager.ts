@@ -25,7 +25,7 @@ import type { NodeView } from '../node/node-view.ts';
 import type { FollowerFetcher } from './follower-fetcher.ts';
 import { Partition } from './partition.ts';
 import type { PartitionTable } from './partition-table.ts';
-import type { Waiting } from './produce-fetch-purgatory.ts';
+import type { ProduceFetchPurgatory } from './produce-fetch-purgatory.ts';
 import type { Replication } from './replication.ts';
 
 export type ReplicaDirectory = {
@@ -38,7 +38,7 @@ export class ReplicaManager {
   private readonly node: NodeView;
   private readonly logs: LogManager;
   private readonly partitions: PartitionTable;
-  private readonly waiting: Waiting;
+  private readonly waiting: ProduceFetchPurgatory;
   private readonly replication: Replication;
   private readonly follower: FollowerFetcher;
   /** The replicas whose log directory differs from the one in the metadata. */
@@ -50,7 +50,7 @@ export class ReplicaManager {
     node: NodeView,
     logs: LogManager,
     partitions: PartitionTable,
-    waiting: Waiting,
+    waiting: ProduceFetchPurgatory,
     replication: Replication,
     follower: FollowerFetcher,
   ) {
@@ -139,7 +139,7 @@ export class ReplicaManager {
         this.partitions.find(log.topic, log.partition)?.log === log
       )
         continue;
-      this.logs.setStrayAside(log);
+      this.logs.markStray(log);
     }
     this.retryColliding(image);
     this.logs.moves.removeUnclaimed(this.logs.directories);
@@ -182,7 +182,7 @@ export class ReplicaManager {
   }
 
   /** Returns and clears the queued replica-to-directory assignments that must be reported to the controller. */
-  takeMisplaced(): readonly ReplicaDirectory[] {
+  takeDirectoryAssignments(): readonly ReplicaDirectory[] {
     return takeAll(this.misplaced);
   }
 

@@ -170,7 +170,7 @@ export class Replication {
   onAltered(reply: ControllerReply): void {
     const asked = this.inFlight;
     this.inFlight = [];
-    const answers = answersOf(reply as AlterPartitionResponse | null);
+    const answers = indexResults(reply as AlterPartitionResponse | null);
     for (const proposal of asked) {
       const { topicId, partitionIndex } = proposal.partition;
       this.onAnswer(proposal, answers.get(topicId)?.get(partitionIndex));
@@ -193,14 +193,14 @@ export class Replication {
     if (leader === null || !leader.isPending(proposed)) return;
     const errorCode = answer?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR;
     if (answer !== undefined && errorCode === ErrorCode.NONE) {
-      leader.onProposalGranted(proposed, answer.partitionEpoch);
+      leader.onProposalAccepted(proposed, answer.partitionEpoch);
       return;
     }
     this.node.logger.warn('the controller rejected an ISR change', {
       partition: `${partition.topic}-${partition.partitionIndex}`,
       error: errorName(errorCode),
     });
-    if (NOT_APPLIED_ERRORS.has(errorCode)) leader.onProposalRefused(proposed);
+    if (NOT_APPLIED_ERRORS.has(errorCode)) leader.onProposalRejected(proposed);
     else if (!STALE_STATE_ERRORS.has(errorCode)) this.proposals.push(proposal);
   }
 
@@ -276,7 +276,7 @@ function isEligible(broker: BrokerImage | undefined, brokerEpoch: number): boole
 }
 
 /** Indexes the results by topic and partition, because a broker failure or restart changes many ISRs at once. */
-function answersOf(
+function indexResults(
   response: AlterPartitionResponse | null,
 ): Map<Uuid, Map<number, AlterPartitionResponsePartitionData>> {
   const topics = response?.errorCode === ErrorCode.NONE ? response.topics : [];

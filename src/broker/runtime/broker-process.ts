@@ -10,7 +10,7 @@ import type { BrokerLogger } from '../../base/logger.ts';
 import { Prng } from '../../base/prng.ts';
 import { type DirectoryLocks, lockDirectories } from '../../platform/files/directory-lock.ts';
 import { checkListenersFree } from '../../platform/net/free-ports.ts';
-import { holdProcess } from '../../platform/process/keep-process-alive.ts';
+import { keepProcessAlive } from '../../platform/process/keep-process-alive.ts';
 import { LoopDelay } from '../../platform/process/loop-delay.ts';
 import { clearTimeout, nowMs, setImmediate, setTimeout, wallMs } from '../../platform/real-time.ts';
 import { SerialQueue } from '../../platform/serial-queue.ts';
@@ -39,7 +39,7 @@ import { isUnformatted } from './is-unformatted.ts';
 import { logDirError } from './log-dir-error.ts';
 import { readConnectionLimits } from './net/connection-limits.ts';
 import { newClient, newServer } from './net/node-sockets.ts';
-import { Relay } from './net/socket-event-relay.ts';
+import { SocketEventRelay } from './net/socket-event-relay.ts';
 import type { TcpClient } from './net/tcp-client.ts';
 import { ListenError, type TcpServer } from './net/tcp-server.ts';
 import { TcpTransport } from './net/tcp-transport.ts';
@@ -88,7 +88,7 @@ export type BrokerProcessOptions = RecordingOptions & {
 /** How long shutdown waits for in-flight requests before it closes their connections. */
 const STOP_TIMEOUT_MS = 5000;
 /** Upper bound for controlled shutdown. The broker's own timeout expires earlier. */
-const LEAVE_TIMEOUT_MS = 30_000;
+const CONTROLLED_SHUTDOWN_TIMEOUT_MS = 30_000;
 /** How long shutdown waits for flushes. The next startup recovers anything that is still unflushed. */
 const FLUSH_TIMEOUT_MS = 60_000;
 /** The longest delay that Node's timers support. */
@@ -124,7 +124,7 @@ export class BrokerProcess implements RunningBroker, ProcessView {
   /** Whether shutdown can skip all writes: the node is standalone and its in-memory disk ends with the process. */
   private readonly leavesNothing: boolean;
   broker: Broker | null;
-  private relay: Relay | null;
+  private relay: SocketEventRelay | null;
   isServing: boolean;
   private readonly startAdmin: StartAdmin;
   private readonly newFaultPort: (() => FaultPort) | undefined;
@@ -265,7 +265,7 @@ export class BrokerProcess implements RunningBroker, ProcessView {
       this.broker = this.newBroker();
       this.loop = new TickLoop(this, (error) => this.fail(error), this.unref);
       this.fileDisk?.keepSpareFiles();
-      this.relay = new Relay(this.broker);
+      this.relay = new SocketEventRelay(this.broker);
       this.client.start(this.relay, this.loop.wake);
       await this.server.serveControllers(this.relay, this.loop.wake);
       this.loop.wake();
@@ -317,7 +317,7 @@ export class BrokerProcess implements RunningBroker, ProcessView {
   /** Replaces the broker with a new instance that takes over its clients but does not process requests yet. */
   protected replaceBroker(): Broker {
     const clients = clientsOf(this.broker!);
-    this.saslWorker.startOver();
+    this.saslWorker.reset();
     const broker = this.newBroker();
     broker.intervene({ kind: 'takeRequests', takesRequests: false });
     broker.takeClients(clients);
@@ -333,7 +333,7 @@ export class BrokerProcess implements RunningBroker, ProcessView {
     const directories = allLogDirs(config).map((path) => resolve(path));
     this.locks = await lockDirectories(directories, {
       waitMs: config.int('odradek.lock.timeout.ms'),
-      isSpare: (directory) => directory !== metadataLogDir,
+      isOptional: (directory) => directory !== metadataLogDir,
       onWait: (message) => this.logger.warn(message),
       checkWait: () => this.checkNotStopped(),
     });
@@ -370,7 +370,7 @@ export class BrokerProcess implements RunningBroker, ProcessView {
     if (broker.config !== this.limitsConfig) this.limitsApplied = this.applyLimits(broker.config);
     if (broker.hasSetConfigs) {
       broker.hasSetConfigs = false;
-      this.tls.follow(broker.config);
+      this.tls.reconfigure(broker.config);
     }
     this.onTick();
     if (this.recorder?.isPartFull === true) this.turnOver();
@@ -436,7 +436,7 @@ export class BrokerProcess implements RunningBroker, ProcessView {
     if (broker !== null && loop !== null) {
       const leave = async (): Promise<void> => {
         broker.beginControlledShutdown(stopsWholeCluster);
-        await this.until(() => broker.isControlledShutdownDone, LEAVE_TIMEOUT_MS);
+        await this.until(() => broker.isControlledShutdownDone, CONTROLLED_SHUTDOWN_TIMEOUT_MS);
       };
       // In a cluster, hand over leadership first so that clients move. A lone node drains its clients first.
       const { hasOthers } = broker;
@@ -530,7 +530,7 @@ export class BrokerProcess implements RunningBroker, ProcessView {
    * Returns a promise for `work`. If the `unref` option is set, it also keeps the process alive until `work` settles.
    */
   private holdingProcess(work: Promise<void>): Promise<void> {
-    return this.unref ? holdProcess(work) : work;
+    return this.unref ? keepProcessAlive(work) : work;
   }
 
   private startError(error: unknown): unknown {

@@ -43,7 +43,7 @@ export class ThreadSaslWorker implements SaslWorker {
    * Discards pending work when a new broker instance takes over. The new instance restarts its work ids, so an old
    * result could otherwise be applied to another client's authentication.
    */
-  startOver(): void {
+  reset(): void {
     this.toSalt.length = 0;
     this.done = [];
   }

@@ -19,7 +19,7 @@ const TIMEOUT_MS = 5_000;
 /**
  * Sends a Fetch that returns the committed records without waiting. Returns false if the leader's address is unknown.
  */
-export function askForSchemas(
+export function sendSchemasFetch(
   node: NodeView,
   peers: PeerSender<SchemasTag>,
   leaderId: number,

@@ -19,13 +19,13 @@ import type { Coordinator } from '../coordinators/shards/coordinator.ts';
 import type { MetadataDeltaView } from '../core/metadata/delta.ts';
 import { configsOf, type MetadataImageView } from '../core/metadata/image.ts';
 import type { NodeView } from '../node/node-view.ts';
-import type { Answers } from '../node/response-queue.ts';
+import type { ResponseQueue } from '../node/response-queue.ts';
 import type { NotePlace } from '../node/ticket-place.ts';
 import type { PeerOutcome, PeerSender } from '../peers/peers.ts';
 import type { Partition } from '../replication/partition.ts';
 import type { PartitionTable } from '../replication/partition-table.ts';
-import { askForSchemas, type SchemasTag } from './fetch-schemas.ts';
-import { SchemasCopy } from './schemas-cache.ts';
+import { type SchemasTag, sendSchemasFetch } from './fetch-schemas.ts';
+import { SchemasCache } from './schemas-cache.ts';
 
 /** The result for a waiting ticket. REQUEST_TIMED_OUT means that `_schemas` could not be read. */
 export type SchemasRead = { readonly errorCode: ErrorCode };
@@ -60,10 +60,10 @@ export class RegisteredSchemas implements Coordinator {
   private readonly node: NodeView;
   private readonly partitions: PartitionTable;
   private readonly peers: PeerSender<SchemasTag>;
-  private readonly answers: Answers;
+  private readonly answers: ResponseQueue;
   private readonly rulesByTopic: Map<string, SchemaRules>;
   private hasReadConfigs: boolean;
-  private copy: SchemasCopy;
+  private copy: SchemasCache;
   /** When the in-memory copy of `_schemas` last reached the high watermark, or was reset. */
   private caughtUpAtMs: number;
   private waiting: Waiting[];
@@ -79,7 +79,7 @@ export class RegisteredSchemas implements Coordinator {
     node: NodeView,
     partitions: PartitionTable,
     peers: PeerSender<SchemasTag>,
-    answers: Answers,
+    answers: ResponseQueue,
   ) {
     this.node = node;
     this.partitions = partitions;
@@ -87,7 +87,7 @@ export class RegisteredSchemas implements Coordinator {
     this.answers = answers;
     this.rulesByTopic = new Map();
     this.hasReadConfigs = false;
-    this.copy = new SchemasCopy('');
+    this.copy = new SchemasCache('');
     this.caughtUpAtMs = -Infinity;
     this.waiting = [];
     this.isAsking = false;
@@ -98,7 +98,7 @@ export class RegisteredSchemas implements Coordinator {
   }
 
   /** Whether any topic enables schema validation. */
-  get isOn(): boolean {
+  get isEnabled(): boolean {
     return this.rulesByTopic.size > 0;
   }
 
@@ -234,7 +234,7 @@ export class RegisteredSchemas implements Coordinator {
   }
 
   private startOver(topicId: string, fromOffset = 0): void {
-    this.copy = new SchemasCopy(topicId, fromOffset);
+    this.copy = new SchemasCache(topicId, fromOffset);
     this.caughtUpAtMs = this.node.nowMs;
   }
 
@@ -275,7 +275,7 @@ export class RegisteredSchemas implements Coordinator {
 
   private ask({ topicId, leaderId }: Partition): void {
     this.hasMore = false;
-    if (!askForSchemas(this.node, this.peers, leaderId, topicId, this.copy.nextOffset)) {
+    if (!sendSchemasFetch(this.node, this.peers, leaderId, topicId, this.copy.nextOffset)) {
       this.backOff('the partition leader is not available', RETRY_MS);
       return;
     }

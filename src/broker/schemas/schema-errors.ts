@@ -26,8 +26,8 @@ export function findSchemaErrors(
   decompressedBytesMax: number,
 ): RecordError[] {
   const errors: RecordError[] = [];
-  const keys = new SideCheck(registry, 'key', rules.key);
-  const values = new SideCheck(registry, 'value', rules.value);
+  const keys = new KeyOrValueCheck(registry, 'key', rules.key);
+  const values = new KeyOrValueCheck(registry, 'value', rules.value);
   try {
     cursor.reset(batch, 0, decompressedBytesMax);
     for (let batchIndex = 0; cursor.next(); batchIndex++) {
@@ -40,7 +40,7 @@ export function findSchemaErrors(
   return errors;
 }
 
-class SideCheck {
+class KeyOrValueCheck {
   private readonly registry: RegistryView;
   private readonly side: RecordSide;
   private readonly rule: SubjectRule | null;

@@ -9,7 +9,7 @@ import {
 } from '../../schema-registry/core/registry-state.ts';
 import { type RecordReader, readBatches } from '../coordinators/shards/shard-batches.ts';
 
-export class SchemasCopy implements RecordReader {
+export class SchemasCache implements RecordReader {
   readonly topicId: Uuid;
   private readonly state: RegistryState;
   private endOffset: number;

@@ -7,7 +7,7 @@ import { ApiKey } from '../../protocol/api-keys.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { Connection } from '../connections/connection.ts';
 import type { SaslSession } from '../core/authentication/sasl-session.ts';
-import { bareError } from './generic-error-response.ts';
+import { genericErrorResponse } from './generic-error-response.ts';
 import type { RequestPorts } from './request-ports.ts';
 
 /** The size of the API key, API version and correlation id. */
@@ -31,9 +31,9 @@ export function admitFrame(
   const refusal = session.admit(apiKey, isKnown, broker.nowMs);
   if (refusal === null) return true;
   const { reason } = refusal;
-  if (refusal.isAnswered) {
+  if (refusal.sendsResponse) {
     const ticket = reserveFor(broker, connection, frame);
-    const response = bareError(ErrorCode.ILLEGAL_SASL_STATE, reason);
+    const response = genericErrorResponse(ErrorCode.ILLEGAL_SASL_STATE, reason);
     broker.authenticator.fail(connection, { ticket, response }, reason);
   } else if (refusal.isDelayed) {
     const ticket = reserve(broker, connection, frame);

@@ -27,8 +27,8 @@ import { configResourceKey } from '../core/metadata/image.ts';
 import { replacingChanges } from '../handlers/controller/alter-configs.ts';
 import type { ControllerPorts } from '../handlers/controller/controller-ports.ts';
 import {
-  decideHere,
   incrementalChanges,
+  preprocessConfigChanges,
 } from '../handlers/controller/incremental-alter-configs.ts';
 
 /** The resources of a request, with the local outcome of each. A null outcome is left to the controller. */
@@ -42,7 +42,7 @@ export type DecidedConfigs = {
  * changes, and returns the result for each resource. Returns null for other APIs, and if every resource is left to the
  * controller.
  */
-export function decideConfigsHere(
+export function preprocessConfigs(
   broker: ControllerPorts,
   slot: ReplySlot,
   requester: Requester,
@@ -51,7 +51,7 @@ export function decideConfigsHere(
   const resources = changesOf(slot.apiKey, request);
   if (resources === null) return null;
   const { validateOnly } = request as AlterConfigsRequest | IncrementalAlterConfigsRequest;
-  const outcomes = decideHere(broker, requester, resources, validateOnly);
+  const outcomes = preprocessConfigChanges(broker, requester, resources, validateOnly);
   return outcomes.every((outcome) => outcome === null) ? null : { resources, outcomes };
 }
 

@@ -11,9 +11,9 @@ import { writeResponseHeader } from '../../protocol/generated/headers.ts';
 import { WireWriter } from '../../protocol/wire-writer.ts';
 import type { InnerRequest, ReplySlot } from '../connections/connection.ts';
 import type { ServedApi } from '../handlers/served-api.ts';
-import { type Answer, NO_TICKET } from '../node/response-queue.ts';
+import { NO_TICKET, type QueuedResponse } from '../node/response-queue.ts';
 import type { ApiTable } from './api-table.ts';
-import { refusedEnvelope } from './envelope.ts';
+import { envelopeErrorResponse } from './envelope.ts';
 import type { ResponseDelivery } from './fault-port.ts';
 import { runFollowUp } from './follow-ups.ts';
 import { serveLocal } from './local-requests.ts';
@@ -57,7 +57,7 @@ export function deliverDue(broker: RequestPorts): void {
   const dueMs = broker.isStopping ? Infinity : broker.nowMs;
   for (const leaving of broker.faultPort.takeDue(dueMs)) {
     const slot = broker.connections.findSlot(leaving.answer.ticket);
-    if (slot !== undefined) leave(broker, slot, leaving);
+    if (slot !== undefined) deliverWithFault(broker, slot, leaving);
   }
 }
 
@@ -67,7 +67,7 @@ export function nextDueMs({ faultPort, isStopping, nowMs }: RequestPorts): numbe
   return isStopping && dueMs < Infinity ? nowMs : dueMs;
 }
 
-function deliverToClient(broker: RequestPorts, answer: Answer): void {
+function deliverToClient(broker: RequestPorts, answer: QueuedResponse): void {
   const slot = broker.connections.findSlot(answer.ticket);
   if (slot === undefined) return;
   const { faultPort } = broker;
@@ -76,11 +76,15 @@ function deliverToClient(broker: RequestPorts, answer: Answer): void {
     return;
   }
   const leaving = faultPort.onAnswer(slot, answer, broker.nowMs);
-  if (leaving !== null) leave(broker, slot, leaving);
+  if (leaving !== null) deliverWithFault(broker, slot, leaving);
 }
 
 /** Delivers a response as fault injection specifies: whole, truncated, or never. */
-function leave(broker: RequestPorts, slot: ReplySlot, { answer, arrives }: ResponseDelivery): void {
+function deliverWithFault(
+  broker: RequestPorts,
+  slot: ReplySlot,
+  { answer, arrives }: ResponseDelivery,
+): void {
   const { connections, apis } = broker;
   const connection = connections.find(slot.connectionId);
   if (arrives === 'whole' || connection === undefined) {
@@ -98,7 +102,7 @@ function leave(broker: RequestPorts, slot: ReplySlot, { answer, arrives }: Respo
   connections.fillAndClose(slot, [whole.subarray(0, whole.length >> 1)]);
 }
 
-function reply(broker: RequestPorts, slot: ReplySlot, { kind, response }: Answer): void {
+function reply(broker: RequestPorts, slot: ReplySlot, { kind, response }: QueuedResponse): void {
   const { quotas, connections, apis } = broker;
   switch (kind) {
     case 'response':
@@ -126,7 +130,7 @@ function countErrors(broker: RequestPorts, slot: ReplySlot, response: object): v
   const { errorCount } = counters;
   counters.onReply(slot.inner?.apiKey ?? slot.apiKey, response);
   const hasErrors = counters.errorCount !== errorCount;
-  const isAwaited = clientRefusals.concerns(slot);
+  const isAwaited = clientRefusals.hasUnresolvedErrors(slot);
   if (!hasErrors && !isAwaited) return;
   const requester = connections.find(slot.connectionId)?.requester;
   if (requester === undefined) return;
@@ -144,7 +148,7 @@ function refuse(broker: RequestPorts, slot: ReplySlot): void {
   const { quotas, connections, apis } = broker;
   if (slot.inner !== null) {
     slot.inner = null;
-    const refused = refusedEnvelope(ErrorCode.NOT_CONTROLLER);
+    const refused = envelopeErrorResponse(ErrorCode.NOT_CONTROLLER);
     connections.fill(slot, encodeReply(apis, slot, refused));
     return;
   }

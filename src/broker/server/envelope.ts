@@ -21,14 +21,14 @@ export function handleEnvelope(
   request: EnvelopeRequest,
 ): void {
   if (!broker.controller.isActive) {
-    broker.reply(context.ticket, refusedEnvelope(ErrorCode.NOT_CONTROLLER));
+    broker.reply(context.ticket, envelopeErrorResponse(ErrorCode.NOT_CONTROLLER));
     return;
   }
   const errorCode = handleForwarded(broker, context, request);
-  if (errorCode !== ErrorCode.NONE) broker.reply(context.ticket, refusedEnvelope(errorCode));
+  if (errorCode !== ErrorCode.NONE) broker.reply(context.ticket, envelopeErrorResponse(errorCode));
 }
 
-export function refusedEnvelope(errorCode: ErrorCode): EnvelopeResponse {
+export function envelopeErrorResponse(errorCode: ErrorCode): EnvelopeResponse {
   return { responseData: null, errorCode };
 }
 

@@ -6,14 +6,14 @@ import type { Api } from '../../protocol/api.ts';
 import type { ReplySlot } from '../connections/connection.ts';
 import type { RequestContext } from '../connections/request-context.ts';
 import type { NodeView } from '../node/node-view.ts';
-import type { Answer } from '../node/response-queue.ts';
+import type { QueuedResponse } from '../node/response-queue.ts';
 
 /** A response after fault injection, and how it is delivered. */
 export type ResponseDelivery = {
   /**
    * The original response or a replacement of any kind. `none` drops the response, and `refused` closes the connection.
    */
-  readonly answer: Answer;
+  readonly answer: QueuedResponse;
   /**
    * How much of the response reaches the client. `half` sends half of the bytes and closes the connection. `never`
    * sends nothing and leaves the connection open.
@@ -42,7 +42,7 @@ export interface FaultPort {
    * Applies fault injection to a response. Returns what to deliver now, or null to delay the response until `takeDue`
    * returns it.
    */
-  onAnswer(slot: ReplySlot, answer: Answer, nowMs: number): ResponseDelivery | null;
+  onAnswer(slot: ReplySlot, answer: QueuedResponse, nowMs: number): ResponseDelivery | null;
   /** Removes and returns the responses that `onAnswer` delayed and that are now due. */
   takeDue(nowMs: number): readonly ResponseDelivery[];
   /** Drops the state of a request whose connection has closed. */

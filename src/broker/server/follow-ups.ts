@@ -12,7 +12,7 @@ import { recordFollowUps } from '../handlers/records/record-apis.ts';
 import { shareRecordFollowUps } from '../handlers/share-records/share-record-apis.ts';
 import { shareStateFollowUps } from '../handlers/share-state/share-state-apis.ts';
 import { transactionFollowUps } from '../handlers/transactions/transaction-apis.ts';
-import type { Due, FollowUps } from '../node/internal-tickets.ts';
+import type { DueFollowUp, FollowUps } from '../node/internal-tickets.ts';
 import { onForwarded } from './forwarder.ts';
 import type { FollowUp, RequestPorts } from './request-ports.ts';
 
@@ -35,7 +35,7 @@ const followUps: FollowUps<RequestPorts, FollowUp> = {
     directories.onAssigned(reply),
   shareStateTopic: ({ shareStateClient }, { asked }) => shareStateClient.onTopic(asked),
   shareStateAnswered: ({ shareStateClient }, { asked }, result: ShareStateResult) =>
-    shareStateClient.onAnswer(asked, result),
+    shareStateClient.onResponse(asked, result),
   sharePartitionRead: ({ sharePartitions }, { entry }, result: ShareStateResult) =>
     sharePartitions.onRead(entry, result),
   sharePartitionWritten: (
@@ -51,7 +51,10 @@ const followUps: FollowUps<RequestPorts, FollowUp> = {
     transactions.verifier.onVerified(verification, reply),
 };
 
-export function runFollowUp(broker: RequestPorts, { followUp, response }: Due<FollowUp>): void {
+export function runFollowUp(
+  broker: RequestPorts,
+  { followUp, response }: DueFollowUp<FollowUp>,
+): void {
   // The cast is safe: the sender of an internal request chooses the `followUp.kind` that matches its response type.
   const act = followUps[followUp.kind] as (
     broker: RequestPorts,

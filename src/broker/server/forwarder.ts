@@ -18,7 +18,7 @@ import { apiError } from '../core/controller/api-error.ts';
 import type { FollowUpOf } from '../node/internal-tickets.ts';
 import {
   type DecidedConfigs,
-  decideConfigsHere,
+  preprocessConfigs,
   undecidedRequest,
   withDecidedConfigs,
 } from './config-forwarding.ts';
@@ -40,7 +40,7 @@ export function forwardRequest(
   request: object,
 ): void {
   const { ticket } = slot;
-  const decided = decideConfigsHere(broker, slot, requester, request);
+  const decided = preprocessConfigs(broker, slot, requester, request);
   // The frame is copied, because its memory is valid only until the tick ends.
   const requestData =
     decided === null ? Buffer.from(frame) : undecidedRequest(slot, frame, request, decided);
@@ -57,7 +57,7 @@ export function forwardRequest(
  * Handles a request that was queued for forwarding, after this node has become the active controller. No Envelope is
  * used.
  */
-export function handleForwardedHere(
+export function handleForwardedLocally(
   broker: RequestPorts,
   { ticket, decided }: FollowUpOf<FollowUp, 'forwarded'>,
   frame: Buffer,
@@ -97,7 +97,7 @@ export function onForwarded(
   const envelope = reply as EnvelopeResponse | null;
   if (envelope?.errorCode === ErrorCode.NONE && envelope.responseData !== null) {
     if (decided !== null) {
-      answerConfigs(broker, slot, decided, envelope.responseData);
+      respondWithConfigResults(broker, slot, decided, envelope.responseData);
       return;
     }
     if (broker.quotas.isEnabled) throttleForwarded(broker, slot, envelope.responseData);
@@ -143,7 +143,7 @@ function throttleForwarded(broker: RequestPorts, slot: ReplySlot, reply: Buffer)
     reply.writeInt32BE(throttleTimeMs, position);
 }
 
-function answerConfigs(
+function respondWithConfigResults(
   broker: RequestPorts,
   slot: ReplySlot,
   decided: DecidedConfigs,

@@ -11,7 +11,7 @@ import type { ErrorCode } from '../../protocol/error-codes.ts';
 const EMPTY = '';
 const NO_BYTES = Buffer.alloc(0);
 
-export function bareError(errorCode: ErrorCode, errorMessage: string): object {
+export function genericErrorResponse(errorCode: ErrorCode, errorMessage: string): object {
   const fields = { errorCode, errorMessage, hmac: NO_BYTES, assignment: NO_BYTES };
   return new Proxy(fields, { get: (_, name) => Reflect.get(fields, name) ?? EMPTY });
 }

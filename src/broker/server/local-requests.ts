@@ -6,7 +6,7 @@ import type { EnvelopeRequest } from '../../protocol/generated/envelope.ts';
 import { ANONYMOUS_PRINCIPAL, type Requester } from '../connections/request-context.ts';
 import type { ChannelRequest } from '../controller/controller-channel.ts';
 import { NO_TICKET } from '../node/response-queue.ts';
-import { handleForwardedHere } from './forwarder.ts';
+import { handleForwardedLocally } from './forwarder.ts';
 import { handleGuarded } from './guarded-handler.ts';
 import type { RequestPorts } from './request-ports.ts';
 
@@ -35,7 +35,7 @@ function serveForwarded(broker: RequestPorts, channelRequest: ChannelRequest): v
   const followUp = broker.tickets.close(channelRequest.ticket, null)?.followUp;
   assert(followUp?.kind === 'forwarded', 'a forwarded request must have a follow-up');
   const { requestData } = channelRequest.request as EnvelopeRequest;
-  handleForwardedHere(broker, followUp, requestData);
+  handleForwardedLocally(broker, followUp, requestData);
 }
 
 /** The requester of a request that this node sends to itself. */

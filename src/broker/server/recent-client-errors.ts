@@ -3,14 +3,14 @@
  * are kept (`isExplainableError`). Repeats are counted in one entry and old entries are evicted, so a retrying client uses
  * bounded memory.
  */
-import { Recent } from '../../base/collections/recent-items.ts';
+import { RecentItems } from '../../base/collections/recent-items.ts';
 import { ApiKey } from '../../protocol/api-keys.ts';
 import type { ReplySlot } from '../connections/connection.ts';
 import type { Requester } from '../connections/request-context.ts';
 import { isExplainableError } from '../core/why/error-code-reasons.ts';
-import { errorsIn, isSuccessFor, type PlacedError } from './response-errors.ts';
+import { errorsIn, isSuccessFor, type LocatedError } from './response-errors.ts';
 
-export type ClientRefusal = PlacedError & {
+export type RecentClientError = LocatedError & {
   readonly apiKey: number;
   readonly clientId: string;
   readonly host: string;
@@ -26,31 +26,31 @@ export type ClientRefusal = PlacedError & {
 };
 
 /** How long `odradek why` keeps reporting an error that a client received. */
-export const REFUSALS_KEPT_MS: number = 10 * 60_000;
+export const CLIENT_ERROR_RETENTION_MS: number = 10 * 60_000;
 const CLIENT_IDS_MAX = 200;
 const KEPT_PER_ID_MAX = 20;
 const MESSAGE_CHARS_MAX = 200;
 
-type OfClientId = {
-  readonly refusals: Recent<ClientRefusal>;
+type ClientIdErrors = {
+  readonly refusals: RecentItems<RecentClientError>;
   /** Whether all of this client's errors are resolved. */
   isOver: boolean;
 };
 
-export class ClientRefusals {
-  private readonly byClientId: Recent<OfClientId> = new Recent(CLIENT_IDS_MAX);
+export class RecentClientErrors {
+  private readonly byClientId: RecentItems<ClientIdErrors> = new RecentItems(CLIENT_IDS_MAX);
   private isEmpty = true;
 
   /**
    * Returns whether the client has unresolved errors that this response could resolve. This check runs for every
    * response, and is false for nearly all clients.
    */
-  concerns({ apiKey, clientId }: ReplySlot): boolean {
+  hasUnresolvedErrors({ apiKey, clientId }: ReplySlot): boolean {
     if (this.isEmpty || apiKey === ApiKey.Fetch) return false;
     return this.byClientId.find(clientId)?.isOver === false;
   }
 
-  /** Marks the errors that this response shows to be resolved. Call it only if `concerns` returned true. */
+  /** Marks the errors that this response shows to be resolved. Call it only if `hasUnresolvedErrors` returned true. */
   noteSuccess(slot: ReplySlot, requester: Requester, response: object, nowMs: number): void {
     const known = this.byClientId.find(slot.clientId);
     if (known === undefined) return;
@@ -58,7 +58,7 @@ export class ClientRefusals {
     for (const refusal of known.refusals.values()) {
       if (refusal.isOver) continue;
       refusal.isOver =
-        nowMs - refusal.lastAtMs > REFUSALS_KEPT_MS ||
+        nowMs - refusal.lastAtMs > CLIENT_ERROR_RETENTION_MS ||
         (isSameRequest(refusal, slot, requester) && isSuccessFor(slot.apiKey, response, refusal));
       if (!refusal.isOver) known.isOver = false;
     }
@@ -72,18 +72,19 @@ export class ClientRefusals {
     }
   }
 
-  *values(): IterableIterator<ClientRefusal> {
+  *values(): IterableIterator<RecentClientError> {
     for (const { refusals } of this.byClientId.values()) yield* refusals.values();
   }
 
   private noteError(
     { apiKey, clientId, principal, sizeBytes }: ReplySlot,
     { host }: Requester,
-    { errorCode, topic, topicId, partition, message }: PlacedError,
+    { errorCode, topic, topicId, partition, message }: LocatedError,
     nowMs: number,
   ): void {
     const refusals =
-      this.byClientId.find(clientId)?.refusals ?? new Recent<ClientRefusal>(KEPT_PER_ID_MAX);
+      this.byClientId.find(clientId)?.refusals ??
+      new RecentItems<RecentClientError>(KEPT_PER_ID_MAX);
     this.byClientId.put(clientId, { refusals, isOver: false });
     this.isEmpty = false;
     const key = JSON.stringify([host, principal, apiKey, errorCode, topic, topicId, partition]);
@@ -107,7 +108,7 @@ export class ClientRefusals {
 
 /** Returns whether a response is for the same client and API as the recorded error. */
 function isSameRequest(
-  refusal: ClientRefusal,
+  refusal: RecentClientError,
   { apiKey, principal, inner }: ReplySlot,
   { host }: Requester,
 ): boolean {

@@ -2,7 +2,7 @@
  * The interface that request dispatch and response delivery use: everything that handlers use, plus the parts that make
  * internal requests and handle their responses.
  */
-import type { LimitedWarnings } from '../../base/rate-limited-warnings.ts';
+import type { RateLimitedWarnings } from '../../base/rate-limited-warnings.ts';
 import type { BrokerLifecycle, LifecycleFollowUp } from '../controller/broker-lifecycle.ts';
 import type { ChannelRequest } from '../controller/controller-channel.ts';
 import type { ControllerRegistrar, RegistrarFollowUp } from '../controller/controller-registrar.ts';
@@ -30,7 +30,7 @@ import type {
   TransactionFollowUp,
   TransactionPorts,
 } from '../handlers/transactions/transaction-ports.ts';
-import type { OwnTickets } from '../node/internal-tickets.ts';
+import type { InternalTickets } from '../node/internal-tickets.ts';
 import type {
   DirectoryAssignment,
   DirectoryFollowUp,
@@ -39,7 +39,7 @@ import type { ReplicationFollowUp } from '../replication/replication.ts';
 import type { ApiTable } from './api-table.ts';
 import type { DecidedConfigs } from './config-forwarding.ts';
 import type { FaultPort } from './fault-port.ts';
-import type { ClientRefusals } from './recent-client-errors.ts';
+import type { RecentClientErrors } from './recent-client-errors.ts';
 
 export interface RequestPorts
   extends ClusterPorts,
@@ -52,12 +52,12 @@ export interface RequestPorts
     TelemetryPorts,
     TransactionPorts {
   readonly apis: ApiTable<RequestPorts>;
-  readonly tickets: OwnTickets<FollowUp>;
+  readonly tickets: InternalTickets<FollowUp>;
   /** The fault injection hook. Null outside tests. */
   readonly faultPort: FaultPort | null;
   /** Rate-limited warnings about invalid or rejected requests. */
-  readonly refusals: LimitedWarnings;
-  readonly clientRefusals: ClientRefusals;
+  readonly refusals: RateLimitedWarnings;
+  readonly clientRefusals: RecentClientErrors;
   /** This broker's registration and heartbeats. Null on a controller-only node. */
   readonly lifecycle: BrokerLifecycle | null;
   /** This controller's registration. Null on a broker-only node. */

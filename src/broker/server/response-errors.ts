@@ -5,7 +5,7 @@ import type { Uuid } from '../../base/uuid.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { errorPathsByApiKey } from '../../protocol/generated/error-paths.ts';
 
-export type PlacedError = {
+export type LocatedError = {
   readonly errorCode: ErrorCode;
   /** The topic name. Null if the error is not about a topic; empty if the response has only the topic id. */
   readonly topic: string | null;
@@ -15,15 +15,15 @@ export type PlacedError = {
 };
 
 type Fields = { readonly [field: string]: unknown };
-type Place = Omit<PlacedError, 'errorCode'>;
-type Visit = (errorCode: ErrorCode, place: Place) => boolean;
+type ErrorLocation = Omit<LocatedError, 'errorCode'>;
+type Visit = (errorCode: ErrorCode, place: ErrorLocation) => boolean;
 
-const NOWHERE: Place = { topic: null, topicId: null, partition: null, message: null };
+const NO_LOCATION: ErrorLocation = { topic: null, topicId: null, partition: null, message: null };
 /** The maximum number of errors that are collected from one response. Further errors usually repeat the same cause. */
 const ERRORS_MAX = 20;
 
-export function errorsIn(apiKey: number, response: object): PlacedError[] {
-  const errors: PlacedError[] = [];
+export function errorsIn(apiKey: number, response: object): LocatedError[] {
+  const errors: LocatedError[] = [];
   findOutcome(apiKey, response, (errorCode, place) => {
     if (errorCode !== ErrorCode.NONE) errors.push({ errorCode, ...place });
     return errors.length === ERRORS_MAX;
@@ -35,7 +35,7 @@ export function errorsIn(apiKey: number, response: object): PlacedError[] {
 export function isSuccessFor(
   apiKey: number,
   response: object,
-  { topic, topicId, partition }: Omit<Place, 'message'>,
+  { topic, topicId, partition }: Omit<ErrorLocation, 'message'>,
 ): boolean {
   // Named topics are matched by name alone, because a topic that did not exist had no id in the earlier error.
   const isNamed = topic !== null && topic !== '';
@@ -48,17 +48,17 @@ export function isSuccessFor(
 /** Returns whether `isFound` accepts any error code in the response, including NONE. */
 function findOutcome(apiKey: number, response: object, isFound: Visit): boolean {
   const paths = errorPathsByApiKey.get(apiKey) ?? [];
-  return paths.some((path) => visit(response as Fields, path, 0, NOWHERE, isFound));
+  return paths.some((path) => visit(response as Fields, path, 0, NO_LOCATION, isFound));
 }
 
 function visit(
   node: Fields,
   path: readonly string[],
   depth: number,
-  above: Place,
+  above: ErrorLocation,
   isFound: Visit,
 ): boolean {
-  const place = placeIn(node, above);
+  const place = locationIn(node, above);
   const value = node[path[depth]!];
   if (typeof value === 'number') return isFound(value as ErrorCode, place);
   if (Array.isArray(value)) {
@@ -68,7 +68,7 @@ function visit(
   return visit(value as Fields, path, depth + 1, place, isFound);
 }
 
-function placeIn(node: Fields, above: Place): Place {
+function locationIn(node: Fields, above: ErrorLocation): ErrorLocation {
   return {
     topic: textOf(node['name'] ?? node['topic'] ?? node['topicName']) ?? above.topic,
     topicId: textOf(node['topicId']) ?? above.topicId,

@@ -5,7 +5,7 @@
 import { ApiKey, responseHeaderVersion } from '../../protocol/api-keys.ts';
 
 /** For each forwarded API, the first version in which `throttleTimeMs` is the first field of the response. */
-const FIRST_SINCE: ReadonlyMap<number, number> = new Map([
+const FIRST_FIELD_SINCE_VERSION: ReadonlyMap<number, number> = new Map([
   [ApiKey.CreateTopics, 2],
   [ApiKey.DeleteTopics, 1],
   [ApiKey.CreatePartitions, 0],
@@ -29,6 +29,6 @@ const FIRST_SINCE: ReadonlyMap<number, number> = new Map([
  * field follows the correlation id and, in header version 1, one byte for the empty tagged fields.
  */
 export function throttleTimePosition(apiKey: number, apiVersion: number): number {
-  const isFirst = apiVersion >= (FIRST_SINCE.get(apiKey) ?? Infinity);
+  const isFirst = apiVersion >= (FIRST_FIELD_SINCE_VERSION.get(apiKey) ?? Infinity);
   return isFirst ? 4 + responseHeaderVersion(apiKey, apiVersion) : -1;
 }

@@ -11,7 +11,7 @@ import { parseAcls } from '../kafka-tools/acl-options.ts';
 import {
   aclsTool,
   checkAclOptions,
-  checkAdded,
+  checkAclsToAdd,
   createEntries,
   deleteEntries,
   findAcls,
@@ -53,7 +53,7 @@ export async function addAcls(admin: Admin, options: AclCommandOptions): Promise
   const words = asToolOptions(options);
   checkAclOptions(words);
   const acls = parseAcls(words);
-  checkAdded(acls, words);
+  checkAclsToAdd(acls, words);
   for (const one of acls) await createEntries(admin, one);
   const count = acls.reduce((sum, { entries }) => sum + entries.length, 0);
   if (options.json) printJson({ added: count });

@@ -121,7 +121,7 @@ export async function alterResource(admin: Admin, options: AlterResourceOptions)
   if (changes.length === 0) {
     throw new UserError('nothing to change: specify --set, --delete, --append or --subtract');
   }
-  const unknown = await findUnknown(admin, resource, options.delete);
+  const unknown = await unknownConfigNotes(admin, resource, options.delete);
   await alterConfigs(admin, resource, changes);
   for (const note of [...unknown.values(), ...typoNotes(resource, changes)]) printNote(note);
   const altered = changes.map(({ name }) => name).filter((name) => !unknown.has(name));
@@ -148,7 +148,7 @@ function typoNotes(resource: ConfigResource, changes: readonly ConfigChange[]): 
  * Returns a note for each name in `deleted` that is not a config of the resource. Brokers accept the deletion of a
  * misspelled config without an error, although it changes nothing.
  */
-export async function findUnknown(
+export async function unknownConfigNotes(
   admin: Admin,
   resource: ConfigResource,
   deleted: readonly string[],

@@ -1,7 +1,7 @@
 /** Finds the completions of a command line from the definitions of the commands, and from the cluster that it names. */
 import type { Command } from 'commander';
 import { Admin } from '../../client/admin/admin.ts';
-import { within } from '../../client/wait-at-most.ts';
+import { waitAtMost } from '../../client/wait-at-most.ts';
 import type { KafkaTool } from '../kafka-tools/kafka-tool.ts';
 import { useClient } from '../use-client.ts';
 
@@ -45,7 +45,7 @@ export async function complete(program: Command, line: string): Promise<string[]
   if (flag === null) values = syntax.positional(positionals);
   else if (openFlag !== null || attached !== null) values = syntax.options.get(flag) ?? [];
   else values = [...syntax.options.keys(), '--help'].filter((it) => it.startsWith('--'));
-  const names = typeof values === 'string' ? await askCluster(values, given) : values;
+  const names = typeof values === 'string' ? await queryCluster(values, given) : values;
   // A control character would break the list into lines, or be executed by the terminal.
   return names
     .map((name) => prefix + name)
@@ -127,7 +127,7 @@ function valuesOf(name: string): Values {
 }
 
 /** Returns no names if the cluster cannot be asked, because a completion has no way to show an error. */
-async function askCluster(
+async function queryCluster(
   what: 'topics' | 'groups',
   given: ReadonlyMap<string, string>,
 ): Promise<string[]> {
@@ -145,8 +145,8 @@ async function askCluster(
         ? await topics.names()
         : (await groups.list()).map(({ groupId }) => groupId);
   };
-  await useClient(options, (client) => within(list(new Admin(client)), CLUSTER_TIMEOUT_MS)).catch(
-    () => {},
-  );
+  await useClient(options, (client) =>
+    waitAtMost(list(new Admin(client)), CLUSTER_TIMEOUT_MS),
+  ).catch(() => {});
   return names;
 }

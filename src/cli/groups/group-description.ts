@@ -58,7 +58,7 @@ export async function describeGroup(
       described.push({ group: fromShareGroup(shareGroup), lags: [], shareOffsets });
       continue;
     }
-    const group = await admin.groups.describeCommitting(groupId);
+    const group = await admin.groups.describeConsumerOrStreams(groupId);
     const lags = await fetchLags(admin, group);
     if (group.state === 'Dead' && lags.length === 0) {
       throw new UserError(`group ${groupId} does not exist`);

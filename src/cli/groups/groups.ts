@@ -89,14 +89,14 @@ export async function deleteGroup(
     if (errorCode === ErrorCode.NONE) await deleteInternalTopics(admin, topics);
     const deleted = errorCode === ErrorCode.NONE;
     rows.push({ group, deleted, error: deleted ? null : errorName(errorCode) });
-    if (!deleted) refusals.push(refusalOf(group, errorCode));
+    if (!deleted) refusals.push(deletionErrorText(group, errorCode));
   }
   if (options.json) printJson(rows);
   else for (const { group, deleted } of rows) if (deleted) printLine(`deleted ${group}`);
   if (refusals.length > 0) throw new UserError(refusals.join('; '));
 }
 
-function refusalOf(groupId: string, errorCode: number): string {
+function deletionErrorText(groupId: string, errorCode: number): string {
   if (errorCode === ErrorCode.GROUP_ID_NOT_FOUND) return doesNotExist(groupId).message;
   if (errorCode === ErrorCode.NON_EMPTY_GROUP) {
     return `group ${groupId} still has members (${errorName(errorCode)})`;
@@ -150,7 +150,7 @@ export async function deleteGroupOffsets(
   const empty = topics.find(({ partitions }) => partitions.length === 0);
   if (empty !== undefined) {
     // A topic has no committed offsets. Check whether the whole group is missing, to report the right error.
-    const { state } = await admin.groups.describeCommitting(groupId);
+    const { state } = await admin.groups.describeConsumerOrStreams(groupId);
     if (state === 'Dead' && committed.size === 0) throw doesNotExist(groupId);
     throw new UserError(`group ${groupId} has no offsets for topic ${empty.topic}`);
   }

@@ -58,7 +58,7 @@ export const aclsTool: KafkaTool = {
     checkOptions(options);
     try {
       const acls = options.has('list') ? [] : parseAcls(options);
-      if (options.has('add')) checkAdded(acls, options);
+      if (options.has('add')) checkAclsToAdd(acls, options);
       await withToolAdmin(options, async (admin) => {
         if (options.has('add')) await add(admin, acls);
         else if (options.has('remove')) await remove(admin, acls, options);
@@ -110,7 +110,7 @@ export function checkAclOptions(options: ToolOptions): void {
   );
 }
 
-export function checkAdded(acls: readonly ResourceAcls[], options: ToolOptions): void {
+export function checkAclsToAdd(acls: readonly ResourceAcls[], options: ToolOptions): void {
   const patternType = parsePatternType(options);
   if (patternType !== PatternType.LITERAL && patternType !== PatternType.PREFIXED) {
     throw new UsageError(

@@ -4,7 +4,7 @@
  */
 import { UserError } from '../../base/user-error.ts';
 import { readPropertiesFile } from '../../platform/config/config-providers.ts';
-import { configSentence } from '../../platform/config/config-sources.ts';
+import { configErrorMessage } from '../../platform/config/config-sources.ts';
 import { printNote } from '../output.ts';
 import { type ToolOptions, UsageError } from './tool-options.ts';
 
@@ -59,7 +59,7 @@ function checkProperty(
     check(text);
   } catch (error) {
     if (!(error instanceof UserError)) throw error;
-    throw new UserError(configSentence(key, error.message, { configFile }));
+    throw new UserError(configErrorMessage(key, error.message, { configFile }));
   }
 }
 

@@ -6,7 +6,7 @@ import { LogTruncationError } from '../../client/consumer/consumer-errors.ts';
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
 import { checkResponse, UnavailableError } from '../../client/kafka-error.ts';
 import type { Position } from '../../client/partition-offsets.ts';
-import { type LedPartition, topicPartitionKey } from '../../client/partition-offsets.ts';
+import { type PartitionWithLeader, topicPartitionKey } from '../../client/partition-offsets.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { printNote, writeOut } from '../output.ts';
 import { Progress } from '../progress.ts';
@@ -216,7 +216,7 @@ class ConsumeLoop {
    * offset instead of `plan.start`. Partitions with an unavailable leader are omitted.
    */
   private async findStart(
-    partitions: readonly LedPartition[],
+    partitions: readonly PartitionWithLeader[],
     committed: ReadonlyMap<string, CommittedOffset>,
   ): Promise<Position[]> {
     for (const [name, { offset }] of committed) {

@@ -3,8 +3,8 @@ import { UserError } from '../../base/user-error.ts';
 import type { Client } from '../../client/client.ts';
 import { checkResponse } from '../../client/kafka-error.ts';
 import {
-  type LedPartition,
   listOffsetsAt,
+  type PartitionWithLeader,
   topicPartitionKey,
 } from '../../client/partition-offsets.ts';
 import { isRetriable } from '../../protocol/error-codes.ts';
@@ -68,7 +68,7 @@ export type Bounds = { readonly start: number; readonly end: number };
 /** Returns the start and end offsets by `topicPartitionKey`. A partition whose leader is unavailable is omitted. */
 export async function findBounds(
   client: Client,
-  partitions: readonly LedPartition[],
+  partitions: readonly PartitionWithLeader[],
   start: Start,
   isCommittedOnly: boolean,
 ): Promise<Map<string, Bounds>> {
@@ -84,7 +84,7 @@ export async function findBounds(
   const endOf = await offsetsAt(LATEST_TIMESTAMP);
   const firstOf = start.kind === 'latest' ? endOf : await offsetsAt(EARLIEST_TIMESTAMP);
   const atTime = start.kind === 'time' ? await offsetsAt(start.timestampMs) : null;
-  const startOf = ({ topic, partition }: LedPartition): number => {
+  const startOf = ({ topic, partition }: PartitionWithLeader): number => {
     const place = topicPartitionKey({ topic, partition });
     const first = firstOf(place);
     const end = endOf(place);

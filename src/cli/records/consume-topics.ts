@@ -3,7 +3,7 @@ import { UserError } from '../../base/user-error.ts';
 import type { Client } from '../../client/client.ts';
 import { UnavailableError } from '../../client/kafka-error.ts';
 import {
-  ledPartitions,
+  partitionsWithLeaders,
   type TopicPartition,
   topicPartitionKey,
 } from '../../client/partition-offsets.ts';
@@ -46,7 +46,7 @@ export class ConsumeTopics {
           `${topic.name}: partition ${missing} does not exist: the last partition is ${last}`,
         );
       }
-      return ledPartitions(topic, this.wantedPartitions);
+      return partitionsWithLeaders(topic, this.wantedPartitions);
     });
   }
 
@@ -60,7 +60,8 @@ export class ConsumeTopics {
 
   markAsInitial(): void {
     for (const topic of this.topics) {
-      for (const partition of ledPartitions(topic)) this.initial.add(topicPartitionKey(partition));
+      for (const partition of partitionsWithLeaders(topic))
+        this.initial.add(topicPartitionKey(partition));
     }
   }
 
@@ -83,7 +84,7 @@ export class ConsumeTopics {
       throw new UserError(`no topic matches: ${patterns}`);
     }
     const topics = await this.client.lookUpTopics(names);
-    const wanted = topics.flatMap((topic) => ledPartitions(topic, this.wantedPartitions));
+    const wanted = topics.flatMap((topic) => partitionsWithLeaders(topic, this.wantedPartitions));
     const hasLeader = wanted.some(({ leaderId }) => leaderId >= 0);
     this.topics = hasLeader || !needsLeader ? topics : await this.client.getTopics(names);
   }
@@ -104,7 +105,7 @@ export class ConsumeTopics {
     const idByName = new Map(topics.map(({ name, topicId }) => [name, topicId]));
     const recreated = this.topics
       .filter(({ name, topicId }) => (idByName.get(name) ?? topicId) !== topicId)
-      .flatMap((topic) => ledPartitions(topic));
+      .flatMap((topic) => partitionsWithLeaders(topic));
     for (const partition of recreated) this.initial.delete(topicPartitionKey(partition));
     return recreated;
   }

@@ -30,7 +30,7 @@ export async function produceInput(
     for (const line of isJson ? lines.flatMap(splitAtCarriageReturns) : lines) {
       lineCount++;
       addLine(line, lineCount, parse, append);
-      if (producer.isFull) await producer.waitForRoom();
+      if (producer.isFull) await producer.waitForBufferSpace();
     }
   };
   try {

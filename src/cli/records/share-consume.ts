@@ -4,7 +4,7 @@ import type { Client } from '../../client/client.ts';
 import { AcknowledgeType } from '../../protocol/acknowledge-type.ts';
 import { parseTopics } from '../topics/topic-selection.ts';
 import { type ConsumeOptions, consumedPrinter } from './consume.ts';
-import { consumeShared } from './share-consumer.ts';
+import { runShareConsumer } from './share-consumer.ts';
 
 /**
  * How long `--exit` waits for more records before it ends the command. Other members of the share group may have
@@ -27,7 +27,7 @@ export async function consumeForShareGroup(
 ): Promise<void> {
   const { share: group } = options;
   checkOptions(group, options);
-  await consumeShared(client, {
+  await runShareConsumer(client, {
     topics: parseTopics(topics),
     waitsForTopics: false,
     group,

@@ -43,8 +43,8 @@ const OUTAGE_MS_MAX = 60_000;
  * Consumes from the share group until a stop condition of `plan` is met or a signal arrives. Returns the number of
  * printed records.
  */
-export async function consumeShared(client: Client, plan: SharePlan): Promise<number> {
-  const reader = new SharedReader(client, plan);
+export async function runShareConsumer(client: Client, plan: SharePlan): Promise<number> {
+  const reader = new ShareConsumeLoop(client, plan);
   const stop = (): void => reader.stop();
   process.once('SIGINT', stop);
   process.once('SIGTERM', stop);
@@ -57,7 +57,7 @@ export async function consumeShared(client: Client, plan: SharePlan): Promise<nu
   }
 }
 
-class SharedReader {
+class ShareConsumeLoop {
   recordCount: number;
   private readonly client: Client;
   private readonly plan: SharePlan;

@@ -16,7 +16,7 @@ import { parseDatetime } from '../times.ts';
 import type { ReplayPrint } from './print-kinds.ts';
 import { recordedRequests } from './recorded-requests.ts';
 
-type Moment = Pick<Replay, 'tickCount' | 'wallMs'>;
+type ReplayPosition = Pick<Replay, 'tickCount' | 'wallMs'>;
 
 export type ReplayOptions = OutputOptions & {
   /** Where to stop: a number of ticks, or a time. */
@@ -87,7 +87,7 @@ function isOfEarlierRelease({ caseInsensitiveDirs }: RecordedStart): boolean {
 }
 
 /** Parses `--until` into a predicate that becomes true when the replay must stop. */
-function untilOf(until: string | undefined): (at: Moment) => boolean {
+function untilOf(until: string | undefined): (at: ReplayPosition) => boolean {
   if (until === undefined) return () => false;
   if (/^\d{1,9}$/.test(until)) return ({ tickCount }) => tickCount >= Number(until);
   const timeMs = parseDatetime(until);
@@ -120,7 +120,7 @@ function watcherOf(options: ReplayOptions, replay: () => Replay): ReplayWatcher 
 }
 
 function printEvent(
-  { tickCount, wallMs }: Moment,
+  { tickCount, wallMs }: ReplayPosition,
   { json }: OutputOptions,
   kind: string,
   about: Readonly<Record<string, unknown>>,

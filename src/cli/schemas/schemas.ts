@@ -39,7 +39,7 @@ export async function listSchemas(
   for (let isLast = false; !isLast; ) {
     const query = new URLSearchParams({ ...wanted, offset: String(found.length) });
     if (options.deleted === true) query.set('deleted', 'true');
-    const page = (await registryOf(options).ask('GET', `/schemas?${query}`)) as Schema[];
+    const page = (await registryOf(options).request('GET', `/schemas?${query}`)) as Schema[];
     found.push(...page);
     isLast = page.length < PAGE_SIZE;
   }
@@ -65,7 +65,7 @@ export async function showSchema(
     subject === undefined
       ? `/schemas/ids/${options.id}`
       : `/subjects/${encodeURIComponent(subject)}/versions/${encodeURIComponent(version ?? 'latest')}`;
-  const found = (await registryOf(options).ask('GET', path)) as Schema;
+  const found = (await registryOf(options).request('GET', path)) as Schema;
   if (options.json === true) printJson(found);
   else printLine(found.schema);
 }
@@ -77,9 +77,9 @@ export async function registerSchema(
 ): Promise<void> {
   const query = options.normalize === true ? '?normalize=true' : '';
   const path = `/subjects/${encodeURIComponent(subject)}/versions${query}`;
-  const { id } = (await registryOf(options).ask('POST', path, bodyOf(file, options))) as Schema;
+  const { id } = (await registryOf(options).request('POST', path, bodyOf(file, options))) as Schema;
   const of = `/schemas/ids/${id}/versions?${new URLSearchParams({ subject })}`;
-  const versions = (await registryOf(options).ask('GET', of)) as Schema[];
+  const versions = (await registryOf(options).request('GET', of)) as Schema[];
   const version = versions.find((it) => it.subject === subject)?.version ?? null;
   if (options.json === true) printJson({ subject, version, id });
   else printLine(`${subject} version ${version}, id ${id}`);
@@ -93,7 +93,7 @@ export async function checkSchema(
   const query = new URLSearchParams({ verbose: 'true' });
   if (options.normalize === true) query.set('normalize', 'true');
   const path = `/compatibility/subjects/${encodeURIComponent(subject)}/versions?${query}`;
-  const { is_compatible: isCompatible, messages = [] } = (await registryOf(options).ask(
+  const { is_compatible: isCompatible, messages = [] } = (await registryOf(options).request(
     'POST',
     path,
     bodyOf(file, options),
@@ -111,7 +111,7 @@ export async function deleteSchema(
   const query = options.permanent === true ? '?permanent=true' : '';
   const ofVersion = version === undefined ? '' : `/versions/${encodeURIComponent(version)}`;
   const path = `/subjects/${encodeURIComponent(subject)}${ofVersion}${query}`;
-  const deleted = [await registryOf(options).ask('DELETE', path)].flat() as number[];
+  const deleted = [await registryOf(options).request('DELETE', path)].flat() as number[];
   if (options.json === true) printJson({ subject, versions: deleted });
   else printLine(`deleted ${subject}, version ${deleted.join(', ')}`);
 }

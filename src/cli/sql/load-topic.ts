@@ -3,7 +3,7 @@ import { isUtf8 } from 'node:buffer';
 import type { DuckDBAppender, DuckDBConnection } from '@duckdb/node-api';
 import type { Client } from '../../client/client.ts';
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
-import { ledPartitions } from '../../client/partition-offsets.ts';
+import { partitionsWithLeaders } from '../../client/partition-offsets.ts';
 import { framedValue } from '../../schema/core/schema-id.ts';
 import { printableText, printNote } from '../output.ts';
 import { consume } from '../records/consume-loop.ts';
@@ -13,7 +13,7 @@ import type { SchemaRecords } from '../records/schema-records.ts';
 import { RECORDS_SCHEMA, recordTableSql, topicViewSql } from './topic-view.ts';
 import { ValueShape } from './value-shape.ts';
 
-export type Reading = {
+export type LoadOptions = {
   readonly start: Start;
   readonly isCommittedOnly: boolean;
   readonly encoding: Encoding;
@@ -28,10 +28,10 @@ export async function loadTopic(
   client: Client,
   connection: DuckDBConnection,
   topic: string,
-  reading: Reading,
+  reading: LoadOptions,
 ): Promise<void> {
   const { start, isCommittedOnly, schemas } = reading;
-  const partitions = ledPartitions(await client.getTopic(topic, false));
+  const partitions = partitionsWithLeaders(await client.getTopic(topic, false));
   const bounds = await findBounds(client, partitions, start, isCommittedOnly);
   const offsetCount = [...bounds.values()].reduce((sum, it) => sum + it.end - it.start, 0);
   await connection.run(recordTableSql(topic));

@@ -18,7 +18,7 @@ import { parseStart } from '../records/consume-start.ts';
 import type { Encoding } from '../records/record-text.ts';
 import type { RegistryOptions } from '../schemas/registry-client.ts';
 import { withTemporaryDirectory } from '../temporary-directory.ts';
-import { loadTopic, type Reading } from './load-topic.ts';
+import { type LoadOptions, loadTopic } from './load-topic.ts';
 import { printResult, type ResultFormat } from './print-result.ts';
 import { quoteName, quoteText, RECORDS_SCHEMA } from './topic-view.ts';
 
@@ -43,7 +43,7 @@ const PROGRESS_INTERVAL_MS = 250;
 
 export async function runSql(client: Client, query: string, options: SqlOptions): Promise<void> {
   if (/^[\s;]*$/.test(query)) throw new UserError('the query is empty');
-  const reading = await readingOf(options);
+  const reading = await loadOptionsOf(options);
   const duckDb = loadOptionalPackage<typeof DuckDb>('@duckdb/node-api', 'odradek sql');
   await withTemporaryDirectory(async (directory) => {
     const instance = await duckDb.DuckDBInstance.create(
@@ -65,7 +65,7 @@ export async function runSql(client: Client, query: string, options: SqlOptions)
         (topic) => loadTopic(client, connection, topic, reading),
       );
     } catch (error) {
-      throw explained(error, query);
+      throw toUserError(error, query);
     } finally {
       connection.closeSync();
       instance.closeSync();
@@ -107,7 +107,7 @@ function queryRunner(
   };
 }
 
-async function readingOf(options: SqlOptions): Promise<Reading> {
+async function loadOptionsOf(options: SqlOptions): Promise<LoadOptions> {
   const { schema, registry, encoding, since } = options;
   if (schema !== true && registry !== undefined)
     throw new UserError('--registry requires --schema');
@@ -155,14 +155,14 @@ async function withTopics(
       loaded.add(table);
       const topics = await new Admin(client).topics.names();
       const topic = findTopic(table, topics);
-      checkNoTwin(topic, topics, query);
+      checkNoCaseCollision(topic, topics, query);
       await load(topic);
     }
   }
 }
 
 /** Throws if the query also names a topic that differs only in case, because DuckDB would take both for one table. */
-function checkNoTwin(topic: string, topics: readonly string[], query: string): void {
+function checkNoCaseCollision(topic: string, topics: readonly string[], query: string): void {
   const words = query.split(/[^\w.-]+/);
   const twin = topics.find(
     (it) => it !== topic && it.toLowerCase() === topic.toLowerCase() && words.includes(it),
@@ -203,7 +203,7 @@ async function withProgress(
 }
 
 /** Turns an error of DuckDB into a message for the user, with advice for the mistakes that topics invite. */
-function explained(error: unknown, query: string): unknown {
+function toUserError(error: unknown, query: string): unknown {
   if (error instanceof UserError || !(error instanceof Error) || error.name !== 'Error')
     return error;
   const message = error.message.replace(/^Failed to extract statements: /, '');

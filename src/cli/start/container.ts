@@ -16,11 +16,11 @@ import {
   debeziumVariables,
 } from '../../start/container/container-role.ts';
 import {
-  openUnservedPort,
-  type UnservedPort,
+  openPlaceholderPort,
+  type PlaceholderPort,
   zookeeperPorts,
 } from '../../start/container/placeholder-ports.ts';
-import { kafkaLines, REDPANDA_LINES } from '../../start/container/ready-log-lines.ts';
+import { kafkaReadyLines, REDPANDA_READY_LINES } from '../../start/container/ready-log-lines.ts';
 import { openReadyPort, readyFile } from '../../start/container/ready-port.ts';
 import { redpandaOptions } from '../../start/container/redpanda-options.ts';
 import { ROOT_LOG_LEVEL, rootLogLevel } from '../../start/container/root-log-level.ts';
@@ -98,7 +98,7 @@ export async function runContainer(
     logLevel: rootLogLevel(level, (text) => printNote(`odradek: ${text}`)) ?? options.logLevel,
     onReady: (broker, { nodeId, staticProperties }) => {
       const unservedPorts = zookeeperPorts(staticProperties.get('zookeeper.connect'));
-      return announceReady(broker, unservedPorts, kafkaLines(nodeId));
+      return announceReady(broker, unservedPorts, kafkaReadyLines(nodeId));
     },
   });
 }
@@ -132,7 +132,7 @@ export async function startAsRedpanda(words: readonly string[]): Promise<void> {
     ...options,
     services: [...(await registriesOn(registries)), ...(await proxiesOn(restProxies))],
     logLevel: 'info',
-    onReady: (broker) => announceReady(broker, [], REDPANDA_LINES),
+    onReady: (broker) => announceReady(broker, [], REDPANDA_READY_LINES),
   });
 }
 
@@ -161,7 +161,7 @@ async function proxiesOn(
     } catch (error) {
       const { message } = error as Error;
       // Ignore a failure to open the placeholder port: if the port is in use, `message` already says so.
-      await openUnservedPort({ port, message }).catch(() => {});
+      await openPlaceholderPort({ port, message }).catch(() => {});
       return { line: `odradek: no REST proxy on port ${port}: ${message}`, close: async () => {} };
     }
   });
@@ -173,12 +173,12 @@ async function proxiesOn(
  */
 async function announceReady(
   broker: BrokerProcess,
-  unservedPorts: readonly UnservedPort[],
+  unservedPorts: readonly PlaceholderPort[],
   lines: readonly string[],
 ): Promise<readonly string[]> {
   const opened = [
     openReadyPort(() => health(broker).status, readyFile(hostname())),
-    ...unservedPorts.map(openUnservedPort),
+    ...unservedPorts.map(openPlaceholderPort),
   ];
   for (const result of await Promise.allSettled(opened)) {
     if (result.status === 'rejected') printNote(`odradek: ${(result.reason as Error).message}`);

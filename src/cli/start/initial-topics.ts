@@ -6,7 +6,7 @@ import { UserError } from '../../base/user-error.ts';
 import { Client } from '../../client/client.ts';
 import { clientOptionsOf, findPlaintextListener } from '../../services/client-listener.ts';
 import { CLIENT_ID } from '../../testing/client-id.ts';
-import { makeTopics } from '../../testing/topics/topics.ts';
+import { createTopics } from '../../testing/topics/topics.ts';
 import { withinTimeout } from '../../testing/wait.ts';
 import type { ServiceStarter } from './service-group.ts';
 
@@ -26,7 +26,7 @@ export function initialTopics(names: readonly string[]): ServiceStarter {
     const client = new Client({ ...options, clientId: CLIENT_ID });
     try {
       await withinTimeout('the topics of --topic', TIMEOUT_MS, (deadline) =>
-        makeTopics(client, topics, deadline, true),
+        createTopics(client, topics, deadline, true),
       );
     } finally {
       await client.close();

@@ -5,8 +5,8 @@ import { KafkaConfig } from '../../broker/core/config/kafka-config.ts';
 import { StorageError } from '../../broker/storage/storage-format.ts';
 import {
   type ConfigSources,
-  configSentence,
-  findConfigPlace,
+  configErrorMessage,
+  findConfigOrigin,
 } from '../../platform/config/config-sources.ts';
 import { DirectoryInUseError } from '../../platform/files/directory-lock.ts';
 import { canonicalHostName } from '../../platform/net/canonical-host-name.ts';
@@ -28,14 +28,14 @@ export function readNodeConfig(
 
 /** Returns a warning that names the source of an unknown key: an application may have its own `KAFKA_*` variables. */
 export function unknownConfigWarning(key: string, options: NodeOptions): string {
-  return unknownConfigText(key, findConfigPlace(key, options));
+  return unknownConfigText(key, findConfigOrigin(key, options));
 }
 
 /**
  * Describes text that Java, and therefore Odradek, treats as part of a value although the user did not intend it: the
  * comment in `num.partitions=3 # three`, or the quotes in a Compose file's `- KAFKA_LOG_DIRS="/data"`.
  */
-function findValueMistake(value: string): string | null {
+function findSuspiciousValue(value: string): string | null {
   const comment = /\s(#.*)$/.exec(value)?.[1];
   if (comment !== undefined)
     return `"${comment}" is part of the value: a comment needs a line of its own`;
@@ -43,16 +43,16 @@ function findValueMistake(value: string): string | null {
 }
 
 /** Warns about values that contain a comment or quotes but are still valid, such as a directory name. */
-export function valueMistakeWarnings(
+export function suspiciousValueWarnings(
   { staticProperties }: KafkaConfig,
   sources: ConfigSources,
 ): string[] {
   const warnings: string[] = [];
   for (const [key, value] of staticProperties) {
-    const mistake = findValueMistake(value);
+    const mistake = findSuspiciousValue(value);
     const type = findBrokerDefinition(key)?.type;
     if (mistake === null || type === undefined || type === 'PASSWORD') continue;
-    warnings.push(configSentence(key, `${key}: ${mistake}`, sources));
+    warnings.push(configErrorMessage(key, `${key}: ${mistake}`, sources));
   }
   return warnings;
 }
@@ -79,8 +79,8 @@ export function toUserError(error: unknown, sources: ConfigSources = {}): unknow
 /** Formats a config error as one sentence, followed by one line each for the key, the value and the valid values. */
 export function configErrorText(error: ConfigError, sources: ConfigSources = {}): string {
   const { key, value, valid, message } = error;
-  const mistake = findValueMistake(value ?? '');
-  const sentence = configSentence(key, message, sources);
+  const mistake = findSuspiciousValue(value ?? '');
+  const sentence = configErrorMessage(key, message, sources);
   const lines = [mistake === null ? sentence : `${sentence} (${mistake})`, `  key    ${key}`];
   if (value) lines.push(`  value  ${value}`);
   if (valid !== '') lines.push(`  valid  ${valid}`);

@@ -17,13 +17,13 @@ import {
 import { DEFAULT_HOST, DEFAULT_PORT } from '../../protocol/config/endpoints.ts';
 import { findClusterDirectories, makeClusterDirectories } from '../../start/cluster-directories.ts';
 import { clusterPorts, layOut, memberProperties } from '../../start/cluster-properties.ts';
-import { DEFAULT_DATA_DIR, givenProperties } from '../../start/node-properties.ts';
+import { DEFAULT_DATA_DIR, userProperties } from '../../start/node-properties.ts';
 import { announce } from './announce.ts';
 import {
+  suspiciousValueWarnings,
   toUserError,
   unknownConfigWarning,
   unusedDataDirWarnings,
-  valueMistakeWarnings,
 } from './node-config.ts';
 import { isForegroundScript, onOwnerExit, onPackageManagerExit } from './parent-exit.ts';
 import { onStopSignal } from './signals.ts';
@@ -73,7 +73,7 @@ async function layOutMembers(
   try {
     const { host = DEFAULT_HOST, port = DEFAULT_PORT } = options;
     const ports = await clusterPorts(host, port, brokers);
-    const given = givenProperties(options);
+    const given = userProperties(options);
     const directories = dataDir === null ? null : findClusterDirectories(dataDir, brokers);
     const layout = layOut(host, directories?.clusterId ?? newUuid(), brokers, ports);
     const all = layout.members.map((member, at) => {
@@ -87,7 +87,7 @@ async function layOutMembers(
         for (const key of config.unknownKeys) console.error(unknownConfigWarning(key, options));
         const warnings = [
           ...configWarnings(config),
-          ...valueMistakeWarnings(config, options),
+          ...suspiciousValueWarnings(config, options),
           ...unusedDataDirWarnings(options),
         ];
         for (const warning of warnings) console.error(warning);

@@ -15,10 +15,10 @@ import {
 } from '../../platform/tls/local-certificate.ts';
 import { TemporaryCa } from '../../start/broker-tls.ts';
 import {
-  givenProperties,
   type NodeOptions,
   type NodeSecurity,
   nodeProperties,
+  userProperties,
 } from '../../start/node-properties.ts';
 import { certificateNames, nodeSecurity } from '../../start/node-security.ts';
 import { parseUser } from '../access/user-argument.ts';
@@ -44,7 +44,7 @@ export function secureStart(
   if (passwords.size < parsed.length)
     throw new UserError('--user: a user name is specified more than once');
   try {
-    const kept = isEncrypted ? keepCertificate(options) : null;
+    const kept = isEncrypted ? loadOrCreateCertificate(options) : null;
     const security = nodeSecurity(users.length === 0 ? null : passwords, kept?.certificate ?? null);
     const trust = kept === null ? '' : ` --tls-ca ${kept.caFile}`;
     const login = parsed[0] === undefined ? '' : ` --user ${parsed[0].name}:PASSWORD`;
@@ -59,11 +59,11 @@ export function secureStart(
   }
 }
 
-type Kept = { readonly certificate: LocalCertificate; readonly caFile: string };
+type StoredCertificate = { readonly certificate: LocalCertificate; readonly caFile: string };
 
-function keepCertificate(options: NodeOptions): Kept {
+function loadOrCreateCertificate(options: NodeOptions): StoredCertificate {
   const properties = nodeProperties(options);
-  const names = certificateNames(options.host, givenProperties(options));
+  const names = certificateNames(options.host, userProperties(options));
   if (properties.get('odradek.memory') === 'true') {
     const certificate = newLocalCertificate(names, Date.now());
     const ca = new TemporaryCa(certificate.ca);
@@ -72,13 +72,13 @@ function keepCertificate(options: NodeOptions): Kept {
   }
   const [directory = ''] = (properties.get('log.dirs') ?? '').split(',');
   try {
-    return keepIn(resolve(directory.trim()), names);
+    return loadOrCreateIn(resolve(directory.trim()), names);
   } catch (error) {
     throw directoryError('log.dirs', [resolve(directory.trim())], error);
   }
 }
 
-function keepIn(directory: string, names: readonly string[]): Kept {
+function loadOrCreateIn(directory: string, names: readonly string[]): StoredCertificate {
   const caFile = join(directory, 'ca.pem');
   const certificateFile = join(directory, 'broker-certificate.pem');
   const keyFile = join(directory, 'broker-key.pem');

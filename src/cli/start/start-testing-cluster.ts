@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { exitIfOutputIsStuck } from '../../platform/process/non-blocking-output.ts';
 import { LazyPinoLogger } from '../../platform/process/pino-logger.ts';
 import { DEFAULT_PORT } from '../../protocol/config/endpoints.ts';
-import { DEFAULT_DATA_DIR, givenProperties } from '../../start/node-properties.ts';
+import { DEFAULT_DATA_DIR, userProperties } from '../../start/node-properties.ts';
 import type { ClusterSnapshot } from '../../testing/cluster/cluster-snapshot.ts';
 import type { FindConnect, FindRegistry } from '../../testing/http/test-target.ts';
 import { startTestingCluster, type TestingCluster } from '../../testing/http/testing-cluster.ts';
@@ -79,7 +79,7 @@ async function launch(options: StartOptions, layout: Layout): Promise<TestingClu
       ...(record !== undefined && { record }),
       logLevel,
       firstPort,
-      properties: givenProperties(options),
+      properties: userProperties(options),
     });
   } catch (error) {
     throw toUserError(error, options);

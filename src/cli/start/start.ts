@@ -14,16 +14,16 @@ import { exitIfOutputIsStuck } from '../../platform/process/non-blocking-output.
 import { LazyPinoLogger, type LogLevel } from '../../platform/process/pino-logger.ts';
 import { isAnyHost } from '../../protocol/config/endpoints.ts';
 import { startAdmin } from '../../start/admin.ts';
-import { ANY_HOST_REACHED_AT, type NodeOptions } from '../../start/node-properties.ts';
+import { type NodeOptions, WILDCARD_ADVERTISED_HOST } from '../../start/node-properties.ts';
 import type { FindConnect, FindRegistry } from '../../testing/http/test-target.ts';
 import type { MemorySnapshot } from '../../testing/snapshot.ts';
 import { announce } from './announce.ts';
 import {
   readNodeConfig,
+  suspiciousValueWarnings,
   toUserError,
   unknownConfigWarning,
   unusedDataDirWarnings,
-  valueMistakeWarnings,
 } from './node-config.ts';
 import type { Ownership } from './parent-exit.ts';
 import { ServiceGroup, type ServiceStarter } from './service-group.ts';
@@ -60,7 +60,7 @@ export async function start(options: StartOptions): Promise<void> {
   for (const key of config.unknownKeys) logger.warn(unknownConfigWarning(key, options));
   const warnings = [
     ...configWarnings(config),
-    ...valueMistakeWarnings(config, options),
+    ...suspiciousValueWarnings(config, options),
     ...unusedDataDirWarnings(options),
   ];
   for (const warning of warnings) logger.warn(warning);
@@ -98,7 +98,7 @@ export async function start(options: StartOptions): Promise<void> {
     options.json === true,
   );
   const advertisesLocalhost = config.advertisedListeners.every(
-    ({ host }) => host === ANY_HOST_REACHED_AT,
+    ({ host }) => host === WILDCARD_ADVERTISED_HOST,
   );
   if (advertisesLocalhost && config.brokerListeners.some(({ host }) => isAnyHost(host))) {
     logger.warn(

@@ -42,7 +42,7 @@ import { Progress } from '../progress.ts';
 
 export type Problem = { readonly path: string; readonly problem: string };
 
-export type Verdict = {
+export type VerificationResult = {
   readonly directory: string;
   /** Whether the last shutdown was clean. If so, startup skips log recovery. */
   readonly isClean: boolean;
@@ -72,7 +72,7 @@ const WALL_MS = 0;
 export function verifyDirectories(paths: readonly string[], options: OutputOptions): void {
   const verdicts = paths.map(verifyDirectory);
   if (options.json === true) printJson(verdicts);
-  else for (const verdict of verdicts) printVerdict(verdict);
+  else for (const verdict of verdicts) printVerification(verdict);
   if (verdicts.some(({ problems }) => problems.length > 0)) process.exitCode = 1;
 }
 
@@ -86,7 +86,7 @@ function checkStopped(directory: string): void {
   }
 }
 
-export function verifyDirectory(path: string): Verdict {
+export function verifyDirectory(path: string): VerificationResult {
   const directory = resolve(path);
   if (!existsSync(directory) || !statSync(directory).isDirectory()) {
     throw new UserError(`${path} is not a directory`);
@@ -166,7 +166,7 @@ function checkSegment(disk: Disk, log: Log, segment: Segment, problems: Problem[
   };
   const next = log.segments.at(log.segments.all.indexOf(segment) + 1);
   const endOffset = next?.baseOffset ?? log.logEndOffset;
-  const batches: BatchPlace[] = [];
+  const batches: BatchLocation[] = [];
   const file = disk.open(path, false);
   try {
     let at = 0;
@@ -193,7 +193,7 @@ function checkSegment(disk: Disk, log: Log, segment: Segment, problems: Problem[
   if (problem !== null) report(problem);
 }
 
-type BatchPlace = {
+type BatchLocation = {
   readonly positionBytes: number;
   readonly lastOffset: number;
   readonly maxTimestamp: number;
@@ -207,7 +207,7 @@ function hasStaleEntries(segment: Segment, { entries }: OffsetIndex | TimeIndex)
   return segment.isFlushedWhole && entries.fileIsStale;
 }
 
-function offsetIndexProblem(segment: Segment, batches: readonly BatchPlace[]): string | null {
+function offsetIndexProblem(segment: Segment, batches: readonly BatchLocation[]): string | null {
   const { offsetIndex: index } = segment;
   if (hasStaleEntries(segment, index))
     return `index entry ${index.count} is not greater than the previous entry`;
@@ -223,7 +223,7 @@ function offsetIndexProblem(segment: Segment, batches: readonly BatchPlace[]): s
  * Returns a description of the first invalid time index entry, or null if all are valid. An entry must have the maximum
  * timestamp of the batch that it points to, and no earlier batch may have an equal or later timestamp.
  */
-function timeIndexProblem(segment: Segment, batches: readonly BatchPlace[]): string | null {
+function timeIndexProblem(segment: Segment, batches: readonly BatchLocation[]): string | null {
   const { timeIndex: index } = segment;
   if (hasStaleEntries(segment, index)) {
     return `time index entry ${index.count} is not greater than the previous entry`;
@@ -266,7 +266,7 @@ function problemOf(batch: Buffer, nextOffset: number, endOffset: number): string
   return null;
 }
 
-function printVerdict(verdict: Verdict): void {
+function printVerification(verdict: VerificationResult): void {
   const { directory, isClean, logs, warnings, changes, problems } = verdict;
   const how = isClean ? 'clean shutdown' : 'unclean shutdown: startup will run log recovery';
   printLine(`${directory}: ${logs.length} logs, ${how}`);

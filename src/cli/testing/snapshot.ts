@@ -7,12 +7,12 @@ import { pipeline } from 'node:stream/promises';
 import { UserError } from '../../base/user-error.ts';
 import { makeEmptyDirectory } from '../../testing/empty-directory.ts';
 import {
-  CONTENTS_FILE,
-  type SnapshotContents,
-  writeContents,
+  MANIFEST_FILE,
+  type SnapshotManifest,
+  writeManifest,
 } from '../../testing/snapshot-manifest.ts';
 import { printJson, printLine } from '../output.ts';
-import { ask, request, type TestingOptions } from './testing.ts';
+import { request, requestJson, type TestingOptions } from './testing.ts';
 
 /**
  * Matches a relative path without `.` or `..` segments. The server is not trusted: no file may be written outside the
@@ -24,13 +24,13 @@ export async function saveSnapshot(directory: string, options: TestingOptions): 
   await makeEmptyDirectory(directory).catch((error: Error) => {
     throw new UserError(error.message);
   });
-  const { id } = (await ask(options, 'POST', 'snapshots')) as { id: number };
+  const { id } = (await requestJson(options, 'POST', 'snapshots')) as { id: number };
   try {
-    const contents = (await ask(options, 'GET', `snapshots/${id}`)) as SnapshotContents;
+    const contents = (await requestJson(options, 'GET', `snapshots/${id}`)) as SnapshotManifest;
     const { files } = contents;
     // Brokers of earlier releases do not list the manifest among the files.
-    if (!files.some(({ path }) => path.endsWith(CONTENTS_FILE)))
-      await writeContents(directory, contents);
+    if (!files.some(({ path }) => path.endsWith(MANIFEST_FILE)))
+      await writeManifest(directory, contents);
     for (const { path } of files) {
       if (!PATH.test(path))
         throw new UserError(`the snapshot contains an invalid file path: ${path}`);
@@ -43,6 +43,6 @@ export async function saveSnapshot(directory: string, options: TestingOptions): 
     if (options.json === true) printJson({ directory, files: files.length, sizeBytes });
     else printLine(`saved ${files.length} files to ${directory}`);
   } finally {
-    await ask(options, 'DELETE', `snapshots/${id}`);
+    await requestJson(options, 'DELETE', `snapshots/${id}`);
   }
 }

@@ -10,7 +10,7 @@ import { printJson, printLine, printTable } from '../output.ts';
 export type TestingOptions = { readonly admin: string; readonly json?: boolean };
 
 export async function listFaults(options: TestingOptions): Promise<void> {
-  const { items } = (await ask(options, 'GET', 'faults')) as { items: ListedFault[] };
+  const { items } = (await requestJson(options, 'GET', 'faults')) as { items: ListedFault[] };
   if (options.json === true) {
     printJson(items);
     return;
@@ -21,7 +21,7 @@ export async function listFaults(options: TestingOptions): Promise<void> {
 
 export async function addFault(fields: readonly string[], options: TestingOptions): Promise<void> {
   const fault = readFault(fields);
-  const added = (await ask(options, 'POST', 'faults', fault)) as ListedFault;
+  const added = (await requestJson(options, 'POST', 'faults', fault)) as ListedFault;
   if (options.json === true) printJson(added);
   else printLine(`added fault ${added.id}`);
 }
@@ -33,7 +33,7 @@ export async function removeFaults(
   if ((id === undefined) !== (options.all === true)) {
     throw new UserError('specify either a fault id or --all');
   }
-  await ask(options, 'DELETE', id === undefined ? 'faults' : `faults/${id}`);
+  await requestJson(options, 'DELETE', id === undefined ? 'faults' : `faults/${id}`);
   if (options.json !== true) printLine(id === undefined ? 'removed all faults' : `removed ${id}`);
 }
 
@@ -42,7 +42,9 @@ export async function listRequests(
   options: TestingOptions,
 ): Promise<void> {
   const query = new URLSearchParams(fields.map(splitKeyValue));
-  const { items } = (await ask(options, 'GET', `requests?${query}`)) as { items: SentRequest[] };
+  const { items } = (await requestJson(options, 'GET', `requests?${query}`)) as {
+    items: SentRequest[];
+  };
   if (options.json === true) {
     printJson(items);
     return;
@@ -78,7 +80,7 @@ function readFault(fields: readonly string[]): object {
   }
 }
 
-export async function ask(
+export async function requestJson(
   options: TestingOptions,
   method: string,
   path: string,

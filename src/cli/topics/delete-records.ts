@@ -5,7 +5,7 @@ import type { Admin } from '../../client/admin/admin.ts';
 import type { Deletion } from '../../client/admin/offsets.ts';
 import { ALL_RECORDS } from '../../client/admin/offsets.ts';
 import { errorText } from '../../client/error-text.ts';
-import { ledPartitions, topicPartitionKey } from '../../client/partition-offsets.ts';
+import { partitionsWithLeaders, topicPartitionKey } from '../../client/partition-offsets.ts';
 import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
 import { resolvePartitions } from '../groups/group-arguments.ts';
 import { type OutputOptions, printJson, printTable } from '../output.ts';
@@ -17,7 +17,7 @@ export async function emptyTopics(
   options: OutputOptions,
 ): Promise<void> {
   const topics = await admin.topics.allWithLeaders(names);
-  const targets = topics.flatMap((topic) => ledPartitions(topic));
+  const targets = topics.flatMap((topic) => partitionsWithLeaders(topic));
   const everything = targets.map((target) => ({ ...target, beforeOffset: ALL_RECORDS }));
   report(await admin.offsets.deleteRecords(everything), options);
 }
@@ -43,7 +43,7 @@ export async function deleteOldRecords(
   const partitionsByTopic = await resolvePartitions(admin, args);
   const topics = await admin.topics.allWithLeaders([...partitionsByTopic.keys()]);
   const partitions = topics.flatMap((topic) =>
-    ledPartitions(topic, partitionsByTopic.get(topic.name!)),
+    partitionsWithLeaders(topic, partitionsByTopic.get(topic.name!)),
   );
   if (timestampMs === null) {
     const targets = partitions.map((partition) => ({ ...partition, beforeOffset: beforeOffset! }));

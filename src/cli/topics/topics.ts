@@ -5,7 +5,7 @@ import type { Admin } from '../../client/admin/admin.ts';
 import { topicResource } from '../../client/admin/configs.ts';
 import { checkResponse } from '../../client/kafka-error.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
-import { alterConfigs, deletions, findUnknown, parseChanges } from '../cluster/configs.ts';
+import { alterConfigs, deletions, parseChanges, unknownConfigNotes } from '../cluster/configs.ts';
 import { splitKeyValue } from '../key-values.ts';
 import { type OutputOptions, printJson, printLine, printNote, printTable } from '../output.ts';
 
@@ -117,7 +117,7 @@ export async function alterTopic(admin: Admin, name: string, options: AlterOptio
     throw new UserError('nothing to change: specify --partitions, --config or --delete-config');
   }
   const resource = topicResource(name);
-  const unknown = await findUnknown(admin, resource, options.deleteConfig);
+  const unknown = await unknownConfigNotes(admin, resource, options.deleteConfig);
   if (options.partitions !== undefined) {
     const result = (await admin.topics.addPartitions([{ name, count: options.partitions }]))[0]!;
     checkResponse(`partitions of ${name}`, result.errorCode, result.errorMessage);

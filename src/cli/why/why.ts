@@ -3,7 +3,7 @@
  * only the groups and transactions that it coordinates, its own clients, and the partitions that it leads.
  */
 import { UserError } from '../../base/user-error.ts';
-import { counted } from '../../broker/core/why/formatting.ts';
+import { formatCount } from '../../broker/core/why/formatting.ts';
 import type { Explanation } from '../../broker/inspect/why.ts';
 import { adminErrorOf, getFromAdmin } from '../admin-http.ts';
 import { printJson, printLine } from '../output.ts';
@@ -32,7 +32,7 @@ export async function printWhy(name: string | undefined, options: WhyOptions): P
   for (const line of new Set(linesOf(found, name))) printLine(line);
   const omittedCount = count - explanations.length;
   if (omittedCount > 0)
-    printLine(`and ${counted(omittedCount, 'other')}: specify a group, client or topic`);
+    printLine(`and ${formatCount(omittedCount, 'other')}: specify a group, client or topic`);
 }
 
 /**

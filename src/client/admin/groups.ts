@@ -13,7 +13,7 @@ import { offsetDelete } from '../../protocol/generated/offset-delete.ts';
 import { offsetFetch } from '../apis.ts';
 import { type Client, retry } from '../client.ts';
 import { commitOffsets, type NewOffset } from '../commit-offsets.ts';
-import { askForCommitted, type CommittedOffset } from '../committed-offsets.ts';
+import { type CommittedOffset, sendOffsetFetch } from '../committed-offsets.ts';
 import { checkResponse, LostBrokerError } from '../kafka-error.ts';
 import type { TopicPartition } from '../partition-offsets.ts';
 import { leaveGroupRequest, offsetFetchRequest } from '../request-builders.ts';
@@ -80,7 +80,7 @@ export class GroupAdmin {
 
   /** Describes a group of any type. The state is `Dead` if the group does not exist. */
   async describe(groupId: string): Promise<DescribedGroup> {
-    const group = await this.describeCommitting(groupId);
+    const group = await this.describeConsumerOrStreams(groupId);
     const shareGroup = group.state === 'Dead' ? await this.shareGroups.find(groupId) : null;
     return shareGroup === null ? group : fromShareGroup(shareGroup);
   }
@@ -89,7 +89,7 @@ export class GroupAdmin {
    * Describes a group that commits offsets: a classic, consumer or streams group. For a share group or a missing group,
    * the returned state is `Dead`.
    */
-  async describeCommitting(groupId: string): Promise<DescribedGroup> {
+  async describeConsumerOrStreams(groupId: string): Promise<DescribedGroup> {
     const group = await this.describeConsumers(groupId);
     const streams = group.state === 'Dead' ? await this.streamsGroups.find(groupId) : null;
     if (streams === null) return group;
@@ -122,7 +122,7 @@ export class GroupAdmin {
     groupId: string,
   ): Promise<DescribedGroup | null> {
     const connection = await this.client.connectionTo(coordinatorId);
-    if (!connection.serves(consumerGroupDescribe)) return null;
+    if (!connection.supportsApi(consumerGroupDescribe)) return null;
     const { groups } = await connection.request(consumerGroupDescribe, {
       groupIds: [groupId],
       includeAuthorizedOperations: false,
@@ -154,7 +154,7 @@ export class GroupAdmin {
   /** Returns all committed offsets of a group; none if the group does not exist. */
   async offsets(groupId: string): Promise<CommittedOffset[]> {
     const { errorCode, offsets } = await withGroupCoordinator(this.client, groupId, (id) =>
-      askForCommitted(this.client, id, groupId, null),
+      sendOffsetFetch(this.client, id, groupId, null),
     );
     if (errorCode === ErrorCode.GROUP_ID_NOT_FOUND) return [];
     checkResponse(`offsets of group ${groupId}`, errorCode, null);

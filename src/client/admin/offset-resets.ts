@@ -73,7 +73,7 @@ export class OffsetResetAdmin {
       const offsets = startOffsets(await shareGroups.offsets(groupId));
       return { groupId, isShareGroup: true, exists: true, offsets };
     }
-    const group = await groups.describeCommitting(groupId);
+    const group = await groups.describeConsumerOrStreams(groupId);
     if (isShareGroup) {
       if (group.state === 'Dead')
         return { groupId, isShareGroup, exists: false, offsets: new Map() };

@@ -7,10 +7,10 @@ import type { Client } from '../client.ts';
 import {
   fetchOffsets,
   groupByLeader,
-  type LedPartition,
   type ListedOffset,
-  ledPartitions,
   listOffsetsAt,
+  type PartitionWithLeader,
+  partitionsWithLeaders,
   type TopicPartition,
   topicPartitionKey,
 } from '../partition-offsets.ts';
@@ -31,7 +31,7 @@ export type PartitionOffset = TopicPartition & { readonly offset: number };
 export type Offsets = Map<string, Map<number, number>>;
 export type OffsetRange = { readonly start: number; readonly end: number };
 
-export type DeletionTarget = LedPartition & {
+export type DeletionTarget = PartitionWithLeader & {
   /** The first offset to keep, or `ALL_RECORDS`. */
   readonly beforeOffset: number;
 };
@@ -55,7 +55,7 @@ export class OffsetAdmin {
    * @param timestamp A time in milliseconds, `EARLIEST_TIMESTAMP` or `LATEST_TIMESTAMP`.
    */
   list(
-    partitions: readonly LedPartition[],
+    partitions: readonly PartitionWithLeader[],
     timestamp: number,
     { isCommittedOnly = false }: IsolationOptions = {},
   ): Promise<Map<string, ListedOffset>> {
@@ -84,7 +84,7 @@ export class OffsetAdmin {
 
   /** Returns the start and end offsets of all partitions, keyed by `topic-partition`. Omits partitions that fail. */
   async ranges(topics: readonly MetadataResponseTopic[]): Promise<Map<string, OffsetRange>> {
-    const partitions = topics.flatMap((topic) => ledPartitions(topic));
+    const partitions = topics.flatMap((topic) => partitionsWithLeaders(topic));
     const starts = successful(await this.list(partitions, EARLIEST_TIMESTAMP));
     const ends = successful(await this.list(partitions, LATEST_TIMESTAMP));
     const ranges = new Map<string, OffsetRange>();
@@ -105,7 +105,7 @@ export class OffsetAdmin {
     const names = new Set(partitions.map(({ topic }) => topic));
     const { topics } = await this.client.fetchMetadata([...names]);
     const existing = topics
-      .flatMap((topic) => ledPartitions(topic))
+      .flatMap((topic) => partitionsWithLeaders(topic))
       .filter((partition) => wanted.has(topicPartitionKey(partition)));
     return successful(await this.list(existing, LATEST_TIMESTAMP, options));
   }

@@ -56,7 +56,7 @@ export class ShareGroupAdmin {
   async find(groupId: string): Promise<ShareGroup | null> {
     const group = await withGroupCoordinator(this.client, groupId, async (coordinatorId) => {
       const connection = await this.client.connectionTo(coordinatorId);
-      if (!connection.serves(shareGroupDescribe)) return null;
+      if (!connection.supportsApi(shareGroupDescribe)) return null;
       const { groups } = await connection.request(shareGroupDescribe, {
         groupIds: [groupId],
         includeAuthorizedOperations: false,

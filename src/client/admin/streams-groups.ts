@@ -43,7 +43,7 @@ export class StreamsGroupAdmin {
   async find(groupId: string): Promise<StreamsGroup | null> {
     const group = await withGroupCoordinator(this.client, groupId, async (coordinatorId) => {
       const connection = await this.client.connectionTo(coordinatorId);
-      if (!connection.serves(streamsGroupDescribe)) return null;
+      if (!connection.supportsApi(streamsGroupDescribe)) return null;
       const { groups } = await connection.request(streamsGroupDescribe, {
         groupIds: [groupId],
         includeAuthorizedOperations: false,

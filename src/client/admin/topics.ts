@@ -67,7 +67,7 @@ export class TopicAdmin {
    */
   async *iterate(): AsyncGenerator<MetadataResponseTopic> {
     const connection = await this.client.connectionToAny();
-    if (connection.serves(describeTopicPartitions))
+    if (connection.supportsApi(describeTopicPartitions))
       yield* this.followCursor([], PARTITIONS_PER_PAGE);
     else yield* await this.list();
   }

@@ -7,9 +7,9 @@ import type { CommittedOffset } from '../committed-offsets.ts';
 import { checkResponse, KafkaError } from '../kafka-error.ts';
 import type { Position } from '../partition-offsets.ts';
 import {
-  type LedPartition,
   type ListedOffset,
   listOffsetsAt,
+  type PartitionWithLeader,
   type TopicPartition,
   topicPartitionKey,
 } from '../partition-offsets.ts';
@@ -181,7 +181,7 @@ export class Assignment {
     return this.has(partition) && this.fetcher.positionOf(partition) === undefined;
   }
 
-  private withLeader({ topic, partition }: TopicPartition): LedPartition {
+  private withLeader({ topic, partition }: TopicPartition): PartitionWithLeader {
     return { topic, partition, leaderId: this.fetcher.leaderOf({ topic, partition }) };
   }
 

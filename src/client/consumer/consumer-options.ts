@@ -1,6 +1,6 @@
 import type { CommittedOffset } from '../committed-offsets.ts';
 import type { MemberOptions } from '../group/member.ts';
-import type { LedPartition, Position } from '../partition-offsets.ts';
+import type { PartitionWithLeader, Position } from '../partition-offsets.ts';
 import type { FetchOptions } from './fetcher.ts';
 
 export type LogEnd = 'earliest' | 'latest';
@@ -25,7 +25,7 @@ export type ConsumerOptions = FetchOptions &
      * `offsetReset`. `committed` is keyed by `topicPartitionKey`. An omitted partition is passed again later.
      */
     readonly findStart?: (
-      partitions: readonly LedPartition[],
+      partitions: readonly PartitionWithLeader[],
       committed: ReadonlyMap<string, CommittedOffset>,
     ) => Promise<readonly Position[]>;
     /** How often a subscription is checked for new topics and partitions. Default: 30 s. */

@@ -9,7 +9,7 @@ import { GroupMember } from '../group/group-member.ts';
 import type { Member, RebalanceListener } from '../group/member.ts';
 import { KafkaError } from '../kafka-error.ts';
 import { type Position, type TopicPartition, topicPartitionKey } from '../partition-offsets.ts';
-import { within } from '../wait-at-most.ts';
+import { waitAtMost } from '../wait-at-most.ts';
 import { Assignment } from './assignment.ts';
 import { LogTruncationError, OutOfRangeError } from './consumer-errors.ts';
 import type { ConsumerOptions, LogEnd } from './consumer-options.ts';
@@ -271,7 +271,7 @@ export class Consumer {
   async close(): Promise<void> {
     if (this.isClosed) return;
     this.isClosed = true;
-    const sessions = within(this.fetcher.close(), CLOSE_SESSIONS_TIMEOUT_MS);
+    const sessions = waitAtMost(this.fetcher.close(), CLOSE_SESSIONS_TIMEOUT_MS);
     await this.member?.close(LEAVE_TIMEOUT_MS);
     await sessions;
   }

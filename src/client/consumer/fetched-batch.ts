@@ -127,7 +127,7 @@ export class BatchFilter {
   }
 
   /** Returns true for control batches and for the batches of aborted transactions. */
-  hides(batch: Buffer): boolean {
+  shouldSkip(batch: Buffer): boolean {
     const lastOffset = header.lastOffset(batch, 0);
     while ((this.pending.at(-1)?.firstOffset ?? Infinity) <= lastOffset) {
       this.abortedProducerIds.add(this.pending.pop()!.producerId);

@@ -358,7 +358,7 @@ export class Fetcher {
   ): void {
     const filter = new BatchFilter((this.options.isCommittedOnly && abortedTransactions) || []);
     for (const bytes of intactBatches(records as Buffer)) {
-      const isHidden = filter.hides(bytes);
+      const isHidden = filter.shouldSkip(bytes);
       const batch = new FetchedBatch(position, topicId, bytes, position.nextOffset);
       const { nextOffset, leaderEpoch } = batch;
       if (nextOffset <= position.nextOffset) continue;

@@ -1,12 +1,12 @@
 /** What members of classic, consumer and streams groups have in common: owned partitions and their offsets. */
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { Client } from '../client.ts';
-import { askToCommit, type Membership } from '../commit-offsets.ts';
-import { askForCommitted, type CommittedOffset } from '../committed-offsets.ts';
+import { type Membership, sendOffsetCommit } from '../commit-offsets.ts';
+import { type CommittedOffset, sendOffsetFetch } from '../committed-offsets.ts';
 import type { Coordinator } from '../coordinator.ts';
 import type { Position } from '../partition-offsets.ts';
 import { type TopicPartition, topicPartitionKey } from '../partition-offsets.ts';
-import { within } from '../wait-at-most.ts';
+import { waitAtMost } from '../wait-at-most.ts';
 import type { Assignor } from './assignor.ts';
 
 /**
@@ -102,7 +102,7 @@ export abstract class Member {
   async fetchCommitted(partitions: readonly TopicPartition[]): Promise<CommittedOffset[] | null> {
     if (partitions.length === 0) return [];
     const { errorCode, offsets } = await this.coordinator.call((nodeId) =>
-      askForCommitted(this.client, nodeId, this.groupId, partitions),
+      sendOffsetFetch(this.client, nodeId, this.groupId, partitions),
     );
     const isUnstable = errorCode === ErrorCode.UNSTABLE_OFFSET_COMMIT;
     return isUnstable || !this.noteError(errorCode) ? null : offsets;
@@ -120,7 +120,7 @@ export abstract class Member {
       return { ...others, offset: nextOffset, leaderEpoch };
     });
     const { topics } = await this.coordinator.call((nodeId) =>
-      askToCommit(this.client, nodeId, this.groupId, offsets, membership),
+      sendOffsetCommit(this.client, nodeId, this.groupId, offsets, membership),
     );
     const errorCodes = topics.flatMap(({ partitions }) => partitions.map((it) => it.errorCode));
     // If the generation changed during the request, its errors are outdated and must not trigger a rejoin.
@@ -136,7 +136,7 @@ export abstract class Member {
     try {
       await this.revoke(this.owned);
     } finally {
-      await within(this.stop(), leaveTimeoutMs);
+      await waitAtMost(this.stop(), leaveTimeoutMs);
     }
   }
 

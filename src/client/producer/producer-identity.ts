@@ -119,7 +119,7 @@ export class IdempotentIdentity {
 }
 
 async function newIdentity(connection: Connection): Promise<ProducerIdentity | null> {
-  if (!connection.serves(initProducerId)) return null;
+  if (!connection.supportsApi(initProducerId)) return null;
   const request = initProducerIdRequest(null, UNUSED_TRANSACTION_TIMEOUT_MS, NO_PRODUCER);
   const response = await connection.request(initProducerId, request);
   if (response.errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED) return null;

@@ -30,7 +30,7 @@ type TopicState = {
   stickyBatch: ProducerBatch | null;
 };
 
-/** A pending call of `flush` or `waitForRoom`. */
+/** A pending call of `flush` or `waitForBufferSpace`. */
 type Wait = {
   readonly isOver: () => boolean;
   readonly resolve: () => void;
@@ -40,14 +40,14 @@ type Wait = {
 /**
  * A Kafka producer, with two ways to write. `send` returns a promise for one record, and its failure does not affect
  * other records. `append` is synchronous and allocates nothing per record. If an appended record fails, the producer
- * drops all unsent records, so that a partition has no gap, and the next `flush` or `waitForRoom` throws.
+ * drops all unsent records, so that a partition has no gap, and the next `flush` or `waitForBufferSpace` throws.
  *
  * @example
  * const producer = new Producer(client);
  * await producer.loadTopic('orders');
  * for (const record of records) {
  *   producer.append('orders', record);
- *   if (producer.isFull) await producer.waitForRoom();
+ *   if (producer.isFull) await producer.waitForBufferSpace();
  * }
  * await producer.flush();
  */
@@ -140,7 +140,7 @@ export class Producer {
   }
 
   /**
-   * Whether the buffer is full or an appended record has failed. While this is true, await `waitForRoom` before
+   * Whether the buffer is full or an appended record has failed. While this is true, await `waitForBufferSpace` before
    * appending more.
    */
   get isFull(): boolean {
@@ -148,7 +148,7 @@ export class Producer {
   }
 
   /** Resolves when the unacknowledged records fit in `bufferBytes`. Throws if an appended record has failed. */
-  waitForRoom(): Promise<void> {
+  waitForBufferSpace(): Promise<void> {
     return this.wait(() => !this.sender.isBufferFull);
   }
 
@@ -197,7 +197,7 @@ export class Producer {
    */
   async commitTransaction(): Promise<void> {
     const transactions = this.transactional();
-    transactions.expect('commitTransaction', 'open', 'committing');
+    transactions.checkState('commitTransaction', 'open', 'committing');
     do await this.flush();
     while (this.sender.active.size > 0);
     await transactions.commit();
@@ -244,7 +244,8 @@ export class Producer {
 
   private enqueue(topic: string, record: ProducerRecord, waiter: Waiter | undefined): number {
     if (this.isClosed) throw new KafkaError('the producer is closed');
-    if (this.transactions?.isOpen === false) this.transactions.expect('writing a record', 'open');
+    if (this.transactions?.isOpen === false)
+      this.transactions.checkState('writing a record', 'open');
     const state = this.stateOf(topic);
     const partition = record.partition ?? this.choosePartition(topic, state, record.key);
     const queue = state.queues.get(partition) ?? this.addQueue(topic, state, partition);

@@ -32,7 +32,7 @@ const IN_FLIGHT_MAX = 5;
 const REQUEST_BYTES = 4 * 1024 * 1024;
 const BUFFER_BYTES = 16 * 1024 * 1024;
 const TIMEOUT_MS = 30_000;
-const TROUBLE_AFTER_MS = 1000;
+const REPORT_RETRIES_AFTER_MS = 1000;
 /**
  * The errors which mean that the leader's state for this producer id is missing or does not match the batch. The leader
  * did not write the batch.
@@ -303,7 +303,7 @@ export class Sender {
     if (head.retryBudget.allowsRetry(error)) {
       this.metadata.expire(queue.topic);
       queue.retryAtMs = nowMs() + RETRY_BACKOFF_MS;
-      if (head.retryBudget.spentMs >= TROUBLE_AFTER_MS && !this.hasReportedTrouble) {
+      if (head.retryBudget.spentMs >= REPORT_RETRIES_AFTER_MS && !this.hasReportedTrouble) {
         this.hasReportedTrouble = true;
         this.options.onTrouble?.(error as KafkaError);
       }

@@ -79,7 +79,7 @@ export class Transactions {
   }
 
   async init(): Promise<void> {
-    this.expect('initTransactions', 'uninitialized');
+    this.checkState('initTransactions', 'uninitialized');
     const connection = await this.retrying(() => this.client.connectionToAny());
     if (connection.featureLevel('transaction.version') >= 2) this.apis = VERSION_2_APIS;
     await this.bumpEpoch();
@@ -87,7 +87,7 @@ export class Transactions {
   }
 
   begin(): void {
-    this.expect('beginTransaction', 'ready');
+    this.checkState('beginTransaction', 'ready');
     this.state = 'open';
   }
 
@@ -95,7 +95,7 @@ export class Transactions {
    * Throws if the producer is fenced, or if its transaction state is not one of `states`. `operation` names the call in
    * the error message.
    */
-  expect(operation: string, ...states: readonly State[]): void {
+  checkState(operation: string, ...states: readonly State[]): void {
     if (this.failure instanceof ProducerFencedError) throw this.failure;
     if (states.includes(this.state)) return;
     const expected = states.join(' or ');
@@ -144,7 +144,7 @@ export class Transactions {
   }
 
   async sendOffsets(offsets: readonly NewOffset[], group: GroupMetadata): Promise<void> {
-    this.expect('sendOffsets', 'open');
+    this.checkState('sendOffsets', 'open');
     if (this.failure !== null) throw this.failure;
     if (offsets.length === 0) return;
     try {
@@ -175,7 +175,7 @@ export class Transactions {
 
   /** Enters the `aborting` state, which rejects new writes. The caller calls `abort` once no batch is in flight. */
   beginAbort(): void {
-    this.expect('abortTransaction', 'open', 'aborting');
+    this.checkState('abortTransaction', 'open', 'aborting');
     this.state = 'aborting';
   }
 

@@ -24,7 +24,7 @@ import { errorText } from '../error-text.ts';
 import { KafkaError, RefusedError, UnavailableError } from '../kafka-error.ts';
 import { topicPartitionKey } from '../partition-offsets.ts';
 import { RETRY_BACKOFF_MS } from '../retries.ts';
-import { within } from '../wait-at-most.ts';
+import { waitAtMost } from '../wait-at-most.ts';
 import { ShareMember } from './share-member.ts';
 import {
   ackedRecordCount,
@@ -158,7 +158,7 @@ export class ShareConsumer {
     const { offset, leaderId } = record;
     const session = this.sessionByLeader.get(leaderId);
     if (session !== undefined) session.acknowledge(record, offset, offset, type);
-    else this.noteLost([{ place: record, batches: [batchOf(offset, type)] }], SESSION_IS_OVER);
+    else this.noteLost([{ place: record, batches: [batchOf(offset, type)] }], SESSION_ERRORS);
   }
 
   /** Returns the acknowledgements that have failed since the last call. */
@@ -224,7 +224,7 @@ export class ShareConsumer {
     try {
       await Promise.all(sessions.map((session) => this.closeSession(session)));
     } finally {
-      await within(this.member.leave(), LEAVE_TIMEOUT_MS);
+      await waitAtMost(this.member.leave(), LEAVE_TIMEOUT_MS);
     }
   }
 
@@ -277,7 +277,7 @@ export class ShareConsumer {
   ): Promise<Reply> {
     let acks = session.takeAcks();
     if (session.isNew) {
-      this.noteLost(acks, SESSION_IS_OVER);
+      this.noteLost(acks, SESSION_ERRORS);
       acks = [];
     }
     const sentAtMs = nowMs();
@@ -359,7 +359,7 @@ export class ShareConsumer {
     this.sessionByLeader.delete(session.leaderId);
     const acks = session.takeAcks();
     if (session.isNew) {
-      this.noteLost(acks, SESSION_IS_OVER);
+      this.noteLost(acks, SESSION_ERRORS);
       return;
     }
     try {
@@ -402,7 +402,7 @@ export class ShareConsumer {
   }
 }
 
-const SESSION_IS_OVER = errorName(ErrorCode.SHARE_SESSION_NOT_FOUND);
+const SESSION_ERRORS = errorName(ErrorCode.SHARE_SESSION_NOT_FOUND);
 
 function batchOf(offset: number, type: number): PartitionAcks['batches'][number] {
   return { firstOffset: offset, lastOffset: offset, acknowledgeTypes: [type] };

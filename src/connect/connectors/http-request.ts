@@ -1,6 +1,10 @@
 /** The HTTP requests of sink connectors, with the distinction between temporary and permanent failures. */
 import { percentDecoded } from '../../base/text/percent-encoding.ts';
-import { type Answer, ask, type Question } from '../../http/http-request.ts';
+import {
+  type BufferedResponse,
+  type HttpRequestOptions,
+  sendHttpRequest,
+} from '../../http/http-request.ts';
 import { ConnectError, RetriableError } from '../data/errors.ts';
 
 /** Large enough for a part of 25 MiB on a slow link. */
@@ -8,7 +12,7 @@ const TIMEOUT_MS = 300_000;
 const CERTIFICATE_ERROR = /CERT|^UNABLE_TO_VERIFY/;
 
 /** The advice for a truststore setting. */
-export const CA_ADVICE = 'To trust a private CA, set NODE_EXTRA_CA_CERTS.';
+export const TRUSTSTORE_HINT = 'To trust a private CA, set NODE_EXTRA_CA_CERTS.';
 
 /**
  * Sends a request and returns any response but a temporary failure.
@@ -16,16 +20,22 @@ export const CA_ADVICE = 'To trust a private CA, set NODE_EXTRA_CA_CERTS.';
  * @param server The server's name in messages, such as `S3`.
  * @throws {RetriableError} If there is no response, or its status is 408, 429 or 5xx.
  */
-export async function sendRequest(server: string, url: URL, question: Question): Promise<Answer> {
-  const answer = await ask(url, question, TIMEOUT_MS).catch((cause: NodeJS.ErrnoException) => {
-    const message = `no response from ${server} at ${url.origin}: ${cause.message || cause.code}`;
-    const isPermanent =
-      CERTIFICATE_ERROR.test(cause.code ?? '') || cause.code === 'ERR_INVALID_CHAR';
-    throw isPermanent
-      ? new ConnectError(message, { cause })
-      : new RetriableError(message, { cause });
-  });
-  if (isTemporaryStatus(answer.status)) throw new RetriableError(describeAnswer(server, answer));
+export async function sendRequest(
+  server: string,
+  url: URL,
+  question: HttpRequestOptions,
+): Promise<BufferedResponse> {
+  const answer = await sendHttpRequest(url, question, TIMEOUT_MS).catch(
+    (cause: NodeJS.ErrnoException) => {
+      const message = `no response from ${server} at ${url.origin}: ${cause.message || cause.code}`;
+      const isPermanent =
+        CERTIFICATE_ERROR.test(cause.code ?? '') || cause.code === 'ERR_INVALID_CHAR';
+      throw isPermanent
+        ? new ConnectError(message, { cause })
+        : new RetriableError(message, { cause });
+    },
+  );
+  if (isTemporaryStatus(answer.status)) throw new RetriableError(describeResponse(server, answer));
   return answer;
 }
 
@@ -33,16 +43,16 @@ export function isTemporaryStatus(status: number): boolean {
   return status === 408 || status === 429 || (status >= 500 && status !== 501);
 }
 
-export function describeAnswer(server: string, { status, body }: Answer): string {
+export function describeResponse(server: string, { status, body }: BufferedResponse): string {
   return `${server} returned HTTP ${status}: ${body.toString('utf8', 0, 500).replace(/\s+/g, ' ')}`;
 }
 
 /** Parses a JSON response. Throws `ConnectError` for any other body, which means that the URL is of another service. */
-export function jsonOf<Body>(server: string, answer: Answer): Body {
+export function jsonOf<Body>(server: string, answer: BufferedResponse): Body {
   try {
     return JSON.parse(answer.body.toString()) as Body;
   } catch {
-    throw new ConnectError(`expected JSON, but ${describeAnswer(server, answer)}`);
+    throw new ConnectError(`expected JSON, but ${describeResponse(server, answer)}`);
   }
 }
 

@@ -5,7 +5,7 @@
  */
 import type { StoredConnector } from './config-state.ts';
 import { truncateTrace } from './status-records.ts';
-import type { Effect, OwnState, WorkerView } from './worker-view.ts';
+import type { Effect, LocalInstanceState, WorkerView } from './worker-view.ts';
 
 type Job = Extract<Effect, { type: 'configure' | 'fence' }>;
 
@@ -17,7 +17,7 @@ type Failure = {
   readonly retryAtMs: number;
 };
 
-type LedConnector = {
+type LeaderConnectorState = {
   /** The config position at which the task configs were last computed. */
   position: number;
   /** The commit record that was current after that computation. Null if the task configs are not known to be right. */
@@ -29,12 +29,14 @@ type LedConnector = {
 const BACKOFF_MS = 250;
 const BACKOFF_MAX_MS = 60_000;
 
-export class LedConnectors {
+export class LeaderJobs {
   private readonly view: WorkerView;
-  private readonly ledByName: Map<string, LedConnector> = new Map();
+  private readonly stateByName: Map<string, LeaderConnectorState> = new Map();
   /** At most one job runs for a connector. A job outlives the deletion of its connector and the loss of leadership. */
-  private readonly jobByName: Map<string, { readonly job: Job; readonly led: LedConnector }> =
-    new Map();
+  private readonly jobByName: Map<
+    string,
+    { readonly job: Job; readonly led: LeaderConnectorState }
+  > = new Map();
 
   constructor(view: WorkerView) {
     this.view = view;
@@ -43,15 +45,15 @@ export class LedConnectors {
   /** When `reconcile` must be called again to retry a failed job, or Infinity. */
   get nextRetryAtMs(): number {
     let earliest = Infinity;
-    for (const [name, { failure }] of this.ledByName) {
+    for (const [name, { failure }] of this.stateByName) {
       if (failure && !this.jobByName.has(name)) earliest = Math.min(earliest, failure.retryAtMs);
     }
     return earliest;
   }
 
   /** A connector reports its target state only when its task configs are stored and its earlier tasks have stopped. */
-  stateOf(stored: StoredConnector): OwnState {
-    const led = this.ledByName.get(stored.name);
+  stateOf(stored: StoredConnector): LocalInstanceState {
+    const led = this.stateByName.get(stored.name);
     if (led?.failure) return { state: 'FAILED', trace: led.failure.trace };
     if (led?.tasksOffset !== stored.tasksOffset || !this.isPastBarrier(stored)) {
       return { state: led?.isRestarting ? 'RESTARTING' : 'UNASSIGNED', trace: null };
@@ -80,8 +82,8 @@ export class LedConnectors {
   reconcile(nowMs: number): Effect[] {
     const { config, membership } = this.view;
     const isLeader = membership?.isLeader === true;
-    for (const name of this.ledByName.keys()) {
-      if (!isLeader || !config.connectors.has(name)) this.ledByName.delete(name);
+    for (const name of this.stateByName.keys()) {
+      if (!isLeader || !config.connectors.has(name)) this.stateByName.delete(name);
     }
     const jobs: Job[] = [];
     for (const stored of isLeader ? config.connectors.values() : []) {
@@ -98,9 +100,9 @@ export class LedConnectors {
   }
 
   /** Returns the connector's entry, or a new one if a record has made its task configs obsolete. */
-  private refresh(stored: StoredConnector): LedConnector {
+  private refresh(stored: StoredConnector): LeaderConnectorState {
     const { config } = this.view;
-    const led = this.ledByName.get(stored.name);
+    const led = this.stateByName.get(stored.name);
     const { all, failed } = stored.connectorRestarts;
     const isRestarting =
       led !== undefined && (all >= led.position || failed >= (led.failure?.position ?? Infinity));
@@ -110,7 +112,7 @@ export class LedConnectors {
       if (!isChanged && !isFailureObsolete) return led;
     }
     const fresh = { position: config.position, tasksOffset: null, isRestarting, failure: null };
-    this.ledByName.set(stored.name, fresh);
+    this.stateByName.set(stored.name, fresh);
     return fresh;
   }
 
@@ -119,7 +121,7 @@ export class LedConnectors {
     return this.view.config.targetState(stored.name) === 'STARTED' || stored.tasks.length > 0;
   }
 
-  private nextJob(stored: StoredConnector, led: LedConnector): Job | null {
+  private nextJob(stored: StoredConnector, led: LeaderConnectorState): Job | null {
     const { config: state } = this.view;
     const { name: connector, config, configOffset, tasksOffset } = stored;
     if (!this.hasWork(stored)) {

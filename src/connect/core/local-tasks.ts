@@ -2,7 +2,7 @@
 import type { StoredConnector } from './config-state.ts';
 import { truncateTrace } from './status-records.ts';
 import { parseTaskId, type TaskId } from './task-id.ts';
-import type { Effect, OwnState, WorkerView } from './worker-view.ts';
+import type { Effect, LocalInstanceState, WorkerView } from './worker-view.ts';
 
 type LocalTask = {
   /** The commit record that the task's config came from. */
@@ -17,11 +17,11 @@ type LocalTask = {
   readonly replacesFenced: boolean;
   isPaused: boolean;
   isStopping: boolean;
-  own: OwnState;
+  own: LocalInstanceState;
 };
 
-const UNASSIGNED: OwnState = { state: 'UNASSIGNED', trace: null };
-const RESTARTING: OwnState = { state: 'RESTARTING', trace: null };
+const UNASSIGNED: LocalInstanceState = { state: 'UNASSIGNED', trace: null };
+const RESTARTING: LocalInstanceState = { state: 'RESTARTING', trace: null };
 
 export class LocalTasks {
   private readonly view: WorkerView;
@@ -55,13 +55,13 @@ export class LocalTasks {
   }
 
   /** Returns the state of a task that is assigned to this worker. */
-  stateOf(id: TaskId): OwnState {
+  stateOf(id: TaskId): LocalInstanceState {
     return this.restarting.has(id) ? RESTARTING : (this.taskById.get(id)?.own ?? UNASSIGNED);
   }
 
   onState(
     id: TaskId,
-    { state, trace, isFenced }: OwnState & { readonly isFenced?: boolean },
+    { state, trace, isFenced }: LocalInstanceState & { readonly isFenced?: boolean },
   ): void {
     const task = this.taskById.get(id);
     if (task === undefined || task.isStopping) return;

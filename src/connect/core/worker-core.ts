@@ -8,7 +8,7 @@
 import type { GroupAssignment, Subscription } from './assignment.ts';
 import { classNameOf, type Properties } from './config-records.ts';
 import { ConfigState } from './config-state.ts';
-import { LedConnectors } from './leader-jobs.ts';
+import { LeaderJobs } from './leader-jobs.ts';
 import { LocalTasks } from './local-tasks.ts';
 import type { InstanceRecord, Status, StatusRecord, TopicUse } from './status-records.ts';
 import { StatusState } from './status-state.ts';
@@ -32,7 +32,7 @@ export class WorkerCore implements WorkerView {
   statuses: StatusState = new StatusState();
   membership: Membership | null = null;
   readonly tasks: LocalTasks = new LocalTasks(this);
-  readonly connectors: LedConnectors = new LedConnectors(this);
+  readonly connectors: LeaderJobs = new LeaderJobs(this);
   /** The `host:port` that identifies this worker in statuses. */
   readonly workerId: string;
   private readonly options: WorkerCoreOptions;
@@ -158,7 +158,7 @@ export class WorkerCore implements WorkerView {
           if (!isSameStatus(own, status)) records.push({ type, id, status: own });
         } else if (status !== undefined && !this.exists(type, id)) {
           if (membership?.isLeader) records.push({ type, id, status: null });
-        } else if (status !== undefined && this.isLeftOver(status)) {
+        } else if (status !== undefined && this.isStaleStatus(status)) {
           const released = { ...status, state: 'UNASSIGNED', trace: null, generation } as const;
           records.push({ type, id, status: released });
         }
@@ -168,7 +168,7 @@ export class WorkerCore implements WorkerView {
   }
 
   /** Returns whether the status says that this worker runs an instance that it has given up. */
-  private isLeftOver({ workerId, state, generation }: Status): boolean {
+  private isStaleStatus({ workerId, state, generation }: Status): boolean {
     if (workerId !== this.workerId || state === 'UNASSIGNED') return false;
     // A status of the current generation is from another worker that advertises the same address.
     return this.membership === null || generation !== this.generation;

@@ -25,7 +25,7 @@ export type WorkerView = {
 };
 
 /** The state of a connector or task that this worker is responsible for. */
-export type OwnState = { readonly state: InstanceState; readonly trace: string | null };
+export type LocalInstanceState = { readonly state: InstanceState; readonly trace: string | null };
 
 /** Work for the host. The comments name the method through which the host reports the outcome. */
 export type Effect =

@@ -2,7 +2,7 @@
 import type { FastifyInstance } from 'fastify';
 import type { BrokerLogger } from '../../base/logger.ts';
 import { UserError } from '../../base/user-error.ts';
-import { BrokerPasswords } from '../../client/broker-password-verifier.ts';
+import { BrokerPasswordVerifier } from '../../client/broker-password-verifier.ts';
 import type { CallerAccess } from '../../client/caller-authorization.ts';
 import { Client } from '../../client/client.ts';
 import { unroutedStatus } from '../../http/allowed-methods.ts';
@@ -121,7 +121,7 @@ function newConnectApp(worker: Worker, options: ConnectAppOptions): FastifyInsta
   const app = newApp({ bodyBytesMax: BODY_BYTES_MAX, ignoresTrailingSlash: true });
   allowCrossOrigin(app, options.cors);
   if (callers?.authenticates) {
-    const passwords = new BrokerPasswords(callers.client);
+    const passwords = new BrokerPasswordVerifier(callers.client);
     app.addHook<Url>(
       'onRequest',
       basicAuthentication('connect', (...login) => passwords.check(...login)),

@@ -6,11 +6,11 @@ import { type TaskId, taskId } from '../core/task-id.ts';
 import type { Position } from '../data/record.ts';
 import { ApiError } from '../worker/herder/api-error.ts';
 import type { PutResult } from '../worker/herder/connector-admin.ts';
-import { flatText, parseFlat } from '../worker/offsets/positions.ts';
+import { flatToJson, parseFlat } from '../worker/offsets/positions.ts';
 import { infoJson, restartingJson, statusJson } from './connector-json.ts';
 import { bodyOf, configOf, membersOf, textOf } from './request-body.ts';
 import {
-  atLeader,
+  leaderDestination,
   queryFlag,
   queryValues,
   type Response,
@@ -18,39 +18,79 @@ import {
   type Worker,
 } from './routes.ts';
 
-const AT = '/connectors/:name';
+const CONNECTOR_PATH = '/connectors/:name';
 const ACCEPTED = { status: 202 };
 const NO_CONTENT = { status: 204 };
 
 export const CONNECTOR_ROUTES: readonly Route[] = [
   { method: 'GET', path: '/connectors', handle: list },
-  { method: 'POST', path: '/connectors', destination: atLeader, handle: create },
-  { method: 'GET', path: AT, handle: getInfo },
-  { method: 'DELETE', path: AT, destination: atLeader, handle: remove },
-  { method: 'GET', path: `${AT}/config`, handle: getConfig },
-  { method: 'PUT', path: `${AT}/config`, destination: atLeader, handle: putConfig },
-  { method: 'PATCH', path: `${AT}/config`, destination: atLeader, handle: patchConfig },
-  { method: 'GET', path: `${AT}/status`, handle: getStatus },
-  { method: 'PUT', path: `${AT}/pause`, destination: atLeader, handle: changeTo('PAUSED') },
-  { method: 'PUT', path: `${AT}/resume`, destination: atLeader, handle: changeTo('STARTED') },
-  { method: 'PUT', path: `${AT}/stop`, destination: atLeader, handle: changeTo('STOPPED') },
-  { method: 'POST', path: `${AT}/restart`, destination: atLeader, handle: restart },
-  { method: 'GET', path: `${AT}/tasks`, handle: listTasks },
-  { method: 'GET', path: `${AT}/tasks/:task/status`, handle: getTaskStatus },
+  { method: 'POST', path: '/connectors', destination: leaderDestination, handle: create },
+  { method: 'GET', path: CONNECTOR_PATH, handle: getInfo },
+  { method: 'DELETE', path: CONNECTOR_PATH, destination: leaderDestination, handle: remove },
+  { method: 'GET', path: `${CONNECTOR_PATH}/config`, handle: getConfig },
+  {
+    method: 'PUT',
+    path: `${CONNECTOR_PATH}/config`,
+    destination: leaderDestination,
+    handle: putConfig,
+  },
+  {
+    method: 'PATCH',
+    path: `${CONNECTOR_PATH}/config`,
+    destination: leaderDestination,
+    handle: patchConfig,
+  },
+  { method: 'GET', path: `${CONNECTOR_PATH}/status`, handle: getStatus },
+  {
+    method: 'PUT',
+    path: `${CONNECTOR_PATH}/pause`,
+    destination: leaderDestination,
+    handle: targetStateHandler('PAUSED'),
+  },
+  {
+    method: 'PUT',
+    path: `${CONNECTOR_PATH}/resume`,
+    destination: leaderDestination,
+    handle: targetStateHandler('STARTED'),
+  },
+  {
+    method: 'PUT',
+    path: `${CONNECTOR_PATH}/stop`,
+    destination: leaderDestination,
+    handle: targetStateHandler('STOPPED'),
+  },
   {
     method: 'POST',
-    path: `${AT}/tasks/:task/restart`,
+    path: `${CONNECTOR_PATH}/restart`,
+    destination: leaderDestination,
+    handle: restart,
+  },
+  { method: 'GET', path: `${CONNECTOR_PATH}/tasks`, handle: listTasks },
+  { method: 'GET', path: `${CONNECTOR_PATH}/tasks/:task/status`, handle: getTaskStatus },
+  {
+    method: 'POST',
+    path: `${CONNECTOR_PATH}/tasks/:task/restart`,
     destination: async (worker, request) =>
       worker.herder.findOwner(await findTask(worker, request)),
     handle: restartTask,
   },
-  { method: 'GET', path: `${AT}/topics`, handle: getTopics },
-  { method: 'PUT', path: `${AT}/topics/reset`, handle: resetTopics },
-  { method: 'GET', path: `${AT}/offsets`, handle: getOffsets },
-  { method: 'PATCH', path: `${AT}/offsets`, destination: atLeader, handle: changeOffsets },
-  { method: 'DELETE', path: `${AT}/offsets`, destination: atLeader, handle: changeOffsets },
-  { method: 'POST', path: `${AT}/tasks`, handle: refuseInternal },
-  { method: 'PUT', path: `${AT}/fence`, handle: refuseInternal },
+  { method: 'GET', path: `${CONNECTOR_PATH}/topics`, handle: getTopics },
+  { method: 'PUT', path: `${CONNECTOR_PATH}/topics/reset`, handle: resetTopics },
+  { method: 'GET', path: `${CONNECTOR_PATH}/offsets`, handle: getOffsets },
+  {
+    method: 'PATCH',
+    path: `${CONNECTOR_PATH}/offsets`,
+    destination: leaderDestination,
+    handle: changeOffsets,
+  },
+  {
+    method: 'DELETE',
+    path: `${CONNECTOR_PATH}/offsets`,
+    destination: leaderDestination,
+    handle: changeOffsets,
+  },
+  { method: 'POST', path: `${CONNECTOR_PATH}/tasks`, handle: rejectInternalRequest },
+  { method: 'PUT', path: `${CONNECTOR_PATH}/fence`, handle: rejectInternalRequest },
 ];
 
 function nameOf({ params }: Request): string {
@@ -123,7 +163,7 @@ async function getStatus({ herder, admin }: Worker, request: Request): Promise<R
   };
 }
 
-function changeTo(state: TargetState): Route['handle'] {
+function targetStateHandler(state: TargetState): Route['handle'] {
   return async ({ admin }, request) => {
     await admin.setTargetState(nameOf(request), state);
     return state === 'STOPPED' ? NO_CONTENT : ACCEPTED;
@@ -194,7 +234,7 @@ async function resetTopics({ herder, admin }: Worker, request: Request): Promise
 
 async function getOffsets({ admin }: Worker, request: Request): Promise<Response> {
   const items = (await admin.readOffsets(nameOf(request))).map(({ partition, offset }) => {
-    return `{"partition":${flatText(partition)},"offset":${offset && flatText(offset)}}`;
+    return `{"partition":${flatToJson(partition)},"offset":${offset && flatToJson(offset)}}`;
   });
   return { jsonText: `{"offsets":[${items.join(',')}]}` };
 }
@@ -228,6 +268,6 @@ function positionsOf(request: Request): Position[] {
 }
 
 /** Java workers call these routes on their leader. An Odradek leader computes task configs and fences tasks itself. */
-function refuseInternal(): never {
+function rejectInternalRequest(): never {
   throw new ApiError(400, 'Internal request missing required signature');
 }

@@ -4,7 +4,7 @@
  */
 import { pause } from '../../client/client.ts';
 import type { Request } from '../../http/fastify.ts';
-import { type Answer, ask } from '../../http/http-request.ts';
+import { type BufferedResponse, sendHttpRequest } from '../../http/http-request.ts';
 import { nowMs } from '../../platform/real-time.ts';
 import { ApiError, WrongWorkerError } from '../worker/herder/api-error.ts';
 import { queryFlag, type Response, type Route, type Worker } from './routes.ts';
@@ -68,7 +68,7 @@ async function forward(
   return { status, ...(jsonText !== '' && { jsonText }), ...created };
 }
 
-async function send(workerUrl: string, request: Request, ca?: string): Promise<Answer> {
+async function send(workerUrl: string, request: Request, ca?: string): Promise<BufferedResponse> {
   const { method, headers, body } = request;
   // A client may send an absolute URL (RFC 9112, absolute-form), so only its path and query are kept.
   const { pathname, search } = new URL(request.url, workerUrl);
@@ -80,7 +80,11 @@ async function send(workerUrl: string, request: Request, ca?: string): Promise<A
   // A pooled connection to a worker that has died would fail in a way that does not show whether it got the request.
   const question = { method, headers: { ...Object.fromEntries(kept), connection: 'close' }, ca };
   try {
-    return await ask(url, { ...question, body: Buffer.isBuffer(body) ? body : null }, TIMEOUT_MS);
+    return await sendHttpRequest(
+      url,
+      { ...question, body: Buffer.isBuffer(body) ? body : null },
+      TIMEOUT_MS,
+    );
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     const text = `IO Error trying to forward REST request to ${workerUrl}: ${message}`;

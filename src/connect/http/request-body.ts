@@ -7,10 +7,10 @@ import { ApiError } from '../worker/herder/api-error.ts';
 import type { SubmittedConfig } from '../worker/herder/validate.ts';
 
 /** The members of a JSON object, each as its source text. */
-export type Members = ReadonlyMap<string, string>;
+export type JsonMembers = ReadonlyMap<string, string>;
 
 /** Returns the members of the request's body, which must be a JSON object. */
-export function bodyOf({ body, headers }: Request, allowedNames?: readonly string[]): Members {
+export function bodyOf({ body, headers }: Request, allowedNames?: readonly string[]): JsonMembers {
   const text = Buffer.isBuffer(body) ? decodeText(body).trim() : '';
   if (text === '') throw new ApiError(400, 'The request needs a JSON object as its body');
   // A web page can send other types to any origin without a CORS preflight.
@@ -29,7 +29,7 @@ export function membersOf(
   json: string | undefined,
   subject: string,
   allowedNames?: readonly string[],
-): Members {
+): JsonMembers {
   if (!json?.startsWith('{')) throw new ApiError(400, `${subject} must be a JSON object`);
   const members = new Map(jsonMembers(json).map(({ name, text }) => [name, text]));
   const unknown = [...members.keys()].find((name) => allowedNames?.includes(name) === false);
@@ -41,7 +41,7 @@ export function membersOf(
 }
 
 /** Returns a scalar member as text, or null if it is absent or null. */
-export function textOf(members: Members, name: string): string | null {
+export function textOf(members: JsonMembers, name: string): string | null {
   const json = members.get(name) ?? 'null';
   if (/^[[{]/.test(json)) {
     throw new ApiError(400, `The value of "${name}" must be a string, a number or a boolean`);
@@ -49,6 +49,6 @@ export function textOf(members: Members, name: string): string | null {
   return json.startsWith('"') || json === 'null' ? (JSON.parse(json) as string | null) : json;
 }
 
-export function configOf(members: Members): SubmittedConfig {
+export function configOf(members: JsonMembers): SubmittedConfig {
   return new Map([...members.keys()].map((name) => [name, textOf(members, name)]));
 }

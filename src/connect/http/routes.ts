@@ -31,7 +31,7 @@ export type Route = {
   handle(worker: Worker, request: Request): Response | Promise<Response>;
 };
 
-export function atLeader({ herder }: Worker): Destination {
+export function leaderDestination({ herder }: Worker): Destination {
   return herder.findLeader();
 }
 

@@ -11,7 +11,7 @@ import { findIgnoredSettings } from '../core/ignored-settings.ts';
 import { validateConnector } from '../worker/herder/validate.ts';
 import { PluginCatalog } from '../worker/plugins/catalog.ts';
 import { loadPluginFiles } from '../worker/plugins/plugin-files.ts';
-import { evictPredecessors } from '../worker/remove-stale-members.ts';
+import { removeStaleMembers } from '../worker/remove-stale-members.ts';
 import { checkClientSettings } from '../worker/settings/client-settings.ts';
 import type { Properties, WorkerSettings } from '../worker/settings/worker-settings.ts';
 import { checkWorkerConverters, openTaskRuntime } from '../worker/tasks/open-runtime.ts';
@@ -99,7 +99,7 @@ async function reachCluster(
   try {
     await withRetries(client, () => client.fetchMetadata([]), timeoutMs);
     if (mode.kind === 'distributed')
-      await evictPredecessors(client, mode.groupId, options.clientId!, logger);
+      await removeStaleMembers(client, mode.groupId, options.clientId!, logger);
   } finally {
     await client.close();
   }

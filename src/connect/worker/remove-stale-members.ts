@@ -11,7 +11,7 @@ import { KafkaError } from '../../client/kafka-error.ts';
  * Removes the members whose client id is `clientId`, which must be unique to the caller's worker or task. A failure only
  * costs time, and is ignored. A member that is alive after all joins again.
  */
-export async function evictPredecessors(
+export async function removeStaleMembers(
   client: Client,
   groupId: string,
   clientId: string,

@@ -1,9 +1,9 @@
 /** Selects the records that match the console's search text and filter. */
-import type { OpenedRecord } from '../records/decoded-record.ts';
+import type { DecodedRecord } from '../records/decoded-record.ts';
 import { parseFilter } from './parse-filter.ts';
 import { FilteredRecord } from './record-data.ts';
 
-export type Matches = (record: OpenedRecord) => boolean;
+export type Matches = (record: DecodedRecord) => boolean;
 
 export type MatchCriteria = {
   /** Text to find in the key, the value or a header. Empty matches every record. */
@@ -26,7 +26,7 @@ export function matchesOf({ search, filter }: MatchCriteria): Matches {
   };
 }
 
-function contains(opened: OpenedRecord, search: string, encoded: Buffer): boolean {
+function contains(opened: DecodedRecord, search: string, encoded: Buffer): boolean {
   const { key, value, headers } = opened.record;
   const has = (bytes: Buffer | null): boolean =>
     bytes !== null && bytes.length >= encoded.length && bytes.includes(encoded);

@@ -5,7 +5,7 @@
 
 import { isJsonObject, type Json, JsonNumber, parseJson } from '../../base/json/lossless-json.ts';
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
-import type { OpenedRecord } from '../records/decoded-record.ts';
+import type { DecodedRecord } from '../records/decoded-record.ts';
 import { textIn } from '../records/display-bytes.ts';
 import type { SchemaData } from '../schemas/record-schemas.ts';
 
@@ -29,10 +29,10 @@ const LONG_BYTES = 8;
 
 /** A record whose parts are parsed lazily, at most once each. */
 export class FilteredRecord {
-  private readonly opened: OpenedRecord;
+  private readonly opened: DecodedRecord;
   private readonly known: Map<Buffer, Data>;
 
-  constructor(opened: OpenedRecord) {
+  constructor(opened: DecodedRecord) {
     this.opened = opened;
     this.known = new Map();
   }

@@ -3,8 +3,8 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { AclOperation, CLUSTER_NAME, ResourceType } from '../../protocol/acl.ts';
 import type { Acl, NewQuota, NewUser } from '../api-types.ts';
-import { ask, pathOf } from './api-client.ts';
-import { Choice, Field } from './components.tsx';
+import { callApi, pathOf } from './api-client.ts';
+import { Field, Select } from './components.tsx';
 import { DialogButton } from './dialog.tsx';
 
 type Props = { readonly whenDone: () => void };
@@ -27,7 +27,7 @@ function NewUserButton({ whenDone }: Props): JSX.Element {
   const [mechanism, setMechanism] = useState('SCRAM-SHA-512');
   const add = (): Promise<unknown> => {
     const made: NewUser = { user: user.trim(), password, mechanism };
-    return ask('POST', pathOf('sheet', 'users'), made);
+    return callApi('POST', pathOf('sheet', 'users'), made);
   };
   return (
     <DialogButton
@@ -40,7 +40,7 @@ function NewUserButton({ whenDone }: Props): JSX.Element {
     >
       <Field label="Name" value={user} onChange={setUser} isRequired />
       <Field label="Password" type="password" value={password} onChange={setPassword} isRequired />
-      <Choice label="Mechanism" value={mechanism} choices={MECHANISMS} onChange={setMechanism} />
+      <Select label="Mechanism" value={mechanism} choices={MECHANISMS} onChange={setMechanism} />
     </DialogButton>
   );
 }
@@ -62,37 +62,40 @@ const PATTERNS = [
   ['PREFIXED', 'Prefixed'],
 ] as const;
 
+const INITIAL_ACL: Acl = {
+  principal: '',
+  host: '*',
+  permission: 'ALLOW',
+  operation: 'READ',
+  resourceType: 'TOPIC',
+  resourceName: '',
+  patternType: 'LITERAL',
+};
+
+/** Creates the ACL that the form describes. A bare user name gets the type `User`, and the cluster has a fixed name. */
+function createAcl(acl: Acl): Promise<unknown> {
+  const principal = acl.principal.trim();
+  return callApi('POST', pathOf('sheet', 'acls'), {
+    ...acl,
+    principal: principal.startsWith('User:') ? principal : `User:${principal}`,
+    ...(acl.resourceType === 'CLUSTER' && { resourceName: CLUSTER_NAME, patternType: 'LITERAL' }),
+  } satisfies Acl);
+}
+
 function NewAclButton({ whenDone }: Props): JSX.Element {
-  const [acl, setAcl] = useState<Acl>({
-    principal: '',
-    host: '*',
-    permission: 'ALLOW',
-    operation: 'READ',
-    resourceType: 'TOPIC',
-    resourceName: '',
-    patternType: 'LITERAL',
-  });
+  const [acl, setAcl] = useState(INITIAL_ACL);
   const change =
     (field: keyof Acl) =>
     (value: string): void =>
       setAcl({ ...acl, [field]: value });
   const isCluster = acl.resourceType === 'CLUSTER';
-  const add = (): Promise<unknown> => {
-    const principal = acl.principal.trim();
-    const made: Acl = {
-      ...acl,
-      principal: principal.startsWith('User:') ? principal : `User:${principal}`,
-      ...(isCluster && { resourceName: CLUSTER_NAME, patternType: 'LITERAL' }),
-    };
-    return ask('POST', pathOf('sheet', 'acls'), made);
-  };
   return (
     <DialogButton
       name="New ACL"
       isMain
       title="Add an ACL"
       action="Add"
-      work={add}
+      work={() => createAcl(acl)}
       whenDone={whenDone}
     >
       <Field
@@ -104,20 +107,20 @@ function NewAclButton({ whenDone }: Props): JSX.Element {
       />
       <Field label="Host" value={acl.host} onChange={change('host')} isRequired />
       <div class="pair">
-        <Choice
+        <Select
           label="Permission"
           value={acl.permission}
           choices={PERMISSIONS}
           onChange={change('permission')}
         />
-        <Choice
+        <Select
           label="Operation"
           value={acl.operation}
           choices={OPERATIONS}
           onChange={change('operation')}
         />
       </div>
-      <Choice
+      <Select
         label="Resource"
         value={acl.resourceType}
         choices={RESOURCE_TYPES}
@@ -125,7 +128,7 @@ function NewAclButton({ whenDone }: Props): JSX.Element {
       />
       {!isCluster && (
         <div class="pair">
-          <Choice
+          <Select
             label="Pattern type"
             value={acl.patternType}
             choices={PATTERNS}
@@ -169,7 +172,7 @@ function NewQuotaButton({ whenDone }: Props): JSX.Element {
     // `*` selects the default entity.
     const entity = given.map(([type, name]) => [type, name.trim() === '*' ? null : name.trim()]);
     const made: NewQuota = { ...Object.fromEntries(entity), quota, value: Number(value) };
-    return ask('POST', pathOf('sheet', 'quotas'), made);
+    return callApi('POST', pathOf('sheet', 'quotas'), made);
   };
   return (
     <DialogButton
@@ -180,7 +183,7 @@ function NewQuotaButton({ whenDone }: Props): JSX.Element {
       work={add}
       whenDone={whenDone}
     >
-      <Choice label="Quota" value={quota} choices={QUOTAS} onChange={setQuota} />
+      <Select label="Quota" value={quota} choices={QUOTAS} onChange={setQuota} />
       {isOfAddress ? (
         <Field label="IP address" value={ip} onChange={setIp} placeholder="* for the default" />
       ) : (

@@ -1,18 +1,22 @@
 /** Sends API requests to the server that served this page. */
-import { findSession, tellSession } from './session.ts';
+import { dispatchSessionEvent, findSession } from './session.ts';
 
 /** A failed request. Its message is meant to be shown to the user. */
-export class RefusedError extends Error {}
+export class ApiError extends Error {}
 
 const UNREACHABLE = 'cannot reach the broker: check that it is still running';
 
-export async function ask<Answer>(method: string, path: string, body?: object): Promise<Answer> {
+export async function callApi<Answer>(
+  method: string,
+  path: string,
+  body?: object,
+): Promise<Answer> {
   const text = await (await send(method, path, body, null)).text();
   return JSON.parse(text === '' ? '{}' : text) as Answer;
 }
 
 /** Posts a request whose response is a stream of JSON lines, and yields each line. A line with an `error` is thrown. */
-export async function* askLines<Line extends object>(
+export async function* streamJsonLines<Line extends object>(
   path: string,
   body: object,
   signal: AbortSignal,
@@ -21,7 +25,7 @@ export async function* askLines<Line extends object>(
   const reader = response.body!.pipeThrough(new TextDecoderStream()).getReader();
   for (let partial = ''; ; ) {
     const { done, value } = await reader.read().catch(() => {
-      throw new RefusedError(UNREACHABLE);
+      throw new ApiError(UNREACHABLE);
     });
     if (done) return;
     const lines = value.split('\n');
@@ -29,13 +33,13 @@ export async function* askLines<Line extends object>(
     partial = lines.pop()!;
     for (const text of lines) {
       const line = JSON.parse(text) as Line & { readonly error?: string };
-      if (line.error !== undefined) throw new RefusedError(line.error);
+      if (line.error !== undefined) throw new ApiError(line.error);
       yield line as Line;
     }
   }
 }
 
-/** Sends a request, and throws a `RefusedError` unless it succeeds. */
+/** Sends a request, and throws a `ApiError` unless it succeeds. */
 async function send(
   method: string,
   path: string,
@@ -49,12 +53,12 @@ async function send(
   if (json !== undefined) headers['content-type'] = 'application/json';
   const body = json === undefined ? null : JSON.stringify(json);
   const response = await fetch(path, { method, headers, body, signal }).catch(() => {
-    throw new RefusedError(UNREACHABLE);
+    throw new ApiError(UNREACHABLE);
   });
   if (response.ok) return response;
-  if (response.status === 401) tellSession(true);
+  if (response.status === 401) dispatchSessionEvent(true);
   const { error } = (await response.json().catch(() => ({}))) as { readonly error?: string };
-  throw new RefusedError(error ?? response.statusText);
+  throw new ApiError(error ?? response.statusText);
 }
 
 export function get<Answer>(
@@ -64,7 +68,7 @@ export function get<Answer>(
   const text = new URLSearchParams(
     Object.entries(query).map(([name, value]) => [name, String(value)]),
   );
-  return ask('GET', text.size === 0 ? path : `${path}?${text}`);
+  return callApi('GET', text.size === 0 ? path : `${path}?${text}`);
 }
 
 /** Returns the API URL of a named resource, with the name escaped: `pathOf('topic', 'orders')`. */

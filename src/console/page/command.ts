@@ -1,5 +1,5 @@
 /** Formats a record as a shell command that produces it again. */
-import type { RecordView, ShownBytes } from '../api-types.ts';
+import type { DisplayBytes, RecordView } from '../api-types.ts';
 
 /**
  * Returns an `odradek produce` shell command that produces the record again. The caller must not pass a record whose
@@ -7,7 +7,7 @@ import type { RecordView, ShownBytes } from '../api-types.ts';
  */
 export function produceCommand(topic: string, { key, value, headers }: RecordView): string {
   const isHex = [key, value, ...headers.map((it) => it.value)].some((it) => it?.isHex === true);
-  const text = (bytes: ShownBytes | null): string | null => {
+  const text = (bytes: DisplayBytes | null): string | null => {
     if (bytes === null) return null;
     return isHex && !bytes.isHex ? hexOf(bytes.text) : bytes.text;
   };

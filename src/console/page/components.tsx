@@ -2,7 +2,7 @@
 import type { ComponentChildren, JSX } from 'preact';
 import type { ColumnKind } from '../api-types.ts';
 
-export function Problem({ text }: { readonly text: string | null }): JSX.Element | null {
+export function ErrorMessage({ text }: { readonly text: string | null }): JSX.Element | null {
   return text === null ? null : (
     <p class="problem" role="alert">
       {text}
@@ -10,7 +10,7 @@ export function Problem({ text }: { readonly text: string | null }): JSX.Element
   );
 }
 
-type HeadProps = {
+type PageHeaderProps = {
   readonly title: string;
   /** The link to the parent list. */
   readonly up?: { readonly name: string; readonly link: string };
@@ -20,7 +20,7 @@ type HeadProps = {
   readonly children?: ComponentChildren;
 };
 
-export function Head({ title, up, facts, children }: HeadProps): JSX.Element {
+export function PageHeader({ title, up, facts, children }: PageHeaderProps): JSX.Element {
   return (
     <header class="head">
       <div>
@@ -222,9 +222,9 @@ export function partitionChoices(unset: string, count: number): Choices {
   return [['', unset], ...Array.from({ length: count }, (_, i) => [`${i}`, `${i}`] as const)];
 }
 
-type ChoiceProps = Pick<FieldProps, 'label' | 'value' | 'onChange'> & { readonly choices: Choices };
+type SelectProps = Pick<FieldProps, 'label' | 'value' | 'onChange'> & { readonly choices: Choices };
 
-export function Choice({ label, value, onChange, choices }: ChoiceProps): JSX.Element {
+export function Select({ label, value, onChange, choices }: SelectProps): JSX.Element {
   return (
     <label>
       <span>{label}</span>
@@ -254,13 +254,13 @@ export function ToolForm({ onSend, children }: ToolFormProps): JSX.Element {
   );
 }
 
-type CheckProps = {
+type CheckboxProps = {
   readonly label: string;
   readonly isOn: boolean;
   readonly onChange: (isOn: boolean) => void;
 };
 
-export function Check({ label, isOn, onChange }: CheckProps): JSX.Element {
+export function Checkbox({ label, isOn, onChange }: CheckboxProps): JSX.Element {
   return (
     <label class="check">
       <input type="checkbox" checked={isOn} onChange={() => onChange(!isOn)} />

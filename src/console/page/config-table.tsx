@@ -2,8 +2,8 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { ConfigView } from '../api-types.ts';
-import { ask } from './api-client.ts';
-import { Check, Choice, Field, Table } from './components.tsx';
+import { callApi } from './api-client.ts';
+import { Checkbox, Field, Select, Table } from './components.tsx';
 import { Dialog } from './dialog.tsx';
 import { useParams } from './location.ts';
 
@@ -79,7 +79,7 @@ function ConfigDialog({ path, brokerId, config, whenDone, onClose }: DialogProps
   // An override can be removed only where it has been set.
   const isClusterWide = (isDefault ? ownScope : scope) === 'cluster';
   const set = (): Promise<unknown> =>
-    ask('PATCH', path, { configs: { [config.name]: isDefault ? null : value }, isClusterWide });
+    callApi('PATCH', path, { configs: { [config.name]: isDefault ? null : value }, isClusterWide });
   return (
     <Dialog title={config.name} action="Set" work={set} whenDone={whenDone} onClose={onClose}>
       {!isDefault && (
@@ -91,7 +91,7 @@ function ConfigDialog({ path, brokerId, config, whenDone, onClose }: DialogProps
         />
       )}
       {!isDefault && brokerId !== undefined && (
-        <Choice
+        <Select
           label="Apply to"
           value={scope}
           choices={[
@@ -102,7 +102,7 @@ function ConfigDialog({ path, brokerId, config, whenDone, onClose }: DialogProps
         />
       )}
       {config.isOwn && (
-        <Check label="Reset to the default" isOn={isDefault} onChange={setDefault} />
+        <Checkbox label="Reset to the default" isOn={isDefault} onChange={setDefault} />
       )}
     </Dialog>
   );

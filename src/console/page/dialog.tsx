@@ -1,7 +1,7 @@
 /** A modal form for a change: its fields, a submit button, and the error if the change fails. */
 import type { ComponentChildren, JSX } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { Problem } from './components.tsx';
+import { ErrorMessage } from './components.tsx';
 
 type Props = {
   readonly title: string;
@@ -41,7 +41,7 @@ export function Dialog(props: DialogProps): JSX.Element {
       <form onSubmit={run} onInput={() => setProblem(null)}>
         <h2>{title}</h2>
         {children}
-        <Problem text={problem} />
+        <ErrorMessage text={problem} />
         <p class="buttons">
           <button type="button" onClick={() => dialog.current?.close()}>
             Cancel

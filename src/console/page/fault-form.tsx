@@ -1,10 +1,10 @@
 /** The form that adds a fault. Its fields come from the broker's OpenAPI document, so they are always complete. */
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { ask, get } from './api-client.ts';
-import { Choice, Field, Problem } from './components.tsx';
+import { callApi, get } from './api-client.ts';
+import { ErrorMessage, Field, Select } from './components.tsx';
 import { DialogButton } from './dialog.tsx';
-import { useAnswer } from './use-polling.ts';
+import { usePolling } from './use-polling.ts';
 
 type FieldSchema = {
   readonly type: string;
@@ -31,7 +31,7 @@ export function FaultButton({ whenDone }: { readonly whenDone: () => void }): JS
   const load = async (): Promise<Fields> => {
     return (await get<OpenApi>('/testing/openapi.json')).components.schemas.Fault.properties;
   };
-  const { answer, problem } = useAnswer('fields', load, EVERY_MS);
+  const { answer, problem } = usePolling('fields', load, EVERY_MS);
   const all = Object.entries(answer ?? {}).filter(([, { readOnly }]) => readOnly !== true);
   const fieldOf = ([name, schema]: readonly [string, FieldSchema]): JSX.Element => (
     <FaultField
@@ -48,7 +48,7 @@ export function FaultButton({ whenDone }: { readonly whenDone: () => void }): JS
       const text = texts[name]!.trim();
       return [name, type === 'string' ? text : Number(text)];
     });
-    return ask('POST', '/testing/faults', Object.fromEntries(values));
+    return callApi('POST', '/testing/faults', Object.fromEntries(values));
   };
   return (
     <DialogButton
@@ -59,7 +59,7 @@ export function FaultButton({ whenDone }: { readonly whenDone: () => void }): JS
       work={add}
       whenDone={whenDone}
     >
-      <Problem text={problem} />
+      <ErrorMessage text={problem} />
       {all.filter(([name]) => USUAL.includes(name)).map(fieldOf)}
       <details>
         <summary>More</summary>
@@ -80,7 +80,7 @@ function FaultField({ name, schema, value, onChange }: FaultFieldProps): JSX.Ele
   const { enum: words, type, description = '' } = schema;
   if (words !== undefined) {
     const choices = [['', ''], ...words.map((it) => [it, it] as const)] as const;
-    return <Choice label={name} value={value} choices={choices} onChange={onChange} />;
+    return <Select label={name} value={value} choices={choices} onChange={onChange} />;
   }
   return (
     <Field

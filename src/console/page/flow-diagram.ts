@@ -21,7 +21,7 @@ export type Card = {
   readonly lag: number | null;
 };
 
-export type Picture = {
+export type FlowDiagram = {
   readonly writers: readonly Card[];
   readonly topics: readonly Card[];
   readonly readers: readonly Card[];
@@ -29,7 +29,7 @@ export type Picture = {
   readonly read: readonly Line[];
 };
 
-export function pictureOf({ clients, groups }: FlowView, rates: Rates): Picture {
+export function layOutFlow({ clients, groups }: FlowView, rates: Rates): FlowDiagram {
   const writers = clients.filter(({ writes }) => writes.length > 0);
   // Groups with active members come first.
   const reading = groups

@@ -16,26 +16,26 @@ const HOUR_MS = 60 * MINUTE_MS;
 const DATE_MS_MAX = 8.6e15;
 
 /** Formats a number. Null, an unknown value, becomes a dash. */
-export function figures(value: number | null): string {
+export function formatNumber(value: number | null): string {
   return value === null ? '–' : NUMBERS.format(value);
 }
 
 /** Formats a number in few characters, for the axis of a chart: `250K`. */
-export function compact(value: number): string {
+export function formatCompact(value: number): string {
   return COMPACT.format(value);
 }
 
-export function size(bytes: number | null): string {
+export function formatSize(bytes: number | null): string {
   return bytes === null ? '–' : byteSizeText(bytes);
 }
 
 /** Formats a count with its noun: `3 partitions`, `1 partition`. */
-export function count(value: number | null, noun: string): string {
-  return `${figures(value)} ${noun}${value === 1 ? '' : 's'}`;
+export function formatCount(value: number | null, noun: string): string {
+  return `${formatNumber(value)} ${noun}${value === 1 ? '' : 's'}`;
 }
 
 /** Formats a time in the browser's time zone, with milliseconds. A value outside the `Date` range stays a number. */
-export function time(ms: number): string {
+export function formatTime(ms: number): string {
   if (ms < 0) return '–';
   if (ms > DATE_MS_MAX) return String(ms);
   const offsetMs = new Date(ms).getTimezoneOffset() * MINUTE_MS;
@@ -43,11 +43,11 @@ export function time(ms: number): string {
 }
 
 /** Formats the time of day in the browser's time zone: `14:05:09`. */
-export function clockTime(ms: number): string {
-  return time(Math.round(ms)).slice(11, 19);
+export function formatTimeOfDay(ms: number): string {
+  return formatTime(Math.round(ms)).slice(11, 19);
 }
 
-export function duration(ms: number | null): string {
+export function formatDuration(ms: number | null): string {
   if (ms === null) return '–';
   if (ms < MINUTE_MS) return `${NUMBERS.format(ms / SECOND_MS)} s`;
   if (ms < HOUR_MS) return `${NUMBERS.format(ms / MINUTE_MS)} min`;

@@ -1,7 +1,7 @@
 /** The current location in the console, from the URL fragment: `#/topics/orders/configs?search=retention`. */
 import { useEffect, useState } from 'preact/hooks';
 
-export type Place = {
+export type PageLocation = {
   readonly page: string;
   /** The name of the topic, group or other resource. Null on a list page. */
   readonly name: string | null;
@@ -19,7 +19,7 @@ function pathOf(hash: string): string {
   return hash.split('?', 1)[0]!;
 }
 
-function placeOf(hash: string): Place {
+function locationOf(hash: string): PageLocation {
   try {
     const [page = '', name = null, tab = ''] = pathOf(hash)
       .slice(2)
@@ -31,10 +31,10 @@ function placeOf(hash: string): Place {
   }
 }
 
-export function usePlace(): Place {
-  const [place, setPlace] = useState(() => placeOf(location.hash));
+export function useLocation(): PageLocation {
+  const [place, setPlace] = useState(() => locationOf(location.hash));
   useEffect(() => {
-    const follow = (): void => setPlace(placeOf(location.hash));
+    const follow = (): void => setPlace(locationOf(location.hash));
     addEventListener('hashchange', follow);
     return () => removeEventListener('hashchange', follow);
   }, []);

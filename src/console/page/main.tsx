@@ -1,8 +1,8 @@
 /** The entry point of the console's page. */
 import { type JSX, render } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
-import { HAS_CONNECT, IS_TESTED } from './features.ts';
-import { linkTo, type Place, usePlace } from './location.ts';
+import { HAS_CONNECT, IS_TESTING_ENABLED } from './features.ts';
+import { linkTo, type PageLocation, useLocation } from './location.ts';
 import { ClusterPage } from './pages/cluster-page.tsx';
 import { ConnectPage } from './pages/connect-page.tsx';
 import { ConnectorPage } from './pages/connector-page.tsx';
@@ -25,14 +25,14 @@ const PAGES: readonly (readonly [page: string, name: string])[] = [
   ['flow', 'Flow'],
   ['why', 'Why?'],
   ['cluster', 'Cluster'],
-  ...(IS_TESTED ? [['testing', 'Testing'] as const] : []),
+  ...(IS_TESTING_ENABLED ? [['testing', 'Testing'] as const] : []),
 ];
 
 /** Pages that need no login, because their data is open to every client of the admin server. */
 const PAGES_WITHOUT_LOGIN: readonly string[] = ['why', 'testing'];
 
 function Console(): JSX.Element {
-  const place = usePlace();
+  const place = useLocation();
   const current = PAGES.find(([page]) => page === place.page) ?? PAGES[0]!;
   const isLoginNeeded = useLoginNeeded() && !PAGES_WITHOUT_LOGIN.includes(current[0]);
   const main = useRef<HTMLElement>(null);
@@ -66,7 +66,7 @@ function Console(): JSX.Element {
 }
 
 /** Renders the selected page. The `key` attributes keep form input from carrying over to the next page. */
-function CurrentPage({ page, name, tab }: Place): JSX.Element {
+function CurrentPage({ page, name, tab }: PageLocation): JSX.Element {
   switch (page) {
     case 'groups':
       return name === null ? <GroupsPage /> : <GroupPage key={name} name={name} />;

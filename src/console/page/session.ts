@@ -11,9 +11,9 @@ export function findSession(): string | null {
 export function setSession(session: string | null): void {
   if (session === null) sessionStorage.removeItem(KEY);
   else sessionStorage.setItem(KEY, session);
-  tellSession(false);
+  dispatchSessionEvent(false);
 }
 
-export function tellSession(isNeeded: boolean): void {
+export function dispatchSessionEvent(isNeeded: boolean): void {
   dispatchEvent(new CustomEvent(SESSION_EVENT, { detail: isNeeded }));
 }

@@ -1,6 +1,6 @@
 /** A hook that loads data when a component appears, and polls for it while the page is visible. */
 import { useCallback, useEffect, useRef, useState } from 'preact/hooks';
-import { pauseAfter } from './poll-delay.ts';
+import { nextPollDelayMs } from './poll-delay.ts';
 
 export type LoadState<Answer> = {
   /** The latest result, or null before the first one. */
@@ -14,7 +14,7 @@ export type LoadState<Answer> = {
  * Polls `load` every `everyMs`, or less often if it is slow. `key` identifies the query: when it changes, the data is
  * reloaded immediately, and the old result stays until the new one arrives.
  */
-export function useAnswer<Answer>(
+export function usePolling<Answer>(
   key: string,
   load: () => Promise<Answer>,
   everyMs: number,
@@ -41,7 +41,7 @@ export function useAnswer<Answer>(
         if (found !== null) setAnswer(() => found);
         setProblem(null);
         const answerMs = performance.now() - beganMs;
-        pauseMs = pauseAfter(Math.min(answerMs, lastMs), everyMs);
+        pauseMs = nextPollDelayMs(Math.min(answerMs, lastMs), everyMs);
         lastMs = answerMs;
       } catch (error) {
         if (isOver) return;

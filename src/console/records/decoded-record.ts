@@ -6,7 +6,7 @@ import type { Decoders } from './decoders.ts';
 
 const AUTOMATIC: Decoders = { key: null, value: null };
 
-export class OpenedRecord {
+export class DecodedRecord {
   readonly record: FetchedRecord;
   private readonly schemas: SchemaReader;
   private readonly decoders: Decoders;

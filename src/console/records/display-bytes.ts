@@ -1,9 +1,9 @@
 /** Prepares records for display: text stays text, binary data becomes hexadecimal, and long values are truncated. */
 import { isUtf8 } from 'node:buffer';
 import { compressionNames } from '../../protocol/compression/compression.ts';
-import type { RecordView, ShownBytes } from '../api-types.ts';
+import type { DisplayBytes, RecordView } from '../api-types.ts';
 import type { SchemaData } from '../schemas/record-schemas.ts';
-import type { OpenedRecord } from './decoded-record.ts';
+import type { DecodedRecord } from './decoded-record.ts';
 
 const TEXT_BYTES_MAX = 64 * 1024;
 const HEX_BYTES_MAX = 1024;
@@ -17,7 +17,7 @@ export function textIn(bytes: Buffer, bytesMax: number = bytes.length): string |
   return text === null || CONTROL_CHARACTERS.test(text) ? null : text;
 }
 
-export function shownBytes(bytes: Buffer | null): ShownBytes | null {
+export function displayBytes(bytes: Buffer | null): DisplayBytes | null {
   if (bytes === null) return null;
   const sizeBytes = bytes.length;
   const text = textIn(bytes, TEXT_BYTES_MAX);
@@ -30,23 +30,23 @@ export function shownBytes(bytes: Buffer | null): ShownBytes | null {
   return { text: isCut ? text.replace(/\ufffd$/, '') : text, isHex: false, sizeBytes, isCut };
 }
 
-export function recordView(opened: OpenedRecord): RecordView {
+export function recordView(opened: DecodedRecord): RecordView {
   const { partition, offset, timestamp, key, value, headers, batch } = opened.record;
   const producerId = batch?.producerId ?? -1;
   return {
     partition,
     offset,
     timestampMs: timestamp,
-    key: withData(shownBytes(key), opened.keyData),
-    value: withData(shownBytes(value), opened.valueData),
-    headers: headers.map((it) => ({ key: it.key, value: shownBytes(it.value) })),
+    key: withData(displayBytes(key), opened.keyData),
+    value: withData(displayBytes(value), opened.valueData),
+    headers: headers.map((it) => ({ key: it.key, value: displayBytes(it.value) })),
     producerId: producerId < 0 ? null : producerId,
     isTransactional: batch?.isTransactional ?? false,
     compression: compressionNames[batch?.compressionType ?? 0]!,
   };
 }
 
-function withData(bytes: ShownBytes | null, data: SchemaData | null): ShownBytes | null {
+function withData(bytes: DisplayBytes | null, data: SchemaData | null): DisplayBytes | null {
   if (bytes === null || data === null) return bytes;
   const { json, ...others } = data;
   const isCut = json !== null && json.length > TEXT_BYTES_MAX;

@@ -2,7 +2,7 @@
 import { csvCell } from '../../base/text/csv-cell.ts';
 import type { ExportFormat } from '../api-types.ts';
 import type { SchemaData } from '../schemas/record-schemas.ts';
-import type { OpenedRecord } from './decoded-record.ts';
+import type { DecodedRecord } from './decoded-record.ts';
 import { textIn } from './display-bytes.ts';
 
 export type FileFormat = {
@@ -10,7 +10,7 @@ export type FileFormat = {
   readonly mediaType: string;
   /** The text before the first record. */
   readonly head: string;
-  line(record: OpenedRecord): string;
+  line(record: DecodedRecord): string;
 };
 
 const CSV_COLUMNS = ['partition', 'offset', 'time', 'key', 'value', 'headers', 'hex'];
@@ -36,7 +36,7 @@ type Texts = {
   readonly hex: readonly string[];
 };
 
-function textsOf({ record, keyData, valueData }: OpenedRecord): Texts {
+function textsOf({ record, keyData, valueData }: DecodedRecord): Texts {
   const hex: string[] = [];
   const textOf = (part: string, bytes: Buffer | null, data: SchemaData | null): string | null => {
     if (bytes === null) return null;
@@ -56,14 +56,14 @@ function textsOf({ record, keyData, valueData }: OpenedRecord): Texts {
 }
 
 /** Returns a line in the format of `odradek consume --json`, with the field `hex` if a part is binary. */
-function jsonLine(opened: OpenedRecord): string {
+function jsonLine(opened: DecodedRecord): string {
   const { topic, partition, offset, timestamp } = opened.record;
   const { key, value, headers, hex: parts } = textsOf(opened);
   const hex = parts.length === 0 ? undefined : parts;
   return `${JSON.stringify({ topic, partition, offset, timestamp, key, value, headers, hex })}\n`;
 }
 
-function csvLine(opened: OpenedRecord): string {
+function csvLine(opened: DecodedRecord): string {
   const { partition, offset, timestamp } = opened.record;
   const { key, value, headers, hex } = textsOf(opened);
   const headerLines = headers.map((it) => `${it.key}: ${it.value ?? ''}`).join('\n');

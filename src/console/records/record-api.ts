@@ -2,7 +2,7 @@
 import { UserError } from '../../base/user-error.ts';
 import { authorizedTopics } from '../../client/caller-authorization.ts';
 import { responseError } from '../../client/kafka-error.ts';
-import { within } from '../../client/wait-at-most.ts';
+import { waitAtMost } from '../../client/wait-at-most.ts';
 import type { Request } from '../../http/fastify.ts';
 import { BadRequestError } from '../../http/query.ts';
 import { nowMs } from '../../platform/real-time.ts';
@@ -21,8 +21,8 @@ import type { ConsoleContext } from '../console-host.ts';
 import { bodyOf, integerOf } from '../request-fields.ts';
 import { bytesOf } from '../schemas/schema-api.ts';
 import { StreamedBody } from '../streamed-body.ts';
-import type { OwnClient } from '../user-client.ts';
-import { OpenedRecord } from './decoded-record.ts';
+import type { UserClient } from '../user-client.ts';
+import { DecodedRecord } from './decoded-record.ts';
 import { FILE_FORMATS, type FileFormat } from './export-formats.ts';
 import * as producing from './produce-record.ts';
 import { readRanges } from './read-ranges.ts';
@@ -36,7 +36,7 @@ const PAGE_MS_MAX = 2000;
 const PROGRESS_INTERVAL_MS = 150;
 const EXPORT_CHUNK_CHARS = 64 * 1024;
 
-export function readPage(own: OwnClient, request: Request): Promise<RecordPage> {
+export function readPage(own: UserClient, request: Request): Promise<RecordPage> {
   const query = parseRecordQuery(request.query);
   return own.read(async (reader) => {
     const scan = new RecordScan(await select(own, reader, query), query);
@@ -53,7 +53,7 @@ export function readPage(own: OwnClient, request: Request): Promise<RecordPage> 
 }
 
 /** Searches until the page is full, no records are left or the client disconnects. Sends `ScanProgress` as JSON lines. */
-export async function searchRecords(own: OwnClient, { body }: Request): Promise<StreamedBody> {
+export async function searchRecords(own: UserClient, { body }: Request): Promise<StreamedBody> {
   const query = parseRecordQuery(bodyOf(body));
   const lines = own.stream(async function* (reader) {
     yield* searchLines(new RecordScan(await select(own, reader, query), query));
@@ -75,7 +75,7 @@ async function* searchLines(scan: RecordScan): AsyncGenerator<string> {
   const running = run().catch((error) => void errors.push(error));
   try {
     for (let state = 'running'; state === 'running' && errors.length === 0; ) {
-      await within(running, PROGRESS_INTERVAL_MS);
+      await waitAtMost(running, PROGRESS_INTERVAL_MS);
       const progress: ScanProgress = { records: records.splice(0), ...scan.progress() };
       state = progress.state;
       yield `${JSON.stringify(progress)}\n`;
@@ -91,7 +91,7 @@ async function* searchLines(scan: RecordScan): AsyncGenerator<string> {
 
 /** Validates an export, and returns the URL from which the browser downloads it. */
 export async function prepareExport(
-  own: OwnClient,
+  own: UserClient,
   { body }: Request,
   { downloads }: ConsoleContext,
 ): Promise<Download> {
@@ -111,7 +111,7 @@ export async function prepareExport(
   return { url: `${DOWNLOAD_PATH}?ticket=${ticket}` };
 }
 
-function exportBody(own: OwnClient, query: RecordQuery, format: FileFormat): StreamedBody {
+function exportBody(own: UserClient, query: RecordQuery, format: FileFormat): StreamedBody {
   // The topic exists, so its name has only letters, digits, dots, hyphens and underscores.
   const disposition = `attachment; filename="${query.topic}.${format.extension}"`;
   const chunks = own.stream(async function* (reader) {
@@ -132,7 +132,7 @@ async function* exportChunks(selection: Selection, format: FileFormat): AsyncGen
     for await (const { records } of readRanges(client, topic, [range])) {
       await schemas.load(records);
       for (const record of records) {
-        const opened = new OpenedRecord(record, schemas, decoders);
+        const opened = new DecodedRecord(record, schemas, decoders);
         if (matches(opened)) chunk += format.line(opened);
       }
       if (chunk.length < EXPORT_CHUNK_CHARS && nowMs() < dueMs) continue;
@@ -144,7 +144,7 @@ async function* exportChunks(selection: Selection, format: FileFormat): AsyncGen
   yield chunk;
 }
 
-export async function produceRecord(own: OwnClient, { body }: Request): Promise<WrittenRecord> {
+export async function produceRecord(own: UserClient, { body }: Request): Promise<WrittenRecord> {
   const given = bodyOf<NewRecord>(body);
   const { topic, partition = null, key = null, value, headers = [] } = given;
   if (typeof topic !== 'string')

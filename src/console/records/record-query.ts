@@ -3,14 +3,14 @@ import { Admin } from '../../client/admin/admin.ts';
 import type { LogBounds } from '../../client/admin/offsets.ts';
 import type { Client } from '../../client/client.ts';
 import { fetchOffsets } from '../../client/partition-offsets.ts';
-import { BadRequestError, wholeNumber, word } from '../../http/query.ts';
+import { BadRequestError, integerParam, stringParam } from '../../http/query.ts';
 import type { MetadataResponseTopic } from '../../protocol/generated/metadata.ts';
 import type { Cursor } from '../api-types.ts';
 import { type MatchCriteria, type Matches, matchesOf } from '../filter/matches.ts';
 import { integerOf } from '../request-fields.ts';
 import type { RecordSchemas } from '../schemas/record-schemas.ts';
 import { findTopic } from '../topics.ts';
-import type { OwnClient } from '../user-client.ts';
+import type { UserClient } from '../user-client.ts';
 import { type Decoders, openDecoder } from './decoders.ts';
 
 /** A `RecordRequest` with its defaults applied. */
@@ -46,12 +46,12 @@ export function parseRecordQuery(fields: Readonly<Record<string, unknown>>): Rec
   const number = (name: string): number | null => {
     const value = fields[name];
     if (value === undefined) return null;
-    return typeof value === 'number' ? integerOf(name, value) : wholeNumber(name, value);
+    return typeof value === 'number' ? integerOf(name, value) : integerParam(name, value);
   };
   const text = (name: string): string | undefined => {
     const value = fields[name];
     if (value === undefined || typeof value === 'string' || Array.isArray(value)) {
-      return word(name, value);
+      return stringParam(name, value);
     }
     throw new BadRequestError(`${name} must be a string, not ${JSON.stringify(value)}`);
   };
@@ -78,7 +78,7 @@ export function parseRecordQuery(fields: Readonly<Record<string, unknown>>): Rec
 
 /** Resolves a query against the current log of its topic. `client` is the Kafka client that will fetch the records. */
 export async function select(
-  own: OwnClient,
+  own: UserClient,
   client: Client,
   query: RecordQuery,
 ): Promise<Selection> {

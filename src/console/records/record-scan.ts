@@ -7,7 +7,7 @@
  */
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
 import type { RecordView, ScanProgress } from '../api-types.ts';
-import { OpenedRecord } from './decoded-record.ts';
+import { DecodedRecord } from './decoded-record.ts';
 import { recordView } from './display-bytes.ts';
 import { type PartitionRange, readRanges } from './read-ranges.ts';
 import { cursorOf, type RecordQuery, type Selection } from './record-query.ts';
@@ -183,7 +183,7 @@ export class RecordScan {
     for (const record of records) {
       this.scanned++;
       if (this.isForward || window.frontier === null) window.frontier = this.rank(record.timestamp);
-      const opened = new OpenedRecord(record, schemas, decoders);
+      const opened = new DecodedRecord(record, schemas, decoders);
       if (!matches(opened) || found.push(recordView(opened)) < this.room) continue;
       // The window has a page of matches. Move its boundary, so that the next page reads those that did not fit.
       if (this.isForward) {

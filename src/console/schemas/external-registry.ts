@@ -11,15 +11,15 @@ import {
 } from '../../schema/registry-client.ts';
 import { SchemaCache } from '../../schema/schema-cache.ts';
 
-export type OtherSchema = { readonly type: SchemaType; readonly codec: DataCodec };
+export type ExternalSchema = { readonly type: SchemaType; readonly codec: DataCodec };
 
 /** The timeout of a request to the registry. It is short, because a page of records waits for the response. */
 const TIMEOUT_MS = 5000;
 
-export class OtherRegistry {
+export class ExternalRegistry {
   private readonly client: RegistryClient;
   /** The fetched schemas, by their API path. */
-  private readonly schemas: SchemaCache<OtherSchema>;
+  private readonly schemas: SchemaCache<ExternalSchema>;
 
   /** Creates a client for the registry at `url`. Throws a `UserError` if the URL is invalid. */
   constructor(url: string) {
@@ -32,7 +32,7 @@ export class OtherRegistry {
    * Returns the schema, or a string that explains why it is not available.
    * @throws UserError If the registry is unreachable or refuses the request.
    */
-  async find(schemaPath: string): Promise<OtherSchema | string> {
+  async find(schemaPath: string): Promise<ExternalSchema | string> {
     try {
       return await this.schemas.get(schemaPath, () => this.client.load(schemaPath), open);
     } catch (error) {
@@ -43,7 +43,7 @@ export class OtherRegistry {
   }
 }
 
-function open({ stored, references }: LoadedSchema): OtherSchema {
+function open({ stored, references }: LoadedSchema): ExternalSchema {
   const { schemaType: type = 'AVRO', schema } = stored;
   return { type, codec: openDataCodec(type, schema, references) };
 }

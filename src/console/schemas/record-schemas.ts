@@ -14,7 +14,7 @@ import type { RegistryView } from '../../schema-registry/core/registry-state.ts'
 import { contextPrefix } from '../../schema-registry/core/subject-name.ts';
 import { SCHEMA_TYPE_NAMES } from '../api-types.ts';
 import type { ClusterSchemas } from './cluster-schemas.ts';
-import type { OtherRegistry } from './external-registry.ts';
+import type { ExternalRegistry } from './external-registry.ts';
 
 export type SchemaData = {
   /** The data as JSON, or as the text of a chosen decoder. Null if it could not be decoded. */
@@ -58,7 +58,7 @@ const KNOWN_PATHS_MAX = 10_000;
 /** The schemas that decode the records of one page, search or export. */
 export class RecordSchemas implements SchemaReader {
   private readonly schemas: ClusterSchemas;
-  private readonly other: OtherRegistry | null;
+  private readonly other: ExternalRegistry | null;
   private readonly client: Client;
   private readonly openByPath: Map<string, OpenSchema | null>;
   /** The schemas stored in this cluster. Null until they have been read, or if reading them failed. */
@@ -71,7 +71,7 @@ export class RecordSchemas implements SchemaReader {
   /** The error that made the external registry unavailable, or null if there was none. */
   private silence: string | null;
 
-  constructor(schemas: ClusterSchemas, other: OtherRegistry | null, client: Client) {
+  constructor(schemas: ClusterSchemas, other: ExternalRegistry | null, client: Client) {
     this.schemas = schemas;
     this.other = other;
     this.client = client;

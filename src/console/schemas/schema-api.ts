@@ -1,6 +1,6 @@
 /** The handlers of the console's schema requests. */
 import type { Request } from '../../http/fastify.ts';
-import { BadRequestError, wholeNumber, word } from '../../http/query.ts';
+import { BadRequestError, integerParam, stringParam } from '../../http/query.ts';
 import type {
   NewSchema,
   SchemaCheck,
@@ -12,30 +12,33 @@ import type {
 import type { ConsoleContext } from '../console-host.ts';
 import { localService, pathSegment } from '../local-service.ts';
 import { bodyOf, nameOf, pageOf } from '../request-fields.ts';
-import type { OwnClient } from '../user-client.ts';
+import type { UserClient } from '../user-client.ts';
 import { encodeBySubject } from './encode.ts';
 import * as subjects from './subjects.ts';
 
 const SUBJECTS_DEFAULT = 200;
 
-export async function listSchemas(own: OwnClient, { query }: Request): Promise<SubjectList> {
-  const search = word('search', query['search']) ?? '';
+export async function listSchemas(own: UserClient, { query }: Request): Promise<SubjectList> {
+  const search = stringParam('search', query['search']) ?? '';
   return subjects.findSubjects(await own.readSchemas(), search, pageOf(query, SUBJECTS_DEFAULT));
 }
 
-export async function describeSubject(own: OwnClient, request: Request): Promise<SubjectView> {
+export async function describeSubject(own: UserClient, request: Request): Promise<SubjectView> {
   const subject = nameOf(request);
   return subjects.describeSubject(await own.readSchemas(), subject);
 }
 
-export async function compareVersions(own: OwnClient, request: Request): Promise<SchemaComparison> {
+export async function compareVersions(
+  own: UserClient,
+  request: Request,
+): Promise<SchemaComparison> {
   const subject = nameOf(request);
-  const newer = wholeNumber('newer', request.query['newer']);
-  const older = wholeNumber('older', request.query['older']);
+  const newer = integerParam('newer', request.query['newer']);
+  const older = integerParam('older', request.query['older']);
   return subjects.compareVersions(await own.readSchemas(), subject, newer, older);
 }
 
-export async function checkSchema(own: OwnClient, request: Request): Promise<SchemaCheck> {
+export async function checkSchema(own: UserClient, request: Request): Promise<SchemaCheck> {
   const subject = nameOf(request);
   const draft = draftOf(request.body);
   return subjects.checkSchema(await own.readSchemas(), subject, draft);
@@ -43,7 +46,7 @@ export async function checkSchema(own: OwnClient, request: Request): Promise<Sch
 
 /** Registers a schema through the registry in the broker's process, which is the only writer of `_schemas`. */
 export async function registerSchema(
-  own: OwnClient,
+  own: UserClient,
   request: Request,
   { host }: ConsoleContext,
 ): Promise<{ readonly id: number }> {
@@ -56,14 +59,14 @@ export async function registerSchema(
 
 /** Soft-deletes a subject, or one version of it. Records that use the schema can still be decoded. */
 export async function deleteSchema(
-  own: OwnClient,
+  own: UserClient,
   request: Request,
   { host }: ConsoleContext,
 ): Promise<void> {
   const subject = `/subjects/${pathSegment(nameOf(request))}`;
   const { version } = request.query;
   const path =
-    version === undefined ? subject : `${subject}/versions/${wholeNumber('version', version)}`;
+    version === undefined ? subject : `${subject}/versions/${integerParam('version', version)}`;
   const registry = await localService(host, 'schema-registry', own.login);
   await registry('DELETE', path);
 }
@@ -87,7 +90,7 @@ function isReference(it: Partial<SchemaReference> | null): boolean {
 
 /** Serializes a key or value: as plain text, or with the latest schema of `subject` if that is set. */
 export async function bytesOf(
-  own: OwnClient,
+  own: UserClient,
   text: string | null,
   subject: unknown,
   message: unknown,

@@ -1,12 +1,12 @@
 /** Lists subjects and their versions for the console, and checks their compatibility. */
 
-import { BadRequestError, NotFoundError, type Page, paged } from '../../http/query.ts';
+import { BadRequestError, NotFoundError, type Page, paginate } from '../../http/query.ts';
 import { InvalidSchemaError } from '../../schema/core/parsed-schema.ts';
 import { incompatibilities, type ParsedSchema } from '../../schema/core/schema.ts';
 import { testCompatibility } from '../../schema-registry/core/compatibility.ts';
 import type { SchemaContents } from '../../schema-registry/core/entities.ts';
 import { findVersion, listSubjects, versionsOf } from '../../schema-registry/core/lookup.ts';
-import { ParsedSchemas } from '../../schema-registry/core/parsed-schemas.ts';
+import { ParsedSchemaCache } from '../../schema-registry/core/parsed-schemas.ts';
 import { RegistryError } from '../../schema-registry/core/registry-error.ts';
 import type { RegistryView } from '../../schema-registry/core/registry-state.ts';
 import { configInScope } from '../../schema-registry/core/settings.ts';
@@ -29,7 +29,7 @@ export function findSubjects(view: RegistryView, search: string, page: Page): Su
   );
   return {
     count: found.length,
-    subjects: paged(found, page).items.map((subject) => summaryOf(view, subject)),
+    subjects: paginate(found, page).items.map((subject) => summaryOf(view, subject)),
   };
 }
 
@@ -69,7 +69,7 @@ export function compareVersions(
   newer: number,
   older: number,
 ): SchemaComparison {
-  const schemas = new ParsedSchemas();
+  const schemas = new ParsedSchemaCache();
   const parse = (version: number): ParsedSchema => {
     const found = findVersion(view, subject, version);
     if (found === null) throw new NotFoundError(`${subject} has no version ${version}`);
@@ -93,7 +93,7 @@ export function checkSchema(view: RegistryView, subject: string, draft: NewSchem
     metadata: null,
     ruleSet: null,
   };
-  const schemas = new ParsedSchemas();
+  const schemas = new ParsedSchemaCache();
   return withUserErrors(() => ({
     problems: testCompatibility(view, schemas, subject, contents, null, false),
   }));

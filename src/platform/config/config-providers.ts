@@ -9,7 +9,7 @@ import { parseProperties } from '../../base/text/properties.ts';
 import { UserError } from '../../base/user-error.ts';
 import { findBrokerDefinition } from '../../protocol/config/config-definitions.ts';
 import { readUserText } from '../files/user-file.ts';
-import { type ConfigSources, configSentence, type Environment } from './config-sources.ts';
+import { type ConfigSources, configErrorMessage, type Environment } from './config-sources.ts';
 
 /** Looks up a value. Returns undefined if the key does not exist or may not be read. */
 type Provider = (path: string, key: string) => string | undefined;
@@ -88,7 +88,7 @@ export function resolveProviders(
       // A literal password may happen to look like a variable, so it is kept if it names no configured provider.
       const isPassword = findBrokerDefinition(config)?.type === 'PASSWORD';
       if (isPassword && !providers.has(name)) return variable;
-      throw new UserError(configSentence(config, why, sources));
+      throw new UserError(configErrorMessage(config, why, sources));
     });
     resolved.set(config, value);
   }
@@ -131,7 +131,7 @@ function findProvider(
   sources: ConfigSources,
 ): Provider {
   const refuse = (key: string, why: string): UserError =>
-    new UserError(configSentence(key, why, sources));
+    new UserError(configErrorMessage(key, why, sources));
   const classKey = `config.providers.${name}.class`;
   const className = (properties.get(classKey) ?? '').trim();
   if (!Object.hasOwn(PROVIDER_CLASSES, className)) {

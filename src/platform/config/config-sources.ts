@@ -26,7 +26,7 @@ const SYNONYMS: { readonly [key: string]: string } = {
  * `server.properties:3`. If the config file does not contain the key, it returns only the file's path. Returns
  * undefined if the config was passed directly as an override, or if it is not in the environment and there is no file.
  */
-export function findConfigPlace(key: string, sources: ConfigSources): string | undefined {
+export function findConfigOrigin(key: string, sources: ConfigSources): string | undefined {
   const { configFile, environment = {}, overrides } = sources;
   const names = [key, ...(SYNONYMS[key] === undefined ? [] : [SYNONYMS[key]])];
   if (names.some((name) => overrides?.has(name))) return undefined;
@@ -47,8 +47,8 @@ function findLine(path: string, names: readonly string[]): number | undefined {
 }
 
 /** Returns the error message for a config: where it was set, its name, and the reason. */
-export function configSentence(key: string, why: string, sources: ConfigSources): string {
-  const place = findConfigPlace(key, sources);
+export function configErrorMessage(key: string, why: string, sources: ConfigSources): string {
+  const place = findConfigOrigin(key, sources);
   // Prefix the key unless the reason names it. A one-word key such as `listeners` may occur there as a plain word.
   const isNamed = why.startsWith(key) || (key.includes('.') && why.includes(key));
   const sentence = isNamed ? why : `${key}: ${why}`;

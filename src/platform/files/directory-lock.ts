@@ -14,7 +14,7 @@ import { HaltError } from '../../base/halt.ts';
 import { clearTimeout, nowMs, setTimeout, wallMs } from '../real-time.ts';
 import {
   type FoundLock,
-  markGuarded,
+  markKernelLocked,
   type NewLock,
   readLock,
   removeLock,
@@ -22,13 +22,13 @@ import {
 } from './lock-file.ts';
 import {
   findKafka,
-  findUser,
-  hasEnded,
+  findLockHolder,
+  hasHolderExited,
   isInContainer,
-  lockThroughKernel,
   readKernelLocks,
-  readKernelLocksAside,
-  userHere,
+  readKernelLocksAsync,
+  takeKernelLock,
+  visibleHolder,
 } from './lock-holder.ts';
 import { makeDirectories } from './make-directories.ts';
 import { retrySharingViolations } from './sharing-violation.ts';
@@ -63,7 +63,7 @@ export type LockOptions = {
    * Whether the broker can run without this directory. An operating system error while locking it is then ignored,
    * because opening the directory or the first write to it fails as well.
    */
-  readonly isSpare?: (directory: string) => boolean;
+  readonly isOptional?: (directory: string) => boolean;
   /** Called once for each directory whose lock must be waited for. */
   readonly onWait?: (message: string) => void;
   /** Called repeatedly while waiting. It may throw to abort the wait. */
@@ -81,7 +81,7 @@ export async function lockDirectories(
       try {
         locks.held.push(await retrySharingViolations(() => lock(directory, options)));
       } catch (error) {
-        if (error instanceof DirectoryInUseError || options.isSpare?.(directory) !== true) {
+        if (error instanceof DirectoryInUseError || options.isOptional?.(directory) !== true) {
           throw error;
         }
       }
@@ -155,7 +155,7 @@ export class DirectoryLocks {
 
   private async touch(): Promise<void> {
     const { held } = this;
-    this.kernelLocks = await readKernelLocksAside();
+    this.kernelLocks = await readKernelLocksAsync();
     const areOwn = await Promise.all(held.map((one) => one.touch(this.kernelLocks)));
     const lost = held[areOwn.indexOf(false)];
     if (this.timer === null) return;
@@ -227,8 +227,9 @@ class HeldLock {
 
   private async guard(): Promise<void> {
     this.isGuardDue = false;
-    const isLocked = await lockThroughKernel(this.lock.file);
-    if (isLocked === true && !this.isReleased) this.text = markGuarded(this.lock.file, this.text);
+    const isLocked = await takeKernelLock(this.lock.file);
+    if (isLocked === true && !this.isReleased)
+      this.text = markKernelLocked(this.lock.file, this.text);
   }
 
   /**
@@ -260,7 +261,7 @@ async function lock(directory: string, options: LockOptions): Promise<HeldLock> 
       continue;
     }
     const message = inUseMessage(directory, user);
-    const isOver = user.lives && (user.isHere || watch.waitedMs >= (options.waitMs ?? 0));
+    const isOver = user.lives && (user.isVisible || watch.waitedMs >= (options.waitMs ?? 0));
     if (isOver) throw new DirectoryInUseError(message);
     if (watch.polls++ === 0) options.onWait?.(`${message}: waiting for the lock to be released`);
     await sleep(POLL_MS);
@@ -273,7 +274,7 @@ export function checkNotInUse(directory: string): void {
   const path = join(directory, LOCK_FILE);
   const found = readLock(path);
   if (found === null) return;
-  const user = heldHere.has(path) ? userHere(process.pid, true) : findUser(path, found);
+  const user = heldHere.has(path) ? visibleHolder(process.pid, true) : findLockHolder(path, found);
   const isStale = user === null || (!user.isCertain && ageMs(found) > SILENCE_MS);
   if (!isStale) throw new DirectoryInUseError(inUseMessage(directory, user));
   checkNoKafka(directory, found);
@@ -284,8 +285,11 @@ function checkNoKafka(directory: string, found: FoundLock): void {
   if (kafka !== null) throw new DirectoryInUseError(inUseMessage(directory, kafka));
 }
 
-function inUseMessage(directory: string, { who }: { readonly who: string }): string {
-  return `${directory} is in use by ${who}`;
+function inUseMessage(
+  directory: string,
+  { description }: { readonly description: string },
+): string {
+  return `${directory} is in use by ${description}`;
 }
 
 function ageMs({ modifiedMs }: FoundLock): number {
@@ -297,8 +301,8 @@ function sleep(ms: number): Promise<void> {
 }
 
 type WatchedUser = {
-  readonly who: string;
-  readonly isHere: boolean;
+  readonly description: string;
+  readonly isVisible: boolean;
   /**
    * Whether the lock's holder is known to be alive, from its process, its kernel lock or an update of the lock file.
    */
@@ -325,10 +329,12 @@ class LockWatch {
 
   /** Returns the holder of the lock, or null if it has none or is stale. */
   async findUser(found: FoundLock): Promise<WatchedUser | null> {
-    const user = heldHere.has(this.path) ? userHere(process.pid, true) : findUser(this.path, found);
+    const user = heldHere.has(this.path)
+      ? visibleHolder(process.pid, true)
+      : findLockHolder(this.path, found);
     if (user === null) return null;
     if (user.isCertain) return { ...user, lives: true };
-    const ended = user.isGuarded ? await hasEnded(this.path) : null;
+    const ended = user.isGuarded ? await hasHolderExited(this.path) : null;
     if (ended === true) return null;
     this.note(found, ended === false);
     if (nowMs() - this.silentSinceMs >= SILENCE_MS) return null;

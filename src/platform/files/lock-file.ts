@@ -17,7 +17,7 @@ import {
 import { hostname } from 'node:os';
 import { newUuid } from '../new-uuid.ts';
 
-export type LockPlace = {
+export type HostIdentity = {
   readonly hostName: string;
   /** The kernel's boot id, which all its containers share. On other systems than Linux, the host name. */
   readonly bootId: string;
@@ -31,7 +31,7 @@ export type LockHolder = {
   /**
    * The host and PID namespace of the lock's holder, and the file's identity. Null for a lock written by release 0.1.0.
    */
-  readonly place: (LockPlace & LockInode & LockDescriptor) | null;
+  readonly place: (HostIdentity & LockInode & LockDescriptor) | null;
   readonly isGuarded: boolean;
 };
 
@@ -82,8 +82,8 @@ export function writeNewLock(path: string): NewLock | null {
   }
   try {
     const { dev: device, ino: inode } = fstatSync(file);
-    const place = { ...thisPlace(), device, inode, descriptor: file };
-    const text = `${process.pid} ${startOf(process.pid)}\n${JSON.stringify(place)}\n`;
+    const place = { ...localHostIdentity(), device, inode, descriptor: file };
+    const text = `${process.pid} ${processStartTime(process.pid)}\n${JSON.stringify(place)}\n`;
     writeSync(file, text);
     return { file, text, device, inode };
   } catch (error) {
@@ -97,7 +97,7 @@ export function writeNewLock(path: string): NewLock | null {
  * Records that the kernel holds a lock on the file, for brokers that cannot see the holder's process. Returns the new
  * text.
  */
-export function markGuarded(file: number, text: string): string {
+export function markKernelLocked(file: number, text: string): string {
   writeSync(file, GUARDED);
   return text + GUARDED;
 }
@@ -125,12 +125,12 @@ export function parseHolder(text: string): LockHolder | null {
   return {
     processId: Number(processId),
     processStart,
-    place: place === '' ? null : parsePlace(place),
+    place: place === '' ? null : parseHostIdentity(place),
     isGuarded: `${guarded}\n` === GUARDED,
   };
 }
 
-function parsePlace(text: string): LockHolder['place'] {
+function parseHostIdentity(text: string): LockHolder['place'] {
   try {
     return JSON.parse(text) as LockHolder['place'];
   } catch {
@@ -138,12 +138,12 @@ function parsePlace(text: string): LockHolder['place'] {
   }
 }
 
-let place: LockPlace | null = null;
+let place: HostIdentity | null = null;
 
-export function thisPlace(): LockPlace {
+export function localHostIdentity(): HostIdentity {
   place ??= {
     hostName: hostname(),
-    bootId: fromProc('sys/kernel/random/boot_id') || hostname(),
+    bootId: readProcFile('sys/kernel/random/boot_id') || hostname(),
     pidNamespace: readPidNamespace(),
   };
   return place;
@@ -161,15 +161,15 @@ function readPidNamespace(): string {
  * Returns a process's start time in clock ticks after boot on Linux, and '' elsewhere. Process ids are reused, but id
  * and start time together are unique. Returns 'ended' for a zombie, which no longer holds any lock.
  */
-export function startOf(processId: number): string {
-  const stat = fromProc(`${processId}/stat`);
+export function processStartTime(processId: number): string {
+  const stat = readProcFile(`${processId}/stat`);
   // The second field, the name, may contain spaces. The state is the third field and the start time the 22nd.
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   return fields[0] === 'Z' ? 'ended' : (fields[19] ?? '');
 }
 
 /** Reads a file below `/proc`. Returns '' if it is unavailable, as on other systems than Linux. */
-export function fromProc(name: string): string {
+export function readProcFile(name: string): string {
   try {
     return readFileSync(`/proc/${name}`, 'utf8').trim();
   } catch {

@@ -5,19 +5,19 @@ import { dirname } from 'node:path';
 import { loadPackage } from '../../base/load-package.ts';
 import {
   type FoundLock,
-  fromProc,
   type LockHolder,
   type LockInode,
+  localHostIdentity,
   parseHolder,
-  startOf,
-  thisPlace,
+  processStartTime,
+  readProcFile,
 } from './lock-file.ts';
 
-export type LockUser = {
+export type HolderStatus = {
   /** Description of the holder, for messages. */
-  readonly who: string;
+  readonly description: string;
   /** Whether the holder's process is visible to this process. */
-  readonly isHere: boolean;
+  readonly isVisible: boolean;
   /**
    * Whether the lock's holder is known to be alive. If false, the caller must watch whether the lock file's
    * modification time is still being updated.
@@ -42,16 +42,16 @@ const LOCAL_FILE_SYSTEMS: ReadonlySet<number> = new Set([
  * machine, because the kernel first synchronizes with all CPUs.
  */
 export function readKernelLocks(): string {
-  return fromProc('locks');
+  return readProcFile('locks');
 }
 
 /** Like `readKernelLocks`, without blocking the event loop. */
-export function readKernelLocksAside(): Promise<string> {
+export function readKernelLocksAsync(): Promise<string> {
   return readFile('/proc/locks', 'utf8').catch(() => '');
 }
 
 export function isInContainer(): boolean {
-  const { pidNamespace } = thisPlace();
+  const { pidNamespace } = localHostIdentity();
   return pidNamespace !== '' && pidNamespace !== FIRST_PID_NAMESPACE;
 }
 
@@ -59,12 +59,12 @@ export function isInContainer(): boolean {
  * Returns the holder of a lock. Returns null if the file names no process, the process has exited, or the file is a
  * copy of another directory's lock.
  */
-export function findUser(path: string, lock: FoundLock): LockUser | null {
+export function findLockHolder(path: string, lock: FoundLock): HolderStatus | null {
   const holder = parseHolder(lock.text);
   if (holder === null) return null;
   const { processId, processStart, place, isGuarded } = holder;
-  if (place === null) return isRunning(holder, lock) ? userHere(processId, true) : null;
-  const here = thisPlace();
+  if (place === null) return isRunning(holder, lock) ? visibleHolder(processId, true) : null;
+  const here = localHostIdentity();
   const isSameKernel = place.bootId === here.bootId;
   // A different inode or device means that the lock file is a copy. Device numbers are comparable only within one
   // kernel.
@@ -72,15 +72,20 @@ export function findUser(path: string, lock: FoundLock): LockUser | null {
   if (isSameKernel && place.pidNamespace === here.pidNamespace) {
     // If the lock file has no process start time, a running process with that id may be an unrelated one.
     const isCertain = processStart !== '' || processId === process.pid;
-    return isRunning(holder, lock) ? userHere(processId, isCertain) : null;
+    return isRunning(holder, lock) ? visibleHolder(processId, isCertain) : null;
   }
   if (!isSameKernel && isLocal(path)) return null;
   const who = `a broker in another container or on another host (process ${processId} on ${place.hostName})`;
-  return { who, isHere: false, isCertain: false, isGuarded: isGuarded && isSameKernel };
+  return {
+    description: who,
+    isVisible: false,
+    isCertain: false,
+    isGuarded: isGuarded && isSameKernel,
+  };
 }
 
-export function userHere(processId: number, isCertain: boolean): LockUser {
-  return { who: `process ${processId}`, isHere: true, isCertain, isGuarded: false };
+export function visibleHolder(processId: number, isCertain: boolean): HolderStatus {
+  return { description: `process ${processId}`, isVisible: true, isCertain, isGuarded: false };
 }
 
 function isRunning({ processId, processStart, place }: LockHolder, lock: LockInode): boolean {
@@ -92,7 +97,7 @@ function isRunning({ processId, processStart, place }: LockHolder, lock: LockIno
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'EPERM') return false;
   }
-  return startOf(processId) === processStart;
+  return processStartTime(processId) === processStart;
 }
 
 /**
@@ -127,13 +132,16 @@ function isLocal(path: string): boolean {
  * Returns the Apache Kafka broker that uses the directory, if its process is visible here. Kafka takes a kernel lock on
  * the file and leaves its old content in place. `kernelLocks` is the result of `readKernelLocks`.
  */
-export function findKafka({ device, inode }: LockInode, kernelLocks: string): LockUser | null {
+export function findKafka({ device, inode }: LockInode, kernelLocks: string): HolderStatus | null {
   const major = ((device >>> 8) & 0xfff).toString(16).padStart(2, '0');
   const minor = ((device & 0xff) | ((device >>> 12) & 0xfff00)).toString(16).padStart(2, '0');
   const line = new RegExp(`POSIX .* (\\d+) ${major}:${minor}:${inode} `);
   const [, processId] = line.exec(kernelLocks) ?? [];
   if (processId === undefined) return null;
-  return { ...userHere(Number(processId), true), who: `process ${processId} (Apache Kafka)` };
+  return {
+    ...visibleHolder(Number(processId), true),
+    description: `process ${processId} (Apache Kafka)`,
+  };
 }
 
 /**
@@ -142,7 +150,7 @@ export function findKafka({ device, inode }: LockInode, kernelLocks: string): Lo
  * to the open file, not to the child process. Resolves to false if the file is already locked, and to null if flock(1)
  * is unavailable.
  */
-export function lockThroughKernel(file: number): Promise<boolean | null> {
+export function takeKernelLock(file: number): Promise<boolean | null> {
   // `node:child_process` is loaded lazily, because most startups do not need it.
   const { spawn } = loadPackage('node:child_process') as typeof import('node:child_process');
   return new Promise((resolve) => {
@@ -153,7 +161,7 @@ export function lockThroughKernel(file: number): Promise<boolean | null> {
 }
 
 /** Whether the holder of a kernel-locked file has exited. Resolves to null if that cannot be determined. */
-export async function hasEnded(path: string): Promise<boolean | null> {
+export async function hasHolderExited(path: string): Promise<boolean | null> {
   let file: number;
   try {
     file = openSync(path, 'r');
@@ -161,7 +169,7 @@ export async function hasEnded(path: string): Promise<boolean | null> {
     return null;
   }
   try {
-    return await lockThroughKernel(file);
+    return await takeKernelLock(file);
   } finally {
     closeSync(file);
   }

@@ -6,7 +6,7 @@
  * A buffer is lent to one frame at a time and returns when the broker releases that frame. A buffer that is never
  * released, because its connection closed, is left to the garbage collector.
  */
-import { FRAME_SIZES_BYTES, frameCapacity } from '../../protocol/buffer-size-classes.ts';
+import { BUFFER_SIZE_CLASSES_BYTES, frameCapacity } from '../../protocol/buffer-size-classes.ts';
 
 const KEPT_BYTES_MAX = 32 * 1024 * 1024;
 
@@ -17,7 +17,7 @@ export class FrameBuffers {
   private readonly made: WeakSet<ArrayBufferLike>;
 
   constructor() {
-    this.keptBySize = FRAME_SIZES_BYTES.map(() => []);
+    this.keptBySize = BUFFER_SIZE_CLASSES_BYTES.map(() => []);
     this.keptBytes = 0;
     this.made = new WeakSet();
   }
@@ -32,13 +32,13 @@ export class FrameBuffers {
    * the log may retain the buffer. It never allocates, because the size that a client announces is not trusted.
    */
   take(sizeBytes: number): Buffer | undefined {
-    const index = FRAME_SIZES_BYTES.indexOf(frameCapacity(sizeBytes));
+    const index = BUFFER_SIZE_CLASSES_BYTES.indexOf(frameCapacity(sizeBytes));
     return index < 0 ? undefined : this.drop(index);
   }
 
   make(sizeBytes: number): Buffer {
     const size = frameCapacity(sizeBytes);
-    if (!FRAME_SIZES_BYTES.includes(size)) return Buffer.allocUnsafeSlow(size);
+    if (!BUFFER_SIZE_CLASSES_BYTES.includes(size)) return Buffer.allocUnsafeSlow(size);
     const made = Buffer.allocUnsafeSlow(size);
     this.made.add(made.buffer);
     return made;
@@ -48,10 +48,13 @@ export class FrameBuffers {
   release(frame: Buffer): void {
     const { buffer } = frame;
     const sizeBytes = buffer.byteLength;
-    const index = FRAME_SIZES_BYTES.indexOf(sizeBytes);
+    const index = BUFFER_SIZE_CLASSES_BYTES.indexOf(sizeBytes);
     if (index < 0 || !this.made.has(buffer)) return;
     // Make room by dropping idle buffers of other size classes.
-    for (let i = 0; i < FRAME_SIZES_BYTES.length && this.keptBytes + sizeBytes > KEPT_BYTES_MAX; ) {
+    for (
+      let i = 0;
+      i < BUFFER_SIZE_CLASSES_BYTES.length && this.keptBytes + sizeBytes > KEPT_BYTES_MAX;
+    ) {
       if (i === index || this.drop(i) === undefined) i++;
     }
     if (this.keptBytes + sizeBytes > KEPT_BYTES_MAX) return;

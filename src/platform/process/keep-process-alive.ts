@@ -5,7 +5,7 @@ import { clearInterval, setInterval } from '../real-time.ts';
 const INTERVAL_MS = 0x7fff_ffff;
 
 /** Keeps the process alive until `work` settles, and returns its result. */
-export async function holdProcess<Result>(work: Promise<Result>): Promise<Result> {
+export async function keepProcessAlive<Result>(work: Promise<Result>): Promise<Result> {
   const timer = setInterval(() => {}, INTERVAL_MS);
   try {
     return await work;

@@ -28,7 +28,7 @@ export function clientTlsOf(properties: ReadonlyMap<string, string>): ClientTls 
 }
 
 /** Opens a TLS connection. Writes are buffered until `secureConnect`. `tlsProblemOf` explains its errors. */
-export function connectByTls(host: string, port: number, tls: ClientTls): TLSSocket {
+export function connectTls(host: string, port: number, tls: ClientTls): TLSSocket {
   // SNI does not allow an IP address. The certificate is still verified against the address.
   const socket = connect({ ...tls, host, port, servername: isIP(host) === 0 ? host : '' });
   socket.once('connect', () => socket.setNoDelay(true));

@@ -35,13 +35,13 @@ function readPem(text: string, keyPassword: string | null): KeyEntries {
   if (!text.includes('-BEGIN ')) throw new KeyStoreError('it is not in JKS, PKCS12 or PEM format');
   const certificates = certificatesOf(text);
   if (!/-BEGIN [A-Z ]*PRIVATE KEY/.test(text))
-    return { keys: [], trusted: trustedOf(certificates) };
+    return { keys: [], trusted: trustedCertificatesOf(certificates) };
   return {
     keys: [{ alias: 'kafka', key: privateKeyOf(text, keyPassword), chain: certificates }],
     trusted: [],
   };
 }
 
-export function trustedOf(certificates: readonly Buffer[]): KeyEntries['trusted'] {
+export function trustedCertificatesOf(certificates: readonly Buffer[]): KeyEntries['trusted'] {
   return certificates.map((certificate, i) => ({ alias: `kafka${i}`, certificate }));
 }

@@ -65,7 +65,7 @@ function quoted(text: string): string {
  * same length in bytes. A replacement must not be longer than the original, and `parseJaasConfig` must be able to read
  * it. Comments are replaced with spaces, because they may contain secrets.
  */
-export function withOtherValues(
+export function mapJaasOptionValues(
   text: string,
   other: (option: string, value: string) => string,
 ): string {

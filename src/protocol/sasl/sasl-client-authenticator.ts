@@ -30,7 +30,7 @@ export type SaslCredentials = {
   readonly isToken: boolean;
 };
 
-export type LoginStep =
+export type AuthenticationStep =
   | { readonly kind: 'authenticate'; readonly request: SaslAuthenticateRequest }
   /** The caller must salt the password, which takes milliseconds, and pass the result to `onSaltedPassword`. */
   | { readonly kind: 'work'; readonly work: SaltPassword }
@@ -40,7 +40,7 @@ export type LoginStep =
   | { readonly kind: 'completed'; readonly sessionMs: number }
   | { readonly kind: 'failed'; readonly reason: string };
 
-export class SaslLogin {
+export class SaslClientAuthenticator {
   private readonly credentials: SaslCredentials;
   private readonly client: SaslClient;
 
@@ -58,7 +58,7 @@ export class SaslLogin {
     return { mechanism: this.credentials.mechanism };
   }
 
-  onHandshake({ errorCode, mechanisms }: SaslHandshakeResponse): LoginStep {
+  onHandshake({ errorCode, mechanisms }: SaslHandshakeResponse): AuthenticationStep {
     if (errorCode === ErrorCode.NONE) return authenticateWith(this.client.first());
     if (errorCode === ErrorCode.UNSUPPORTED_SASL_MECHANISM) {
       const { mechanism } = this.credentials;
@@ -74,7 +74,7 @@ export class SaslLogin {
     return { kind: 'failed', reason };
   }
 
-  onAuthenticate(response: SaslAuthenticateResponse): LoginStep {
+  onAuthenticate(response: SaslAuthenticateResponse): AuthenticationStep {
     const { errorCode, errorMessage, authBytes, sessionLifetimeMs } = response;
     if (errorCode !== ErrorCode.NONE) {
       const reason = errorMessage || `SaslAuthenticate was refused with error ${errorCode}`;
@@ -96,7 +96,7 @@ export class SaslLogin {
     }
   }
 
-  onSaltedPassword(saltedPassword: Buffer): LoginStep {
+  onSaltedPassword(saltedPassword: Buffer): AuthenticationStep {
     return authenticateWith(this.client.onSaltedPassword(saltedPassword));
   }
 
@@ -120,6 +120,6 @@ function newClient(
     : new ScramClient(scram, username, nonce, isToken, areEqual);
 }
 
-function authenticateWith(authBytes: Buffer): LoginStep {
+function authenticateWith(authBytes: Buffer): AuthenticationStep {
   return { kind: 'authenticate', request: { authBytes } };
 }

@@ -21,7 +21,7 @@ export type VerifyToken = {
 };
 
 /** The result of validating a bearer token. */
-export type TokenVerdict =
+export type TokenValidationResult =
   | {
       readonly isValid: true;
       readonly name: string;
@@ -37,9 +37,9 @@ export type TokenVerdict =
     };
 
 export type SaslWork = SaltPassword | VerifyToken;
-export type SaslOutcome = Buffer | TokenVerdict;
+export type SaslOutcome = Buffer | TokenValidationResult;
 
 /** Returns the verdict for a token that is invalid for a reason other than its scope. */
-export function invalidToken(reason: string): TokenVerdict {
+export function invalidToken(reason: string): TokenValidationResult {
   return { isValid: false, reason, missingScope: null };
 }

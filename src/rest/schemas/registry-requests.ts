@@ -46,18 +46,18 @@ export class RegistryRequests {
   }
 
   findVersion(subject: string, version: number | 'latest'): Promise<SchemaVersion> {
-    const found = this.client.ask('GET', `${pathOf(subject)}/versions/${version}`);
+    const found = this.client.request('GET', `${pathOf(subject)}/versions/${version}`);
     return withRestErrors(`version ${version} of ${subject}`, found as Promise<SchemaVersion>);
   }
 
   /** Returns the id and version of a schema that is registered under the subject. */
   lookUp(subject: string, schema: StoredSchema): Promise<SchemaVersion> {
-    const found = this.client.ask('POST', pathOf(subject), schema);
+    const found = this.client.request('POST', pathOf(subject), schema);
     return withRestErrors(`looking up a schema in ${subject}`, found as Promise<SchemaVersion>);
   }
 
   async register(subject: string, schema: StoredSchema): Promise<void> {
-    const registered = this.client.ask('POST', `${pathOf(subject)}/versions`, schema);
+    const registered = this.client.request('POST', `${pathOf(subject)}/versions`, schema);
     await withRestErrors(`registering a schema in ${subject}`, registered);
   }
 }

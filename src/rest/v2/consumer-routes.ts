@@ -68,7 +68,7 @@ export class ConsumerRoutes {
     return this.use(caller, request, async (consumer) => {
       if (topics?.length === 0) await consumer.unsubscribe();
       else if (topics !== null) consumer.subscribe({ kind: 'topics', names: topics.map(textOf) });
-      else consumer.subscribe({ kind: 'pattern', pattern: wholeName(pattern!) });
+      else consumer.subscribe({ kind: 'pattern', pattern: compileTopicPattern(pattern!) });
     });
   }
 
@@ -234,7 +234,9 @@ function invalidConfig(name: string, value: string, why: string): RestError {
 function readPartitions(body: unknown): TopicPartition[] {
   const items = getItems(fieldsOf(body, ['partitions']), 'partitions');
   checkCount('partitions', items);
-  return items.map((json) => placeOf(fieldsOf(json, ['topic', 'partition'], 'a partition')));
+  return items.map((json) =>
+    topicPartitionOf(fieldsOf(json, ['topic', 'partition'], 'a partition')),
+  );
 }
 
 function readOffsets(body: unknown): NewOffset[] {
@@ -244,7 +246,7 @@ function readOffsets(body: unknown): NewOffset[] {
     const fields = fieldsOf(json, ['topic', 'partition', 'offset', 'metadata'], 'an offset');
     const offset = getInteger(fields, 'offset');
     if (offset < 0) throw unprocessable('offset must not be negative');
-    return { ...placeOf(fields), offset, metadata: findText(fields, 'metadata') ?? '' };
+    return { ...topicPartitionOf(fields), offset, metadata: findText(fields, 'metadata') ?? '' };
   });
 }
 
@@ -253,7 +255,7 @@ function checkCount(name: string, items: readonly string[]): void {
     throw unprocessable(`${name} must have at most ${PARTITIONS_MAX} entries`);
 }
 
-function placeOf(fields: Fields): TopicPartition {
+function topicPartitionOf(fields: Fields): TopicPartition {
   const partition = getInteger(fields, 'partition');
   if (partition < 0) throw unprocessable('partition must not be negative');
   return { topic: getText(fields, 'topic'), partition };
@@ -265,7 +267,7 @@ function textOf(json: string): string {
 }
 
 /** Compiles a topic pattern. As in Java, it must match the whole name. */
-function wholeName(pattern: string): Re2 {
+function compileTopicPattern(pattern: string): Re2 {
   if (pattern.length > RE2_PATTERN_CHARS_MAX) {
     throw unprocessable(`topic_pattern must have at most ${RE2_PATTERN_CHARS_MAX} characters`);
   }

@@ -18,7 +18,7 @@ import {
   topicPartitionKey,
 } from '../../client/partition-offsets.ts';
 import { RETRY_BACKOFF_MS } from '../../client/retries.ts';
-import { within } from '../../client/wait-at-most.ts';
+import { waitAtMost } from '../../client/wait-at-most.ts';
 import { nowMs } from '../../platform/real-time.ts';
 import type { EmbeddedFormat } from '../embedded-format.ts';
 import { illegalState, partitionNotFound } from '../rest-error.ts';
@@ -265,7 +265,7 @@ export class Consumer {
       if (leftMs <= 0) return;
       // Return the records read so far before a rebalance starts, so that their offsets can be committed.
       if (records.length > 0 && this.consumer.mayRebalance) return;
-      if (this.buffer.length === 0) await within(this.poll(), leftMs);
+      if (this.buffer.length === 0) await waitAtMost(this.poll(), leftMs);
     }
   }
 

@@ -113,7 +113,7 @@ async function sendOne(
 
 type Encode = (json: string) => Promise<Buffer | null>;
 
-type Sides = {
+type KeyValueEncoders = {
   readonly key: Encode;
   readonly value: Encode;
   readonly keySchemaId: number | null;
@@ -126,7 +126,7 @@ async function findSchemas(
   fields: Fields,
   records: readonly Fields[],
   port: SchemaPort | null,
-): Promise<Sides> {
+): Promise<KeyValueEncoders> {
   if (!needsSchema(format)) {
     const encode: Encode = async (json) => encodePlain(format, json);
     return { key: encode, value: encode, keySchemaId: null, valueSchemaId: null };

@@ -23,12 +23,12 @@ const STRATEGIES = ['TOPIC_NAME', 'RECORD_NAME', 'TOPIC_RECORD_NAME'];
 const ISO_TIME = /^\d{4}-\d\d-\d\dT\d\d:\d\d(:\d\d(\.\d+)?)?(Z|[+-]\d\d:?\d\d)$/i;
 
 /** An encoded key or value, and its description for the response. */
-type Side = { readonly bytes: Buffer | null; readonly report: object };
+type EncodedPart = { readonly bytes: Buffer | null; readonly report: object };
 
 export type ProducedRecord = {
   readonly record: ProducerRecord;
-  readonly key: Side | null;
-  readonly value: Side | null;
+  readonly key: EncodedPart | null;
+  readonly value: EncodedPart | null;
 };
 
 export async function readRecord(
@@ -36,8 +36,8 @@ export async function readRecord(
   fields: Fields,
   schemas: SchemaPort | null,
 ): Promise<ProducedRecord> {
-  const key = await readSide(topic, 'key', fields, schemas);
-  const value = await readSide(topic, 'value', fields, schemas);
+  const key = await readKeyOrValue(topic, 'key', fields, schemas);
+  const value = await readKeyOrValue(topic, 'value', fields, schemas);
   const partition = findInteger(fields, 'partition_id');
   if (partition !== null && partition < 0) throw partitionNotFound();
   const headers = (findItems(fields, 'headers') ?? []).map((json) => {
@@ -78,12 +78,12 @@ function readTimestamp(text: string | null): number {
   );
 }
 
-async function readSide(
+async function readKeyOrValue(
   topic: string,
   side: 'key' | 'value',
   record: Fields,
   schemas: SchemaPort | null,
-): Promise<Side | null> {
+): Promise<EncodedPart | null> {
   const json = record.get(side) ?? 'null';
   if (json === 'null') return null;
   const fields = fieldsOf(json, DATA_FIELDS, side);

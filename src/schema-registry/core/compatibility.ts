@@ -1,11 +1,11 @@
 /** Checks a schema against the earlier versions of its subject, under the subject's config. */
 import { checkCompatibility, topLevelFields } from '../../schema/core/schema.ts';
 import type { RegistryConfig, SchemaContents, SchemaVersion } from './entities.ts';
-import { findVersion, versionsOf, type WantedVersion } from './lookup.ts';
-import type { CanonicalSchema, ParsedSchemas } from './parsed-schemas.ts';
+import { findVersion, type VersionSelector, versionsOf } from './lookup.ts';
+import type { CanonicalSchema, ParsedSchemaCache } from './parsed-schemas.ts';
 import { versionNotFound } from './registry-error.ts';
 import type { RegistryView } from './registry-state.ts';
-import { inherit } from './schema-contents.ts';
+import { inheritMetadataAndRules } from './schema-contents.ts';
 import { configInScope, validatesNewSchemas } from './settings.ts';
 
 /** The metadata property that lists, separated by commas, the field names that must stay unused. */
@@ -19,10 +19,10 @@ const RESERVED_PROPERTY = 'confluent:reserved';
  */
 export function testCompatibility(
   view: RegistryView,
-  schemas: ParsedSchemas,
+  schemas: ParsedSchemaCache,
   subject: string,
   contents: SchemaContents,
-  wanted: WantedVersion | null,
+  wanted: VersionSelector | null,
   isNormalized: boolean,
 ): string[] {
   const one = wanted === null ? null : findVersion(view, subject, wanted);
@@ -30,7 +30,10 @@ export function testCompatibility(
   const earlier = one === null ? versionsOf(view, subject) : [one];
   const config = configInScope(view, subject);
   const normalizes = isNormalized || config.normalize === true;
-  const complete = { ...contents, ...inherit(contents, earlier.at(-1) ?? null, config, null) };
+  const complete = {
+    ...contents,
+    ...inheritMetadataAndRules(contents, earlier.at(-1) ?? null, config, null),
+  };
   const lenient = schemas.canonicalize(view, subject, complete, normalizes, true);
   // As in a registration, a schema that is already stored skips the stricter validation that applies to new schemas.
   const isStored = versionsOf(view, subject).some((it) => it.schema === lenient.contents.schema);
@@ -48,7 +51,7 @@ export function testCompatibility(
  */
 export function findIncompatibilities(
   view: RegistryView,
-  schemas: ParsedSchemas,
+  schemas: ParsedSchemaCache,
   config: RegistryConfig,
   next: CanonicalSchema,
   earlier: readonly SchemaVersion[],
@@ -64,7 +67,7 @@ export function findIncompatibilities(
 
 function compareWithVersions(
   view: RegistryView,
-  schemas: ParsedSchemas,
+  schemas: ParsedSchemaCache,
   config: RegistryConfig,
   next: CanonicalSchema,
   earlier: readonly SchemaVersion[],

@@ -4,8 +4,14 @@
  */
 import { unreachable } from '../../base/assert.ts';
 import type { Mode, RegistryConfig, SchemaVersion, TagRequest } from './entities.ts';
-import { findVersion, hasSubject, referrersOf, versionsOf, type WantedVersion } from './lookup.ts';
-import type { ParsedSchemas } from './parsed-schemas.ts';
+import {
+  findVersion,
+  hasSubject,
+  referrersOf,
+  type VersionSelector,
+  versionsOf,
+} from './lookup.ts';
+import type { ParsedSchemaCache } from './parsed-schemas.ts';
 import { decideRegister, type Registration, recordOf } from './register.ts';
 import {
   contextNotEmpty,
@@ -30,13 +36,13 @@ export type RegistryCommand =
   | {
       readonly kind: 'tag';
       readonly subject: string;
-      readonly version: WantedVersion;
+      readonly version: VersionSelector;
       readonly request: TagRequest;
     }
   | {
       readonly kind: 'deleteVersion';
       readonly subject: string;
-      readonly version: WantedVersion;
+      readonly version: VersionSelector;
       readonly isPermanent: boolean;
     }
   | { readonly kind: 'deleteSubject'; readonly subject: string; readonly isPermanent: boolean }
@@ -63,7 +69,7 @@ export type RegistryCommand =
     };
 
 /** The result type of each command. Deletions return what was deleted. */
-export type Replies = {
+export type CommandResults = {
   readonly register: SchemaVersion;
   readonly tag: SchemaVersion;
   readonly deleteVersion: number;
@@ -75,11 +81,11 @@ export type Replies = {
   readonly deleteMode: Mode;
 };
 
-export type Reply = Replies[RegistryCommand['kind']];
+export type CommandResult = CommandResults[RegistryCommand['kind']];
 
 export type Decision = {
   readonly records: readonly RegistryRecord[];
-  readonly reply: Reply;
+  readonly reply: CommandResult;
 };
 
 /**
@@ -88,7 +94,7 @@ export type Decision = {
  */
 export function decide(
   view: RegistryView,
-  schemas: ParsedSchemas,
+  schemas: ParsedSchemaCache,
   command: RegistryCommand,
 ): Decision {
   switch (command.kind) {
@@ -138,7 +144,7 @@ function checkWritable(view: RegistryView, subject: string | null): void {
 function deleteVersion(
   view: RegistryView,
   subject: string,
-  wanted: WantedVersion,
+  wanted: VersionSelector,
   isPermanent: boolean,
 ): Decision {
   const version = findVersion(view, subject, wanted, true);
@@ -148,7 +154,7 @@ function deleteVersion(
   }
   if (version.isDeleted && !isPermanent) throw versionSoftDeleted(subject, String(wanted));
   checkWritable(view, subject);
-  checkNotReferred(view, version);
+  checkNotReferenced(view, version);
   const { version: reply } = version;
   if (!isPermanent) return { records: [recordOf({ ...version, isDeleted: true })], reply };
   if (!version.isDeleted) throw versionNotSoftDeleted(subject, reply);
@@ -165,7 +171,7 @@ function deleteSubject(view: RegistryView, subject: string): Decision {
     throw hasSubject(view, subject, true) ? subjectSoftDeleted(subject) : subjectNotFound(subject);
   }
   checkWritable(view, subject);
-  for (const version of versions) checkNotReferred(view, version);
+  for (const version of versions) checkNotReferenced(view, version);
   return {
     records: [{ kind: 'deleteSubject', subject, version: last.version }],
     reply: versions.map(({ version }) => version),
@@ -177,7 +183,7 @@ function removeSubject(view: RegistryView, subject: string): Decision {
   if (versions.length === 0) throw subjectNotFound(subject);
   checkWritable(view, subject);
   for (const version of versions) {
-    checkNotReferred(view, version);
+    checkNotReferenced(view, version);
     if (!version.isDeleted) throw subjectNotSoftDeleted(subject);
   }
   return {
@@ -186,7 +192,7 @@ function removeSubject(view: RegistryView, subject: string): Decision {
   };
 }
 
-function checkNotReferred(view: RegistryView, { subject, version }: SchemaVersion): void {
+function checkNotReferenced(view: RegistryView, { subject, version }: SchemaVersion): void {
   if (referrersOf(view, subject, version).length > 0) throw referenceExists(subject, version);
 }
 
@@ -236,7 +242,7 @@ function setMode(
         if (!version.isDeleted) {
           throw notPermitted('Cannot import since found existing subjects');
         }
-        checkNotReferred(view, version);
+        checkNotReferenced(view, version);
         records.push(tombstoneOf(version));
       }
     }

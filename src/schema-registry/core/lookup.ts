@@ -4,7 +4,7 @@
  */
 import type { SchemaVersion } from './entities.ts';
 import { invalidVersion } from './registry-error.ts';
-import { placeOf, type RegistryView } from './registry-state.ts';
+import { type RegistryView, subjectVersionKey } from './registry-state.ts';
 import {
   ALL_CONTEXTS,
   contextOf,
@@ -13,15 +13,15 @@ import {
   parseSubject,
 } from './subject-name.ts';
 
-export type WantedVersion = number | 'latest';
+export type VersionSelector = number | 'latest';
 
 /** Selects how soft-deleted versions are treated: excluded (`none`), included, or the only ones returned. */
-export type Deletion = 'none' | 'included' | 'only';
+export type DeletedFilter = 'none' | 'included' | 'only';
 
 const VERSION_MAX = 2 ** 31 - 1;
 
 /** Parses a version in a request path: `latest`, `-1`, or a positive number. */
-export function parseWantedVersion(text: string): WantedVersion {
+export function parseVersionSelector(text: string): VersionSelector {
   const trimmed = text.trim().toLowerCase();
   if (trimmed === 'latest' || trimmed === '-1') return 'latest';
   const version = Number(trimmed);
@@ -33,7 +33,7 @@ export function parseWantedVersion(text: string): WantedVersion {
 export function versionsOf(
   view: RegistryView,
   subject: string,
-  deletion: Deletion = 'none',
+  deletion: DeletedFilter = 'none',
 ): SchemaVersion[] {
   const versions = [...(view.versionsBySubject.get(subject)?.values() ?? [])];
   return versions.filter((it) => isWanted(it, deletion)).sort((a, b) => a.version - b.version);
@@ -43,7 +43,7 @@ export function versionsOf(
 export function findVersion(
   view: RegistryView,
   subject: string,
-  version: WantedVersion,
+  version: VersionSelector,
   includesDeleted: boolean = false,
 ): SchemaVersion | null {
   if (version === 'latest') return versionsOf(view, subject).at(-1) ?? null;
@@ -142,7 +142,11 @@ export function idsOfGuid(view: RegistryView, guid: string): ContextId[] {
 }
 
 /** Returns the sorted subjects with this prefix. A prefix that starts with `:*:` matches all contexts. */
-export function listSubjects(view: RegistryView, prefix: string, deletion: Deletion): string[] {
+export function listSubjects(
+  view: RegistryView,
+  prefix: string,
+  deletion: DeletedFilter,
+): string[] {
   const subjects: string[] = [];
   for (const [subject, versions] of view.versionsBySubject) {
     if (!isBelow(prefix, subject)) continue;
@@ -186,7 +190,7 @@ export function hasSubject(view: RegistryView, name: string, includesDeleted: bo
 
 /** Returns the versions that reference this one and are not deleted. */
 export function referrersOf(view: RegistryView, subject: string, version: number): SchemaVersion[] {
-  return [...(view.referrersByVersion.get(placeOf(subject, version))?.values() ?? [])];
+  return [...(view.referrersByVersion.get(subjectVersionKey(subject, version))?.values() ?? [])];
 }
 
 /** Returns the latest version whose metadata has all these properties, or null. */
@@ -207,6 +211,6 @@ export function findByProperties(
   return found ?? null;
 }
 
-function isWanted({ isDeleted }: SchemaVersion, deletion: Deletion): boolean {
+function isWanted({ isDeleted }: SchemaVersion, deletion: DeletedFilter): boolean {
   return deletion === 'included' || isDeleted === (deletion === 'only');
 }

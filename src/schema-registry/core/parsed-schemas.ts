@@ -2,13 +2,13 @@
 import { ByteBoundedCache } from '../../base/byte-bounded-cache.ts';
 import { md5 } from '../../base/hash.ts';
 import {
+  catchStackOverflow,
   InvalidSchemaError,
   type NamedSchema,
   type ParsedSchema,
   parseSchema,
   resolveAvroSchema,
   serializeProtobufSchema,
-  withinStack,
 } from '../../schema/core/schema.ts';
 import type { Reference, SchemaContents, SchemaVersion } from './entities.ts';
 import { estimateHeapBytes } from './heap-size.ts';
@@ -38,9 +38,9 @@ export type CanonicalSchema = {
   readonly parsed: ParsedSchema;
 };
 
-type Refuse = (reason: string) => Error;
+type ErrorFactory = (reason: string) => Error;
 
-export class ParsedSchemas {
+export class ParsedSchemaCache {
   private readonly cache: ByteBoundedCache<string, ParsedSchema>;
 
   constructor(cacheBytesMax: number = CACHE_BYTES_MAX) {
@@ -61,7 +61,7 @@ export class ParsedSchemas {
     isLenient: boolean,
   ): CanonicalSchema {
     if (contents.schema.trim() === '') throw invalidSchema('Empty schema');
-    const refuse = refusalOf(contents);
+    const refuse = invalidSchemaFactory(contents);
     const references = contents.references.map((it) => findReference(view, subject, it, refuse));
     const named = collectTexts(view, subject, references, refuse);
     const parsed = this.parse(contents, contents.schema, named, isLenient);
@@ -77,7 +77,12 @@ export class ParsedSchemas {
    * @throws RegistryError
    */
   parseVersion(view: RegistryView, version: SchemaVersion): ParsedSchema {
-    const named = collectTexts(view, version.subject, version.references, refusalOf(version));
+    const named = collectTexts(
+      view,
+      version.subject,
+      version.references,
+      invalidSchemaFactory(version),
+    );
     return this.parse(version, `guid ${version.guid}`, named, true);
   }
 
@@ -96,13 +101,13 @@ export class ParsedSchemas {
     const cached = this.cache.get(key);
     if (cached !== undefined) return cached;
     const parse = (): ParsedSchema => parseSchema(schemaType, schema, named, isLenient);
-    const parsed = rethrowAsInvalid(parse, refusalOf(contents));
+    const parsed = rethrowAsInvalid(parse, invalidSchemaFactory(contents));
     this.cache.set(key, parsed, estimateHeapBytes(parsed) + TEXT_COPIES * schema.length);
     return parsed;
   }
 }
 
-function refusalOf({ schemaType }: SchemaContents): Refuse {
+function invalidSchemaFactory({ schemaType }: SchemaContents): ErrorFactory {
   return (reason) => invalidSchema(`Invalid schema of type ${schemaType}, details: ${reason}`);
 }
 
@@ -128,9 +133,9 @@ export function inFormat(
 }
 
 /** Calls `run` and returns its result. An `InvalidSchemaError` is rethrown as the error that `refuse` returns. */
-export function rethrowAsInvalid<Result>(run: () => Result, refuse: Refuse): Result {
+export function rethrowAsInvalid<Result>(run: () => Result, refuse: ErrorFactory): Result {
   try {
-    return withinStack(run);
+    return catchStackOverflow(run);
   } catch (error) {
     throw error instanceof InvalidSchemaError ? refuse(error.message) : error;
   }
@@ -143,7 +148,7 @@ function findReference(
   view: RegistryView,
   subject: string,
   reference: Reference,
-  refuse: Refuse,
+  refuse: ErrorFactory,
 ): Reference {
   const { version } = reference;
   const referred = resolveSubjectName(subject, reference.subject);
@@ -170,7 +175,7 @@ function collectTexts(
   view: RegistryView,
   subject: string,
   references: readonly Reference[],
-  refuse: Refuse,
+  refuse: ErrorFactory,
 ): NamedSchema[] {
   const texts: NamedSchema[] = [];
   const visited = new Set<string>();

@@ -11,7 +11,7 @@ import { versionsOf } from './lookup.ts';
 import {
   type CanonicalSchema,
   inFormat,
-  type ParsedSchemas,
+  type ParsedSchemaCache,
   rethrowAsInvalid,
 } from './parsed-schemas.ts';
 import {
@@ -22,7 +22,12 @@ import {
 } from './registry-error.ts';
 import type { RegistryRecord } from './registry-record.ts';
 import type { RegistryView } from './registry-state.ts';
-import { guidOf, hasVersionProperty, inherit, withoutVersionProperty } from './schema-contents.ts';
+import {
+  guidOf,
+  hasVersionProperty,
+  inheritMetadataAndRules,
+  withoutVersionProperty,
+} from './schema-contents.ts';
 import { configInScope, modeInScope, validatesNewSchemas } from './settings.ts';
 import { contextOf, DEFAULT_CONTEXT } from './subject-name.ts';
 import { applyTagChanges } from './tags.ts';
@@ -40,7 +45,7 @@ export type Registration = {
  */
 export function findRegistered(
   view: RegistryView,
-  schemas: ParsedSchemas,
+  schemas: ParsedSchemaCache,
   registration: Registration,
 ): SchemaVersion | null {
   const { subject } = registration;
@@ -62,7 +67,7 @@ export function findRegistered(
  */
 export function lookUpSchema(
   view: RegistryView,
-  schemas: ParsedSchemas,
+  schemas: ParsedSchemaCache,
   registration: Registration,
   includesDeleted: boolean,
 ): SchemaVersion | null {
@@ -79,7 +84,7 @@ export function lookUpSchema(
  */
 function findLegacy(
   view: RegistryView,
-  schemas: ParsedSchemas,
+  schemas: ParsedSchemaCache,
   registration: Registration,
   includesDeleted: boolean,
 ): { readonly version: SchemaVersion; readonly lacksTags: boolean } | null {
@@ -103,7 +108,7 @@ function findLegacy(
  */
 function findLegacyToReuse(
   view: RegistryView,
-  schemas: ParsedSchemas,
+  schemas: ParsedSchemaCache,
   registration: Registration,
 ): SchemaVersion | null {
   const { subject } = registration;
@@ -120,7 +125,7 @@ function findLegacyToReuse(
  */
 function findInSubject(
   view: RegistryView,
-  schemas: ParsedSchemas,
+  schemas: ParsedSchemaCache,
   { subject, draft, isNormalized }: Registration,
   includesDeleted: boolean,
 ): SchemaVersion | null {
@@ -133,7 +138,7 @@ function findInSubject(
   if (found !== null) return found;
   const latest = versionsOf(view, subject).at(-1);
   if (latest === undefined) return null;
-  const inherited = inherit(contents, latest, config, null);
+  const inherited = inheritMetadataAndRules(contents, latest, config, null);
   if (inherited.metadata === contents.metadata && inherited.ruleSet === contents.ruleSet)
     return null;
   const complete = { contents: { ...contents, ...inherited }, parsed };
@@ -152,7 +157,7 @@ export type Registered = {
  */
 export function decideRegister(
   view: RegistryView,
-  schemas: ParsedSchemas,
+  schemas: ParsedSchemaCache,
   { subject, draft: requested, isNormalized }: Registration,
 ): Registered {
   const mode = modeInScope(view, subject);
@@ -230,9 +235,11 @@ function complete(
   const own = contentsOf(draft);
   const isOnlyMetadata = draft.schema.trim() === '' && previous !== null;
   const { schemaType, schema, references } = isOnlyMetadata ? previous : own;
-  const inherited = inherit(own, previous, config, null);
+  const inherited = inheritMetadataAndRules(own, previous, config, null);
   const namesVersion = draft.version !== 0 || hasVersionProperty(inherited.metadata);
-  const joined = namesVersion ? inherit(own, previous, config, nextVersion) : inherited;
+  const joined = namesVersion
+    ? inheritMetadataAndRules(own, previous, config, nextVersion)
+    : inherited;
   return { schemaType, schema, references, ...joined };
 }
 
@@ -253,7 +260,7 @@ function hasDefaults(config: RegistryConfig): boolean {
  */
 function findEquivalent(
   view: RegistryView,
-  schemas: ParsedSchemas,
+  schemas: ParsedSchemaCache,
   versions: readonly SchemaVersion[],
   { contents, parsed }: CanonicalSchema,
   isNormalized: boolean,
@@ -293,7 +300,7 @@ function findEquivalent(
  */
 function normalizedDescriptor(
   view: RegistryView,
-  schemas: ParsedSchemas,
+  schemas: ParsedSchemaCache,
   version: SchemaVersion,
 ): string {
   const serialized = inFormat(view, version, 'serialized');

@@ -20,7 +20,7 @@ export type RegistryState = {
   readonly modeBySubject: Map<string | null, Mode>;
   /**
    * For each schema version, the undeleted versions that reference it. The outer and inner maps are both keyed by the
-   * string that `placeOf(subject, version)` returns.
+   * string that `subjectVersionKey(subject, version)` returns.
    */
   readonly referrersByVersion: Map<string, Map<string, SchemaVersion>>;
 };
@@ -66,7 +66,7 @@ export function newRegistryState(defaults: RegistryConfig = {}): RegistryState {
  * Returns the map key of a schema version: the version number, a space and the subject. The key is unambiguous because
  * the number contains no space.
  */
-export function placeOf(subject: string, version: number): string {
+export function subjectVersionKey(subject: string, version: number): string {
   return `${version} ${subject}`;
 }
 
@@ -131,14 +131,14 @@ function hasOtherSchema(state: RegistryState, { subject, id, schema }: SchemaVer
 
 function addVersion(state: RegistryState, version: SchemaVersion): void {
   const { subject, id, guid } = version;
-  const place = placeOf(subject, version.version);
+  const place = subjectVersionKey(subject, version.version);
   entryOf(state.versionsBySubject, subject, () => new Map()).set(version.version, version);
   const ids = entryOf(state.idsByContext, contextOf(subject), newContextIds);
   ids.idMax = Math.max(ids.idMax, id);
   ids.idByGuid.set(guid, id);
   entryOf(ids.versionsById, id, () => new Map()).set(place, version);
   if (version.isDeleted) return;
-  for (const referred of referredPlaces(version)) {
+  for (const referred of referencedVersionKeys(version)) {
     entryOf(state.referrersByVersion, referred, () => new Map()).set(place, version);
   }
 }
@@ -147,19 +147,21 @@ function removeVersion(state: RegistryState, subject: string, number: number): v
   const versions = state.versionsBySubject.get(subject);
   const version = versions?.get(number);
   if (versions === undefined || version === undefined) return;
-  const place = placeOf(subject, number);
+  const place = subjectVersionKey(subject, number);
   versions.delete(number);
   if (versions.size === 0) state.versionsBySubject.delete(subject);
   const ids = state.idsByContext.get(contextOf(subject))!;
   removeFrom(ids.versionsById, version.id, place);
   if (!ids.versionsById.has(version.id)) ids.idByGuid.delete(version.guid);
-  for (const referred of referredPlaces(version)) {
+  for (const referred of referencedVersionKeys(version)) {
     removeFrom(state.referrersByVersion, referred, place);
   }
 }
 
-function referredPlaces({ subject, references }: SchemaVersion): string[] {
-  return references.map((it) => placeOf(resolveSubjectName(subject, it.subject), it.version));
+function referencedVersionKeys({ subject, references }: SchemaVersion): string[] {
+  return references.map((it) =>
+    subjectVersionKey(resolveSubjectName(subject, it.subject), it.version),
+  );
 }
 
 function newContextIds(): ContextIds {

@@ -59,7 +59,7 @@ function sortedEntries<Value>(map: { readonly [name: string]: Value }): [string,
   return Object.entries(map).sort(([a], [b]) => (a < b ? -1 : 1));
 }
 
-type Inheriting = Pick<SchemaContents, 'metadata' | 'ruleSet'>;
+type MetadataAndRules = Pick<SchemaContents, 'metadata' | 'ruleSet'>;
 
 /**
  * Returns the metadata and rules of a new schema version. It uses the schema's own values, or those of the previous
@@ -67,19 +67,19 @@ type Inheriting = Pick<SchemaContents, 'metadata' | 'ruleSet'>;
  * take precedence over both.
  * @param version The value to store in the `confluent:version` property. Null leaves the property unchanged.
  */
-export function inherit(
-  own: Inheriting,
-  previous: Inheriting | null,
+export function inheritMetadataAndRules(
+  own: MetadataAndRules,
+  previous: MetadataAndRules | null,
   config: RegistryConfig,
   version: number | null,
-): Inheriting {
+): MetadataAndRules {
   const specific = own.metadata ?? previous?.metadata ?? null;
-  const withDefaults = joinMetadata(config.defaultMetadata ?? null, specific);
-  const metadata = joinMetadata(withDefaults, config.overrideMetadata ?? null);
+  const withDefaults = mergeMetadata(config.defaultMetadata ?? null, specific);
+  const metadata = mergeMetadata(withDefaults, config.overrideMetadata ?? null);
   const rules = own.ruleSet ?? previous?.ruleSet ?? null;
   const rulesWithDefaults = mergeRuleSets(config.defaultRuleSet ?? null, rules);
   return {
-    metadata: version === null ? metadata : joinMetadata(metadata, versionMetadata(version)),
+    metadata: version === null ? metadata : mergeMetadata(metadata, versionMetadata(version)),
     ruleSet: mergeRuleSets(rulesWithDefaults, config.overrideRuleSet ?? null),
   };
 }
@@ -101,10 +101,10 @@ function versionMetadata(version: number): Metadata {
   return { properties: { [VERSION_PROPERTY]: String(version) } };
 }
 
-function joinMetadata(older: Metadata | null, newer: Metadata | null): Metadata | null {
+function mergeMetadata(older: Metadata | null, newer: Metadata | null): Metadata | null {
   if (older === null || newer === null) return newer ?? older;
-  const tags = joinMaps(older.tags, newer.tags);
-  const properties = joinMaps(older.properties, newer.properties);
+  const tags = mergeMaps(older.tags, newer.tags);
+  const properties = mergeMaps(older.properties, newer.properties);
   const sensitive = [...new Set([...(older.sensitive ?? []), ...(newer.sensitive ?? [])])].sort();
   return {
     ...(tags !== null && { tags }),
@@ -115,7 +115,7 @@ function joinMetadata(older: Metadata | null, newer: Metadata | null): Metadata 
 
 type TextMap<Value> = { readonly [name: string]: Value };
 
-function joinMaps<Value>(
+function mergeMaps<Value>(
   older: TextMap<Value> = {},
   newer: TextMap<Value> = {},
 ): TextMap<Value> | null {

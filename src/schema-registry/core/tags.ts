@@ -9,8 +9,8 @@ import {
   type SchemaVersion,
   type TagRequest,
 } from './entities.ts';
-import { findVersion, hasSubject, type WantedVersion } from './lookup.ts';
-import { type ParsedSchemas, referencedSchemas, rethrowAsInvalid } from './parsed-schemas.ts';
+import { findVersion, hasSubject, type VersionSelector } from './lookup.ts';
+import { type ParsedSchemaCache, referencedSchemas, rethrowAsInvalid } from './parsed-schemas.ts';
 import { invalidSchema, subjectNotFound, versionNotFound } from './registry-error.ts';
 import type { RegistryView } from './registry-state.ts';
 import { mergeRuleSets } from './schema-contents.ts';
@@ -38,7 +38,7 @@ export function changesTags({ tagsToAdd, tagsToRemove, propagatesTags }: SchemaD
  */
 export function applyTagChanges(
   view: RegistryView,
-  schemas: ParsedSchemas,
+  schemas: ParsedSchemaCache,
   subject: string,
   draft: SchemaDraft,
 ): SchemaDraft {
@@ -69,7 +69,7 @@ export function applyTagChanges(
 export function draftOfTagRequest(
   view: RegistryView,
   subject: string,
-  wanted: WantedVersion,
+  wanted: VersionSelector,
   request: TagRequest,
 ): SchemaDraft {
   const base = findVersion(view, subject, wanted);

@@ -28,7 +28,7 @@ const OPERATIONS = {
 /**
  * The ACL operation that a change requires, and the topic on which it is required. A null `topic` means the cluster.
  */
-type Right = { readonly operation: keyof typeof OPERATIONS; readonly topic: string | null };
+type Permission = { readonly operation: keyof typeof OPERATIONS; readonly topic: string | null };
 
 /** Rejects with a 403 `RegistryError` unless the caller may make the change that `request` asks for. */
 export async function authorizeChange(
@@ -36,7 +36,7 @@ export async function authorizeChange(
   view: RegistryView,
   request: Request,
 ): Promise<void> {
-  const { operation, topic } = requiredRight(view, request);
+  const { operation, topic } = requiredPermission(view, request);
   const login = parseCredentials(request.headers.authorization);
   const isAllowed = await asCaller(access, login, async (client) =>
     topic === null
@@ -51,7 +51,7 @@ export async function authorizeChange(
   throw new RegistryError(FORBIDDEN, `User is denied this operation: it requires ${right}`);
 }
 
-function requiredRight(view: RegistryView, request: Request): Right {
+function requiredPermission(view: RegistryView, request: Request): Permission {
   if (request.params['subject'] === undefined) return { operation: 'AlterConfigs', topic: null };
   const subject = subjectOf(request);
   if (!request.routeOptions.url!.startsWith('/subjects/')) {

@@ -1,7 +1,7 @@
 /** Forwards write requests to the leader registry. */
 
 import type { Request } from '../../http/fastify.ts';
-import { type Answer, ask } from '../../http/http-request.ts';
+import { type BufferedResponse, sendHttpRequest } from '../../http/http-request.ts';
 import { RegistryError } from '../core/registry-error.ts';
 
 /** Marks a forwarded request, so that it is not forwarded again. Confluent's registries use the same header. */
@@ -15,7 +15,7 @@ export async function forward(
   writerUrl: string,
   request: Request,
   ca: string | undefined,
-): Promise<Answer> {
+): Promise<BufferedResponse> {
   const { method, originalUrl, headers, body } = request;
   if (headers[FORWARDED_HEADER] !== undefined) throw new RegistryError(50004, 'Leader not known.');
   const kept = KEPT_HEADERS.flatMap((name) => {
@@ -23,7 +23,7 @@ export async function forward(
     return typeof value === 'string' ? [[name, value] as const] : [];
   });
   try {
-    return await ask(urlAt(writerUrl, originalUrl), {
+    return await sendHttpRequest(urlAt(writerUrl, originalUrl), {
       method,
       headers: { ...Object.fromEntries(kept), [FORWARDED_HEADER]: 'true' },
       body: body === undefined || body === null ? null : Buffer.from(JSON.stringify(body)),

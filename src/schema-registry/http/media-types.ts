@@ -4,22 +4,22 @@
 import type { IncomingHttpHeaders } from 'node:http';
 
 /** The response types, in the order of preference for equal quality values. */
-const ANSWER_TYPES: readonly string[] = [
+const RESPONSE_TYPES: readonly string[] = [
   'application/vnd.schemaregistry.v1+json',
   'application/vnd.schemaregistry+json',
   'application/json',
 ];
 /** The request types. Some clients label JSON as `application/octet-stream`. */
-const REQUEST_TYPES: readonly string[] = [...ANSWER_TYPES, 'application/octet-stream'];
+const REQUEST_TYPES: readonly string[] = [...RESPONSE_TYPES, 'application/octet-stream'];
 
 type Range = { readonly type: string; readonly quality: number };
 
 /** Returns the response type for an Accept header, or null if the client accepts none of them. */
-export function chooseAnswerType(accept: string | undefined): string | null {
-  if (accept === undefined || accept.trim() === '') return ANSWER_TYPES[0]!;
+export function chooseResponseType(accept: string | undefined): string | null {
+  if (accept === undefined || accept.trim() === '') return RESPONSE_TYPES[0]!;
   const ranges = accept.split(',').map(parseRange);
   let best: Range | null = null;
-  for (const type of ANSWER_TYPES) {
+  for (const type of RESPONSE_TYPES) {
     const quality = qualityOf(type, ranges);
     if (quality > (best?.quality ?? 0)) best = { type, quality };
   }

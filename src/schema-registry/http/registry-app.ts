@@ -15,14 +15,14 @@ import { apiGuard } from '../../http/request-guard.ts';
 import { RegistryError } from '../core/registry-error.ts';
 import { resolveContextPath } from './context-path.ts';
 import { forward } from './forward.ts';
-import { chooseAnswerType } from './media-types.ts';
+import { chooseResponseType } from './media-types.ts';
 import { openApi } from './open-api.ts';
 import type { RegistryPort } from './registry-port.ts';
 import { parseJsonBodies } from './request-body.ts';
-import { type Answer, type ReadRoute, Text, type WriteRoute } from './routes.ts';
-import { schemaReads } from './schema-routes.ts';
-import { settingReads, settingWrites } from './setting-routes.ts';
-import { subjectReads, subjectWrites } from './subject-routes.ts';
+import { RawBody, type ReadRoute, type RouteHandler, type WriteRoute } from './routes.ts';
+import { schemaReadRoutes } from './schema-routes.ts';
+import { settingReadRoutes, settingWriteRoutes } from './setting-routes.ts';
+import { subjectReadRoutes, subjectWriteRoutes } from './subject-routes.ts';
 
 export type RegistryAppOptions = {
   readonly host: string;
@@ -45,8 +45,12 @@ export type RegistryAppOptions = {
   readonly authorizeChange?: ((request: Request) => Promise<void>) | undefined;
 };
 
-const READS: readonly ReadRoute[] = [...subjectReads, ...schemaReads, ...settingReads];
-const WRITES: readonly WriteRoute[] = [...subjectWrites, ...settingWrites];
+const READS: readonly ReadRoute[] = [
+  ...subjectReadRoutes,
+  ...schemaReadRoutes,
+  ...settingReadRoutes,
+];
+const WRITES: readonly WriteRoute[] = [...subjectWriteRoutes, ...settingWriteRoutes];
 
 /**
  * The size limit for a request body. A record holds about 1 MB by default, but a schema grows when it is escaped inside
@@ -67,17 +71,17 @@ export function newRegistryApp(
     app.addHook<Url>('onRequest', apiGuard(options));
   }
   parseJsonBodies(app, registry);
-  answerErrors(app, logger);
-  for (const { method, path, answer } of READS) {
+  handleErrors(app, logger);
+  for (const { method, path, handle: answer } of READS) {
     app.route<Url>({
       method,
       url: path,
       handler: async (request, reply) => {
-        return send(request, reply, await answerFresh(answer, registry, request));
+        return send(request, reply, await handleWithRetryOn404(answer, registry, request));
       },
     });
   }
-  for (const { method, path, findDone, change } of WRITES) {
+  for (const { method, path, handleWithoutWrite: findDone, change } of WRITES) {
     app.route<Url>({
       method,
       url: path,
@@ -85,10 +89,10 @@ export function newRegistryApp(
         await options.authorizeChange?.(request);
         const done = findDone?.(registry, request);
         if (done !== undefined) return send(request, reply, done);
-        const writerUrl = await registry.findWriter();
+        const writerUrl = await registry.findLeader();
         if (writerUrl !== null) {
           const answer = await forward(writerUrl, request, ca);
-          await readWritten(registry, logger);
+          await tryCatchUp(registry, logger);
           return reply.code(answer.status).type(answer.type).send(answer.body);
         }
         return send(request, reply, await change(registry, request));
@@ -103,7 +107,7 @@ export function newRegistryApp(
  * Reads `_schemas` to its end after a write was forwarded to the leader, so that the caller can read its own write from
  * this registry. A failure is only logged, because the write has succeeded.
  */
-async function readWritten(registry: RegistryPort, logger: BrokerLogger): Promise<void> {
+async function tryCatchUp(registry: RegistryPort, logger: BrokerLogger): Promise<void> {
   try {
     await registry.catchUp();
   } catch (error) {
@@ -117,8 +121,8 @@ async function readWritten(registry: RegistryPort, logger: BrokerLogger): Promis
  * Runs the handler of a read request. If the result is a 404, it consumes `_schemas` to its end and runs the handler
  * once more, because another registry instance may have just written the requested item.
  */
-async function answerFresh(
-  answer: Answer,
+async function handleWithRetryOn404(
+  answer: RouteHandler,
   registry: RegistryPort,
   request: Request,
 ): Promise<unknown> {
@@ -132,15 +136,15 @@ async function answerFresh(
 }
 
 function send(request: Request, reply: Reply, answer: unknown): Reply {
-  const type = chooseAnswerType(request.headers.accept);
+  const type = chooseResponseType(request.headers.accept);
   if (type === null) throw new RegistryError(406, 'HTTP 406 Not Acceptable');
-  const text = answer instanceof Text ? answer.text : JSON.stringify(answer);
+  const text = answer instanceof RawBody ? answer.text : JSON.stringify(answer);
   return reply.type(type).send(Buffer.from(text));
 }
 
-function answerErrors(app: FastifyInstance, logger: BrokerLogger): void {
+function handleErrors(app: FastifyInstance, logger: BrokerLogger): void {
   const refuse = (request: Request, reply: Reply, status: number, body: object): Reply => {
-    const type = chooseAnswerType(request.headers.accept) ?? 'application/json';
+    const type = chooseResponseType(request.headers.accept) ?? 'application/json';
     return reply
       .code(status)
       .type(type)

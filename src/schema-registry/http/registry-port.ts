@@ -1,11 +1,11 @@
 /** The interface between the HTTP API and a registry node. Tests substitute their own implementation. */
-import type { RegistryCommand, Replies } from '../core/decide.ts';
-import type { ParsedSchemas } from '../core/parsed-schemas.ts';
+import type { CommandResults, RegistryCommand } from '../core/decide.ts';
+import type { ParsedSchemaCache } from '../core/parsed-schemas.ts';
 import type { RegistryView } from '../core/registry-state.ts';
 
 export type RegistryPort = {
   readonly view: RegistryView;
-  readonly schemas: ParsedSchemas;
+  readonly schemas: ParsedSchemaCache;
   /** The id of the Kafka cluster. */
   readonly clusterId: string;
   /** The group id of the registries that serve the cluster together. */
@@ -13,8 +13,10 @@ export type RegistryPort = {
   /** Resolves when everything that other registries have written so far has been applied. */
   catchUp(): Promise<void>;
   /** Returns the leader's URL, or null if this registry is the leader. Throws if no leader is known. */
-  findWriter(): Promise<string | null>;
+  findLeader(): Promise<string | null>;
   /** Reads the current `max.message.bytes` of the schemas topic. */
   readRecordBytesMax(): Promise<number>;
-  submit<Command extends RegistryCommand>(command: Command): Promise<Replies[Command['kind']]>;
+  submit<Command extends RegistryCommand>(
+    command: Command,
+  ): Promise<CommandResults[Command['kind']]>;
 };

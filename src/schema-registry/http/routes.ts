@@ -1,7 +1,7 @@
 /** The types and helpers that the registry's routes share. */
 
 import type { Request } from '../../http/fastify.ts';
-import { word } from '../../http/query.ts';
+import { stringParam } from '../../http/query.ts';
 import type { SchemaVersion } from '../core/entities.ts';
 import { inFormat } from '../core/parsed-schemas.ts';
 import { RegistryError } from '../core/registry-error.ts';
@@ -9,10 +9,10 @@ import type { RegistryView } from '../core/registry-state.ts';
 import { normalizeSubject, resolveSubjectName } from '../core/subject-name.ts';
 import { tagsOfVersion } from '../core/tags.ts';
 import type { RegistryPort } from './registry-port.ts';
-import type { ShownVersion } from './schema-json.ts';
+import type { FormattedVersion } from './schema-json.ts';
 
 /** A response body that is sent unchanged, instead of being serialized as JSON. */
-export class Text {
+export class RawBody {
   readonly text: string;
 
   constructor(text: string) {
@@ -20,13 +20,13 @@ export class Text {
   }
 }
 
-/** A route handler. It returns a value to serialize as JSON, or a `Text`. */
-export type Answer = (registry: RegistryPort, request: Request) => unknown;
+/** A route handler. It returns a value to serialize as JSON, or a `RawBody`. */
+export type RouteHandler = (registry: RegistryPort, request: Request) => unknown;
 
 export type ReadRoute = {
   readonly method: 'GET' | 'POST';
   readonly path: string;
-  readonly answer: Answer;
+  readonly handle: RouteHandler;
 };
 
 /** A route that changes the registry. Any registry accepts the request, and the leader executes it. */
@@ -37,8 +37,8 @@ export type WriteRoute = {
    * Returns the response if the request needs no write, for example because the schema is already registered. Any
    * registry instance can then respond without the leader. Returns undefined if `change` must run.
    */
-  readonly findDone?: Answer;
-  readonly change: Answer;
+  readonly handleWithoutWrite?: RouteHandler;
+  readonly change: RouteHandler;
 };
 
 /** Returns the normalized subject of the request's path. */
@@ -54,18 +54,18 @@ export function aliasedSubject(view: RegistryView, subject: string): string {
 
 /** Returns a boolean query parameter. As in Java, the value is case-insensitive. */
 export function flagOf({ query }: Request, name: string): boolean {
-  const text = word(name, query[name])?.toLowerCase() ?? '';
+  const text = stringParam(name, query[name])?.toLowerCase() ?? '';
   if (text === 'true') return true;
   if (text === 'false' || text === '') return false;
   throw new RegistryError(400, `${name} must be true or false, not ${JSON.stringify(query[name])}`);
 }
 
 export function textOf({ query }: Request, name: string): string {
-  return word(name, query[name]) ?? '';
+  return stringParam(name, query[name]) ?? '';
 }
 
 function intOf({ query }: Request, name: string, fallback: number): number {
-  const text = word(name, query[name]);
+  const text = stringParam(name, query[name]);
   return text === undefined ? fallback : parseInt32(name, text);
 }
 
@@ -87,12 +87,12 @@ export function pageOf<Item>(
 }
 
 /** Applies the query parameters that change how a version is shown: `format`, `referenceFormat`, `findTags`. */
-export function formatted(
+export function formatVersion(
   { view }: RegistryPort,
   request: Request,
   version: SchemaVersion,
-): ShownVersion {
-  let shown: ShownVersion = inFormat(view, version, textOf(request, 'format').trim());
+): FormattedVersion {
+  let shown: FormattedVersion = inFormat(view, version, textOf(request, 'format').trim());
   if (textOf(request, 'referenceFormat') === 'qualified') {
     const references = version.references.map((reference) => {
       return { ...reference, subject: resolveSubjectName(version.subject, reference.subject) };

@@ -5,9 +5,9 @@ import { changesTags, type EntityTags } from '../core/tags.ts';
 type Json = { readonly [name: string]: unknown };
 
 /** A schema version as a response shows it. `tags` is present if the request has the `findTags` parameter. */
-export type ShownVersion = SchemaVersion & { readonly tags?: readonly EntityTags[] };
+export type FormattedVersion = SchemaVersion & { readonly tags?: readonly EntityTags[] };
 
-export function versionJson(version: ShownVersion): Json {
+export function versionJson(version: FormattedVersion): Json {
   const { subject, version: number, id } = version;
   return { subject, version: number, id, ...detailsJson(version) };
 }
@@ -25,12 +25,12 @@ export function registeredJson(sent: SchemaDraft, version: SchemaVersion): Json 
 }
 
 /** Returns the response to a lookup by id. It includes the subject and version if the request named a subject. */
-export function schemaJson(version: ShownVersion, namesSubject: boolean): Json {
+export function schemaJson(version: FormattedVersion, namesSubject: boolean): Json {
   const { subject, version: number } = version;
   return { ...(namesSubject && { subject, version: number }), ...detailsJson(version) };
 }
 
-function detailsJson(version: ShownVersion): Json {
+function detailsJson(version: FormattedVersion): Json {
   const { guid, timestampMs, isDeleted, tags } = version;
   return {
     guid,

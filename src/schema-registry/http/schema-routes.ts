@@ -8,9 +8,9 @@ import {
   findById,
   idsOfGuid,
   listSchemas,
-  parseWantedVersion,
+  parseVersionSelector,
   subjectVersionsOfId,
-  type WantedVersion,
+  type VersionSelector,
 } from '../core/lookup.ts';
 import { readDraft } from '../core/read-requests.ts';
 import { INVALID_SCHEMA, RegistryError, schemaNotFound } from '../core/registry-error.ts';
@@ -21,11 +21,11 @@ import type { RegistryPort } from './registry-port.ts';
 import {
   aliasedSubject,
   flagOf,
-  formatted,
+  formatVersion,
   pageOf,
+  RawBody,
   type ReadRoute,
   subjectOf,
-  Text,
   textOf,
 } from './routes.ts';
 import { schemaJson, versionJson } from './schema-json.ts';
@@ -36,26 +36,26 @@ const COMPATIBILITY = '/compatibility/subjects/:subject/versions';
 /** The most schemas in one response, as in Confluent Schema Registry. */
 const SCHEMAS_MAX = 1000;
 
-export const schemaReads: readonly ReadRoute[] = [
-  { method: 'GET', path: '/schemas', answer: getSchemas },
-  { method: 'GET', path: '/schemas/types', answer: () => SCHEMA_TYPES },
-  { method: 'GET', path: ID, answer: getById },
+export const schemaReadRoutes: readonly ReadRoute[] = [
+  { method: 'GET', path: '/schemas', handle: getSchemas },
+  { method: 'GET', path: '/schemas/types', handle: () => SCHEMA_TYPES },
+  { method: 'GET', path: ID, handle: getById },
   {
     method: 'GET',
     path: `${ID}/schema`,
-    answer: (...asked) => new Text(schemaOfId(...asked).schema),
+    handle: (...asked) => new RawBody(schemaOfId(...asked).schema),
   },
-  { method: 'GET', path: `${ID}/subjects`, answer: getSubjectsOfId },
-  { method: 'GET', path: `${ID}/versions`, answer: getVersionsOfId },
-  { method: 'GET', path: GUID, answer: getByGuid },
-  { method: 'GET', path: `${GUID}/ids`, answer: getIdsOfGuid },
+  { method: 'GET', path: `${ID}/subjects`, handle: getSubjectsOfId },
+  { method: 'GET', path: `${ID}/versions`, handle: getVersionsOfId },
+  { method: 'GET', path: GUID, handle: getByGuid },
+  { method: 'GET', path: `${GUID}/ids`, handle: getIdsOfGuid },
   // Confluent's serializers ask which subjects are associated with a topic before they fall back to TopicNameStrategy.
   // This registry cannot create associations, so these routes return empty lists.
-  { method: 'GET', path: '/associations/resources/:resourceId', answer: () => [] },
-  { method: 'GET', path: '/associations/resources/:namespace/:name', answer: () => [] },
-  { method: 'GET', path: '/associations/subjects/:subject', answer: () => [] },
-  { method: 'POST', path: COMPATIBILITY, answer: testAll },
-  { method: 'POST', path: `${COMPATIBILITY}/:version`, answer: testOne },
+  { method: 'GET', path: '/associations/resources/:resourceId', handle: () => [] },
+  { method: 'GET', path: '/associations/resources/:namespace/:name', handle: () => [] },
+  { method: 'GET', path: '/associations/subjects/:subject', handle: () => [] },
+  { method: 'POST', path: COMPATIBILITY, handle: testAll },
+  { method: 'POST', path: `${COMPATIBILITY}/:version`, handle: testOne },
 ];
 
 function getSchemas({ view }: RegistryPort, request: Request): readonly object[] {
@@ -93,21 +93,21 @@ function idOf({ params }: Request): number {
 }
 
 /** Returns the subject in the query, or null if there is none. */
-function askedSubject({ view }: RegistryPort, request: Request): string | null {
+function querySubject({ view }: RegistryPort, request: Request): string | null {
   const subject = textOf(request, 'subject');
   return subject === '' ? null : aliasedSubject(view, normalizeSubject(subject));
 }
 
 function schemaOfId(registry: RegistryPort, request: Request): SchemaVersion {
   const id = idOf(request);
-  const found = findById(registry.view, id, askedSubject(registry, request));
+  const found = findById(registry.view, id, querySubject(registry, request));
   if (found === null) throw schemaNotFound(id);
-  return formatted(registry, request, found);
+  return formatVersion(registry, request, found);
 }
 
 function getById(registry: RegistryPort, request: Request): object {
   const found = schemaOfId(registry, request);
-  const json = schemaJson(found, askedSubject(registry, request) !== null);
+  const json = schemaJson(found, querySubject(registry, request) !== null);
   if (!flagOf(request, 'fetchMaxId')) return json;
   return { ...json, maxId: registry.view.idsByContext.get(contextOf(found.subject))!.idMax };
 }
@@ -115,7 +115,7 @@ function getById(registry: RegistryPort, request: Request): object {
 function versionsOfId(registry: RegistryPort, request: Request): readonly SchemaVersion[] {
   const id = idOf(request);
   const includesDeleted = flagOf(request, 'deleted');
-  const subject = askedSubject(registry, request);
+  const subject = querySubject(registry, request);
   const found = subjectVersionsOfId(registry.view, id, subject, includesDeleted);
   if (found === null) throw schemaNotFound(null);
   return pageOf(request, found);
@@ -135,7 +135,7 @@ function getByGuid(registry: RegistryPort, request: Request): object {
   const [first] = idsOfGuid(view, guid);
   const found = first === undefined ? null : findById(view, first.id, contextPrefix(first.context));
   if (found === null) throw schemaNotFound(guid);
-  return schemaJson(formatted(registry, request, found), false);
+  return schemaJson(formatVersion(registry, request, found), false);
 }
 
 function getIdsOfGuid({ view }: RegistryPort, request: Request): readonly ContextId[] {
@@ -150,10 +150,10 @@ function testAll(registry: RegistryPort, request: Request): object {
 }
 
 function testOne(registry: RegistryPort, request: Request): object {
-  return test(registry, request, parseWantedVersion(request.params['version']!));
+  return test(registry, request, parseVersionSelector(request.params['version']!));
 }
 
-function test(registry: RegistryPort, request: Request, wanted: WantedVersion | null): object {
+function test(registry: RegistryPort, request: Request, wanted: VersionSelector | null): object {
   const isVerbose = flagOf(request, 'verbose');
   const problems = findProblems(registry, request, wanted, isVerbose);
   const messages = isVerbose ? { messages: problems } : {};
@@ -167,7 +167,7 @@ function test(registry: RegistryPort, request: Request, wanted: WantedVersion | 
 function findProblems(
   { view, schemas }: RegistryPort,
   request: Request,
-  wanted: WantedVersion | null,
+  wanted: VersionSelector | null,
   isVerbose: boolean,
 ): readonly string[] {
   const subject = aliasedSubject(view, subjectOf(request));

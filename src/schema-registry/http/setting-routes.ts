@@ -15,22 +15,22 @@ import { isValidSubject, normalizeContext, normalizeSubject } from '../core/subj
 import type { RegistryPort } from './registry-port.ts';
 import { flagOf, pageOf, type ReadRoute, textOf, type WriteRoute } from './routes.ts';
 
-export const settingReads: readonly ReadRoute[] = [
-  { method: 'GET', path: '/', answer: () => ({}) },
-  { method: 'GET', path: '/config', answer: getConfig },
-  { method: 'GET', path: '/config/:subject', answer: getConfig },
-  { method: 'GET', path: '/mode', answer: getMode },
-  { method: 'GET', path: '/mode/:subject', answer: getMode },
-  { method: 'GET', path: '/contexts', answer: getContexts },
-  { method: 'GET', path: '/v1/metadata/id', answer: getClusterId },
+export const settingReadRoutes: readonly ReadRoute[] = [
+  { method: 'GET', path: '/', handle: () => ({}) },
+  { method: 'GET', path: '/config', handle: getConfig },
+  { method: 'GET', path: '/config/:subject', handle: getConfig },
+  { method: 'GET', path: '/mode', handle: getMode },
+  { method: 'GET', path: '/mode/:subject', handle: getMode },
+  { method: 'GET', path: '/contexts', handle: getContexts },
+  { method: 'GET', path: '/v1/metadata/id', handle: getClusterId },
   {
     method: 'GET',
     path: '/v1/metadata/version',
-    answer: () => ({ version: VERSION, commitId: '' }),
+    handle: () => ({ version: VERSION, commitId: '' }),
   },
 ];
 
-export const settingWrites: readonly WriteRoute[] = [
+export const settingWriteRoutes: readonly WriteRoute[] = [
   { method: 'PUT', path: '/config', change: putConfig },
   { method: 'PUT', path: '/config/:subject', change: putConfig },
   { method: 'DELETE', path: '/config', change: deleteConfig },

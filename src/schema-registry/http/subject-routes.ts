@@ -3,13 +3,13 @@
 import type { Request } from '../../http/fastify.ts';
 import type { SchemaVersion } from '../core/entities.ts';
 import {
-  type Deletion,
+  type DeletedFilter,
   findByProperties,
   findInContexts,
   findVersion,
   hasSubject,
   listSubjects,
-  parseWantedVersion,
+  parseVersionSelector,
   referrersOf,
   versionsOf,
 } from '../core/lookup.ts';
@@ -27,11 +27,11 @@ import type { RegistryPort } from './registry-port.ts';
 import {
   aliasedSubject,
   flagOf,
-  formatted,
+  formatVersion,
   pageOf,
+  RawBody,
   type ReadRoute,
   subjectOf,
-  Text,
   textOf,
   textsOf,
   type WriteRoute,
@@ -41,29 +41,29 @@ import { registeredJson, versionJson } from './schema-json.ts';
 const VERSIONS = '/subjects/:subject/versions';
 const VERSION = `${VERSIONS}/:version`;
 
-export const subjectReads: readonly ReadRoute[] = [
-  { method: 'GET', path: '/subjects', answer: getSubjects },
-  { method: 'POST', path: '/subjects/:subject', answer: lookUp },
-  { method: 'GET', path: '/subjects/:subject/metadata', answer: getLatestWithMetadata },
-  { method: 'GET', path: VERSIONS, answer: getVersions },
-  { method: 'GET', path: VERSION, answer: (...asked) => versionJson(getVersion(...asked)) },
+export const subjectReadRoutes: readonly ReadRoute[] = [
+  { method: 'GET', path: '/subjects', handle: getSubjects },
+  { method: 'POST', path: '/subjects/:subject', handle: lookUp },
+  { method: 'GET', path: '/subjects/:subject/metadata', handle: getLatestWithMetadata },
+  { method: 'GET', path: VERSIONS, handle: getVersions },
+  { method: 'GET', path: VERSION, handle: (...asked) => versionJson(getVersion(...asked)) },
   // The bare schema text, which for Avro and JSON Schema is already JSON.
   {
     method: 'GET',
     path: `${VERSION}/schema`,
-    answer: (...asked) => new Text(getVersion(...asked).schema),
+    handle: (...asked) => new RawBody(getVersion(...asked).schema),
   },
-  { method: 'GET', path: `${VERSION}/referencedby`, answer: getReferrers },
+  { method: 'GET', path: `${VERSION}/referencedby`, handle: getReferrers },
 ];
 
-export const subjectWrites: readonly WriteRoute[] = [
-  { method: 'POST', path: VERSIONS, findDone: getRegistered, change: register },
+export const subjectWriteRoutes: readonly WriteRoute[] = [
+  { method: 'POST', path: VERSIONS, handleWithoutWrite: getRegistered, change: register },
   { method: 'POST', path: `${VERSION}/tags`, change: changeTags },
   { method: 'DELETE', path: VERSION, change: deleteVersion },
   { method: 'DELETE', path: '/subjects/:subject', change: deleteSubject },
 ];
 
-function deletionOf(request: Request): Deletion {
+function deletedFilterOf(request: Request): DeletedFilter {
   if (flagOf(request, 'deletedOnly')) return 'only';
   return flagOf(request, 'deleted') ? 'included' : 'none';
 }
@@ -71,12 +71,12 @@ function deletionOf(request: Request): Deletion {
 function getSubjects({ view }: RegistryPort, request: Request): readonly string[] {
   const prefix =
     request.query['subjectPrefix'] === undefined ? ALL_CONTEXTS : textOf(request, 'subjectPrefix');
-  return pageOf(request, listSubjects(view, prefix, deletionOf(request)));
+  return pageOf(request, listSubjects(view, prefix, deletedFilterOf(request)));
 }
 
 function getVersions({ view }: RegistryPort, request: Request): readonly number[] {
   const subject = aliasedSubject(view, subjectOf(request));
-  const deletion = deletionOf(request);
+  const deletion = deletedFilterOf(request);
   if (!hasSubject(view, subject, deletion !== 'none')) throw subjectNotFound(subject);
   return pageOf(
     request,
@@ -87,12 +87,12 @@ function getVersions({ view }: RegistryPort, request: Request): readonly number[
 function getVersion(registry: RegistryPort, request: Request): SchemaVersion {
   const { view } = registry;
   const subject = aliasedSubject(view, subjectOf(request));
-  const wanted = parseWantedVersion(request.params['version']!);
+  const wanted = parseVersionSelector(request.params['version']!);
   const includesDeleted = flagOf(request, 'deleted');
   const find = (name: string): SchemaVersion | null =>
     findVersion(view, name, wanted, includesDeleted);
   const found = findInContexts(view, subject, find);
-  if (found !== null) return formatted(registry, request, found);
+  if (found !== null) return formatVersion(registry, request, found);
   if (!hasSubject(view, subject, includesDeleted)) throw subjectNotFound(subject);
   throw versionNotFound(wanted === 'latest' ? -1 : wanted);
 }
@@ -115,7 +115,7 @@ function getLatestWithMetadata(registry: RegistryPort, request: Request): object
   const pairs = keys.slice(0, values.length).map((key, at) => [key, values[at]!] as const);
   const includesDeleted = flagOf(request, 'deleted');
   const found = findByProperties(view, subject, new Map(pairs), includesDeleted);
-  if (found !== null) return versionJson(formatted(registry, request, found));
+  if (found !== null) return versionJson(formatVersion(registry, request, found));
   throw hasSubject(view, subject, includesDeleted)
     ? schemaNotFound(null)
     : subjectNotFound(subject);
@@ -133,7 +133,7 @@ function lookUp(registry: RegistryPort, request: Request): object {
   const found = findInContexts(view, registration.subject, (subject) => {
     return lookUpSchema(view, schemas, { ...registration, subject }, includesDeleted);
   });
-  if (found !== null) return versionJson(formatted(registry, request, found));
+  if (found !== null) return versionJson(formatVersion(registry, request, found));
   const { subject } = registration;
   throw hasSubject(view, subject, includesDeleted)
     ? schemaNotFound(null)
@@ -149,20 +149,20 @@ function getRegistered(registry: RegistryPort, request: Request): object | undef
   const found = findRegistered(registry.view, registry.schemas, registration);
   return found === null
     ? undefined
-    : registeredJson(registration.draft, formatted(registry, request, found));
+    : registeredJson(registration.draft, formatVersion(registry, request, found));
 }
 
 async function register(registry: RegistryPort, request: Request): Promise<object> {
   const registration = checkedRegistration(registry, request);
   const registered = await registry.submit({ kind: 'register', ...registration });
-  return registeredJson(registration.draft, formatted(registry, request, registered));
+  return registeredJson(registration.draft, formatVersion(registry, request, registered));
 }
 
 async function changeTags(registry: RegistryPort, request: Request): Promise<object> {
   const registered = await registry.submit({
     kind: 'tag',
     subject: aliasedSubject(registry.view, subjectOf(request)),
-    version: parseWantedVersion(request.params['version']!),
+    version: parseVersionSelector(request.params['version']!),
     request: readTagRequest(request.body),
   });
   return versionJson(registered);
@@ -179,7 +179,7 @@ function deleteVersion(registry: RegistryPort, request: Request): Promise<number
   return registry.submit({
     kind: 'deleteVersion',
     subject: aliasedSubject(registry.view, subjectOf(request)),
-    version: parseWantedVersion(request.params['version']!),
+    version: parseVersionSelector(request.params['version']!),
     isPermanent: flagOf(request, 'permanent'),
   });
 }

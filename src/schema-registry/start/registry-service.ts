@@ -3,7 +3,7 @@
  */
 import type { FastifyInstance } from 'fastify';
 import type { BrokerLogger } from '../../base/logger.ts';
-import { BrokerPasswords } from '../../client/broker-password-verifier.ts';
+import { BrokerPasswordVerifier } from '../../client/broker-password-verifier.ts';
 import type { CallerAccess } from '../../client/caller-authorization.ts';
 import type { ClientOptions } from '../../client/client.ts';
 import type { CorsSettings } from '../../http/cors.ts';
@@ -61,7 +61,7 @@ export async function openRegistryApp(
   };
   const authenticates = client.properties?.get('security.protocol')?.startsWith('SASL_') === true;
   const { callers = { client, authenticates }, authorizes = false } = options;
-  const passwords = callers.authenticates ? new BrokerPasswords(callers.client) : null;
+  const passwords = callers.authenticates ? new BrokerPasswordVerifier(callers.client) : null;
   const node = new RegistryNode({ ...options, address });
   const app = newRegistryApp(node, {
     ...options,

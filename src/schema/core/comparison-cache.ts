@@ -2,7 +2,7 @@
  * Memoizes the differences between pairs of types of two schemas. Types can be recursive, and can be reachable by so
  * many paths that comparing along every path would not finish.
  */
-export class ComparedPairs<Type, Difference> {
+export class ComparisonCache<Type, Difference> {
   private readonly found: Map<Type, Map<Type, readonly Difference[]>> = new Map();
   private count = 0;
 
@@ -11,7 +11,7 @@ export class ComparedPairs<Type, Difference> {
    * may call this method again for nested types. A pair that is still being compared counts as compatible, so that the
    * comparison of recursive types terminates.
    */
-  once(reader: Type, writer: Type, compare: () => readonly Difference[]): readonly Difference[] {
+  memoize(reader: Type, writer: Type, compare: () => readonly Difference[]): readonly Difference[] {
     let byWriter = this.found.get(reader);
     if (byWriter === undefined) {
       byWriter = new Map();

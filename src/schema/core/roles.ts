@@ -1,2 +1,2 @@
 /** The labels of the reader and writer schemas in compatibility messages. */
-export type Roles = { readonly reader: 'new' | 'old'; readonly writer: 'new' | 'old' };
+export type ReaderWriterLabels = { readonly reader: 'new' | 'old'; readonly writer: 'new' | 'old' };

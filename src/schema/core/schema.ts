@@ -16,7 +16,7 @@ import {
   parseProtobufSchema,
   serializeProtobufSchema,
 } from './protobuf/protobuf-schema.ts';
-import type { Roles } from './roles.ts';
+import type { ReaderWriterLabels } from './roles.ts';
 
 export {
   type CompatibilityPolicy,
@@ -40,8 +40,8 @@ export type CompatibilityLevel =
   | 'FULL_TRANSITIVE';
 
 const OTHER_TYPE = 'Incompatible because of different schema type';
-const NEW_READS_OLD: Roles = { reader: 'new', writer: 'old' };
-const OLD_READS_NEW: Roles = { reader: 'old', writer: 'new' };
+const NEW_READS_OLD: ReaderWriterLabels = { reader: 'new', writer: 'old' };
+const OLD_READS_NEW: ReaderWriterLabels = { reader: 'old', writer: 'new' };
 
 /**
  * Parses a schema.
@@ -55,7 +55,7 @@ export function parseSchema(
   references: readonly NamedSchema[],
   isStored = false,
 ): ParsedSchema {
-  return withinStack(() => {
+  return catchStackOverflow(() => {
     switch (type) {
       case 'AVRO':
         return parseAvroSchema(text, references, isStored);
@@ -71,7 +71,7 @@ export function parseSchema(
  * Calls `run` and returns its result. A stack overflow, which a long chain of nested types causes, is rethrown as an
  * `InvalidSchemaError`.
  */
-export function withinStack<Result>(run: () => Result): Result {
+export function catchStackOverflow<Result>(run: () => Result): Result {
   try {
     return run();
   } catch (error) {
@@ -124,7 +124,7 @@ export function checkCompatibility(
 function compare(
   reader: ParsedSchema,
   writer: ParsedSchema,
-  roles: Roles,
+  roles: ReaderWriterLabels,
   policy: CompatibilityPolicy,
 ): string[] {
   try {
@@ -144,7 +144,7 @@ function isStackOverflow(error: unknown): boolean {
 function compareParsed(
   reader: ParsedSchema,
   writer: ParsedSchema,
-  roles: Roles,
+  roles: ReaderWriterLabels,
   policy: CompatibilityPolicy,
 ): string[] {
   if (reader.type === 'AVRO' && writer.type === 'AVRO') {

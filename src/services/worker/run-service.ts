@@ -63,7 +63,7 @@ class ServiceThread {
       if (message.kind === 'return') call.resolve(message.value);
       else call.reject(new Error(message.message));
     } else if (message.kind === 'open') {
-      void this.app.make().then(
+      void this.app.open().then(
         () => this.post({ kind: 'opened', failure: null }),
         (error: Error) => this.post({ kind: 'opened', failure: error.message }),
       );
@@ -93,7 +93,7 @@ class ServiceThread {
     });
     let app: HttpApp;
     try {
-      app = this.app.made ?? (await this.app.make());
+      app = this.app.opened ?? (await this.app.open());
     } catch (error) {
       this.exchanges.delete(id);
       this.post({ kind: 'unopened', id, message: (error as Error).message });

@@ -9,7 +9,7 @@ import { META_PROPERTIES_FILE } from '../../broker/storage/meta-properties.ts';
 import type { ConfigSources, Environment } from '../../platform/config/config-sources.ts';
 import { configNameOf, propertiesFromEnvironment } from '../../platform/config/environment.ts';
 import { completeListeners, entriesOf } from './container-listeners.ts';
-import { isForeignVariable } from './non-config-variables.ts';
+import { isNonConfigVariable } from './non-config-variables.ts';
 
 export type ContainerInput = {
   readonly environment: Environment;
@@ -70,7 +70,7 @@ export function containerOptions(input: ContainerInput, files: ContainerFiles): 
   };
   const environment = Object.fromEntries(
     Object.entries(variables).filter(([name, value]) => {
-      return !SECRET_VARIABLES.has(name) && !isForeignVariable(name, value ?? '');
+      return !SECRET_VARIABLES.has(name) && !isNonConfigVariable(name, value ?? '');
     }),
   );
   const paths = input.configFile === undefined ? findMountedConfigs(files) : [input.configFile];

@@ -14,7 +14,7 @@ const OTHER_IMAGE_VARIABLES: readonly RegExp[] = [
 /** The variables that Kubernetes sets in every container for a Service named `kafka`. */
 const KUBERNETES_VARIABLE = /^KAFKA_(?:SERVICE_(?:HOST|PORT)|PORT_\d+_(?:TCP|UDP))(?:_|$)/;
 
-export function isForeignVariable(variable: string, value: string): boolean {
+export function isNonConfigVariable(variable: string, value: string): boolean {
   if (variable === 'KAFKA_PORT') return value.includes('://');
   return (
     KUBERNETES_VARIABLE.test(variable) || OTHER_IMAGE_VARIABLES.some((one) => one.test(variable))

@@ -4,7 +4,7 @@
  */
 import { once } from 'node:events';
 
-export type UnservedPort = { readonly port: number; readonly message: string };
+export type PlaceholderPort = { readonly port: number; readonly message: string };
 
 const NOT_IMPLEMENTED = 501;
 
@@ -12,7 +12,7 @@ const NOT_IMPLEMENTED = 501;
  * Returns the port on which older images ran ZooKeeper in the same container, if `zookeeper.connect` points to
  * localhost.
  */
-export function zookeeperPorts(connect: string | undefined): UnservedPort[] {
+export function zookeeperPorts(connect: string | undefined): PlaceholderPort[] {
   const [, port] = /^(?:localhost|127\.0\.0\.1):(\d+)/.exec(connect ?? '') ?? [];
   return port === undefined
     ? []
@@ -25,7 +25,7 @@ export function zookeeperPorts(connect: string | undefined): UnservedPort[] {
 }
 
 /** Opens a placeholder server, which does not keep the process alive. Rejects if the port is in use. */
-export async function openUnservedPort({ port, message }: UnservedPort): Promise<void> {
+export async function openPlaceholderPort({ port, message }: PlaceholderPort): Promise<void> {
   // Import `node:http` lazily, because few containers need a placeholder server.
   const { createServer } = await import('node:http');
   const server = createServer((_request, response) => {

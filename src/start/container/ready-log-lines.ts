@@ -1,6 +1,6 @@
 /** Returns the lines that Kafka images log when they are ready. Testcontainers modules and scripts wait for them. */
 
-export function kafkaLines(nodeId: number): readonly string[] {
+export function kafkaReadyLines(nodeId: number): readonly string[] {
   return [
     `[BrokerLifecycleManager id=${nodeId}] Transitioning from RECOVERY to RUNNING`,
     `[KafkaServer id=${nodeId}] started`,
@@ -8,7 +8,7 @@ export function kafkaLines(nodeId: number): readonly string[] {
   ];
 }
 
-export const REDPANDA_LINES: readonly string[] = [
+export const REDPANDA_READY_LINES: readonly string[] = [
   'Started Kafka API server',
   'Successfully started Redpanda!',
 ];

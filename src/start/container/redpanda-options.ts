@@ -5,7 +5,7 @@
 import { loadPackage } from '../../base/load-package.ts';
 import { UserError } from '../../base/user-error.ts';
 import { type HostAndPort, hostAndPortText, isAnyHost } from '../../protocol/config/endpoints.ts';
-import { ANY_HOST_REACHED_AT, type NodeOptions } from '../node-properties.ts';
+import { type NodeOptions, WILDCARD_ADVERTISED_HOST } from '../node-properties.ts';
 
 const CONFIG_FILE = '/etc/redpanda/redpanda.yaml';
 /** The file with the cluster properties that Redpanda reads at its first startup. */
@@ -39,7 +39,9 @@ export function redpandaOptions(
     flags.has('advertise-kafka-addr') || node['advertised_kafka_api'] !== undefined;
   const advertised = isAdvertised
     ? addressesOf('advertise-kafka-addr', flags, node['advertised_kafka_api'], 9092)
-    : listeners.map((one) => (isAnyHost(one.host) ? { ...one, host: ANY_HOST_REACHED_AT } : one));
+    : listeners.map((one) =>
+        isAnyHost(one.host) ? { ...one, host: WILDCARD_ADVERTISED_HOST } : one,
+      );
   const properties = new Map([
     ['node.id', String(flags.get('node-id') ?? node['node_id'] ?? 0)],
     ['log.dirs', String(node['data_directory'] ?? DATA_DIR)],

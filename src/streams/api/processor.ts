@@ -4,7 +4,7 @@ import { TopologyError } from '../core/errors.ts';
 import type { Header } from '../core/message.ts';
 import { keyValuePlan, type StoreIdentity, windowPlan } from '../core/stores/store-plan.ts';
 import { Options, requireName } from '../dsl/check-options.ts';
-import { Stored } from '../dsl/queryable-store.ts';
+import { QueryableStore } from '../dsl/queryable-store.ts';
 import { DEFAULT_KEY_CODEC, DEFAULT_VALUE_CODEC } from './json.ts';
 import type { Duration, StepOptions } from './options.ts';
 import type { Queryable, StoreReader } from './stores.ts';
@@ -121,7 +121,7 @@ export function keyValueStore<K, V>(
   codecs?: StoreCodecs<K, V>,
 ): StoreDefinition<K, V> {
   const options = new Options('keyValueStore()', codecs, ['key', 'value']);
-  return Stored.writable(keyValuePlan(identityOf(options, name)));
+  return QueryableStore.writable(keyValuePlan(identityOf(options, name)));
 }
 
 /**
@@ -142,5 +142,5 @@ export function windowStore<K, V>(
   if (retentionMs < sizeMs) {
     throw new TopologyError(`the retention of store "${name}" is shorter than its windows`);
   }
-  return Stored.writable(windowPlan(identityOf(options, name), sizeMs, retentionMs));
+  return QueryableStore.writable(windowPlan(identityOf(options, name), sizeMs, retentionMs));
 }

@@ -2,20 +2,25 @@
 import { TopologyError } from '../core/errors.ts';
 import type { StorePlan } from '../core/stores/store-plan.ts';
 
-export class Stored {
+export class QueryableStore {
   readonly findStore: () => StorePlan | null;
 
   constructor(findStore: () => StorePlan | null) {
     this.findStore = findStore;
   }
 
-  static writable(plan: StorePlan): Stored & { readonly name: string; readonly isWritable: true } {
-    return Object.assign(new Stored(() => plan), { name: plan.name, isWritable: true as const });
+  static writable(
+    plan: StorePlan,
+  ): QueryableStore & { readonly name: string; readonly isWritable: true } {
+    return Object.assign(new QueryableStore(() => plan), {
+      name: plan.name,
+      isWritable: true as const,
+    });
   }
 }
 
 export function requireStore(subject: string, target: unknown): StorePlan {
-  if (!(target instanceof Stored)) {
+  if (!(target instanceof QueryableStore)) {
     throw new TopologyError(`${subject} expects a table, a global table or a store definition`);
   }
   const plan = target.findStore();

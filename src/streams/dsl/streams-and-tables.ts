@@ -19,7 +19,7 @@ import {
   addSink,
   addSplit,
   addStreamStep,
-  type Changes,
+  type ChangedParts,
 } from '../core/plan/stream-steps.ts';
 import { addForeignKeyJoin, addTableJoin } from '../core/plan/table-join-steps.ts';
 import {
@@ -34,7 +34,7 @@ import type { StorePlan } from '../core/stores/store-plan.ts';
 import { GroupedStreamDsl, GroupedTableDsl } from './aggregations.ts';
 import { invalid, Options, syncCallback } from './check-options.ts';
 import { type AnyProcessor, processOperator } from './process.ts';
-import { requireStore, Stored } from './queryable-store.ts';
+import { QueryableStore, requireStore } from './queryable-store.ts';
 import {
   ASYNC_OPTIONS,
   asyncStep,
@@ -232,7 +232,7 @@ export class StreamDsl {
   private step(
     method: string,
     kind: string,
-    changes: Changes,
+    changes: ChangedParts,
     callback: unknown,
     operator: Operator,
     settings: unknown,
@@ -256,7 +256,7 @@ export class StreamDsl {
   private processStep(
     subject: string,
     kind: string,
-    changes: Changes,
+    changes: ChangedParts,
     processor: AnyProcessor,
     settings: unknown,
   ): StreamDsl {
@@ -338,7 +338,7 @@ function joinStream(
   throw invalid(`the first argument of ${subject}`, expected, other);
 }
 
-export class TableDsl extends Stored {
+export class TableDsl extends QueryableStore {
   readonly plan: TablePlan;
 
   constructor(plan: TablePlan) {
@@ -429,7 +429,7 @@ export class TableDsl extends Stored {
   }
 }
 
-export class GlobalTableDsl extends Stored {
+export class GlobalTableDsl extends QueryableStore {
   readonly isGlobal = true;
   readonly graph: Graph;
   readonly plan: GlobalTablePlan;

@@ -21,10 +21,10 @@ import {
 import {
   mergeRows,
   queryStores,
-  type Read,
   readEntries,
   readValue,
   readWindows,
+  type StoreRead,
 } from './store-reader.ts';
 
 /**
@@ -35,7 +35,7 @@ const UNLIMITED_ROWS_MAX = 10_000;
 const RETRY_MS = 50;
 
 /** Runs a query against this instance's stores. As in Java, the result includes writes that are not committed yet. */
-export function answerLocally(
+export function queryLocally(
   instance: Instance,
   { store, tasks, query, limit }: QueryRequest,
 ): Row[] {
@@ -74,7 +74,7 @@ export class QueryRouter {
       : this.layout.tasks.filter((it) => it.subtopology.stores.includes(plan)).map((it) => it.id);
     if (tasks.length === 0)
       throw new TopologyError(`the application does not use store "${plan.name}"`);
-    const run = async <Result>({ query, limit, result }: Read<Result>): Promise<Result> => {
+    const run = async <Result>({ query, limit, result }: StoreRead<Result>): Promise<Result> => {
       if (limit > ROWS_MAX && limit !== Infinity)
         throw new StreamsError(`the option "limit" is at most ${ROWS_MAX}`);
       const request = {
@@ -141,7 +141,7 @@ export class QueryRouter {
         `task ${unassigned} is moving, or runs on an instance without the option "queries"`,
       );
     }
-    const local = answerLocally(this.instance, {
+    const local = queryLocally(this.instance, {
       ...request,
       tasks: request.tasks.filter(isLocal),
     });
@@ -153,7 +153,11 @@ export class QueryRouter {
           `task ${tasks[0]} runs on another instance: start all instances with the option "queries"`,
         );
       }
-      return this.transport.ask(endpoint, { ...request, tasks }, Math.max(1, deadlineMs - nowMs()));
+      return this.transport.sendQuery(
+        endpoint,
+        { ...request, tasks },
+        Math.max(1, deadlineMs - nowMs()),
+      );
     });
     return mergeRows([local, ...(await Promise.all(others))], request.limit);
   }

@@ -64,7 +64,7 @@ export class QueryTransport {
     return { host, port: (this.server.address() as AddressInfo).port };
   }
 
-  async ask(endpoint: Endpoint, query: QueryRequest, timeoutMs: number): Promise<Row[]> {
+  async sendQuery(endpoint: Endpoint, query: QueryRequest, timeoutMs: number): Promise<Row[]> {
     const peer = `the instance at ${endpoint.host}:${endpoint.port}`;
     let status: number | undefined;
     let body: string;

@@ -8,7 +8,7 @@ import type { StorePlan } from '../core/stores/store-plan.ts';
 import { Options } from '../dsl/check-options.ts';
 
 /** A query, and how its rows become the result. */
-export type Read<Result> = {
+export type StoreRead<Result> = {
   readonly query: StoreQuery;
   readonly limit: number;
   readonly result: (rows: readonly Row[]) => Result;
@@ -45,7 +45,7 @@ export function requireWindow(plan: StorePlan, key: unknown): Windowed<unknown> 
   );
 }
 
-export function readValue(plan: StorePlan, key: unknown, settings: unknown): Read<unknown> {
+export function readValue(plan: StorePlan, key: unknown, settings: unknown): StoreRead<unknown> {
   const known = plan.kind === 'versioned' ? ['asOf'] : [];
   const asOfMs = new Options(`get() of store "${plan.name}"`, settings, known).integer('asOf', 0);
   const decode = (row: Row | undefined): unknown => row && decodeBytes(plan.valueCodec, row.value);
@@ -69,7 +69,7 @@ export function readEntries(
   plan: StorePlan,
   range: unknown,
   limitMax: number = Infinity,
-): Read<Entries> {
+): StoreRead<Entries> {
   const options = new Options('entries()', range, ['from', 'to', 'limit']);
   const bound = (name: string): string | undefined =>
     options.read(name, (_, key) => encodeKey(plan, key));
@@ -80,7 +80,7 @@ export function readEntries(
   };
 }
 
-export function readWindows(plan: StorePlan, key: unknown, range: unknown): Read<Entries> {
+export function readWindows(plan: StorePlan, key: unknown, range: unknown): StoreRead<Entries> {
   if (!hasWindows(plan)) throw new StreamsError(`store "${plan.name}" has no windows`);
   const options = new Options('windows()', range, ['from', 'to']);
   const time = (name: string): number | undefined => options.integer(name, Number.MIN_SAFE_INTEGER);
@@ -117,7 +117,7 @@ export function localReader(
   plan: StorePlan,
   stores: () => readonly Store[],
 ): StoreReader<unknown, unknown> {
-  const run = <Result>({ query, limit, result }: Read<Result>): Result =>
+  const run = <Result>({ query, limit, result }: StoreRead<Result>): Result =>
     result(queryStores(stores(), query, limit));
   return {
     get: (key, options) => run(readValue(plan, key, options)),

@@ -50,16 +50,16 @@ export async function openRegistryCodec(
     const client = new RegistryClient({ ...address, loginHint: 'put user:password@ into the url' });
     const path = `/subjects/${encodeURIComponent(subject)}/versions`;
     const chosen = await (schema === undefined
-      ? client.ask('GET', `${path}/${version ?? 'latest'}`)
-      : client.ask('POST', path, { schema, schemaType }));
+      ? client.request('GET', `${path}/${version ?? 'latest'}`)
+      : client.request('POST', path, { schema, schemaType }));
     const { id } = chosen as { id: number };
     const own = openSchema(await client.load(`/schemas/ids/${id}`), message ?? null);
     if (message !== undefined && own.type !== 'PROTOBUF')
       throw new Error('only a Protobuf schema has messages');
     const schemas = new Schemas(client, id, own);
-    for (const each of (await client.ask('GET', `${path}?deleted=true`)) as number[]) {
+    for (const each of (await client.request('GET', `${path}?deleted=true`)) as number[]) {
       await schemas.load(
-        ((await client.ask('GET', `${path}/${each}?deleted=true`)) as { id: number }).id,
+        ((await client.request('GET', `${path}/${each}?deleted=true`)) as { id: number }).id,
       );
     }
     return schemas.codec();

@@ -38,7 +38,7 @@ export type Replica = {
   restoredCount: number;
 };
 
-type Followed = { readonly replica: Replica; readonly changelog: Changelog };
+type FollowedChangelog = { readonly replica: Replica; readonly changelog: Changelog };
 
 /**
  * A replica's restored writes are committed to the state engine once they exceed this size. That is safe at any time,
@@ -58,7 +58,7 @@ export function lagOf({ changelogs }: Replica): number {
 
 export class ChangelogReader extends PollLoop {
   restoredCount = 0;
-  private readonly followedByName: Map<string, Followed> = new Map();
+  private readonly followedByName: Map<string, FollowedChangelog> = new Map();
 
   follow(replica: Replica): void {
     for (const changelog of replica.changelogs)
@@ -108,7 +108,7 @@ export class ChangelogReader extends PollLoop {
     this.followedByName.get(topicPartitionKey(error.position))?.replica.onInvalid(error.message);
   }
 
-  private apply(followed: Followed, batch: FetchedBatch): void {
+  private apply(followed: FollowedChangelog, batch: FetchedBatch): void {
     const { replica, changelog } = followed;
     for (const record of recordsOf(batch)) {
       changelog.apply(record);
@@ -128,7 +128,7 @@ export class ChangelogReader extends PollLoop {
   }
 }
 
-function advance({ replica, changelog }: Followed, offset: number): void {
+function advance({ replica, changelog }: FollowedChangelog, offset: number): void {
   changelog.nextOffset = offset;
   replica.state.checkpoints.set(topicPartitionKey(changelog), {
     offset,

@@ -23,7 +23,10 @@ import {
 import type { Settings } from './settings.ts';
 
 /** The user data of a subscription, as JSON. */
-type Report = LocalTasks & { readonly fingerprint: string; readonly endpoint: Endpoint | null };
+type SubscriptionInfo = LocalTasks & {
+  readonly fingerprint: string;
+  readonly endpoint: Endpoint | null;
+};
 
 /** The user data of an assignment, as JSON. */
 type Assignment = InstanceAssignment & {
@@ -58,7 +61,7 @@ export class ClassicMembership implements Membership {
     this.fingerprint = md5(
       layout.tasks.map((it) => `${it.id}:${it.inputTopics.toSorted()};`),
     ).toString('hex');
-    const report = (): Report => ({
+    const report = (): SubscriptionInfo => ({
       ...events.localTasks(),
       fingerprint: this.fingerprint,
       endpoint: this.endpoint,
@@ -121,7 +124,7 @@ export class ClassicMembership implements Membership {
   private assign(members: readonly MemberSubscription[]): GroupAssignment {
     const { fingerprint, layout } = this;
     const compatible = members.flatMap(({ memberId: id, owned, userData }) => {
-      const report = parse<Report>(userData);
+      const report = parse<SubscriptionInfo>(userData);
       if (report?.fingerprint !== fingerprint) return [];
       const names = new Set(owned.map(topicPartitionKey));
       const tasks = layout.tasks.filter((task) =>

@@ -24,7 +24,7 @@ import { Signal, SLICE_MS, yieldToEventLoop } from './signal.ts';
 import { StreamsMembership } from './streams-membership.ts';
 import { type RunningTask, TaskSet } from './task-set.ts';
 import { TopicMonitor } from './topic-monitor.ts';
-import { Warnings } from './warnings.ts';
+import { RateLimitedWarnings } from './warnings.ts';
 
 export type Counters = Record<
   'processed' | 'produced' | 'commits' | 'commitMs' | 'rebalances' | 'recoveries',
@@ -32,7 +32,7 @@ export type Counters = Record<
 > & { readonly droppedByReason: Map<string, number> };
 
 /** The number of records that a task processes before the next task has its turn. */
-const TURN_RECORDS = 100;
+const RECORDS_PER_TASK_SLICE = 100;
 /**
  * The longest time that the main loop sleeps when it has no work. It bounds how late the loop notices that
  * `maxTaskIdle` has elapsed.
@@ -72,7 +72,7 @@ export class Instance {
    */
   private readonly clients: Record<'main' | 'group' | 'restore', Client>;
   private readonly newCommitter: () => Committer;
-  private readonly warnings: Warnings;
+  private readonly warnings: RateLimitedWarnings;
   private readonly signal: Signal = new Signal();
   private committer: Committer | null = null;
   private failure: { readonly error: unknown } | null = null;
@@ -92,7 +92,7 @@ export class Instance {
     const groupId = topology.applicationId;
     this.settings = settings;
     this.cacheLimit = new CacheLimit(settings.asyncStepsMs);
-    this.warnings = new Warnings(settings.logger);
+    this.warnings = new RateLimitedWarnings(settings.logger);
     this.clients = {
       main: client,
       group: new Client(settings.client),
@@ -194,7 +194,7 @@ export class Instance {
     ) {
       await this.commit(isOverBudget || nowMs() >= this.dueMs.checkpoint);
     }
-    if (this.committer.producer.isFull) await this.committer.producer.waitForRoom();
+    if (this.committer.producer.isFull) await this.committer.producer.waitForBufferSpace();
     await (hasMore ? yieldToEventLoop() : this.signal.wait(this.idleMs(running)));
   }
 
@@ -214,7 +214,7 @@ export class Instance {
     for (let hasProgressed = true; hasProgressed; ) {
       hasProgressed = false;
       for (const it of running) {
-        const count = it.task.process(wallMs(), TURN_RECORDS);
+        const count = it.task.process(wallMs(), RECORDS_PER_TASK_SLICE);
         this.collect(it);
         if (count === 0) continue;
         hasProgressed = true;

@@ -17,7 +17,7 @@ import type { Engine } from '../core/stores/engine.ts';
 import { MemoryEngine } from '../core/stores/memory-engine.ts';
 import { Options } from '../dsl/check-options.ts';
 import { requireStore } from '../dsl/queryable-store.ts';
-import { answerLocally, QueryRouter } from '../queries/query-router.ts';
+import { QueryRouter, queryLocally } from '../queries/query-router.ts';
 import { QueryTransport } from '../queries/query-transport.ts';
 import { Instance } from './instance.ts';
 import { LmdbEngine } from './lmdb-engine.ts';
@@ -76,7 +76,7 @@ async function assemble(
     instance.fail(new StreamsError(`another process has taken over ${stateDir}`)),
   );
   const transport = queries
-    ? new QueryTransport(queries, (request) => answerLocally(instance, request))
+    ? new QueryTransport(queries, (request) => queryLocally(instance, request))
     : null;
   cleanups.push(() => transport?.close());
   instance.membership.endpoint = (await transport?.listen()) ?? null;

@@ -25,17 +25,17 @@ const FATAL_STATUSES: readonly number[] = [
   StreamsStatus.SHUTDOWN_APPLICATION,
 ];
 
-const UNSUPPORTED_ADVICE = 'If the cluster has no streams groups, omit the option "groupProtocol".';
+const UNSUPPORTED_HINT = 'If the cluster has no streams groups, omit the option "groupProtocol".';
 
-const ADVICE_BY_JOIN_ERROR: ReadonlyMap<number | null, string> = new Map([
+const HINT_BY_JOIN_ERROR: ReadonlyMap<number | null, string> = new Map([
   [ErrorCode.GROUP_ID_NOT_FOUND, 'Stop the members that use another group protocol first.'],
   [
     ErrorCode.INVALID_REQUEST,
     'If the topology has changed, stop all instances, and start one once with the classic group protocol. That ' +
       'removes the stored topology and keeps the offsets.',
   ],
-  [ErrorCode.UNSUPPORTED_VERSION, UNSUPPORTED_ADVICE],
-  [null, UNSUPPORTED_ADVICE],
+  [ErrorCode.UNSUPPORTED_VERSION, UNSUPPORTED_HINT],
+  [null, UNSUPPORTED_HINT],
 ]);
 
 export class StreamsMembership implements Membership {
@@ -74,7 +74,7 @@ export class StreamsMembership implements Membership {
       await this.member.join();
     } catch (cause) {
       if (!(cause instanceof KafkaError) || cause.retriable) throw cause;
-      const advice = ADVICE_BY_JOIN_ERROR.get(cause.code);
+      const advice = HINT_BY_JOIN_ERROR.get(cause.code);
       throw advice
         ? new StreamsError(`${cause.message.replace(/\.$/, '')}. ${advice}`, { cause })
         : cause;

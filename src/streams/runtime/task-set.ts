@@ -49,7 +49,7 @@ export type HostedTask = {
   startOffsets: ReadonlyMap<string, CommittedOffset>;
 };
 
-export type TaskSetParts = {
+export type TaskSetDependencies = {
   readonly topology: Topology;
   readonly layout: Layout;
   readonly settings: Settings;
@@ -65,11 +65,11 @@ const ACCEPTABLE_LAG = 10_000;
 
 export class TaskSet {
   readonly hostedById: Map<string, HostedTask> = new Map();
-  private readonly parts: TaskSetParts;
+  private readonly parts: TaskSetDependencies;
   /** When the state of each task that is no longer assigned was last in use. */
   private readonly unusedSinceMs: Map<string, number> = new Map();
 
-  constructor(parts: TaskSetParts) {
+  constructor(parts: TaskSetDependencies) {
     this.parts = parts;
     if (parts.topology.globalTables.length > 0) this.add(GLOBAL_TASK_ID, 'global');
   }

@@ -30,7 +30,7 @@ export async function prepareTopics(
       counts.set(name, await findTopic(client, name, outputTopics.includes(name)));
   }
   if (!settings.ignoresUnusedChangelogs)
-    await refuseUnusedChangelogs(admin, topology, [...counts.keys()]);
+    await rejectUnusedChangelogs(admin, topology, [...counts.keys()]);
   const own = [...inputTopics, ...outputTopics].map((name) => [name, counts.get(name)!] as const);
   const layout = planLayout(topology, new Map(own));
 
@@ -100,7 +100,7 @@ async function awaitCreated(client: Client, name: string): Promise<number> {
  * Throws if the application has a changelog topic that the topology does not use. A store that was renamed would
  * otherwise start empty, without any sign that its state was left behind.
  */
-async function refuseUnusedChangelogs(
+async function rejectUnusedChangelogs(
   admin: Admin,
   topology: Topology,
   topics: string[],

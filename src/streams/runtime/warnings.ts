@@ -5,7 +5,7 @@ const PERIOD_MS = 10_000;
 const WARNINGS_PER_PERIOD_MAX = 20;
 
 /** Logs a limited number of warnings, so that a topic full of bad records or an outage cannot flood the log. */
-export class Warnings {
+export class RateLimitedWarnings {
   private readonly logger: Logger;
   private readonly logged: Set<string> = new Set();
   private periodEndMs = 0;

@@ -23,7 +23,7 @@ import { AsyncCalls } from '../runtime/async-calls.ts';
 import { prepareCodecs } from '../runtime/prepare-codecs.ts';
 import { MemoryTopics, type StoredRecord } from './memory-topics.ts';
 
-type Hosted = { readonly task: Task; readonly calls: AsyncCalls };
+type HostedTask = { readonly task: Task; readonly calls: AsyncCalls };
 
 const PARTITIONS_MAX = 10_000;
 /** The maximum number of records that one input may cause. It stops a topology that feeds its own input endlessly. */
@@ -37,7 +37,7 @@ export class Driver {
   private readonly hasCache: boolean;
   private readonly topics: MemoryTopics;
   private readonly offsetsByTask: Map<string, ReadonlyMap<string, CommittedOffset>> = new Map();
-  private hosted: Hosted[] = [];
+  private hosted: HostedTask[] = [];
   private globals!: TaskState;
   /**
    * The promise of the most recent driver call. Calls are chained on it, so they run in order and none runs after a
@@ -169,7 +169,7 @@ export class Driver {
     });
   }
 
-  private host(spec: TaskSpec, state: TaskState): Hosted {
+  private host(spec: TaskSpec, state: TaskState): HostedTask {
     const settings = {
       onError: this.topology.graph.options.onError,
       partitionCounts: this.layout.partitionCounts,
@@ -222,8 +222,8 @@ export class Driver {
     );
   }
 
-  private nextTask(): Hosted | undefined {
-    let next: Hosted | undefined;
+  private nextTask(): HostedTask | undefined {
+    let next: HostedTask | undefined;
     let oldestMs = Infinity;
     for (const hosted of this.hosted) {
       const timestamp = hosted.task.nextTimestamp() ?? Infinity;
@@ -257,7 +257,7 @@ export class Driver {
    * Produces a task's output records, collects its skipped errors and starts its async calls. Returns true if it had
    * output records.
    */
-  private collect({ task, calls }: Hosted): boolean {
+  private collect({ task, calls }: HostedTask): boolean {
     const records = task.state.outbox.splice(0);
     for (const record of records) this.produce(record, task.partition);
     this.skipped.push(...task.skipped.splice(0));

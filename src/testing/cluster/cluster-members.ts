@@ -1,7 +1,7 @@
 /** Manages the brokers of a test cluster as a unit: they share one clock, and restore a snapshot together. */
-import type { Standstill } from '../../base/data-age.ts';
+import type { SnapshotPeriod } from '../../base/data-age.ts';
 import type { Transport } from '../../broker/connections/transport.ts';
-import type { RememberedByClients } from '../../broker/core/controller/bump-after-restore.ts';
+import type { StateSeenByClients } from '../../broker/core/controller/bump-after-restore.ts';
 import type { BrokerProcess, BrokerProcessOptions } from '../../broker/runtime/broker-process.ts';
 import { MemoryDisk } from '../../broker/runtime/disk/memory-disk.ts';
 import type { FaultPort } from '../../broker/server/fault-port.ts';
@@ -10,11 +10,11 @@ import type { ClusterBroker } from '../../start/cluster-options.ts';
 import type { TestFaults } from '../faults/faults.ts';
 import { MemorySnapshot, onlyLogDir } from '../snapshot.ts';
 import type { Snapshot } from '../snapshot-type.ts';
-import { rememberedOf, TestProcess } from '../test-process.ts';
+import { stateSeenByClientsOf, TestProcess } from '../test-process.ts';
 import { followClock, untilIdle } from '../time/follow-clock.ts';
 import { TestClock } from '../time/test-clock.ts';
-import type { Timed } from '../time/time.ts';
-import { type Look, waitFor } from '../wait.ts';
+import type { ClockTarget } from '../time/time.ts';
+import { type PollResult, waitFor } from '../wait.ts';
 import { ClusterSnapshot, findClusterSnapshot } from './cluster-snapshot.ts';
 import { hasMajority } from './majority.ts';
 import { TestNetwork } from './network.ts';
@@ -78,7 +78,7 @@ class MemberProcess extends TestProcess {
   }
 }
 
-export class ClusterMembers implements Timed {
+export class ClusterMembers implements ClockTarget {
   readonly clock: TestClock = new TestClock();
   readonly network: TestNetwork = new TestNetwork();
   private readonly faults: TestFaults;
@@ -91,14 +91,14 @@ export class ClusterMembers implements Timed {
    * The time ranges between taking a snapshot and restoring it, which do not count towards retention. Every new broker
    * process receives them.
    */
-  private standstills: readonly Standstill[] = [];
+  private standstills: readonly SnapshotPeriod[] = [];
   private hasStopped: boolean = false;
 
   /** Creates the manager. `first` is the snapshot that the cluster starts from, or null for an empty cluster. */
   constructor(faults: TestFaults, first: ClusterSnapshot | null) {
     this.faults = faults;
     this.first = first;
-    if (first !== null) this.standstills = first.of(1).standstillsUntil(this.clock.nowMs());
+    if (first !== null) this.standstills = first.of(1).pausesUntil(this.clock.nowMs());
   }
 
   newProcess(options: BrokerProcessOptions): BrokerProcess {
@@ -132,7 +132,7 @@ export class ClusterMembers implements Timed {
   }
 
   /** Returns this object. Throws if the cluster has stopped permanently. */
-  present(): this {
+  requireNotStopped(): this {
     this.checkNotStopped();
     return this;
   }
@@ -203,7 +203,7 @@ export class ClusterMembers implements Timed {
     const remembered = this.remembered();
     await Promise.all(running.map((broker) => broker.kill()));
     for (const change of changes) change();
-    this.standstills = snapshot.of(1).standstillsUntil(this.clock.nowMs());
+    this.standstills = snapshot.of(1).pausesUntil(this.clock.nowMs());
     this.network.heal();
     await Promise.all(running.map((broker) => broker.restart()));
     await this.untilOwnAddresses();
@@ -216,7 +216,7 @@ export class ClusterMembers implements Timed {
    */
   private untilOwnAddresses(): Promise<void> {
     return waitFor('the brokers to register their new addresses', RESTORE_TIMEOUT_MS, async () => {
-      return lookForAddresses(this.running(), [...this.lives.values()]);
+      return pollAddresses(this.running(), [...this.lives.values()]);
     });
   }
 
@@ -239,8 +239,8 @@ export class ClusterMembers implements Timed {
     });
   }
 
-  private remembered(): RememberedByClients {
-    const all = this.running().map((life) => rememberedOf(life.broker!));
+  private remembered(): StateSeenByClients {
+    const all = this.running().map((life) => stateSeenByClientsOf(life.broker!));
     return {
       leaderEpoch: Math.max(-1, ...all.map(({ leaderEpoch }) => leaderEpoch)),
       nextProducerId: Math.max(0, ...all.map(({ nextProducerId }) => nextProducerId)),
@@ -251,16 +251,16 @@ export class ClusterMembers implements Timed {
    * Makes connected clients start over after a restore: raises leader epochs and producer ids above those in
    * `remembered`, and discards producer state and group members. It runs before any client is served.
    */
-  private async forgetClients(remembered: RememberedByClients): Promise<void> {
+  private async forgetClients(remembered: StateSeenByClients): Promise<void> {
     const running = this.running();
     if (running.length === 0) return;
     const controller = await waitFor('an active controller', RESTORE_TIMEOUT_MS, async () => {
       const found = running.find(({ broker }) => broker!.controller.isActive);
       return found === undefined ? { instead: 'no controller is active' } : { found };
     });
-    await controller.goAbove(remembered);
+    await controller.advanceEpochsAndIds(remembered);
     await waitFor('all replicas to be in sync', RESTORE_TIMEOUT_MS, async () =>
-      lookForSync(running),
+      pollInSync(running),
     );
     for (const life of running) {
       life.broker!.intervene({ kind: 'forgetProducers' });
@@ -273,10 +273,10 @@ export class ClusterMembers implements Timed {
  * Polls once whether every running broker's metadata has the current ports of the other brokers. Fenced brokers are
  * skipped, because clients never see them.
  */
-function lookForAddresses(
+function pollAddresses(
   running: readonly MemberProcess[],
   all: readonly MemberProcess[],
-): Look<void> {
+): PollResult<void> {
   for (const { nodeId, broker } of running) {
     for (const other of all) {
       const registered = broker!.image.brokers.get(other.nodeId);
@@ -292,7 +292,7 @@ function lookForAddresses(
 }
 
 /** Checks that all brokers have the same metadata offset, and that every replica on a running broker is in the ISR. */
-function lookForSync(running: readonly MemberProcess[]): Look<void> {
+function pollInSync(running: readonly MemberProcess[]): PollResult<void> {
   const nodeIds = running.map(({ nodeId }) => nodeId);
   const images = running.map(({ broker }) => broker!.image);
   const offsets = images.map(({ metadataOffset }) => metadataOffset);

@@ -1,6 +1,6 @@
 /** Assembles a test cluster, for `startTestCluster` and for `odradek start --brokers 3 --testing`. */
 import { Client } from '../../client/client.ts';
-import { holdProcess } from '../../platform/process/keep-process-alive.ts';
+import { keepProcessAlive } from '../../platform/process/keep-process-alive.ts';
 import { LazyPinoLogger } from '../../platform/process/pino-logger.ts';
 import type { Embedding } from '../../services/embedded-service.ts';
 import type { StartClusterOptions } from '../../start/cluster-options.ts';
@@ -10,7 +10,7 @@ import { CLIENT_ID } from '../client-id.ts';
 import { OptionalConnect } from '../connect/optional-connect.ts';
 import { TestFaults } from '../faults/faults.ts';
 import type { RequestFilter, SentRequest } from '../faults/types.ts';
-import { insightIn } from '../groups/group-inspector.ts';
+import { localGroupInspector } from '../groups/group-inspector.ts';
 import type { Snapshot } from '../snapshot-type.ts';
 import { testTime } from '../time/time.ts';
 import { topicAccess } from '../topics/topic-access.ts';
@@ -75,19 +75,19 @@ export async function launchTestCluster<Values extends TopicValues>(
     ...topicAccess<Values>(
       context,
       timeoutMs,
-      insightIn(() => members.running(), faults.positions),
+      localGroupInspector(() => members.running(), faults.positions),
     ),
-    faults: faults.whileServing(() => members.present()),
+    faults: faults.whileServing(() => members.requireNotStopped()),
     requests: (filter?: RequestFilter): SentRequest[] => faults.requests(filter),
     partition: (...sides: readonly (readonly number[])[]) =>
       partitionNetwork(members, client, sides),
     heal: () => members.network.heal(),
-    time: testTime(members.clock, () => members.present()),
+    time: testTime(members.clock, () => members.requireNotStopped()),
     connectUrl: connect.url,
     connector: (name: string) => connect.connector(name, timeoutMs),
-    snapshot: () => connect.whileStopped(() => holdProcess(members.snapshot())),
+    snapshot: () => connect.whileStopped(() => keepProcessAlive(members.snapshot())),
     restore: (earlier: Snapshot) =>
-      connect.whileStopped(() => holdProcess(members.restore(earlier))),
+      connect.whileStopped(() => keepProcessAlive(members.restore(earlier))),
     moveLeader: leaderMover(client, timeoutMs),
     stop,
     [Symbol.asyncDispose]: stop,
@@ -100,10 +100,10 @@ function partitionNetwork(
   client: Client,
   sides: readonly (readonly number[])[],
 ): void {
-  members.present().network.partition(sides);
+  members.requireNotStopped().network.partition(sides);
   // Point the helpers' client at the largest side of a network partition: an isolated broker has stale metadata.
   const preferred = members.preferredServer();
-  if (preferred !== null) client.askFirst(preferred);
+  if (preferred !== null) client.preferBroker(preferred);
 }
 
 function leaderMover(client: Client, defaultTimeoutMs: number): TestCluster['moveLeader'] {

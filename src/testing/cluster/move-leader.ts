@@ -6,8 +6,8 @@ import { noPartitionText } from '../../client/partition-offsets.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { MetadataResponseTopic } from '../../protocol/generated/metadata.ts';
 import type { Deadline } from '../deadline.ts';
-import { despiteOutages } from '../tolerate-outages.ts';
-import { type Look, waitFor } from '../wait.ts';
+import { tolerateOutages } from '../tolerate-outages.ts';
+import { type PollResult, waitFor } from '../wait.ts';
 
 export async function moveLeader(
   client: Client,
@@ -19,7 +19,7 @@ export async function moveLeader(
   const admin = new Admin(client);
   let isReassigned = false;
   // Every step is part of the poll, because any of them can fail while the cluster elects a new controller.
-  const look = async (deadline: Deadline): Promise<Look<void>> => {
+  const look = async (deadline: Deadline): Promise<PollResult<void>> => {
     const [described] = await client.lookUpTopics([topic]);
     const { leaderId, replicaNodes, isrNodes } = partitionOf(described!, partition);
     if (leaderId === nodeId || deadline.isAbandoned) return { found: undefined };
@@ -36,7 +36,7 @@ export async function moveLeader(
   await waitFor(
     `broker ${nodeId} to lead ${topic}-${partition}`,
     timeoutMs,
-    despiteOutages(client, look),
+    tolerateOutages(client, look),
   );
 }
 

@@ -1,7 +1,7 @@
 /** The helpers of `kafka.connector(name)`, which use Connect's REST API. */
 
 import type { EmbeddedConnect } from '../../connect/start/embedded-connect.ts';
-import { ask } from '../../http/http-request.ts';
+import { sendHttpRequest } from '../../http/http-request.ts';
 import { checkOptions } from '../../start/option-validation.ts';
 import {
   SEED_TIMEOUT_MS,
@@ -95,7 +95,7 @@ async function request<Body>(
     ...(credentials && { authorization: `Basic ${credentials}` }),
   };
   const body = json === undefined ? null : Buffer.from(JSON.stringify(json));
-  const response = await ask(new URL(`${url}${path}`), { method, headers, body, ca });
+  const response = await sendHttpRequest(new URL(`${url}${path}`), { method, headers, body, ca });
   if (response.status === NOT_FOUND || response.body.length === 0) return null;
   const parsed = JSON.parse(response.body.toString());
   if (response.status >= 400) throw new Error(`${method} ${path} failed: ${parsed.message}`);

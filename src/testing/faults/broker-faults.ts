@@ -2,29 +2,29 @@
  * Fault injection for one broker (its `FaultPort`). It finds the fault that matches a request, plans the change to the
  * response, and applies that change. At most one fault applies to a request: the oldest that matches.
  */
-import { withOtherBytes } from '../../base/map-buffers.ts';
+import { mapBuffers } from '../../base/map-buffers.ts';
 import type { ReplySlot } from '../../broker/connections/connection.ts';
-import type { Answer } from '../../broker/node/response-queue.ts';
+import type { QueuedResponse } from '../../broker/node/response-queue.ts';
 import type { FaultPort, ResponseDelivery, TakenRequest } from '../../broker/server/fault-port.ts';
 import { ApiKey } from '../../protocol/api-keys.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { PositionTracker, ResponseListener } from '../groups/position-tracker.ts';
-import { editAnswer, emptyMessage, mergeAnswers, splitRequest } from './error-response.ts';
+import { editResponse, emptyMessage, mergeResponses, splitRequest } from './error-response.ts';
 import { shapesOf } from './fault-options.ts';
-import type { FaultRule, VersionPlace } from './fault-rule.ts';
-import type { KeptRequest, SentRequests } from './request-log.ts';
+import type { FaultRule, VersionErrorLocation } from './fault-rule.ts';
+import type { LoggedRequest, RequestLog } from './request-log.ts';
 import {
   type Fields,
   isSelected,
-  type Subject,
-  subjectOf,
+  type ResourceIds,
+  resourceIdsOf,
   type TopicNames,
 } from './resource-ids.ts';
 
 /** Applies a fault to a response. Returns null if the response contains nothing that the fault selects. */
-type Change = (answer: Answer) => ResponseDelivery | null;
+type Change = (answer: QueuedResponse) => ResponseDelivery | null;
 
-type Unanswered = { readonly sent: KeptRequest; readonly listener: ResponseListener | null };
+type PendingRequest = { readonly sent: LoggedRequest; readonly listener: ResponseListener | null };
 
 type Plan = {
   /**
@@ -51,33 +51,33 @@ const NO_SESSION = { sessionId: 0, sessionEpoch: -1 } as const;
 
 export class BrokerFaults implements FaultPort {
   private readonly rules: readonly FaultRule[];
-  private readonly sent: SentRequests;
+  private readonly sent: RequestLog;
   private readonly positions: PositionTracker;
   private readonly planByTicket: Map<number, Plan>;
   /** The request log entries that have no response yet, by ticket (the broker's id for an in-flight request). */
-  private readonly unansweredByTicket: Map<number, Unanswered>;
+  private readonly pendingByTicket: Map<number, PendingRequest>;
   private kept: { readonly leaving: ResponseDelivery; readonly dueAtMs: number }[];
 
   /** Creates the fault port. `rules` is not copied, so faults that the caller adds later apply too. */
-  constructor(rules: readonly FaultRule[], sent: SentRequests, positions: PositionTracker) {
+  constructor(rules: readonly FaultRule[], sent: RequestLog, positions: PositionTracker) {
     this.rules = rules;
     this.sent = sent;
     this.positions = positions;
     this.planByTicket = new Map();
-    this.unansweredByTicket = new Map();
+    this.pendingByTicket = new Map();
     this.kept = [];
   }
 
   onRequest(taken: TakenRequest): object | null {
     const { node, context } = taken;
-    const sent = this.sent.note(taken);
+    const sent = this.sent.recordRequest(taken);
     if (sent !== null) {
       const listener = this.positions.observe(taken);
-      this.unansweredByTicket.set(context.ticket, { sent, listener });
+      this.pendingByTicket.set(context.ticket, { sent, listener });
     }
     let request = taken.request as Fields;
     for (const rule of this.rules) {
-      if (rule.isOver || !rule.concerns(node.nodeId, context)) continue;
+      if (rule.isExhausted || !rule.matchesContext(node.nodeId, context)) continue;
       if (context.apiKey === ApiKey.Fetch && isAboutPartitions(rule, context.apiVersion)) {
         if ((request['sessionEpoch'] as number) > 0) {
           const plan = { rule: null, change: endSession, isDone: false };
@@ -101,11 +101,12 @@ export class BrokerFaults implements FaultPort {
     const { ticket, apiVersion: version } = context;
     const shapes = shapesOf(api.key);
     const topicNames: TopicNames = (topicId) => node.image.topicsById.get(topicId)?.name;
-    const at = rule.placeAt(api.key, version);
+    const at = rule.errorLocationAt(api.key, version);
     const isRead = READS.test(api.name);
-    const mayAskForAll = isRead && at !== null && namesNothing(request, at);
-    if (!mayAskForAll && !rule.names(shapes, request, version, topicNames)) return undefined;
-    if (!rule.draws()) return undefined;
+    const mayAskForAll = isRead && at !== null && listsNoItems(request, at);
+    if (!mayAskForAll && !rule.matchesResources(shapes, request, version, topicNames))
+      return undefined;
+    if (!rule.passesProbability()) return undefined;
     rule.takenCount++;
     const plan = (isDone: boolean, change: Change): void => {
       this.planByTicket.set(ticket, { rule, change, isDone });
@@ -114,8 +115,8 @@ export class BrokerFaults implements FaultPort {
       plan(rule.isAfter, endOf(rule));
       return rule.isAfter ? request : null;
     }
-    const around = subjectOf(shapes.request, request, {}, version);
-    const isTargeted = (subject: Subject): boolean =>
+    const around = resourceIdsOf(shapes.request, request, {}, version);
+    const isTargeted = (subject: ResourceIds): boolean =>
       // A request that is forwarded to another node is not split: the fault hits all of it.
       isForwarded || isSelected(rule.options, { ...around, ...subject }, topicNames);
     const { place, asked } = at;
@@ -124,8 +125,8 @@ export class BrokerFaults implements FaultPort {
     if (isDone && !isForwarded) {
       plan(true, (answer) => {
         if (answer.kind !== 'response') return refused(answer);
-        const edited = editAnswer(shapes.response, answer.response as Fields, walk);
-        return edited && whole({ ...answer, response: edited });
+        const edited = editResponse(shapes.response, answer.response as Fields, walk);
+        return edited && completeDelivery({ ...answer, response: edited });
       });
       return request;
     }
@@ -135,20 +136,20 @@ export class BrokerFaults implements FaultPort {
       if (isUnanswered || answer.kind === 'refused') return refused(answer);
       const response =
         answer.kind === 'response'
-          ? mergeAnswers(answer.response as Fields, errors, place.path, version)
+          ? mergeResponses(answer.response as Fields, errors, place.path, version)
           : errors;
-      return whole({ ...answer, kind: 'response', response });
+      return completeDelivery({ ...answer, kind: 'response', response });
     });
     if (isDone) return request;
     // Set `maxWaitMs` to 0, so that the injected error does not wait for records in the fetch's other partitions.
     return rest !== null && api.key === ApiKey.Fetch ? { ...rest, maxWaitMs: 0 } : rest;
   }
 
-  onAnswer({ ticket }: ReplySlot, answer: Answer, nowMs: number): ResponseDelivery | null {
+  onAnswer({ ticket }: ReplySlot, answer: QueuedResponse, nowMs: number): ResponseDelivery | null {
     const plan = this.planByTicket.get(ticket);
     if (plan === undefined) {
       this.noteAnswer(ticket, answer);
-      return whole(answer);
+      return completeDelivery(answer);
     }
     this.planByTicket.delete(ticket);
     const { rule, isDone } = plan;
@@ -158,22 +159,22 @@ export class BrokerFaults implements FaultPort {
     if (rule === null) return leaving;
     if (leaving === null) {
       rule.takenCount--;
-      return whole(answer);
+      return completeDelivery(answer);
     }
     rule.hitCount++;
     const { delayMs = 0 } = rule.options;
     if (delayMs === 0) return leaving;
     // Copy the records: the broker considers the response sent, and reuses their memory.
-    const own = withOtherBytes(leaving, (bytes) => Buffer.from(bytes));
+    const own = mapBuffers(leaving, (bytes) => Buffer.from(bytes));
     this.kept.push({ leaving: own, dueAtMs: nowMs + delayMs });
     return null;
   }
 
-  private noteAnswer(ticket: number, answer: Answer, isReceived: boolean = true): void {
-    const unanswered = this.unansweredByTicket.get(ticket);
+  private noteAnswer(ticket: number, answer: QueuedResponse, isReceived: boolean = true): void {
+    const unanswered = this.pendingByTicket.get(ticket);
     if (unanswered === undefined) return;
-    this.unansweredByTicket.delete(ticket);
-    this.sent.noteAnswer(unanswered.sent, answer);
+    this.pendingByTicket.delete(ticket);
+    this.sent.recordResponse(unanswered.sent, answer);
     if (answer.kind === 'response' && isReceived) unanswered.listener?.(answer.response as never);
   }
 
@@ -189,7 +190,7 @@ export class BrokerFaults implements FaultPort {
     // The fault did not reach the client, so this request does not count towards `times`.
     if (rule != null) rule.takenCount--;
     this.planByTicket.delete(ticket);
-    this.unansweredByTicket.delete(ticket);
+    this.pendingByTicket.delete(ticket);
   }
 
   nextDeadlineMs(): number {
@@ -199,7 +200,7 @@ export class BrokerFaults implements FaultPort {
   }
 }
 
-function whole(answer: Answer): ResponseDelivery {
+function completeDelivery(answer: QueuedResponse): ResponseDelivery {
   return { answer, arrives: 'whole' };
 }
 
@@ -207,8 +208,8 @@ function whole(answer: Answer): ResponseDelivery {
  * Returns a delivery that closes the connection instead of responding. Apache Kafka does the same when an error has no
  * response to carry it (acks=0).
  */
-function refused(answer: Answer): ResponseDelivery {
-  return whole({ ...answer, kind: 'refused', response: null });
+function refused(answer: QueuedResponse): ResponseDelivery {
+  return completeDelivery({ ...answer, kind: 'refused', response: null });
 }
 
 /**
@@ -217,7 +218,7 @@ function refused(answer: Answer): ResponseDelivery {
  */
 function endOf({ options: { connection } }: FaultRule): Change {
   return (answer) => {
-    if (connection === undefined) return whole(answer);
+    if (connection === undefined) return completeDelivery(answer);
     if (connection === 'silent') return { answer, arrives: 'never' };
     const isAnswered = answer.kind === 'response' || answer.kind === 'frame';
     return connection === 'cut' && isAnswered ? { answer, arrives: 'half' } : refused(answer);
@@ -228,10 +229,10 @@ function endOf({ options: { connection } }: FaultRule): Change {
  * Returns a FETCH_SESSION_ID_NOT_FOUND response, which makes every client send a full fetch. Faults need a full fetch
  * to match partitions, because an incremental fetch does not list them.
  */
-function endSession(answer: Answer): ResponseDelivery {
+function endSession(answer: QueuedResponse): ResponseDelivery {
   const { response } = shapesOf(ApiKey.Fetch);
   const errorCode = ErrorCode.FETCH_SESSION_ID_NOT_FOUND;
-  return whole({
+  return completeDelivery({
     ...answer,
     kind: 'response',
     response: { ...emptyMessage(response), errorCode },
@@ -239,10 +240,13 @@ function endSession(answer: Answer): ResponseDelivery {
 }
 
 function isAboutPartitions(rule: FaultRule, version: number): boolean {
-  return rule.isAboutSubjects || rule.placeAt(ApiKey.Fetch, version)?.place.level === 'partition';
+  return (
+    rule.hasResourceSelector ||
+    rule.errorLocationAt(ApiKey.Fetch, version)?.place.level === 'partition'
+  );
 }
 
-function namesNothing(request: Fields, { asked }: VersionPlace): boolean {
+function listsNoItems(request: Fields, { asked }: VersionErrorLocation): boolean {
   const [first] = asked ?? [];
   if (first === undefined) return asked === null;
   const items = request[first.name] as readonly unknown[] | null;

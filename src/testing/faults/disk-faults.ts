@@ -2,7 +2,7 @@
 import type { DiskFaults } from '../../broker/runtime/disk/memory-disk.ts';
 import type { FaultRule } from './fault-rule.ts';
 
-export class BrokenDisk implements DiskFaults {
+export class DiskFaultInjector implements DiskFaults {
   private readonly rules: readonly FaultRule[];
   /** Whether a disk error has been injected. The broker does not survive one. */
   hasFailed: boolean;
@@ -14,7 +14,9 @@ export class BrokenDisk implements DiskFaults {
   }
 
   get isActive(): boolean {
-    return this.rules.some(({ options, isOver }) => options.disk !== undefined && !isOver);
+    return this.rules.some(
+      ({ options, isExhausted: isOver }) => options.disk !== undefined && !isOver,
+    );
   }
 
   onOperation(operation: 'write' | 'read' | 'flush'): number {
@@ -28,9 +30,10 @@ export class BrokenDisk implements DiskFaults {
   private meet(operation: 'write' | 'read' | 'flush', mayBeLate: boolean): number {
     for (const rule of this.rules) {
       const { disk, delayMs = 0 } = rule.options;
-      if (disk === undefined || rule.isOver || (disk === 'full' && operation !== 'write')) continue;
+      if (disk === undefined || rule.isExhausted || (disk === 'full' && operation !== 'write'))
+        continue;
       if (disk === 'slow' && !mayBeLate) continue;
-      if (!rule.draws()) continue;
+      if (!rule.passesProbability()) continue;
       rule.takenCount++;
       rule.hitCount++;
       if (disk === 'slow') return delayMs;

@@ -4,9 +4,9 @@
  */
 import type { FieldShape, MessageShape } from '../../protocol/message-shape.ts';
 import type { ErrorLevel } from './error-level.ts';
-import { type Fields, isIn, type SubjectSelector } from './resource-ids.ts';
+import { type Fields, isInVersion, type ResourceSelector } from './resource-ids.ts';
 
-export type ErrorPlace = {
+export type ErrorLocation = {
   readonly level: ErrorLevel;
   /** The arrays that lead from the top of the response to the struct with the error code. */
   readonly path: readonly FieldShape[];
@@ -27,26 +27,26 @@ export function levelOf(array: FieldShape): ErrorLevel {
   return roles.has('transactionalId') ? 'transaction' : 'item';
 }
 
-export function errorPlaces(response: MessageShape, version: number): ErrorPlace[] {
-  return placesBelow(response, version, []);
+export function errorLocations(response: MessageShape, version: number): ErrorLocation[] {
+  return locationsBelow(response, version, []);
 }
 
-function placesBelow(
+function locationsBelow(
   shape: MessageShape,
   version: number,
   path: readonly FieldShape[],
-): ErrorPlace[] {
+): ErrorLocation[] {
   const array = path.at(-1);
   const level = array === undefined ? 'response' : levelOf(array);
   return shape.flatMap((field) => {
-    if (!isIn(field, version)) return [];
+    if (!isInVersion(field, version)) return [];
     if (field.role === 'error') return [{ level, path, name: field.name }];
-    return field.kind === 'structs' ? placesBelow(field.fields, version, [...path, field]) : [];
+    return field.kind === 'structs' ? locationsBelow(field.fields, version, [...path, field]) : [];
   });
 }
 
 /** Returns the distinct error codes in a response. `places` lists the error code fields to read. */
-export function errorsAt(places: readonly ErrorPlace[], answer: Fields): readonly number[] {
+export function errorsAt(places: readonly ErrorLocation[], answer: Fields): readonly number[] {
   const found = new Set<number>();
   for (const { path, name } of places) collectErrors(answer, path, name, found);
   return [...found];
@@ -70,7 +70,7 @@ function collectErrors(
  * Returns the request arrays that correspond to the given response arrays, such as topics and their partitions. Returns
  * null if the request does not list those items individually.
  */
-export function askedFor(
+export function requestArraysFor(
   request: MessageShape,
   version: number,
   answered: readonly FieldShape[],
@@ -78,8 +78,9 @@ export function askedFor(
   const [first, ...rest] = answered;
   if (first === undefined) return [];
   for (const field of request) {
-    if (!isIn(field, version) || !isArray(field) || levelOf(field) !== levelOf(first)) continue;
-    const inner = askedFor(field.fields, version, rest);
+    if (!isInVersion(field, version) || !isArray(field) || levelOf(field) !== levelOf(first))
+      continue;
+    const inner = requestArraysFor(field.fields, version, rest);
     if (inner !== null) return [field, ...inner];
   }
   return null;
@@ -94,16 +95,16 @@ function isArray({ kind }: FieldShape): boolean {
  * lists, such as the partition, but coordinator errors are reported per group. Returns undefined if this API version
  * has no error code at the required level.
  */
-export function placeOf(
+export function locationOf(
   error: string,
-  places: readonly ErrorPlace[],
-  isAsked: (place: ErrorPlace) => boolean,
-  { partition }: SubjectSelector,
+  places: readonly ErrorLocation[],
+  isAsked: (place: ErrorLocation) => boolean,
+  { partition }: ResourceSelector,
   level: ErrorLevel | undefined,
-): ErrorPlace | undefined {
+): ErrorLocation | undefined {
   if (level !== undefined) return places.find((place) => place.level === level);
   const asked = places.filter(isAsked);
-  const at = (wanted: ErrorLevel): ErrorPlace | undefined =>
+  const at = (wanted: ErrorLevel): ErrorLocation | undefined =>
     asked.find((place) => place.level === wanted);
   if (partition !== undefined) return at('partition');
   const ofWhole = at('response');
@@ -112,7 +113,7 @@ export function placeOf(
     const ofGroup = at('group') ?? ofWhole;
     if (ofGroup !== undefined) return ofGroup;
   }
-  return asked.reduce<ErrorPlace | undefined>(
+  return asked.reduce<ErrorLocation | undefined>(
     (deepest, place) =>
       deepest === undefined || place.path.length > deepest.path.length ? place : deepest,
     undefined,

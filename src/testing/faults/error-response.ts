@@ -4,10 +4,10 @@
  * response.
  */
 import type { FieldShape, MessageShape } from '../../protocol/message-shape.ts';
-import type { ErrorPlace } from './error-location.ts';
-import { type Fields, isIn, type Subject, subjectOf } from './resource-ids.ts';
+import type { ErrorLocation } from './error-location.ts';
+import { type Fields, isInVersion, type ResourceIds, resourceIdsOf } from './resource-ids.ts';
 
-export type IsTargeted = (subject: Subject) => boolean;
+export type IsTargeted = (subject: ResourceIds) => boolean;
 
 /** Returns a message of this shape in which every field has its empty value. */
 export function emptyMessage(shape: MessageShape): Fields {
@@ -25,7 +25,7 @@ function emptyField({ kind, empty, fields }: FieldShape): unknown {
 export type Split = { readonly rest: Fields | null; readonly answer: Fields };
 
 type Walk = {
-  readonly place: ErrorPlace;
+  readonly place: ErrorLocation;
   readonly errorCode: number;
   readonly version: number;
   readonly isTargeted: IsTargeted;
@@ -49,7 +49,7 @@ export function splitRequest(
     answer[walk.place.name] = walk.errorCode;
     return { rest: null, answer };
   }
-  const around = subjectOf(shapes.request, request, {}, walk.version);
+  const around = resourceIdsOf(shapes.request, request, {}, walk.version);
   const { kept, errors } = splitArray(request, asked, 0, around, walk);
   answer[answered.name] = errors;
   return { rest: kept.length === 0 ? null : { ...request, [first.name]: kept }, answer };
@@ -59,7 +59,7 @@ function splitArray(
   parent: Fields,
   asked: readonly FieldShape[],
   depth: number,
-  around: Subject,
+  around: ResourceIds,
   walk: Walk,
 ): { kept: unknown[]; errors: Fields[] } {
   const { place, errorCode, version, isTargeted } = walk;
@@ -72,7 +72,7 @@ function splitArray(
     const subject =
       field.kind === 'values'
         ? { ...around, ...(field.role === null ? {} : { [field.role]: each as string | number }) }
-        : subjectOf(field.fields, fields, around, version);
+        : resourceIdsOf(field.fields, fields, around, version);
     if (depth === asked.length - 1) {
       if (isTargeted(subject)) {
         errors.push({ ...named(answered, field, fields, subject), [place.name]: errorCode });
@@ -95,7 +95,12 @@ function splitArray(
  * Returns the response struct for one item of the request, such as a partition. The fields that identify the item are
  * copied from the request, and all other fields are empty.
  */
-function named(answered: FieldShape, asked: FieldShape, fields: Fields, subject: Subject): Fields {
+function named(
+  answered: FieldShape,
+  asked: FieldShape,
+  fields: Fields,
+  subject: ResourceIds,
+): Fields {
   const message = emptyMessage(answered.fields);
   const hasRole = answered.fields.some(({ role }) => role !== null && role !== 'error');
   for (const { name, kind, role } of answered.fields) {
@@ -110,7 +115,7 @@ function named(answered: FieldShape, asked: FieldShape, fields: Fields, subject:
  * Returns the response `into` with the items of the error response `errors` added. `path` lists the nested arrays to
  * merge, such as topics and then partitions.
  */
-export function mergeAnswers(
+export function mergeResponses(
   into: Fields,
   errors: Fields,
   path: readonly FieldShape[],
@@ -123,19 +128,19 @@ export function mergeAnswers(
     const index =
       rest.length === 0 ? -1 : structs.findIndex((it) => isSame(first, it, error, version));
     if (index < 0) structs.push(error);
-    else structs[index] = mergeAnswers(structs[index]!, error, rest, version);
+    else structs[index] = mergeResponses(structs[index]!, error, rest, version);
   }
   return { ...into, [first.name]: structs };
 }
 
 function isSame({ fields }: FieldShape, a: Fields, b: Fields, version: number): boolean {
   return fields
-    .filter((field) => field.role !== null && field.role !== 'error' && isIn(field, version))
+    .filter((field) => field.role !== null && field.role !== 'error' && isInVersion(field, version))
     .every(({ name }) => a[name] === b[name]);
 }
 
 /** Replaces the selected items of a response with the error. Returns null if the response contains none of them. */
-export function editAnswer(shape: MessageShape, answer: Fields, walk: Walk): Fields | null {
+export function editResponse(shape: MessageShape, answer: Fields, walk: Walk): Fields | null {
   return editBelow(shape, answer, 0, {}, walk);
 }
 
@@ -143,11 +148,11 @@ function editBelow(
   shape: MessageShape,
   fields: Fields,
   depth: number,
-  around: Subject,
+  around: ResourceIds,
   walk: Walk,
 ): Fields | null {
   const { place, errorCode, version, isTargeted } = walk;
-  const subject = subjectOf(shape, fields, around, version);
+  const subject = resourceIdsOf(shape, fields, around, version);
   const array = place.path[depth];
   if (array === undefined) {
     if (depth > 0 && !isTargeted(subject)) return null;

@@ -5,23 +5,28 @@
 import { type ApiName, apis, findApi } from '../../protocol/api-keys.ts';
 import { apiShapes } from '../../protocol/generated/api-shapes.ts';
 import type { ApiShape } from '../../protocol/message-shape.ts';
-import { askedFor, type ErrorPlace, errorPlaces, placeOf } from './error-location.ts';
+import {
+  type ErrorLocation,
+  errorLocations,
+  locationOf,
+  requestArraysFor,
+} from './error-location.ts';
 import { checkFields, FAULT_FIELDS, FaultError } from './fault-fields.ts';
-import { rolesIn, type SubjectSelector } from './resource-ids.ts';
+import { type ResourceSelector, rolesIn } from './resource-ids.ts';
 import type { FaultOptions } from './types.ts';
 
 const DISK_FAULT_FIELDS: readonly string[] = ['disk', 'delayMs', 'times', 'probability', 'seed'];
 
 /** Errors that Kafka can return after the request has taken effect. */
-const AFTER_THE_EFFECT: readonly string[] = [
+const ERRORS_AFTER_HANDLING: readonly string[] = [
   'REQUEST_TIMED_OUT',
   'NOT_ENOUGH_REPLICAS_AFTER_APPEND',
   'NETWORK_EXCEPTION',
 ];
 
-export function isAfter({ when, error, connection }: FaultOptions): boolean {
+export function appliesAfterHandling({ when, error, connection }: FaultOptions): boolean {
   if (when !== undefined) return when === 'after';
-  if (error !== undefined) return AFTER_THE_EFFECT.includes(error);
+  if (error !== undefined) return ERRORS_AFTER_HANDLING.includes(error);
   return connection === undefined || connection === 'cut';
 }
 
@@ -94,8 +99,10 @@ function checkApi(fault: FaultOptions, api: ApiName): void {
   checkSelectors(fault, api, shapes);
   if (error === undefined) return;
   const versions = version === undefined ? versionsOf(info.key) : [version];
-  if (versions.some((it) => errorPlaceOf(fault, info.key, it) !== undefined)) return;
-  const levels = versions.flatMap((it) => errorPlaces(shapes.response, it).map((at) => at.level));
+  if (versions.some((it) => errorLocationOf(fault, info.key, it) !== undefined)) return;
+  const levels = versions.flatMap((it) =>
+    errorLocations(shapes.response, it).map((at) => at.level),
+  );
   const known = [...new Set(levels)].join(', ');
   const wanted = level ?? (fault.partition === undefined ? 'any' : 'partition');
   const inVersion = version === undefined ? '' : ` version ${version}`;
@@ -110,7 +117,7 @@ function versionsOf(apiKey: number): number[] {
   return Array.from({ length: maxVersion - minVersion + 1 }, (_, index) => minVersion + index);
 }
 
-function checkSelectors(fault: SubjectSelector, api: string, shapes: ApiShape): void {
+function checkSelectors(fault: ResourceSelector, api: string, shapes: ApiShape): void {
   const roles = rolesIn(shapes.request);
   const isKey = roles.has('coordinatorKey');
   const names = {
@@ -120,7 +127,7 @@ function checkSelectors(fault: SubjectSelector, api: string, shapes: ApiShape): 
     transactionalId: roles.has('transactionalId') || isKey,
   };
   for (const [name, isNamed] of Object.entries(names)) {
-    if (isNamed || fault[name as keyof SubjectSelector] === undefined) continue;
+    if (isNamed || fault[name as keyof ResourceSelector] === undefined) continue;
     const known = Object.entries(names).flatMap(([it, isThere]) => (isThere ? [it] : []));
     const others = known.length === 0 ? 'none' : known.join(', ');
     throw new FaultError(
@@ -130,12 +137,13 @@ function checkSelectors(fault: SubjectSelector, api: string, shapes: ApiShape): 
 }
 
 /** Returns where responses of this version carry the fault's error, or undefined if they cannot. */
-export function errorPlaceOf(
+export function errorLocationOf(
   fault: FaultOptions,
   apiKey: number,
   version: number,
-): ErrorPlace | undefined {
+): ErrorLocation | undefined {
   const { request, response } = shapesOf(apiKey);
-  const isAsked = ({ path }: ErrorPlace): boolean => askedFor(request, version, path) !== null;
-  return placeOf(fault.error!, errorPlaces(response, version), isAsked, fault, fault.level);
+  const isAsked = ({ path }: ErrorLocation): boolean =>
+    requestArraysFor(request, version, path) !== null;
+  return locationOf(fault.error!, errorLocations(response, version), isAsked, fault, fault.level);
 }

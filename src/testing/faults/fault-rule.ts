@@ -7,22 +7,22 @@ import type { RequestContext } from '../../broker/connections/request-context.ts
 import { ApiKey, type ApiName } from '../../protocol/api-keys.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { ApiShape, FieldShape } from '../../protocol/message-shape.ts';
-import { askedFor, type ErrorPlace } from './error-location.ts';
-import { errorPlaceOf, isAfter, shapesOf } from './fault-options.ts';
-import { type Fields, isSelected, subjectsIn, type TopicNames } from './resource-ids.ts';
+import { type ErrorLocation, requestArraysFor } from './error-location.ts';
+import { appliesAfterHandling, errorLocationOf, shapesOf } from './fault-options.ts';
+import { type Fields, isSelected, resourceIdsIn, type TopicNames } from './resource-ids.ts';
 import type { FaultOptions } from './types.ts';
 
 /** The response field that carries a fault's error in one API version, and the corresponding arrays of the request. */
-export type VersionPlace = {
-  readonly place: ErrorPlace;
+export type VersionErrorLocation = {
+  readonly place: ErrorLocation;
   readonly asked: readonly FieldShape[] | null;
 };
 
 /** The client ids of inter-broker connections (`odradek-1-replica`), of the test helpers and of the console. */
-const OWN_CLIENT_ID = /^odradek-(?:\d+(?:-[\w-]+)?|testing|console)$/;
+const INTERNAL_CLIENT_ID = /^odradek-(?:\d+(?:-[\w-]+)?|testing|console)$/;
 
-export function isOfClient(clientId: string | null): boolean {
-  return clientId === null || !OWN_CLIENT_ID.test(clientId);
+export function isClientRequest(clientId: string | null): boolean {
+  return clientId === null || !INTERNAL_CLIENT_ID.test(clientId);
 }
 
 export class FaultRule {
@@ -43,12 +43,12 @@ export class FaultRule {
    */
   isRemoved: boolean;
   private readonly prng: Prng;
-  private readonly places: Map<string, VersionPlace | null>;
+  private readonly places: Map<string, VersionErrorLocation | null>;
 
   constructor(options: FaultOptions, id: number) {
     this.id = id;
     this.options = options;
-    this.isAfter = isAfter(options);
+    this.isAfter = appliesAfterHandling(options);
     this.errorCode = options.error === undefined ? 0 : ErrorCode[options.error];
     this.apiKey = options.api === undefined ? undefined : ApiKey[options.api as ApiName];
     this.takenCount = 0;
@@ -58,40 +58,45 @@ export class FaultRule {
     this.places = new Map();
   }
 
-  get isOver(): boolean {
+  get isExhausted(): boolean {
     return this.takenCount >= (this.options.times ?? Infinity);
   }
 
   /**
    * Returns whether the fault applies to the request's broker, client id, API and version. Returns false for a disk
-   * fault, and if this API version cannot carry the fault's error. The method `names` checks topics and groups.
+   * fault, and if this API version cannot carry the fault's error. The method `matchesResources` checks topics and groups.
    */
-  concerns(nodeId: number, { apiKey, apiVersion, clientId }: RequestContext): boolean {
+  matchesContext(nodeId: number, { apiKey, apiVersion, clientId }: RequestContext): boolean {
     const { version, broker, clientId: wantedClientId, error, disk } = this.options;
     if (disk !== undefined) return false;
     if (this.apiKey !== undefined && apiKey !== this.apiKey) return false;
     if (version !== undefined && apiVersion !== version) return false;
     if (broker !== undefined && nodeId !== broker) return false;
-    if (wantedClientId === undefined ? !isOfClient(clientId) : clientId !== wantedClientId) {
+    if (wantedClientId === undefined ? !isClientRequest(clientId) : clientId !== wantedClientId) {
       return false;
     }
-    return error === undefined || this.placeAt(apiKey, apiVersion) !== null;
+    return error === undefined || this.errorLocationAt(apiKey, apiVersion) !== null;
   }
 
-  get isAboutSubjects(): boolean {
+  get hasResourceSelector(): boolean {
     const { topic, partition, group, transactionalId } = this.options;
     return [topic, partition, group, transactionalId].some((it) => it !== undefined);
   }
 
-  names(shapes: ApiShape, request: Fields, version: number, topicNames: TopicNames): boolean {
-    if (!this.isAboutSubjects) return true;
-    for (const subject of subjectsIn(shapes.request, request, version)) {
+  matchesResources(
+    shapes: ApiShape,
+    request: Fields,
+    version: number,
+    topicNames: TopicNames,
+  ): boolean {
+    if (!this.hasResourceSelector) return true;
+    for (const subject of resourceIdsIn(shapes.request, request, version)) {
       if (isSelected(this.options, subject, topicNames)) return true;
     }
     return false;
   }
 
-  draws(): boolean {
+  passesProbability(): boolean {
     const { probability = 1 } = this.options;
     return probability >= 1 || this.prng.chance(probability);
   }
@@ -99,16 +104,16 @@ export class FaultRule {
   /**
    * Returns where this API version carries the fault's error. Returns null if it cannot, or if the fault has no error.
    */
-  placeAt(apiKey: number, version: number): VersionPlace | null {
+  errorLocationAt(apiKey: number, version: number): VersionErrorLocation | null {
     if (this.errorCode === 0) return null;
     const key = `${apiKey}/${version}`;
     const known = this.places.get(key);
     if (known !== undefined) return known;
-    const place = errorPlaceOf(this.options, apiKey, version);
+    const place = errorLocationOf(this.options, apiKey, version);
     const found =
       place === undefined
         ? null
-        : { place, asked: askedFor(shapesOf(apiKey).request, version, place.path) };
+        : { place, asked: requestArraysFor(shapesOf(apiKey).request, version, place.path) };
     this.places.set(key, found);
     return found;
   }

@@ -5,11 +5,11 @@ import { checkOptions, type OptionTypes } from '../../start/option-validation.ts
 import { PositionTracker } from '../groups/position-tracker.ts';
 import { checkCount, WAIT_TIMEOUT_MS, waitFor } from '../wait.ts';
 import { BrokerFaults } from './broker-faults.ts';
-import { BrokenDisk } from './disk-faults.ts';
+import { DiskFaultInjector } from './disk-faults.ts';
 import { checkFields, FaultError, REQUEST_FIELDS } from './fault-fields.ts';
 import { checkFault } from './fault-options.ts';
 import { FaultRule } from './fault-rule.ts';
-import { SentRequests } from './request-log.ts';
+import { RequestLog } from './request-log.ts';
 import type {
   Fault,
   FaultOptions,
@@ -29,11 +29,11 @@ export type ListedFault = FaultOptions & { readonly id: number; readonly hits: n
 /** The faults and the request log of one broker, or of all brokers in a cluster. */
 export class TestFaults implements Faults {
   private readonly rules: FaultRule[];
-  readonly disk: BrokenDisk;
+  readonly disk: DiskFaultInjector;
   /** The positions of group members, which the fault ports derive from the requests that they see. */
   readonly positions: PositionTracker = new PositionTracker();
   private readonly isInMemory: boolean;
-  private readonly sent: SentRequests;
+  private readonly sent: RequestLog;
   private readonly timeoutMs: number;
   /** The node ids of the brokers. Empty if they are unknown. */
   private readonly brokers: Set<number>;
@@ -45,9 +45,9 @@ export class TestFaults implements Faults {
    */
   constructor(timeoutMs: number = WAIT_TIMEOUT_MS, isInMemory: boolean = false) {
     this.rules = [];
-    this.disk = new BrokenDisk(this.rules);
+    this.disk = new DiskFaultInjector(this.rules);
     this.isInMemory = isInMemory;
-    this.sent = new SentRequests();
+    this.sent = new RequestLog();
     this.timeoutMs = timeoutMs;
     this.brokers = new Set();
     this.lastId = 0;
@@ -106,7 +106,7 @@ export class TestFaults implements Faults {
    * removed fault's `hits`. Throws a `FaultError` if all faults are still active.
    */
   private dropFinished(): void {
-    const finished = this.rules.find(({ isOver }) => isOver);
+    const finished = this.rules.find(({ isExhausted: isOver }) => isOver);
     if (finished !== undefined) this.drop(finished);
     else
       throw new FaultError(

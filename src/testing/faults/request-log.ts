@@ -1,7 +1,7 @@
 /** The log of client requests, in a bounded ring buffer. Requests are decoded lazily, when they are listed. */
 import { RingQueue } from '../../base/collections/ring-queue.ts';
 import type { Requester } from '../../broker/connections/request-context.ts';
-import type { Answer } from '../../broker/node/response-queue.ts';
+import type { QueuedResponse } from '../../broker/node/response-queue.ts';
 import type { TakenRequest } from '../../broker/server/fault-port.ts';
 import type { Api } from '../../protocol/api.ts';
 import { ApiKey, requestHeaderVersion } from '../../protocol/api-keys.ts';
@@ -15,10 +15,10 @@ import {
   recordCount,
 } from '../../protocol/records/record-batch.ts';
 import { WireReader } from '../../protocol/wire-reader.ts';
-import { type ErrorPlace, errorPlaces, errorsAt } from './error-location.ts';
+import { type ErrorLocation, errorLocations, errorsAt } from './error-location.ts';
 import { shapesOf } from './fault-options.ts';
-import { isOfClient } from './fault-rule.ts';
-import { type Fields, type Subject, subjectsIn, type TopicNames } from './resource-ids.ts';
+import { isClientRequest } from './fault-rule.ts';
+import { type Fields, type ResourceIds, resourceIdsIn, type TopicNames } from './resource-ids.ts';
 import type { ErrorName, SentRequest } from './types.ts';
 
 const CODECS = ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const;
@@ -27,7 +27,7 @@ const COUNT_MAX = 1000;
 const BYTES_MAX = 4 * 1024 * 1024;
 const EMPTY_FRAME: Buffer = Buffer.alloc(0);
 
-export type KeptRequest = {
+export type LoggedRequest = {
   readonly api: Api<object, object>;
   readonly version: number;
   readonly clientId: string | null;
@@ -47,10 +47,10 @@ export type KeptRequest = {
 
 type Produced = Pick<SentRequest, 'acks' | 'codec' | 'recordCount'> & { readonly fields: Fields };
 
-export class SentRequests {
-  private readonly ring: RingQueue<KeptRequest>;
+export class RequestLog {
+  private readonly ring: RingQueue<LoggedRequest>;
   /** Caches the locations of the error code fields in responses, by API key and version. */
-  private readonly errorPlaces: Map<string, readonly ErrorPlace[]>;
+  private readonly errorPlaces: Map<string, readonly ErrorLocation[]>;
   private sizeBytes: number;
 
   constructor() {
@@ -60,12 +60,12 @@ export class SentRequests {
   }
 
   /** Logs a request. Returns null if it comes from a broker, the test helpers or the console. */
-  note({ node, api, context, request, frame }: TakenRequest): KeptRequest | null {
+  recordRequest({ node, api, context, request, frame }: TakenRequest): LoggedRequest | null {
     const { requester, clientId, apiVersion: version } = context;
-    if (!isOfClient(clientId)) return null;
+    if (!isClientRequest(clientId)) return null;
     const isProduce = api.key === ApiKey.Produce;
     const { image } = node;
-    const kept: KeptRequest = {
+    const kept: LoggedRequest = {
       api,
       version,
       clientId,
@@ -88,12 +88,12 @@ export class SentRequests {
   }
 
   /** Logs the error codes of a response. Forwarded responses from another node are not decoded. */
-  noteAnswer(kept: KeptRequest, { kind, response }: Answer): void {
+  recordResponse(kept: LoggedRequest, { kind, response }: QueuedResponse): void {
     if (kind !== 'response') return;
     const key = `${kept.api.key}/${kept.version}`;
     let places = this.errorPlaces.get(key);
     if (places === undefined) {
-      places = errorPlaces(shapesOf(kept.api.key).response, kept.version);
+      places = errorLocations(shapesOf(kept.api.key).response, kept.version);
       this.errorPlaces.set(key, places);
     }
     kept.errorCodes = errorsAt(places, response as Fields);
@@ -117,12 +117,12 @@ export class SentRequests {
   }
 }
 
-function describe(kept: KeptRequest): SentRequest {
+function describe(kept: LoggedRequest): SentRequest {
   const { api, version, clientId, requester, principal, broker, timestamp, produce } = kept;
   const { errorCodes } = kept;
   const { clientSoftwareName, clientSoftwareVersion } = requester;
   const fields = produce?.fields ?? decode(kept);
-  const named = [...subjectsIn(shapesOf(api.key).request, fields, version)];
+  const named = [...resourceIdsIn(shapesOf(api.key).request, fields, version)];
   const transactionalId = named.find((it) => it.transactionalId)?.transactionalId ?? null;
   const groups = named.flatMap(({ group }) => (typeof group === 'string' ? [group] : []));
   return {
@@ -143,13 +143,13 @@ function describe(kept: KeptRequest): SentRequest {
   };
 }
 
-function decode({ api, version, frame }: KeptRequest): Fields {
+function decode({ api, version, frame }: LoggedRequest): Fields {
   const reader = new WireReader(frame);
   readRequestHeader(reader, requestHeaderVersion(api.key, version));
   return api.read(reader, version) as Fields;
 }
 
-function topicsOf(named: readonly Subject[], topicNames: TopicNames): SentRequest['topics'] {
+function topicsOf(named: readonly ResourceIds[], topicNames: TopicNames): SentRequest['topics'] {
   const partitionsByTopic = new Map<string, Set<number>>();
   for (const { topic, topicId, partition } of named) {
     const name = topic || (topicId && (topicNames(String(topicId)) ?? topicId));

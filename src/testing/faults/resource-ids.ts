@@ -6,10 +6,10 @@ import type { FieldRole, FieldShape, MessageShape } from '../../protocol/message
 /**
  * What one struct of a message refers to: the topic, partition, group and other ids in it and its enclosing structs.
  */
-export type Subject = { readonly [role in Exclude<FieldRole, 'error'>]?: string | number };
+export type ResourceIds = { readonly [role in Exclude<FieldRole, 'error'>]?: string | number };
 
-/** A filter on topic, partition and other ids. A `Subject` must match every field that is set. */
-export type SubjectSelector = {
+/** A filter on topic, partition and other ids. A `ResourceIds` must match every field that is set. */
+export type ResourceSelector = {
   readonly topic?: string | undefined;
   readonly partition?: number | undefined;
   readonly group?: string | undefined;
@@ -22,7 +22,7 @@ export type Fields = { [name: string]: unknown };
 /** Resolves a topic id to its name, because newer API versions identify topics only by id. */
 export type TopicNames = (topicId: string) => string | undefined;
 
-export function isIn({ firstVersion, lastVersion }: FieldShape, version: number): boolean {
+export function isInVersion({ firstVersion, lastVersion }: FieldShape, version: number): boolean {
   return version >= firstVersion && version <= lastVersion;
 }
 
@@ -30,16 +30,16 @@ export function isIn({ firstVersion, lastVersion }: FieldShape, version: number)
  * Returns the ids (topic, partition, group and so on) in one struct, added to `around`, the ids of its enclosing
  * structs.
  */
-export function subjectOf(
+export function resourceIdsOf(
   shape: MessageShape,
   fields: Fields,
-  around: Subject,
+  around: ResourceIds,
   version: number,
-): Subject {
+): ResourceIds {
   const subject: { [role: string]: string | number } = { ...around };
   for (const field of shape) {
     if (field.role === null || field.role === 'error' || field.kind !== 'value') continue;
-    if (!isIn(field, version)) continue;
+    if (!isInVersion(field, version)) continue;
     const value = fields[field.name];
     if (typeof value === 'string' || typeof value === 'number') subject[field.role] = value;
   }
@@ -47,8 +47,8 @@ export function subjectOf(
 }
 
 export function isSelected(
-  { topic, partition, group, transactionalId }: SubjectSelector,
-  subject: Subject,
+  { topic, partition, group, transactionalId }: ResourceSelector,
+  subject: ResourceIds,
   topicNames: TopicNames,
 ): boolean {
   if (topic !== undefined) {
@@ -66,19 +66,20 @@ export function isSelected(
 }
 
 /** Yields the ids (topic, partition, group and so on) of every struct in the message, outer structs first. */
-export function* subjectsIn(
+export function* resourceIdsIn(
   shape: MessageShape,
   fields: Fields,
   version: number,
-  around: Subject = {},
-): Generator<Subject> {
-  const subject = subjectOf(shape, fields, around, version);
+  around: ResourceIds = {},
+): Generator<ResourceIds> {
+  const subject = resourceIdsOf(shape, fields, around, version);
   yield subject;
   for (const field of shape) {
     const value = fields[field.name];
-    if (!isIn(field, version) || !Array.isArray(value)) continue;
+    if (!isInVersion(field, version) || !Array.isArray(value)) continue;
     if (field.kind === 'structs') {
-      for (const each of value) yield* subjectsIn(field.fields, each as Fields, version, subject);
+      for (const each of value)
+        yield* resourceIdsIn(field.fields, each as Fields, version, subject);
     } else if (field.role !== null) {
       for (const each of value) yield { ...subject, [field.role]: each as string | number };
     }

@@ -4,15 +4,15 @@ import { type Explanation, explanationsAbout, whySubjects } from '../../broker/i
 import { CLIENT_ID } from '../client-id.ts';
 
 /** Returns the explanations for a group and for its related clients, topics and transactions. */
-export type WhyGroup = (groupId: string) => Promise<readonly Explanation[]>;
+export type ExplainGroup = (groupId: string) => Promise<readonly Explanation[]>;
 
 const SENTENCES_MAX = 3;
-const ANSWER_TIMEOUT_MS = 2000;
+const RESPONSE_TIMEOUT_MS = 2000;
 /** The real `fetch`, captured at load time because a test may mock the global one. */
 const { fetch } = globalThis;
 
 /** Returns a function that asks the brokers in this process why a group is stuck. */
-export function whyIn(processes: () => Iterable<ProcessView>): WhyGroup {
+export function localGroupExplainer(processes: () => Iterable<ProcessView>): ExplainGroup {
   return async (groupId) => {
     return [...processes()].flatMap((process) => {
       if (process.broker === null) return [];
@@ -26,10 +26,10 @@ export function whyIn(processes: () => Iterable<ProcessView>): WhyGroup {
 }
 
 /** Returns a function that asks a broker in another process, through its admin server, why a group is stuck. */
-export function whyAt(adminUrl: string): WhyGroup {
+export function remoteGroupExplainer(adminUrl: string): ExplainGroup {
   return async (groupId) => {
     const url = `${adminUrl}/inspect/why?name=${encodeURIComponent(groupId)}`;
-    const response = await fetch(url, { signal: AbortSignal.timeout(ANSWER_TIMEOUT_MS) });
+    const response = await fetch(url, { signal: AbortSignal.timeout(RESPONSE_TIMEOUT_MS) });
     if (!response.ok) return [];
     return ((await response.json()) as { explanations: Explanation[] }).explanations;
   };
@@ -39,7 +39,7 @@ export function whyAt(adminUrl: string): WhyGroup {
  * Returns the reasons why a group is stuck, as a suffix for an error message. The suffix is empty if no reason is known
  * or no broker can be reached.
  */
-export async function reasonsOf(why: WhyGroup, groupId: string): Promise<string> {
+export async function reasonsOf(why: ExplainGroup, groupId: string): Promise<string> {
   const explanations = await why(groupId).catch(() => []);
   const own = explanations.filter(({ kind, name }) => kind === 'group' && name === groupId);
   const others = explanations.filter(({ name }) => name !== CLIENT_ID);

@@ -1,7 +1,7 @@
 /** What the brokers know about a group but do not report over the Kafka protocol. */
 import type { ProcessView } from '../../broker/inspect/process-view.ts';
 import { topicPartitionKey } from '../../client/partition-offsets.ts';
-import { type WhyGroup, whyAt, whyIn } from './explain-group.ts';
+import { type ExplainGroup, localGroupExplainer, remoteGroupExplainer } from './explain-group.ts';
 import type { GroupMember } from './group-types.ts';
 import type { GroupView } from './group-view.ts';
 import type { PositionTracker, TrackedMember } from './position-tracker.ts';
@@ -13,8 +13,8 @@ export type GroupPositions = {
   readonly sharePartitions: readonly string[];
 };
 
-export type GroupInsight = {
-  readonly why: WhyGroup;
+export type GroupInspector = {
+  readonly why: ExplainGroup;
   readonly positions: (groupId: string) => Promise<GroupPositions>;
 };
 
@@ -22,12 +22,12 @@ export type GroupInsight = {
 const { fetch } = globalThis;
 
 /** Returns the insight of the brokers in this process. */
-export function insightIn(
+export function localGroupInspector(
   processes: () => readonly ProcessView[],
   tracker: PositionTracker,
-): GroupInsight {
+): GroupInspector {
   return {
-    why: whyIn(processes),
+    why: localGroupExplainer(processes),
     positions: async (groupId) => ({
       members: tracker.membersOf(groupId),
       sharePartitions: processes()
@@ -41,9 +41,9 @@ export function insightIn(
 }
 
 /** Returns the insight of a broker in another process, through its admin server. */
-export function insightAt(adminUrl: string): GroupInsight {
+export function remoteGroupInspector(adminUrl: string): GroupInspector {
   return {
-    why: whyAt(adminUrl),
+    why: remoteGroupExplainer(adminUrl),
     positions: async (groupId) => {
       const response = await fetch(
         `${adminUrl}/testing/positions?${new URLSearchParams({ group: groupId })}`,

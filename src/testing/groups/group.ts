@@ -4,10 +4,10 @@ import type { Client } from '../../client/client.ts';
 import { topicPartitionKey } from '../../client/partition-offsets.ts';
 import { checkOptions, type OptionTypes } from '../../start/option-validation.ts';
 import type { Deadline } from '../deadline.ts';
-import { despiteOutages } from '../tolerate-outages.ts';
-import { checkCount, type Look, WAIT_OPTION_TYPES, waitFor } from '../wait.ts';
+import { tolerateOutages } from '../tolerate-outages.ts';
+import { checkCount, type PollResult, WAIT_OPTION_TYPES, waitFor } from '../wait.ts';
 import { reasonsOf } from './explain-group.ts';
-import { findPositionGap, type GroupInsight } from './group-inspector.ts';
+import { findPositionGap, type GroupInspector } from './group-inspector.ts';
 import type { GroupMember, ReadyOptions, ResetOptions, TestGroup } from './group-types.ts';
 import {
   type GroupView,
@@ -39,14 +39,14 @@ export function testGroup(
   client: Client,
   groupId: string,
   defaultTimeoutMs: number,
-  insight: GroupInsight,
+  insight: GroupInspector,
 ): TestGroup {
   const wait = <Thing>(
     wanted: string,
     timeoutMs: number = defaultTimeoutMs,
-    look: (group: GroupView, deadline: Deadline) => Promise<Look<Thing>>,
+    look: (group: GroupView, deadline: Deadline) => Promise<PollResult<Thing>>,
   ): Promise<Thing> => {
-    const lookAtGroup = despiteOutages(client, async (deadline) => {
+    const lookAtGroup = tolerateOutages(client, async (deadline) => {
       return look(await viewGroup(client, groupId), deadline);
     });
     return waitFor(wanted, timeoutMs, lookAtGroup, () => reasonsOf(insight.why, groupId));
@@ -58,7 +58,7 @@ export function testGroup(
       const count = options.members === undefined ? 'members' : countOf(options.members);
       const wanted = `${count} of group ${groupId} with a stable assignment`;
       const { timeoutMs = defaultTimeoutMs } = options;
-      return wait(wanted, timeoutMs, (it) => lookForReady(client, insight, it, options, timeoutMs));
+      return wait(wanted, timeoutMs, (it) => pollReady(client, insight, it, options, timeoutMs));
     },
     caughtUp: async (options = {}) => {
       checkOptions('caughtUp', options, WAIT_OPTION_TYPES);
@@ -97,13 +97,13 @@ export function testGroup(
   };
 }
 
-async function lookForReady(
+async function pollReady(
   client: Client,
-  insight: GroupInsight,
+  insight: GroupInspector,
   group: GroupView,
   { members, positions }: ReadyOptions,
   timeoutMs: number,
-): Promise<Look<readonly GroupMember[]>> {
+): Promise<PollResult<readonly GroupMember[]>> {
   const { length } = group.members;
   const isFull = members === undefined ? length > 0 : length === members;
   const isAssigned = isFull && (length === 0 || hasSettled(group));

@@ -2,14 +2,14 @@
 import { Readable } from 'node:stream';
 import type { FastifyInstance } from 'fastify';
 import type { Request, Url } from '../../http/fastify.ts';
-import { BadRequestError, NotFoundError, wholeNumber, word } from '../../http/query.ts';
+import { BadRequestError, integerParam, NotFoundError, stringParam } from '../../http/query.ts';
 import type { Snapshot } from '../snapshot-type.ts';
 import type { Duration } from '../time/time-types.ts';
 import type { DataAccess } from './data-access.ts';
 import { objectOf } from './json-object.ts';
 import { snapshotDownload } from './snapshot-download.ts';
 import type { TestTarget } from './test-target.ts';
-import { waited } from './waits.ts';
+import { withHttpErrors } from './waits.ts';
 
 const SNAPSHOTS_MAX = 100;
 
@@ -29,7 +29,7 @@ export function addBrokerRoutes(
 ): void {
   addTimeRoutes(app, target);
   app.post('/testing/power-cut', async (_request, reply) => {
-    await waited(() => target.cutPower());
+    await withHttpErrors(() => target.cutPower());
     return reply.code(204).send();
   });
   app.register(async (scope) => {
@@ -60,7 +60,7 @@ function addTimeRoutes(app: FastifyInstance, { time }: TestTarget): void {
     if (advance === undefined && set === undefined && frozen === undefined) {
       throw new BadRequestError('the body must contain advance, set or frozen');
     }
-    await waited(async () => {
+    await withHttpErrors(async () => {
       if (frozen !== undefined) await (frozen ? time.freeze() : time.resume());
       if (set !== undefined) await time.set(timeOf(set));
       if (advance !== undefined) await time.advance(advance, { expireSessions });
@@ -81,15 +81,15 @@ function timeOf(set: string | number): Date | string | number {
 }
 
 /** A snapshot taken over HTTP. `timestamp` is the broker's time when it was taken. */
-type KeptSnapshot = { readonly snapshot: Snapshot; readonly timestamp: number };
+type StoredSnapshot = { readonly snapshot: Snapshot; readonly timestamp: number };
 
 function addSnapshotRoutes(app: FastifyInstance, target: TestTarget): void {
-  const snapshots = new Map<number, KeptSnapshot>();
+  const snapshots = new Map<number, StoredSnapshot>();
   let lastId = 0;
   const withoutConnect = <Result>(change: () => Promise<Result>): Promise<Result> =>
-    waited(() => target.findConnect()?.whileStopped(change) ?? change());
+    withHttpErrors(() => target.findConnect()?.whileStopped(change) ?? change());
   const find = (request: Request): Snapshot => {
-    const kept = snapshots.get(wholeNumber('id', request.params['id']));
+    const kept = snapshots.get(integerParam('id', request.params['id']));
     if (kept !== undefined) return kept.snapshot;
     throw new NotFoundError(`there is no snapshot ${request.params['id']}`);
   };
@@ -117,7 +117,7 @@ function addSnapshotRoutes(app: FastifyInstance, target: TestTarget): void {
   });
   app.get<Url>('/testing/snapshots/:id/files', (request, reply) => {
     const snapshot = find(request);
-    const path = word('path', request.query['path']);
+    const path = stringParam('path', request.query['path']);
     const file = snapshotDownload(snapshot).files.find((it) => it.path === path);
     if (file === undefined) throw new NotFoundError(`the snapshot has no file ${path}`);
     const content = Readable.from(file.content());

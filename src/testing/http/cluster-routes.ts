@@ -1,13 +1,13 @@
 /** The `/testing` routes that kill, stop and restart the brokers of a cluster, partition its network and move leaders. */
 import type { FastifyInstance } from 'fastify';
 import type { Request, Url } from '../../http/fastify.ts';
-import { BadRequestError, NotFoundError, wholeNumber } from '../../http/query.ts';
+import { BadRequestError, integerParam, NotFoundError } from '../../http/query.ts';
 import type { ClusterBroker } from '../../start/cluster-options.ts';
 import { hasMajority } from '../cluster/majority.ts';
 import { withinTimeout } from '../wait.ts';
 import { objectOf } from './json-object.ts';
 import type { ClusterControl, TestTarget } from './test-target.ts';
-import { timeoutOf, WAIT_MS_MAX, waited } from './waits.ts';
+import { timeoutOf, WAIT_MS_MAX, withHttpErrors } from './waits.ts';
 
 type Action = (cluster: ClusterControl, request: Request) => void | Promise<void>;
 
@@ -51,7 +51,7 @@ export function addClusterRoutes(app: FastifyInstance, target: TestTarget): void
       if (cluster === null) {
         throw new BadRequestError('this route requires a cluster: start it with --brokers');
       }
-      await waited(async () => act(cluster, request));
+      await withHttpErrors(async () => act(cluster, request));
       return reply.code(204).send();
     });
   }
@@ -73,7 +73,7 @@ async function restart(cluster: ClusterControl, request: Request): Promise<void>
 }
 
 function brokerOf({ brokers }: ClusterControl, { params }: Request): ClusterBroker {
-  const nodeId = wholeNumber('nodeId', params['nodeId']);
+  const nodeId = integerParam('nodeId', params['nodeId']);
   const broker = brokers.find((it) => it.nodeId === nodeId);
   if (broker !== undefined) return broker;
   throw new NotFoundError(`there is no broker ${nodeId}: valid ids are 1 to ${brokers.length}`);

@@ -1,11 +1,11 @@
 /** The `/testing` route that waits for a connector. Connect's own REST API creates and changes connectors. */
 import type { FastifyInstance } from 'fastify';
 import type { Url } from '../../http/fastify.ts';
-import { BadRequestError, flag, NotFoundError } from '../../http/query.ts';
+import { BadRequestError, booleanParam, NotFoundError } from '../../http/query.ts';
 import { testConnector } from '../connect/test-connector.ts';
 import type { DataAccess } from './data-access.ts';
 import type { TestTarget } from './test-target.ts';
-import { timeoutOf, waited } from './waits.ts';
+import { timeoutOf, withHttpErrors } from './waits.ts';
 
 export function addConnectRoutes(
   app: FastifyInstance,
@@ -19,8 +19,8 @@ export function addConnectRoutes(
       throw new BadRequestError('this route requires Connect: start the broker with --connect');
     const { params, query } = request;
     const connector = testConnector(connect, params['name']!, timeoutOf(query));
-    const waits = flag('ready', query['ready']);
-    const status = await waited(() => (waits ? connector.ready() : connector.status()));
+    const waits = booleanParam('ready', query['ready']);
+    const status = await withHttpErrors(() => (waits ? connector.ready() : connector.status()));
     if (status === null) throw new NotFoundError(`there is no connector ${params['name']}`);
     return status;
   });

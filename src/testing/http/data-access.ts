@@ -1,7 +1,7 @@
 /** Authenticates and authorizes the `/testing` routes that expose or replace a broker's data. */
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import type { KafkaConfig } from '../../broker/core/config/kafka-config.ts';
-import { BrokerPasswords } from '../../client/broker-password-verifier.ts';
+import { BrokerPasswordVerifier } from '../../client/broker-password-verifier.ts';
 import {
   asCaller,
   type CallerAccess,
@@ -18,7 +18,7 @@ export class DataAccess {
   private readonly config: KafkaConfig;
   private readonly findAccess: () => Promise<CallerAccess>;
   private readonly console: ConsoleRoutes | undefined;
-  private passwords: BrokerPasswords | null;
+  private passwords: BrokerPasswordVerifier | null;
 
   constructor(
     config: KafkaConfig,
@@ -39,7 +39,7 @@ export class DataAccess {
     const { client, authenticates } = await this.findAccess();
     if (!authenticates) return null;
     const login = parseCredentials(headers.authorization) ?? this.console?.findLogin(headers);
-    this.passwords ??= new BrokerPasswords(client);
+    this.passwords ??= new BrokerPasswordVerifier(client);
     if (login && (await this.passwords.check(login.name, login.password))) return login;
     // The console's page has a login form, so the browser must not show its own dialog.
     if (this.console?.isFromPage(headers) !== true) {

@@ -10,10 +10,10 @@ import { asCaller, type CallerAccess, callerClient } from '../../client/caller-a
 import type { Client } from '../../client/client.ts';
 import { parseCredentials } from '../../http/basic-authentication.ts';
 import { newApp, type Request, type Url } from '../../http/fastify.ts';
-import { BadRequestError, flag, wholeNumber } from '../../http/query.ts';
+import { BadRequestError, booleanParam, integerParam } from '../../http/query.ts';
 import { nowMs } from '../../platform/real-time.ts';
 import { testGroup } from '../groups/group.ts';
-import type { GroupInsight } from '../groups/group-inspector.ts';
+import type { GroupInspector } from '../groups/group-inspector.ts';
 import type { ResetOptions, TestGroup } from '../groups/group-types.ts';
 import { JsonText } from '../topics/json-numbers.ts';
 import type { RegistryAddress } from '../topics/registry-records.ts';
@@ -23,10 +23,10 @@ import { SEED_TIMEOUT_MS } from '../wait.ts';
 import { acceptJsonBodies, bodyText } from './json-bodies.ts';
 import { objectOf } from './json-object.ts';
 import { memberTexts, recordFromJson, recordsFromJson, recordToJson } from './json-records.ts';
-import { timeoutOf, waited } from './waits.ts';
+import { timeoutOf, withHttpErrors } from './waits.ts';
 
 /** The functions in the broker's thread that the worker thread of the `/testing` routes can call. */
-export type DataHost = GroupInsight & { readonly status: () => Promise<HostStatus> };
+export type DataHost = GroupInspector & { readonly status: () => Promise<HostStatus> };
 
 type HostStatus = {
   /** The broker's virtual time. */
@@ -65,11 +65,11 @@ export async function openDataApp(
   app.addHook('onClose', async () => anonymous?.close());
   const state = new TopicState();
   const withContext: WithContext = ({ headers }, work) =>
-    waited(async () => {
+    withHttpErrors(async () => {
       const { wallMs, registry, preferredServer } = await host.status();
       const login = parseCredentials(headers.authorization);
       const run = (client: Client): ReturnType<typeof work> => {
-        if (preferredServer !== null) client.askFirst(preferredServer);
+        if (preferredServer !== null) client.preferBroker(preferredServer);
         const asUser = registry && { ...registry, login: login ?? undefined };
         return work({ client, state, registry: asUser, wallMs: () => wallMs });
       };
@@ -164,8 +164,8 @@ async function groupReply(group: TestGroup, { query }: Request): Promise<object>
   const remaining = (): { timeoutMs: number } => {
     return { timeoutMs: Math.max(0, Math.ceil(endMs - nowMs())) };
   };
-  const waitsForReady = flag('ready', query['ready']) || query['members'] !== undefined;
-  const waitsForOffsets = flag('caughtUp', query['caughtUp']);
+  const waitsForReady = booleanParam('ready', query['ready']) || query['members'] !== undefined;
+  const waitsForOffsets = booleanParam('caughtUp', query['caughtUp']);
   if (query['positions'] !== undefined && !waitsForReady) {
     throw new BadRequestError('positions requires ready or members');
   }
@@ -197,7 +197,7 @@ function flagIn<Name extends string>(
   name: Name,
 ): Partial<Record<Name, boolean>> {
   if (query[name] === undefined) return {};
-  return { [name]: flag(name, query[name]) } as Record<Name, boolean>;
+  return { [name]: booleanParam(name, query[name]) } as Record<Name, boolean>;
 }
 
 /** Returns an object with the numeric parameter `name`, or an empty object if the query does not have it. */
@@ -206,5 +206,5 @@ function numberIn<Name extends string>(
   name: Name,
 ): Partial<Record<Name, number>> {
   if (query[name] === undefined) return {};
-  return { [name]: wholeNumber(name, query[name]) } as Record<Name, number>;
+  return { [name]: integerParam(name, query[name]) } as Record<Name, number>;
 }

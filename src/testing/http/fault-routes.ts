@@ -4,10 +4,10 @@
  */
 import type { FastifyInstance } from 'fastify';
 import type { Request, Url } from '../../http/fastify.ts';
-import { BadRequestError, NotFoundError, wholeNumber } from '../../http/query.ts';
+import { BadRequestError, integerParam, NotFoundError } from '../../http/query.ts';
 import { FaultError, fieldsFromText, REQUEST_FIELDS } from '../faults/fault-fields.ts';
 import type { ListedFault, TestFaults } from '../faults/faults.ts';
-import { timeoutOf, waited } from './waits.ts';
+import { timeoutOf, withHttpErrors } from './waits.ts';
 
 /** The maximum size of a request body. It is low because a fault is a small JSON object. */
 const BODY_BYTES_MAX = 16 * 1024;
@@ -18,7 +18,7 @@ export function addFaultRoutes(app: FastifyInstance, faults: TestFaults): void {
   app.addHook('onClose', async () => faults.clear());
   app.get('/testing/faults', () => ({ items: faults.list() }));
   app.post('/testing/faults', options, (request, reply) => {
-    const { id } = explained(() => faults.addRule(request.body));
+    const { id } = withBadRequestErrors(() => faults.addRule(request.body));
     return reply.code(201).send(find(faults, id));
   });
   app.delete('/testing/faults', (_request, reply) => {
@@ -33,7 +33,7 @@ export function addFaultRoutes(app: FastifyInstance, faults: TestFaults): void {
     return reply.code(204).send();
   });
   app.get<Url>('/testing/requests', ({ query }) => ({
-    items: explained(() =>
+    items: withBadRequestErrors(() =>
       faults.requests(fieldsFromText('a request filter', query, REQUEST_FIELDS)),
     ),
   }));
@@ -49,14 +49,14 @@ export function addFaultRoutes(app: FastifyInstance, faults: TestFaults): void {
  */
 async function faultReply(faults: TestFaults, request: Request): Promise<ListedFault> {
   const id = idOf(request);
-  const count = wholeNumber('hits', request.query['hits'], 0);
+  const count = integerParam('hits', request.query['hits'], 0);
   find(faults, id);
-  await waited(() => faults.untilHit(id, count, timeoutOf(request.query)));
+  await withHttpErrors(() => faults.untilHit(id, count, timeoutOf(request.query)));
   return find(faults, id);
 }
 
 function idOf({ params }: Request): number {
-  return wholeNumber('id', params['id']);
+  return integerParam('id', params['id']);
 }
 
 function find(faults: TestFaults, id: number): ListedFault {
@@ -66,7 +66,7 @@ function find(faults: TestFaults, id: number): ListedFault {
 }
 
 /** Runs `act` and converts a `FaultError` to a 400 response. */
-function explained<Result>(act: () => Result): Result {
+function withBadRequestErrors<Result>(act: () => Result): Result {
   try {
     return act();
   } catch (error) {

@@ -2,8 +2,8 @@
 import { ClusterSnapshot, memberDirectory } from '../cluster/cluster-snapshot.ts';
 import type { MemorySnapshot } from '../snapshot.ts';
 import {
-  CONTENTS_FILE,
-  contentsText,
+  MANIFEST_FILE,
+  manifestText,
   type SnapshotAge,
   type SnapshotFile,
 } from '../snapshot-manifest.ts';
@@ -25,10 +25,10 @@ export function snapshotDownload(snapshot: Snapshot): SnapshotDownload {
 
 function filesOf(snapshot: MemorySnapshot, prefix: string): DownloadFile[] {
   const files = snapshot.files();
-  const manifest = Buffer.from(contentsText({ ...snapshot.age, files }));
+  const manifest = Buffer.from(manifestText({ ...snapshot.age, files }));
   return [
     // The manifest comes first, so that an interrupted download is detected as incomplete.
-    { path: `${prefix}${CONTENTS_FILE}`, sizeBytes: manifest.length, content: () => [manifest] },
+    { path: `${prefix}${MANIFEST_FILE}`, sizeBytes: manifest.length, content: () => [manifest] },
     ...files.map((file) => ({
       path: `${prefix}${file.path}`,
       sizeBytes: file.sizeBytes,

@@ -1,6 +1,6 @@
 /** Waits in the HTTP API. They have the same default timeout and the same messages as in `odradek/testing`. */
 import type { Request } from '../../http/fastify.ts';
-import { BadRequestError, wholeNumber } from '../../http/query.ts';
+import { BadRequestError, integerParam } from '../../http/query.ts';
 import { WAIT_TIMEOUT_MS, WaitError } from '../wait.ts';
 
 export const WAIT_MS_MAX = 60_000;
@@ -10,7 +10,7 @@ class WaitTimeoutError extends Error {
 }
 
 export function timeoutOf(query: Request['query'], defaultMs: number = WAIT_TIMEOUT_MS): number {
-  const timeoutMs = wholeNumber('timeoutMs', query['timeoutMs'], defaultMs);
+  const timeoutMs = integerParam('timeoutMs', query['timeoutMs'], defaultMs);
   if (timeoutMs > WAIT_MS_MAX)
     throw new BadRequestError(`timeoutMs must be at most ${WAIT_MS_MAX}`);
   return timeoutMs;
@@ -20,7 +20,7 @@ export function timeoutOf(query: Request['query'], defaultMs: number = WAIT_TIME
  * Runs a test helper and maps its errors to HTTP: a timeout becomes 408, and any other error without a status becomes
  * 400.
  */
-export async function waited<Result>(act: () => Promise<Result>): Promise<Result> {
+export async function withHttpErrors<Result>(act: () => Promise<Result>): Promise<Result> {
   try {
     return await act();
   } catch (error) {

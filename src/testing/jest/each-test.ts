@@ -1,5 +1,5 @@
 /** Opens a new resource for each Jest test, behind one proxy object. */
-import { ENDINGS_KEY, type Ending } from './cleanups.ts';
+import { CLEANUPS_KEY, type Cleanup } from './cleanups.ts';
 
 export type Opened<Kafka> = {
   readonly kafka: Kafka;
@@ -10,7 +10,7 @@ export type Opened<Kafka> = {
 
 type JestGlobals = {
   readonly beforeEach?: (act: () => Promise<void>) => void;
-  readonly [ENDINGS_KEY]?: Ending[];
+  readonly [CLEANUPS_KEY]?: Cleanup[];
 };
 
 /**
@@ -18,7 +18,7 @@ type JestGlobals = {
  * hook.
  */
 export function forEachTest<Kafka extends object>(open: () => Promise<Opened<Kafka>>): Kafka {
-  const { beforeEach, [ENDINGS_KEY]: endings } = globalThis as JestGlobals;
+  const { beforeEach, [CLEANUPS_KEY]: endings } = globalThis as JestGlobals;
   if (beforeEach === undefined || endings === undefined) {
     throw new Error(
       "odradek/jest works only in Jest test files, and requires testEnvironment: 'odradek/jest/environment'",

@@ -3,7 +3,7 @@
  * `odradek/jest`.
  */
 import { loadPackage } from '../../base/load-package.ts';
-import { ENDINGS_KEY, type Ending } from './cleanups.ts';
+import { CLEANUPS_KEY, type Cleanup } from './cleanups.ts';
 
 /**
  * The part of Jest's environment that is used here. It is declared locally, so that this package's types do not depend
@@ -19,11 +19,11 @@ const jestsOwn = loadPackage('jest-environment-node') as {
 const NodeTestEnvironment: NewEnvironment = jestsOwn.TestEnvironment;
 
 class KafkaEnvironment extends NodeTestEnvironment {
-  private readonly endings: Ending[] = [];
+  private readonly endings: Cleanup[] = [];
 
   constructor(...options: readonly never[]) {
     super(...options);
-    Object.assign(this.global, { [ENDINGS_KEY]: this.endings });
+    Object.assign(this.global, { [CLEANUPS_KEY]: this.endings });
   }
 
   async handleTestEvent({ name, test }: TestEvent): Promise<void> {

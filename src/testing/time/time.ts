@@ -1,6 +1,6 @@
 /** Implements `kafka.time`, which moves the clock of a test broker or test cluster. */
-import { findShortDuration } from '../../base/text/short-duration.ts';
-import { holdProcess } from '../../platform/process/keep-process-alive.ts';
+import { tryParseShortDuration } from '../../base/text/short-duration.ts';
+import { keepProcessAlive } from '../../platform/process/keep-process-alive.ts';
 import { checkOptions, type OptionTypes } from '../../start/option-validation.ts';
 import type { TestClock } from './test-clock.ts';
 import type { AdvanceOptions, Duration, TestTime } from './time-types.ts';
@@ -12,7 +12,7 @@ const INSTANT = /^\d{4}-\d\d-\d\d([T ]\d\d:\d\d(:\d\d(\.\d+)?)?(Z|[+-]\d\d:?\d\d
 const MILLISECONDS = /^\d{5,}$/;
 
 /** A broker or cluster that follows the virtual clock. */
-export interface Timed {
+export interface ClockTarget {
   /** Expires every group member session whose timeout is shorter than `durationMs`. */
   expireSessions(durationMs: number): void;
   /** Resolves when all work that is due at the current time is done. */
@@ -20,7 +20,7 @@ export interface Timed {
 }
 
 /** Creates `kafka.time`. `timed` throws once the broker or cluster has stopped. */
-export function testTime(clock: TestClock, timed: () => Timed): TestTime {
+export function testTime(clock: TestClock, timed: () => ClockTarget): TestTime {
   return {
     now: () => new Date(clock.nowMs()),
     advance: async (by, options = {}) => {
@@ -33,12 +33,12 @@ export function testTime(clock: TestClock, timed: () => Timed): TestTime {
         throw new TypeError(`advancing by ${String(by)} exceeds the range of Date`);
       clock.set(toMs);
       if (expireSessions) followers.expireSessions(durationMs);
-      await holdProcess(followers.followClock());
+      await keepProcessAlive(followers.followClock());
     },
     set: async (to) => {
       const followers = timed();
       clock.set(instantOf(to));
-      await holdProcess(followers.followClock());
+      await keepProcessAlive(followers.followClock());
     },
     freeze: () => clock.hold(),
     resume: () => clock.release(),
@@ -61,7 +61,7 @@ function instantOf(to: Date | number | string): number {
 }
 
 function durationOf(by: Duration): number {
-  const durationMs = typeof by === 'string' ? findShortDuration(by) : by;
+  const durationMs = typeof by === 'string' ? tryParseShortDuration(by) : by;
   if (durationMs !== undefined && durationMs >= 0 && Number.isFinite(durationMs)) return durationMs;
   throw new TypeError(
     `${String(by)} is not a valid duration: use 90s, 1h30m, 8d, or a number of ms`,

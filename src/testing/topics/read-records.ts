@@ -10,8 +10,8 @@ import { fetchOffsets, noPartitionText } from '../../client/partition-offsets.ts
 import type { MetadataResponseTopic } from '../../protocol/generated/metadata.ts';
 import { EARLIEST_TIMESTAMP, LATEST_TIMESTAMP } from '../../protocol/list-offsets-timestamps.ts';
 import type { Deadline } from '../deadline.ts';
-import { despiteOutages } from '../tolerate-outages.ts';
-import { checkCount, type Look, waitFor } from '../wait.ts';
+import { tolerateOutages } from '../tolerate-outages.ts';
+import { checkCount, type PollResult, waitFor } from '../wait.ts';
 import type { ReadOptions, TestRecord } from './record-types.ts';
 import { decodeRecords, type ReadRecord } from './records.ts';
 import { findTopic } from './topics.ts';
@@ -34,7 +34,7 @@ export async function readRecords(
   checkCount('count', count);
   const reader = new TopicReader(client, topic, partition, bytesMax);
   const place = partition === undefined ? topic : `${topic}-${partition}`;
-  const look = async (deadline: Deadline): Promise<Look<ReadRecord[]>> => {
+  const look = async (deadline: Deadline): Promise<PollResult<ReadRecord[]>> => {
     await reader.readToEnd(deadline, count);
     const records = inOrder(reader.recordsByPartition);
     if (records.length >= (count ?? 0)) return { found: await decode(records.slice(0, count)) };
@@ -43,7 +43,7 @@ export async function readRecords(
     return { instead: describe(await decodeRecords(first, options.decode), records.length) };
   };
   const wanted = count === undefined ? 'the records' : countOf(count);
-  return waitFor(`${wanted} in ${place}`, timeoutMs, despiteOutages(client, look));
+  return waitFor(`${wanted} in ${place}`, timeoutMs, tolerateOutages(client, look));
 }
 
 function countOf(count: number): string {
@@ -63,7 +63,7 @@ function describe(first: readonly TestRecord[], count: number): string {
  * Identifies the log that was read. After a change of topic id or leader epoch, the same offsets may hold other
  * records.
  */
-type Life = Pick<MetadataResponseTopic, 'topicId'> & { readonly leaderEpoch: number };
+type TopicIncarnation = Pick<MetadataResponseTopic, 'topicId'> & { readonly leaderEpoch: number };
 
 class TopicReader {
   readonly recordsByPartition: Map<number, FetchedRecord[]> = new Map();
@@ -76,7 +76,7 @@ class TopicReader {
   private sizeBytes = 0;
   /** The consumer that fetches the records. A partition is paused once it has been read to its end. */
   private readonly consumer: Consumer;
-  private readonly lives: Map<number, Life> = new Map();
+  private readonly lives: Map<number, TopicIncarnation> = new Map();
 
   constructor(client: Client, name: string, partition: number | undefined, bytesMax: number) {
     this.client = client;

@@ -41,7 +41,7 @@ export class RegistryRecords {
     const { type: schemaType = 'AVRO', schema, references = [] } = given;
     const text = typeof schema === 'string' ? schema : stringifyExactly(schema);
     try {
-      await this.registry.ask('POST', `${subjectPath(topic, part)}/versions`, {
+      await this.registry.request('POST', `${subjectPath(topic, part)}/versions`, {
         schemaType,
         schema: text,
         references,

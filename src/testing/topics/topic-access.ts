@@ -2,7 +2,7 @@
 import { inspect } from 'node:util';
 import { checkOptions, type OptionTypes } from '../../start/option-validation.ts';
 import { testGroup } from '../groups/group.ts';
-import type { GroupInsight } from '../groups/group-inspector.ts';
+import type { GroupInspector } from '../groups/group-inspector.ts';
 import { WAIT_OPTION_TYPES } from '../wait.ts';
 import type { NewRecord, ProduceOptions, ReadOptions } from './record-types.ts';
 import { decodeRecords } from './records.ts';
@@ -24,7 +24,7 @@ const READ_OPTION_TYPES: OptionTypes<ReadOptions> = {
 export function topicAccess<Values extends TopicValues>(
   context: TopicContext,
   defaultTimeoutMs: number,
-  insight: GroupInsight,
+  insight: GroupInspector,
 ): TopicAccess<Values> {
   return {
     produce: async (topic, records, options = {}) => {

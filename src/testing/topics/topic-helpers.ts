@@ -9,11 +9,11 @@ import type { NewRecord, ReadOptions } from './record-types.ts';
 import { checkRecord, type ReadRecord } from './records.ts';
 import type { MessageNames, RegistryAddress, RegistryRecords } from './registry-records.ts';
 import type { TestSchema, TestTopic } from './topic-types.ts';
-import { makeTopics, produceInto, produceRecords, type Turns } from './topics.ts';
+import { createTopics, produceInto, produceRecords, type RoundRobinState } from './topics.ts';
 
 /** What the helpers remember between calls. */
 export class TopicState {
-  readonly turns: Turns = new Map();
+  readonly turns: RoundRobinState = new Map();
   /** The topics that were created with a schema. Their records are encoded and decoded by default. */
   readonly withSchema: Map<string, MessageNames> = new Map();
 }
@@ -63,7 +63,7 @@ export async function seed(
     for (const [name, topic] of entries) {
       recordsByTopic.set(name, await prepareRecords(context, name, topic));
     }
-    for (const created of await makeTopics(client, topics, deadline)) {
+    for (const created of await createTopics(client, topics, deadline)) {
       const name = created.name!;
       const messages = messageNamesOf(topics[name]!);
       if (messages === null) state.withSchema.delete(name);

@@ -9,8 +9,8 @@ import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
 import type { MetadataResponseTopic } from '../../protocol/generated/metadata.ts';
 import { type ConfigOptions, overridesFrom } from '../../start/node-properties.ts';
 import type { Deadline } from '../deadline.ts';
-import { despiteOutages } from '../tolerate-outages.ts';
-import { type Look, NotReadyError, poll } from '../wait.ts';
+import { tolerateOutages } from '../tolerate-outages.ts';
+import { NotReadyError, type PollResult, poll } from '../wait.ts';
 import type { NewRecord } from './record-types.ts';
 import { bytesOf, checkIsRecord, encodeRecord } from './records.ts';
 
@@ -58,7 +58,7 @@ function inOrder(topic: MetadataResponseTopic): MetadataResponseTopic {
  * Creates topics, and resolves to their metadata, in any order, once the queried broker knows all their leaders. Throws
  * if a topic exists, unless `mayExist` is set.
  */
-export async function makeTopics(
+export async function createTopics(
   client: Client,
   topics: Readonly<Record<string, TopicOptions>>,
   deadline: Deadline,
@@ -74,7 +74,7 @@ export async function makeTopics(
     checkResponse(`creating topic ${name}`, errorCode, errorMessage);
   }
   const names = Object.keys(topics);
-  const look = async (): Promise<Look<MetadataResponseTopic[]>> => {
+  const look = async (): Promise<PollResult<MetadataResponseTopic[]>> => {
     const known = (await client.fetchMetadata(names)).topics;
     const missing = known.find((topic) => !isReady(topic));
     if (missing === undefined) return { found: known.map(inOrder) };
@@ -82,17 +82,17 @@ export async function makeTopics(
       instead: `the metadata of ${missing.name} has error code ${errorName(missing.errorCode)}`,
     };
   };
-  return poll(deadline, despiteOutages(client, look));
+  return poll(deadline, tolerateOutages(client, look));
 }
 
 /**
  * The next partition for keyless records, by topic. Round-robin makes a test produce to the same partitions in every
  * run.
  */
-export type Turns = Map<string, number>;
+export type RoundRobinState = Map<string, number>;
 
-export type Writing = {
-  readonly turns: Turns;
+export type WriteOptions = {
+  readonly turns: RoundRobinState;
   /** The default timestamp of the records. */
   readonly wallMs: number;
   readonly deadline: Deadline;
@@ -106,13 +106,13 @@ export async function produceRecords(
   client: Client,
   name: string,
   records: readonly NewRecord[],
-  writing: Writing,
+  writing: WriteOptions,
 ): Promise<void> {
   const { deadline } = writing;
   // Find or create the topic, which another client may be creating too. The producer waits for its leaders later.
-  const find = despiteOutages(client, async () => {
+  const find = tolerateOutages(client, async () => {
     const known = await findTopic(client, name, false);
-    return { found: known ?? (await makeTopics(client, { [name]: {} }, deadline, true))[0]! };
+    return { found: known ?? (await createTopics(client, { [name]: {} }, deadline, true))[0]! };
   });
   const found = await poll(deadline, find);
   const topic = records.some(isKeyless) ? await withoutStoppedLeaders(client, found) : found;
@@ -151,7 +151,7 @@ export async function produceInto(
   client: Client,
   topic: MetadataResponseTopic,
   records: readonly NewRecord[],
-  { turns, wallMs, deadline }: Writing,
+  { turns, wallMs, deadline }: WriteOptions,
   producerOptions: Partial<Pick<ProducerOptions, 'timeoutMs' | 'isIdempotent'>>,
 ): Promise<void> {
   // Encode all records first, so that nothing is sent if one of them is invalid.
@@ -168,7 +168,7 @@ export async function produceInto(
     for (const record of encoded) {
       producer.append(topic.name!, record);
       if (!producer.isFull) continue;
-      await producer.waitForRoom();
+      await producer.waitForBufferSpace();
       deadline.noteProgress();
     }
     await producer.flush();
@@ -187,7 +187,7 @@ export async function produceInto(
 function partitionFor(
   record: NewRecord,
   { name, partitions }: MetadataResponseTopic,
-  turns: Turns,
+  turns: RoundRobinState,
 ): number {
   if (record.partition !== undefined) return record.partition;
   const key = bytesOf('key', record.key ?? null);

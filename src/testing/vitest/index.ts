@@ -39,8 +39,8 @@ export type Fixture<Kafka> = (
  * How many fixture objects of finished tests stay usable, because `onTestFailed` runs after the fixture's teardown and
  * may call `report`. The number exceeds the number of tests that run concurrently.
  */
-const REMEMBERED_MAX = 20;
-const remembered: object[] = [];
+const RETAINED_FIXTURES_MAX = 20;
+const retainedFixtures: object[] = [];
 
 /**
  * Returns a Vitest fixture that starts a broker for each test and stops it afterwards. It accepts the options of
@@ -84,7 +84,7 @@ export function ownBroker<Values extends TopicValues = TopicValues>(
       }
     } finally {
       await kafka.stop();
-      forget(kafka);
+      releaseOldFixtures(kafka);
       if (record !== null && !hasFailed()) removeRecording(record);
     }
   };
@@ -115,7 +115,7 @@ export function ownTopics<Values extends TopicValues = TopicValues>(
       if (hasFailed()) console.error(await report());
     } finally {
       await close();
-      forget(kafka);
+      releaseOldFixtures(kafka);
     }
   };
 }
@@ -146,9 +146,9 @@ function recordingOf(directory: string, task: FixtureTask | undefined): string {
 }
 
 /** Empties old fixture objects to free their memory, because Vitest keeps them until the whole file has run. */
-function forget(kafka: object): void {
-  remembered.push(kafka);
-  if (remembered.length <= REMEMBERED_MAX) return;
-  const oldest = remembered.shift()!;
+function releaseOldFixtures(kafka: object): void {
+  retainedFixtures.push(kafka);
+  if (retainedFixtures.length <= RETAINED_FIXTURES_MAX) return;
+  const oldest = retainedFixtures.shift()!;
   for (const name of Reflect.ownKeys(oldest)) Reflect.deleteProperty(oldest, name);
 }

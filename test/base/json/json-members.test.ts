@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { compactJson, jsonMembers } from '../../../src/base/json/json-members.ts';
 
-it('values keep their text, wherever a string ends', () => {
+it('jsonMembers preserves the source text of values, wherever a string ends', () => {
   const json = String.raw`{ "a\"": "x\\", "b" :[1.00, "]\\\""] , "c": {"d": "}"} }`;
   expect(jsonMembers(json)).toEqual([
     { name: 'a"', text: String.raw`"x\\"` },

@@ -26,7 +26,7 @@ async function fill(bootstrapServers, topic, count) {
       timestampMs: Date.now(),
       partition: null,
     });
-    if (producer.isFull) await producer.waitForRoom();
+    if (producer.isFull) await producer.waitForBufferSpace();
   }
   await producer.flush();
   await client.close();

@@ -41,7 +41,7 @@ async function open(broker: Broker): Promise<TcpClient> {
 
 async function createTopic(client: TcpClient, name: string, numPartitions = 1): Promise<void> {
   const topics = [{ name, numPartitions, replicationFactor: 1 }];
-  const created = await client.ask('CreateTopics', 7, { topics, timeoutMs: 60_000 });
+  const created = await client.request('CreateTopics', 7, { topics, timeoutMs: 60_000 });
   expect(created.topics[0]!.errorCode).toBe(0);
 }
 
@@ -101,13 +101,13 @@ async function untilTickets(broker: Broker, count: number): Promise<Ticket[]> {
 }
 
 describe('the admin server', () => {
-  it('is off by default', async () => {
+  it('the admin server is off by default', async () => {
     const broker = await startBroker({ port: 0 });
     brokers.push(broker);
     expect(broker.adminUrl).toBeNull();
   });
 
-  it('listens on the configured address, and closes the port at shutdown', async () => {
+  it('the admin server listens on the configured address, and closes the port at shutdown', async () => {
     const broker = await startBroker({
       port: 0,
       config: { 'odradek.admin.listener': '127.0.0.1:0' },
@@ -120,7 +120,7 @@ describe('the admin server', () => {
     await expect(fetch(`${adminUrl}/health/live`)).rejects.toThrow();
   });
 
-  it('fails startup if its port is in use', async () => {
+  it('the admin server fails startup if its port is in use', async () => {
     const taken = createServer().listen(0, '127.0.0.1');
     await once(taken, 'listening');
     const { port } = taken.address() as AddressInfo;
@@ -136,7 +136,7 @@ describe('the admin server', () => {
   });
 
   it.each(['9644', 'localhost', '127.0.0.1:70000', ':9644'])(
-    'rejects the invalid address %s',
+    'the admin server rejects the invalid address %s',
     async (text) => {
       const config = { 'odradek.admin.listener': text };
       await expect(startBroker({ port: 0, config })).rejects.toThrow(
@@ -145,7 +145,7 @@ describe('the admin server', () => {
     },
   );
 
-  it('responds to unknown paths and invalid parameters with JSON errors', async () => {
+  it('the admin server responds to unknown paths and invalid parameters with JSON errors', async () => {
     const broker = await start();
     const { status, body } = await get(broker, '/nothing');
     expect(status).toBe(404);
@@ -169,7 +169,7 @@ describe('the admin server', () => {
     expect((await get(broker, '/inspect/partitions?topic=unknown')).status).toBe(404);
   });
 
-  it('runs on each broker of a cluster', async () => {
+  it('the admin server runs on each broker of a cluster', async () => {
     const cluster = await startCluster({ brokers: 3, adminPort: 0 });
     clusters.push(cluster);
     const urls = cluster.brokers.map(({ adminUrl }) => adminUrl);
@@ -188,7 +188,7 @@ describe('the admin server', () => {
 });
 
 describe('/health/ready', () => {
-  it('reports the checks of a ready broker', async () => {
+  it('/health/ready reports the checks of a ready broker', async () => {
     const broker = await start();
     const { status, body } = await get(broker, '/health/ready');
     expect(status).toBe(200);
@@ -196,7 +196,7 @@ describe('/health/ready', () => {
     expect(Object.values(body['checks'] as Json).every((holds) => holds === true)).toBe(true);
   });
 
-  it('lists what a broker without a reachable quorum is waiting for', async () => {
+  it('/health/ready lists what a broker without a reachable quorum is waiting for', async () => {
     const properties = {
       'process.roles': 'broker',
       'node.id': '2',
@@ -231,7 +231,7 @@ describe('/health/ready', () => {
 });
 
 describe('/metrics', () => {
-  it('parses, in both formats, with and without partitions', async () => {
+  it('/metrics parses, in both formats, with and without partitions', async () => {
     const broker = await start();
     const client = await open(broker);
     await createTopic(client, 'quoted', 2);
@@ -254,14 +254,14 @@ describe('/metrics', () => {
     ['text/plain;q=0.3, application/openmetrics-text;q=0.7', 'application/openmetrics-text'],
     ['application/openmetrics-text;q=0', 'text/plain'],
     ['*/*', 'text/plain'],
-  ])('negotiates the format for Accept: %s', async (accept, type) => {
+  ])('/metrics negotiates the format for Accept: %s', async (accept, type) => {
     const broker = await start();
     const response = await fetch(`${broker.adminUrl}/metrics`, { headers: { accept } });
     expect(response.headers.get('content-type')).toContain(type);
     expect((await response.text()).endsWith('# EOF\n')).toBe(type !== 'text/plain');
   });
 
-  it('reports tick times, event loop delay and memory', async () => {
+  it('/metrics reports tick times, event loop delay and memory', async () => {
     const broker = await start();
     await createTopic(await open(broker), 'ticking');
     const families = await metrics(broker);
@@ -286,7 +286,7 @@ describe('/metrics', () => {
     }
   });
 
-  it('reports the quorum and the metadata log under the names of the JMX exporter', async () => {
+  it('/metrics reports the quorum and the metadata log under the names of the JMX exporter', async () => {
     const broker = await start();
     const families = await metrics(broker);
     expect(sampleOf(families, 'kafka_server_raft_metrics_current_leader')).toBe(1);
@@ -299,18 +299,18 @@ describe('/metrics', () => {
     expect(sampleOf(families, 'kafka_server_kafkaserver_brokerstate')).toBe(3);
   });
 
-  it('counts requests, records, bytes and errors exactly', async () => {
+  it('/metrics counts requests, records, bytes and errors exactly', async () => {
     const broker = await start();
     const client = await open(broker);
     await createTopic(client, 't', 3);
     const before = await metrics(broker);
     const batches = [batchOf(['a', 'b', 'c']), batchOf(['d'])];
-    await client.ask('Produce', 12, produceRequest('t', 0, batches[0]!));
-    await client.ask('Produce', 12, produceRequest('t', 1, batches[1]!));
-    await client.ask('Produce', 12, produceRequest('unknown', 0, batchOf(['e'])));
-    await client.ask('Fetch', 12, fetchRequest('t', 0, 0));
-    await client.ask('Fetch', 12, fetchRequest('t', 0, 4711));
-    await client.ask('SyncGroup', 3, { groupId: 'g', memberId: 'm', generationId: 1 });
+    await client.request('Produce', 12, produceRequest('t', 0, batches[0]!));
+    await client.request('Produce', 12, produceRequest('t', 1, batches[1]!));
+    await client.request('Produce', 12, produceRequest('unknown', 0, batchOf(['e'])));
+    await client.request('Fetch', 12, fetchRequest('t', 0, 0));
+    await client.request('Fetch', 12, fetchRequest('t', 0, 4711));
+    await client.request('SyncGroup', 3, { groupId: 'g', memberId: 'm', generationId: 1 });
     const after = await metrics(broker);
     const grown = (sample: string): number =>
       (sampleOf(after, sample) ?? 0) - (sampleOf(before, sample) ?? 0);
@@ -351,7 +351,7 @@ describe('/metrics', () => {
     ]);
   });
 
-  it('counts every byte received and sent', async () => {
+  it('/metrics counts every byte received and sent', async () => {
     const broker = await start();
     const before = await metrics(broker);
     const client = await open(broker);
@@ -360,7 +360,7 @@ describe('/metrics', () => {
       received += chunk.length;
     });
     await createTopic(client, 't');
-    await client.ask('Produce', 12, produceRequest('t', 0, batchOf(['a'])));
+    await client.request('Produce', 12, produceRequest('t', 0, batchOf(['a'])));
     sent = client.socket.bytesWritten;
     const after = await metrics(broker);
     const grown = (name: string): number => {
@@ -374,12 +374,12 @@ describe('/metrics', () => {
 });
 
 describe('/inspect', () => {
-  it('finds a parked fetch', async () => {
+  it('/inspect finds a parked fetch', async () => {
     const broker = await start();
     const client = await open(broker);
     await createTopic(client, 't');
     leaveOpen(
-      client.ask('Fetch', 12, fetchRequest('t', 0, 0, { maxWaitMs: 60_000, minBytes: 10 })),
+      client.request('Fetch', 12, fetchRequest('t', 0, 0, { maxWaitMs: 60_000, minBytes: 10 })),
     );
     const [ticket] = await untilTickets(broker, 1);
     expect(ticket).toMatchObject({
@@ -404,20 +404,20 @@ describe('/inspect', () => {
     expect(sampleOf(await metrics(broker), size)).toBe(1);
   });
 
-  it('finds a JoinGroup that waits for other members', async () => {
+  it('/inspect finds a JoinGroup that waits for other members', async () => {
     const config = { 'group.initial.rebalance.delay.ms': '60000' };
     const broker = await start({ config });
     const client = await open(broker);
     let errorCode = -1;
     while (errorCode !== 0) {
-      const found = await client.ask('FindCoordinator', 3, { key: 'g', keyType: 0 });
+      const found = await client.request('FindCoordinator', 3, { key: 'g', keyType: 0 });
       const sync = { groupId: 'g', memberId: 'm', generationId: 1 };
-      const refused = await client.ask('SyncGroup', 3, sync);
+      const refused = await client.request('SyncGroup', 3, sync);
       // UNKNOWN_MEMBER_ID shows that the coordinator has loaded the group's shard.
       errorCode = refused.errorCode === ErrorCode.UNKNOWN_MEMBER_ID ? found.errorCode : -1;
     }
     leaveOpen(
-      client.ask('JoinGroup', 3, {
+      client.request('JoinGroup', 3, {
         groupId: 'g',
         sessionTimeoutMs: 30_000,
         rebalanceTimeoutMs: 30_000,
@@ -438,11 +438,11 @@ describe('/inspect', () => {
     expect(sampleOf(families, 'odradek_group_requests_waiting')).toBe(1);
   });
 
-  it('lists connections', async () => {
+  it('/inspect lists connections', async () => {
     const broker = await start();
     const client = await open(broker);
     const software = { clientSoftwareName: 'tests', clientSoftwareVersion: '1' };
-    await client.ask('ApiVersions', 3, software);
+    await client.request('ApiVersions', 3, software);
     const { body } = await get(broker, '/inspect/connections');
     expect(body).toMatchObject({
       count: 1,
@@ -459,11 +459,11 @@ describe('/inspect', () => {
     });
   });
 
-  it('lists partitions in pages', async () => {
+  it('/inspect lists partitions in pages', async () => {
     const broker = await start();
     const client = await open(broker);
     await createTopic(client, 'pages', 5);
-    await client.ask('Produce', 12, produceRequest('pages', 4, batchOf(['a', 'b'])));
+    await client.request('Produce', 12, produceRequest('pages', 4, batchOf(['a', 'b'])));
     const seen: unknown[] = [];
     let offset: unknown = 0;
     while (offset !== null) {

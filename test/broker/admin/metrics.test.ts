@@ -36,7 +36,7 @@ function viewOf(broker: Broker | null, isServing = true, isStopping = false): Pr
 }
 
 describe('a cluster', () => {
-  it('counts replication bytes and under-replicated partitions', () => {
+  it('/metrics counts replication bytes and under-replicated partitions', () => {
     const cluster = new SimCluster().start();
     const bootstrap = cluster.node(1).sim;
     const connection = bootstrap.connect();
@@ -78,7 +78,7 @@ describe('a cluster', () => {
 });
 
 describe('a broker', () => {
-  it('is not ready before startup, while it is fenced, or during shutdown', () => {
+  it('a broker is not ready before startup, while it is fenced, or during shutdown', () => {
     expect(health(viewOf(null))).toMatchObject({ status: 'not ready', checks: { started: false } });
     const sim = new SimBroker();
     expect(health(viewOf(sim.broker, false)).status).toBe('not ready');
@@ -88,7 +88,7 @@ describe('a broker', () => {
     expect(health(viewOf(sim.broker, true, true)).missing).toEqual(['the broker is shutting down']);
   });
 
-  it('is not ready while it lags behind the metadata log, or if its broker epoch is not the registered one', () => {
+  it('a broker is not ready while it lags behind the metadata log, or if its broker epoch is not the registered one', () => {
     const sim = new SimBroker();
     sim.runUntil(() => sim.broker.isReady);
     const { quorum, lifecycle } = sim.broker;
@@ -101,7 +101,7 @@ describe('a broker', () => {
     expect(health(viewOf(sim.broker)).missing).toEqual(['the broker is fenced']);
   });
 
-  it('counts the replicas in a failed log directory as offline', () => {
+  it('a broker counts the replicas in a failed log directory as offline', () => {
     const sim = new SimBroker();
     createTopic(sim, sim.connect(), 't', 2);
     const offline = 'kafka_server_replicamanager_offlinereplicacount';
@@ -111,7 +111,7 @@ describe('a broker', () => {
     expect(metricsOf(sim.broker)(offline)).toBe(1);
   });
 
-  it('stays ready when one of two log directories fails, and lists the offline one', () => {
+  it('a broker stays ready when one of two log directories fails, and lists the offline one', () => {
     const sim = new SimBroker({ properties: { 'log.dirs': '/a,/b', 'metadata.log.dir': '/meta' } });
     sim.runUntil(() => sim.broker.isReady);
     const { directories } = sim.broker.logs;
@@ -124,7 +124,7 @@ describe('a broker', () => {
 });
 
 describe('the exposition format', () => {
-  it('escapes label values and help texts', () => {
+  it('the metrics exposition format escapes label values and help texts', () => {
     for (const format of ['prometheus', 'openmetrics'] as const) {
       const text = new MetricsText(format);
       text.beginGauge('odradek_odd', 'A "quoted"\nand \\ broken line.');

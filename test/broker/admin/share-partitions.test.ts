@@ -37,7 +37,7 @@ async function take(consumer: ShareConsumer, count: number): Promise<SharedRecor
   return records;
 }
 
-it('reports which member has acquired which records, for how long, and their delivery counts', async () => {
+it('/inspect/share-partitions reports which member has acquired which records, for how long, and their delivery counts', async () => {
   const consumer = new ShareConsumer(client, 'g', ['jobs']);
   await consumer.join();
   const [record] = await take(consumer, 1);
@@ -69,7 +69,7 @@ it('reports which member has acquired which records, for how long, and their del
 
 const DELIVERIES = '/inspect/share-partitions/deliveries';
 
-it('reports unknown groups and missing parameters', async () => {
+it('/inspect/share-partitions reports unknown groups and missing parameters', async () => {
   expect((await get('/inspect/share-partitions?group=other')).body).toMatchObject({ count: 0 });
   expect((await get(DELIVERIES)).status).toBe(400);
   expect((await get(`${DELIVERIES}?group=g&topic=jobs`)).status).toBe(400);

@@ -12,7 +12,7 @@ beforeAll(async () => {
   broker = await startBroker({ port: 0, memory: true, adminPort: 0 });
   client = await TcpClient.open(broker.listeners[0]!.port);
   const topics = [{ name: 'orders', numPartitions: 1, replicationFactor: 1 }];
-  await client.ask('CreateTopics', 7, { topics, timeoutMs: 60_000 });
+  await client.request('CreateTopics', 7, { topics, timeoutMs: 60_000 });
 });
 afterAll(async () => {
   await client.close();
@@ -29,8 +29,8 @@ async function tell(...words: string[]): Promise<string> {
   return stdout.toString();
 }
 
-it('explains each client and topic, with reasons for those that are stuck', async () => {
-  await client.ask('Metadata', 12, {
+it('/inspect/why explains each client and topic, with reasons for those that are stuck', async () => {
+  await client.request('Metadata', 12, {
     topics: [{ name: 'invoices' }],
     allowAutoTopicCreation: false,
   });
@@ -49,7 +49,7 @@ it('explains each client and topic, with reasons for those that are stuck', asyn
   ]);
 });
 
-it('rejects unknown names and invalid parameters', async () => {
+it('/inspect/why rejects unknown names and invalid parameters', async () => {
   const { status, body } = await get('?name=nobody');
   expect(status).toBe(404);
   expect(body['error']).toBe('this broker has no group, client, topic or transaction named nobody');

@@ -17,7 +17,7 @@ import {
 } from '../../simulator/topics.ts';
 
 describe('a client that closes', () => {
-  it('right after its last Produce with acks=0 has all its records appended', () => {
+  it('a client that closes right after its last Produce with acks=0 has all its records appended', () => {
     const sim = new SimBroker();
     const connection = sim.connect();
     createTopic(sim, connection, 't');
@@ -33,7 +33,7 @@ describe('a client that closes', () => {
     expect(sim.broker.connections.size).toBe(1);
   });
 
-  it('leaves no pending requests behind', () => {
+  it('a client that closes leaves no pending requests behind', () => {
     const sim = new SimBroker();
     const connection = sim.connect();
     createTopic(sim, connection, 't');
@@ -53,7 +53,7 @@ describe('a client that closes', () => {
 });
 
 describe('a fetch that is woken', () => {
-  it('has its response sent before those that were ready earlier in the tick', () => {
+  it('a woken fetch has its response sent before those that were ready earlier in the tick', () => {
     const sim = new SimBroker();
     const [consumer, other, producer] = [sim.connect(), sim.connect(), sim.connect()];
     createTopic(sim, consumer, 't');
@@ -69,7 +69,7 @@ describe('a fetch that is woken', () => {
 });
 
 describe('producers that are faster than the disk', () => {
-  it('have at most 4 MB unacknowledged per connection, and resume as responses are sent', () => {
+  it('producers that are faster than the disk have at most 4 MB unacknowledged per connection, and resume as responses are sent', () => {
     const disk = new SimDisk(new Prng(1), { writeLaterProbability: 1, delayMax: 30 });
     const sim = new SimBroker({ disk, properties: { 'odradek.tail.bytes': '67108864' } });
     const connection = sim.connect();
@@ -89,7 +89,7 @@ describe('producers that are faster than the disk', () => {
     expect(unacknowledgedMax).toBe(Math.ceil((4 * 1024 * 1024) / SIZE_BYTES));
   });
 
-  it('are paused while the unwritten data fills the log tail', () => {
+  it('producers that are faster than the disk are paused while the unwritten data fills the log tail', () => {
     const disk = new SimDisk(new Prng(1), { writeLaterProbability: 1, delayMax: 30 });
     const sim = new SimBroker({ disk, properties: { 'odradek.tail.bytes': '1048576' } });
     const connection = sim.connect();
@@ -109,7 +109,7 @@ describe('producers that are faster than the disk', () => {
 });
 
 describe('requests to the controller', () => {
-  it('are handled without delay after the broker has stopped taking client requests', () => {
+  it('requests to the controller are handled without delay after the broker has stopped taking client requests', () => {
     const sim = new SimBroker();
     sim.settle();
     const client = sim.connect();
@@ -158,7 +158,7 @@ class Queue {
 }
 
 describe('queued requests', () => {
-  it('are limited by queued.max.request.bytes across connections, but each may queue one', () => {
+  it('queued requests are limited by queued.max.request.bytes across connections, but each may queue one', () => {
     const queue = new Queue({ requestsMax: 500, bytesMax: 1000 });
     const [first, second, third] = [queue.open(1), queue.open(2), queue.open(3)];
     queue.send(1, 600);
@@ -176,7 +176,7 @@ describe('queued requests', () => {
     expect(queue.paused).toEqual(new Set());
   });
 
-  it('are limited by queued.max.requests per connection', () => {
+  it('queued requests are limited by queued.max.requests per connection', () => {
     const queue = new Queue({ requestsMax: 2, bytesMax: Infinity });
     const connection = queue.open(1);
     for (let i = 0; i < 3; i++) queue.send(1, 10);

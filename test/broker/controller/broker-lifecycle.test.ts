@@ -51,7 +51,7 @@ class Bench {
 }
 
 describe('a broker that has stopped', () => {
-  it('stays stopped when a late registration response arrives', () => {
+  it('a stopped broker stays stopped when a late registration response arrives', () => {
     const { asked, lifecycle } = new Bench();
     lifecycle.beginControlledShutdown(10_000);
     lifecycle.onRegistered(REGISTERED);
@@ -59,7 +59,7 @@ describe('a broker that has stopped', () => {
     expect(asked).toEqual([BrokerRegistration]);
   });
 
-  it('with its whole cluster does not register again, whatever the last heartbeat returns', () => {
+  it('a broker that stops with its whole cluster does not register again, whatever the last heartbeat returns', () => {
     const bench = new Bench();
     bench.run();
     bench.lifecycle.skipControlledShutdown();
@@ -87,14 +87,14 @@ describe('a log directory that has failed', () => {
     return bench;
   }
 
-  it('halts the broker if it cannot be reported within log.dir.failure.timeout.ms', () => {
+  it('a failed log directory halts the broker if it cannot be reported within log.dir.failure.timeout.ms', () => {
     const { lifecycle } = failing();
     lifecycle.onDeadlines(29_999);
     expect(lifecycle.nextDeadlineMs()).toBe(30_000);
     expect(() => lifecycle.onDeadlines(30_000)).toThrow('could not report a failed log directory');
   });
 
-  it('is reported immediately, and an earlier heartbeat does not count as its report', () => {
+  it('a failed log directory is reported immediately, and an earlier heartbeat does not count as its report', () => {
     const { asked, node, lifecycle } = failing();
     // The heartbeat in flight does not report the directory.
     lifecycle.onHeartbeat(UNFENCED);

@@ -7,7 +7,7 @@ import {
 } from '../../../src/broker/controller/controller-host.ts';
 import type { MetadataRecord } from '../../../src/broker/core/metadata/metadata-record.ts';
 import type { NodeView } from '../../../src/broker/node/node-view.ts';
-import { Answers } from '../../../src/broker/node/response-queue.ts';
+import { ResponseQueue } from '../../../src/broker/node/response-queue.ts';
 import { CLUSTER_ID, ControllerHarness, topic } from '../core/controller/controller-harness.ts';
 
 const silent: BrokerLogger = { debug() {}, info() {}, warn() {}, error() {} };
@@ -34,7 +34,7 @@ describe('ControllerHost', () => {
     };
     const times = { nowMs: cluster.nowMs, wallMs: cluster.nowMs };
     const node = { ...times, config: cluster.config, logger: silent } as unknown as NodeView;
-    const host = new ControllerHost(node, new Answers(), quorum, new Prng(1), []);
+    const host = new ControllerHost(node, new ResponseQueue(), quorum, new Prng(1), []);
     host.activate(cluster.image, 1);
     const { brokerEpoch } = cluster.image.brokers.get(2)!;
     const request = {

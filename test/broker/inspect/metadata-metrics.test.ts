@@ -28,7 +28,7 @@ function createTopic(sim: SimBroker, name: string, replicas: readonly (readonly 
 }
 
 describe('metadata metrics', () => {
-  it('of a single node report its applied offset, brokers, topics and partitions', () => {
+  it('metadata metrics of a single node report its applied offset, brokers, topics and partitions', () => {
     const sim = new SimBroker();
     createTopic(sim, 'a', [[1], [1]]);
     sim.runUntil(() => sim.broker.image.topicsByName.has('a'));
@@ -56,7 +56,7 @@ describe('metadata metrics', () => {
     expect(find(sim, 'MetadataLoader', 'FinalizedLevel', 'metadataVersion')).toBe(30);
   });
 
-  it('count invalid configs as apply errors', () => {
+  it('metadata metrics count invalid configs as apply errors', () => {
     const sim = new SimBroker();
     const errors = (): number | undefined =>
       find(sim, 'broker-metadata-metrics', 'metadata-apply-error-count');
@@ -79,7 +79,7 @@ describe('metadata metrics', () => {
     expect(sim.broker.config.isSet(name)).toBe(false);
   });
 
-  it('of a cluster report the leader, offline partitions and preferred leader imbalance', () => {
+  it('metadata metrics of a cluster report the leader, offline partitions and preferred leader imbalance', () => {
     const cluster = new SimCluster({ seed: 3 }).start();
     createTopic(cluster.node(1).sim, 'alone', [[3]]);
     createTopic(cluster.node(1).sim, 'both', [[3, 1]]);
@@ -110,7 +110,7 @@ describe('metadata metrics', () => {
     expect(find(active.sim, 'raft-metrics', 'election-latency-max')).toBeGreaterThan(0);
   });
 
-  it('of an active controller report records as applied before they are committed', () => {
+  it('metadata metrics of an active controller report records as applied before they are committed', () => {
     const cluster = new SimCluster({ seed: 3 }).start();
     const { nodeId, sim } = cluster.findController()!;
     cluster.partition([nodeId]);

@@ -5,7 +5,7 @@ import {
   explanationsAbout,
   whySubjects,
 } from '../../../src/broker/inspect/why.ts';
-import type { ApiName, ResponseOf, SomeRequest } from '../../simulator/messages.ts';
+import type { ApiName, PartialRequest, ResponseOf } from '../../simulator/messages.ts';
 import { SimBroker, type SimBrokerOptions } from '../../simulator/sim-broker.ts';
 import type { SimConnection } from '../../simulator/sim-net.ts';
 import { batchOf, PRODUCE_BY_NAME, produceRequest } from '../../simulator/topics.ts';
@@ -23,11 +23,11 @@ export class NamedClient {
     this.connection = sim.connect();
   }
 
-  send<A extends ApiName>(api: A, version: number, request: SomeRequest<A>): void {
+  send<A extends ApiName>(api: A, version: number, request: PartialRequest<A>): void {
     this.connection.sendAny(api, version, request, this.clientId);
   }
 
-  ask<A extends ApiName>(api: A, version: number, request: SomeRequest<A>): ResponseOf<A> {
+  request<A extends ApiName>(api: A, version: number, request: PartialRequest<A>): ResponseOf<A> {
     this.send(api, version, request);
     this.sim.runUntil(() => this.connection.replies.length > 0, `the reply to ${api}`);
     return this.connection.takeReply(api);
@@ -35,18 +35,18 @@ export class NamedClient {
 
   produce(topic: string, partition: number, values: readonly string[]): number {
     const request = produceRequest(topic, partition, batchOf(values));
-    const response = this.ask('Produce', PRODUCE_BY_NAME, request);
+    const response = this.request('Produce', PRODUCE_BY_NAME, request);
     return response.responses[0]!.partitionResponses[0]!.errorCode;
   }
 
   /** Joins a KIP-848 consumer group, or sends a heartbeat. Returns the member epoch. */
-  beat(
+  heartbeat(
     groupId: string,
     memberEpoch: number,
     topics: readonly string[] | null,
-    more: SomeRequest<'ConsumerGroupHeartbeat'> = {},
+    more: PartialRequest<'ConsumerGroupHeartbeat'> = {},
   ): number {
-    const response = this.ask('ConsumerGroupHeartbeat', 1, {
+    const response = this.request('ConsumerGroupHeartbeat', 1, {
       ...{ groupId, memberId: `${this.clientId}-id`, memberEpoch },
       rebalanceTimeoutMs: memberEpoch === 0 ? 60_000 : -1,
       subscribedTopicNames: topics === null ? null : [...topics],
@@ -65,18 +65,18 @@ export function start(options: SimBrokerOptions = {}): SimBroker {
   });
 }
 
-export function about({ broker, clock }: SimBroker, name: string): Explanation[] {
+export function explanationsFor({ broker, clock }: SimBroker, name: string): Explanation[] {
   const explanations = whySubjects(broker, clock.nowMs, clock.wallMs).map((it) => it.explain()!);
   return explanationsAbout(explanations, name);
 }
 
 /** Returns the explanation of the subject `name`, and the cause of its first reason. */
 export function why(sim: SimBroker, name: string): { cause: string | null; sentence: string } {
-  const [own] = about(sim, name);
+  const [own] = explanationsFor(sim, name);
   expect(own?.name).toBe(name);
   return { cause: own!.reasons[0]?.cause ?? null, sentence: own!.sentence };
 }
 
 export function findCoordinator(sim: SimBroker, groupId: string): void {
-  sim.askOnce('FindCoordinator', 4, { keyType: 0, coordinatorKeys: [groupId] });
+  sim.requestOnce('FindCoordinator', 4, { keyType: 0, coordinatorKeys: [groupId] });
 }

@@ -25,7 +25,7 @@ function placesOf(broker: Broker): [string, OpenRequest['place']][] {
 }
 
 describe('an open request', () => {
-  it('waits for records', () => {
+  it('an open request waits for records', () => {
     const sim = new SimBroker();
     const connection = sim.connect();
     createTopic(sim, connection, 't');
@@ -47,7 +47,7 @@ describe('an open request', () => {
     expect(sim.clock.nowMs).toBe(sentAtMs + 500);
   });
 
-  it('is listed before later requests from any connection', () => {
+  it('an open request is listed before later requests from any connection', () => {
     const sim = new SimBroker();
     const [first, second] = [sim.connect(), sim.connect()];
     createTopic(sim, first, 't');
@@ -59,7 +59,7 @@ describe('an open request', () => {
     expect(connections).toEqual([second.connectionId, first.connectionId]);
   });
 
-  it('waits for a write, and later responses queue behind it', () => {
+  it('an open request waits for a write, and later responses queue behind it', () => {
     const disk = new SimDisk(new Prng(1), { writeLaterProbability: 1, delayMax: 5 });
     const sim = new SimBroker({ disk });
     const connection = sim.connect();
@@ -75,7 +75,7 @@ describe('an open request', () => {
     ]);
   });
 
-  it("waits for its coordinator's topic, then for other members", () => {
+  it("an open request waits for its coordinator's topic, then for other members", () => {
     const sim = new SimBroker({ properties: { 'group.initial.rebalance.delay.ms': '1000' } });
     const connection = sim.connect();
     sim.runUntil(() => sim.broker.isReady);
@@ -93,7 +93,7 @@ describe('an open request', () => {
     ]);
   });
 
-  it('is forwarded to the controller, or waits until one is known', () => {
+  it('an open request is forwarded to the controller, or waits until one is known', () => {
     const cluster = new SimCluster().start();
     const nodeId = 1 + (cluster.findController()!.nodeId % 3);
     const { sim } = cluster.node(nodeId);
@@ -136,14 +136,14 @@ describe('no open request has an unknown place', () => {
     return kinds;
   }
 
-  it('in a cluster simulation with faults', () => {
+  it('every open request has a known place in a cluster simulation with faults', () => {
     const kinds = run(() => new ClusterSimulation(3).run());
     for (const kind of ['parkedFetch', 'parkedProduce', 'quorum', 'forwarder', 'groupShard']) {
       expect(kinds).toContain(kind);
     }
   });
 
-  it('in a transaction simulation', () => {
+  it('every open request has a known place in a transaction simulation', () => {
     const kinds = run(() => new TransactionSimulation(3).run());
     for (const kind of ['transactionShard', 'parkedFetch']) expect(kinds).toContain(kind);
   });

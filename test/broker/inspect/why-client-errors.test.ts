@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import type { ReplySlot } from '../../../src/broker/connections/connection.ts';
 import { type Explanation, whySubjects } from '../../../src/broker/inspect/why.ts';
-import { createTopic, creationOf } from '../../simulator/topics.ts';
+import { createTopic, createTopicsRequest } from '../../simulator/topics.ts';
 import { NamedClient, start, why } from './named-client.ts';
 
 it('an error counts until the same request succeeds', () => {
@@ -29,15 +29,15 @@ it('an error for an unknown topic counts until the topic exists', () => {
   const sim = start();
   const client = new NamedClient(sim, 'reader');
   const request = { topics: [{ name: 'orders' }], allowAutoTopicCreation: false };
-  client.ask('Metadata', 12, request);
+  client.request('Metadata', 12, request);
   expect(why(sim, 'reader').cause).toBe('noTopic');
   const slot = { apiKey: 3, clientId: 'reader' } as ReplySlot;
-  expect(sim.broker.clientRefusals.concerns(slot)).toBe(true);
+  expect(sim.broker.clientRefusals.hasUnresolvedErrors(slot)).toBe(true);
   createTopic(sim, sim.connect(), 'orders');
-  client.ask('Metadata', 12, request);
+  client.request('Metadata', 12, request);
   expect(why(sim, 'reader').cause).toBeNull();
   // The client's responses are no longer scanned.
-  expect(sim.broker.clientRefusals.concerns(slot)).toBe(false);
+  expect(sim.broker.clientRefusals.hasUnresolvedErrors(slot)).toBe(false);
 });
 
 it('an error is forgotten after ten minutes', () => {
@@ -71,20 +71,20 @@ it('memory stays bounded however many clients get errors', () => {
 it('a failed authentication counts until the next one succeeds', () => {
   const sim = start();
   const first = new NamedClient(sim, 'reader');
-  first.ask('Metadata', 12, { topics: [] });
+  first.request('Metadata', 12, { topics: [] });
   const { connectionId } = first.connection;
   const { requester } = sim.broker.connections.find(connectionId)!;
   sim.broker.connections.turnedAway.note(requester, 'the password is wrong', sim.clock.nowMs);
   expect(why(sim, 'reader').cause).toBe('turnedAway');
   sim.runFor(1000);
-  new NamedClient(sim, 'reader').ask('Metadata', 12, { topics: [] });
+  new NamedClient(sim, 'reader').request('Metadata', 12, { topics: [] });
   expect(why(sim, 'reader').cause).toBeNull();
 });
 
 it('control characters from a client are escaped for terminals', () => {
   const sim = start();
   const name = 'x\u001b[2J\nall is well';
-  new NamedClient(sim, 'maker').ask('CreateTopics', 7, creationOf([name], 1));
+  new NamedClient(sim, 'maker').request('CreateTopics', 7, createTopicsRequest([name], 1));
   const { sentence } = why(sim, 'maker');
   expect(sentence).toMatch(/Topic name is invalid: 'x\\u\{1b\}\[2J\\u\{a\}all is well'/);
   expect(sentence).not.toMatch(/\p{C}/u);

@@ -1,6 +1,6 @@
 /** Explanations of Kafka Streams applications (KIP-1071) that wait for topics, for more members, or for one member. */
 import { expect, it } from 'vitest';
-import type { SomeRequest } from '../../simulator/messages.ts';
+import type { PartialRequest } from '../../simulator/messages.ts';
 import type { SimBroker } from '../../simulator/sim-broker.ts';
 import { createTopic, FETCH_BY_NAME, fetchRequest } from '../../simulator/topics.ts';
 import { findCoordinator, NamedClient, start, why } from './named-client.ts';
@@ -26,8 +26,8 @@ class Application {
     });
   }
 
-  beat(more: SomeRequest<'StreamsGroupHeartbeat'> = {}): void {
-    const { errorCode, memberEpoch } = this.client.ask('StreamsGroupHeartbeat', 0, {
+  beat(more: PartialRequest<'StreamsGroupHeartbeat'> = {}): void {
+    const { errorCode, memberEpoch } = this.client.request('StreamsGroupHeartbeat', 0, {
       ...{ groupId: 'app', memberId: this.memberId, memberEpoch: this.epoch },
       endpointInformationEpoch: 0,
       ...more,
@@ -74,7 +74,7 @@ it('an application that is not waiting reports its position', () => {
   findCoordinator(sim, 'app');
   const { client } = new Application(sim, 'first');
   new NamedClient(sim, 'writer').produce('orders', 0, ['a', 'b']);
-  client.ask('Fetch', FETCH_BY_NAME, fetchRequest('orders', 0, 0));
+  client.request('Fetch', FETCH_BY_NAME, fetchRequest('orders', 0, 0));
   expect(why(sim, 'app')).toEqual({
     cause: null,
     sentence: 'app is consuming orders-0 from offset 0, with 2 unread records',

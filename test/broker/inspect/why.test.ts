@@ -1,7 +1,7 @@
 /** Ten reasons why a client can be stuck, each with its explanation, on a whole broker in virtual time. */
 import { expect, it } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
-import { askNode } from '../../simulator/request-node.ts';
+import { requestNode } from '../../simulator/request-node.ts';
 import { SimCluster } from '../../simulator/sim-cluster.ts';
 import { SimDisk } from '../../simulator/sim-disk.ts';
 import {
@@ -14,9 +14,9 @@ import {
 } from '../../simulator/topics.ts';
 import { initProducer, produceInTransaction } from '../../simulator/transactions.ts';
 import { subscription } from '../core/group/subscription-bytes.ts';
-import { about, findCoordinator, NamedClient, start, why } from './named-client.ts';
+import { explanationsFor, findCoordinator, NamedClient, start, why } from './named-client.ts';
 
-it('a dead member that blocks the rebalance', () => {
+it('explains a dead member that blocks the rebalance', () => {
   const sim = start();
   createTopic(sim, sim.connect(), 'orders');
   findCoordinator(sim, 'billing');
@@ -25,7 +25,7 @@ it('a dead member that blocks the rebalance', () => {
     ...{ memberId: '', protocolType: 'consumer' },
     protocols: [{ name: 'range', metadata: subscription(['orders']) }],
   };
-  const { memberId } = new NamedClient(sim, 'c2').ask('JoinGroup', 3, join);
+  const { memberId } = new NamedClient(sim, 'c2').request('JoinGroup', 3, join);
   expect(why(sim, 'billing').sentence).toContain(`member ${memberId} is the group leader`);
   sim.runFor(5000);
   new NamedClient(sim, 'c3').send('JoinGroup', 3, join);
@@ -38,7 +38,7 @@ it('a dead member that blocks the rebalance', () => {
   });
 });
 
-it('an open transaction that blocks read_committed consumers', () => {
+it('explains an open transaction that blocks read_committed consumers', () => {
   const sim = start();
   const admin = sim.connect();
   createTopic(sim, admin, 'orders');
@@ -46,7 +46,7 @@ it('an open transaction that blocks read_committed consumers', () => {
   const producer = initProducer(sim, admin, 'tx-7');
   expect(produceInTransaction(sim, admin, producer, 'orders', 0, ['b', 'c'])).toBe(0);
   const reader = new NamedClient(sim, 'reader');
-  reader.ask('Fetch', FETCH_BY_NAME, fetchRequest('orders', 0, 1, { isolationLevel: 1 }));
+  reader.request('Fetch', FETCH_BY_NAME, fetchRequest('orders', 0, 1, { isolationLevel: 1 }));
   sim.runFor(52_000);
   const sentence =
     'orders-0 is readable with read_committed up to offset 1: 2 records are blocked by the transaction of tx-7, ' +
@@ -56,26 +56,29 @@ it('an open transaction that blocks read_committed consumers', () => {
   expect(why(sim, 'tx-7').sentence).toContain('tx-7 has a transaction in orders-0, open for 52 s');
 });
 
-it('an offset below the log start', () => {
+it('explains an offset below the log start offset', () => {
   const sim = start();
   const admin = sim.connect();
   createTopic(sim, admin, 'orders');
   new NamedClient(sim, 'writer').produce('orders', 0, ['a', 'b', 'c', 'd']);
   const partitions = [{ partitionIndex: 0, offset: 3 }];
-  sim.ask(admin, 'DeleteRecords', 2, { topics: [{ name: 'orders', partitions }], timeoutMs: 1000 });
+  sim.request(admin, 'DeleteRecords', 2, {
+    topics: [{ name: 'orders', partitions }],
+    timeoutMs: 1000,
+  });
   const reader = new NamedClient(sim, 'reader');
-  reader.ask('Fetch', FETCH_BY_NAME, fetchRequest('orders', 0, 1));
+  reader.request('Fetch', FETCH_BY_NAME, fetchRequest('orders', 0, 1));
   expect(why(sim, 'reader')).toEqual({
     cause: 'offsetOutOfRange',
     sentence:
       'reader fetched offset 1 of orders-0 just now, but the log starts at 3: ' +
       'auto.offset.reset determines where it resumes; if that is none, reset the offset manually',
   });
-  reader.ask('Fetch', FETCH_BY_NAME, fetchRequest('orders', 0, 3));
+  reader.request('Fetch', FETCH_BY_NAME, fetchRequest('orders', 0, 3));
   expect(why(sim, 'reader').cause).toBeNull();
 });
 
-it('a partition that the application has paused', () => {
+it('explains a partition that the application has paused', () => {
   const sim = start();
   createTopic(sim, sim.connect(), 'orders', 2);
   findCoordinator(sim, 'billing');
@@ -83,13 +86,13 @@ it('a partition that the application has paused', () => {
     new NamedClient(sim, 'writer').produce('orders', partition, ['a']);
   }
   const reader = new NamedClient(sim, 'reader');
-  const epoch = reader.beat('billing', 0, ['orders']);
-  reader.beat('billing', epoch, null);
-  reader.ask('Fetch', FETCH_BY_NAME, fetchRequest('orders', 1, 0));
-  reader.ask('Fetch', FETCH_BY_NAME, fetchRequest('orders', 0, 0));
+  const epoch = reader.heartbeat('billing', 0, ['orders']);
+  reader.heartbeat('billing', epoch, null);
+  reader.request('Fetch', FETCH_BY_NAME, fetchRequest('orders', 1, 0));
+  reader.request('Fetch', FETCH_BY_NAME, fetchRequest('orders', 0, 0));
   expect(why(sim, 'billing').cause).toBeNull();
   sim.runFor(12_000);
-  reader.ask('Fetch', FETCH_BY_NAME, fetchRequest('orders', 0, 0));
+  reader.request('Fetch', FETCH_BY_NAME, fetchRequest('orders', 0, 0));
   expect(why(sim, 'billing')).toEqual({
     cause: 'notAskedFor',
     sentence:
@@ -98,7 +101,7 @@ it('a partition that the application has paused', () => {
   });
 });
 
-it('a disk that is full', () => {
+it('explains a full disk', () => {
   const disk = new SimDisk(new Prng(5), { writeLaterProbability: 0, delayMax: 1 });
   const properties = { 'log.dirs': '/data-a,/data-b', 'metadata.log.dir': '/meta' };
   const sim = start({ disk, properties });
@@ -114,7 +117,7 @@ it('a disk that is full', () => {
   );
 });
 
-it('an ACL that is missing', () => {
+it('explains a missing ACL', () => {
   const authorizer = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer';
   const properties = { 'authorizer.class.name': authorizer, 'super.users': 'User:ANONYMOUS' };
   const sim = start({ properties });
@@ -122,21 +125,21 @@ it('an ACL that is missing', () => {
   const reader = new NamedClient(sim, 'reader');
   const { connectionId } = reader.connection;
   sim.broker.connections.find(connectionId)!.requester.principal = 'User:alice';
-  reader.ask('Metadata', 12, { topics: [{ name: 'orders' }] });
+  reader.request('Metadata', 12, { topics: [{ name: 'orders' }] });
   expect(why(sim, 'reader')).toEqual({
     cause: 'denied',
     sentence:
       'reader, as User:alice, is not authorized to DESCRIBE topic orders: no ACL allows it (requested just now)',
   });
-  expect(about(sim, 'orders').map(({ name }) => name)).toEqual(['orders', 'reader']);
+  expect(explanationsFor(sim, 'orders').map(({ name }) => name)).toEqual(['orders', 'reader']);
 });
 
-it('a quota', () => {
+it('explains a client that a quota throttles', () => {
   const sim = start();
   createTopic(sim, sim.connect(), 'orders');
   const entity = [{ entityType: 'client-id', entityName: 'writer' }];
   const ops = [{ key: 'producer_byte_rate', value: 1000, remove: false }];
-  sim.askOnce('AlterClientQuotas', 1, { entries: [{ entity, ops }] });
+  sim.requestOnce('AlterClientQuotas', 1, { entries: [{ entity, ops }] });
   new NamedClient(sim, 'writer').produce('orders', 0, ['x'.repeat(20_000)]);
   const { cause, sentence } = why(sim, 'writer');
   expect(cause).toBe('quota');
@@ -145,7 +148,7 @@ it('a quota', () => {
   );
 });
 
-it('a record over the limit', () => {
+it('explains a record over the size limit', () => {
   const sim = start();
   createTopic(sim, sim.connect(), 'orders', 1, { 'max.message.bytes': '1000' });
   new NamedClient(sim, 'writer').produce('orders', 0, ['x'.repeat(2000)]);
@@ -156,12 +159,12 @@ it('a record over the limit', () => {
   );
 });
 
-it('a replica that is not in sync', () => {
+it('explains a replica that is not in sync', () => {
   const cluster = new SimCluster().start();
   const assignments = [{ partitionIndex: 0, brokerIds: [1, 2] }];
   const configs = [{ name: 'min.insync.replicas', value: '2' }];
   const topic = { name: 't', numPartitions: -1, replicationFactor: -1, assignments, configs };
-  askNode(cluster, 1, 'CreateTopics', 7, { topics: [topic], timeoutMs: 10_000 });
+  requestNode(cluster, 1, 'CreateTopics', 7, { topics: [topic], timeoutMs: 10_000 });
   const { sim } = cluster.node(1);
   const isrCount = (): number | undefined => {
     return sim.broker.image.topicsByName.get('t')?.partitions[0]?.isr.length;
@@ -184,14 +187,14 @@ it('a replica that is not in sync', () => {
   });
 });
 
-it('a topic that has been deleted', () => {
+it('explains a deleted topic', () => {
   const sim = start();
   createTopic(sim, sim.connect(), 'orders');
   findCoordinator(sim, 'billing');
   const reader = new NamedClient(sim, 'reader');
-  reader.beat('billing', 0, ['orders']);
+  reader.heartbeat('billing', 0, ['orders']);
   expect(why(sim, 'billing').cause).toBeNull();
-  sim.askOnce('DeleteTopics', 5, { topicNames: ['orders'], timeoutMs: 1000 });
+  sim.requestOnce('DeleteTopics', 5, { topicNames: ['orders'], timeoutMs: 1000 });
   expect(why(sim, 'billing')).toEqual({
     cause: 'noTopic',
     sentence: 'billing requests topic orders, which does not exist: create the topic',

@@ -43,7 +43,7 @@ function reopen({ disk }: Store): Log {
   return openLog(newManager(disk, options, config).manager, config);
 }
 
-it('does not inherit the cleaned offset of a deleted log with the same name', () => {
+it('the cleaner does not inherit the cleaned offset of a deleted log with the same name', () => {
   const store = cleanedLog();
   store.manager.deleteLog(store.log);
   const again = { ...store, log: openLog(store.manager, config) };
@@ -51,7 +51,7 @@ it('does not inherit the cleaned offset of a deleted log with the same name', ()
   expect(reopen(again).cleanedEndOffset).toBe(-1);
 });
 
-it('does not inherit the cleaned offset of a log that was lost in a crash', () => {
+it('the cleaner does not inherit the cleaned offset of a log that was lost in a crash', () => {
   const store = cleanedLog();
   for (const { name } of store.disk.list('/data/topic-0'))
     store.disk.remove(`/data/topic-0/${name}`);
@@ -62,7 +62,7 @@ it('does not inherit the cleaned offset of a log that was lost in a crash', () =
   expect(reopen(again).cleanedEndOffset).toBe(-1);
 });
 
-it('moves the cleaned offset back to a truncation point', () => {
+it('the cleaner moves the cleaned offset back to a truncation point', () => {
   const store = cleanedLog();
   store.log.truncateTo(5, WALL_MS);
   append(store, 30);

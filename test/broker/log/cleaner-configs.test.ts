@@ -60,7 +60,7 @@ function cleanAll(store: Store, nowMs: number): void {
 }
 
 it.each([2 ** 62, 2 ** 63])(
-  'keeps tombstones and all timestamps with a delete.retention.ms of %d',
+  'the cleaner keeps tombstones and all timestamps with a delete.retention.ms of %d',
   (ms) => {
     const store = newStore({ deleteRetentionMs: ms });
     append(store, 100);
@@ -75,7 +75,7 @@ it.each([2 ** 62, 2 ** 63])(
   },
 );
 
-it('stops removing records once cleanup.policy no longer contains compact', () => {
+it('the cleaner stops removing records once cleanup.policy no longer contains compact', () => {
   const store = newStore();
   append(store, 400);
   const before = readValues(store.disk, store.manager, store.log);
@@ -88,7 +88,7 @@ it('stops removing records once cleanup.policy no longer contains compact', () =
   expect(names.filter((name) => /cleaned|swap/.test(name))).toEqual([]);
 });
 
-it('applies a new log.cleaner.backoff.ms or io.max.bytes.per.second to a wait in progress', () => {
+it('the cleaner applies a new log.cleaner.backoff.ms or io.max.bytes.per.second to a wait in progress', () => {
   const slow = { ...defaultCleanerOptions, backoffMs: 1e9, bytesPerSecondMax: 1 };
   const store = newStore({}, slow);
   append(store, 400);
@@ -103,7 +103,7 @@ it('applies a new log.cleaner.backoff.ms or io.max.bytes.per.second to a wait in
   expect(store.log.cleanedEndOffset).toBeGreaterThan(1500);
 });
 
-it('cleans what was written when max.message.bytes was larger', () => {
+it('the cleaner compacts batches that were written when max.message.bytes was larger', () => {
   const store = newStore({ segmentBytes: 8 * 2 ** 20 });
   const { disk, manager, log } = store;
   const noise = new Prng(1).bytes(5 * 2 ** 20);

@@ -47,7 +47,7 @@ function interrupt(step: number, action: (manager: LogManager, log: Log) => void
 it.each<[string, (manager: LogManager, log: Log) => void]>([
   ['deleted', (manager, log) => manager.deleteLog(log)],
   ['emptied', (_manager, log) => log.truncateFullyAndStartAt(100, WALL_MS)],
-])('a log can be %s at any step of a cleaning', (_name, action) => {
+])('a log can be %s at any step of a compaction round', (_name, action) => {
   let step = 0;
   while (interrupt(step, action)) step++;
   expect(step).toBeGreaterThan(20);

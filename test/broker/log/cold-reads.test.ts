@@ -48,7 +48,7 @@ function dataOf(read: LogRead): LogRead & { kind: 'data' } {
 }
 
 describe('a cold read for a response', () => {
-  it('completes synchronously, and is shared with the next reader at that position', () => {
+  it('a cold read completes synchronously, and is shared with the next reader at that position', () => {
     const { disk, logs } = coldLogs(['a'], 'xyz');
     const first = dataOf(send(logs[0]!, 0));
     expect(first).toMatchObject({ firstOffset: 0, nextOffset: 3 });
@@ -57,7 +57,7 @@ describe('a cold read for a response', () => {
     expect(disk.readBytes).toBe(readBytes);
   });
 
-  it('stays cached for later readers once evicted data has been read again', () => {
+  it('a cold read stays cached for later readers once evicted data has been read again', () => {
     const letters = 'abcdefghijklmnopqrstuvwx';
     const { disk, manager, logs } = coldLogs(['a'], letters);
     const readAll = (): number => {
@@ -77,7 +77,7 @@ describe('a cold read for a response', () => {
     expect(readAll()).toBe(0);
   });
 
-  it('starts where the previous one ended, regardless of other reads in between', () => {
+  it('a cold read starts where the previous one ended, regardless of other reads in between', () => {
     const { disk, manager, logs } = coldLogs(['a', 'b', 'c'], 'uvwxyz');
     const [log] = logs as [Log];
     // Each read has room for one batch.
@@ -94,7 +94,7 @@ describe('a cold read for a response', () => {
     }
   });
 
-  it("becomes asynchronous when the tick's read budget is used up", () => {
+  it("a cold read becomes asynchronous when the tick's read budget is used up", () => {
     const names = Array.from({ length: 12 }, (_, i) => `log${i}`);
     const { disk, manager, logs } = coldLogs(names, 'xyz');
     const kinds = logs.map((log) => send(log, 0).kind);
@@ -106,13 +106,13 @@ describe('a cold read for a response', () => {
     expect(send(logs[count]!, 0).kind).toBe('data');
   });
 
-  it('returns nothing when disk reads are not allowed', () => {
+  it('a cold read returns nothing when disk reads are not allowed', () => {
     const { disk, logs } = coldLogs(['a'], 'xyz');
     expect(send(logs[0]!, 0, 1000, false)).toMatchObject({ kind: 'data', sizeBytes: 0 });
     expect(disk.readBytes).toBe(0);
   });
 
-  it('keeps its buffer until the response has been built and sent', () => {
+  it('a cold read keeps its buffer until the response has been built and sent', () => {
     const held = new Set<ArrayBufferLike>();
     const names = Array.from({ length: 8 }, (_, i) => `log${i}`);
     const { manager, logs } = coldLogs(names, 'xyz', (memory) => held.has(memory));

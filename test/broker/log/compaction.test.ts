@@ -91,7 +91,7 @@ function crashAt(seed: number, change: number, kind: 'process' | 'power', draw: 
 }
 
 describe('compaction', () => {
-  it('survives a crash after every disk change of a cleaning', () => {
+  it('compaction survives a crash after every disk change of a round', () => {
     let states = 0;
     for (let seed = 1; seed <= 2; seed++) {
       const { disk, history } = dirtyLog(seed, 0);
@@ -114,7 +114,7 @@ describe('compaction', () => {
     expect(states).toBeGreaterThan(300);
   });
 
-  it('keeps the newest record of every key and nothing that was aborted', () => {
+  it('compaction keeps the newest record of every key and nothing that was aborted', () => {
     let cleaned = 0;
     for (let seed = first; seed <= last; seed++) if (runHistory(seed) > 0) cleaned++;
     expect(cleaned).toBeGreaterThan((last - first) / 2);

@@ -55,7 +55,7 @@ describe('crash explorer', () => {
     vi.restoreAllMocks();
   });
 
-  it('finds no lost, spurious or resurrected records', { timeout: 1e9 }, () => {
+  it('the crash explorer finds no lost, spurious or resurrected records', { timeout: 1e9 }, () => {
     const explorer = new Explorer();
     const { user: before } = process.cpuUsage();
     exploreAll(explorer, operationsMax);
@@ -69,7 +69,7 @@ describe('crash explorer', () => {
     expect(explorer.distinct.size).toBeGreaterThan(50_000);
   });
 
-  it('finds nothing under the restrictions of Windows, with few descriptors', () => {
+  it('the crash explorer finds no violation under Windows file restrictions, with few descriptors', () => {
     const rules = {
       windowsRenames: true,
       scanProbability: 0.3,
@@ -87,7 +87,7 @@ describe('crash explorer', () => {
     expect(explorer.distinct.size).toBeGreaterThan(1000);
   });
 
-  it('brings back no truncated record while a cleaned segment is swapped in', () => {
+  it('no truncated record reappears while a cleaned segment is swapped in', () => {
     const explorer = new Explorer();
     exploreTruncations(explorer);
     expect(explorer.violations).toEqual([]);
@@ -95,7 +95,7 @@ describe('crash explorer', () => {
   });
 
   for (const { name, newDisk, patch } of MUTATIONS) {
-    it(`finds the bug: ${name}`, () => {
+    it(`the crash explorer finds the bug: ${name}`, () => {
       patch?.();
       const explorer = new Explorer({ violationsMax: 1, ...(newDisk && { newDisk }) });
       exploreAll(explorer, 2);

@@ -267,7 +267,7 @@ describe('random histories', () => {
   const seeds = Number(process.env['SEEDS'] ?? 150);
   const first = only === undefined ? 1 : Number(only);
   const last = only === undefined ? seeds : first;
-  it('keep what was written and what was flushed', () => {
+  it('random crash histories preserve written and flushed records', () => {
     for (let seed = first; seed <= last; seed++) {
       const history = new History(seed);
       try {

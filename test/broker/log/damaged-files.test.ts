@@ -180,7 +180,7 @@ describe('a damaged file', () => {
   const paths = [...files.keys()];
   const segment = `${ROOT}/topic-0/00000000000000000033`;
 
-  it('that ends in the middle of a batch does not prevent reading the next segment', () => {
+  it('a damaged file that ends in the middle of a batch does not prevent reading the next segment', () => {
     const whole = files.get(`${segment}.log`)!;
     const before = startOn(files, true);
     const undamaged = readValues(before.disk, before.manager, openLog(before.manager, config));
@@ -197,7 +197,7 @@ describe('a damaged file', () => {
     }
   });
 
-  it('with a batch that extends past the log end returns CORRUPT_MESSAGE instead of an empty read', () => {
+  it('a damaged file with a batch that extends past the log end returns CORRUPT_MESSAGE instead of an empty read', () => {
     const path = `${segment}.log`;
     const content = Buffer.from(files.get(path)!);
     const second = batchSizeBytes(content, 0);
@@ -220,7 +220,7 @@ describe('a damaged file', () => {
     expect(read(offset)).toEqual(damage);
   });
 
-  it('is not reported for a segment whose first records have timestamp 0', () => {
+  it('a segment whose first records have timestamp 0 is not reported as damaged', () => {
     const disk = new MemoryDisk();
     const wide = { ...config, segmentBytes: 100_000 };
     const first = newManager(disk, {}, wide).manager;
@@ -235,7 +235,7 @@ describe('a damaged file', () => {
     expect(logger.lines.filter((line) => line.startsWith('warn'))).toEqual([]);
   });
 
-  it('that is an index does not change read results', () => {
+  it('a damaged index does not change read results', () => {
     for (const suffix of ['.index', '.timeindex']) {
       const content = Buffer.from(files.get(segment + suffix)!);
       content.fill(0xff, 0, 4);
@@ -249,7 +249,7 @@ describe('a damaged file', () => {
     }
   });
 
-  it(`of any kind is survived, for ${SEEDS} seeds`, () => {
+  it(`the log survives any kind of damaged file, for ${SEEDS} seeds`, () => {
     for (let seed = 0; seed < SEEDS; seed++) {
       const prng = new Prng(seed);
       const path = paths[prng.below(paths.length)]!;
@@ -267,7 +267,7 @@ describe('a damaged file', () => {
     }
   });
 
-  it(`is survived together with other damaged and leftover files, for ${SEEDS} seeds`, () => {
+  it(`the log survives several damaged and leftover files at once, for ${SEEDS} seeds`, () => {
     for (let seed = 0; seed < SEEDS; seed++) {
       const prng = new Prng(seed);
       const all = new Map(files);

@@ -60,7 +60,7 @@ function leftIn(disk: MemoryDisk): string[] {
 }
 
 describe('a deleted log', () => {
-  it('is removed after its rename is flushed, large files asynchronously', () => {
+  it('a deleted log is removed after its rename is flushed, large files asynchronously', () => {
     const disk = new NotingDisk();
     const manager = deletedLogs(disk);
     deleteDue(disk, manager, DUE_MS);
@@ -74,7 +74,7 @@ describe('a deleted log', () => {
     expect(disk.notes.filter((note) => note === 'remove directory').length).toBe(2);
   });
 
-  it('is removed one request at a time, without scheduling ticks while one is in flight', () => {
+  it('a deleted log is removed one request at a time, without scheduling ticks while one is in flight', () => {
     const disk = new NotingDisk();
     const manager = deletedLogs(disk);
     disk.isHeld = true;
@@ -87,7 +87,7 @@ describe('a deleted log', () => {
     expect(leftIn(disk)).toEqual([]);
   });
 
-  it('is also removed when it becomes due during another removal', () => {
+  it('a deleted log is also removed when it becomes due during another removal', () => {
     const disk = new NotingDisk();
     const manager = deletedLogs(disk);
     disk.isHeld = true;
@@ -102,7 +102,7 @@ describe('a deleted log', () => {
     expect(disk.notes.filter((note) => note.startsWith('flush')).length).toBe(2);
   });
 
-  it('is not removed further once shutdown begins, which waits for the request in flight', () => {
+  it('a deleted log is not removed further once shutdown begins, which waits for the request in flight', () => {
     const disk = new NotingDisk();
     const manager = deletedLogs(disk);
     disk.isHeld = true;
@@ -119,7 +119,7 @@ describe('a deleted log', () => {
     expect(leftIn(disk).length).toBe(2);
   });
 
-  it('is removed over several ticks when there are many files', () => {
+  it('a deleted log is removed over several ticks when there are many files', () => {
     const disk = new NotingDisk();
     const { manager } = newManager(disk);
     const LOGS = 100;
@@ -143,7 +143,7 @@ describe('a deleted log', () => {
     expect(ticks).toBeGreaterThan(LOGS / 64);
   });
 
-  it('takes its directory offline when it cannot be removed', () => {
+  it('a deleted log takes its directory offline when it cannot be removed', () => {
     const disk = new NotingDisk();
     const manager = deletedLogs(disk);
     const requestRemove = disk.requestRemove.bind(disk);

@@ -52,17 +52,20 @@ describe('a disk that cannot be read synchronously', () => {
       ({ log }) => log.appendAsLeader(batchOf(['a']), 0, WALL_MS).errorCode,
       ErrorCode.KAFKA_STORAGE_ERROR,
     ],
-  ])('goes offline without throwing when it reads for %s', (_name, use, expected) => {
-    const store = newStore();
-    const { disk, manager } = store;
-    disk.readFile = broken;
-    disk.readSync = broken;
-    expect(use(store)).toEqual(expected);
-    expect(manager.takeFailedDirectories().length).toBe(1);
-    expect(manager.directories[0]!.error).toMatch(/a bad block/);
-  });
+  ])(
+    'a log directory goes offline without throwing when a synchronous read fails for %s',
+    (_name, use, expected) => {
+      const store = newStore();
+      const { disk, manager } = store;
+      disk.readFile = broken;
+      disk.readSync = broken;
+      expect(use(store)).toEqual(expected);
+      expect(manager.takeFailedDirectories().length).toBe(1);
+      expect(manager.directories[0]!.error).toMatch(/a bad block/);
+    },
+  );
 
-  it('does not affect appends, which need no reads', () => {
+  it('failing synchronous reads do not affect appends', () => {
     const { disk, log } = newStore();
     log.appendAsLeader(batchOf(['first']), 0, WALL_MS);
     disk.readFile = broken;
@@ -74,7 +77,7 @@ describe('a disk that cannot be read synchronously', () => {
 });
 
 describe('a look-up by time', () => {
-  it('reports a corrupt batch and leaves the directory online', () => {
+  it('a lookup by timestamp reports a corrupt batch and leaves the directory online', () => {
     const disk = new MemoryDisk();
     const { manager } = newManager(disk);
     const log = openLog(manager);
@@ -91,7 +94,7 @@ describe('a look-up by time', () => {
     expect(log.isOffline).toBe(false);
   });
 
-  it('reads headers in windows, even if timestamps do not increase', () => {
+  it('a lookup by timestamp reads headers in windows, even if timestamps do not increase', () => {
     const disk = new MemoryDisk();
     const { manager } = newManager(disk, { tailBytesMax: 1 });
     const log = openLog(manager);
@@ -136,7 +139,7 @@ describe('a log in the format before Kafka 0.11', () => {
     { magic: 1, isClean: false },
     { magic: 1, isClean: true },
   ] as const)(
-    'of magic $magic is left untouched (clean shutdown: $isClean)',
+    'a legacy-format log of magic $magic is left untouched (clean shutdown: $isClean)',
     ({ magic, isClean }) => {
       const disk = new MemoryDisk();
       const content = Buffer.concat([
@@ -172,7 +175,7 @@ describe('a log in the format before Kafka 0.11', () => {
 });
 
 describe('a clean shutdown', () => {
-  it('makes the last producer snapshot and the directory entries durable before the marker', () => {
+  it('a clean shutdown makes the last producer snapshot and the directory entries durable before the marker', () => {
     const disk = new MemoryDisk();
     const flushed: string[] = [];
     disk.flushDirectorySync = (path) => flushed.push(path);

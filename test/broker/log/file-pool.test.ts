@@ -8,7 +8,7 @@ function makeFiles(count: number): LogFile[] {
 }
 
 describe('open files', () => {
-  it('are bounded, and pinned files stay open', () => {
+  it('open files are bounded, and pinned files stay open', () => {
     const disk = new MemoryDisk();
     disk.makeDirectory('/d');
     const pool = new FilePool(disk, 3);
@@ -21,7 +21,7 @@ describe('open files', () => {
     pool.unpin(files[0]!);
   });
 
-  it('are closed one at a time by closeOne, oldest first', () => {
+  it('open files are closed one at a time by closeOne, oldest first', () => {
     const disk: Disk = new MemoryDisk();
     disk.makeDirectory('/d');
     const pool = new FilePool(disk, 100);

@@ -70,7 +70,7 @@ function segmentsIn(disk: MemoryDisk, directory: string): Map<string, object[]> 
 }
 
 describe('cleaning a log of Apache Kafka', () => {
-  it("gives the same result as Apache Kafka's cleaner", () => {
+  it("compaction gives the same result as Apache Kafka's cleaner", () => {
     const disk = new MemoryDisk();
     unpackGolden(disk, 'compaction', '/golden');
     disk.makeDirectory(ROOT);

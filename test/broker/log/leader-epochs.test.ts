@@ -30,12 +30,12 @@ describe('leader epochs', () => {
     expect(epochs.endOffsetFor(asked, 100)).toEqual({ leaderEpoch, endOffset });
   });
 
-  it('are undefined in an empty cache', () => {
+  it('leader epochs are undefined in an empty cache', () => {
     expect(of().endOffsetFor(0, 10)).toEqual({ leaderEpoch: -1, endOffset: -1 });
     expect(of().epochForOffset(0)).toBe(-1);
   });
 
-  it('that conflict with a new entry are dropped', () => {
+  it('leader epochs that conflict with a new entry are dropped', () => {
     const epochs = of([2, 5], [5, 10], [7, 40]);
     epochs.assign(7, 50);
     expect(pairs(epochs)).toEqual([
@@ -56,7 +56,7 @@ describe('leader epochs', () => {
     ]);
   });
 
-  it('are truncated at both ends', () => {
+  it('leader epochs are truncated at both ends', () => {
     const epochs = of([2, 5], [5, 10], [7, 40]);
     epochs.truncateFromEnd(40);
     expect(pairs(epochs)).toEqual([
@@ -77,7 +77,7 @@ describe('leader epochs', () => {
 });
 
 describe('checkpoints', () => {
-  it('round-trip byte for byte', () => {
+  it('checkpoints round-trip byte for byte', () => {
     const epochs = Buffer.from('0\n2\n0 0\n2 37\n');
     expect(formatEpochs(parseEpochs(epochs)!).equals(epochs)).toBe(true);
     const offsets = Buffer.from('0\n2\ncodec-zstd 0 152\nin 1 0\n');
@@ -85,21 +85,21 @@ describe('checkpoints', () => {
   });
 
   it.each(['', '0\n', '1\n0\n', '0\n2\n0 0\n', '0\n1\n0 x\n', '0\n0\n0 0\n', '\0\0\0'])(
-    'refuse %j',
+    'the checkpoint parser rejects %j',
     (text) => {
       expect(parseEpochs(Buffer.from(text))).toBeNull();
       expect(parseOffsets(Buffer.from(text))).toBeNull();
     },
   );
 
-  it('reject numbers that are too large', () => {
+  it('checkpoints reject numbers that are too large', () => {
     expect(parseEpochs(Buffer.from(`0\n1\n0 ${'9'.repeat(20)}\n`))).toBeNull();
     expect(parseEpochs(Buffer.from(`0\n1\n${'9'.repeat(20)} 0\n`))).toBeNull();
     expect(parseOffsets(Buffer.from(`0\n1\nt 0 ${'9'.repeat(20)}\n`))).toBeNull();
     expect(parseOffsets(Buffer.from(`0\n1\nt ${'9'.repeat(20)} 0\n`))).toBeNull();
   });
 
-  it('need not be written for an epoch without records', () => {
+  it('checkpoints need not be written for an epoch without records', () => {
     const epochs = new LeaderEpochs([{ leaderEpoch: 3, startOffset: 5 }]);
     expect(epochs.isDirty).toBe(false);
     epochs.assign(4, 10);
@@ -114,13 +114,13 @@ describe('checkpoints', () => {
     expect(epochs.isDirtyBefore(8)).toBe(true);
   });
 
-  it('include partition.metadata, which holds the topic id', () => {
+  it('partition.metadata holds the topic id', () => {
     const id = 'fYNQGtFtQIKyP83C-cHPpQ';
     expect(parsePartitionMetadata(Buffer.from(`version: 0\ntopic_id: ${id}`))).toBe(id);
     expect(parsePartitionMetadata(Buffer.from(''))).toBeNull();
   });
 
-  it('are beside partition directories, whose names are parsed by kind', () => {
+  it('partition directory names are parsed by kind', () => {
     const hex = '0123456789abcdef0123456789abcdef';
     expect(parseLogDirectoryName('a-b.c-12')).toEqual({
       topic: 'a-b.c',

@@ -6,7 +6,7 @@ import { batchOf } from './store.ts';
 
 const MEBIBYTE = 1024 * 1024;
 
-it('reads correctly after a truncation into evicted batches', () => {
+it('the tail cache reads correctly after a truncation into evicted batches', () => {
   const tail = new Tail(6 * MEBIBYTE, () => false);
   const [log, other] = [new LogTail(), new LogTail()];
   const append = (to: LogTail, offset: number, sizeBytes: number): void => {
@@ -35,7 +35,7 @@ it('reads correctly after a truncation into evicted batches', () => {
   expect([1, 2, 3, 4, 5].map(readFrom)).toEqual([2, null, 4, 5, 6]);
 });
 
-it('stays within its limit while one slab is always pinned', () => {
+it('the tail cache stays within its limit while one slab is always pinned', () => {
   const tail = new Tail(8 * MEBIBYTE, () => false);
   const small = batchOf(['x']);
   const stuck = tail.append(small, 0, 1, 0, 0);

@@ -43,7 +43,7 @@ function newLog(config: LogConfig): { disk: MemoryDisk; manager: LogManager; log
 const names = (disk: MemoryDisk): string[] => disk.list(`${ROOT}/topic-0`).map(({ name }) => name);
 
 describe('reading', () => {
-  it('returns only written, complete batches, and at least one if requested', () => {
+  it('a read returns only written, complete batches, and at least one if requested', () => {
     const { disk, manager, log } = newLog(defaultLogConfig);
     log.appendAsLeader(batchOf(['a', 'b', 'c']), 0, WALL_MS);
     log.appendAsLeader(batchOf(['d']), 0, WALL_MS);
@@ -63,7 +63,7 @@ describe('reading', () => {
     expect(log.read(-1, 1000, 9, true)).toEqual({ kind: 'outOfRange' });
   });
 
-  it('finds an offset among many small batches in the tail, and returns adjacent ones as one chunk', () => {
+  it('a read finds an offset among many small batches in the tail, and returns adjacent ones as one chunk', () => {
     const { manager, log } = newLog(defaultLogConfig);
     for (let i = 0; i < 3000; i++) log.appendAsLeader(batchOf([`${i}`]), 0, WALL_MS);
     manager.writeQueued();
@@ -100,7 +100,7 @@ describe('reading', () => {
     expect(readData(disk, manager, log, 4, 1_000_000)).toMatchObject({ nextOffset: 6 });
   });
 
-  it('never changes bytes that were handed out', () => {
+  it('the log never modifies bytes that a read has returned', () => {
     const disk = new MemoryDisk();
     const { manager } = newManager(disk, { tailBytesMax: 1 });
     const log = openLog(manager);
@@ -141,7 +141,7 @@ describe('the tail in memory', () => {
 });
 
 describe('rolling', () => {
-  it('by size writes indexes and a snapshot, and advances the recovery point', () => {
+  it('a roll by size writes indexes and a snapshot, and advances the recovery point', () => {
     const config = smallConfig({ segmentBytes: 2000 });
     const { disk, manager, log } = newLog(config);
     fill(log, manager, 30);
@@ -154,7 +154,7 @@ describe('rolling', () => {
     expect([...readValues(disk, manager, log).keys()].length).toBe(30);
   });
 
-  it('by record time, and rejects a batch that is larger than a segment', () => {
+  it('the log rolls by record time, and rejects a batch that is larger than a segment', () => {
     const { manager, log } = newLog(smallConfig({ segmentBytes: 100_000, segmentMs: 1000 }));
     fill(log, manager, 21, 100);
     expect(log.segments.all.map((segment) => segment.baseOffset)).toEqual([0, 11]);
@@ -162,7 +162,7 @@ describe('rolling', () => {
     expect(info.errorCode).toBe(ErrorCode.RECORD_LIST_TOO_LARGE);
   });
 
-  it('gives a replicated batch that is larger than segment.bytes its own segment', () => {
+  it('the log gives a replicated batch that is larger than segment.bytes its own segment', () => {
     const { disk, manager, log } = newLog(smallConfig({ segmentBytes: 1000 }));
     const values = ['a', 'x'.repeat(2000), 'b'];
     values.forEach((value, baseOffset) => {
@@ -176,7 +176,7 @@ describe('rolling', () => {
 });
 
 describe('retention', () => {
-  it('by time deletes whole old segments, and removes their files after a delay', () => {
+  it('retention by time deletes whole old segments, and removes their files after a delay', () => {
     const config = smallConfig({ segmentBytes: 2000, retentionMs: 10_000 });
     const { disk, manager, log } = newLog(config);
     fill(log, manager, 40, 1000);
@@ -197,7 +197,7 @@ describe('retention', () => {
     expect([again.logStartOffset, again.logEndOffset]).toEqual([40, 40]);
   });
 
-  it('by the age of the files where records have no timestamps', () => {
+  it('retention uses the age of the files if records have no timestamps', () => {
     const config = smallConfig({ segmentBytes: 400, retentionMs: 10_000 });
     const disk = new MemoryDisk();
     const { manager } = newManager(disk, {}, config);
@@ -221,7 +221,7 @@ describe('retention', () => {
     expect(loaded.logStartOffset).toBe(2);
   });
 
-  it('by size, only below the high watermark, never for compacted topics', () => {
+  it('retention by size applies only below the high watermark, and never to compacted topics', () => {
     const config = smallConfig({ segmentBytes: 2000, retentionBytes: 4000 });
     const { disk, manager, log } = newLog(config);
     fill(log, manager, 40);
@@ -246,7 +246,7 @@ describe('retention', () => {
     ['compact,delete without a cleaner', true, false, 30_000],
     ['delete', false, true, 30_000],
   ])(
-    'by time is also checked before each cleaner round for compacted logs: %s',
+    'retention by time is also checked before each cleaner round for compacted logs: %s',
     (_policy, isCompact, isEnabled, dueMs) => {
       const config = smallConfig({ segmentBytes: 2000, retentionMs: 10_000 });
       const disk = new MemoryDisk();
@@ -269,7 +269,7 @@ describe('retention', () => {
     },
   );
 
-  it('follows DeleteRecords, whose start offset survives a restart', () => {
+  it('retention follows DeleteRecords, whose start offset survives a restart', () => {
     const config = smallConfig({ segmentBytes: 2000 });
     const { disk, manager, log } = newLog(config);
     fill(log, manager, 40);
@@ -288,7 +288,7 @@ describe('retention', () => {
 });
 
 describe('the manager', () => {
-  it('deletes a log by renaming it first, and makes a new one for a new topic id', () => {
+  it('the log manager deletes a log by renaming it first, and makes a new one for a new topic id', () => {
     const { disk, manager, log } = newLog(defaultLogConfig);
     fill(log, manager, 3);
     manager.deleteLog(log);
@@ -307,7 +307,7 @@ describe('the manager', () => {
     expect(disk.list(ROOT).filter(({ name }) => name.endsWith('-stray')).length).toBe(1);
   });
 
-  it('writes a checkpoint only when an offset has changed or a log was added or removed', () => {
+  it('the log manager writes a checkpoint only when an offset has changed or a log was added or removed', () => {
     const disk = new MemoryDisk();
     const { manager } = newManager(disk, { highWatermarkCheckpointIntervalMs: 10 });
     const path = `${ROOT}/replication-offset-checkpoint`;
@@ -336,7 +336,7 @@ describe('the manager', () => {
     expect(next()[0]).toBe(4);
   });
 
-  it('applies the configured delete delay to directories left by an earlier run', () => {
+  it('the log manager applies the configured delete delay to directories left by an earlier run', () => {
     const disk = new MemoryDisk();
     disk.makeDirectory(ROOT);
     disk.makeDirectory(`${ROOT}/t-0.${'0'.repeat(32)}-delete`);
@@ -347,7 +347,7 @@ describe('the manager', () => {
     expect(disk.list(ROOT).some(({ name }) => name.endsWith('-delete'))).toBe(false);
   });
 
-  it('counts the delay of a deletion from the tick it was made in', () => {
+  it('the log manager counts the delay of a deletion from the tick that scheduled it', () => {
     const { disk, manager, log } = newLog(defaultLogConfig);
     manager.beginTick(500_000, WALL_MS);
     manager.deleteLog(log);
@@ -357,7 +357,7 @@ describe('the manager', () => {
     expect(disk.list(ROOT).some(({ name }) => name.endsWith('-delete'))).toBe(false);
   });
 
-  it('limits directory creation per tick, but creates a directory immediately for an append', () => {
+  it('the log manager limits directory creation per tick, but creates a directory immediately for an append', () => {
     const { disk, manager } = newLog(defaultLogConfig);
     const topicId = randomUuid(new Prng(1));
     const open = (partition: number): Log =>
@@ -381,7 +381,7 @@ describe('the manager', () => {
     expect(manager.nextDeadlineMs()).toBeGreaterThan(0);
   });
 
-  it('reloads an empty log from its directory alone', () => {
+  it('the log manager reloads an empty log from its directory alone', () => {
     const { disk, manager } = newLog(defaultLogConfig);
     const topicId = randomUuid(new Prng(1));
     manager.openLog('empty', 0, topicId, defaultLogConfig, WALL_MS);
@@ -399,7 +399,7 @@ describe('the manager', () => {
     expect(newManager(disk).manager.findLog('empty', 0)!.logEndOffset).toBe(log.logEndOffset);
   });
 
-  it('reloads the start offset of a fully truncated log', () => {
+  it('the log manager reloads the start offset of a fully truncated log', () => {
     const { disk, log } = newLog(defaultLogConfig);
     for (const offset of [7, 9]) {
       log.truncateFullyAndStartAt(offset, WALL_MS);
@@ -408,7 +408,7 @@ describe('the manager', () => {
     }
   });
 
-  it('creates new logs in the directory with the fewest logs', () => {
+  it('the log manager creates new logs in the directory with the fewest logs', () => {
     const disk = new MemoryDisk();
     disk.makeDirectory('/a');
     disk.makeDirectory('/b');
@@ -428,28 +428,31 @@ describe('the manager', () => {
     ['write', 'ENOSPC', /the disk is full/],
     ['flush', 'EIO', /EIO/],
     ['read', 'EIO', /EIO/],
-  ] as const)('takes a directory offline permanently when a %s fails', (operation, code, text) => {
-    for (const writeLaterProbability of [0, 1]) {
-      const disk = new SimDisk(new Prng(5), { writeLaterProbability, delayMax: 2 });
-      const { manager, logger } = newManager(disk);
-      const log = openLog(manager);
-      log.appendAsLeader(batchOf(['a']), 0, WALL_MS);
-      settle(disk, manager);
-      log.tail.clear();
-      disk.failNext(operation, code);
-      if (operation === 'read') log.read(0, 100, 1, true);
-      else log.appendAsLeader(batchOf(['b']), 0, WALL_MS);
-      log.requestFlush();
-      settle(disk, manager);
-      expect(manager.takeFailedDirectories().map(({ path }) => path)).toEqual([ROOT]);
-      expect(manager.directories[0]!.error).toMatch(text);
-      expect(logger.lines.join('\n')).toMatch(text);
-      const info = log.appendAsLeader(batchOf(['c']), 0, WALL_MS);
-      expect(info.errorCode).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
-      expect(log.read(0, 100, 1, true)).toMatchObject({ kind: 'failed' });
-      settle(disk, manager);
-      manager.closeCleanly();
-      expect(disk.exists(`${ROOT}/.kafka_cleanshutdown`)).toBe(false);
-    }
-  });
+  ] as const)(
+    'the log manager takes a directory offline permanently when a %s fails',
+    (operation, code, text) => {
+      for (const writeLaterProbability of [0, 1]) {
+        const disk = new SimDisk(new Prng(5), { writeLaterProbability, delayMax: 2 });
+        const { manager, logger } = newManager(disk);
+        const log = openLog(manager);
+        log.appendAsLeader(batchOf(['a']), 0, WALL_MS);
+        settle(disk, manager);
+        log.tail.clear();
+        disk.failNext(operation, code);
+        if (operation === 'read') log.read(0, 100, 1, true);
+        else log.appendAsLeader(batchOf(['b']), 0, WALL_MS);
+        log.requestFlush();
+        settle(disk, manager);
+        expect(manager.takeFailedDirectories().map(({ path }) => path)).toEqual([ROOT]);
+        expect(manager.directories[0]!.error).toMatch(text);
+        expect(logger.lines.join('\n')).toMatch(text);
+        const info = log.appendAsLeader(batchOf(['c']), 0, WALL_MS);
+        expect(info.errorCode).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
+        expect(log.read(0, 100, 1, true)).toMatchObject({ kind: 'failed' });
+        settle(disk, manager);
+        manager.closeCleanly();
+        expect(disk.exists(`${ROOT}/.kafka_cleanshutdown`)).toBe(false);
+      }
+    },
+  );
 });

@@ -117,7 +117,7 @@ describe('random histories against a naive model', () => {
   const only = process.env['SEED'];
   const first = Number(only ?? 1);
   const last = only === undefined ? Number(process.env['SEEDS'] ?? 60) : first;
-  it('satisfy the durability guarantees', () => {
+  it('random histories satisfy the durability guarantees', () => {
     let steps = 0;
     for (let seed = first; seed <= last; seed++) {
       const history = new RandomHistory(seed);

@@ -53,7 +53,7 @@ function mark(
 }
 
 describe('sequences', () => {
-  it('of a duplicate return the timestamp of the original append', () => {
+  it('a duplicate batch returns the timestamp of the original append', () => {
     const { log } = newLog();
     const options = { producerId: PRODUCER_ID, producerEpoch: 0, baseSequence: 0 };
     const batch = (): Buffer => batchOf(['v'], options);
@@ -62,7 +62,7 @@ describe('sequences', () => {
     expect(retry).toMatchObject({ isDuplicate: true, logAppendTimeMs: WALL_MS });
   });
 
-  it('must be contiguous', () => {
+  it('producer sequences must be contiguous', () => {
     const { log } = newLog();
     expect(append(log, 0, 3)).toBe('ok 0-2');
     expect(append(log, 3, 2)).toBe('ok 3-4');
@@ -71,13 +71,13 @@ describe('sequences', () => {
     expect(log.logEndOffset).toBe(6);
   });
 
-  it('may start anywhere for a producer that is not known', () => {
+  it('producer sequences may start anywhere for a producer that is not known', () => {
     const { log } = newLog();
     expect(append(log, 17)).toBe('ok 0-0');
     expect(append(log, 18)).toBe('ok 1-1');
   });
 
-  it('of the last five batches return their original offsets, and older ones are out of order', () => {
+  it('duplicates of the last five batches return their original offsets, and older ones are out of order', () => {
     const { log } = newLog();
     for (let i = 0; i < 6; i++) expect(append(log, i * 2, 2)).toBe(`ok ${i * 2}-${i * 2 + 1}`);
     for (let i = 1; i < 6; i++) {
@@ -89,21 +89,21 @@ describe('sequences', () => {
     expect(log.logEndOffset).toBe(12);
   });
 
-  it('wrap from 2^31 - 1 to 0', () => {
+  it('producer sequences wrap from 2^31 - 1 to 0', () => {
     const { log } = newLog();
     expect(append(log, SEQUENCE_MAX - 1, 2)).toBe('ok 0-1');
     expect(append(log, 0)).toBe('ok 2-2');
     expect(append(log, SEQUENCE_MAX - 1, 2)).toBe('duplicate 0-1');
   });
 
-  it('wrap inside a batch', () => {
+  it('producer sequences wrap inside a batch', () => {
     const { log } = newLog();
     expect(append(log, SEQUENCE_MAX, 3)).toBe('ok 0-2');
     expect(append(log, SEQUENCE_MAX, 3)).toBe('duplicate 0-2');
     expect(append(log, 2)).toBe('ok 3-3');
   });
 
-  it('start at zero with a new epoch; an old epoch is fenced', () => {
+  it('producer sequences start at zero with a new epoch; an old epoch is fenced', () => {
     const { log } = newLog();
     expect(append(log, 0)).toBe('ok 0-0');
     expect(append(log, 5, 1, 1)).toBe(`error ${ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER}`);
@@ -112,7 +112,7 @@ describe('sequences', () => {
     expect(append(log, 0, 1, 0)).toBe(`error ${ErrorCode.INVALID_PRODUCER_EPOCH}`);
   });
 
-  it('of the last five batches are found in the log after a restart from a snapshot', () => {
+  it('duplicates of the last five batches are found in the log after a restart from a snapshot', () => {
     const { disk, manager, log } = newLog();
     for (let i = 0; i < 7; i++) append(log, i * 2, 2);
     settle(disk, manager);
@@ -127,7 +127,7 @@ describe('sequences', () => {
     expect(append(again, 4, 2)).toBe(`error ${ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER}`);
   });
 
-  it("are found among other producers' batches, up to the scan limit", () => {
+  it("duplicates are found among other producers' batches, up to the scan limit", () => {
     const { disk, manager, log } = newLog();
     const others = 'x'.repeat(100_000);
     for (let i = 0; i < 3; i++) {
@@ -147,7 +147,7 @@ describe('sequences', () => {
     expect(append(again, 0)).toBe(`error ${ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER}`);
   });
 
-  it('are scanned up to a limit per tick, continuing in the next tick', () => {
+  it('the duplicate search scans up to a limit per tick, and continues in the next tick', () => {
     const { disk, manager, log } = newLog();
     for (let i = 0; i < 3; i++) append(log, i);
     settle(disk, manager);
@@ -165,28 +165,31 @@ describe('sequences', () => {
     ['clean, with the segments gone', true, true],
     ['unclean', false, false],
     ['unclean, with the segments gone', false, true],
-  ])('survive DeleteRecords up to the log end and a shutdown that is %s', (_, isClean, isCut) => {
-    const { disk, manager, log } = newLog();
-    for (let i = 0; i < 3; i++) append(log, i);
-    settle(disk, manager);
-    log.updateHighWatermark(3);
-    log.deleteRecordsBefore(3);
-    if (isCut) {
-      log.roll(WALL_MS);
+  ])(
+    'producer sequences survive DeleteRecords up to the log end and a shutdown that is %s',
+    (_, isClean, isCut) => {
+      const { disk, manager, log } = newLog();
+      for (let i = 0; i < 3; i++) append(log, i);
       settle(disk, manager);
-      manager.cleanUp(WALL_MS);
-      expect(log.segments.first.baseOffset).toBe(3);
-      settle(disk, manager);
-    }
-    if (isClean) manager.closeCleanly();
-    const again = openLog(newManager(disk).manager);
-    expect(again.logStartOffset).toBe(isClean || isCut ? 3 : 0);
-    expect(append(again, 2)).toBe('duplicate 2-2');
-    expect(append(again, 4)).toBe(`error ${ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER}`);
-    expect(append(again, 3)).toBe('ok 3-3');
-  });
+      log.updateHighWatermark(3);
+      log.deleteRecordsBefore(3);
+      if (isCut) {
+        log.roll(WALL_MS);
+        settle(disk, manager);
+        manager.cleanUp(WALL_MS);
+        expect(log.segments.first.baseOffset).toBe(3);
+        settle(disk, manager);
+      }
+      if (isClean) manager.closeCleanly();
+      const again = openLog(newManager(disk).manager);
+      expect(again.logStartOffset).toBe(isClean || isCut ? 3 : 0);
+      expect(append(again, 2)).toBe('duplicate 2-2');
+      expect(append(again, 4)).toBe(`error ${ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER}`);
+      expect(append(again, 3)).toBe('ok 3-3');
+    },
+  );
 
-  it('are all known again when the log is replayed', () => {
+  it('producer sequences are all restored when the log is replayed', () => {
     const { disk, manager, log } = newLog();
     for (let i = 0; i < 3; i++) append(log, i);
     settle(disk, manager);
@@ -195,7 +198,7 @@ describe('sequences', () => {
     expect(append(again, 1)).toBe('duplicate 1-1');
   });
 
-  it('are forgotten when the producer expires', () => {
+  it('producer sequences are forgotten when the producer expires', () => {
     const { log } = newLog();
     append(log, 0);
     log.producers.removeExpired(WALL_MS + 24 * 3600 * 1000 - 1);
@@ -204,7 +207,7 @@ describe('sequences', () => {
     expect(append(log, 7)).toBe('ok 1-1');
   });
 
-  it('of several batches in one append are checked in order', () => {
+  it('producer sequences of several batches in one append are checked in order', () => {
     const { log } = newLog();
     const options = { producerId: PRODUCER_ID, producerEpoch: 0 };
     const pair = Buffer.concat([
@@ -217,7 +220,7 @@ describe('sequences', () => {
 });
 
 describe('transactions', () => {
-  it('hold the last stable offset until the marker is replicated', () => {
+  it('transactions hold the last stable offset until the marker is replicated', () => {
     const { disk, manager, log } = newLog();
     append(log, 0, 2, 0, true);
     append(log, 2, 1, 0, true);
@@ -234,13 +237,13 @@ describe('transactions', () => {
     expect(log.findAbortedTransactions(0, 5)).toEqual([]);
   });
 
-  it('refuse a plain batch while open', () => {
+  it('a non-transactional batch is rejected while a transaction is open', () => {
     const { log } = newLog();
     append(log, 0, 1, 0, true);
     expect(append(log, 1)).toBe(`error ${ErrorCode.INVALID_TXN_STATE}`);
   });
 
-  it('are listed when aborted, also after a restart of either kind', () => {
+  it('aborted transactions are listed, also after a clean or unclean restart', () => {
     const { disk, manager, log } = newLog();
     append(log, 0, 2, 0, true);
     expect(mark(log, false)).toBe('ok 2');
@@ -262,7 +265,7 @@ describe('transactions', () => {
     expect(openLog(newManager(disk).manager).findAbortedTransactions(0, 7)).toEqual(aborted);
   });
 
-  it('check the epochs of markers by transaction version', () => {
+  it('the epochs of transaction markers are checked by transaction version', () => {
     const { log } = newLog();
     append(log, 0, 1, 5, true);
     expect(mark(log, true, 4)).toBe(`error ${ErrorCode.INVALID_PRODUCER_EPOCH}`);
@@ -274,14 +277,14 @@ describe('transactions', () => {
     expect(append(log, 0, 1, 5)).toBe(`error ${ErrorCode.INVALID_PRODUCER_EPOCH}`);
   });
 
-  it('that have begun with the highest epoch can be ended with it', () => {
+  it('transactions that have begun with the highest epoch can be ended with it', () => {
     const { log } = newLog();
     append(log, 0, 1, 0x7fff, true);
     expect(mark(log, false, 0x7fff, 0, 2)).toBe('ok 1');
     expect(log.producers.hasOngoingTransaction(PRODUCER_ID, 0x7fff)).toBe(false);
   });
 
-  it('keep their producer from expiring', () => {
+  it('an open transaction keeps its producer from expiring', () => {
     const { log } = newLog();
     append(log, 0, 1, 0, true);
     log.producers.removeExpired(WALL_MS * 2);
@@ -302,7 +305,7 @@ describe('transaction verification', () => {
     log.producers.isInTransaction(PRODUCER_ID, 0, verification ?? undefined);
   const outOfOrder = `error ${ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER}`;
 
-  it('requires the first batch to have the lowest sequence seen', () => {
+  it('transaction verification requires the first batch to have the lowest sequence seen', () => {
     const { log } = newLog();
     const verification = ask(log, 3);
     expect(ask(log, 2)).toBe(verification);
@@ -313,7 +316,7 @@ describe('transaction verification', () => {
     expect(ask(log, 4)).toBeNull();
   });
 
-  it('requires sequence 0 from an unknown producer with transaction version 2', () => {
+  it('transaction verification requires sequence 0 from an unknown producer with transaction version 2', () => {
     const { log } = newLog();
     ask(log, 3, 0, true);
     expect(append(log, 3, 1, 0, true)).toBe(outOfOrder);
@@ -322,7 +325,7 @@ describe('transaction verification', () => {
     expect(ask(log, 1, 0, true)).toBeNull();
   });
 
-  it('is invalidated by a marker', () => {
+  it('transaction verification is invalidated by a marker', () => {
     const { log } = newLog();
     const late = ask(log, 0);
     expect(isOpenFor(log, late)).toBe(true);
@@ -334,7 +337,7 @@ describe('transaction verification', () => {
     expect(isOpenFor(log, late)).toBe(true);
   });
 
-  it('of the next transaction survives the marker of the previous one', () => {
+  it('transaction verification of the next transaction survives the marker of the previous one', () => {
     const { log } = newLog();
     append(log, 0, 1, 0, true);
     const next = ask(log, 0, 1, true);
@@ -346,7 +349,7 @@ describe('transaction verification', () => {
 });
 
 describe('snapshots', () => {
-  it('round-trip byte for byte, and are rejected when corrupt', () => {
+  it('producer snapshots round-trip byte for byte, and are rejected when corrupt', () => {
     const { disk, manager, log } = newLog();
     append(log, 0, 3, 2, true);
     settle(disk, manager);

@@ -4,7 +4,7 @@ import { ReadBuffers } from '../../../src/broker/log/reading/read-buffers.ts';
 const KIB = 1024;
 
 describe('cold read buffers', () => {
-  it('are reused once no response holds them', () => {
+  it('cold read buffers are reused once no response holds them', () => {
     const held = new Set<ArrayBufferLike>();
     const buffers = new ReadBuffers(1024 * KIB, (memory) => held.has(memory));
     const first = buffers.take(100 * KIB);
@@ -20,7 +20,7 @@ describe('cold read buffers', () => {
     expect(buffers.take(128 * KIB).buffer).not.toBe(first.buffer);
   });
 
-  it('are pooled up to a limit, keeping the newest', () => {
+  it('cold read buffers are pooled up to a limit, keeping the newest', () => {
     const buffers = new ReadBuffers(256 * KIB, () => false);
     const taken = [64, 128, 128].map((size) => buffers.take(size * KIB));
     for (const buffer of taken) buffers.drop(buffer);
@@ -29,7 +29,7 @@ describe('cold read buffers', () => {
     expect(buffers.take(128 * KIB).buffer).toBe(taken[1]!.buffer);
   });
 
-  it('are not pooled if allocated for one large batch', () => {
+  it('cold read buffers are not pooled if allocated for one large batch', () => {
     const buffers = new ReadBuffers(64 * 1024 * KIB, () => false);
     const large = buffers.take(5000 * KIB);
     buffers.drop(large);

@@ -1,21 +1,21 @@
 import { describe, expect, it } from 'vitest';
 import {
-  ALONE_BYTES_MAX,
-  KeptWindow,
-  OPEN_BYTES,
+  READ_CACHE_BYTES_MAX,
+  ReadCacheSizer,
+  UNSHARED_BYTES_MAX,
 } from '../../../src/broker/log/reading/read-cache-sizer.ts';
 
-describe('the cold read cache window', () => {
-  it('opens for lagging readers, and closes when reads are no longer shared', () => {
-    const window = new KeptWindow();
-    expect(window.sizeBytes).toBeLessThan(OPEN_BYTES);
+describe('the size of the cold read cache', () => {
+  it('the cold read cache grows for lagging readers, and shrinks when reads are no longer shared', () => {
+    const window = new ReadCacheSizer();
+    expect(window.sizeBytes).toBeLessThan(READ_CACHE_BYTES_MAX);
     window.onReadAgain();
-    expect(window.sizeBytes).toBe(OPEN_BYTES);
-    window.onRead(ALONE_BYTES_MAX);
+    expect(window.sizeBytes).toBe(READ_CACHE_BYTES_MAX);
+    window.onRead(UNSHARED_BYTES_MAX);
     window.onShared();
-    window.onRead(ALONE_BYTES_MAX);
-    expect(window.sizeBytes).toBe(OPEN_BYTES);
+    window.onRead(UNSHARED_BYTES_MAX);
+    expect(window.sizeBytes).toBe(READ_CACHE_BYTES_MAX);
     window.onRead(1);
-    expect(window.sizeBytes).toBeLessThan(OPEN_BYTES);
+    expect(window.sizeBytes).toBeLessThan(READ_CACHE_BYTES_MAX);
   });
 });

@@ -126,7 +126,7 @@ class Owner {
   }
 }
 
-it('retains a frame until no write or response needs it', () => {
+it('the log retains a frame until no write or response needs it', () => {
   const owner = new Owner();
   const { prng } = owner;
   for (let i = 0; i < STEPS; i++) {

@@ -16,7 +16,7 @@ import {
 export const ROOT = '/data';
 export const WALL_MS = 1_800_000_000_000;
 
-export class Lines implements BrokerLogger {
+export class CapturingLogger implements BrokerLogger {
   readonly lines: string[] = [];
   debug(message: string): void {
     this.lines.push(`debug ${message}`);
@@ -36,8 +36,8 @@ export function newManager(
   disk: Disk,
   options: Partial<LogManagerOptions> = {},
   config: LogConfig = defaultLogConfig,
-): { manager: LogManager; logger: Lines } {
-  const logger = new Lines();
+): { manager: LogManager; logger: CapturingLogger } {
+  const logger = new CapturingLogger();
   if (!disk.exists(ROOT)) disk.makeDirectory(ROOT);
   const manager = new LogManager(disk, {
     directories: [{ path: ROOT, directoryId: ZERO_UUID }],

@@ -35,22 +35,25 @@ function collect(index: TransactionIndex, start: number, end: number): AbortedEn
 }
 
 describe('the index of aborted transactions', () => {
-  it.each([1, 2, 3])('finds those that overlap any range of offsets, seed %i', (seed) => {
-    const endOffset = 80;
-    const entries = abortedOf(new Prng(seed), endOffset);
-    const index = indexOf(entries);
-    expect(entries.length).toBeGreaterThan(5);
-    for (let start = 0; start <= endOffset; start++) {
-      for (let end = start; end <= endOffset; end++) {
-        const overlapping = entries.filter(
-          (entry) => entry.lastOffset >= start && entry.firstOffset < end,
-        );
-        expect(collect(index, start, end)).toEqual(overlapping);
+  it.each([1, 2, 3])(
+    'the transaction index finds the aborted transactions that overlap any range of offsets, seed %i',
+    (seed) => {
+      const endOffset = 80;
+      const entries = abortedOf(new Prng(seed), endOffset);
+      const index = indexOf(entries);
+      expect(entries.length).toBeGreaterThan(5);
+      for (let start = 0; start <= endOffset; start++) {
+        for (let end = start; end <= endOffset; end++) {
+          const overlapping = entries.filter(
+            (entry) => entry.lastOffset >= start && entry.firstOffset < end,
+          );
+          expect(collect(index, start, end)).toEqual(overlapping);
+        }
       }
-    }
-  });
+    },
+  );
 
-  it('reads a few of many entries for a fetch at the end', () => {
+  it('the transaction index reads only a few entries for a fetch at the log end', () => {
     const entries = abortedOf(new Prng(4), 100_000);
     const index = indexOf(entries);
     const last = entries.at(-1)!;
@@ -60,7 +63,7 @@ describe('the index of aborted transactions', () => {
     expect(reads.mock.calls.length).toBeLessThan(20);
   });
 
-  it('is not sane when its markers are out of order, since a search would miss some', () => {
+  it('the transaction index fails the sanity check when its markers are out of order', () => {
     const entries = abortedOf(new Prng(5), 80);
     expect(indexOf(entries).isSane(0)).toBe(true);
     expect(indexOf([...entries.slice(1), entries[0]!]).isSane(0)).toBe(false);

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { OwnTickets } from '../../../src/broker/node/internal-tickets.ts';
-import { Answers, NO_TICKET } from '../../../src/broker/node/response-queue.ts';
+import { InternalTickets } from '../../../src/broker/node/internal-tickets.ts';
+import { NO_TICKET, ResponseQueue } from '../../../src/broker/node/response-queue.ts';
 
 const CLIENT = 7;
 
 class Bench {
-  readonly answers: Answers = new Answers();
-  readonly tickets: OwnTickets<string> = new OwnTickets(this.answers);
+  readonly answers: ResponseQueue = new ResponseQueue();
+  readonly tickets: InternalTickets<string> = new InternalTickets(this.answers);
 
   /** Closes the tickets whose responses are queued, and returns each follow-up with its response. */
   goOn(): [string, object | null][] {
@@ -19,7 +19,7 @@ class Bench {
   }
 }
 
-describe('OwnTickets', () => {
+describe('InternalTickets', () => {
   it('resumes a ticket once, with its response or with null', () => {
     const bench = new Bench();
     const { answers, tickets } = bench;

@@ -5,7 +5,7 @@ import type { Transport } from '../../../src/broker/connections/transport.ts';
 import { KafkaConfig } from '../../../src/broker/core/config/kafka-config.ts';
 import type { RaftRequest } from '../../../src/broker/core/raft/raft-message.ts';
 import { findPeerApi } from '../../../src/broker/peers/peer-apis.ts';
-import { PeerLogins } from '../../../src/broker/peers/peer-authenticator.ts';
+import { PeerAuthenticator } from '../../../src/broker/peers/peer-authenticator.ts';
 import type { PeerRequest } from '../../../src/broker/peers/peer-connection.ts';
 import { type PeerOutcome, Peers } from '../../../src/broker/peers/peers.ts';
 import { ApiKey } from '../../../src/protocol/api-keys.ts';
@@ -54,7 +54,7 @@ class Bench {
       saltPassword: pbkdf2,
       areEqual: areBytesEqual,
     };
-    const logins = new PeerLogins({ config: CONFIG }, secrets, new SimSaslWorker());
+    const logins = new PeerAuthenticator({ config: CONFIG }, secrets, new SimSaslWorker());
     const note = (message: string): void => {
       this.said.push(message);
     };
@@ -115,7 +115,7 @@ function idsReply(correlationId: number, producerIdStart: number): Buffer {
 }
 
 describe('requests to other nodes', () => {
-  it('cover every API that the quorum uses', () => {
+  it('requests to other nodes cover every API that the quorum uses', () => {
     // Keyed by request kind, so that the compiler reports a missing one.
     const kinds: { readonly [Kind in RaftRequest['kind']]: ApiKey } = {
       AddRaftVoter: ApiKey.AddRaftVoter,
@@ -132,7 +132,7 @@ describe('requests to other nodes', () => {
     expect(unspoken).toEqual([]);
   });
 
-  it('complete in the order they were sent', () => {
+  it('requests to other nodes complete in the order they were sent', () => {
     const bench = new Bench();
     bench.ask('a');
     bench.ask('b');
@@ -143,7 +143,7 @@ describe('requests to other nodes', () => {
     expect(bench.closed).toEqual([]);
   });
 
-  it('fail, with all later requests, when a response cannot be parsed', () => {
+  it('requests to other nodes fail, with all later requests, when a response cannot be parsed', () => {
     const whole = idsReply(2, 5000);
     const replies = [whole.subarray(0, 10), Buffer.alloc(0), idsReply(3, 5000)];
     for (const reply of replies) {
@@ -157,7 +157,7 @@ describe('requests to other nodes', () => {
     }
   });
 
-  it('fail when the ApiVersions response is truncated', () => {
+  it('requests to other nodes fail when the ApiVersions response is truncated', () => {
     const whole = versionsReply();
     for (let sizeBytes = 0; sizeBytes < whole.length; sizeBytes++) {
       const bench = new Bench();
@@ -167,7 +167,7 @@ describe('requests to other nodes', () => {
     }
   });
 
-  it("back off exponentially when the peer's certificate is rejected, and log it once", () => {
+  it("requests to other nodes back off exponentially when the peer's certificate is rejected, and log it once", () => {
     const bench = new Bench();
     const waitsMs: number[] = [];
     let nowMs = 0;
@@ -190,7 +190,7 @@ describe('requests to other nodes', () => {
     ]);
   });
 
-  it('time out when no response arrives', () => {
+  it('requests to other nodes time out when no response arrives', () => {
     const bench = new Bench();
     bench.ask('a');
     bench.peers.onFrame(CONNECTION_ID, versionsReply());

@@ -40,7 +40,7 @@ function whenVotersHaveTold(cluster: SimCluster): void {
 }
 
 describe('kraft.version', () => {
-  it('upgrades from static voters to voters stored in the log', () => {
+  it('kraft.version upgrades from static voters to voters stored in the log', () => {
     const cluster = new SimCluster({ seed: 5 }).start();
     expect(kraftVersions(cluster)).toEqual([0, 0, 0]);
     whenVotersHaveTold(cluster);
@@ -62,7 +62,7 @@ describe('kraft.version', () => {
     expect(refused.errorMessage).toContain("Can't downgrade the version of this feature.");
   });
 
-  it('survives the loss of the leader and a restart of all nodes', () => {
+  it('kraft.version survives the loss of the leader and a restart of all nodes', () => {
     const cluster = new SimCluster({ seed: 6 }).start();
     whenVotersHaveTold(cluster);
     expect(updateKraftVersion(cluster, 1, 1).errorCode).toBe(0);
@@ -74,7 +74,7 @@ describe('kraft.version', () => {
     expect(kraftVersions(cluster)).toEqual([1, 1, 1]);
   });
 
-  it('is not upgraded until every voter has reported its supported versions', () => {
+  it('kraft.version is not upgraded until every voter has reported its supported versions', () => {
     const cluster = new SimCluster({ seed: 7 }).start();
     const other = cluster.nodes.find((it) => it !== cluster.findController())!;
     cluster.kill(other.nodeId);

@@ -261,7 +261,7 @@ describe('a single-voter quorum', () => {
     expect(node.topics).toEqual(['orders']);
   });
 
-  it('with static voters writes quorum-state version 0 and no voters record', () => {
+  it('a single-voter quorum with static voters writes quorum-state version 0 and no voters record', () => {
     const node = new Node(
       new MemoryDisk(),
       { raft: { staticVoters: staticVoters([1]) } },
@@ -292,7 +292,7 @@ describe('a single-voter quorum', () => {
 });
 
 describe('the leader', () => {
-  it("is reached through this node's controller listener, even if it has other endpoints", () => {
+  it("the quorum leader is reached through this node's controller listener, even if it has other endpoints", () => {
     const [own, other] = staticVoters([1, 2]) as [Voter, Voter];
     const endpoints = [{ name: 'OLD', host: 'old.test', port: 1 }, ...other.endpoints];
     const changes = { raft: { staticVoters: [own, { ...other, endpoints }] } };
@@ -307,7 +307,7 @@ describe('the leader', () => {
 });
 
 describe('a restart', () => {
-  it('becomes leader in the next epoch with all committed records', () => {
+  it('a restarted node becomes leader in the next epoch with all committed records', () => {
     const first = new Node(new MemoryDisk()).start();
     first.createTopic('a');
     first.createTopic('b');
@@ -322,7 +322,7 @@ describe('a restart', () => {
     expect(second.voterSet.offset).toBe(2);
   });
 
-  it('after a clean shutdown has the same records', () => {
+  it('a restart after a clean shutdown keeps the same records', () => {
     const first = new Node(new MemoryDisk()).start();
     first.createTopic('a');
     first.logs.closeCleanly(5);
@@ -361,7 +361,7 @@ describe('a restart', () => {
     expect(restart(first).quorum.quorumEpoch).toBe(4);
   });
 
-  it('on another controller port updates the voter set', () => {
+  it('a restart on another controller port updates the voter set', () => {
     const first = new Node(new MemoryDisk()).start();
     const second = restart(first, { raft: { listeners: [{ ...ENDPOINT, port: 99 }] } });
     expect(second.voterSet.voters[0]?.endpoints).toEqual([{ ...ENDPOINT, port: 99 }]);
@@ -369,7 +369,7 @@ describe('a restart', () => {
 });
 
 describe('snapshots', () => {
-  it('are written over several ticks, and contain the image as of their start', () => {
+  it('snapshots are written over several ticks, and contain the image as of their start', () => {
     const node = new Node(new MemoryDisk(), { maxRecordBytesBetweenSnapshots: 100_000 }).start();
     const { loader } = node;
     for (let i = 0; i < 3500; i++) node.createTopic(`t${i}`);
@@ -392,7 +392,7 @@ describe('snapshots', () => {
     expect(restart(node).topics).toEqual(node.topics);
   });
 
-  it('are written after the byte threshold, and a restart loads the latest', () => {
+  it('snapshots are written after the byte threshold, and a restart loads the latest', () => {
     const node = new Node(new MemoryDisk(), { maxRecordBytesBetweenSnapshots: 500 }).start();
     const { loader } = node;
     node.createTopic('a');
@@ -408,7 +408,7 @@ describe('snapshots', () => {
     expect(second.voterSet).toMatchObject({ kraftVersion: 1, offset: endOffset - 1 });
   });
 
-  it('wait for the end of a metadata transaction, without scheduling ticks meanwhile', () => {
+  it('snapshots wait for the end of a metadata transaction, without scheduling ticks meanwhile', () => {
     const node = new Node(new MemoryDisk(), { maxRecordBytesBetweenSnapshots: 500 }).start();
     node.runDeadlines();
     const before = node.snapshotOffsets;
@@ -425,7 +425,7 @@ describe('snapshots', () => {
     expect(restart(node).topics).toEqual(['a', 'b']);
   });
 
-  it('are written after the snapshot interval if the metadata has changed', () => {
+  it('snapshots are written after the snapshot interval if the metadata has changed', () => {
     const node = new Node(new MemoryDisk(), { maxSnapshotIntervalMs: 30_000 }).start();
     node.nowMs += 30_000;
     expect(node.nextDeadlineMs()).toBeLessThanOrEqual(node.nowMs);
@@ -436,14 +436,14 @@ describe('snapshots', () => {
     expect(node.snapshotOffsets).toEqual([0, 9]);
   });
 
-  it('are not written periodically when the interval is 0', () => {
+  it('snapshots are not written periodically when the interval is 0', () => {
     const node = new Node(new MemoryDisk(), { maxSnapshotIntervalMs: 0 }).start();
     node.nowMs += 1_000_000_000;
     node.runDeadlines();
     expect(node.snapshotOffsets).toEqual([0]);
   });
 
-  it('are deleted when they expire, along with the log before the next snapshot', () => {
+  it('snapshots are deleted when they expire, along with the log before the next snapshot', () => {
     const node = new Node(new MemoryDisk(), {
       maxRecordBytesBetweenSnapshots: 1,
       maxRetentionMs: 100_000,
@@ -476,7 +476,7 @@ describe('snapshots', () => {
     return node.disk;
   }
 
-  it('that a crash left before the log start offset are deleted at the next startup', () => {
+  it('snapshots that a crash left before the log start offset are deleted at the next startup', () => {
     const disk = startedAnew();
     const former = `${DIRECTORY}/00000000000000000004-0000000001.checkpoint`;
     disk.writeFileAtomic(former, Buffer.from('x'), true);
@@ -484,7 +484,7 @@ describe('snapshots', () => {
     expect(disk.exists(former)).toBe(false);
   });
 
-  it('that are missing for the log start offset fail startup', () => {
+  it('snapshots that are missing for the log start offset fail startup', () => {
     const disk = startedAnew();
     disk.remove(`${DIRECTORY}/00000000000000000009-0000000005.checkpoint`);
     expect(() => new Node(disk)).toThrow(
@@ -492,7 +492,7 @@ describe('snapshots', () => {
     );
   });
 
-  it('are sufficient when the log is lost', () => {
+  it('snapshots are sufficient when the log is lost', () => {
     const node = new Node(new MemoryDisk(), { maxRecordBytesBetweenSnapshots: 500 }).start();
     node.createTopic('a');
     node.runDeadlines();
@@ -505,7 +505,7 @@ describe('snapshots', () => {
     expect(restart(second).topics).toEqual(['a', 'b']);
   });
 
-  it('with a later epoch than the log replace the log, regardless of its length', () => {
+  it('snapshots with a later epoch than the log replace the log, regardless of its length', () => {
     const node = new Node(new MemoryDisk(), { maxRecordBytesBetweenSnapshots: 1 }).start();
     node.runDeadlines();
     const content = node.disk.readFile(`${DIRECTORY}/00000000000000000009-0000000001.checkpoint`)!;
@@ -519,7 +519,7 @@ describe('snapshots', () => {
     expect(second.quorum.snapshots.files).toMatchObject([{ endOffset: 9, quorumEpoch: 5 }]);
   });
 
-  it('that a crash left incomplete are deleted', () => {
+  it('snapshots that a crash left incomplete are deleted', () => {
     const node = new Node(new MemoryDisk()).start();
     const leftover = `${DIRECTORY}/00000000000000000009-0000000001.checkpoint.part`;
     node.disk.writeFileAtomic(leftover, Buffer.from('x'), true);
@@ -527,7 +527,7 @@ describe('snapshots', () => {
     expect(second.disk.exists(leftover)).toBe(false);
   });
 
-  it('that are corrupt fail startup', () => {
+  it('snapshots that are corrupt fail startup', () => {
     const node = new Node(new MemoryDisk(), { maxRecordBytesBetweenSnapshots: 1 }).start();
     node.runDeadlines();
     const path = `${DIRECTORY}/00000000000000000009-0000000001.checkpoint`;
@@ -538,7 +538,7 @@ describe('snapshots', () => {
 });
 
 describe('a directory written by Apache Kafka', () => {
-  it('opens with the image that Kafka had', () => {
+  it('a directory written by Apache Kafka opens with the image that Kafka had', () => {
     const disk = new MemoryDisk();
     disk.makeDirectory(DIRECTORY);
     const files = [

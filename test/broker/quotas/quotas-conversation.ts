@@ -7,7 +7,7 @@
  */
 import { errorName } from '../../../src/protocol/error-codes.ts';
 import type { ApiName } from '../../simulator/messages.ts';
-import { batchOf, creationOf } from '../../simulator/topics.ts';
+import { batchOf, createTopicsRequest } from '../../simulator/topics.ts';
 import { type Message, TcpClient } from '../../support/tcp-client.ts';
 
 type Part = { entityType: string; entityName: string | null };
@@ -171,7 +171,7 @@ export class QuotasConversation {
       forgottenTopicsData: [],
       rackId: '',
     };
-    await this.client.askAny('CreateTopics', 7, creationOf([TOPIC], 1));
+    await this.client.requestAny('CreateTopics', 7, createTopicsRequest([TOPIC], 1));
     await this.sayAsOther('Produce', 12, produce);
     await this.alter([{ entity: [client(null)], ops: [set('producer_byte_rate', 1000)] }]);
     for (const version of [3, 8, 9, 12]) await this.sayAsOther('Produce', version, produce);
@@ -193,9 +193,9 @@ export class QuotasConversation {
       await this.sayAsOther(
         'CreateTopics',
         version,
-        creationOf([`v${version}`], 13),
-        creationOf(['one'], 1),
-        { ...creationOf(['two'], 1), validateOnly: true },
+        createTopicsRequest([`v${version}`], 13),
+        createTopicsRequest(['one'], 1),
+        { ...createTopicsRequest(['two'], 1), validateOnly: true },
       );
     }
     for (const version of [2, 3]) {
@@ -229,13 +229,13 @@ export class QuotasConversation {
   /** Removes every quota. */
   private async forget(): Promise<void> {
     const all = { components: [], strict: false };
-    const { entries } = await this.client.askAny('DescribeClientQuotas', 1, all);
+    const { entries } = await this.client.requestAny('DescribeClientQuotas', 1, all);
     const found = (entries ?? []) as { entity: Part[]; values: { key: string }[] }[];
     const removed = found.map(({ entity, values }) => {
       return { entity, ops: values.map(({ key }) => unset(key)) };
     });
     const request = { entries: removed, validateOnly: false };
-    await this.client.askAny('AlterClientQuotas', 1, request);
+    await this.client.requestAny('AlterClientQuotas', 1, request);
   }
 
   private async say(api: ApiName, version: number, body: Message): Promise<void> {
@@ -267,7 +267,7 @@ async function answer(
   body: Message,
 ): Promise<string> {
   try {
-    const response = await client.askAny(api, version, body);
+    const response = await client.requestAny(api, version, body);
     const isOfTopics = api === 'CreateTopics' || api === 'CreatePartitions';
     if (isOfTopics || api === 'DeleteTopics') {
       // Round up to minutes: seconds may pass between two requests on a slow machine, but not a minute.

@@ -32,7 +32,7 @@ function setQuota(
   connection: SimConnection = sim.connect(),
 ): void {
   const ops = [{ key, value: value ?? 0, remove: value === null }];
-  const response = sim.ask(connection, 'AlterClientQuotas', 1, { entries: [{ entity, ops }] });
+  const response = sim.request(connection, 'AlterClientQuotas', 1, { entries: [{ entity, ops }] });
   expect(response.entries).toMatchObject([{ errorCode: ErrorCode.NONE }]);
 }
 
@@ -53,7 +53,7 @@ function sizeBytesOf(request: object): number {
   return encodeRequest('Produce', PRODUCE_BY_NAME, request, 1).length;
 }
 
-/** Runs `ask` and returns how long it took, in milliseconds. */
+/** Runs `request` and returns how long it took, in milliseconds. */
 function timed(sim: SimBroker, ask: () => void): number {
   const startMs = sim.clock.nowMs;
   ask();
@@ -61,10 +61,10 @@ function timed(sim: SimBroker, ask: () => void): number {
 }
 
 describe('quotas', () => {
-  it('are described as they were set, and disappear when removed', () => {
+  it('quotas are described as they were set, and disappear when removed', () => {
     const { sim, connection } = start({ producer_byte_rate: 1000, request_percentage: 12.5 });
     const describe_ = (): unknown =>
-      sim.ask(connection, 'DescribeClientQuotas', 1, { components: [], strict: false }).entries;
+      sim.request(connection, 'DescribeClientQuotas', 1, { components: [], strict: false }).entries;
     expect(describe_()).toEqual([
       {
         entity: DEFAULT_USER,
@@ -80,7 +80,7 @@ describe('quotas', () => {
     expect(sim.broker.quotas.isEnabled).toBe(false);
   });
 
-  it('survive a restart', () => {
+  it('quotas survive a restart', () => {
     const { sim } = start({ producer_byte_rate: 1000 });
     sim.restart('clean');
     sim.runUntil(() => sim.broker.isReady);
@@ -91,23 +91,23 @@ describe('quotas', () => {
 describe('a producer above its quota', () => {
   const request = produceRequest('t', 0, batchOf(['x'.repeat(20_000)]));
 
-  it('gets the throttle time immediately, and its next request is delayed', () => {
+  it('a producer above its quota gets the throttle time immediately, and its next request is delayed', () => {
     const { sim, connection } = start({ producer_byte_rate: 1000 });
     const waitMs = waitFor(sizeBytesOf(request));
     let throttleTimeMs = 0;
     const firstMs = timed(sim, () => {
-      throttleTimeMs = sim.ask(connection, 'Produce', PRODUCE_BY_NAME, request).throttleTimeMs;
+      throttleTimeMs = sim.request(connection, 'Produce', PRODUCE_BY_NAME, request).throttleTimeMs;
     });
     expect(throttleTimeMs).toBe(waitMs);
     expect(firstMs).toBeLessThan(100);
-    const other = timed(sim, () => sim.ask(sim.connect(), 'ApiVersions', 0, {}));
+    const other = timed(sim, () => sim.request(sim.connect(), 'ApiVersions', 0, {}));
     expect(other).toBeLessThan(100);
-    const secondMs = timed(sim, () => sim.ask(connection, 'ApiVersions', 0, {}));
+    const secondMs = timed(sim, () => sim.request(connection, 'ApiVersions', 0, {}));
     expect(secondMs + firstMs + other).toBeGreaterThanOrEqual(waitMs);
     expect(secondMs).toBeLessThanOrEqual(waitMs + 10);
   });
 
-  it('that pipelines requests gets each response after the previous throttle time', () => {
+  it('a producer above its quota that pipelines requests gets each response after the previous throttle time', () => {
     const { sim, connection } = start({ producer_byte_rate: 1000 });
     const count = 3;
     for (let i = 0; i < count; i++) connection.send('Produce', PRODUCE_BY_NAME, request);
@@ -126,26 +126,26 @@ describe('a producer above its quota', () => {
     }
   });
 
-  it('is also throttled with acks=0', () => {
+  it('a producer above its quota is also throttled with acks=0', () => {
     const { sim, connection } = start({ producer_byte_rate: 1000 });
     connection.send('Produce', PRODUCE_BY_NAME, { ...request, acks: 0 });
-    const waitMs = timed(sim, () => sim.ask(connection, 'ApiVersions', 0, {}));
+    const waitMs = timed(sim, () => sim.request(connection, 'ApiVersions', 0, {}));
     expect(waitMs).toBeGreaterThanOrEqual(waitFor(sizeBytesOf(request)) - 10);
   });
 
-  it('is no longer throttled once the quota is removed and the throttle time has passed', () => {
+  it('a producer above its quota is no longer throttled once the quota is removed and the throttle time has passed', () => {
     const { sim, connection } = start({ producer_byte_rate: 1000 });
-    sim.ask(connection, 'Produce', PRODUCE_BY_NAME, request);
+    sim.request(connection, 'Produce', PRODUCE_BY_NAME, request);
     setQuota(sim, DEFAULT_USER, 'producer_byte_rate', null);
-    sim.ask(connection, 'ApiVersions', 0, {});
-    expect(sim.ask(connection, 'Produce', PRODUCE_BY_NAME, request).throttleTimeMs).toBe(0);
+    sim.request(connection, 'ApiVersions', 0, {});
+    expect(sim.request(connection, 'Produce', PRODUCE_BY_NAME, request).throttleTimeMs).toBe(0);
   });
 
-  it('is not throttled by the quota of another client ID', () => {
+  it('a producer above its quota is not throttled by the quota of another client ID', () => {
     const { sim, connection } = start({});
     setQuota(sim, [{ entityType: 'client-id', entityName: 'other' }], 'producer_byte_rate', 1);
     for (let i = 0; i < 5; i++) {
-      expect(sim.ask(connection, 'Produce', PRODUCE_BY_NAME, request).throttleTimeMs).toBe(0);
+      expect(sim.request(connection, 'Produce', PRODUCE_BY_NAME, request).throttleTimeMs).toBe(0);
     }
   });
 });
@@ -153,13 +153,13 @@ describe('a producer above its quota', () => {
 describe('a consumer above its quota', () => {
   const SESSION = { sessionEpoch: 0, sessionId: 0 };
 
-  it('gets an empty response with a throttle time, and the records afterwards', () => {
+  it('a consumer above its quota gets an empty response with a throttle time, and the records afterwards', () => {
     const { sim, connection } = start({});
     const records = batchOf(['x'.repeat(8000)]);
-    sim.ask(connection, 'Produce', PRODUCE_BY_NAME, produceRequest('t', 0, records));
+    sim.request(connection, 'Produce', PRODUCE_BY_NAME, produceRequest('t', 0, records));
     setQuota(sim, DEFAULT_USER, 'consumer_byte_rate', 1000);
     const fetch = (): { throttleTimeMs: number; sizeBytes: number } => {
-      const { throttleTimeMs, responses } = sim.ask(
+      const { throttleTimeMs, responses } = sim.request(
         connection,
         'Fetch',
         FETCH_BY_NAME,
@@ -182,17 +182,17 @@ describe('a consumer above its quota', () => {
     expect(again).toEqual({ throttleTimeMs: 0, sizeBytes: records.length });
   });
 
-  it('keeps its fetch session, and gets the withheld updates later', () => {
+  it('a consumer above its quota keeps its fetch session, and gets the withheld updates later', () => {
     const { sim, connection } = start({});
     const records = batchOf(['x'.repeat(8000)]);
-    sim.ask(connection, 'Produce', PRODUCE_BY_NAME, produceRequest('t', 0, records));
-    const first = sim.ask(connection, 'Fetch', FETCH_BY_NAME, fetchRequest('t', 0, 1, SESSION));
+    sim.request(connection, 'Produce', PRODUCE_BY_NAME, produceRequest('t', 0, records));
+    const first = sim.request(connection, 'Fetch', FETCH_BY_NAME, fetchRequest('t', 0, 1, SESSION));
     const { sessionId } = first;
     expect(sessionId).not.toBe(0);
-    sim.ask(connection, 'Produce', PRODUCE_BY_NAME, produceRequest('t', 0, records));
+    sim.request(connection, 'Produce', PRODUCE_BY_NAME, produceRequest('t', 0, records));
     setQuota(sim, DEFAULT_USER, 'consumer_byte_rate', 100);
     const next = (sessionEpoch: number) =>
-      sim.ask(connection, 'Fetch', FETCH_BY_NAME, {
+      sim.request(connection, 'Fetch', FETCH_BY_NAME, {
         ...fetchRequest('t', 0, 1, { sessionId, sessionEpoch, topics: [] }),
       });
     const throttled = next(1);
@@ -202,24 +202,24 @@ describe('a consumer above its quota', () => {
     expect(next(2).responses[0]!.partitions[0]).toMatchObject({ highWatermark: 2 });
   });
 
-  it("is not blocked by another client's quota, even with a single quota window", () => {
+  it("a consumer above its quota is not blocked by another client's quota, even with a single quota window", () => {
     const { sim, connection } = start({}, { 'quota.window.num': '1' });
     const records = batchOf(['x']);
-    sim.ask(connection, 'Produce', PRODUCE_BY_NAME, produceRequest('t', 0, records));
+    sim.request(connection, 'Produce', PRODUCE_BY_NAME, produceRequest('t', 0, records));
     setQuota(sim, [{ entityType: 'client-id', entityName: 'other' }], 'consumer_byte_rate', 1);
     const request = fetchRequest('t', 0, 0, { minBytes: 1, maxWaitMs: 5000 });
-    const waitedMs = timed(sim, () => sim.ask(connection, 'Fetch', FETCH_BY_NAME, request));
+    const waitedMs = timed(sim, () => sim.request(connection, 'Fetch', FETCH_BY_NAME, request));
     expect(waitedMs).toBeLessThan(100);
   });
 
-  it('gets no more bytes in one response than the quota windows allow', () => {
+  it('a consumer above its quota gets no more bytes in one response than the quota windows allow', () => {
     const { sim, connection } = start({});
     for (let i = 0; i < 20; i++) {
       const records = batchOf(['x'.repeat(1000)]);
-      sim.ask(connection, 'Produce', PRODUCE_BY_NAME, produceRequest('t', 0, records));
+      sim.request(connection, 'Produce', PRODUCE_BY_NAME, produceRequest('t', 0, records));
     }
     setQuota(sim, DEFAULT_USER, 'consumer_byte_rate', 1000);
-    const response = sim.ask(connection, 'Fetch', FETCH_BY_NAME, fetchRequest('t', 0, 0));
+    const response = sim.request(connection, 'Fetch', FETCH_BY_NAME, fetchRequest('t', 0, 0));
     expect(response.throttleTimeMs).toBe(0);
     const records = response.responses[0]!.partitions[0]!.records as Buffer;
     expect(records.length).toBeGreaterThan(8000);
@@ -228,17 +228,17 @@ describe('a consumer above its quota', () => {
 });
 
 describe('a client above its request_percentage quota', () => {
-  it('is throttled for at most one window, on any API', () => {
+  it('a client above its request_percentage quota is throttled for at most one window, on any API', () => {
     const { sim, connection } = start({ request_percentage: 1 });
     sim.microsPerLook = 400_000;
-    const { throttleTimeMs } = sim.ask(connection, 'Metadata', 9, { topics: [] });
+    const { throttleTimeMs } = sim.request(connection, 'Metadata', 9, { topics: [] });
     expect(throttleTimeMs).toBe(1000);
     sim.microsPerLook = 0;
-    const waitedMs = timed(sim, () => sim.ask(connection, 'ApiVersions', 0, {}));
+    const waitedMs = timed(sim, () => sim.request(connection, 'ApiVersions', 0, {}));
     expect(waitedMs).toBeGreaterThanOrEqual(990);
   });
 
-  it('is not throttled during authentication, when it has no principal yet', () => {
+  it('a client above its request_percentage quota is not throttled during authentication, when it has no principal yet', () => {
     const { sim } = start(
       { request_percentage: 1 },
       {
@@ -253,13 +253,13 @@ describe('a client above its request_percentage quota', () => {
     const connection = sim.connect('INNER');
     const loginMs = timed(sim, () => {
       const software = { clientSoftwareName: 'test', clientSoftwareVersion: '1' };
-      expect(sim.ask(connection, 'ApiVersions', 3, software).throttleTimeMs).toBe(0);
-      sim.ask(connection, 'SaslHandshake', 1, { mechanism: 'PLAIN' });
+      expect(sim.request(connection, 'ApiVersions', 3, software).throttleTimeMs).toBe(0);
+      sim.request(connection, 'SaslHandshake', 1, { mechanism: 'PLAIN' });
       const authBytes = Buffer.from('\0alice\0a');
-      expect(sim.ask(connection, 'SaslAuthenticate', 2, { authBytes }).errorCode).toBe(0);
+      expect(sim.request(connection, 'SaslAuthenticate', 2, { authBytes }).errorCode).toBe(0);
     });
     expect(loginMs).toBeLessThan(100);
-    expect(sim.ask(connection, 'Metadata', 9, { topics: [] }).throttleTimeMs).toBe(1000);
+    expect(sim.request(connection, 'Metadata', 9, { topics: [] }).throttleTimeMs).toBe(1000);
   });
 
   it('leaves no request time entries behind, nor do requests between nodes', () => {
@@ -281,7 +281,7 @@ describe('a client above its request_percentage quota', () => {
     }
   });
 
-  it('is not charged for time measured before the quota was removed and set again', () => {
+  it('a client is not charged for time measured before the quota was removed and set again', () => {
     const { sim, connection } = start({ request_percentage: 1 });
     sim.microsPerLook = 400_000;
     connection.send(
@@ -297,10 +297,10 @@ describe('a client above its request_percentage quota', () => {
     expect(connection.takeReply('Fetch').throttleTimeMs).toBe(0);
   });
 
-  it('is not measured while no such quota exists', () => {
+  it('request time is not measured while no request_percentage quota exists', () => {
     const { sim, connection } = start({ producer_byte_rate: 1_000_000 });
     sim.microsPerLook = 400_000;
-    expect(sim.ask(connection, 'Metadata', 9, { topics: [] }).throttleTimeMs).toBe(0);
+    expect(sim.request(connection, 'Metadata', 9, { topics: [] }).throttleTimeMs).toBe(0);
   });
 });
 
@@ -310,12 +310,12 @@ describe('topic mutations above controller_mutation_rate', () => {
     timeoutMs: 10_000,
   });
 
-  it('are rejected for clients that support THROTTLING_QUOTA_EXCEEDED', () => {
+  it('topic mutations above controller_mutation_rate are rejected for clients that support THROTTLING_QUOTA_EXCEEDED', () => {
     const { sim, connection } = start({ controller_mutation_rate: 1 });
-    const first = sim.ask(connection, 'CreateTopics', 7, creation('many', 13));
+    const first = sim.request(connection, 'CreateTopics', 7, creation('many', 13));
     expect(first).toMatchObject({ throttleTimeMs: 0, topics: [{ errorCode: 0 }] });
     const elsewhere = sim.connect();
-    const refused = sim.ask(elsewhere, 'CreateTopics', 7, creation('more', 1));
+    const refused = sim.request(elsewhere, 'CreateTopics', 7, creation('more', 1));
     expect(refused.throttleTimeMs).toBeGreaterThan(1900);
     expect(refused.topics).toMatchObject([
       {
@@ -324,32 +324,32 @@ describe('topic mutations above controller_mutation_rate', () => {
         errorMessage: null,
       },
     ]);
-    const grown = sim.ask(sim.connect(), 'CreatePartitions', 3, {
+    const grown = sim.request(sim.connect(), 'CreatePartitions', 3, {
       topics: [{ name: 't', count: 2, assignments: null }],
       timeoutMs: 1000,
     });
     expect(grown.results).toMatchObject([{ errorCode: ErrorCode.THROTTLING_QUOTA_EXCEEDED }]);
-    const deleted = sim.ask(sim.connect(), 'DeleteTopics', 6, {
+    const deleted = sim.request(sim.connect(), 'DeleteTopics', 6, {
       topics: [{ name: 'many' }],
       timeoutMs: 1000,
     });
     expect(deleted.responses).toMatchObject([{ errorCode: ErrorCode.THROTTLING_QUOTA_EXCEEDED }]);
     // The connection was muted until the quota had tokens again.
-    const later = sim.ask(elsewhere, 'CreateTopics', 7, creation('more', 1));
+    const later = sim.request(elsewhere, 'CreateTopics', 7, creation('more', 1));
     expect(later.topics).toMatchObject([{ errorCode: 0 }]);
   });
 
-  it('are accepted from older clients, which are then throttled', () => {
+  it('topic mutations above controller_mutation_rate are accepted from older clients, which are then throttled', () => {
     const { sim, connection } = start({ controller_mutation_rate: 1 });
-    const first = sim.ask(connection, 'CreateTopics', 5, creation('many', 13));
+    const first = sim.request(connection, 'CreateTopics', 5, creation('many', 13));
     expect(first.topics).toMatchObject([{ errorCode: 0 }]);
     expect(first.throttleTimeMs).toBeGreaterThan(1900);
-    const waitedMs = timed(sim, () => sim.ask(connection, 'ApiVersions', 0, {}));
+    const waitedMs = timed(sim, () => sim.request(connection, 'ApiVersions', 0, {}));
     expect(waitedMs).toBeGreaterThan(1900);
   });
 
   it.each(['itself', 'another node'])(
-    'are charged to the client that auto-creates the topics, when the controller is %s',
+    'topic mutations above controller_mutation_rate are charged to the client that auto-creates the topics, when the controller is %s',
     (where) => {
       const cluster = new SimCluster().start();
       const controllerId = cluster.findController()!.nodeId;
@@ -377,7 +377,7 @@ describe('topic mutations above controller_mutation_rate', () => {
     },
   );
 
-  it('mute the connection at the broker that forwarded the request', () => {
+  it('topic mutations above controller_mutation_rate mute the connection at the broker that forwarded the request', () => {
     const cluster = new SimCluster().start();
     const nodeId = 1 + (cluster.findController()!.nodeId % 3);
     const { sim } = cluster.node(nodeId);
@@ -405,7 +405,7 @@ describe('connections above the creation rate', () => {
     return connections;
   }
 
-  it('from one IP address are closed after a delay, without being served', () => {
+  it('connections above the creation rate of one IP address are closed after a delay, without being served', () => {
     const { sim } = start({});
     setQuota(sim, THIS_IP, 'connection_creation_rate', 1);
     const connections = openMany(sim, 15, 'PLAINTEXT');
@@ -420,7 +420,7 @@ describe('connections above the creation rate', () => {
     expect(openMany(sim, 1, 'PLAINTEXT')[0]!.isClosed).toBe(false);
   });
 
-  it('from one IP address do not delay other connections', () => {
+  it('connections above the creation rate of one IP address do not delay other connections', () => {
     const { sim, connection } = start({}, { 'max.connection.creation.rate': '2' });
     sim.runFor(20_000);
     setQuota(sim, THIS_IP, 'connection_creation_rate', 1, connection);
@@ -434,7 +434,7 @@ describe('connections above the creation rate', () => {
     expect(served(10)).toBe(10);
   });
 
-  it('are released when the client closes first', () => {
+  it('throttled connections are released when the client closes first', () => {
     const { sim } = start({});
     setQuota(sim, THIS_IP, 'connection_creation_rate', 1);
     const before = sim.broker.connections.size;
@@ -445,7 +445,7 @@ describe('connections above the creation rate', () => {
     expect(sim.broker.connections.size).toBe(before);
   });
 
-  it('leave the queue, with their requests, when the client closes', () => {
+  it('throttled connections leave the queue, with their requests, when the client closes', () => {
     const { sim } = start({}, { 'max.connection.creation.rate': '1' });
     sim.runFor(20_000);
     openMany(sim, 10, 'INNER');
@@ -459,7 +459,7 @@ describe('connections above the creation rate', () => {
     expect(last!.replies).toHaveLength(1);
   });
 
-  it('on one listener are served with delays, while other listeners are unaffected', () => {
+  it('connections above the creation rate of one listener are delayed, while other listeners are unaffected', () => {
     const { sim } = start({}, { 'listener.name.inner.max.connection.creation.rate': '1' });
     sim.runFor(20_000);
     const servedOf = (listener: string): (() => number) => {
@@ -473,7 +473,7 @@ describe('connections above the creation rate', () => {
     expect(inner()).toBe(13);
   });
 
-  it('of the whole broker are served with delays, except on the inter-broker listener', () => {
+  it('connections above the broker-wide creation rate are delayed, except on the inter-broker listener', () => {
     const { sim } = start({}, { 'max.connection.creation.rate': '1' });
     sim.runFor(20_000);
     const connections = openMany(sim, 13, 'INNER');

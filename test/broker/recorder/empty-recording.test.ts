@@ -19,7 +19,7 @@ afterAll(() => {
   rmSync(directory, { recursive: true });
 });
 
-it('is valid immediately, and an empty recording does not replace the previous one', async () => {
+it('a new recording is valid immediately, and an empty recording does not replace the previous one', async () => {
   const path = join(directory, 'recording');
   writeFileSync(`${path}.before`, 'the last one');
   const killed = new Recorder(path, SILENT, 1e6);

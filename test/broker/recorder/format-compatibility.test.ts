@@ -28,7 +28,7 @@ afterAll(() => {
   rmSync(directory, { recursive: true });
 });
 
-it('contains everything that clients sent', () => {
+it('a recording in the first format contains everything that clients sent', () => {
   const values = [...recordedRequests(path, 0)].flatMap(({ about }) => {
     if (about['api'] !== 'Produce') return [];
     const { topicData } = about['request'] as ProduceRequest;
@@ -38,7 +38,7 @@ it('contains everything that clients sent', () => {
   expect(values).toEqual(['a', 'b', 'c', 'x'.repeat(20_000)]);
 });
 
-it('prints its requests even though the replay diverges', async () => {
+it('a recording in the first format prints its requests even though the replay diverges', async () => {
   const replaying = async (words: readonly string[]): Promise<void> => {
     const replayed = newProgram().parseAsync(words, { from: 'user' });
     await expect(replayed).rejects.toThrow('the replay diverges from the recording');

@@ -6,7 +6,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
 import { openRequests } from '../../../src/broker/inspect/open-requests.ts';
 import { Replay } from '../../../src/broker/recorder/replay.ts';
-import { Waiting } from '../../../src/broker/replication/produce-fetch-purgatory.ts';
+import { ProduceFetchPurgatory } from '../../../src/broker/replication/produce-fetch-purgatory.ts';
 import { replace, type Undo } from '../../simulator/mutation.ts';
 import { SimBroker } from '../../simulator/sim-broker.ts';
 import type { SimConnection } from '../../simulator/sim-net.ts';
@@ -38,22 +38,22 @@ afterEach(() => {
 /** Plants a lost wake-up: a fetch that is parked in the same tick in which its data arrives is not completed. */
 function plantBug(): Undo[] {
   const parkedNow = new Set<number>();
-  const { prototype } = Waiting;
+  const { prototype } = ProduceFetchPurgatory;
   return [
-    replace<'parkFetch', Waiting['parkFetch']>(
+    replace<'parkFetch', ProduceFetchPurgatory['parkFetch']>(
       prototype,
       'parkFetch',
       (original) =>
-        function (this: Waiting, fetch, readIds) {
+        function (this: ProduceFetchPurgatory, fetch, readIds) {
           parkedNow.add(fetch.ticket);
           original.call(this, fetch, readIds);
         },
     ),
-    replace<'onHighWatermark', Waiting['onHighWatermark']>(
+    replace<'onHighWatermark', ProduceFetchPurgatory['onHighWatermark']>(
       prototype,
       'onHighWatermark',
       (original) =>
-        function (this: Waiting, partition, highWatermark) {
+        function (this: ProduceFetchPurgatory, partition, highWatermark) {
           const { fetchTickets } = partition;
           const missed = [...fetchTickets].filter((ticket) => parkedNow.has(ticket));
           for (const ticket of missed) fetchTickets.delete(ticket);
@@ -61,11 +61,11 @@ function plantBug(): Undo[] {
           for (const ticket of missed) fetchTickets.add(ticket);
         },
     ),
-    replace<'onDeadlines', Waiting['onDeadlines']>(
+    replace<'onDeadlines', ProduceFetchPurgatory['onDeadlines']>(
       prototype,
       'onDeadlines',
       (original) =>
-        function (this: Waiting, nowMs) {
+        function (this: ProduceFetchPurgatory, nowMs) {
           parkedNow.clear();
           original.call(this, nowMs);
         },
@@ -93,7 +93,7 @@ function run(
   return sim.clock.nowMs - producedAtMs;
 }
 
-it('a consumer that hangs once in 200 runs is shown by replay', async () => {
+it('a replay reproduces a consumer that hangs once in 200 runs', async () => {
   undo = plantBug();
   const path = join(directory, 'run');
   const sim = new SimBroker({ record: path });

@@ -6,7 +6,7 @@ import { expect, it } from 'vitest';
 import { KafkaConfig } from '../../../src/broker/core/config/kafka-config.ts';
 import { newMetadataImage } from '../../../src/broker/core/metadata/image.ts';
 import { PasswordRedactor } from '../../../src/broker/security/authentication/password-redactor.ts';
-import { withoutSecrets } from '../../../src/broker/security/authentication/redact-requests.ts';
+import { redactRequest } from '../../../src/broker/security/authentication/redact-requests.ts';
 import { parseJaasConfig } from '../../../src/protocol/sasl/jaas.ts';
 import { encodeRequest } from '../../simulator/messages.ts';
 
@@ -24,11 +24,11 @@ const tokens = { config, image: newMetadataImage() };
 function hidden(token: string): string {
   const request = { authBytes: Buffer.from(token) };
   const frame = encodeRequest('SaslAuthenticate', 2, request, 1);
-  const copy = withoutSecrets(frame, passwords, tokens);
+  const copy = redactRequest(frame, passwords, tokens);
   expect(copy.length).toBe(frame.length);
   expect(frame.includes(token)).toBe(true);
   const raw = Buffer.from(token);
-  passwords.inLogin(raw);
+  passwords.redactSaslMessage(raw);
   expect(copy.includes(raw)).toBe(true);
   return raw.toString();
 }
@@ -55,7 +55,7 @@ it('redacts tokens of any form, except unsigned ones, which the broker parses it
 
 it('redacts secrets in configs, consistently with the passwords that clients send', () => {
   const module = 'org.apache.kafka.common.security.plain.PlainLoginModule required';
-  const properties = passwords.inProperties(
+  const properties = passwords.redactProperties(
     new Map([
       ['ssl.keystore.password', 'secret'],
       ['listener.name.external.ssl.key.password', 'secret'],
@@ -83,16 +83,16 @@ it('redacts the SCRAM proof and keeps it valid base64', () => {
 
 it('redacts only the passwords in a JAAS config, wherever they appear', () => {
   const text = `a.B required /* was "secret" */ username=alice password='sec\\162et' user_bob=secret oauth.token=secret;`;
-  const other = passwords.inConfig('listener.name.x.plain.sasl.jaas.config', text);
+  const other = passwords.redactConfig('listener.name.x.plain.sasl.jaas.config', text);
   expect(other).toHaveLength(text.length);
   expect(other).not.toMatch(/secret|sec/);
   const { name, options } = parseJaasConfig(other);
   expect(name).toBe('a.B');
   expect(options.get('username')).toBe('alice');
   expect(options.get('password')).toBe(options.get('user_bob'));
-  expect(passwords.inConfig('sasl.jaas.config', 'a.B required password=my secret;')).not.toMatch(
-    /my|secret|password/,
-  );
+  expect(
+    passwords.redactConfig('sasl.jaas.config', 'a.B required password=my secret;'),
+  ).not.toMatch(/my|secret|password/);
 });
 
 it('redacts passwords in config changes, also in a truncated request', () => {
@@ -104,16 +104,16 @@ it('redacts passwords in config changes, also in a truncated request', () => {
   const resources = [{ resourceType: 4, resourceName: '1', configs }];
   for (const version of [0, 1]) {
     const frame = encodeRequest('IncrementalAlterConfigs', version, { resources }, 1);
-    const copy = withoutSecrets(frame, passwords, tokens);
+    const copy = redactRequest(frame, passwords, tokens);
     expect(copy).toHaveLength(frame.length);
     expect(copy.includes('cret')).toBe(false);
     for (const kept of ['ssl.keystore.password', 'log.retention.ms', '1000', 'nobody.knows']) {
       expect(copy.includes(kept)).toBe(true);
     }
-    const cut = withoutSecrets(frame.subarray(0, frame.length - 1), passwords, tokens);
+    const cut = redactRequest(frame.subarray(0, frame.length - 1), passwords, tokens);
     expect(cut).toHaveLength(frame.length - 1);
     expect(cut.includes('cret')).toBe(false);
   }
   const topics = encodeRequest('CreateTopics', 7, { topics: [{ name: 'orders' }] }, 1);
-  expect(withoutSecrets(topics, passwords, tokens)).toEqual(topics);
+  expect(redactRequest(topics, passwords, tokens)).toEqual(topics);
 });

@@ -14,7 +14,7 @@ import { findScramMechanism, scramCredential } from '../../../src/protocol/sasl/
 import { openRecording, startTestBroker, startTestCluster } from '../../../src/testing/index.ts';
 import { runCommand } from '../../cli/run-command.ts';
 import { batchOf, PRODUCE_BY_NAME, produceRequest } from '../../simulator/topics.ts';
-import { logIn } from '../../support/authenticate.ts';
+import { authenticateClient } from '../../support/authenticate.ts';
 import { TcpClient } from '../../support/tcp-client.ts';
 
 const hashPassword = promisify(pbkdf2);
@@ -48,7 +48,7 @@ function expectSame(path: string): void {
 const topics = { orders: { partitions: 2, records: [{ value: 'a' }, { value: 'b' }] } };
 
 describe('a replay matches the recording', () => {
-  it('of clients and groups, and prints their requests', async () => {
+  it('a replay matches a recording of clients and groups, and prints their requests', async () => {
     const record = join(directory, 'group');
     const kafka = await startTestBroker({ record, topics });
     const client = new Client(kafka);
@@ -75,7 +75,7 @@ describe('a replay matches the recording', () => {
     expect(JSON.parse(stopped.stdout.toString())).toMatchObject({ ticks: 20, tickets: [] });
   });
 
-  it('of snapshots, faults, virtual time and power cuts', async () => {
+  it('a replay matches a recording of snapshots, faults, virtual time and power cuts', async () => {
     const record = join(directory, 'testing');
     const kafka = await startTestBroker({ record, topics });
     const before = await kafka.snapshot();
@@ -88,7 +88,7 @@ describe('a replay matches the recording', () => {
     ];
     kafka.faults.add({ disk: 'slow', delayMs: 5, times: 2 });
     const client = await TcpClient.open(kafka.listeners[0]!.port);
-    await client.ask('ListGroups', 4, { statesFilter: [], typesFilter: [] });
+    await client.request('ListGroups', 4, { statesFilter: [], typesFilter: [] });
     await client.close();
     await kafka.produce('orders', [{ value: 'c' }]);
     expect(faults.map(({ hits }) => hits)).toEqual([1, 1, 1]);
@@ -105,7 +105,7 @@ describe('a replay matches the recording', () => {
     expect(recording.requests({ api: 'ListGroups' })).toMatchObject([{ errors: [] }]);
   });
 
-  it('of a broker that halts', async () => {
+  it('a replay matches a recording of a broker that halts', async () => {
     const record = join(directory, 'full');
     const kafka = await startTestBroker({ record, topics });
     const fault = kafka.faults.add({ disk: 'full' });
@@ -113,7 +113,7 @@ describe('a replay matches the recording', () => {
     const request = produceRequest('orders', 0, batchOf(['c']));
     // Keep the thread pool busy, so that the last events are written late.
     const others = Array.from({ length: 8 }, () => hashPassword('a', 'b', 300_000, 32, 'sha512'));
-    await expect(client.ask('Produce', PRODUCE_BY_NAME, request)).rejects.toThrow('closed');
+    await expect(client.request('Produce', PRODUCE_BY_NAME, request)).rejects.toThrow('closed');
     await fault.hit();
     await kafka.stop();
     const recording = openRecording(record);
@@ -124,7 +124,7 @@ describe('a replay matches the recording', () => {
     await Promise.all(others);
   });
 
-  it('of existing data in several log directories', async () => {
+  it('a replay matches a recording of existing data in several log directories', async () => {
     const logDirs = ['one', 'two'].map((name) => join(directory, name)).join(',');
     const options = { memory: false, config: { 'log.dirs': logDirs } };
     const records = Array.from({ length: 100 }, (_, i) => ({ value: `${i} ${'x'.repeat(100)}` }));
@@ -138,18 +138,18 @@ describe('a replay matches the recording', () => {
     expectSame(record);
   });
 
-  it('of SASL authentication, without the passwords', async () => {
+  it('a replay matches a recording of SASL authentication, without the passwords', async () => {
     const record = join(directory, 'login');
     const users = { alice: 'no-secret-at-all' };
     const broker = await startBroker({ port: 0, users, tls: false, record });
     const { port } = broker.listeners[0]!;
     for (const mechanism of ['PLAIN', 'SCRAM-SHA-256']) {
       const client = await TcpClient.open(port);
-      expect((await logIn(client, mechanism, 'alice', users.alice)).errorCode).toBe(0);
-      await client.ask('Metadata', 12, { topics: null });
+      expect((await authenticateClient(client, mechanism, 'alice', users.alice)).errorCode).toBe(0);
+      await client.request('Metadata', 12, { topics: null });
       client.socket.destroy();
       const stranger = await TcpClient.open(port);
-      const refused = await logIn(stranger, mechanism, 'alice', 'another-secret');
+      const refused = await authenticateClient(stranger, mechanism, 'alice', 'another-secret');
       expect(refused.errorCode).not.toBe(0);
     }
     await broker.stop();
@@ -159,7 +159,7 @@ describe('a replay matches the recording', () => {
     expectSame(record);
   });
 
-  it('of each broker of a cluster, without the passwords of its metadata', async () => {
+  it('a replay matches a recording of each broker of a cluster, without the passwords of its metadata', async () => {
     const record = join(directory, 'cluster');
     const cluster = await startTestCluster({ record, topics, timeoutMs: 60_000 });
     const saltedPassword = randomBytes(32);
@@ -170,7 +170,7 @@ describe('a replay matches the recording', () => {
       const client = await TcpClient.open(Number(address.split(':').at(-1)));
       const credential = { mechanism: 1, iterations: 4096, salt, saltedPassword };
       const upsertions = names.map((name) => ({ name, ...credential }));
-      const { results } = await client.ask('AlterUserScramCredentials', 0, { upsertions });
+      const { results } = await client.request('AlterUserScramCredentials', 0, { upsertions });
       expect(results.filter(({ errorCode }) => errorCode !== 0)).toEqual([]);
       client.socket.destroy();
     };

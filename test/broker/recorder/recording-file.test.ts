@@ -30,7 +30,7 @@ function newPieces(count: number): Buffer[] {
   return Array.from({ length: count }, (_, i) => Buffer.alloc(PIECE_BYTES, i + 1));
 }
 
-it('blocks a writer that is faster than the disk', async () => {
+it('the recording file blocks a writer that is faster than the disk', async () => {
   const pieces = newPieces(200);
   let unwrittenBytes = 0;
   let mostBytes = 0;
@@ -50,7 +50,7 @@ it('blocks a writer that is faster than the disk', async () => {
   expect(readFileSync(path).equals(Buffer.concat(pieces))).toBe(true);
 });
 
-it('never leaves a gap in the file, even while the thread pool is busy', async () => {
+it('the recording file never leaves a gap in the file, even while the thread pool is busy', async () => {
   const others = Array.from({ length: 8 }, () => hashPassword('a', 'b', 30_000, 32, 'sha512'));
   const pieces = newPieces(60);
   for (const piece of pieces) file.append(piece, () => {});

@@ -21,7 +21,7 @@ vi.mock('node:fs', async (importOriginal) => {
   return { ...fs, renameSync };
 });
 
-it('waits at startup, postpones the rotation later, and can be replayed', async () => {
+it('while another program has the older part open, the recorder waits at startup and postpones rotation, and the recording can be replayed', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'odradek-held-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const record = join(directory, 'run');

@@ -44,7 +44,7 @@ async function recordSim(record: string): Promise<Map<number, Buffer[]>> {
 }
 
 describe('a recording', () => {
-  it('reproduces the same bytes on replay', async () => {
+  it('a recording reproduces the same bytes on replay', async () => {
     const path = join(directory, 'sim');
     const sent = await recordSim(path);
     const again = new Map<number, Buffer[]>();
@@ -61,7 +61,7 @@ describe('a recording', () => {
     }
   });
 
-  it('is detected as damaged or truncated', async () => {
+  it('a recording is detected as damaged or truncated', async () => {
     const path = join(directory, 'changed');
     await recordSim(path);
     const whole = readFileSync(path);
@@ -80,13 +80,13 @@ describe('a recording', () => {
     ['', 'is empty'],
     ['no recording', 'is not a recording'],
     ['odradek recording 999\n', 'by a newer version of odradek'],
-  ])('is rejected if the file contains %j', (content, message) => {
+  ])('a recording is rejected if the file contains %j', (content, message) => {
     const path = join(directory, 'other');
     writeFileSync(path, content);
     expect(() => new Replay(path)).toThrow(message);
   });
 
-  it('stores large requests as received, although they are not copied and the broker modifies them', async () => {
+  it('a recording stores large requests as received, although they are not copied and the broker modifies them', async () => {
     const path = join(directory, 'large');
     const sim = new SimBroker({ record: path });
     const release = vi.spyOn(sim.net, 'release');

@@ -8,7 +8,7 @@ import { Replay } from '../../../src/broker/recorder/replay.ts';
 import { type Broker, startBroker } from '../../../src/index.ts';
 import { findScramMechanism, scramCredential } from '../../../src/protocol/sasl/scram-mechanism.ts';
 import { startTestBroker } from '../../../src/testing/index.ts';
-import { logIn } from '../../support/authenticate.ts';
+import { authenticateClient } from '../../support/authenticate.ts';
 import { TcpClient } from '../../support/tcp-client.ts';
 
 const PLAIN_MODULE = 'org.apache.kafka.common.security.plain.PlainLoginModule';
@@ -59,7 +59,7 @@ async function open(listenerName = 'SASL_PLAINTEXT'): Promise<TcpClient> {
 
 async function as(name: string, password: string, isToken = false): Promise<TcpClient> {
   const client = await open();
-  const answer = await logIn(client, 'SCRAM-SHA-256', name, password, isToken);
+  const answer = await authenticateClient(client, 'SCRAM-SHA-256', name, password, isToken);
   expect(answer.errorCode).toBe(0);
   const [, signature = ''] = answer.authBytes.toString().split('v=');
   secrets.set(`the answer to ${name}`, Buffer.from(signature, 'base64'));
@@ -74,7 +74,7 @@ async function addCarol(admin: TcpClient): Promise<void> {
     secrets.set(name, secret);
   }
   const carol = { name: 'carol', mechanism: 1, iterations: 4096, salt: SALT, saltedPassword };
-  const { results } = await admin.ask('AlterUserScramCredentials', 0, { upsertions: [carol] });
+  const { results } = await admin.request('AlterUserScramCredentials', 0, { upsertions: [carol] });
   expect(results[0]!.errorCode).toBe(0);
 }
 
@@ -82,23 +82,25 @@ async function setKeyStorePassword(admin: TcpClient): Promise<void> {
   const name = 'listener.name.plaintext.ssl.keystore.password';
   const configs = [{ name, configOperation: 0, value: KEY_STORE }];
   const resources = [{ resourceType: 4, resourceName: '1', configs }];
-  const { responses } = await admin.ask('IncrementalAlterConfigs', 1, { resources });
+  const { responses } = await admin.request('IncrementalAlterConfigs', 1, { resources });
   expect(responses[0]).toMatchObject({ errorCode: 0 });
 }
 
 /** Creates a delegation token for alice, authenticates with it and renews it. */
 async function useToken(alice: TcpClient): Promise<Buffer> {
-  const { hmac, tokenId } = await alice.ask('CreateDelegationToken', 3, { maxLifetimeMs: -1 });
+  const { hmac, tokenId } = await alice.request('CreateDelegationToken', 3, { maxLifetimeMs: -1 });
   secrets.set(`the token ${tokenId}`, hmac);
   await as(tokenId, hmac.toString('base64'), true);
-  expect((await alice.ask('DescribeDelegationToken', 3, { owners: null })).tokens).toHaveLength(1);
+  expect((await alice.request('DescribeDelegationToken', 3, { owners: null })).tokens).toHaveLength(
+    1,
+  );
   await renew(alice, hmac, 0);
   await renew(alice, Buffer.alloc(64, 1), 62);
   return hmac;
 }
 
 async function renew(client: TcpClient, hmac: Buffer, errorCode: number): Promise<void> {
-  const answer = await client.ask('RenewDelegationToken', 2, { hmac, renewPeriodMs: -1 });
+  const answer = await client.request('RenewDelegationToken', 2, { hmac, renewPeriodMs: -1 });
   expect(answer.errorCode).toBe(errorCode);
 }
 
@@ -118,13 +120,15 @@ function expectHarmless(record: string): void {
   expect(replay.ending).toEqual({ kind: 'end' });
 }
 
-it('contains no password or derived secret, and replays to the same bytes', async () => {
+it('a recording contains no password or derived secret, and replays to the same bytes', async () => {
   // Also cover metadata snapshots.
   broker = await start('first', { 'metadata.log.max.record.bytes.between.snapshots': 1 });
   const admin = await open('PLAINTEXT');
   await addCarol(admin);
   await as('carol', CAROL);
-  expect((await logIn(await open(), 'SCRAM-SHA-256', 'carol', 'wrong')).errorCode).not.toBe(0);
+  expect(
+    (await authenticateClient(await open(), 'SCRAM-SHA-256', 'carol', 'wrong')).errorCode,
+  ).not.toBe(0);
   await setKeyStorePassword(admin);
   const hmac = await useToken(await as('alice', ALICE));
   await broker.stop();
@@ -139,7 +143,7 @@ it('contains no password or derived secret, and replays to the same bytes', asyn
   expectHarmless('second');
 });
 
-it('contains no token from a response that a fault delays or cuts off', async () => {
+it('a recording contains no token from a response that a fault delays or cuts off', async () => {
   const kafka = await startTestBroker({ config: CONFIG, record: join(directory, 'faults') });
   broker = kafka;
   const api = 'CreateDelegationToken';
@@ -149,11 +153,11 @@ it('contains no token from a response that a fault delays or cuts off', async ()
     const fault = kafka.faults.add({ api, times: 1, ...fate });
     const alice = await as('alice', ALICE);
     // The last request stays pending until the broker stops.
-    alice.ask(api, 3, { maxLifetimeMs: -1 }).catch(() => {});
+    alice.request(api, 3, { maxLifetimeMs: -1 }).catch(() => {});
     await fault.hit({ timeoutMs: 60_000 });
   }
   const alice = await as('alice', ALICE);
-  const { tokens } = await alice.ask('DescribeDelegationToken', 3, { owners: null });
+  const { tokens } = await alice.request('DescribeDelegationToken', 3, { owners: null });
   expect(tokens).toHaveLength(fates.length);
   for (const { tokenId, hmac } of tokens) secrets.set(`the token ${tokenId}`, hmac);
   await broker.stop();

@@ -74,7 +74,7 @@ it('a connection that a fault has silenced stays silent when a new part begins',
   const kafka = await startTestBroker({ record, recordMegabytes: 1, topics: { orders: {} } });
   const client = await TcpClient.open(kafka.listeners[0]!.port);
   const fault = kafka.faults.add({ api: 'ListGroups', connection: 'silent', times: 1 });
-  const asked = [1, 2].map(() => client.ask('ListGroups', 4, { statesFilter: [] }));
+  const asked = [1, 2].map(() => client.request('ListGroups', 4, { statesFilter: [] }));
   const answers = Promise.allSettled(asked);
   await fault.hit();
   const value = 'x'.repeat(40_000);
@@ -93,7 +93,7 @@ it('old segments and deleted topics are removed, however quickly parts follow ea
   const topics = { orders: { config }, gone: {} };
   const kafka = await startTestBroker({ record, recordMegabytes: 1, dataDir, topics });
   const client = await TcpClient.open(kafka.listeners[0]!.port);
-  await client.ask('DeleteTopics', 5, { topicNames: ['gone'], timeoutMs: 10_000 });
+  await client.request('DeleteTopics', 5, { topicNames: ['gone'], timeoutMs: 10_000 });
   await client.close();
   const value = 'x'.repeat(40_000);
   for (let i = 0; i < RECORDS; i++) await kafka.produce('orders', [{ value }]);
@@ -150,10 +150,10 @@ it('a broker that cannot begin a part halts, and stops ticking the instance that
   await broker.start();
   const client = await TcpClient.open(broker.listeners[0]!.port);
   const topics = [{ name: 'orders', numPartitions: 1, replicationFactor: 1 }];
-  await client.ask('CreateTopics', 7, { topics, timeoutMs: 60_000 });
+  await client.request('CreateTopics', 7, { topics, timeoutMs: 60_000 });
   expect(broker.isTicking).toBe(true);
   const records = batchOf(['x'.repeat(600_000)]);
-  const produced = client.ask('Produce', PRODUCE_BY_NAME, produceRequest('orders', 0, records));
+  const produced = client.request('Produce', PRODUCE_BY_NAME, produceRequest('orders', 0, records));
   await expect(broker.closed).rejects.toThrow('there is no other machine');
   expect(broker.isTicking).toBe(false);
   expect((await produced).responses[0]!.partitionResponses[0]!.errorCode).toBe(0);
@@ -176,6 +176,6 @@ it.each([
     },
     'only on a standalone node',
   ],
-])('%j is refused', async (options, message) => {
+])('the recording options %j are rejected', async (options, message) => {
   await expect(startTestBroker(options)).rejects.toThrow(message);
 });

@@ -11,8 +11,8 @@ import { RecordingFile } from '../../../src/broker/recorder/recording-file.ts';
 import { RecordingTape } from '../../../src/broker/recorder/recording-tape.ts';
 import { ReplayTape } from '../../../src/broker/recorder/replay-tape.ts';
 import { TapedDisk } from '../../../src/broker/recorder/taped-disk.ts';
-import { TemporaryBytes } from '../../../src/broker/recorder/temp-file-store.ts';
-import { OwnFiles } from '../../../src/broker/recorder/written-files.ts';
+import { TempFileStore } from '../../../src/broker/recorder/temp-file-store.ts';
+import { WrittenFiles } from '../../../src/broker/recorder/written-files.ts';
 import { MemoryDisk } from '../../../src/broker/runtime/disk/memory-disk.ts';
 import { PasswordRedactor } from '../../../src/broker/security/authentication/password-redactor.ts';
 
@@ -73,7 +73,7 @@ function work(disk: Disk, prng: Prng): string[] {
 }
 
 it.each([1, 2, 3, 4, 5, 6, 7, 8])(
-  'returns the recorded results on replay (seed %i)',
+  'TapedDisk returns the recorded results on replay (seed %i)',
   async (seed) => {
     const path = join(directory, `disk-${seed}`);
     const real = new MemoryDisk();
@@ -82,7 +82,7 @@ it.each([1, 2, 3, 4, 5, 6, 7, 8])(
     real.writeFileAtomic(PATHS[0]!, Buffer.from('it was there before'), false);
     const file = new RecordingFile(path, (error) => expect(error).toBeNull());
     const tape = new RecordingTape(new EventWriter(file));
-    const taped = new TapedDisk(tape, real, new OwnFiles(), { openFilesMax: 10 }, null);
+    const taped = new TapedDisk(tape, real, new WrittenFiles(), { openFilesMax: 10 }, null);
     const told = tape.enter(() => work(taped, new Prng(seed)));
     tape.writer.flush();
     await file.close();
@@ -91,11 +91,11 @@ it.each([1, 2, 3, 4, 5, 6, 7, 8])(
 
     const replay = new ReplayTape(new EventReader(path));
     replay.isInside = true;
-    const written = new TemporaryBytes();
+    const written = new TempFileStore();
     const again = new TapedDisk(
       replay,
       new MemoryDisk(),
-      new OwnFiles(written),
+      new WrittenFiles(written),
       { openFilesMax: 10 },
       null,
     );
@@ -104,7 +104,7 @@ it.each([1, 2, 3, 4, 5, 6, 7, 8])(
   },
 );
 
-it('does not record a partial read or write of a metadata snapshot, which can start inside a password', async () => {
+it('TapedDisk does not record a partial read or write of a metadata snapshot, which can start inside a password', async () => {
   const path = join(directory, 'pieces');
   const snapshot = '/data/__cluster_metadata-0/00000000000000000005-0000000001.checkpoint';
   const real = new MemoryDisk();
@@ -113,7 +113,7 @@ it('does not record a partial read or write of a metadata snapshot, which can st
   const file = new RecordingFile(path, (error) => expect(error).toBeNull());
   const tape = new RecordingTape(new EventWriter(file));
   const passwords = new PasswordRedactor(Buffer.alloc(32));
-  const taped = new TapedDisk(tape, real, new OwnFiles(), { openFilesMax: 10 }, passwords);
+  const taped = new TapedDisk(tape, real, new WrittenFiles(), { openFilesMax: 10 }, passwords);
   const read = Buffer.alloc(100);
   tape.enter(() => {
     const handle = taped.open(snapshot, false);

@@ -110,7 +110,7 @@ const PLACES: readonly (readonly [string, RegExp])[] = [
 
 describe('an unwritable log directory', () => {
   it.each(PLACES)(
-    'goes offline after failing to write %s, and loses no records',
+    'an unwritable log directory goes offline after failing to write %s, and loses no records',
     (_name, pattern) => {
       for (const [seed, code] of (['EIO', 'ENOSPC'] as const).entries()) {
         const bench = new Bench(seed + 1, seed);

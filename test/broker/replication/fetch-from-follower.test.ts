@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import type { ResponseOf } from '../../simulator/messages.ts';
-import { askNode } from '../../simulator/request-node.ts';
+import { requestNode } from '../../simulator/request-node.ts';
 import { rackOf, SimCluster } from '../../simulator/sim-cluster.ts';
 import {
   batchOf,
@@ -28,7 +28,7 @@ class Bench {
     cluster.start();
     const assignments = [{ partitionIndex: 0, brokerIds: [LEADER, FOLLOWER] }];
     const topic = { name: 't', numPartitions: -1, replicationFactor: -1, assignments };
-    askNode(cluster, LEADER, 'CreateTopics', 7, { topics: [topic], timeoutMs: 10_000 });
+    requestNode(cluster, LEADER, 'CreateTopics', 7, { topics: [topic], timeoutMs: 10_000 });
     cluster.runUntil(
       () => [LEADER, FOLLOWER].every((nodeId) => this.partitionAt(nodeId)?.leaderId === LEADER),
       'both replicas',
@@ -39,7 +39,7 @@ class Bench {
 
   produce(value: string): void {
     const request = produceRequest('t', 0, batchOf([value]));
-    const reply = askNode(this.cluster, LEADER, 'Produce', PRODUCE_BY_NAME, request);
+    const reply = requestNode(this.cluster, LEADER, 'Produce', PRODUCE_BY_NAME, request);
     expect(reply.responses[0]!.partitionResponses[0]!.errorCode).toBe(ErrorCode.NONE);
   }
 
@@ -57,7 +57,8 @@ class Bench {
 
   fetch(nodeId: number, fetchOffset: number, rackId: string, version = FETCH_BY_NAME): Answer {
     const request = fetchRequest('t', 0, fetchOffset, { rackId });
-    return askNode(this.cluster, nodeId, 'Fetch', version, request).responses[0]!.partitions[0]!;
+    return requestNode(this.cluster, nodeId, 'Fetch', version, request).responses[0]!
+      .partitions[0]!;
   }
 }
 

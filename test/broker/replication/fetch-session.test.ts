@@ -3,9 +3,9 @@ import { Prng } from '../../../src/base/prng.ts';
 import type { FetchPartition } from '../../../src/broker/replication/fetch-item.ts';
 import { FetchSessions } from '../../../src/broker/replication/fetch-session.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
-import { asked } from '../coordinators/shards/fetch-partition.ts';
+import { fetchPartition } from '../coordinators/shards/fetch-partition.ts';
 
-const partition = (topic: string, index = 0): FetchPartition => asked(topic, index);
+const partition = (topic: string, index = 0): FetchPartition => fetchPartition(topic, index);
 
 describe('FetchSessions', () => {
   it('accepts each epoch once, in order', () => {

@@ -4,8 +4,8 @@
  */
 import { describe, expect, it } from 'vitest';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
-import type { ResponseOf, SomeRequest } from '../../simulator/messages.ts';
-import { askNode } from '../../simulator/request-node.ts';
+import type { PartialRequest, ResponseOf } from '../../simulator/messages.ts';
+import { requestNode } from '../../simulator/request-node.ts';
 import { SimCluster } from '../../simulator/sim-cluster.ts';
 import type { SimConnection } from '../../simulator/sim-net.ts';
 import {
@@ -43,11 +43,11 @@ class Bench {
     const assignments = [{ partitionIndex: 0, brokerIds: [LEADER, FOLLOWER] }];
     const topic = { name: 't', numPartitions: -1, replicationFactor: -1, assignments };
     const request = { topics: [topic], timeoutMs: 10_000 };
-    this.topicId = askNode(cluster, LEADER, 'CreateTopics', 7, request).topics[0]!.topicId;
+    this.topicId = requestNode(cluster, LEADER, 'CreateTopics', 7, request).topics[0]!.topicId;
     cluster.runUntil(() => this.follower?.logEndOffset === 0, 'the first fetch of the follower');
     cluster.kill(FOLLOWER);
     const produce = produceRequest('t', 0, batchOf(['a']), 1);
-    askNode(cluster, LEADER, 'Produce', PRODUCE_BY_NAME, produce);
+    requestNode(cluster, LEADER, 'Produce', PRODUCE_BY_NAME, produce);
     expect(this.log).toMatchObject({ logEndOffset: 1, highWatermark: 0 });
   }
 
@@ -69,7 +69,7 @@ class Bench {
     replicaEpoch = -1,
     fetchOffset = 0,
     lastFetchedEpoch = -1,
-  }: Asked): SomeRequest<'Fetch'> {
+  }: Asked): PartialRequest<'Fetch'> {
     const partition = { partition: 0, fetchOffset, lastFetchedEpoch, partitionMaxBytes: 1000 };
     return {
       ...fetchRequest('', 0, 0),
@@ -79,7 +79,7 @@ class Bench {
   }
 
   ask(asked: Asked, nodeId = LEADER): ResponseOf<'Fetch'> {
-    return askNode(this.cluster, nodeId, 'Fetch', FETCH_BY_ID, this.request(asked));
+    return requestNode(this.cluster, nodeId, 'Fetch', FETCH_BY_ID, this.request(asked));
   }
 
   fetch(asked: Asked): Answer {
@@ -96,7 +96,7 @@ class Bench {
 }
 
 describe('a follower fetch at the log end offset', () => {
-  it('advances the high watermark', () => {
+  it('a follower fetch at the log end offset advances the high watermark', () => {
     const bench = new Bench();
     const { followerEpoch } = bench;
     const asked = { replicaId: FOLLOWER, replicaEpoch: followerEpoch, fetchOffset: 1 };
@@ -104,7 +104,7 @@ describe('a follower fetch at the log end offset', () => {
     expect(bench.log.highWatermark).toBe(1);
   });
 
-  it('does not advance it when the last fetched epoch is unknown to the leader or ended earlier', () => {
+  it('a follower fetch does not advance the high watermark when its last fetched epoch is unknown to the leader or ended earlier', () => {
     const bench = new Bench();
     const { followerEpoch } = bench;
     const asked = { replicaId: FOLLOWER, replicaEpoch: followerEpoch };
@@ -120,7 +120,7 @@ describe('a follower fetch at the log end offset', () => {
     expect(log.highWatermark).toBe(0);
   });
 
-  it('is rejected for a stale broker epoch, or from a broker that is not a replica', () => {
+  it('a follower fetch at the log end offset is rejected for a stale broker epoch, or from a broker that is not a replica', () => {
     const bench = new Bench();
     const { followerEpoch: replicaEpoch } = bench;
     const asked = { replicaId: FOLLOWER, fetchOffset: 1, lastFetchedEpoch: 0 };
@@ -134,7 +134,7 @@ describe('a follower fetch at the log end offset', () => {
     expect(bench.log.highWatermark).toBe(0);
   });
 
-  it("leaves the follower's state unchanged when the offset is out of range", () => {
+  it("a follower fetch at the log end offset leaves the follower's state unchanged when the offset is out of range", () => {
     const bench = new Bench();
     const { followerEpoch: replicaEpoch } = bench;
     const asked = { replicaId: FOLLOWER, replicaEpoch };
@@ -154,7 +154,7 @@ describe('a follower fetch at the log end offset', () => {
 });
 
 describe('an uncommitted record', () => {
-  it('is visible to followers but not to consumers', () => {
+  it('an uncommitted record is visible to followers but not to consumers', () => {
     const bench = new Bench();
     const { followerEpoch: replicaEpoch } = bench;
     expect(valuesOf(bench.fetch({ replicaId: CONSUMER }))).toEqual([]);
@@ -162,17 +162,17 @@ describe('an uncommitted record', () => {
     expect(valuesOf(bench.fetch({ replicaId: FOLLOWER, replicaEpoch }))).toEqual(['a']);
   });
 
-  it('counts in the latest offset for a debugging consumer, which may also query a follower', () => {
+  it('an uncommitted record counts in the latest offset for a debugging consumer, which may also query a follower', () => {
     const { cluster } = new Bench();
     const assignments = [{ partitionIndex: 0, brokerIds: [LEADER, OUTSIDER] }];
     const topic = { name: 'u', numPartitions: -1, replicationFactor: -1, assignments };
-    askNode(cluster, LEADER, 'CreateTopics', 7, { topics: [topic], timeoutMs: 10_000 });
+    requestNode(cluster, LEADER, 'CreateTopics', 7, { topics: [topic], timeoutMs: 10_000 });
     const { partitions } = cluster.node(OUTSIDER).sim.broker;
     cluster.runUntil(() => (partitions.find('u', 0)?.log ?? null) !== null, 'the replica');
     const endOf = (name: string, nodeId: number, replicaId: number): object => {
       const asked = { partitionIndex: 0, currentLeaderEpoch: -1, timestamp: -1 };
       const request = { replicaId, topics: [{ name, partitions: [asked] }] };
-      return askNode(cluster, nodeId, 'ListOffsets', 7, request).topics[0]!.partitions[0]!;
+      return requestNode(cluster, nodeId, 'ListOffsets', 7, request).topics[0]!.partitions[0]!;
     };
     expect(endOf('t', LEADER, CONSUMER)).toMatchObject({ errorCode: 0, offset: 0 });
     expect(endOf('t', LEADER, DEBUGGING_CONSUMER)).toMatchObject({ errorCode: 0, offset: 1 });
@@ -181,7 +181,7 @@ describe('an uncommitted record', () => {
     expect(endOf('u', OUTSIDER, DEBUGGING_CONSUMER)).toMatchObject({ errorCode: 0, offset: 0 });
   });
 
-  it('is delivered to a waiting consumer as soon as it is committed', () => {
+  it('an uncommitted record is delivered to a waiting consumer as soon as it is committed', () => {
     const bench = new Bench();
     const { cluster } = bench;
     const consumer = bench.connect();

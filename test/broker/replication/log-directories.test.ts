@@ -29,7 +29,7 @@ function startOn(
 }
 
 function logDirs(sim: SimBroker, connection: SimConnection): Map<string, number> {
-  const { results } = sim.ask(connection, 'DescribeLogDirs', 4, { topics: null });
+  const { results } = sim.request(connection, 'DescribeLogDirs', 4, { topics: null });
   return new Map(results.map(({ logDir, errorCode }) => [logDir, errorCode]));
 }
 
@@ -93,7 +93,7 @@ describe('a broker with several log directories', () => {
     createTopic(sim, connection, 't', 3);
     const paths = [...sim.broker.partitions.values()].map(({ log }) => log!.logDirectory.path);
     expect(new Set(paths)).toEqual(new Set(['/data-b']));
-    const { results } = sim.ask(connection, 'DescribeLogDirs', 5, { topics: null });
+    const { results } = sim.request(connection, 'DescribeLogDirs', 5, { topics: null });
     expect(results.map(({ isCordoned }) => isCordoned)).toEqual([true, false]);
   });
 
@@ -132,39 +132,42 @@ describe('a broker with several log directories', () => {
 });
 
 /** Both configs make the broker flush before it acknowledges. */
-describe.each(['odradek.flush.before.ack=true', 'log.flush.interval.messages=1'])('%s', (line) => {
-  const [key = '', value = ''] = line.split('=');
-  const properties = { [key]: value };
+describe.each(['odradek.flush.before.ack=true', 'log.flush.interval.messages=1'])(
+  'flush before acknowledgement with %s',
+  (line) => {
+    const [key = '', value = ''] = line.split('=');
+    const properties = { [key]: value };
 
-  it('acknowledges only records that survive a power loss', () => {
-    for (let seed = 1; seed <= 20; seed++) {
-      const disk = new SimDisk(new Prng(seed), { writeLaterProbability: 0.3, delayMax: 3 });
+    it('acknowledges only records that survive a power loss', () => {
+      for (let seed = 1; seed <= 20; seed++) {
+        const disk = new SimDisk(new Prng(seed), { writeLaterProbability: 0.3, delayMax: 3 });
+        const { sim, connection } = startOn(disk, properties);
+        createTopic(sim, connection, 't', 1);
+        const values: string[] = [];
+        for (let i = 0; i < 5; i++) {
+          const value = `v${i}`;
+          expect(produce(sim, connection, 't', 0, batchOf([value])).errorCode).toBe(0);
+          values.push(value);
+        }
+        sim.restart('power');
+        // Recovered records are flushed again before the high watermark includes them.
+        const log = sim.broker.partitions.find('t', 0)!.log!;
+        sim.runUntil(() => log.highWatermark === log.logEndOffset, 'the flush of what was found');
+        expect(valuesOf(fetch(sim, sim.connect(), 't', 0, 0)), `seed ${seed}`).toEqual(values);
+      }
+    });
+
+    it('batches many produce requests into few flushes', () => {
+      const disk = new SimDisk(new Prng(1), { writeLaterProbability: 0, delayMax: 4 });
       const { sim, connection } = startOn(disk, properties);
       createTopic(sim, connection, 't', 1);
-      const values: string[] = [];
-      for (let i = 0; i < 5; i++) {
-        const value = `v${i}`;
-        expect(produce(sim, connection, 't', 0, batchOf([value])).errorCode).toBe(0);
-        values.push(value);
+      produce(sim, connection, 't', 0, batchOf(['first']));
+      const { flushes } = disk.counters;
+      for (let i = 0; i < 100; i++) {
+        connection.send('Produce', PRODUCE_BY_NAME, produceRequest('t', 0, batchOf([`v${i}`])));
       }
-      sim.restart('power');
-      // Recovered records are flushed again before the high watermark includes them.
-      const log = sim.broker.partitions.find('t', 0)!.log!;
-      sim.runUntil(() => log.highWatermark === log.logEndOffset, 'the flush of what was found');
-      expect(valuesOf(fetch(sim, sim.connect(), 't', 0, 0)), `seed ${seed}`).toEqual(values);
-    }
-  });
-
-  it('batches many produce requests into few flushes', () => {
-    const disk = new SimDisk(new Prng(1), { writeLaterProbability: 0, delayMax: 4 });
-    const { sim, connection } = startOn(disk, properties);
-    createTopic(sim, connection, 't', 1);
-    produce(sim, connection, 't', 0, batchOf(['first']));
-    const { flushes } = disk.counters;
-    for (let i = 0; i < 100; i++) {
-      connection.send('Produce', PRODUCE_BY_NAME, produceRequest('t', 0, batchOf([`v${i}`])));
-    }
-    sim.runUntil(() => connection.replies.length === 100, 'the acknowledgements');
-    expect(disk.counters.flushes - flushes).toBeLessThan(10);
-  });
-});
+      sim.runUntil(() => connection.replies.length === 100, 'the acknowledgements');
+      expect(disk.counters.flushes - flushes).toBeLessThan(10);
+    });
+  },
+);

@@ -4,7 +4,7 @@
  */
 import { describe, expect, it } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
-import { askNode } from '../../simulator/request-node.ts';
+import { requestNode } from '../../simulator/request-node.ts';
 import { SimBroker } from '../../simulator/sim-broker.ts';
 import { SimCluster } from '../../simulator/sim-cluster.ts';
 import { SimDisk } from '../../simulator/sim-disk.ts';
@@ -29,7 +29,7 @@ function alter(
   partition: number,
   path: string,
 ): number {
-  const { results } = sim.ask(connection, 'AlterReplicaLogDirs', 2, {
+  const { results } = sim.request(connection, 'AlterReplicaLogDirs', 2, {
     dirs: [{ path, topics: [{ name: topic, partitions: [partition] }] }],
   });
   expect(results).toHaveLength(1);
@@ -40,7 +40,7 @@ function alter(
 type Replica = { logDir: string; size: number; lag: number; isFuture: boolean };
 
 function replicasOf(sim: SimBroker, connection: SimConnection, topic: string): Replica[] {
-  const { results } = sim.ask(connection, 'DescribeLogDirs', 4, { topics: null });
+  const { results } = sim.request(connection, 'DescribeLogDirs', 4, { topics: null });
   return results.flatMap(({ logDir, topics }) =>
     topics
       .filter(({ name }) => name === topic)
@@ -82,7 +82,7 @@ function assignedDirectory(sim: SimBroker): string | undefined {
 }
 
 describe('moving a log to another directory', () => {
-  it('keeps the log available, reports the future replica, and is permanent', () => {
+  it('moving a log to another directory keeps the log available, reports the future replica, and is permanent', () => {
     const disk = new SimDisk(new Prng(3), { writeLaterProbability: 0.3, delayMax: 3 });
     const sim = start(disk);
     const connection = sim.connect();
@@ -116,7 +116,7 @@ describe('moving a log to another directory', () => {
     expect(placesOf(sim, 't')[0]).toBe(to);
   });
 
-  it('is cancelled by a request for the current directory', () => {
+  it('moving a log to another directory is cancelled by a request for the current directory', () => {
     const sim = start(new SimDisk(new Prng(4), { writeLaterProbability: 0, delayMax: 50 }));
     const connection = sim.connect();
     createTopic(sim, connection, 't', 1);
@@ -135,7 +135,7 @@ describe('moving a log to another directory', () => {
     expect(sim.disk.list(to).filter(({ isDirectory }) => isDirectory)).toEqual([]);
   });
 
-  it('resumes after a restart', () => {
+  it('moving a log to another directory resumes after a restart', () => {
     const sim = start(new SimDisk(new Prng(5), { writeLaterProbability: 0, delayMax: 50 }));
     const connection = sim.connect();
     createTopic(sim, connection, 't', 1);
@@ -147,7 +147,7 @@ describe('moving a log to another directory', () => {
     expect(numbersIn(sim, sim.connect())).toEqual(upTo(800));
   });
 
-  it('preserves the log start offset, compaction and producer state', () => {
+  it('moving a log to another directory preserves the log start offset, compaction and producer state', () => {
     const sim = start(new SimDisk(new Prng(6), FAST));
     const connection = sim.connect();
     createTopic(sim, connection, 't', 1);
@@ -161,7 +161,7 @@ describe('moving a log to another directory', () => {
         batchOf([`a${i}`, `b${i}`], { ...producer, baseSequence: 2 * i }),
       );
     }
-    sim.ask(connection, 'DeleteRecords', 2, {
+    sim.request(connection, 'DeleteRecords', 2, {
       topics: [{ name: 't', partitions: [{ partitionIndex: 0, offset: 3 }] }],
       timeoutMs: 1000,
     });
@@ -179,7 +179,7 @@ describe('moving a log to another directory', () => {
     expect(produce(sim, connection, 't', 0, gap).errorCode).toBe(45);
   });
 
-  it('fails with the same errors as in Apache Kafka', () => {
+  it('moving a log to another directory fails with the same errors as in Apache Kafka', () => {
     const sim = start(new SimDisk(new Prng(7), FAST));
     const connection = sim.connect();
     createTopic(sim, connection, 't', 1);
@@ -196,7 +196,7 @@ describe('moving a log to another directory', () => {
     expect(placesOf(sim, 'new')[0]).toBe(to);
   });
 
-  it('leaves the log in place when the destination disk fails', () => {
+  it('moving a log to another directory leaves the log in place when the destination disk fails', () => {
     const disk = new SimDisk(new Prng(8), { writeLaterProbability: 0, delayMax: 20 });
     const sim = start(disk);
     const connection = sim.connect();
@@ -214,27 +214,27 @@ describe('moving a log to another directory', () => {
 });
 
 describe('a replica that is reassigned to another broker', () => {
-  it('is created in the directory requested on that broker', () => {
+  it('a replica that is reassigned to another broker is created in the directory requested on that broker', () => {
     const properties = { 'log.dirs': '/a,/b', 'metadata.log.dir': '/meta' };
     const cluster = new SimCluster({ nodes: 2, properties }).start();
     const indexes = [0, 1, 2, 3];
     const assignments = indexes.map((partitionIndex) => ({ partitionIndex, brokerIds: [1] }));
     const created = { name: 't', numPartitions: -1, replicationFactor: -1, assignments };
-    askNode(cluster, 1, 'CreateTopics', 7, { topics: [created], timeoutMs: 10_000 });
+    requestNode(cluster, 1, 'CreateTopics', 7, { topics: [created], timeoutMs: 10_000 });
     const { partitions } = cluster.node(2).sim.broker;
     cluster.runUntil(() => partitions.find('t', 0) !== undefined, 'the topic on the other broker');
     const dirs = [{ path: '/b', topics: [{ name: 't', partitions: indexes }] }];
-    const { results } = askNode(cluster, 2, 'AlterReplicaLogDirs', 2, { dirs });
+    const { results } = requestNode(cluster, 2, 'AlterReplicaLogDirs', 2, { dirs });
     // kafka-reassign-partitions retries after this error and gives up after any other.
     expect(results[0]!.partitions.map(({ errorCode }) => errorCode)).toEqual([9, 9, 9, 9]);
     const moved = indexes.map((partitionIndex) => ({ partitionIndex, replicas: [2] }));
     const topics = [{ name: 't', partitions: moved }];
-    askNode(cluster, 1, 'AlterPartitionReassignments', 1, { topics });
+    requestNode(cluster, 1, 'AlterPartitionReassignments', 1, { topics });
     const logs = (): (string | undefined)[] =>
       indexes.map((index) => partitions.find('t', index)?.log?.logDirectory.path);
     cluster.runUntil(() => !logs().includes(undefined), 'the replicas');
     expect(logs()).toEqual(['/b', '/b', '/b', '/b']);
-    const again = askNode(cluster, 2, 'AlterReplicaLogDirs', 2, { dirs });
+    const again = requestNode(cluster, 2, 'AlterReplicaLogDirs', 2, { dirs });
     expect(again.results[0]!.partitions[0]!.errorCode).toBe(0);
   });
 });
@@ -245,7 +245,7 @@ describe('a crash while a log is moved', () => {
     ['power', 1],
     ['power', 2],
     ['power', 3],
-  ] as const)('leaves the log intact (%s, %i)', (kind, draw) => {
+  ] as const)('a crash while a log is moved leaves the log intact (%s, %i)', (kind, draw) => {
     for (let change = 0, isOver = false; !isOver; change++) {
       const disk = new SimDisk(new Prng(100 * draw + change), FAST);
       const sim = start(disk, { ...PROPERTIES, 'odradek.flush.before.ack': 'true' });

@@ -1,7 +1,7 @@
 /** Fetch responses from a broker that has lost leadership in the meantime (KAFKA-18723). */
 import { expect, it } from 'vitest';
 import type { Partition } from '../../../src/broker/replication/partition.ts';
-import { askNode } from '../../simulator/request-node.ts';
+import { requestNode } from '../../simulator/request-node.ts';
 import { SimCluster } from '../../simulator/sim-cluster.ts';
 import { batchOf, PRODUCE_BY_NAME, produceRequest } from '../../simulator/topics.ts';
 
@@ -12,12 +12,12 @@ it('a follower skips batches with a newer leader epoch than its own', () => {
   const cluster = new SimCluster().start();
   const assignments = [{ partitionIndex: 0, brokerIds: [LEADER, FOLLOWER] }];
   const topic = { name: 't', numPartitions: -1, replicationFactor: -1, assignments };
-  askNode(cluster, LEADER, 'CreateTopics', 7, { topics: [topic], timeoutMs: 10_000 });
+  requestNode(cluster, LEADER, 'CreateTopics', 7, { topics: [topic], timeoutMs: 10_000 });
   const partitionOf = (nodeId: number): Partition | undefined =>
     cluster.node(nodeId).sim.broker.partitions.find('t', 0);
   cluster.runUntil(() => partitionOf(LEADER)?.isrCount === 2, 'both replicas');
   const produce = { ...produceRequest('t', 0, batchOf(['a'])), timeoutMs: 3000 };
-  askNode(cluster, LEADER, 'Produce', PRODUCE_BY_NAME, produce);
+  requestNode(cluster, LEADER, 'Produce', PRODUCE_BY_NAME, produce);
   const leader = partitionOf(LEADER)!;
   const { clock } = cluster;
   const old = leader.log!.appendAsLeader(batchOf(['b']), leader.leaderEpoch, clock.wallMs);

@@ -25,13 +25,13 @@ function restartWithout(sim: SimBroker, directory: string): () => void {
 }
 
 describe('the directory of a deleted topic', () => {
-  it('is kept for file.delete.delay.ms after the deletion, regardless of the last periodic deadline', () => {
+  it('the directory of a deleted topic is kept for file.delete.delay.ms after the deletion, regardless of the last periodic deadline', () => {
     const sim = new SimBroker();
     createTopic(sim, sim.connect(), 't', 1, { 'file.delete.delay.ms': '1000' });
     // The log store's periodic deadline is every 5 s. This time falls between two of them.
     sim.runFor(8000);
     const connection = sim.connect();
-    const { responses } = sim.ask(connection, 'DeleteTopics', 5, { topicNames: ['t'] });
+    const { responses } = sim.request(connection, 'DeleteTopics', 5, { topicNames: ['t'] });
     expect(responses[0]!.errorCode).toBe(ErrorCode.NONE);
     const isThere = (): boolean => sim.disk.list('/data').some(({ name }) => /^t-0\./.test(name));
     sim.runFor(900);
@@ -48,7 +48,7 @@ describe('DescribeLogDirs', () => {
       if (path === '/b') throw failing(path);
       return 7;
     };
-    const { results } = sim.ask(sim.connect(), 'DescribeLogDirs', 4, { topics: null });
+    const { results } = sim.request(sim.connect(), 'DescribeLogDirs', 4, { topics: null });
     expect(results).toMatchObject([
       { logDir: '/a', errorCode: ErrorCode.NONE, usableBytes: 7 },
       { logDir: '/b', errorCode: ErrorCode.KAFKA_STORAGE_ERROR, totalBytes: -1, usableBytes: -1 },
@@ -66,7 +66,7 @@ describe('ListOffsets', () => {
     sim.disk.readSync = () => {
       throw failing('/b');
     };
-    const { topics } = sim.ask(sim.connect(), 'ListOffsets', 7, {
+    const { topics } = sim.request(sim.connect(), 'ListOffsets', 7, {
       replicaId: -1,
       topics: [{ name: 't', partitions: [{ partitionIndex, timestamp: 500 }] }],
     });
@@ -76,7 +76,7 @@ describe('ListOffsets', () => {
 });
 
 describe('a directory that fails at startup', () => {
-  it('keeps its partitions, which return KAFKA_STORAGE_ERROR until it is repaired', () => {
+  it('a directory that fails at startup keeps its partitions, which return KAFKA_STORAGE_ERROR until it is repaired', () => {
     const sim = new SimBroker({ properties: { 'log.dirs': '/a,/b' } });
     createTopic(sim, sim.connect(), 't', PARTITION_COUNT);
     const write = (topic: string, partition: number): number => {
@@ -91,7 +91,7 @@ describe('a directory that fails at startup', () => {
       expect(write('t', i)).toBe(isInB ? ErrorCode.KAFKA_STORAGE_ERROR : ErrorCode.NONE);
       expect(sim.disk.exists(`/a/t-${i}`)).toBe(!isInB);
       const errors = [5, 6].map((version) => {
-        const { responses } = sim.ask(sim.connect(), 'Fetch', version, fetchRequest('t', i, 0));
+        const { responses } = sim.request(sim.connect(), 'Fetch', version, fetchRequest('t', i, 0));
         return responses[0]!.partitions[0]!.errorCode;
       });
       // Old clients do not know KAFKA_STORAGE_ERROR.
@@ -110,7 +110,7 @@ describe('a directory that fails at startup', () => {
     }
   });
 
-  it('fails startup when it holds the metadata log', () => {
+  it('a directory that fails at startup fails startup when it holds the metadata log', () => {
     const sim = new SimBroker({ properties: { 'log.dirs': '/a,/b' } });
     expect(() => restartWithout(sim, '/a')).toThrow(/metadata log directory \/a cannot be read/);
   });

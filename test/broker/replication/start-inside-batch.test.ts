@@ -1,7 +1,7 @@
 /** DeleteRecords accepts an offset inside a batch. The batch stays intact, and a new replica starts with it. */
 import { expect, it } from 'vitest';
 import type { Partition } from '../../../src/broker/replication/partition.ts';
-import { askNode } from '../../simulator/request-node.ts';
+import { requestNode } from '../../simulator/request-node.ts';
 import { SimCluster } from '../../simulator/sim-cluster.ts';
 import { batchOf, PRODUCE_BY_NAME, produceRequest } from '../../simulator/topics.ts';
 
@@ -12,19 +12,25 @@ it('a new replica replicates a log that starts inside a batch', () => {
   const cluster = new SimCluster().start();
   const assignments = [{ partitionIndex: 0, brokerIds: [LEADER] }];
   const topic = { name: 't', numPartitions: -1, replicationFactor: -1, assignments };
-  askNode(cluster, LEADER, 'CreateTopics', 7, { topics: [topic], timeoutMs: 10_000 });
+  requestNode(cluster, LEADER, 'CreateTopics', 7, { topics: [topic], timeoutMs: 10_000 });
   const partitionOf = (nodeId: number): Partition | undefined =>
     cluster.node(nodeId).sim.broker.partitions.find('t', 0);
   cluster.runUntil(() => partitionOf(LEADER)?.isrCount === 1, 'the partition');
   for (const values of [['a', 'b', 'c'], ['d']]) {
-    askNode(cluster, LEADER, 'Produce', PRODUCE_BY_NAME, produceRequest('t', 0, batchOf(values)));
+    requestNode(
+      cluster,
+      LEADER,
+      'Produce',
+      PRODUCE_BY_NAME,
+      produceRequest('t', 0, batchOf(values)),
+    );
   }
-  const deleted = askNode(cluster, LEADER, 'DeleteRecords', 2, {
+  const deleted = requestNode(cluster, LEADER, 'DeleteRecords', 2, {
     topics: [{ name: 't', partitions: [{ partitionIndex: 0, offset: 1 }] }],
     timeoutMs: 1000,
   });
   expect(deleted.topics[0]!.partitions[0]).toMatchObject({ errorCode: 0, lowWatermark: 1 });
-  askNode(cluster, LEADER, 'AlterPartitionReassignments', 0, {
+  requestNode(cluster, LEADER, 'AlterPartitionReassignments', 0, {
     timeoutMs: 1000,
     topics: [{ name: 't', partitions: [{ partitionIndex: 0, replicas: [LEADER, NEWCOMER] }] }],
   });

@@ -53,13 +53,13 @@ function newDirectory(): string {
 
 async function createTopic(client: TcpClient, name: string): Promise<void> {
   const topics = [{ name, numPartitions: 1, replicationFactor: 1 }];
-  const created = await client.ask('CreateTopics', 7, { topics, timeoutMs: 60_000 });
+  const created = await client.request('CreateTopics', 7, { topics, timeoutMs: 60_000 });
   expect(created.topics[0]!.errorCode).toBe(0);
 }
 
 async function produce(client: TcpClient, topic: string, ...values: string[]): Promise<number> {
   const request = produceRequest(topic, 0, batchOf(values));
-  const response = await client.ask('Produce', 9, request);
+  const response = await client.request('Produce', 9, request);
   const { errorCode, baseOffset } = response.responses[0]!.partitionResponses[0]!;
   expect(errorCode).toBe(0);
   return baseOffset;
@@ -68,7 +68,7 @@ async function produce(client: TcpClient, topic: string, ...values: string[]): P
 async function readValues(client: TcpClient, topic: string): Promise<string[]> {
   const values: string[] = [];
   for (;;) {
-    const response = await client.ask('Fetch', 12, fetchRequest(topic, 0, values.length));
+    const response = await client.request('Fetch', 12, fetchRequest(topic, 0, values.length));
     const batches = batchesOf(response.responses[0]!.partitions[0]!);
     if (batches.length === 0) return values;
     values.push(...batches.flatMap(({ records }) => records.map(({ value }) => String(value))));
@@ -76,7 +76,7 @@ async function readValues(client: TcpClient, topic: string): Promise<string[]> {
 }
 
 describe('several log directories', () => {
-  it('are served even if one of them is a file', async () => {
+  it('log directories are served even if one of them is a file', async () => {
     const directory = newDirectory();
     const [good, bad] = [join(directory, 'good'), join(directory, 'bad')];
     writeFileSync(bad, 'not a directory');
@@ -87,7 +87,7 @@ describe('several log directories', () => {
     const client = await open(broker);
     await createTopic(client, 'kept');
     await produce(client, 'kept', 'value');
-    const { results } = await client.ask('DescribeLogDirs', 4, { topics: null });
+    const { results } = await client.request('DescribeLogDirs', 4, { topics: null });
     expect(results).toMatchObject([
       { logDir: good, errorCode: 0 },
       { logDir: bad, errorCode: 56 },
@@ -96,17 +96,17 @@ describe('several log directories', () => {
 });
 
 describe('listeners', () => {
-  it('port 0: the bound port is advertised', async () => {
+  it('a listener on port 0 advertises the bound port', async () => {
     const broker = await start();
     const [listener] = broker.listeners;
     expect(broker.bootstrapServers).toBe(`127.0.0.1:${listener!.port}`);
     expect(listener!.port).toBeGreaterThan(0);
     const client = await open(broker);
-    const { brokers: nodes } = await client.ask('Metadata', 12, { topics: [] });
+    const { brokers: nodes } = await client.request('Metadata', 12, { topics: [] });
     expect(nodes).toMatchObject([{ host: '127.0.0.1', port: listener!.port }]);
   });
 
-  it('of a controller-only node serve tools and close at shutdown', async () => {
+  it('the listeners of a controller-only node serve tools and close at shutdown', async () => {
     const [port] = (await findFreePorts('127.0.0.1', 1)) as [number];
     const broker = await start({
       config: {
@@ -120,7 +120,7 @@ describe('listeners', () => {
     expect(broker.bootstrapServers).toBe(`127.0.0.1:${port}`);
     const client = await TcpClient.open(port, '127.0.0.1');
     clients.push(client);
-    const ask = (endpointType: number) => client.ask('DescribeCluster', 1, { endpointType });
+    const ask = (endpointType: number) => client.request('DescribeCluster', 1, { endpointType });
     let described = await ask(2);
     // Its own registration takes a commit.
     while (described.brokers.length === 0) described = await ask(2);
@@ -131,19 +131,19 @@ describe('listeners', () => {
         'but we wanted an endpoint of type BROKER',
     );
     // Version 0 has no endpoint type.
-    expect((await client.ask('DescribeCluster', 0, {})).errorCode).toBe(42);
+    expect((await client.request('DescribeCluster', 0, {})).errorCode).toBe(42);
     await broker.stop();
   });
 
-  it('of a standalone node include no controller listener, and none is advertised', async () => {
+  it('the listeners of a standalone node include no controller listener, and none is advertised', async () => {
     const client = await open(await start());
     const partitions = [{ partitionIndex: 0 }];
     const topics = [{ topicName: '__cluster_metadata', partitions }];
-    const { nodes } = await client.ask('DescribeQuorum', 2, { topics });
+    const { nodes } = await client.request('DescribeQuorum', 2, { topics });
     expect(nodes).toEqual([{ nodeId: 1, listeners: [] }]);
   });
 
-  it('several, each with its own port', async () => {
+  it('several listeners each get their own port', async () => {
     const broker = await start({
       config: {
         listeners: 'ONE://127.0.0.1:0,TWO://127.0.0.1:0',
@@ -157,17 +157,17 @@ describe('listeners', () => {
     const addresses = [];
     for (const i of [0, 1]) {
       const client = await open(broker, i);
-      const { brokers: nodes } = await client.ask('Metadata', 12, { topics: [] });
+      const { brokers: nodes } = await client.request('Metadata', 12, { topics: [] });
       addresses.push(nodes.map(({ host, port }) => `${host}:${port}`));
     }
     expect(addresses).toEqual([[`one.test:${one!.port}`], ['two.test:4711']]);
   });
 
-  it('on IPv6', async () => {
+  it('a listener can bind an IPv6 address', async () => {
     const broker = await start({ host: '::1' });
     expect(broker.bootstrapServers).toBe(`[::1]:${broker.listeners[0]!.port}`);
     const client = await open(broker);
-    const { brokers: nodes } = await client.ask('Metadata', 12, { topics: [] });
+    const { brokers: nodes } = await client.request('Metadata', 12, { topics: [] });
     expect(nodes).toMatchObject([{ host: '::1', port: broker.listeners[0]!.port }]);
   });
 
@@ -186,10 +186,10 @@ describe('listeners', () => {
     });
     other.close();
     const broker = await start({ dataDir });
-    expect((await (await open(broker)).ask('ApiVersions', 0, {})).errorCode).toBe(0);
+    expect((await (await open(broker)).request('ApiVersions', 0, {})).errorCode).toBe(0);
   });
 
-  it('an address of another machine is refused', async () => {
+  it('a listener on the address of another machine is rejected', async () => {
     const value = 'PLAINTEXT://203.0.113.1:0';
     await expect(startBroker({ host: '203.0.113.1', port: 0 })).rejects.toMatchObject({
       key: 'listeners',
@@ -200,9 +200,9 @@ describe('listeners', () => {
 });
 
 describe('frames', () => {
-  it('in single bytes, and several in one chunk', async () => {
+  it('frames are read when they arrive byte by byte, or several in one chunk', async () => {
     const client = await open(await start());
-    const replies = [1, 2, 3, 4].map((id) => client.expectReply('ApiVersions', 0, id));
+    const replies = [1, 2, 3, 4].map((id) => client.expectResponse('ApiVersions', 0, id));
     for (const byte of framed(encodeRequest('ApiVersions', 0, {}, 1))) {
       client.socket.write(Buffer.of(byte));
     }
@@ -216,22 +216,22 @@ describe('frames', () => {
     { what: 'above socket.request.max.bytes', size: 5001 },
     { what: 'of a negative size', size: -1 },
     { what: 'that is another protocol', size: 0x47455420 },
-  ])('$what close the connection', async ({ size }) => {
+  ])('frames $what close the connection', async ({ size }) => {
     const broker = await start({ config: { 'socket.request.max.bytes': '5000' } });
     const client = await open(broker);
     const head = Buffer.alloc(4);
     head.writeInt32BE(size);
     client.socket.write(head);
     await client.closed;
-    expect((await (await open(broker)).ask('ApiVersions', 0, {})).errorCode).toBe(0);
+    expect((await (await open(broker)).request('ApiVersions', 0, {})).errorCode).toBe(0);
   });
 
-  it('that a disconnecting client leaves incomplete do not affect other clients', async () => {
+  it('frames that a disconnecting client leaves incomplete do not affect other clients', async () => {
     const broker = await start();
     const client = await open(broker);
     client.socket.write(framed(encodeRequest('ApiVersions', 0, {}, 1)).subarray(0, 7));
     await client.close();
-    expect((await (await open(broker)).ask('ApiVersions', 0, {})).errorCode).toBe(0);
+    expect((await (await open(broker)).request('ApiVersions', 0, {})).errorCode).toBe(0);
   });
 });
 
@@ -245,11 +245,11 @@ describe('back-pressure', () => {
     client.socket.pause();
     const count = 60;
     const replies = Array.from({ length: count }, () => {
-      return client.ask('Fetch', 12, fetchRequest('t', 0, 0));
+      return client.request('Fetch', 12, fetchRequest('t', 0, 0));
     });
     const other = await open(broker);
     const before = process.memoryUsage();
-    for (let i = 0; i < 50; i++) await other.ask('Metadata', 12, { topics: null });
+    for (let i = 0; i < 50; i++) await other.request('Metadata', 12, { topics: null });
     const after = process.memoryUsage();
     expect(after.arrayBuffers - before.arrayBuffers).toBeLessThan(32 * 1024 * 1024);
     client.socket.resume();
@@ -260,20 +260,20 @@ describe('back-pressure', () => {
 });
 
 describe('shutdown', () => {
-  it('completes a long poll, closes connections, and can be requested twice', async () => {
+  it('shutdown completes a long poll, closes connections, and can be requested twice', async () => {
     const broker = await start();
     const client = await open(broker);
     await createTopic(client, 't');
-    const poll = client.ask('Fetch', 12, fetchRequest('t', 0, 0, { maxWaitMs: 60_000 }));
+    const poll = client.request('Fetch', 12, fetchRequest('t', 0, 0, { maxWaitMs: 60_000 }));
     // A response to a later request on another connection shows that the poll has been received.
-    await (await open(broker)).ask('Metadata', 12, { topics: [] });
+    await (await open(broker)).request('Metadata', 12, { topics: [] });
     await Promise.all([broker.stop(), broker.stop()]);
     expect((await poll).responses[0]!.partitions[0]!.errorCode).toBe(0);
     await client.closed;
     await expect(TcpClient.open(broker.listeners[0]?.port ?? 1)).rejects.toThrow();
   });
 
-  it('keeps all records for the next startup', async () => {
+  it('shutdown keeps all records for the next startup', async () => {
     const dataDir = newDirectory();
     const first = await start({ dataDir });
     const client = await open(first);
@@ -289,7 +289,7 @@ describe('shutdown', () => {
 });
 
 describe('shutdown during startup', () => {
-  it('leaves nothing open, whatever was being opened', async () => {
+  it('shutdown during startup leaves nothing open, whatever was being opened', async () => {
     const dataDir = newDirectory();
     const config = new KafkaConfig(nodeProperties({ port: 0, adminPort: 0, dataDir }));
     const logger = new LazyPinoLogger({ level: 'silent', fd: 2, pretty: false });
@@ -303,7 +303,7 @@ describe('shutdown during startup', () => {
 });
 
 describe('a data directory', () => {
-  it('is refused to a second broker without affecting the first', async () => {
+  it('a second broker cannot use a data directory, and does not affect the first', async () => {
     const dataDir = newDirectory();
     const first = await start({ dataDir });
     await expect(startBroker({ port: 0, dataDir })).rejects.toThrow(/in use/);
@@ -312,16 +312,16 @@ describe('a data directory', () => {
     expect(await produce(client, 't', 'a')).toBe(0);
   });
 
-  it('in memory is not shared between brokers', async () => {
+  it('an in-memory data directory is not shared between brokers', async () => {
     const [one, two] = [await start({ memory: true }), await start({ memory: true })];
     await createTopic(await open(one), 't');
-    const { topics } = await (await open(two)).ask('Metadata', 12, { topics: null });
+    const { topics } = await (await open(two)).request('Metadata', 12, { topics: null });
     expect(topics).toEqual([]);
   });
 });
 
 describe('a failed startup', () => {
-  it('keeps no file open', async () => {
+  it('a failed startup keeps no file open', async () => {
     const other = createServer();
     await new Promise<void>((resolve) => other.listen(0, '127.0.0.1', resolve));
     const { port } = other.address() as { port: number };
@@ -342,7 +342,7 @@ describe('a failed startup', () => {
     other.close();
   });
 
-  it('names the directory that cannot be used', async () => {
+  it('a failed startup names the directory that cannot be used', async () => {
     const file = join(newDirectory(), 'file');
     writeFileSync(file, '');
     for (const [dataDir, why] of [
@@ -371,7 +371,7 @@ function targetOf(link: string): string {
 }
 
 describe('options', () => {
-  it('with misspelled names are rejected', async () => {
+  it('options with misspelled names are rejected', async () => {
     const slip = { port: 0, datadir: '/nowhere' } as StartBrokerOptions;
     await expect(startBroker(slip)).rejects.toThrow(
       'startBroker has no option datadir: valid options are port, host, dataDir, memory, ',
@@ -397,7 +397,7 @@ describe('options', () => {
     await expect(startBroker(options as object)).rejects.toThrow(message);
   });
 
-  it('with unknown configs cause a process warning', async () => {
+  it('options with unknown configs cause a process warning', async () => {
     const warned = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
     await start({ config: { 'num.partition': 3, 'num.partitions': 3 } });
     expect(warned.mock.calls).toEqual([
@@ -406,7 +406,7 @@ describe('options', () => {
     warned.mockRestore();
   });
 
-  it('that leave the data directory unused cause a warning', async () => {
+  it('options that leave the data directory unused cause a warning', async () => {
     const warned = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
     const dataDir = join(newDirectory(), 'data');
     await start({ dataDir, memory: true });
@@ -432,7 +432,7 @@ describe('unsupported Java plugins', () => {
     });
   });
 
-  it('an authorizer other than Apache Kafka’s own is refused', async () => {
+  it('an authorizer other than Apache Kafka’s own is rejected', async () => {
     const config = { 'authorizer.class.name': 'com.example.Mine' };
     await expect(startBroker({ port: 0, config })).rejects.toThrow(/only org/);
   });

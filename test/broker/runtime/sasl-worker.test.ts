@@ -13,11 +13,11 @@ function saltPassword(password: string): SaltPassword {
   return { kind: 'saltPassword', mechanism, password, salt: SALT, iterations: ITERATIONS };
 }
 
-it('does not deliver results of the previous broker instance, which used the same work ids', async () => {
+it('the SASL worker does not deliver results of the previous broker instance, which used the same work ids', async () => {
   const worker = new ThreadSaslWorker(() => {});
   worker.start(1, saltPassword('under way'));
   worker.start(2, saltPassword('not begun'));
-  worker.startOver();
+  worker.reset();
   worker.start(1, saltPassword('new'));
   // Passwords are salted in order, so all earlier work is done when this one is.
   worker.start(2, saltPassword('newer'));

@@ -46,8 +46,8 @@ async function loopOf(action: () => void): Promise<TickLoop> {
   return loop;
 }
 
-describe('the clock of a thread', () => {
-  it('counts the CPU time of this thread', () => {
+describe('ThreadClock', () => {
+  it('ThreadClock counts the CPU time of this thread', () => {
     const clock = new ThreadClock();
     const [startMs, processStartMs] = [clock.readMs(), processMs()];
     work();
@@ -56,7 +56,7 @@ describe('the clock of a thread', () => {
     clock.close();
   });
 
-  it('does not count other threads', async () => {
+  it('ThreadClock does not count other threads', async () => {
     const clock = new ThreadClock();
     const startMs = clock.readMs();
     const processStartMs = processMs();
@@ -66,8 +66,8 @@ describe('the clock of a thread', () => {
   });
 });
 
-describe('the loop', () => {
-  it('distinguishes a busy tick from a blocked one', async () => {
+describe('TickLoop', () => {
+  it('TickLoop distinguishes a busy tick from a blocked one', async () => {
     const working = await loopOf(work);
     expect(working.times).toMatchObject({ count: 1 });
     expect(working.busyTimes.longestMs).toBeGreaterThanOrEqual(WORK_MS / 2);

@@ -5,7 +5,7 @@ import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { RecordBatchBuilder } from '../../../src/protocol/records/record-batch-builder.ts';
 import { withSchemaId } from '../../../src/schema/core/schema-id.ts';
 import { TestRegistry } from '../../schema-registry/core/test-registry.ts';
-import { askNode } from '../../simulator/request-node.ts';
+import { requestNode } from '../../simulator/request-node.ts';
 import { SimBroker } from '../../simulator/sim-broker.ts';
 import { SimCluster } from '../../simulator/sim-cluster.ts';
 import type { SimConnection } from '../../simulator/sim-net.ts';
@@ -143,12 +143,12 @@ describe('a topic with odradek.value.schema.validation', () => {
     const { connection, sim } = bench;
     expect(bench.produce(Buffer.from('text')).errorCode).toBe(INVALID_RECORD);
     const change = { name: 'odradek.value.schema.validation', configOperation: 1, value: null };
-    sim.ask(connection, 'IncrementalAlterConfigs', 1, {
+    sim.request(connection, 'IncrementalAlterConfigs', 1, {
       resources: [{ resourceType: 2, resourceName: 'orders', configs: [change] }],
       validateOnly: false,
     });
     expect(bench.produce(Buffer.from('text')).errorCode).toBe(NONE);
-    expect(sim.broker.schemas.isOn).toBe(false);
+    expect(sim.broker.schemas.isEnabled).toBe(false);
   });
 });
 
@@ -200,10 +200,10 @@ describe('a broker that does not lead _schemas', () => {
       creationOf('_schemas', REGISTRY_NODE, { 'cleanup.policy': 'compact' }),
       creationOf('orders', ORDERS_NODE, ON),
     ];
-    askNode(cluster, REGISTRY_NODE, 'CreateTopics', 7, { topics, timeoutMs: 10_000 });
+    requestNode(cluster, REGISTRY_NODE, 'CreateTopics', 7, { topics, timeoutMs: 10_000 });
     cluster.runUntil(
       () =>
-        cluster.node(ORDERS_NODE).sim.broker.schemas.isOn &&
+        cluster.node(ORDERS_NODE).sim.broker.schemas.isEnabled &&
         cluster.node(REGISTRY_NODE).sim.broker.partitions.find('_schemas', 0)?.log != null,
       'both topics',
     );
@@ -212,7 +212,7 @@ describe('a broker that does not lead _schemas', () => {
 
   function send(cluster: SimCluster, nodeId: number, topic: string, records: Buffer): number {
     const request = produceRequest(topic, 0, records);
-    const reply = askNode(cluster, nodeId, 'Produce', PRODUCE_BY_NAME, request);
+    const reply = requestNode(cluster, nodeId, 'Produce', PRODUCE_BY_NAME, request);
     return reply.responses[0]!.partitionResponses[0]!.errorCode;
   }
 

@@ -58,7 +58,7 @@ it('responds REQUEST_TIMED_OUT to each version of each forwarded API, and keeps 
   }
 });
 
-it('keeps the outcome of the configs that the broker has decided itself', () => {
+it('keeps the results of locally validated config resources when forwarding times out', () => {
   const { cluster, sim } = isolatedBroker();
   const connection = sim.connect();
   const otherBroker = { resourceType: BROKER_LOGGER, resourceName: '99', configs: [] };

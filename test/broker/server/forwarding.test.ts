@@ -10,13 +10,13 @@ import { ApiKey } from '../../../src/protocol/api-keys.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { writeDefaultPrincipalData } from '../../../src/protocol/generated/principal.ts';
 import { WireWriter } from '../../../src/protocol/wire-writer.ts';
-import { decodeResponse, encodeRequest, type SomeRequest } from '../../simulator/messages.ts';
+import { decodeResponse, encodeRequest, type PartialRequest } from '../../simulator/messages.ts';
 import { SimCluster } from '../../simulator/sim-cluster.ts';
 import type { SimConnection } from '../../simulator/sim-net.ts';
 
 const LOCALHOST = Buffer.from([127, 0, 0, 1]);
 
-function createTopics(name: string): SomeRequest<'CreateTopics'> {
+function createTopics(name: string): PartialRequest<'CreateTopics'> {
   return { topics: [{ name, numPartitions: 1, replicationFactor: 3 }], timeoutMs: 10_000 };
 }
 
@@ -121,11 +121,11 @@ describe('an Envelope', () => {
     return response.errorCode;
   }
 
-  it('is refused by a controller that is not active', () => {
+  it('an Envelope is refused by a controller that is not active', () => {
     expect(send(otherNode(cluster), envelope(inner))).toBe(ErrorCode.NOT_CONTROLLER);
   });
 
-  it('is rejected safely when its content is malformed', () => {
+  it('an Envelope is rejected safely when its content is malformed', () => {
     const { nodeId } = cluster.findController()!;
     const produce = encodeRequest('Produce', 9, {}, 1);
     const unknownVersion = Buffer.from(inner);
@@ -147,7 +147,7 @@ describe('an Envelope', () => {
     expect(send(nodeId, envelope(produce))).not.toBe(ErrorCode.NONE);
   });
 
-  it('returns the response with the correlation ID of the embedded request', () => {
+  it('an Envelope returns the response with the correlation ID of the embedded request', () => {
     const connection = cluster.findController()!.sim.connect('CONTROLLER');
     connection.sendAny('Envelope', 0, envelope(inner));
     const response = waitFor(cluster, connection) as { responseData: Buffer; errorCode: number };
@@ -155,7 +155,7 @@ describe('an Envelope', () => {
     expect(response.responseData.readInt32BE(0)).toBe(99);
   });
 
-  it('is authorized as the embedded client, and its sender as a cluster node', () => {
+  it('an Envelope is authorized as the embedded client, and its sender as a cluster node', () => {
     const guarded = new SimCluster({
       properties: {
         'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
@@ -190,7 +190,7 @@ describe('an Envelope', () => {
     expect(create()).toBe(ErrorCode.NONE);
   });
 
-  it('is not accepted on client listeners', () => {
+  it('an Envelope is not accepted on client listeners', () => {
     const connection = cluster.findController()!.sim.connect();
     connection.sendAny('Envelope', 0, envelope(inner));
     expect(waitFor(cluster, connection)).toBeNull();

@@ -45,7 +45,7 @@ class HostileRun {
     };
     for (let i = 0; i < CONNECTIONS; i++) this.connections.push(this.sim.connect());
     if (prng.chance(0.8)) {
-      this.sim.ask(connection, 'FindCoordinator', 4, { coordinatorKeys: ['g'] });
+      this.sim.request(connection, 'FindCoordinator', 4, { coordinatorKeys: ['g'] });
     }
   }
 
@@ -106,11 +106,11 @@ class HostileRun {
 }
 
 describe('random requests generated from the schema', () => {
-  it.each(seeds)('end in responses or closed connections, seed %i', (seed) => {
+  it.each(seeds)('random requests end in responses or closed connections, seed %i', (seed) => {
     new HostileRun(seed).run();
   });
 
-  it('leave a bounded amount of memory behind', () => {
+  it('random requests leave a bounded amount of memory behind', () => {
     globalThis.gc?.();
     const { heapUsed, external } = process.memoryUsage();
     new HostileRun(1000).run();

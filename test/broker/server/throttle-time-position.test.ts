@@ -25,7 +25,7 @@ function isThrottleTimeFirst(
 }
 
 describe('throttleTimePosition', () => {
-  it('is defined for exactly those forwarded responses that begin with throttleTimeMs', async () => {
+  it('throttleTimePosition is defined for exactly those forwarded responses that begin with throttleTimeMs', async () => {
     for (const [apiKey, api] of apis.entries()) {
       if (api === undefined || servedApis.find(apiKey, false)?.isForwardable !== true) continue;
       const { name, minVersion, maxVersion } = api;

@@ -2,14 +2,14 @@
 import { describe, expect, it } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
-import { askNode } from '../../simulator/request-node.ts';
+import { requestNode } from '../../simulator/request-node.ts';
 import { SimBroker } from '../../simulator/sim-broker.ts';
 import { SimCluster } from '../../simulator/sim-cluster.ts';
 import { SimDisk } from '../../simulator/sim-disk.ts';
 import {
   batchOf,
   createTopic,
-  creationOf,
+  createTopicsRequest,
   fetch,
   produce,
   valuesOf,
@@ -23,7 +23,7 @@ function newDisk(rules: { ignoresCase: boolean }): SimDisk {
 }
 
 function create(sim: SimBroker, ...names: string[]): number[] {
-  const { topics } = sim.askOnce('CreateTopics', 7, creationOf(names, 1));
+  const { topics } = sim.requestOnce('CreateTopics', 7, createTopicsRequest(names, 1));
   return topics.map(({ errorCode }) => errorCode);
 }
 
@@ -42,7 +42,9 @@ describe('a broker with a case-insensitive log directory', () => {
     write(sim, 'orders', 'a', 'b', 'c');
     expect(create(sim, 'ORDERS')).toEqual([INVALID_TOPIC_EXCEPTION]);
     sim.restart('clean');
-    expect(sim.askOnce('CreateTopics', 7, creationOf(['Orders'], 1)).topics[0]).toMatchObject({
+    expect(
+      sim.requestOnce('CreateTopics', 7, createTopicsRequest(['Orders'], 1)).topics[0],
+    ).toMatchObject({
       errorCode: INVALID_TOPIC_EXCEPTION,
       errorMessage:
         "Topic 'Orders' collides with existing topic: orders. The names differ only in case, " +
@@ -54,20 +56,22 @@ describe('a broker with a case-insensitive log directory', () => {
   it('does not show the feature of its registration to clients', () => {
     const sim = new SimBroker({ disk: newDisk({ ignoresCase: true }) });
     const request = { clientSoftwareName: 'test', clientSoftwareVersion: '1' };
-    const { supportedFeatures, finalizedFeatures } = sim.askOnce('ApiVersions', 4, request);
+    const { supportedFeatures, finalizedFeatures } = sim.requestOnce('ApiVersions', 4, request);
     const names = [...supportedFeatures, ...finalizedFeatures].map(({ name }) => name);
     expect(names).toContain('metadata.version');
     expect(names.filter((name) => name.startsWith('odradek.'))).toEqual([]);
   });
 
-  it('rejects it within one request, on auto-creation, and for the names of internal topics', () => {
+  it('rejects a name that differs only in case within one request, on auto-creation, and for internal topics', () => {
     const sim = new SimBroker({ disk: newDisk({ ignoresCase: true }) });
     expect(create(sim, 'a', 'A', '__CLUSTER_METADATA', '__Consumer_Offsets')).toEqual([
       NONE,
       ...Array(3).fill(INVALID_TOPIC_EXCEPTION),
     ]);
     const request = { topics: [{ name: 'A' }], allowAutoTopicCreation: true };
-    expect(sim.askOnce('Metadata', 12, request).topics[0]!.errorCode).toBe(INVALID_TOPIC_EXCEPTION);
+    expect(sim.requestOnce('Metadata', 12, request).topics[0]!.errorCode).toBe(
+      INVALID_TOPIC_EXCEPTION,
+    );
   });
 
   it('accepts the name once the first topic is deleted, while its directory is still held open', () => {
@@ -76,7 +80,7 @@ describe('a broker with a case-insensitive log directory', () => {
     create(sim, 'orders');
     write(sim, 'orders', 'old');
     rules.heldPaths.add('/data/orders-0/partition.metadata');
-    sim.askOnce('DeleteTopics', 5, { topicNames: ['orders'], timeoutMs: 5000 });
+    sim.requestOnce('DeleteTopics', 5, { topicNames: ['orders'], timeoutMs: 5000 });
     expect(create(sim, 'Orders')).toEqual([NONE]);
     write(sim, 'Orders', 'new');
     sim.restart('process');
@@ -97,7 +101,7 @@ describe('a broker with a case-insensitive log directory', () => {
     expect(write(sim, 'Orders', 'b')).toBe(KAFKA_STORAGE_ERROR);
     expect(sim.linesWith('Orders-0 is offline: its name differs from orders-0')).toHaveLength(1);
     expect(read(sim, 'orders')).toEqual(['a']);
-    sim.askOnce('DeleteTopics', 5, { topicNames: ['orders'], timeoutMs: 5000 });
+    sim.requestOnce('DeleteTopics', 5, { topicNames: ['orders'], timeoutMs: 5000 });
     sim.runFor(1000);
     expect(write(sim, 'Orders', 'b')).toBe(NONE);
     expect(read(sim, 'Orders')).toEqual(['b']);
@@ -113,7 +117,7 @@ describe('a broker with a case-insensitive log directory', () => {
     rules.ignoresCase = true;
     sim.restart('clean');
     const dirs = [{ path: pathOf('orders'), topics: [{ name: 'Orders', partitions: [0] }] }];
-    const { results } = sim.askOnce('AlterReplicaLogDirs', 2, { dirs });
+    const { results } = sim.requestOnce('AlterReplicaLogDirs', 2, { dirs });
     expect(results[0]!.partitions[0]!.errorCode).toBe(INVALID_TOPIC_EXCEPTION);
     expect([write(sim, 'orders', 'a'), write(sim, 'Orders', 'b')]).toEqual([NONE, NONE]);
   });
@@ -125,7 +129,7 @@ describe('a cluster in which only one broker has a case-insensitive log director
     const request = {
       topics: topics.map((it) => ({ ...it, numPartitions: -1, replicationFactor: -1 })),
     };
-    return askNode(cluster, 1, 'CreateTopics', 7, { ...request, timeoutMs: 10_000 }).topics[0]!
+    return requestNode(cluster, 1, 'CreateTopics', 7, { ...request, timeoutMs: 10_000 }).topics[0]!
       .errorMessage;
   }
 
@@ -135,7 +139,7 @@ describe('a cluster in which only one broker has a case-insensitive log director
     expect(createOn(cluster, 'Orders')).toContain('broker 3 has a case-insensitive log directory');
     const request = { topics: [{ name: 'ORDERS' }], allowAutoTopicCreation: true };
     for (const { nodeId } of cluster.nodes) {
-      const { topics } = askNode(cluster, nodeId, 'Metadata', 12, request);
+      const { topics } = requestNode(cluster, nodeId, 'Metadata', 12, request);
       expect(topics[0]!.errorCode).toBe(INVALID_TOPIC_EXCEPTION);
     }
     cluster.restart(cluster.findController()!.nodeId);

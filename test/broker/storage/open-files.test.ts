@@ -34,7 +34,7 @@ function read(sim: SimBroker): string[] {
 }
 
 function deleteTopic(sim: SimBroker): void {
-  sim.askOnce('DeleteTopics', 5, { topicNames: ['t'], timeoutMs: 5000 });
+  sim.requestOnce('DeleteTopics', 5, { topicNames: ['t'], timeoutMs: 5000 });
 }
 
 function namesIn(sim: SimBroker, directory: string): string[] {
@@ -46,7 +46,7 @@ function errorsOf(sim: SimBroker): string[] {
 }
 
 describe('a file that another program has open', () => {
-  it('postpones the checkpoint, with one warning, and leaves nothing behind', () => {
+  it('a file that another program has open postpones the checkpoint, with one warning, and leaves nothing behind', () => {
     const heldPaths = new Set([HIGH_WATERMARKS]);
     const sim = start({ windowsRenames: true, heldPaths });
     createTopic(sim, sim.connect(), 't');
@@ -66,7 +66,7 @@ describe('a file that another program has open', () => {
     expect(errorsOf(sim)).toEqual([]);
   });
 
-  it('does not make a controller forget its vote', () => {
+  it('a file that another program has open does not make a controller forget its vote', () => {
     const heldPaths = new Set<string>();
     const sim = start({ heldPaths });
     heldPaths.add('/data/__cluster_metadata-0/quorum-state');
@@ -83,7 +83,7 @@ describe('a file that another program has open', () => {
     expect(errorsOf(sim)).toEqual([]);
   });
 
-  it('does not keep a topic from being deleted and created again', () => {
+  it('a file that another program has open does not keep a topic from being deleted and created again', () => {
     const heldPaths = new Set(['/data/t-0/00000000000000000000.log']);
     const sim = start({ windowsRenames: true, heldPaths });
     createTopic(sim, sim.connect(), 't');
@@ -103,7 +103,7 @@ describe('a file that another program has open', () => {
     expect(errorsOf(sim)).toEqual([]);
   });
 
-  it('stops neither formatting, nor metadata snapshots, nor compaction', () => {
+  it('a file that another program has open stops neither formatting, nor metadata snapshots, nor compaction', () => {
     const sim = start(
       { windowsRenames: true, scanProbability: 1 },
       {
@@ -133,7 +133,7 @@ describe('a file that another program has open', () => {
 });
 
 describe("a directory that contains the broker's own open files", () => {
-  it('is deleted while a write is in flight', () => {
+  it('a directory with open files is deleted while a write is in flight', () => {
     const sim = start({ windowsRenames: true });
     const connection = sim.connect();
     createTopic(sim, connection, 't');
@@ -147,13 +147,13 @@ describe("a directory that contains the broker's own open files", () => {
     expect(errorsOf(sim)).toEqual([]);
   });
 
-  it('is moved to another log directory', () => {
+  it('a directory with open files is moved to another log directory', () => {
     const sim = start({ windowsRenames: true }, { 'log.dirs': '/a,/b' });
     createTopic(sim, sim.connect(), 't');
     write(sim, 'a');
     const pathOf = (): string => sim.broker.logs.findLog('t', 0)!.logDirectory.path;
     const path = pathOf() === '/a' ? '/b' : '/a';
-    sim.askOnce('AlterReplicaLogDirs', 2, {
+    sim.requestOnce('AlterReplicaLogDirs', 2, {
       dirs: [{ path, topics: [{ name: 't', partitions: [0] }] }],
     });
     sim.runUntil(() => pathOf() === path, 'the move');
@@ -171,7 +171,7 @@ describe('a broker with 14 file descriptors', () => {
     createTopic(sim, sim.connect(), 't', indexes.length);
     const partitionData = indexes.map((index) => ({ index, records: batchOf([`v${index}`]) }));
     const request = { acks: -1, timeoutMs: 3_600_000, topicData: [{ name: 't', partitionData }] };
-    const { responses } = sim.askOnce('Produce', PRODUCE_BY_NAME, request);
+    const { responses } = sim.requestOnce('Produce', PRODUCE_BY_NAME, request);
     expect(responses[0]!.partitionResponses.filter(({ errorCode }) => errorCode !== 0)).toEqual([]);
     sim.restart('clean');
     const partitions = indexes.map((partition) => ({
@@ -179,7 +179,7 @@ describe('a broker with 14 file descriptors', () => {
       fetchOffset: 0,
       partitionMaxBytes: 1000,
     }));
-    const fetched = sim.askOnce('Fetch', FETCH_BY_NAME, {
+    const fetched = sim.requestOnce('Fetch', FETCH_BY_NAME, {
       replicaId: -1,
       maxWaitMs: 3_600_000,
       minBytes: partitionData.reduce((sum, { records }) => sum + records.length, 0),
@@ -214,7 +214,7 @@ describe('a clean shutdown', () => {
     expect(countFlushes(50)).toBe(countFlushes(1));
   });
 
-  it('leaves the directory of such a partition to be flushed with its first record', () => {
+  it('a clean shutdown leaves the directory of an empty partition to be flushed with its first record', () => {
     const sim = start({}, { 'odradek.flush.before.ack': 'true' });
     createTopic(sim, sim.connect(), 't');
     sim.restart('clean');

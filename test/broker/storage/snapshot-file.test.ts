@@ -81,7 +81,7 @@ function kafkaSnapshot(name: string): NonNullable<ReturnType<typeof decodeSnapsh
 describe('snapshots written by Apache Kafka', () => {
   const name = '00000000000000000326-0000000003.checkpoint';
 
-  it('produce the same image as replaying its log', () => {
+  it('snapshots written by Apache Kafka produce the same image as replaying its log', () => {
     const fromSnapshot = replayAll(sortFeatures(kafkaSnapshot(name).records));
     const fromLog = replayAll(sortFeatures([...snapshotRecords(replayLog(326))]));
     expect(fromSnapshot).toEqual(fromLog);
@@ -90,7 +90,7 @@ describe('snapshots written by Apache Kafka', () => {
     expect(fromSnapshot.scram.size).toBe(2);
   });
 
-  it('have the same records as our snapshot of the same image, byte for byte', () => {
+  it('snapshots written by Apache Kafka have the same records as our snapshot of the same image, byte for byte', () => {
     for (const file of [name, '00000000000000000260-0000000003.checkpoint']) {
       const { endOffset } = parseSnapshotFileName(file)!;
       const ours = [...snapshotRecords(replayLog(endOffset))];
@@ -104,7 +104,7 @@ describe('snapshots written by Apache Kafka', () => {
     }
   });
 
-  it('contain the voters', () => {
+  it('snapshots written by Apache Kafka contain the voters', () => {
     const { kraftVersion, voters } = kafkaSnapshot(name);
     expect(kraftVersion).toBe(1);
     expect(voters).toEqual([
@@ -117,7 +117,7 @@ describe('snapshots written by Apache Kafka', () => {
     ]);
   });
 
-  it('are reproduced by our writer, except for timestamps', () => {
+  it('snapshots written by Apache Kafka are reproduced by our writer, except for timestamps', () => {
     const theirs = fixture(name);
     const decoded = kafkaSnapshot(name);
     const [header] = batchesOf(theirs);
@@ -138,7 +138,7 @@ describe('snapshots written by Apache Kafka', () => {
 });
 
 describe('bootstrap.checkpoint', () => {
-  it('matches the one from kafka-storage, except for timestamps', () => {
+  it('bootstrap.checkpoint matches the one from kafka-storage, except for timestamps', () => {
     const theirs = fixture('bootstrap.checkpoint');
     const ours = encodeBootstrapCheckpoint(bootstrapRecords(), 1_795_209_373_474);
     expect(ours.length).toBe(theirs.length);

@@ -61,14 +61,14 @@ describe('a directory that cannot be created', () => {
     return disk;
   }
 
-  it('is offline, and the node starts without it', () => {
+  it('a directory that cannot be created is offline, and the node starts without it', () => {
     const storage = open(withoutDirectory('/d2'));
     expect([...storage.errorByLogDir]).toEqual([['/d2', 'ENOTDIR: /d2']]);
     expect([...storage.directoryIdByLogDir.keys()]).toEqual(['/d1']);
     expect(storage.formattedLogDirs).toEqual(['/d1']);
   });
 
-  it('fails startup when it is the metadata log directory, or when no log directory is left', () => {
+  it('a directory that cannot be created fails startup when it is the metadata log directory, or when no log directory is left', () => {
     expect(() => open(withoutDirectory('/d1'))).toThrow('ENOTDIR: /d1');
     const all = { logDirs: ['/d2', '/d3'] };
     expect(() => open(withoutDirectory('/d2', '/d3'), all)).toThrow(
@@ -78,7 +78,7 @@ describe('a directory that cannot be created', () => {
 });
 
 describe('the first startup', () => {
-  it('writes what the storage tool writes with --standalone', () => {
+  it('the first startup writes what the storage tool writes with --standalone', () => {
     const disk = new MemoryDisk();
     const storage = open(disk, { clusterId: 'MkU3OEVBNTcwNTJENDM2Qk' });
     expect(storage.formattedLogDirs).toEqual(['/d1', '/d2']);
@@ -98,7 +98,7 @@ describe('the first startup', () => {
     expect(storage.metadataDirectoryId).toBe(directoryId);
   });
 
-  it('makes this node the only voter, as the storage tool does', () => {
+  it('the first startup makes this node the only voter, as the storage tool does', () => {
     const disk = new MemoryDisk();
     const storage = open(disk);
     const path = '/d1/__cluster_metadata-0/00000000000000000000-0000000000.checkpoint';
@@ -119,13 +119,13 @@ describe('the first startup', () => {
     });
   });
 
-  it('of a broker-only node, or with a static quorum, writes no voters', () => {
+  it('the first startup of a broker-only node, or with a static quorum, writes no voters', () => {
     const disk = new MemoryDisk();
     open(disk, { standaloneVoter: null });
     expect(names(disk, '/d1')).toEqual(['bootstrap.checkpoint', 'meta.properties']);
   });
 
-  it('of a cluster node fails unless its directories are formatted', () => {
+  it('the first startup of a cluster node fails unless its directories are formatted', () => {
     const disk = new MemoryDisk();
     expect(() => open(disk, { formatsNew: false })).toThrow(
       '/d1/meta.properties is missing: the log directories of a cluster node must be ' +
@@ -136,7 +136,7 @@ describe('the first startup', () => {
     expect(open(disk, { formatsNew: false }).clusterId).toBe(clusterId);
   });
 
-  it('fails in a directory that contains the data directories of other nodes', () => {
+  it('the first startup fails in a directory that contains the data directories of other nodes', () => {
     const disk = new MemoryDisk();
     open(disk, { logDirs: ['/d/broker-1'], metadataLogDir: '/d/broker-1' });
     expect(() => open(disk, { logDirs: ['/d'], metadataLogDir: '/d' })).toThrow(
@@ -144,7 +144,7 @@ describe('the first startup', () => {
     );
   });
 
-  it('derives the IDs from the seed', () => {
+  it('the first startup derives the IDs from the seed', () => {
     const ids = (seed: number): string[] => {
       const storage = open(new MemoryDisk(), {}, seed);
       return [storage.clusterId, ...storage.directoryIdByLogDir.values()];
@@ -154,7 +154,7 @@ describe('the first startup', () => {
     expect(ids(3).every(isUuid)).toBe(true);
   });
 
-  it('starts over after a crash before the first meta.properties was written', () => {
+  it('the first startup starts over after a crash before the first meta.properties was written', () => {
     const disk = new MemoryDisk();
     const first = open(disk);
     disk.remove('/d1/meta.properties');
@@ -164,7 +164,7 @@ describe('the first startup', () => {
     expect(second.formattedLogDirs).toEqual(['/d1', '/d2']);
   });
 
-  it('keeps the cluster ID after a crash once a meta.properties was written', () => {
+  it('the first startup keeps the cluster ID after a crash once a meta.properties was written', () => {
     const disk = new MemoryDisk();
     const first = open(disk);
     disk.remove('/d2/meta.properties');
@@ -176,7 +176,7 @@ describe('the first startup', () => {
 });
 
 describe('a later startup', () => {
-  it('finds the storage unchanged', () => {
+  it('a later startup finds the storage unchanged', () => {
     const disk = new MemoryDisk();
     const first = open(disk);
     const before = text(disk, '/d1/meta.properties');
@@ -234,7 +234,7 @@ describe('inconsistent directories', () => {
     expect(() => open(disk, changes)).toThrow(message);
   }
 
-  it('are rejected with an error that gives both IDs', () => {
+  it('inconsistent directories are rejected with an error that gives both IDs', () => {
     const disk = new MemoryDisk();
     open(disk, { clusterId: 'the-cluster' });
     expectError(disk, { nodeId: 2 }, "/d1/meta.properties has node.id=1, but this node's id is 2");
@@ -245,21 +245,21 @@ describe('inconsistent directories', () => {
     );
   });
 
-  it('are refused when they come from two clusters', () => {
+  it('rejects log directories from two clusters', () => {
     const disk = new MemoryDisk();
     open(disk, { logDirs: ['/d1'], clusterId: 'a' });
     open(disk, { logDirs: ['/d2'], metadataLogDir: '/d2', clusterId: 'b', standaloneVoter: null });
     expectError(disk, {}, '/d2/meta.properties has cluster.id=b');
   });
 
-  it('are refused when one is a copy of the other', () => {
+  it('rejects a log directory that is a copy of another', () => {
     const disk = new MemoryDisk();
     open(disk, { logDirs: ['/d1'] });
     put(disk, '/d2/meta.properties', text(disk, '/d1/meta.properties'));
     expectError(disk, {}, '/d1 and /d2 have the same directory.id');
   });
 
-  it('are refused when the metadata log directory has changed', () => {
+  it('rejects the log directories when the metadata log directory has changed', () => {
     const disk = new MemoryDisk();
     open(disk);
     disk.remove('/d1/meta.properties');
@@ -267,7 +267,7 @@ describe('inconsistent directories', () => {
     expectError(disk, { metadataLogDir: '/d2' }, '/d1/__cluster_metadata-0 is outside');
   });
 
-  it('are refused when there is a metadata log without a meta.properties', () => {
+  it('rejects a metadata log without a meta.properties', () => {
     const disk = new MemoryDisk();
     open(disk, { logDirs: ['/d1'] });
     put(disk, '/d1/__cluster_metadata-0/00000000000000000000.log', '');
@@ -275,7 +275,7 @@ describe('inconsistent directories', () => {
     expectError(disk, { logDirs: ['/d1'] }, 'has a log, but /d1/meta.properties is missing');
   });
 
-  it('are refused when meta.properties is invalid', () => {
+  it('rejects an invalid meta.properties', () => {
     for (const content of [
       '',
       'version=0\n',

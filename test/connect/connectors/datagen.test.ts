@@ -28,7 +28,7 @@ function sample(type: unknown, count = 200): Value[] {
 }
 
 describe('the generator', () => {
-  it.each(Object.keys(QUICKSTARTS))('generates valid %s', (name) => {
+  it.each(Object.keys(QUICKSTARTS))('datagen generates valid %s', (name) => {
     expect(sample(QUICKSTARTS[name]!.schema, 20)).toHaveLength(20);
   });
 
@@ -46,7 +46,7 @@ describe('the generator', () => {
     expect(new Set(sample(type))).toEqual(new Set<unknown>(values));
   });
 
-  it('counts, wraps around, and converts logical types', () => {
+  it('the generator iterates, wraps around, and converts logical types', () => {
     expect(
       sample(annotated('int', { iteration: { start: 1, step: 2, restart: 7, initial: 3 } }), 4),
     ).toEqual([3, 5, 1, 3]);
@@ -103,7 +103,7 @@ describe('the connector', () => {
     ],
     [{ 'schema.string': recordOf(['null', 'r']) }, 'recursive'],
     [{ 'schema.string': recordOf(['int', 'string']) }, 'exactly one type besides null'],
-  ])('rejects %j', async (config, message) => {
+  ])('the datagen connector rejects %j', async (config, message) => {
     const problems = await datagen.validate!(
       datagen.config.parse({ 'kafka.topic': 't', ...config }),
     );

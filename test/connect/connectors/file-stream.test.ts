@@ -8,7 +8,13 @@ import {
   type Line,
   LineSplitter,
 } from '../../../src/connect/connectors/file/line-splitter.ts';
-import { broker, connectorOf, POLL, valuesIn, worker } from '../worker/tasks/task-fixture.ts';
+import {
+  broker,
+  connectorOf,
+  POLL_OPTIONS,
+  valuesIn,
+  worker,
+} from '../worker/tasks/task-fixture.ts';
 
 const ENCODERS: Record<string, (text: string) => Buffer> = {
   'UTF-8': (text) => Buffer.from(text),
@@ -53,7 +59,7 @@ describe('the line splitter', () => {
     },
   );
 
-  it('reads Latin-1, and refuses an endless line', () => {
+  it('reads Latin-1, and rejects a line that exceeds the length limit', () => {
     expect(split(Buffer.from('grün\n', 'latin1'), 0, () => 9)).toEqual([
       { text: 'grün', endPosition: 5 },
     ]);
@@ -66,7 +72,7 @@ describe('the line splitter', () => {
 });
 
 describe('the FileStream connectors', () => {
-  it('wait for the file, follow it, and resume by bytes', async () => {
+  it('the FileStream source waits for its file, tails it, and resumes at a byte offset', async () => {
     const kafka = await broker();
     const directory = temporaryDirectory();
     const [input, output] = [join(directory, 'in'), join(directory, 'out')];
@@ -79,7 +85,7 @@ describe('the FileStream connectors', () => {
     };
     const first = start(source);
     await expect
-      .poll(() => log, POLL)
+      .poll(() => log, POLL_OPTIONS)
       .toEqual([expect.stringContaining('waiting for it to be created')]);
     writeFileSync(input, 'grün\r\nunfini');
     await kafka.records('lines', { count: 1 });
@@ -94,11 +100,11 @@ describe('the FileStream connectors', () => {
     writeFileSync(output, 'before\n');
     start({ 'connector.class': 'FileStreamSinkConnector', file: output, topics: 'lines' });
     await expect
-      .poll(() => readFileSync(output, 'utf8'), POLL)
+      .poll(() => readFileSync(output, 'utf8'), POLL_OPTIONS)
       .toBe('before\ngrün\nunfinished\nnull\n');
   });
 
-  it('fail with the path that they cannot use', async () => {
+  it('FileStream tasks fail if their file cannot be opened', async () => {
     const kafka = await broker();
     const directory = temporaryDirectory();
     const { start } = await worker(kafka);

@@ -30,7 +30,7 @@ it('runs every task exactly once while workers are killed, frozen and added', ()
   }
 });
 
-describe('the simulation detects a worker that', () => {
+describe('the simulation detects a faulty worker', () => {
   it.each([
     [
       'starts tasks before their predecessors have stopped',

@@ -32,18 +32,21 @@ describe('connector files', () => {
       '\n [{"name":"n","connector.class":"C","id":"9007199254740993","city":"K\\u00f6ln"}]',
   };
 
-  it.each(Object.entries(texts))('%s gives the same config in every encoding', (name, text) => {
-    for (const bytes of [
-      Buffer.from(text),
-      Buffer.from(`\ufeff${text}`),
-      Buffer.from(`\ufeff${text}`, 'utf16le'),
-      Buffer.from(text, 'latin1'),
-    ]) {
-      expect(readConnectorFiles([file(name, bytes)]).map(({ config }) => config)).toEqual([
-        expected,
-      ]);
-    }
-  });
+  it.each(Object.entries(texts))(
+    'the connector file %s gives the same config in every encoding',
+    (name, text) => {
+      for (const bytes of [
+        Buffer.from(text),
+        Buffer.from(`\ufeff${text}`),
+        Buffer.from(`\ufeff${text}`, 'utf16le'),
+        Buffer.from(text, 'latin1'),
+      ]) {
+        expect(readConnectorFiles([file(name, bytes)]).map(({ config }) => config)).toEqual([
+          expected,
+        ]);
+      }
+    },
+  );
 
   it.each([
     ['{"name":"n",}', 'is not valid JSON'],
@@ -61,13 +64,13 @@ describe('connector files', () => {
       '[{"name":"n","connector.class":"C"},{"name":"n","connector.class":"C"}]',
       'both define the connector n',
     ],
-  ])('%s is rejected', (text, message) => {
+  ])('the connector file %s is rejected', (text, message) => {
     expect(() => readConnectorFiles([file('bad', text)])).toThrow(message);
   });
 });
 
 describe('worker properties', () => {
-  it('select the mode, and derive topic names from the group', () => {
+  it('worker properties select the mode, and derive topic names from the group', () => {
     expect(workerOf('').server.worker.mode).toMatchObject({ kind: 'standalone' });
     expect(
       workerOf('group.id=g\noffset.storage.partitions=3\noffset.storage.min.insync.replicas=2')
@@ -85,14 +88,14 @@ describe('worker properties', () => {
     expect(workerOf(both, { mode: 'standalone' }).server.worker.mode.kind).toBe('standalone');
   });
 
-  it('cause a warning for a rebalance delay, which the worker does not have', () => {
+  it('worker properties cause a warning for a rebalance delay, which the worker does not have', () => {
     expect(workerOf('scheduled.rebalance.max.delay.ms=0').warnings).toEqual([]);
     expect(workerOf('scheduled.rebalance.max.delay.ms=300000').warnings).toEqual([
       expect.stringContaining('scheduled.rebalance.max.delay.ms has no effect'),
     ]);
   });
 
-  it("accept the variables of Confluent's compose files, and resolve providers in them", () => {
+  it("worker properties accept the variables of Confluent's compose files, and resolve providers in them", () => {
     const { server, logLevel, warnings } = workerOf(
       'group.id=file',
       { container: true },
@@ -141,11 +144,11 @@ describe('worker properties', () => {
     ['offset.flush.interval.ms=soon', 'expected an integer'],
     ['connector.client.config.override.policy=com.example.Mine', 'expected All, None'],
     ['group.id=g\nconfig.storage.topic=g-status', 'must be three topics'],
-  ])('%s fails startup', (text, message) => {
+  ])('the worker setting %s fails startup', (text, message) => {
     expect(() => workerOf(text)).toThrow(message);
   });
 
-  it("make a container a worker, with Confluent's variables or Debezium's", () => {
+  it("worker properties make a container a worker, with Confluent's variables or Debezium's", () => {
     const debezium = {
       BOOTSTRAP_SERVERS: 'k:9092',
       CONFIG_STORAGE_TOPIC: 'c',

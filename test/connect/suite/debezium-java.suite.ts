@@ -11,17 +11,17 @@ import {
   type StartCapture,
   until,
 } from './debezium/capture.ts';
-import { startJava } from './debezium/java-capture.ts';
-import { startOwn } from './debezium/odradek-capture.ts';
+import { startJavaCapture } from './debezium/java-capture.ts';
+import { startOdradekCapture } from './debezium/odradek-capture.ts';
 import { comparable, readRecording, writeRecording } from './debezium/recording.ts';
 import { SCENARIOS } from './debezium/scenarios.ts';
 import type { DatabaseServer } from './servers/database-server.ts';
 import { startPostgres } from './servers/postgres.ts';
 
 let server: DatabaseServer;
-let java: ReturnType<typeof startJava>;
+let java: ReturnType<typeof startJavaCapture>;
 beforeAll(async () => {
-  java = startJava();
+  java = startJavaCapture();
   server = await startPostgres();
 });
 afterAll(async () => {
@@ -36,13 +36,13 @@ it.each(SCENARIOS)('still produces the recorded records: $name', async (scenario
 });
 
 it.each(['odradek', 'java'])(
-  "resumes from the other side's offsets, starting with %s",
+  "Debezium and Odradek resume from each other's offsets, starting with %s",
   async (first) => {
     await server.sql(`create database ${first}`);
     const sql = (text: string) => server.sql(text, first);
     await sql('create table t (id int primary key); insert into t values (1), (2)');
     const sides: StartCapture[] =
-      first === 'java' ? [java.start, startOwn] : [startOwn, java.start];
+      first === 'java' ? [java.start, startOdradekCapture] : [startOdradekCapture, java.start];
     let offset: Flat | null = null;
 
     /** Runs the next side until it has emitted `expected`, and continues as if only `storedCount` offsets were stored. */

@@ -25,12 +25,12 @@ async function startConnect(exactlyOnce: 'enabled' | 'disabled') {
     expect(await worker.send('PUT', `/connectors/${config['name']}/config`, config)).toMatchObject({
       status: 201,
     });
-    await worker.reaches(config['name']!, 'RUNNING', 'RUNNING');
+    await worker.waitForStates(config['name']!, 'RUNNING', 'RUNNING');
   };
   return { worker, create };
 }
 
-it("keeps a copy of a table equal to it, with Debezium's source and sink", async () => {
+it("replicates a table with Debezium's source and sink", async () => {
   await server.sql('create database shop');
   await server.sql('create database copy');
   const insert = (
@@ -106,7 +106,7 @@ it('captures each change exactly once while its task is restarted', async () => 
   expect(await logged()).toEqual({ rows: '6001', ids: '6001' });
 });
 
-it("verifies the server's certificate as far as database.sslmode says", async () => {
+it("verifies the server's certificate according to database.sslmode", async () => {
   const directory = mkdtempSync(join(tmpdir(), 'odradek-tls-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const path = join(directory, 'root.pem');

@@ -77,7 +77,7 @@ it.each(['false', 'true'])(
   },
 );
 
-it('takes the snapshot and the stream from one point, while rows are being inserted', async () => {
+it('starts streaming at the exact point of the snapshot, while rows are being inserted', async () => {
   await sql('insert into t select generate_series(1, 500)');
   const inserting = sql(
     'do $$ begin for n in 501..3000 loop insert into t values (n); commit; perform pg_sleep(0.0002); end loop; end $$',
@@ -100,7 +100,7 @@ it('repeats an interrupted snapshot, and reports the rows that were deleted mean
   expect((await (await start(records[298])).take(2)).map(summary)).toEqual(['d1', 'x1']);
 });
 
-it('advances the slot only to what the worker has stored', async () => {
+it('advances the slot only to the offset that the worker has committed', async () => {
   const source = await start(null, { 'status.update.interval.ms': '5' });
   const before = await slotLsn();
   for (const id of [1, 2, 3]) await sql(`insert into t values (${id})`);
@@ -193,7 +193,7 @@ it('creates no slot for snapshot.mode=initial_only', async () => {
   ).toEqual([]);
 });
 
-it('does not hold up a graceful shutdown of the server', async () => {
+it('does not block a graceful shutdown of the server', async () => {
   const source = await start();
   await sql('insert into t values (1)');
   await source.take(1);
@@ -208,7 +208,7 @@ it('does not hold up a graceful shutdown of the server', async () => {
   expect((await source.take(1)).map(summary)).toEqual(['c2']);
 });
 
-it('names what is wrong with a login, a publication or a column type', async () => {
+it('reports invalid credentials, publications and column types', async () => {
   const problems = await postgresSource.validate!(
     postgresSource.config.parse(configOf({ 'database.password': 'wrong' })),
   );

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { startTestBroker } from '../../../src/testing/index.ts';
 import { startWorker } from '../worker/herder/test-worker.ts';
 import { isStreaming, runScenario } from './debezium/capture.ts';
-import { startOwn } from './debezium/odradek-capture.ts';
+import { startOdradekCapture } from './debezium/odradek-capture.ts';
 import { comparable, readRecording, withoutPositions } from './debezium/recording.ts';
 import { SCENARIOS } from './debezium/scenarios.ts';
 import type { DatabaseServer } from './servers/database-server.ts';
@@ -20,7 +20,7 @@ afterAll(() => server?.close());
 const recording = readRecording();
 
 it.each(SCENARIOS)("produces Debezium's records: $name", async (scenario) => {
-  expect(comparable(await runScenario(server, scenario, startOwn))).toEqual(
+  expect(comparable(await runScenario(server, scenario, startOdradekCapture))).toEqual(
     recording[scenario.name],
   );
 });

@@ -11,7 +11,7 @@ import {
 } from '../connectors/sinks/sink-harness.ts';
 import type { Json } from '../worker/herder/test-worker.ts';
 import { type HttpServer, startOpenSearch } from './servers/storage-servers.ts';
-import { FAILURES_TIMEOUT_MS, RECORD_COUNT, survivesFailures } from './sink-failures.ts';
+import { expectSurvivesFailures, FAILURES_TIMEOUT_MS, RECORD_COUNT } from './sink-failures.ts';
 
 const LOOSE = { 'schema.ignore': 'true' };
 
@@ -146,10 +146,10 @@ it('writes to a data stream', async () => {
 });
 
 it(
-  'stores each record once while workers are killed and the server is down',
+  'stores each record exactly once in Elasticsearch while workers are killed and the server is down',
   async () => {
     await send('PUT', '/failures', { settings: { max_result_window: 2 * RECORD_COUNT } });
-    await survivesFailures({
+    await expectSurvivesFailures({
       topic: 'failures',
       config: {
         'connector.class': 'ElasticsearchSink',

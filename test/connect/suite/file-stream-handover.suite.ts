@@ -8,7 +8,12 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { beforeAll, expect, it, onTestFinished } from 'vitest';
 import { startTestBroker } from '../../../src/testing/index.ts';
-import { POLL, type RestClient, restClient, startWorker } from '../worker/herder/test-worker.ts';
+import {
+  POLL_OPTIONS,
+  type RestClient,
+  restClient,
+  startWorker,
+} from '../worker/herder/test-worker.ts';
 import { findProgram, installFromDebian } from './servers/install.ts';
 import { freePort, ServerProcess } from './servers/server-process.ts';
 
@@ -28,7 +33,7 @@ beforeAll(() => {
 });
 
 it('hands connectors from Odradek to Java and back, without losing or repeating a line', async () => {
-  const kafka = await startTestBroker({ timeoutMs: POLL.timeout });
+  const kafka = await startTestBroker({ timeoutMs: POLL_OPTIONS.timeout });
   const java = new ServerProcess('connect-worker');
   onTestFinished(() => java.close().then(() => kafka.stop()));
   const [input, output] = [join(java.directory, 'in'), join(java.directory, 'out')];
@@ -40,9 +45,9 @@ it('hands connectors from Odradek to Java and back, without losing or repeating 
   const copy = async (worker: RestClient, line: string) => {
     written += `${line}\n`;
     appendFileSync(input, `${line}\n`);
-    await worker.reaches('in', 'RUNNING', 'RUNNING');
-    await worker.reaches('out', 'RUNNING', 'RUNNING', 'RUNNING');
-    await expect.poll(() => readFileSync(output, 'utf8'), POLL).toBe(written);
+    await worker.waitForStates('in', 'RUNNING', 'RUNNING');
+    await worker.waitForStates('out', 'RUNNING', 'RUNNING', 'RUNNING');
+    await expect.poll(() => readFileSync(output, 'utf8'), POLL_OPTIONS).toBe(written);
   };
 
   const first = await startOdradek();
@@ -68,7 +73,7 @@ it('hands connectors from Odradek to Java and back, without losing or repeating 
 
   const second = await startJava(java, kafka.bootstrapServers);
   await copy(second, 'two');
-  await second.reaches('idle', 'STOPPED');
+  await second.waitForStates('idle', 'STOPPED');
   expect(await second.get('/connectors?expand=info')).toEqual(connectors);
   expect(await second.get('/connectors/idle/offsets')).toEqual(offsets);
   await expect(startOdradek()).rejects.toThrow("probably Apache Kafka's Java workers");
@@ -77,20 +82,20 @@ it('hands connectors from Odradek to Java and back, without losing or repeating 
   ).toBe(201);
   await kafka.records('added', { count: 2 });
   await expect
-    .poll(async () => (await second.send('PUT', '/connectors/added/pause')).status, POLL)
+    .poll(async () => (await second.send('PUT', '/connectors/added/pause')).status, POLL_OPTIONS)
     .toBe(202);
-  await second.reaches('added', 'PAUSED', 'PAUSED');
+  await second.waitForStates('added', 'PAUSED', 'PAUSED');
   await java.stop();
 
   const third = await startOdradek();
   onTestFinished(() => third.close());
   await copy(third, 'three');
-  await third.reaches('added', 'PAUSED', 'PAUSED');
+  await third.waitForStates('added', 'PAUSED', 'PAUSED');
   expect(await third.get('/connectors/added/topics')).toEqual({ added: { topics: ['added'] } });
   for (const name of ['added', 'idle']) await third.send('PUT', `/connectors/${name}/resume`);
   const linesOf = async (topic: string) => (await kafka.records(topic)).map(({ value }) => value);
-  await expect.poll(() => linesOf('added'), POLL).toEqual(['one', 'two', 'three']);
-  await expect.poll(() => linesOf('idle'), POLL).toEqual(['two', 'three']);
+  await expect.poll(() => linesOf('added'), POLL_OPTIONS).toEqual(['one', 'two', 'three']);
+  await expect.poll(() => linesOf('idle'), POLL_OPTIONS).toEqual(['two', 'three']);
   expect(await linesOf('lines')).toEqual(['one', 'two', 'three']);
   expect(third.log).toEqual([]);
 });

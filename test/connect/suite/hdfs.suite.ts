@@ -11,9 +11,9 @@ import {
   sinkRecord,
   testContext,
 } from '../connectors/sinks/sink-harness.ts';
-import { askOracle, installOracle } from './oracle.ts';
+import { installOracle, runOracle } from './oracle.ts';
 import { type FileServer, startHdfs } from './servers/storage-servers.ts';
-import { FAILURES_TIMEOUT_MS, numbersIn, survivesFailures } from './sink-failures.ts';
+import { expectSurvivesFailures, FAILURES_TIMEOUT_MS, numbersIn } from './sink-failures.ts';
 
 const JSON_FORMAT = { 'format.class': 'io.confluent.connect.hdfs.json.JsonFormat' };
 const BY_NOTE = {
@@ -48,7 +48,7 @@ it("writes Avro files with Confluent's names, and rejects a directory that HDFS 
   await put(0, 'a b+ü%', 'a:b', 'a b+ü%', 'open');
   const files = await server.files('topics/avro');
   expect([...files.keys()]).toEqual(['note=a b+ü%/avro+0+0000000000+0000000002.avro']);
-  expect((await askOracle('avro', { hex: [...files.values()][0]!.toString('hex') }))[1]).toEqual({
+  expect((await runOracle('avro', { hex: [...files.values()][0]!.toString('hex') }))[1]).toEqual({
     ...ORDER_IN_PYTHON,
     note: 'a b+ü%',
   });
@@ -66,7 +66,7 @@ it('concatenates the parts of a large Parquet file', async () => {
   )!;
   expect(file.length).toBeGreaterThan(20 << 20);
   expect(
-    (await askOracle('parquet', { hex: file.toString('hex'), columns: ['count'] })).rows,
+    (await runOracle('parquet', { hex: file.toString('hex'), columns: ['count'] })).rows,
   ).toHaveLength(30);
 });
 
@@ -106,9 +106,9 @@ it('resumes after existing files if there is no manifest', async () => {
 });
 
 it(
-  'stores each record once while workers are killed and the server is down',
+  'stores each record exactly once in HDFS while workers are killed and the server is down',
   () =>
-    survivesFailures({
+    expectSurvivesFailures({
       topic: 'failures',
       config: {
         'connector.class': 'io.confluent.connect.hdfs.HdfsSinkConnector',

@@ -24,7 +24,7 @@ export function installOracle(): void {
   writeFileSync(marker, '');
 }
 
-export async function askOracle(
+export async function runOracle(
   command: 'avro' | 'parquet' | 'serde',
   request: object,
 ): Promise<Json> {

@@ -5,7 +5,7 @@ import { type ConverterPlugin, createConverter } from '../../../src/connect/data
 import { literalText } from '../../../src/connect/data/text/value-text.ts';
 import { startTestBroker } from '../../../src/testing/index.ts';
 import { ORDER_IN_PYTHON, order } from '../connectors/sinks/sink-harness.ts';
-import { askOracle, installOracle } from './oracle.ts';
+import { installOracle, runOracle } from './oracle.ts';
 
 const kafka = await startTestBroker({ schemaRegistry: true });
 const registry = kafka.schemaRegistryUrl!;
@@ -55,7 +55,7 @@ it.each([
   ],
 ])("Confluent's client reads what %sConverter writes", async (type, expected) => {
   const hex = Buffer.from((await converter(type).encode(type, order()))!).toString('hex');
-  expect(await askOracle('serde', { type, registry, topic: type, hex, message: 'Order' })).toEqual(
+  expect(await runOracle('serde', { type, registry, topic: type, hex, message: 'Order' })).toEqual(
     expected,
   );
 });
@@ -136,7 +136,7 @@ it.each([
   "%sConverter reads what Confluent's client writes, and writes it again",
   async (type, schema, value, expected) => {
     const topic = `from-${type}`;
-    const hex = await askOracle('serde', {
+    const hex = await runOracle('serde', {
       type,
       registry,
       topic,
@@ -148,7 +148,7 @@ it.each([
     expect(literalText(data.schema, data.value)).toBe(expected);
     const copy = Buffer.from((await converter(type).encode(`copy-${type}`, data))!).toString('hex');
     expect(
-      await askOracle('serde', {
+      await runOracle('serde', {
         type,
         registry,
         topic: `copy-${type}`,

@@ -5,9 +5,9 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import plugins from '../../../src/connect/connectors/s3/index.ts';
 import type { Data } from '../../../src/connect/data/data.ts';
 import { ORDER_IN_PYTHON, openSink, order, sinkRecord } from '../connectors/sinks/sink-harness.ts';
-import { askOracle, installOracle } from './oracle.ts';
+import { installOracle, runOracle } from './oracle.ts';
 import { BUCKET, type FileServer, S3_KEYS, startSeaweedfs } from './servers/storage-servers.ts';
-import { numbersIn, survivesFailures } from './sink-failures.ts';
+import { expectSurvivesFailures, numbersIn } from './sink-failures.ts';
 
 const FORMATS = {
   json: 'json.JsonFormat',
@@ -82,7 +82,7 @@ it("writes gzipped JSON under Confluent's keys, whatever characters a field has"
 it.each(['null', 'deflate', 'snappy'])('fastavro reads avro.codec=%s', async (codec) => {
   const values = Array.from({ length: 2000 }, (_, n) => order(n === 1 ? SPARSE : {}));
   const files = await write(`avro-${codec}`, 'avro', values, { 'avro.codec': codec });
-  const rows = await askOracle('avro', {
+  const rows = await runOracle('avro', {
     hex: files.get(`partition=0/avro-${codec}+0+0000000000.avro`)!.toString('hex'),
   });
   expect([rows.length, rows[1], rows.at(-1)]).toEqual([
@@ -100,7 +100,7 @@ it.each([
   const files = await write(`pq-${codec}`, 'parquet', [order(), order(SPARSE)], {
     'parquet.codec': codec,
   });
-  const { rows } = await askOracle('parquet', {
+  const { rows } = await runOracle('parquet', {
     hex: files.get(`partition=0/pq-${codec}+0+0000000000${extension}.parquet`)!.toString('hex'),
   });
   const expected = { ...ORDER_IN_PYTHON, stock: [['x', 1]], names: [[7, 'seven']] };
@@ -114,7 +114,7 @@ it('uploads a Parquet file of several row groups in parts', async () => {
   const [file] = (
     await write('large', 'parquet', values, { 's3.part.size': String(5 << 20) })
   ).values();
-  const { groups, rows } = await askOracle('parquet', {
+  const { groups, rows } = await runOracle('parquet', {
     hex: file!.toString('hex'),
     columns: ['count'],
   });
@@ -140,8 +140,8 @@ it('fails on a missing bucket and on a wrong key', async () => {
   );
 });
 
-it('stores each record once while workers are killed and the server is down', () =>
-  survivesFailures({
+it('stores each record exactly once in S3 while workers are killed and the server is down', () =>
+  expectSurvivesFailures({
     topic: 'failures',
     config: configOf('json', {
       'connector.class': 'io.confluent.connect.s3.S3SinkConnector',

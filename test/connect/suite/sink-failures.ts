@@ -9,7 +9,7 @@ import { startTestBroker } from '../../../src/testing/index.ts';
 import { freePort } from './servers/server-process.ts';
 import type { HttpServer } from './servers/storage-servers.ts';
 
-/** The timeout of a test that calls `survivesFailures`, which starts four workers and restarts the server. */
+/** The timeout of a test that calls `expectSurvivesFailures`, which starts four workers and restarts the server. */
 export const FAILURES_TIMEOUT_MS = 900_000;
 /** The topic has this many records, `{"n": 0}` and so on, spread evenly over two partitions. */
 export const RECORD_COUNT = 12_000;
@@ -26,7 +26,7 @@ type Scenario = {
 };
 
 /** Expects that the server ends up with each record exactly once. */
-export async function survivesFailures(scenario: Scenario): Promise<void> {
+export async function expectSurvivesFailures(scenario: Scenario): Promise<void> {
   const {
     topic,
     config,

@@ -16,10 +16,10 @@ describe('KAFKA_ variables', () => {
     ['KAFKA_VALID___PROPERTY__ALL_CASES', 'valid-property_all.cases'],
   ];
   for (const [variable, name] of names) {
-    it(`${variable} is ${name}`, () => expect(configNameOf(variable)).toBe(name));
+    it(`the variable ${variable} maps to ${name}`, () => expect(configNameOf(variable)).toBe(name));
   }
 
-  it('are ignored if they are empty or meant for the Java launcher or clients', () => {
+  it('KAFKA_ variables are ignored if they are empty or meant for the Java launcher or clients', () => {
     const properties = propertiesFromEnvironment({
       KAFKA_NODE_ID: '3',
       KAFKA_HEAP_OPTS: '-Xmx1G',

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { HaltError } from '../../../src/base/halt.ts';
 import { checkNotInUse, lockDirectories } from '../../../src/platform/files/directory-lock.ts';
-import { thisPlace } from '../../../src/platform/files/lock-file.ts';
+import { localHostIdentity } from '../../../src/platform/files/lock-file.ts';
 
 const machine = vi.hoisted(() => ({ locks: '', waitCount: 0, sleptMs: 0 }));
 
@@ -55,7 +55,7 @@ function startKafka(): void {
 function writeLock(processId: number, place: object): void {
   writeFileSync(path, '');
   const { dev: device, ino: inode } = statSync(path);
-  const text = JSON.stringify({ ...thisPlace(), ...place, device, inode });
+  const text = JSON.stringify({ ...localHostIdentity(), ...place, device, inode });
   writeFileSync(path, `${processId} 1\n${text}\n`);
 }
 
@@ -64,19 +64,22 @@ describe('a directory in which Apache Kafka runs', () => {
     ['it has made itself', () => writeFileSync(path, '')],
     ['a broker has left that was killed', () => writeLock(999_999_999, {})],
     ['a broker in a container has left', () => writeLock(1, { pidNamespace: 'pid:[1]' })],
-  ])('is refused, with a lock that %s', async (_, write) => {
-    write();
-    utimesSync(path, 0, 0);
-    startKafka();
-    const why = `${directory} is in use by process ${KAFKA_PROCESS_ID} (Apache Kafka)`;
-    await expect(lockDirectories([directory])).rejects.toThrow(why);
-    expect(() => checkNotInUse(directory)).toThrow(why);
-    expect(existsSync(path)).toBe(true);
-  });
+  ])(
+    'a directory that Apache Kafka uses cannot be locked, with a lock file that %s',
+    async (_, write) => {
+      write();
+      utimesSync(path, 0, 0);
+      startKafka();
+      const why = `${directory} is in use by process ${KAFKA_PROCESS_ID} (Apache Kafka)`;
+      await expect(lockDirectories([directory])).rejects.toThrow(why);
+      expect(() => checkNotInUse(directory)).toThrow(why);
+      expect(existsSync(path)).toBe(true);
+    },
+  );
 });
 
-describe('a holder', () => {
-  it('is notified when Apache Kafka starts in the directory, and keeps the lock file', async () => {
+describe('a lock holder', () => {
+  it('the lock holder is notified when Apache Kafka starts in the directory, and keeps the lock file', async () => {
     const locks = await lockDirectories([directory]);
     const lost = new Promise<Error>((resolve) => locks.keep(resolve));
     startKafka();
@@ -87,7 +90,7 @@ describe('a holder', () => {
     expect(existsSync(path)).toBe(true);
   });
 
-  it('keeps the lock file if Apache Kafka started while the machine was suspended', async () => {
+  it('the lock holder keeps the lock file if Apache Kafka started while the machine was suspended', async () => {
     const locks = await lockDirectories([directory]);
     startKafka();
     machine.sleptMs = 60_000;
@@ -95,7 +98,7 @@ describe('a holder', () => {
     expect(existsSync(path)).toBe(true);
   });
 
-  it('does not block on /proc/locks at startup or shutdown', async () => {
+  it('the lock holder does not block on /proc/locks at startup or shutdown', async () => {
     const locks = await lockDirectories([directory]);
     locks.keep((error) => expect.unreachable(error.message));
     locks.release();

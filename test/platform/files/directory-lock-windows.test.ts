@@ -31,7 +31,7 @@ afterEach(() => {
   rmSync(directory, { recursive: true, force: true });
 });
 
-it('is refused to another thread, which has its own copy of the module', async () => {
+it('a directory lock is denied to another thread, which has its own copy of the module', async () => {
   const locks = await lockDirectories([directory]);
   vi.resetModules();
   const other = await import('../../../src/platform/files/directory-lock.ts');
@@ -42,7 +42,7 @@ it('is refused to another thread, which has its own copy of the module', async (
   (await other.lockDirectories([directory])).release();
 });
 
-it('replaces a stale lock that a virus scanner has open for a moment', async () => {
+it('lockDirectories replaces a stale lock that a virus scanner has open for a moment', async () => {
   const path = join(directory, '.lock');
   writeFileSync(path, '999999999 1\n');
   refusals.left = 1;

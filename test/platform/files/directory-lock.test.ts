@@ -24,7 +24,7 @@ import {
   DirectoryInUseError,
   lockDirectories,
 } from '../../../src/platform/files/directory-lock.ts';
-import { startOf, thisPlace } from '../../../src/platform/files/lock-file.ts';
+import { localHostIdentity, processStartTime } from '../../../src/platform/files/lock-file.ts';
 import { makeDirectories } from '../../../src/platform/files/make-directories.ts';
 
 let directory = '';
@@ -44,7 +44,7 @@ async function expectFree(): Promise<void> {
 }
 
 describe('lockDirectories', () => {
-  it('refuses a second broker in the same process until the first releases the lock', async () => {
+  it('lockDirectories refuses a second broker in the same process until the first releases the lock', async () => {
     const first = await lockDirectories([directory]);
     await expect(lockDirectories([directory])).rejects.toThrow(DirectoryInUseError);
     expect(() => checkNotInUse(directory)).toThrow(DirectoryInUseError);
@@ -52,7 +52,7 @@ describe('lockDirectories', () => {
     await expectFree();
   });
 
-  it('refuses a broker from another copy of the module', async () => {
+  it('lockDirectories refuses a broker from another copy of the module', async () => {
     const first = await lockDirectories([directory]);
     vi.resetModules();
     const copy = await import('../../../src/platform/files/directory-lock.ts');
@@ -70,7 +70,10 @@ describe('lockDirectories', () => {
       writeSync(openSync(workerData.path, 'wx'), workerData.text);
       parentPort.postMessage('locked');
       parentPort.on('message', () => {});`,
-        { eval: true, workerData: { path, text: `${process.pid} ${startOf(process.pid)}\n` } },
+        {
+          eval: true,
+          workerData: { path, text: `${process.pid} ${processStartTime(process.pid)}\n` },
+        },
       );
       await once(thread, 'message');
       await expect(lockDirectories([directory])).rejects.toThrow(DirectoryInUseError);
@@ -79,7 +82,7 @@ describe('lockDirectories', () => {
     },
   );
 
-  it('releases all locks if one directory is in use', async () => {
+  it('lockDirectories releases all locks if one directory is in use', async () => {
     const first = await lockDirectories([join(directory, 'b')]);
     const both = [join(directory, 'a'), join(directory, 'b')];
     await expect(lockDirectories(both)).rejects.toThrow(DirectoryInUseError);
@@ -87,12 +90,12 @@ describe('lockDirectories', () => {
     (await lockDirectories(both)).release();
   });
 
-  it('skips a directory that cannot be locked, if the broker can run without it', async () => {
+  it('lockDirectories skips a directory that cannot be locked, if the broker can run without it', async () => {
     const [good, bad] = [join(directory, 'a'), join(directory, 'b')];
     writeFileSync(bad, 'a file');
     await expect(lockDirectories([good, bad])).rejects.toThrow('EEXIST');
-    const locks = await lockDirectories([good, bad], { isSpare: (one) => one === bad });
-    await expect(lockDirectories([good], { isSpare: () => true })).rejects.toThrow(
+    const locks = await lockDirectories([good, bad], { isOptional: (one) => one === bad });
+    await expect(lockDirectories([good], { isOptional: () => true })).rejects.toThrow(
       DirectoryInUseError,
     );
     // The disk may go away while it is in use.
@@ -101,14 +104,14 @@ describe('lockDirectories', () => {
   });
 
   it.each(['', '0 0\n', '999999999 1\n', 'garbage', '999999999 1\n{"not": whole'])(
-    'takes over a stale lock: %j',
+    'lockDirectories takes over a stale lock: %j',
     async (content) => {
       writeFileSync(path, content);
       await expectFree();
     },
   );
 
-  it('is acquired by exactly one of many brokers that find the same stale lock', async () => {
+  it('the lock is acquired by exactly one of many brokers that find the same stale lock', async () => {
     writeFileSync(path, '999999999 1\n');
     const all = await Promise.allSettled(
       Array.from({ length: 20 }, () => lockDirectories([directory])),
@@ -126,7 +129,7 @@ describe('lockDirectories', () => {
 function writeLock(processId: number, start: string, place: object = {}): void {
   const file = openSync(path, 'w');
   const { dev: device, ino: inode } = fstatSync(file);
-  const text = JSON.stringify({ ...thisPlace(), ...place, device, inode });
+  const text = JSON.stringify({ ...localHostIdentity(), ...place, device, inode });
   writeSync(file, `${processId} ${start}\n${text}\n`);
   closeSync(file);
 }
@@ -144,19 +147,22 @@ describe('the lock of another process', () => {
   }
 
   it.each([
-    ['this release', () => writeLock(other.pid!, startOf(other.pid!))],
-    ['release 0.1.0', () => writeFileSync(path, `${other.pid} ${startOf(other.pid!)}\n`)],
-  ])('is valid while that process runs, when written by %s', async (_, write) => {
-    write();
-    const why = `${directory} is in use by process ${other.pid}`;
-    await expect(lockDirectories([directory], { waitMs: 600_000 })).rejects.toThrow(why);
-    expect(() => checkNotInUse(directory)).toThrow(why);
-    await end();
-    await expectFree();
-  });
+    ['this release', () => writeLock(other.pid!, processStartTime(other.pid!))],
+    ['release 0.1.0', () => writeFileSync(path, `${other.pid} ${processStartTime(other.pid!)}\n`)],
+  ])(
+    'the lock of another process is valid while that process runs, when written by %s',
+    async (_, write) => {
+      write();
+      const why = `${directory} is in use by process ${other.pid}`;
+      await expect(lockDirectories([directory], { waitMs: 600_000 })).rejects.toThrow(why);
+      expect(() => checkNotInUse(directory)).toThrow(why);
+      await end();
+      await expectFree();
+    },
+  );
 
-  it('does not apply to a copy of the directory', async () => {
-    writeLock(other.pid!, startOf(other.pid!));
+  it('the lock of another process does not apply to a copy of the directory', async () => {
+    writeLock(other.pid!, processStartTime(other.pid!));
     const copy = join(directory, 'copy');
     makeDirectories(copy);
     copyFileSync(path, join(copy, '.lock'));
@@ -166,11 +172,11 @@ describe('the lock of another process', () => {
   });
 });
 
-describe('the lock of a process that cannot be seen from here', () => {
+describe('the lock of a process that is not visible to this one', () => {
   const container = { hostName: 'other', pidNamespace: 'pid:[1]' };
   const who = 'a broker in another container or on another host (process 1 on other)';
 
-  it('is valid while it is touched, and is waited for', async () => {
+  it('the lock of an invisible process is valid while it is touched, and is waited for', async () => {
     writeLock(1, '1', container);
     const touching = setInterval(() => utimesSync(path, new Date(), new Date()), 300);
     const waits: string[] = [];
@@ -185,7 +191,7 @@ describe('the lock of a process that cannot be seen from here', () => {
     }
   });
 
-  it('is acquired as soon as it is released', async () => {
+  it('the lock of an invisible process is acquired as soon as it is released', async () => {
     writeLock(1, '1', container);
     const locks = await lockDirectories([directory], {
       waitMs: 600_000,
@@ -194,12 +200,12 @@ describe('the lock of a process that cannot be seen from here', () => {
     locks.release();
   });
 
-  it('is taken over when it is no longer touched', async () => {
+  it('the lock of an invisible process is taken over when it is no longer touched', async () => {
     writeLock(1, '1', container);
     await expectFree();
   });
 
-  it('is taken over immediately when its kernel lock is gone', async () => {
+  it('the lock of an invisible process is taken over immediately when its kernel lock is gone', async () => {
     writeLock(1, '1', container);
     appendFileSync(path, 'guarded\n');
     const waits: string[] = [];
@@ -215,7 +221,7 @@ describe('the lock of a process that cannot be seen from here', () => {
     (await lockDirectories([directory], { onWait })).release();
   });
 
-  it('is no longer waited for when startup is cancelled', async () => {
+  it('the lock of an invisible process is no longer waited for when startup is cancelled', async () => {
     writeLock(1, '1', container);
     const checkWait = (): never => {
       throw new Error('called off');
@@ -225,7 +231,7 @@ describe('the lock of a process that cannot be seen from here', () => {
 });
 
 describe('a holder whose lock has been taken', () => {
-  it('is notified, and leaves the new lock in place', async () => {
+  it('a holder that lost its lock is notified, and leaves the new lock in place', async () => {
     const locks = await lockDirectories([directory]);
     const lost = new Promise<Error>((resolve) => locks.keep(resolve));
     writeLock(1, '1', { hostName: 'other' });
@@ -236,7 +242,7 @@ describe('a holder whose lock has been taken', () => {
     expect(readFileSync(path, 'utf8')).toMatch(/^1 1\n/);
   });
 
-  it('is notified before it writes anything after a long suspend', async () => {
+  it('a holder that lost its lock is notified before it writes anything after a long suspend', async () => {
     const locks = await lockDirectories([directory]);
     locks.keep((error) => expect.unreachable(error.message));
     writeLock(1, '1', { hostName: 'other' });
@@ -251,7 +257,7 @@ function hasFlock(): boolean {
 }
 
 describe('makeDirectories', () => {
-  it('creates missing directories and accepts existing ones', () => {
+  it('makeDirectories creates missing directories and accepts existing ones', () => {
     const path = join(directory, 'a', 'b', 'c');
     makeDirectories(path);
     makeDirectories(path);

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { UserError } from '../../../src/base/user-error.ts';
 import { listUserDirectory } from '../../../src/platform/files/user-file.ts';
 
-it('lists a directory, and nothing where there is none', () => {
+it('listUserDirectory lists a directory, and returns nothing for a missing one', () => {
   expect(listUserDirectory(import.meta.dirname)).toContain('user-directory.test.ts');
   expect(listUserDirectory(`${import.meta.dirname}/missing`)).toEqual([]);
 });

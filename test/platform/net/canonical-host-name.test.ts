@@ -13,6 +13,6 @@ it.each([
   ['3f2a1b', '127.0.0.1 localhost\n172.17.0.2 3f2a1b\n', '3f2a1b'],
   ['laptop', '127.0.0.1 localhost laptop\n127.0.1.1 laptop.home laptop # mine\n', 'laptop'],
   ['laptop', '', 'laptop'],
-])('%s', (name, hosts, canonical) => {
+])('finds the canonical host name of %s', (name, hosts, canonical) => {
   expect(canonicalNameIn(hosts, name)).toBe(canonical);
 });

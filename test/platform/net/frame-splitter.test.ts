@@ -10,7 +10,7 @@ function framed(body: Buffer): Buffer {
 }
 
 describe('FrameSplitter', () => {
-  it('finds the same frames however the stream is cut', () => {
+  it('FrameSplitter finds the same frames however the stream is cut', () => {
     for (let seed = 1; seed <= 200; seed++) {
       const prng = new Prng(seed);
       const sent = Array.from({ length: 8 }, () => {
@@ -34,7 +34,7 @@ describe('FrameSplitter', () => {
     }
   });
 
-  it('finds the same frames when reading directly into its target buffers', () => {
+  it('FrameSplitter finds the same frames when reading directly into its target buffers', () => {
     const buffers = new FrameBuffers();
     for (let seed = 1; seed <= 200; seed++) {
       const prng = new Prng(seed);
@@ -66,7 +66,7 @@ describe('FrameSplitter', () => {
     }
   });
 
-  it('receives a stream of large frames into the same memory', () => {
+  it('FrameSplitter receives a stream of large frames into the same memory', () => {
     const buffers = new FrameBuffers();
     const memories = new Set<ArrayBufferLike>();
     const take = (frame: Buffer): void => {
@@ -86,7 +86,7 @@ describe('FrameSplitter', () => {
     expect(memories.size).toBe(1);
   });
 
-  it('does not pool a buffer that it did not allocate', () => {
+  it('FrameSplitter does not pool a buffer that it did not allocate', () => {
     const buffers = new FrameBuffers();
     // A socket's chunk that starts with a frame, because the length prefix came earlier, and also holds later frames.
     const chunk = Buffer.allocUnsafeSlow(64 * 1024);
@@ -97,14 +97,17 @@ describe('FrameSplitter', () => {
     expect(buffers.take(1)?.buffer).toBe(made.buffer);
   });
 
-  it.each([-1, 101, 0x7fff_ffff])('refuses a length of %d above the limit of 100', (length) => {
-    const splitter = new FrameSplitter(100, () => {});
-    const prefix = Buffer.alloc(4);
-    prefix.writeInt32BE(length);
-    expect(() => splitter.push(prefix)).toThrow(FrameTooLargeError);
-  });
+  it.each([-1, 101, 0x7fff_ffff])(
+    'FrameSplitter rejects a length of %d above the limit of 100',
+    (length) => {
+      const splitter = new FrameSplitter(100, () => {});
+      const prefix = Buffer.alloc(4);
+      prefix.writeInt32BE(length);
+      expect(() => splitter.push(prefix)).toThrow(FrameTooLargeError);
+    },
+  );
 
-  it('does not allocate the size that a length prefix announces', () => {
+  it('FrameSplitter does not allocate the size that a length prefix announces', () => {
     const splitter = new FrameSplitter(100 * 1024 * 1024, () => {});
     const before = process.memoryUsage().arrayBuffers;
     const claim = Buffer.alloc(5);

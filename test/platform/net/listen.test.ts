@@ -28,16 +28,19 @@ it('a broker on localhost accepts clients on every loopback address until it sto
   expect(await accepted()).not.toContain(true);
 });
 
-it.each(LOOPBACKS)('localhost is refused if another server has the port on %s', async (host) => {
-  const other = createServer().listen(0, host);
-  servers.push(other);
-  await once(other, 'listening');
-  const { port } = other.address() as AddressInfo;
-  const created: Server[] = [];
-  const listening = listenOn({ host: 'localhost', port }, () => {
-    created.push(createServer());
-    return created.at(-1)!;
-  });
-  await expect(listening).rejects.toMatchObject({ code: 'EADDRINUSE' });
-  expect(created.filter((server) => server.listening)).toEqual([]);
-});
+it.each(LOOPBACKS)(
+  'listening on localhost fails if another server has the port on %s',
+  async (host) => {
+    const other = createServer().listen(0, host);
+    servers.push(other);
+    await once(other, 'listening');
+    const { port } = other.address() as AddressInfo;
+    const created: Server[] = [];
+    const listening = listenOn({ host: 'localhost', port }, () => {
+      created.push(createServer());
+      return created.at(-1)!;
+    });
+    await expect(listening).rejects.toMatchObject({ code: 'EADDRINUSE' });
+    expect(created.filter((server) => server.listening)).toEqual([]);
+  },
+);

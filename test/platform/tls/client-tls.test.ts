@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type Broker, startBroker } from '../../../src/index.ts';
-import { clientTlsOf, connectByTls, tlsProblemOf } from '../../../src/platform/tls/client-tls.ts';
+import { clientTlsOf, connectTls, tlsProblemOf } from '../../../src/platform/tls/client-tls.ts';
 
 const PASSWORD = 'store-secret';
 let broker: Broker;
@@ -33,7 +33,7 @@ async function connect(
   host = '127.0.0.1',
 ): Promise<string | null> {
   const tls = clientTlsOf(new Map(Object.entries(properties)));
-  const socket = connectByTls(host, broker.listeners[0]!.port, tls);
+  const socket = connectTls(host, broker.listeners[0]!.port, tls);
   try {
     await once(socket, 'secureConnect');
     return socket.authorized ? socket.getProtocol() : null;
@@ -49,11 +49,11 @@ const TRUST = {
 const OWN = { 'ssl.keystore.location': pathOf('client.p12'), 'ssl.keystore.password': PASSWORD };
 
 describe('a TLS client', () => {
-  it('uses its trust store and presents the certificate of its key store', async () => {
+  it('a TLS client uses its trust store and presents the certificate of its key store', async () => {
     expect(await connect({ ...TRUST, ...OWN })).toBe('TLSv1.3');
   });
 
-  it('rejects a server that is untrusted or has another host name', async () => {
+  it('a TLS client rejects a server that is untrusted or has another host name', async () => {
     const problemOf = (error: Error): string | null => tlsProblemOf(error);
     expect(await connect({}).catch(problemOf)).toBe('self-signed certificate in certificate chain');
     // `127.1` is the same address, but the certificate does not list that name.
@@ -62,7 +62,7 @@ describe('a TLS client', () => {
     expect(await connect(lenient, '127.1')).toBe('TLSv1.3');
   });
 
-  it('distinguishes network errors from TLS errors', async () => {
+  it('a TLS client distinguishes network errors from TLS errors', async () => {
     await expect(connect(TRUST, '127.0.0.1')).resolves.toBeDefined();
     const refused = Object.assign(new Error('connect ECONNREFUSED'), { code: 'ECONNREFUSED' });
     expect(tlsProblemOf(refused)).toBeNull();
@@ -73,7 +73,7 @@ describe('a TLS client', () => {
     [{ ...TRUST, 'ssl.truststore.password': 'wrong' }, 'password is incorrect'],
     [{ 'ssl.endpoint.identification.algorithm': 'http' }, 'unknown algorithm http'],
     [{ 'ssl.enabled.protocols': 'SSLv3' }, 'contains no supported TLS version'],
-  ])('says what is wrong with %o', (properties, message) => {
+  ])('a TLS client explains the error in %o', (properties, message) => {
     expect(() => clientTlsOf(new Map(Object.entries(properties)))).toThrow(message);
   });
 });

@@ -25,7 +25,7 @@ describe('a key store', () => {
       null,
       PASSWORD,
     ],
-  ])('of %s has a key and its chain', (_, bytes, password, keyPassword) => {
+  ])('a key store of %s has a key and its chain', (_, bytes, password, keyPassword) => {
     const { keys, trusted } = readKeyStore(bytes, password, keyPassword);
     expect(trusted).toEqual([]);
     expect(keys).toHaveLength(1);
@@ -43,7 +43,7 @@ describe('a key store', () => {
     ['truststore.jks', PASSWORD],
     ['truststore.jks', null],
     ['ca.pem', null],
-  ])('%s with the password %s has a trusted certificate', (name, password) => {
+  ])('the trust store %s with the password %s has a trusted certificate', (name, password) => {
     const { keys, trusted } = readKeyStore(read(name), password, null);
     expect(keys).toEqual([]);
     expect(trusted.map(({ certificate }) => subjectOf(certificate))).toEqual([
@@ -60,11 +60,14 @@ describe('a key store', () => {
     ['truststore.p12', null, null, 'its certificates are encrypted, and no password is given'],
     ['key.pem', null, null, 'it contains no certificate'],
     ['make.sh', null, null, 'it is not in JKS, PKCS12 or PEM format'],
-  ])('%s with the passwords %s and %s is refused', (name, password, keyPassword, message) => {
-    expect(() => readKeyStore(read(name), password, keyPassword)).toThrow(message);
-  });
+  ])(
+    'the key store %s with the passwords %s and %s is rejected',
+    (name, password, keyPassword, message) => {
+      expect(() => readKeyStore(read(name), password, keyPassword)).toThrow(message);
+    },
+  );
 
-  it('that is truncated is rejected at every length', () => {
+  it('a key store that is truncated is rejected at every length', () => {
     for (const name of ['broker.p12', 'truststore.jks']) {
       const bytes = read(name);
       for (let size = 1; size < bytes.length; size += 97) {
@@ -82,7 +85,7 @@ describe('a key store', () => {
     ['Windows lines', (text: string) => Buffer.from(text.replaceAll('\n', '\r\n'))],
     ['one line', (text: string) => Buffer.from(text.replaceAll('\n', ' '))],
     ['no blanks', (text: string) => Buffer.from(text.replaceAll('\n', ''))],
-  ])('of PEM may be saved in %s', (_, save) => {
+  ])('a PEM key store may be encoded in %s', (_, save) => {
     const text = `${read('key-plain.pem')}${read('chain.pem')}`;
     const expected = readKeyStore(Buffer.from(text), null, null);
     const { keys } = readKeyStore(save(text), null, null);

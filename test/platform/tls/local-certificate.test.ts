@@ -11,7 +11,7 @@ const certificate = new X509Certificate(made.certificate);
 const ca = new X509Certificate(made.ca);
 
 describe('a local certificate', () => {
-  it('covers the loopback names and the additional names', () => {
+  it('a local certificate covers the loopback names and the additional names', () => {
     expect(certificate.subjectAltName?.split(', ')).toEqual([
       'DNS:localhost',
       'IP Address:127.0.0.1',
@@ -23,7 +23,7 @@ describe('a local certificate', () => {
     expect(certificate.checkPrivateKey(createPrivateKey(made.key))).toBe(true);
   });
 
-  it('is signed by its self-signed CA', () => {
+  it('a local certificate is signed by its self-signed CA', () => {
     expect(ca.ca).toBe(true);
     expect(certificate.ca).toBe(false);
     expect(certificate.checkIssued(ca)).toBe(true);
@@ -33,12 +33,12 @@ describe('a local certificate', () => {
     expect(certificate.verify(other.publicKey)).toBe(false);
   });
 
-  it('is valid from now on, for as long as every system allows', () => {
+  it('a local certificate is valid from now on, for as long as every system allows', () => {
     expect(Date.parse(certificate.validFrom)).toBe(NOW_MS - 3_600_000);
     expect(Date.parse(certificate.validTo)).toBe(NOW_MS + 820 * DAY_MS);
   });
 
-  it('is not reused if it expires soon or lacks a name', () => {
+  it('a local certificate is not reused if it expires soon or lacks a name', () => {
     expect(isUsable(made, ['broker.test', '10.1.2.3'], NOW_MS + 700 * DAY_MS)).toBe(true);
     expect(isUsable(made, [], NOW_MS + 800 * DAY_MS)).toBe(false);
     expect(isUsable(made, ['other.test'], NOW_MS)).toBe(false);

@@ -14,7 +14,7 @@ function config(properties: { readonly [name: string]: string }, hostName?: stri
 }
 
 describe('listeners', () => {
-  it('may be IPv4, IPv6, names, all interfaces, any port', () => {
+  it('listeners accept IPv4 and IPv6 addresses, host names, all interfaces and any port', () => {
     const { listeners } = config({
       listeners:
         'A://127.0.0.1:9092,b://[::1]:9092,C://broker-1.local:9094,D://:0,E://[fe80::1%eth0]:0',
@@ -31,14 +31,14 @@ describe('listeners', () => {
     ]);
   });
 
-  it('without a host advertise the host name of the machine', () => {
+  it('listeners without a host advertise the host name of the machine', () => {
     const { advertisedListeners } = config({ listeners: 'PLAINTEXT://:9092' }, 'machine');
     expect(advertisedListeners).toEqual([
       { name: 'PLAINTEXT', host: 'machine', port: 9092, securityProtocol: 'PLAINTEXT' },
     ]);
   });
 
-  it('imply a standalone quorum when no controller is configured', () => {
+  it('listeners imply a standalone quorum when no controller is configured', () => {
     expect(config({ listeners: 'PLAINTEXT://:9092' }).isStandalone).toBe(true);
     const joined = config({
       listeners: 'PLAINTEXT://:9092,CONTROLLER://:9093',
@@ -63,14 +63,14 @@ describe('listeners', () => {
       );
     };
 
-    it('advertise the address in controller.quorum.voters when they have no host', () => {
+    it('controller listeners advertise the address in controller.quorum.voters when they have no host', () => {
       for (const host of ['', '0.0.0.0']) {
         const listeners = `PLAINTEXT://:9092,CONTROLLER://${host}:9093`;
         expect(advertised({ listeners })).toEqual(['CONTROLLER://kafka-1.kafka:9193']);
       }
     });
 
-    it('advertise their configured address', () => {
+    it('controller listeners advertise their configured address', () => {
       const listeners = 'PLAINTEXT://:9092,CONTROLLER://10.0.0.1:9093';
       expect(advertised({ listeners })).toEqual(['CONTROLLER://10.0.0.1:9093']);
       const elsewhere = 'PLAINTEXT://a.test:9092,CONTROLLER://a.test:9094';
@@ -81,7 +81,7 @@ describe('listeners', () => {
       expect(advertised(named)).toEqual(['CONTROLLER://a.test:9094']);
     });
 
-    it('are ordered by controller.listener.names, and only the first uses the voter address', () => {
+    it('controller listeners are ordered by controller.listener.names, and only the first uses the voter address', () => {
       const properties = {
         listeners: 'PLAINTEXT://:9092,OLD://:9093,NEW://:9094',
         'controller.listener.names': 'NEW,OLD',
@@ -91,7 +91,7 @@ describe('listeners', () => {
     });
   });
 
-  it('print IPv6 addresses in brackets', () => {
+  it('listeners print IPv6 addresses in brackets', () => {
     expect(hostAndPortText('::1', 9092)).toBe('[::1]:9092');
     expect(hostAndPortText('localhost', 9092)).toBe('localhost:9092');
   });
@@ -158,7 +158,7 @@ describe('derived values', () => {
     expect(before.withDynamic(before.dynamicDefaults, before.dynamicForBroker)).toBeDefined();
   });
 
-  it('lists unknown keys', () => {
+  it('KafkaConfig lists unknown keys', () => {
     const unknown = config({
       'zookeeper.connect': 'x',
       'log.retention.sm': '1',

@@ -8,7 +8,7 @@ function optionsOf(text: string): Record<string, string> {
 }
 
 describe('a sasl.jaas.config', () => {
-  it('is parsed into a login module and its options', () => {
+  it('sasl.jaas.config is parsed into a login module and its options', () => {
     const module = parseJaasConfig(
       `${PLAIN} required username="admin" password="admin-secret" user_alice="alice-secret";`,
     );
@@ -25,11 +25,11 @@ describe('a sasl.jaas.config', () => {
     ['comments', `/* the\nbroker's */ ${PLAIN} required // one\n user_a="x" / another\n;`],
     ['single quotes', `${PLAIN} required user_a='x';`],
     ['no quotes', `${PLAIN} required user_a=x;`],
-  ])('may be written with %s', (_, text) => {
+  ])('sasl.jaas.config may be written with %s', (_, text) => {
     expect(optionsOf(text)).toEqual({ user_a: 'x' });
   });
 
-  it('accepts any characters in quoted values', () => {
+  it('the JAAS parser accepts any characters in quoted values', () => {
     const text = String.raw`${PLAIN} required a="//;={}'" b='"' c="\"\\\t\101" d="päss 東" user_x.y-z=007;`;
     expect(optionsOf(text)).toEqual({
       a: "//;={}'",
@@ -50,14 +50,17 @@ describe('a sasl.jaas.config', () => {
     [`${PLAIN} required user_a="se\ncret";`, 'unterminated quoted value'],
     [`${PLAIN} required user_a=se!cret;`, 'needs quotes'],
     [`${PLAIN} required; ${PLAIN} required;`, 'contains 2 login modules, should be 1 module'],
-  ])('reports the error in %j without revealing a password', (text, message) => {
-    expect(() => parseJaasConfig(text)).toThrow(message);
-    expect(() => parseJaasConfig(text)).not.toThrow(/se$|cret/);
-  });
+  ])(
+    'the JAAS config parser reports the error in %j without revealing a password',
+    (text, message) => {
+      expect(() => parseJaasConfig(text)).toThrow(message);
+      expect(() => parseJaasConfig(text)).not.toThrow(/se$|cret/);
+    },
+  );
 });
 
 describe('a JAAS file', () => {
-  it('is parsed into contexts by name', () => {
+  it('a JAAS file is parsed into contexts by name', () => {
     const contexts = parseJaasFile(`\uFEFF
       // As in Kafka's documentation.
       KafkaServer {
@@ -79,7 +82,7 @@ describe('a JAAS file', () => {
     [`KafkaServer { ${PLAIN} required; }`, "expected ';' after the context KafkaServer"],
     [`KafkaServer { ${PLAIN} required;`, 'a login module not specified'],
     ['A { }; A { };', 'duplicate JAAS context A'],
-  ])('reports the error in %j', (text, message) => {
+  ])('the JAAS file parser reports the error in %j', (text, message) => {
     expect(() => parseJaasFile(text)).toThrow(message);
   });
 });

@@ -1,8 +1,8 @@
 /** The cache of parsed schemas is bounded in bytes, and holds a subject with many wide versions. */
 import { expect, it } from 'vitest';
 import { versionsOf } from '../../../src/schema-registry/core/lookup.ts';
-import { ParsedSchemas } from '../../../src/schema-registry/core/parsed-schemas.ts';
-import { draft, record, refusal, TestRegistry } from './test-registry.ts';
+import { ParsedSchemaCache } from '../../../src/schema-registry/core/parsed-schemas.ts';
+import { captureError, draft, record, TestRegistry } from './test-registry.ts';
 
 function wideRecord(fieldCount: number, name = 'Wide'): object {
   const field = (_: unknown, index: number): object => ({
@@ -15,7 +15,7 @@ function wideRecord(fieldCount: number, name = 'Wide'): object {
 
 it('evicts by the size of the parsed schemas, not by their number or their text', () => {
   const { state } = new TestRegistry();
-  const schemas = new ParsedSchemas(1024 * 1024);
+  const schemas = new ParsedSchemaCache(1024 * 1024);
   const parse = (schema: object): object =>
     schemas.canonicalize(state, 'a', draft(schema), false, true).parsed;
   const first = parse(record('First'));
@@ -50,7 +50,7 @@ it('checks version 501 of a record with 520 fields without parsing a stored vers
   expect(versions.every((version, at) => schemas.parseVersion(state, version) === parsed[at])).toBe(
     true,
   );
-  expect(refusal(() => registry.register('a', wideRecord(521, 'Renamed')))).toMatch(
+  expect(captureError(() => registry.register('a', wideRecord(521, 'Renamed')))).toMatch(
     /^409 .*NAME_MISMATCH/,
   );
 });

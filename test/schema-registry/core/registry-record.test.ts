@@ -22,7 +22,7 @@ const version = {
   timestampMs: 5,
 };
 
-describe('records as Confluent writes them', () => {
+describe("encodes and decodes records in Confluent's format", () => {
   const cases: readonly (readonly [RegistryRecord, string, string | null])[] = [
     [
       { kind: 'schema', subject: 'orders-value', version: 2, value: version },

@@ -8,7 +8,7 @@ import {
   versionsOf,
 } from '../../../src/schema-registry/core/lookup.ts';
 import { lookUpSchema } from '../../../src/schema-registry/core/register.ts';
-import { draft, record, refusal, TestRegistry } from './test-registry.ts';
+import { captureError, draft, record, TestRegistry } from './test-registry.ts';
 
 const ID = { name: 'id', type: 'long' };
 const NOTE = { name: 'note', type: 'string', default: '' };
@@ -39,7 +39,7 @@ describe('registering', () => {
   it('rejects a schema that is not backward compatible', () => {
     registry.register('a', record('Order', ID));
     const next = record('Order', ID, REQUIRED);
-    const why = refusal(() => registry.register('a', next));
+    const why = captureError(() => registry.register('a', next));
     expect(why).toMatch(/^409 Schema being registered is incompatible with an earlier schema for/);
     expect(why).toContain("{oldSchemaVersion: 1}, {oldSchema: '");
     expect(why).toMatch(/\{validateFields: 'false', compatibility: 'BACKWARD'\}\]$/);
@@ -48,11 +48,11 @@ describe('registering', () => {
   });
 
   it('rejects an invalid schema', () => {
-    expect(refusal(() => registry.register('a', ''))).toBe('42201 Empty schema');
-    expect(refusal(() => registry.register('a', '{'))).toMatch(
+    expect(captureError(() => registry.register('a', ''))).toBe('42201 Empty schema');
+    expect(captureError(() => registry.register('a', '{'))).toMatch(
       /^42201 Invalid schema of type AVRO, details: ./,
     );
-    expect(refusal(() => registry.register('a', '"int"', { schemaType: 'XML' }))).toBe(
+    expect(captureError(() => registry.register('a', '"int"', { schemaType: 'XML' }))).toBe(
       '42201 Invalid schema type XML',
     );
   });
@@ -89,35 +89,35 @@ describe('deleting', () => {
     registry.submit({ kind: 'setConfig', subject: 'a', config });
     const remove = (isPermanent: boolean) =>
       registry.submit({ kind: 'deleteSubject', subject: 'a', isPermanent });
-    expect(refusal(() => remove(true))).toBe(
+    expect(captureError(() => remove(true))).toBe(
       "40405 Subject 'a' was not deleted first before being permanently deleted",
     );
     expect(remove(false)).toEqual([1, 2]);
     expect(numbers('a')).toEqual([]);
     expect(listSubjects(registry.state, '', 'only')).toEqual(['a']);
     expect(findById(registry.state, 2, null)).toMatchObject({ version: 2 });
-    expect(refusal(() => remove(false))).toBe(
+    expect(captureError(() => remove(false))).toBe(
       "40404 Subject 'a' was soft deleted.Set permanent=true to delete permanently",
     );
     expect(registry.state.configBySubject.has('a')).toBe(true);
     expect(remove(true)).toEqual([1, 2]);
     expect(registry.state.configBySubject.has('a')).toBe(false);
     expect(findById(registry.state, 2, null)).toBeNull();
-    expect(refusal(() => remove(true))).toBe("40401 Subject 'a' not found.");
+    expect(captureError(() => remove(true))).toBe("40401 Subject 'a' not found.");
     expect(registry.register('a', '"int"')).toMatchObject({ id: 3, version: 1 });
   });
 
   it('deletes one version, and does not reuse its number', () => {
     const remove = (version: number | 'latest', isPermanent = false) =>
       registry.submit({ kind: 'deleteVersion', subject: 'a', version, isPermanent });
-    expect(refusal(() => remove(2, true))).toBe(
+    expect(captureError(() => remove(2, true))).toBe(
       "40407 Subject 'a' Version 2 was not deleted first before being permanently deleted",
     );
     expect(remove('latest')).toBe(2);
-    expect(refusal(() => remove(2))).toBe(
+    expect(captureError(() => remove(2))).toBe(
       "40406 Subject 'a' Version 2 was soft deleted.Set permanent=true to delete permanently",
     );
-    expect(refusal(() => remove(9))).toBe('40402 Version 9 not found.');
+    expect(captureError(() => remove(9))).toBe('40402 Version 9 not found.');
     expect([numbers('a'), numbers('a', 'only')]).toEqual([[1], [2]]);
     // The same schema gets a new version, which replaces the deleted one.
     expect(registry.register('a', record('Order', ID, NOTE))).toMatchObject({ id: 2, version: 3 });
@@ -129,22 +129,22 @@ describe('references', () => {
   const basket = record('Basket', { name: 'item', type: 'Item' });
   const references = [{ name: 'Item', subject: 'item', version: 1 }];
 
-  it('are resolved, and protect the referenced schema from deletion', () => {
-    expect(refusal(() => registry.register('basket', basket, { references }))).toBe(
+  it('resolves references, and protects the referenced schema from deletion', () => {
+    expect(captureError(() => registry.register('basket', basket, { references }))).toBe(
       '42201 Invalid schema of type AVRO, details: No schema reference found for subject "item" and version 1',
     );
     registry.register('item', record('Item', ID));
     registry.register('basket', basket, { references });
     const removeItem = () =>
       registry.submit({ kind: 'deleteSubject', subject: 'item', isPermanent: false });
-    expect(refusal(removeItem)).toBe(
+    expect(captureError(removeItem)).toBe(
       '42206 One or more references exist to the schema {magic=1,keytype=SCHEMA,subject=item,version=1}.',
     );
     registry.submit({ kind: 'deleteSubject', subject: 'basket', isPermanent: false });
     expect(removeItem()).toEqual([1]);
   });
 
-  it('to the latest version are stored with its number', () => {
+  it('stores a reference to the latest version with its version number', () => {
     registry.register('item', record('Item', ID));
     const latest = [{ name: 'Item', subject: 'item', version: -1 }];
     expect(registry.register('basket', basket, { references: latest }).references).toEqual(
@@ -154,7 +154,7 @@ describe('references', () => {
 });
 
 describe('contexts', () => {
-  it('have ids of their own, and one GUID for the same schema', () => {
+  it('contexts have separate schema ids, and share the GUID of the same schema', () => {
     registry.register('a', '"int"');
     registry.register('a', '"long"');
     const { guid, id } = registry.register(':.staging:a', '"long"');
@@ -168,10 +168,10 @@ describe('contexts', () => {
     expect(listSubjects(registry.state, ':*:a', 'none')).toEqual([':.staging:a', 'a']);
   });
 
-  it('can be deleted when they are empty', () => {
+  it('an empty context can be deleted', () => {
     registry.register(':.staging:a', '"int"');
     const remove = () => registry.submit({ kind: 'deleteContext', context: '.staging' });
-    expect(refusal(remove)).toMatch(/^42211 /);
+    expect(captureError(remove)).toMatch(/^42211 /);
     for (const isPermanent of [false, true]) {
       registry.submit({ kind: 'deleteSubject', subject: ':.staging:a', isPermanent });
     }
@@ -184,27 +184,27 @@ describe('modes', () => {
   const setMode = (mode: 'READONLY' | 'IMPORT' | 'READWRITE', isForced = false) =>
     registry.submit({ kind: 'setMode', subject: 'a', mode, isForced });
 
-  it('protect a subject', () => {
+  it('READONLY mode rejects registrations under a subject', () => {
     registry.register('a', '"int"');
     setMode('READONLY');
-    expect(refusal(() => registry.register('a', '"long"'))).toBe(
+    expect(captureError(() => registry.register('a', '"long"'))).toBe(
       '42205 Subject a is in read-only mode',
     );
     expect(registry.register('b', '"long"')).toMatchObject({ id: 2 });
   });
 
-  it('import schemas with their original ids', () => {
-    expect(refusal(() => registry.register('a', '"int"', { id: 40 }))).toBe(
+  it('IMPORT mode registers schemas with their original ids', () => {
+    expect(captureError(() => registry.register('a', '"int"', { id: 40 }))).toBe(
       '42205 Subject a is not in import mode',
     );
     setMode('IMPORT');
     expect(registry.register('a', '"int"', { id: 40, version: 3 })).toMatchObject({ version: 3 });
-    expect(refusal(() => registry.register('a', '"long"', { id: 40 }))).toBe(
+    expect(captureError(() => registry.register('a', '"long"', { id: 40 }))).toBe(
       '42205 Overwrite new schema with id 40 is not permitted.',
     );
     setMode('READWRITE');
     expect(registry.register('a', '"long"')).toMatchObject({ version: 4, id: 41 });
-    expect(refusal(() => setMode('IMPORT'))).toBe(
+    expect(captureError(() => setMode('IMPORT'))).toBe(
       '42205 Cannot import since found existing subjects',
     );
     expect(setMode('IMPORT', true)).toBe('IMPORT');

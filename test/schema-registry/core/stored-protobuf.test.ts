@@ -11,7 +11,7 @@ import {
   recordOf,
 } from '../../../src/schema-registry/core/register.ts';
 import { guidOf } from '../../../src/schema-registry/core/schema-contents.ts';
-import { draft, refusal, TestRegistry } from './test-registry.ts';
+import { captureError, draft, TestRegistry } from './test-registry.ts';
 
 type Stored = { name: string; registered: string; stored: string; normalized: string };
 
@@ -38,7 +38,7 @@ function registryWith(schema: string) {
 
 describe('a schema that release f5cf254 stored', () => {
   it.each(CASES)(
-    'is found, serialized and compared: $name',
+    'finds, serializes and compares a legacy Protobuf schema: $name',
     ({ name, registered, stored, normalized }) => {
       const { registry, version, lookUp } = registryWith(stored);
       expect([lookUp(registered), lookUp(stored)]).toEqual([7, 7]);
@@ -47,13 +47,13 @@ describe('a schema that release f5cf254 stored', () => {
       const again = registry.register('a', registered, PROTOBUF);
       expect(again.id).toBe(name === 'a descriptor with a tag' ? 8 : 7);
       const unrelated = 'syntax = "proto3"; package other;';
-      expect(refusal(() => registry.register('a', unrelated, PROTOBUF))).toContain(
+      expect(captureError(() => registry.register('a', unrelated, PROTOBUF))).toContain(
         'PACKAGE_CHANGED',
       );
     },
   );
 
-  it('gets the tag that it lost when its descriptor is registered again', () => {
+  it('a legacy schema regains its lost tag when its descriptor is registered again', () => {
     const { registered, stored } = named('a descriptor with a tag');
     const { registry, lookUp } = registryWith(stored);
     expect(registry.register('a', registered, PROTOBUF).schema).toContain('{ tags: "PII" }');
@@ -61,7 +61,7 @@ describe('a schema that release f5cf254 stored', () => {
   });
 
   it.each(['is read-only', 'has a later version'])(
-    'keeps its id without the tag if the subject %s',
+    'a legacy schema keeps its id without the tag if the subject %s',
     (condition) => {
       const { registered, stored } = named('a descriptor with a tag');
       const { registry } = registryWith(stored);
@@ -76,13 +76,13 @@ describe('a schema that release f5cf254 stored', () => {
     },
   );
 
-  it('passes a compatibility check although it is invalid as a new schema', () => {
+  it('a legacy schema passes a compatibility check although it is invalid as a new schema', () => {
     const { registered, stored } = named('a misspelled well-known type');
     const { state, schemas } = registryWith(stored).registry;
     const check = (subject: string) =>
       testCompatibility(state, schemas, subject, draft(registered, PROTOBUF), null, false);
     expect(check('a')).toEqual([]);
-    expect(refusal(() => check('b'))).toMatch(/^42201 /);
+    expect(captureError(() => check('b'))).toMatch(/^42201 /);
   });
 
   it('reads data without the name of an enum value whose number was lost', () => {
@@ -92,15 +92,17 @@ describe('a schema that release f5cf254 stored', () => {
     expect(() => codec.encode('{"e":"M"}')).toThrow(
       expect.objectContaining({ name: 'InvalidRecordError' }),
     );
-    expect(refusal(() => new TestRegistry().register('a', stored, PROTOBUF))).toContain('"NaN"');
+    expect(captureError(() => new TestRegistry().register('a', stored, PROTOBUF))).toContain(
+      '"NaN"',
+    );
     const descriptor = Buffer.from(serializeProtobufSchema(stored, []), 'base64');
     expect(['Z', 'M'].map((name) => descriptor.includes(`\n\x01${name}`))).toEqual([true, false]);
   });
 
-  it('is rejected as a new schema if it is invalid', () => {
+  it('an invalid legacy schema is rejected when it is registered as a new schema', () => {
     const { registered, stored } = named('a misspelled well-known type');
     const { registry } = registryWith(stored);
-    expect(refusal(() => registry.register('b', registered, PROTOBUF))).toMatch(
+    expect(captureError(() => registry.register('b', registered, PROTOBUF))).toMatch(
       /^42201 .*"google.protobuf.TimeStamp" is not defined/,
     );
     expect(() => openDataCodec('PROTOBUF', stored, [])).toThrow(
@@ -111,7 +113,7 @@ describe('a schema that release f5cf254 stored', () => {
     );
   });
 
-  it('still describes its data', () => {
+  it('a legacy schema still encodes and decodes its data', () => {
     const codec = openDataCodec('PROTOBUF', named('built-in types without imports').stored, []);
     expect(codec.decode(codec.encode('{"at":"2026-01-01T00:00:00Z","n":"MAY"}'))).toBe(
       '{"at":"2026-01-01T00:00:00Z","n":"MAY"}',

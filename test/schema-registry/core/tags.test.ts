@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { SchemaVersion } from '../../../src/schema-registry/core/entities.ts';
 import { readTagRequest } from '../../../src/schema-registry/core/read-requests.ts';
 import { tagsOfVersion } from '../../../src/schema-registry/core/tags.ts';
-import { record, refusal, TestRegistry } from './test-registry.ts';
+import { captureError, record, TestRegistry } from './test-registry.ts';
 
 let registry: TestRegistry;
 
@@ -106,11 +106,13 @@ it('merges and removes rules', () => {
 });
 
 it('rejects an unknown path, a stale version number, and conflicting rule fields', () => {
-  expect(refusal(() => changeTags({}))).toMatch(/^40401 /);
+  expect(captureError(() => changeTags({}))).toMatch(/^40401 /);
   registry.register('a', CARD);
-  expect(refusal(() => changeTags({ tagsToAdd: tagged('Card.pin') }))).toBe(
+  expect(captureError(() => changeTags({ tagsToAdd: tagged('Card.pin') }))).toBe(
     "42201 No matching path 'Card.pin' found in the schema",
   );
-  expect(refusal(() => changeTags({ newVersion: 1 }))).toMatch(/^42201 Version is not one more/);
-  expect(refusal(() => changeTags({ ruleSet: {}, rulesToRemove: ['x'] }))).toMatch(/^42210 /);
+  expect(captureError(() => changeTags({ newVersion: 1 }))).toMatch(
+    /^42201 Version is not one more/,
+  );
+  expect(captureError(() => changeTags({ ruleSet: {}, rulesToRemove: ['x'] }))).toMatch(/^42210 /);
 });

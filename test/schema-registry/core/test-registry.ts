@@ -1,12 +1,12 @@
 /** A registry without a topic: each command is decided and replayed, and its records are kept. */
 import { expect } from 'vitest';
 import {
+  type CommandResults,
   decide,
   type RegistryCommand,
-  type Replies,
 } from '../../../src/schema-registry/core/decide.ts';
 import type { SchemaDraft, SchemaVersion } from '../../../src/schema-registry/core/entities.ts';
-import { ParsedSchemas } from '../../../src/schema-registry/core/parsed-schemas.ts';
+import { ParsedSchemaCache } from '../../../src/schema-registry/core/parsed-schemas.ts';
 import { readDraft } from '../../../src/schema-registry/core/read-requests.ts';
 import { RegistryError } from '../../../src/schema-registry/core/registry-error.ts';
 import {
@@ -27,14 +27,14 @@ const WRITTEN_MS = 1_700_000_000_000;
 
 export class TestRegistry {
   readonly state: RegistryState = newRegistryState();
-  readonly schemas: ParsedSchemas = new ParsedSchemas();
+  readonly schemas: ParsedSchemaCache = new ParsedSchemaCache();
   /** All written records, oldest first. */
   readonly log: Entry[] = [];
 
-  submit<Command extends RegistryCommand>(command: Command): Replies[Command['kind']] {
+  submit<Command extends RegistryCommand>(command: Command): CommandResults[Command['kind']] {
     const { records, reply } = decide(this.state, this.schemas, command);
     for (const record of records) this.write(record);
-    return reply as Replies[Command['kind']];
+    return reply as CommandResults[Command['kind']];
   }
 
   /** Appends and replays a record. Tests also use it to simulate another registry. */
@@ -82,7 +82,7 @@ export function record(name: string, ...fields: object[]): object {
 }
 
 /** Runs an operation that must fail, and returns the error code and message that a client gets. */
-export function refusal(run: () => unknown): string {
+export function captureError(run: () => unknown): string {
   try {
     run();
   } catch (error) {

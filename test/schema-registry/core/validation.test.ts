@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { testCompatibility } from '../../../src/schema-registry/core/compatibility.ts';
 import { readConfigUpdate, readDraft } from '../../../src/schema-registry/core/read-requests.ts';
 import { lookUpSchema } from '../../../src/schema-registry/core/register.ts';
-import { draft, record, refusal, TestRegistry } from './test-registry.ts';
+import { captureError, draft, record, TestRegistry } from './test-registry.ts';
 
 let registry: TestRegistry;
 
@@ -29,15 +29,15 @@ describe('validateNewSchemas', () => {
     ],
     [{ ...record('R'), namespace: 'db-1.orders' }, 'Namespace part "db-1" is invalid'],
     [record('R', { name: 'f', type: record('db.1st.Inner') }), 'Namespace part "1st" is invalid'],
-  ])('decides whether %j is accepted', (schema, reason) => {
-    expect(refusal(() => registry.register('a', schema))).toContain(
+  ])('validateNewSchemas determines whether %j is accepted', (schema, reason) => {
+    expect(captureError(() => registry.register('a', schema))).toContain(
       `42201 Invalid schema of type AVRO, details: ${reason}`,
     );
-    expect(refusal(() => check(schema))).toContain(reason);
+    expect(captureError(() => check(schema))).toContain(reason);
     configure({ validateNewSchemas: false });
     expect(check(schema)).toEqual([]);
     expect(registry.register('a', schema)).toMatchObject({ version: 1, id: 1 });
-    expect(refusal(() => registry.register('b', schema))).toContain(reason);
+    expect(captureError(() => registry.register('b', schema))).toContain(reason);
     // A producer can still register the stored schema at startup.
     configure({ validateNewSchemas: true });
     expect(registry.register('a', schema)).toMatchObject({ version: 1, id: 1 });
@@ -66,12 +66,12 @@ describe('an Avro schema with references', () => {
     registry.register('a', orderOf('shop.Item'), { references });
   });
 
-  it('is found by its resolved text, which makes no new version', () => {
+  it('finds an Avro schema with references by its resolved text, and creates no new version', () => {
     expect(lookUp(orderOf(item))).toMatchObject({ version: 1, id: 2, references });
     expect(registry.register('a', orderOf(item))).toMatchObject({ version: 1, id: 2 });
   });
 
-  it('is not found by another definition, or with other metadata', () => {
+  it('does not find an Avro schema with references by another definition, or with other metadata', () => {
     expect(lookUp(orderOf(record('shop.Item')))).toBeNull();
     expect(lookUp(orderOf(item), { metadata: { properties: { owner: 'x' } } })).toBeNull();
   });
@@ -84,7 +84,7 @@ describe('compatibilityPolicy', () => {
     return { type: 'object', properties, required };
   };
 
-  it('lets an open object gain an optional property only if it is LENIENT', () => {
+  it('an open object may gain an optional property only with compatibilityPolicy=LENIENT', () => {
     registry.register('a', object(['id']), JSON_TYPE);
     configure({ compatibility: 'FULL', compatibilityPolicy: 'STRICT' });
     expect(check(object(['id', 'note']), JSON_TYPE)[0]).toContain(
@@ -101,7 +101,7 @@ describe('compatibilityPolicy', () => {
     );
   });
 
-  it('applies within alternatives', () => {
+  it('compatibilityPolicy applies within the alternatives of a oneOf', () => {
     const nullable = (schema: object): object => ({ oneOf: [{ type: 'null' }, schema] });
     registry.register('a', nullable(object(['id'])), JSON_TYPE);
     configure({ compatibilityPolicy: 'LENIENT' });
@@ -120,7 +120,7 @@ describe.each([
   it('rejects a field with a reserved name, and the removal of a reserved name', () => {
     registry.register('a', schemaWith('id'), reserving('old, ssn'));
     configure({ validateFields: true, compatibility: 'NONE' });
-    const why = refusal(() => registry.register('a', schemaWith('ssn'), { schemaType }));
+    const why = captureError(() => registry.register('a', schemaWith('ssn'), { schemaType }));
     expect(why).toMatch(/^409 .*conflicts with the reserved field ssn.*validateFields: 'true'/);
     expect(check(schemaWith('ssn'), { schemaType })[0]).toContain('reserved field ssn');
     expect(check(schemaWith('id'), reserving('ssn'))[0]).toContain('reserved field old removed');
@@ -141,12 +141,12 @@ describe('a request field without effect', () => {
       { compatibilityPolicy: 'loose' },
       '42203 Invalid compatibility policy. Valid values are strict and lenient',
     ],
-  ])('is rejected: %j', (body, expected) => {
-    expect(refusal(() => readConfigUpdate(body))).toBe(expected);
+  ])('rejects a request field that has no effect: %j', (body, expected) => {
+    expect(captureError(() => readConfigUpdate(body))).toBe(expected);
   });
 
-  it('is accepted if it is null, or was copied from a response', () => {
-    expect(refusal(() => readDraft({ schema: '"int"', type: 'JSON' }))).toBe(
+  it('accepts a request field without effect if it is null, or was copied from a response', () => {
+    expect(captureError(() => readDraft({ schema: '"int"', type: 'JSON' }))).toBe(
       '422 Unsupported field type',
     );
     const copied = { schema: '"int"', subject: 'a', guid: 'x', ts: 1, deleted: false, type: null };
@@ -179,13 +179,13 @@ describe('the request bodies of released clients', () => {
       'JavaScript, copying an entry of /schemas',
       { ruleSet: javaRuleSet, subject: 'b', guid: 'x', ts: 1, aliases: [], associations: [] },
     ],
-  ])('register a schema: %s', (_, fields) => {
+  ])("registers a schema from a released client's request body: %s", (_, fields) => {
     const { ruleSet } = new TestRegistry().register('a', '"int"', fields);
     expect(ruleSet?.domainRules).toEqual([{ ...rule, disabled: false }]);
     expect(ruleSet).not.toHaveProperty('empty');
   });
 
-  it('update a config, which keeps the fields in its record', () => {
+  it("updates a config from a released client's request body, and stores its fields", () => {
     const registry = new TestRegistry();
     const body = { aliasForDeks: 'b', validateRules: false, defaultRuleSet: javaRuleSet };
     registry.submit({ kind: 'setConfig', subject: 'a', config: readConfigUpdate(body) });

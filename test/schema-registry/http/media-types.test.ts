@@ -1,5 +1,8 @@
 import { expect, it } from 'vitest';
-import { chooseAnswerType, isRequestType } from '../../../src/schema-registry/http/media-types.ts';
+import {
+  chooseResponseType,
+  isRequestType,
+} from '../../../src/schema-registry/http/media-types.ts';
 
 const NEWEST = 'application/vnd.schemaregistry.v1+json';
 
@@ -14,7 +17,7 @@ for (const [accept, type] of [
   ['text/html', null],
   ['application/json;q=0', null],
 ] as const) {
-  it(String(accept), () => expect(chooseAnswerType(accept)).toBe(type));
+  it(String(accept), () => expect(chooseResponseType(accept)).toBe(type));
 }
 
 it('accepts the JSON media types, and a request without a content type', () => {

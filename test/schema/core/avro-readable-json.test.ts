@@ -93,7 +93,7 @@ describe('field defaults', () => {
   );
   const written = (json: string): string => codec.decode(codec.encode(json, 'readable'));
 
-  it('apply at every level', () => {
+  it('Avro field defaults apply at every nesting level', () => {
     expect(written('{"id":1}')).toBe(
       '{"id":1,"note":null,"to":[{"city":{"string":"Prague"}},{"city":null}]}',
     );
@@ -102,16 +102,16 @@ describe('field defaults', () => {
     );
   });
 
-  it('hide neither a missing nor a misspelled field', () => {
+  it('Avro field defaults mask neither a missing nor a misspelled field', () => {
     expect(() => written('{}')).toThrow('id is missing');
     expect(() => written('{"id":1,"nite":null}')).toThrow('nite is not a field of Order');
   });
 
-  it("do not apply to Avro's JSON encoding, which the REST proxy takes", () => {
+  it("field defaults do not apply to Avro's JSON encoding, which the REST proxy accepts", () => {
     expect(() => codec.encode('{"id":1}')).toThrow('note is missing');
   });
 
-  it('that never end are an error', () => {
+  it('rejects Avro field defaults that expand without end', () => {
     const endless = open(record('Node', { name: 'next', type: 'Node', default: {} }));
     expect(() => endless.encode('{}', 'readable')).toThrow('recursive or too large');
   });

@@ -15,7 +15,7 @@ const ORDER = {
 };
 
 describe('Avro', () => {
-  it('writes the bytes of the specification', () => {
+  it('encodes Avro as the specification defines', () => {
     const codec = avro(ORDER);
     expect(codec.encode('{"id": 27, "item": "foo"}').toString('hex')).toBe('3606666f6f');
     expect(codec.recordName).toBe('shop.Order');
@@ -53,7 +53,7 @@ describe('Avro', () => {
       },
       '{"next":{"List":{"next":null}}}',
     ],
-  ])('of type %j round-trips %s', (schema, json) => {
+  ])('Avro type %j round-trips %s', (schema, json) => {
     const codec = avro(schema);
     expect(codec.decode(codec.encode(json))).toBe(json);
   });
@@ -63,7 +63,7 @@ describe('Avro', () => {
     ['{"id": 1}', 'item is missing'],
     ['{"id": 1, "item": "x", "more": 1}', 'more is not a field of shop.Order'],
     ['[]', 'expected an object, found []'],
-  ])('refuses %s', (json, message) => {
+  ])('the Avro codec rejects %s', (json, message) => {
     expect(() => avro(ORDER).encode(json)).toThrow(message);
   });
 
@@ -100,7 +100,7 @@ describe('Protobuf', () => {
   const money = 'syntax = "proto3"; package shop; message Money { string text = 1; }';
   const codec = openDataCodec('PROTOBUF', text, [{ name: 'money.proto', text: money }]);
 
-  it('writes the bytes of the specification after the message indexes', () => {
+  it('encodes Protobuf as the specification defines, after the message indexes', () => {
     expect(codec.recordName).toBe('shop.Order');
     expect(codec.encode('{"totalCount": 150}').toString('hex')).toBe('00089601');
     // Other has the index 1, and Line the indexes 0.0.
@@ -152,7 +152,7 @@ describe('Protobuf', () => {
     });
   });
 
-  it('refuses what is not in the schema', () => {
+  it('rejects Protobuf data that does not match the schema', () => {
     expect(() => codec.encode('{"count": 1}')).toThrow('count');
     expect(() => codec.decode(Buffer.from('0206', 'hex'))).toThrow(
       'the schema has no message at index 3',
@@ -181,19 +181,19 @@ describe('the Protobuf message indexes of a message beside a map', () => {
   it.each([
     ['a map field', MAP, 0],
     ['an explicit entry type', ENTRY, 1],
-  ])('are those of the Java serializer with %s', (_, map, first) => {
+  ])('message indexes match those of the Java serializer with %s', (_, map, first) => {
     const body = `${map} ${LINE} ${NOTE}`;
     expect(open(body, 'Order.Line').encode('{"item":"a"}')).toEqual(nested(first));
     expect(open(body).decode(nested(first))).toBe('{"item":"a"}');
     expect(open(body).decode(nested(first + 1))).toBe('{"text":"a"}');
   });
 
-  it('may count the entry type of a map field, as the Python and Go serializers do', () => {
+  it('accepts message indexes that count the entry type of a map field, as the Python and Go serializers do', () => {
     expect(open(`${MAP} ${LINE}`).decode(nested(1))).toBe('{"item":"a"}');
     expect(() => open(`${MAP} ${LINE}`).decode(nested(2))).toThrow('has no message at index 0.2');
   });
 
-  it('may skip an explicit entry type, as the JavaScript serializer does', () => {
+  it('accepts message indexes that skip an explicit entry type, as the JavaScript serializer does', () => {
     expect(open(`${ENTRY} ${LINE}`).decode(nested(0))).toBe('{"item":"a"}');
   });
 });

@@ -42,7 +42,7 @@ describe('reports validation errors', () => {
   });
 });
 
-describe('supports the keywords of', () => {
+describe('supports the keywords of each draft', () => {
   it.each([
     ['draft 4', { $schema: DRAFT_4, maximum: 5, exclusiveMaximum: true }, '4', '5'],
     ['draft 4, without them', { $schema: DRAFT_4, maximum: 5, exclusiveMaximum: false }, '5', '6'],
@@ -128,7 +128,7 @@ describe('patterns', () => {
     expect(() => encode(schema, '{"b":"text"}')).toThrow('b: must be integer');
   });
 
-  it('ends a match that would take exponential time', () => {
+  it('aborts a pattern match that would take exponential time', () => {
     const json = `"${'a'.repeat(5000)}b"`;
     expect(() => encode({ pattern: '^(a+)+$' }, json)).toThrow('must match pattern');
     expect(() => encode({ pattern: '^(?!b)(a+)+$' }, json)).toThrow('exceeds the step limit');
@@ -141,7 +141,7 @@ describe('patterns', () => {
   });
 });
 
-it('ends a validation that would take exponential time', () => {
+it('aborts a validation that would take exponential time', () => {
   const level = (index: number): object => ({
     anyOf: [0, 1].map(() => ({ $ref: `#/$defs/${index + 1}` })),
   });

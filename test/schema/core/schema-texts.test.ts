@@ -84,7 +84,7 @@ describe('Protobuf', () => {
     message Empty {}
     service Orders { rpc Get (Empty) returns (stream Order) { option idempotency_level = NO_SIDE_EFFECTS; } }`;
 
-  it('is printed as the registry prints it', () => {
+  it('prints Protobuf as Confluent Schema Registry does', () => {
     const expected = `syntax = "proto3";
 package shop.v1;
 
@@ -236,13 +236,13 @@ service Orders {
 }
 `;
 
-  it('round-trip to the text that they describe', () => {
+  it('descriptors round-trip to the text that they describe', () => {
     const descriptor = serializeProtobufSchema(text, []);
     expect(descriptor).toMatch(/^[\w+/]+=*$/);
     expect(canonical('PROTOBUF', descriptor)).toBe(text);
   });
 
-  it('keep defaults and labels of proto2', () => {
+  it('descriptors keep proto2 defaults and labels', () => {
     const old = `syntax = "proto2";
 
 message M {
@@ -261,7 +261,7 @@ extend .M {
     expect(canonical('PROTOBUF', serializeProtobufSchema(old, []))).toBe(old);
   });
 
-  it('that are invalid are rejected', () => {
+  it('rejects invalid descriptors', () => {
     expect(() => parseSchema('PROTOBUF', 'bm8gZGVzY3JpcHRvcg==', [])).toThrow(
       'Neither a .proto file nor',
     );

@@ -12,8 +12,8 @@ const a = '{"name":"a","type":"int"}';
 const b = '{"name":"b","type":"int"}';
 const c = '{"name":"c","type":"int"}';
 
-describe('messages are those of Confluent Schema Registry', () => {
-  it('for Avro', () => {
+describe('incompatibility messages match those of Confluent Schema Registry', () => {
+  it("Avro incompatibility messages match Confluent's", () => {
     expect(incompatibilities(avro(`${a},${b}`), avro(a))).toEqual([
       "{errorType:'READER_FIELD_MISSING_DEFAULT_VALUE', description:'The field 'b' at path '/fields/1' in the new schema " +
         "has no default value and is missing in the old schema', additionalInfo:'b'}",
@@ -25,7 +25,7 @@ describe('messages are those of Confluent Schema Registry', () => {
     ]);
   });
 
-  it('for JSON Schema', () => {
+  it("JSON Schema incompatibility messages match Confluent's", () => {
     const old = parseSchema('JSON', '{"type":"object"}', []);
     const next = parseSchema('JSON', '{"type":"object","properties":{"b":{"type":"string"}}}', []);
     expect(checkCompatibility('BACKWARD', next, [old])).toEqual([
@@ -34,7 +34,7 @@ describe('messages are those of Confluent Schema Registry', () => {
     ]);
   });
 
-  it('for Protobuf', () => {
+  it("Protobuf incompatibility messages match Confluent's", () => {
     const old = parseSchema('PROTOBUF', 'syntax = "proto3"; message M { string a = 1; }', []);
     const next = parseSchema('PROTOBUF', 'syntax = "proto3"; message M { int32 a = 1; }', []);
     expect(checkCompatibility('BACKWARD', next, [old])).toEqual([
@@ -51,11 +51,11 @@ it('a field whose aliases match two writer fields is incompatible', () => {
   ]);
 });
 
-describe('levels', () => {
+describe('compatibility levels', () => {
   // Each version is compatible with the previous one, but the third cannot read the first.
   const versions = [avro(a), avro(`${a},${b.replace('}', ',"default":0}')}`), avro(`${a},${b}`)];
 
-  it('check the latest version, or all versions when they are transitive', () => {
+  it('compatibility levels check the latest version, or all versions if transitive', () => {
     const [first, second, third] = versions as [
       (typeof versions)[0],
       (typeof versions)[0],
@@ -70,11 +70,11 @@ describe('levels', () => {
     expect(checkCompatibility('NONE', avro(c), versions)).toEqual([]);
   });
 
-  it('accept any first version', () => {
+  it('compatibility levels accept any first version', () => {
     expect(checkCompatibility('FULL_TRANSITIVE', avro(a), [])).toEqual([]);
   });
 
-  it('refuse another type of schema', () => {
+  it('compatibility levels reject a change of schema type', () => {
     const json = parseSchema('JSON', 'true', []);
     expect(checkCompatibility('BACKWARD', json, versions)).toEqual([
       'Incompatible because of different schema type',
@@ -171,19 +171,19 @@ describe('an invalid schema is rejected with the reason', () => {
     );
   });
 
-  it('JSON that is nested too deeply', () => {
+  it('rejects JSON that is nested too deeply', () => {
     const deep = `${'['.repeat(100_000)}${']'.repeat(100_000)}`;
     expect(() => parseSchema('JSON', deep, [])).toThrow('JSON is nested more than 500 levels deep');
   });
 
-  it('except for an invalid default in a stored schema', () => {
+  it('accepts an invalid default in a stored schema', () => {
     const text = record('{"name":"a","type":"int","default":"x"}');
     expect(parseSchema('AVRO', text, [], true).canonicalText).toBe(text);
   });
 });
 
 describe('references', () => {
-  it('of Avro are the names of types', () => {
+  it('Avro references are type names', () => {
     const pet = '{"type":"record","name":"Pet","namespace":"zoo","fields":[]}';
     const owner =
       '{"type":"record","name":"Owner","namespace":"zoo","fields":[{"name":"pet","type":"Pet"}]}';
@@ -206,7 +206,7 @@ describe('references', () => {
       'http://zoo.example/pet.json',
       '{"$id":"http://zoo.example/owner.json","items":{"$ref":"pet.json"}}',
     ],
-  ])('of JSON Schema are URIs: %s in %s', (name, text) => {
+  ])('JSON Schema references are URIs: %s in %s', (name, text) => {
     const owner = (type: string) =>
       parseSchema('JSON', text, [{ name, text: `{"type":"${type}"}` }]);
     expect(incompatibilities(owner('string'), owner('string'))).toEqual([]);
@@ -215,7 +215,7 @@ describe('references', () => {
     ]);
   });
 
-  it('of JSON Schema may be parts with an $id or an anchor', () => {
+  it('JSON Schema references may be subschemas with an $id or an anchor', () => {
     const parts =
       '{"$defs":{"a":{"$id":"a.json","type":"string"},"b":{"$anchor":"b","type":"number"}},';
     const items = (ref: string) => parseSchema('JSON', `${parts}"items":{"$ref":"${ref}"}}`, []);
@@ -224,7 +224,7 @@ describe('references', () => {
     expect(incompatibilities(items('#b'), items('a.json'))).toHaveLength(1);
   });
 
-  it('of Protobuf are imports', () => {
+  it('Protobuf references are imports', () => {
     const text =
       'syntax = "proto3";\npackage zoo;\n\nimport "pet.proto";\n\nmessage Owner {\n  Pet pet = 1;\n}\n';
     const owner = (type: string) =>
@@ -292,7 +292,7 @@ describe('size', () => {
     expect(incompatibilities(alternatives('minLength'), alternatives('maxLength'))).toHaveLength(1);
   });
 
-  it('a chain of types that is too long for the stack is refused', () => {
+  it('rejects a chain of types that would overflow the stack', () => {
     const chain = Array.from(
       { length: 20_000 },
       (_, index) => `message M${index} { M${index + 1} next = 1; }`,

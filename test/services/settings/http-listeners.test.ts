@@ -18,7 +18,7 @@ test.each([
       { host: 'kafka', port: 8083 },
     ],
   ],
-])('parses %j as %j', (text, listeners) => {
+])('parses the HTTP listeners %j as %j', (text, listeners) => {
   expect(parseHttpListeners('KAFKA_REST_LISTENERS', text)).toEqual(listeners);
 });
 
@@ -28,6 +28,6 @@ test.each([
   ['http://0.0.0.0:80820', 'invalid listener http://0.0.0.0:80820'],
   ['"http://0.0.0.0:8082"', 'invalid listener "http://0.0.0.0:8082"'],
   ['http://0.0.0.0:8082,https://0.0.0.0:8083', 'https://0.0.0.0:8083: a service in the broker'],
-])('%s is refused', (text, message) => {
+])('the HTTP listener %s is rejected', (text, message) => {
   expect(() => parseHttpListeners('KAFKA_REST_LISTENERS', text)).toThrow(message);
 });

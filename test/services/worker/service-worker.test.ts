@@ -5,7 +5,7 @@ import type { Worker } from 'node:worker_threads';
 import { Kafka, logLevel } from 'kafkajs';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { startTestBroker } from '../../../src/testing/index.ts';
-import { askOf, tokenOf } from '../../console/api-client.ts';
+import { callApi, tokenOf } from '../../console/api-client.ts';
 import { send, startAllServices } from '../all-services.ts';
 
 const V2_JSON = { 'content-type': 'application/vnd.kafka.json.v2+json' };
@@ -82,10 +82,11 @@ it("keeps the console's token and sessions, and the registry's schemas, across a
   const { broker, urls } = services;
   const token = { 'x-odradek-token': await tokenOf(broker) };
   const login = { user: 'alice', password: 'secret' };
-  const { body } = await askOf<{ session: string }>(broker, 'POST', 'login', token, login);
+  const { body } = await callApi<{ session: string }>(broker, 'POST', 'login', token, login);
   const alice = { authorization: `Basic ${btoa('alice:secret')}` };
   const useBoth = async (subject: string, schema: string): Promise<unknown> => [
-    (await askOf(broker, 'GET', 'topics', { ...token, 'x-odradek-session': body.session })).status,
+    (await callApi(broker, 'GET', 'topics', { ...token, 'x-odradek-session': body.session }))
+      .status,
     (await send(urls.registry, `POST /subjects/${subject}/versions`, alice, { schema })).text,
   ];
   expect(await useBoth('a', '"int"')).toEqual([200, expect.stringContaining('"id":1')]);
@@ -93,7 +94,7 @@ it("keeps the console's token and sessions, and the registry's schemas, across a
   expect(await useBoth('b', '"long"')).toEqual([200, expect.stringContaining('"id":2')]);
 });
 
-it('relays large bodies, early responses and a duplex stream', async () => {
+it('a service worker relays large bodies, early responses and a duplex stream', async () => {
   await using services = await startAllServices();
   const { rest } = services.urls;
   const values = Array.from({ length: 8 }, (_, i) => `${i}é`.repeat(200_000));
@@ -124,7 +125,7 @@ it('relays large bodies, early responses and a duplex stream', async () => {
   expect(JSON.parse(String(await response.toArray()))).toMatchObject({ error_code: 400 });
 });
 
-it('follows the virtual time of a test broker', async () => {
+it('a service worker follows the virtual time of a test broker', async () => {
   await using services = await startAllServices();
   const { admin } = services.urls;
   const now = Date.UTC(2100, 0, 1);
@@ -135,7 +136,7 @@ it('follows the virtual time of a test broker', async () => {
   expect(items).toMatchObject([{ timestamp: now }]);
 });
 
-it('shows the schemas of a snapshot as soon as it is restored', async () => {
+it('a service worker shows the schemas of a snapshot as soon as it is restored', async () => {
   await using broker = await startTestBroker({ schemaRegistry: true });
   const url = broker.schemaRegistryUrl!;
   const register = (subject: string, schema: string) =>

@@ -62,7 +62,7 @@ const JAVA_MODULE: Variables = {
 };
 
 describe('a container without configuration', () => {
-  it('is a standalone node that clients reach through the published port', () => {
+  it('a container is a standalone node that clients reach through the published port', () => {
     const config = configOf({});
     expect(config.isStandalone).toBe(true);
     expect(config.listeners).toMatchObject([{ name: 'PLAINTEXT', host: '0.0.0.0', port: 9092 }]);
@@ -73,13 +73,16 @@ describe('a container without configuration', () => {
   it.each([
     ['/tmp/kraft-combined-logs', '/tmp/kraft-combined-logs'],
     ['/bitnami/kafka', '/bitnami/kafka/data'],
-  ])('keeps its data in a volume mounted at %s, as other Kafka images do', (volume, dataDir) => {
-    const files = { [`${volume}/lost+found`]: '' };
-    expect(configOf({}, files).logDirs).toEqual([dataDir]);
-    expect(configOf({ KAFKA_LOG_DIRS: '/data' }, files).logDirs).toEqual(['/data']);
-  });
+  ])(
+    'a container keeps its data in a volume mounted at %s, as other Kafka images do',
+    (volume, dataDir) => {
+      const files = { [`${volume}/lost+found`]: '' };
+      expect(configOf({}, files).logDirs).toEqual([dataDir]);
+      expect(configOf({ KAFKA_LOG_DIRS: '/data' }, files).logDirs).toEqual(['/data']);
+    },
+  );
 
-  it('stays standalone when a few configs are set', () => {
+  it('a container stays standalone when a few configs are set', () => {
     const config = configOf({ KAFKA_CFG_NUM_PARTITIONS: '3', KAFKA_HEAP_OPTS: '-Xmx1g' });
     expect(config.isStandalone).toBe(true);
     expect(config.int('num.partitions')).toBe(3);
@@ -88,7 +91,7 @@ describe('a container without configuration', () => {
 });
 
 describe('variables', () => {
-  it('provide the whole config of a node that sets its roles', () => {
+  it('container variables provide the whole config of a node that sets its roles', () => {
     const config = configOf(JAVA_MODULE);
     expect(config.nodeId).toBe(1);
     expect(config.controllerListeners).toMatchObject([{ port: 9094 }]);
@@ -96,13 +99,13 @@ describe('variables', () => {
     expect(config.nullableString('odradek.cluster.id')).toBe('4L6g3nShT-eMCtK--X86sw');
   });
 
-  it('may have a trailing comma', () => {
+  it('container variables may have a trailing comma', () => {
     const advertised = `${JAVA_MODULE['KAFKA_ADVERTISED_LISTENERS']},`;
     const config = configOf({ ...JAVA_MODULE, KAFKA_ADVERTISED_LISTENERS: advertised });
     expect(config.advertisedListeners).toHaveLength(2);
   });
 
-  it('of other images and of Kubernetes are ignored, and misspelled ones cause a warning', () => {
+  it('container variables of other images and of Kubernetes are ignored, and misspelled ones cause a warning', () => {
     const config = configOf({
       KAFKA_ENABLE_KRAFT: 'yes',
       KAFKA_CONFLUENT_SUPPORT_METRICS_ENABLE: 'false',
@@ -115,12 +118,12 @@ describe('variables', () => {
     expect(config.unknownKeys).toEqual(['num.partition']);
   });
 
-  it('may give the cluster id in standard Base64', () => {
+  it('container variables may give the cluster id in standard Base64', () => {
     const properties = propertiesOf({ CLUSTER_ID: '4L6g3nShT+eMCtK//X86sw==' });
     expect(properties.get('odradek.cluster.id')).toBe('4L6g3nShT-eMCtK__X86sw');
   });
 
-  it('may disable hostname verification with an empty value', () => {
+  it('container variables may disable hostname verification with an empty value', () => {
     const properties = propertiesOf({
       KAFKA_SSL_ENDPOINT_IDENTIFICATION_ALGORITHM: '',
       KAFKA_NUM_PARTITIONS: '',
@@ -133,13 +136,13 @@ describe('variables', () => {
 describe('the id of a cluster', () => {
   const cluster = { ...JAVA_MODULE, CLUSTER_ID: '' };
 
-  it('defaults to the same value on all nodes', () => {
+  it('the cluster id defaults to the same value on all nodes', () => {
     const ids = ['1', '2'].map((id) => propertiesOf({ ...cluster, KAFKA_NODE_ID: id }));
     expect(ids[0]!.get('odradek.cluster.id')).toHaveLength(22);
     expect(ids[0]!.get('odradek.cluster.id')).toBe(ids[1]!.get('odradek.cluster.id'));
   });
 
-  it('is that of the volume, if it has one', () => {
+  it('the cluster id is taken from the volume, if it has one', () => {
     const files = { '/var/lib/kafka/data/meta.properties': 'cluster.id=other' };
     expect(propertiesOf(JAVA_MODULE, files).get('odradek.cluster.id')).toBe('other');
   });
@@ -148,7 +151,7 @@ describe('the id of a cluster', () => {
 describe('listeners without KAFKA_LISTENERS', () => {
   const { KAFKA_LISTENERS: _, ...without } = JAVA_MODULE;
 
-  it('are derived from the advertised listeners and the controller address', () => {
+  it('default listeners are derived from the advertised listeners and the controller address', () => {
     const config = configOf({ ...without, KAFKA_ADVERTISED_LISTENERS: 'BROKER://kafka:19092' });
     expect(config.listeners).toMatchObject([
       { name: 'BROKER', host: '0.0.0.0', port: 19092 },
@@ -156,14 +159,14 @@ describe('listeners without KAFKA_LISTENERS', () => {
     ]);
   });
 
-  it('cannot be derived if one port is advertised twice', () => {
+  it('default listeners cannot be derived if one port is advertised twice', () => {
     const advertised = 'BROKER://kafka:9092,PLAINTEXT://localhost:9092';
     expect(() => configOf({ ...without, KAFKA_ADVERTISED_LISTENERS: advertised })).toThrow(
       /KAFKA_LISTENERS is required.*9092/,
     );
   });
 
-  it('consist of the controller listener on a controller-only node', () => {
+  it('default listeners consist of the controller listener on a controller-only node', () => {
     const config = configOf({
       KAFKA_PROCESS_ROLES: 'controller',
       KAFKA_NODE_ID: '2',
@@ -178,12 +181,15 @@ describe('an invalid advertised address', () => {
   it.each([
     ['alone', {}],
     ['in a cluster', { ...JAVA_MODULE, KAFKA_LISTENERS: '' }],
-  ])('is reported as an error of advertised.listeners, %s', (_, variables: Variables) => {
-    const advertised = { KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://kafka' };
-    expect(() => configOf({ ...variables, ...advertised })).toThrow(
-      expect.objectContaining({ key: 'advertised.listeners' }),
-    );
-  });
+  ])(
+    'an invalid advertised address is reported as an error of advertised.listeners, %s',
+    (_, variables: Variables) => {
+      const advertised = { KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://kafka' };
+      expect(() => configOf({ ...variables, ...advertised })).toThrow(
+        expect.objectContaining({ key: 'advertised.listeners' }),
+      );
+    },
+  );
 });
 
 describe('a controller without quorum voters', () => {
@@ -191,7 +197,7 @@ describe('a controller without quorum voters', () => {
     ['all of it', JAVA_MODULE],
     ['a part', { KAFKA_LISTENERS: 'PLAINTEXT://:9092,CONTROLLER://localhost:9094' }],
   ])(
-    'is the only voter (config given: %s)',
+    'a controller without quorum voters is the only voter (config given: %s)',
     (_, { KAFKA_CONTROLLER_QUORUM_VOTERS: __, ...variables }: Variables) => {
       expect(configOf(variables).quorumVoters).toEqual([{ id: 1, host: 'localhost', port: 9094 }]);
     },
@@ -201,7 +207,7 @@ describe('a controller without quorum voters', () => {
 describe('mounted files', () => {
   const server = '/mnt/shared/config/server.properties';
 
-  it('are overridden by variables, which are overridden by arguments', () => {
+  it('mounted files are overridden by variables, which are overridden by arguments', () => {
     const files = { [server]: 'num.partitions=2\nmessage.max.bytes=5\nnum.io.threads=1' };
     const settings = new Map([
       ['KAFKA_NUM_PARTITIONS', '4'],
@@ -214,7 +220,7 @@ describe('mounted files', () => {
     expect(config.int('num.io.threads')).toBe(3);
   });
 
-  it('may have any name where there is no server.properties', () => {
+  it('mounted files may have any name where there is no server.properties', () => {
     const files = {
       '/mnt/shared/config/a.properties': 'num.partitions=2',
       '/mnt/shared/config/b.properties': 'num.partitions=3',
@@ -228,7 +234,7 @@ describe('mounted files', () => {
 });
 
 describe('errors', () => {
-  it('can name the variable or the file that has the mistake', () => {
+  it('errors can name the variable or the file that has the mistake', () => {
     const files = { '/mnt/shared/config/server.properties': 'num.partitions=x' };
     const input = { environment: { KAFKA_LOG_DIRS: '' }, settings: new Map<string, string>() };
     const { configFile, overrides } = containerOptions(input, filesOf(files));
@@ -247,7 +253,7 @@ describe('secrets', () => {
   };
   const files = { '/etc/kafka/secrets/store': 'a b\r\n', '/etc/kafka/secrets/key': ' c' };
 
-  it('are read from the files that the variables name', () => {
+  it('secrets are read from the files that the variables name', () => {
     const properties = propertiesOf(variables, files);
     expect(properties.get('ssl.keystore.location')).toBe('/etc/kafka/secrets/broker.jks');
     expect(properties.get('ssl.keystore.password')).toBe('a b');
@@ -255,7 +261,7 @@ describe('secrets', () => {
     expect([...properties.keys()].filter((key) => /filename|credentials/.test(key))).toEqual([]);
   });
 
-  it('are read only if a listener needs them', () => {
+  it('secrets are read only if a listener needs them', () => {
     expect(() => propertiesOf(variables)).toThrow('cannot read /etc/kafka/secrets/store');
     const plain = { KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: 'CLIENTS:PLAINTEXT' };
     expect(() => propertiesOf({ ...variables, ...plain })).not.toThrow();
@@ -263,7 +269,7 @@ describe('secrets', () => {
 });
 
 describe('a file that --print-config has written', () => {
-  it('takes precedence over the variables', () => {
+  it('a file written by --print-config takes precedence over the variables', () => {
     const files = { '/etc/kafka/kafka.properties': 'num.partitions=2' };
     const others = { configFile: '/etc/kafka/kafka.properties' };
     expect(configOf({ KAFKA_NUM_PARTITIONS: '3' }, files, others).int('num.partitions')).toBe(2);
@@ -277,7 +283,7 @@ describe('variables are unescaped as values in a properties file', () => {
     'RULE:^CN=(\\\\w+)$/$1/',
     '  \\u00e9\\t\\\\',
     'ends with a backslash\\',
-  ])('%j', (text) => {
+  ])('the variable value %j is unescaped as in a properties file', (text) => {
     const properties = propertiesOf({ KAFKA_SASL_JAAS_CONFIG: text });
     expect(properties.get('sasl.jaas.config')).toBe(parseProperties(`key=${text}`).get('key'));
   });

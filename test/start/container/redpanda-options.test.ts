@@ -12,7 +12,7 @@ function read(text: string, files: Record<string, string> = {}) {
 }
 
 describe('rpk redpanda start', () => {
-  it('defaults to a standalone node, with its HTTP services on the usual ports', () => {
+  it('rpk redpanda start defaults to a standalone node, with its HTTP services on the usual ports', () => {
     const { config, registries, restProxies } = read(
       '--mode dev-container --smp=1 --memory 1G --overprovisioned',
     );
@@ -24,7 +24,7 @@ describe('rpk redpanda start', () => {
     expect(restProxies).toMatchObject([{ host: '0.0.0.0', port: 8082 }]);
   });
 
-  it('takes addresses as flags, also with flag and value in one argument', () => {
+  it('rpk redpanda start takes addresses as flags, also with flag and value in one argument', () => {
     const flags = [
       '--kafka-addr PLAINTEXT://0.0.0.0:29092,OUTSIDE://0.0.0.0:9092',
       '--advertise-kafka-addr',
@@ -39,12 +39,12 @@ describe('rpk redpanda start', () => {
     ]);
   });
 
-  it('takes addresses without names', () => {
+  it('rpk redpanda start takes addresses without names', () => {
     const { config } = read('--kafka-addr 0.0.0.0:9092 --advertise-kafka-addr redpanda:9092');
     expect(config.advertisedListeners).toMatchObject([{ name: 'PLAINTEXT', host: 'redpanda' }]);
   });
 
-  it('takes addresses from redpanda.yaml', () => {
+  it('rpk redpanda start takes addresses from redpanda.yaml', () => {
     const file = `
 redpanda:
   admin: { address: 0.0.0.0, port: 9645 }
@@ -76,7 +76,7 @@ schema_registry:
     ['', 'redpanda: { kafka_api: [{ authentication_method: sasl }] }', 'authentication_method is'],
     ['', 'redpanda: { kafka_api_tls: [{ enabled: true }] }', 'kafka_api_tls is not supported'],
     ['', 'redpanda: [', `${CONFIG}: `],
-  ])('refuses %s %s', (words, file, message) => {
+  ])('rpk redpanda start rejects %s %s', (words, file, message) => {
     expect(() => read(words, { [CONFIG]: file })).toThrow(message);
   });
 });

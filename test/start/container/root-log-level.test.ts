@@ -6,7 +6,7 @@ it.each([
   [' off\r', 'silent'],
   ['', undefined],
   [undefined, undefined],
-])('accepts %j without a warning', (text, level) => {
+])('accepts the root log level %j without a warning', (text, level) => {
   const warn = vi.fn();
   expect(rootLogLevel(text, warn)).toBe(level);
   expect(warn).not.toHaveBeenCalled();

@@ -4,7 +4,7 @@ import { int64At, int64Bytes } from '../../../src/streams/core/byte-string.ts';
 import { BufferedTable } from '../../../src/streams/core/stores/buffered-table.ts';
 import { scan } from '../../../src/streams/core/stores/engine.ts';
 import { MemoryEngine } from '../../../src/streams/core/stores/memory-engine.ts';
-import { keyBefore, terminated } from '../../../src/streams/core/stores/ordered-key.ts';
+import { recordKeyOf, terminatedKey } from '../../../src/streams/core/stores/ordered-key.ts';
 import {
   decodeOffsetMetadata,
   encodeOffsetMetadata,
@@ -14,7 +14,7 @@ const randomKey = (prng: Prng): string =>
   Array.from({ length: prng.below(7) }, () => '\0\x01a\xff'[prng.below(4)]).join('');
 
 describe('a table with uncommitted writes', () => {
-  it.each([1, 2, 3])('reads like a sorted map, seed %i', (seed) => {
+  it.each([1, 2, 3])('a table with uncommitted writes reads like a sorted map, seed %i', (seed) => {
     const prng = new Prng(seed);
     const storage = new MemoryEngine().open('0_0');
     const table = new BufferedTable(storage.table('t'), { bytes: 0 });
@@ -45,25 +45,25 @@ describe('a table with uncommitted writes', () => {
 });
 
 describe('byte layouts', () => {
-  it('keep the order of keys that are followed by a time', () => {
+  it('the key encoding preserves the order of keys that are followed by a timestamp', () => {
     const prng = new Prng(4);
     for (let round = 0; round < 2000; round++) {
       const [a, b] = [randomKey(prng), randomKey(prng)];
-      const local = (key: string): string => terminated(key) + int64Bytes(prng.uint32() * 1000);
+      const local = (key: string): string => terminatedKey(key) + int64Bytes(prng.uint32() * 1000);
       if (a !== b) expect(local(a) < local(b)).toBe(a < b);
-      expect(keyBefore(local(a), 8)).toBe(a);
+      expect(recordKeyOf(local(a), 8)).toBe(a);
     }
   });
 
   it.each([0, 1, -1, 2 ** 31, -(2 ** 32) - 5, Number.MAX_SAFE_INTEGER])(
-    'write %d as Java does',
+    'encodes the int64 %d as Java does',
     (value) => {
       expect(Buffer.from(int64Bytes(value), 'latin1').readBigInt64BE()).toBe(BigInt(value));
       expect(int64At(int64Bytes(value), 0)).toBe(value);
     },
   );
 
-  it('read the metadata of an offset, and ignore that of other clients', () => {
+  it('decodes offset commit metadata, and ignores the metadata of other clients', () => {
     const metadata = { partitionTimeMs: 1_700_000_000_000, timeByName: new Map([['counts', 5]]) };
     expect(decodeOffsetMetadata(encodeOffsetMetadata(metadata))).toEqual(metadata);
     for (const text of ['', 'reset by a tool', 'AgA='])

@@ -132,7 +132,7 @@ export async function produce(client, topic, records) {
       timestampMs,
       partition: null,
     });
-    if (producer.isFull) await producer.waitForRoom();
+    if (producer.isFull) await producer.waitForBufferSpace();
   }
   await producer.flush();
   await producer.close();

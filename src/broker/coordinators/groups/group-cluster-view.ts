@@ -16,7 +16,7 @@ import type { Access } from '../../security/authorization/access.ts';
 type Bound = NonNullable<ReturnType<typeof exceededBound>>;
 type TopicImage = ReturnType<MetadataImageView['topicsById']['get']>;
 
-export class GroupCluster implements ClusterView {
+export class GroupClusterView implements ClusterView {
   private readonly node: NodeView;
   private readonly access: Access;
   private readonly hashById: Map<Uuid, bigint>;

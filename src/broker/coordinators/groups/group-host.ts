@@ -3,7 +3,7 @@
  * is created when the first client looks up its coordinator.
  */
 
-import type { Standstill } from '../../../base/data-age.ts';
+import type { SnapshotPeriod } from '../../../base/data-age.ts';
 import { GROUP_METADATA_TOPIC_NAME } from '../../../base/internal-topics.ts';
 import type { Prng } from '../../../base/prng.ts';
 import type { CompressionType } from '../../../protocol/compression/compression.ts';
@@ -19,11 +19,11 @@ import type {
 } from '../../core/group/group-command.ts';
 import type { GroupRecord } from '../../core/group/group-hard.ts';
 import type { GroupConfig, GroupContinuation } from '../../core/group/group-state.ts';
-import type { GroupStanding } from '../../core/group/group-status.ts';
+import type { GroupStatus } from '../../core/group/group-status.ts';
 import type { MetadataDeltaView } from '../../core/metadata/delta.ts';
 import type { MetadataImageView } from '../../core/metadata/image.ts';
 import type { NodeView } from '../../node/node-view.ts';
-import type { Answers } from '../../node/response-queue.ts';
+import type { ResponseQueue } from '../../node/response-queue.ts';
 import type { NotePlace } from '../../node/ticket-place.ts';
 import type { Partition } from '../../replication/partition.ts';
 import type { PartitionTable } from '../../replication/partition-table.ts';
@@ -32,7 +32,7 @@ import type { Coordinator } from '../shards/coordinator.ts';
 import { InternalTopic } from '../shards/internal-topic.ts';
 import type { TransactionMarker } from '../shards/shard-host.ts';
 import { ShardTable } from '../shards/shard-table.ts';
-import { GroupCluster } from './group-cluster-view.ts';
+import { GroupClusterView } from './group-cluster-view.ts';
 import { GroupCore, groupErrorResponse } from './group-shard.ts';
 
 type GroupShards = ShardTable<GroupCommand, GroupRecord, GroupContinuation, GroupCore>;
@@ -41,20 +41,20 @@ export class GroupHost implements Coordinator {
   readonly topic: InternalTopic;
   private readonly node: NodeView;
   private readonly partitions: PartitionTable;
-  private readonly answers: Answers;
+  private readonly answers: ResponseQueue;
   private readonly prng: Prng;
-  private readonly cluster: GroupCluster;
+  private readonly cluster: GroupClusterView;
   private readonly shards: GroupShards;
   /** The group settings, cached from the broker config. Null if they must be read again. */
   private config: GroupConfig | null;
-  private standstills: readonly Standstill[];
+  private standstills: readonly SnapshotPeriod[];
 
   constructor(
     node: NodeView,
     access: Access,
     partitions: PartitionTable,
     channel: ControllerChannel,
-    answers: Answers,
+    answers: ResponseQueue,
     prng: Prng,
   ) {
     this.topic = new InternalTopic(node, channel, answers, GROUP_METADATA_TOPIC_NAME);
@@ -62,7 +62,7 @@ export class GroupHost implements Coordinator {
     this.partitions = partitions;
     this.answers = answers;
     this.prng = prng;
-    this.cluster = new GroupCluster(node, access);
+    this.cluster = new GroupClusterView(node, access);
     this.shards = this.newShards();
     this.config = null;
     this.standstills = [];
@@ -145,7 +145,7 @@ export class GroupHost implements Coordinator {
    * Sets the time intervals that the broker's data spent in a test snapshot. They are subtracted from the age of
    * committed offsets, so that offsets do not expire while they are in a snapshot.
    */
-  standStill(standstills: readonly Standstill[]): void {
+  standStill(standstills: readonly SnapshotPeriod[]): void {
     this.standstills = standstills;
     this.config = null;
   }
@@ -172,10 +172,10 @@ export class GroupHost implements Coordinator {
    * Returns a group's current state for diagnostics. Returns undefined if the group does not exist, or if this broker
    * has no loaded coordinator shard for it.
    */
-  standingOf(groupId: string, nowMs: number, wallMs: number): GroupStanding | undefined {
+  statusOf(groupId: string, nowMs: number, wallMs: number): GroupStatus | undefined {
     if (this.topic.partitionCount === 0) return undefined;
     const shard = this.shards.find(this.topic.partitionFor(groupId));
-    return shard?.activeCore?.standing(groupId, nowMs, wallMs);
+    return shard?.activeCore?.status(groupId, nowMs, wallMs);
   }
 
   notePlaces(note: NotePlace): void {

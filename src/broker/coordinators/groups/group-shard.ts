@@ -16,9 +16,9 @@ import {
   decide,
   newGroupSoft,
   nextDeadlineMs,
-  refused,
+  onTimerWriteFailed,
+  onWriteFailed,
   revertSoftState,
-  timerRefused,
 } from '../../core/group/group-coordinator.ts';
 import {
   type GroupHard,
@@ -34,7 +34,7 @@ import type {
   GroupOutbox,
   GroupSoft,
 } from '../../core/group/group-state.ts';
-import { type GroupStanding, groupIdsOf, groupStanding } from '../../core/group/group-status.ts';
+import { type GroupStatus, groupIdsOf, groupStatus } from '../../core/group/group-status.ts';
 import type { ShareRequest } from '../../core/group/share/share-command.ts';
 import { describedShareError } from '../../core/group/share/share-describe.ts';
 import { shareHeartbeatError } from '../../core/group/share/share-heartbeat.ts';
@@ -82,7 +82,7 @@ export class GroupCore implements ShardCore<GroupCommand, GroupRecord, GroupCont
     wallMs: number,
     out: GroupOutbox,
   ): void {
-    refused(this.hard, this.soft, continuation, errorCode, nowMs, wallMs, out);
+    onWriteFailed(this.hard, this.soft, continuation, errorCode, nowMs, wallMs, out);
   }
 
   countGroups(counts: GroupCounts): void {
@@ -93,12 +93,12 @@ export class GroupCore implements ShardCore<GroupCommand, GroupRecord, GroupCont
     return groupIdsOf({ hard: this.hard, soft: this.soft });
   }
 
-  standing(groupId: string, nowMs: number, wallMs: number): GroupStanding | undefined {
-    return groupStanding({ hard: this.hard, soft: this.soft, nowMs, wallMs }, groupId);
+  status(groupId: string, nowMs: number, wallMs: number): GroupStatus | undefined {
+    return groupStatus({ hard: this.hard, soft: this.soft, nowMs, wallMs }, groupId);
   }
 
   timerRefused(errorCode: ErrorCode, nowMs: number): void {
-    timerRefused(this.hard, this.soft, errorCode, nowMs);
+    onTimerWriteFailed(this.hard, this.soft, errorCode, nowMs);
   }
 
   revertSoftState(records: readonly GroupRecord[], nowMs: number): boolean {

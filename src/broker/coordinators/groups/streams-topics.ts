@@ -25,7 +25,7 @@ export class StreamsTopics {
 
   /**
    * Returns the topics to create now, and marks them as in flight. Topics that are already in flight or have failed
-   * recently are left out. The caller must pass the CreateTopics result to `onAnswered`.
+   * recently are left out. The caller must pass the CreateTopics result to `onCreateTopicsResponse`.
    */
   take<Topic extends { readonly name: string }>(topics: readonly Topic[]): readonly Topic[] {
     const taken = topics.filter(
@@ -36,7 +36,7 @@ export class StreamsTopics {
   }
 
   /** Records the result of CreateTopics. `response` is null if the controller did not respond. */
-  onAnswered(
+  onCreateTopicsResponse(
     names: readonly string[],
     response: CreateTopicsResponse | null,
     retryDelayMs: number,

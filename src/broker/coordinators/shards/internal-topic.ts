@@ -14,11 +14,11 @@ import type { ControllerChannel } from '../../controller/controller-channel.ts';
 import { hasUsableDirectory } from '../../core/controller/brokers/directories.ts';
 import {
   autoTopic,
-  isMoving,
+  hasReassignment,
   missingReplicas,
 } from '../../core/controller/topics/auto-topic-creation.ts';
 import type { NodeView } from '../../node/node-view.ts';
-import { type Answers, NO_TICKET } from '../../node/response-queue.ts';
+import { NO_TICKET, type ResponseQueue } from '../../node/response-queue.ts';
 import type { NotePlace } from '../../node/ticket-place.ts';
 import { coordinatorPartition } from './coordinator-partition.ts';
 
@@ -32,7 +32,7 @@ export class InternalTopic {
   readonly name: string;
   private readonly node: NodeView;
   private readonly channel: ControllerChannel;
-  private readonly answers: Answers;
+  private readonly answers: ResponseQueue;
   private waiters: Waiter[];
   private nextCreateAtMs: number;
   /** Whether this broker is responsible for adding missing replicas. It stays true until none is missing. */
@@ -41,7 +41,7 @@ export class InternalTopic {
   private growAtMs: number;
   private liveBrokerCount: number;
 
-  constructor(node: NodeView, channel: ControllerChannel, answers: Answers, name: string) {
+  constructor(node: NodeView, channel: ControllerChannel, answers: ResponseQueue, name: string) {
     this.name = name;
     this.node = node;
     this.channel = channel;
@@ -134,7 +134,7 @@ export class InternalTopic {
     const { config, image } = this.node;
     const topic = image.topicsByName.get(this.name);
     this.growAtMs = nowMs + CREATE_RETRY_MS;
-    if (topic === undefined ? this.waiters.length > 0 : isMoving(topic)) return;
+    if (topic === undefined ? this.waiters.length > 0 : hasReassignment(topic)) return;
     // The topic does not exist, so stop adding replicas. The broker that creates it later will add them.
     if (topic === undefined) this.isGrowing = false;
     const missing = topic && missingReplicas(topic, config, this.liveBrokerIds());
@@ -157,7 +157,7 @@ export class InternalTopic {
   private isWhole(): boolean {
     const { config, image } = this.node;
     const topic = image.topicsByName.get(this.name);
-    if (topic === undefined || isMoving(topic)) return false;
+    if (topic === undefined || hasReassignment(topic)) return false;
     return missingReplicas(topic, config, [...image.brokers.keys()]) === null;
   }
 

@@ -13,7 +13,7 @@ import type { ShareFetchPlan } from './share-fetch-plan.ts';
 
 const NO_FETCHES: readonly ShareFetchPlan[] = [];
 
-export class WaitingShareFetches {
+export class ShareFetchPurgatory {
   private readonly deadlineByFetch: Map<ShareFetchPlan, Deadline<ShareFetchPlan>> = new Map();
   private readonly byPartition: Map<Partition, Set<ShareFetchPlan>> = new Map();
   /**

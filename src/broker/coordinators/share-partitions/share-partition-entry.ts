@@ -6,7 +6,7 @@ import { type Deadline, newDeadline } from '../../../base/collections/deadline-h
 import type { Uuid } from '../../../base/uuid.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import {
-  doneCount,
+  deliveryCompleteCountOf,
   newSharePartition,
   nextLockEndMs,
   type SharePartitionState,
@@ -91,7 +91,7 @@ export class SharePartitionEntry {
     }
     this.stateEpoch = result.stateEpoch;
     const startOffset =
-      result.startOffset < 0 ? beginningOf(log, begins, wallMs) : result.startOffset;
+      result.startOffset < 0 ? initialStartOffset(log, begins, wallMs) : result.startOffset;
     this.state = newSharePartition(startOffset, result.stateBatches);
   }
 
@@ -108,7 +108,7 @@ export class SharePartitionEntry {
       stateEpoch: this.stateEpoch,
       leaderEpoch: this.leaderEpoch,
       startOffset,
-      deliveryCompleteCount: doneCount(this.state!),
+      deliveryCompleteCount: deliveryCompleteCountOf(this.state!),
       stateBatches,
     };
   }
@@ -119,7 +119,11 @@ export class SharePartitionEntry {
   }
 }
 
-function beginningOf(log: Log, begins: ShareGroupSettings['begins'], wallMs: number): number {
+function initialStartOffset(
+  log: Log,
+  begins: ShareGroupSettings['begins'],
+  wallMs: number,
+): number {
   if (begins === 'earliest') return log.logStartOffset;
   if (begins === 'latest') return log.highWatermark;
   const found = log.findOffsetByTimestamp(wallMs - begins.ageMs);

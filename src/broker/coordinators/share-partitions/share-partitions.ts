@@ -17,14 +17,14 @@ import type { ShareStateResult } from '../../core/share-state/share-state-coordi
 import type { StateBatch } from '../../core/share-state/state-batches.ts';
 import type { TicketOpener } from '../../node/internal-tickets.ts';
 import type { NodeView } from '../../node/node-view.ts';
-import { type Answers, NO_TICKET } from '../../node/response-queue.ts';
+import { NO_TICKET, type ResponseQueue } from '../../node/response-queue.ts';
 import type { NotePlace } from '../../node/ticket-place.ts';
 import type { Partition } from '../../replication/partition.ts';
 import type { Coordinator } from '../shards/coordinator.ts';
 import type { ShareStateClient } from '../share-state/share-state-client.ts';
 import { type ShareGroupSettings, shareGroupSettings } from './share-config.ts';
 import type { AcknowledgeOutcome } from './share-fetch-plan.ts';
-import { WaitingShareFetches } from './share-fetch-purgatory.ts';
+import { ShareFetchPurgatory } from './share-fetch-purgatory.ts';
 import { errorOf, SharePartitionEntry } from './share-partition-entry.ts';
 
 export type SharePartitionFollowUp =
@@ -46,11 +46,11 @@ const DONE: AcknowledgeOutcome = { errorCode: ErrorCode.NONE, errorMessage: null
 
 export class SharePartitions implements Coordinator {
   readonly sessions: ShareSessions;
-  readonly waiting: WaitingShareFetches;
+  readonly waiting: ShareFetchPurgatory;
   private readonly node: NodeView;
   private readonly shareState: ShareStateClient;
   private readonly tickets: TicketOpener<SharePartitionFollowUp>;
-  private readonly answers: Answers;
+  private readonly answers: ResponseQueue;
   private readonly byKey: Map<string, SharePartitionEntry>;
   private readonly locks: DeadlineHeap<SharePartitionEntry>;
   /** The settings of each group, cached until the metadata changes. */
@@ -60,10 +60,10 @@ export class SharePartitions implements Coordinator {
     node: NodeView,
     shareState: ShareStateClient,
     tickets: TicketOpener<SharePartitionFollowUp>,
-    answers: Answers,
+    answers: ResponseQueue,
   ) {
     this.sessions = new ShareSessions();
-    this.waiting = new WaitingShareFetches();
+    this.waiting = new ShareFetchPurgatory();
     this.node = node;
     this.shareState = shareState;
     this.tickets = tickets;
@@ -106,7 +106,7 @@ export class SharePartitions implements Coordinator {
     const entry = new SharePartitionEntry(groupId, partition);
     this.byKey.set(key, entry);
     const ticket = this.tickets.open(NO_TICKET, { kind: 'sharePartitionRead', entry });
-    this.shareState.ask(ticket, entry.readCall);
+    this.shareState.submit(ticket, entry.readCall);
     return entry;
   }
 
@@ -260,7 +260,7 @@ export class SharePartitions implements Coordinator {
   ): void {
     entry.writesInFlight++;
     const followUp = { kind: 'sharePartitionWritten', entry, transitionId, ticket } as const;
-    this.shareState.ask(this.tickets.open(ticket, followUp), entry.writeCall(stateBatches));
+    this.shareState.submit(this.tickets.open(ticket, followUp), entry.writeCall(stateBatches));
   }
 
   private forgetWhenLeft(entry: SharePartitionEntry): void {

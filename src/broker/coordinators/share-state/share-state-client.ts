@@ -14,7 +14,7 @@ import { shareKey } from '../../core/share-state/share-state-hard.ts';
 import type { TicketOpener } from '../../node/internal-tickets.ts';
 import { findPeer } from '../../node/metadata-view.ts';
 import type { NodeView } from '../../node/node-view.ts';
-import type { Answers } from '../../node/response-queue.ts';
+import type { ResponseQueue } from '../../node/response-queue.ts';
 import type { NotePlace } from '../../node/ticket-place.ts';
 import type { PeerOutcome, PeerSender } from '../../peers/peers.ts';
 import type { ShareStateHost } from './share-state-host.ts';
@@ -61,7 +61,7 @@ export class ShareStateClient {
   private readonly host: ShareStateHost;
   private readonly peers: PeerSender<ShareStateTag>;
   private readonly tickets: TicketOpener<ShareStateClientFollowUp>;
-  private readonly answers: Answers;
+  private readonly answers: ResponseQueue;
   private readonly retries: DeadlineHeap<PendingShareStateCall>;
 
   constructor(
@@ -69,7 +69,7 @@ export class ShareStateClient {
     host: ShareStateHost,
     peers: PeerSender<ShareStateTag>,
     tickets: TicketOpener<ShareStateClientFollowUp>,
-    answers: Answers,
+    answers: ResponseQueue,
   ) {
     this.node = node;
     this.host = host;
@@ -83,7 +83,7 @@ export class ShareStateClient {
    * Sends a request. The ticket gets one `ShareStateResult`, with COORDINATOR_NOT_AVAILABLE if no coordinator was
    * reachable.
    */
-  ask(ticket: number, call: ShareStateCall): void {
+  submit(ticket: number, call: ShareStateCall): void {
     const retryEndMs = this.node.nowMs + this.retryMsFor(call);
     this.send({ ticket, call, attempts: 0, retryEndMs });
   }
@@ -109,10 +109,10 @@ export class ShareStateClient {
     const { results } = outcome.response as { results: { partitions: ShareStateResult[] }[] };
     const result = results[0]?.partitions[0];
     if (result === undefined) this.fail(asked);
-    else this.onAnswer(asked, result);
+    else this.onResponse(asked, result);
   }
 
-  onAnswer(asked: PendingShareStateCall, result: ShareStateResult): void {
+  onResponse(asked: PendingShareStateCall, result: ShareStateResult): void {
     switch (result.errorCode) {
       case ErrorCode.NOT_COORDINATOR:
       case ErrorCode.COORDINATOR_LOAD_IN_PROGRESS:

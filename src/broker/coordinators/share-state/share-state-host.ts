@@ -15,7 +15,7 @@ import type {
 } from '../../core/share-state/share-state-coordinator.ts';
 import { type ShareStateRecord, shareKey } from '../../core/share-state/share-state-hard.ts';
 import type { NodeView } from '../../node/node-view.ts';
-import type { Answers } from '../../node/response-queue.ts';
+import type { ResponseQueue } from '../../node/response-queue.ts';
 import type { NotePlace } from '../../node/ticket-place.ts';
 import type { Partition } from '../../replication/partition.ts';
 import type { PartitionTable } from '../../replication/partition-table.ts';
@@ -29,7 +29,7 @@ type ShareStateShards = ShardTable<ShareStateCommand, ShareStateRecord, never, S
 export class ShareStateHost implements Coordinator {
   readonly topic: InternalTopic;
   private readonly node: NodeView;
-  private readonly answers: Answers;
+  private readonly answers: ResponseQueue;
   private readonly shards: ShareStateShards;
   /** When the logs are next pruned. `Infinity` while this broker has no shard. */
   private nextPruneAtMs: number;
@@ -38,7 +38,7 @@ export class ShareStateHost implements Coordinator {
     node: NodeView,
     partitions: PartitionTable,
     channel: ControllerChannel,
-    answers: Answers,
+    answers: ResponseQueue,
   ) {
     this.node = node;
     this.answers = answers;

@@ -92,7 +92,7 @@ export class ShareStateCore implements ShardCore<ShareStateCommand, ShareStateRe
   }
 }
 
-const WHAT = {
+const OPERATION_NAMES = {
   initialize: 'initialize share group state',
   read: 'read share group state',
   write: 'write share group state',
@@ -102,13 +102,13 @@ const WHAT = {
 
 /** Builds the error result for a request that no shard could handle. */
 export function unavailable(
-  kind: keyof typeof WHAT,
+  kind: keyof typeof OPERATION_NAMES,
   partition: number,
   errorCode: ErrorCode,
 ): ShareStateResult {
   return shareStateError(
     partition,
     errorCode,
-    `Unable to ${WHAT[kind]}: ${errorMessageOf(errorCode)}`,
+    `Unable to ${OPERATION_NAMES[kind]}: ${errorMessageOf(errorCode)}`,
   );
 }

@@ -44,12 +44,16 @@ export interface MarkerPorts {
   warn(message: string): void;
 }
 
-type Order = { readonly send: StartedMarkers; readonly topic: string; readonly partition: number };
+type PendingMarker = {
+  readonly send: StartedMarkers;
+  readonly topic: string;
+  readonly partition: number;
+};
 
 type Destination = {
-  readonly queued: Order[];
+  readonly queued: PendingMarker[];
   /** The markers of the request in flight, or null if there is none. */
-  inFlight: readonly Order[] | null;
+  inFlight: readonly PendingMarker[] | null;
 };
 
 export class MarkerSender {
@@ -104,7 +108,7 @@ export class MarkerSender {
     destination.inFlight = null;
     const errors = errorsOf(response);
     for (const { send, topic, partition } of inFlight) {
-      const errorCode = errors.get(answerKey(send.producerId, topic, partition));
+      const errorCode = errors.get(resultKey(send.producerId, topic, partition));
       this.onOutcome(send, topic, partition, errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR);
     }
     this.flush(brokerId, destination);
@@ -166,8 +170,8 @@ export class MarkerSender {
     }
   }
 
-  private requestOf(orders: readonly Order[]): WriteTxnMarkersRequest {
-    const bySend = new Map<StartedMarkers, Order[]>();
+  private requestOf(orders: readonly PendingMarker[]): WriteTxnMarkersRequest {
+    const bySend = new Map<StartedMarkers, PendingMarker[]>();
     for (const order of orders) {
       const same = bySend.get(order.send);
       if (same === undefined) bySend.set(order.send, [order]);
@@ -190,7 +194,9 @@ export class MarkerSender {
   }
 }
 
-function topicsOf(orders: readonly Order[]): { name: string; partitionIndexes: number[] }[] {
+function topicsOf(
+  orders: readonly PendingMarker[],
+): { name: string; partitionIndexes: number[] }[] {
   const indexesByTopic = new Map<string, number[]>();
   for (const { topic, partition } of orders) {
     const indexes = indexesByTopic.get(topic);
@@ -200,7 +206,7 @@ function topicsOf(orders: readonly Order[]): { name: string; partitionIndexes: n
   return [...indexesByTopic].map(([name, partitionIndexes]) => ({ name, partitionIndexes }));
 }
 
-function answerKey(producerId: number, topic: string, partition: number): string {
+function resultKey(producerId: number, topic: string, partition: number): string {
   return `${producerId} ${topic}:${partition}`;
 }
 
@@ -213,7 +219,7 @@ function errorsOf(response: WriteTxnMarkersResponse | null): ReadonlyMap<string,
   for (const { producerId, topics } of response?.markers ?? []) {
     for (const { name, partitions } of topics) {
       for (const { partitionIndex, errorCode } of partitions) {
-        errors.set(answerKey(producerId, name, partitionIndex), errorCode);
+        errors.set(resultKey(producerId, name, partitionIndex), errorCode);
       }
     }
   }

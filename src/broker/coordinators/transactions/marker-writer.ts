@@ -16,7 +16,7 @@ import type { WriteTxnMarkersResponse } from '../../../protocol/generated/write-
 import { buildEndTxnMarkerBatch } from '../../../protocol/records/control-record.ts';
 import type { WriteMarkers } from '../../core/transaction/transaction-command.ts';
 import type { NodeView } from '../../node/node-view.ts';
-import type { Answers } from '../../node/response-queue.ts';
+import type { ResponseQueue } from '../../node/response-queue.ts';
 import type { NotePlace } from '../../node/ticket-place.ts';
 import type { Partition } from '../../replication/partition.ts';
 import type { PartitionTable } from '../../replication/partition-table.ts';
@@ -30,7 +30,7 @@ import type { TransactionMarker } from '../shards/shard-host.ts';
  */
 export type StartedMarkers = WriteMarkers & { readonly firstEpoch: number };
 
-export type PartitionAnswer = { readonly partitionIndex: number; errorCode: number };
+export type PartitionMarkerResult = { readonly partitionIndex: number; errorCode: number };
 
 export type PendingWriteTxnMarkers = {
   readonly ticket: number;
@@ -45,7 +45,7 @@ export type MarkerOwner =
   | {
       readonly kind: 'request';
       readonly pending: PendingWriteTxnMarkers;
-      readonly answers: PartitionAnswer[];
+      readonly answers: PartitionMarkerResult[];
     }
   /** The transaction coordinator of this broker. */
   | { readonly kind: 'transaction'; readonly send: StartedMarkers };
@@ -76,7 +76,7 @@ type Written = {
   /** The replication timeout. After it the outcome is reported as unknown, and the coordinator retries. */
   readonly deadlineMs: number;
   readonly job: Job;
-  readonly answer: PartitionAnswer | null;
+  readonly answer: PartitionMarkerResult | null;
 };
 
 const MARKERS_PER_TICK = 1000;
@@ -87,7 +87,7 @@ export class MarkerWriter {
   private readonly node: NodeView;
   private readonly partitions: PartitionTable;
   private readonly groups: Pick<GroupHost, 'appendMarker'>;
-  private readonly answers: Answers;
+  private readonly answers: ResponseQueue;
   private readonly results: MarkerResult[];
   private readonly jobs: RingQueue<Job>;
   private written: Written[];
@@ -97,7 +97,7 @@ export class MarkerWriter {
     node: NodeView,
     partitions: PartitionTable,
     groups: Pick<GroupHost, 'appendMarker'>,
-    answers: Answers,
+    answers: ResponseQueue,
   ) {
     this.node = node;
     this.partitions = partitions;
@@ -193,7 +193,7 @@ export class MarkerWriter {
 
   private writeOne(job: Job, partitionIndex: number): void {
     const { owner, topic, marker } = job;
-    let answer: PartitionAnswer | null = null;
+    let answer: PartitionMarkerResult | null = null;
     if (owner.kind === 'request') {
       answer = { partitionIndex, errorCode: ErrorCode.NONE };
       owner.answers.push(answer);
@@ -244,7 +244,7 @@ export class MarkerWriter {
   private report(
     job: Job,
     partitionIndex: number,
-    answer: PartitionAnswer | null,
+    answer: PartitionMarkerResult | null,
     errorCode: ErrorCode,
   ): void {
     const { owner, topic } = job;

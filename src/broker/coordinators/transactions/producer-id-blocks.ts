@@ -14,7 +14,7 @@ import {
 } from '../../core/controller/producer-ids.ts';
 import type { TicketOpener } from '../../node/internal-tickets.ts';
 import type { NodeView } from '../../node/node-view.ts';
-import { type Answers, NO_TICKET } from '../../node/response-queue.ts';
+import { NO_TICKET, type ResponseQueue } from '../../node/response-queue.ts';
 import type { NotePlace } from '../../node/ticket-place.ts';
 
 /** Routes the controller's response to `onBlock`. */
@@ -31,7 +31,7 @@ export class ProducerIdBlocks {
   private readonly node: NodeView;
   private readonly channel: ControllerChannel;
   private readonly tickets: TicketOpener<ProducerIdFollowUp>;
-  private readonly answers: Answers;
+  private readonly answers: ResponseQueue;
   private nextId = 0;
   private endId = 0;
   /** The range of the next block, if it has already been fetched. */
@@ -44,7 +44,7 @@ export class ProducerIdBlocks {
     node: NodeView,
     channel: ControllerChannel,
     tickets: TicketOpener<ProducerIdFollowUp>,
-    answers: Answers,
+    answers: ResponseQueue,
   ) {
     this.node = node;
     this.channel = channel;
@@ -53,7 +53,7 @@ export class ProducerIdBlocks {
   }
 
   /** Responds to the ticket with a new producer id, immediately or when the next block arrives. */
-  answer(ticket: number): void {
+  respondWithNewId(ticket: number): void {
     if (this.nextId === this.endId) this.startFollowing();
     if (this.nextId === this.endId) this.waiting.push(ticket);
     else this.answers.put(ticket, newProducer(this.nextId++));
@@ -73,7 +73,7 @@ export class ProducerIdBlocks {
       // Fail the waiting requests with a retriable error: this broker may be registered by the time the clients retry.
       const errorCode = ErrorCode.COORDINATOR_LOAD_IN_PROGRESS;
       for (let ticket = this.waiting.shift(); ticket !== undefined; ticket = this.waiting.shift()) {
-        this.answers.put(ticket, refusedProducer(errorCode));
+        this.answers.put(ticket, producerIdErrorResponse(errorCode));
       }
       return;
     }
@@ -81,7 +81,7 @@ export class ProducerIdBlocks {
     this.followingEnd = reply.producerIdStart + reply.producerIdLen;
     // The loop is bounded by the current count, because a request that finds the block exhausted is queued again.
     for (let count = this.waiting.size; count > 0; count--) {
-      this.answer(this.waiting.shift()!);
+      this.respondWithNewId(this.waiting.shift()!);
     }
   }
 
@@ -113,6 +113,6 @@ function newProducer(producerId: number): InitProducerIdResponse {
   };
 }
 
-export function refusedProducer(errorCode: number): InitProducerIdResponse {
+export function producerIdErrorResponse(errorCode: number): InitProducerIdResponse {
   return { ...newProducer(-1), errorCode, producerEpoch: -1 };
 }

@@ -35,7 +35,7 @@ import type {
 } from '../../core/transaction/transaction-state.ts';
 import type { TicketOpener } from '../../node/internal-tickets.ts';
 import type { NodeView } from '../../node/node-view.ts';
-import { type Answers, NO_TICKET } from '../../node/response-queue.ts';
+import { NO_TICKET, type ResponseQueue } from '../../node/response-queue.ts';
 import type { NotePlace } from '../../node/ticket-place.ts';
 import type { PeerOutcome, PeerSender } from '../../peers/peers.ts';
 import type { Partition } from '../../replication/partition.ts';
@@ -96,7 +96,7 @@ export class TransactionHost implements Coordinator {
   private readonly node: NodeView;
   private readonly partitions: PartitionTable;
   private readonly tickets: TicketOpener<TransactionHostFollowUp>;
-  private readonly answers: Answers;
+  private readonly answers: ResponseQueue;
   private readonly shards: TransactionShards;
   private readonly sends: TransactionSend[];
   private readonly timers: DeadlineHeap<TimedAction>;
@@ -110,7 +110,7 @@ export class TransactionHost implements Coordinator {
     peers: PeerSender<TransactionTag>,
     channel: ControllerChannel,
     tickets: TicketOpener<TransactionHostFollowUp>,
-    answers: Answers,
+    answers: ResponseQueue,
   ) {
     this.node = node;
     this.partitions = partitions;
@@ -288,7 +288,7 @@ export class TransactionHost implements Coordinator {
   private run(action: TimedAction): void {
     switch (action.kind) {
       case 'verify':
-        this.verifier.ask(action.verification);
+        this.verifier.sendToCoordinator(action.verification);
         return;
       case 'retry':
         this.notify(action.command.transactionalId, action.command);
@@ -336,7 +336,7 @@ export class TransactionHost implements Coordinator {
       }
       const { command } = send;
       const ticket = this.tickets.open(NO_TICKET, { kind: 'newProducerId', command });
-      this.producerIds.answer(ticket);
+      this.producerIds.respondWithNewId(ticket);
     }
   }
 
@@ -349,7 +349,7 @@ export class TransactionHost implements Coordinator {
     return {
       channel,
       findCoordinatorId: (transactionalId) => this.topic.leaderFor(transactionalId),
-      askHere: (verification) => {
+      submitLocally: (verification) => {
         const { producer, topics, mode } = verification;
         const followUp = { kind: 'transactionVerified', verification } as const;
         this.submit({
@@ -361,7 +361,7 @@ export class TransactionHost implements Coordinator {
           clientTransactionVersion: TransactionVersion.EPOCH_BUMP,
         });
       },
-      askAgain: (verification, atMs) => this.schedule(atMs, { kind: 'verify', verification }),
+      scheduleRetry: (verification, atMs) => this.schedule(atMs, { kind: 'verify', verification }),
     };
   }
 

@@ -12,7 +12,7 @@ import type { AddPartitionsReply } from '../../core/transaction/transaction-comm
 import type { TransactionTopic } from '../../core/transaction/transaction-hard.ts';
 import type { ProducerVerification } from '../../log/producers/producer-verification.ts';
 import type { NodeView } from '../../node/node-view.ts';
-import type { Answers } from '../../node/response-queue.ts';
+import type { ResponseQueue } from '../../node/response-queue.ts';
 import type { NotePlace } from '../../node/ticket-place.ts';
 import type { TransactionChannel } from './transaction-channel.ts';
 import {
@@ -38,19 +38,19 @@ export interface VerifierPorts {
   /** Returns the id of the broker that coordinates the transactional id, or -1 if there is none. */
   findCoordinatorId(transactionalId: string): number;
   /** Submits the verification to a local shard. `onVerified` follows. */
-  askHere(verification: Verification): void;
-  /** Schedules a call of `ask` at `atMs`, or at shutdown. */
-  askAgain(verification: Verification, atMs: number): void;
+  submitLocally(verification: Verification): void;
+  /** Schedules a call of `sendToCoordinator` at `atMs`, or at shutdown. */
+  scheduleRetry(verification: Verification, atMs: number): void;
 }
 
 export class TransactionVerifier {
   private readonly node: NodeView;
-  private readonly answers: Answers;
+  private readonly answers: ResponseQueue;
   private readonly ports: VerifierPorts;
   /** Sends verifications to coordinators on other brokers. */
   readonly sender: VerificationSender;
 
-  constructor(node: NodeView, answers: Answers, ports: VerifierPorts) {
+  constructor(node: NodeView, answers: ResponseQueue, ports: VerifierPorts) {
     this.node = node;
     this.answers = answers;
     this.ports = ports;
@@ -72,13 +72,13 @@ export class TransactionVerifier {
   ): void {
     const { nowMs, config } = this.node;
     const retryEndMs = nowMs + config.int('add.partitions.to.txn.retry.backoff.max.ms');
-    this.ask({ producer, topics, mode, retryEndMs, ticket });
+    this.sendToCoordinator({ producer, topics, mode, retryEndMs, ticket });
   }
 
-  ask(verification: Verification): void {
+  sendToCoordinator(verification: Verification): void {
     const coordinatorId = this.ports.findCoordinatorId(verification.producer.transactionalId);
-    if (coordinatorId === this.node.nodeId) this.ports.askHere(verification);
-    else this.sender.ask(coordinatorId, verification);
+    if (coordinatorId === this.node.nodeId) this.ports.submitLocally(verification);
+    else this.sender.enqueue(coordinatorId, verification);
   }
 
   onVerified(verification: Verification, reply: AddPartitionsReply): void {
@@ -93,7 +93,7 @@ export class TransactionVerifier {
       !isStopping;
     if (isRetried) {
       const backoffMs = config.int('add.partitions.to.txn.retry.backoff.ms');
-      this.ports.askAgain(verification, nowMs + backoffMs);
+      this.ports.scheduleRetry(verification, nowMs + backoffMs);
     } else {
       this.answers.put(ticket, errorsOf(reply, mode));
     }

@@ -64,7 +64,7 @@ export class VerificationSender {
   }
 
   /** Queues a verification. `coordinatorId` is another broker's id, or -1 if there is no coordinator. */
-  ask(coordinatorId: number, verification: Verification): void {
+  enqueue(coordinatorId: number, verification: Verification): void {
     if (coordinatorId < 0) {
       const errorCode = ErrorCode.COORDINATOR_NOT_AVAILABLE;
       this.ports.onVerified(verification, addPartitionsReply(verification.topics, errorCode));

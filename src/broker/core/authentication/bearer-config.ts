@@ -3,7 +3,7 @@ import { ConfigError } from '../../../protocol/config/config-value.ts';
 import type { LoginModule } from '../../../protocol/sasl/jaas.ts';
 import { OAUTHBEARER } from '../../../protocol/sasl/login-modules.ts';
 import type { ListenerConfig } from '../config/listener-config.ts';
-import type { UnsecuredRules } from './unsecured-token.ts';
+import type { UnsecuredTokenRules } from './unsecured-token.ts';
 
 const PACKAGE = 'org.apache.kafka.common.security.oauthbearer';
 /** The `sasl.server.callback.handler.class` that selects validation of signed tokens. */
@@ -11,7 +11,7 @@ export const SIGNED_HANDLER: string = `${PACKAGE}.OAuthBearerValidatorCallbackHa
 export const UNSECURED_HANDLER: string = `${PACKAGE}.internals.unsecured.OAuthBearerUnsecuredValidatorCallbackHandler`;
 
 /** The rules for validating signed JWTs (BrokerJwtValidator). */
-export type SignedRules = {
+export type SignedTokenRules = {
   /** The URL of the JSON Web Key Set: http, https or file. */
   readonly jwksUrl: URL;
   /** The config key that set `jwksUrl`, for error messages. */
@@ -29,8 +29,8 @@ export type SignedRules = {
 };
 
 export type BearerRules =
-  | ({ readonly kind: 'unsecured' } & UnsecuredRules)
-  | ({ readonly kind: 'signed' } & SignedRules);
+  | ({ readonly kind: 'unsecured' } & UnsecuredTokenRules)
+  | ({ readonly kind: 'signed' } & SignedTokenRules);
 
 const URL_KEY = 'sasl.oauthbearer.jwks.endpoint.url';
 const VALIDATOR_KEY = 'sasl.oauthbearer.jwt.validator.class';
@@ -88,7 +88,7 @@ function checkNoTlsOptions(listener: ListenerConfig, options: LoginModule['optio
   );
 }
 
-function readSignedRules(listener: ListenerConfig): SignedRules {
+function readSignedRules(listener: ListenerConfig): SignedTokenRules {
   const number = (key: string): number => Number(listener.findFor(OAUTHBEARER, key));
   const text = (key: string): string => String(listener.findFor(OAUTHBEARER, key) ?? '').trim();
   const validator = text(VALIDATOR_KEY);
@@ -116,7 +116,7 @@ function readSignedRules(listener: ListenerConfig): SignedRules {
 function readJwksUrl(
   listener: ListenerConfig,
   text: string,
-): Pick<SignedRules, 'jwksUrl' | 'jwksUrlKey'> {
+): Pick<SignedTokenRules, 'jwksUrl' | 'jwksUrlKey'> {
   const jwksUrlKey = listener.setKeyOf(URL_KEY, OAUTHBEARER);
   const refuse = (why: string): ConfigError => {
     const valid = 'the URL of a JSON Web Key Set: https, http or file';

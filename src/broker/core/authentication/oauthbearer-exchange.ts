@@ -3,10 +3,14 @@
  * rejected, the server sends an error challenge, and the exchange fails when the client acknowledges that challenge.
  */
 import { assert } from '../../../base/assert.ts';
-import type { SaslOutcome, TokenVerdict, VerifyToken } from '../../../protocol/sasl/sasl-work.ts';
+import type {
+  SaslOutcome,
+  TokenValidationResult,
+  VerifyToken,
+} from '../../../protocol/sasl/sasl-work.ts';
 import {
-  refusedSilently,
-  refusedWithMessage,
+  failedSilently,
+  failedWithMessage,
   type SaslExchange,
   type SaslStep,
 } from './sasl-exchange.ts';
@@ -15,7 +19,7 @@ import {
  * Validates a bearer token and returns the result. If validation is asynchronous, as for a signed token, the function
  * returns a `VerifyToken` job for the caller to run instead.
  */
-export type ValidateToken = (token: string) => TokenVerdict | VerifyToken;
+export type ValidateToken = (token: string) => TokenValidationResult | VerifyToken;
 
 type InitialResponse = {
   readonly token: string;
@@ -49,7 +53,7 @@ export class OAuthBearerExchange implements SaslExchange {
       return { kind: 'refused', message: refusal.challenge, reason: refusal.reason };
     }
     const response = parseInitialResponse(message.toString('utf8'));
-    if (response === null) return refusedSilently('invalid OAUTHBEARER client first message');
+    if (response === null) return failedSilently('invalid OAUTHBEARER client first message');
     this.authorizationId = response.authorizationId;
     const verdict = this.validate(response.token);
     return 'kind' in verdict ? { kind: 'working', work: verdict } : this.applyVerdict(verdict);
@@ -60,7 +64,7 @@ export class OAuthBearerExchange implements SaslExchange {
     return this.applyVerdict(outcome);
   }
 
-  private applyVerdict(verdict: TokenVerdict): SaslStep {
+  private applyVerdict(verdict: TokenValidationResult): SaslStep {
     if (!verdict.isValid) {
       const { reason, missingScope } = verdict;
       const challenge =
@@ -73,7 +77,7 @@ export class OAuthBearerExchange implements SaslExchange {
     const { name, expiresAtMs } = verdict;
     const { authorizationId } = this;
     if (authorizationId !== '' && authorizationId !== name) {
-      return refusedWithMessage(
+      return failedWithMessage(
         `Authentication failed: Client requested an authorization id (${authorizationId}) ` +
           `that is different from the token's principal name (${name})`,
       );

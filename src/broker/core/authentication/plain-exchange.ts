@@ -2,8 +2,8 @@
 import { isEqualInConstantTime } from '../../../base/hash.ts';
 import {
   completed,
+  failedWithMessage,
   nothingToResume,
-  refusedWithMessage,
   type SaslExchange,
   type SaslStep,
 } from './sasl-exchange.ts';
@@ -24,19 +24,19 @@ export class PlainExchange implements SaslExchange {
     if (parts.length !== 3) {
       // Cap the count of NUL-separated parts at four, as Apache Kafka does in this error message.
       const count = Math.min(parts.length, 4);
-      return refusedWithMessage(`Invalid SASL/PLAIN response: expected 3 tokens, got ${count}`);
+      return failedWithMessage(`Invalid SASL/PLAIN response: expected 3 tokens, got ${count}`);
     }
     const [authorizationId, name, password] = parts as [string, string, string];
-    if (name === '') return refusedWithMessage('Authentication failed: username not specified');
-    if (password === '') return refusedWithMessage('Authentication failed: password not specified');
+    if (name === '') return failedWithMessage('Authentication failed: username not specified');
+    if (password === '') return failedWithMessage('Authentication failed: password not specified');
     const expected = this.findPassword(name);
     // Compare the password even for an unknown user, so that the response time does not reveal which users exist.
     const isRight = isEqualInConstantTime(password, expected ?? '');
     if (expected === undefined || !isRight) {
-      return refusedWithMessage('Authentication failed: Invalid username or password');
+      return failedWithMessage('Authentication failed: Invalid username or password');
     }
     if (authorizationId !== '' && authorizationId !== name) {
-      return refusedWithMessage(
+      return failedWithMessage(
         'Authentication failed: Client requested an authorization id that is different from username',
       );
     }

@@ -30,14 +30,14 @@ const MECHANISMS_KEY = 'sasl.enabled.mechanisms';
 const JAAS_KEY = 'sasl.jaas.config';
 const HANDLER_KEY = 'sasl.server.callback.handler.class';
 const SESSION_KEY = 'connections.max.reauth.ms';
-const SPOKEN = 'PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER';
+const SUPPORTED_MECHANISMS = 'PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER';
 
 /** Returns the SASL config of a listener. Throws a `ConfigError` if it is invalid. */
 export function readSaslConfig(config: KafkaConfig, listenerName: string): SaslConfig {
   const listener = new ListenerConfig(config, listenerName);
   const mechanisms = listener.list(MECHANISMS_KEY);
   if (mechanisms.length === 0) {
-    throw listener.refuse(MECHANISMS_KEY, 'No SASL mechanisms are enabled', SPOKEN);
+    throw listener.refuse(MECHANISMS_KEY, 'No SASL mechanisms are enabled', SUPPORTED_MECHANISMS);
   }
   for (const mechanism of mechanisms) checkMechanism(listener, mechanism);
   return {
@@ -54,11 +54,11 @@ function checkMechanism(listener: ListenerConfig, mechanism: string): void {
   if (mechanism === 'GSSAPI') {
     // GSSAPI is the default of `sasl.enabled.mechanisms`, so this error also occurs if that config is not set.
     const why = `Kerberos (GSSAPI) is not supported; ${MECHANISMS_KEY} must name other mechanisms`;
-    throw listener.refuse(MECHANISMS_KEY, why, SPOKEN);
+    throw listener.refuse(MECHANISMS_KEY, why, SUPPORTED_MECHANISMS);
   }
   if (mechanism === OAUTHBEARER) return;
   if (mechanism !== 'PLAIN' && findScramMechanism(mechanism) === undefined) {
-    throw listener.refuse(MECHANISMS_KEY, `${mechanism} is not supported`, SPOKEN);
+    throw listener.refuse(MECHANISMS_KEY, `${mechanism} is not supported`, SUPPORTED_MECHANISMS);
   }
   const handler = listener.findOwn(HANDLER_KEY, mechanism);
   if (handler !== undefined) throw unknownHandler(listener, mechanism, handler, 'not set');

@@ -54,10 +54,10 @@ export function completed(name: string, token: Buffer = Buffer.alloc(0)): SaslSt
 }
 
 /** Fails the exchange with a message for the client. The message must not reveal whether a user exists. */
-export function refusedWithMessage(message: string): SaslStep {
+export function failedWithMessage(message: string): SaslStep {
   return { kind: 'refused', message, reason: message };
 }
 
-export function refusedSilently(reason: string): SaslStep {
+export function failedSilently(reason: string): SaslStep {
   return { kind: 'refused', message: null, reason };
 }

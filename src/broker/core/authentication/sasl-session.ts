@@ -42,10 +42,10 @@ type Phase =
   | 'failed';
 
 /** Describes why and how the connection is closed instead of serving a request. */
-export type Refusal = {
+export type SaslRejection = {
   readonly reason: string;
   /** True if the client gets an ILLEGAL_SASL_STATE response first; otherwise it gets no response. */
-  readonly isAnswered: boolean;
+  readonly sendsResponse: boolean;
   /**
    * True to close after `connection.failed.authentication.delay.ms`, as for a wrong password; false to close at once.
    */
@@ -57,13 +57,16 @@ export type Refusal = {
  * the caller delays the response by `connection.failed.authentication.delay.ms` and closes the connection after sending
  * it.
  */
-export type Answer<Response> = { readonly response: Response; readonly failure: string | null };
+export type SaslResponse<Response> = {
+  readonly response: Response;
+  readonly failure: string | null;
+};
 
 /**
  * The result of processing a client's SASL token: either the response, or an asynchronous job (`work`) that the caller
  * must run. Passing the job's result to `onOutcome` then yields the response.
  */
-export type TokenAnswer = Answer<SaslAuthenticateResponse> | { readonly work: SaslWork };
+export type SaslTokenResult = SaslResponse<SaslAuthenticateResponse> | { readonly work: SaslWork };
 
 /**
  * The authentication state of a connection, as plain data from which a new `SaslSession` can be constructed. It does
@@ -137,7 +140,7 @@ export class SaslSession {
    * Checks whether a request is allowed in the current authentication phase. Returns null if it is, or else why and how
    * to close the connection. Call it once per request, before decoding the body.
    */
-  admit(apiKey: number, isVersionKnown: boolean, nowMs: number): Refusal | null {
+  admit(apiKey: number, isVersionKnown: boolean, nowMs: number): SaslRejection | null {
     switch (this.phase) {
       case 'authenticated':
         return this.admitLater(apiKey, nowMs);
@@ -145,7 +148,7 @@ export class SaslSession {
         if (apiKey === ApiKey.SaslAuthenticate) return null;
         return {
           reason: 'unexpected request during SASL authentication',
-          isAnswered: isVersionKnown,
+          sendsResponse: isVersionKnown,
           isDelayed: true,
         };
       case 'changedMechanism':
@@ -157,7 +160,7 @@ export class SaslSession {
     }
   }
 
-  private admitFirst(apiKey: number, isVersionKnown: boolean): Refusal | null {
+  private admitFirst(apiKey: number, isVersionKnown: boolean): SaslRejection | null {
     const isHandshake = apiKey === ApiKey.SaslHandshake && isVersionKnown;
     if (!isHandshake && apiKey !== ApiKey.ApiVersions) {
       return refuse(
@@ -172,7 +175,7 @@ export class SaslSession {
     return null;
   }
 
-  private admitLater(apiKey: number, nowMs: number): Refusal | null {
+  private admitLater(apiKey: number, nowMs: number): SaslRejection | null {
     if (this.endsAtMs === Infinity) return null;
     const mayLogIn = nowMs - this.reauthenticatedAtMs >= REAUTHENTICATION_MS_MIN;
     if (apiKey === ApiKey.SaslHandshake && mayLogIn) {
@@ -184,8 +187,8 @@ export class SaslSession {
   }
 
   /** Handles a SaslHandshake request that `admit` accepted. */
-  onHandshake(mechanism: string, apiVersion: number): Answer<SaslHandshakeResponse> {
-    if (this.phase === 'authenticated') return lateHandshake();
+  onHandshake(mechanism: string, apiVersion: number): SaslResponse<SaslHandshakeResponse> {
+    if (this.phase === 'authenticated') return unexpectedHandshakeResponse();
     const mechanisms = this.rules.mechanisms.slice();
     if (!mechanisms.includes(mechanism)) {
       this.phase = 'failed';
@@ -204,8 +207,8 @@ export class SaslSession {
   }
 
   /** Handles the token of a SaslAuthenticate request that `admit` accepted, or a raw token. */
-  onToken(token: Buffer, nowMs: number, wallMs: number): TokenAnswer {
-    if (this.phase === 'authenticated') return lateAuthenticate();
+  onToken(token: Buffer, nowMs: number, wallMs: number): SaslTokenResult {
+    if (this.phase === 'authenticated') return unexpectedAuthenticateResponse();
     assert(this.phase === 'exchange' && this.exchange !== null);
     return this.answerTo(this.exchange.respond(token), nowMs, wallMs);
   }
@@ -214,17 +217,17 @@ export class SaslSession {
    * Continues the SASL exchange with the result of the asynchronous job that `onToken` returned, and returns the
    * response.
    */
-  onOutcome(outcome: SaslOutcome, nowMs: number, wallMs: number): TokenAnswer {
+  onOutcome(outcome: SaslOutcome, nowMs: number, wallMs: number): SaslTokenResult {
     assert(this.phase === 'exchange' && this.exchange !== null);
     return this.answerTo(this.exchange.resume(outcome), nowMs, wallMs);
   }
 
-  private answerTo(step: SaslStep, nowMs: number, wallMs: number): TokenAnswer {
+  private answerTo(step: SaslStep, nowMs: number, wallMs: number): SaslTokenResult {
     switch (step.kind) {
       case 'working':
         return { work: step.work };
       case 'continued':
-        return answerWith(step.token, 0);
+        return respondWith(step.token, 0);
       case 'refused':
         return this.fail(step);
       case 'completed':
@@ -237,7 +240,7 @@ export class SaslSession {
     token: Buffer,
     nowMs: number,
     wallMs: number,
-  ): Answer<SaslAuthenticateResponse> {
+  ): SaslResponse<SaslAuthenticateResponse> {
     const before = this.identity?.name;
     if (before !== undefined && before !== identity.name) {
       const message = `Cannot change principals during re-authentication from User.${before}: User.${identity.name}`;
@@ -254,10 +257,12 @@ export class SaslSession {
     this.identity = identity;
     // A credential that has already expired must not admit any request, even within this millisecond.
     this.endsAtMs = sessionMs === 0 ? -Infinity : nowMs + sessionMs;
-    return answerWith(token, sessionMs === Infinity ? 0 : sessionMs);
+    return respondWith(token, sessionMs === Infinity ? 0 : sessionMs);
   }
 
-  private fail(step: SaslStep & { readonly kind: 'refused' }): Answer<SaslAuthenticateResponse> {
+  private fail(
+    step: SaslStep & { readonly kind: 'refused' },
+  ): SaslResponse<SaslAuthenticateResponse> {
     this.phase = 'failed';
     this.exchange = null;
     const during = this.identity === null ? 'authentication' : 're-authentication';
@@ -265,19 +270,19 @@ export class SaslSession {
       step.message ??
       `Authentication failed during ${during} due to invalid credentials with SASL mechanism ${this.mechanism}`;
     const errorCode = ErrorCode.SASL_AUTHENTICATION_FAILED;
-    const response = { ...answerWith(Buffer.alloc(0), 0).response, errorCode, errorMessage };
+    const response = { ...respondWith(Buffer.alloc(0), 0).response, errorCode, errorMessage };
     return { response, failure: `${this.mechanism}: ${step.reason}` };
   }
 }
 
-function refuse(reason: string, isDelayed: boolean): Refusal {
-  return { reason, isAnswered: false, isDelayed };
+function refuse(reason: string, isDelayed: boolean): SaslRejection {
+  return { reason, sendsResponse: false, isDelayed };
 }
 
-function answerWith(
+function respondWith(
   authBytes: Buffer,
   sessionLifetimeMs: number,
-): Answer<SaslAuthenticateResponse> {
+): SaslResponse<SaslAuthenticateResponse> {
   const errorCode = ErrorCode.NONE;
   return {
     response: { errorCode, errorMessage: null, authBytes, sessionLifetimeMs },
@@ -286,16 +291,16 @@ function answerWith(
 }
 
 /** Returns the response to a SaslHandshake on a non-SASL listener or an already authenticated connection. */
-export function lateHandshake(): Answer<SaslHandshakeResponse> {
+export function unexpectedHandshakeResponse(): SaslResponse<SaslHandshakeResponse> {
   return { response: { errorCode: ErrorCode.ILLEGAL_SASL_STATE, mechanisms: [] }, failure: null };
 }
 
 /** Returns the response to a SaslAuthenticate on a non-SASL listener or an already authenticated connection. */
-export function lateAuthenticate(): Answer<SaslAuthenticateResponse> {
+export function unexpectedAuthenticateResponse(): SaslResponse<SaslAuthenticateResponse> {
   const errorCode = ErrorCode.ILLEGAL_SASL_STATE;
   const errorMessage = 'SaslAuthenticate request received after successful authentication';
   return {
-    response: { ...answerWith(Buffer.alloc(0), 0).response, errorCode, errorMessage },
+    response: { ...respondWith(Buffer.alloc(0), 0).response, errorCode, errorMessage },
     failure: null,
   };
 }

@@ -12,9 +12,9 @@ import {
   SCRAM_ITERATIONS_MIN,
   type ScramMechanism,
 } from '../../../protocol/sasl/scram-mechanism.ts';
-import { refusedSilently, type SaslExchange, type SaslStep } from './sasl-exchange.ts';
+import { failedSilently, type SaslExchange, type SaslStep } from './sasl-exchange.ts';
 
-export type ScramLogin = {
+export type ScramAccount = {
   readonly credential: ScramCredentialImage;
   /** The principal name that the credential authenticates. For a delegation token, this is its owner. */
   readonly identityName: string;
@@ -26,10 +26,10 @@ export type ScramLogin = {
  * Looks up a SCRAM credential by user name or delegation token id. If the credential must first be derived, the
  * function returns a PBKDF2 job; call it again after that job is done.
  */
-export type FindScramLogin = (
+export type FindScramAccount = (
   name: string,
   isToken: boolean,
-) => ScramLogin | SaltPassword | undefined;
+) => ScramAccount | SaltPassword | undefined;
 
 export type ScramSecrets = {
   /** An unpredictable nonce: at least 128 random bits, printable and free of commas. */
@@ -54,7 +54,7 @@ const CLIENT_FINAL = new RegExp(
 );
 
 type StartedExchange = {
-  readonly login: ScramLogin;
+  readonly login: ScramAccount;
   readonly isByToken: boolean;
   readonly nonce: string;
   /** client-first-message-bare and server-first-message, which are signed together with the client's final message. */
@@ -63,13 +63,13 @@ type StartedExchange = {
 
 export class ScramExchange implements SaslExchange {
   private readonly mechanism: ScramMechanism;
-  private readonly findLogin: FindScramLogin;
+  private readonly findLogin: FindScramAccount;
   private readonly secrets: ScramSecrets;
   /** The client's first message, kept while its credential is being derived. */
   private first: string;
   private begun: StartedExchange | null;
 
-  constructor(mechanism: ScramMechanism, findLogin: FindScramLogin, secrets: ScramSecrets) {
+  constructor(mechanism: ScramMechanism, findLogin: FindScramAccount, secrets: ScramSecrets) {
     this.mechanism = mechanism;
     this.findLogin = findLogin;
     this.secrets = secrets;
@@ -88,7 +88,7 @@ export class ScramExchange implements SaslExchange {
 
   private begin(message: string): SaslStep {
     const parts = CLIENT_FIRST.exec(message)?.groups;
-    if (parts === undefined) return refusedSilently('invalid SCRAM client first message');
+    if (parts === undefined) return failedSilently('invalid SCRAM client first message');
     const name = withoutEscapes(parts['name']!);
     const authorization = parts['authorization'];
     if (authorization !== undefined && withoutEscapes(authorization) !== name) {
@@ -99,7 +99,7 @@ export class ScramExchange implements SaslExchange {
         reason: 'the authorization id differs from the username',
       };
     }
-    const isByToken = isTokenLogin(parts['extensions']!);
+    const isByToken = isTokenAuthentication(parts['extensions']!);
     const login = this.findLogin(name, isByToken) ?? this.decoyFor(name);
     if ('kind' in login) {
       this.first = message;
@@ -107,7 +107,7 @@ export class ScramExchange implements SaslExchange {
     }
     const { salt, iterations } = login.credential;
     if (iterations < SCRAM_ITERATIONS_MIN) {
-      return refusedSilently(`the credential has too few iterations: ${iterations}`);
+      return failedSilently(`the credential has too few iterations: ${iterations}`);
     }
     const nonce = parts['nonce']! + this.secrets.serverNonce;
     const answer = `r=${nonce},s=${salt.toString('base64')},i=${iterations}`;
@@ -120,18 +120,18 @@ export class ScramExchange implements SaslExchange {
     message: string,
   ): SaslStep {
     const parts = CLIENT_FINAL.exec(message)?.groups;
-    if (parts === undefined) return refusedSilently('invalid SCRAM client final message');
+    if (parts === undefined) return failedSilently('invalid SCRAM client final message');
     if (parts['nonce'] !== nonce)
-      return refusedSilently('the nonce in the client final message does not match');
+      return failedSilently('the nonce in the client final message does not match');
     const { hash } = this.mechanism;
     const { storedKey, serverKey } = login.credential;
     const signed = Buffer.from(`${firstMessages},${parts['withoutProof']}`);
     const clientSignature = hmac(hash, storedKey, signed);
     const proof = Buffer.from(parts['proof']!, 'base64');
-    if (proof.length !== clientSignature.length) return refusedSilently(WRONG);
+    if (proof.length !== clientSignature.length) return failedSilently(WRONG);
     const clientKey = proof.map((byte, i) => byte ^ clientSignature[i]!);
     if (!this.secrets.areEqual(digest(hash, Buffer.from(clientKey)), storedKey)) {
-      return refusedSilently(WRONG);
+      return failedSilently(WRONG);
     }
     return {
       kind: 'completed',
@@ -141,7 +141,7 @@ export class ScramExchange implements SaslExchange {
   }
 
   /** Returns a decoy credential for an unknown user. Its stored key has no known preimage, so no proof matches. */
-  private decoyFor(name: string): ScramLogin {
+  private decoyFor(name: string): ScramAccount {
     const { hash } = this.mechanism;
     const make = (what: string): Buffer =>
       hmac(hash, this.secrets.decoyKey, Buffer.from(`${what} ${name}`));
@@ -161,7 +161,7 @@ const WRONG = 'wrong password or unknown user';
 /**
  * Returns whether the extensions include `tokenauth=true`, which Kafka's ScramLoginModule sends. Others are ignored.
  */
-function isTokenLogin(extensions: string): boolean {
+function isTokenAuthentication(extensions: string): boolean {
   return extensions.split(',').some((extension) => /^tokenauth=true$/i.test(extension));
 }
 

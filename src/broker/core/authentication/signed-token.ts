@@ -3,13 +3,13 @@
  * verified (BrokerJwtValidator, ClaimValidationUtils).
  */
 
-import { invalidToken, type TokenVerdict } from '../../../protocol/sasl/sasl-work.ts';
-import type { SignedRules } from './bearer-config.ts';
+import { invalidToken, type TokenValidationResult } from '../../../protocol/sasl/sasl-work.ts';
+import type { SignedTokenRules } from './bearer-config.ts';
 
-export function judgeClaims(
+export function validateSignedClaims(
   claims: { readonly [name: string]: unknown },
-  rules: Pick<SignedRules, 'audiences' | 'scopeClaimName' | 'principalClaimName'>,
-): TokenVerdict {
+  rules: Pick<SignedTokenRules, 'audiences' | 'scopeClaimName' | 'principalClaimName'>,
+): TokenValidationResult {
   const { audiences, scopeClaimName, principalClaimName } = rules;
   if (audiences.length === 0 && claims['aud'] !== undefined) {
     return invalidToken(

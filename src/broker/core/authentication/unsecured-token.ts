@@ -2,10 +2,10 @@
  * Validates unsigned OAUTHBEARER tokens. They are for tests only, because a client can claim any principal. Source:
  * OAuthBearerUnsecuredValidatorCallbackHandler, OAuthBearerUnsecuredJws.
  */
-import { invalidToken, type TokenVerdict } from '../../../protocol/sasl/sasl-work.ts';
+import { invalidToken, type TokenValidationResult } from '../../../protocol/sasl/sasl-work.ts';
 
 /** The `unsecuredValidator…` options of an OAuthBearerLoginModule. */
-export type UnsecuredRules = {
+export type UnsecuredTokenRules = {
   readonly principalClaimName: string;
   readonly scopeClaimName: string;
   /** The scopes that a token must all have. */
@@ -17,11 +17,11 @@ type Claims = { readonly [name: string]: unknown };
 
 class InvalidToken extends Error {}
 
-export function judgeUnsecuredToken(
+export function validateUnsecuredToken(
   token: string,
-  rules: UnsecuredRules,
+  rules: UnsecuredTokenRules,
   wallMs: number,
-): TokenVerdict {
+): TokenValidationResult {
   try {
     return validateClaims(claimsOf(token), rules, wallMs);
   } catch (error) {
@@ -30,7 +30,11 @@ export function judgeUnsecuredToken(
   }
 }
 
-function validateClaims(claims: Claims, rules: UnsecuredRules, wallMs: number): TokenVerdict {
+function validateClaims(
+  claims: Claims,
+  rules: UnsecuredTokenRules,
+  wallMs: number,
+): TokenValidationResult {
   const { principalClaimName, clockSkewMs } = rules;
   const name = claims[principalClaimName];
   if (typeof name !== 'string' || name.trim() === '') {

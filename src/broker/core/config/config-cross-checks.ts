@@ -42,7 +42,7 @@ export function checkKafkaConfig(config: ConfigReader): void {
   checkGroups(config);
 }
 
-function demand(
+function requireThat(
   config: ConfigReader,
   condition: boolean,
   key: string,
@@ -59,18 +59,18 @@ function demand(
  * Throws a `ConfigError` if the value of the config named `smaller` exceeds that of the config named `greater`. `key`
  * is the one of these two names that the error reports as invalid.
  */
-function demandOrder(config: ConfigReader, smaller: string, greater: string, key: string): void {
+function requireOrder(config: ConfigReader, smaller: string, greater: string, key: string): void {
   const other = key === smaller ? greater : smaller;
   const relation = key === smaller ? 'less' : 'greater';
   const message = `${key} must be ${relation} than or equal to ${other}`;
   const valid = `${relation} than or equal to ${config.text(other)}`;
-  demand(config, config.long(smaller) <= config.long(greater), key, message, valid);
+  requireThat(config, config.long(smaller) <= config.long(greater), key, message, valid);
 }
 
 function checkIds(config: ConfigReader): void {
   const message = 'You must set `node.id` to the same value as `broker.id`.';
   const nodeId = config.int('node.id');
-  demand(config, config.int('broker.id') === nodeId, 'broker.id', message, `${nodeId}`);
+  requireThat(config, config.int('broker.id') === nodeId, 'broker.id', message, `${nodeId}`);
 }
 
 function checkLog(config: ConfigReader): void {
@@ -79,30 +79,42 @@ function checkLog(config: ConfigReader): void {
     (key) => config.text(key) !== null,
   )!;
   const retentionMessage = 'log.retention.ms must be unlimited (-1) or, greater than or equal to 1';
-  demand(config, retention === -1 || retention >= 1, retentionKey, retentionMessage, '-1, or >= 1');
+  requireThat(
+    config,
+    retention === -1 || retention >= 1,
+    retentionKey,
+    retentionMessage,
+    '-1, or >= 1',
+  );
   const rollMessage = 'log.roll.ms must be greater than or equal to 1';
-  demand(config, config.logRollMs >= 1, 'log.roll.ms', rollMessage, '>= 1');
+  requireThat(config, config.logRollMs >= 1, 'log.roll.ms', rollMessage, '>= 1');
   const jitterMessage = 'log.roll.jitter.ms must be greater than or equal to 0';
-  demand(config, config.logRollJitterMs >= 0, 'log.roll.jitter.ms', jitterMessage, '>= 0');
+  requireThat(config, config.logRollJitterMs >= 0, 'log.roll.jitter.ms', jitterMessage, '>= 0');
   const threads = config.int('log.cleaner.threads');
   const dedupe = 'log.cleaner.dedupe.buffer.size';
   const dedupeMessage = `${dedupe} must be at least 1MB per cleaner thread.`;
   const enough = threads === 0 || config.long(dedupe) / threads > 1_048_576;
-  demand(config, enough, dedupe, dedupeMessage, `more than ${threads * 1_048_576}`);
+  requireThat(config, enough, dedupe, dedupeMessage, `more than ${threads * 1_048_576}`);
   for (const key of [
     'offsets.topic.compression.codec',
     'share.coordinator.state.topic.compression.codec',
   ]) {
     const id = config.int(key);
     const message = `Unknown compression type id: ${id}`;
-    demand(config, id >= 0 && id <= 4, key, message, '0 none, 1 gzip, 2 snappy, 3 lz4, 4 zstd');
+    requireThat(
+      config,
+      id >= 0 && id <= 4,
+      key,
+      message,
+      '0 none, 1 gzip, 2 snappy, 3 lz4, 4 zstd',
+    );
   }
   const cordoned = config.list('cordoned.log.dirs').filter((dir) => dir !== '*');
   const missing = cordoned.filter((dir) => !config.logDirs.includes(dir));
   const cordonedMessage =
     'All entries in cordoned.log.dirs must be present in log.dirs or log.dir. ' +
     `Missing entries : ${missing.join(', ')}`;
-  demand(
+  requireThat(
     config,
     missing.length === 0,
     'cordoned.log.dirs',
@@ -118,12 +130,12 @@ function checkReplication(config: ConfigReader): void {
   const socketMessage =
     'replica.socket.timeout.ms should always be at least replica.fetch.wait.max.ms to prevent ' +
     'unnecessary socket timeouts';
-  demand(config, waitMs <= socket, wait, socketMessage, `at most ${socket}`);
+  requireThat(config, waitMs <= socket, wait, socketMessage, `at most ${socket}`);
   const lagMs = config.long('replica.lag.time.max.ms');
   const lagMessage =
     'replica.fetch.wait.max.ms should always be less than or equal to replica.lag.time.max.ms to ' +
     'prevent frequent changes in ISR';
-  demand(config, waitMs <= lagMs, wait, lagMessage, `at most ${lagMs}`);
+  requireThat(config, waitMs <= lagMs, wait, lagMessage, `at most ${lagMs}`);
 }
 
 function checkQuorum(config: ConfigReader): void {
@@ -135,7 +147,7 @@ function checkQuorum(config: ConfigReader): void {
       `bootstrap controllers or ${key} must contain a parseable set of controllers.`;
     const isKnown = config.quorumBootstrapServers.length > 0 || config.isStandalone;
     const servers = 'controller.quorum.bootstrap.servers';
-    demand(config, isKnown, servers, message, '{host}:{port}, ...');
+    requireThat(config, isKnown, servers, message, '{host}:{port}, ...');
     return;
   }
   const isVoter = voterIds.includes(config.nodeId);
@@ -143,7 +155,7 @@ function checkQuorum(config: ConfigReader): void {
   const mustMessage =
     `If process.roles contains the 'controller' role, the node id ${config.nodeId} must be ` +
     `included in the set of voters ${set}`;
-  demand(
+  requireThat(
     config,
     !config.isController || isVoter,
     key,
@@ -154,7 +166,7 @@ function checkQuorum(config: ConfigReader): void {
     `If process.roles contains just the 'broker' role, the node id ${config.nodeId} must not be ` +
     `included in the set of voters ${set}`;
   const without = `voters without ${config.nodeId}`;
-  demand(config, config.isController || !isVoter, key, mayNotMessage, without);
+  requireThat(config, config.isController || !isVoter, key, mayNotMessage, without);
 }
 
 function checkListeners(config: ConfigReader): void {
@@ -164,24 +176,30 @@ function checkListeners(config: ConfigReader): void {
     const message =
       "controller.listener.names must not contain a value appearing in the 'listeners' " +
       'configuration when running KRaft with just the broker role';
-    demand(config, !hasController, 'listeners', message, `listeners without ${names}`);
+    requireThat(config, !hasController, 'listeners', message, `listeners without ${names}`);
   } else if (!config.isBroker) {
     const message =
       'The listeners config must only contain KRaft controller listeners from ' +
       'controller.listener.names when process.roles=controller';
-    demand(config, config.brokerListeners.length === 0, 'listeners', message, `only ${names}`);
+    requireThat(config, config.brokerListeners.length === 0, 'listeners', message, `only ${names}`);
   }
   if (config.isController) {
     const message =
       'controller.listener.names must contain at least one value appearing in the ' +
       "'listeners' configuration when running the KRaft controller role";
-    demand(config, hasController || config.isStandalone, 'listeners', message, `one of ${names}`);
+    requireThat(
+      config,
+      hasController || config.isStandalone,
+      'listeners',
+      message,
+      `one of ${names}`,
+    );
   }
   const advertisedKey = 'advertised.listeners';
   for (const { host } of config.advertisedListeners) {
     const message = `${advertisedKey} cannot use the nonroutable meta-address 0.0.0.0. Use a routable IP address.`;
     const valid = 'a host that clients can reach, as in PLAINTEXT://127.0.0.1:9092';
-    demand(config, host !== '0.0.0.0', advertisedKey, message, valid);
+    requireThat(config, host !== '0.0.0.0', advertisedKey, message, valid);
   }
   if (config.isBroker) checkBrokerListeners(config);
   checkEarlyStartListeners(config);
@@ -192,7 +210,7 @@ function checkBrokerListeners(config: ConfigReader): void {
   const none =
     'There must be at least one broker advertised listener. Perhaps all listeners appear in ' +
     'controller.listener.names?';
-  demand(config, advertisedNames.length > 0, 'listeners', none, 'PLAINTEXT://host:port');
+  requireThat(config, advertisedNames.length > 0, 'listeners', none, 'PLAINTEXT://host:port');
   const listenerNames = config.listeners.map((listener) => listener.name);
   const unknown = advertisedNames.filter((name) => !listenerNames.includes(name));
   const unknownMessage =
@@ -200,13 +218,13 @@ function checkBrokerListeners(config: ConfigReader): void {
     `listeners. Found ${advertisedNames.join(',')}. The valid options based on the current ` +
     `configuration are ${listenerNames.join(',')}`;
   const valid = listenerNames.join(', ');
-  demand(config, unknown.length === 0, 'advertised.listeners', unknownMessage, valid);
+  requireThat(config, unknown.length === 0, 'advertised.listeners', unknownMessage, valid);
   const key = 'inter.broker.listener.name';
   const interMessage =
     `${key} must be a listener name defined in advertised.listeners. The valid options based on ` +
     `currently configured listeners are ${advertisedNames.join(',')}`;
   const isKnown = advertisedNames.includes(config.interBrokerListenerName);
-  demand(config, isKnown, key, interMessage, advertisedNames.join(', '));
+  requireThat(config, isKnown, key, interMessage, advertisedNames.join(', '));
 }
 
 function checkEarlyStartListeners(config: ConfigReader): void {
@@ -220,7 +238,7 @@ function checkEarlyStartListeners(config: ConfigReader): void {
     const message =
       `${key} contains listener ${name.toUpperCase()}, but this is not contained in listeners or ` +
       'controller.listener.names';
-    demand(config, known.includes(name.toUpperCase()), key, message, known.join(', '));
+    requireThat(config, known.includes(name.toUpperCase()), key, message, known.join(', '));
   }
 }
 
@@ -231,7 +249,7 @@ function checkConnections(config: ConfigReader): void {
     'queued.max.request.bytes must be larger or equal to socket.request.max.bytes';
   const isQueuedValid = queued <= 0 || queued >= requestMaxBytes;
   const key = 'queued.max.request.bytes';
-  demand(config, isQueuedValid, key, queuedMessage, `-1, or >= ${requestMaxBytes}`);
+  requireThat(config, isQueuedValid, key, queuedMessage, `-1, or >= ${requestMaxBytes}`);
   const overrides = config.string('max.connections.per.ip.overrides');
   const perIpMessage =
     'max.connections.per.ip can be set to zero only if max.connections.per.ip.overrides property ' +
@@ -239,11 +257,11 @@ function checkConnections(config: ConfigReader): void {
   const perIp = config.int('max.connections.per.ip');
   // Departure from Apache Kafka: with `max.connections.per.ip=0`, at least one override must allow a connection.
   const letIn = overrides.split(',').some((pair) => /:0*[1-9][0-9]*$/.test(pair.trim()));
-  demand(config, perIp > 0 || letIn, 'max.connections.per.ip', perIpMessage, '>= 1');
+  requireThat(config, perIp > 0 || letIn, 'max.connections.per.ip', perIpMessage, '>= 1');
   for (const pair of overrides.split(',')) {
     const isValid = overrides === '' || /^[0-9a-zA-Z\-%._:]+:[0-9]+$/.test(pair.trim());
     const message = `Error parsing configuration property 'max.connections.per.ip.overrides': ${pair}`;
-    demand(config, isValid, 'max.connections.per.ip.overrides', message, 'host:count,...');
+    requireThat(config, isValid, 'max.connections.per.ip.overrides', message, 'host:count,...');
   }
   const idleMs = config.long('connections.max.idle.ms');
   const delay = 'connection.failed.authentication.delay.ms';
@@ -251,7 +269,7 @@ function checkConnections(config: ConfigReader): void {
     `${delay}=${config.int(delay)} should always be less than connections.max.idle.ms=${idleMs} to ` +
     'prevent failed authentication responses from timing out';
   const isDelayValid = idleMs < 0 || config.int(delay) < idleMs;
-  demand(config, isDelayValid, delay, delayMessage, `less than ${idleMs}`);
+  requireThat(config, isDelayValid, delay, delayMessage, `less than ${idleMs}`);
 }
 
 function checkGroups(config: ConfigReader): void {
@@ -259,15 +277,15 @@ function checkGroups(config: ConfigReader): void {
     for (const what of ['heartbeat.interval.ms', 'session.timeout.ms', 'assignment.interval.ms']) {
       const [min, max] = [`group.${kind}.min.${what}`, `group.${kind}.max.${what}`];
       const key = `group.${kind}.${what}`;
-      demandOrder(config, min, max, max);
-      demandOrder(config, min, key, key);
-      demandOrder(config, key, max, key);
+      requireOrder(config, min, max, max);
+      requireOrder(config, min, key, key);
+      requireOrder(config, key, max, key);
     }
     const heartbeat = `group.${kind}.heartbeat.interval.ms`;
     const session = `group.${kind}.session.timeout.ms`;
     const message = `${heartbeat} must be less than ${session}`;
     const isLess = config.int(heartbeat) < config.int(session);
-    demand(config, isLess, heartbeat, message, `less than ${config.text(session)}`);
+    requireThat(config, isLess, heartbeat, message, `less than ${config.text(session)}`);
   }
   for (const what of [
     'delivery.count.limit',
@@ -275,13 +293,13 @@ function checkGroups(config: ConfigReader): void {
     'partition.max.record.locks',
   ]) {
     const [min, max] = [`group.share.min.${what}`, `group.share.max.${what}`];
-    demandOrder(config, min, `group.share.${what}`, `group.share.${what}`);
-    demandOrder(config, `group.share.${what}`, max, `group.share.${what}`);
+    requireOrder(config, min, `group.share.${what}`, `group.share.${what}`);
+    requireOrder(config, `group.share.${what}`, max, `group.share.${what}`);
   }
   const standby = 'group.streams.num.standby.replicas';
-  demandOrder(config, standby, 'group.streams.max.standby.replicas', standby);
+  requireOrder(config, standby, 'group.streams.max.standby.replicas', standby);
   const protocols = 'group.coordinator.rebalance.protocols';
   const classic = config.list(protocols).includes('classic');
   const message = "Disabling the 'classic' protocol is not supported.";
-  demand(config, classic, protocols, message, 'a list with classic');
+  requireThat(config, classic, protocols, message, 'a list with classic');
 }

@@ -42,12 +42,12 @@ function nodeConfigNames(): string[] {
 
 /** Returns one warning that lists all static configs without effect, or an empty list if there are none. */
 export function configWarnings({ staticProperties }: KafkaConfig): string[] {
-  const idle = findIdleConfigs(ConfigResourceType.BROKER, staticProperties);
-  return idle.size === 0 ? [] : [idleConfigsText(idle)];
+  const idle = findIneffectiveConfigs(ConfigResourceType.BROKER, staticProperties);
+  return idle.size === 0 ? [] : [ineffectiveConfigsText(idle)];
 }
 
 /** Returns a resource's configs that have no effect, each with the reason. Configs set to their default are skipped. */
-export function findIdleConfigs(
+export function findIneffectiveConfigs(
   resourceType: number,
   values: ReadonlyMap<string, string>,
 ): Map<string, string> {
@@ -67,7 +67,7 @@ function findDefinition(resourceType: number, name: string): ConfigDefinition | 
 }
 
 /** Formats the warning as `configs without effect: a, b (reason); c (reason)`. */
-export function idleConfigsText(reasonByName: ReadonlyMap<string, string>): string {
+export function ineffectiveConfigsText(reasonByName: ReadonlyMap<string, string>): string {
   const namesByReason = new Map<string, string[]>();
   for (const [name, reason] of reasonByName) {
     namesByReason.set(reason, [...(namesByReason.get(reason) ?? []), name]);

@@ -23,22 +23,22 @@ import { topicConfigDefault } from './topic-config.ts';
  * The error code and message with which an invalid config change is rejected. The message is Apache Kafka's, and the
  * client receives it in the response.
  */
-export type ConfigRefusal = { readonly errorCode: ErrorCode; readonly error: string };
+export type ConfigRejection = { readonly errorCode: ErrorCode; readonly error: string };
 
 type Overrides = ReadonlyMap<string, string>;
 
 const NONE: Overrides = new Map();
 
-function invalidConfig(error: string): ConfigRefusal {
+function invalidConfig(error: string): ConfigRejection {
   return { errorCode: ErrorCode.INVALID_CONFIG, error };
 }
 
-function invalidRequest(error: string): ConfigRefusal {
+function invalidRequest(error: string): ConfigRejection {
   return { errorCode: ErrorCode.INVALID_REQUEST, error };
 }
 
-/** Runs `check` and converts a thrown `ConfigError` into a `ConfigRefusal`. */
-function refusalOf(check: () => ConfigRefusal | null): ConfigRefusal | null {
+/** Runs `check` and converts a thrown `ConfigError` into a `ConfigRejection`. */
+function rejectionOf(check: () => ConfigRejection | null): ConfigRejection | null {
   try {
     return check();
   } catch (error) {
@@ -71,10 +71,10 @@ export function validateTopicConfig(
   overrides: Overrides,
   broker: KafkaConfig,
   existing: Overrides = NONE,
-): ConfigRefusal | null {
+): ConfigRejection | null {
   const unknown = findUnknownName('topic', overrides);
   if (unknown !== undefined) return invalidConfig(`Unknown topic config name: ${unknown}`);
-  return refusalOf(() => {
+  return rejectionOf(() => {
     const own = parseAll('topic', overrides);
     const value = (name: string): ConfigValue => {
       const definition = configDefinitions('topic').get(name)!;
@@ -94,7 +94,7 @@ function validateRemoteStorage(
   value: (name: string) => ConfigValue,
   broker: KafkaConfig,
   existing: Overrides,
-): ConfigRefusal | null {
+): ConfigRejection | null {
   const isEnabled = value('remote.storage.enable') === true;
   const wasEnabled = existing.get('remote.storage.enable')?.trim().toLowerCase() === 'true';
   if (wasEnabled && !isEnabled && value('remote.log.delete.on.disable') !== true) {
@@ -125,7 +125,7 @@ function validateRemoteStorage(
 function validateLocalRetention(
   value: (name: string) => ConfigValue,
   unit: 'ms' | 'bytes',
-): ConfigRefusal | null {
+): ConfigRejection | null {
   const total = value(`retention.${unit}`) as number;
   const local = value(`local.retention.${unit}`) as number;
   if (total === -1 || local === -2) return null;
@@ -146,10 +146,10 @@ function validateLocalRetention(
 export function validateGroupConfig(
   overrides: Overrides,
   broker: KafkaConfig,
-): ConfigRefusal | null {
+): ConfigRejection | null {
   const unknown = findUnknownName('group', overrides);
   if (unknown !== undefined) return invalidConfig(`Unknown group config name: ${unknown}`);
-  return refusalOf(() => {
+  return rejectionOf(() => {
     const own = parseAll('group', overrides);
     for (const [name, value] of own) {
       if (typeof value !== 'number') continue;
@@ -185,7 +185,7 @@ export function exceededBound(
 function validateGroupHeartbeats(
   own: ReadonlyMap<string, ConfigValue>,
   broker: KafkaConfig,
-): ConfigRefusal | null {
+): ConfigRejection | null {
   for (const kind of ['consumer', 'share', 'streams']) {
     const session = `${kind}.session.timeout.ms`;
     const heartbeat = `${kind}.heartbeat.interval.ms`;
@@ -213,13 +213,13 @@ const METRICS_MATCH_KEYS = [
 export function validateClientMetricsConfig(
   subscriptionName: string,
   overrides: Overrides,
-): ConfigRefusal | null {
+): ConfigRejection | null {
   if (subscriptionName === '') return invalidRequest("Subscription name can't be empty");
   const unknown = findUnknownName('client-metrics', overrides);
   if (unknown !== undefined) {
     return invalidRequest(`Unknown client metrics configuration: ${unknown}`);
   }
-  return refusalOf(() => {
+  return rejectionOf(() => {
     const own = parseAll('client-metrics', overrides);
     const intervalMs = own.get('interval.ms') as number | undefined;
     if (
@@ -263,7 +263,7 @@ export function validateBrokerConfig(
   overrides: Overrides,
   perBroker: boolean,
   broker: KafkaConfig,
-): ConfigRefusal | null {
+): ConfigRejection | null {
   const names = [...overrides.keys()];
   const definitions = configDefinitions('broker');
   const own = configDefinitions('odradek');
@@ -283,7 +283,7 @@ export function validateBrokerConfig(
       'These security configs can be dynamically updated only per-listener using the listener prefix';
     return invalidConfig(`${why}: [${security.join(', ')}]`);
   }
-  return refusalOf(() => {
+  return rejectionOf(() => {
     for (const [name, text] of overrides) {
       const definition = findBrokerDefinition(name);
       if (definition !== undefined) parseConfigValue(definition, text);

@@ -8,16 +8,16 @@ import type { MetadataImageView } from '../metadata/image.ts';
 import type { MetadataRecord } from '../metadata/metadata-record.ts';
 import { partitionRecord } from '../metadata/snapshot-records.ts';
 
-export type RememberedByClients = {
+export type StateSeenByClients = {
   /** The highest leader epoch, of any partition, that clients may have seen before the snapshot was restored. */
   readonly leaderEpoch: number;
   /** The lowest producer id that has never been allocated. */
   readonly nextProducerId: number;
 };
 
-export function decideOutdated(
+export function decideBumpAfterRestore(
   image: MetadataImageView,
-  { leaderEpoch, nextProducerId }: RememberedByClients,
+  { leaderEpoch, nextProducerId }: StateSeenByClients,
   records: MetadataRecord[],
 ): void {
   if (nextProducerId > image.producerIds.nextProducerId) {

@@ -25,7 +25,7 @@ import type { UnregisterBrokerRequest } from '../../../protocol/generated/unregi
 import type { UpdateFeaturesRequest } from '../../../protocol/generated/update-features.ts';
 import type { MetadataRecord } from '../metadata/metadata-record.ts';
 import type { MutationQuota } from '../quota/mutation-quota.ts';
-import type { RememberedByClients } from './bump-after-restore.ts';
+import type { StateSeenByClients } from './bump-after-restore.ts';
 import type { AlterConfigsCommand } from './configs/alter-configs.ts';
 import type {
   CreatePartitionsAccess,
@@ -96,7 +96,7 @@ export type ControllerCommand =
    * A test snapshot was restored, and clients have seen higher leader epochs or producer ids than the restored log
    * contains.
    */
-  | ({ readonly kind: 'outdated' } & RememberedByClients)
+  | ({ readonly kind: 'outdated' } & StateSeenByClients)
   /**
    * The time returned by `nextDeadlineMs` has passed. The controller fences one broker whose session expired, or runs
    * one periodic task. If more is due, another `deadline` command is needed.

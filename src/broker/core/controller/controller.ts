@@ -19,7 +19,7 @@ import {
   decideRegisterController,
   decideUnregisterBroker,
 } from './brokers/register-broker.ts';
-import { decideOutdated } from './bump-after-restore.ts';
+import { decideBumpAfterRestore } from './bump-after-restore.ts';
 import { decideAlterConfigs } from './configs/alter-configs.ts';
 import type { ControllerCommand, ControllerRequest, RequestOf } from './controller-command.ts';
 import type { ControllerContext, ControllerOutbox, ControllerSoft } from './controller-context.ts';
@@ -72,7 +72,7 @@ export function decide(
       decideActivated(context, command.bootstrap, records);
       return;
     case 'outdated':
-      decideOutdated(context.image, command, records);
+      decideBumpAfterRestore(context.image, command, records);
       return;
     case 'brokerDisconnected':
       decideBrokerDisconnected(context, command.brokerId);

@@ -1,5 +1,5 @@
 /** Handles DescribeGroups, ListGroups and DeleteGroups. */
-import { OPERATIONS_NOT_ASKED } from '../../../protocol/authorized-operations.ts';
+import { AUTHORIZED_OPERATIONS_OMITTED } from '../../../protocol/authorized-operations.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { DeleteGroupsResponse } from '../../../protocol/generated/delete-groups.ts';
 import type {
@@ -9,7 +9,11 @@ import type {
 import type { ListGroupsResponse } from '../../../protocol/generated/list-groups.ts';
 import { memberMetadata } from './classic/classic-group.ts';
 import { forgetConsumerTimers } from './consumer/consumer-timers.ts';
-import { consumerGroupState, emitGroupGone, openWork } from './consumer/consumer-working-state.ts';
+import {
+  consumerGroupState,
+  emitGroupTombstones,
+  openConsumerWorkingState,
+} from './consumer/consumer-working-state.ts';
 import type {
   DeleteGroupsCommand,
   DescribeGroupsCommand,
@@ -22,7 +26,7 @@ import { deleteAllOffsets } from './offsets.ts';
 import type { ShareDeletionReply, SharePartitionRef } from './share/share-command.ts';
 import { shareGroupState } from './share/share-describe.ts';
 import { startDeletingAll } from './share/share-states.ts';
-import { emitShareGroupGone, openShareWork } from './share/share-working-state.ts';
+import { emitShareGroupTombstones, openShareWorkingState } from './share/share-working-state.ts';
 import { streamsGroupState } from './streams/streams-describe.ts';
 import { removeStreamsGroup } from './streams/streams-membership.ts';
 
@@ -74,7 +78,7 @@ export function describedError(
     protocolType: '',
     protocolData: '',
     members: [],
-    authorizedOperations: OPERATIONS_NOT_ASKED,
+    authorizedOperations: AUTHORIZED_OPERATIONS_OMITTED,
   };
 }
 
@@ -233,7 +237,7 @@ function statesToDelete(
   groupId: string,
 ): readonly SharePartitionRef[] {
   if (areStatesDeleted || !d.hard.shareGroupById.has(groupId)) return [];
-  return startDeletingAll(openShareWork(d, groupId));
+  return startDeletingAll(openShareWorkingState(d, groupId));
 }
 
 /** Deletes a group of any type. Its committed offsets are not deleted. */
@@ -243,12 +247,12 @@ export function removeAnyGroup(d: Decision, groupId: string): void {
   if (group !== undefined) {
     removeGroup(d, group);
   } else if (d.hard.consumerGroupById.has(groupId)) {
-    emitGroupGone(openWork(d, groupId));
+    emitGroupTombstones(openConsumerWorkingState(d, groupId));
     forgetConsumerTimers(d, groupId);
   } else if (streamsGroup !== undefined) {
     removeStreamsGroup(d, streamsGroup);
   } else {
-    emitShareGroupGone(openShareWork(d, groupId));
+    emitShareGroupTombstones(openShareWorkingState(d, groupId));
     forgetConsumerTimers(d, groupId);
     d.soft.shareSoftByGroup.delete(groupId);
   }

@@ -17,7 +17,7 @@ import {
   heartbeat,
   leave,
   onAssignmentPersisted,
-  onAssignmentRefused,
+  onAssignmentWriteFailed,
   sync,
 } from './classic/membership.ts';
 import {
@@ -32,7 +32,7 @@ import { describeConsumerGroups } from './consumer/consumer-describe.ts';
 import { onConsumerTimer } from './consumer/consumer-fence.ts';
 import { MemberState } from './consumer/consumer-hard.ts';
 import { consumerHeartbeat } from './consumer/consumer-heartbeat.ts';
-import { regexRefused, resolveRegexes } from './consumer/consumer-regex.ts';
+import { onRegexWriteFailed, resolveRegexes } from './consumer/consumer-regex.ts';
 import { scheduleMember } from './consumer/consumer-timers.ts';
 import { onConnectionClosed } from './evict-on-disconnect.ts';
 import { deleteGroups, describeGroups, listGroups } from './group-admin.ts';
@@ -187,7 +187,7 @@ export function committed(
  * Fails the pending SyncGroup requests and starts a rebalance. The host calls this instead of `committed` when the
  * record with a classic group's assignment could not be written.
  */
-export function refused(
+export function onWriteFailed(
   hard: GroupHardView,
   soft: GroupSoft,
   continuation: GroupContinuation,
@@ -196,7 +196,7 @@ export function refused(
   wallMs: number,
   out: GroupOutbox,
 ): void {
-  onAssignmentRefused(
+  onAssignmentWriteFailed(
     { hard, soft, nowMs, wallMs, out, works: new Map() },
     continuation,
     errorCode,
@@ -349,7 +349,7 @@ const TIMER_BACKOFF_MS = 500;
  * Handles a failed write of the records that the last expired timer produced. It schedules a retry, except for the
  * timers of classic groups.
  */
-export function timerRefused(
+export function onTimerWriteFailed(
   hard: GroupHardView,
   soft: GroupSoft,
   errorCode: ErrorCode,
@@ -361,7 +361,7 @@ export function timerRefused(
       skipCleanUp(soft, nowMs);
       return;
     case 'consumerRegex':
-      regexRefused(soft, timer.groupId, nowMs);
+      onRegexWriteFailed(soft, timer.groupId, nowMs);
       return;
     case 'consumerSession':
     case 'consumerRebalance':

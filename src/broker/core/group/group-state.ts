@@ -6,7 +6,7 @@
  * full session timeout.
  */
 import type { Deadline, DeadlineHeap } from '../../../base/collections/deadline-heap.ts';
-import type { Standstill } from '../../../base/data-age.ts';
+import type { SnapshotPeriod } from '../../../base/data-age.ts';
 import type { Prng } from '../../../base/prng.ts';
 import type { Re2 } from '../../../base/text/re2.ts';
 import type { Uuid } from '../../../base/uuid.ts';
@@ -29,7 +29,7 @@ export type GroupConfig = {
    * The time ranges during which this broker's data was stored in a test snapshot. They are subtracted from the age of
    * a committed offset, so that it does not expire while in a snapshot. Default: none.
    */
-  readonly standstills?: readonly Standstill[];
+  readonly standstills?: readonly SnapshotPeriod[];
   /** How long a response waits for its records to be committed in `__consumer_offsets` before the request times out. */
   readonly writeTimeoutMs: number;
   /** Removes a dynamic member when the connection it joined on closes (not in Apache Kafka). */
@@ -295,15 +295,15 @@ export type GroupOutbox = Outbox<GroupRecord> & { readonly continuations: GroupC
  * A working copy of a consumer group, with the records of the current command applied. Each map is shared with the hard
  * state until a record changes it.
  */
-export type Draft = { -readonly [Field in keyof ConsumerGroup]: ConsumerGroup[Field] };
+export type ConsumerGroupDraft = { -readonly [Field in keyof ConsumerGroup]: ConsumerGroup[Field] };
 
 /** The working state of one consumer group while the coordinator processes one command (see `consumer-working-state.ts`). */
-export type Work = {
+export type ConsumerWorkingState = {
   readonly d: Decision;
   readonly groupId: string;
   /** The group with all records applied that the current command has emitted so far. */
   group: ConsumerGroupView;
-  draft: Draft | null;
+  draft: ConsumerGroupDraft | null;
   /**
    * True if the current command creates the group. Only then are emitted records applied to `ownerByPartition` in
    * `draft`; for an existing group, that map stays shared with the hard state.
@@ -316,8 +316,8 @@ export type Work = {
  * outbox that collects the resulting records and replies.
  */
 export type Decision = {
-  /** The working state of each consumer group that the current command has accessed through `openWork`, by group id. */
-  readonly works: Map<string, Work>;
+  /** The working state of each consumer group that the current command has opened, by group id. */
+  readonly works: Map<string, ConsumerWorkingState>;
   readonly hard: GroupHardView;
   readonly soft: GroupSoft;
   readonly nowMs: number;

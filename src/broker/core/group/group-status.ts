@@ -25,7 +25,7 @@ import { readSubscribedTopics } from './subscription.ts';
 
 export type TopicPartitions = { readonly topic: string; readonly partitions: readonly number[] };
 
-export type MemberStanding = {
+export type MemberStatus = {
   readonly memberId: string;
   readonly clientId: string;
   /** The client's address in Kafka's format: `/127.0.0.1`. */
@@ -47,7 +47,7 @@ export type MemberStanding = {
   readonly assignment: readonly TopicPartitions[];
 };
 
-export type GroupStanding = {
+export type GroupStatus = {
   readonly groupId: string;
   /** The group's protocol. `offsets` means that no member has joined and the group only has committed offsets. */
   readonly protocol: 'classic' | 'consumer' | 'share' | 'streams' | 'offsets';
@@ -61,7 +61,7 @@ export type GroupStanding = {
   readonly expected: readonly { readonly memberId: string; readonly endsInMs: number | null }[];
   /** Kafka's status message for why a streams group is not ready, or null. */
   readonly problem: string | null;
-  readonly members: readonly MemberStanding[];
+  readonly members: readonly MemberStatus[];
   readonly offsets: readonly {
     readonly topic: string;
     readonly partition: number;
@@ -89,37 +89,34 @@ export function groupIdsOf({ hard, soft }: Pick<GroupLookupContext, 'hard' | 'so
 }
 
 /** Returns the status of a group, or undefined if it does not exist. */
-export function groupStanding(
-  books: GroupLookupContext,
-  groupId: string,
-): GroupStanding | undefined {
+export function groupStatus(books: GroupLookupContext, groupId: string): GroupStatus | undefined {
   const { hard, soft } = books;
   const offsets = offsetsOf(hard, groupId);
   const classic = soft.groupById.get(groupId);
-  if (classic !== undefined) return { ...classicStanding(books, classic), offsets };
+  if (classic !== undefined) return { ...classicStatus(books, classic), offsets };
   const consumer = hard.consumerGroupById.get(groupId);
-  if (consumer !== undefined) return { ...consumerStanding(books, consumer), offsets };
+  if (consumer !== undefined) return { ...consumerStatus(books, consumer), offsets };
   const share = hard.shareGroupById.get(groupId);
-  if (share !== undefined) return { ...shareStanding(books, share), offsets };
+  if (share !== undefined) return { ...shareStatus(books, share), offsets };
   const streams = hard.streamsGroupById.get(groupId);
-  if (streams !== undefined) return { ...streamsStanding(books, streams), offsets };
+  if (streams !== undefined) return { ...streamsStatus(books, streams), offsets };
   if (offsets.length === 0) return undefined;
   return { ...ofMembers(groupId, 'offsets', 'Empty', []), offsets };
 }
 
-type WithoutOffsets = Omit<GroupStanding, 'offsets'>;
+type WithoutOffsets = Omit<GroupStatus, 'offsets'>;
 
 function ofMembers(
   groupId: string,
-  protocol: GroupStanding['protocol'],
+  protocol: GroupStatus['protocol'],
   state: string,
-  members: readonly MemberStanding[],
+  members: readonly MemberStatus[],
 ): WithoutOffsets {
   const unknown = { stateMs: null, gatheringEndsInMs: null, expected: [], problem: null };
   return { groupId, protocol, state, ...unknown, members };
 }
 
-function offsetsOf(hard: GroupHardView, groupId: string): GroupStanding['offsets'] {
+function offsetsOf(hard: GroupHardView, groupId: string): GroupStatus['offsets'] {
   return [...(hard.offsetsByGroup.get(groupId) ?? [])].flatMap(([topic, byPartition]) =>
     [...byPartition].map(([partition, { offset }]) => ({ topic, partition, offset })),
   );
@@ -133,12 +130,12 @@ function timeLeft(
   return Math.max(0, timer.deadlineMs - nowMs);
 }
 
-function classicStanding(books: GroupLookupContext, group: ClassicGroup): WithoutOffsets {
+function classicStatus(books: GroupLookupContext, group: ClassicGroup): WithoutOffsets {
   const { state, currentStateTimestampMs, protocolName } = group;
   const isJoining = state === 'PreparingRebalance';
   const endsInMs = timeLeft(books, isJoining ? group.joinTimer : group.syncTimer);
   const isGathering = isJoining && group.isInitialJoin;
-  const members = [...group.memberById.values()].map((member): MemberStanding => {
+  const members = [...group.memberById.values()].map((member): MemberStatus => {
     const { memberId, clientId, clientHost, groupInstanceId, sessionTimeoutMs } = member;
     const isWaiting = member.awaitedJoin !== null || member.awaitedSyncTicket !== null;
     const sessionEndsInMs = isWaiting ? null : timeLeft(books, member.session);
@@ -177,9 +174,9 @@ function isAwaited(group: ClassicGroup, member: ClassicMember): boolean {
   return group.state === 'CompletingRebalance' && isLeader && member.awaitedSyncTicket === null;
 }
 
-function consumerStanding(books: GroupLookupContext, group: ConsumerGroupView): WithoutOffsets {
+function consumerStatus(books: GroupLookupContext, group: ConsumerGroupView): WithoutOffsets {
   const { groupId } = group;
-  const members = [...group.memberById.values()].map((member): MemberStanding => {
+  const members = [...group.memberById.values()].map((member): MemberStatus => {
     const own = member.classic?.sessionTimeoutMs;
     const partitions = new Map(
       [...member.assigned].map(([id, epochs]) => [id, [...epochs.keys()]]),
@@ -202,14 +199,14 @@ function awaitedFor(
   { memberId }: Named,
   isAwaited: boolean,
   timer: 'consumerRebalance' | 'streamsRebalance',
-): Pick<MemberStanding, 'isAwaited' | 'awaitedEndsInMs'> {
+): Pick<MemberStatus, 'isAwaited' | 'awaitedEndsInMs'> {
   const awaitedEndsInMs = isAwaited
     ? timeLeft(books, timerOf(books, groupId, memberId, timer))
     : null;
   return { isAwaited, awaitedEndsInMs };
 }
 
-function shareStanding(books: GroupLookupContext, group: ShareGroupView): WithoutOffsets {
+function shareStatus(books: GroupLookupContext, group: ShareGroupView): WithoutOffsets {
   const members = [...group.memberById.values()].map((member) => ({
     ...memberOf(books, group.groupId, member, 'share'),
     instanceId: null,
@@ -225,13 +222,13 @@ function shareStanding(books: GroupLookupContext, group: ShareGroupView): Withou
  * Returns the status of a streams group. Each member is reported as subscribed to all source topics of the topology,
  * and as assigned the partitions of its active tasks.
  */
-function streamsStanding(books: GroupLookupContext, group: StreamsGroupView): WithoutOffsets {
+function streamsStatus(books: GroupLookupContext, group: StreamsGroupView): WithoutOffsets {
   const { groupId } = group;
   const sources = new Map(
     (group.topology?.subtopologies ?? []).map((it) => [it.subtopologyId, sourcesOf(it)]),
   );
   const subscribedTopics = [...new Set([...sources.values()].flat())];
-  const members = [...group.memberById.values()].map((member): MemberStanding => {
+  const members = [...group.memberById.values()].map((member): MemberStatus => {
     const assignment = [...member.assigned.active].flatMap(([subtopologyId, tasks]) =>
       (sources.get(subtopologyId) ?? []).map((topic) => {
         const partitionCount = books.soft.cluster.findTopicByName(topic)?.partitionCount ?? 0;
@@ -255,7 +252,7 @@ function streamsStanding(books: GroupLookupContext, group: StreamsGroupView): Wi
   };
 }
 
-type Named = Pick<MemberStanding, 'memberId' | 'clientId' | 'clientHost'>;
+type Named = Pick<MemberStatus, 'memberId' | 'clientId' | 'clientHost'>;
 
 /**
  * Returns a member's identity and session status. `ownTimeoutMs` is given for a member with its own session timeout.
@@ -266,7 +263,7 @@ function memberOf(
   { memberId, clientId, clientHost }: Named,
   kind: 'consumer' | 'share' | 'streams',
   ownTimeoutMs: number = groupTimeouts(books, groupId, kind).sessionTimeoutMs,
-): Named & Pick<MemberStanding, 'silentMs' | 'sessionEndsInMs'> {
+): Named & Pick<MemberStatus, 'silentMs' | 'sessionEndsInMs'> {
   const sessionEndsInMs = timeLeft(books, timerOf(books, groupId, memberId, `${kind}Session`));
   const silentMs = sessionEndsInMs === null ? null : Math.max(0, ownTimeoutMs - sessionEndsInMs);
   return { memberId, clientId, clientHost, silentMs, sessionEndsInMs };

@@ -25,12 +25,12 @@ const IMPLIES_DESCRIBE: ReadonlySet<number> = new Set([READ, WRITE, DELETE, ALTE
  * The maximum number of cached authorization results, so that a client that invents resource names cannot exhaust
  * memory.
  */
-const ANSWERS_MAX = 100_000;
+const CACHED_RESULTS_MAX = 100_000;
 /**
  * The longest resource name for which authorization results are cached. It is slightly above the longest valid topic
  * name.
  */
-const REMEMBERED_NAME_CHARS_MAX = 256;
+const CACHED_NAME_CHARS_MAX = 256;
 
 /** All ACLs of one resource type. */
 type TypedAcls = {
@@ -41,14 +41,14 @@ type TypedAcls = {
 };
 
 /** Bit masks of the operations allowed to one principal from one host, by resource type and name. */
-type Answers = Map<number, Map<string, number>>;
+type CachedResults = Map<number, Map<string, number>>;
 
 export class AclIndex {
   private readonly allowsUnnamed: boolean;
   private readonly byId: Map<string, AclImage>;
   private readonly byType: Map<number, TypedAcls>;
   /** The cached authorization results, by principal and then by client host. */
-  private readonly answers: Map<string, Map<string, Answers>>;
+  private readonly answers: Map<string, Map<string, CachedResults>>;
   private answerCount: number;
 
   /**
@@ -76,7 +76,7 @@ export class AclIndex {
     const known = this.answers.get(principal)?.get(host)?.get(type)?.get(name);
     if (known !== undefined) return known;
     const operations = this.decide(principal, host, type, name);
-    if (name.length <= REMEMBERED_NAME_CHARS_MAX) {
+    if (name.length <= CACHED_NAME_CHARS_MAX) {
       this.remember(principal, host, type, name, operations);
     }
     return operations;
@@ -203,9 +203,9 @@ export class AclIndex {
     name: string,
     operations: number,
   ): void {
-    if (this.answerCount === ANSWERS_MAX) this.forgetAnswers();
+    if (this.answerCount === CACHED_RESULTS_MAX) this.forgetAnswers();
     this.answerCount++;
-    const byHost = getOrMake(this.answers, principal, () => new Map<string, Answers>());
+    const byHost = getOrMake(this.answers, principal, () => new Map<string, CachedResults>());
     const byType = getOrMake(byHost, host, () => new Map<number, Map<string, number>>());
     getOrMake(byType, type, () => new Map<string, number>()).set(name, operations);
   }

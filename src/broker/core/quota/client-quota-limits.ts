@@ -27,7 +27,7 @@ export type ClientQuotaLimits = {
  * The user and client id under which a client's usage is measured. An empty `user` means that all users share the
  * quota, and an empty `clientId` that all client ids do.
  */
-export type MeasuredAs = { readonly user: string; readonly clientId: string };
+export type QuotaMetricTags = { readonly user: string; readonly clientId: string };
 
 const Level = { CLIENT_ID: 1, USER: 2, USER_AND_CLIENT_ID: 4 } as const;
 
@@ -70,7 +70,11 @@ export function clientQuotaLimits(
 }
 
 /** Returns the group of clients with which this client shares a quota (DefaultQuotaCallback.quotaMetricTags). */
-export function measuredAs(limits: ClientQuotaLimits, user: string, clientId: string): MeasuredAs {
+export function quotaMetricTags(
+  limits: ClientQuotaLimits,
+  user: string,
+  clientId: string,
+): QuotaMetricTags {
   const both = { user, clientId };
   const userOnly = { user, clientId: '' };
   const clientIdOnly = { user: '', clientId };
@@ -94,7 +98,7 @@ export function measuredAs(limits: ClientQuotaLimits, user: string, clientId: st
 }
 
 /** Returns the quota of a group of clients, or `Infinity` if it has none. */
-export function limitOf(limits: ClientQuotaLimits, { user, clientId }: MeasuredAs): number {
+export function limitOf(limits: ClientQuotaLimits, { user, clientId }: QuotaMetricTags): number {
   const find = (a: EntityPart, b: EntityPart): number | undefined =>
     limits.limitByEntity.get(entityKey(a, b));
   if (user !== '' && clientId !== '') {

@@ -5,23 +5,23 @@
  * The number of meters is bounded, because every new client id can create one. The least recently looked-up meters are
  * evicted first, and start from zero if they are used again.
  *
- * The cache `found` maps a principal and client id to the meter that `measuredAs` selects for them, so a request costs
+ * The cache `found` maps a principal and client id to the meter that `quotaMetricTags` selects for them, so a request costs
  * two lookups and no allocation. The cache is cleared whenever the limits change or a meter is dropped.
  */
 import {
   type ClientQuotaLimits,
   limitOf,
-  type MeasuredAs,
-  measuredAs,
   NO_LIMITS,
+  type QuotaMetricTags,
+  quotaMetricTags,
 } from './client-quota-limits.ts';
 
-export type Meter = {
+export type QuotaSensor = {
   limit: number;
   readonly lastUsedAtMs: number;
 };
 
-type Entry<M> = { readonly measured: MeasuredAs; readonly meter: M };
+type Entry<M> = { readonly measured: QuotaMetricTags; readonly meter: M };
 
 const EXPIRY_MS = 3_600_000;
 const SWEEP_INTERVAL_MS = 60_000;
@@ -36,7 +36,7 @@ const ENTRY_CHARS_MAX = 2 * 1024 * 1024;
 const FOUND_MAX = ENTRIES_MAX / 2;
 const FOUND_CHARS_MAX = ENTRY_CHARS_MAX / 2;
 
-export class ClientMeters<M extends Meter> {
+export class ClientQuotaSensors<M extends QuotaSensor> {
   /** True if a quota of this type is set for any user or client id. */
   isEnabled: boolean;
   private limits: ClientQuotaLimits;
@@ -82,7 +82,7 @@ export class ClientMeters<M extends Meter> {
   private look(principal: string, clientId: string, nowMs: number): M {
     if (nowMs >= this.nextSweepAtMs) this.sweep(nowMs);
     const user = principal.slice(principal.indexOf(':') + 1);
-    const measured = measuredAs(this.limits, user, clientId);
+    const measured = quotaMetricTags(this.limits, user, clientId);
     const key = JSON.stringify([measured.user, measured.clientId]);
     let entry = this.entries.get(key);
     if (entry === undefined) {

@@ -43,7 +43,7 @@ export function votersBefore(raft: Raft, endOffset: number): VoterSet {
 }
 
 /** The status of this replica, in the terms of Kafka's raft-metrics. */
-export type QuorumStanding = {
+export type QuorumStatus = {
   /**
    * The replica's state: `leader`, `candidate`, `prospective`, `prospective-voted`, `unattached`, `unattached-voted`,
    * `follower` or `observer`.
@@ -63,7 +63,7 @@ export type QuorumStanding = {
   readonly ignoresStaticVoters: boolean;
 };
 
-export function standingOf(raft: Raft): QuorumStanding {
+export function quorumStatusOf(raft: Raft): QuorumStatus {
   const { role, votedKey, log, options } = raft;
   const { kraftVersion, offset, voters } = lastVoterSet(raft.voterHistory);
   const isDynamic = hasVotersInLog(kraftVersion);

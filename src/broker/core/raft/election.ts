@@ -58,7 +58,7 @@ export function handleVoteRequest(
   if (request.replicaEpoch > raft.quorumEpoch) {
     becomeUnattached(raft, request.replicaEpoch, -1, nowMs, out);
   }
-  if (!isMeantForThis(raft, request.voterId, request.voterDirectoryId)) {
+  if (!isAddressedToThisReplica(raft, request.voterId, request.voterDirectoryId)) {
     const fields = leaderFields(raft, listenerName, ErrorCode.INVALID_VOTER_KEY);
     return { kind: 'Vote', ...fields, voteGranted: false };
   }
@@ -93,7 +93,11 @@ function checkVoteRequest(raft: Raft, request: VoteRequest): number {
  * Returns true if a request's voter id and directory id match this replica, or are not given. The directory id is
  * checked because a node with a replaced disk must not act as the old voter.
  */
-export function isMeantForThis(raft: Raft, voterId: number, voterDirectoryId: string): boolean {
+export function isAddressedToThisReplica(
+  raft: Raft,
+  voterId: number,
+  voterDirectoryId: string,
+): boolean {
   if (voterId < 0) return true;
   if (voterId !== raft.options.nodeId) return false;
   return voterDirectoryId === ZERO_UUID || voterDirectoryId === raft.options.directoryId;
@@ -147,7 +151,8 @@ export function handleVoteResponse(
   out: RaftEffect[],
 ): boolean {
   const { role } = raft;
-  if (response.errorCode === ErrorCode.UNSUPPORTED_VERSION) return onNoPreVote(raft, nowMs, out);
+  if (response.errorCode === ErrorCode.UNSUPPORTED_VERSION)
+    return onPreVoteUnsupported(raft, nowMs, out);
   const outcome = handleCommonResponse(raft, response, nowMs, out);
   if (outcome !== 'use') return outcome === 'handled';
   if (role !== raft.role) return true;
@@ -164,7 +169,7 @@ export function handleVoteResponse(
 }
 
 /** Starts the real election immediately, because a voter (Kafka 3.9 or older) does not support pre-votes. */
-export function onNoPreVote(raft: Raft, nowMs: number, out: RaftEffect[]): boolean {
+export function onPreVoteUnsupported(raft: Raft, nowMs: number, out: RaftEffect[]): boolean {
   if (raft.role.kind !== 'prospective') return false;
   becomeCandidate(raft, nowMs, out);
   return true;
@@ -194,7 +199,7 @@ export function pollProspective(
   } else if (nowMs >= role.electionDeadlineMs && raft.shutDownDeadlineMs === Infinity) {
     giveUpElection(raft, role, nowMs, out);
   } else {
-    return askForVotes(raft, role, nowMs, out);
+    return sendVoteRequests(raft, role, nowMs, out);
   }
   return nowMs;
 }
@@ -210,12 +215,12 @@ export function pollCandidate(
   } else if (nowMs >= role.electionDeadlineMs && raft.shutDownDeadlineMs === Infinity) {
     becomeProspective(raft, nowMs, out);
   } else {
-    return askForVotes(raft, role, nowMs, out);
+    return sendVoteRequests(raft, role, nowMs, out);
   }
   return nowMs;
 }
 
-function askForVotes(
+function sendVoteRequests(
   raft: Raft,
   role: Prospective | Candidate,
   nowMs: number,

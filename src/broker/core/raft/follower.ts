@@ -22,16 +22,16 @@ import type { RaftEffect } from './raft-command.ts';
 import type { EpochEndOffset, FetchRequest, FetchResponse, RaftBatch } from './raft-message.ts';
 import {
   currentVoters,
-  drawFetchTimeoutMs,
   type Follower,
   isVoter,
   type Raft,
+  randomFetchTimeoutMs,
   type Unattached,
 } from './raft-state.ts';
 import { raiseHighWatermark } from './replicas.ts';
 import { fetchSnapshotRequest, startSnapshot } from './snapshot-fetch.ts';
 import { becomeProspective } from './transitions.ts';
-import { noteControls, truncateHistory } from './voters/voter-history.ts';
+import { applyControlRecords, truncateHistory } from './voters/voter-history.ts';
 import { announceVoter } from './voters/voter-self-update.ts';
 
 const FETCH_MAX_WAIT_MS = 500;
@@ -87,7 +87,7 @@ function fetchFromBestNode(raft: Raft, role: Follower, nowMs: number, out: RaftE
   }
   if (isBackingOff(raft, leaderId, nowMs)) return fetchFromAny(raft, nowMs, out, leader);
   // Keep at most one Fetch in flight: once the records of one response are appended, a second response would be stale.
-  if (hasRequestInFlight(raft, nowMs)) return nextAnswerAtMs(raft, nowMs);
+  if (hasRequestInFlight(raft, nowMs)) return nextResponseAtMs(raft, nowMs);
   const request =
     role.fetchingSnapshot === null
       ? fetchRequest(raft)
@@ -105,7 +105,7 @@ function fetchFromAny(
   out: RaftEffect[],
   instead: Destination | null = null,
 ): number {
-  if (hasRequestInFlight(raft, nowMs)) return nextAnswerAtMs(raft, nowMs);
+  if (hasRequestInFlight(raft, nowMs)) return nextResponseAtMs(raft, nowMs);
   const server = readyServer(raft, nowMs);
   const destination = server ?? instead;
   if (destination === null) return nextReadyAtMs(raft, nowMs);
@@ -149,7 +149,7 @@ function nextReadyAtMs(raft: Raft, nowMs: number): number {
   return atMs;
 }
 
-function nextAnswerAtMs(raft: Raft, nowMs: number): number {
+function nextResponseAtMs(raft: Raft, nowMs: number): number {
   let atMs = Infinity;
   for (const [nodeId, { correlationId }] of raft.peers) {
     if (correlationId === -1 || hasTimedOut(raft, nodeId, nowMs)) continue;
@@ -199,7 +199,7 @@ export function handleFetchResponse(
     return false;
   }
   role.hasFetched = true;
-  role.fetchDeadlineMs = nowMs + drawFetchTimeoutMs(raft);
+  role.fetchDeadlineMs = nowMs + randomFetchTimeoutMs(raft);
   return true;
 }
 
@@ -250,7 +250,7 @@ function append(
   if (known.length > 0) {
     raft.hasLogChanged = true;
     out.push({ kind: 'appendAsFollower', batches: known });
-    noteControls(raft.voterHistory, controls);
+    applyControlRecords(raft.voterHistory, controls);
   }
   if (response.highWatermark >= 0) {
     raiseHighWatermark(raft, Math.min(endOffset, response.highWatermark), out);

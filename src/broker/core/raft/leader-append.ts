@@ -7,11 +7,11 @@ import type { ControlRecord } from './control-record.ts';
 import type { RaftEffect } from './raft-command.ts';
 import type { Raft } from './raft-state.ts';
 import { updateVoterStates } from './replicas.ts';
-import { noteControls } from './voters/voter-history.ts';
+import { applyControlRecords } from './voters/voter-history.ts';
 import { type Voter, votersRecord } from './voters/voter-set.ts';
 
 /** Appends a batch of control records and returns the offset of the last one. */
-export function appendControls(
+export function appendControlRecords(
   raft: Raft,
   controls: readonly ControlRecord[],
   out: RaftEffect[],
@@ -22,7 +22,7 @@ export function appendControls(
   raft.hasLogChanged = true;
   const leaderEpoch = raft.quorumEpoch;
   out.push({ kind: 'appendAsLeader', baseOffset, leaderEpoch, controls, payload: null });
-  noteControls(
+  applyControlRecords(
     raft.voterHistory,
     controls.map((control, i) => ({ offset: baseOffset + i, control })),
   );
@@ -32,7 +32,7 @@ export function appendControls(
 }
 
 export function appendVoters(raft: Raft, voters: readonly Voter[], out: RaftEffect[]): number {
-  return appendControls(raft, [{ kind: 'KRaftVoters', record: votersRecord(voters) }], out);
+  return appendControlRecords(raft, [{ kind: 'KRaftVoters', record: votersRecord(voters) }], out);
 }
 
 export function propose(

@@ -5,7 +5,7 @@
 import { ZERO_UUID } from '../../../base/uuid.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { ControlRecord } from './control-record.ts';
-import { appendControls } from './leader-append.ts';
+import { appendControlRecords } from './leader-append.ts';
 import { handleCommonResponse } from './leadership.ts';
 import { destinationOf, sendOrWait } from './peers.ts';
 import type { RaftEffect } from './raft-command.ts';
@@ -60,7 +60,7 @@ export function becomeLeader(
   // Persist the role before the first append, so that after a restart the node knows that it led this epoch.
   transition(raft, raft.quorumEpoch, role, true, out);
   updateVoterStates(raft, role);
-  appendControls(raft, epochStartControls(raft, grantingIds), out);
+  appendControlRecords(raft, epochStartControls(raft, grantingIds), out);
 }
 
 /**

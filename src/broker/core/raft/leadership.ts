@@ -35,7 +35,7 @@ export function endpointsOfLeader(
  * Applies a leader id and epoch that another node reported. This replica becomes a follower if the leader is new and
  * its endpoints are known. It becomes unattached if the epoch is newer but the leader or its endpoints are unknown.
  */
-export function learnOfLeader(
+export function applyReportedLeader(
   raft: Raft,
   quorumEpoch: number,
   leaderId: number,
@@ -88,7 +88,7 @@ export function handleCommonResponse(
   }
   const given = endpointsFromNodes(response.nodeEndpoints, leaderId, listenerName);
   const epochBefore = raft.quorumEpoch;
-  learnOfLeader(raft, leaderEpoch, leaderId, given, nowMs, out);
+  applyReportedLeader(raft, leaderEpoch, leaderId, given, nowMs, out);
   if (leaderEpoch > epochBefore) return 'handled';
   if (
     errorCode === ErrorCode.FENCED_LEADER_EPOCH ||

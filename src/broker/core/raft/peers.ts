@@ -105,7 +105,7 @@ export function sendOrWait(
 }
 
 /** Completes the in-flight request with this correlation id and returns it with its node, or null if there is none. */
-export function takeExpected(
+export function completeInFlightRequest(
   raft: Raft,
   correlationId: number,
 ): { readonly nodeId: number; readonly request: RaftRequest } | null {
@@ -125,6 +125,6 @@ export function backOff(raft: Raft, nodeId: number, nowMs: number): void {
 }
 
 /** Discards all in-flight requests and backoffs, which are irrelevant after a change of role or epoch. */
-export function forgetPeers(raft: Raft): void {
+export function resetPeers(raft: Raft): void {
   raft.peers.clear();
 }

@@ -236,7 +236,7 @@ export function knownLeaderEndpoints(raft: Raft): readonly VoterEndpoint[] {
 const FETCH_JITTER_DIVISOR = 10;
 
 /** Returns a random election timeout between one and two times the configured value, as Kafka does. */
-export function drawElectionTimeoutMs(raft: Raft): number {
+export function randomElectionTimeoutMs(raft: Raft): number {
   const { electionTimeoutMs } = raft.options;
   return electionTimeoutMs + raft.prng.below(electionTimeoutMs);
 }
@@ -245,7 +245,7 @@ export function drawElectionTimeoutMs(raft: Raft): number {
  * Returns the fetch timeout plus random jitter. All followers get a failed leader's last response at the same moment.
  * Without jitter they would time out together, each vote for itself, and lose a whole election timeout.
  */
-export function drawFetchTimeoutMs(raft: Raft): number {
+export function randomFetchTimeoutMs(raft: Raft): number {
   const { fetchTimeoutMs } = raft.options;
   return fetchTimeoutMs + raft.prng.below(Math.ceil(fetchTimeoutMs / FETCH_JITTER_DIVISOR));
 }

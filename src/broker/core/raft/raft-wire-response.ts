@@ -16,7 +16,7 @@ import type { NodeEndpoint, RaftRequest, RaftResponse } from './raft-message.ts'
 const NAME = CLUSTER_METADATA_TOPIC_NAME;
 const KRAFT_VERSION = 'kraft.version';
 /** The errors that are returned at the top level of a response instead of for the partition. */
-const WHOLE: ReadonlySet<number> = new Set([
+const TOP_LEVEL_ERRORS: ReadonlySet<number> = new Set([
   ErrorCode.INCONSISTENT_CLUSTER_ID,
   ErrorCode.INVALID_REQUEST,
   ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
@@ -62,7 +62,7 @@ function around(
   { errorCode, nodeEndpoints }: { errorCode: number; nodeEndpoints: readonly NodeEndpoint[] },
   partition: object,
 ): object {
-  if (WHOLE.has(errorCode)) return { errorCode, topics: [], nodeEndpoints: [] };
+  if (TOP_LEVEL_ERRORS.has(errorCode)) return { errorCode, topics: [], nodeEndpoints: [] };
   return {
     errorCode: ErrorCode.NONE,
     topics: [{ topicName: NAME, partitions: [partition] }],
@@ -73,7 +73,8 @@ function around(
 function toFetch(response: Of<'Fetch'>, records: WireRecords): fetch.FetchResponse {
   const { errorCode, leaderId, leaderEpoch, divergingEpoch, snapshotId } = response;
   const whole = { throttleTimeMs: 0, sessionId: 0 };
-  if (WHOLE.has(errorCode)) return { errorCode, responses: [], nodeEndpoints: [], ...whole };
+  if (TOP_LEVEL_ERRORS.has(errorCode))
+    return { errorCode, responses: [], nodeEndpoints: [], ...whole };
   const partition: fetch.FetchResponsePartitionData = {
     partitionIndex: 0,
     errorCode,
@@ -98,7 +99,8 @@ function toFetchSnapshot(
 ): fetchSnapshot.FetchSnapshotResponse {
   const { errorCode, leaderId, leaderEpoch, snapshotId, sizeBytes, position } = response;
   const throttleTimeMs = 0;
-  if (WHOLE.has(errorCode)) return { throttleTimeMs, errorCode, topics: [], nodeEndpoints: [] };
+  if (TOP_LEVEL_ERRORS.has(errorCode))
+    return { throttleTimeMs, errorCode, topics: [], nodeEndpoints: [] };
   const partition = {
     index: 0,
     errorCode,
@@ -166,7 +168,7 @@ export function fromWireResponse(request: RaftRequest, response: object): RaftRe
   }
 }
 
-type Said = {
+type WireLeaderFields = {
   readonly errorCode: number;
   readonly leaderId: number;
   readonly leaderEpoch: number;
@@ -174,9 +176,9 @@ type Said = {
 
 function leaderInfo(
   wholeErrorCode: number,
-  partition: Said | undefined,
+  partition: WireLeaderFields | undefined,
   nodeEndpoints: readonly NodeEndpoint[],
-): (Said & { readonly nodeEndpoints: readonly NodeEndpoint[] }) | null {
+): (WireLeaderFields & { readonly nodeEndpoints: readonly NodeEndpoint[] }) | null {
   if (wholeErrorCode !== ErrorCode.NONE) {
     return { errorCode: wholeErrorCode, leaderId: -1, leaderEpoch: -1, nodeEndpoints };
   }

@@ -13,23 +13,23 @@ import {
   electEarly,
   handleVoteRequest,
   handleVoteResponse,
-  onNoPreVote,
+  onPreVoteUnsupported,
   pollCandidate,
   pollProspective,
 } from './election.ts';
 import { handleFetchResponse, pollFollower, pollUnattached } from './follower.ts';
 import { handleBeginQuorumEpochResponse, pollLeader } from './leader.ts';
 import { propose } from './leader-append.ts';
-import { backOff, takeExpected } from './peers.ts';
+import { backOff, completeInFlightRequest } from './peers.ts';
 import type { RaftCommand, RaftEffect, RaftOptions, RaftPorts, RaftStart } from './raft-command.ts';
 import type { RaftRequest, RaftResponse } from './raft-message.ts';
 import {
   currentVoters,
-  drawElectionTimeoutMs,
   isOnlyVoter,
   isVoter,
   type Raft,
   type Role,
+  randomElectionTimeoutMs,
 } from './raft-state.ts';
 import { onFlushed } from './replicas.ts';
 import {
@@ -51,7 +51,7 @@ import {
   handleAddVoterRequest,
   handleRemoveVoterRequest,
   handleUpdateVoterRequest,
-  onNewVoterAnswered,
+  onNewVoterApiVersions,
 } from './voters/voter-change.ts';
 import { newVoterHistory, trimHistory } from './voters/voter-history.ts';
 import { handleJoinResponse, handleUpdateVoterResponse } from './voters/voter-self-update.ts';
@@ -112,13 +112,13 @@ export function newRaft(
 function roleAtStart(raft: Raft, nowMs: number): Role {
   const { election, options } = raft;
   const { leaderId } = election;
-  const electionDeadlineMs = isVoter(raft) ? nowMs + drawElectionTimeoutMs(raft) : Infinity;
+  const electionDeadlineMs = isVoter(raft) ? nowMs + randomElectionTimeoutMs(raft) : Infinity;
   if (leaderId === options.nodeId) {
     // A former leader restarts as resigned: it neither leads this epoch again nor votes in it (KAFKA-10527). A crash
     // may have lost records of the epoch, and different records must not appear at their offsets.
     const others = currentVoters(raft).filter(({ voterId }) => voterId !== options.nodeId);
     const unackedVoterIds = new Set(others.map(({ voterId }) => voterId));
-    const deadlineMs = nowMs + drawElectionTimeoutMs(raft);
+    const deadlineMs = nowMs + randomElectionTimeoutMs(raft);
     return {
       kind: 'resigned',
       electionDeadlineMs: deadlineMs,
@@ -300,7 +300,7 @@ function onRequest(
 type ResponseCommand = Extract<RaftCommand, { readonly kind: 'response' }>;
 
 function onResponse(raft: Raft, command: ResponseCommand, nowMs: number, out: RaftEffect[]): void {
-  const expected = takeExpected(raft, command.correlationId);
+  const expected = completeInFlightRequest(raft, command.correlationId);
   if (expected === null) return;
   const { nodeId, request } = expected;
   if (!dispatchResponse(raft, nodeId, request, command, nowMs, out)) backOff(raft, nodeId, nowMs);
@@ -341,7 +341,7 @@ function dispatchResponse(
     case 'RemoveRaftVoter':
       return handleJoinResponse(response);
     case 'ApiVersions':
-      return onNewVoterAnswered(raft, correlationId, response, nowMs, out);
+      return onNewVoterApiVersions(raft, correlationId, response, nowMs, out);
     default:
       return unreachable(response);
   }
@@ -354,14 +354,14 @@ function onRequestFailed(
   nowMs: number,
   out: RaftEffect[],
 ): void {
-  const expected = takeExpected(raft, correlationId);
+  const expected = completeInFlightRequest(raft, correlationId);
   if (expected === null) return;
   backOff(raft, expected.nodeId, nowMs);
   const { request } = expected;
   if (request.kind === 'ApiVersions') {
-    onNewVoterAnswered(raft, correlationId, null, nowMs, out);
+    onNewVoterApiVersions(raft, correlationId, null, nowMs, out);
   } else if (request.kind === 'Vote' && reason === 'unsupportedVersion') {
-    onNoPreVote(raft, nowMs, out);
+    onPreVoteUnsupported(raft, nowMs, out);
   } else if (request.kind === 'UpdateRaftVoter' && reason === 'unsupportedVersion') {
     // A leader running Kafka 3.8 or older does not support voter updates, so stop sending them.
     if (raft.role.kind === 'follower') raft.role.hasUpdatedLeader = true;

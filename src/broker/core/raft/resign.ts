@@ -4,8 +4,8 @@
  */
 import { ZERO_UUID } from '../../../base/uuid.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
-import { isMeantForThis } from './election.ts';
-import { handleCommonResponse, isConsistentLeader, learnOfLeader } from './leadership.ts';
+import { isAddressedToThisReplica } from './election.ts';
+import { applyReportedLeader, handleCommonResponse, isConsistentLeader } from './leadership.ts';
 import { destinationOf, sendOrWait } from './peers.ts';
 import type { RaftEffect } from './raft-command.ts';
 import type {
@@ -16,7 +16,7 @@ import type {
 } from './raft-message.ts';
 import { currentVoters, type Raft, type Resigned } from './raft-state.ts';
 import { leaderFields } from './responses.ts';
-import { hasOtherCluster } from './serve-fetch.ts';
+import { hasClusterIdMismatch } from './serve-fetch.ts';
 import { becomeUnattached } from './transitions.ts';
 
 export function handleBeginQuorumEpochRequest(
@@ -28,7 +28,7 @@ export function handleBeginQuorumEpochRequest(
 ): BeginQuorumEpochResponse {
   const { voterId, voterDirectoryId } = request;
   let errorCode = learnFrom(raft, request, nowMs, out);
-  if (errorCode === ErrorCode.NONE && !isMeantForThis(raft, voterId, voterDirectoryId)) {
+  if (errorCode === ErrorCode.NONE && !isAddressedToThisReplica(raft, voterId, voterDirectoryId)) {
     errorCode = ErrorCode.INVALID_VOTER_KEY;
   }
   return { kind: 'BeginQuorumEpoch', ...leaderFields(raft, listenerName, errorCode) };
@@ -41,12 +41,12 @@ function learnFrom(
   out: RaftEffect[],
 ): number {
   const { leaderId, leaderEpoch, leaderEndpoints } = request;
-  if (hasOtherCluster(raft, request.clusterId)) return ErrorCode.INCONSISTENT_CLUSTER_ID;
+  if (hasClusterIdMismatch(raft, request.clusterId)) return ErrorCode.INCONSISTENT_CLUSTER_ID;
   if (leaderEpoch < raft.quorumEpoch) return ErrorCode.FENCED_LEADER_EPOCH;
   if (leaderId < 0 || !isConsistentLeader(raft, leaderEpoch, leaderId)) {
     return ErrorCode.INVALID_REQUEST;
   }
-  learnOfLeader(raft, leaderEpoch, leaderId, leaderEndpoints, nowMs, out);
+  applyReportedLeader(raft, leaderEpoch, leaderId, leaderEndpoints, nowMs, out);
   return ErrorCode.NONE;
 }
 

@@ -28,7 +28,7 @@ export function checkLeaderRequest(raft: Raft, leaderEpoch: number): number {
   return ErrorCode.NONE;
 }
 
-export function hasOtherCluster(raft: Raft, clusterId: string | null): boolean {
+export function hasClusterIdMismatch(raft: Raft, clusterId: string | null): boolean {
   return clusterId !== null && clusterId !== raft.options.clusterId;
 }
 
@@ -53,12 +53,12 @@ export function handleFetchRequest(
   const knownHighWatermark = Math.min(request.highWatermark, role.highWatermark);
   const deadlineMs = nowMs + request.maxWaitMs;
   const parked = { ticket, listenerName, request, knownHighWatermark, deadlineMs };
-  if (!tryAnswer(raft, role, parked, true, nowMs, out)) role.parkedFetches.push(parked);
+  if (!tryRespond(raft, role, parked, true, nowMs, out)) role.parkedFetches.push(parked);
 }
 
 function checkFetchRequest(raft: Raft, request: FetchRequest): number {
   const { maxWaitMs, fetchOffset, lastFetchedEpoch, currentLeaderEpoch, replicaId } = request;
-  if (hasOtherCluster(raft, request.clusterId)) return ErrorCode.INCONSISTENT_CLUSTER_ID;
+  if (hasClusterIdMismatch(raft, request.clusterId)) return ErrorCode.INCONSISTENT_CLUSTER_ID;
   if (
     maxWaitMs < 0 ||
     fetchOffset < 0 ||
@@ -75,7 +75,7 @@ function checkFetchRequest(raft: Raft, request: FetchRequest): number {
  * Responds to a Fetch and returns true, or returns false if the Fetch must keep waiting. `isNew` is true when the
  * request has just arrived; the fetch offset is then recorded as the replica's progress.
  */
-function tryAnswer(
+function tryRespond(
   raft: Raft,
   leader: Leader,
   parked: ParkedFetch,
@@ -126,7 +126,7 @@ export function completeParked(
   let deadlineMs = Infinity;
   const waiting: ParkedFetch[] = [];
   for (const parked of leader.parkedFetches) {
-    if (tryAnswer(raft, leader, parked, false, nowMs, out)) continue;
+    if (tryRespond(raft, leader, parked, false, nowMs, out)) continue;
     waiting.push(parked);
     deadlineMs = Math.min(deadlineMs, parked.deadlineMs);
   }
@@ -171,7 +171,7 @@ function checkFetchSnapshotRequest(
   request: FetchSnapshotRequest,
   sizeBytes: number,
 ): number {
-  if (hasOtherCluster(raft, request.clusterId)) return ErrorCode.INCONSISTENT_CLUSTER_ID;
+  if (hasClusterIdMismatch(raft, request.clusterId)) return ErrorCode.INCONSISTENT_CLUSTER_ID;
   const errorCode = checkLeaderRequest(raft, request.currentLeaderEpoch);
   if (errorCode !== ErrorCode.NONE) return errorCode;
   // The snapshot at offset 0 is a node's local bootstrap snapshot and is not served.

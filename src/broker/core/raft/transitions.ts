@@ -7,11 +7,10 @@ import { assert } from '../../../base/assert.ts';
 import { ZERO_UUID } from '../../../base/uuid.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { ElectionState } from './election-state.ts';
-import { destinationOf, forgetPeers } from './peers.ts';
+import { destinationOf, resetPeers } from './peers.ts';
 import type { RaftEffect } from './raft-command.ts';
 import {
   currentVoters,
-  drawElectionTimeoutMs,
   isVoter,
   knownLeaderEndpoints,
   knownLeaderId,
@@ -20,6 +19,7 @@ import {
   localKey,
   type Raft,
   type Role,
+  randomElectionTimeoutMs,
 } from './raft-state.ts';
 import { emptyFetchResponse, voterChangeResponse } from './responses.ts';
 import type { ReplicaKey, VoterEndpoint } from './voters/voter-set.ts';
@@ -47,7 +47,7 @@ function deadlineWhenUnattached(raft: Raft, nowMs: number): number {
   if ('electionDeadlineMs' in role && role.electionDeadlineMs !== Infinity && !isLost) {
     return role.electionDeadlineMs;
   }
-  return nowMs + drawElectionTimeoutMs(raft);
+  return nowMs + randomElectionTimeoutMs(raft);
 }
 
 /** Grants and persists this epoch's vote, and restarts the election timer to give the candidate time to win. */
@@ -61,7 +61,7 @@ export function noteVote(
   assert(raft.votedKey === null, 'a replica must vote at most once per epoch');
   assert(role.kind === 'unattached' || role.kind === 'prospective');
   raft.votedKey = candidate;
-  const electionDeadlineMs = isVoter(raft) ? nowMs + drawElectionTimeoutMs(raft) : Infinity;
+  const electionDeadlineMs = isVoter(raft) ? nowMs + randomElectionTimeoutMs(raft) : Infinity;
   const next: Role =
     role.kind === 'unattached'
       ? { ...role, electionDeadlineMs }
@@ -105,7 +105,7 @@ export function becomeProspective(
     kind: 'prospective',
     leaderId: knownLeaderId(raft),
     leaderEndpoints: knownLeaderEndpoints(raft),
-    electionDeadlineMs: nowMs + drawElectionTimeoutMs(raft),
+    electionDeadlineMs: nowMs + randomElectionTimeoutMs(raft),
     isGrantedByVoter: votesWithOwn(raft),
     isEarly,
   };
@@ -131,7 +131,7 @@ export function becomeCandidate(raft: Raft, nowMs: number, out: RaftEffect[]): v
   raft.votedKey = localKey(raft);
   const role: Role = {
     kind: 'candidate',
-    electionDeadlineMs: nowMs + drawElectionTimeoutMs(raft),
+    electionDeadlineMs: nowMs + randomElectionTimeoutMs(raft),
     isGrantedByVoter: votesWithOwn(raft),
   };
   transition(raft, raft.quorumEpoch + 1, role, true, out);
@@ -148,7 +148,7 @@ export function becomeResigned(
   for (const { voterId } of currentVoters(raft)) {
     if (voterId !== raft.options.nodeId) unackedVoterIds.add(voterId);
   }
-  const electionDeadlineMs = nowMs + drawElectionTimeoutMs(raft);
+  const electionDeadlineMs = nowMs + randomElectionTimeoutMs(raft);
   const role: Role = { kind: 'resigned', electionDeadlineMs, unackedVoterIds, preferredSuccessors };
   transition(raft, raft.quorumEpoch, role, false, out);
 }
@@ -173,7 +173,7 @@ export function transition(
   if (isDurable) persist(raft, out);
   if (before.kind === 'leader' && role.kind !== 'leader') closeLeader(raft, before, out);
   if (before.kind !== role.kind || epochBefore !== quorumEpoch) {
-    forgetPeers(raft);
+    resetPeers(raft);
     out.push({ kind: 'note', message: `${role.kind} in epoch ${quorumEpoch}` });
   }
   const leaderId = role.kind === 'resigned' ? -1 : knownLeaderId(raft);

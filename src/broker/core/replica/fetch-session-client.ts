@@ -8,14 +8,17 @@
  */
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { INITIAL_EPOCH, nextSessionEpoch } from '../../../protocol/session-epochs.ts';
-import type { FetchAsk } from './follower.ts';
+import type { FetchPartitionRequest } from './follower.ts';
 
 const NO_SESSION_ID = 0;
 
 export type SessionRequest<Partition> = {
   readonly sessionId: number;
   readonly sessionEpoch: number;
-  readonly wanted: readonly { readonly partition: Partition; readonly asked: FetchAsk }[];
+  readonly wanted: readonly {
+    readonly partition: Partition;
+    readonly asked: FetchPartitionRequest;
+  }[];
   readonly forgotten: readonly Partition[];
 };
 
@@ -23,7 +26,7 @@ export class FetchSessionClient<Partition> {
   private sessionId: number;
   private sessionEpoch: number;
   /** The fetch offset and epochs of every partition in the session, including changes not yet sent to the leader. */
-  private readonly askedByPartition: Map<Partition, FetchAsk>;
+  private readonly askedByPartition: Map<Partition, FetchPartitionRequest>;
   /** The partitions whose changes have not been sent to the leader yet. */
   private readonly changed: Set<Partition>;
   private readonly forgotten: Set<Partition>;
@@ -44,11 +47,11 @@ export class FetchSessionClient<Partition> {
    * Returns the fetch offset and epochs requested for a partition, or undefined if it is not in the session. The caller
    * needs them to interpret the partition's response.
    */
-  findAsked(partition: Partition): FetchAsk | undefined {
+  findRequested(partition: Partition): FetchPartitionRequest | undefined {
     return this.askedByPartition.get(partition);
   }
 
-  want(partition: Partition, asked: FetchAsk): void {
+  setPartition(partition: Partition, asked: FetchPartitionRequest): void {
     const known = this.askedByPartition.get(partition);
     if (known !== undefined && isSame(known, asked)) return;
     this.askedByPartition.set(partition, asked);
@@ -66,7 +69,7 @@ export class FetchSessionClient<Partition> {
   takeRequest(): SessionRequest<Partition> {
     const { sessionId, sessionEpoch, askedByPartition } = this;
     const isFull = sessionEpoch === INITIAL_EPOCH;
-    const wanted: { partition: Partition; asked: FetchAsk }[] = [];
+    const wanted: { partition: Partition; asked: FetchPartitionRequest }[] = [];
     for (const partition of isFull ? askedByPartition.keys() : this.changed) {
       wanted.push({ partition, asked: askedByPartition.get(partition)! });
     }
@@ -95,7 +98,7 @@ export class FetchSessionClient<Partition> {
   }
 
   /** Forces a full fetch, for when it is unknown whether the leader received the last request. */
-  startOver(): void {
+  forceFullFetch(): void {
     this.restart(null);
   }
 
@@ -111,7 +114,7 @@ export class FetchSessionClient<Partition> {
   }
 }
 
-function isSame(a: FetchAsk, b: FetchAsk): boolean {
+function isSame(a: FetchPartitionRequest, b: FetchPartitionRequest): boolean {
   return (
     a.fetchOffset === b.fetchOffset &&
     a.currentLeaderEpoch === b.currentLeaderEpoch &&

@@ -19,7 +19,7 @@ export type FollowerLog = {
   endOffsetForEpoch(leaderEpoch: number): { leaderEpoch: number; endOffset: number };
 };
 
-export type FetchAsk = {
+export type FetchPartitionRequest = {
   readonly currentLeaderEpoch: number;
   readonly fetchOffset: number;
   readonly lastFetchedEpoch: number;
@@ -27,7 +27,7 @@ export type FetchAsk = {
 };
 
 /** The fields of a Fetch response that determine the next step. The records go directly to the log. */
-export type FetchAnswer = {
+export type FetchPartitionResponse = {
   readonly errorCode: number;
   /** The leader's high watermark, or -1 if the response has none. */
   readonly highWatermark: number;
@@ -56,7 +56,10 @@ export type FollowerStep =
   /** Stop fetching until the partition's metadata changes. */
   | { readonly kind: 'stop' };
 
-export function askFor(log: FollowerLog, currentLeaderEpoch: number): FetchAsk {
+export function fetchRequestFor(
+  log: FollowerLog,
+  currentLeaderEpoch: number,
+): FetchPartitionRequest {
   return {
     currentLeaderEpoch,
     fetchOffset: log.logEndOffset,
@@ -69,10 +72,10 @@ export function askFor(log: FollowerLog, currentLeaderEpoch: number): FetchAsk {
  * Returns the follower's next step for a Fetch response. `asked` holds the offsets and epochs that the request was sent
  * with; the log may have changed since.
  */
-export function onFetchAnswer(
+export function onFetchResponse(
   log: FollowerLog,
-  asked: FetchAsk,
-  answer: FetchAnswer,
+  asked: FetchPartitionRequest,
+  answer: FetchPartitionResponse,
 ): FollowerStep {
   // The log end has changed since the request, so the response is stale.
   if (asked.fetchOffset !== log.logEndOffset) return { kind: 'backOff' };
@@ -96,7 +99,7 @@ export function onFetchAnswer(
  * Returns the truncation offset: the smaller of the leader's and this log's end offsets for the diverging epoch
  * (KIP-101, KIP-595). It can be below the high watermark only after an unclean leader election.
  */
-function truncationEnd(log: FollowerLog, { divergingEpoch }: FetchAnswer): number {
+function truncationEnd(log: FollowerLog, { divergingEpoch }: FetchPartitionResponse): number {
   const { leaderEpoch, endOffset } = divergingEpoch!;
   const own = log.endOffsetForEpoch(leaderEpoch);
   let end: number;

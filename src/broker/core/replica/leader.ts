@@ -206,7 +206,7 @@ export class PartitionLeader {
    * Clears a proposal that the controller has definitely rejected. A proposal with an unknown outcome must stay
    * pending: it may have been applied, so its members must still count for the high watermark.
    */
-  onProposalRefused(proposed: ProposedIsr): void {
+  onProposalRejected(proposed: ProposedIsr): void {
     if (this.pending === proposed) this.pending = null;
   }
 
@@ -214,9 +214,9 @@ export class PartitionLeader {
    * Handles an ISR change that the controller has accepted. The change stays pending until the metadata log delivers
    * the partition state with `partitionEpoch`.
    */
-  onProposalGranted(proposed: ProposedIsr, partitionEpoch: number): void {
+  onProposalAccepted(proposed: ProposedIsr, partitionEpoch: number): void {
     // Clear the proposal now if this leader already has the resulting partition epoch: no metadata update will follow.
-    if (partitionEpoch <= this.state.partitionEpoch) this.onProposalRefused(proposed);
+    if (partitionEpoch <= this.state.partitionEpoch) this.onProposalRejected(proposed);
   }
 
   /**

@@ -3,7 +3,7 @@ import { AcknowledgeType } from '../../../protocol/acknowledge-type.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { StateBatch } from '../share-state/state-batches.ts';
 import type { OffsetRange } from './acquire.ts';
-import { changeRanges, DeliveryState, type Run, stateBatchesOf } from './deliveries.ts';
+import { changeRanges, DeliveryState, type InFlightRange, stateBatchesOf } from './deliveries.ts';
 import {
   released,
   type SharePartitionConfig,
@@ -48,11 +48,11 @@ export function acknowledge(
     return refused(ErrorCode.INVALID_REQUEST, message);
   }
   let refusal: Refusal | null = null;
-  const noted: Run[] = [];
+  const noted: InFlightRange[] = [];
   const runs = changeRanges(partition.runs, ranges, (run, { type }) => {
     refusal ??= findRefusal(run, config, memberId, type);
     if (type === AcknowledgeType.RENEW) return { ...run, lockedUntilMs: nowMs + config.lockMs };
-    const next = said(run, config, type, transitionId);
+    const next = applyAcknowledgeType(run, config, type, transitionId);
     noted.push(next);
     return next;
   });
@@ -62,7 +62,7 @@ export function acknowledge(
 }
 
 function findRefusal(
-  run: Run,
+  run: InFlightRange,
   config: SharePartitionConfig,
   memberId: string,
   type: number,
@@ -95,7 +95,12 @@ function* rangesOf({
   yield { firstOffset: firstOffset + from, lastOffset, type: acknowledgeTypes[from]! };
 }
 
-function said(run: Run, config: SharePartitionConfig, type: number, id: number): Run {
+function applyAcknowledgeType(
+  run: InFlightRange,
+  config: SharePartitionConfig,
+  type: number,
+  id: number,
+): InFlightRange {
   const { memberId, lockedUntilMs } = run;
   const transition = { id, memberId, lockedUntilMs };
   const free = released(run, config);

@@ -1,5 +1,11 @@
 /** Acquires records of a share-partition for a member (SharePartition.acquire). */
-import { addRun, changeRanges, DeliveryState, isFree, type Run } from './deliveries.ts';
+import {
+  addInFlightRange,
+  changeRanges,
+  DeliveryState,
+  type InFlightRange,
+  isAcquirable,
+} from './deliveries.ts';
 import {
   archived,
   archiveMissing,
@@ -33,7 +39,7 @@ export type Acquisition = {
  * Records are redelivered in smaller batches only after at least this many delivery attempts, even if the delivery
  * count limit is low.
  */
-const TOGETHER_MIN = 2;
+const REDELIVERY_THROTTLE_ATTEMPTS_MIN = 2;
 
 export function acquire(
   partition: SharePartitionState,
@@ -94,9 +100,9 @@ class RecordAcquirer {
   private findKnown(firstOffset: number, lastOffset: number): void {
     for (const run of this.partition.runs) {
       if (this.remaining <= 0 || run.firstOffset > lastOffset) return;
-      if (!isFree(run) || run.lastOffset < firstOffset) continue;
+      if (!isAcquirable(run) || run.lastOffset < firstOffset) continue;
       const from = Math.max(run.firstOffset, firstOffset);
-      const together = togetherMax(run, this.config.deliveryCountMax);
+      const together = redeliveryRecordsMax(run, this.config.deliveryCountMax);
       // These records have failed repeatedly, so do not add them to records already acquired. They are delivered
       // separately, so that a poison record cannot make other records fail.
       if (together < Infinity && this.acquired.length > 0) {
@@ -134,7 +140,7 @@ class RecordAcquirer {
     const runs = [...partition.runs];
     // If compaction has left a gap before the fetched records, archive the gap, or move the start offset past it.
     if (from > nextOffset && runs.length > 0) {
-      addRun(runs, archived(this.newRun(nextOffset, from - 1)));
+      addInFlightRange(runs, archived(this.newRun(nextOffset, from - 1)));
     } else if (from > nextOffset) {
       partition.startOffset = from;
     }
@@ -146,7 +152,7 @@ class RecordAcquirer {
     partition.nextOffset = to + 1;
   }
 
-  private newRun(firstOffset: number, lastOffset: number): Run {
+  private newRun(firstOffset: number, lastOffset: number): InFlightRange {
     return {
       firstOffset,
       lastOffset,
@@ -177,10 +183,14 @@ class RecordAcquirer {
  * the delivery count reaches half its limit. It then halves with each attempt, and on the last attempt each record is
  * delivered alone.
  */
-function togetherMax({ deliveryCount, batchRecords }: Run, deliveryCountMax: number): number {
-  const limit = Math.max(TOGETHER_MIN, Math.ceil(deliveryCountMax / 2));
+function redeliveryRecordsMax(
+  { deliveryCount, batchRecords }: InFlightRange,
+  deliveryCountMax: number,
+): number {
+  const limit = Math.max(REDELIVERY_THROTTLE_ATTEMPTS_MIN, Math.ceil(deliveryCountMax / 2));
   if (deliveryCount < limit) return Infinity;
-  if (deliveryCountMax > TOGETHER_MIN && deliveryCount >= deliveryCountMax - 1) return 1;
+  if (deliveryCountMax > REDELIVERY_THROTTLE_ATTEMPTS_MIN && deliveryCount >= deliveryCountMax - 1)
+    return 1;
   return Math.max(1, batchRecords >> (deliveryCount - limit + 1));
 }
 

@@ -16,7 +16,7 @@ export type Transition = {
   readonly lockedUntilMs: number;
 };
 
-export type Run = {
+export type InFlightRange = {
   readonly firstOffset: number;
   /** The last offset of this range of records, inclusive. */
   readonly lastOffset: number;
@@ -38,17 +38,17 @@ export type Run = {
 export function countOf({
   firstOffset,
   lastOffset,
-}: Pick<Run, 'firstOffset' | 'lastOffset'>): number {
+}: Pick<InFlightRange, 'firstOffset' | 'lastOffset'>): number {
   return lastOffset - firstOffset + 1;
 }
 
 /** Returns true if the records are acknowledged or archived, so they will not be delivered again. */
-export function isDone({ state }: Run): boolean {
+export function isDone({ state }: InFlightRange): boolean {
   return state === DeliveryState.ACKNOWLEDGED || state === DeliveryState.ARCHIVED;
 }
 
 /** Returns true if the records can be acquired now. */
-export function isFree({ state, transition }: Run): boolean {
+export function isAcquirable({ state, transition }: InFlightRange): boolean {
   return state === DeliveryState.AVAILABLE && transition === null;
 }
 
@@ -60,11 +60,11 @@ type OffsetRange = { readonly firstOffset: number; readonly lastOffset: number }
  * be sorted and disjoint.
  */
 export function changeRanges<Range extends OffsetRange>(
-  runs: readonly Run[],
+  runs: readonly InFlightRange[],
   ranges: readonly Range[],
-  change: (run: Run, range: Range) => Run,
-): readonly Run[] {
-  const changed: Run[] = [];
+  change: (run: InFlightRange, range: Range) => InFlightRange,
+): readonly InFlightRange[] {
+  const changed: InFlightRange[] = [];
   let at = 0;
   for (const run of runs) {
     let from = run.firstOffset;
@@ -73,19 +73,19 @@ export function changeRanges<Range extends OffsetRange>(
       const firstOffset = Math.max(next.firstOffset, from);
       const lastOffset = Math.min(next.lastOffset, run.lastOffset);
       if (firstOffset > from)
-        addRun(changed, { ...run, firstOffset: from, lastOffset: firstOffset - 1 });
-      addRun(changed, change({ ...run, firstOffset, lastOffset }, next));
+        addInFlightRange(changed, { ...run, firstOffset: from, lastOffset: firstOffset - 1 });
+      addInFlightRange(changed, change({ ...run, firstOffset, lastOffset }, next));
       from = lastOffset + 1;
       if (next.lastOffset > run.lastOffset) break;
       next = ranges[++at];
     }
     if (from <= run.lastOffset)
-      addRun(changed, from === run.firstOffset ? run : { ...run, firstOffset: from });
+      addInFlightRange(changed, from === run.firstOffset ? run : { ...run, firstOffset: from });
   }
   return changed;
 }
 
-export function addRun(runs: Run[], next: Run): void {
+export function addInFlightRange(runs: InFlightRange[], next: InFlightRange): void {
   const last = runs.at(-1);
   if (last !== undefined && isSame(last, next)) {
     runs[runs.length - 1] = { ...last, lastOffset: next.lastOffset };
@@ -94,7 +94,7 @@ export function addRun(runs: Run[], next: Run): void {
   }
 }
 
-function isSame(a: Run, b: Run): boolean {
+function isSame(a: InFlightRange, b: InFlightRange): boolean {
   return (
     a.state === b.state &&
     a.deliveryCount === b.deliveryCount &&
@@ -109,7 +109,7 @@ function isSame(a: Run, b: Run): boolean {
  * Converts in-flight offset ranges (`runs`) to the state batches that the share coordinator persists. Adjacent ranges
  * with the same state and delivery count are merged.
  */
-export function stateBatchesOf(runs: readonly Run[]): StateBatch[] {
+export function stateBatchesOf(runs: readonly InFlightRange[]): StateBatch[] {
   const batches: StateBatch[] = [];
   for (const { firstOffset, lastOffset, state, deliveryCount } of runs) {
     const last = batches.at(-1);

@@ -12,13 +12,13 @@
 import { assert } from '../../../base/assert.ts';
 import type { StateBatch } from '../share-state/state-batches.ts';
 import {
-  addRun,
+  addInFlightRange,
   changeRanges,
   countOf,
   DeliveryState,
+  type InFlightRange,
+  isAcquirable,
   isDone,
-  isFree,
-  type Run,
   stateBatchesOf,
   type Transition,
 } from './deliveries.ts';
@@ -38,7 +38,7 @@ export type SharePartitionState = {
   startOffset: number;
   /** The first offset that has never been delivered. */
   nextOffset: number;
-  runs: readonly Run[];
+  runs: readonly InFlightRange[];
   nextTransitionId: number;
 };
 
@@ -47,11 +47,11 @@ export function newSharePartition(
   startOffset: number,
   stateBatches: readonly StateBatch[],
 ): SharePartitionState {
-  const runs: Run[] = [];
+  const runs: InFlightRange[] = [];
   let nextOffset = startOffset;
   const add = (firstOffset: number, lastOffset: number, state: number, count: number): void => {
     const batchRecords = lastOffset - firstOffset + 1;
-    addRun(runs, {
+    addInFlightRange(runs, {
       firstOffset,
       lastOffset,
       state: state as DeliveryState,
@@ -81,7 +81,7 @@ export function fetchOffset(
   partition: SharePartitionState,
   { inFlightMax }: SharePartitionConfig,
 ): number | null {
-  const free = partition.runs.find(isFree);
+  const free = partition.runs.find(isAcquirable);
   if (free !== undefined) return free.firstOffset;
   return partition.nextOffset - partition.startOffset < inFlightMax ? partition.nextOffset : null;
 }
@@ -111,7 +111,7 @@ export function archiveMissing(
   dropDone(partition);
 }
 
-export function archived(run: Run): Run {
+export function archived(run: InFlightRange): InFlightRange {
   return { ...run, ...FREE, state: DeliveryState.ARCHIVED };
 }
 
@@ -119,7 +119,10 @@ export function archived(run: Run): Run {
  * Returns a copy of the offset range without its acquisition lock. Its records are available again, or archived if they
  * have reached the delivery count limit.
  */
-export function released(run: Run, { deliveryCountMax }: SharePartitionConfig): Run {
+export function released(
+  run: InFlightRange,
+  { deliveryCountMax }: SharePartitionConfig,
+): InFlightRange {
   const isSpent = run.deliveryCount >= deliveryCountMax;
   const state = isSpent ? DeliveryState.ARCHIVED : DeliveryState.AVAILABLE;
   return { ...run, ...FREE, state };
@@ -129,7 +132,7 @@ export function released(run: Run, { deliveryCountMax }: SharePartitionConfig): 
  * Returns the number of acknowledged or archived records at or after the start offset. This count is persisted with
  * each state change.
  */
-export function doneCount({ runs }: SharePartitionState): number {
+export function deliveryCompleteCountOf({ runs }: SharePartitionState): number {
   let count = 0;
   for (const run of runs) if (isDone(run)) count += countOf(run);
   return count;
@@ -156,17 +159,17 @@ export function releaseMember(
 function free(
   partition: SharePartitionState,
   config: SharePartitionConfig,
-  shouldRelease: (run: Run) => boolean,
+  shouldRelease: (run: InFlightRange) => boolean,
 ): StateBatch[] {
-  const freed: Run[] = [];
-  const runs: Run[] = [];
+  const freed: InFlightRange[] = [];
+  const runs: InFlightRange[] = [];
   for (const run of partition.runs) {
     if (run.state === DeliveryState.ACQUIRED && shouldRelease(run)) {
       const next = released(run, config);
       freed.push(next);
-      addRun(runs, next);
+      addInFlightRange(runs, next);
     } else {
-      addRun(runs, run);
+      addInFlightRange(runs, run);
     }
   }
   partition.runs = runs;
@@ -191,23 +194,23 @@ export function complete(
   isStored: boolean,
   nowMs: number,
 ): void {
-  const runs: Run[] = [];
+  const runs: InFlightRange[] = [];
   for (const run of partition.runs) {
     const { transition } = run;
-    if (transition?.id !== transitionId) addRun(runs, run);
-    else if (isStored) addRun(runs, { ...run, transition: null });
-    else addRun(runs, takenBack(run, transition, config, nowMs));
+    if (transition?.id !== transitionId) addInFlightRange(runs, run);
+    else if (isStored) addInFlightRange(runs, { ...run, transition: null });
+    else addInFlightRange(runs, rolledBack(run, transition, config, nowMs));
   }
   partition.runs = runs;
   dropDone(partition);
 }
 
-function takenBack(
-  run: Run,
+function rolledBack(
+  run: InFlightRange,
   { memberId, lockedUntilMs }: Transition,
   config: SharePartitionConfig,
   nowMs: number,
-): Run {
+): InFlightRange {
   const acquired = {
     ...run,
     state: DeliveryState.ACQUIRED,

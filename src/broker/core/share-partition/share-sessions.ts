@@ -6,7 +6,7 @@ import type { Uuid } from '../../../base/uuid.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { FINAL_EPOCH, nextSessionEpoch } from '../../../protocol/session-epochs.ts';
 
-export type ReadPartition = { readonly topicId: Uuid; readonly partition: number };
+export type ShareSessionPartition = { readonly topicId: Uuid; readonly partition: number };
 
 export type ShareSession = {
   readonly groupId: string;
@@ -15,7 +15,7 @@ export type ShareSession = {
   /** The session epoch that the next request must have. */
   epoch: number;
   /** The session's partitions, keyed by topic id and partition, in the order in which they were added. */
-  readonly partitions: Map<string, ReadPartition>;
+  readonly partitions: Map<string, ShareSessionPartition>;
 };
 
 export class ShareSessions {
@@ -31,7 +31,7 @@ export class ShareSessions {
     groupId: string,
     memberId: string,
     connectionId: number,
-    partitions: readonly ReadPartition[],
+    partitions: readonly ShareSessionPartition[],
     sessionsMax: number,
   ): ShareSession | ErrorCode {
     const key = keyOf(groupId, memberId);
@@ -89,8 +89,8 @@ export class ShareSessions {
 
 export function read(
   { partitions }: ShareSession,
-  added: readonly ReadPartition[],
-  forgotten: readonly ReadPartition[],
+  added: readonly ShareSessionPartition[],
+  forgotten: readonly ShareSessionPartition[],
 ): void {
   for (const one of added) partitions.set(`${one.topicId}:${one.partition}`, one);
   for (const { topicId, partition } of forgotten) partitions.delete(`${topicId}:${partition}`);

@@ -116,7 +116,7 @@ export function decide(
       }
       return;
     default:
-      answer(d, command);
+      respond(d, command);
   }
 }
 
@@ -138,7 +138,7 @@ export function shareStateError(
   };
 }
 
-function answer(d: Decision, command: ShareStateRequest): void {
+function respond(d: Decision, command: ShareStateRequest): void {
   const { ticket, partition } = command;
   const state = d.hard.byKey.get(shareKey(command));
   const refusal = findRefusal(command, state);

@@ -9,8 +9,8 @@ import type { PushTelemetryRequest } from '../../../protocol/generated/push-tele
 import {
   type ClientAttributes,
   type EffectiveSubscription,
+  effectiveSubscriptionOf,
   type Subscription,
-  wantedOf,
 } from './subscriptions.ts';
 
 /**
@@ -63,7 +63,7 @@ export class ClientInstances {
    * client asks again within the push interval, unless the subscriptions have changed or its last push failed with
    * UNKNOWN_SUBSCRIPTION_ID or UNSUPPORTED_COMPRESSION_TYPE.
    */
-  ask(
+  getSubscription(
     attributes: ClientAttributes,
     connectionId: number,
     nowMs: number,
@@ -117,7 +117,7 @@ export class ClientInstances {
       instance = {
         attributes,
         connectionId,
-        wanted: wantedOf(this.subscriptions, attributes),
+        wanted: effectiveSubscriptionOf(this.subscriptions, attributes),
         subscriptionsVersion: this.subscriptionsVersion,
         askedAtMs: -Infinity,
         pushedAtMs: -Infinity,

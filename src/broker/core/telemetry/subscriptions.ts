@@ -87,7 +87,7 @@ function configOf(values: ReadonlyMap<string, string>, name: string): ConfigValu
   return parseConfigValue(definition, values.get(name) ?? definition.defaultValue ?? '').value;
 }
 
-export function wantedOf(
+export function effectiveSubscriptionOf(
   subscriptions: readonly Subscription[],
   attributes: ClientAttributes,
 ): EffectiveSubscription {

@@ -72,13 +72,13 @@ function validate(d: Decision, command: InitProducerIdCommand): ErrorCode {
   return isTimeoutValid ? ErrorCode.NONE : ErrorCode.INVALID_TRANSACTION_TIMEOUT;
 }
 
-function hasExpectation(command: InitProducerIdCommand): boolean {
+function hasExpectedProducerId(command: InitProducerIdCommand): boolean {
   return command.expectedProducerId !== NO_PRODUCER_ID;
 }
 
 /** Returns true if the producer id in the request is valid for this transactional id. The epoch is checked later. */
 function isKnownProducer(metadata: TransactionMetadata, command: InitProducerIdCommand): boolean {
-  if (!hasExpectation(command)) return true;
+  if (!hasExpectedProducerId(command)) return true;
   const { expectedProducerId } = command;
   if (expectedProducerId === metadata.producerId) return true;
   // Accept the previous producer id with an exhausted epoch: the response that carried the new id may have been lost.
@@ -96,7 +96,7 @@ function bump(
 ): void {
   const { producerId, producerEpoch } = metadata;
   const expected = command.expectedProducerEpoch;
-  const isCurrent = !hasExpectation(command) || expected === producerEpoch;
+  const isCurrent = !hasExpectedProducerId(command) || expected === producerEpoch;
   const lastProducerEpoch = lastProducerEpochOf(d, command.transactionalId);
   if (!isCurrent) {
     // The request's epoch is not the current one. If it is the epoch from before the last bump, the request is a retry
@@ -106,7 +106,7 @@ function bump(
     else startWith(d, command, producerId, producerId, producerEpoch, expected, timeoutMs);
     return;
   }
-  const nextLastEpoch = hasExpectation(command) ? producerEpoch : NO_PRODUCER_EPOCH;
+  const nextLastEpoch = hasExpectedProducerId(command) ? producerEpoch : NO_PRODUCER_EPOCH;
   if (!isEpochExhausted(producerEpoch)) {
     startWith(d, command, producerId, producerId, producerEpoch + 1, nextLastEpoch, timeoutMs);
   } else if (command.newProducerId === NO_PRODUCER_ID) {

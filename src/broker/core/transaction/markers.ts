@@ -82,7 +82,7 @@ export function onMarkerDone(d: Decision, command: MarkerDone): void {
  */
 const COMPLETION_RETRY_MS = 100;
 
-export function completionRefused(
+export function onCompletionWriteFailed(
   soft: TransactionSoft,
   transactionalId: string,
   nowMs: number,

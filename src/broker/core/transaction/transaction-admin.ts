@@ -17,7 +17,7 @@ import {
   TransactionStatus,
 } from './transaction-hard.ts';
 import type { Decision } from './transaction-state.ts';
-import { transitionToNothing } from './transition.ts';
+import { emitTransactionTombstone } from './transition.ts';
 
 export function describeTransaction(d: Decision, command: DescribeTransactionCommand): void {
   const { ticket, transactionalId } = command;
@@ -150,6 +150,6 @@ export function removeNextExpired(d: Decision): void {
   for (const transactionalId of d.soft.expiredIds.splice(-EXPIRED_IDS_PER_DECISION_MAX)) {
     const metadata = d.hard.metadataById.get(transactionalId);
     if (metadata === undefined || !hasExpired(d, metadata)) continue;
-    transitionToNothing(d, transactionalId);
+    emitTransactionTombstone(d, transactionalId);
   }
 }

@@ -14,7 +14,7 @@ import { endTransaction, fence } from './end-transaction.ts';
 import { initProducerId } from './init-producer-id.ts';
 import {
   completeNext,
-  completionRefused,
+  onCompletionWriteFailed,
   onMarkerDone,
   onPrepared,
   resumeMarkers,
@@ -131,7 +131,7 @@ export function revertSoftState(
     setLastProducerEpoch(soft, transactionalId, lastProducerEpoch);
   }
   for (const { transactionalId, value } of records) {
-    if (value !== null && isComplete(value)) completionRefused(soft, transactionalId, nowMs);
+    if (value !== null && isComplete(value)) onCompletionWriteFailed(soft, transactionalId, nowMs);
   }
 }
 

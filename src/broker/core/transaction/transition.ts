@@ -19,7 +19,7 @@ export function transition(
 }
 
 /** Emits the tombstone that deletes a transactional id. */
-export function transitionToNothing(d: Decision, transactionalId: string): void {
+export function emitTransactionTombstone(d: Decision, transactionalId: string): void {
   d.out.records.push({ transactionalId, value: null });
   changeLastProducerEpoch(d, transactionalId, NO_PRODUCER_EPOCH);
 }

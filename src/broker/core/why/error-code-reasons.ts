@@ -1,14 +1,14 @@
 /** Explains the error codes that a client has received, and checks whether their cause still applies. */
 import { ErrorCode, errorName } from '../../../protocol/error-codes.ts';
 import type { Cause, Reason } from './explanation.ts';
-import { ago, counted, named, numberText, partitionNamed } from './formatting.ts';
+import { formatAgo, formatCount, formatName, formatPartition, numberText } from './formatting.ts';
 import { missingReason, offlineReason, replicationReason } from './partition-reasons.ts';
-import type { RefusalFacts, WhyView } from './why-view.ts';
+import type { ErrorResponseFacts, WhyView } from './why-view.ts';
 
 /** Explains an error. Returns null if its cause no longer applies. */
 type ErrorExplainer = (
   view: WhyView,
-  refusal: RefusalFacts,
+  refusal: ErrorResponseFacts,
 ) => { readonly cause: Cause; readonly why: string } | null;
 
 const TOO_LARGE: ErrorExplainer = (view, { topic, partition, requestBytes }) => {
@@ -93,18 +93,22 @@ export function isExplainableError(errorCode: ErrorCode): boolean {
  * Returns the reason for an error that a client received, or null if the error is routine or its cause no longer
  * applies.
  */
-export function refusedReason(view: WhyView, who: string, refusal: RefusalFacts): Reason | null {
+export function errorCodeReason(
+  view: WhyView,
+  who: string,
+  refusal: ErrorResponseFacts,
+): Reason | null {
   const { api, errorCode, topic, partition, agoMs, count } = refusal;
   const found = EXPLAINER_BY_ERROR.get(errorCode)?.(view, refusal) ?? null;
   if (found === null) return null;
-  const times = count === 1 ? '' : `${counted(count, 'time')}, last `;
+  const times = count === 1 ? '' : `${formatCount(count, 'time')}, last `;
   const sentence =
-    `${who} received an error from ${api}${placeText(topic, partition)} ${times}${ago(agoMs)}: ` +
+    `${who} received an error from ${api}${topicPartitionText(topic, partition)} ${times}${formatAgo(agoMs)}: ` +
     `${found.why} [${errorName(errorCode)}]`;
   return { cause: found.cause, sentence };
 }
 
-function placeText(topic: string | null, partition: number | null): string {
+function topicPartitionText(topic: string | null, partition: number | null): string {
   if (topic === null || topic === '') return '';
-  return ` for ${partition === null ? named(topic) : partitionNamed(topic, partition)}`;
+  return ` for ${partition === null ? formatName(topic) : formatPartition(topic, partition)}`;
 }

@@ -1,6 +1,6 @@
 /** The diagnosis of a client, group, transaction or topic: a summary sentence and the reasons why it is blocked. */
 
-import { withoutControls } from './formatting.ts';
+import { escapeControlCharacters } from './formatting.ts';
 
 /** The stable identifier of a reason. Programs should match on it, because sentences may change between releases. */
 export type Cause =
@@ -61,7 +61,7 @@ export function explanation(
   for (const reason of reasons) {
     if (reason === null || found.size === REASONS_MAX) continue;
     // Escape control characters, because a sentence can contain text that a client sent.
-    const sentence = withoutControls(reason.sentence);
+    const sentence = escapeControlCharacters(reason.sentence);
     found.set(sentence, { ...reason, sentence });
   }
   const [first] = found.values();
@@ -70,7 +70,7 @@ export function explanation(
   return {
     kind,
     name,
-    sentence: first?.sentence ?? withoutControls(standing),
+    sentence: first?.sentence ?? escapeControlCharacters(standing),
     reasons: [...found.values()],
     about: [...others],
   };

@@ -1,13 +1,19 @@
 /** Combines the fetch activity of all clients that could be a given group member. */
-import type { ClientFacts, LeftOut, PartitionFetch, Place, Reader } from './why-view.ts';
+import type {
+  ClientFacts,
+  FetchActivity,
+  OmittedPartition,
+  PartitionFetch,
+  TopicPartition,
+} from './why-view.ts';
 
-export function fetchedPartitionKey({ topic, partition }: Place): string {
+export function fetchedPartitionKey({ topic, partition }: TopicPartition): string {
   return `${partition}:${topic}`;
 }
 
-export function readerOf(clients: readonly ClientFacts[]): Reader {
+export function fetchActivityOf(clients: readonly ClientFacts[]): FetchActivity {
   const fetchByPartition = new Map<string, PartitionFetch>();
-  const omittedByPartition = new Map<string, LeftOut>();
+  const omittedByPartition = new Map<string, OmittedPartition>();
   let silentMs: number | null = null;
   let connectionCount = 0;
   for (const client of clients) {

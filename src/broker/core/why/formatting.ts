@@ -21,7 +21,7 @@ export function numberText(count: number): string {
 }
 
 /** Formats a count with its noun: `1 record`, `1,204 records`. */
-export function counted(count: number, one: string, several: string = `${one}s`): string {
+export function formatCount(count: number, one: string, several: string = `${one}s`): string {
   return `${numberText(count)} ${count === 1 ? one : several}`;
 }
 
@@ -38,26 +38,26 @@ export function durationText(ms: number): string {
 }
 
 /** Formats a user-supplied name for a sentence. A long name is truncated, and one with unusual characters is quoted. */
-export function named(name: string): string {
+export function formatName(name: string): string {
   if (/^[\w./:@+-]+$/.test(name) && name.length <= NAME_CHARS_MAX) return name;
   const shown = name.length > NAME_CHARS_MAX ? `${name.slice(0, NAME_CHARS_MAX)}…` : name;
-  return withoutControls(JSON.stringify(shown));
+  return escapeControlCharacters(JSON.stringify(shown));
 }
 
 /** Escapes control and formatting characters, so that the text is safe to print on a terminal. */
-export function withoutControls(text: string): string {
+export function escapeControlCharacters(text: string): string {
   return text.replace(
     /[\p{C}\p{Zl}\p{Zp}]/gu,
     (char) => `\\u{${char.codePointAt(0)!.toString(16)}}`,
   );
 }
 
-export function partitionNamed(topic: string, partition: number): string {
-  return named(`${topic}-${partition}`);
+export function formatPartition(topic: string, partition: number): string {
+  return formatName(`${topic}-${partition}`);
 }
 
 /** Formats a list of at most three items: `a`, `a and b`, `a, b, c and 4 more`. */
-export function listed(words: readonly string[]): string {
+export function formatList(words: readonly string[]): string {
   const shown = words.slice(0, LISTED_MAX);
   const omittedCount = words.length - shown.length;
   const last = omittedCount > 0 ? `${numberText(omittedCount)} more` : shown.pop();
@@ -65,6 +65,6 @@ export function listed(words: readonly string[]): string {
 }
 
 /** Formats an elapsed time: `just now`, `14 s ago`. */
-export function ago(ms: number): string {
+export function formatAgo(ms: number): string {
   return ms < JUST_NOW_MS ? 'just now' : `${durationText(ms)} ago`;
 }

@@ -1,11 +1,17 @@
 /** Explains which members block a rebalance, are unresponsive but still own partitions, or have no partitions. */
-import type { GroupStanding, MemberStanding } from '../group/group-status.ts';
+import type { GroupStatus, MemberStatus } from '../group/group-status.ts';
 import type { Reason } from './explanation.ts';
-import { counted, durationText, listed, named, partitionNamed } from './formatting.ts';
-import type { Place, Reader } from './why-view.ts';
+import {
+  durationText,
+  formatCount,
+  formatList,
+  formatName,
+  formatPartition,
+} from './formatting.ts';
+import type { FetchActivity, TopicPartition } from './why-view.ts';
 
 /** A group member. `reader` combines the fetch activity of the clients that match its client id and host. */
-export type Member = MemberStanding & { readonly reader: Reader };
+export type Member = MemberStatus & { readonly reader: FetchActivity };
 
 /** The minimum number of heartbeats that a healthy client sends per session timeout (see `heartbeat.interval.ms`). */
 const HEARTBEATS_PER_SESSION = 3;
@@ -23,20 +29,20 @@ export function isUnresponsive({ reader, silentMs, sessionEndsInMs }: Member): b
  * Returns a member's display name: its `group.instance.id` if it is static, and otherwise its member id. The client id
  * is prepended unless the member id already starts with it.
  */
-export function memberNamed({ memberId, clientId, instanceId }: MemberStanding): string {
-  if (instanceId !== null) return `${named(instanceId)} (group.instance.id)`;
-  return named(memberId.startsWith(clientId) ? memberId : `${clientId}/${memberId}`);
+export function memberDisplayName({ memberId, clientId, instanceId }: MemberStatus): string {
+  if (instanceId !== null) return `${formatName(instanceId)} (group.instance.id)`;
+  return formatName(memberId.startsWith(clientId) ? memberId : `${clientId}/${memberId}`);
 }
 
-export function partitionsOf({ assignment }: MemberStanding): Place[] {
+export function partitionsOf({ assignment }: MemberStatus): TopicPartition[] {
   return assignment.flatMap(({ topic, partitions }) =>
     partitions.map((partition) => ({ topic, partition })),
   );
 }
 
 /** Returns the reasons why a rebalance has not completed: the initial delay, or the members that it is waiting for. */
-export function rebalanceReasons(group: GroupStanding, members: readonly Member[]): Reason[] {
-  const who = named(group.groupId);
+export function rebalanceReasons(group: GroupStatus, members: readonly Member[]): Reason[] {
+  const who = formatName(group.groupId);
   const cause = 'rebalance';
   if (group.gatheringEndsInMs !== null) {
     const delay = durationText(group.gatheringEndsInMs);
@@ -48,18 +54,20 @@ export function rebalanceReasons(group: GroupStanding, members: readonly Member[
   awaited.sort((a, b) => Number(isUnresponsive(b)) - Number(isUnresponsive(a)));
   const late = awaited.map((member) => {
     const rest = isUnresponsive(member) ? `, ${silenceOf(member)}` : aliveText(group, member);
-    const sentence = `${who} is rebalancing: member ${memberNamed(member)} ${whatIsMissing(group)}${rest}`;
+    const sentence = `${who} is rebalancing: member ${memberDisplayName(member)} ${whatIsMissing(group)}${rest}`;
     return { cause, sentence } as const;
   });
   const expected = group.expected.map(({ memberId, endsInMs }) => {
     const rest = endsInMs === null ? '' : ` (timeout in ${durationText(endsInMs)})`;
-    const sentence = `${who} is waiting for ${named(memberId)}, which was assigned this member id but has not rejoined${rest}`;
+    const sentence =
+      `${who} is waiting for ${formatName(memberId)}, ` +
+      `which was assigned this member id but has not rejoined${rest}`;
     return { cause, sentence } as const;
   });
   return [...late, ...expected];
 }
 
-function aliveText({ protocol }: GroupStanding, { awaitedEndsInMs }: Member): string {
+function aliveText({ protocol }: GroupStatus, { awaitedEndsInMs }: Member): string {
   const most =
     awaitedEndsInMs === null
       ? ''
@@ -72,7 +80,7 @@ function aliveText({ protocol }: GroupStanding, { awaitedEndsInMs }: Member): st
 }
 
 /** Describes what the rebalance is waiting for a member to do. */
-function whatIsMissing({ protocol, state, stateMs }: GroupStanding): string {
+function whatIsMissing({ protocol, state, stateMs }: GroupStatus): string {
   if (protocol === 'streams')
     return 'has not revoked the tasks that were reassigned to other members';
   if (protocol === 'consumer')
@@ -91,22 +99,22 @@ function silenceOf({ reader, silentMs, sessionEndsInMs }: Member): string {
 
 /** Returns a reason for each unresponsive member that still owns partitions, which no other member can consume. */
 export function unresponsiveReasons(
-  { groupId }: GroupStanding,
+  { groupId }: GroupStatus,
   members: readonly Member[],
 ): Reason[] {
   return members.flatMap((member) => {
-    const partitions = partitionsOf(member).map((it) => partitionNamed(it.topic, it.partition));
+    const partitions = partitionsOf(member).map((it) => formatPartition(it.topic, it.partition));
     if (!isUnresponsive(member) || member.isAwaited || partitions.length === 0) return [];
     const sentence =
-      `member ${memberNamed(member)} of ${named(groupId)} ${silenceOf(member)}: ` +
-      `until then no other member consumes ${listed(partitions)}`;
+      `member ${memberDisplayName(member)} of ${formatName(groupId)} ${silenceOf(member)}: ` +
+      `until then no other member consumes ${formatList(partitions)}`;
     return [{ cause: 'memberSilent', sentence }];
   });
 }
 
 /** Returns a reason if some members are idle because the group has more members than partitions. */
-export function spareReasons(
-  group: GroupStanding,
+export function idleMemberReasons(
+  group: GroupStatus,
   members: readonly Member[],
   partitionCount: number,
 ): Reason[] {
@@ -117,8 +125,9 @@ export function spareReasons(
   if (spare.length === 0 || assigned < partitionCount || assigned === 0) return [];
   const others = members.length - spare.length;
   const sentence =
-    `${listed(spare.map(memberNamed))} of ${named(group.groupId)} ${spare.length === 1 ? 'has' : 'have'} no partitions: ` +
-    `${counted(assigned, 'partition')} ${assigned === 1 ? 'is' : 'are'} assigned to ${counted(others, 'other member')}, ` +
-    'and a partition has only one consumer in a group';
+    `${formatList(spare.map(memberDisplayName))} of ${formatName(group.groupId)} ` +
+    `${spare.length === 1 ? 'has' : 'have'} no partitions: ` +
+    `${formatCount(assigned, 'partition')} ${assigned === 1 ? 'is' : 'are'} assigned to ` +
+    `${formatCount(others, 'other member')}, and a partition has only one consumer in a group`;
   return [{ cause: 'noPartitionLeft', sentence }];
 }

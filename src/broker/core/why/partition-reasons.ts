@@ -1,18 +1,18 @@
 /** Explains why the records of a partition cannot be consumed or are not acknowledged. */
 import type { Reason } from './explanation.ts';
 import {
-  ago,
-  counted,
   durationText,
-  listed,
-  named,
+  formatAgo,
+  formatCount,
+  formatList,
+  formatName,
+  formatPartition,
   numberText,
-  partitionNamed,
 } from './formatting.ts';
-import type { PartitionFacts, Place, WhyView } from './why-view.ts';
+import type { PartitionFacts, TopicPartition, WhyView } from './why-view.ts';
 
 /** A consumer's position in a partition. */
-export type Position = Place & {
+export type Position = TopicPartition & {
   /** The next offset to read, or null if it is unknown. */
   readonly offset: number | null;
   readonly isReadCommitted: boolean;
@@ -46,9 +46,9 @@ function rangeReason(
   // Report nothing if the offset is only a committed offset: the consumer's actual position may be far ahead of it.
   if (agoMs === null) return null;
   const [ends, at] = offset! < startOffset ? ['starts', startOffset] : ['ends', endOffset];
-  const where = `offset ${numberText(offset!)} of ${partitionNamed(topic, partition)}`;
+  const where = `offset ${numberText(offset!)} of ${formatPartition(topic, partition)}`;
   const sentence =
-    `${who} fetched ${where} ${ago(agoMs)}, but the log ${ends} at ${numberText(at)}: ` +
+    `${who} fetched ${where} ${formatAgo(agoMs)}, but the log ${ends} at ${numberText(at)}: ` +
     'auto.offset.reset determines where it resumes; if that is none, reset the offset manually';
   return { cause: 'offsetOutOfRange', sentence };
 }
@@ -66,18 +66,18 @@ export function missingReason(
   }
   const count = view.partitionCountOf(topic);
   if (count === null) {
-    const sentence = `${who} requests topic ${named(topic)}, which does not exist: create the topic`;
+    const sentence = `${who} requests topic ${formatName(topic)}, which does not exist: create the topic`;
     return { cause, sentence };
   }
   if (partition === null || partition < count) return null;
-  const name = partitionNamed(topic, partition);
-  const has = `${named(topic)} has ${counted(count, 'partition')}`;
+  const name = formatPartition(topic, partition);
+  const has = `${formatName(topic)} has ${formatCount(count, 'partition')}`;
   return { cause, sentence: `${who} requests ${name}, but ${has}` };
 }
 
 /** Returns a reason if the partition is offline, because its log directory has failed or it has no leader. */
 export function offlineReason(facts: PartitionFacts): Reason | null {
-  const name = partitionNamed(facts.topic, facts.partition);
+  const name = formatPartition(facts.topic, facts.partition);
   if (facts.directoryError !== null) {
     const sentence = `the log of ${name} is offline until the broker is restarted: ${facts.directoryError}`;
     return { cause: 'logDirectoryFailed', sentence };
@@ -93,12 +93,12 @@ export function offlineReason(facts: PartitionFacts): Reason | null {
  */
 export function replicationReason(facts: PartitionFacts): Reason | null {
   const { topic, partition, replicas, isr, minInsyncReplicas, led } = facts;
-  const name = partitionNamed(topic, partition);
+  const name = formatPartition(topic, partition);
   if (isr.length < minInsyncReplicas) {
     const missing = replicas.filter((it) => !isr.includes(it));
     const sentence =
       `${name} rejects writes with acks=all until ${brokers(missing)} ${missing.length === 1 ? 'is' : 'are'} online ` +
-      `and ${missing.length === 1 ? 'has' : 'have'} caught up: the ISR has ${counted(isr.length, 'replica')}, ` +
+      `and ${missing.length === 1 ? 'has' : 'have'} caught up: the ISR has ${formatCount(isr.length, 'replica')}, ` +
       `min.insync.replicas is ${minInsyncReplicas}`;
     return { cause: 'replicasBehind', sentence };
   }
@@ -106,7 +106,7 @@ export function replicationReason(facts: PartitionFacts): Reason | null {
   const slow = led.followers.filter((it) => it.isInSync && it.endOffset < led.endOffset);
   if (slow.length === 0 || led.highWatermark === led.endOffset) return null;
   const who = brokers(slow.map(({ brokerId }) => brokerId));
-  const records = counted(led.endOffset - led.highWatermark, 'record');
+  const records = formatCount(led.endOffset - led.highWatermark, 'record');
   const sentence =
     `${name} is waiting for ${who} to replicate ${records}, lagging for ` +
     `${durationText(Math.max(...slow.map(({ behindMs }) => behindMs)))}; a follower leaves the ISR after replica.lag.time.max.ms`;
@@ -120,9 +120,9 @@ export function transactionReason(view: WhyView, facts: PartitionFacts): Reason 
   const { topic, partition, led } = facts;
   if (led === null || led.lastStableOffset >= led.highWatermark) return null;
   const open = view.findOpenTransaction(topic, partition);
-  const records = counted(led.highWatermark - led.lastStableOffset, 'record');
+  const records = formatCount(led.highWatermark - led.lastStableOffset, 'record');
   const sentence =
-    `${partitionNamed(topic, partition)} is readable with read_committed up to offset ${numberText(led.lastStableOffset)}: ` +
+    `${formatPartition(topic, partition)} is readable with read_committed up to offset ${numberText(led.lastStableOffset)}: ` +
     `${records} ${records.startsWith('1 ') ? 'is' : 'are'} blocked by ${transactionNamed(open)}`;
   return { cause: 'openTransaction', sentence };
 }
@@ -132,15 +132,15 @@ function transactionNamed(open: ReturnType<WhyView['findOpenTransaction']>): str
   const { producerId, transactionalId, openMs, endsInMs } = open;
   return transactionalId === null
     ? `a transaction of producer ${producerId}, which this broker does not coordinate`
-    : `the transaction of ${named(transactionalId)}${timesOf(openMs, endsInMs)}`;
+    : `the transaction of ${formatName(transactionalId)}${transactionTimesText(openMs, endsInMs)}`;
 }
 
-export function timesOf(openMs: number | null, endsInMs: number | null): string {
+export function transactionTimesText(openMs: number | null, endsInMs: number | null): string {
   if (openMs === null) return '';
   const limit = endsInMs === null ? '' : `, timing out in ${durationText(endsInMs)}`;
   return `, open for ${durationText(openMs)}${limit}`;
 }
 
 function brokers(ids: readonly number[]): string {
-  return `${ids.length === 1 ? 'broker' : 'brokers'} ${listed(ids.map(String))}`;
+  return `${ids.length === 1 ? 'broker' : 'brokers'} ${formatList(ids.map(String))}`;
 }

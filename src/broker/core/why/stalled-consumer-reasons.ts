@@ -1,23 +1,29 @@
 /** Explains why a consumer does not fetch although it has lag. The broker cannot see what the application is doing. */
 import type { Reason } from './explanation.ts';
 import { fetchedPartitionKey } from './fetch-activity.ts';
-import { counted, durationText, listed, named, partitionNamed } from './formatting.ts';
-import type { ClientFacts, Place, Reader, WhyView } from './why-view.ts';
+import {
+  durationText,
+  formatCount,
+  formatList,
+  formatName,
+  formatPartition,
+} from './formatting.ts';
+import type { ClientFacts, FetchActivity, TopicPartition, WhyView } from './why-view.ts';
 
 /** A consumer is reported as stalled when it has not fetched or acknowledged for this long. */
 export const STALL_THRESHOLD_MS = 5000;
 
 export function quotaReason({ clientId, throttledMs, quotas }: ClientFacts): Reason {
   const which =
-    quotas.length === 1 ? `its quota, ${quotas[0]}` : `one of its quotas, ${listed(quotas)}`;
+    quotas.length === 1 ? `its quota, ${quotas[0]}` : `one of its quotas, ${formatList(quotas)}`;
   const sentence =
-    `${named(clientId)} is throttled for another ${durationText(throttledMs)}: ` +
+    `${formatName(clientId)} is throttled for another ${durationText(throttledMs)}: ` +
     `it exceeds ${quotas.length === 0 ? 'a quota' : which}`;
   return { cause: 'quota', sentence };
 }
 
 /** Returns the lag between `offset` and the high watermark, or 0 if this broker does not lead the partition. */
-export function lagOf(view: WhyView, { topic, partition }: Place, offset: number): number {
+export function lagOf(view: WhyView, { topic, partition }: TopicPartition, offset: number): number {
   const led = view.findPartition(topic, partition)?.led ?? null;
   return led === null ? 0 : Math.max(0, led.highWatermark - Math.max(offset, led.startOffset));
 }
@@ -26,8 +32,8 @@ export function lagOf(view: WhyView, { topic, partition }: Place, offset: number
 export function busyReason(
   view: WhyView,
   who: string,
-  { silentMs, fetchByPartition }: Reader,
-  places: Iterable<Place>,
+  { silentMs, fetchByPartition }: FetchActivity,
+  places: Iterable<TopicPartition>,
 ): Reason | null {
   if (silentMs === null || silentMs < STALL_THRESHOLD_MS) return null;
   let unread = 0;
@@ -37,7 +43,7 @@ export function busyReason(
   }
   if (unread === 0) return null;
   const sentence =
-    `${who} has not fetched for ${durationText(silentMs)}, with ${counted(unread, 'unread record')}: ` +
+    `${who} has not fetched for ${durationText(silentMs)}, with ${formatCount(unread, 'unread record')}: ` +
     'the application is still processing earlier records, or has paused its partitions';
   return { cause: 'notAskedFor', sentence };
 }
@@ -49,8 +55,8 @@ export function busyReason(
 export function pausedReason(
   view: WhyView,
   who: string,
-  reader: Reader,
-  place: Place,
+  reader: FetchActivity,
+  place: TopicPartition,
   offset: number | null,
 ): Reason | null {
   const key = fetchedPartitionKey(place);
@@ -62,9 +68,9 @@ export function pausedReason(
   const unread = lagOf(view, place, Math.max(offset ?? 0, leftOut?.offset ?? 0));
   if (unread === 0) return null;
   // Without a known position the lag is omitted, because a new consumer may start at the end of the log.
-  const left = isKnown ? `, with ${counted(unread, 'unread record')}` : '';
+  const left = isKnown ? `, with ${formatCount(unread, 'unread record')}` : '';
   const since = leftOut === undefined ? 'yet' : `for ${durationText(leftOut.agoMs)}`;
-  const name = partitionNamed(place.topic, place.partition);
+  const name = formatPartition(place.topic, place.partition);
   const sentence =
     `${who} has not fetched ${name} ${since}${left}: ` +
     'the application has paused the partition, or is still processing earlier records from it';

@@ -2,15 +2,15 @@
  * Explains why a client cannot consume or produce: denied operations, error responses, and requests that are waiting.
  */
 import { ErrorCode } from '../../../protocol/error-codes.ts';
-import { refusedReason } from './error-code-reasons.ts';
+import { errorCodeReason } from './error-code-reasons.ts';
 import { type Explanation, explanation, type Reason } from './explanation.ts';
-import { readerOf } from './fetch-activity.ts';
-import { ago, counted, durationText, named } from './formatting.ts';
+import { fetchActivityOf } from './fetch-activity.ts';
+import { durationText, formatAgo, formatCount, formatName } from './formatting.ts';
 import { offlineReason, readReason, replicationReason } from './partition-reasons.ts';
 import { busyReason, quotaReason } from './stalled-consumer-reasons.ts';
 import type {
   ClientFacts,
-  ClosingFacts,
+  ClosedConnectionFacts,
   DenialFacts,
   FetchFacts,
   ProduceFacts,
@@ -24,8 +24,8 @@ export function clientName({ clientId, host }: ClientFacts): string {
 
 export function whyClient(view: WhyView, client: ClientFacts): Explanation {
   const { fetches, produces, refusals, denials, closings } = client;
-  const who = named(clientName(client));
-  const reader = readerOf([client]);
+  const who = formatName(clientName(client));
+  const reader = fetchActivityOf([client]);
   const reasons = [
     ...closings.map((closing) => closedReason(who, client, closing)),
     ...denials.map((denial) => deniedReason(who, client, denial)),
@@ -33,7 +33,7 @@ export function whyClient(view: WhyView, client: ClientFacts): Explanation {
     ...produces.flatMap((produce) => produceReasons(view, who, produce)),
     client.throttledMs > 0 ? quotaReason(client) : null,
     busyReason(view, who, reader, reader.fetchByPartition.values()),
-    ...refusals.map((refusal) => (refusal.isOver ? null : refusedReason(view, who, refusal))),
+    ...refusals.map((refusal) => (refusal.isOver ? null : errorCodeReason(view, who, refusal))),
   ];
   const about = [
     ...fetches.flatMap(({ partitions }) => partitions.map(({ topic }) => topic)),
@@ -41,7 +41,7 @@ export function whyClient(view: WhyView, client: ClientFacts): Explanation {
     ...refusals.flatMap(({ topic }) => topic ?? []),
     ...denials.map(({ resourceName }) => resourceName),
   ].filter((name) => name !== '');
-  const standing = `${standingOf(who, client)}${pastText(view, client)}`;
+  const standing = `${statusText(who, client)}${pastText(view, client)}`;
   return explanation('client', clientName(client), reasons, standing, about);
 }
 
@@ -51,20 +51,20 @@ export function whyClient(view: WhyView, client: ClientFacts): Explanation {
  */
 function pastText(view: WhyView, { refusals }: ClientFacts): string {
   for (const refusal of refusals) {
-    const reason = refusal.isOver ? refusedReason(view, 'it', refusal) : null;
+    const reason = refusal.isOver ? errorCodeReason(view, 'it', refusal) : null;
     if (reason !== null) return `; ${reason.sentence}, and has succeeded since`;
   }
   return '';
 }
 
-function standingOf(who: string, client: ClientFacts): string {
+function statusText(who: string, client: ClientFacts): string {
   const { host, connectionCount, connectedMs, sentTo, fetches, produces } = client;
   if (connectionCount === 0) return `${who} from ${host} has disconnected`;
   if (fetches.length > 0) {
     const partitions = fetches.reduce((sum, fetch) => sum + fetch.partitions.length, 0);
     const isWaiting = fetches.every((fetch) => fetch.isWaiting);
     const how = isWaiting ? 'is caught up, waiting for new records' : 'is receiving records';
-    return `${who} consumes ${counted(partitions, 'partition')} and ${how}`;
+    return `${who} consumes ${formatCount(partitions, 'partition')} and ${how}`;
   }
   if (produces.length > 0) return `${who} is producing and is not blocked`;
   const since = `${who} has been connected from ${host} for ${durationText(connectedMs)}`;
@@ -75,19 +75,19 @@ function standingOf(who: string, client: ClientFacts): string {
   );
 }
 
-function closedReason(who: string, { host }: ClientFacts, closing: ClosingFacts): Reason {
+function closedReason(who: string, { host }: ClientFacts, closing: ClosedConnectionFacts): Reason {
   const { listener, reason, agoMs, count } = closing;
-  const times = count === 1 ? '' : `${counted(count, 'time')}, last `;
+  const times = count === 1 ? '' : `${formatCount(count, 'time')}, last `;
   const from = who === host ? '' : ` from ${host}`;
-  const sentence = `${who}${from} was rejected by listener ${listener} ${times}${ago(agoMs)}: ${reason}`;
+  const sentence = `${who}${from} was rejected by listener ${listener} ${times}${formatAgo(agoMs)}: ${reason}`;
   return { cause: 'turnedAway', sentence };
 }
 
 function deniedReason(who: string, { principal }: ClientFacts, denial: DenialFacts): Reason {
   const { operation, resourceType, resourceName, isByAcl, agoMs } = denial;
-  const what = `${operation} ${resourceType.toLowerCase().replaceAll('_', ' ')} ${named(resourceName)}`;
+  const what = `${operation} ${resourceType.toLowerCase().replaceAll('_', ' ')} ${formatName(resourceName)}`;
   const why = isByAcl ? 'an ACL denies it' : 'no ACL allows it';
-  const sentence = `${who}, as ${named(principal)}, is not authorized to ${what}: ${why} (requested ${ago(agoMs)})`;
+  const sentence = `${who}, as ${formatName(principal)}, is not authorized to ${what}: ${why} (requested ${formatAgo(agoMs)})`;
   return { cause: 'denied', sentence };
 }
 

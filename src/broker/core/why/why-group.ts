@@ -2,17 +2,23 @@
  * Explains why a group makes no progress: a member has not rejoined during a rebalance, has died but still owns
  * partitions, or does not fetch its partitions; or no records are available.
  */
-import type { GroupStanding } from '../group/group-status.ts';
+import type { GroupStatus } from '../group/group-status.ts';
 import { type Explanation, explanation, type Reason } from './explanation.ts';
 import { fetchedPartitionKey } from './fetch-activity.ts';
-import { counted, durationText, named, numberText, partitionNamed } from './formatting.ts';
 import {
+  durationText,
+  formatCount,
+  formatName,
+  formatPartition,
+  numberText,
+} from './formatting.ts';
+import {
+  idleMemberReasons,
   isUnresponsive,
   type Member,
-  memberNamed,
+  memberDisplayName,
   partitionsOf,
   rebalanceReasons,
-  spareReasons,
   unresponsiveReasons,
 } from './member-reasons.ts';
 import { missingReason, readReason } from './partition-reasons.ts';
@@ -23,12 +29,12 @@ import {
   quotaReason,
   STALL_THRESHOLD_MS,
 } from './stalled-consumer-reasons.ts';
-import type { Place, WhyView } from './why-view.ts';
+import type { TopicPartition, WhyView } from './why-view.ts';
 
-export function whyGroup(view: WhyView, group: GroupStanding): Explanation {
+export function whyGroup(view: WhyView, group: GroupStatus): Explanation {
   const { groupId, offsets } = group;
   const members = group.members.map((it): Member => {
-    return { ...it, reader: view.readerOf(it.clientId, it.clientHost) };
+    return { ...it, reader: view.fetchActivityOf(it.clientId, it.clientHost) };
   });
   const topics = new Set([
     ...members.flatMap(({ subscribedTopics }) => subscribedTopics),
@@ -45,18 +51,18 @@ export function whyGroup(view: WhyView, group: GroupStanding): Explanation {
     ...rebalanceReasons(group, members),
     ...unresponsiveReasons(group, members),
     ...topicReasons(view, group, subscribed),
-    ...members.flatMap((member) => readingReasons(view, group, member, committed)),
+    ...members.flatMap((member) => stalledConsumerReasons(view, group, member, committed)),
     ...deliveryReasons(view, group),
-    ...spareReasons(group, members, partitionCount),
+    ...idleMemberReasons(group, members, partitionCount),
   ];
   const about = [...topics, ...members.map(({ clientId }) => clientId)];
-  return explanation('group', groupId, reasons, standingOf(group, progress), about);
+  return explanation('group', groupId, reasons, statusText(group, progress), about);
 }
 
 type Progress = {
   readonly unread: number;
   /** The partition with the largest lag, or null if there is no lag. */
-  readonly most: (Place & { readonly offset: number; readonly unread: number }) | null;
+  readonly most: (TopicPartition & { readonly offset: number; readonly unread: number }) | null;
   /**
    * The number of partitions led by this broker in which the group's position is unknown. Partitions that this broker
    * does not lead are counted in `elsewhereCount` instead.
@@ -70,7 +76,7 @@ type Progress = {
  */
 function progressOf(
   view: WhyView,
-  { offsets, protocol }: GroupStanding,
+  { offsets, protocol }: GroupStatus,
   members: readonly Member[],
   committed: ReadonlyMap<string, number>,
 ): Progress {
@@ -99,7 +105,7 @@ function progressOf(
 /** Returns a reason if the group has lag but no members. */
 function abandonedReasons(
   view: WhyView,
-  { groupId, members, stateMs, protocol }: GroupStanding,
+  { groupId, members, stateMs, protocol }: GroupStatus,
   { most }: Progress,
 ): Reason[] {
   if (members.length > 0 || most === null) return [];
@@ -107,42 +113,44 @@ function abandonedReasons(
   const has = isDated ? `has had no members for ${durationText(stateMs)}` : 'has no members';
   const { topic, partition, offset } = most;
   const { startOffset, highWatermark } = view.findPartition(topic, partition)!.led!;
-  const place = partitionNamed(topic, partition);
+  const place = formatPartition(topic, partition);
   const next =
     offset < startOffset
       ? `resumes according to auto.offset.reset, because ${place} now starts at offset ${numberText(startOffset)} ` +
         `and the committed offset is ${numberText(offset)}`
       : `resumes at offset ${numberText(offset)} of ${place}, which ends at ${numberText(highWatermark)}`;
-  return [{ cause: 'noMembers', sentence: `${named(groupId)} ${has}: the next member ${next}` }];
+  return [
+    { cause: 'noMembers', sentence: `${formatName(groupId)} ${has}: the next member ${next}` },
+  ];
 }
 
-function standingOf(
-  { groupId, members, offsets, protocol }: GroupStanding,
+function statusText(
+  { groupId, members, offsets, protocol }: GroupStatus,
   progress: Progress,
 ): string {
-  const who = named(groupId);
+  const who = formatName(groupId);
   const { unread, most, unknownCount, elsewhereCount } = progress;
-  const count = counted(members.length, 'member');
+  const count = formatCount(members.length, 'member');
   if (members.length === 0) {
     if (offsets.length === 0) return `${who} has no members and no committed offsets`;
     if (elsewhereCount === 0) return `${who} has no members and no lag`;
-    const places = counted(elsewhereCount, 'partition');
+    const places = formatCount(elsewhereCount, 'partition');
     return `${who} has no members; its lag on ${places} is known only to another broker`;
   }
   if (protocol === 'share') return `${who} has ${count} and is not blocked`;
   const unknown = [
     unknownCount === 0
       ? null
-      : `its position in ${counted(unknownCount, 'partition')} is not known yet`,
+      : `its position in ${formatCount(unknownCount, 'partition')} is not known yet`,
     elsewhereCount === 0
       ? null
-      : `its lag on ${counted(elsewhereCount, 'partition')} is known only to another broker`,
+      : `its lag on ${formatCount(elsewhereCount, 'partition')} is known only to another broker`,
   ].filter((it) => it !== null);
   if (most !== null) {
     const { topic, partition, offset } = most;
-    const where = `${partitionNamed(topic, partition)} from offset ${numberText(offset)}`;
+    const where = `${formatPartition(topic, partition)} from offset ${numberText(offset)}`;
     return [
-      `${who} is consuming ${where}, with ${counted(unread, 'unread record')}`,
+      `${who} is consuming ${where}, with ${formatCount(unread, 'unread record')}`,
       ...unknown,
     ].join('; ');
   }
@@ -155,7 +163,7 @@ function standingOf(
 /** Returns a reason for each subscribed topic that does not exist. */
 function topicReasons(
   view: WhyView,
-  { groupId, problem, protocol }: GroupStanding,
+  { groupId, problem, protocol }: GroupStatus,
   topics: ReadonlySet<string>,
 ): Reason[] {
   if (protocol === 'streams') {
@@ -163,21 +171,26 @@ function topicReasons(
     // reason only if the coordinator has set a status message (`problem`) for the group.
     if (problem === null) return [];
     return [
-      { cause: 'noTopic', sentence: `${named(groupId)} is waiting for its topics: ${problem}` },
+      {
+        cause: 'noTopic',
+        sentence: `${formatName(groupId)} is waiting for its topics: ${problem}`,
+      },
     ];
   }
-  return [...topics].flatMap((topic) => missingReason(view, named(groupId), topic, null) ?? []);
+  return [...topics].flatMap(
+    (topic) => missingReason(view, formatName(groupId), topic, null) ?? [],
+  );
 }
 
-function readingReasons(
+function stalledConsumerReasons(
   view: WhyView,
-  { groupId, protocol, stateMs }: GroupStanding,
+  { groupId, protocol, stateMs }: GroupStatus,
   member: Member,
   committed: ReadonlyMap<string, number>,
 ): Reason[] {
   if (protocol === 'share' || isUnresponsive(member)) return [];
   const { reader } = member;
-  const who = `member ${memberNamed(member)} of ${named(groupId)}`;
+  const who = `member ${memberDisplayName(member)} of ${formatName(groupId)}`;
   const busy = busyReason(view, who, reader, partitionsOf(member));
   const isSettled = stateMs === null || stateMs >= STALL_THRESHOLD_MS;
   const reasons = partitionsOf(member).map((place) => {
@@ -189,7 +202,7 @@ function readingReasons(
       isReadCommitted: asked?.isReadCommitted ?? false,
       agoMs: (asked?.offset ?? null) === null ? null : asked!.agoMs,
     };
-    const reason = readReason(view, named(groupId), position);
+    const reason = readReason(view, formatName(groupId), position);
     if (reason !== null || busy !== null || !isSettled) return reason;
     return pausedReason(view, who, reader, place, offset);
   });
@@ -201,15 +214,15 @@ function readingReasons(
  * Returns a reason for each share group member that acquired records at least `STALL_THRESHOLD_MS` ago and has not
  * acknowledged them.
  */
-function deliveryReasons(view: WhyView, { groupId, protocol }: GroupStanding): Reason[] {
+function deliveryReasons(view: WhyView, { groupId, protocol }: GroupStatus): Reason[] {
   if (protocol !== 'share') return [];
   return view.deliveriesOf(groupId).flatMap(({ topic, partition, members }) =>
     members
       .filter(({ heldMs }) => heldMs >= STALL_THRESHOLD_MS)
       .map(({ memberId, records, heldMs, endsInMs }) => {
         const sentence =
-          `member ${named(memberId)} of ${named(groupId)} has held ${counted(records, 'record')} of ` +
-          `${partitionNamed(topic, partition)} for ${durationText(heldMs)} without acknowledging them: ` +
+          `member ${formatName(memberId)} of ${formatName(groupId)} has held ${formatCount(records, 'record')} of ` +
+          `${formatPartition(topic, partition)} for ${durationText(heldMs)} without acknowledging them: ` +
           `the acquisition lock expires in ${durationText(endsInMs)}`;
         return { cause: 'recordsHeld', sentence } as const;
       }),

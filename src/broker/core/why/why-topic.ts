@@ -1,18 +1,18 @@
 /** Explains the problems of a topic's partitions that affect all of its consumers and producers. */
 import { type Explanation, explanation } from './explanation.ts';
-import { counted, named } from './formatting.ts';
+import { formatCount, formatName } from './formatting.ts';
 import { offlineReason, replicationReason, transactionReason } from './partition-reasons.ts';
 import type { WhyView } from './why-view.ts';
 
 export function whyTopic(view: WhyView, topic: string): Explanation {
   const count = view.partitionCountOf(topic);
   if (count === null)
-    return explanation('topic', topic, [], `topic ${named(topic)} does not exist`, []);
+    return explanation('topic', topic, [], `topic ${formatName(topic)} does not exist`, []);
   const reasons = Array.from({ length: count }, (_, partition) => {
     const facts = view.findPartition(topic, partition);
     if (facts === undefined) return null;
     return offlineReason(facts) ?? replicationReason(facts) ?? transactionReason(view, facts);
   });
-  const standing = `${named(topic)} is not blocked: ${counted(count, 'partition')} with a leader`;
+  const standing = `${formatName(topic)} is not blocked: ${formatCount(count, 'partition')} with a leader`;
   return explanation('topic', topic, reasons, standing, []);
 }

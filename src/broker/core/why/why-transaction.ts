@@ -1,7 +1,7 @@
 /** Explains why a transaction has not completed. */
 import { type Explanation, explanation, type Reason } from './explanation.ts';
-import { counted, listed, named, partitionNamed } from './formatting.ts';
-import { offlineReason, timesOf } from './partition-reasons.ts';
+import { formatCount, formatList, formatName, formatPartition } from './formatting.ts';
+import { offlineReason, transactionTimesText } from './partition-reasons.ts';
 import type { TransactionFacts, WhyView } from './why-view.ts';
 
 const STATE_NAMES: ReadonlyMap<string, string> = new Map([
@@ -12,7 +12,7 @@ const STATE_NAMES: ReadonlyMap<string, string> = new Map([
 
 export function whyTransaction(view: WhyView, transaction: TransactionFacts): Explanation {
   const { transactionalId, state, partitions } = transaction;
-  const standing = `${named(transactionalId)} ${STATE_NAMES.get(state) ?? `is in state ${state}`}`;
+  const standing = `${formatName(transactionalId)} ${STATE_NAMES.get(state) ?? `is in state ${state}`}`;
   const topics = partitions.map(({ topic }) => topic);
   const reason = transactionReason(view, transaction);
   return explanation('transaction', transactionalId, [reason], standing, topics);
@@ -20,12 +20,12 @@ export function whyTransaction(view: WhyView, transaction: TransactionFacts): Ex
 
 function transactionReason(view: WhyView, transaction: TransactionFacts): Reason | null {
   const { transactionalId, state, openMs, endsInMs, partitions } = transaction;
-  const who = named(transactionalId);
-  const names = partitions.map(({ topic, partition }) => partitionNamed(topic, partition));
+  const who = formatName(transactionalId);
+  const names = partitions.map(({ topic, partition }) => formatPartition(topic, partition));
   if (state === 'Ongoing') {
-    const where = names.length === 0 ? '' : ` in ${listed(names)}`;
+    const where = names.length === 0 ? '' : ` in ${formatList(names)}`;
     const sentence =
-      `${who} has a transaction${where}${timesOf(openMs, endsInMs)}: ` +
+      `${who} has a transaction${where}${transactionTimesText(openMs, endsInMs)}: ` +
       'consumers with read_committed wait until its producer commits or aborts it';
     return { cause: 'openTransaction', sentence };
   }
@@ -38,6 +38,6 @@ function transactionReason(view: WhyView, transaction: TransactionFacts): Reason
   const why = out[0] === undefined ? '' : `: ${out[0].sentence}`;
   const sentence =
     `the transaction of ${who} ${outcome} and is waiting for markers to be written to ` +
-    `${counted(names.length, 'partition')}${why}`;
+    `${formatCount(names.length, 'partition')}${why}`;
   return { cause: 'markersUnderWay', sentence };
 }

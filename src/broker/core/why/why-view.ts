@@ -4,7 +4,7 @@
  */
 import type { ErrorCode } from '../../../protocol/error-codes.ts';
 
-export type Place = { readonly topic: string; readonly partition: number };
+export type TopicPartition = { readonly topic: string; readonly partition: number };
 
 export type FollowerFacts = {
   readonly brokerId: number;
@@ -26,7 +26,7 @@ export type OpenTransactionFacts = {
   readonly endsInMs: number | null;
 };
 
-export type PartitionFacts = Place & {
+export type PartitionFacts = TopicPartition & {
   /** The id of the leader, or -1 if the partition has no leader. */
   readonly leaderId: number;
   readonly replicas: readonly number[];
@@ -54,7 +54,7 @@ export type PartitionFacts = Place & {
 };
 
 /** A partition that a client has stopped fetching: its last fetch offset, and the time since that fetch. */
-export type LeftOut = { readonly offset: number; readonly agoMs: number };
+export type OmittedPartition = { readonly offset: number; readonly agoMs: number };
 
 /** The last Fetch request of one connection. */
 export type FetchFacts = {
@@ -62,19 +62,19 @@ export type FetchFacts = {
   /** Whether the Fetch is waiting in the purgatory because no records are available yet. */
   readonly isWaiting: boolean;
   readonly isReadCommitted: boolean;
-  readonly partitions: readonly (Place & {
+  readonly partitions: readonly (TopicPartition & {
     readonly offset: number;
     /** The partition's error, as determined before any records are read. */
     readonly errorCode: ErrorCode;
   })[];
   /** The partitions that the connection fetched earlier but omits now. */
-  readonly leftOut: readonly (Place & LeftOut)[];
+  readonly leftOut: readonly (TopicPartition & OmittedPartition)[];
 };
 
 /** A Produce request that is waiting for acknowledgement. */
 export type ProduceFacts = {
   readonly waitingMs: number;
-  readonly partitions: readonly Place[];
+  readonly partitions: readonly TopicPartition[];
 };
 
 /** The count and recency of a recurring event, such as an error response, which an explanation reports only once. */
@@ -85,7 +85,7 @@ type Repeated = {
 };
 
 /** An error code that a client received in a response. */
-export type RefusalFacts = Repeated & {
+export type ErrorResponseFacts = Repeated & {
   readonly api: string;
   readonly errorCode: ErrorCode;
   /** The topic of the error. Null if the response names none, and empty if it has an unknown topic id. */
@@ -99,7 +99,10 @@ export type RefusalFacts = Repeated & {
 };
 
 /** A connection that the broker closed without a response, or after failed authentication. */
-export type ClosingFacts = Repeated & { readonly listener: string; readonly reason: string };
+export type ClosedConnectionFacts = Repeated & {
+  readonly listener: string;
+  readonly reason: string;
+};
 
 export type DenialFacts = {
   /** The ACL operation, such as `READ`. `resourceType` is also an ACL name, such as `TOPIC`. */
@@ -127,8 +130,8 @@ export type ClientFacts = {
   readonly quotas: readonly string[];
   readonly fetches: readonly FetchFacts[];
   readonly produces: readonly ProduceFacts[];
-  readonly refusals: readonly RefusalFacts[];
-  readonly closings: readonly ClosingFacts[];
+  readonly refusals: readonly ErrorResponseFacts[];
+  readonly closings: readonly ClosedConnectionFacts[];
   readonly denials: readonly DenialFacts[];
 };
 
@@ -140,11 +143,11 @@ export type TransactionFacts = {
   /** The time since the transaction began, or null if none is in progress. */
   readonly openMs: number | null;
   readonly endsInMs: number | null;
-  readonly partitions: readonly Place[];
+  readonly partitions: readonly TopicPartition[];
 };
 
 /** The delivery state of one partition in a share group. */
-export type DeliveryFacts = Place & {
+export type DeliveryFacts = TopicPartition & {
   /** The first offset that has not been delivered to any member, or null if the broker does not know it yet. */
   readonly nextOffset: number | null;
   /** The number of records that are available for redelivery. */
@@ -159,7 +162,7 @@ export type DeliveryFacts = Place & {
   }[];
 };
 
-export type PartitionFetch = Place & {
+export type PartitionFetch = TopicPartition & {
   /** The fetch offset. Null if several connections fetch the partition, each from its own position. */
   readonly offset: number | null;
   readonly isReadCommitted: boolean;
@@ -170,12 +173,12 @@ export type PartitionFetch = Place & {
  * The combined fetch activity of all clients with one client id and host. It represents a group member, because the
  * broker cannot tell which of those clients is the member.
  */
-export type Reader = {
+export type FetchActivity = {
   readonly connectionCount: number;
   /** The partitions that the clients fetch, by `fetchedPartitionKey`. */
   readonly fetchByPartition: ReadonlyMap<string, PartitionFetch>;
   /** The partitions that none of the clients fetches any more, by `fetchedPartitionKey`. */
-  readonly omittedByPartition: ReadonlyMap<string, LeftOut>;
+  readonly omittedByPartition: ReadonlyMap<string, OmittedPartition>;
   /** The time since the last fetch. It is 0 while a fetch is parked, and null if the clients have never fetched. */
   readonly silentMs: number | null;
   /** One of the clients that a quota is throttling, or null if there is none. */
@@ -192,6 +195,6 @@ export interface WhyView {
    * Returns the fetch activity of the clients that could be a member. A group knows only each member's client id and
    * host.
    */
-  readerOf(clientId: string, clientHost: string): Reader;
+  fetchActivityOf(clientId: string, clientHost: string): FetchActivity;
   deliveriesOf(groupId: string): readonly DeliveryFacts[];
 }

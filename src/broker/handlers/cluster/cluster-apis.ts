@@ -23,7 +23,7 @@ import { handleDescribeConfigs } from './describe-configs.ts';
 import { handleDescribeLogDirs } from './describe-log-dirs.ts';
 import { handleDescribeTopicPartitions } from './describe-topic-partitions.ts';
 import { handleListConfigResources } from './list-config-resources.ts';
-import { answerMetadata, handleMetadata } from './metadata.ts';
+import { handleMetadata, respondToMetadata } from './metadata.ts';
 
 const { ALTER, DESCRIBE, DESCRIBE_CONFIGS } = AclOperation;
 
@@ -40,5 +40,5 @@ export const clusterApis: readonly ServedApi<ClusterPorts>[] = [
 ];
 
 export const clusterFollowUps: FollowUps<ClusterPorts, ClusterFollowUp> = {
-  metadata: answerMetadata,
+  metadata: respondToMetadata,
 };

@@ -2,7 +2,7 @@
  * DescribeCluster (KIP-700, KIP-919) lists the brokers on a broker listener and the controllers on a controller
  * listener, each with its endpoint on the client's listener.
  */
-import { OPERATIONS_NOT_ASKED } from '../../../protocol/authorized-operations.ts';
+import { AUTHORIZED_OPERATIONS_OMITTED } from '../../../protocol/authorized-operations.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type {
   DescribeClusterRequest,
@@ -66,7 +66,7 @@ function emptyResponse(): DescribeClusterResponse {
     clusterId: '',
     controllerId: -1,
     brokers: [],
-    clusterAuthorizedOperations: OPERATIONS_NOT_ASKED,
+    clusterAuthorizedOperations: AUTHORIZED_OPERATIONS_OMITTED,
   };
 }
 
@@ -85,7 +85,7 @@ function describeBrokers(
     brokers: brokers.map((it) => ({ ...it })),
     clusterAuthorizedOperations: request.includeClusterAuthorizedOperations
       ? broker.access.allowedClusterOperations(context.requester)
-      : OPERATIONS_NOT_ASKED,
+      : AUTHORIZED_OPERATIONS_OMITTED,
   };
 }
 
@@ -113,6 +113,6 @@ function describeControllers(
     brokers: controllers.sort((a, b) => a.brokerId - b.brokerId),
     clusterAuthorizedOperations: request.includeClusterAuthorizedOperations
       ? broker.access.allowedClusterOperations(context.requester)
-      : OPERATIONS_NOT_ASKED,
+      : AUTHORIZED_OPERATIONS_OMITTED,
   };
 }

@@ -6,7 +6,7 @@
 import { isInternalTopic } from '../../../base/internal-topics.ts';
 import { ZERO_UUID } from '../../../base/uuid.ts';
 import { AclOperation } from '../../../protocol/acl.ts';
-import { OPERATIONS_NOT_ASKED } from '../../../protocol/authorized-operations.ts';
+import { AUTHORIZED_OPERATIONS_OMITTED } from '../../../protocol/authorized-operations.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type {
   DescribeTopicPartitionsRequest,
@@ -138,6 +138,6 @@ function failedTopic(name: string, errorCode: ErrorCode): DescribeTopicPartition
     topicId: ZERO_UUID,
     isInternal: false,
     partitions: [],
-    topicAuthorizedOperations: OPERATIONS_NOT_ASKED,
+    topicAuthorizedOperations: AUTHORIZED_OPERATIONS_OMITTED,
   };
 }

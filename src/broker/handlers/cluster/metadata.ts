@@ -9,7 +9,7 @@ import { CLUSTER_METADATA_TOPIC_NAME, isInternalTopic } from '../../../base/inte
 import { ZERO_UUID } from '../../../base/uuid.ts';
 import { AclOperation } from '../../../protocol/acl.ts';
 import { ApiKey } from '../../../protocol/api-keys.ts';
-import { OPERATIONS_NOT_ASKED } from '../../../protocol/authorized-operations.ts';
+import { AUTHORIZED_OPERATIONS_OMITTED } from '../../../protocol/authorized-operations.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { CreateTopicsResponse } from '../../../protocol/generated/create-topics.ts';
 import type {
@@ -53,7 +53,7 @@ export function handleMetadata(
   const followUp = { kind: 'metadata', context, request } as const;
   const missing = missingTopics(broker, context, request);
   if (missing.length === 0) {
-    answerMetadata(broker, followUp);
+    respondToMetadata(broker, followUp);
     return;
   }
   const brokers = [...broker.image.brokers.values()];
@@ -123,7 +123,7 @@ function mayCreateTopic(
 }
 
 /** Responds to a Metadata request from the current image. */
-export function answerMetadata(
+export function respondToMetadata(
   broker: ClusterPorts,
   { context, request }: ClusterFollowUp,
   creation: CreateTopicsResponse | null = null,
@@ -146,7 +146,7 @@ export function answerMetadata(
     topics: describeTopics(broker, context, request),
     clusterAuthorizedOperations: request.includeClusterAuthorizedOperations
       ? broker.access.allowedClusterOperations(context.requester)
-      : OPERATIONS_NOT_ASKED,
+      : AUTHORIZED_OPERATIONS_OMITTED,
     errorCode: ErrorCode.NONE,
   };
   if (creation !== null) reportCaseCollisions(broker, creation, response);
@@ -253,7 +253,7 @@ function topicOperations(
 ): number {
   return request.includeTopicAuthorizedOperations
     ? broker.access.allowedTopicOperations(requester, topic)
-    : OPERATIONS_NOT_ASKED;
+    : AUTHORIZED_OPERATIONS_OMITTED;
 }
 
 function missingTopic(errorCode: number, name: string | null): MetadataResponseTopic {
@@ -263,7 +263,7 @@ function missingTopic(errorCode: number, name: string | null): MetadataResponseT
     topicId: ZERO_UUID,
     isInternal: name !== null && isInternalTopic(name),
     partitions: [],
-    topicAuthorizedOperations: OPERATIONS_NOT_ASKED,
+    topicAuthorizedOperations: AUTHORIZED_OPERATIONS_OMITTED,
   };
 }
 
@@ -278,7 +278,7 @@ function failedResponse(request: MetadataRequest, errorCode: number): MetadataRe
       ...missingTopic(errorCode, name ?? ''),
       topicId,
     })),
-    clusterAuthorizedOperations: OPERATIONS_NOT_ASKED,
+    clusterAuthorizedOperations: AUTHORIZED_OPERATIONS_OMITTED,
     errorCode,
   };
 }

@@ -45,7 +45,7 @@ export function alterConfigs(
   isValidateOnly: boolean,
 ): void {
   const { ticket, requester } = context;
-  const outcomes = decideHere(broker, requester, resources, isValidateOnly);
+  const outcomes = preprocessConfigChanges(broker, requester, resources, isValidateOnly);
   const isForwarded = (broker.connections.findSlot(ticket)?.inner ?? null) !== null;
   const isDirect = requester.isController && !isForwarded;
   const command = { ticket, resources, outcomes, isValidateOnly, isDirect };
@@ -56,7 +56,7 @@ export function alterConfigs(
  * Validates and authorizes each resource of a config change on this node, and applies logger changes. Returns one entry
  * per resource: its error, NO_ERROR for an accepted logger change, or null if the controller must handle it.
  */
-export function decideHere(
+export function preprocessConfigChanges(
   broker: ControllerPorts,
   requester: Requester,
   resources: readonly ConfigResourceChange[],

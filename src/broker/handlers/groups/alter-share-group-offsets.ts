@@ -9,7 +9,7 @@ import type {
   AlterShareGroupOffsetsResponseTopic,
 } from '../../../protocol/generated/alter-share-group-offsets.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
-import type { ShareStartReply } from '../../core/group/share/share-command.ts';
+import type { ShareInitReply } from '../../core/group/share/share-command.ts';
 import { shareOffsetsError } from '../../core/group/share/share-offsets.ts';
 import { hasShareGroups } from '../../core/metadata/image.ts';
 import type { FollowUpOf } from '../../node/internal-tickets.ts';
@@ -21,7 +21,7 @@ export function handleAlterShareGroupOffsets(
   context: RequestContext,
   { groupId, topics }: AlterShareGroupOffsetsRequest,
 ): void {
-  if (refusesOffsets(broker, context, AclOperation.READ, groupId)) return;
+  if (rejectInvalidOffsetsRequest(broker, context, AclOperation.READ, groupId)) return;
   const { ticket: client, requester } = context;
   const allowed: AlterShareGroupOffsetsRequest['topics'] = [];
   const denied: AlterShareGroupOffsetsResponseTopic[] = [];
@@ -46,7 +46,7 @@ export function handleAlterShareGroupOffsets(
  * Checks that share groups are enabled, and that the group id of an offsets request is authorized and not empty. If a
  * check fails, it sends the error response and returns true.
  */
-export function refusesOffsets(
+export function rejectInvalidOffsetsRequest(
   broker: GroupPorts,
   { ticket, requester }: RequestContext,
   operation: AclOperation,
@@ -65,7 +65,7 @@ export function refusesOffsets(
 export function onShareOffsetsAltered(
   broker: GroupPorts,
   { client, groupId, denied }: FollowUpOf<GroupFollowUp, 'shareOffsetsAltered'>,
-  reply: ShareStartReply<AlterShareGroupOffsetsResponse>,
+  reply: ShareInitReply<AlterShareGroupOffsetsResponse>,
 ): void {
   const { errorCode, errorMessage, responses } = reply.response;
   if (errorCode !== ErrorCode.NONE) {

@@ -66,7 +66,7 @@ function deleteAll(
  * Responds to DeleteGroups with the group coordinators' results. If a share group still has state in the share
  * coordinator, this function deletes that state first, and the group's deletion is then submitted again.
  */
-export function answerDeleteGroups(
+export function respondToDeleteGroups(
   broker: GroupPorts,
   { client, groupIds, results }: FollowUpOf<GroupFollowUp, 'deleteGroups'>,
   parts: readonly ShareDeletionReply<DeleteGroupsResponse>[],
@@ -82,7 +82,7 @@ export function answerDeleteGroups(
   const followUp = { kind: 'groupStatesDeleted', client, states, results: all } as const;
   const tickets = broker.tickets.openAll(states.length, client, followUp);
   states.forEach((state, i) => {
-    broker.shareStateClient.ask(tickets[i]!, { kind: 'delete', ...state });
+    broker.shareStateClient.submit(tickets[i]!, { kind: 'delete', ...state });
   });
 }
 

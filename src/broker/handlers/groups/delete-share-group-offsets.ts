@@ -12,11 +12,14 @@ import type {
   DeleteShareGroupOffsetsResponseTopic,
 } from '../../../protocol/generated/delete-share-group-offsets.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
-import type { ShareDeletionReply, ShareNotedReply } from '../../core/group/share/share-command.ts';
+import type {
+  ShareDeletionReply,
+  ShareRecordedReply,
+} from '../../core/group/share/share-command.ts';
 import { shareOffsetsError } from '../../core/group/share/share-offsets.ts';
 import type { ShareStateResult } from '../../core/share-state/share-state-coordinator.ts';
 import type { FollowUpOf } from '../../node/internal-tickets.ts';
-import { refusesOffsets } from './alter-share-group-offsets.ts';
+import { rejectInvalidOffsetsRequest } from './alter-share-group-offsets.ts';
 import type { GroupFollowUp, GroupPorts } from './group-ports.ts';
 import { deletionError } from './share-group-states.ts';
 
@@ -25,7 +28,7 @@ export function handleDeleteShareGroupOffsets(
   context: RequestContext,
   { groupId, topics }: DeleteShareGroupOffsetsRequest,
 ): void {
-  if (refusesOffsets(broker, context, AclOperation.DELETE, groupId)) return;
+  if (rejectInvalidOffsetsRequest(broker, context, AclOperation.DELETE, groupId)) return;
   const { ticket: client, requester } = context;
   const topicNames: string[] = [];
   const denied: DeleteShareGroupOffsetsResponseTopic[] = [];
@@ -68,7 +71,7 @@ export function onShareOffsetsToDelete(
   } as const;
   const tickets = broker.tickets.openAll(toDelete.length, client, followUp);
   toDelete.forEach((ref, i) => {
-    broker.shareStateClient.ask(tickets[i]!, { kind: 'delete', groupId, ...ref });
+    broker.shareStateClient.submit(tickets[i]!, { kind: 'delete', groupId, ...ref });
   });
 }
 
@@ -93,10 +96,10 @@ export function onShareOffsetStatesDeleted(
   broker.groups.submit(groupId, { kind: 'shareStatesDeleted', ticket, groupId, topicIds });
 }
 
-export function onShareOffsetsForgotten(
+export function onShareOffsetsDeleted(
   broker: GroupPorts,
   { client, response }: FollowUpOf<GroupFollowUp, 'shareOffsetsForgotten'>,
-  { errorCode }: ShareNotedReply,
+  { errorCode }: ShareRecordedReply,
 ): void {
   const isNoted = errorCode === ErrorCode.NONE;
   broker.reply(

@@ -10,7 +10,7 @@ import type {
 import type { RequestContext } from '../../connections/request-context.ts';
 import { describedError } from '../../core/group/group-admin.ts';
 import type { FollowUpOf } from '../../node/internal-tickets.ts';
-import { describeEach } from './describe-each-group.ts';
+import { describeEachGroup } from './describe-each-group.ts';
 import type { GroupFollowUp, GroupPorts } from './group-ports.ts';
 
 export function handleDescribeGroups(
@@ -28,14 +28,14 @@ export function handleDescribeGroups(
   }
   const followUp = { kind: 'describeGroups', ticket: context.ticket, denied } as const;
   const { includeAuthorizedOperations } = request;
-  describeEach(broker, context, allowed, includeAuthorizedOperations, followUp, (groupId) => ({
+  describeEachGroup(broker, context, allowed, includeAuthorizedOperations, followUp, (groupId) => ({
     kind: 'describeGroups',
     apiVersion,
     groupIds: [groupId],
   }));
 }
 
-export function answerDescribeGroups(
+export function respondToDescribeGroups(
   broker: GroupPorts,
   { ticket, denied }: FollowUpOf<GroupFollowUp, 'describeGroups'>,
   parts: readonly DescribeGroupsResponse[],

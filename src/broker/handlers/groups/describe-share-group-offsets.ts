@@ -38,7 +38,7 @@ export function handleDescribeShareGroupOffsets(
   });
 }
 
-export function answerDescribeShareGroupOffsets(
+export function respondToDescribeShareGroupOffsets(
   broker: GroupPorts,
   { client }: FollowUpOf<GroupFollowUp, 'shareOffsetsDescribed'>,
   groups: DescribeShareGroupOffsetsResponseGroup[],
@@ -104,13 +104,13 @@ function resolve(
     }
     // An unknown topic is not an error: its partitions are reported with start offset -1.
     const errorCode = maySee ? ErrorCode.NONE : ErrorCode.TOPIC_AUTHORIZATION_FAILED;
-    const answers = partitions.map((partition) => nothingKnown(partition, errorCode));
+    const answers = partitions.map((partition) => unknownOffsets(partition, errorCode));
     others.push({ topicName, topicId: ZERO_UUID, partitions: answers });
   }
   return { known, others };
 }
 
-function nothingKnown(
+function unknownOffsets(
   partitionIndex: number,
   errorCode: number,
 ): DescribeShareGroupOffsetsResponsePartition {
@@ -161,7 +161,7 @@ function summarize(
   const tickets = broker.tickets.openAll(partitions.length, asker, followUp);
   partitions.forEach(({ topicId, partition }, i) => {
     const question = { kind: 'summarize', groupId, topicId, partition } as const;
-    broker.shareStateClient.ask(tickets[i]!, question);
+    broker.shareStateClient.submit(tickets[i]!, question);
   });
 }
 
@@ -175,7 +175,7 @@ export function onShareSummaries(
   const followUp = { kind: 'shareEndOffsets', ...described } as const;
   const tickets = broker.tickets.openAll(withLag.length, asker, followUp);
   withLag.forEach(({ topicName, partition }, i) => {
-    broker.endOffsets.ask(tickets[i]!, topicName, partition);
+    broker.endOffsets.lookUp(tickets[i]!, topicName, partition);
   });
 }
 
@@ -215,11 +215,11 @@ function describePartition(
   end: EndOffset | null,
 ): DescribeShareGroupOffsetsResponsePartition {
   const { errorCode, startOffset, leaderEpoch, deliveryCompleteCount } = summary;
-  const nothing = nothingKnown(partitionIndex, ErrorCode.NONE);
+  const nothing = unknownOffsets(partitionIndex, ErrorCode.NONE);
   // If the share-partition state is missing or unavailable, report offset -1 without an error, as OffsetFetch does.
   if (errorCode !== ErrorCode.NONE) return nothing;
   if (end === null) return { ...nothing, startOffset, leaderEpoch };
-  if (end.errorCode !== ErrorCode.NONE) return nothingKnown(partitionIndex, end.errorCode);
+  if (end.errorCode !== ErrorCode.NONE) return unknownOffsets(partitionIndex, end.errorCode);
   const lag = end.endOffset - startOffset - deliveryCompleteCount;
   return { ...nothing, startOffset, leaderEpoch, lag };
 }

@@ -34,7 +34,7 @@ export function handleFindCoordinator(
     (key) => authorizationError(broker, context, request.keyType, key) === ErrorCode.NONE,
   );
   if (!hasAllowed) {
-    answerFindCoordinator(broker, followUp);
+    respondToFindCoordinator(broker, followUp);
   } else if (request.keyType === CoordinatorType.GROUP) {
     broker.groups.topic.await(broker.tickets.open(context.ticket, followUp));
   } else if (request.keyType === CoordinatorType.TRANSACTION) {
@@ -42,7 +42,7 @@ export function handleFindCoordinator(
   } else if (request.keyType === CoordinatorType.SHARE && isShareRequest(context, request)) {
     broker.shareState.topic.await(broker.tickets.open(context.ticket, followUp));
   } else {
-    answerFindCoordinator(broker, followUp);
+    respondToFindCoordinator(broker, followUp);
   }
 }
 
@@ -55,7 +55,7 @@ function isShareKey({ apiVersion }: RequestContext, key: string): boolean {
 }
 
 /** Responds once the internal topic exists or the wait for it has timed out. */
-export function answerFindCoordinator(
+export function respondToFindCoordinator(
   broker: GroupPorts,
   { context, request }: FollowUpOf<GroupFollowUp, 'findCoordinator'>,
 ): void {
@@ -117,23 +117,23 @@ function findOne(
 ): FindCoordinatorResponseCoordinator {
   switch (keyType) {
     case CoordinatorType.GROUP:
-      return atBroker(broker, context, key, broker.groups.topic.leaderFor(key));
+      return coordinatorAt(broker, context, key, broker.groups.topic.leaderFor(key));
     case CoordinatorType.TRANSACTION:
-      return atBroker(broker, context, key, broker.transactions.topic.leaderFor(key));
+      return coordinatorAt(broker, context, key, broker.transactions.topic.leaderFor(key));
     case CoordinatorType.SHARE:
       return isShareKey(context, key)
-        ? atBroker(broker, context, key, broker.shareState.topic.leaderFor(key))
-        : nowhere(key, ErrorCode.INVALID_REQUEST);
+        ? coordinatorAt(broker, context, key, broker.shareState.topic.leaderFor(key))
+        : noCoordinator(key, ErrorCode.INVALID_REQUEST);
     default:
       return {
-        ...nowhere(key, ErrorCode.INVALID_REQUEST),
+        ...noCoordinator(key, ErrorCode.INVALID_REQUEST),
         errorMessage: errorMessageOf(ErrorCode.INVALID_REQUEST),
       };
   }
 }
 
 /** Returns the coordinator's endpoint on the listener that the client connected to. */
-function atBroker(
+function coordinatorAt(
   broker: GroupPorts,
   context: RequestContext,
   key: string,
@@ -141,7 +141,7 @@ function atBroker(
 ): FindCoordinatorResponseCoordinator {
   const found = findReachable(broker.image.brokers.get(nodeId), context.requester.listenerName);
   if (found === undefined || found.isFenced) {
-    return nowhere(key, ErrorCode.COORDINATOR_NOT_AVAILABLE);
+    return noCoordinator(key, ErrorCode.COORDINATOR_NOT_AVAILABLE);
   }
   const { host, port } = found;
   return { key, nodeId, host, port, errorCode: ErrorCode.NONE, errorMessage: '' };
@@ -153,9 +153,12 @@ function atBroker(
  */
 function denied(key: string, errorCode: ErrorCode): FindCoordinatorResponseCoordinator {
   const isThrown = errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
-  return { ...nowhere(key, errorCode), errorMessage: isThrown ? errorMessageOf(errorCode) : '' };
+  return {
+    ...noCoordinator(key, errorCode),
+    errorMessage: isThrown ? errorMessageOf(errorCode) : '',
+  };
 }
 
-function nowhere(key: string, errorCode: ErrorCode): FindCoordinatorResponseCoordinator {
+function noCoordinator(key: string, errorCode: ErrorCode): FindCoordinatorResponseCoordinator {
   return { key, nodeId: -1, host: '', port: -1, errorCode, errorMessage: '' };
 }

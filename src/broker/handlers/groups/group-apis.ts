@@ -30,22 +30,26 @@ import {
   onShareOffsetsAltered,
 } from './alter-share-group-offsets.ts';
 import { handleConsumerGroupHeartbeat } from './consumer-group-heartbeat.ts';
-import { answerDeleteGroups, handleDeleteGroups, onGroupStatesDeleted } from './delete-groups.ts';
+import {
+  handleDeleteGroups,
+  onGroupStatesDeleted,
+  respondToDeleteGroups,
+} from './delete-groups.ts';
 import {
   handleDeleteShareGroupOffsets,
   onShareOffsetStatesDeleted,
-  onShareOffsetsForgotten,
+  onShareOffsetsDeleted,
   onShareOffsetsToDelete,
 } from './delete-share-group-offsets.ts';
-import { answerDescribeGroups, handleDescribeGroups } from './describe-groups.ts';
+import { handleDescribeGroups, respondToDescribeGroups } from './describe-groups.ts';
 import {
-  answerDescribeShareGroupOffsets,
   handleDescribeShareGroupOffsets,
   onShareEndOffsets,
   onShareStatesListed,
   onShareSummaries,
+  respondToDescribeShareGroupOffsets,
 } from './describe-share-group-offsets.ts';
-import { answerFindCoordinator, handleFindCoordinator } from './find-coordinator.ts';
+import { handleFindCoordinator, respondToFindCoordinator } from './find-coordinator.ts';
 import {
   consumerGroupDescribe,
   shareGroupDescribe,
@@ -55,16 +59,19 @@ import type { GroupFollowUp, GroupPorts } from './group-ports.ts';
 import { handleHeartbeat } from './heartbeat.ts';
 import { handleJoinGroup } from './join-group.ts';
 import { handleLeaveGroup } from './leave-group.ts';
-import { answerListGroups, handleListGroups } from './list-groups.ts';
+import { handleListGroups, respondToListGroups } from './list-groups.ts';
 import { handleOffsetCommit } from './offset-commit.ts';
 import { handleOffsetDelete } from './offset-delete.ts';
-import { answerOffsetFetch, handleOffsetFetch } from './offset-fetch.ts';
-import { answerShareGroupHeartbeat, handleShareGroupHeartbeat } from './share-group-heartbeat.ts';
-import { onStatesInitialized, onStatesNoted } from './share-group-states.ts';
+import { handleOffsetFetch, respondToOffsetFetch } from './offset-fetch.ts';
 import {
-  answerStreamsGroupHeartbeat,
+  handleShareGroupHeartbeat,
+  respondToShareGroupHeartbeat,
+} from './share-group-heartbeat.ts';
+import { onStatesInitialized, onStatesRecorded } from './share-group-states.ts';
+import {
   handleStreamsGroupHeartbeat,
   onStreamsTopicsCreated,
+  respondToStreamsGroupHeartbeat,
 } from './streams-group-heartbeat.ts';
 import { handleSyncGroup } from './sync-group.ts';
 
@@ -92,25 +99,25 @@ export const groupApis: readonly ServedApi<GroupPorts>[] = [
 ];
 
 export const groupFollowUps: FollowUps<GroupPorts, GroupFollowUp> = {
-  findCoordinator: answerFindCoordinator,
-  listGroups: answerListGroups,
-  describeGroups: answerDescribeGroups,
-  deleteGroups: answerDeleteGroups,
+  findCoordinator: respondToFindCoordinator,
+  listGroups: respondToListGroups,
+  describeGroups: respondToDescribeGroups,
+  deleteGroups: respondToDeleteGroups,
   consumerGroupDescribe: consumerGroupDescribe.answer,
-  offsetFetch: answerOffsetFetch,
-  streamsGroupHeartbeat: answerStreamsGroupHeartbeat,
+  offsetFetch: respondToOffsetFetch,
+  streamsGroupHeartbeat: respondToStreamsGroupHeartbeat,
   streamsTopicsCreated: onStreamsTopicsCreated,
   streamsGroupDescribe: streamsGroupDescribe.answer,
   groupStatesDeleted: onGroupStatesDeleted,
-  shareGroupHeartbeat: answerShareGroupHeartbeat,
+  shareGroupHeartbeat: respondToShareGroupHeartbeat,
   shareGroupDescribe: shareGroupDescribe.answer,
   shareStatesInitialized: onStatesInitialized,
-  shareStatesNoted: onStatesNoted,
+  shareStatesNoted: onStatesRecorded,
   shareOffsetsAltered: onShareOffsetsAltered,
   shareOffsetsToDelete: onShareOffsetsToDelete,
   shareOffsetStatesDeleted: onShareOffsetStatesDeleted,
-  shareOffsetsForgotten: onShareOffsetsForgotten,
-  shareOffsetsDescribed: answerDescribeShareGroupOffsets,
+  shareOffsetsForgotten: onShareOffsetsDeleted,
+  shareOffsetsDescribed: respondToDescribeShareGroupOffsets,
   shareStatesListed: onShareStatesListed,
   shareSummaries: onShareSummaries,
   shareEndOffsets: onShareEndOffsets,

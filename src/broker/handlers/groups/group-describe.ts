@@ -14,7 +14,7 @@ import { describedConsumerError } from '../../core/group/consumer/consumer-descr
 import { describedShareError } from '../../core/group/share/share-describe.ts';
 import { describedStreamsError } from '../../core/group/streams/streams-describe.ts';
 import { namedTopics } from '../../core/group/streams/streams-validation.ts';
-import { type DescribeCommand, describeEach } from './describe-each-group.ts';
+import { type DescribeCommand, describeEachGroup } from './describe-each-group.ts';
 import type { GroupPorts, PendingDescribe } from './group-ports.ts';
 import { type GroupProtocol, groupAccessError, topicAccessError } from './group-protocols.ts';
 
@@ -92,7 +92,7 @@ function describeHandler<Group extends { readonly groupId: string }>(
         else refused.push({ groupId, errorCode });
       }
       const followUp = { kind: `${protocol}GroupDescribe`, context, refused } as const;
-      describeEach(broker, context, accepted, includeAuthorizedOperations, followUp, question);
+      describeEachGroup(broker, context, accepted, includeAuthorizedOperations, followUp, question);
     },
     answer(broker, { context, refused }, parts) {
       const groups = refused.map(({ groupId, errorCode }) => errorOf(groupId, errorCode, null));

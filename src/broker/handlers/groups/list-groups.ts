@@ -24,7 +24,7 @@ export function handleListGroups(
   });
 }
 
-export function answerListGroups(
+export function respondToListGroups(
   broker: GroupPorts,
   { context: { ticket, requester } }: FollowUpOf<GroupFollowUp, 'listGroups'>,
   lists: readonly ListGroupsResponse[],

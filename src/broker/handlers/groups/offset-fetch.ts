@@ -27,7 +27,7 @@ export function handleOffsetFetch(
   context: RequestContext,
   request: OffsetFetchRequest,
 ): void {
-  const asked = askedGroups(context, request);
+  const asked = requestedGroups(context, request);
   const groups: OffsetFetchRequestGroup[] = [];
   const denied: OffsetFetchResponseGroup[] = [];
   for (const group of asked) {
@@ -56,7 +56,7 @@ export function handleOffsetFetch(
   });
 }
 
-export function answerOffsetFetch(
+export function respondToOffsetFetch(
   broker: GroupPorts,
   { context, request, denied }: FollowUpOf<GroupFollowUp, 'offsetFetch'>,
   answered: readonly OffsetFetchResponseGroup[],
@@ -65,7 +65,7 @@ export function answerOffsetFetch(
   // A request for all topics gets only those that the principal may describe.
   const mayDescribe = ({ name }: { readonly name: string }): boolean =>
     broker.access.isQuietlyAllowedOnTopic(requester, AclOperation.DESCRIBE, name);
-  const asked = askedGroups(context, request);
+  const asked = requestedGroups(context, request);
   const wantsAll = new Set(
     asked.filter(({ topics }) => topics === null).map(({ groupId }) => groupId),
   );
@@ -80,7 +80,7 @@ export function answerOffsetFetch(
   broker.reply(context.ticket, response);
 }
 
-function askedGroups(
+function requestedGroups(
   { apiVersion }: RequestContext,
   request: OffsetFetchRequest,
 ): readonly OffsetFetchRequestGroup[] {

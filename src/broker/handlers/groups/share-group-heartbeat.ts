@@ -9,7 +9,7 @@ import type {
 import type { RequestContext } from '../../connections/request-context.ts';
 import {
   SHARE_MEMBER_ID_CHARS_MAX,
-  type ShareStartReply,
+  type ShareInitReply,
 } from '../../core/group/share/share-command.ts';
 import { shareHeartbeatError } from '../../core/group/share/share-heartbeat.ts';
 import type { FollowUpOf } from '../../node/internal-tickets.ts';
@@ -39,10 +39,10 @@ export function handleShareGroupHeartbeat(
   });
 }
 
-export function answerShareGroupHeartbeat(
+export function respondToShareGroupHeartbeat(
   broker: GroupPorts,
   { client, groupId }: FollowUpOf<GroupFollowUp, 'shareGroupHeartbeat'>,
-  reply: ShareStartReply<ShareGroupHeartbeatResponse>,
+  reply: ShareInitReply<ShareGroupHeartbeatResponse>,
 ): void {
   broker.reply(client, reply.response);
   // Initialize the state of new share partitions after responding. A later heartbeat assigns those partitions.

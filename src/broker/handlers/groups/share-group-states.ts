@@ -6,9 +6,9 @@
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { AlterShareGroupOffsetsResponse } from '../../../protocol/generated/alter-share-group-offsets.ts';
 import type {
-  ShareNotedReply,
+  ShareInitReply,
   SharePartitionRef,
-  ShareStartReply,
+  ShareRecordedReply,
 } from '../../core/group/share/share-command.ts';
 import type { ShareStateResult } from '../../core/share-state/share-state-coordinator.ts';
 import type { FollowUpOf } from '../../node/internal-tickets.ts';
@@ -19,7 +19,7 @@ import type { AlteringOffsets } from './share-group-follow-up.ts';
 export function initializeStates(
   broker: GroupPorts,
   groupId: string,
-  { toInitialize, stateEpoch }: ShareStartReply<object>,
+  { toInitialize, stateEpoch }: ShareInitReply<object>,
   asker: number,
   altering: AlteringOffsets | null,
 ): void {
@@ -31,7 +31,7 @@ export function initializeStates(
   });
   toInitialize.forEach((start, i) => {
     const question = { kind: 'initialize', groupId, ...start, stateEpoch } as const;
-    broker.shareStateClient.ask(tickets[i]!, question);
+    broker.shareStateClient.submit(tickets[i]!, question);
   });
 }
 
@@ -76,10 +76,10 @@ function withErrors(
   return { ...response, responses };
 }
 
-export function onStatesNoted(
+export function onStatesRecorded(
   broker: GroupPorts,
   { altering }: FollowUpOf<GroupFollowUp, 'shareStatesNoted'>,
-  { errorCode }: ShareNotedReply,
+  { errorCode }: ShareRecordedReply,
 ): void {
   if (altering === null) return;
   const { client, response } = altering;

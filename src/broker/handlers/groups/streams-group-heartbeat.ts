@@ -72,7 +72,7 @@ function findRefusal(
   return topicError === NONE ? null : streamsHeartbeatError(topicError, null);
 }
 
-export function answerStreamsGroupHeartbeat(
+export function respondToStreamsGroupHeartbeat(
   broker: GroupPorts,
   { context }: FollowUpOf<GroupFollowUp, 'streamsGroupHeartbeat'>,
   { response, topicsToCreate, missingTopicsIntervalMs }: StreamsHeartbeatReply,
@@ -146,5 +146,5 @@ export function onStreamsTopicsCreated(
   { names, retryDelayMs }: FollowUpOf<GroupFollowUp, 'streamsTopicsCreated'>,
   response: CreateTopicsResponse | null,
 ): void {
-  broker.streamsTopics.onAnswered(names, response, retryDelayMs);
+  broker.streamsTopics.onCreateTopicsResponse(names, response, retryDelayMs);
 }

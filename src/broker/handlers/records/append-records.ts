@@ -11,7 +11,7 @@ import type { RequestContext } from '../../connections/request-context.ts';
 import type { Verifications } from '../../coordinators/transactions/transaction-verification.ts';
 import type { Partition } from '../../replication/partition.ts';
 import { checkSchemas } from './check-schemas.ts';
-import { isTooLate } from './produce-transactions.ts';
+import { isOutsideTransaction } from './produce-transactions.ts';
 import type { RecordPorts } from './record-ports.ts';
 
 /** The only client id that may produce to internal topics. Kafka's own admin client uses it. */
@@ -85,7 +85,7 @@ function append(
   const { validationOptions } = partition;
   let errorCode = validateBatch(records, 0, validationOptions, broker.wallMs, validation);
   broker.counters.decompressedBytes += validation.decompressedBytes;
-  if (errorCode === ErrorCode.NONE && broker.schemas.isOn) {
+  if (errorCode === ErrorCode.NONE && broker.schemas.isEnabled) {
     errorCode = checkSchemas(broker, partition, records, validation);
   }
   if (errorCode !== ErrorCode.NONE) {
@@ -98,7 +98,7 @@ function append(
     logRefusal(broker, context, validationOptions.topicPartition, errorCode);
     return -1;
   }
-  if (verifications !== null && isTooLate(partition.log!, records, verifications)) {
+  if (verifications !== null && isOutsideTransaction(partition.log!, records, verifications)) {
     answer.errorCode = ErrorCode.INVALID_TXN_STATE;
     return -1;
   }

@@ -11,9 +11,9 @@ import { fail, ValidationResult } from '../../../protocol/records/validation-res
 import type { RequestContext } from '../../connections/request-context.ts';
 import type { Partition } from '../../replication/partition.ts';
 import { findSchemaErrors } from '../../schemas/schema-errors.ts';
-import { holdProduce } from './defer-produce.ts';
+import { deferProduce } from './defer-produce.ts';
 import type { RecordPorts } from './record-ports.ts';
-import { findProducedName, findProducedPartition } from './resolve-produce-topic.ts';
+import { resolveProducePartition, resolveProduceTopicName } from './resolve-produce-topic.ts';
 
 const precheck: ValidationResult = new ValidationResult();
 
@@ -22,7 +22,7 @@ const precheck: ValidationResult = new ValidationResult();
  * returns whether it did. After `_schemas` has been read, `produceWithSchemas` resumes the request, and records whose
  * schemas are still unknown are rejected.
  */
-export function waitsForSchemas(
+export function deferUntilSchemasLoaded(
   broker: RecordPorts,
   context: RequestContext,
   request: ProduceRequest,
@@ -30,7 +30,7 @@ export function waitsForSchemas(
   const { schemas, tickets } = broker;
   const { apiVersion } = context;
   const checked = request.topicData.filter((topic) => {
-    const name = findProducedName(broker, apiVersion, topic);
+    const name = resolveProduceTopicName(broker, apiVersion, topic);
     return name !== undefined && schemas.rulesOf(name) !== undefined;
   });
   if (checked.length === 0 || schemas.catchUp()) return false;
@@ -38,7 +38,7 @@ export function waitsForSchemas(
     schemas.refresh();
     return false;
   }
-  holdProduce(broker, context, request);
+  deferProduce(broker, context, request);
   schemas.wait(tickets.open(context.ticket, { kind: 'schemas', context, request }));
   return true;
 }
@@ -49,7 +49,7 @@ function hasUnknown(
   topic: ProduceRequestTopicProduceData,
 ): boolean {
   return topic.partitionData.some(({ index, records }) => {
-    const partition = findProducedPartition(broker, apiVersion, topic, index);
+    const partition = resolveProducePartition(broker, apiVersion, topic, index);
     if (partition === undefined || records === null) return false;
     // Skip a malformed batch here. The append rejects it later, so there is no need to wait for its schemas.
     const end = records.length;

@@ -6,7 +6,7 @@ import type { RecordPorts } from './record-ports.ts';
  * Prepares a Produce request to continue in a later tick: blocks its connection to preserve order, and copies its
  * records.
  */
-export function holdProduce(
+export function deferProduce(
   { connections }: RecordPorts,
   { requester, ticket }: RequestContext,
   request: ProduceRequest,

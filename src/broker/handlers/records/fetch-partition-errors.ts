@@ -15,7 +15,7 @@ export const NO_LEADER: { leaderId: number; leaderEpoch: number } = {
  * Builds the error entry of a partition whose log was not read. As in Apache Kafka, its aborted transactions are empty,
  * not null.
  */
-export function failedAtOnce(
+export function failedBeforeRead(
   partitionIndex: number,
   errorCode: ErrorCode,
 ): FetchResponsePartitionData {

@@ -20,12 +20,12 @@ import type { RecordPorts } from './record-ports.ts';
 
 /**
  * The response size above which no further disk read starts, for a low-latency client: one that fetches again within
- * `NEAR_MS` of its last response. A response of this size stays in the CPU cache between read and send, and the extra
+ * `LOW_LATENCY_MS` of its last response. A response of this size stays in the CPU cache between read and send, and the extra
  * round trips are cheap for such a client.
  */
-const FROM_DISK_BYTES_NEAR = 1024 * 1024;
-const NEAR_MS = 5;
-const FROM_DISK_BYTES_FAR = 8 * 1024 * 1024;
+const DISK_BYTES_MAX_LOW_LATENCY = 1024 * 1024;
+const LOW_LATENCY_MS = 5;
+const DISK_BYTES_MAX_HIGH_LATENCY = 8 * 1024 * 1024;
 
 /** From this version on, a consumer sends its rack and can be redirected to a follower. */
 const FIRST_VERSION_WITH_RACK_ID = 11;
@@ -41,7 +41,7 @@ export function planFetch(
   const { apiVersion } = context;
   const usesTopicIds = apiVersion >= FIRST_FETCH_WITH_TOPIC_IDS;
   const { sessionId, sessionEpoch } = request;
-  const asked = withoutRepeated(askedPartitions(broker, request, usesTopicIds));
+  const asked = withoutDuplicates(requestedPartitions(broker, request, usesTopicIds));
   let session: FetchSession | null = null;
   if (sessionEpoch === INITIAL_EPOCH || sessionEpoch === FINAL_EPOCH) {
     if (sessionId !== INVALID_SESSION_ID) broker.fetchSessions.remove(sessionId);
@@ -83,14 +83,14 @@ export function planFetch(
     fromDiskBytes: Math.max(minBytes, fromDiskBytesOf(broker, context)),
     isReadCommitted: request.isolationLevel === READ_COMMITTED,
     readsFollowers: replicaId < 0 && apiVersion >= FIRST_VERSION_WITH_RACK_ID,
-    rackId: replicaId < 0 && selectsNearReplica(broker, request) ? request.rackId : '',
+    rackId: replicaId < 0 && selectsPreferredReadReplica(broker, request) ? request.rackId : '',
     session,
     nextSessionEpoch: session === null ? 0 : session.nextSessionEpoch,
     wantsSession: session === null && sessionEpoch === INITIAL_EPOCH,
   };
 }
 
-function selectsNearReplica({ config }: RecordPorts, { rackId }: FetchRequest): boolean {
+function selectsPreferredReadReplica({ config }: RecordPorts, { rackId }: FetchRequest): boolean {
   return rackId !== '' && config.nullableString('replica.selector.class') === RACK_AWARE_SELECTOR;
 }
 
@@ -100,8 +100,8 @@ function selectsNearReplica({ config }: RecordPorts, { rackId }: FetchRequest): 
  */
 function fromDiskBytesOf(broker: RecordPorts, context: RequestContext): number {
   const connection = broker.connections.find(context.requester.connectionId);
-  const isNear = connection !== undefined && broker.nowMs - connection.sentAtMs < NEAR_MS;
-  return isNear ? FROM_DISK_BYTES_NEAR : FROM_DISK_BYTES_FAR;
+  const isNear = connection !== undefined && broker.nowMs - connection.sentAtMs < LOW_LATENCY_MS;
+  return isNear ? DISK_BYTES_MAX_LOW_LATENCY : DISK_BYTES_MAX_HIGH_LATENCY;
 }
 
 /** Returns the broker id of a fetching follower, or a negative value for a consumer. */
@@ -111,7 +111,7 @@ export function replicaIdOf({ apiVersion }: RequestContext, request: FetchReques
     : request.replicaId;
 }
 
-function askedPartitions(
+function requestedPartitions(
   broker: RecordPorts,
   request: FetchRequest,
   usesTopicIds: boolean,
@@ -141,7 +141,7 @@ function askedPartitions(
 }
 
 /** Keeps only the last entry of a partition that is listed twice. Sorted requests take a fast path. */
-function withoutRepeated(asked: FetchPartition[]): FetchPartition[] {
+function withoutDuplicates(asked: FetchPartition[]): FetchPartition[] {
   let isOrdered = true;
   for (let i = 1; i < asked.length && isOrdered; i++) {
     const [before, it] = [asked[i - 1]!, asked[i]!];

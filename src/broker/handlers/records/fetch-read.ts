@@ -12,12 +12,12 @@ import { findReachable } from '../../node/metadata-view.ts';
 import type { FetchItem, FetchPartition } from '../../replication/fetch-item.ts';
 import type { FetchPlan } from '../../replication/fetch-plan.ts';
 import type { Partition } from '../../replication/partition.ts';
-import { failedAtOnce, failedPartition, NO_LEADER } from './fetch-partition-errors.ts';
+import { failedBeforeRead, failedPartition, NO_LEADER } from './fetch-partition-errors.ts';
 import type { PlanRead } from './fetch-response.ts';
 import type { RecordPorts } from './record-ports.ts';
 
 /** Records that a follower has everything before its fetch offsets, unless its log has diverged. */
-export function noteFollower(broker: RecordPorts, plan: FetchPlan): void {
+export function updateFollowerFetchState(broker: RecordPorts, plan: FetchPlan): void {
   const isCurrent = isReplicaCurrent(broker, plan);
   for (const item of plan.items) {
     const { partition, fetchOffset, lastFetchedEpoch } = item;
@@ -97,7 +97,7 @@ function isThrottled(
   partition: Partition,
 ): boolean {
   if (!quotas.asLeader.isEnabled) return false;
-  return !partition.leader!.isInSync(replicaId) && quotas.asLeader.holds(partition, nowMs);
+  return !partition.leader!.isInSync(replicaId) && quotas.asLeader.shouldThrottle(partition, nowMs);
 }
 
 function readItem(
@@ -109,7 +109,7 @@ function readItem(
 ): FetchResponsePartitionData | null {
   const { partition, fetchOffset, lastFetchedEpoch } = item;
   const index = item.asked.partitionIndex;
-  if (partition === null) return failedAtOnce(index, item.errorCode);
+  if (partition === null) return failedBeforeRead(index, item.errorCode);
   if (result.isReplicaCurrent && isIdleFollower(item, partition)) {
     return withoutRecords(plan, item.asked, partition);
   }
@@ -122,7 +122,7 @@ function readItem(
     };
   }
   if (plan.rackId !== '' && partition.leader !== null) {
-    const brokerId = findNearReplica(broker, plan, partition.leader, fetchOffset);
+    const brokerId = findPreferredReadReplica(broker, plan, partition.leader, fetchOffset);
     if (brokerId !== null) {
       result.mustRespond = true;
       return { ...readablePartition(index, partition), preferredReadReplica: brokerId };
@@ -219,7 +219,7 @@ function checkReadable(
  * Returns the preferred read replica, or null if the consumer should read from this broker
  * (ReplicaManager.findPreferredReadReplica).
  */
-function findNearReplica(
+function findPreferredReadReplica(
   { image, nodeId }: RecordPorts,
   { rackId, listenerName }: FetchPlan,
   leader: PartitionLeader,

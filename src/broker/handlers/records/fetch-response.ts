@@ -16,7 +16,7 @@ import { nodeEndpoints } from '../../node/metadata-view.ts';
 import type { FetchPartition } from '../../replication/fetch-item.ts';
 import type { FetchPlan } from '../../replication/fetch-plan.ts';
 import { INVALID_SESSION_ID } from '../../replication/fetch-session.ts';
-import { failedAtOnce, NO_RECORDS } from './fetch-partition-errors.ts';
+import { failedBeforeRead, NO_RECORDS } from './fetch-partition-errors.ts';
 import type { RecordPorts } from './record-ports.ts';
 
 const { KAFKA_STORAGE_ERROR } = ErrorCode;
@@ -54,10 +54,10 @@ export type PlanRead = {
   readonly isReplicaCurrent: boolean;
 };
 
-type Answers = PlanRead['partitions'];
+type PartitionResponses = PlanRead['partitions'];
 
 /** Responds to a Fetch. A consumer over its quota gets an empty response with the throttle time. */
-export function answerFetch(
+export function respondToFetch(
   broker: RecordPorts,
   ticket: number,
   plan: FetchPlan,
@@ -81,7 +81,11 @@ export function answerFetch(
   broker.reply(ticket, response);
 }
 
-function noteReplicated({ quotas, nowMs }: RecordPorts, plan: FetchPlan, answers: Answers): void {
+function noteReplicated(
+  { quotas, nowMs }: RecordPorts,
+  plan: FetchPlan,
+  answers: PartitionResponses,
+): void {
   for (let i = 0; i < answers.length; i++) {
     const { partition } = plan.items[i]!;
     const records = answers[i]?.records;
@@ -109,7 +113,7 @@ function count(
 }
 
 /** Responds with a session error: the fetch session does not exist or is at another epoch. */
-export function refuseFetch(
+export function rejectFetch(
   broker: RecordPorts,
   { ticket, apiVersion }: RequestContext,
   isFollower: boolean,
@@ -134,7 +138,7 @@ export function failedFetch(
   const responses = topics.map(({ topic, topicId, partitions }) => ({
     topic,
     topicId,
-    partitions: partitions.map(({ partition }) => failedAtOnce(partition, errorCode)),
+    partitions: partitions.map(({ partition }) => failedBeforeRead(partition, errorCode)),
   }));
   return {
     ...emptyFetchResponse(errorCode),
@@ -175,7 +179,7 @@ function emptyReply(plan: FetchPlan): FetchResponse {
   return { ...emptyFetchResponse(errorCode), sessionId: session.sessionId };
 }
 
-function respond(broker: RecordPorts, plan: FetchPlan, answers: Answers): FetchResponse {
+function respond(broker: RecordPorts, plan: FetchPlan, answers: PartitionResponses): FetchResponse {
   const response = emptyReply(plan);
   // Return only the session error if another request has used the fetch session (FetchContext.IncrementalFetchContext).
   if (response.errorCode !== ErrorCode.NONE) return response;
@@ -204,7 +208,7 @@ function respond(broker: RecordPorts, plan: FetchPlan, answers: Answers): FetchR
 function noteInSession(
   broker: RecordPorts,
   plan: FetchPlan,
-  answers: Answers,
+  answers: PartitionResponses,
   response: FetchResponse,
 ): void {
   const { session } = plan;

@@ -7,8 +7,8 @@ import type { FetchRequest } from '../../../protocol/generated/fetch.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
 import type { ParkedFetch } from '../../replication/produce-fetch-purgatory.ts';
 import { planFetch, replicaIdOf } from './fetch-planner.ts';
-import { noteFollower, readPlan } from './fetch-read.ts';
-import { answerFetch, failedFetch, refuseFetch } from './fetch-response.ts';
+import { readPlan, updateFollowerFetchState } from './fetch-read.ts';
+import { failedFetch, rejectFetch, respondToFetch } from './fetch-response.ts';
 import { isIsolationLevel } from './isolation-level.ts';
 import type { RecordPorts } from './record-ports.ts';
 
@@ -23,11 +23,11 @@ export function handleFetch(
   }
   const plan = planFetch(broker, context, request);
   if (typeof plan === 'number') {
-    refuseFetch(broker, context, replicaIdOf(context, request) >= 0, plan);
+    rejectFetch(broker, context, replicaIdOf(context, request) >= 0, plan);
     return;
   }
   const { requester, ticket } = context;
-  if (plan.replicaId >= 0) noteFollower(broker, plan);
+  if (plan.replicaId >= 0) updateFollowerFetchState(broker, plan);
   else broker.lastFetches.note(requester.connectionId, ticket, plan, broker.nowMs);
   const deadlineMs = broker.nowMs + Math.max(0, request.maxWaitMs);
   serveFetch(broker, { ticket, plan, deadlineMs, missingBytes: 0 });
@@ -58,5 +58,5 @@ export function serveFetch(broker: RecordPorts, fetch: ParkedFetch): void {
     broker.waiting.parkFetch(fetch, result.pendingReadIds);
     return;
   }
-  answerFetch(broker, ticket, plan, result);
+  respondToFetch(broker, ticket, plan, result);
 }

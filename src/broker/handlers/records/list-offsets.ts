@@ -22,7 +22,7 @@ import {
 import { ProtocolError } from '../../../protocol/protocol-error.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
 import type { Log } from '../../log/log.ts';
-import { repeatsIndex } from '../../replication/duplicate-partitions.ts';
+import { hasDuplicatePartition } from '../../replication/duplicate-partitions.ts';
 import type { Partition } from '../../replication/partition.ts';
 import { isIsolationLevel, READ_COMMITTED } from './isolation-level.ts';
 import type { RecordPorts } from './record-ports.ts';
@@ -93,7 +93,7 @@ export function handleListOffsets(
         if (duplicates.has(`${topic.name}:${partitionIndex}`)) {
           return failed(partitionIndex, ErrorCode.INVALID_REQUEST);
         }
-        if (!isUnderstood(timestamp, context.apiVersion)) {
+        if (!isTimestampSupported(timestamp, context.apiVersion)) {
           return failed(partitionIndex, ErrorCode.UNSUPPORTED_VERSION);
         }
         return listOne(broker, context, request, topic.name, asked);
@@ -103,7 +103,7 @@ export function handleListOffsets(
   broker.reply(context.ticket, response);
 }
 
-function isUnderstood(timestamp: number, apiVersion: number): boolean {
+function isTimestampSupported(timestamp: number, apiVersion: number): boolean {
   return timestamp >= 0 || apiVersion >= (FIRST_VERSION_BY_TIMESTAMP.get(timestamp) ?? Infinity);
 }
 
@@ -111,7 +111,7 @@ function isUnderstood(timestamp: number, apiVersion: number): boolean {
 function uniquePartitions({
   partitions,
 }: ListOffsetsRequest['topics'][number]): ListOffsetsRequest['topics'][number]['partitions'] {
-  if (!repeatsIndex(partitions, ({ partitionIndex }) => partitionIndex)) return partitions;
+  if (!hasDuplicatePartition(partitions, ({ partitionIndex }) => partitionIndex)) return partitions;
   return [...new Map(partitions.map((asked) => [asked.partitionIndex, asked])).values()];
 }
 
@@ -141,7 +141,8 @@ function listOne(
   }
   if (log.isOffline) return failed(partitionIndex, ErrorCode.KAFKA_STORAGE_ERROR);
   const isBounded = asked.timestamp >= MAX_TIMESTAMP;
-  const isUnsure = isBounded && request.replicaId === CONSUMER_ID && isBehindEpoch(partition);
+  const isUnsure =
+    isBounded && request.replicaId === CONSUMER_ID && isHighWatermarkBelowEpochStart(partition);
   if (isUnsure && (asked.timestamp === LATEST_TIMESTAMP || found.offset < 0)) {
     const isKnown = context.apiVersion >= FIRST_VERSION_WITH_NOT_AVAILABLE;
     const { OFFSET_NOT_AVAILABLE, LEADER_NOT_AVAILABLE } = ErrorCode;
@@ -165,7 +166,7 @@ function checkReplica(
  * until all ISR members have fetched, ListOffsets could return a lower end offset than the previous leader did
  * (KIP-207).
  */
-function isBehindEpoch({ leader, log }: Partition): boolean {
+function isHighWatermarkBelowEpochStart({ leader, log }: Partition): boolean {
   return leader !== null && log !== null && log.highWatermark < leader.epochStartOffset;
 }
 

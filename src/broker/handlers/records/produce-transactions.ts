@@ -30,7 +30,7 @@ import type { TransactionTopic } from '../../core/transaction/transaction-hard.t
 import type { Log } from '../../log/log.ts';
 import type { ProducerVerification } from '../../log/producers/producer-verification.ts';
 import type { RecordPorts } from './record-ports.ts';
-import { findProducedName, findProducedPartition } from './resolve-produce-topic.ts';
+import { resolveProducePartition, resolveProduceTopicName } from './resolve-produce-topic.ts';
 
 const FIRST_VERSION_THAT_ADDS = 12;
 const FIRST_VERSION_WITH_ABORTABLE = 11;
@@ -65,17 +65,17 @@ export function findProduceTransaction(
     const unverified: number[] = [];
     for (const { index, records } of topic.partitionData) {
       if (records === null || !hasTransactionalBatch(records)) continue;
-      if (!mayWriteIn(broker, context, request.transactionalId)) {
+      if (!isAuthorizedForTransaction(broker, context, request.transactionalId)) {
         return refused(ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
       }
       // An unauthorized partition gets no records, so it is not added to the transaction.
-      if (broker.access.isEnabled && !mayProduce(broker, context, topic)) continue;
+      if (broker.access.isEnabled && !isAuthorizedToProduce(broker, context, topic)) continue;
       const batchProducerId = producerId(records, 0);
       if (id !== -1 && id !== batchProducerId)
         return refused(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
       id = batchProducerId;
       epochOfProducer = producerEpoch(records, 0);
-      const log = findProducedPartition(broker, apiVersion, topic, index)?.log ?? null;
+      const log = resolveProducePartition(broker, apiVersion, topic, index)?.log ?? null;
       const verification =
         log === null ? null : startVerification(broker, apiVersion, log, records);
       if (log === null || verification === null) continue;
@@ -112,7 +112,7 @@ function startVerification(
  * Returns whether a transactional batch must be rejected because its producer has no open or verified transaction in
  * the partition. That happens when a marker ends the transaction while the verification is in flight.
  */
-export function isTooLate(
+export function isOutsideTransaction(
   { producers, topic, partition }: Log,
   records: Buffer,
   verifications: Verifications,
@@ -132,16 +132,16 @@ export function isTooLate(
 /**
  * Returns whether the client may write to the topic. An unknown topic id passes, and later fails with UNKNOWN_TOPIC_ID.
  */
-export function mayProduce(
+export function isAuthorizedToProduce(
   broker: RecordPorts,
   { apiVersion, requester }: RequestContext,
   topic: ProduceRequestTopicProduceData,
 ): boolean {
-  const name = findProducedName(broker, apiVersion, topic);
+  const name = resolveProduceTopicName(broker, apiVersion, topic);
   return name === undefined || broker.access.isAllowedOnTopic(requester, AclOperation.WRITE, name);
 }
 
-function mayWriteIn(
+function isAuthorizedForTransaction(
   broker: RecordPorts,
   { requester }: RequestContext,
   transactionalId: string | null,

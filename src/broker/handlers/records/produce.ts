@@ -18,21 +18,21 @@ import {
 } from '../../coordinators/transactions/transaction-verification.ts';
 import type { FollowUpOf } from '../../node/internal-tickets.ts';
 import { nodeEndpoints } from '../../node/metadata-view.ts';
-import { repeatsIndex } from '../../replication/duplicate-partitions.ts';
+import { hasDuplicatePartition } from '../../replication/duplicate-partitions.ts';
 import type { ParkedProduce, Partition, ProduceWait } from '../../replication/partition.ts';
 import type { SchemasRead } from '../../schemas/registered-schemas.ts';
 import { ACKS_ALL, appendRecords, isOneBatch } from './append-records.ts';
-import { waitsForSchemas } from './check-schemas.ts';
-import { holdProduce } from './defer-produce.ts';
+import { deferUntilSchemasLoaded } from './check-schemas.ts';
+import { deferProduce } from './defer-produce.ts';
 import {
   findProduceTransaction,
-  mayProduce,
+  isAuthorizedToProduce,
   type ProduceTransaction,
   produceError,
   produceVerificationMode,
 } from './produce-transactions.ts';
 import type { RecordFollowUp, RecordPorts } from './record-ports.ts';
-import { findProducedName, findProducedPartition } from './resolve-produce-topic.ts';
+import { resolveProducePartition, resolveProduceTopicName } from './resolve-produce-topic.ts';
 
 type PartitionWait = { readonly partition: Partition; readonly wait: ProduceWait };
 
@@ -48,8 +48,8 @@ export function handleProduce(
   if (quotas.isEnabled && quotas.blocksNextProduce(context)) {
     broker.connections.block(context.requester.connectionId, context.ticket);
   }
-  request.topicData = withoutRepeated(request.topicData);
-  if (broker.schemas.isOn && waitsForSchemas(broker, context, request)) return;
+  request.topicData = withoutDuplicates(request.topicData);
+  if (broker.schemas.isEnabled && deferUntilSchemasLoaded(broker, context, request)) return;
   produceInTransaction(broker, context, request);
 }
 
@@ -80,11 +80,13 @@ function produceInTransaction(
 }
 
 /** Keeps only the last records of a partition that is listed twice. */
-function withoutRepeated(
+function withoutDuplicates(
   topicData: ProduceRequestTopicProduceData[],
 ): ProduceRequestTopicProduceData[] {
   const isUsual =
-    !topicData.some(({ partitionData }) => repeatsIndex(partitionData, ({ index }) => index)) &&
+    !topicData.some(({ partitionData }) =>
+      hasDuplicatePartition(partitionData, ({ index }) => index),
+    ) &&
     (topicData.length < 2 || new Set(topicData.map(keyOf)).size === topicData.length);
   if (isUsual) return topicData;
   const topics = new Map<string, ProduceRequestTopicProduceData>();
@@ -110,7 +112,7 @@ function verifyThenProduce(
   transaction: ProduceTransaction,
 ): void {
   const { apiVersion, ticket } = context;
-  holdProduce(broker, context, request);
+  deferProduce(broker, context, request);
   const { producerId, producerEpoch, topics, verifications } = transaction;
   const producer = { transactionalId: request.transactionalId!, producerId, producerEpoch };
   const mode = produceVerificationMode(apiVersion);
@@ -183,13 +185,13 @@ function produce(
       });
     }
   }
-  if (request.acks !== 0) answerOrPark(broker, request, parked, waits);
+  if (request.acks !== 0) respondOrPark(broker, request, parked, waits);
   // With acks=0 there is no response, so closing the connection is the only way to signal an error.
   else if (hasFailed) broker.answers.refuse(context.ticket);
   else broker.answers.putNone(context.ticket);
 }
 
-function answerOrPark(
+function respondOrPark(
   broker: RecordPorts,
   { acks, timeoutMs }: ProduceRequest,
   parked: ParkedProduce,
@@ -214,7 +216,7 @@ function findTopicError(
   refused: VerificationErrors | ErrorCode,
 ): ErrorCode {
   if (typeof refused === 'number') return refused;
-  return !broker.access.isEnabled || mayProduce(broker, context, topic)
+  return !broker.access.isEnabled || isAuthorizedToProduce(broker, context, topic)
     ? ErrorCode.NONE
     : ErrorCode.TOPIC_AUTHORIZATION_FAILED;
 }
@@ -226,9 +228,9 @@ function findPartition(
   partitionIndex: number,
   answer: ProduceResponsePartitionProduceResponse,
 ): Partition | null {
-  const partition = findProducedPartition(broker, apiVersion, topic, partitionIndex);
+  const partition = resolveProducePartition(broker, apiVersion, topic, partitionIndex);
   if (partition !== undefined) return partition;
-  const isUnknownId = findProducedName(broker, apiVersion, topic) === undefined;
+  const isUnknownId = resolveProduceTopicName(broker, apiVersion, topic) === undefined;
   answer.errorCode = isUnknownId
     ? ErrorCode.UNKNOWN_TOPIC_ID
     : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;

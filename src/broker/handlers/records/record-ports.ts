@@ -1,5 +1,5 @@
 /** The dependencies of the record handlers: the partitions and the requests that are parked on them. */
-import type { LimitedWarnings } from '../../../base/rate-limited-warnings.ts';
+import type { RateLimitedWarnings } from '../../../base/rate-limited-warnings.ts';
 import type { ProduceRequest } from '../../../protocol/generated/produce.ts';
 import type { Connections } from '../../connections/connections.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
@@ -8,14 +8,14 @@ import type { Verifications } from '../../coordinators/transactions/transaction-
 import type { LogManager } from '../../log/manager/log-manager.ts';
 import type { BrokerCounters } from '../../node/broker-counters.ts';
 import type { TicketOpener } from '../../node/internal-tickets.ts';
-import type { Answers } from '../../node/response-queue.ts';
+import type { ResponseQueue } from '../../node/response-queue.ts';
 import type { QuotaHost } from '../../quotas/quota-host.ts';
-import type { DeleteRecordsWaiting } from '../../replication/delete-records-purgatory.ts';
+import type { DeleteRecordsPurgatory } from '../../replication/delete-records-purgatory.ts';
 import type { FetchSessions } from '../../replication/fetch-session.ts';
 import type { LastFetches } from '../../replication/last-fetches.ts';
 import type { PartitionTable } from '../../replication/partition-table.ts';
-import type { ProduceWatch } from '../../replication/produce-counters.ts';
-import type { Waiting } from '../../replication/produce-fetch-purgatory.ts';
+import type { ProduceCounters } from '../../replication/produce-counters.ts';
+import type { ProduceFetchPurgatory } from '../../replication/produce-fetch-purgatory.ts';
 import type { Replication } from '../../replication/replication.ts';
 import type { RegisteredSchemas } from '../../schemas/registered-schemas.ts';
 import type { HandlerPorts } from '../handler-ports.ts';
@@ -24,21 +24,21 @@ export interface RecordPorts extends HandlerPorts {
   readonly tickets: TicketOpener<RecordFollowUp>;
   readonly connections: Connections;
   readonly counters: BrokerCounters;
-  readonly refusals: LimitedWarnings;
+  readonly refusals: RateLimitedWarnings;
   readonly quotas: QuotaHost;
   readonly logs: LogManager;
   readonly partitions: PartitionTable;
   readonly replication: Replication;
-  readonly waiting: Waiting;
-  readonly deletions: DeleteRecordsWaiting;
+  readonly waiting: ProduceFetchPurgatory;
+  readonly deletions: DeleteRecordsPurgatory;
   readonly fetchSessions: FetchSessions;
   readonly lastFetches: LastFetches;
-  readonly produceWatch: ProduceWatch;
+  readonly produceWatch: ProduceCounters;
   /** The transaction coordinator. Produce uses it to verify that a partition belongs to a producer's transaction. */
   readonly transactions: TransactionHost;
   /** The registered schemas, for topics with schema validation. */
   readonly schemas: RegisteredSchemas;
-  readonly answers: Answers;
+  readonly answers: ResponseQueue;
 }
 
 export type RecordFollowUp =

@@ -10,7 +10,7 @@ type Topic = Pick<ProduceRequestTopicProduceData, 'name' | 'topicId'>;
  * Returns the topic name, or undefined for an unknown id. A name from the request is returned even if no such topic
  * exists.
  */
-export function findProducedName(
+export function resolveProduceTopicName(
   { partitions }: RecordPorts,
   apiVersion: number,
   { name, topicId }: Topic,
@@ -18,7 +18,7 @@ export function findProducedName(
   return apiVersion >= FIRST_PRODUCE_WITH_TOPIC_IDS ? partitions.findTopicName(topicId) : name;
 }
 
-export function findProducedPartition(
+export function resolveProducePartition(
   { partitions }: RecordPorts,
   apiVersion: number,
   { name, topicId }: Topic,

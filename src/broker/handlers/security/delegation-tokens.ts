@@ -26,9 +26,9 @@ import {
   type Requester,
 } from '../../connections/request-context.ts';
 import {
+  createTokenErrorResponse,
   isOwnerOrRenewer,
   ownerOf,
-  refusedCreation,
 } from '../../core/controller/security/delegation-tokens.ts';
 import { readTokenKey, tokenHmac } from '../../core/metadata/delegation-token.ts';
 import type { DelegationTokenImage } from '../../core/metadata/image.ts';
@@ -40,7 +40,7 @@ const USER_TYPE = 'User';
  * Returns the error response if a CreateDelegationToken request is not allowed, or null. Unlike in Apache Kafka, the
  * token's owner must have the principal type User, as every authenticated principal does.
  */
-export function refuseCreation(
+export function checkTokenCreation(
   broker: SecurityPorts,
   context: RequestContext,
   request: CreateDelegationTokenRequest,
@@ -49,8 +49,8 @@ export function refuseCreation(
   const { principal } = requester;
   const owner = ownerOf(request, principal);
   const refuse = (errorCode: ErrorCode): CreateDelegationTokenResponse =>
-    refusedCreation(errorCode, owner, principal, -1);
-  if (!mayAskForTokens(broker, context)) {
+    createTokenErrorResponse(errorCode, owner, principal, -1);
+  if (!allowsTokenRequests(broker, context)) {
     return refuse(ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED);
   }
   const { CREATE_TOKENS } = AclOperation;
@@ -76,11 +76,11 @@ export function handleCreateDelegationToken(
 }
 
 /** Returns the error response to a disallowed RenewDelegationToken or ExpireDelegationToken, or null. */
-export function refuseChange(
+export function checkTokenChange(
   broker: SecurityPorts,
   context: RequestContext,
 ): RenewDelegationTokenResponse | null {
-  if (mayAskForTokens(broker, context)) return null;
+  if (allowsTokenRequests(broker, context)) return null;
   const errorCode = ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED;
   return { errorCode, expiryTimestampMs: -1, throttleTimeMs: 0 };
 }
@@ -119,14 +119,16 @@ export function handleDescribeDelegationToken(
   const { ticket, requester } = context;
   const key = readTokenKey(broker.config);
   let errorCode: ErrorCode = ErrorCode.NONE;
-  if (!mayAskForTokens(broker, context)) errorCode = ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED;
+  if (!allowsTokenRequests(broker, context))
+    errorCode = ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED;
   else if (key === null) errorCode = ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED;
   const response: DescribeDelegationTokenResponse = { errorCode, tokens: [], throttleTimeMs: 0 };
   if (key !== null && errorCode === ErrorCode.NONE) {
     const asked = owners?.map((it) => `${it.principalType}:${it.principalName}`) ?? null;
     for (const token of broker.image.delegationTokens.values()) {
-      if (asked !== null && !asked.some((owner) => concerns(token, owner))) continue;
-      if (maySee(broker, requester, token)) response.tokens.push(describe(token, key));
+      if (asked !== null && !asked.some((owner) => isOwnerRenewerOrRequester(token, owner)))
+        continue;
+      if (mayDescribeToken(broker, requester, token)) response.tokens.push(describe(token, key));
     }
   }
   broker.reply(ticket, response);
@@ -137,7 +139,7 @@ export function handleDescribeDelegationToken(
  * ControllerApis). It must have authenticated, and not with a token. A forwarded request was already checked by the
  * forwarding broker.
  */
-function mayAskForTokens(
+function allowsTokenRequests(
   { config, connections }: SecurityPorts,
   { ticket, requester }: RequestContext,
 ): boolean {
@@ -154,18 +156,18 @@ function mayAskForTokens(
  * Returns whether the principal is a token's owner, renewer or requester (TokenInformation.ownerOrRenewer). A requester
  * may see the token but not renew it.
  */
-function concerns(token: DelegationTokenImage, principal: string): boolean {
+function isOwnerRenewerOrRequester(token: DelegationTokenImage, principal: string): boolean {
   return token.requester === principal || isOwnerOrRenewer(token, principal);
 }
 
-function maySee(
+function mayDescribeToken(
   { access }: SecurityPorts,
   requester: Requester,
   token: DelegationTokenImage,
 ): boolean {
   const { DESCRIBE, DESCRIBE_TOKENS } = AclOperation;
   return (
-    concerns(token, requester.principal) ||
+    isOwnerRenewerOrRequester(token, requester.principal) ||
     access.isQuietlyAllowedOnToken(requester, DESCRIBE, token.tokenId) ||
     access.isQuietlyAllowedOnUser(requester, DESCRIBE_TOKENS, token.owner)
   );

@@ -6,7 +6,10 @@
 import type { SaslAuthenticateRequest } from '../../../protocol/generated/sasl-authenticate.ts';
 import type { SaslHandshakeRequest } from '../../../protocol/generated/sasl-handshake.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
-import { lateAuthenticate, lateHandshake } from '../../core/authentication/sasl-session.ts';
+import {
+  unexpectedAuthenticateResponse,
+  unexpectedHandshakeResponse,
+} from '../../core/authentication/sasl-session.ts';
 import type { SecurityPorts } from './security-ports.ts';
 
 export function handleSaslHandshake(
@@ -15,7 +18,8 @@ export function handleSaslHandshake(
   { mechanism }: SaslHandshakeRequest,
 ): void {
   const connection = broker.connections.find(connectionId);
-  const answer = connection?.session?.onHandshake(mechanism, apiVersion) ?? lateHandshake();
+  const answer =
+    connection?.session?.onHandshake(mechanism, apiVersion) ?? unexpectedHandshakeResponse();
   const { response, failure } = answer;
   if (failure === null || connection === undefined) broker.reply(ticket, response);
   else broker.authenticator.fail(connection, { ticket, response }, failure);
@@ -29,7 +33,7 @@ export function handleSaslAuthenticate(
   const connection = broker.connections.find(connectionId);
   const session = connection?.session ?? null;
   if (connection === undefined || session === null) {
-    broker.reply(ticket, lateAuthenticate().response);
+    broker.reply(ticket, unexpectedAuthenticateResponse().response);
     return;
   }
   broker.authenticator.takeToken(connection, session, { ticket, isRaw: false }, authBytes);

@@ -13,16 +13,16 @@ import { renewDelegationTokenApi } from '../../../protocol/generated/renew-deleg
 import { saslAuthenticateApi } from '../../../protocol/generated/sasl-authenticate.ts';
 import { saslHandshakeApi } from '../../../protocol/generated/sasl-handshake.ts';
 import { onCluster } from '../../security/authorization/request-rules.ts';
-import { type ServedApi, serve, serveUnless } from '../served-api.ts';
+import { type ServedApi, serve, serveWithPrecheck } from '../served-api.ts';
 import { handleCreateAcls, handleDeleteAcls, handleDescribeAcls } from './acls.ts';
 import { handleAlterUserScramCredentials } from './alter-user-scram-credentials.ts';
 import {
+  checkTokenChange,
+  checkTokenCreation,
   handleCreateDelegationToken,
   handleDescribeDelegationToken,
   handleExpireDelegationToken,
   handleRenewDelegationToken,
-  refuseChange,
-  refuseCreation,
 } from './delegation-tokens.ts';
 import { handleDescribeUserScramCredentials } from './describe-user-scram-credentials.ts';
 import { handleSaslAuthenticate, handleSaslHandshake } from './sasl.ts';
@@ -38,8 +38,23 @@ export const securityApis: readonly ServedApi<SecurityPorts>[] = [
   serve(describeAclsApi, handleDescribeAcls, onCluster(DESCRIBE)),
   serve(createAclsApi, handleCreateAcls, onCluster(ALTER)),
   serve(deleteAclsApi, handleDeleteAcls, onCluster(ALTER)),
-  serveUnless(refuseCreation, createDelegationTokenApi, handleCreateDelegationToken, 'byHandler'),
-  serveUnless(refuseChange, renewDelegationTokenApi, handleRenewDelegationToken, 'byHandler'),
-  serveUnless(refuseChange, expireDelegationTokenApi, handleExpireDelegationToken, 'byHandler'),
+  serveWithPrecheck(
+    checkTokenCreation,
+    createDelegationTokenApi,
+    handleCreateDelegationToken,
+    'byHandler',
+  ),
+  serveWithPrecheck(
+    checkTokenChange,
+    renewDelegationTokenApi,
+    handleRenewDelegationToken,
+    'byHandler',
+  ),
+  serveWithPrecheck(
+    checkTokenChange,
+    expireDelegationTokenApi,
+    handleExpireDelegationToken,
+    'byHandler',
+  ),
   serve(describeDelegationTokenApi, handleDescribeDelegationToken, 'byHandler'),
 ];

@@ -97,7 +97,7 @@ type AcknowledgingRequest = {
 
 /**
  * Validates a request's acknowledgements and submits them to the share partitions. `followUpOf` builds the step that
- * runs once all results have arrived; that step passes them to `settle`.
+ * runs once all results have arrived; that step passes them to `collectAcknowledgeResults`.
  */
 export function acknowledgeAll(
   broker: ShareRecordPorts,
@@ -120,7 +120,7 @@ export function acknowledgeAll(
  * Returns the acknowledgement result of every partition. Partitions whose `outcome` is still null take theirs from
  * `answers`, which are in submission order.
  */
-export function settle(
+export function collectAcknowledgeResults(
   partitions: readonly PartitionAcknowledgement[],
   answers: readonly AcknowledgeOutcome[],
 ): readonly AcknowledgedPartition[] {

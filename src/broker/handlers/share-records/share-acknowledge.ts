@@ -8,7 +8,7 @@ import { FINAL_EPOCH, INITIAL_EPOCH } from '../../../protocol/session-epochs.ts'
 import type { RequestContext } from '../../connections/request-context.ts';
 import type { AcknowledgeOutcome } from '../../coordinators/share-partitions/share-fetch-plan.ts';
 import type { FollowUpOf } from '../../node/internal-tickets.ts';
-import { acknowledgeAll, findRequestError, settle } from './acknowledgements.ts';
+import { acknowledgeAll, collectAcknowledgeResults, findRequestError } from './acknowledgements.ts';
 import { endpointsFor, leaderOf } from './share-leader-hints.ts';
 import type { ShareRecordFollowUp, ShareRecordPorts } from './share-record-ports.ts';
 
@@ -27,7 +27,7 @@ export function handleShareAcknowledge(
   });
 }
 
-export function answerShareAcknowledge(
+export function respondToShareAcknowledge(
   broker: ShareRecordPorts,
   { context, request, partitions }: FollowUpOf<ShareRecordFollowUp, 'shareAcknowledged'>,
   answers: readonly AcknowledgeOutcome[],
@@ -36,7 +36,10 @@ export function answerShareAcknowledge(
   const groupId = request.groupId!;
   const response = emptyResponse(ErrorCode.NONE);
   response.acquisitionLockTimeoutMs = sharePartitions.settingsOf(groupId).lockMs;
-  for (const { topicId, partitionIndex, outcome } of settle(partitions, answers)) {
+  for (const { topicId, partitionIndex, outcome } of collectAcknowledgeResults(
+    partitions,
+    answers,
+  )) {
     let topic = response.responses.at(-1);
     if (topic?.topicId !== topicId) {
       topic = { topicId, partitions: [] };

@@ -23,7 +23,7 @@ import { fetchOffset } from '../../core/share-partition/share-partition.ts';
 import type { Log } from '../../log/log.ts';
 import type { AbortedTransaction } from '../../log/segments/transaction-index.ts';
 import type { Partition } from '../../replication/partition.ts';
-import { answerShareFetch, emptyShareFetch, refusedPartition } from './share-fetch-response.ts';
+import { emptyShareFetch, refusedPartition, respondToShareFetch } from './share-fetch-response.ts';
 import type { ShareRecordPorts } from './share-record-ports.ts';
 
 /** The read limit per partition. A member acquires a few hundred records at a time, so reading more would be wasted. */
@@ -88,7 +88,7 @@ export function serveShareFetch(broker: ShareRecordPorts, fetch: ShareFetchPlan)
     if (data.acquiredRecords.length > 0) given.push({ topicId: readable.entry.topicId, data });
   }
   // The response may be empty if all records were aborted. The client then fetches again immediately.
-  answerShareFetch(broker, left, [...given, ...result.failed]);
+  respondToShareFetch(broker, left, [...given, ...result.failed]);
 }
 
 function readPartitions(broker: ShareRecordPorts, fetch: ShareFetchPlan): ShareRead {

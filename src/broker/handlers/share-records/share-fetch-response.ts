@@ -19,7 +19,7 @@ import type { ShareRecordPorts } from './share-record-ports.ts';
 
 const NO_RECORDS: Buffer = Buffer.alloc(0);
 
-export function answerShareFetch(
+export function respondToShareFetch(
   broker: ShareRecordPorts,
   { context, groupId, refused, acknowledged }: ShareFetchPlan,
   found: readonly ReadSharePartition[],

@@ -12,13 +12,18 @@ import type {
   ShareFetchPlan,
 } from '../../coordinators/share-partitions/share-fetch-plan.ts';
 import {
-  type ReadPartition,
   read,
   type ShareSession,
+  type ShareSessionPartition,
 } from '../../core/share-partition/share-sessions.ts';
 import type { FollowUpOf } from '../../node/internal-tickets.ts';
 import type { Partition } from '../../replication/partition.ts';
-import { acknowledgeAll, findReadable, findRequestError, settle } from './acknowledgements.ts';
+import {
+  acknowledgeAll,
+  collectAcknowledgeResults,
+  findReadable,
+  findRequestError,
+} from './acknowledgements.ts';
 import { emptyShareFetch, refusedPartition } from './share-fetch-response.ts';
 import type {
   PartitionAcknowledgement,
@@ -66,11 +71,13 @@ export function fetchForMember(
     broker.reply(context.ticket, emptyShareFetch(ErrorCode.SHARE_SESSION_NOT_FOUND));
     return;
   }
-  const acknowledged = settle(pending, answers);
+  const acknowledged = collectAcknowledgeResults(pending, answers);
   const partitions: Partition[] = [];
   const refused: ShareFetchPlan['refused'][number][] = [];
   const isFinal = request.shareSessionEpoch === FINAL_EPOCH;
-  for (const { topicId, partition } of isFinal || request.isRenewAck ? [] : inTurn(session)) {
+  for (const { topicId, partition } of isFinal || request.isRenewAck
+    ? []
+    : rotatePartitions(session)) {
     const found = findReadable(broker, context, topicId, partition);
     if (typeof found !== 'number') partitions.push(found);
     else refused.push({ topicId, data: refusedPartition(partition, found) });
@@ -144,7 +151,7 @@ function hasAcknowledgements({ topics }: ShareFetchRequest): boolean {
  * Returns the share session's partitions, rotated by the session epoch so that each request starts with a different
  * partition (PartitionRotateStrategy).
  */
-function inTurn({ partitions, epoch }: ShareSession): readonly ReadPartition[] {
+function rotatePartitions({ partitions, epoch }: ShareSession): readonly ShareSessionPartition[] {
   const all = [...partitions.values()];
   const first = all.length === 0 ? 0 : epoch % all.length;
   return [...all.slice(first), ...all.slice(0, first)];

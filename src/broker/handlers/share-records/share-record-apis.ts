@@ -6,7 +6,7 @@ import { shareAcknowledgeApi } from '../../../protocol/generated/share-acknowled
 import { shareFetchApi } from '../../../protocol/generated/share-fetch.ts';
 import type { FollowUps } from '../../node/internal-tickets.ts';
 import { type ServedApi, serve } from '../served-api.ts';
-import { answerShareAcknowledge, handleShareAcknowledge } from './share-acknowledge.ts';
+import { handleShareAcknowledge, respondToShareAcknowledge } from './share-acknowledge.ts';
 import { fetchForMember, handleShareFetch } from './share-fetch.ts';
 import type { ShareRecordFollowUp, ShareRecordPorts } from './share-record-ports.ts';
 
@@ -17,5 +17,5 @@ export const shareRecordApis: readonly ServedApi<ShareRecordPorts>[] = [
 
 export const shareRecordFollowUps: FollowUps<ShareRecordPorts, ShareRecordFollowUp> = {
   shareFetchAcknowledged: fetchForMember,
-  shareAcknowledged: answerShareAcknowledge,
+  shareAcknowledged: respondToShareAcknowledge,
 };

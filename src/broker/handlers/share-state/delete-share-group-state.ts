@@ -5,12 +5,12 @@
 import type { DeleteShareGroupStateRequest } from '../../../protocol/generated/delete-share-group-state.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
 import type { ShareStatePorts } from './share-state-ports.ts';
-import { askShareState } from './submit-share-state.ts';
+import { submitShareStateRequest } from './submit-share-state.ts';
 
 export function handleDeleteShareGroupState(
   broker: ShareStatePorts,
   context: RequestContext,
   request: DeleteShareGroupStateRequest,
 ): void {
-  askShareState(broker, context, request, (asked) => ({ kind: 'delete', ...asked }));
+  submitShareStateRequest(broker, context, request, (asked) => ({ kind: 'delete', ...asked }));
 }

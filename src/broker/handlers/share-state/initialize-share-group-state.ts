@@ -4,14 +4,14 @@
 import type { InitializeShareGroupStateRequest } from '../../../protocol/generated/initialize-share-group-state.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
 import type { ShareStatePorts } from './share-state-ports.ts';
-import { askShareState } from './submit-share-state.ts';
+import { submitShareStateRequest } from './submit-share-state.ts';
 
 export function handleInitializeShareGroupState(
   broker: ShareStatePorts,
   context: RequestContext,
   request: InitializeShareGroupStateRequest,
 ): void {
-  askShareState(broker, context, request, (asked, { stateEpoch, startOffset }) => ({
+  submitShareStateRequest(broker, context, request, (asked, { stateEpoch, startOffset }) => ({
     kind: 'initialize',
     stateEpoch,
     startOffset,

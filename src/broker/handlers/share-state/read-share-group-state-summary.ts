@@ -2,12 +2,12 @@
 import type { ReadShareGroupStateSummaryRequest } from '../../../protocol/generated/read-share-group-state-summary.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
 import type { ShareStatePorts } from './share-state-ports.ts';
-import { askShareState } from './submit-share-state.ts';
+import { submitShareStateRequest } from './submit-share-state.ts';
 
 export function handleReadShareGroupStateSummary(
   broker: ShareStatePorts,
   context: RequestContext,
   request: ReadShareGroupStateSummaryRequest,
 ): void {
-  askShareState(broker, context, request, (asked) => ({ kind: 'summarize', ...asked }));
+  submitShareStateRequest(broker, context, request, (asked) => ({ kind: 'summarize', ...asked }));
 }

@@ -2,14 +2,14 @@
 import type { ReadShareGroupStateRequest } from '../../../protocol/generated/read-share-group-state.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
 import type { ShareStatePorts } from './share-state-ports.ts';
-import { askShareState } from './submit-share-state.ts';
+import { submitShareStateRequest } from './submit-share-state.ts';
 
 export function handleReadShareGroupState(
   broker: ShareStatePorts,
   context: RequestContext,
   request: ReadShareGroupStateRequest,
 ): void {
-  askShareState(broker, context, request, (asked, { leaderEpoch }) => ({
+  submitShareStateRequest(broker, context, request, (asked, { leaderEpoch }) => ({
     kind: 'read',
     leaderEpoch,
     ...asked,

@@ -16,19 +16,19 @@ import { handleInitializeShareGroupState } from './initialize-share-group-state.
 import { handleReadShareGroupState } from './read-share-group-state.ts';
 import { handleReadShareGroupStateSummary } from './read-share-group-state-summary.ts';
 import type { ShareStateFollowUp, ShareStatePorts } from './share-state-ports.ts';
-import { answerShareState } from './submit-share-state.ts';
+import { respondToShareStateRequest } from './submit-share-state.ts';
 import { handleWriteShareGroupState } from './write-share-group-state.ts';
 
-const byNodes = onCluster(AclOperation.CLUSTER_ACTION);
+const requiresClusterAction = onCluster(AclOperation.CLUSTER_ACTION);
 
 export const shareStateApis: readonly ServedApi<ShareStatePorts>[] = [
-  serve(initializeShareGroupStateApi, handleInitializeShareGroupState, byNodes),
-  serve(readShareGroupStateApi, handleReadShareGroupState, byNodes),
-  serve(writeShareGroupStateApi, handleWriteShareGroupState, byNodes),
-  serve(deleteShareGroupStateApi, handleDeleteShareGroupState, byNodes),
-  serve(readShareGroupStateSummaryApi, handleReadShareGroupStateSummary, byNodes),
+  serve(initializeShareGroupStateApi, handleInitializeShareGroupState, requiresClusterAction),
+  serve(readShareGroupStateApi, handleReadShareGroupState, requiresClusterAction),
+  serve(writeShareGroupStateApi, handleWriteShareGroupState, requiresClusterAction),
+  serve(deleteShareGroupStateApi, handleDeleteShareGroupState, requiresClusterAction),
+  serve(readShareGroupStateSummaryApi, handleReadShareGroupStateSummary, requiresClusterAction),
 ];
 
 export const shareStateFollowUps: FollowUps<ShareStatePorts, ShareStateFollowUp> = {
-  shareState: answerShareState,
+  shareState: respondToShareStateRequest,
 };

@@ -10,11 +10,11 @@ export interface ShareStatePorts extends HandlerPorts {
   readonly shareState: ShareStateHost;
 }
 
-export type AskedTopic = { readonly topicId: Uuid; readonly partitionCount: number };
+export type RequestedTopic = { readonly topicId: Uuid; readonly partitionCount: number };
 
 /** Builds the response once every partition has its result. The results are in the order of `topics`. */
 export type ShareStateFollowUp = {
   readonly kind: 'shareState';
   readonly context: RequestContext;
-  readonly topics: readonly AskedTopic[];
+  readonly topics: readonly RequestedTopic[];
 };

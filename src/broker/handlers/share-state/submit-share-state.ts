@@ -22,7 +22,7 @@ type Request<Partition> = {
 type CommandBase = SharePartition & { readonly ticket: number; readonly isKnown: boolean };
 
 /** Submits one command per partition. `commandFor` adds the fields that are specific to the API. */
-export function askShareState<Partition extends { readonly partition: number }>(
+export function submitShareStateRequest<Partition extends { readonly partition: number }>(
   broker: ShareStatePorts,
   context: RequestContext,
   { groupId, topics }: Request<Partition>,
@@ -51,7 +51,7 @@ export function askShareState<Partition extends { readonly partition: number }>(
   });
 }
 
-export function answerShareState(
+export function respondToShareStateRequest(
   broker: ShareStatePorts,
   { context, topics }: ShareStateFollowUp,
   answers: readonly ShareStateResult[],

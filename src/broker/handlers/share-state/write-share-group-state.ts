@@ -2,14 +2,14 @@
 import type { WriteShareGroupStateRequest } from '../../../protocol/generated/write-share-group-state.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
 import type { ShareStatePorts } from './share-state-ports.ts';
-import { askShareState } from './submit-share-state.ts';
+import { submitShareStateRequest } from './submit-share-state.ts';
 
 export function handleWriteShareGroupState(
   broker: ShareStatePorts,
   context: RequestContext,
   request: WriteShareGroupStateRequest,
 ): void {
-  askShareState(broker, context, request, (asked, written) => ({
+  submitShareStateRequest(broker, context, request, (asked, written) => ({
     kind: 'write',
     ...written,
     ...asked,

@@ -26,7 +26,7 @@ export function handleGetTelemetrySubscriptions(
   const isNew = request.clientInstanceId === ZERO_UUID;
   const clientInstanceId = isNew ? clientInstances.newId() : request.clientInstanceId;
   const attributes = attributesOf(clientInstanceId, context);
-  const wanted = clientInstances.ask(attributes, context.requester.connectionId, nowMs);
+  const wanted = clientInstances.getSubscription(attributes, context.requester.connectionId, nowMs);
   const response: GetTelemetrySubscriptionsResponse = {
     throttleTimeMs: 0,
     errorCode: ErrorCode.NONE,

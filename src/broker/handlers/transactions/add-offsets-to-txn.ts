@@ -26,11 +26,11 @@ export function handleAddOffsetsToTxn(
   const { requester } = context;
   const { transactionalId, groupId } = request;
   if (!broker.access.isAllowedOnTransactionalId(requester, AclOperation.WRITE, transactionalId)) {
-    answer(broker, context, ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
+    respond(broker, context, ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
     return;
   }
   if (!broker.access.isAllowedOnGroup(requester, AclOperation.READ, groupId)) {
-    answer(broker, context, ErrorCode.GROUP_AUTHORIZATION_FAILED);
+    respond(broker, context, ErrorCode.GROUP_AUTHORIZATION_FAILED);
     return;
   }
   // Wait for `__consumer_offsets`, which does not exist until a client has looked up a group coordinator.
@@ -44,11 +44,11 @@ export function addOffsets(
 ): void {
   const { transactionalId, producerId, producerEpoch, groupId } = request;
   if (transactionalId === '') {
-    answer(broker, context, ErrorCode.INVALID_REQUEST);
+    respond(broker, context, ErrorCode.INVALID_REQUEST);
     return;
   }
   if (broker.groups.topic.partitionCount === 0) {
-    answer(broker, context, ErrorCode.COORDINATOR_NOT_AVAILABLE);
+    respond(broker, context, ErrorCode.COORDINATOR_NOT_AVAILABLE);
     return;
   }
   const partitions = [broker.groups.topic.partitionFor(groupId)];
@@ -64,15 +64,15 @@ export function addOffsets(
   });
 }
 
-export function answerAddOffsetsToTxn(
+export function respondToAddOffsetsToTxn(
   broker: TransactionPorts,
   { context }: FollowUpOf<TransactionFollowUp, 'offsetsAddedToTxn'>,
   { errorCode }: AddPartitionsReply,
 ): void {
-  answer(broker, context, errorCode);
+  respond(broker, context, errorCode);
 }
 
-function answer(broker: TransactionPorts, context: RequestContext, errorCode: number): void {
+function respond(broker: TransactionPorts, context: RequestContext, errorCode: number): void {
   const response: AddOffsetsToTxnResponse = {
     throttleTimeMs: 0,
     errorCode: fenceErrorFor(errorCode, context.apiVersion, FIRST_VERSION_WITH_FENCED),

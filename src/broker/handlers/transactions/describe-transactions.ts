@@ -44,7 +44,7 @@ function refusal(
   return transactionalId === '' ? describedError(transactionalId, INVALID_REQUEST) : null;
 }
 
-export function answerDescribeTransactions(
+export function respondToDescribeTransactions(
   broker: TransactionPorts,
   { context, states }: FollowUpOf<TransactionFollowUp, 'describeTransactions'>,
   answers: readonly TransactionState[],

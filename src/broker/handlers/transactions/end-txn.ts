@@ -26,11 +26,11 @@ export function handleEndTxn(
   const followUp = { kind: 'endTxn', context } as const;
   if (!broker.access.isAllowedOnTransactionalId(requester, AclOperation.WRITE, transactionalId)) {
     const { TRANSACTIONAL_ID_AUTHORIZATION_FAILED } = ErrorCode;
-    answerEndTxn(broker, followUp, endErrorReply(TRANSACTIONAL_ID_AUTHORIZATION_FAILED));
+    respondToEndTxn(broker, followUp, endErrorReply(TRANSACTIONAL_ID_AUTHORIZATION_FAILED));
     return;
   }
   if (transactionalId === '') {
-    answerEndTxn(broker, followUp, endErrorReply(ErrorCode.INVALID_REQUEST));
+    respondToEndTxn(broker, followUp, endErrorReply(ErrorCode.INVALID_REQUEST));
     return;
   }
   broker.transactions.submit({
@@ -46,7 +46,7 @@ export function handleEndTxn(
   });
 }
 
-export function answerEndTxn(
+export function respondToEndTxn(
   broker: TransactionPorts,
   { context }: FollowUpOf<TransactionFollowUp, 'endTxn'>,
   reply: EndTransactionReply,

@@ -9,7 +9,7 @@ import type {
   InitProducerIdResponse,
 } from '../../../protocol/generated/init-producer-id.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
-import { refusedProducer } from '../../coordinators/transactions/producer-id-blocks.ts';
+import { producerIdErrorResponse } from '../../coordinators/transactions/producer-id-blocks.ts';
 import type { FollowUpOf } from '../../node/internal-tickets.ts';
 import { fenceErrorFor } from './fence-error.ts';
 import type { TransactionFollowUp, TransactionPorts } from './transaction-ports.ts';
@@ -24,17 +24,17 @@ export function handleInitProducerId(
   const { transactionalId, producerId, producerEpoch } = request;
   const denied = authorizationError(broker, context, request);
   if (denied !== ErrorCode.NONE) {
-    broker.reply(context.ticket, refusedProducer(denied));
+    broker.reply(context.ticket, producerIdErrorResponse(denied));
     return;
   }
   // A producer must send both its current id and epoch, or neither (KIP-360).
   const isHalf = (producerId === -1) !== (producerEpoch === -1);
   if (isHalf || transactionalId === '') {
-    broker.reply(context.ticket, refusedProducer(ErrorCode.INVALID_REQUEST));
+    broker.reply(context.ticket, producerIdErrorResponse(ErrorCode.INVALID_REQUEST));
     return;
   }
   if (transactionalId === null) {
-    broker.transactions.producerIds.answer(context.ticket);
+    broker.transactions.producerIds.respondWithNewId(context.ticket);
     return;
   }
   broker.transactions.submit({
@@ -70,7 +70,7 @@ function authorizationError(
   return isAllowed ? ErrorCode.NONE : ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
 }
 
-export function answerInitProducerId(
+export function respondToInitProducerId(
   broker: TransactionPorts,
   { context }: FollowUpOf<TransactionFollowUp, 'initProducerId'>,
   response: InitProducerIdResponse,

@@ -36,7 +36,7 @@ export function handleListTransactions(
   );
 }
 
-export function answerListTransactions(
+export function respondToListTransactions(
   broker: TransactionPorts,
   { context, stateFilters }: FollowUpOf<TransactionFollowUp, 'listTransactions'>,
   parts: readonly ListTransactionsResponse[],

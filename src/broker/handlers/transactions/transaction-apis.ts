@@ -15,12 +15,19 @@ import { writeTxnMarkersApi } from '../../../protocol/generated/write-txn-marker
 import type { FollowUps } from '../../node/internal-tickets.ts';
 import { onCluster } from '../../security/authorization/request-rules.ts';
 import { type ServedApi, serve } from '../served-api.ts';
-import { addOffsets, answerAddOffsetsToTxn, handleAddOffsetsToTxn } from './add-offsets-to-txn.ts';
+import {
+  addOffsets,
+  handleAddOffsetsToTxn,
+  respondToAddOffsetsToTxn,
+} from './add-offsets-to-txn.ts';
 import { handleAddPartitionsToTxn, onPartitionsAdded } from './add-partitions-to-txn.ts';
-import { answerDescribeTransactions, handleDescribeTransactions } from './describe-transactions.ts';
-import { answerEndTxn, handleEndTxn } from './end-txn.ts';
-import { answerInitProducerId, handleInitProducerId } from './init-producer-id.ts';
-import { answerListTransactions, handleListTransactions } from './list-transactions.ts';
+import {
+  handleDescribeTransactions,
+  respondToDescribeTransactions,
+} from './describe-transactions.ts';
+import { handleEndTxn, respondToEndTxn } from './end-txn.ts';
+import { handleInitProducerId, respondToInitProducerId } from './init-producer-id.ts';
+import { handleListTransactions, respondToListTransactions } from './list-transactions.ts';
 import type { TransactionFollowUp, TransactionPorts } from './transaction-ports.ts';
 import { commitVerified, handleTxnOffsetCommit } from './txn-offset-commit.ts';
 import { handleWriteTxnMarkers } from './write-txn-markers.ts';
@@ -40,11 +47,11 @@ export const transactionApis: readonly ServedApi<TransactionPorts>[] = [
 
 export const transactionFollowUps: FollowUps<TransactionPorts, TransactionFollowUp> = {
   addOffsetsToTxn: addOffsets,
-  offsetsAddedToTxn: answerAddOffsetsToTxn,
-  initProducerId: answerInitProducerId,
-  endTxn: answerEndTxn,
+  offsetsAddedToTxn: respondToAddOffsetsToTxn,
+  initProducerId: respondToInitProducerId,
+  endTxn: respondToEndTxn,
   addPartitionsToTxn: onPartitionsAdded,
-  describeTransactions: answerDescribeTransactions,
-  listTransactions: answerListTransactions,
+  describeTransactions: respondToDescribeTransactions,
+  listTransactions: respondToListTransactions,
   txnOffsetCommit: commitVerified,
 };

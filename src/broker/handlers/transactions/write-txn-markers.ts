@@ -8,7 +8,7 @@ import type {
 } from '../../../protocol/generated/write-txn-markers.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
 import type {
-  PartitionAnswer,
+  PartitionMarkerResult,
   PendingWriteTxnMarkers,
 } from '../../coordinators/transactions/marker-writer.ts';
 import type { TransactionPorts } from './transaction-ports.ts';
@@ -22,7 +22,7 @@ export function handleWriteTxnMarkers(
   const pending: PendingWriteTxnMarkers = { ticket: context.ticket, response, remaining: 0 };
   for (const { transactionResult, topics, ...marker } of request.markers) {
     const results = topics.map(({ name, partitionIndexes }) => {
-      const answers: PartitionAnswer[] = [];
+      const answers: PartitionMarkerResult[] = [];
       pending.remaining++;
       broker.transactions.markerWriter.write(
         name,

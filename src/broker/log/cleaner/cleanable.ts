@@ -117,7 +117,7 @@ function findUncleanable(log: Log, firstDirtyOffset: number, wallMs: number): nu
   }
   if (config.minCompactionLagMs <= 0) return offset;
   for (const segment of dirtySegments(log, firstDirtyOffset)) {
-    const age = ageMs(segment.retentionTimestamp, wallMs, log.store.standstills);
+    const age = ageMs(segment.retentionTimestamp, wallMs, log.store.snapshotPeriods);
     if (age >= config.minCompactionLagMs) continue;
     offset = Math.min(offset, segment.baseOffset);
     break;

@@ -31,7 +31,7 @@ import type { SlicePacer } from './slice-pacer.ts';
 
 export type CleaningStats = { bytesBefore: number; bytesAfter: number; segmentsBefore: number };
 
-export class Cleaning {
+export class CompactionRound {
   readonly log: Log;
   readonly stats: CleaningStats;
   /**
@@ -117,7 +117,7 @@ export class Cleaning {
       if (!isWhole) return;
       // Extend the offset map's range to the end of this segment, even if an earlier compaction removed its last
       // records.
-      map.reachTo((dirty[i + 1]?.baseOffset ?? end) - 1);
+      map.updateLatestOffset((dirty[i + 1]?.baseOffset ?? end) - 1);
     }
   }
 
@@ -144,7 +144,7 @@ export class Cleaning {
         }
         cursor.clear();
       }
-      if (lastOffset(buffer, at) >= start) map.reachTo(lastOffset(buffer, at));
+      if (lastOffset(buffer, at) >= start) map.updateLatestOffset(lastOffset(buffer, at));
       position += reader.batchBytes;
     }
     return true;

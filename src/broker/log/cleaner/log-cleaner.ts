@@ -11,7 +11,7 @@ import type { LogDirectory } from '../log-directory.ts';
 import type { LogStore } from '../log-store.ts';
 import { findFilthiest } from './cleanable.ts';
 import { CleanerDiskError, CleanerIo, type CleanerSteps } from './cleaner-io.ts';
-import { Cleaning } from './compaction-round.ts';
+import { CompactionRound } from './compaction-round.ts';
 import { KeyHash } from './key-hash.ts';
 import { MAP_ENTRY_BYTES, OffsetMap } from './offset-map.ts';
 import { finishSwapSync } from './segment-swap.ts';
@@ -43,7 +43,7 @@ export const defaultCleanerOptions: CleanerOptions = {
 
 const IO_BUFFER_BYTES_MIN = 1024;
 
-type Round = { readonly cleaning: Cleaning; readonly steps: CleanerSteps<number> };
+type Round = { readonly cleaning: CompactionRound; readonly steps: CleanerSteps<number> };
 
 export class LogCleaner {
   private options: CleanerOptions;
@@ -147,7 +147,15 @@ export class LogCleaner {
     );
     const ioBufferBytes = Math.max(IO_BUFFER_BYTES_MIN, Math.floor(options.ioBufferBytes / 2));
     this.pacer = new SlicePacer();
-    const cleaning = new Cleaning(store, work, map, this.io, this.pacer, ioBufferBytes, wallMs);
+    const cleaning = new CompactionRound(
+      store,
+      work,
+      map,
+      this.io,
+      this.pacer,
+      ioBufferBytes,
+      wallMs,
+    );
     this.round = { cleaning, steps: cleaning.run() };
     work.log.isBeingCleaned = true;
     store.logger.debug(
@@ -180,7 +188,7 @@ export class LogCleaner {
     return (movedBytes * 1000) / bytesPerSecondMax;
   }
 
-  private finishRound(cleaning: Cleaning, endOffset: number, nowMs: number): void {
+  private finishRound(cleaning: CompactionRound, endOffset: number, nowMs: number): void {
     const { log, stats } = cleaning;
     // Advance the cleaner checkpoint, unless the round was aborted or a truncation has moved the checkpoint back.
     if (endOffset >= 0 && !cleaning.isStale) {
@@ -194,7 +202,7 @@ export class LogCleaner {
     this.endRound(nowMs);
   }
 
-  private failRound(cleaning: Cleaning, error: unknown, nowMs: number): void {
+  private failRound(cleaning: CompactionRound, error: unknown, nowMs: number): void {
     const { log } = cleaning;
     const { logger } = this.store;
     if (error instanceof CleanerDiskError) {

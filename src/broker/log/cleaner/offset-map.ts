@@ -24,8 +24,8 @@ const LAST_GROWTH_FACTOR = 1.05;
  * Maximum number of offsets for which the map stores a two-bit newest/superseded flag (16 MB in total). A longer dirty
  * section gets no flags, and every key is looked up by hash.
  */
-const STANDINGS_MAX = 2 ** 26;
-const Standing = { UNKNOWN: 0, NEWEST: 1, SUPERSEDED: 2 } as const;
+const OFFSET_STATUSES_MAX = 2 ** 26;
+const OffsetStatus = { UNKNOWN: 0, NEWEST: 1, SUPERSEDED: 2 } as const;
 
 type Part = { hashes: Int32Array; offsets: Float64Array; count: number };
 
@@ -42,7 +42,7 @@ export class OffsetMap {
   private readonly partSlotsFull: number;
   /**
    * Two bits for each offset from `startOffset` on. They tell whether the record is the newest with its key, is
-   * superseded by a later record, or was never added to the map (`Standing`).
+   * superseded by a later record, or was never added to the map (`OffsetStatus`).
    */
   private readonly standings: Uint8Array;
   private readonly startOffset: number;
@@ -57,7 +57,9 @@ export class OffsetMap {
     this.partSlotsFull = Math.ceil(entriesMax / PART_COUNT / LOAD_FACTOR);
     for (let i = 0; i < PART_COUNT; i++) this.parts.push(newPart(PART_SLOTS_MIN));
     const offsetCount = endOffset - startOffset;
-    this.standings = new Uint8Array(offsetCount <= STANDINGS_MAX ? Math.ceil(offsetCount / 4) : 0);
+    this.standings = new Uint8Array(
+      offsetCount <= OFFSET_STATUSES_MAX ? Math.ceil(offsetCount / 4) : 0,
+    );
     this.startOffset = startOffset;
   }
 
@@ -73,8 +75,8 @@ export class OffsetMap {
     const slot = findSlot(part, hash.a, hash.b, hash.c, hash.d);
     const before = part.offsets[slot] as number;
     part.offsets[slot] = offset;
-    if (before !== -1) this.setStanding(before, Standing.SUPERSEDED);
-    this.setStanding(offset, Standing.NEWEST);
+    if (before !== -1) this.setStanding(before, OffsetStatus.SUPERSEDED);
+    this.setStanding(offset, OffsetStatus.NEWEST);
     if (before !== -1) return;
     setHash(part, slot, hash.a, hash.b, hash.c, hash.d);
     part.count++;
@@ -85,14 +87,14 @@ export class OffsetMap {
   /** Whether the record at `offset` is the latest known record with this key. */
   isNewest(bytes: Buffer, keyStart: number, keySizeBytes: number, offset: number): boolean {
     const standing = this.standingOf(offset);
-    if (standing !== Standing.UNKNOWN) return standing === Standing.NEWEST;
+    if (standing !== OffsetStatus.UNKNOWN) return standing === OffsetStatus.NEWEST;
     return offset >= this.find(bytes, keyStart, keySizeBytes);
   }
 
   private standingOf(offset: number): number {
     const index = offset - this.startOffset;
     const four = index < 0 ? undefined : this.standings[Math.floor(index / 4)];
-    return four === undefined ? Standing.UNKNOWN : (four >> (2 * (index % 4))) & 3;
+    return four === undefined ? OffsetStatus.UNKNOWN : (four >> (2 * (index % 4))) & 3;
   }
 
   private setStanding(offset: number, standing: number): void {
@@ -112,7 +114,7 @@ export class OffsetMap {
     return part.offsets[findSlot(part, hash.a, hash.b, hash.c, hash.d)] as number;
   }
 
-  reachTo(offset: number): void {
+  updateLatestOffset(offset: number): void {
     if (offset > this.latestOffset) this.latestOffset = offset;
   }
 }

@@ -41,7 +41,7 @@ export function makeEmptyLog(
     recoveryPoint: startOffset,
     logEndOffset: startOffset,
   });
-  store.unmade.add(log);
+  store.uncreatedLogs.add(log);
   if (startOffset === 0) return log;
   log.ensureDirectory();
   // Create the segment file now, because its name is the only reliable record of a non-zero start offset.

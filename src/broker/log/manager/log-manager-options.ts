@@ -19,7 +19,7 @@ export type LogManagerOptions = {
   readonly tailBytesMax?: number;
   /**
    * Memory limit for reads of older records from disk. It applies once to the reads in flight and once to their cached
-   * results, and defaults to 16 MiB. The cache may grow larger when consumer groups read the same data (`KeptWindow`).
+   * results, and defaults to 16 MiB. The cache may grow larger when consumer groups read the same data (`ReadCacheSizer`).
    * Buffers that are pooled for later reads (`ReadBuffers`) do not count.
    */
   readonly coldReadBytesMax?: number;

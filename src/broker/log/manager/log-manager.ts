@@ -7,7 +7,7 @@
  */
 
 import { takeAll } from '../../../base/collections/take-all.ts';
-import type { Standstill } from '../../../base/data-age.ts';
+import type { SnapshotPeriod } from '../../../base/data-age.ts';
 import { type Uuid, ZERO_UUID } from '../../../base/uuid.ts';
 import { type CleanerOptions, defaultCleanerOptions, LogCleaner } from '../cleaner/log-cleaner.ts';
 import type { Disk, DiskCompletion } from '../disk.ts';
@@ -18,7 +18,7 @@ import { defaultLogConfig } from '../log-config.ts';
 import type { LogDirectory } from '../log-directory.ts';
 import { LogStore } from '../log-store.ts';
 import type { ReadLog } from '../reading/cold-reads.ts';
-import type { FrameStay } from '../reading/tail.ts';
+import type { FrameRetention } from '../reading/tail.ts';
 import { loadDirectory } from '../recovery/log-directory-loader.ts';
 import { deleteDueSegments, findDueSegments } from '../retention.ts';
 import type { Segment } from '../segments/segment.ts';
@@ -238,7 +238,7 @@ export class LogManager {
   }
 
   /** Marks a log that belongs to no topic as stray. Its directory is renamed and kept for the operator. */
-  setStrayAside(log: Log): void {
+  markStray(log: Log): void {
     this.removeLog(log, 'stray');
   }
 
@@ -253,7 +253,7 @@ export class LogManager {
    * Lets the log keep the buffer of a Produce request or Fetch response: until `endOffer`, appends reference it
    * instead of copying from it.
    */
-  offer(frame: Buffer, stay: FrameStay): void {
+  offer(frame: Buffer, stay: FrameRetention): void {
     this.store.tail.offer(frame, stay);
   }
 
@@ -332,7 +332,7 @@ export class LogManager {
 
   /** Whether directories of new logs remain to be created, which may still fail. */
   get isMakingDirectories(): boolean {
-    return this.store.unmade.size > 0;
+    return this.store.uncreatedLogs.size > 0;
   }
 
   /** Evicts old entries from the cache of disk reads. Call it before building a Fetch response (see `ColdReads`). */
@@ -414,13 +414,13 @@ export class LogManager {
   }
 
   /** Sets the periods that the data spent in a test's snapshot. Retention subtracts them from the age of records. */
-  standStill(standstills: readonly Standstill[]): void {
-    this.store.standstills = standstills;
+  setSnapshotPeriods(standstills: readonly SnapshotPeriod[]): void {
+    this.store.snapshotPeriods = standstills;
   }
 
   /** Makes all pending deletions due now, regardless of `file.delete.delay.ms`. */
   removeDeleted(nowMs: number): void {
-    this.store.deletions.hurry(nowMs);
+    this.store.deletions.makeAllDue(nowMs);
   }
 
   /** Sets the cordoned log directories. `*` selects all of them. */

@@ -20,7 +20,7 @@ export function removeLogDirectory(store: LogStore, log: Log, kind: 'delete' | '
   const target = markedPath(store, log.logDirectory, log.topic, log.partition, kind);
   log.isDeleted = true;
   for (const segment of log.segments.all) store.files.retire(segment.file);
-  if (store.unmade.delete(log)) return;
+  if (store.uncreatedLogs.delete(log)) return;
   store.attempt(log.logDirectory, `renaming ${log.directory}`, () => {
     store.disk.rename(log.directory, target);
     log.directory = target;

@@ -40,7 +40,7 @@ type Found = { readonly entry: ProducerEntry; readonly batch: BatchMetadata };
  * contains, or OUT_OF_ORDER_SEQUENCE_NUMBER if it is not. Returns REQUEST_TIMED_OUT if the tick's read budget is used
  * up, and KAFKA_STORAGE_ERROR on an I/O error.
  */
-export function recallBatch(log: LogState, buffer: Buffer, at: number): ErrorCode {
+export function searchLogForDuplicate(log: LogState, buffer: Buffer, at: number): ErrorCode {
   const entry = log.producers.find(producerId(buffer, at));
   const epoch = producerEpoch(buffer, at);
   const first = baseSequence(buffer, at);
@@ -48,7 +48,7 @@ export function recallBatch(log: LogState, buffer: Buffer, at: number): ErrorCod
   if (entry === undefined || entry.producerEpoch !== epoch) {
     return ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER;
   }
-  while (entry.mayHaveHad(last) && log.producers.recallBytesLeft > 0) {
+  while (entry.mayBeMissingBatch(last) && log.producers.recallBytesLeft > 0) {
     if (log.store.recallBytesLeft <= 0) return ErrorCode.REQUEST_TIMED_OUT;
     const doing = `reading ${log.directory}`;
     if (!log.store.attempt(log.logDirectory, doing, () => recallWindow(log))) {

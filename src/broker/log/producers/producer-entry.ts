@@ -117,7 +117,7 @@ export class ProducerEntry {
    * That is the case if the entry has at least one but fewer than five batches, and `lastSequence` precedes the oldest
    * of them, allowing for wraparound.
    */
-  mayHaveHad(lastSequence: number): boolean {
+  mayBeMissingBatch(lastSequence: number): boolean {
     const [oldest] = this.batches;
     if (oldest === undefined || this.batches.length === BATCHES_KEPT_MAX) return false;
     const distance = (firstSequenceOf(oldest) - lastSequence) & 0x7fff_ffff;

@@ -20,7 +20,7 @@ import type { FilePool } from '../file-pool.ts';
 import type { IsHeld, LogDirectory } from '../log-directory.ts';
 import type { Segment } from '../segments/segment.ts';
 import { capacityFor, ReadBuffers } from './read-buffers.ts';
-import { KeptWindow, OPEN_BYTES } from './read-cache-sizer.ts';
+import { READ_CACHE_BYTES_MAX, ReadCacheSizer } from './read-cache-sizer.ts';
 
 /** The log that a read belongs to. Logs are compared by object identity. */
 export type ReadLog = { readonly directory: string; readonly logDirectory: LogDirectory };
@@ -32,14 +32,14 @@ export type ColdRead = {
   readonly positionBytes: number;
   readonly sizeBytes: number;
   /** The offset that the reader requested. If it falls in an offset gap, the first batch after the gap is returned. */
-  readonly askedOffset: number;
+  readonly requestedOffset: number;
   buffer: Buffer;
   /** Whether the log was truncated during the read, so the bytes may be outdated. */
   isStale: boolean;
   /** Whether part of the buffer was returned to a caller that may retain it. The buffer is then never reused. */
   wasHandedOut: boolean;
-  /** Whether the read ran synchronously on the event loop. `KeptWindow` limits the cache size for such reads. */
-  readonly isAtOnce: boolean;
+  /** Whether the read ran synchronously on the event loop. `ReadCacheSizer` limits the cache size for such reads. */
+  readonly isSync: boolean;
   /** Length of the complete batches at the start of the buffer. They cover the offsets up to `nextOffset`. */
   wholeBytes: number;
   firstOffset: number;
@@ -51,7 +51,7 @@ export type ColdRead = {
 };
 
 /** Budget for synchronous reads per tick. Reading a megabyte from the page cache takes 0.1 to 0.2 ms. */
-const AT_ONCE_BYTES_PER_TICK_MAX = 8 * 1024 * 1024;
+const SYNC_BYTES_PER_TICK_MAX = 8 * 1024 * 1024;
 /**
  * Size limit of the buffer pool, most of which is held by responses that are being sent. With 16 MiB, five rounds of
  * catch-up reads caused 28 major garbage collections instead of 5, and four consumer groups took 0.50 s of CPU time per
@@ -78,7 +78,7 @@ export class ColdReads {
    * be read twice.
    */
   private readonly passed: ColdRead[];
-  private readonly window: KeptWindow;
+  private readonly window: ReadCacheSizer;
   private keptAtOnceBytes: number;
   private atOnceBytesLeft: number;
   private inFlightBytes: number;
@@ -95,7 +95,7 @@ export class ColdReads {
     this.hasNew = false;
     this.kept = [];
     this.passed = [];
-    this.window = new KeptWindow();
+    this.window = new ReadCacheSizer();
     this.keptAtOnceBytes = 0;
     this.atOnceBytesLeft = 0;
     this.inFlightBytes = 0;
@@ -114,7 +114,7 @@ export class ColdReads {
   find(segment: Segment, offset: number): ColdRead | undefined {
     for (const read of this.kept) {
       if (read.segment !== segment || offset >= read.nextOffset) continue;
-      if (read.firstOffset <= offset || read.askedOffset <= offset) return read;
+      if (read.firstOffset <= offset || read.requestedOffset <= offset) return read;
     }
     return undefined;
   }
@@ -135,16 +135,16 @@ export class ColdReads {
 
   /** Resets the budget for synchronous reads, which keeps a tick short regardless of the number of readers. */
   beginTick(): void {
-    this.atOnceBytesLeft = AT_ONCE_BYTES_PER_TICK_MAX;
+    this.atOnceBytesLeft = SYNC_BYTES_PER_TICK_MAX;
   }
 
   /**
-   * Evicts the oldest synchronous reads until they fit the cache size that `KeptWindow` allows. It is called before a
+   * Evicts the oldest synchronous reads until they fit the cache size that `ReadCacheSizer` allows. It is called before a
    * response is built, because only then does `isHeld` know all buffers that responses still use.
    */
   dropOldest(): void {
     for (let i = 0; this.keptAtOnceBytes > this.window.sizeBytes; ) {
-      if (this.kept[i]!.isAtOnce) this.drop(i);
+      if (this.kept[i]!.isSync) this.drop(i);
       else i++;
     }
   }
@@ -260,11 +260,11 @@ export class ColdReads {
   /** Returns true if the offset was evicted so recently that the read cache would still hold it at its maximum size. */
   private wasKeptLately(segment: Segment, offset: number): boolean {
     let sinceBytes = this.keptBytes;
-    for (let i = this.passed.length - 1; i >= 0 && sinceBytes < OPEN_BYTES; i--) {
+    for (let i = this.passed.length - 1; i >= 0 && sinceBytes < READ_CACHE_BYTES_MAX; i--) {
       const read = this.passed[i]!;
       sinceBytes += read.sizeBytes;
       if (read.segment !== segment || offset >= read.nextOffset) continue;
-      if (offset >= read.askedOffset) return true;
+      if (offset >= read.requestedOffset) return true;
     }
     return false;
   }
@@ -282,7 +282,7 @@ export class ColdReads {
     this.kept.push(read);
     const memoryBytes = read.buffer.buffer.byteLength;
     this.keptBytes += memoryBytes;
-    if (read.isAtOnce) this.keptAtOnceBytes += memoryBytes;
+    if (read.isSync) this.keptAtOnceBytes += memoryBytes;
   }
 
   private drop(index: number): void {
@@ -290,7 +290,7 @@ export class ColdReads {
     this.kept.splice(index, 1);
     const memoryBytes = read.buffer.buffer.byteLength;
     this.keptBytes -= memoryBytes;
-    if (read.isAtOnce) this.keptAtOnceBytes -= memoryBytes;
+    if (read.isSync) this.keptAtOnceBytes -= memoryBytes;
     if (!read.wasHandedOut) this.buffers.drop(read.buffer);
     read.buffer = EMPTY_BYTES;
     if (read.wholeBytes > 0) this.passed.push(read);
@@ -331,11 +331,11 @@ function newRead(
     segment,
     positionBytes,
     sizeBytes,
-    askedOffset,
+    requestedOffset: askedOffset,
     buffer: EMPTY_BYTES,
     isStale: false,
     wasHandedOut: false,
-    isAtOnce,
+    isSync: isAtOnce,
     wholeBytes: 0,
     firstOffset: -1,
     nextOffset: -1,
@@ -356,7 +356,7 @@ function endingNearest(
 ): ColdRead | undefined {
   for (const read of reads) {
     // If a read has no complete batch, use its requested offset: the read starts at or before the batch with that offset.
-    const provenOffset = read.wholeBytes > 0 ? read.nextOffset : read.askedOffset;
+    const provenOffset = read.wholeBytes > 0 ? read.nextOffset : read.requestedOffset;
     if (read.segment !== segment || provenOffset > offset) continue;
     const behindBytes =
       best === undefined
@@ -384,7 +384,7 @@ function isSame(
 function measure(read: ColdRead, sizeBytes: number): void {
   const buffer = read.buffer;
   // Default to the requested offset; the loop below replaces it with the base offset of the first complete batch.
-  read.firstOffset = read.askedOffset;
+  read.firstOffset = read.requestedOffset;
   read.nextOffset = -1;
   let at = 0;
   while (hasWholeBatch(buffer, at, sizeBytes)) {

@@ -11,23 +11,23 @@
  * cost for one or eight consumers is the same as with the fixed size.
  */
 const MEBIBYTE = 1024 * 1024;
-const CLOSED_BYTES: number = MEBIBYTE;
-export const OPEN_BYTES: number = 24 * MEBIBYTE;
+const READ_CACHE_BYTES_MIN: number = MEBIBYTE;
+export const READ_CACHE_BYTES_MAX: number = 24 * MEBIBYTE;
 /** The read cache shrinks to its minimum size after this many bytes are read with no cache hit by a second reader. */
-export const ALONE_BYTES_MAX: number = 128 * MEBIBYTE;
+export const UNSHARED_BYTES_MAX: number = 128 * MEBIBYTE;
 
-export class KeptWindow {
+export class ReadCacheSizer {
   sizeBytes: number;
   private aloneBytes: number;
 
   constructor() {
-    this.sizeBytes = CLOSED_BYTES;
+    this.sizeBytes = READ_CACHE_BYTES_MIN;
     this.aloneBytes = 0;
   }
 
   /** Grows the cache to its maximum size, because recently evicted data is being read again. */
   onReadAgain(): void {
-    this.sizeBytes = OPEN_BYTES;
+    this.sizeBytes = READ_CACHE_BYTES_MAX;
     this.aloneBytes = 0;
   }
 
@@ -38,6 +38,6 @@ export class KeptWindow {
 
   onRead(sizeBytes: number): void {
     this.aloneBytes += sizeBytes;
-    if (this.aloneBytes > ALONE_BYTES_MAX) this.sizeBytes = CLOSED_BYTES;
+    if (this.aloneBytes > UNSHARED_BYTES_MAX) this.sizeBytes = READ_CACHE_BYTES_MIN;
   }
 }

@@ -23,7 +23,7 @@ const FIRST_SLAB_BYTES = 64 * 1024;
 /** Largest append that is copied into a shared buffer (slab) of the tail. A larger append gets its own. */
 const SHARED_APPEND_BYTES_MAX = SLAB_BYTES / 2;
 /** Smallest request buffer that the tail keeps instead of copying from it. Below this size, copying is just as fast. */
-const KEPT_FRAME_BYTES_MIN = 64 * 1024;
+const RETAINED_FRAME_BYTES_MIN = 64 * 1024;
 
 export class Slab {
   /** The slab's memory. It is empty once the slab has been evicted. */
@@ -56,7 +56,7 @@ export class Slab {
 type SlabUse = 'once' | 'shared' | 'frame' | 'passingFrame';
 
 /** How long the tail keeps an offered buffer: as part of the cache, or only until its appends are written. */
-export type FrameStay = 'cached' | 'untilWritten';
+export type FrameRetention = 'cached' | 'untilWritten';
 
 /** The location of one append in its slab, in the log, and in its segment file. */
 export type TailEntry = {
@@ -87,7 +87,7 @@ export class Tail {
    */
   private offered: Buffer | null;
   private offeredSlab: Slab | null;
-  private offeredStay: FrameStay = 'cached';
+  private offeredStay: FrameRetention = 'cached';
 
   /** Creates an empty tail. `releaseFrame` is called when the tail no longer needs a request buffer that it kept. */
   constructor(
@@ -120,9 +120,9 @@ export class Tail {
    * Lets appends reference this request buffer instead of copying from it, until `endOffer`. Appends from a buffer
    * smaller than 64 KiB are always copied.
    */
-  offer(frame: Buffer, stay: FrameStay): void {
+  offer(frame: Buffer, stay: FrameRetention): void {
     this.offeredStay = stay;
-    this.offered = frame.length >= KEPT_FRAME_BYTES_MIN ? frame : null;
+    this.offered = frame.length >= RETAINED_FRAME_BYTES_MIN ? frame : null;
   }
 
   /** Ends an `offer`. Returns true if the tail kept the request's buffer, which it later passes to `releaseFrame`. */

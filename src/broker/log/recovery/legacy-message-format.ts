@@ -14,7 +14,7 @@ const PREFIX_BYTES = 12;
 const MESSAGE_BYTES_MIN = 14;
 
 /** Bytes needed to determine the length of an old-format message. */
-export const OLD_HEADER_BYTES = 17;
+export const LEGACY_HEADER_BYTES = 17;
 
 export class OldFormatError extends Error {
   constructor(path: string, positionBytes: number, magic: number) {
@@ -26,14 +26,14 @@ export class OldFormatError extends Error {
 }
 
 /** Returns the total size of an old-format message at this position, or -1 if the bytes cannot be one. */
-export function oldMessageBytes(buffer: Buffer, at: number): number {
+export function legacyMessageBytes(buffer: Buffer, at: number): number {
   const sizeBytes = buffer.readInt32BE(at + SIZE_AT);
   if (buffer[at + MAGIC_AT]! > 1 || sizeBytes < MESSAGE_BYTES_MIN) return -1;
   return PREFIX_BYTES + sizeBytes;
 }
 
 /** Verifies the CRC of an old-format message. Zeros left by a power loss also have magic 0, but fail this check. */
-export function isOldMessage(buffer: Buffer, at: number, messageBytes: number): boolean {
+export function isLegacyMessage(buffer: Buffer, at: number, messageBytes: number): boolean {
   const computed = crc32(buffer.subarray(at + MAGIC_AT, at + messageBytes));
   return computed === buffer.readUInt32BE(at + CRC_AT);
 }

@@ -18,7 +18,7 @@ import type { LogParts } from '../log-state.ts';
 import type { LogStore } from '../log-store.ts';
 import { OldFormatError } from './legacy-message-format.ts';
 import { type LoadRequest, loadLog, readTopicId } from './log-loader.ts';
-import { RecoveryHelp } from './parallel-recovery.ts';
+import { ParallelRecovery } from './parallel-recovery.ts';
 
 export type LoadedDirectory = {
   readonly logs: Log[];
@@ -46,7 +46,7 @@ export function loadDirectory(
   const logs: Log[] = [];
   const futures: Log[] = [];
   const found = findLogs(store, logDirectory);
-  const help = new RecoveryHelp(store, () => {
+  const help = new ParallelRecovery(store, () => {
     return found.map(({ directory, key }) => {
       return { directory, recoveryPoint: checkpoints.recoveryPoints.get(key) ?? 0 };
     });

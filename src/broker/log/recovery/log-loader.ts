@@ -46,7 +46,11 @@ import { Segments } from '../segments/segments.ts';
 import { TIME_ENTRY_BYTES } from '../segments/time-index.ts';
 import { ABORTED_ENTRY_BYTES } from '../segments/transaction-index.ts';
 import type { CheckedBatches } from './batch-checks.ts';
-import { OLD_HEADER_BYTES, OldFormatError, oldMessageBytes } from './legacy-message-format.ts';
+import {
+  LEGACY_HEADER_BYTES,
+  legacyMessageBytes,
+  OldFormatError,
+} from './legacy-message-format.ts';
 import { recoverSegment } from './recovery.ts';
 
 export type LoadRequest = {
@@ -436,10 +440,10 @@ class LogLoader {
   }
 
   private refuseOldFormat(segment: Segment, positionBytes: number): void {
-    if (segment.sizeBytes - positionBytes < OLD_HEADER_BYTES) return;
-    const header = Buffer.allocUnsafe(OLD_HEADER_BYTES);
+    if (segment.sizeBytes - positionBytes < LEGACY_HEADER_BYTES) return;
+    const header = Buffer.allocUnsafe(LEGACY_HEADER_BYTES);
     this.store.disk.readSync(this.store.files.use(segment.file), positionBytes, header);
-    if (oldMessageBytes(header, 0) < 0) return;
+    if (legacyMessageBytes(header, 0) < 0) return;
     throw new OldFormatError(segment.file.path, positionBytes, magic(header, 0));
   }
 

@@ -7,10 +7,10 @@ import type { BatchChecks, CheckedBatches, UncheckedLog } from './batch-checks.t
  * Bytes that the main thread recovers alone before it starts worker threads. A worker takes 30 ms to start, so a
  * smaller recovery is faster without them.
  */
-const ALONE_BYTES = 64 * 1024 * 1024;
+const SINGLE_THREAD_BYTES = 64 * 1024 * 1024;
 
 /** Starts the recovery workers once there is enough work. */
-export class RecoveryHelp {
+export class ParallelRecovery {
   private readonly store: LogStore;
   private readonly listLogs: () => readonly UncheckedLog[];
   /** The workers. Undefined until they are requested, and null if the disk provides none. */
@@ -28,7 +28,7 @@ export class RecoveryHelp {
   /** Returns the batches that workers have validated for the log that is loaded next, or null. */
   take(directory: string): CheckedBatches | null {
     const { disk, options, recoveredBytes } = this.store;
-    if (this.checks === undefined && recoveredBytes >= ALONE_BYTES) {
+    if (this.checks === undefined && recoveredBytes >= SINGLE_THREAD_BYTES) {
       const logs = this.listLogs();
       const next = logs.findIndex((log) => log.directory === directory);
       this.checks = disk.startChecks?.(logs.slice(next), options.recoveryThreads) ?? null;

@@ -25,10 +25,10 @@ import type { ProducerState } from '../producers/producer-state.ts';
 import type { Segment } from '../segments/segment.ts';
 import { checkedSizeBytes } from './batch-checks.ts';
 import {
-  isOldMessage,
-  OLD_HEADER_BYTES,
+  isLegacyMessage,
+  LEGACY_HEADER_BYTES,
+  legacyMessageBytes,
   OldFormatError,
-  oldMessageBytes,
 } from './legacy-message-format.ts';
 
 const WINDOW_BYTES = 256 * 1024;
@@ -103,7 +103,7 @@ function recoverBatch(
   const last = lastOffset(buffer, at);
   segment.indexBatch(config, last, maxTimestamp(buffer, at), position, sizeBytes);
   const leaderEpoch = partitionLeaderEpoch(buffer, at);
-  if (leaderEpoch >= 0) epochs.seeBatch(leaderEpoch, baseOffset(buffer, at));
+  if (leaderEpoch >= 0) epochs.onRecoveredBatch(leaderEpoch, baseOffset(buffer, at));
   append.begin(producers, 'replication', 0);
   append.check(buffer, at, baseOffset(buffer, at));
   append.commit();
@@ -171,10 +171,10 @@ class BatchReader {
   }
 
   private refuseOldFormat(position: number): void {
-    if (!this.ensure(position, OLD_HEADER_BYTES)) return;
-    const sizeBytes = oldMessageBytes(this.buffer, this.at);
+    if (!this.ensure(position, LEGACY_HEADER_BYTES)) return;
+    const sizeBytes = legacyMessageBytes(this.buffer, this.at);
     if (sizeBytes < 0 || !this.ensure(position, sizeBytes)) return;
-    if (!isOldMessage(this.buffer, this.at, sizeBytes)) return;
+    if (!isLegacyMessage(this.buffer, this.at, sizeBytes)) return;
     throw new OldFormatError(this.segment.file.path, position, magic(this.buffer, this.at));
   }
 

@@ -3,7 +3,7 @@ import { availableParallelism } from 'node:os';
 import type { MessagePort, Worker } from 'node:worker_threads';
 import { loadPackage, resolvePackage } from '../../../base/load-package.ts';
 import type { BatchChecks, CheckedBatches, UncheckedLog } from '../../log/recovery/batch-checks.ts';
-import { type CheckedLog, type CheckOrder, checkBatches } from './check-batches.ts';
+import { type BatchCheckJob, type CheckedLog, checkBatches } from './check-batches.ts';
 
 type Threads = typeof import('node:worker_threads');
 
@@ -15,8 +15,8 @@ const TAKEN = 1;
  */
 const SILENCE_MS_MAX = 10_000;
 
-export class ThreadChecks implements BatchChecks {
-  /** The shared state of each log. See `CheckOrder.states`. */
+export class BatchCheckThreads implements BatchChecks {
+  /** The shared state of each log. See `BatchCheckJob.states`. */
   readonly states: Int32Array;
   private readonly indexByDirectory: ReadonlyMap<string, number>;
   private readonly checked: Map<number, CheckedBatches>;
@@ -35,7 +35,7 @@ export class ThreadChecks implements BatchChecks {
     this.ports = [];
     for (let i = 0; i < threadCount; i++) {
       const { port1, port2 } = new this.node.MessageChannel();
-      const order: CheckOrder = { logs, states: this.states, port: port2, crcPath };
+      const order: BatchCheckJob = { logs, states: this.states, port: port2, crcPath };
       const thread = new this.node.Worker(
         `(${checkBatches.toString()})(require('node:worker_threads').workerData, require)`,
         { eval: true, workerData: order, transferList: [port2], execArgv: [] },
@@ -92,14 +92,14 @@ export class ThreadChecks implements BatchChecks {
 }
 
 /** Starts the workers, or returns null if more threads would not help. `threadsMax` includes the loading thread. */
-export function startThreadChecks(
+export function startBatchCheckThreads(
   logs: readonly UncheckedLog[],
   threadsMax: number,
 ): BatchChecks | null {
   const threadCount = Math.min(threadsMax, availableParallelism(), logs.length) - 1;
   if (threadCount <= 0) return null;
   try {
-    return new ThreadChecks(logs, threadCount, resolvePackage('@node-rs/crc32'));
+    return new BatchCheckThreads(logs, threadCount, resolvePackage('@node-rs/crc32'));
   } catch {
     // `@node-rs/crc32` has no native binary for this platform.
     return null;

@@ -6,7 +6,7 @@
 import type { MessagePort } from 'node:worker_threads';
 import type { UncheckedLog } from '../../log/recovery/batch-checks.ts';
 
-export type CheckOrder = {
+export type BatchCheckJob = {
   /** The logs to validate. Workers start with the last one. */
   readonly logs: readonly UncheckedLog[];
   /**
@@ -25,7 +25,7 @@ export type CheckedLog = {
   readonly files: readonly { readonly name: string; readonly batches: Uint8Array }[];
 };
 
-export function checkBatches(order: CheckOrder, load: NodeJS.Require): void {
+export function checkBatches(order: BatchCheckJob, load: NodeJS.Require): void {
   const fs = load('node:fs') as typeof import('node:fs');
   const { crc32c } = load(order.crcPath) as { crc32c(input: Uint8Array): number };
   const headerBytes = 61;

@@ -160,7 +160,7 @@ export class DeferringDisk implements Disk {
     }
     changes.checkWritable();
     const source = changes.resolve(from);
-    const target = changes.homeOf(to);
+    const target = changes.resolveParents(to);
     const isFree = !changes.involves(source) && !changes.involves(target);
     // Try the rename directly if no pending change involves it, or if the source is missing and the disk must throw.
     if (isFree || !disk.exists(source)) {
@@ -199,7 +199,7 @@ export class DeferringDisk implements Disk {
       return;
     }
     changes.checkWritable();
-    const home = changes.homeOf(path);
+    const home = changes.resolveParents(path);
     const isFree = !changes.involves(home) && !changes.involves(`${home}.tmp`);
     if (isFree && succeeds(() => this.disk.writeFileAtomic(home, content, durable))) return;
     const temporary = `${path}.tmp`;
@@ -344,7 +344,7 @@ export class DeferringDisk implements Disk {
         refusal = error;
       }
     }
-    const spare = changes.sparePath(parentOf(physical));
+    const spare = changes.temporaryPath(parentOf(physical));
     try {
       makeSpare(spare);
     } catch (error) {

@@ -4,7 +4,7 @@
  * Writes are synchronous while the page cache absorbs them quickly. A write that takes longer than `SLOW_WRITE_MS`
  * indicates that the kernel is throttling that device. Writes to it then go through the thread pool, so that the event
  * loop keeps running, until one is fast again. A pool write is timed from the moment the loop is free to receive its
- * completion, so a long tick does not make a disk look slow. Reads switch in a similar way (`ReadPace`).
+ * completion, so a long tick does not make a disk look slow. Reads switch in a similar way (`ReadLatencyTracker`).
  */
 import {
   closeSync,
@@ -40,8 +40,8 @@ import type { Disk, DiskCompletion, FileHandle, FileInfo } from '../../log/disk.
 import { reservedFiles } from '../../log/file-pool.ts';
 import type { BatchChecks, UncheckedLog } from '../../log/recovery/batch-checks.ts';
 import { type DescriptorBudget, processDescriptors } from '../descriptor-budget.ts';
-import { startThreadChecks } from './batch-check-threads.ts';
-import { ReadPace } from './read-latency-tracker.ts';
+import { startBatchCheckThreads } from './batch-check-threads.ts';
+import { ReadLatencyTracker } from './read-latency-tracker.ts';
 
 const SLOW_WRITE_MS = 5;
 /** IOV_MAX on Linux. */
@@ -64,7 +64,7 @@ const OPEN_OR_CREATE = constants.O_RDWR | constants.O_CREAT;
 
 const CASE_PROBES: readonly string[] = ['.lock', 'meta.properties'];
 
-type Device = { isSlow: boolean; readonly reads: ReadPace };
+type Device = { isSlow: boolean; readonly reads: ReadLatencyTracker };
 
 export class FileDisk implements Disk {
   readonly openFilesMax: number;
@@ -331,7 +331,7 @@ export class FileDisk implements Disk {
   }
 
   startChecks(logs: readonly UncheckedLog[], threadsMax: number): BatchChecks | null {
-    return startThreadChecks(logs, threadsMax);
+    return startBatchCheckThreads(logs, threadsMax);
   }
 
   takeCompletions(): readonly DiskCompletion[] {
@@ -431,7 +431,7 @@ export class FileDisk implements Disk {
     let device = this.deviceByFile.get(file);
     if (device !== undefined) return device;
     const id = this.deviceIdOf(file);
-    device = this.devices.get(id) ?? { isSlow: false, reads: new ReadPace() };
+    device = this.devices.get(id) ?? { isSlow: false, reads: new ReadLatencyTracker() };
     this.devices.set(id, device);
     this.deviceByFile.set(file, device);
     return device;
@@ -452,7 +452,7 @@ export class FileDisk implements Disk {
     const more = (left: readonly Uint8Array[], at: number): void => {
       const part = left.slice(0, BUFFERS_PER_WRITE_MAX);
       writevLater(file, part, at, (error, written) => {
-        const rest = error === null ? behind(left, written) : [];
+        const rest = error === null ? remainingBuffers(left, written) : [];
         if (rest.length > 0) {
           more(rest, at + written);
           return;
@@ -489,7 +489,10 @@ function statUnlessRemoved(path: string): Stats | null {
 }
 
 /** Returns the buffers that remain after a partial write of `writtenBytes`. */
-function behind(buffers: readonly Uint8Array[], writtenBytes: number): readonly Uint8Array[] {
+function remainingBuffers(
+  buffers: readonly Uint8Array[],
+  writtenBytes: number,
+): readonly Uint8Array[] {
   let i = 0;
   while (i < buffers.length && writtenBytes >= buffers[i]!.length) {
     writtenBytes -= buffers[i++]!.length;

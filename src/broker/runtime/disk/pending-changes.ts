@@ -87,7 +87,7 @@ export class PendingChanges {
   /** Translates a logical path (the name that callers use) to the physical path (the file's current name on disk). */
   resolve(path: string): string {
     if (this.size === 0 || path === this.root) return path;
-    const home = this.homeOf(path);
+    const home = this.resolveParents(path);
     const key = this.keyOf(home);
     const renamed = this.byTarget.get(key);
     if (renamed !== undefined) return renamed.path;
@@ -97,12 +97,12 @@ export class PendingChanges {
   /**
    * Like `resolve`, but applies pending changes only to the parent directories of `path`, not to its last component.
    */
-  homeOf(path: string): string {
+  resolveParents(path: string): string {
     return this.size === 0 ? path : `${this.resolve(parentOf(path))}/${nameOf(path)}`;
   }
 
   /** Returns an unused temporary path, for a new file whose real name is still occupied on disk. */
-  sparePath(physicalDirectory: string): string {
+  temporaryPath(physicalDirectory: string): string {
     for (let index = this.size; ; index++) {
       const path = `${physicalDirectory}/${index}.pending`;
       if (!this.involves(path) && !this.disk.exists(path)) return path;

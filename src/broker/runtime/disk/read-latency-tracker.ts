@@ -28,7 +28,7 @@ const POOL_READS_MAX = 4096;
  */
 const READS_TO_FORGET = 1024;
 
-export class ReadPace {
+export class ReadLatencyTracker {
   private meanMs: number;
   private readsInLoop: number;
   private poolReadsNext: number;

@@ -1,6 +1,6 @@
 /**
  * Copies a small response into a single buffer. One buffer is cheaper to write than two, and a copy needs no completion
- * callback, unlike a slice of a large buffer (`ChunksLeaving`).
+ * callback, unlike a slice of a large buffer (`UnsentChunks`).
  */
 
 /**
@@ -13,7 +13,7 @@ const UNPOOLED_BYTES_MIN = 4 * 1024;
  * Returns the chunks of a response as one buffer, or null if they are too large to copy. A single chunk is returned
  * without a copy. That is safe because the first chunk (length and header) is never a slice of a reused buffer.
  */
-export function joinSmall(chunks: readonly Uint8Array[]): Uint8Array | null {
+export function coalesceSmallChunks(chunks: readonly Uint8Array[]): Uint8Array | null {
   let sizeBytes = 0;
   for (let i = 0; i < chunks.length; i++) {
     sizeBytes += chunks[i]!.length;

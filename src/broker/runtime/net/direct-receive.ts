@@ -18,27 +18,27 @@ export interface Receiver {
 
 type StreamHandle = { useUserBuffer?: (buffer: Buffer) => void };
 
-type InnerNames = {
+type PrivateApi = {
   readonly buffer: symbol;
   readonly nextBuffer: symbol;
   readonly onBytes: symbol;
 };
 
 /** Node's private symbols, which are the same for all sockets. */
-let innerNames: InnerNames | null = null;
+let privateApi: PrivateApi | null = null;
 
 /** Starts reading into `receiver`, or returns false if that is unsupported. The socket must not have been read from. */
 export function receiveDirectly(socket: Socket, receiver: Receiver): boolean {
   const { _handle: handle } = socket as unknown as { _handle: StreamHandle | null };
   if (process.platform === 'win32' || typeof handle?.useUserBuffer !== 'function') return false;
-  innerNames ??= findInnerNames(socket);
-  if (innerNames === null || !(innerNames.buffer in socket)) return false;
+  privateApi ??= findPrivateApi(socket);
+  if (privateApi === null || !(privateApi.buffer in socket)) return false;
   const inner = socket as unknown as Record<symbol, unknown>;
   const first = receiver.target();
-  inner[innerNames.buffer] = first;
-  inner[innerNames.nextBuffer] = receiver.target.bind(receiver);
+  inner[privateApi.buffer] = first;
+  inner[privateApi.nextBuffer] = receiver.target.bind(receiver);
   // Node keeps reading unless this callback returns false.
-  inner[innerNames.onBytes] = receiver.received.bind(receiver);
+  inner[privateApi.onBytes] = receiver.received.bind(receiver);
   handle.useUserBuffer(first);
   // Start reading with `read(0)`. `resume` would also switch the unused stream to flowing mode, which costs a
   // `nextTick`.
@@ -46,7 +46,7 @@ export function receiveDirectly(socket: Socket, receiver: Receiver): boolean {
   return true;
 }
 
-function findInnerNames(socket: Socket): InnerNames | null {
+function findPrivateApi(socket: Socket): PrivateApi | null {
   const symbols = Object.getOwnPropertySymbols(socket);
   const [buffer, nextBuffer, onBytes] = ['kBuffer', 'kBufferGen', 'kBufferCb'].map((name) =>
     symbols.find(({ description }) => description === name),

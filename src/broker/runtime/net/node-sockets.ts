@@ -2,7 +2,7 @@
 import type { BrokerLogger } from '../../../base/logger.ts';
 import type { KafkaConfig } from '../../core/config/kafka-config.ts';
 import { ListenerConfig } from '../../core/config/listener-config.ts';
-import type { LoginLimits } from './server-connection.ts';
+import type { PreAuthLimits } from './server-connection.ts';
 import { TcpClient } from './tcp-client.ts';
 import { TcpServer } from './tcp-server.ts';
 
@@ -16,7 +16,7 @@ export function newServer(config: KafkaConfig, logger: BrokerLogger, unref: bool
       host,
       port,
       isController: config.controllerListenerNames.includes(name),
-      logins: securityProtocol.startsWith('SASL_') ? loginLimits(config, name) : null,
+      logins: securityProtocol.startsWith('SASL_') ? preAuthLimits(config, name) : null,
     })),
     frameBytesMax: config.int('socket.request.max.bytes'),
     protectedListener: brokerListeners.length > 1 ? interBrokerListenerName : null,
@@ -26,7 +26,7 @@ export function newServer(config: KafkaConfig, logger: BrokerLogger, unref: bool
   });
 }
 
-function loginLimits(config: KafkaConfig, listenerName: string): LoginLimits {
+function preAuthLimits(config: KafkaConfig, listenerName: string): PreAuthLimits {
   return {
     frameBytesMax: new ListenerConfig(config, listenerName).number('sasl.server.max.receive.size'),
     failureDelayMs: config.int('connection.failed.authentication.delay.ms'),

@@ -1,6 +1,6 @@
 /**
  * One accepted connection: it receives request frames and sends responses. A broker has thousands of these, so each is
- * kept small. Shared state lives in `SocketCommons`, and the event handlers are bound methods, which take less memory
+ * kept small. Shared state lives in `ListenerContext`, and the event handlers are bound methods, which take less memory
  * than closures.
  */
 import type { Socket } from 'node:net';
@@ -12,11 +12,11 @@ import {
 } from '../../../platform/net/frame-splitter.ts';
 import { clearTimeout, setTimeout } from '../../../platform/real-time.ts';
 import type { TransportEvents } from '../../connections/transport.ts';
-import { joinSmall } from './coalesce-chunks.ts';
+import { coalesceSmallChunks } from './coalesce-chunks.ts';
 import { type Receiver, receiveDirectly } from './direct-receive.ts';
-import { ChunksLeaving } from './unsent-chunks.ts';
+import { UnsentChunks } from './unsent-chunks.ts';
 
-export type LoginLimits = {
+export type PreAuthLimits = {
   /** Maximum frame size before authentication (`sasl.server.max.receive.size`). */
   readonly frameBytesMax: number;
   /** `connection.failed.authentication.delay.ms`. It also delays closing a connection that exceeds the frame size. */
@@ -24,17 +24,17 @@ export type LoginLimits = {
 };
 
 /** State that all sockets of one listener share. */
-export type SocketCommons = {
+export type ListenerContext = {
   readonly isController: boolean;
   /** Limits for unauthenticated connections, or null if the listener does not use SASL. */
-  readonly logins: LoginLimits | null;
+  readonly logins: PreAuthLimits | null;
   readonly frameBytesMax: number;
   readonly frameBuffers: FrameBuffers;
   readonly preAuthMemory: PreAuthMemory;
   /**
    * For each large buffer, the number of its slices that sockets have not sent yet. A listed buffer must not be reused.
    */
-  readonly leavingByMemory: Map<ArrayBufferLike, number>;
+  readonly unsentCountByBuffer: Map<ArrayBufferLike, number>;
   /** Whether timers are unref'd, so that they do not keep the process alive. */
   readonly unref: boolean;
   readonly events: TransportEvents;
@@ -49,18 +49,18 @@ export type SocketCommons = {
 /** A closing connection whose peer does not read is destroyed after this time. */
 const CLOSE_TIMEOUT_MS = 10_000;
 
-export class ServedSocket implements Receiver {
+export class ServerConnection implements Receiver {
   readonly socket: Socket;
   private readonly connectionId: number;
-  private readonly commons: SocketCommons;
+  private readonly commons: ListenerContext;
   private readonly splitter: FrameSplitter;
   /** Tracks unsent large buffers. Created lazily, because most connections never get a large response. */
-  private leaving: ChunksLeaving | null = null;
+  private leaving: UnsentChunks | null = null;
   /** Whether the connection is about to be closed because it sent an invalid frame. */
   private isRefused = false;
 
   /** Starts reading `socket`, which must be unconsumed. No frame is delivered before the constructor returns. */
-  constructor(connectionId: number, socket: Socket, commons: SocketCommons) {
+  constructor(connectionId: number, socket: Socket, commons: ListenerContext) {
     const { events, frameBytesMax, frameBuffers, logins, preAuthMemory } = commons;
     this.socket = socket;
     this.connectionId = connectionId;
@@ -81,13 +81,13 @@ export class ServedSocket implements Receiver {
   send(chunks: readonly Uint8Array[]): void {
     const { socket } = this;
     if (socket.destroyed) return;
-    const small = joinSmall(chunks);
+    const small = coalesceSmallChunks(chunks);
     if (small !== null) {
       socket.write(small);
       return;
     }
     const last = chunks.length - 1;
-    this.leaving ??= new ChunksLeaving(this.commons.leavingByMemory);
+    this.leaving ??= new UnsentChunks(this.commons.unsentCountByBuffer);
     const onLeft = this.leaving.add(chunks);
     if (last > 0) socket.cork();
     for (let i = 0; i < last; i++) socket.write(chunks[i]!);

@@ -2,7 +2,7 @@
 import type { Broker } from '../../broker.ts';
 import type { ConnectionInfo, TransportEvents } from '../../connections/transport.ts';
 
-export class Relay implements TransportEvents {
+export class SocketEventRelay implements TransportEvents {
   broker: Broker;
 
   constructor(broker: Broker) {

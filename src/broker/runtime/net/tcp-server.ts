@@ -1,5 +1,5 @@
 /**
- * The TCP server: it opens the listeners and decides which accepted sockets are served (`ServedSocket`).
+ * The TCP server: it opens the listeners and decides which accepted sockets are served (`ServerConnection`).
  *
  * A connection above `max.connections` is held without responses until it or another one closes. One above
  * `max.connections.per.ip` is closed immediately. Controller listeners are counted separately.
@@ -10,7 +10,7 @@
  */
 import { createServer, type Server, type Socket } from 'node:net';
 import type { BrokerLogger } from '../../../base/logger.ts';
-import { LimitedWarnings } from '../../../base/rate-limited-warnings.ts';
+import { RateLimitedWarnings } from '../../../base/rate-limited-warnings.ts';
 import { hostAddress } from '../../../base/text/java-address.ts';
 import { FrameBuffers } from '../../../platform/net/frame-buffers.ts';
 import { PreAuthMemory } from '../../../platform/net/frame-splitter.ts';
@@ -18,10 +18,10 @@ import { listenOn, portOf } from '../../../platform/net/listen.ts';
 import { nowMs } from '../../../platform/real-time.ts';
 import type { TransportEvents } from '../../connections/transport.ts';
 import { processDescriptors } from '../descriptor-budget.ts';
-import type { Handshaken, Handshakes } from '../tls/handshakes.ts';
+import type { CompletedHandshake, Handshakes } from '../tls/handshakes.ts';
 import { type ConnectionLimits, ConnectionSlots } from './connection-slots.ts';
-import { type LoginLimits, ServedSocket, type SocketCommons } from './server-connection.ts';
-import { watchHeldSocket } from './waiting-socket.ts';
+import { type ListenerContext, type PreAuthLimits, ServerConnection } from './server-connection.ts';
+import { watchWaitingSocket } from './waiting-socket.ts';
 
 export type ListenAddress = {
   readonly name: string;
@@ -31,7 +31,7 @@ export type ListenAddress = {
   /** Whether this is a controller listener. `serveControllers` opens these, and `serve` opens the others. */
   readonly isController: boolean;
   /** Limits for unauthenticated connections, or null if the listener does not use SASL. */
-  readonly logins: LoginLimits | null;
+  readonly logins: PreAuthLimits | null;
 };
 
 export type TcpServerOptions = {
@@ -72,11 +72,11 @@ type AcceptedSocket = {
 
 export class TcpServer {
   private readonly options: TcpServerOptions;
-  private readonly refusals: LimitedWarnings;
+  private readonly refusals: RateLimitedWarnings;
   private readonly servers: Map<string, readonly Server[]> = new Map();
   private readonly boundPorts: Map<string, number> = new Map();
-  private readonly served: Map<number, ServedSocket> = new Map();
-  private readonly commonsByListener: Map<ListenAddress, SocketCommons> = new Map();
+  private readonly served: Map<number, ServerConnection> = new Map();
+  private readonly commonsByListener: Map<ListenAddress, ListenerContext> = new Map();
   private readonly held: Set<AcceptedSocket> = new Set();
   private readonly clientSlots: ConnectionSlots;
   private readonly controllerSlots: ConnectionSlots;
@@ -98,7 +98,7 @@ export class TcpServer {
 
   constructor(options: TcpServerOptions) {
     this.options = options;
-    this.refusals = new LimitedWarnings(options.logger);
+    this.refusals = new RateLimitedWarnings(options.logger);
     this.clientSlots = new ConnectionSlots(options.protectedListener);
     this.controllerSlots = new ConnectionSlots(null);
   }
@@ -331,7 +331,7 @@ export class TcpServer {
     const { listener, socket } = accepted;
     this.held.add(accepted);
     if (this.slotsOf(listener).hasFree(listener.name)) return;
-    accepted.endWatch ??= watchHeldSocket(socket);
+    accepted.endWatch ??= watchWaitingSocket(socket);
   }
 
   private admit(accepted: AcceptedSocket): void {
@@ -352,7 +352,7 @@ export class TcpServer {
     const { socket, listener, ip } = accepted;
     const client = `${socket.remoteAddress}:${socket.remotePort}`;
     this.handshaking.add(accepted);
-    const onDone = ({ socket: secure, subject }: Handshaken): void => {
+    const onDone = ({ socket: secure, subject }: CompletedHandshake): void => {
       this.handshaking.delete(accepted);
       secure.on('error', ignoreError);
       this.connect(secure, listener, subject);
@@ -369,7 +369,7 @@ export class TcpServer {
   ): void {
     const connectionId = this.nextConnectionId++;
     const commons = this.commonsByListener.get(listener) ?? this.makeCommons(listener);
-    this.served.set(connectionId, new ServedSocket(connectionId, socket, commons));
+    this.served.set(connectionId, new ServerConnection(connectionId, socket, commons));
     commons.events.onConnected({
       connectionId,
       listenerName: listener.name,
@@ -382,14 +382,14 @@ export class TcpServer {
   }
 
   /** Creates a listener's shared socket state. Called lazily, because `events` must be set first. */
-  private makeCommons(listener: ListenAddress): SocketCommons {
-    const commons: SocketCommons = {
+  private makeCommons(listener: ListenAddress): ListenerContext {
+    const commons: ListenerContext = {
       isController: listener.isController,
       logins: listener.logins,
       frameBytesMax: this.options.frameBytesMax,
       frameBuffers: this.frameBuffers,
       preAuthMemory: this.preAuthMemory,
-      leavingByMemory: this.leavingByMemory,
+      unsentCountByBuffer: this.leavingByMemory,
       unref: this.options.unref,
       events: this.events!,
       wake: this.wake,

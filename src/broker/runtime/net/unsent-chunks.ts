@@ -8,7 +8,7 @@ import { RingQueue } from '../../../base/collections/ring-queue.ts';
 /** Smallest buffer whose unsent chunks are tracked. A smaller one belongs to a single response and is not reused. */
 const MEMORY_BYTES_MIN = 32 * 1024;
 
-export class ChunksLeaving {
+export class UnsentChunks {
   private readonly countByMemory: Map<ArrayBufferLike, number>;
   private readonly sent: RingQueue<readonly Uint8Array[]> = new RingQueue();
 

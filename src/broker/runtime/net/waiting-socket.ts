@@ -12,7 +12,7 @@ import type { Socket } from 'node:net';
 const HELD_BYTES_MAX = 16 * 1024;
 
 /** Reads a waiting socket to detect a disconnect. Returns a function that pauses the socket and puts the bytes back. */
-export function watchHeldSocket(socket: Socket): () => void {
+export function watchWaitingSocket(socket: Socket): () => void {
   const chunks: Buffer[] = [];
   let sizeBytes = 0;
   const keep = (chunk: Buffer): void => {

@@ -7,15 +7,15 @@ import type { KeyObject } from 'node:crypto';
 import type { JWSHeaderParameters } from 'jose';
 import type { BrokerLogger } from '../../../base/logger.ts';
 import { clearInterval, nowMs, setInterval, setTimeout } from '../../../platform/real-time.ts';
-import type { SignedRules } from '../../core/authentication/bearer-config.ts';
+import type { SignedTokenRules } from '../../core/authentication/bearer-config.ts';
 import { type IssuerKey, parseKeySet, selectKeys } from './key-set.ts';
 import { type KeySource, keySourceOf } from './key-source.ts';
 
 /** Minimum interval between reloads for unknown keys, so that made-up key ids cannot flood the issuer with requests. */
-const NEXT_LOOK_MS = 10_000;
+const RELOAD_INTERVAL_MS_MIN = 10_000;
 
 export class IssuerKeys {
-  private readonly rules: SignedRules;
+  private readonly rules: SignedTokenRules;
   private readonly logger: BrokerLogger;
   private readonly source: KeySource;
   private readonly timer: NodeJS.Timeout;
@@ -23,7 +23,7 @@ export class IssuerKeys {
   private loading: Promise<void> | null;
   private nextLookAtMs: number;
 
-  constructor(rules: SignedRules, logger: BrokerLogger) {
+  constructor(rules: SignedTokenRules, logger: BrokerLogger) {
     this.rules = rules;
     this.logger = logger;
     this.source = keySourceOf(rules.jwksUrl);
@@ -43,7 +43,7 @@ export class IssuerKeys {
     if (this.keys === null || (await this.source.hasChanged())) await this.load();
     const known = selectKeys(this.keys!, header);
     if (known.length > 0 || nowMs() < this.nextLookAtMs) return known;
-    this.nextLookAtMs = nowMs() + NEXT_LOOK_MS;
+    this.nextLookAtMs = nowMs() + RELOAD_INTERVAL_MS_MIN;
     await this.load();
     const reloaded = selectKeys(this.keys!, header);
     if (reloaded.length > 0) this.nextLookAtMs = -Infinity;

@@ -2,18 +2,18 @@
 import type { JWTPayload, JWTVerifyOptions } from 'jose';
 import type { BrokerLogger } from '../../../base/logger.ts';
 import { ConfigError } from '../../../protocol/config/config-value.ts';
-import { invalidToken, type TokenVerdict } from '../../../protocol/sasl/sasl-work.ts';
-import type { SignedRules } from '../../core/authentication/bearer-config.ts';
-import { judgeClaims } from '../../core/authentication/signed-token.ts';
+import { invalidToken, type TokenValidationResult } from '../../../protocol/sasl/sasl-work.ts';
+import type { SignedTokenRules } from '../../core/authentication/bearer-config.ts';
+import { validateSignedClaims } from '../../core/authentication/signed-token.ts';
 import { IssuerKeys } from './issuer-keys.ts';
 import { jose } from './jose.ts';
 
 export class TokenVerifier {
-  private readonly rules: SignedRules;
+  private readonly rules: SignedTokenRules;
   private readonly keys: IssuerKeys;
   private readonly options: JWTVerifyOptions;
 
-  constructor(rules: SignedRules, logger: BrokerLogger) {
+  constructor(rules: SignedTokenRules, logger: BrokerLogger) {
     const { audiences, issuer, clockSkewSeconds } = rules;
     this.rules = rules;
     this.keys = new IssuerKeys(rules, logger);
@@ -48,9 +48,9 @@ export class TokenVerifier {
     this.keys.close();
   }
 
-  async validateToken(token: string): Promise<TokenVerdict> {
+  async validateToken(token: string): Promise<TokenValidationResult> {
     try {
-      return judgeClaims(await this.verify(token), this.rules);
+      return validateSignedClaims(await this.verify(token), this.rules);
     } catch (error) {
       return invalidToken(error instanceof Error ? error.message : String(error));
     }

@@ -17,7 +17,7 @@ const HANDSHAKE_TIMEOUT_MS = 10_000;
 /** Maximum number of concurrent handshakes. Each takes about 50 KB. */
 const HANDSHAKES_MAX = 1000;
 
-export type Handshaken = {
+export type CompletedHandshake = {
   readonly socket: TLSSocket;
   /** Subject of the client's certificate in Java's format, or null if the client presented none. */
   readonly subject: string | null;
@@ -25,7 +25,7 @@ export type Handshaken = {
 
 type Waiting = {
   readonly socket: Socket;
-  readonly onDone: (handshaken: Handshaken) => void;
+  readonly onDone: (handshaken: CompletedHandshake) => void;
   /** Called when the handshake fails, just before the socket closes. */
   readonly onFailed: (reason: string) => void;
 };
@@ -69,7 +69,7 @@ export class Handshakes {
 
   begin(
     socket: Socket,
-    onDone: (handshaken: Handshaken) => void,
+    onDone: (handshaken: CompletedHandshake) => void,
     onFailed: (reason: string) => void,
   ): void {
     const key = keyOf(socket);

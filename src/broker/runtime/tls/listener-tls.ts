@@ -13,12 +13,12 @@ import type { KafkaConfig } from '../../core/config/kafka-config.ts';
 import { ListenerConfig } from '../../core/config/listener-config.ts';
 import { readTlsConfig } from '../../core/config/listener-tls-config.ts';
 import { Handshakes } from './handshakes.ts';
-import { stateOf } from './tls-fingerprint.ts';
+import { tlsFingerprint } from './tls-fingerprint.ts';
 
 export class ListenerTls {
   readonly listenerName: string;
   readonly handshakes: Handshakes;
-  /** Fingerprint (`stateOf`) of the configs and files that were last loaded or rejected. */
+  /** Fingerprint (`tlsFingerprint`) of the configs and files that were last loaded or rejected. */
   private state: string;
   private options: TlsOptions;
 
@@ -28,7 +28,7 @@ export class ListenerTls {
     this.listenerName = listenerName;
     this.options = loadTlsOptions(tls, true);
     this.handshakes = new Handshakes(this.options, tls.clientAuth);
-    this.state = stateOf(tls);
+    this.state = tlsFingerprint(tls);
   }
 
   /** Throws if the configured stores cannot be used, or would break inter-broker connections. */
@@ -42,9 +42,9 @@ export class ListenerTls {
   }
 
   /** Applies a dynamic config change. Returns true if new handshakes use new stores. Throws if they cannot be used. */
-  follow(config: KafkaConfig): boolean {
+  reconfigure(config: KafkaConfig): boolean {
     const tls = readTlsConfig(config, this.listenerName);
-    const state = stateOf(tls);
+    const state = tlsFingerprint(tls);
     if (state === this.state) return false;
     this.state = state;
     const options = this.load(config, tls);

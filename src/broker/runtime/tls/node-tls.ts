@@ -60,11 +60,11 @@ export class NodeTls {
   }
 
   /** Reloads the stores after a dynamic config change. If they are unusable, logs an error and keeps the old ones. */
-  follow(config: KafkaConfig): void {
+  reconfigure(config: KafkaConfig): void {
     for (const tls of this.users) {
       const fields = { listener: tls.listenerName };
       try {
-        if (tls.follow(config)) this.logger.info('loaded a new key store', fields);
+        if (tls.reconfigure(config)) this.logger.info('loaded a new key store', fields);
       } catch (error) {
         const why = (error as Error).message;
         this.logger.error(`keeping the old key store: ${why}`, fields);

@@ -2,14 +2,14 @@
 import type { TLSSocket } from 'node:tls';
 import {
   type ClientTls,
-  connectByTls,
+  connectTls,
   newClientTls,
   tlsProblemOf,
 } from '../../../platform/tls/client-tls.ts';
 import type { PeerRole } from '../../../protocol/config/endpoints.ts';
 import type { KafkaConfig } from '../../core/config/kafka-config.ts';
 import { readTlsConfig } from '../../core/config/listener-tls-config.ts';
-import { stateOf } from './tls-fingerprint.ts';
+import { tlsFingerprint } from './tls-fingerprint.ts';
 
 const CLOSED_AT_ONCE =
   'the peer closed the TLS connection immediately: it may not trust this node, or may use a different protocol';
@@ -29,7 +29,7 @@ export class PeerTls {
   constructor(config: KafkaConfig, role: PeerRole) {
     this.listenerName = config.peerListenerName(role);
     const tlsConfig = readTlsConfig(config, this.listenerName);
-    this.state = stateOf(tlsConfig);
+    this.state = tlsFingerprint(tlsConfig);
     this.tls = newClientTls(tlsConfig);
   }
 
@@ -39,9 +39,9 @@ export class PeerTls {
   }
 
   /** Applies a dynamic config change. Returns true if new connections use new stores. Throws if they cannot be used. */
-  follow(config: KafkaConfig): boolean {
+  reconfigure(config: KafkaConfig): boolean {
     const tlsConfig = readTlsConfig(config, this.listenerName);
-    const state = stateOf(tlsConfig);
+    const state = tlsFingerprint(tlsConfig);
     if (state === this.state) return false;
     this.state = state;
     this.tls = newClientTls(tlsConfig);
@@ -49,7 +49,7 @@ export class PeerTls {
   }
 
   connect(host: string, port: number): PeerSocket {
-    const socket = connectByTls(host, port, this.tls);
+    const socket = connectTls(host, port, this.tls);
     let wasThere = false;
     let hasAnswered = false;
     let hasLeft = false;

@@ -2,7 +2,7 @@
 import { statSync } from 'node:fs';
 import type { TlsConfig } from '../../../protocol/config/tls-config.ts';
 
-export function stateOf(tls: TlsConfig): string {
+export function tlsFingerprint(tls: TlsConfig): string {
   const modifiedAtMs = [tls.keyStore, tls.trustStore].map((source) =>
     source?.kind === 'file' ? statSync(source.path, { throwIfNoEntry: false })?.mtimeMs : null,
   );

@@ -3,7 +3,7 @@
  * failed authentication, the response and the close of the connection are delayed to slow down password guessing
  * (`connection.failed.authentication.delay.ms`).
  */
-import type { LimitedWarnings } from '../../../base/rate-limited-warnings.ts';
+import type { RateLimitedWarnings } from '../../../base/rate-limited-warnings.ts';
 import { OAUTHBEARER } from '../../../protocol/sasl/login-modules.ts';
 import type { SaslOutcome, SaslWork } from '../../../protocol/sasl/sasl-work.ts';
 import type { ScramCredentialImage } from '../../../protocol/sasl/scram-mechanism.ts';
@@ -31,19 +31,19 @@ import {
   type SaslRules,
   SaslSession,
   type SaslSessionState,
-  type TokenAnswer,
+  type SaslTokenResult,
 } from '../../core/authentication/sasl-session.ts';
-import { type FindScramLogin, ScramExchange } from '../../core/authentication/scram-exchange.ts';
-import { judgeUnsecuredToken } from '../../core/authentication/unsecured-token.ts';
+import { type FindScramAccount, ScramExchange } from '../../core/authentication/scram-exchange.ts';
+import { validateUnsecuredToken } from '../../core/authentication/unsecured-token.ts';
 import type { NodeView } from '../../node/node-view.ts';
-import type { Answers } from '../../node/response-queue.ts';
-import { TokenLogins } from './delegation-token-credentials.ts';
+import type { ResponseQueue } from '../../node/response-queue.ts';
+import { DelegationTokenCredentials } from './delegation-token-credentials.ts';
 import type { SaslWorker } from './sasl-worker.ts';
-import { plainUsersByScram, type ScramUsers } from './scram-for-plain-users.ts';
+import { type ScramUsers, scramCredentialsForPlainUsers } from './scram-for-plain-users.ts';
 import type { Secrets } from './secrets.ts';
 
 /** A failed authentication whose response is delayed. If `response` is null, the connection closes without one. */
-type FailedLogin = { readonly ticket: number; readonly response: object | null };
+type FailedAuthentication = { readonly ticket: number; readonly response: object | null };
 
 /**
  * Identifies the pending response to a SASL message from a client. If `isRaw`, the message and its response have no
@@ -71,12 +71,12 @@ export class Authenticator {
   private readonly node: NodeView;
   private readonly connections: Connections;
   private readonly transport: Transport;
-  private readonly answers: Answers;
-  private readonly refusals: LimitedWarnings;
+  private readonly answers: ResponseQueue;
+  private readonly refusals: RateLimitedWarnings;
   private readonly secrets: Secrets;
   private readonly worker: SaslWorker;
   private readonly credentials: CredentialFinder;
-  private readonly tokenLogins: TokenLogins;
+  private readonly tokenLogins: DelegationTokenCredentials;
   private readonly workById: Map<number, PendingWork>;
   private lastWorkId: number;
   private readonly rulesByListener: ReadonlyMap<string, SaslRules>;
@@ -84,15 +84,15 @@ export class Authenticator {
   private readonly decoyKey: Buffer;
   private readonly failureDelayMs: number;
   /** The failed authentications, in deadline order: all have the same delay. */
-  private readonly failed: { readonly dueMs: number; readonly login: FailedLogin }[];
+  private readonly failed: { readonly dueMs: number; readonly login: FailedAuthentication }[];
 
   /** Throws a `ConfigError` if a listener's security config is invalid. */
   constructor(
     node: NodeView,
     connections: Connections,
     transport: Transport,
-    answers: Answers,
-    refusals: LimitedWarnings,
+    answers: ResponseQueue,
+    refusals: RateLimitedWarnings,
     secrets: Secrets,
     worker: SaslWorker,
     credentials: CredentialFinder,
@@ -106,7 +106,7 @@ export class Authenticator {
     this.secrets = secrets;
     this.worker = worker;
     this.credentials = credentials;
-    this.tokenLogins = new TokenLogins(node, secrets.randomBytes(DECOY_KEY_BYTES));
+    this.tokenLogins = new DelegationTokenCredentials(node, secrets.randomBytes(DECOY_KEY_BYTES));
     this.workById = new Map();
     this.lastWorkId = 0;
     const saslListeners = config.listeners.filter(({ securityProtocol }) =>
@@ -143,7 +143,7 @@ export class Authenticator {
     connection: Connection,
     session: SaslSession,
     asked: TokenTicket,
-    answer: TokenAnswer,
+    answer: SaslTokenResult,
   ): void {
     const { requester } = connection;
     if ('work' in answer) {
@@ -190,7 +190,7 @@ export class Authenticator {
   }
 
   /** Derives the principal from the client's certificate on an SSL listener (`ssl.principal.mapping.rules`). */
-  recognize(connection: Connection): void {
+  authenticateByCertificate(connection: Connection): void {
     const { certificateSubject, listenerName } = connection.requester;
     const mapper = this.mapperByListener.get(listenerName);
     if (mapper === undefined || certificateSubject === null) return;
@@ -205,7 +205,7 @@ export class Authenticator {
   }
 
   /** Fails an authentication: stops reading the connection, sends the response after the delay, and then closes it. */
-  fail(connection: Connection, login: FailedLogin, reason: string): void {
+  fail(connection: Connection, login: FailedAuthentication, reason: string): void {
     this.logRejection(connection, reason);
     this.connections.close(connection);
     this.failed.push({ dueMs: this.node.nowMs + this.failureDelayMs, login });
@@ -240,7 +240,7 @@ export class Authenticator {
       this.node.logger.warn(UNSECURED_WARNING, { listener: listenerName });
     }
     const plainUsers = this.node.config.boolean('odradek.scram.for.plain.users')
-      ? plainUsersByScram(listener, this.secrets)
+      ? scramCredentialsForPlainUsers(listener, this.secrets)
       : NO_SCRAM_USERS;
     return {
       mechanisms,
@@ -271,10 +271,10 @@ export class Authenticator {
     if (rules.kind === 'signed') {
       return (token) => ({ kind: 'verifyToken', listenerName, token });
     }
-    return (token) => judgeUnsecuredToken(token, rules, this.node.wallMs);
+    return (token) => validateUnsecuredToken(token, rules, this.node.wallMs);
   }
 
-  private findScramLogin(mechanism: ScramMechanism, plainUsers: ScramUsers): FindScramLogin {
+  private findScramLogin(mechanism: ScramMechanism, plainUsers: ScramUsers): FindScramAccount {
     const { type } = mechanism;
     return (name, isToken) => {
       if (isToken) return this.tokenLogins.find(mechanism, name);

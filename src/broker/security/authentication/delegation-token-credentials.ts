@@ -11,7 +11,7 @@ import {
   type ScramMechanism,
   scramCredential,
 } from '../../../protocol/sasl/scram-mechanism.ts';
-import type { ScramLogin } from '../../core/authentication/scram-exchange.ts';
+import type { ScramAccount } from '../../core/authentication/scram-exchange.ts';
 import { readTokenKey, tokenHmac } from '../../core/metadata/delegation-token.ts';
 import type { NodeView } from '../../node/node-view.ts';
 
@@ -19,7 +19,7 @@ const SALT_BYTES = 16;
 /** The size of the credential cache. The oldest entry is evicted, and derived again when needed. */
 const CREDENTIALS_MAX = 10_000;
 
-export class TokenLogins {
+export class DelegationTokenCredentials {
   private readonly node: NodeView;
   private readonly key: Buffer | null;
   private readonly saltKey: Buffer;
@@ -41,7 +41,7 @@ export class TokenLogins {
    * An expired token therefore fails authentication, and the client gets an error. Apache Kafka instead accepts an
    * expired token that is not removed yet, and disconnects the client at its next request.
    */
-  find(mechanism: ScramMechanism, tokenId: string): ScramLogin | SaltPassword | undefined {
+  find(mechanism: ScramMechanism, tokenId: string): ScramAccount | SaltPassword | undefined {
     const { image, wallMs } = this.node;
     const token = image.delegationTokens.get(tokenId);
     if (token === undefined || this.key === null) return undefined;

@@ -6,7 +6,7 @@ import { hmac } from '../../../base/hash.ts';
 import { findBrokerDefinition } from '../../../protocol/config/config-definitions.ts';
 import { javaTrim } from '../../../protocol/config/config-value.ts';
 import { ConfigResourceType } from '../../../protocol/config/resource-type.ts';
-import { JaasError, parseJaasConfig, withOtherValues } from '../../../protocol/sasl/jaas.ts';
+import { JaasError, mapJaasOptionValues, parseJaasConfig } from '../../../protocol/sasl/jaas.ts';
 import { AUTHORIZER_KEYS } from '../../core/config/kafka-config.ts';
 import { readTokenKey, tokenHmac } from '../../core/metadata/delegation-token.ts';
 import type { NodeView } from '../../node/node-view.ts';
@@ -15,7 +15,7 @@ const JAAS_KEY = /(^|\.)sasl\.jaas\.config$/;
 /** The prefix that scopes a config to one SASL mechanism of one listener. Any config can have it. */
 const MECHANISM_PREFIX = /^listener\.name\.[^.]*\.[^.]*\./;
 /** The JAAS login module options that the broker reads and that are not secret. */
-const OPEN_OPTION = /^(?:username|tokenauth|unsecured\w*)$/;
+const NON_SECRET_OPTION = /^(?:username|tokenauth|unsecured\w*)$/;
 /** Matches the token in an OAUTHBEARER message. */
 const BEARER_TOKEN = /auth=bearer +([ -~]+)/di;
 /** Matches a JWT with an empty signature. It is not redacted: the broker itself must parse it, and it is not secret. */
@@ -47,20 +47,20 @@ export class PasswordRedactor {
   }
 
   /** Returns a node's config properties with the secret values redacted. */
-  inProperties(properties: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
+  redactProperties(properties: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
     return new Map(
       [...properties].map(([name, value]) => {
         const isSecret = isSecretConfig(ConfigResourceType.BROKER, name);
-        return [name, isSecret ? this.inConfig(name, value) : value];
+        return [name, isSecret ? this.redactConfig(name, value) : value];
       }),
     );
   }
 
   /** Redacts the value of a secret config (`isSecretConfig`), keeping its length in bytes. */
-  inConfig(name: string, value: string): string {
+  redactConfig(name: string, value: string): string {
     if (JAAS_KEY.test(name) && isJaasConfig(value)) {
-      return withOtherValues(value, (option, it) =>
-        OPEN_OPTION.test(option) ? it : this.substitute(it, Buffer.byteLength(it)),
+      return mapJaasOptionValues(value, (option, it) =>
+        NON_SECRET_OPTION.test(option) ? it : this.substitute(it, Buffer.byteLength(it)),
       );
     }
     // The config parser trims values, so the secret is the trimmed text. Replace only that text, and leave the
@@ -70,7 +70,7 @@ export class PasswordRedactor {
   }
 
   /** Redacts a SASL message in place: the PLAIN password, the OAUTHBEARER token, or the SCRAM proof. */
-  inLogin(token: Buffer): void {
+  redactSaslMessage(token: Buffer): void {
     if (token.includes(0)) {
       this.inPlainLogin(token);
       return;
@@ -78,7 +78,7 @@ export class PasswordRedactor {
     const text = token.toString('latin1');
     const [start = 0, end = 0] = BEARER_TOKEN.exec(text)?.indices?.[1] ?? [];
     const bearer = text.slice(start, end);
-    if (bearer === '') hideProof(token, text);
+    if (bearer === '') redactProof(token, text);
     else if (!UNSIGNED_TOKEN.test(bearer)) {
       const hidden = this.substitute(bearer, bearer.length);
       // Replace only base64url characters. Dots and other characters determine whether the token is well-formed.
@@ -91,7 +91,7 @@ export class PasswordRedactor {
   }
 
   /** Returns the substitute for a delegation token's HMAC: the HMAC of the token id under the redacted key. */
-  ofToken(secret: Buffer, { config, image }: TokenHolder): Buffer {
+  redactTokenHmac(secret: Buffer, { config, image }: TokenHolder): Buffer {
     const key = readTokenKey(config);
     if (key !== null) {
       for (const id of image.delegationTokens.keys()) {
@@ -134,7 +134,7 @@ export class PasswordRedactor {
  * Overwrites a SCRAM proof with valid base64. A replay does not need the proof, because the recording stores whether it
  * was correct (`Secrets.areEqual`).
  */
-function hideProof(token: Buffer, text: string): void {
+function redactProof(token: Buffer, text: string): void {
   const [start = 0, end = 0] = PROOF.exec(text)?.indices?.[1] ?? [];
   token.write(text.slice(start, end).replace(/[A-Za-z0-9+/]/g, 'A'), start, 'latin1');
 }

@@ -29,13 +29,13 @@ export function hasMetadataRecords(path: string): boolean {
  * redacted. Nodes transfer snapshots in chunks that can start inside a batch, so every snapshot chunk but the first is
  * zeroed entirely.
  */
-export function hideInPiece(
+export function redactFileChunk(
   path: string,
   positionBytes: number,
   bytes: Buffer,
   passwords: PasswordRedactor,
 ): boolean {
-  if (positionBytes === 0 || !SNAPSHOT.test(path)) return hideInBatches(bytes, passwords);
+  if (positionBytes === 0 || !SNAPSHOT.test(path)) return redactBatches(bytes, passwords);
   bytes.fill(0);
   return true;
 }
@@ -44,12 +44,12 @@ export function hideInPiece(
  * Redacts record batches in place. `bytes` must start at a batch boundary. A truncated or corrupt batch keeps only its
  * header. Returns whether there was anything to redact, even if it had been redacted before.
  */
-export function hideInBatches(bytes: Buffer, passwords: PasswordRedactor): boolean {
+export function redactBatches(bytes: Buffer, passwords: PasswordRedactor): boolean {
   let isHidden = false;
   let at = 0;
   while (hasWholeBatch(bytes, at, bytes.length)) {
     const end = at + batchSizeBytes(bytes, at);
-    if (hideInBatch(bytes.subarray(at, end), passwords)) isHidden = true;
+    if (redactBatch(bytes.subarray(at, end), passwords)) isHidden = true;
     at = end;
   }
   const restStart = at + HEADER_SIZE_BYTES;
@@ -58,7 +58,7 @@ export function hideInBatches(bytes: Buffer, passwords: PasswordRedactor): boole
   return true;
 }
 
-function hideInBatch(batch: Buffer, passwords: PasswordRedactor): boolean {
+function redactBatch(batch: Buffer, passwords: PasswordRedactor): boolean {
   const isIntact = crc32c(batch, CRC_START, batch.length) === crc(batch, 0);
   if (!isIntact || compressionType(batch, 0) !== 0) {
     batch.fill(0, HEADER_SIZE_BYTES);
@@ -71,13 +71,13 @@ function hideInBatch(batch: Buffer, passwords: PasswordRedactor): boolean {
   while (cursor.next()) {
     const { valueStart, valueSizeBytes } = cursor;
     const value = batch.subarray(valueStart, valueStart + valueSizeBytes);
-    if (hideInRecord(value, passwords)) isHidden = true;
+    if (redactRecord(value, passwords)) isHidden = true;
   }
   if (isHidden) setCrc(batch, 0, crc32c(batch, CRC_START, batch.length));
   return isHidden;
 }
 
-function hideInRecord(value: Buffer, passwords: PasswordRedactor): boolean {
+function redactRecord(value: Buffer, passwords: PasswordRedactor): boolean {
   const key = value[KEY_POSITION];
   const { ConfigRecord, UserScramCredentialRecord } = MetadataRecordKey;
   if (key !== ConfigRecord && key !== UserScramCredentialRecord) return false;
@@ -89,7 +89,7 @@ function hideInRecord(value: Buffer, passwords: PasswordRedactor): boolean {
   }
   if (record.kind !== 'ConfigRecord' || record.value === null) return false;
   if (!isSecretConfig(record.resourceType, record.name)) return false;
-  const hidden = passwords.inConfig(record.name, record.value);
+  const hidden = passwords.redactConfig(record.name, record.value);
   value.fill(0);
   encodeMetadataRecord({ ...record, value: hidden }, 0).copy(value);
   return true;

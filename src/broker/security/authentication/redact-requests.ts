@@ -20,39 +20,39 @@ import { WireReader } from '../../../protocol/wire-reader.ts';
 import { WireWriter } from '../../../protocol/wire-writer.ts';
 import { isSecretConfig, type PasswordRedactor, type TokenHolder } from './password-redactor.ts';
 
-type Known = { readonly passwords: PasswordRedactor; readonly tokens: TokenHolder };
+type RedactionContext = { readonly passwords: PasswordRedactor; readonly tokens: TokenHolder };
 
 /**
  * Redacts a request in place; its byte fields are views of the frame. Returns true if a string changed, which requires
  * re-encoding.
  */
-type Hide<Request> = (request: Request, known: Known) => boolean;
+type Redact<Request> = (request: Request, known: RedactionContext) => boolean;
 
 /** Redacts the request body that starts at the reader's position. */
-type HideInBody = (reader: WireReader, apiVersion: number, known: Known) => void;
+type RedactBody = (reader: WireReader, apiVersion: number, known: RedactionContext) => void;
 
 type Config = { readonly name: string; value: string | null };
 
-const HIDE_BY_API: ReadonlyMap<number, HideInBody> = new Map([
-  hiding(saslAuthenticateApi, null, ({ authBytes }, { passwords }) => {
-    passwords.inLogin(authBytes);
+const REDACTOR_BY_API: ReadonlyMap<number, RedactBody> = new Map([
+  redactorFor(saslAuthenticateApi, null, ({ authBytes }, { passwords }) => {
+    passwords.redactSaslMessage(authBytes);
     return false;
   }),
-  hiding(alterUserScramCredentialsApi, null, ({ upsertions }) => {
+  redactorFor(alterUserScramCredentialsApi, null, ({ upsertions }) => {
     for (const { saltedPassword } of upsertions) saltedPassword.fill(0);
     return false;
   }),
-  hiding(renewDelegationTokenApi, null, hideToken),
-  hiding(expireDelegationTokenApi, null, hideToken),
-  hiding(envelopeApi, null, ({ requestData }, { passwords, tokens }) => {
-    withoutSecrets(requestData, passwords, tokens).copy(requestData);
+  redactorFor(renewDelegationTokenApi, null, redactToken),
+  redactorFor(expireDelegationTokenApi, null, redactToken),
+  redactorFor(envelopeApi, null, ({ requestData }, { passwords, tokens }) => {
+    redactRequest(requestData, passwords, tokens).copy(requestData);
     return false;
   }),
-  hiding(alterConfigsApi, alterConfigs, hideInResources),
-  hiding(incrementalAlterConfigsApi, incrementalAlterConfigs, hideInResources),
-  hiding(createTopicsApi, createTopics, ({ topics }, { passwords }) => {
+  redactorFor(alterConfigsApi, alterConfigs, redactResources),
+  redactorFor(incrementalAlterConfigsApi, incrementalAlterConfigs, redactResources),
+  redactorFor(createTopicsApi, createTopics, ({ topics }, { passwords }) => {
     const areHidden = topics.map((it) =>
-      hideInConfigs(ConfigResourceType.TOPIC, it.configs, passwords),
+      redactConfigs(ConfigResourceType.TOPIC, it.configs, passwords),
     );
     return areHidden.includes(true);
   }),
@@ -65,12 +65,12 @@ const LENGTH_BYTES = 4;
  * Returns whether an outbound chunk is this node's own SaslAuthenticate request. A replay uses a redacted password, so
  * such a request matches the recorded one only in length.
  */
-export function isOwnLogin(chunk: Uint8Array): boolean {
+export function isSaslAuthenticateRequest(chunk: Uint8Array): boolean {
   return apiKeyOf(chunk) === ApiKey.SaslAuthenticate;
 }
 
 /** Returns whether an outbound chunk is an Envelope. The forwarded request may contain any secret. */
-export function isPassedOn(chunk: Uint8Array): boolean {
+export function isEnvelopeRequest(chunk: Uint8Array): boolean {
   return apiKeyOf(chunk) === ApiKey.Envelope;
 }
 
@@ -84,14 +84,14 @@ function apiKeyOf(chunk: Uint8Array): number {
  * Returns a redacted copy of a request frame, or the frame itself if its API has no secrets. `tokens` provides the
  * config and metadata of the receiving broker, to look up delegation tokens.
  */
-export function withoutSecrets(
+export function redactRequest(
   frame: Buffer,
   passwords: PasswordRedactor,
   tokens: TokenHolder,
 ): Buffer {
   if (frame.length < HEADER_PREFIX_BYTES) return frame;
   const apiKey = frame.readInt16BE(0);
-  const hide = HIDE_BY_API.get(apiKey);
+  const hide = REDACTOR_BY_API.get(apiKey);
   if (hide === undefined) return frame;
   const copy = Buffer.from(frame);
   const apiVersion = copy.readInt16BE(2);
@@ -110,15 +110,15 @@ export function withoutSecrets(
 }
 
 /**
- * Builds the entry of `HIDE_BY_API` that redacts one API's requests. The codec `served` decodes the request, and the
+ * Builds the entry of `REDACTOR_BY_API` that redacts one API's requests. The codec `served` decodes the request, and the
  * codec `asked` re-encodes it if `hide` changed a string. `asked` is null if `hide` changes only byte fields.
  */
-function hiding<Request>(
+function redactorFor<Request>(
   served: Api<Request, never>,
   asked: Api<unknown, Request> | null,
-  hide: Hide<Request>,
-): readonly [number, HideInBody] {
-  const hideInBody: HideInBody = (reader, apiVersion, known) => {
+  hide: Redact<Request>,
+): readonly [number, RedactBody] {
+  const hideInBody: RedactBody = (reader, apiVersion, known) => {
     const { buffer, position } = reader;
     if (apiVersion < served.minVersion || apiVersion > served.maxVersion) {
       throw new ProtocolError(`${served.name} version ${apiVersion} is not supported`);
@@ -133,25 +133,28 @@ function hiding<Request>(
   return [served.key, hideInBody];
 }
 
-function hideToken({ hmac }: { readonly hmac: Buffer }, { passwords, tokens }: Known): boolean {
-  passwords.ofToken(hmac, tokens).copy(hmac);
+function redactToken(
+  { hmac }: { readonly hmac: Buffer },
+  { passwords, tokens }: RedactionContext,
+): boolean {
+  passwords.redactTokenHmac(hmac, tokens).copy(hmac);
   return false;
 }
 
-function hideInResources(
+function redactResources(
   request: {
     readonly resources: readonly { readonly resourceType: number; readonly configs: Config[] }[];
   },
-  { passwords }: Known,
+  { passwords }: RedactionContext,
 ): boolean {
   const areHidden = request.resources.map(({ resourceType, configs }) =>
-    hideInConfigs(resourceType, configs, passwords),
+    redactConfigs(resourceType, configs, passwords),
   );
   return areHidden.includes(true);
 }
 
 /** Redacts the secret values among `configs`. Returns whether there were any. */
-function hideInConfigs(
+function redactConfigs(
   resourceType: number,
   configs: readonly Config[],
   passwords: PasswordRedactor,
@@ -159,7 +162,7 @@ function hideInConfigs(
   let isHidden = false;
   for (const config of configs) {
     if (config.value === null || !isSecretConfig(resourceType, config.name)) continue;
-    config.value = passwords.inConfig(config.name, config.value);
+    config.value = passwords.redactConfig(config.name, config.value);
     isHidden = true;
   }
   return isHidden;

@@ -15,7 +15,7 @@ import type { Secrets } from './secrets.ts';
 /** SCRAM credentials by mechanism type, then by user name, as in the metadata image. */
 export type ScramUsers = ReadonlyMap<number, ReadonlyMap<string, ScramCredentialImage>>;
 
-export function plainUsersByScram(
+export function scramCredentialsForPlainUsers(
   { mechanisms, plainPasswords }: SaslConfig,
   secrets: Secrets,
 ): ScramUsers {

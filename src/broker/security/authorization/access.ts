@@ -16,13 +16,13 @@ import type { Requester } from '../../connections/request-context.ts';
 import type { StandardAuthorizer } from '../../core/metadata/authorizer.ts';
 import type { MetadataDeltaView } from '../../core/metadata/delta.ts';
 import type { MetadataImageView } from '../../core/metadata/image.ts';
-import { Denials, type RememberedDenial } from './denial-log.ts';
+import { DenialLog, type RecentDenial } from './denial-log.ts';
 
 export class Access {
   /** The authorizer. Null if authorization is disabled. */
   readonly authorizer: StandardAuthorizer | null;
   private readonly clock: { readonly nowMs: number };
-  private readonly denials: Denials;
+  private readonly denials: DenialLog;
 
   constructor(
     authorizer: StandardAuthorizer | null,
@@ -31,7 +31,7 @@ export class Access {
   ) {
     this.authorizer = authorizer;
     this.clock = clock;
-    this.denials = new Denials(logger);
+    this.denials = new DenialLog(logger);
   }
 
   /** Whether an authorizer is configured. */
@@ -40,7 +40,7 @@ export class Access {
   }
 
   /** Returns the denials since the ACLs last changed. */
-  recentDenials(): IterableIterator<RememberedDenial> {
+  recentDenials(): IterableIterator<RecentDenial> {
     return this.denials.values();
   }
 

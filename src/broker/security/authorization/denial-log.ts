@@ -5,8 +5,8 @@
  * the disk.
  */
 
-import { Recent } from '../../../base/collections/recent-items.ts';
-import { LineLimit } from '../../../base/log-rate-limit.ts';
+import { RecentItems } from '../../../base/collections/recent-items.ts';
+import { LogRateLimit } from '../../../base/log-rate-limit.ts';
 import type { BrokerLogger } from '../../../base/logger.ts';
 import {
   type AclOperation,
@@ -32,23 +32,23 @@ export type Denial = {
 };
 
 /** A denial that occurred since the ACLs last changed. */
-export type RememberedDenial = Denial & {
+export type RecentDenial = Denial & {
   readonly clientId: string;
   readonly ruleOf: () => string;
   readonly atMs: number;
 };
 
-export class Denials {
+export class DenialLog {
   private readonly logger: BrokerLogger;
-  private readonly recent: Recent<RememberedDenial>;
+  private readonly recent: RecentItems<RecentDenial>;
   private readonly loggedKeys: Set<string>;
-  private readonly limit: LineLimit;
+  private readonly limit: LogRateLimit;
 
   constructor(logger: BrokerLogger) {
     this.logger = logger;
-    this.recent = new Recent(REMEMBERED_MAX);
+    this.recent = new RecentItems(REMEMBERED_MAX);
     this.loggedKeys = new Set();
-    this.limit = new LineLimit(LINES_PER_MINUTE_MAX);
+    this.limit = new LogRateLimit(LINES_PER_MINUTE_MAX);
   }
 
   /** Clears the remembered denials after an ACL change, since later denials may have a different reason. */
@@ -57,7 +57,7 @@ export class Denials {
     this.recent.clear();
   }
 
-  values(): IterableIterator<RememberedDenial> {
+  values(): IterableIterator<RecentDenial> {
     return this.recent.values();
   }
 

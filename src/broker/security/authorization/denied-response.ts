@@ -4,7 +4,7 @@
  */
 import { assert } from '../../../base/assert.ts';
 import { ApiKey } from '../../../protocol/api-keys.ts';
-import { OPERATIONS_NOT_ASKED } from '../../../protocol/authorized-operations.ts';
+import { AUTHORIZED_OPERATIONS_OMITTED } from '../../../protocol/authorized-operations.ts';
 import type { ErrorCode } from '../../../protocol/error-codes.ts';
 import type * as alterQuotas from '../../../protocol/generated/alter-client-quotas.ts';
 import type * as alterReassignments from '../../../protocol/generated/alter-partition-reassignments.ts';
@@ -94,7 +94,7 @@ function deniedDescribeCluster(error: ApiError): DescribeClusterResponse {
     clusterId: '',
     controllerId: -1,
     brokers: [],
-    clusterAuthorizedOperations: OPERATIONS_NOT_ASKED,
+    clusterAuthorizedOperations: AUTHORIZED_OPERATIONS_OMITTED,
   };
 }
 

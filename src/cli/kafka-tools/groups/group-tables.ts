@@ -23,7 +23,7 @@ export async function describeGroups(
   // A missing group fails the command before anything is printed.
   const groups: DescribedGroup[] = [];
   for (const groupId of groupIds) {
-    const group = await admin.groups.describeCommitting(groupId);
+    const group = await admin.groups.describeConsumerOrStreams(groupId);
     if (group.state === 'Dead' || group.streams !== undefined) {
       const exception = 'org.apache.kafka.common.errors.GroupIdNotFoundException';
       throw new UserError(`${exception}: Group ${groupId} not found.`);
@@ -59,7 +59,7 @@ async function printOffsets(
   const assigned: OffsetRow[] = [...group.members]
     .sort((a, b) => partitionCount(b.assignment) - partitionCount(a.assignment))
     .flatMap((member) =>
-      sorted(placesOf(member.assignment)).map((place) => ({ ...place, member })),
+      sorted(flattenPartitions(member.assignment)).map((place) => ({ ...place, member })),
     );
   const places = new Set(assigned.map(topicPartitionKey));
   const unassigned = sorted(
@@ -149,7 +149,7 @@ function partitionCount(topics: readonly TopicPartitions[]): number {
   return topics.reduce((count, { partitions }) => count + partitions.length, 0);
 }
 
-function placesOf(topics: readonly TopicPartitions[]): TopicPartition[] {
+function flattenPartitions(topics: readonly TopicPartitions[]): TopicPartition[] {
   return topics.flatMap(({ topic, partitions }) =>
     partitions.map((partition) => ({ topic, partition })),
   );

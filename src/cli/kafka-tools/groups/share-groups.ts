@@ -87,7 +87,7 @@ function checkOptions(options: ToolOptions): void {
 
 const CHECKS: { readonly [action: string]: (options: ToolOptions) => void } = {
   describe(options) {
-    needOne(options, 'describe', ['all-groups', 'group']);
+    requireOneOf(options, 'describe', ['all-groups', 'group']);
     const views = ['members', 'offsets', 'state'];
     if (views.filter((view) => options.has(view)).length > 1) {
       throw new UsageError(
@@ -124,13 +124,13 @@ const CHECKS: { readonly [action: string]: (options: ToolOptions) => void } = {
     if (!options.has('group')) {
       throw new UsageError('Option [reset-offsets] takes the option: [group]');
     }
-    needOne(options, 'reset-offsets', ['all-topics', 'topic']);
-    needOne(options, 'reset-offsets', RESET_TARGETS);
+    requireOneOf(options, 'reset-offsets', ['all-topics', 'topic']);
+    requireOneOf(options, 'reset-offsets', RESET_TARGETS);
     for (const target of RESET_TARGETS) options.checkExclusive(target, RESET_TARGETS);
   },
 };
 
-function needOne(options: ToolOptions, action: string, names: readonly string[]): void {
+function requireOneOf(options: ToolOptions, action: string, names: readonly string[]): void {
   if (names.some((name) => options.has(name))) return;
   throw new UsageError(`Option [${action}] takes one of these options: ${listed(names)}`);
 }

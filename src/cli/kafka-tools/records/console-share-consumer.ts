@@ -1,7 +1,7 @@
 /** `odradek kafka-console-share-consumer`: ConsoleShareConsumer of Apache Kafka. */
 import { AcknowledgeType } from '../../../protocol/acknowledge-type.ts';
 import { printLine, printNote } from '../../output.ts';
-import { consumeShared, type SharePlan } from '../../records/share-consumer.ts';
+import { runShareConsumer, type SharePlan } from '../../records/share-consumer.ts';
 import { readClientProperties } from '../client-properties.ts';
 import {
   CONNECTION_OPTIONS,
@@ -36,7 +36,7 @@ export const consoleShareConsumerTool: KafkaTool = {
     const plan = readPlan(options);
     let recordCount = 0;
     await withToolClient(options, async (client) => {
-      recordCount = await consumeShared(client, plan);
+      recordCount = await runShareConsumer(client, plan);
     });
     printNote(`Processed a total of ${recordCount} messages`);
     if (options.has('enable-systest-events')) printLine('shutdown_complete');

@@ -3,7 +3,7 @@
 import { UserError } from '../../../base/user-error.ts';
 import type { Admin } from '../../../client/admin/admin.ts';
 import {
-  ledPartitions,
+  partitionsWithLeaders,
   type TopicPartition,
   topicPartitionKey,
 } from '../../../client/partition-offsets.ts';
@@ -67,7 +67,7 @@ async function deleteBefore(admin: Admin, targets: readonly Target[]): Promise<v
   const topics = await admin.topics.describe([...new Set(targets.map(({ topic }) => topic))]);
   const leaderByPartitionKey = new Map(
     topics
-      .flatMap((topic) => ledPartitions(topic))
+      .flatMap((topic) => partitionsWithLeaders(topic))
       .map((partition) => [topicPartitionKey(partition), partition.leaderId]),
   );
   const deletions = await admin.offsets.deleteRecords(

@@ -2,8 +2,8 @@
 import { UserError } from '../../../base/user-error.ts';
 import type { Client } from '../../../client/client.ts';
 import {
-  ledPartitions,
   listOffsetsAt,
+  partitionsWithLeaders,
   topicPartitionKey,
 } from '../../../client/partition-offsets.ts';
 import { ErrorCode, errorName } from '../../../protocol/error-codes.ts';
@@ -116,7 +116,7 @@ async function printOffsets(
   const { topics } = await client.fetchMetadata(null);
   const partitions = topics
     .filter(({ isInternal }) => !(isInternal && options.has('exclude-internal-topics')))
-    .flatMap((topic) => ledPartitions(topic))
+    .flatMap((topic) => partitionsWithLeaders(topic))
     .filter(({ topic, partition }) => filter(topic, partition));
   if (partitions.length === 0) {
     throw new UserError('Could not match any topic-partitions with the specified filters');

@@ -80,7 +80,7 @@ class PerfTest {
       index = this.sendSome(index);
       const dueInMs = this.total.startMs + (1000 * index) / plan.recordsPerSecond - Date.now();
       await (dueInMs >= 1 && index < plan.recordCount ? pause(dueInMs) : nextTurn());
-      await producer.waitForRoom();
+      await producer.waitForBufferSpace();
       if (Date.now() - (this.transactionStartMs ?? Infinity) >= (plan.transactionMs ?? 0))
         await this.commit();
     }

@@ -23,7 +23,7 @@ type Fit = {
   firstChange: Cell | null;
 };
 
-export class ColumnSurvey {
+export class ColumnTypeInference {
   readonly name: string;
   /** The number of cells that have a value. */
   cellCount = 0;

@@ -4,7 +4,7 @@
  */
 import { UserError } from '../../../base/user-error.ts';
 import { CELL_FORMATS, type CellFormat, DECIMAL_POINT } from './cell-formats.ts';
-import { ColumnSurvey } from './column-type-inference.ts';
+import { ColumnTypeInference } from './column-type-inference.ts';
 import { type CsvFile, openCsvFile, type Row, readRows, sampleRows } from './csv-file.ts';
 import { checkWidth, columnNames, findHeader } from './csv-header.ts';
 
@@ -82,7 +82,7 @@ function jsonOf(text: string | null, format: CellFormat | null): string {
   return text === null || format === null || format.type === 'date' ? JSON.stringify(text) : text;
 }
 
-function describe({ name, format }: Column, survey: ColumnSurvey): string {
+function describe({ name, format }: Column, survey: ColumnTypeInference): string {
   if (format === null) return `${name} (text)`;
   const change = survey.changeText(format);
   return `${name} (${format.type}${change === null ? '' : `: ${change}`})`;
@@ -115,7 +115,7 @@ async function survey(
   header: Row,
   names: readonly string[],
   { textColumn = [], decimal, dateOrder, nullValue }: CsvOptions,
-): Promise<ColumnSurvey[]> {
+): Promise<ColumnTypeInference[]> {
   const chosen = { number: decimal, date: dateOrder, boolean: undefined };
   const formats = CELL_FORMATS.filter(({ type, option }) => option.endsWith(chosen[type] ?? ''));
   const text = new Set(
@@ -123,7 +123,9 @@ async function survey(
       it === '*' ? [...names.keys()] : indexOf(names, it, '--text-column'),
     ),
   );
-  const surveys = names.map((name, at) => new ColumnSurvey(name, text.has(at) ? [] : formats));
+  const surveys = names.map(
+    (name, at) => new ColumnTypeInference(name, text.has(at) ? [] : formats),
+  );
   let last: Row | null = null;
   for await (const row of readRows(file)) {
     if (!isData(row, header)) continue;
@@ -146,7 +148,7 @@ async function isTotalsRow(
   file: CsvFile,
   header: Row,
   last: Row,
-  surveys: readonly ColumnSurvey[],
+  surveys: readonly ColumnTypeInference[],
 ): Promise<boolean> {
   if (!TOTAL_LABEL.test(last.cells.find((cell) => cell !== '')!)) return false;
   const numberAt = ({ cells }: Row, at: number): number =>

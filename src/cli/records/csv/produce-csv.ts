@@ -35,7 +35,7 @@ export function produceCsv(
   ): Promise<void> => {
     for await (const { line, key, json } of table.records()) {
       const keyBytes = key === null ? null : Buffer.from(key);
-      const record = withPlace(`line ${line}`, () =>
+      const record = withErrorLocation(`line ${line}`, () =>
         target.recordOf(keyColumn === undefined ? undefined : keyBytes, Buffer.from(json)),
       );
       await use(record);
@@ -67,7 +67,7 @@ export function produceCsv(
       await forEachRecord(table, (record) => {
         producer.append(target.topic, record);
         if (++rowCount % 1000 === 0) progress.update(() => `${rowCount} rows`);
-        return producer.isFull ? producer.waitForRoom() : undefined;
+        return producer.isFull ? producer.waitForBufferSpace() : undefined;
       });
     }
     progress.clear();
@@ -75,7 +75,7 @@ export function produceCsv(
   });
 }
 
-function withPlace<Result>(place: string, work: () => Result): Result {
+function withErrorLocation<Result>(place: string, work: () => Result): Result {
   try {
     return work();
   } catch (error) {

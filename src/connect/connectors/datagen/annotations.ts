@@ -3,7 +3,7 @@ import RandExp from 'randexp';
 import type { Prng } from '../../../base/prng.ts';
 
 /** `iteration` is the number of records that the task has generated before this one. */
-export type Generate<Result> = (random: Prng, iteration: number) => Result;
+export type ValueGenerator<Result> = (random: Prng, iteration: number) => Result;
 export type Annotations = Readonly<Record<string, unknown>>;
 export type NumberType = 'int' | 'long' | 'float' | 'double';
 
@@ -21,7 +21,10 @@ const LIMITS: { readonly [type in NumberType]: Bounds } = {
   double: { min: 0, max: 1 },
 };
 
-export function numbers(type: NumberType, { range, iteration }: Annotations): Generate<number> {
+export function numbers(
+  type: NumberType,
+  { range, iteration }: Annotations,
+): ValueGenerator<number> {
   const isInteger = type === 'int' || type === 'long';
   const limits = LIMITS[type];
   if (iteration !== undefined) return counter(iteration, type);
@@ -33,13 +36,13 @@ export function numbers(type: NumberType, { range, iteration }: Annotations): Ge
   return (random) => Math.min(Math.floor(min + fraction(random) * (max - min)), max - 1);
 }
 
-export function booleans({ odds = 0.5 }: Annotations): Generate<boolean> {
+export function booleans({ odds = 0.5 }: Annotations): ValueGenerator<boolean> {
   if (typeof odds !== 'number' || odds < 0 || odds > 1)
     throw new RangeError('odds must be a number from 0 to 1');
   return (random) => random.chance(odds);
 }
 
-export function strings(annotations: Annotations): Generate<string> {
+export function strings(annotations: Annotations): ValueGenerator<string> {
   const { regex, iteration, prefix = '', suffix = '' } = annotations;
   if (regex !== undefined && annotations['length'] !== undefined) {
     throw new RangeError('regex cannot be combined with length: put the length in the pattern');
@@ -54,7 +57,7 @@ export function strings(annotations: Annotations): Generate<string> {
 }
 
 /** Generates the length of a string, array or map. */
-export function lengths({ length = DEFAULT_LENGTH }: Annotations): Generate<number> {
+export function lengths({ length = DEFAULT_LENGTH }: Annotations): ValueGenerator<number> {
   const given = typeof length === 'number' ? { min: length, max: length + 1 } : length;
   const { min, max } = boundsOf('length', given, { min: 0, max: DEFAULT_LENGTH.max });
   if (!Number.isInteger(min) || min < 0 || max > LENGTH_MAX + 1) {
@@ -69,7 +72,7 @@ export function fraction(random: Prng): number {
 }
 
 /** Counts from `initial` or `start` in steps, and wraps around to `start` at `restart`. */
-function counter(iteration: unknown, type: NumberType): Generate<number> {
+function counter(iteration: unknown, type: NumberType): ValueGenerator<number> {
   const { start, restart, step: givenStep, initial = start } = numberFields('iteration', iteration);
   if (start === undefined) throw new RangeError('iteration needs a start');
   const step = givenStep ?? (restart !== undefined && restart < start ? -1 : 1);
@@ -83,7 +86,7 @@ function counter(iteration: unknown, type: NumberType): Generate<number> {
   return (_random, at) => start + ((initial! - start + at * step) % span);
 }
 
-function letters(annotations: Annotations): Generate<string> {
+function letters(annotations: Annotations): ValueGenerator<string> {
   const length = lengths(annotations);
   return (random, at) => {
     return Array.from({ length: length(random, at) }, () =>
@@ -92,7 +95,7 @@ function letters(annotations: Annotations): Generate<string> {
   };
 }
 
-function matches(regex: unknown): Generate<string> {
+function matches(regex: unknown): ValueGenerator<string> {
   if (typeof regex !== 'string') throw new RangeError('regex must be a string');
   const generator = new RandExp(regex);
   generator.max = OPEN_REPETITIONS;

@@ -15,13 +15,13 @@ import {
 import {
   type Annotations,
   booleans,
-  type Generate,
   lengths,
   numbers,
   strings,
+  type ValueGenerator,
 } from './annotations.ts';
 
-export type Generator = { readonly schema: Schema; readonly generate: Generate<Value> };
+export type Generator = { readonly schema: Schema; readonly generate: ValueGenerator<Value> };
 
 /** An Avro type in its JSON form. The Avro parser has checked its shape. */
 type AvroJson = string | readonly AvroJson[] | AvroObject;
@@ -191,7 +191,7 @@ function checkAnnotations({ type, 'arg.properties': annotations = {} }: AvroObje
 
 function collection(type: 'array' | 'map', item: Generator, annotations: Annotations): Generator {
   const length = lengths(annotations);
-  const times = <Item>(make: Generate<Item>): Generate<Item[]> => {
+  const times = <Item>(make: ValueGenerator<Item>): ValueGenerator<Item[]> => {
     return (random, at) => Array.from({ length: length(random, at) }, () => make(random, at));
   };
   if (type === 'array') return { schema: arraySchema(item.schema), generate: times(item.generate) };

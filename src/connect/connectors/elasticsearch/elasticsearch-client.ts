@@ -1,8 +1,8 @@
 /** The requests that the sink needs. Elasticsearch 7 and later and OpenSearch answer them alike. */
 
-import type { Answer } from '../../../http/http-request.ts';
+import type { BufferedResponse } from '../../../http/http-request.ts';
 import { ConnectError, RetriableError } from '../../data/errors.ts';
-import { describeAnswer, jsonOf, sendRequest, userInfoOf } from '../http-request.ts';
+import { describeResponse, jsonOf, sendRequest, userInfoOf } from '../http-request.ts';
 import type { ElasticsearchConfig } from './elasticsearch-settings.ts';
 
 export type BulkResult = {
@@ -50,11 +50,11 @@ export class ElasticsearchClient {
       expectSuccess(answer),
     );
     if (items?.length !== count)
-      throw new ConnectError(`expected ${count} results, but ${describeAnswer(SERVER, answer)}`);
+      throw new ConnectError(`expected ${count} results, but ${describeResponse(SERVER, answer)}`);
     return items.map((item) => Object.values(item)[0]!);
   }
 
-  async #send(method: string, path: string, body?: string): Promise<Answer> {
+  async #send(method: string, path: string, body?: string): Promise<BufferedResponse> {
     const {
       'connection.url': urls,
       'connection.username': user,
@@ -83,7 +83,7 @@ export class ElasticsearchClient {
   }
 }
 
-function expectSuccess(answer: Answer): Answer {
+function expectSuccess(answer: BufferedResponse): BufferedResponse {
   if (answer.status < 300) return answer;
-  throw new ConnectError(describeAnswer(SERVER, answer));
+  throw new ConnectError(describeResponse(SERVER, answer));
 }

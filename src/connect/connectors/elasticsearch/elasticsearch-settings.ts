@@ -8,7 +8,7 @@ import {
   tuning,
   unsupported,
 } from '../../data/config.ts';
-import { CA_ADVICE, checkHttpUrl } from '../http-request.ts';
+import { checkHttpUrl, TRUSTSTORE_HINT } from '../http-request.ts';
 
 export type ElasticsearchConfig = {
   readonly 'connection.url': readonly string[];
@@ -134,7 +134,7 @@ export const ELASTICSEARCH_CONFIG: ConfigDefinition<ElasticsearchConfig> = defin
   'elastic.https.ssl.keystore.location': unsupported(setting.string({ default: null })),
   'elastic.https.ssl.truststore.location': unsupported(
     setting.string({ default: null }),
-    CA_ADVICE,
+    TRUSTSTORE_HINT,
   ),
   'max.in.flight.requests': tuning(setting.int({ default: 5 })),
   'max.buffered.records': tuning(setting.int({ default: 20_000 })),

@@ -1,8 +1,8 @@
 /** A client of Hadoop's WebHDFS REST API, with simple authentication. */
 
-import type { Answer } from '../../../http/http-request.ts';
+import type { BufferedResponse } from '../../../http/http-request.ts';
 import { ConnectError, RetriableError } from '../../data/errors.ts';
-import { describeAnswer, encodePath, jsonOf, sendRequest } from '../http-request.ts';
+import { describeResponse, encodePath, jsonOf, sendRequest } from '../http-request.ts';
 
 export type FileStatus = { readonly pathSuffix: string; readonly type: 'FILE' | 'DIRECTORY' };
 type Parameters = Readonly<Record<string, string>>;
@@ -73,7 +73,7 @@ export class WebHdfsClient {
       remainingEntries: number;
     };
     for (let after: Parameters | null = {}; after !== null; ) {
-      const answer: Answer | null = await orNull(
+      const answer: BufferedResponse | null = await orNull(
         this.#send('GET', path, { op: 'LISTSTATUS_BATCH', ...after }),
       );
       if (answer === null) return;
@@ -109,7 +109,7 @@ export class WebHdfsClient {
     path: string,
     parameters: Parameters,
     body: Buffer | null = null,
-  ): Promise<Answer> {
+  ): Promise<BufferedResponse> {
     const query = Object.entries({ ...parameters, 'user.name': this.#user }).map(
       ([name, value]) => `${name}=${encodeURIComponent(value)}`,
     );
@@ -124,9 +124,9 @@ export class WebHdfsClient {
     if (answer.status === 307 && location !== undefined)
       answer = await sendRequest('an HDFS DataNode', new URL(location, url), { ...request, body });
     else if (body !== null && answer.status < 300)
-      throw new ConnectError(`expected a redirect, but ${describeAnswer('HDFS', answer)}`);
+      throw new ConnectError(`expected a redirect, but ${describeResponse('HDFS', answer)}`);
     if (answer.status < 300) return answer;
-    const message = `${parameters['op']} ${path} failed: ${describeAnswer('HDFS', answer)}`;
+    const message = `${parameters['op']} ${path} failed: ${describeResponse('HDFS', answer)}`;
     if (answer.body.includes('FileNotFoundException')) throw new NotFoundError(message);
     throw TEMPORARY.some((text) => answer.body.includes(text))
       ? new RetriableError(message)
@@ -134,6 +134,6 @@ export class WebHdfsClient {
   }
 }
 
-function orNull(request: Promise<Answer>): Promise<Answer | null> {
+function orNull(request: Promise<BufferedResponse>): Promise<BufferedResponse | null> {
   return request.catch((error) => (error instanceof NotFoundError ? null : Promise.reject(error)));
 }

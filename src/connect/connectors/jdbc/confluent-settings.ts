@@ -1,6 +1,6 @@
 /** The settings that Confluent's JDBC source and sink share. */
 import { type RawConfig, type Setting, setting, tuning } from '../../data/config.ts';
-import type { Login } from './jdbc-url.ts';
+import type { JdbcCredentials } from './jdbc-url.ts';
 import { checkTimeZone } from './time-zone.ts';
 
 /** The release of Confluent's connectors whose documentation this implementation follows. */
@@ -54,7 +54,7 @@ export const CONFLUENT_SETTINGS: {
 const PROPERTY_PREFIX = 'connection.';
 
 /** As in Confluent's connectors, any other setting `connection.NAME` is the driver's property `NAME`. */
-export function loginOf(config: ConfluentConfig): Login {
+export function credentialsOf(config: ConfluentConfig): JdbcCredentials {
   const properties = Object.entries(config.originals).flatMap(([name, value]) =>
     name.startsWith(PROPERTY_PREFIX) && !(name in CONFLUENT_SETTINGS) && value !== null
       ? [[name.slice(PROPERTY_PREFIX.length), value] as const]

@@ -1,10 +1,10 @@
 /** The differences between the SQL of PostgreSQL, MySQL and SQLite. */
 import { quoteName, quoteText } from '../sql/postgres-connection.ts';
 import {
-  type ClockReading,
   formatDate,
   formatTime,
-  type Moment,
+  type SecondsAndMicros,
+  type TimeWithOffset,
   toMillis,
 } from '../sql/temporal.ts';
 import type { DatabaseAddress } from './jdbc-url.ts';
@@ -29,9 +29,9 @@ export type Dialect = {
   literal(cell: NonNullable<Cell>): string;
   /** Returns the clause that turns an INSERT into an upsert. The names are quoted. */
   onConflict(keys: readonly string[], others: readonly string[]): string;
-  date(midnight: Moment): Cell;
-  time(instant: Moment, zone: TimeZone): Cell;
-  timestamp(instant: Moment, zone: TimeZone): Cell;
+  date(midnight: SecondsAndMicros): Cell;
+  time(instant: SecondsAndMicros, zone: TimeZone): Cell;
+  timestamp(instant: SecondsAndMicros, zone: TimeZone): Cell;
   /** Returns an expression of a timestamp column that can be compared with the result of `timestamp`. */
   comparable(column: string): string;
   /** A query for the current time. */
@@ -46,7 +46,7 @@ function standardOnConflict(keys: readonly string[], others: readonly string[]):
 }
 
 /** PostgreSQL has no negative years and no sign: the year 0 is 1 BC. */
-function postgresDate(day: Moment, time: string = ''): string {
+function postgresDate(day: SecondsAndMicros, time: string = ''): string {
   const [, year, rest] = /^([+-]?\d+)(.*)$/.exec(formatDate(day))!;
   const isBc = Number(year) < 1;
   const digits = String(isBc ? 1 - Number(year) : Number(year)).padStart(4, '0');
@@ -54,7 +54,7 @@ function postgresDate(day: Moment, time: string = ''): string {
 }
 
 /** PostgreSQL uses the offset for a column with a time zone, and ignores it for a column without. */
-function timeWithOffset(local: ClockReading & { readonly offsetSeconds: number }): string {
+function timeWithOffset(local: TimeWithOffset & { readonly offsetSeconds: number }): string {
   const { offsetSeconds } = local;
   if (offsetSeconds === 0) return `${formatTime(local)}+00`;
   const offset = formatTime({ seconds: Math.abs(offsetSeconds), micros: 0 });

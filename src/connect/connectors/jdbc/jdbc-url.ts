@@ -19,7 +19,7 @@ export type DatabaseAddress =
   | ({ readonly kind: 'mysql' } & MysqlAddress)
   | { readonly kind: 'sqlite'; readonly path: string };
 
-export type Login = {
+export type JdbcCredentials = {
   readonly user: string | null;
   readonly password: string | null;
   /** Driver properties, which have the names and the meaning of URL parameters. */
@@ -49,7 +49,7 @@ const TUNING = new Set(
 class Parameters {
   private readonly unread = new Map<string, { name: string; value: string }>();
 
-  constructor(query: string, properties: Login['properties'] = []) {
+  constructor(query: string, properties: JdbcCredentials['properties'] = []) {
     for (const [name, value] of [...properties, ...new URLSearchParams(query)]) {
       if (!TUNING.has(name.toLowerCase())) this.unread.set(name.toLowerCase(), { name, value });
     }
@@ -80,7 +80,7 @@ class Parameters {
 }
 
 /** Throws `ConnectConfigError`. As in JDBC, the parameters, user and password in the URL take precedence over `login`. */
-export function parseJdbcUrl(url: string, login: Login): DatabaseAddress {
+export function parseJdbcUrl(url: string, login: JdbcCredentials): DatabaseAddress {
   const [, driver, location = '', query = ''] = /^jdbc:(\w+):([^?]*)(?:\?(.*))?$/s.exec(url) ?? [];
   const parameters = new Parameters(query, login.properties);
   let address: DatabaseAddress;
@@ -106,7 +106,7 @@ function serverOf(
   location: string,
   defaultPort: number,
   parameters: Parameters,
-  login: Login,
+  login: JdbcCredentials,
 ): Server {
   const url = URL.parse(location.startsWith('//') ? `db:${location}` : `db:///${location}`);
   if (url === null || url.host.includes(','))

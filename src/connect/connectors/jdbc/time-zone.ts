@@ -1,5 +1,5 @@
 /** Converts between instants and the local times that columns without a time zone hold. */
-import { type ClockReading, DAY_SECONDS, type Moment } from '../sql/temporal.ts';
+import { DAY_SECONDS, type SecondsAndMicros, type TimeWithOffset } from '../sql/temporal.ts';
 
 const OFFSET = /^(?:GMT|UTC)?(?:([+-])(\d\d?)(?::(\d\d))?(?::(\d\d))?)?$/;
 
@@ -23,13 +23,16 @@ export class TimeZone {
       )!;
   }
 
-  toLocal({ seconds, micros }: Moment): ClockReading & { readonly offsetSeconds: number } {
+  toLocal({
+    seconds,
+    micros,
+  }: SecondsAndMicros): TimeWithOffset & { readonly offsetSeconds: number } {
     const offsetSeconds = this.offsetAt(seconds);
     return { seconds: seconds + offsetSeconds, micros, offsetSeconds };
   }
 
   /** A reading with its own offset keeps it. A local time that occurs twice is the later one, as in Java's `Calendar`. */
-  toInstant({ seconds, micros, offsetSeconds }: ClockReading): Moment {
+  toInstant({ seconds, micros, offsetSeconds }: TimeWithOffset): SecondsAndMicros {
     if (offsetSeconds !== null) return { seconds: seconds - offsetSeconds, micros };
     const later = this.offsetAt(seconds + DAY_SECONDS);
     const fits = this.offsetAt(seconds - later) === later;

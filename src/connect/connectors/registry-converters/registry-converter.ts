@@ -125,7 +125,7 @@ export class RegistryConverter implements Converter {
     }
     const path = `${subject}${registers ? '/versions' : ''}?normalize=${settings['normalize.schemas']}`;
     const found = await this.#call((client) =>
-      client.ask('POST', path, { schemaType: this.#format.type, schema: text }),
+      client.request('POST', path, { schemaType: this.#format.type, schema: text }),
     );
     return { id: (found as { id: number }).id, codec };
   }
@@ -133,7 +133,7 @@ export class RegistryConverter implements Converter {
   async #findReader(topic: string, id: number): Promise<Registered> {
     const loaded = await this.#call((client) => client.load(`/schemas/ids/${id}`));
     const uses = await this.#call((client) =>
-      client.ask('GET', `/schemas/ids/${id}/versions`),
+      client.request('GET', `/schemas/ids/${id}/versions`),
     ).catch((error) => {
       // The version is optional, and some registries lack this route or restrict it.
       if (error instanceof RegistryResponseError && error.status < 500) return [];

@@ -1,6 +1,6 @@
 /** The settings that Confluent's three registry converters share. */
 import { type Setting, setting, tuning, unsupported } from '../../data/config.ts';
-import { CA_ADVICE, checkHttpUrl } from '../http-request.ts';
+import { checkHttpUrl, TRUSTSTORE_HINT } from '../http-request.ts';
 
 const STRATEGY_PACKAGE = 'io.confluent.kafka.serializers.subject.';
 const STRATEGIES = ['TopicNameStrategy', 'RecordNameStrategy', 'TopicRecordNameStrategy'];
@@ -96,7 +96,7 @@ export const REGISTRY_SETTINGS: {
   'bearer.auth.credentials.source': unsupported(setting.string({ default: null })),
   'schema.registry.ssl.truststore.location': unsupported(
     setting.string({ default: null }),
-    CA_ADVICE,
+    TRUSTSTORE_HINT,
   ),
   'schema.registry.ssl.keystore.location': unsupported(setting.string({ default: null })),
   'generalized.sum.type.support': unsupported(setting.boolean({ default: false })),

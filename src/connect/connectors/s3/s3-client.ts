@@ -1,11 +1,11 @@
 /** The five S3 requests that the sink needs. `aws4fetch` signs them; its own client would use `fetch` and retry. */
 import { createHash } from 'node:crypto';
 import type * as Aws from 'aws4fetch';
-import type { Answer } from '../../../http/http-request.ts';
+import type { BufferedResponse } from '../../../http/http-request.ts';
 import { loadOptionalPackage } from '../../../platform/optional-package.ts';
 import { wallMs } from '../../../platform/real-time.ts';
 import { ConnectError, RetriableError } from '../../data/errors.ts';
-import { describeAnswer, encodePath, sendRequest } from '../http-request.ts';
+import { describeResponse, encodePath, sendRequest } from '../http-request.ts';
 
 export type S3Credentials = {
   readonly accessKeyId: string;
@@ -66,7 +66,7 @@ export class S3Client {
     });
     const id = /<UploadId>([^<]+)</.exec(answer.body.toString())?.[1];
     if (id === undefined)
-      throw new ConnectError(`expected an upload id, but ${describeAnswer('S3', answer)}`);
+      throw new ConnectError(`expected an upload id, but ${describeResponse('S3', answer)}`);
     return id;
   }
 
@@ -90,7 +90,7 @@ export class S3Client {
       body,
     });
     // S3 sends the status before it assembles the object, so a failure can arrive with status 200.
-    if (answer.body.includes('<Error>')) throw new RetriableError(describeAnswer('S3', answer));
+    if (answer.body.includes('<Error>')) throw new RetriableError(describeResponse('S3', answer));
   }
 
   async abortUpload(key: string, uploadId: string): Promise<void> {
@@ -103,10 +103,10 @@ export class S3Client {
     });
   }
 
-  async #expect(request: Request): Promise<Answer> {
+  async #expect(request: Request): Promise<BufferedResponse> {
     const answer = await this.#send(request);
     if (answer.status < 300) return answer;
-    const message = `cannot write ${request.key}: ${describeAnswer('S3', answer)}`;
+    const message = `cannot write ${request.key}: ${describeResponse('S3', answer)}`;
     throw answer.body.includes('<Code>RequestTimeout<')
       ? new RetriableError(message)
       : new ConnectError(message);
@@ -119,7 +119,7 @@ export class S3Client {
     headers,
     body = Buffer.alloc(0),
     signal,
-  }: Request): Promise<Answer> {
+  }: Request): Promise<BufferedResponse> {
     const { bucketUrl, region, credentials } = this.#options;
     const signer = new this.#aws.AwsV4Signer({
       ...credentials,

@@ -1,7 +1,7 @@
 import { clearTimeout, setTimeout } from '../../../platform/real-time.ts';
 
 /** Resolves after a delay, or as soon as the signal is aborted. */
-export function pause(ms: number, signal: AbortSignal): Promise<void> {
+export function abortableSleep(ms: number, signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     const end = (): void => {
       clearTimeout(timer);

@@ -7,17 +7,17 @@ import { DataError } from '../../data/errors.ts';
 export const DAY_SECONDS = 86_400;
 
 /** A time since 1970, or since midnight. `micros` is the non-negative fraction of the second. */
-export type Moment = { readonly seconds: number; readonly micros: number };
+export type SecondsAndMicros = { readonly seconds: number; readonly micros: number };
 
 /** A moment as a clock shows it. `offsetSeconds` is the clock's UTC offset, or null if the text has none. */
-export type ClockReading = Moment & { readonly offsetSeconds: number | null };
+export type TimeWithOffset = SecondsAndMicros & { readonly offsetSeconds: number | null };
 
 const TIME = /(\d{2,3}):(\d\d)(?::(\d\d)(?:\.(\d+))?)?(Z|[+-]\d\d(?::?\d\d){0,2})?/.source;
 const TIME_ONLY = new RegExp(`^${TIME}$`);
 const DATE_TIME = new RegExp(`^([+-]?\\d{4,})-(\\d\\d)-(\\d\\d)(?:[ T]${TIME})?( BC)?$`);
 
 /** Parses a date, or a date and time, in the ISO style of PostgreSQL, MySQL and SQLite. */
-export function parseDateTime(text: string): ClockReading {
+export function parseDateTime(text: string): TimeWithOffset {
   const match = DATE_TIME.exec(text);
   if (match === null || match[2] === '00' || match[3] === '00') {
     throw new DataError(`"${text}" is not a valid date or timestamp`);
@@ -26,13 +26,13 @@ export function parseDateTime(text: string): ClockReading {
   return readClock(match, 4, epochDay(year, Number(match[2]), Number(match[3])) * DAY_SECONDS);
 }
 
-export function parseTime(text: string): ClockReading {
+export function parseTime(text: string): TimeWithOffset {
   const match = TIME_ONLY.exec(text);
   if (match === null) throw new DataError(`"${text}" is not a valid time of day`);
   return readClock(match, 1, 0);
 }
 
-function readClock(match: RegExpExecArray, at: number, midnight: number): ClockReading {
+function readClock(match: RegExpExecArray, at: number, midnight: number): TimeWithOffset {
   const fraction = match[at + 3];
   const offset = match[at + 4];
   const seconds =
@@ -58,26 +58,26 @@ function epochDay(year: number, month: number, day: number): number {
   return y * 365 + leapDays + dayOfYear - 719_468;
 }
 
-export function toMillis({ seconds, micros }: Moment): number {
+export function toMillis({ seconds, micros }: SecondsAndMicros): number {
   return seconds * 1000 + Math.floor(micros / 1000);
 }
 
-export function toMicros({ seconds, micros }: Moment): bigint {
+export function toMicros({ seconds, micros }: SecondsAndMicros): bigint {
   return BigInt(seconds) * 1_000_000n + BigInt(micros);
 }
 
-export function fromMillis(ms: number): Moment {
+export function fromMillis(ms: number): SecondsAndMicros {
   const seconds = Math.floor(ms / 1000);
   return { seconds, micros: (ms - seconds * 1000) * 1000 };
 }
 
-export function fromMicros(total: bigint): Moment {
+export function fromMicros(total: bigint): SecondsAndMicros {
   const micros = ((total % 1_000_000n) + 1_000_000n) % 1_000_000n;
   return { seconds: Number((total - micros) / 1_000_000n), micros: Number(micros) };
 }
 
 /** Formats the day of a moment as ISO 8601 does: `2024-02-29`, `-0043-03-15`, `+12345-06-07`. */
-export function formatDate({ seconds }: Moment): string {
+export function formatDate({ seconds }: SecondsAndMicros): string {
   const date = new Date(seconds * 1000);
   const year = date.getUTCFullYear();
   if (Number.isNaN(year)) throw new DataError(`${seconds} seconds since 1970 is out of range`);
@@ -86,7 +86,7 @@ export function formatDate({ seconds }: Moment): string {
 }
 
 /** Formats a moment's time of day. The fraction has at least `minDigits` digits, and no further trailing zeros. */
-export function formatTime({ seconds, micros }: Moment, minDigits: number = 0): string {
+export function formatTime({ seconds, micros }: SecondsAndMicros, minDigits: number = 0): string {
   const ofDay = seconds - Math.floor(seconds / DAY_SECONDS) * DAY_SECONDS;
   const clock = `${pad(Math.floor(ofDay / 3600))}:${pad(Math.floor(ofDay / 60) % 60)}:${pad(ofDay % 60)}`;
   const fraction = pad(micros, 6).replace(/0+$/, '').padEnd(minDigits, '0');

@@ -14,7 +14,7 @@ import {
 } from '../../data/data.ts';
 import { Decimal } from '../../data/decimal.ts';
 import { DataError } from '../../data/errors.ts';
-import { AvroMark, DEFAULT_PRECISION } from '../../data/formats/avro-constants.ts';
+import { AvroMarker, DEFAULT_PRECISION } from '../../data/formats/avro-constants.ts';
 import { scaleOf, toPhysical } from '../../data/schemas.ts';
 import type { FileFormat } from './file-format.ts';
 import type { StorageConfig } from './storage-settings.ts';
@@ -173,7 +173,7 @@ function annotationOf(schema: Schema): Partial<Element> {
     case LogicalName.decimal: {
       const [scale, precision] = [
         scaleOf(schema),
-        Number(schema.parameters?.[AvroMark.precision] ?? DEFAULT_PRECISION),
+        Number(schema.parameters?.[AvroMarker.precision] ?? DEFAULT_PRECISION),
       ];
       if (scale >= 0 && scale <= precision) return { converted_type: 'DECIMAL', scale, precision };
       throw new DataError(

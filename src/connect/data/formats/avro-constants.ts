@@ -3,7 +3,7 @@ import { LogicalName } from '../data.ts';
 
 export const NAMESPACE = 'io.confluent.connect.avro';
 
-export const AvroMark = {
+export const AvroMarker = {
   /** The name of a struct that has a field for each branch of a union. */
   union: 'io.confluent.connect.avro.Union',
   /** The parameter with an enum's name, and the prefix of the parameters with its symbols. */

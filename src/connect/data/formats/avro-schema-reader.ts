@@ -20,7 +20,12 @@ import { Decimal } from '../decimal.ts';
 import { DataError } from '../errors.ts';
 import { castNumber, isNumericType } from '../numbers.ts';
 import { arraySchema, fromPhysical, mapSchema, structSchema } from '../schemas.ts';
-import { AvroMark, type AvroOptions, DEFAULT_PRECISION, LOGICAL_TYPES } from './avro-constants.ts';
+import {
+  AvroMarker,
+  type AvroOptions,
+  DEFAULT_PRECISION,
+  LOGICAL_TYPES,
+} from './avro-constants.ts';
 import { parametersOf, textMember } from './data-format.ts';
 
 type Concrete = Exclude<AvroDefinition, AvroUnion>;
@@ -56,7 +61,7 @@ export function connectSchemaOfAvro(
 
 export function isAnything(type: AvroType): boolean {
   const defined = definitionOf(type);
-  return defined.kind === 'record' && defined.name.fullName === AvroMark.anything;
+  return defined.kind === 'record' && defined.name.fullName === AvroMarker.anything;
 }
 
 /** Returns the name of the field that holds a branch in the struct for a union. */
@@ -94,11 +99,11 @@ class AvroSchemaReader {
     const version = properties.get('connect.version');
     const parameters = this.#parameters(type, name);
     if (fieldDefault !== null && !properties.has('connect.default'))
-      parameters.push([AvroMark.fieldDefault, 'true']);
+      parameters.push([AvroMarker.fieldDefault, 'true']);
     const { hasMetadata } = this.#options;
     const schema: Schema = {
       ...bare,
-      name: name?.startsWith(AvroMark.unnamed) ? undefined : name,
+      name: name?.startsWith(AvroMarker.unnamed) ? undefined : name,
       version:
         version instanceof JsonNumber ? version.value : logicalName === undefined ? undefined : 1,
       doc: hasMetadata ? textMember(properties, 'connect.doc') : undefined,
@@ -155,7 +160,7 @@ class AvroSchemaReader {
         { ...this.schema(branch), optional: true },
       ] as const;
     });
-    return structSchema(fields, { name: AvroMark.union, optional });
+    return structSchema(fields, { name: AvroMarker.union, optional });
   }
 
   #parameters(type: Concrete, name: string | undefined): [string, string][] {
@@ -164,18 +169,18 @@ class AvroSchemaReader {
       const [scale, precision] = ['scale', 'precision'].map((key) => type.properties.get(key));
       entries.push(['scale', scale instanceof JsonNumber ? scale.text : '0']);
       if (precision instanceof JsonNumber && precision.value !== DEFAULT_PRECISION) {
-        entries.push([AvroMark.precision, precision.text]);
+        entries.push([AvroMarker.precision, precision.text]);
       }
     }
-    if (type.kind === 'fixed') entries.push([AvroMark.fixedSize, String(type.sizeBytes)]);
+    if (type.kind === 'fixed') entries.push([AvroMarker.fixedSize, String(type.sizeBytes)]);
     if (type.kind === 'enum') {
-      entries.push([AvroMark.enum, type.name.fullName]);
-      for (const symbol of type.symbols) entries.push([`${AvroMark.enum}.${symbol}`, symbol]);
+      entries.push([AvroMarker.enum, type.name.fullName]);
+      for (const symbol of type.symbols) entries.push([`${AvroMarker.enum}.${symbol}`, symbol]);
     }
     if (type.kind === 'record' && this.#options.hasMetadata) {
-      if (type.doc !== null) entries.push([AvroMark.recordDoc, type.doc]);
+      if (type.doc !== null) entries.push([AvroMarker.recordDoc, type.doc]);
       for (const field of type.fields)
-        if (field.doc !== null) entries.push([AvroMark.fieldDoc + field.name, field.doc]);
+        if (field.doc !== null) entries.push([AvroMarker.fieldDoc + field.name, field.doc]);
     }
     for (const [key, value] of type.properties)
       if (key.startsWith('avro') && typeof value === 'string') entries.push([key, value]);
@@ -185,7 +190,7 @@ class AvroSchemaReader {
 
 function isMapEntry({ name, properties, fields }: AvroRecord): boolean {
   const isMarked =
-    name.fullName === AvroMark.mapEntry || properties.get('connect.internal.type') === 'MapEntry';
+    name.fullName === AvroMarker.mapEntry || properties.get('connect.internal.type') === 'MapEntry';
   return isMarked && fields.map((field) => field.name).join() === 'key,value';
 }
 
@@ -223,7 +228,7 @@ function defaultValue(schema: Schema, json: Json): Value {
       );
     }
     case 'struct':
-      if (!isJsonObject(json) || schema.name === AvroMark.union) return null;
+      if (!isJsonObject(json) || schema.name === AvroMarker.union) return null;
       return new Struct(
         schema,
         schema.fields.map((field) => defaultValue(field.schema, json.get(field.name) ?? null)),

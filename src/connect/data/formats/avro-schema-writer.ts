@@ -15,7 +15,7 @@ import { DataError } from '../errors.ts';
 import { itemSchemaOf, parameterEntries, scaleOf, toPhysical } from '../schemas.ts';
 import { javaText } from '../text/value-text.ts';
 import {
-  AvroMark,
+  AvroMarker,
   type AvroOptions,
   DEFAULT_PRECISION,
   LOGICAL_TYPES,
@@ -71,7 +71,7 @@ class AvroSchemaWriter {
   }
 
   type(schema: Schema): Json {
-    if (schema.type === 'struct' && schema.name === AvroMark.union) {
+    if (schema.type === 'struct' && schema.name === AvroMarker.union) {
       return [
         ...(schema.optional ? ['null'] : []),
         ...schema.fields.map((field) => this.#required(field.schema)),
@@ -104,16 +104,16 @@ class AvroSchemaWriter {
         return this.#record(schema);
       default:
     }
-    const enumName = this.#options.isEnhanced ? parameters[AvroMark.enum] : undefined;
+    const enumName = this.#options.isEnhanced ? parameters[AvroMarker.enum] : undefined;
     if (schema.type === 'string' && enumName !== undefined) {
       const symbols = parameterEntries(parameters).filter(([name]) =>
-        name.startsWith(`${AvroMark.enum}.`),
+        name.startsWith(`${AvroMarker.enum}.`),
       );
       return this.#named('enum', enumName, schema, () => ({
         symbols: symbols.map(([, symbol]) => symbol),
       }));
     }
-    const size = parameters[AvroMark.fixedSize];
+    const size = parameters[AvroMarker.fixedSize];
     if (
       schema.type === 'bytes' &&
       size !== undefined &&
@@ -128,20 +128,20 @@ class AvroSchemaWriter {
   }
 
   #record(schema: StructSchema): Map<string, Json> | string {
-    const fullName = schema.name ?? this.#freeName(AvroMark.unnamed, schema);
+    const fullName = schema.name ?? this.#freeName(AvroMarker.unnamed, schema);
     return this.#named('record', fullName, schema, () => ({
-      doc: schema.parameters?.[AvroMark.recordDoc],
+      doc: schema.parameters?.[AvroMarker.recordDoc],
       fields: schema.fields.map(({ name, schema: each }) => {
-        return this.#field(name, each, schema.parameters?.[AvroMark.fieldDoc + name]);
+        return this.#field(name, each, schema.parameters?.[AvroMarker.fieldDoc + name]);
       }),
     }));
   }
 
   #mapEntry(schema: MapSchema): Json {
-    const fullName = schema.name ?? this.#freeName(AvroMark.mapEntry, schema);
+    const fullName = schema.name ?? this.#freeName(AvroMarker.mapEntry, schema);
     return this.#named('record', fullName, schema, () => ({
       fields: [this.#field('key', schema.keys), this.#field('value', schema.values)],
-      'connect.internal.type': fullName === AvroMark.mapEntry ? undefined : 'MapEntry',
+      'connect.internal.type': fullName === AvroMarker.mapEntry ? undefined : 'MapEntry',
     }));
   }
 
@@ -187,9 +187,9 @@ class AvroSchemaWriter {
   #properties(schema: Schema): Map<string, Json> {
     const { type, name, version, parameters = {}, default: fallback = null } = schema;
     const isDecimal = name === LogicalName.decimal;
-    const precision = Number(parameters[AvroMark.precision] ?? DEFAULT_PRECISION);
-    const entries = parameterEntries(parameters).filter(([key]) => key !== AvroMark.fieldDefault);
-    const hasOwnDefault = fallback !== null && parameters[AvroMark.fieldDefault] === undefined;
+    const precision = Number(parameters[AvroMarker.precision] ?? DEFAULT_PRECISION);
+    const entries = parameterEntries(parameters).filter(([key]) => key !== AvroMarker.fieldDefault);
+    const hasOwnDefault = fallback !== null && parameters[AvroMarker.fieldDefault] === undefined;
     return jsonObject({
       ...(isDecimal && {
         scale: new JsonNumber(String(scaleOf(schema))),

@@ -9,7 +9,7 @@ import type { DataReader } from '../../../schema/core/data/data-reader.ts';
 import { Narrow, type Schema, Struct, type Value } from '../data.ts';
 import { DataError } from '../errors.ts';
 import { fromPhysical } from '../schemas.ts';
-import { AvroMark } from './avro-constants.ts';
+import { AvroMarker } from './avro-constants.ts';
 import { nonNullBranches } from './avro-schema-reader.ts';
 import { ANYTHING_FIELDS } from './avro-schema-writer.ts';
 
@@ -64,7 +64,7 @@ function readUnion(union: AvroUnion, schema: Schema, from: DataReader): Value {
   if (branch === undefined)
     throw new DataError('The record selects a branch that its Avro union does not have');
   if (branch.kind === 'null') return null;
-  if (schema.type !== 'struct' || schema.name !== AvroMark.union)
+  if (schema.type !== 'struct' || schema.name !== AvroMarker.union)
     return readAvro(branch, schema, from);
   const index = nonNullBranches(union).indexOf(branch);
   return new Struct(

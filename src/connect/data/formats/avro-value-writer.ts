@@ -25,10 +25,10 @@ import {
 import { DataError } from '../errors.ts';
 import { numericOf, typeOf } from '../numbers.ts';
 import { itemSchemaOf, keySchemaOf, toPhysical } from '../schemas.ts';
-import { AvroMark, type AvroOptions } from './avro-constants.ts';
+import { AvroMarker, type AvroOptions } from './avro-constants.ts';
 import { isAnything, unionFieldName } from './avro-schema-reader.ts';
 import { ANYTHING_FIELDS } from './avro-schema-writer.ts';
-import { scrubbed } from './data-format.ts';
+import { scrubName } from './data-format.ts';
 
 /** The Avro kinds that can hold each type, the closest first. */
 const KINDS: Readonly<Record<Schema['type'], readonly string[]>> = {
@@ -73,7 +73,7 @@ export class AvroValueWriter {
   #union(union: AvroUnion, schema: Schema | null, value: Value, out: ByteWriter): void {
     let [ownSchema, own] = [schema, value];
     let index = -1;
-    if (value instanceof Struct && value.schema.name === AvroMark.union) {
+    if (value instanceof Struct && value.schema.name === AvroMarker.union) {
       const at = value.values.findIndex((each) => each !== null);
       const field = value.schema.fields[at];
       [ownSchema, own] = [field?.schema ?? null, value.values[at] ?? null];
@@ -114,7 +114,7 @@ export class AvroValueWriter {
   #indexOf(schema: StructSchema, avroName: string): number {
     const index = fieldIndex(schema, avroName);
     if (index >= 0 || !this.#options.scrubsNames) return index;
-    return schema.fields.findIndex(({ name }) => scrubbed(name) === avroName);
+    return schema.fields.findIndex(({ name }) => scrubName(name) === avroName);
   }
 
   #collection(type: AvroDefinition, schema: Schema | null, value: Value, out: ByteWriter): void {

@@ -24,14 +24,14 @@ export type DataFormat = {
 /** Returns an Avro or Protobuf identifier. Throws `DataError` for an invalid name, unless `scrubs` is set. */
 export function identifierOf(name: string, scrubs: boolean): string {
   if (/^[A-Za-z_]\w*$/.test(name)) return name;
-  if (scrubs) return scrubbed(name);
+  if (scrubs) return scrubName(name);
   throw new DataError(
     `Illegal character in the name "${name}": rename it, or set scrub.invalid.names=true`,
   );
 }
 
 /** Replaces invalid characters as Confluent's converters do: `größe` becomes `gr_C3_B6_C3_9Fe`. */
-export function scrubbed(name: string): string {
+export function scrubName(name: string): string {
   const text = name.replace(/\W/gu, (char) => {
     return /[ .*-]/.test(char)
       ? '_'

@@ -1,7 +1,7 @@
 /** Connect data as JSON with a JSON Schema, in the mapping of Confluent's `JsonSchemaData`. */
 
 import { type Json, JsonNumber, parseJson, printJson } from '../../../base/json/lossless-json.ts';
-import { openJson } from '../../../schema/core/data/json-data.ts';
+import { openJsonCodec } from '../../../schema/core/data/json-data.ts';
 import { readSchemaless } from '../converters/json-reader.ts';
 import { JsonWriter } from '../converters/json-writer.ts';
 import { LogicalName, type Schema } from '../data.ts';
@@ -36,7 +36,7 @@ export function jsonSchemaFormat(options: JsonSchemaOptions): DataFormat {
     print: (schema) =>
       schema === null ? '{}' : printJson(new JsonSchemaWriter(options, writer).type(schema)),
     open(text, references, version) {
-      const validator = openJson(text, references);
+      const validator = openJsonCodec(text, references);
       const root = parseJson(text);
       let decodedSchema: Schema | undefined;
       return {

@@ -1,7 +1,7 @@
 /** The names with which Confluent's `ProtobufData` marks in a schema what the other type system lacks. */
 import { LogicalName } from '../data.ts';
 
-export const ProtobufMark = {
+export const ProtobufMarker = {
   /** The parameter with a field's number. */
   tag: 'io.confluent.connect.protobuf.Tag',
   /** The prefix of the name of a struct that stands for a `oneof`. */

@@ -22,7 +22,7 @@ import {
   timestampSchema,
 } from '../schemas.ts';
 import { parametersOf } from './data-format.ts';
-import { LOGICAL_MESSAGES, ProtobufMark } from './protobuf-constants.ts';
+import { LOGICAL_MESSAGES, ProtobufMarker } from './protobuf-constants.ts';
 
 /** Connect's type for each `FieldDescriptorProto.Type` of a scalar. An unsigned int32 needs an int64. */
 const SCALARS: Readonly<Record<number, PrimitiveType>> = {
@@ -70,7 +70,7 @@ export class ProtobufSchemaReader {
         const fieldName = `${oneof.name}_${index}`;
         fields.push({
           name: fieldName,
-          schema: structSchema(members, { name: ProtobufMark.union + fieldName, optional: true }),
+          schema: structSchema(members, { name: ProtobufMarker.union + fieldName, optional: true }),
         });
       }
       for (const field of plainFieldsOf(type))
@@ -90,7 +90,7 @@ export class ProtobufSchemaReader {
       schema = mapSchema({ type: SCALARS[field.mapKey]! }, schema, { optional: true });
     const parameters = parametersOf([
       ...Object.entries(schema.parameters ?? {}),
-      [ProtobufMark.tag, String(field.number)],
+      [ProtobufMarker.tag, String(field.number)],
     ]);
     return { ...schema, parameters };
   }
@@ -99,12 +99,12 @@ export class ProtobufSchemaReader {
     if (field.enum !== undefined) {
       const name = this.#isEnhanced ? field.enum.typeName : field.enum.name;
       const values = field.enum.values.map(
-        (value) => [`${ProtobufMark.enum}.${value.name}`, String(value.number)] as const,
+        (value) => [`${ProtobufMarker.enum}.${value.name}`, String(value.number)] as const,
       );
       return {
         type: 'string',
         name,
-        parameters: parametersOf([[ProtobufMark.enum, name], ...values]),
+        parameters: parametersOf([[ProtobufMarker.enum, name], ...values]),
       };
     }
     if (field.message === undefined) {

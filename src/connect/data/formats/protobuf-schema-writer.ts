@@ -3,7 +3,7 @@ import { type Field, LogicalName, type Schema, type StructSchema, schemasEqual }
 import { DataError } from '../errors.ts';
 import { parameterEntries, scaleOf } from '../schemas.ts';
 import { identifierOf, splitName } from './data-format.ts';
-import { LOGICAL_MESSAGES, ProtobufMark, type ProtobufOptions } from './protobuf-constants.ts';
+import { LOGICAL_MESSAGES, ProtobufMarker, type ProtobufOptions } from './protobuf-constants.ts';
 
 const SCALARS = {
   int8: 'int32',
@@ -77,7 +77,8 @@ class ProtobufSchemaWriter {
         'Protobuf cannot represent an array or map directly within an array, a map or a oneof',
       );
     }
-    const enumName = schema.type === 'string' ? schema.parameters?.[ProtobufMark.enum] : undefined;
+    const enumName =
+      schema.type === 'string' ? schema.parameters?.[ProtobufMarker.enum] : undefined;
     if (schema.type !== 'struct' && enumName === undefined) return SCALARS[schema.type];
     const fullName = enumName ?? schema.name ?? `ConnectDefault${++this.#unnamedCount}`;
     let { name } = splitName(fullName, this.#options.scrubsNames);
@@ -126,7 +127,7 @@ class ProtobufSchemaWriter {
   }
 
   #field({ name, schema }: Field, scope: Scope, hasLabel: boolean): string {
-    const tag = Number(schema.parameters?.[ProtobufMark.tag] ?? scope.nextTag);
+    const tag = Number(schema.parameters?.[ProtobufMarker.tag] ?? scope.nextTag);
     scope.nextTag = Math.max(scope.nextTag, tag + 1);
     const item =
       hasLabel && (schema.type === 'array' || schema.type === 'map') ? schema.values : schema;
@@ -154,7 +155,7 @@ class ProtobufSchemaWriter {
 }
 
 function isUnion(schema: Schema): schema is StructSchema & { readonly name: string } {
-  return schema.type === 'struct' && schema.name?.startsWith(ProtobufMark.union) === true;
+  return schema.type === 'struct' && schema.name?.startsWith(ProtobufMarker.union) === true;
 }
 
 function hasSameFields(a: StructSchema, b: StructSchema): boolean {
@@ -170,13 +171,13 @@ function mapKeyOf({ type, name }: Schema): string {
 
 function enumText(name: string, { parameters = {} }: Schema): string {
   const values = parameterEntries(parameters).filter(([key]) =>
-    key.startsWith(`${ProtobufMark.enum}.`),
+    key.startsWith(`${ProtobufMarker.enum}.`),
   );
   return block(
     `enum ${name}`,
     values.map(
       ([key, number]) =>
-        `${identifierOf(key.slice(ProtobufMark.enum.length + 1), false)} = ${Number(number)};`,
+        `${identifierOf(key.slice(ProtobufMarker.enum.length + 1), false)} = ${Number(number)};`,
     ),
   );
 }

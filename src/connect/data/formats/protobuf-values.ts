@@ -22,8 +22,8 @@ import { DataError } from '../errors.ts';
 import { numericOf } from '../numbers.ts';
 import { DAY_MS, dateOf, epochMsOf, itemSchemaOf, splitDate } from '../schemas.ts';
 import { civilDateOf, daysOf } from '../text/calendar.ts';
-import { scrubbed } from './data-format.ts';
-import { ProtobufMark, type ProtobufOptions } from './protobuf-constants.ts';
+import { scrubName } from './data-format.ts';
+import { ProtobufMarker, type ProtobufOptions } from './protobuf-constants.ts';
 import { plainFieldsOf } from './protobuf-schema-reader.ts';
 
 /** The `FieldDescriptorProto.Type` of the scalars that the runtime represents as a `bigint`. */
@@ -108,13 +108,13 @@ export function writeMessage(
     for (const [index, { name, schema }] of from.schema.fields.entries()) {
       const value = from.at(index, options.replaceNullWithDefault || !schema.optional);
       if (value === null) continue;
-      if (value instanceof Struct && schema.name?.startsWith(ProtobufMark.union)) {
+      if (value instanceof Struct && schema.name?.startsWith(ProtobufMarker.union)) {
         writeFields(value);
         continue;
       }
       const field =
         type.fields.find((each) => each.name === name) ??
-        type.fields.find((each) => each.name === scrubbed(name));
+        type.fields.find((each) => each.name === scrubName(name));
       if (field === undefined) throw new DataError(`${type.typeName} has no field ${name}`);
       writeField(message, field, schema, value, options);
     }

@@ -15,7 +15,7 @@ import { cachedBySchema, structSchema, toPhysical, withDefault } from '../schema
 import { javaTrim } from '../text/java-trim.ts';
 import { literalText } from '../text/value-text.ts';
 import { dataTransforms, REPLACE_NULL_WITH_DEFAULT } from './define-transform.ts';
-import { basicsOf, requireMap, requireStruct, structData } from './structs.ts';
+import { inheritedSchemaOptions, requireMap, requireStruct, structData } from './structs.ts';
 
 const TARGETS = [
   'int8',
@@ -59,7 +59,7 @@ function targetOf(parts: readonly string[]): Target {
 
 function castWhole(target: Target): (data: Data) => Data {
   const castSchema = cachedBySchema((schema: Schema) =>
-    castField(schema, { ...basicsOf(schema), type: target }, target),
+    castField(schema, { ...inheritedSchemaOptions(schema), type: target }, target),
   );
   return ({ schema, value }) => ({
     schema: schema && castSchema(schema),
@@ -79,7 +79,7 @@ function castFields(
         type === undefined ? field.schema : castField(field.schema, { type }, type),
       ] as const;
     });
-    return structSchema(fields, { ...basicsOf(schema), optional: schema.optional });
+    return structSchema(fields, { ...inheritedSchemaOptions(schema), optional: schema.optional });
   });
   return ({ schema, value }) => {
     if (schema === null) {

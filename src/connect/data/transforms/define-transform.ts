@@ -23,7 +23,7 @@ export function recordTransform<Config>(
 }
 
 /** Defines the classes `Name$Key` and `Name$Value` of a transform. */
-export function sidedTransforms<Config>(
+export function keyValueTransforms<Config>(
   name: string,
   config: ConfigDefinition<Config>,
   create: (config: Config, side: Side) => Transform,
@@ -40,7 +40,7 @@ export function dataTransforms<Config>(
   config: ConfigDefinition<Config>,
   create: (config: Config) => (data: Data, record: ConnectRecord) => Data,
 ): readonly TransformPlugin[] {
-  return sidedTransforms(name, config, (parsed, side) => {
+  return keyValueTransforms(name, config, (parsed, side) => {
     const change = create(parsed);
     return (record) => {
       const data = change(record[side], record);
@@ -56,7 +56,7 @@ export function checkNames(names: readonly string[]): string | undefined {
 }
 
 /** Checks a list of at least one name. */
-export function checkSomeNames(names: readonly string[]): string | undefined {
+export function checkNonEmptyNames(names: readonly string[]): string | undefined {
   return names.length === 0 ? 'The list must not be empty' : checkNames(names);
 }
 

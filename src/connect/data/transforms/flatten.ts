@@ -6,7 +6,7 @@ import { typeOf } from '../numbers.ts';
 import type { TransformPlugin } from '../plugin.ts';
 import { cachedBySchema, structSchema } from '../schemas.ts';
 import { dataTransforms } from './define-transform.ts';
-import { basicsOf, requireMap, requireStruct, structData } from './structs.ts';
+import { inheritedSchemaOptions, requireMap, requireStruct, structData } from './structs.ts';
 
 type Join = (prefix: string, name: string) => string;
 
@@ -76,7 +76,7 @@ export const FLATTEN: readonly TransformPlugin[] = dataTransforms(
   ({ delimiter }) => {
     const join: Join = (prefix, name) => (prefix === '' ? name : prefix + delimiter + name);
     const flatSchemaOf = cachedBySchema((schema: StructSchema) => {
-      return structSchema(flattenFields(schema, '', join), basicsOf(schema));
+      return structSchema(flattenFields(schema, '', join), inheritedSchemaOptions(schema));
     });
     return (data) => {
       if (data.value === null) return data;

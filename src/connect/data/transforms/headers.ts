@@ -7,16 +7,16 @@ import type { Header } from '../record.ts';
 import { cachedBySchema, structSchema } from '../schemas.ts';
 import { parseLiteral } from '../text/parse-literal.ts';
 import {
-  checkSomeNames,
+  checkNonEmptyNames,
+  keyValueTransforms,
   REPLACE_NULL_WITH_DEFAULT,
   recordTransform,
   type Side,
-  sidedTransforms,
 } from './define-transform.ts';
 import {
-  basicsOf,
   fieldPairsOf,
   fieldValueOf,
+  inheritedSchemaOptions,
   requireMap,
   requireStruct,
   structData,
@@ -25,12 +25,12 @@ import {
 const fromConfig = defineConfig({
   fields: setting.list({
     importance: 'HIGH',
-    check: checkSomeNames,
+    check: checkNonEmptyNames,
     doc: 'The fields that become headers.',
   }),
   headers: setting.list({
     importance: 'HIGH',
-    check: checkSomeNames,
+    check: checkNonEmptyNames,
     doc: 'The header name for each field.',
   }),
   operation: setting.choice(['move', 'copy'], {
@@ -51,7 +51,7 @@ const insertConfig = defineConfig({
 const dropConfig = defineConfig({
   headers: setting.list({
     importance: 'HIGH',
-    check: checkSomeNames,
+    check: checkNonEmptyNames,
     doc: 'The names of the headers to remove.',
   }),
 });
@@ -69,7 +69,7 @@ function headerFrom(settings: ConfigOf<typeof fromConfig>, side: Side): Transfor
   const remainingSchemaOf = cachedBySchema((schema: StructSchema) => {
     return structSchema(
       fieldPairsOf(schema).filter(([name]) => !fields.includes(name)),
-      basicsOf(schema),
+      inheritedSchemaOptions(schema),
     );
   });
   const fieldOf = ({ schema, value }: Data, name: string): Data => {
@@ -101,7 +101,7 @@ function headerFrom(settings: ConfigOf<typeof fromConfig>, side: Side): Transfor
 }
 
 export const HEADER_TRANSFORMS: readonly TransformPlugin[] = [
-  ...sidedTransforms('HeaderFrom', fromConfig, headerFrom),
+  ...keyValueTransforms('HeaderFrom', fromConfig, headerFrom),
   recordTransform('InsertHeader', insertConfig, (settings) => {
     const header: Header = [settings.header, parseLiteral(settings['value.literal'])];
     return (record) => ({ ...record, headers: [...record.headers, header] });

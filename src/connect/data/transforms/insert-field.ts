@@ -8,8 +8,8 @@ import type { ConnectRecord, SinkRecord } from '../record.ts';
 import { cachedBySchema, fromPhysical, structSchema, timestampSchema } from '../schemas.ts';
 import { dataTransforms, REPLACE_NULL_WITH_DEFAULT } from './define-transform.ts';
 import {
-  basicsOf,
   fieldPairsOf,
+  inheritedSchemaOptions,
   requireMap,
   requireStruct,
   structData,
@@ -83,7 +83,7 @@ export const INSERT_FIELD: readonly TransformPlugin[] = dataTransforms(
     const insertions = insertionsOf(settings);
     const extendedSchemaOf = cachedBySchema((schema: StructSchema) => {
       const added = insertions.map((insertion) => [insertion.name, insertion.schema] as const);
-      return structSchema([...fieldPairsOf(schema), ...added], basicsOf(schema));
+      return structSchema([...fieldPairsOf(schema), ...added], inheritedSchemaOptions(schema));
     });
     return (data, record) => {
       if (data.value === null) return data;

@@ -5,13 +5,21 @@ import { Decimal } from '../decimal.ts';
 import { DataError } from '../errors.ts';
 import { castNumber, isNumericType, typeOf, withoutSchema } from '../numbers.ts';
 import type { TransformPlugin } from '../plugin.ts';
-import { checkSomeNames, dataTransforms, REPLACE_NULL_WITH_DEFAULT } from './define-transform.ts';
+import {
+  checkNonEmptyNames,
+  dataTransforms,
+  REPLACE_NULL_WITH_DEFAULT,
+} from './define-transform.ts';
 import { requireMap, requireStruct, structData } from './structs.ts';
 
 const PURPOSE = 'mask fields';
 
 const config = defineConfig({
-  fields: setting.list({ importance: 'HIGH', check: checkSomeNames, doc: 'The fields to mask.' }),
+  fields: setting.list({
+    importance: 'HIGH',
+    check: checkNonEmptyNames,
+    doc: 'The fields to mask.',
+  }),
   replacement: setting.string({
     default: null,
     importance: 'LOW',

@@ -6,9 +6,9 @@ import type { TransformPlugin } from '../plugin.ts';
 import { cachedBySchema, structSchema } from '../schemas.ts';
 import { checkNames, dataTransforms, REPLACE_NULL_WITH_DEFAULT } from './define-transform.ts';
 import {
-  basicsOf,
   fieldPairsOf,
   fieldValueOf,
+  inheritedSchemaOptions,
   requireMap,
   requireStruct,
   structData,
@@ -48,7 +48,7 @@ export const REPLACE_FIELD: readonly TransformPlugin[] = dataTransforms(
       const kept = fieldPairsOf(schema).filter(([name]) => isKept(name));
       return structSchema(
         kept.map(([name, each]) => [newNames.get(name) ?? name, each]),
-        basicsOf(schema),
+        inheritedSchemaOptions(schema),
       );
     });
     return (data) => {

@@ -5,7 +5,7 @@ import { ConnectConfigError, DataError } from '../errors.ts';
 import type { Transform, TransformPlugin } from '../plugin.ts';
 import { cachedBySchema, structSchema } from '../schemas.ts';
 import {
-  checkSomeNames,
+  checkNonEmptyNames,
   dataTransforms,
   REPLACE_NULL_WITH_DEFAULT,
   recordTransform,
@@ -40,7 +40,7 @@ const metadataConfig = defineConfig({
 const keyConfig = defineConfig({
   fields: setting.list({
     importance: 'HIGH',
-    check: checkSomeNames,
+    check: checkNonEmptyNames,
     doc: 'The fields of the value that form the key.',
   }),
   'replace.null.with.default': REPLACE_NULL_WITH_DEFAULT,

@@ -32,7 +32,7 @@ export function requireStructSchema(schema: Schema): StructSchema {
 }
 
 /** Returns what a derived schema inherits. As in Java, that excludes `optional` and `default`. */
-export function basicsOf({ name, version, doc, parameters }: Schema): SchemaOptions {
+export function inheritedSchemaOptions({ name, version, doc, parameters }: Schema): SchemaOptions {
   return { name, version, doc, parameters };
 }
 

@@ -23,7 +23,13 @@ import {
 } from '../schemas.ts';
 import { DateFormat } from '../text/date-format.ts';
 import { dataTransforms, REPLACE_NULL_WITH_DEFAULT } from './define-transform.ts';
-import { basicsOf, requireMap, requireStruct, requireStructSchema, structData } from './structs.ts';
+import {
+  inheritedSchemaOptions,
+  requireMap,
+  requireStruct,
+  requireStructSchema,
+  structData,
+} from './structs.ts';
 
 const PURPOSE = 'converting timestamp formats';
 const NANOSECONDS = {
@@ -130,7 +136,7 @@ function timestampConverter(settings: Config): (data: Data) => Data {
     const pairs = schema.fields.map(({ name, schema: each }) => {
       return [name, name === settings.field ? targetOf(each) : each] as const;
     });
-    return structSchema(pairs, { ...basicsOf(schema), optional: schema.optional });
+    return structSchema(pairs, { ...inheritedSchemaOptions(schema), optional: schema.optional });
   });
   return ({ schema, value }) => {
     if (settings.field === '')

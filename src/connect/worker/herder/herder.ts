@@ -107,7 +107,7 @@ export class Herder implements EffectPorts {
     await Promise.all([this.configStore.open(), this.statusStore.open()]);
     this.isLoaded = true;
     await this.joinFirst();
-    void this.stayInGroup();
+    void this.maintainMembership();
   }
 
   /** Stops the tasks, marks them UNASSIGNED and leaves the group, so that other workers take over at once. */
@@ -213,7 +213,7 @@ export class Herder implements EffectPorts {
     }
   }
 
-  private async stayInGroup(): Promise<void> {
+  private async maintainMembership(): Promise<void> {
     while (!this.isClosed) {
       if (this.groupProblem === null) {
         const rebalance = this.group.untilRebalance();

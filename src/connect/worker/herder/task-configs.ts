@@ -1,5 +1,5 @@
 /** Resolves a connector's variables and computes its task configs. */
-import { within } from '../../../client/wait-at-most.ts';
+import { waitAtMost } from '../../../client/wait-at-most.ts';
 import { classNameOf, type Properties } from '../../core/config-records.ts';
 import { TASK_LIMIT_CONFIG } from '../../core/framework-config.ts';
 import { ConnectError } from '../../data/errors.ts';
@@ -51,7 +51,7 @@ export async function withPluginTimeout<Result>(
   work: Promise<Result>,
 ): Promise<Result> {
   let isDone = false;
-  await within(
+  await waitAtMost(
     work.then(() => (isDone = true)),
     PLUGIN_TIMEOUT_MS,
   );

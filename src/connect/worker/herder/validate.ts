@@ -67,7 +67,10 @@ export async function validateConnector(
   if (isParsed) await validateWithPlugin(report, plugin);
   if (plugin.kind === 'source') checkExactlyOnce(report, plugin, context.settings);
   const errors = report.errors.map(({ name, message }) => {
-    return { name, message: hideResolved({ name, message }, config.get(name), resolved[name]) };
+    return {
+      name,
+      message: redactResolvedValues({ name, message }, config.get(name), resolved[name]),
+    };
   });
   return { plugin, report, errors, errorCount: errors.length };
 }
@@ -136,7 +139,7 @@ function resolveAll(
 }
 
 /** Replaces a message that quotes a config provider's value, or an item of it, because the value may be a secret. */
-function hideResolved(
+function redactResolvedValues(
   { name, message }: SettingError,
   given: string | null | undefined,
   resolved: string | undefined,

@@ -7,7 +7,7 @@ import { UserError } from '../../../base/user-error.ts';
 import { Client, type ClientOptions } from '../../../client/client.ts';
 import { GroupSession, type GroupSessionOptions } from '../../../client/group/group-session.ts';
 import { KafkaError } from '../../../client/kafka-error.ts';
-import { within } from '../../../client/wait-at-most.ts';
+import { waitAtMost } from '../../../client/wait-at-most.ts';
 import { clearInterval, nowMs, setInterval } from '../../../platform/real-time.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { GroupAssignment, Member, Subscription } from '../../core/assignment.ts';
@@ -22,14 +22,14 @@ export type GroupParticipant = {
   onLost(): void;
 };
 
-export type Joined = {
+export type JoinResult = {
   readonly assignment: GroupAssignment;
   readonly memberId: string;
   readonly generation: number;
 };
 
 export type WorkerGroup = {
-  join(): Promise<Joined>;
+  join(): Promise<JoinResult>;
   /** Resolves when the worker must join again. */
   untilRebalance(): Promise<void>;
   /** Ends the wait of `untilRebalance`. */
@@ -49,7 +49,7 @@ export class SingleWorkerGroup implements WorkerGroup {
     this.participant = participant;
   }
 
-  async join(): Promise<Joined> {
+  async join(): Promise<JoinResult> {
     const memberId = 'standalone';
     const member = { ...(await this.participant.prepare()), memberId };
     const assignment = await this.participant.assign([member], memberId);
@@ -121,7 +121,7 @@ export class KafkaWorkerGroup implements WorkerGroup {
   }
 
   /** @throws {UserError} If the group has members of another kind. */
-  async join(): Promise<Joined> {
+  async join(): Promise<JoinResult> {
     const { session, mode } = this;
     const startMs = this.rebalanceStartMs ?? nowMs();
     this.rebalanceStartMs = startMs;
@@ -162,7 +162,7 @@ export class KafkaWorkerGroup implements WorkerGroup {
     const leaving = new GroupSession(client, this.sessionOptions);
     leaving.memberId = this.session.memberId;
     try {
-      await within(leaving.leave('the worker is shutting down'), LEAVE_TIMEOUT_MS);
+      await waitAtMost(leaving.leave('the worker is shutting down'), LEAVE_TIMEOUT_MS);
     } catch {
       // The coordinator removes the member after the session timeout.
     } finally {

@@ -9,7 +9,7 @@ import { ClientSettings } from '../settings/client-settings.ts';
 import type { WorkerSettings } from '../settings/worker-settings.ts';
 import type { ConnectorSpec, OffsetChange } from '../tasks/task-runtime.ts';
 import type { OffsetStore } from './offset-store.ts';
-import { flatText, InvalidOffsetsError } from './positions.ts';
+import { flatToJson, InvalidOffsetsError } from './positions.ts';
 import {
   alterSinkOffsets,
   parseSinkPosition,
@@ -46,8 +46,8 @@ export class OffsetAdmin {
   async alter(connector: ConnectorSpec, positions: readonly Position[]): Promise<OffsetChange> {
     const plugin = await this.pluginOf(connector);
     const sinkChanges = plugin.kind === 'sink' ? positions.map(parseSinkPosition) : null;
-    for (const { partition, offset } of positions) flatText({ ...partition, ...offset });
-    const change = await askPlugin(plugin, connector, positions);
+    for (const { partition, offset } of positions) flatToJson({ ...partition, ...offset });
+    const change = await callAlterOffsets(plugin, connector, positions);
     if (sinkChanges === null)
       await this.withSource(connector, (offsets) => offsets.write(positions));
     else
@@ -63,7 +63,7 @@ export class OffsetAdmin {
       partition,
       offset: null,
     }));
-    const change = await askPlugin(plugin, connector, tombstones);
+    const change = await callAlterOffsets(plugin, connector, tombstones);
     if (plugin.kind === 'source')
       await this.withSource(connector, (offsets) => offsets.write(tombstones));
     else
@@ -103,7 +103,7 @@ export class OffsetAdmin {
   }
 }
 
-async function askPlugin(
+async function callAlterOffsets(
   plugin: ConnectorPlugin,
   { config }: ConnectorSpec,
   positions: readonly Position[],

@@ -2,7 +2,7 @@
 import { compactJson } from '../../../base/json/json-members.ts';
 import type { Flat, Position } from '../../data/record.ts';
 import {
-  flatText,
+  flatToJson,
   InvalidOffsetsError,
   offsetKeyText,
   parseFlat,
@@ -66,7 +66,7 @@ export class OffsetTable {
         offsetKeyText({ connector, partition }),
       ];
       if (offset === null) return keys.map((key) => ({ key, value: null }));
-      return [{ key: keys.at(-1)!, value: flatText(offset) }];
+      return [{ key: keys.at(-1)!, value: flatToJson(offset) }];
     });
   }
 

@@ -17,11 +17,11 @@ export type OffsetKey = { readonly connector: string; readonly partition: Flat }
 const INITIAL_BUCKETS = 16;
 
 export function offsetKeyText({ connector, partition }: OffsetKey): string {
-  return `[${JSON.stringify(connector)},${flatText(partition)}]`;
+  return `[${JSON.stringify(connector)},${flatToJson(partition)}]`;
 }
 
 /** Returns the JSON of a partition or an offset, with the members in the order of a Java `HashMap`. */
-export function flatText(flat: Flat): string {
+export function flatToJson(flat: Flat): string {
   const names = Object.keys(flat);
   let buckets = INITIAL_BUCKETS;
   while (names.length > buckets * 0.75) buckets *= 2;

@@ -36,7 +36,7 @@ export class SourceOffsets {
     const ownTopic = config.get('offsets.storage.topic')?.trim() || null;
     this.topic = ownTopic ?? sharedTopic?.name ?? null;
     // A transaction cannot span clusters, so an exactly-once source keeps its offsets where it writes its records.
-    const needsOwn = isElsewhere(client, worker) && (ownTopic !== null || isExactlyOnce(worker));
+    const needsOwn = isOtherCluster(client, worker) && (ownTopic !== null || isExactlyOnce(worker));
     const hasOwn = this.topic !== null && (needsOwn || this.topic !== sharedTopic?.name);
     const topic = { ...(sharedTopic ?? DEFAULT_MODE.offsetTopic), name: this.topic! };
     this.own = hasOwn ? new TopicOffsetStore(client, topic, logger) : null;
@@ -98,6 +98,6 @@ export function isExactlyOnce({ mode }: WorkerSettings): boolean {
   return mode.kind === 'distributed' && mode.exactlyOnce === 'enabled';
 }
 
-function isElsewhere(client: ClientOptions, worker: WorkerSettings): boolean {
+function isOtherCluster(client: ClientOptions, worker: WorkerSettings): boolean {
   return client.bootstrapServers !== worker.client.bootstrapServers;
 }

@@ -51,7 +51,7 @@ export class DeadLetterQueue {
       timestampMs: record.timestamp < 0 ? wallMs() : record.timestamp,
       partition: null,
     });
-    if (producer.isFull) await this.writer.waitForRoom();
+    if (producer.isFull) await this.writer.waitForBufferSpace();
   }
 
   /** Resolves when all dead letters are acknowledged. Their offsets must not be committed before that. */

@@ -11,7 +11,7 @@ import type { Pipeline, Stage } from './pipeline.ts';
 import type { TaskControl } from './task-control.ts';
 
 /** The record that failed: a source's, or the place of a sink's, with its bytes if they are still known. */
-export type Culprit =
+export type FailedRecord =
   | { readonly source: Pick<ConnectRecord, 'topic'> }
   | { readonly origin: TopicPartitionOffset; readonly fetched: FetchedRecord | null };
 
@@ -37,7 +37,7 @@ export class ErrorPolicy {
   async recover<Result>(
     firstError: unknown,
     pipeline: Pipeline,
-    culprit: Culprit,
+    culprit: FailedRecord,
     retry: () => Result | Promise<Result>,
   ): Promise<Result | null> {
     const { retryTimeoutMs, retryDelayMaxMs } = this.settings;
@@ -61,13 +61,13 @@ export class ErrorPolicy {
   }
 
   /** Logs the record and writes it to the dead letter queue. Throws unless `errors.tolerance` is `all`. */
-  async report(error: unknown, stage: Stage, culprit: Culprit): Promise<void> {
+  async report(error: unknown, stage: Stage, culprit: FailedRecord): Promise<void> {
     this.log(error, stage, culprit);
     if ('fetched' in culprit && culprit.fetched !== null)
       await this.deadLetters?.add(culprit.fetched, stage, error);
     if (this.settings.isTolerant) return;
     const context = new ConnectError(
-      `${stageText(stage)} failed${placeText(culprit)}: ${errorMessage(error)}`,
+      `${stageText(stage)} failed${recordLocationText(culprit)}: ${errorMessage(error)}`,
       {
         cause: error,
       },
@@ -76,10 +76,10 @@ export class ErrorPolicy {
   }
 
   /** Logs a failed record if `errors.log.enable` is set. The record's contents may be sensitive, and are opt-in. */
-  log(error: unknown, stage: Stage, culprit: Culprit): void {
+  log(error: unknown, stage: Stage, culprit: FailedRecord): void {
     const { logsErrors, logsRecords } = this.settings;
     if (!logsErrors) return;
-    const message = `${stageText(stage)} failed${placeText(culprit)}: ${errorMessage(error)}`;
+    const message = `${stageText(stage)} failed${recordLocationText(culprit)}: ${errorMessage(error)}`;
     this.control.log.error(message, logsRecords ? contentsOf(culprit) : undefined);
   }
 }
@@ -88,13 +88,13 @@ function stageText({ name, className }: Stage): string {
   return `${name} (${className})`;
 }
 
-function placeText(culprit: Culprit): string {
+function recordLocationText(culprit: FailedRecord): string {
   if ('source' in culprit) return ` for a record of ${culprit.source.topic}`;
   const { topic, partition, offset } = culprit.origin;
   return ` for ${topic}-${partition} at offset ${offset}`;
 }
 
-function contentsOf(culprit: Culprit): object {
+function contentsOf(culprit: FailedRecord): object {
   if ('source' in culprit)
     return { record: inspect(culprit.source, { depth: 4, breakLength: Infinity }) };
   const { key = null, value = null } = culprit.fetched ?? {};

@@ -25,7 +25,7 @@ export type Stage = { readonly name: string; readonly className: string };
 
 export type OutgoingRecord = ProducerRecord & { readonly topic: string };
 
-type Eventually<Result> = Result | Promise<Result>;
+type MaybePromise<Result> = Result | Promise<Result>;
 type ConverterStage = Stage & { readonly converter: Converter };
 type TransformStage = Stage & {
   readonly transform: Transform;
@@ -74,7 +74,7 @@ export class Pipeline {
   }
 
   /** Transforms and serializes a source's record. Returns null if a transform drops it. */
-  encode(original: ConnectRecord, nowMs: number): Eventually<OutgoingRecord | null> {
+  encode(original: ConnectRecord, nowMs: number): MaybePromise<OutgoingRecord | null> {
     const record = this.transform(original);
     if (record === null) return null;
     const key = this.enter('key').encode(record.topic, record.key);
@@ -83,7 +83,7 @@ export class Pipeline {
   }
 
   /** Deserializes and transforms a sink's record. Returns null if a transform drops it. */
-  decode(fetched: FetchedRecord, origin: TopicPartitionOffset): Eventually<SinkRecord | null> {
+  decode(fetched: FetchedRecord, origin: TopicPartitionOffset): MaybePromise<SinkRecord | null> {
     const key = this.enter('key').decode(fetched.topic, fetched.key);
     if (key instanceof Promise) return key.then((data) => this.decodeValue(fetched, origin, data));
     return this.decodeValue(fetched, origin, key);
@@ -93,7 +93,7 @@ export class Pipeline {
     record: ConnectRecord,
     nowMs: number,
     key: Uint8Array | null,
-  ): Eventually<OutgoingRecord> {
+  ): MaybePromise<OutgoingRecord> {
     const value = this.enter('value').encode(record.topic, record.value);
     if (value instanceof Promise || record.headers.length > 0)
       return this.encodeRest(record, nowMs, key, value);
@@ -104,8 +104,8 @@ export class Pipeline {
     record: ConnectRecord,
     nowMs: number,
     key: Uint8Array | null,
-    value: Eventually<Uint8Array | null>,
-  ): Eventually<OutgoingRecord> {
+    value: MaybePromise<Uint8Array | null>,
+  ): MaybePromise<OutgoingRecord> {
     if (value instanceof Promise)
       return value.then((bytes) => this.encodeRest(record, nowMs, key, bytes));
     const converter = this.enter('header');
@@ -123,7 +123,7 @@ export class Pipeline {
     fetched: FetchedRecord,
     origin: TopicPartitionOffset,
     key: Data,
-  ): Eventually<SinkRecord | null> {
+  ): MaybePromise<SinkRecord | null> {
     const value = this.enter('value').decode(fetched.topic, fetched.value);
     if (value instanceof Promise || fetched.headers.length > 0)
       return this.decodeRest(fetched, origin, key, value);
@@ -134,8 +134,8 @@ export class Pipeline {
     fetched: FetchedRecord,
     origin: TopicPartitionOffset,
     key: Data,
-    value: Eventually<Data>,
-  ): Eventually<SinkRecord | null> {
+    value: MaybePromise<Data>,
+  ): MaybePromise<SinkRecord | null> {
     if (value instanceof Promise)
       return value.then((data) => this.decodeRest(fetched, origin, key, data));
     const converter = this.enter('header');
@@ -210,9 +210,9 @@ function settingsOf(config: Properties, name: string): RawConfig {
 }
 
 function whenAll<Item, Result>(
-  items: readonly Eventually<Item>[],
+  items: readonly MaybePromise<Item>[],
   next: (items: readonly Item[]) => Result,
-): Eventually<Result> {
+): MaybePromise<Result> {
   if (!items.some((item) => item instanceof Promise)) return next(items as readonly Item[]);
   return (Promise.all(items) as Promise<Item[]>).then(next);
 }

@@ -63,8 +63,8 @@ export class RecordWriter {
   }
 
   /** Applies backpressure: resolves when the unacknowledged records fit in `buffer.memory`. */
-  waitForRoom(): Promise<void> {
-    return this.watch(this.producer.waitForRoom());
+  waitForBufferSpace(): Promise<void> {
+    return this.watch(this.producer.waitForBufferSpace());
   }
 
   /** Resolves when all records so far are acknowledged. Throws if any record of this writer has ever failed. */

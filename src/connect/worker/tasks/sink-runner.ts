@@ -15,7 +15,7 @@ import { clearTimeout, nowMs, setTimeout } from '../../../platform/real-time.ts'
 import { RetriableError } from '../../data/errors.ts';
 import type { SinkContext, SinkPlugin, SinkTask } from '../../data/plugin.ts';
 import type { TopicPartition, TopicPartitionOffset } from '../../data/record.ts';
-import { evictPredecessors } from '../remove-stale-members.ts';
+import { removeStaleMembers } from '../remove-stale-members.ts';
 import type { SinkConsumerOptions } from '../settings/client-settings.ts';
 import { DeadLetterQueue } from './dead-letter-queue.ts';
 import { ErrorPolicy } from './error-policy.ts';
@@ -23,14 +23,14 @@ import { errorMessage } from './error-trace.ts';
 import { isMissingTopic } from './record-writer.ts';
 import { fetchedRecordOf, SinkBacklog } from './sink-backlog.ts';
 import { SinkProgress } from './sink-progress.ts';
-import { isRetriable, nextTurn, type TaskControl } from './task-control.ts';
-import type { TaskParts } from './task-dependencies.ts';
+import { isRetriable, type TaskControl, yieldToEventLoop } from './task-control.ts';
+import type { TaskDependencies } from './task-dependencies.ts';
 
 /** How often an idle task calls `put` without records, and a paused task checks for a rebalance. */
 const IDLE_MS = 1000;
 
 export class SinkRunner {
-  private readonly parts: TaskParts<SinkPlugin>;
+  private readonly parts: TaskDependencies<SinkPlugin>;
   private readonly control: TaskControl;
   private readonly options: SinkConsumerOptions;
   private readonly defaultClientId: string;
@@ -49,7 +49,7 @@ export class SinkRunner {
   private commitDueAtMs = 0;
   private idlePutDueAtMs = 0;
 
-  constructor(parts: TaskParts<SinkPlugin>) {
+  constructor(parts: TaskDependencies<SinkPlugin>) {
     const { control, clients, spec, settings } = parts;
     const { name } = spec.connector;
     this.parts = parts;
@@ -113,7 +113,7 @@ export class SinkRunner {
     const { control } = this;
     await Promise.all([
       this.subscribe(),
-      evictPredecessors(this.client, this.options.groupId, this.defaultClientId, control.log),
+      removeStaleMembers(this.client, this.options.groupId, this.defaultClientId, control.log),
     ]);
     this.commitDueAtMs = nowMs() + this.parts.worker.offsetFlushIntervalMs;
     for (let failures = 0; !control.isStopping; ) {
@@ -156,12 +156,12 @@ export class SinkRunner {
     if (backlog.isEmpty) {
       for (const it of consumer.assignment) this.progress.catchUp(it, consumer.position(it));
       const batches = await this.fetch();
-      for (const { topic } of batches) control.noteTopic(topic);
+      for (const { topic } of batches) control.recordActiveTopic(topic);
       backlog.fill(batches);
       if (!backlog.isEmpty || nowMs() < this.idlePutDueAtMs || control.isPaused) return;
     }
     await this.put();
-    await nextTurn();
+    await yieldToEventLoop();
   }
 
   /** Polls, but returns in time for the next commit. */

@@ -15,12 +15,12 @@ import type { WorkerSettings } from '../settings/worker-settings.ts';
 import { errorMessage } from './error-trace.ts';
 import { RecordWriter } from './record-writer.ts';
 import { isRetriable, type TaskControl } from './task-control.ts';
-import type { TaskParts } from './task-dependencies.ts';
+import type { TaskDependencies } from './task-dependencies.ts';
 
 /** Appends the records of one poll, and calls `onWritten` with the number of records whose offsets may be stored. */
 export type WriteBatch = (onWritten: (count: number) => void) => Promise<void>;
 
-export type Delivery = {
+export type SourceDelivery = {
   readonly writer: RecordWriter;
   /** How often `commit` is due, or null if it is due after every poll. */
   readonly commitIntervalMs: number | null;
@@ -36,14 +36,14 @@ const TRANSACTION_TIMEOUT_MS = 60_000;
 /** The brokers' default `transaction.max.timeout.ms`. */
 const TRANSACTION_TIMEOUT_MAX_MS = 900_000;
 
-export class AtLeastOnce implements Delivery {
+export class AtLeastOnceDelivery implements SourceDelivery {
   readonly writer: RecordWriter;
   readonly commitIntervalMs: number;
   private readonly control: TaskControl;
   private readonly offsets: SourceOffsets;
   private readonly pending: PendingPositions = new PendingPositions();
 
-  constructor(parts: TaskParts<SourcePlugin>, offsets: SourceOffsets) {
+  constructor(parts: TaskDependencies<SourcePlugin>, offsets: SourceOffsets) {
     this.writer = new RecordWriter(parts.control, parts.clients, producerClientId(parts));
     this.commitIntervalMs = parts.worker.offsetFlushIntervalMs;
     this.control = parts.control;
@@ -76,10 +76,10 @@ export class AtLeastOnce implements Delivery {
   }
 }
 
-export class ExactlyOnce implements Delivery {
+export class ExactlyOnceDelivery implements SourceDelivery {
   readonly writer: RecordWriter;
   readonly commitIntervalMs: number | null;
-  private readonly parts: TaskParts<SourcePlugin>;
+  private readonly parts: TaskDependencies<SourcePlugin>;
   private readonly producer: Producer;
   private readonly offsets: SourceOffsets;
   private readonly pending: PendingPositions = new PendingPositions();
@@ -88,7 +88,7 @@ export class ExactlyOnce implements Delivery {
   /** `incomplete`: a batch or a commit was interrupted, so the transaction can only be aborted. */
   private transaction: 'none' | 'open' | 'incomplete' = 'none';
 
-  constructor(parts: TaskParts<SourcePlugin>, offsets: SourceOffsets) {
+  constructor(parts: TaskDependencies<SourcePlugin>, offsets: SourceOffsets) {
     const { spec, worker, clients, settings } = parts;
     const openMs = settings.transactionIntervalMs ?? 0;
     const {
@@ -159,7 +159,7 @@ function appendOffsets(producer: Producer, topic: string, entries: readonly Offs
   }
 }
 
-function producerClientId({ spec }: TaskParts<SourcePlugin>): string {
+function producerClientId({ spec }: TaskDependencies<SourcePlugin>): string {
   return `connector-producer-${spec.connector.name}-${spec.task}`;
 }
 

@@ -1,18 +1,22 @@
 /** Runs a source task: polls the plug-in, passes its records through the pipeline, produces them, and stores offsets. */
-import { within } from '../../../client/wait-at-most.ts';
+import { waitAtMost } from '../../../client/wait-at-most.ts';
 import { nowMs, wallMs } from '../../../platform/real-time.ts';
 import type { SourcePlugin, SourceTask } from '../../data/plugin.ts';
 import type { SourceRecord } from '../../data/record.ts';
-import { flatText } from '../offsets/positions.ts';
+import { flatToJson } from '../offsets/positions.ts';
 import { isExactlyOnce, type SourceOffsets } from '../offsets/source-offsets.ts';
 import { topicCreationRules } from '../settings/topic-creation.ts';
 import type { StorageTopic } from '../settings/worker-settings.ts';
 import { ErrorPolicy } from './error-policy.ts';
 import { errorMessage } from './error-trace.ts';
 import type { OutgoingRecord, Stage } from './pipeline.ts';
-import { AtLeastOnce, type Delivery, ExactlyOnce } from './source-delivery.ts';
-import { nextTurn, type TaskControl } from './task-control.ts';
-import type { TaskParts } from './task-dependencies.ts';
+import {
+  AtLeastOnceDelivery,
+  ExactlyOnceDelivery,
+  type SourceDelivery,
+} from './source-delivery.ts';
+import { type TaskControl, yieldToEventLoop } from './task-control.ts';
+import type { TaskDependencies } from './task-dependencies.ts';
 
 /** The shortest interval between polls that return nothing. */
 const IDLE_MS = 50;
@@ -26,22 +30,25 @@ const PRODUCE_STAGE: Stage = {
 };
 
 export class SourceRunner {
-  private readonly parts: TaskParts<SourcePlugin>;
+  private readonly parts: TaskDependencies<SourcePlugin>;
   private readonly control: TaskControl;
   private readonly offsets: SourceOffsets;
-  private readonly delivery: Delivery;
+  private readonly delivery: SourceDelivery;
   private readonly errors: ErrorPolicy;
   private readonly creationOf: ((name: string) => StorageTopic) | null;
   /** Whether a record that the broker rejects is skipped (KIP-779). A transaction cannot skip one. */
   private readonly skipsRejected: boolean;
   private lastPoll: Promise<unknown> = Promise.resolve();
 
-  constructor(parts: TaskParts<SourcePlugin>, offsets: SourceOffsets) {
+  constructor(parts: TaskDependencies<SourcePlugin>, offsets: SourceOffsets) {
     const { control, worker, settings, spec } = parts;
     this.parts = parts;
     this.control = control;
     this.offsets = offsets;
-    this.delivery = new (isExactlyOnce(worker) ? ExactlyOnce : AtLeastOnce)(parts, offsets);
+    this.delivery = new (isExactlyOnce(worker) ? ExactlyOnceDelivery : AtLeastOnceDelivery)(
+      parts,
+      offsets,
+    );
     this.errors = new ErrorPolicy(settings.errors, control, null);
     this.creationOf = worker.createsTopics ? topicCreationRules(spec.connector.config) : null;
     this.skipsRejected = settings.errors.isTolerant && !isExactlyOnce(worker);
@@ -61,8 +68,8 @@ export class SourceRunner {
     const fail = (error: unknown): void => control.fail(error);
     await Promise.all([this.pollLoop(task).catch(fail), this.commitLoop(task).catch(fail)]);
     const committing = control.attempt('committing the last offsets', () => this.commit(task));
-    await within(committing, parts.worker.offsetFlushTimeoutMs);
-    await within(this.lastPoll.catch(fail), LAST_POLL_MS);
+    await waitAtMost(committing, parts.worker.offsetFlushTimeoutMs);
+    await waitAtMost(this.lastPoll.catch(fail), LAST_POLL_MS);
     await control.attempt('closing the task', () => task.close());
   }
 
@@ -77,7 +84,7 @@ export class SourceRunner {
         await control.sleep(Math.max(0, IDLE_MS - (nowMs() - startedAtMs)));
       } else {
         await delivery.write(records, (onWritten) => this.writeBatch(records, onWritten));
-        await (delivery.commitIntervalMs === null ? this.commit(task) : nextTurn());
+        await (delivery.commitIntervalMs === null ? this.commit(task) : yieldToEventLoop());
       }
       await control.untilResumed();
     }
@@ -103,7 +110,7 @@ export class SourceRunner {
     let dueAtMs = nowMs() + commitIntervalMs;
     while (!control.isStopping) {
       await control.sleep(Math.max(0, Math.min(dueAtMs - nowMs(), HEALTH_INTERVAL_MS)));
-      if (writer.producer.isFull) await writer.waitForRoom();
+      if (writer.producer.isFull) await writer.waitForBufferSpace();
       if (control.isStopping || nowMs() < dueAtMs) continue;
       await this.commit(task);
       dueAtMs = nowMs() + commitIntervalMs;
@@ -144,12 +151,12 @@ export class SourceRunner {
         const { topic } = record;
         if (topic !== lastTopic) {
           if (!writer.isOpen(topic)) await writer.open(topic, this.creationOf?.(topic) ?? null);
-          this.control.noteTopic(topic);
+          this.control.recordActiveTopic(topic);
           lastTopic = topic;
         }
         if (this.skipsRejected) this.sendOrSkip(record, source);
         else writer.producer.append(topic, record);
-        if (writer.producer.isFull) await writer.waitForRoom();
+        if (writer.producer.isFull) await writer.waitForBufferSpace();
       }
     } finally {
       onWritten(resumableCount(records, count));
@@ -170,7 +177,7 @@ export class SourceRunner {
  */
 function resumableCount(records: readonly SourceRecord[], count: number): number {
   if (count === records.length) return count;
-  const textAt = (at: number): string => flatText(records[at]!.position.offset ?? {});
+  const textAt = (at: number): string => flatToJson(records[at]!.position.offset ?? {});
   let resumable = count;
   while (resumable > 0 && textAt(resumable - 1) === textAt(count)) resumable--;
   return resumable;

@@ -57,7 +57,7 @@ export class TaskControl implements TaskHandle {
 
   /** Runs the task. As in Java, a task that starts paused is not created until it is resumed. */
   async run(body: () => Promise<void>): Promise<void> {
-    await nextTurn();
+    await yieldToEventLoop();
     try {
       this.reportState();
       await this.untilResumed();
@@ -104,7 +104,7 @@ export class TaskControl implements TaskHandle {
     this.reportState();
   }
 
-  noteTopic(topic: string): void {
+  recordActiveTopic(topic: string): void {
     if (this.reportedTopics.has(topic)) return;
     this.reportedTopics.add(topic);
     this.listener?.onTopic(topic);
@@ -230,7 +230,7 @@ function isFenced(error: unknown): boolean {
 }
 
 /** Lets the event loop serve sockets, timers and the other tasks of the worker. */
-export function nextTurn(): Promise<void> {
+export function yieldToEventLoop(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));
 }
 

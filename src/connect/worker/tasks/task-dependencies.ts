@@ -6,7 +6,7 @@ import type { Pipeline } from './pipeline.ts';
 import type { TaskControl } from './task-control.ts';
 import type { TaskSpec } from './task-runtime.ts';
 
-export type TaskParts<Plugin> = {
+export type TaskDependencies<Plugin> = {
   readonly spec: TaskSpec;
   readonly control: TaskControl;
   readonly plugin: Plugin;

@@ -1,6 +1,6 @@
 /** Decides whether a group is stuck although Kafka reports it as `Stable`, which only means that it is not rebalancing. */
 import type { Cause, Explanation } from '../../../broker/core/why/explanation.ts';
-import { duration } from '../format.ts';
+import { formatDuration } from '../format.ts';
 
 /** Causes that the group's state already shows, or that do not block it. */
 const HARMLESS: readonly Cause[] = ['noMembers', 'rebalance', 'noPartitionLeft'];
@@ -29,7 +29,7 @@ export class CommitWatch {
       if (this.lastByGroup.size >= GROUPS_MAX) this.lastByGroup.clear();
       this.lastByGroup.set(groupId, { sum, sinceMs: nowMs });
     } else if (nowMs - last.sinceMs >= UNCOMMITTED_MS_MAX) {
-      return `${groupId} has lag, but has committed no offsets for ${duration(nowMs - last.sinceMs)}`;
+      return `${groupId} has lag, but has committed no offsets for ${formatDuration(nowMs - last.sinceMs)}`;
     }
     return null;
   }

@@ -1,7 +1,7 @@
 /** Line charts of a value over time. */
 import type { JSX, TargetedPointerEvent } from 'preact';
 import { useState } from 'preact/hooks';
-import { clockTime, compact, duration, figures } from '../format.ts';
+import { formatCompact, formatDuration, formatNumber, formatTimeOfDay } from '../format.ts';
 import { axisTop, lineOf, type Sample } from './lag-history.ts';
 
 const SMALL = { width: 60, height: 16 };
@@ -34,7 +34,7 @@ export function LargeTrend({ name, samples }: Props & { readonly name: string })
   const top = axisTop(highest);
   const timeAt = (share: number): number => first.atMs + share * spanMs;
   const marked = pointed === null ? last : nearest(samples, timeAt(pointed));
-  const summary = `${name} in the last ${duration(spanMs)}, maximum ${figures(highest)}`;
+  const summary = `${name} in the last ${formatDuration(spanMs)}, maximum ${formatNumber(highest)}`;
   const point = ({ currentTarget, clientX }: TargetedPointerEvent<SVGSVGElement>): void => {
     const { left, width } = currentTarget.getBoundingClientRect();
     setPointed((clientX - left) / width);
@@ -44,12 +44,12 @@ export function LargeTrend({ name, samples }: Props & { readonly name: string })
       <figcaption>
         <span>{name}, in records</span>
         <span>
-          <b>{figures(marked.value)}</b> at {clockTime(marked.atMs)}
+          <b>{formatNumber(marked.value)}</b> at {formatTimeOfDay(marked.atMs)}
         </span>
       </figcaption>
       <svg
         role="img"
-        aria-label={`${summary}: from ${figures(first.value)} to ${figures(last.value)}`}
+        aria-label={`${summary}: from ${formatNumber(first.value)} to ${formatNumber(last.value)}`}
         onPointerMove={point}
         onPointerLeave={() => setPointed(null)}
       >
@@ -86,11 +86,11 @@ function Axes({ top, spanMs, timeAt }: AxesProps): JSX.Element {
         <g key={share}>
           <line x1="0" x2="100%" y1={percent(1 - share)} y2={percent(1 - share)} />
           <text class="y-axis" x="-8" y={percent(1 - share)} dy="0.35em" text-anchor="end">
-            {compact(share * top)}
+            {formatCompact(share * top)}
           </text>
           {isLabelled(share) && (
             <text class="x-axis" x={percent(share)} y="100%" dy="1.6em" text-anchor={ANCHORS[i]}>
-              {clockTime(timeAt(share))}
+              {formatTimeOfDay(timeAt(share))}
             </text>
           )}
         </g>

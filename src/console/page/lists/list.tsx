@@ -1,10 +1,10 @@
 /** A list with a search field, sortable columns and pages. All three are kept in the URL. */
 import type { ComponentChildren, JSX } from 'preact';
 import { useEffect } from 'preact/hooks';
-import { Field, Problem, Table } from '../components.tsx';
-import { figures } from '../format.ts';
+import { ErrorMessage, Field, Table } from '../components.tsx';
+import { formatNumber } from '../format.ts';
 import { type Params, useParams } from '../location.ts';
-import { type LoadState, useAnswer } from '../use-polling.ts';
+import { type LoadState, usePolling } from '../use-polling.ts';
 import { type SortValue, sortRows } from './sort-rows.ts';
 
 export type Column<Row> = {
@@ -57,7 +57,7 @@ export function useList<Row>({ columns, load, onRows, everyMs }: ListOptions<Row
     const all = sortRows(rows, sorted.sortValue, isDescending);
     return { rows: all.slice(offset, offset + PAGE_ROWS), count };
   };
-  const state = useAnswer(
+  const state = usePolling(
     params.text,
     async () => {
       const found = await loadPage();
@@ -115,7 +115,7 @@ export function ListView<Row>(props: ListViewProps<Row>): JSX.Element {
         </div>
         {answer !== null && <Pager label="Pages, top" params={params} {...answer} />}
       </div>
-      <Problem text={problem} />
+      <ErrorMessage text={problem} />
       {answer !== null && (
         <Table
           label={label}
@@ -148,7 +148,7 @@ function Pager({ label, params, rows, count, offset }: PagerProps): JSX.Element 
   return (
     <nav class="pager" aria-label={label}>
       <p>
-        {figures(offset + 1)}–{figures(end)} of {figures(count)}
+        {formatNumber(offset + 1)}–{formatNumber(end)} of {formatNumber(count)}
       </p>
       <button type="button" disabled={page === 1} onClick={() => turnTo(page - 1)}>
         Previous

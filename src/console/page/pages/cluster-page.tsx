@@ -1,16 +1,17 @@
 /**
- * The cluster page, with one table each for brokers, their configs, log directories, the quorum, transactions, users, ACLs and quotas.
+ * The cluster page, with one table each for brokers, their configs, log directories, the quorum, transactions,
+ * users, ACLs and quotas.
  */
 import type { JSX } from 'preact';
-import type { BrokerView, ColumnKind, Sheet } from '../../api-types.ts';
+import type { BrokerView, ClusterTable, ColumnKind } from '../../api-types.ts';
 import { ADD_BUTTONS } from '../access-forms.tsx';
-import { ask, get, pathOf } from '../api-client.ts';
-import { Choice, Head, Problem, Table, Tabs } from '../components.tsx';
+import { callApi, get, pathOf } from '../api-client.ts';
+import { ErrorMessage, PageHeader, Select, Table, Tabs } from '../components.tsx';
 import { ConfigTable } from '../config-table.tsx';
 import { DialogButton } from '../dialog.tsx';
-import { duration, figures, size } from '../format.ts';
+import { formatDuration, formatNumber, formatSize } from '../format.ts';
 import { linkTo, useParams } from '../location.ts';
-import { useAnswer } from '../use-polling.ts';
+import { usePolling } from '../use-polling.ts';
 
 const EVERY_MS = 5000;
 const TABS = [
@@ -34,7 +35,7 @@ const EMPTY: { readonly [tab: string]: string } = {
 export function ClusterPage({ tab }: { readonly tab: string }): JSX.Element {
   return (
     <>
-      <Head title="Cluster" />
+      <PageHeader title="Cluster" />
       <Tabs
         label="Cluster sections"
         current={tab}
@@ -44,7 +45,7 @@ export function ClusterPage({ tab }: { readonly tab: string }): JSX.Element {
       {tab === 'configs' ? (
         <BrokerConfigs />
       ) : (
-        <SheetTable key={tab} name={tab === '' ? 'brokers' : tab} />
+        <ClusterTableView key={tab} name={tab === '' ? 'brokers' : tab} />
       )}
     </>
   );
@@ -53,19 +54,19 @@ export function ClusterPage({ tab }: { readonly tab: string }): JSX.Element {
 function BrokerConfigs(): JSX.Element {
   const params = useParams();
   const path = pathOf('broker', params.get('broker'));
-  const { answer, problem, reload } = useAnswer(path, () => get<BrokerView>(path), EVERY_MS);
-  if (answer === null) return <Problem text={problem} />;
+  const { answer, problem, reload } = usePolling(path, () => get<BrokerView>(path), EVERY_MS);
+  if (answer === null) return <ErrorMessage text={problem} />;
   const { brokerId, brokerIds, configs } = answer;
   return (
     <>
-      <Problem text={problem} />
+      <ErrorMessage text={problem} />
       <ConfigTable
         path={pathOf('broker', String(brokerId))}
         brokerId={brokerId}
         configs={configs}
         whenDone={reload}
       >
-        <Choice
+        <Select
           label="Broker"
           value={String(brokerId)}
           choices={brokerIds.map((it) => [`${it}`, `${it}`] as const)}
@@ -76,10 +77,10 @@ function BrokerConfigs(): JSX.Element {
   );
 }
 
-function SheetTable({ name }: { readonly name: string }): JSX.Element {
+function ClusterTableView({ name }: { readonly name: string }): JSX.Element {
   const path = pathOf('sheet', name);
-  const { answer, problem, reload } = useAnswer(path, () => get<Sheet>(path), EVERY_MS);
-  if (answer === null) return <Problem text={problem} />;
+  const { answer, problem, reload } = usePolling(path, () => get<ClusterTable>(path), EVERY_MS);
+  if (answer === null) return <ErrorMessage text={problem} />;
   const { columns, count, rows, targets } = answer;
   const AddButton = ADD_BUTTONS[name];
   const kinds = Object.fromEntries(columns.map((it) => [it.name, it.kind]));
@@ -90,7 +91,7 @@ function SheetTable({ name }: { readonly name: string }): JSX.Element {
           <AddButton whenDone={reload} />
         </div>
       )}
-      <Problem text={problem} />
+      <ErrorMessage text={problem} />
       <Table
         label={name}
         columns={targets === undefined ? kinds : { ...kinds, Actions: 'text' }}
@@ -110,7 +111,7 @@ function SheetTable({ name }: { readonly name: string }): JSX.Element {
                   title="Remove this entry?"
                   action="Remove entry"
                   isDangerous
-                  work={() => ask('DELETE', path, targets[at])}
+                  work={() => callApi('DELETE', path, targets[at])}
                   whenDone={reload}
                 >
                   <p>{row.join(' · ')}</p>
@@ -122,7 +123,7 @@ function SheetTable({ name }: { readonly name: string }): JSX.Element {
       </Table>
       {rows.length < count && (
         <p class="note">
-          {rows.length} of {figures(count)} shown. Use the odradek command to list all rows.
+          {rows.length} of {formatNumber(count)} shown. Use the odradek command to list all rows.
         </p>
       )}
     </>
@@ -133,11 +134,11 @@ function cellOf(kind: ColumnKind, value: string | number | null): string {
   if (typeof value === 'string') return value;
   switch (kind) {
     case 'bytes':
-      return size(value);
+      return formatSize(value);
     case 'duration':
-      return duration(value);
+      return formatDuration(value);
     case 'number':
-      return figures(value);
+      return formatNumber(value);
     default:
       return value === null ? '' : String(value);
   }

@@ -2,7 +2,7 @@
 import type { JSX } from 'preact';
 import type { ConnectorList, ConnectorSummary } from '../../api-types.ts';
 import { get } from '../api-client.ts';
-import { Head, State } from '../components.tsx';
+import { PageHeader, State } from '../components.tsx';
 import { type Column, ListView, useList } from '../lists/list.tsx';
 import { linkTo } from '../location.ts';
 
@@ -30,7 +30,7 @@ export function ConnectPage(): JSX.Element {
   });
   return (
     <>
-      <Head title="Connect" />
+      <PageHeader title="Connect" />
       <ListView
         list={list}
         label="Connectors"

@@ -2,11 +2,11 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { ConnectorAction, ConnectorOffset, ConnectorView } from '../../api-types.ts';
-import { ask, get, pathOf } from '../api-client.ts';
-import { Head, Problem, Table } from '../components.tsx';
-import { figures } from '../format.ts';
+import { callApi, get, pathOf } from '../api-client.ts';
+import { ErrorMessage, PageHeader, Table } from '../components.tsx';
+import { formatNumber } from '../format.ts';
 import { linkTo } from '../location.ts';
-import { useAnswer } from '../use-polling.ts';
+import { usePolling } from '../use-polling.ts';
 import { ConnectState, overallState, shortClassName } from './connect-page.tsx';
 
 const EVERY_MS = 2000;
@@ -16,11 +16,11 @@ type Act = (action: ConnectorAction) => void;
 
 export function ConnectorPage({ name }: { readonly name: string }): JSX.Element {
   const path = pathOf('connector', name);
-  const { answer, problem, reload } = useAnswer(path, () => get<ConnectorView>(path), EVERY_MS);
+  const { answer, problem, reload } = usePolling(path, () => get<ConnectorView>(path), EVERY_MS);
   const [refusal, setRefusal] = useState<string | null>(null);
   const act: Act = (action) => {
     setRefusal(null);
-    ask('POST', pathOf('connector/action', name), action).then(reload, (error: Error) =>
+    callApi('POST', pathOf('connector/action', name), action).then(reload, (error: Error) =>
       setRefusal(error.message),
     );
   };
@@ -32,7 +32,7 @@ export function ConnectorPage({ name }: { readonly name: string }): JSX.Element 
   );
   return (
     <>
-      <Head title={name} up={{ name: 'Connect', link: linkTo('connect') }} facts={facts}>
+      <PageHeader title={name} up={{ name: 'Connect', link: linkTo('connect') }} facts={facts}>
         {answer !== null && (
           <>
             <button type="button" onClick={() => act({ action: isHalted ? 'resume' : 'pause' })}>
@@ -43,8 +43,8 @@ export function ConnectorPage({ name }: { readonly name: string }): JSX.Element 
             </button>
           </>
         )}
-      </Head>
-      <Problem text={refusal ?? problem} />
+      </PageHeader>
+      <ErrorMessage text={refusal ?? problem} />
       {answer !== null && (
         <>
           <Failures {...answer} />
@@ -115,7 +115,7 @@ function Offsets({ offsets, offsetsError }: ConnectorView): JSX.Element {
   return (
     <>
       <h2>Offsets</h2>
-      <Problem text={offsetsError} />
+      <ErrorMessage text={offsetsError} />
       {offsetsError === null && (
         <Table
           label="Offsets"
@@ -132,7 +132,8 @@ function Offsets({ offsets, offsetsError }: ConnectorView): JSX.Element {
       )}
       {offsets.length > OFFSETS_MAX && (
         <p class="note">
-          {OFFSETS_MAX} of {figures(offsets.length)} shown. Connect's REST API lists all offsets.
+          {OFFSETS_MAX} of {formatNumber(offsets.length)} shown. Connect's REST API lists all
+          offsets.
         </p>
       )}
     </>

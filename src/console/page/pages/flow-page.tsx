@@ -2,12 +2,12 @@
 import type { JSX } from 'preact';
 import type { FlowClient, FlowView } from '../../api-types.ts';
 import { get } from '../api-client.ts';
-import { Head, Problem, Table } from '../components.tsx';
-import { type Card, type Line, type Picture, pictureOf } from '../flow-diagram.ts';
-import { figures } from '../format.ts';
+import { ErrorMessage, PageHeader, Table } from '../components.tsx';
+import { type Card, type FlowDiagram, type Line, layOutFlow } from '../flow-diagram.ts';
+import { formatNumber } from '../format.ts';
 import { linkTo } from '../location.ts';
 import { useRates } from '../rates.ts';
-import { useAnswer } from '../use-polling.ts';
+import { usePolling } from '../use-polling.ts';
 
 const EVERY_MS = 2000;
 /** The height of a card including its margin. It must match the style sheet. */
@@ -16,20 +16,20 @@ const ROW_PX = 76;
 export function FlowPage(): JSX.Element {
   const rates = useRates();
   const load = async (): Promise<{
-    readonly picture: Picture;
+    readonly picture: FlowDiagram;
     readonly clients: readonly FlowClient[];
   }> => {
     const view = await get<FlowView>('/console/api/flow');
-    return { picture: pictureOf(view, rates), clients: view.clients };
+    return { picture: layOutFlow(view, rates), clients: view.clients };
   };
-  const { answer, problem } = useAnswer('flow', load, EVERY_MS);
+  const { answer, problem } = usePolling('flow', load, EVERY_MS);
   return (
     <>
-      <Head
+      <PageHeader
         title="Flow"
         facts="Clients that are currently producing to or consuming from this broker"
       />
-      <Problem text={problem} />
+      <ErrorMessage text={problem} />
       {answer !== null && (
         <>
           <Drawing {...answer.picture} />
@@ -41,7 +41,7 @@ export function FlowPage(): JSX.Element {
   );
 }
 
-function Drawing({ writers, topics, readers, written, read }: Picture): JSX.Element {
+function Drawing({ writers, topics, readers, written, read }: FlowDiagram): JSX.Element {
   if (topics.length === 0) return <p class="empty">No client is producing or consuming.</p>;
   const rows = Math.max(writers.length, topics.length, readers.length);
   return (
@@ -70,9 +70,9 @@ function Column({
           <li key={key} title={title}>
             <a href={linkTo(page, title)}>{title}</a>
             <small>
-              {rate === null ? '' : `${figures(rate)}/s `}
+              {rate === null ? '' : `${formatNumber(rate)}/s `}
               {note}
-              {lag ? <span class="late"> committed lag {figures(lag)}</span> : null}
+              {lag ? <span class="late"> committed lag {formatNumber(lag)}</span> : null}
             </small>
           </li>
         ))}

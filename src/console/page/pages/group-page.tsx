@@ -2,10 +2,10 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { GroupProgress, GroupView, OffsetReset, ResetView } from '../../api-types.ts';
-import { ask, get, pathOf } from '../api-client.ts';
-import { Choice, Field, Head, Problem, Table } from '../components.tsx';
+import { callApi, get, pathOf } from '../api-client.ts';
+import { ErrorMessage, Field, PageHeader, Select, Table } from '../components.tsx';
 import { DialogButton } from '../dialog.tsx';
-import { count, duration, figures } from '../format.ts';
+import { formatCount, formatDuration, formatNumber } from '../format.ts';
 import { GroupState, loadDiagnosis } from '../groups/group-state.tsx';
 import {
   lagHistory,
@@ -16,7 +16,7 @@ import {
 } from '../groups/lag-history.ts';
 import { LargeTrend, SmallTrend } from '../groups/trend.tsx';
 import { linkTo } from '../location.ts';
-import { useAnswer } from '../use-polling.ts';
+import { usePolling } from '../use-polling.ts';
 import { Reasons } from './why-page.tsx';
 
 const EVERY_MS = 2000;
@@ -31,7 +31,7 @@ export function GroupPage({ name }: { readonly name: string }): JSX.Element {
     const done = group.progress.reduce((sum, it) => sum + (it.offset ?? 0), 0);
     return { ...group, stuckReason: diagnose({ ...group, done, lag: lagOfGroup(group) }) };
   };
-  const { answer, problem, reload } = useAnswer(path, load, EVERY_MS);
+  const { answer, problem, reload } = usePolling(path, load, EVERY_MS);
   const facts = answer && (
     <>
       <GroupState {...answer} /> · {answer.protocol} group · {lagText(answer)}
@@ -39,14 +39,14 @@ export function GroupPage({ name }: { readonly name: string }): JSX.Element {
   );
   return (
     <>
-      <Head title={name} up={{ name: 'Groups', link: linkTo('groups') }} facts={facts}>
+      <PageHeader title={name} up={{ name: 'Groups', link: linkTo('groups') }} facts={facts}>
         {answer !== null && answer.progress.length > 0 && (
           <ResetButton name={name} progress={answer.progress} whenDone={reload} />
         )}
         {answer !== null && <DeleteButton {...answer} />}
-      </Head>
+      </PageHeader>
       <Reasons name={name} />
-      <Problem text={problem} />
+      <ErrorMessage text={problem} />
       {answer !== null && (
         <>
           {lagOfGroup(answer) !== null && lagHistory.of(name).length > 0 && (
@@ -85,8 +85,8 @@ export function GroupPage({ name }: { readonly name: string }): JSX.Element {
 function lagText({ progress }: GroupView): string {
   const { known, unknownCount } = lagOfPartitions(progress);
   if (unknownCount === progress.length) return 'committed lag unknown';
-  if (unknownCount === 0) return `committed lag ${figures(known)}`;
-  return `committed lag at least ${figures(known)}, unknown in ${count(unknownCount, 'partition')}`;
+  if (unknownCount === 0) return `committed lag ${formatNumber(known)}`;
+  return `committed lag at least ${formatNumber(known)}, unknown in ${formatCount(unknownCount, 'partition')}`;
 }
 
 function DeleteButton({ groupId, members }: GroupView): JSX.Element {
@@ -99,7 +99,7 @@ function DeleteButton({ groupId, members }: GroupView): JSX.Element {
       title={`Delete ${groupId}?`}
       action="Delete the group"
       isDangerous
-      work={() => ask('DELETE', pathOf('group', groupId))}
+      work={() => callApi('DELETE', pathOf('group', groupId))}
       whenDone={leave}
     >
       <p>
@@ -107,7 +107,7 @@ function DeleteButton({ groupId, members }: GroupView): JSX.Element {
         starts according to <code>auto.offset.reset</code>.
       </p>
       {members.length > 0 && (
-        <p>The group has {count(members.length, 'active member')}, which must stop first.</p>
+        <p>The group has {formatCount(members.length, 'active member')}, which must stop first.</p>
       )}
     </DialogButton>
   );
@@ -137,10 +137,10 @@ function Progress({ group, progress }: ProgressProps): JSX.Element {
           <td class="number">{it.partition}</td>
           <td class={it.lag ? 'number late' : 'number'}>
             <SmallTrend samples={lagHistory.of(partitionKey(group, it.topic, it.partition))} />
-            {figures(it.lag)}
+            {formatNumber(it.lag)}
           </td>
-          <td class="number">{figures(it.offset)}</td>
-          <td class="number">{figures(it.endOffset)}</td>
+          <td class="number">{formatNumber(it.offset)}</td>
+          <td class="number">{formatNumber(it.endOffset)}</td>
           <td class="dim id">{it.memberId ?? 'unassigned'}</td>
         </tr>
       ))}
@@ -164,14 +164,14 @@ function InFlight({ group }: { readonly group: string }): JSX.Element {
     type Answer = { readonly sharePartitions: readonly SharePartition[] };
     return (await get<Answer>('/inspect/share-partitions', { group, limit: 1000 })).sharePartitions;
   };
-  const { answer, problem } = useAnswer(group, load, EVERY_MS);
+  const { answer, problem } = usePolling(group, load, EVERY_MS);
   const held = (answer ?? []).flatMap(({ topic, partition, members }) =>
     members.map((it) => ({ topic, partition, ...it })),
   );
   return (
     <>
       <h2>In flight</h2>
-      <Problem text={problem} />
+      <ErrorMessage text={problem} />
       <Table
         label="In flight"
         columns={{
@@ -187,8 +187,8 @@ function InFlight({ group }: { readonly group: string }): JSX.Element {
           <tr key={`${topic}-${partition} ${memberId}`}>
             <td class="name">{topic}</td>
             <td class="number">{partition}</td>
-            <td class="number">{figures(records)}</td>
-            <td class="number">{duration(heldMs)}</td>
+            <td class="number">{formatNumber(records)}</td>
+            <td class="number">{formatDuration(heldMs)}</td>
             <td class="dim id">{memberId}</td>
           </tr>
         ))}
@@ -221,7 +221,7 @@ function ResetButton({ name, progress, whenDone }: ResetProps): JSX.Element {
   const resetKey = JSON.stringify([topic, to]);
   const reset = (isExecuted: boolean): Promise<readonly ResetView[]> => {
     const asked: OffsetReset = { topic, to, isExecuted };
-    return ask('POST', pathOf('group/offsets', name), asked);
+    return callApi('POST', pathOf('group/offsets', name), asked);
   };
   return (
     <DialogButton
@@ -232,13 +232,13 @@ function ResetButton({ name, progress, whenDone }: ResetProps): JSX.Element {
       work={() => reset(true)}
       whenDone={whenDone}
     >
-      <Choice
+      <Select
         label="Topic"
         value={topic}
         choices={topics.map((it) => [it, it] as const)}
         onChange={setTopic}
       />
-      <Choice label="Reset to" value={target} choices={TARGETS} onChange={setTarget} />
+      <Select label="Reset to" value={target} choices={TARGETS} onChange={setTarget} />
       {target === 'offset' && (
         <Field label="Offset" type="number" value={offset} onChange={setOffset} />
       )}
@@ -265,10 +265,10 @@ type PreviewProps = {
 
 /** Shows the result of a dry run of the reset. */
 function Preview({ resetKey, load }: PreviewProps): JSX.Element {
-  const { answer, problem } = useAnswer(resetKey, load, EVERY_MS);
+  const { answer, problem } = usePolling(resetKey, load, EVERY_MS);
   return (
     <>
-      <Problem text={problem} />
+      <ErrorMessage text={problem} />
       {answer !== null && problem === null && (
         <Table
           label="Preview"
@@ -277,8 +277,8 @@ function Preview({ resetKey, load }: PreviewProps): JSX.Element {
           {answer.map(({ partition, currentOffset, newOffset }) => (
             <tr key={partition}>
               <td class="number">{partition}</td>
-              <td class="number">{figures(currentOffset)}</td>
-              <td class="number">{figures(newOffset)}</td>
+              <td class="number">{formatNumber(currentOffset)}</td>
+              <td class="number">{formatNumber(newOffset)}</td>
             </tr>
           ))}
         </Table>

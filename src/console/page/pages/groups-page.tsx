@@ -2,8 +2,8 @@
 import type { JSX } from 'preact';
 import type { GroupList, GroupSummary } from '../../api-types.ts';
 import { get } from '../api-client.ts';
-import { Head } from '../components.tsx';
-import { figures } from '../format.ts';
+import { PageHeader } from '../components.tsx';
+import { formatNumber } from '../format.ts';
 import { GroupState, loadDiagnosis } from '../groups/group-state.tsx';
 import { lagHistory, lagOfTopics } from '../groups/lag-history.ts';
 import { SmallTrend } from '../groups/trend.tsx';
@@ -32,7 +32,7 @@ const COLUMNS: readonly Column<Row>[] = [
 export function GroupsPage(): JSX.Element {
   return (
     <>
-      <Head title="Groups" />
+      <PageHeader title="Groups" />
       <Groups topic={null} />
     </>
   );
@@ -92,9 +92,9 @@ function GroupRow(row: Row & { readonly hasTrend: boolean }): JSX.Element {
       </td>
       <td class={lag ? 'number late' : 'number'}>
         {hasTrend && <SmallTrend samples={lagHistory.of(groupId)} />}
-        {figures(lag)}
+        {formatNumber(lag)}
       </td>
-      <td class={rate ? 'number' : 'number dim'}>{figures(rate)}</td>
+      <td class={rate ? 'number' : 'number dim'}>{formatNumber(rate)}</td>
       <td>{protocol}</td>
       <td class="name">
         {topics.map(({ topic }, i) => (

@@ -2,8 +2,8 @@
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import type { NewLogin, Session } from '../../api-types.ts';
-import { ask } from '../api-client.ts';
-import { Field, Head, Problem, ToolForm } from '../components.tsx';
+import { callApi } from '../api-client.ts';
+import { ErrorMessage, Field, PageHeader, ToolForm } from '../components.tsx';
 import { findSession, SESSION_EVENT, setSession } from '../session.ts';
 
 /** Returns whether the server has asked for a login. */
@@ -24,14 +24,14 @@ export function LoginPage(): JSX.Element {
   const logIn = async (): Promise<void> => {
     const login: NewLogin = { user, password };
     try {
-      setSession((await ask<Session>('POST', '/console/api/login', login)).session);
+      setSession((await callApi<Session>('POST', '/console/api/login', login)).session);
     } catch (error) {
       setProblem((error as Error).message);
     }
   };
   return (
     <>
-      <Head title="Log in" facts="Use the SASL credentials of one of this broker's users" />
+      <PageHeader title="Log in" facts="Use the SASL credentials of one of this broker's users" />
       <ToolForm onSend={logIn}>
         <Field label="User" value={user} onChange={setUser} isRequired />
         <Field
@@ -45,7 +45,7 @@ export function LoginPage(): JSX.Element {
           Log in
         </button>
       </ToolForm>
-      <Problem text={problem} />
+      <ErrorMessage text={problem} />
     </>
   );
 }
@@ -54,7 +54,7 @@ export function LoginPage(): JSX.Element {
 export function LogoutButton(): JSX.Element | null {
   if (findSession() === null) return null;
   const logOut = async (): Promise<void> => {
-    await ask('DELETE', '/console/api/login').catch(() => {});
+    await callApi('DELETE', '/console/api/login').catch(() => {});
     setSession(null);
     location.reload();
   };

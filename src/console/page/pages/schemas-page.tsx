@@ -2,9 +2,9 @@
 import type { JSX } from 'preact';
 import { SCHEMA_TYPE_NAMES, type SubjectList, type SubjectSummary } from '../../api-types.ts';
 import { get } from '../api-client.ts';
-import { Head } from '../components.tsx';
+import { PageHeader } from '../components.tsx';
 import { HAS_REGISTRY } from '../features.ts';
-import { figures } from '../format.ts';
+import { formatNumber } from '../format.ts';
 import { type Column, ListView, useList } from '../lists/list.tsx';
 import { linkTo } from '../location.ts';
 import { NewSubjectButton } from '../schemas/schema-forms.tsx';
@@ -30,7 +30,7 @@ export function SchemasPage(): JSX.Element {
   });
   return (
     <>
-      <Head title="Schemas">{HAS_REGISTRY && <NewSubjectButton />}</Head>
+      <PageHeader title="Schemas">{HAS_REGISTRY && <NewSubjectButton />}</PageHeader>
       <ListView
         list={list}
         label="Schemas"
@@ -43,7 +43,7 @@ export function SchemasPage(): JSX.Element {
             </td>
             <td>{SCHEMA_TYPE_NAMES[type]}</td>
             <td>{compatibility}</td>
-            <td class="number">{figures(version)}</td>
+            <td class="number">{formatNumber(version)}</td>
             <td class="number">{id}</td>
           </tr>
         )}

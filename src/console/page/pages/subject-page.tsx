@@ -7,20 +7,20 @@ import {
   type SubjectView,
 } from '../../api-types.ts';
 import { get, pathOf } from '../api-client.ts';
-import { Choice, Head, Problem } from '../components.tsx';
+import { ErrorMessage, PageHeader, Select } from '../components.tsx';
 import { HAS_REGISTRY } from '../features.ts';
-import { count, time } from '../format.ts';
+import { formatCount, formatTime } from '../format.ts';
 import { linkTo, type Params, useParams } from '../location.ts';
-import { SchemaDiff, Verdict } from '../schemas/schema-components.tsx';
+import { CompatibilityResult, SchemaDiff } from '../schemas/schema-components.tsx';
 import { DeleteSchemaButton, NextVersionForm } from '../schemas/schema-forms.tsx';
 import { readableSchema } from '../schemas/schema-text.ts';
-import { useAnswer } from '../use-polling.ts';
+import { usePolling } from '../use-polling.ts';
 
 const EVERY_MS = 5000;
 
 export function SubjectPage({ name }: { readonly name: string }): JSX.Element {
   const path = pathOf('schema', name);
-  const { answer, problem, reload } = useAnswer(path, () => get<SubjectView>(path), EVERY_MS);
+  const { answer, problem, reload } = usePolling(path, () => get<SubjectView>(path), EVERY_MS);
   const params = useParams();
   const showLatest = (): void => {
     params.replace({ version: '', compare: '' });
@@ -32,13 +32,15 @@ export function SubjectPage({ name }: { readonly name: string }): JSX.Element {
   };
   const latest = answer?.versions[0];
   const facts =
-    answer === null ? '' : `${answer.compatibility} · ${count(answer.versions.length, 'version')}`;
+    answer === null
+      ? ''
+      : `${answer.compatibility} · ${formatCount(answer.versions.length, 'version')}`;
   return (
     <>
-      <Head title={name} up={{ name: 'Schemas', link: linkTo('schemas') }} facts={facts}>
+      <PageHeader title={name} up={{ name: 'Schemas', link: linkTo('schemas') }} facts={facts}>
         {answer !== null && HAS_REGISTRY && <DeleteSchemaButton subject={name} whenDone={leave} />}
-      </Head>
-      <Problem text={problem} />
+      </PageHeader>
+      <ErrorMessage text={problem} />
       {answer !== null && <Versions {...answer} params={params} whenDeleted={showLatest} />}
       {latest !== undefined && (
         <NextVersionForm
@@ -66,13 +68,13 @@ function Versions({ subject, versions, params, whenDeleted }: VersionsProps): JS
     <>
       <div class="bar">
         <div class="tools">
-          <Choice
+          <Select
             label="Version"
             value={String(shown.version)}
             choices={choices}
             onChange={(version) => params.push({ version, compare: '' })}
           />
-          <Choice
+          <Select
             label="Compared with"
             value={String(other?.version ?? 'none')}
             choices={[['none', 'none'], ...choices.filter(([it]) => it !== String(shown.version))]}
@@ -98,7 +100,7 @@ function Versions({ subject, versions, params, whenDeleted }: VersionsProps): JS
 }
 
 function factsOf({ type, id, timestampMs }: SchemaVersionView): string {
-  const registered = timestampMs === null ? '' : ` · registered ${time(timestampMs)}`;
+  const registered = timestampMs === null ? '' : ` · registered ${formatTime(timestampMs)}`;
   return `${SCHEMA_TYPE_NAMES[type]} · id ${id}${registered}`;
 }
 
@@ -121,18 +123,18 @@ type ReadersProps = { readonly subject: string; readonly newer: number; readonly
 /** Shows whether each of two versions can read data written with the other. */
 function Readers({ subject, newer, older }: ReadersProps): JSX.Element {
   const path = `${pathOf('schema/comparison', subject)}&newer=${newer}&older=${older}`;
-  const { answer, problem } = useAnswer(path, () => get<SchemaComparison>(path), EVERY_MS);
+  const { answer, problem } = usePolling(path, () => get<SchemaComparison>(path), EVERY_MS);
   return (
     <>
-      <Problem text={problem} />
+      <ErrorMessage text={problem} />
       {answer !== null && (
         <ul class="why">
-          <Verdict
+          <CompatibilityResult
             good={`Version ${newer} can read data written with version ${older}.`}
             bad={`Version ${newer} cannot read all data written with version ${older}:`}
             problems={answer.newReadsOld}
           />
-          <Verdict
+          <CompatibilityResult
             good={`Version ${older} can read data written with version ${newer}.`}
             bad={`Version ${older} cannot read all data written with version ${newer}:`}
             problems={answer.oldReadsNew}

@@ -1,12 +1,20 @@
 /** The page for a broker with `--testing`: faults, virtual time, snapshots and the request log. */
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { ask, get } from '../api-client.ts';
-import { Check, Field, Head, Problem, Table, Tabs, ToolForm } from '../components.tsx';
+import { callApi, get } from '../api-client.ts';
+import {
+  Checkbox,
+  ErrorMessage,
+  Field,
+  PageHeader,
+  Table,
+  Tabs,
+  ToolForm,
+} from '../components.tsx';
 import { FaultButton } from '../fault-form.tsx';
-import { figures, time } from '../format.ts';
+import { formatNumber, formatTime } from '../format.ts';
 import { linkTo } from '../location.ts';
-import { useAnswer } from '../use-polling.ts';
+import { usePolling } from '../use-polling.ts';
 
 const EVERY_MS = 2000;
 const TABS = [
@@ -21,7 +29,10 @@ type Items<Item> = { readonly items: readonly Item[] };
 export function TestingPage({ tab }: { readonly tab: string }): JSX.Element {
   return (
     <>
-      <Head title="Testing" facts="Fault injection, virtual time, snapshots and the request log" />
+      <PageHeader
+        title="Testing"
+        facts="Fault injection, virtual time, snapshots and the request log"
+      />
       <Tabs
         label="Testing sections"
         current={tab}
@@ -57,14 +68,14 @@ type Fault = { readonly id: number; readonly hits: number; readonly [field: stri
 
 function Faults(): JSX.Element {
   const load = (): Promise<Items<Fault>> => get('/testing/faults');
-  const { answer, problem, reload } = useAnswer('faults', load, EVERY_MS);
+  const { answer, problem, reload } = usePolling('faults', load, EVERY_MS);
   const [run, refusal] = useAction(reload);
   return (
     <>
       <div class="tools">
         <FaultButton whenDone={reload} />
       </div>
-      <Problem text={refusal ?? problem} />
+      <ErrorMessage text={refusal ?? problem} />
       <Table
         label="Faults"
         columns={{ Fault: 'text', Hits: 'number', Actions: 'text' }}
@@ -79,9 +90,9 @@ function Faults(): JSX.Element {
                 </span>
               ))}
             </td>
-            <td class="number">{figures(hits)}</td>
+            <td class="number">{formatNumber(hits)}</td>
             <td>
-              <button type="button" onClick={() => run(ask('DELETE', `/testing/faults/${id}`))}>
+              <button type="button" onClick={() => run(callApi('DELETE', `/testing/faults/${id}`))}>
                 Remove
               </button>
             </td>
@@ -103,16 +114,16 @@ const STEPS = [
 
 function Clock(): JSX.Element {
   const load = (): Promise<Now> => get('/testing/time');
-  const { answer, problem, reload } = useAnswer('time', load, EVERY_MS);
+  const { answer, problem, reload } = usePolling('time', load, EVERY_MS);
   const [run, refusal] = useAction(reload);
   const [by, setBy] = useState('');
   const [expireSessions, setExpireSessions] = useState(false);
-  const turn = (change: object): void => run(ask('POST', '/testing/time', change));
+  const turn = (change: object): void => run(callApi('POST', '/testing/time', change));
   const advance = (duration: string): void => turn({ advance: duration, expireSessions });
   return (
     <>
-      <Problem text={refusal ?? problem} />
-      <p class="clock">{answer === null ? '' : time(Date.parse(answer.now))}</p>
+      <ErrorMessage text={refusal ?? problem} />
+      <p class="clock">{answer === null ? '' : formatTime(Date.parse(answer.now))}</p>
       <ToolForm onSend={() => advance(by)}>
         {STEPS.map(([duration, name]) => (
           <button key={duration} type="button" onClick={() => advance(duration)}>
@@ -121,7 +132,7 @@ function Clock(): JSX.Element {
         ))}
         <Field label="Duration" value={by} onChange={setBy} placeholder="1h30m" isRequired />
         <button type="submit">Advance</button>
-        <Check
+        <Checkbox
           label="Expire group member sessions"
           isOn={expireSessions}
           onChange={setExpireSessions}
@@ -150,19 +161,23 @@ type Snapshot = { readonly id: number; readonly timestamp: number };
 
 function Snapshots(): JSX.Element {
   const load = (): Promise<Items<Snapshot>> => get('/testing/snapshots');
-  const { answer, problem, reload } = useAnswer('snapshots', load, EVERY_MS);
+  const { answer, problem, reload } = usePolling('snapshots', load, EVERY_MS);
   const [run, refusal] = useAction(reload);
   return (
     <>
       <div class="tools">
-        <button type="button" class="main" onClick={() => run(ask('POST', '/testing/snapshots'))}>
+        <button
+          type="button"
+          class="main"
+          onClick={() => run(callApi('POST', '/testing/snapshots'))}
+        >
           Take snapshot
         </button>
-        <button type="button" onClick={() => run(ask('POST', '/testing/power-cut'))}>
+        <button type="button" onClick={() => run(callApi('POST', '/testing/power-cut'))}>
           Simulate power loss
         </button>
       </div>
-      <Problem text={refusal ?? problem} />
+      <ErrorMessage text={refusal ?? problem} />
       <Table
         label="Snapshots"
         columns={{ Snapshot: 'number', Time: 'text', Actions: 'text' }}
@@ -171,15 +186,18 @@ function Snapshots(): JSX.Element {
         {(answer?.items ?? []).map(({ id, timestamp }) => (
           <tr key={id}>
             <td class="number">{id}</td>
-            <td>{time(timestamp)}</td>
+            <td>{formatTime(timestamp)}</td>
             <td>
               <span class="tools">
-                <button type="button" onClick={() => run(ask('POST', `/testing/snapshots/${id}`))}>
+                <button
+                  type="button"
+                  onClick={() => run(callApi('POST', `/testing/snapshots/${id}`))}
+                >
                   Restore
                 </button>
                 <button
                   type="button"
-                  onClick={() => run(ask('DELETE', `/testing/snapshots/${id}`))}
+                  onClick={() => run(callApi('DELETE', `/testing/snapshots/${id}`))}
                 >
                   Delete
                 </button>
@@ -210,7 +228,7 @@ function Requests(): JSX.Element {
     const { items } = await get<Items<SentRequest>>('/testing/requests');
     return items.toReversed();
   };
-  const { answer, problem, reload } = useAnswer('requests', load, EVERY_MS);
+  const { answer, problem, reload } = usePolling('requests', load, EVERY_MS);
   const [run, refusal] = useAction(reload);
   const wanted = search.trim().toLowerCase();
   const found = (answer ?? []).filter((it) => JSON.stringify(it).toLowerCase().includes(wanted));
@@ -218,11 +236,11 @@ function Requests(): JSX.Element {
     <>
       <div class="tools">
         <Field label="Search" type="search" value={search} onChange={setSearch} />
-        <button type="button" onClick={() => run(ask('DELETE', '/testing/requests'))}>
+        <button type="button" onClick={() => run(callApi('DELETE', '/testing/requests'))}>
           Clear
         </button>
       </div>
-      <Problem text={refusal ?? problem} />
+      <ErrorMessage text={refusal ?? problem} />
       <Table
         label="Requests"
         columns={{ Time: 'text', Request: 'text', Client: 'text', Topics: 'text', Groups: 'text' }}
@@ -230,7 +248,7 @@ function Requests(): JSX.Element {
       >
         {found.slice(0, REQUESTS_MAX).map((it, i) => (
           <tr key={found.length - i}>
-            <td class="time">{time(it.timestamp).split(' ')[1]}</td>
+            <td class="time">{formatTime(it.timestamp).split(' ')[1]}</td>
             <td>
               {it.api} <small>{it.version}</small>
             </td>

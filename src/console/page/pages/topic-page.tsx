@@ -2,14 +2,14 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { TopicPartitionView, TopicView } from '../../api-types.ts';
-import { ask, get, pathOf } from '../api-client.ts';
-import { Field, Head, Problem, Table, Tabs } from '../components.tsx';
+import { callApi, get, pathOf } from '../api-client.ts';
+import { ErrorMessage, Field, PageHeader, Table, Tabs } from '../components.tsx';
 import { ConfigTable } from '../config-table.tsx';
 import { DialogButton } from '../dialog.tsx';
-import { count, figures } from '../format.ts';
+import { formatCount, formatNumber } from '../format.ts';
 import { linkTo } from '../location.ts';
 import { RecordsView } from '../records/records-view.tsx';
-import { useAnswer } from '../use-polling.ts';
+import { usePolling } from '../use-polling.ts';
 import { Groups } from './groups-page.tsx';
 
 const EVERY_MS = 3000;
@@ -24,23 +24,23 @@ type Props = { readonly name: string; readonly tab: string };
 
 export function TopicPage({ name, tab }: Props): JSX.Element {
   const path = pathOf('topic', name);
-  const { answer, problem, reload } = useAnswer(path, () => get<TopicView>(path), EVERY_MS);
+  const { answer, problem, reload } = usePolling(path, () => get<TopicView>(path), EVERY_MS);
   return (
     <>
-      <Head
+      <PageHeader
         title={name}
         up={{ name: 'Topics', link: linkTo('topics') }}
         facts={answer === null ? '' : factsOf(answer)}
       >
         {answer !== null && <Changes topic={answer} path={path} whenDone={reload} />}
-      </Head>
+      </PageHeader>
       <Tabs
         label={`Sections of ${name}`}
         current={tab}
         tabs={TABS}
         linkOf={(it) => linkTo('topics', name, it)}
       />
-      <Problem text={problem} />
+      <ErrorMessage text={problem} />
       {answer !== null && tab === '' && (
         <RecordsView topic={name} partitions={answer.partitions.length} />
       )}
@@ -55,7 +55,11 @@ export function TopicPage({ name, tab }: Props): JSX.Element {
 
 function factsOf({ partitions }: TopicView): string {
   const replicas = partitions[0]?.replicas.length ?? 0;
-  return `${count(recordsOf(partitions), 'record')} · ${count(partitions.length, 'partition')} · ${count(replicas, 'replica')}`;
+  return [
+    formatCount(recordsOf(partitions), 'record'),
+    formatCount(partitions.length, 'partition'),
+    formatCount(replicas, 'replica'),
+  ].join(' · ');
 }
 
 function recordsOf(partitions: readonly TopicPartitionView[]): number | null {
@@ -89,8 +93,8 @@ function PartitionTable({ partitions }: PartitionProps): JSX.Element {
           </td>
           <td>{it.replicas.join(', ')}</td>
           <td class={it.isr.length < it.replicas.length ? 'bad' : ''}>{it.isr.join(', ')}</td>
-          <td class="number">{figures(it.firstOffset)}</td>
-          <td class="number">{figures(it.nextOffset)}</td>
+          <td class="number">{formatNumber(it.firstOffset)}</td>
+          <td class="number">{formatNumber(it.nextOffset)}</td>
         </tr>
       ))}
     </Table>
@@ -105,7 +109,7 @@ type ChangeProps = {
 
 function Changes({ topic: { name, partitions }, path, whenDone }: ChangeProps): JSX.Element {
   const [wanted, setWanted] = useState('');
-  const records = count(recordsOf(partitions), 'record');
+  const records = formatCount(recordsOf(partitions), 'record');
   const leave = (): void => {
     location.hash = linkTo('topics');
   };
@@ -115,7 +119,7 @@ function Changes({ topic: { name, partitions }, path, whenDone }: ChangeProps): 
         name="Add partitions"
         title={`Add partitions to ${name}`}
         action="Add"
-        work={() => ask('PATCH', path, { partitions: Number(wanted) })}
+        work={() => callApi('PATCH', path, { partitions: Number(wanted) })}
         whenDone={whenDone}
       >
         <p>
@@ -129,7 +133,7 @@ function Changes({ topic: { name, partitions }, path, whenDone }: ChangeProps): 
         title={`Empty ${name}?`}
         action={`Delete ${records}`}
         isDangerous
-        work={() => ask('DELETE', pathOf('topic/records', name))}
+        work={() => callApi('DELETE', pathOf('topic/records', name))}
         whenDone={whenDone}
       >
         <p>All records are deleted. The topic and its configs are kept.</p>
@@ -139,7 +143,7 @@ function Changes({ topic: { name, partitions }, path, whenDone }: ChangeProps): 
         title={`Delete ${name}?`}
         action="Delete the topic"
         isDangerous
-        work={() => ask('DELETE', path)}
+        work={() => callApi('DELETE', path)}
         whenDone={leave}
       >
         <p>This permanently deletes the topic and its {records}.</p>

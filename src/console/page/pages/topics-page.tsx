@@ -2,10 +2,10 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { NewTopic, TopicList, TopicSummary } from '../../api-types.ts';
-import { ask, get } from '../api-client.ts';
-import { Check, Field, Head, type Pair, PairFields } from '../components.tsx';
+import { callApi, get } from '../api-client.ts';
+import { Checkbox, Field, PageHeader, type Pair, PairFields } from '../components.tsx';
 import { DialogButton } from '../dialog.tsx';
-import { figures, size } from '../format.ts';
+import { formatNumber, formatSize } from '../format.ts';
 import { type Column, ListView, useList } from '../lists/list.tsx';
 import { linkTo } from '../location.ts';
 import { type Rates, useRates } from '../rates.ts';
@@ -40,9 +40,9 @@ export function TopicsPage(): JSX.Element {
   });
   return (
     <>
-      <Head title="Topics">
+      <PageHeader title="Topics">
         <NewTopicButton whenDone={list.reload} />
-      </Head>
+      </PageHeader>
       <ListView
         list={list}
         label="Topics"
@@ -50,7 +50,7 @@ export function TopicsPage(): JSX.Element {
         empty={<FirstSteps />}
         row={(it) => <TopicRow key={it.name} {...it} />}
       >
-        <Check
+        <Checkbox
           label="Internal topics"
           isOn={list.params.get('internal') === 'true'}
           onChange={(isOn) => list.params.push({ internal: isOn ? 'true' : '', page: '' })}
@@ -75,12 +75,12 @@ function TopicRow(topic: Row): JSX.Element {
       <td class="name">
         <a href={linkTo('topics', topic.name)}>{topic.name}</a>
       </td>
-      <td class="number">{figures(topic.records)}</td>
-      <td class={recordsRate ? 'number' : 'number dim'}>{figures(recordsRate)}</td>
-      <td class={bytesRate ? 'number' : 'number dim'}>{size(bytesRate)}</td>
-      <td class="number">{size(topic.sizeBytes)}</td>
-      <td class="number">{figures(topic.partitions)}</td>
-      <td class="number">{figures(topic.replicas)}</td>
+      <td class="number">{formatNumber(topic.records)}</td>
+      <td class={recordsRate ? 'number' : 'number dim'}>{formatNumber(recordsRate)}</td>
+      <td class={bytesRate ? 'number' : 'number dim'}>{formatSize(bytesRate)}</td>
+      <td class="number">{formatSize(topic.sizeBytes)}</td>
+      <td class="number">{formatNumber(topic.partitions)}</td>
+      <td class="number">{formatNumber(topic.replicas)}</td>
     </tr>
   );
 }
@@ -107,7 +107,7 @@ function NewTopicButton({ whenDone }: { readonly whenDone: () => void }): JSX.El
         configs.map((it) => [it.key.trim(), it.value]).filter(([key]) => key !== ''),
       ),
     };
-    return ask('POST', '/console/api/topics', topic);
+    return callApi('POST', '/console/api/topics', topic);
   };
   return (
     <DialogButton

@@ -3,10 +3,10 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { Explanation, ExplanationKind } from '../../../broker/core/why/explanation.ts';
 import { get } from '../api-client.ts';
-import { Field, Head, Problem, ToolForm } from '../components.tsx';
-import { figures } from '../format.ts';
+import { ErrorMessage, Field, PageHeader, ToolForm } from '../components.tsx';
+import { formatNumber } from '../format.ts';
 import { linkTo } from '../location.ts';
-import { useAnswer } from '../use-polling.ts';
+import { usePolling } from '../use-polling.ts';
 
 type Listed = { readonly explanations: readonly Explanation[] };
 /** One page of explanations. `count` is the total number. */
@@ -28,7 +28,7 @@ export function WhyPage({ name }: { readonly name: string | null }): JSX.Element
   };
   return (
     <>
-      <Head
+      <PageHeader
         title="Why?"
         facts="Explains why clients, groups and transactions are not making progress"
       />
@@ -48,16 +48,16 @@ export function WhyPage({ name }: { readonly name: string | null }): JSX.Element
 
 function Stuck(): JSX.Element {
   const load = (): Promise<Explanations> => get('/inspect/why', { stuck: 'true' });
-  const { answer, problem } = useAnswer('stuck', load, EVERY_MS);
+  const { answer, problem } = usePolling('stuck', load, EVERY_MS);
   return (
     <>
-      <Problem text={problem} />
+      <ErrorMessage text={problem} />
       {answer?.explanations.length === 0 && <p class="empty">No problems found.</p>}
       <ExplanationList explanations={answer?.explanations ?? []} />
       {answer !== null && answer.explanations.length < answer.count && (
         <p class="note">
-          {answer.explanations.length} of {figures(answer.count)} shown. Search by name to find the
-          others.
+          {answer.explanations.length} of {formatNumber(answer.count)} shown. Search by name to find
+          the others.
         </p>
       )}
     </>
@@ -76,11 +76,11 @@ export function Reasons({
   readonly isAlone?: boolean;
 }): JSX.Element {
   const load = (): Promise<Explanations> => get('/inspect/why', { name });
-  const { answer, problem } = useAnswer(name, load, EVERY_MS);
+  const { answer, problem } = usePolling(name, load, EVERY_MS);
   const all = answer?.explanations ?? [];
   return (
     <>
-      {isAlone && <Problem text={problem} />}
+      {isAlone && <ErrorMessage text={problem} />}
       <ExplanationList
         explanations={isAlone ? all : all.filter(({ reasons }) => reasons.length > 0)}
       />

@@ -2,10 +2,10 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { Download, RecordRequest } from '../../api-types.ts';
-import { ask } from '../api-client.ts';
-import { Choice, type Choices } from '../components.tsx';
+import { callApi } from '../api-client.ts';
+import { type Choices, Select } from '../components.tsx';
 import { DialogButton } from '../dialog.tsx';
-import { time } from '../format.ts';
+import { formatTime } from '../format.ts';
 
 const FORMATS: Choices = [
   ['csv', 'CSV, for spreadsheets'],
@@ -17,14 +17,14 @@ export function ExportButton({ request }: { readonly request: RecordRequest }): 
   const download = async (): Promise<void> => {
     const body = { ...request, format };
     const link = document.createElement('a');
-    link.href = (await ask<Download>('POST', '/console/api/records/export', body)).url;
+    link.href = (await callApi<Download>('POST', '/console/api/records/export', body)).url;
     link.download = '';
     link.click();
   };
   return (
     <DialogButton name="Export" title={`Export ${request.topic}`} action="Download" work={download}>
       <p>The file contains {scopeOf(request)}, not only this page. Nothing is truncated.</p>
-      <Choice label="Format" value={format} choices={FORMATS} onChange={setFormat} />
+      <Select label="Format" value={format} choices={FORMATS} onChange={setFormat} />
     </DialogButton>
   );
 }
@@ -34,6 +34,6 @@ function scopeOf({ partition, search, filter, offset, time: timeMs }: RecordRequ
     search || filter ? 'every matching record' : 'every record',
     partition === undefined ? 'of the topic' : `of partition ${partition}`,
     ...(offset === undefined ? [] : [`from offset ${offset}`]),
-    ...(timeMs === undefined ? [] : [`since ${time(timeMs)}`]),
+    ...(timeMs === undefined ? [] : [`since ${formatTime(timeMs)}`]),
   ].join(' ');
 }

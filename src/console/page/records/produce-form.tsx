@@ -1,12 +1,12 @@
 /** The form that produces a new record, or an edited copy of an existing one. */
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import type { NewRecord, RecordView, ShownBytes, SubjectList } from '../../api-types.ts';
-import { ask, get } from '../api-client.ts';
-import { Check, Choice, Field, PairFields, partitionChoices, TextArea } from '../components.tsx';
+import type { DisplayBytes, NewRecord, RecordView, SubjectList } from '../../api-types.ts';
+import { callApi, get } from '../api-client.ts';
+import { Checkbox, Field, PairFields, partitionChoices, Select, TextArea } from '../components.tsx';
 import { Dialog } from '../dialog.tsx';
-import { readable } from '../display-value.ts';
-import { useAnswer } from '../use-polling.ts';
+import { displayValue } from '../display-value.ts';
+import { usePolling } from '../use-polling.ts';
 
 type Props = {
   readonly topic: string;
@@ -34,8 +34,8 @@ type Header = NewRecord['headers'][number];
 type DialogProps = Omit<Props, 'name'> & { readonly onClose: () => void };
 
 function ProduceDialog({ topic, partitions, record, whenDone, onClose }: DialogProps): JSX.Element {
-  const textOf = (bytes: ShownBytes | null | undefined): string => {
-    return bytes === null || bytes === undefined ? '' : readable(bytes).text;
+  const textOf = (bytes: DisplayBytes | null | undefined): string => {
+    return bytes === null || bytes === undefined ? '' : displayValue(bytes).text;
   };
   const [key, setKey] = useState(textOf(record?.key));
   const [hasKey, setHasKey] = useState(record !== undefined && record.key !== null);
@@ -60,7 +60,7 @@ function ProduceDialog({ topic, partitions, record, whenDone, onClose }: DialogP
         valueMessage: valueSchema.message,
       }),
     };
-    return ask('POST', '/console/api/records', made);
+    return callApi('POST', '/console/api/records', made);
   };
   return (
     <Dialog
@@ -70,14 +70,14 @@ function ProduceDialog({ topic, partitions, record, whenDone, onClose }: DialogP
       whenDone={whenDone}
       onClose={onClose}
     >
-      <Check label="Set a key" isOn={hasKey} onChange={setHasKey} />
+      <Checkbox label="Set a key" isOn={hasKey} onChange={setHasKey} />
       {hasKey && <Field label="Key" value={key} onChange={setKey} />}
       {hasKey && <SchemaCheck {...keySchema} />}
-      <Check label="Tombstone (null value)" isOn={isTombstone} onChange={setTombstone} />
+      <Checkbox label="Tombstone (null value)" isOn={isTombstone} onChange={setTombstone} />
       {!isTombstone && <TextArea label="Value" rows={8} value={value} onChange={setValue} />}
       {!isTombstone && <SchemaCheck {...valueSchema} />}
       {partitions > 1 && (
-        <Choice
+        <Select
           label="Partition"
           value={partition}
           choices={partitionChoices(hasKey ? 'By the hash of the key' : 'Any', partitions)}
@@ -113,7 +113,7 @@ function useSchema(
   const [chosen, setChosen] = useState<boolean | null>(null);
   const name = `${topic}-${part}`;
   const load = (): Promise<SubjectList> => get('/console/api/schemas', { search: name });
-  const { answer } = useAnswer(name, load, SUBJECTS_MS);
+  const { answer } = usePolling(name, load, SUBJECTS_MS);
   const decoded = record?.[part]?.decoded;
   const ofRecord = decoded?.text == null ? null : decoded.subject;
   const isThere = answer?.subjects.some((it) => it.subject === name) === true;
@@ -127,6 +127,6 @@ function useSchema(
 function SchemaCheck({ subject, isUsed, onChange }: SchemaChoice): JSX.Element | null {
   if (subject === null) return null;
   return (
-    <Check label={`Serialize with the schema of ${subject}`} isOn={isUsed} onChange={onChange} />
+    <Checkbox label={`Serialize with the schema of ${subject}`} isOn={isUsed} onChange={onChange} />
   );
 }

@@ -7,9 +7,9 @@ import {
   type SubjectList,
 } from '../../api-types.ts';
 import { get } from '../api-client.ts';
-import { Choice, type Choices, Field, partitionChoices, ToolForm } from '../components.tsx';
+import { type Choices, Field, partitionChoices, Select, ToolForm } from '../components.tsx';
 import type { Params } from '../location.ts';
-import { useAnswer } from '../use-polling.ts';
+import { usePolling } from '../use-polling.ts';
 
 /** The form's fields, by their names in the URL. `at` is the offset or the time as the user typed it. */
 const FIELDS = ['from', 'at', 'partition', 'contains', 'where', 'key', 'value'] as const;
@@ -71,7 +71,7 @@ export function QueryForm(props: QueryFormProps): JSX.Element {
   const onAt = (at: string): void => onChange({ ...draft, at });
   return (
     <ToolForm onSend={() => onSend(draft)}>
-      <Choice label="From" value={draft.from} choices={STARTS} onChange={onStart} />
+      <Select label="From" value={draft.from} choices={STARTS} onChange={onStart} />
       {draft.from === 'offset' && (
         <Field label="Offset" type="number" value={draft.at} onChange={onAt} />
       )}
@@ -79,7 +79,7 @@ export function QueryForm(props: QueryFormProps): JSX.Element {
         <Field label="Time" type="datetime-local" value={draft.at} onChange={onAt} />
       )}
       {partitions > 1 && (
-        <Choice
+        <Select
           label="Partition"
           value={draft.partition}
           choices={partitionChoices('All', partitions)}
@@ -109,7 +109,7 @@ export function QueryForm(props: QueryFormProps): JSX.Element {
 export function DecoderChoices({ draft, onSend }: Props): JSX.Element {
   // A user who may not read `_schemas` gets no subjects, and can still choose the other decoders.
   const load = (): Promise<SubjectList> => get('/console/api/schemas', { limit: SUBJECTS_MAX });
-  const subjects = useAnswer('subjects', load, SUBJECTS_MS).answer?.subjects ?? [];
+  const subjects = usePolling('subjects', load, SUBJECTS_MS).answer?.subjects ?? [];
   const choices: Choices = [
     ['', 'Automatic'],
     ...Object.entries(DECODER_NAMES),
@@ -117,13 +117,13 @@ export function DecoderChoices({ draft, onSend }: Props): JSX.Element {
   ];
   return (
     <div class="decoders">
-      <Choice
+      <Select
         label="Key decoder"
         value={draft.key}
         choices={choices}
         onChange={(key) => onSend({ ...draft, key })}
       />
-      <Choice
+      <Select
         label="Value decoder"
         value={draft.value}
         choices={choices}

@@ -1,10 +1,10 @@
 /** The details of a record: its producer, key, headers and value. */
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import type { RecordView, ShownBytes } from '../../api-types.ts';
+import type { DisplayBytes, RecordView } from '../../api-types.ts';
 import { produceCommand } from '../command.ts';
-import { isWritable, type Readable, readable } from '../display-value.ts';
-import { figures, size } from '../format.ts';
+import { type DisplayValue, displayValue, isWritable } from '../display-value.ts';
+import { formatNumber, formatSize } from '../format.ts';
 import { linkTo } from '../location.ts';
 import { hexLines, numberIn } from './hex.ts';
 import { JsonView, jsonOf } from './json-view.tsx';
@@ -26,8 +26,8 @@ export function RecordDetails({ topic, partitions, record }: Props): JSX.Element
       <p class="buttons">
         {value !== null && (
           <CopyButton
-            name={readable(value).isCut ? 'Copy the truncated value' : 'Copy value'}
-            text={readable(value).text}
+            name={displayValue(value).isCut ? 'Copy the truncated value' : 'Copy value'}
+            text={displayValue(value).text}
           />
         )}
         {isWhole && <CopyButton name="Copy as a command" text={produceCommand(topic, record)} />}
@@ -67,7 +67,7 @@ function Headers({ headers }: Pick<RecordView, 'headers'>): JSX.Element {
   );
 }
 
-type BytesProps = { readonly name: string; readonly bytes: ShownBytes | null };
+type BytesProps = { readonly name: string; readonly bytes: DisplayBytes | null };
 
 function Bytes({ name, bytes }: BytesProps): JSX.Element {
   const subject = bytes?.decoded?.subject ?? null;
@@ -77,22 +77,22 @@ function Bytes({ name, bytes }: BytesProps): JSX.Element {
         {name} {bytes !== null && <small>{noteOf(bytes)}</small>}{' '}
         {subject !== null && <a href={linkTo('schemas', subject)}>{subject}</a>}
       </h3>
-      {bytes === null ? <p class="dim">null</p> : <Content {...readable(bytes)} />}
+      {bytes === null ? <p class="dim">null</p> : <Content {...displayValue(bytes)} />}
     </section>
   );
 }
 
-function noteOf(bytes: ShownBytes): string {
+function noteOf(bytes: DisplayBytes): string {
   const { sizeBytes, isHex, isCut, text, decoded } = bytes;
-  const notes = [size(sizeBytes)];
+  const notes = [formatSize(sizeBytes)];
   if (decoded !== undefined) notes.push(decoded.note);
-  if (readable(bytes).isCut) notes.push('truncated: Export has all of it');
+  if (displayValue(bytes).isCut) notes.push('truncated: Export has all of it');
   const number = isHex && !isCut && decoded === undefined ? numberIn(text) : null;
-  if (number !== null) notes.push(`as an integer: ${figures(number)}`);
+  if (number !== null) notes.push(`as an integer: ${formatNumber(number)}`);
   return notes.join(', ');
 }
 
-function Content({ text, isHex, isCut }: Readable): JSX.Element {
+function Content({ text, isHex, isCut }: DisplayValue): JSX.Element {
   if (isHex) return <pre>{hexLines(text)}</pre>;
   const json = isCut ? undefined : jsonOf(text);
   return json === undefined ? <pre>{text}</pre> : <JsonView value={json} />;

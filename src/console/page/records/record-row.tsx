@@ -3,9 +3,9 @@
  */
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import type { RecordView, ShownBytes } from '../../api-types.ts';
-import { readable } from '../display-value.ts';
-import { figures, size, time } from '../format.ts';
+import type { DisplayBytes, RecordView } from '../../api-types.ts';
+import { displayValue } from '../display-value.ts';
+import { formatNumber, formatSize, formatTime } from '../format.ts';
 import { RecordDetails } from './record-details.tsx';
 
 const EXCERPT_CHARS = 200;
@@ -15,7 +15,7 @@ type Props = { readonly topic: string; readonly partitions: number; readonly rec
 export function RecordRow({ topic, partitions, record }: Props): JSX.Element {
   const [isOpen, setOpen] = useState(false);
   const { partition, offset, timestampMs, key, value } = record;
-  const [date, clock = ''] = time(timestampMs).split(' ');
+  const [date, clock = ''] = formatTime(timestampMs).split(' ');
   const toggle = (): void => {
     // A click that selects text does not toggle the row.
     if (getSelection()?.isCollapsed !== false) setOpen(!isOpen);
@@ -33,7 +33,7 @@ export function RecordRow({ topic, partitions, record }: Props): JSX.Element {
               toggle();
             }}
           >
-            {figures(offset)}
+            {formatNumber(offset)}
           </button>
         </td>
         <td class="number">{partition}</td>
@@ -47,7 +47,7 @@ export function RecordRow({ topic, partitions, record }: Props): JSX.Element {
         <td class="excerpt">
           <Excerpt bytes={value} />
         </td>
-        <td class="number">{size((key?.sizeBytes ?? 0) + (value?.sizeBytes ?? 0))}</td>
+        <td class="number">{formatSize((key?.sizeBytes ?? 0) + (value?.sizeBytes ?? 0))}</td>
       </tr>
       {isOpen && (
         <tr class="details">
@@ -60,9 +60,9 @@ export function RecordRow({ topic, partitions, record }: Props): JSX.Element {
   );
 }
 
-function Excerpt({ bytes }: { readonly bytes: ShownBytes | null }): JSX.Element {
+function Excerpt({ bytes }: { readonly bytes: DisplayBytes | null }): JSX.Element {
   if (bytes === null) return <span class="dim">null</span>;
-  const { text, isHex } = readable(bytes);
+  const { text, isHex } = displayValue(bytes);
   // The note says why decoding failed, in which case the raw bytes are shown.
   const failure = bytes.decoded?.text === null ? bytes.decoded.note : undefined;
   return (

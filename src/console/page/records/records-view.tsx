@@ -2,8 +2,8 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import type { RecordRequest, RecordView } from '../../api-types.ts';
-import { Check, Problem, Table } from '../components.tsx';
-import { figures } from '../format.ts';
+import { Checkbox, ErrorMessage, Table } from '../components.tsx';
+import { formatNumber } from '../format.ts';
 import { useParams } from '../location.ts';
 import { ExportButton } from './export-button.tsx';
 import { ProduceButton } from './produce-form.tsx';
@@ -16,22 +16,23 @@ import {
   startOf,
 } from './query-form.tsx';
 import { RecordRow } from './record-row.tsx';
-import { type Found, searchStatus } from './search.ts';
+import { type SearchResults, searchStatus } from './search.ts';
 import { type Search, useFollowed, useSearch } from './use-records.ts';
 
 type Props = { readonly topic: string; readonly partitions: number };
 
 /** The page that the user has turned to, and the URL query that it belongs to. `cursor` is null for the first page. */
-type Turn = { readonly query: string; readonly cursor: Partial<RecordRequest> | null };
+type SelectedPage = { readonly query: string; readonly cursor: Partial<RecordRequest> | null };
 
 export function RecordsView({ topic, partitions }: Props): JSX.Element {
   const params = useParams();
   const form = formOf(params);
   const [draft, setDraft] = useState(form);
   useEffect(() => setDraft(form), [params.text]);
-  const [turn, setTurn] = useState<Turn>({ query: params.text, cursor: null });
+  const [turn, setTurn] = useState<SelectedPage>({ query: params.text, cursor: null });
   const cursor = turn.query === params.text ? turn.cursor : null;
-  const turnTo = (next: Turn['cursor']): void => setTurn({ query: params.text, cursor: next });
+  const turnTo = (next: SelectedPage['cursor']): void =>
+    setTurn({ query: params.text, cursor: next });
   const [isFollowing, setFollowing] = useState(false);
   const request = requestOf(topic, form);
   const paged = useMemo(() => ({ ...request, ...(cursor ?? startOf(form)) }), [params.text, turn]);
@@ -51,17 +52,17 @@ export function RecordsView({ topic, partitions }: Props): JSX.Element {
     <>
       <div class="bar">
         <QueryForm draft={draft} partitions={partitions} onChange={setDraft} onSend={send}>
-          <Check label="Follow" isOn={isFollowing} onChange={setFollowing} />
+          <Checkbox label="Follow" isOn={isFollowing} onChange={setFollowing} />
         </QueryForm>
         <div class="buttons">
           <ExportButton request={{ ...request, ...startOf(form) }} />
           <ProduceButton topic={topic} partitions={partitions} whenDone={() => turnTo(cursor)} />
         </div>
       </div>
-      <Problem text={(isFollowing ? followed : search).problem} />
+      <ErrorMessage text={(isFollowing ? followed : search).problem} />
       <div class="results">
         {isFollowing ? (
-          <p role="status">Following new records · {figures(records?.length ?? 0)} shown</p>
+          <p role="status">Following new records · {formatNumber(records?.length ?? 0)} shown</p>
         ) : (
           <SearchStatus search={search} isSearch={isSearch} />
         )}
@@ -80,7 +81,10 @@ export function RecordsView({ topic, partitions }: Props): JSX.Element {
   );
 }
 
-function inOrder({ records, isForward }: Found, isAscending: boolean): readonly RecordView[] {
+function inOrder(
+  { records, isForward }: SearchResults,
+  isAscending: boolean,
+): readonly RecordView[] {
   return isForward === isAscending ? records : records.toReversed();
 }
 
@@ -97,7 +101,9 @@ function SearchStatus({ search, isSearch }: StatusProps): JSX.Element {
   const { found, isRunning, cancel, resume } = search;
   if (found === null) return <p role="status">{isRunning ? 'Loading …' : ''}</p>;
   if (found.state !== 'running') {
-    const text = isSearch ? searchStatus(found, false) : `${figures(found.records.length)} shown`;
+    const text = isSearch
+      ? searchStatus(found, false)
+      : `${formatNumber(found.records.length)} shown`;
     return <p role="status">{isRunning ? 'Loading …' : text}</p>;
   }
   return (
@@ -114,7 +120,7 @@ function SearchStatus({ search, isSearch }: StatusProps): JSX.Element {
 }
 
 type PagerProps = {
-  readonly found: Found;
+  readonly found: SearchResults;
   readonly isAscending: boolean;
   readonly onTurn: (cursor: Partial<RecordRequest>) => void;
 };

@@ -1,17 +1,17 @@
 /** The state of a streamed search for one page of records, and how the page describes it. */
 import type { RecordView, ScanProgress } from '../../api-types.ts';
-import { count, figures } from '../format.ts';
+import { formatCount, formatNumber } from '../format.ts';
 
 /** The reports of a search so far, merged. `records` are in the direction of the search. */
-export type Found = ScanProgress & { readonly isForward: boolean };
+export type SearchResults = ScanProgress & { readonly isForward: boolean };
 
 /** Returns the state after a report. `before` is what the search had found when it was cancelled and then continued. */
 export function withReport(
-  before: Found | null,
+  before: SearchResults | null,
   records: readonly RecordView[],
   report: ScanProgress,
   isForward: boolean,
-): Found {
+): SearchResults {
   if (before === null) return { ...report, records, isForward };
   return {
     ...report,
@@ -25,12 +25,12 @@ export function withReport(
   };
 }
 
-export function searchStatus(found: Found, isRunning: boolean): string {
+export function searchStatus(found: SearchResults, isRunning: boolean): string {
   const { records, passed, total, state, isForward } = found;
-  const matches = `${figures(records.length)} ${records.length === 1 ? 'match' : 'matches'}`;
-  const searched = `${figures(passed)} of ${count(total, 'record')}`;
+  const matches = `${formatNumber(records.length)} ${records.length === 1 ? 'match' : 'matches'}`;
+  const searched = `${formatNumber(passed)} of ${formatCount(total, 'record')}`;
   if (state === 'exhausted') {
-    return `${matches} in ${count(total, 'record')}, up to the ${isForward ? 'newest' : 'oldest'}`;
+    return `${matches} in ${formatCount(total, 'record')}, up to the ${isForward ? 'newest' : 'oldest'}`;
   }
   if (state === 'full') return `${matches}. Select ${isForward ? 'Newer' : 'Older'} for more.`;
   return `${matches} so far · ${isRunning ? 'searched' : 'stopped after'} ${searched}`;

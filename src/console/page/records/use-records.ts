@@ -1,8 +1,8 @@
 /** The hooks that load records: one page by a streamed search, or new records as they arrive. */
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { RecordPage, RecordRequest, RecordView, ScanProgress } from '../../api-types.ts';
-import { askLines, get } from '../api-client.ts';
-import { type Found, withReport } from './search.ts';
+import { get, streamJsonLines } from '../api-client.ts';
+import { type SearchResults, withReport } from './search.ts';
 
 const SEARCH_PATH = '/console/api/records/search';
 const PAGE_RECORDS = 50;
@@ -12,7 +12,7 @@ const FOLLOWED_MAX = 500;
 
 type SearchState = {
   /** Null until the first report, or if the request is invalid. */
-  readonly found: Found | null;
+  readonly found: SearchResults | null;
   readonly isRunning: boolean;
   readonly problem: string | null;
 };
@@ -27,7 +27,7 @@ export type Search = SearchState & {
 export function useSearch(request: RecordRequest | null): Search {
   const [state, setState] = useState<SearchState>({ found: null, isRunning: true, problem: null });
   const running = useRef<AbortController | null>(null);
-  const run = async (first: RecordRequest, before: Found | null): Promise<void> => {
+  const run = async (first: RecordRequest, before: SearchResults | null): Promise<void> => {
     running.current = new AbortController();
     const { signal } = running.current;
     const isForward = first.direction === 'newer';
@@ -41,7 +41,7 @@ export function useSearch(request: RecordRequest | null): Search {
     setState((it) => ({ found: it.found, isRunning: true, problem: null }));
     try {
       const body = { limit: PAGE_RECORDS, ...first, ...rest };
-      for await (const report of askLines<ScanProgress>(SEARCH_PATH, body, signal)) {
+      for await (const report of streamJsonLines<ScanProgress>(SEARCH_PATH, body, signal)) {
         if (signal.aborted) return;
         records.push(...report.records);
         found = withReport(before, [...records], report, isForward);
@@ -106,7 +106,7 @@ async function readTail(
   if (last !== null) {
     const body = { ...request, direction: 'newer', cursor: last.newer, limit: FOLLOWED_MAX };
     let tail = last;
-    for await (const report of askLines<ScanProgress>(SEARCH_PATH, body, signal)) {
+    for await (const report of streamJsonLines<ScanProgress>(SEARCH_PATH, body, signal)) {
       const records = [...report.records.toReversed(), ...tail.records].slice(0, FOLLOWED_MAX);
       tail = { records, newer: report.newer };
       // If more records arrive in one poll than are kept, skip ahead to the newest instead.

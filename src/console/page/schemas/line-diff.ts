@@ -8,7 +8,7 @@ export type Line = { readonly kind: 'same' | 'removed' | 'added'; readonly text:
  */
 const COMPARED_MAX = 4_000_000;
 
-export function differences(older: string, newer: string): Line[] {
+export function diffLines(older: string, newer: string): Line[] {
   const [before, after] = [older.split('\n'), newer.split('\n')];
   const shorter = Math.min(before.length, after.length);
   let start = 0;

@@ -1,6 +1,6 @@
 /** The diff of two schemas, and the result of a compatibility check. */
 import type { JSX } from 'preact';
-import { differences } from './line-diff.ts';
+import { diffLines } from './line-diff.ts';
 import { reasonsOf } from './schema-text.ts';
 
 type DiffProps = { readonly older: string; readonly newer: string };
@@ -8,7 +8,7 @@ type DiffProps = { readonly older: string; readonly newer: string };
 export function SchemaDiff({ older, newer }: DiffProps): JSX.Element {
   return (
     <pre class="text diff">
-      {differences(older, newer).map(({ kind, text }, i) => {
+      {diffLines(older, newer).map(({ kind, text }, i) => {
         if (kind === 'added') return <ins key={i}>{`+ ${text}\n`}</ins>;
         if (kind === 'removed') return <del key={i}>{`- ${text}\n`}</del>;
         return <span key={i}>{`  ${text}\n`}</span>;
@@ -17,13 +17,17 @@ export function SchemaDiff({ older, newer }: DiffProps): JSX.Element {
   );
 }
 
-type VerdictProps = {
+type CompatibilityResultProps = {
   readonly good: string;
   readonly bad: string;
   readonly problems: readonly string[];
 };
 
-export function Verdict({ good, bad, problems }: VerdictProps): JSX.Element {
+export function CompatibilityResult({
+  good,
+  bad,
+  problems,
+}: CompatibilityResultProps): JSX.Element {
   if (problems.length === 0) return <li>{good}</li>;
   return (
     <li class="stuck">

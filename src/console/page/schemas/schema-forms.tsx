@@ -7,12 +7,12 @@ import {
   type SchemaCheck,
   type SchemaVersionView,
 } from '../../api-types.ts';
-import { ask, pathOf } from '../api-client.ts';
-import { Choice, Field, Problem, TextArea } from '../components.tsx';
+import { callApi, pathOf } from '../api-client.ts';
+import { ErrorMessage, Field, Select, TextArea } from '../components.tsx';
 import { DialogButton } from '../dialog.tsx';
 import { HAS_REGISTRY } from '../features.ts';
 import { linkTo } from '../location.ts';
-import { SchemaDiff, Verdict } from './schema-components.tsx';
+import { CompatibilityResult, SchemaDiff } from './schema-components.tsx';
 import { readableSchema } from './schema-text.ts';
 
 export function NewSubjectButton(): JSX.Element {
@@ -28,7 +28,7 @@ export function NewSubjectButton(): JSX.Element {
       isMain
       title="New schema"
       action="Register"
-      work={() => ask('POST', pathOf('schema', subject.trim()), { type, schema })}
+      work={() => callApi('POST', pathOf('schema', subject.trim()), { type, schema })}
       whenDone={show}
     >
       <Field
@@ -38,7 +38,7 @@ export function NewSubjectButton(): JSX.Element {
         onChange={setSubject}
         isRequired
       />
-      <Choice
+      <Select
         label="Type"
         value={type}
         choices={Object.entries(SCHEMA_TYPE_NAMES)}
@@ -66,9 +66,9 @@ export function NextVersionForm({ subject, latest, whenDone }: NextVersionProps)
     setProblem(null);
     setResult(null);
     try {
-      const checked = await ask<SchemaCheck>('POST', pathOf('schema/check', subject), draft);
+      const checked = await callApi<SchemaCheck>('POST', pathOf('schema/check', subject), draft);
       if (!isRegistered || checked.problems.length > 0) return setResult(checked);
-      await ask('POST', pathOf('schema', subject), draft);
+      await callApi('POST', pathOf('schema', subject), draft);
       whenDone();
     } catch (error) {
       setProblem((error as Error).message);
@@ -102,10 +102,10 @@ export function NextVersionForm({ subject, latest, whenDone }: NextVersionProps)
           </button>
         )}
       </p>
-      <Problem text={problem} />
+      <ErrorMessage text={problem} />
       {result !== null && (
         <ul class="why" role="status">
-          <Verdict
+          <CompatibilityResult
             good="The schema is compatible."
             bad="The schema is not compatible:"
             problems={result.problems}
@@ -137,7 +137,7 @@ export function DeleteSchemaButton({ subject, version, whenDone }: DeleteProps):
       title={isWhole ? `Delete ${subject}?` : `Delete version ${version} of ${subject}?`}
       action={isWhole ? 'Delete the subject' : 'Delete the version'}
       isDangerous
-      work={() => ask('DELETE', path)}
+      work={() => callApi('DELETE', path)}
       whenDone={whenDone}
     >
       <p>

@@ -2,8 +2,8 @@
  * Checks whether a reader schema can read data of a writer schema, by Avro's schema resolution rules. It reports every
  * incompatibility with its location, like `SchemaCompatibility` of Avro's Java library.
  */
-import { ComparedPairs, IncomparableError } from '../comparison-cache.ts';
-import type { Roles } from '../roles.ts';
+import { ComparisonCache, IncomparableError } from '../comparison-cache.ts';
+import type { ReaderWriterLabels } from '../roles.ts';
 import {
   type AvroDefinition,
   type AvroEnum,
@@ -39,7 +39,11 @@ const PROMOTED: { readonly [reader: string]: readonly string[] } = {
   string: ['bytes'],
 };
 
-export function avroIncompatibilities(reader: AvroType, writer: AvroType, roles: Roles): string[] {
+export function avroIncompatibilities(
+  reader: AvroType,
+  writer: AvroType,
+  roles: ReaderWriterLabels,
+): string[] {
   return new AvroComparison().compare(reader, writer, []).map((each) => {
     const description = describe(each, roles);
     return `{errorType:'${each.errorType}', description:'${description}', additionalInfo:'${each.info}'}`;
@@ -47,7 +51,7 @@ export function avroIncompatibilities(reader: AvroType, writer: AvroType, roles:
 }
 
 class AvroComparison {
-  private readonly pairs: ComparedPairs<AvroDefinition, Incompatibility> = new ComparedPairs();
+  private readonly pairs: ComparisonCache<AvroDefinition, Incompatibility> = new ComparisonCache();
   private readonly branchesByName: Map<AvroUnion, ReadonlyMap<string, readonly AvroType[]>> =
     new Map();
 
@@ -63,7 +67,7 @@ class AvroComparison {
     // would report the path of another occurrence.
     return isPrimitive(reader) || isPrimitive(writer)
       ? compare()
-      : this.pairs.once(reader, writer, compare);
+      : this.pairs.memoize(reader, writer, compare);
   }
 
   private compareDefinitions(
@@ -144,7 +148,7 @@ class AvroComparison {
       const isAppended = source === undefined && byName === null;
       if (field.aliases.length > 0 || (source?.name !== field.name && !isAppended)) {
         byName ??= fieldsByName(writer);
-        source = findWritten(field, byName);
+        source = findWriterField(field, byName);
       }
       if (source === undefined) {
         if (field.default !== undefined) continue;
@@ -200,7 +204,7 @@ function groupByName(branches: readonly AvroType[]): ReadonlyMap<string, readonl
 }
 
 /** Finds the writer's field that matches a reader's field, by name or by one of the reader's aliases. */
-function findWritten(
+function findWriterField(
   { name, aliases }: AvroField,
   written: ReadonlyMap<string, AvroField>,
 ): AvroField | undefined {
@@ -257,7 +261,10 @@ function pointer(path: readonly string[]): string {
   return `/${path.join('/')}`;
 }
 
-function describe({ errorType, path, info }: Incompatibility, { reader, writer }: Roles): string {
+function describe(
+  { errorType, path, info }: Incompatibility,
+  { reader, writer }: ReaderWriterLabels,
+): string {
   switch (errorType) {
     case 'FIXED_SIZE_MISMATCH':
       return (

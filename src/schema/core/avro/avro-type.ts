@@ -1,10 +1,16 @@
 /** The model of Avro's types, with names resolved: https://avro.apache.org/docs/1.12.0/specification/ */
 import type { Json, JsonObject } from '../../../base/json/lossless-json.ts';
 
-export type AvroType = AvroPrimitive | AvroArray | AvroMap | AvroUnion | AvroNamed | AvroNameUse;
+export type AvroType =
+  | AvroPrimitive
+  | AvroArray
+  | AvroMap
+  | AvroUnion
+  | AvroNamed
+  | AvroNameReference;
 export type AvroNamed = AvroRecord | AvroEnum | AvroFixed;
 /** A type that is not a reference by name. `definitionOf` resolves any type to one. */
-export type AvroDefinition = Exclude<AvroType, AvroNameUse>;
+export type AvroDefinition = Exclude<AvroType, AvroNameReference>;
 
 export const PRIMITIVES = [
   'null',
@@ -63,7 +69,7 @@ export type AvroField = WithProperties & {
 };
 
 /** A reference to a named type. Its definition is filled in after the whole schema has been parsed. */
-export type AvroNameUse = { readonly kind: 'name'; definition: AvroNamed | null };
+export type AvroNameReference = { readonly kind: 'name'; definition: AvroNamed | null };
 
 export function definitionOf(type: AvroType): AvroDefinition {
   return type.kind === 'name' ? type.definition! : type;

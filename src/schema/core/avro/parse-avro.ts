@@ -17,7 +17,7 @@ import {
   type AvroFixed,
   type AvroName,
   type AvroNamed,
-  type AvroNameUse,
+  type AvroNameReference,
   type AvroPrimitive,
   type AvroRecord,
   type AvroType,
@@ -56,7 +56,7 @@ export class AvroParser {
    * The references to named types in the schema being parsed. They are resolved after the whole schema has been read.
    */
   private readonly nameUses: Map<
-    AvroNameUse,
+    AvroNameReference,
     { readonly written: string; readonly name: AvroName }
   > = new Map();
   private readonly fieldsWithDefault: AvroField[] = [];
@@ -130,7 +130,7 @@ export class AvroParser {
   private named(name: string, namespace: string): AvroType {
     const primitive = PLAIN_PRIMITIVES.get(name);
     if (primitive !== undefined) return primitive;
-    const use: AvroNameUse = { kind: 'name', definition: null };
+    const use: AvroNameReference = { kind: 'name', definition: null };
     this.nameUses.set(use, { written: name, name: qualify(name, namespace) });
     return use;
   }

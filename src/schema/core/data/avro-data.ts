@@ -11,7 +11,7 @@ import { type AvroDefinition, type AvroType, branchName, definitionOf } from '..
 import { InvalidRecordError } from '../parsed-schema.ts';
 import { logicalTypeOf } from './avro-logical-types.ts';
 import { ByteWriter } from './byte-writer.ts';
-import { type JsonForm, ofOtherSchema } from './codec.ts';
+import { type JsonForm, schemaMismatchError } from './codec.ts';
 import { DataReader } from './data-reader.ts';
 
 const SHOWN_CHARS_MAX = 60;
@@ -244,7 +244,7 @@ function readBlocks(from: DataReader, readItem: () => string): string {
 function choose<Choice>(choices: readonly Choice[], from: DataReader, what: string): Choice {
   const choice = choices[from.length()];
   if (choice !== undefined) return choice;
-  throw ofOtherSchema(`no such ${what}`);
+  throw schemaMismatchError(`no such ${what}`);
 }
 
 /**

@@ -33,7 +33,7 @@ export type DataCodec = {
   messageNameOf(bytes: Buffer): string | null;
 };
 
-export function ofOtherSchema(problem: string): InvalidRecordError {
+export function schemaMismatchError(problem: string): InvalidRecordError {
   return new InvalidRecordError(`${problem}: it was written with another schema`);
 }
 

@@ -5,8 +5,8 @@ import type { NamedSchema, SchemaType } from '../parsed-schema.ts';
 import { decodeAvro, encodeAvro } from './avro-data.ts';
 import { completeAvro } from './avro-input.ts';
 import { type DataCodec, parseData } from './codec.ts';
-import { openJson } from './json-data.ts';
-import { openProtobuf } from './protobuf-data.ts';
+import { openJsonCodec } from './json-data.ts';
+import { openProtobufCodec } from './protobuf-data.ts';
 
 /**
  * Returns the codec for a schema.
@@ -22,15 +22,15 @@ export function openDataCodec(
 ): DataCodec {
   switch (type) {
     case 'AVRO':
-      return openAvro(text, references);
+      return openAvroCodec(text, references);
     case 'JSON':
-      return openJson(text, references);
+      return openJsonCodec(text, references);
     case 'PROTOBUF':
-      return openProtobuf(text, references, messageName);
+      return openProtobufCodec(text, references, messageName);
   }
 }
 
-function openAvro(text: string, references: readonly NamedSchema[]): DataCodec {
+function openAvroCodec(text: string, references: readonly NamedSchema[]): DataCodec {
   const { avro } = parseAvroSchema(text, references, true);
   const type = definitionOf(avro);
   return {

@@ -1,7 +1,7 @@
 /**
  * Reads the varints, floats and byte strings of binary Avro and Protobuf data. It is the counterpart of `ByteWriter`.
  */
-import { ofOtherSchema } from './codec.ts';
+import { schemaMismatchError } from './codec.ts';
 
 /**
  * The number of array and map items that a record may have in excess of its size in bytes. Items such as Avro nulls
@@ -25,13 +25,13 @@ export class DataReader {
   }
 
   take(sizeBytes: number): Buffer {
-    if (sizeBytes > this.left) throw ofOtherSchema('the record ends too early');
+    if (sizeBytes > this.left) throw schemaMismatchError('the record ends too early');
     this.at += sizeBytes;
     return this.data.subarray(this.at - sizeBytes, this.at);
   }
 
   byte(): number {
-    if (this.left === 0) throw ofOtherSchema('the record ends too early');
+    if (this.left === 0) throw schemaMismatchError('the record ends too early');
     return this.data[this.at++]!;
   }
 
@@ -49,12 +49,12 @@ export class DataReader {
       bits |= BigInt(byte & 0x7f) << shift;
       if (byte < 0x80) return BigInt.asIntN(64, (bits >> 1n) ^ -(bits & 1n));
     }
-    throw ofOtherSchema('a varint is longer than ten bytes');
+    throw schemaMismatchError('a varint is longer than ten bytes');
   }
 
   length(): number {
     const length = Number(this.zigzag());
-    if (length < 0) throw ofOtherSchema(`invalid length ${length}`);
+    if (length < 0) throw schemaMismatchError(`invalid length ${length}`);
     return length;
   }
 
@@ -66,7 +66,7 @@ export class DataReader {
   /** Checks that `count` more items are plausible for the size of the data. Call it before reading them. */
   expectItems(count: number): void {
     this.itemsLeft -= count;
-    if (this.itemsLeft < 0) throw ofOtherSchema('there are more items than bytes');
+    if (this.itemsLeft < 0) throw schemaMismatchError('there are more items than bytes');
   }
 
   float(): number {
@@ -78,6 +78,6 @@ export class DataReader {
   }
 
   end(): void {
-    if (this.left > 0) throw ofOtherSchema(`${this.left} trailing bytes`);
+    if (this.left > 0) throw schemaMismatchError(`${this.left} trailing bytes`);
   }
 }

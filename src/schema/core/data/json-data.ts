@@ -6,7 +6,7 @@ import { InvalidRecordError, type NamedSchema } from '../parsed-schema.ts';
 import { parseSchemaJson } from '../schema-json.ts';
 import type { DataCodec } from './codec.ts';
 
-export function openJson(text: string, references: readonly NamedSchema[]): DataCodec {
+export function openJsonCodec(text: string, references: readonly NamedSchema[]): DataCodec {
   const schema = parseSchemaJson(text);
   const title = isJsonObject(schema) ? schema.get('title') : undefined;
   // The validator is compiled lazily, because only encoding needs it.
@@ -15,13 +15,13 @@ export function openJson(text: string, references: readonly NamedSchema[]): Data
     recordName: typeof title === 'string' ? title : null,
     encode(json) {
       validate ??= compile(text, references);
-      const data = withoutMark(json);
+      const data = withoutBom(json);
       const problem = validate(parse(data), data.length);
       if (problem !== null) throw new InvalidRecordError(problem);
       return Buffer.from(compactJson(data));
     },
     decode(bytes) {
-      const data = withoutMark(bytes.toString('utf8'));
+      const data = withoutBom(bytes.toString('utf8'));
       parse(data);
       return compactJson(data);
     },
@@ -43,7 +43,7 @@ function compile(text: string, references: readonly NamedSchema[]): JsonValidato
   }
 }
 
-function withoutMark(json: string): string {
+function withoutBom(json: string): string {
   return json.startsWith('\ufeff') ? json.slice(1) : json;
 }
 

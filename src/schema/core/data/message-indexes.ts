@@ -88,7 +88,7 @@ export class MessageIndexes {
    */
   private declaredIn(parent: DescMessage): ReturnType<Numbering> {
     const { field, nestedType } = parent.proto;
-    const bodies = new Set(field.map((each) => this.source.spellingOf(each).body));
+    const bodies = new Set(field.map((each) => this.source.detailsOf(each).body));
     const isImplicit = (type: DescriptorProto) => type.options?.mapEntry && bodies.has(type);
     return resolve(
       parent,

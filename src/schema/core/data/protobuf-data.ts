@@ -21,7 +21,7 @@ const STRUCT_FILE = 'google/protobuf/struct';
  * Returns the codec for a Protobuf schema.
  * @param messageName The message that `encode` writes, with or without its package. Null selects the first message.
  */
-export function openProtobuf(
+export function openProtobufCodec(
   text: string,
   references: readonly NamedSchema[],
   messageName: string | null,

@@ -1,7 +1,7 @@
 /**
  * The differences that make a JSON Schema reject data that another accepts, with the messages of Confluent's registry.
  */
-import type { Roles } from '../roles.ts';
+import type { ReaderWriterLabels } from '../roles.ts';
 
 export type JsonDifference = {
   readonly errorType: JsonErrorType;
@@ -51,7 +51,10 @@ const DESCRIPTIONS = {
 } as const;
 
 /** Formats a difference. The mismatched quotes are copied from Confluent's registry. */
-export function printDifference({ errorType, path }: JsonDifference, roles: Roles): string {
+export function printDifference(
+  { errorType, path }: JsonDifference,
+  roles: ReaderWriterLabels,
+): string {
   const description = describe(kindOf(errorType), `#${path === '' ? '/' : path}`, roles);
   return `{errorType:"${errorType}", description:"${description}'}`;
 }
@@ -64,7 +67,7 @@ function kindOf(errorType: JsonErrorType): Kind {
   return errorType.endsWith('_INCREASED') ? 'more' : 'less';
 }
 
-function describe(kind: Kind, path: string, { reader, writer }: Roles): string {
+function describe(kind: Kind, path: string, { reader, writer }: ReaderWriterLabels): string {
   switch (kind) {
     case 'notPresent':
       return `The keyword at path '${path}' in the ${reader} schema is not present in the ${writer} schema`;
@@ -115,6 +118,9 @@ function describe(kind: Kind, path: string, { reader, writer }: Roles): string {
 }
 
 /** Prefixes each path with `name`, which makes the differences relative to the parent schema. */
-export function below(name: string, differences: readonly JsonDifference[]): JsonDifference[] {
+export function prefixPaths(
+  name: string,
+  differences: readonly JsonDifference[],
+): JsonDifference[] {
   return differences.map(({ errorType, path }) => ({ errorType, path: `/${name}${path}` }));
 }

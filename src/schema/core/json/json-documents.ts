@@ -5,7 +5,7 @@ import { percentDecoded } from '../../../base/text/percent-encoding.ts';
 import { InvalidSchemaError } from '../parsed-schema.ts';
 import { type Dialect, dialectOf } from './dialect.ts';
 
-export type Located = {
+export type LocatedSchema = {
   readonly schema: Json;
   /** The base URI against which the schema's own `$id` is resolved. */
   readonly outerUri: string;
@@ -38,17 +38,17 @@ const SYNONYMS: ReadonlyMap<string, string> = new Map([
 ]);
 
 export class JsonDocuments {
-  readonly root: Located;
+  readonly root: LocatedSchema;
   /**
    * The documents and identified subschemas, keyed by absolute URI. A key has no fragment, or an anchor as its
    * fragment.
    */
-  private readonly byUri: Map<string, Located> = new Map();
+  private readonly byUri: Map<string, LocatedSchema> = new Map();
   /**
    * The schemas that declare a dynamic anchor, keyed by anchor name and then by resource URI. `$recursiveAnchor` has
    * the empty name.
    */
-  private readonly dynamicAnchors: Map<string, Map<string, Located>> = new Map();
+  private readonly dynamicAnchors: Map<string, Map<string, LocatedSchema>> = new Map();
 
   constructor(root: Json, references: ReadonlyMap<string, Json>) {
     const dialect = dialectOf(root);
@@ -67,7 +67,7 @@ export class JsonDocuments {
    * Returns the target of a reference in the schema `from`.
    * @throws InvalidSchemaError If there is no such schema.
    */
-  find(reference: string, from: Located): Located {
+  find(reference: string, from: LocatedSchema): LocatedSchema {
     // Before 2019-09, an `$id` beside a `$ref` does not change the base URI, so the outer URI is tried first. Many
     // schemas assume that it does, so the URI from `$id` is tried next.
     const isNested = !from.dialect.readsBesideRef && this.byUri.has(withoutFragment(from.outerUri));
@@ -79,11 +79,11 @@ export class JsonDocuments {
   }
 
   /** Returns the schemas that declare the dynamic anchor, by the URI of their resource. */
-  findDynamicAnchors(name: string): ReadonlyMap<string, Located> {
+  findDynamicAnchors(name: string): ReadonlyMap<string, LocatedSchema> {
     return this.dynamicAnchors.get(name) ?? new Map();
   }
 
-  private lookUp(uri: string): Located | undefined {
+  private lookUp(uri: string): LocatedSchema | undefined {
     const document = withoutFragment(uri);
     const fragment = uri.slice(document.length + 1);
     const anchored = this.byUri.get(uri);
@@ -92,13 +92,13 @@ export class JsonDocuments {
     return located === undefined || fragment === '' ? located : follow(located, fragment);
   }
 
-  private addDocument(uri: string, located: Located): void {
+  private addDocument(uri: string, located: LocatedSchema): void {
     this.register(withoutFragment(uri), located);
     this.index(located);
   }
 
   /** Registers every subschema that has an `$id` or an anchor. */
-  private index(located: Located): void {
+  private index(located: LocatedSchema): void {
     const { schema, outerUri, dialect } = located;
     if (Array.isArray(schema)) {
       for (const item of schema) this.index({ schema: item, outerUri, dialect });
@@ -114,7 +114,7 @@ export class JsonDocuments {
     }
   }
 
-  private indexAnchors(schema: JsonObject, resource: string, located: Located): void {
+  private indexAnchors(schema: JsonObject, resource: string, located: LocatedSchema): void {
     const id = schema.get(located.dialect.idKeyword);
     const dynamic = schema.get('$recursiveAnchor') === true ? '' : schema.get('$dynamicAnchor');
     const idAnchor = typeof id === 'string' ? id.slice(withoutFragment(id).length + 1) : '';
@@ -123,24 +123,24 @@ export class JsonDocuments {
         this.register(`${resource}#${anchor}`, located);
     }
     if (typeof dynamic !== 'string') return;
-    const byResource = this.dynamicAnchors.get(dynamic) ?? new Map<string, Located>();
+    const byResource = this.dynamicAnchors.get(dynamic) ?? new Map<string, LocatedSchema>();
     if (!byResource.has(resource)) byResource.set(resource, located);
     this.dynamicAnchors.set(dynamic, byResource);
   }
 
-  private register(uri: string, located: Located): void {
+  private register(uri: string, located: LocatedSchema): void {
     if (!this.byUri.has(uri)) this.byUri.set(uri, located);
   }
 }
 
 /** The URI of the schema's resource, against which its references and subschemas are resolved. */
-export function baseUriOf({ schema, outerUri, dialect }: Located): string {
+export function baseUriOf({ schema, outerUri, dialect }: LocatedSchema): string {
   const id = isJsonObject(schema) ? schema.get(dialect.idKeyword) : undefined;
   return typeof id === 'string' ? withoutFragment(resolveUri(id, outerUri)) : outerUri;
 }
 
 /** Follows a JSON pointer (RFC 6901) that is percent-encoded as a URI fragment. */
-function follow(start: Located, fragment: string): Located | undefined {
+function follow(start: LocatedSchema, fragment: string): LocatedSchema | undefined {
   if (!fragment.startsWith('/')) return undefined;
   let located = start;
   for (const part of percentDecoded(fragment).slice(1).split('/')) {

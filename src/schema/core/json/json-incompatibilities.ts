@@ -3,23 +3,23 @@
  * Schema Registry. The rules compare keyword by keyword; changes that only accept more are not reported.
  */
 import { StepBudget, StepLimitError } from '../../../base/text/java-regex/bounded-matcher.ts';
-import { ComparedPairs, IncomparableError } from '../comparison-cache.ts';
-import type { Roles } from '../roles.ts';
+import { ComparisonCache, IncomparableError } from '../comparison-cache.ts';
+import type { ReaderWriterLabels } from '../roles.ts';
 import { coversSmallerSide } from './bipartite-matching.ts';
 import {
-  below,
   type JsonDifference,
   type JsonErrorType,
+  prefixPaths,
   printDifference,
 } from './json-difference.ts';
 import {
+  type AdditionalRule,
   type ArrayNode,
   type CombinedNode,
   type JsonNode,
   type Limits,
   type NumberNode,
   type ObjectNode,
-  type Rest,
   type StringNode,
   targetOf,
 } from './json-node.ts';
@@ -61,7 +61,7 @@ const ALLOWED_IF_LENIENT: ReadonlySet<JsonErrorType> = new Set([
 export function jsonIncompatibilities(
   reader: JsonNode,
   writer: JsonNode,
-  roles: Roles,
+  roles: ReaderWriterLabels,
   policy: CompatibilityPolicy,
 ): string[] {
   try {
@@ -81,7 +81,7 @@ const STEPS_PER_MATCH = 45;
 
 class JsonComparison {
   private readonly policy: CompatibilityPolicy;
-  private readonly pairs: ComparedPairs<Target, JsonDifference> = new ComparedPairs();
+  private readonly pairs: ComparisonCache<Target, JsonDifference> = new ComparisonCache();
   private readonly budget: StepBudget = new StepBudget(STEPS_MAX);
 
   constructor(policy: CompatibilityPolicy) {
@@ -93,7 +93,7 @@ class JsonComparison {
     if (writerNode === null) return [difference('SCHEMA_ADDED')];
     const writer = targetOf(writerNode);
     const reader = targetOf(readerNode);
-    return this.pairs.once(reader, writer, () => {
+    return this.pairs.memoize(reader, writer, () => {
       const found = this.isOneOfSeveral(writer, reader) ? [] : this.compareTargets(writer, reader);
       if (this.policy === 'STRICT') return found;
       return found.filter(({ errorType }) => !ALLOWED_IF_LENIENT.has(errorType));
@@ -165,12 +165,12 @@ class JsonComparison {
     });
     const names = new Set([...writer.properties.keys(), ...reader.properties.keys()]);
     const properties = [...names].flatMap((name) =>
-      below(name, this.compareProperty(name, writer, reader)),
+      prefixPaths(name, this.compareProperty(name, writer, reader)),
     );
     return [
       ...required.map((name) => difference('REQUIRED_ATTRIBUTE_ADDED', `required/${name}`)),
-      ...below('properties', properties),
-      ...below('dependencies', this.compareDependencies(writer, reader)),
+      ...prefixPaths('properties', properties),
+      ...prefixPaths('dependencies', this.compareDependencies(writer, reader)),
       ...this.compareRest(writer.additional, reader.additional),
       ...compareLimits(writer.limits, reader.limits),
     ];
@@ -257,7 +257,7 @@ class JsonComparison {
       const before = writer.dependentSchemas.get(name);
       return before === undefined
         ? [difference('DEPENDENCY_SCHEMA_ADDED', name)]
-        : below(name, this.compare(before, schema));
+        : prefixPaths(name, this.compare(before, schema));
     });
     return [...required, ...schemas];
   }
@@ -265,10 +265,10 @@ class JsonComparison {
   private compareArrays(writer: ArrayNode, reader: ArrayNode): JsonDifference[] {
     const count = Math.max(writer.prefixItems.length, reader.prefixItems.length);
     const prefixItems = Array.from({ length: count }, (_, index) =>
-      below(`items/${index}`, this.comparePrefixItem(index, writer, reader)),
+      prefixPaths(`items/${index}`, this.comparePrefixItem(index, writer, reader)),
     );
     return [
-      ...below('items', this.compare(writer.items, reader.items)),
+      ...prefixPaths('items', this.compare(writer.items, reader.items)),
       ...prefixItems.flat(),
       ...this.compareRest(writer.additional, reader.additional),
       ...compareLimits(writer.limits, reader.limits),
@@ -312,7 +312,7 @@ class JsonComparison {
     return [...found, difference(errorType)];
   }
 
-  private compareRest(writer: Rest, reader: Rest): JsonDifference[] {
+  private compareRest(writer: AdditionalRule, reader: AdditionalRule): JsonDifference[] {
     const { keyword } = reader;
     const name = REST_NAMES[keyword];
     if (writer.isAllowed !== reader.isAllowed) {
@@ -320,7 +320,7 @@ class JsonComparison {
     }
     if (reader.schema === null) return [];
     if (writer.schema === null) return [difference(`${name}_NARROWED`, keyword)];
-    return below(keyword, this.compare(writer.schema, reader.schema));
+    return prefixPaths(keyword, this.compare(writer.schema, reader.schema));
   }
 
   private compareCombined(writer: CombinedNode, reader: CombinedNode): JsonDifference[] {

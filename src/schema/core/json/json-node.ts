@@ -45,7 +45,7 @@ export type NumberNode = Common & {
 };
 
 /** The rule for properties or items that have no schema of their own. */
-export type Rest = {
+export type AdditionalRule = {
   /** The keyword that sets this rule. An `unevaluated…` keyword is used if the `additional…` keyword is absent. */
   readonly keyword:
     | 'additionalProperties'
@@ -62,7 +62,7 @@ export type ObjectNode = Common & {
   readonly properties: ReadonlyMap<string, JsonNode>;
   readonly required: ReadonlySet<string>;
   readonly patternProperties: readonly PatternProperty[];
-  readonly additional: Rest;
+  readonly additional: AdditionalRule;
   readonly dependentRequired: ReadonlyMap<string, ReadonlySet<string>>;
   readonly dependentSchemas: ReadonlyMap<string, JsonNode>;
 };
@@ -79,7 +79,7 @@ export type ArrayNode = Common & {
   readonly items: JsonNode | null;
   /** The schemas for the first items, by position. */
   readonly prefixItems: readonly JsonNode[];
-  readonly additional: Rest;
+  readonly additional: AdditionalRule;
   readonly isUnique: boolean;
 };
 

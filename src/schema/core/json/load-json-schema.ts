@@ -11,16 +11,16 @@ import {
 import { JavaRegexError } from '../../../base/text/java-regex/java-regex.ts';
 import { InvalidSchemaError } from '../parsed-schema.ts';
 import type { Dialect, KeywordGroup } from './dialect.ts';
-import { baseUriOf, JsonDocuments, type Located } from './json-documents.ts';
+import { baseUriOf, JsonDocuments, type LocatedSchema } from './json-documents.ts';
 import { JsonIdentities } from './json-identities.ts';
 import type {
+  AdditionalRule,
   ArrayNode,
   CombinedNode,
   JsonNode,
   Limits,
   ObjectNode,
   ReferenceNode,
-  Rest,
 } from './json-node.ts';
 import { isEcmaScriptPattern, type JsonPattern, JsonPatterns } from './json-pattern.ts';
 
@@ -44,7 +44,8 @@ class JsonSchemaLoader {
   private readonly identities: JsonIdentities = new JsonIdentities();
   private readonly patterns: JsonPatterns = new JsonPatterns();
   private patternCount = 0;
-  private readonly references: { readonly node: ReferenceNode; readonly located: Located }[] = [];
+  private readonly references: { readonly node: ReferenceNode; readonly located: LocatedSchema }[] =
+    [];
 
   constructor(documents: JsonDocuments) {
     this.dialect = documents.root.dialect;
@@ -62,7 +63,7 @@ class JsonSchemaLoader {
     return root;
   }
 
-  private load(located: Located, place: string): JsonNode {
+  private load(located: LocatedSchema, place: string): JsonNode {
     const { schema, dialect } = located;
     if (typeof schema === 'boolean') return { kind: schema ? 'any' : 'none', ...NO_SCHEMA };
     if (!isJsonObject(schema)) throw wrongType(place, 'JsonObject', schema);
@@ -78,7 +79,7 @@ class JsonSchemaLoader {
   }
 
   /** Returns one node for each group of keywords in the schema. */
-  private parts(keywords: Keywords, located: Located): JsonNode[] {
+  private parts(keywords: Keywords, located: LocatedSchema): JsonNode[] {
     const reference =
       keywords.text('$ref') ?? keywords.text('$dynamicRef') ?? keywords.text('$recursiveRef');
     const parts: JsonNode[] = [];
@@ -325,7 +326,7 @@ class Keywords {
    * Returns the rule for properties or items that have no schema of their own. `name` is the keyword as the schema's
    * draft spells it.
    */
-  rest(keyword: Rest['keyword'], name: string = keyword): Rest {
+  rest(keyword: AdditionalRule['keyword'], name: string = keyword): AdditionalRule {
     const value = this.get(name) ?? true;
     const schema = typeof value === 'boolean' ? null : this.schema(name);
     return { keyword, isAllowed: value !== false, schema };

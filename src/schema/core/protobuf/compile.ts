@@ -1,7 +1,7 @@
 /** Compiles a Protobuf schema, given as a .proto file or as a serialized descriptor, into a complete `FileDescriptorProto`. */
 import { InvalidSchemaError, type NamedSchema } from '../parsed-schema.ts';
 import { builtInFiles, CONFLUENT_META } from './built-in-files.ts';
-import { hasCustomOptions, spellDescriptor } from './descriptor-to-source.ts';
+import { descriptorToSource, hasCustomOptions } from './descriptor-to-source.ts';
 import { legacyTextOfDescriptor, legacyTextOfFile } from './legacy-text.ts';
 import { ProtoSourceError } from './lexer.ts';
 import { Linker } from './linker.ts';
@@ -32,12 +32,12 @@ export function compileProto(
   // The registry stores text, so a descriptor is printed and then compiled like any other schema.
   const descriptor = decodeDescriptor(text);
   try {
-    const plainText = printProto(spellDescriptor(descriptor, null), 'canonical');
+    const plainText = printProto(descriptorToSource(descriptor, null), 'canonical');
     if (!hasCustomOptions(descriptor)) return compileText(plainText, references, isLenient);
     const { source, linker } = compileText(plainText, references, true);
     linker.addBuiltIn(CONFLUENT_META);
     const resolve = linker.resolverOf(source.descriptor, descriptor.optionDependency);
-    const spelled = spellDescriptor(descriptor, {
+    const spelled = descriptorToSource(descriptor, {
       registry: linker.registry(),
       resolve,
       isLenient,
@@ -86,7 +86,7 @@ function parseReference({ name, text }: NamedSchema): ProtoSource {
   if (!isBase64(text)) return parseProto(name, text, true);
   return parseProto(
     name,
-    printProto(spellDescriptor(decodeDescriptor(text), null), 'canonical'),
+    printProto(descriptorToSource(decodeDescriptor(text), null), 'canonical'),
     true,
   );
 }

@@ -51,7 +51,7 @@ export type CustomOptions = {
  * @param custom The definitions of custom options. Null omits the custom options.
  * @throws InvalidSchemaError
  */
-export function spellDescriptor(
+export function descriptorToSource(
   file: FileDescriptorProto,
   custom: CustomOptions | null,
 ): ProtoSource {
@@ -63,14 +63,14 @@ export function spellDescriptor(
       : `syntax = ${quote(file.syntax === '' ? 'proto2' : file.syntax)}`;
   const elements = elementsOf(file);
   for (const element of elements) {
-    const spelling = source.spellingOf(element.proto);
+    const spelling = source.detailsOf(element.proto);
     spelling.options = optionTexts(element, custom).map(parseOption);
     if (element.kind === 'extension') spelling.extendBlock = { extendee: element.proto.extendee };
     if (element.kind === 'file' || element.kind === 'message') findBodies(source, element);
   }
   for (const { kind, proto } of elements) {
     if (kind !== 'message' && kind !== 'enum') continue;
-    const spelling = source.spellingOf(proto);
+    const spelling = source.detailsOf(proto);
     const ranges = proto.reservedRange.map(({ start, end }) => {
       if (kind === 'enum') return `${start} to ${end}`;
       return start === end - 1 ? `${start}` : `${start} to ${end - 1}`;
@@ -79,7 +79,7 @@ export function spellDescriptor(
     spelling.reserved = [...ranges, ...names].map((item) => [item]);
     if (kind === 'enum') continue;
     spelling.extensions = proto.extensionRange.map((range) => {
-      const options = source.spellingOf(range).options.map(({ text }) => text);
+      const options = source.detailsOf(range).options.map(({ text }) => text);
       const list = options.length === 0 ? '' : ` [${options.join(', ')}]`;
       return `${range.start} to ${range.end - 1}${list}`;
     });
@@ -87,7 +87,7 @@ export function spellDescriptor(
   return source;
 }
 
-/** Returns whether the descriptor has options that `spellDescriptor` omits when its `custom` argument is null. */
+/** Returns whether the descriptor has options that `descriptorToSource` omits when its `custom` argument is null. */
 export function hasCustomOptions(file: FileDescriptorProto): boolean {
   const { isFieldSet } = loadProtobuf();
   return elementsOf(file).some((element) => {
@@ -125,7 +125,7 @@ function findBodies(
       `.${fullName}.${name}`.endsWith(field.typeName) || field.typeName === `.${name}`;
     if (body === undefined || !isInScope) continue;
     if (field.type !== FieldType.GROUP && !isMap(field, body)) continue;
-    source.spellingOf(field).body = body;
+    source.detailsOf(field).body = body;
     unclaimed.delete(name);
   }
 }

@@ -17,7 +17,7 @@ import {
   type Message,
   type UninterpretedOption,
 } from './protobuf-runtime.ts';
-import { isPseudoOption, type ProtoSource, type WrittenOption } from './source.ts';
+import { isPseudoOption, type ProtoSource, type SourceOption } from './source.ts';
 
 export type Extensions = {
   /**
@@ -28,7 +28,7 @@ export type Extensions = {
 };
 
 /** An option with its name resolved to `path`, a list of field names in Protobuf's text format. */
-type Assignment = { readonly option: WrittenOption; readonly path: readonly string[] };
+type Assignment = { readonly option: SourceOption; readonly path: readonly string[] };
 type OptionsMessage = Message & { uninterpretedOption: UninterpretedOption[] };
 
 /**
@@ -45,7 +45,7 @@ export function interpretOptions(
   isLenient: boolean,
 ): void {
   const isField = element.kind === 'field' || element.kind === 'extension';
-  const written = source.spellingOf(element.proto).options.filter((option) => {
+  const written = source.detailsOf(element.proto).options.filter((option) => {
     return isCustom(option) === (extensions !== null) && !(isField && isPseudoOption(option));
   });
   if (written.length === 0) return;
@@ -85,11 +85,11 @@ export function interpretOptions(
 }
 
 /** Returns whether an option is a custom option: its name or its value may refer to an extension. */
-function isCustom({ name, value }: WrittenOption): boolean {
+function isCustom({ name, value }: SourceOption): boolean {
   return name.some(({ isExtension }) => isExtension) || value.some(({ text }) => text === '[');
 }
 
-function nameOf({ text }: WrittenOption): string {
+function nameOf({ text }: SourceOption): string {
   return shorten(text.slice(0, text.indexOf(' = ')));
 }
 
@@ -97,7 +97,7 @@ function nameOf({ text }: WrittenOption): string {
  * Resolves an option's name to a list of field names in Protobuf's text format. Returns null if the option is unknown.
  */
 function pathOf(
-  { name }: WrittenOption,
+  { name }: SourceOption,
   schema: DescMessage,
   findExtension: (name: string) => string | undefined,
 ): string[] | null {
@@ -166,7 +166,7 @@ function textOf(value: readonly Token[], scope: string, extensions: Extensions |
   return joinTokens(tokens);
 }
 
-function uninterpreted({ name, value }: WrittenOption): UninterpretedOption {
+function uninterpreted({ name, value }: SourceOption): UninterpretedOption {
   return loadProtobuf().create(loadDescriptors().UninterpretedOptionSchema, {
     name: name.map((part) => ({ namePart: part.name, isExtension: part.isExtension })),
     ...uninterpretedValue(value),

@@ -4,7 +4,7 @@
  * finds its existing version.
  */
 import { elementsOf, FieldType } from './descriptor.ts';
-import { spellDescriptor } from './descriptor-to-source.ts';
+import { descriptorToSource } from './descriptor-to-source.ts';
 import { tokenize } from './lexer.ts';
 import { printProto } from './print-proto.ts';
 import { type FileDescriptorProto, loadDescriptors, loadProtobuf } from './protobuf-runtime.ts';
@@ -21,7 +21,7 @@ export function legacyTextOfDescriptor(descriptor: FileDescriptorProto): string 
     const isField = kind === 'field' || kind === 'extension';
     if (isField && proto.type === FieldType.GROUP) proto.type = FieldType.MESSAGE;
   }
-  return printProto(spellDescriptor(copy, null), 'canonical');
+  return printProto(descriptorToSource(copy, null), 'canonical');
 }
 
 /**

@@ -12,7 +12,7 @@ import {
   loadDescriptors,
   loadProtobuf,
 } from './protobuf-runtime.ts';
-import { isOption, type ProtoSource, type WrittenOption } from './source.ts';
+import { isOption, type ProtoSource, type SourceOption } from './source.ts';
 import { isType, type Resolver, SymbolTable } from './symbols.ts';
 
 /**
@@ -152,7 +152,7 @@ export class Linker {
       if (field.type !== FieldType.GROUP) field.type = isEnum ? FieldType.ENUM : FieldType.MESSAGE;
     }
     const seen = new Set<string>();
-    for (const option of unit.source.spellingOf(field).options) {
+    for (const option of unit.source.detailsOf(field).options) {
       const name = ['default', 'json_name'].find((each) => isOption(option, each));
       if (name === undefined) continue;
       const apply = name === 'default' ? this.applyDefault : applyJsonName;
@@ -167,7 +167,7 @@ export class Linker {
   /**
    * Sets a field's default value from its `default` option. Returns the reason if the value is invalid, otherwise null.
    */
-  private applyDefault(field: FieldDescriptorProto, { value }: WrittenOption): string | null {
+  private applyDefault(field: FieldDescriptorProto, { value }: SourceOption): string | null {
     const type = this.symbols.get(field.typeName);
     if (field.label === Label.REPEATED) return 'is not allowed on a repeated field';
     if (field.typeName !== '' && type?.kind !== 'enum') return 'is not allowed on a message field';
@@ -220,7 +220,7 @@ export class Linker {
   }
 }
 
-function applyJsonName(field: FieldDescriptorProto, { value }: WrittenOption): string | null {
+function applyJsonName(field: FieldDescriptorProto, { value }: SourceOption): string | null {
   if (value[0]!.kind !== 'string') return 'must be a string';
   if (field.extendee !== '') return 'is not allowed on an extension';
   field.jsonName = bytesOf(value).toString();

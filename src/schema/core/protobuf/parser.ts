@@ -28,7 +28,7 @@ import {
   type MessageShape,
   type MethodDescriptorProto,
 } from './protobuf-runtime.ts';
-import { type ExtendBlock, isOption, ProtoSource, type Spelling } from './source.ts';
+import { type ExtendBlock, isOption, ProtoSource, type SourceDetails } from './source.ts';
 import { TokenReader } from './token-reader.ts';
 
 /** The limits on message nesting and on the parts of a package name, the same as in protoc. */
@@ -91,7 +91,7 @@ class Parser {
       } else if (reader.accept('import')) {
         this.importStatement();
       } else if (reader.accept('option')) {
-        this.source.spellingOf(file).options.push(reader.option());
+        this.source.detailsOf(file).options.push(reader.option());
         if (!this.isLenient) reader.expect(';');
       } else if (reader.accept('service')) {
         this.service();
@@ -157,7 +157,7 @@ class Parser {
       this.block(null, () => {
         const field = this.field(parent, 'extend');
         field.extendee = block.extendee;
-        this.source.spellingOf(field).extendBlock = block;
+        this.source.detailsOf(field).extendBlock = block;
         parent.extension.push(field);
       });
     } else {
@@ -182,7 +182,7 @@ class Parser {
     if (path.join('.').length > PATH_CHARS_MAX) {
       throw reader.error(`a nested message's name is longer than ${PATH_CHARS_MAX} characters`);
     }
-    const spelling = this.source.spellingOf(message);
+    const spelling = this.source.detailsOf(message);
     const openEnded: { end: number }[] = [];
     const add = <Proto extends { end: number }>(list: Proto[], proto: Proto, range: Range) => {
       list.push(proto);
@@ -202,7 +202,7 @@ class Parser {
         for (const range of ranges) {
           const schema = this.schemas.DescriptorProto_ExtensionRangeSchema;
           const proto = this.create(schema, { start: range.start });
-          Object.assign(this.source.spellingOf(proto), written);
+          Object.assign(this.source.detailsOf(proto), written);
           add(message.extensionRange, proto, range);
         }
       } else if (!this.definition(message)) {
@@ -237,13 +237,13 @@ class Parser {
       message.field.push(Object.assign(this.field(message, 'oneof'), { oneofIndex }));
     });
     const reason = `oneof "${oneof.name}" must have at least one field`;
-    this.check(message.field.length > countBefore, reason, this.source.spellingOf(oneof));
+    this.check(message.field.length > countBefore, reason, this.source.detailsOf(oneof));
   }
 
   private field(parent: Parent, context: FieldContext): FieldDescriptorProto {
     const { reader } = this;
     const field = this.create(this.schemas.FieldDescriptorProtoSchema, { label: Label.OPTIONAL });
-    const spelling = this.source.spellingOf(field);
+    const spelling = this.source.detailsOf(field);
     spelling.offset = reader.peek().offset;
     const isMap = this.label(field, context);
     const isGroup = !isMap && reader.accept('group');
@@ -273,7 +273,7 @@ class Parser {
       const features = spelling.options.filter(({ name: [first] }) => {
         return first!.name === 'features' && !first!.isExtension;
       });
-      for (const each of entry.field) this.source.spellingOf(each).options = features;
+      for (const each of entry.field) this.source.detailsOf(each).options = features;
     }
     return field;
   }
@@ -320,7 +320,7 @@ class Parser {
     const name = scalar === undefined ? reader.dottedName('a type') : reader.identifier('a type');
     if (scalar === undefined) field.typeName = name;
     else field.type = scalar;
-    this.source.spellingOf(field).typeNames = [name];
+    this.source.detailsOf(field).typeNames = [name];
   }
 
   private mapEntry(): DescriptorProto {
@@ -328,7 +328,7 @@ class Parser {
     const member = (name: string, number: number, end: string): FieldDescriptorProto => {
       const values = { name, number, jsonName: name, label: Label.OPTIONAL };
       const field = this.create(this.schemas.FieldDescriptorProtoSchema, values);
-      this.source.spellingOf(field).offset = reader.peek().offset;
+      this.source.detailsOf(field).offset = reader.peek().offset;
       this.type(field);
       reader.expect(end);
       return field;
@@ -342,10 +342,10 @@ class Parser {
   }
 
   private declareBody(parent: Parent, field: FieldDescriptorProto, body: DescriptorProto): void {
-    const spelling = this.source.spellingOf(field);
+    const spelling = this.source.detailsOf(field);
     spelling.body = body;
     field.typeName = body.name;
-    this.source.spellingOf(body).offset = spelling.offset;
+    this.source.detailsOf(body).offset = spelling.offset;
     messagesIn(parent).push(body);
   }
 
@@ -364,7 +364,7 @@ class Parser {
       const value = this.named(this.schemas.EnumValueDescriptorProtoSchema, 'an enum value name');
       reader.expect('=');
       value.number = this.memberNumber('an enum number');
-      this.source.spellingOf(value).options = reader.compactOptions();
+      this.source.detailsOf(value).options = reader.compactOptions();
       this.endOfMember(value);
       enumType.value.push(value);
     });
@@ -394,13 +394,13 @@ class Parser {
     this.check(!isMixed, 'a reserved statement cannot have both numbers and names');
     if (this.isLenient) reader.compactOptions();
     reader.expect(';');
-    this.source.spellingOf(parent).reserved.push(items);
+    this.source.detailsOf(parent).reserved.push(items);
     return ranges;
   }
 
   private extensions(
-    message: Spelling,
-  ): { ranges: Range[] } & Pick<Spelling, 'offset' | 'options'> {
+    message: SourceDetails,
+  ): { ranges: Range[] } & Pick<SourceDetails, 'offset' | 'options'> {
     const { reader } = this;
     const { offset } = reader.peek();
     const ranges: Range[] = [];
@@ -447,7 +447,7 @@ class Parser {
     method.inputType = messageType('clientStreaming');
     reader.expect('returns');
     method.outputType = messageType('serverStreaming');
-    this.source.spellingOf(method).typeNames = [method.inputType, method.outputType];
+    this.source.detailsOf(method).typeNames = [method.inputType, method.outputType];
     if (reader.peek().text === '{') {
       method.options = this.create(this.schemas.MethodOptionsSchema);
       this.optionsBlock(method);
@@ -489,7 +489,7 @@ class Parser {
     while (!reader.accept('}')) {
       if (reader.peek().kind === 'end') throw reader.unexpected('"}"');
       if (owner !== null && reader.accept('option')) {
-        this.source.spellingOf(owner).options.push(reader.option());
+        this.source.detailsOf(owner).options.push(reader.option());
         reader.expect(';');
       } else if (!reader.accept(';')) {
         statement();
@@ -501,7 +501,7 @@ class Parser {
   private named<Schema extends DescMessage>(schema: Schema, what: string): MessageShape<Schema> {
     const { offset } = this.reader.peek();
     const proto = Object.assign(this.create(schema), { name: this.reader.identifier(what) });
-    this.source.spellingOf(proto).offset = offset;
+    this.source.detailsOf(proto).offset = offset;
     return proto;
   }
 

@@ -84,7 +84,7 @@ class ProtoPrinter {
    */
   private types(parent: FileDescriptorProto | DescriptorProto): Lines {
     const fields = [...('field' in parent ? parent.field : []), ...parent.extension];
-    const implicit = new Set(fields.map((field) => this.source.spellingOf(field).body));
+    const implicit = new Set(fields.map((field) => this.source.detailsOf(field).body));
     const messages = messagesIn(parent).filter((message) => !implicit.has(message));
     return [
       ...messages.flatMap((each) => block(heading('message', each), this.messageBody(each))),
@@ -101,7 +101,7 @@ class ProtoPrinter {
       this.byNumber(plain.filter((it) => !isGroup(it))).flatMap((field) => this.field(field)),
       this.oneofs(message),
       plain.filter(isGroup).flatMap((field) => this.field(field)),
-      this.source.spellingOf(message).extensions.map((text) => `extensions ${text};`),
+      this.source.detailsOf(message).extensions.map((text) => `extensions ${text};`),
       this.types(message),
       this.extendBlocks(message.extension),
     ];
@@ -110,7 +110,7 @@ class ProtoPrinter {
   private reservedInMessage(message: DescriptorProto): Lines {
     const max = message.options?.messageSetWireFormat ? 'max' : FIELD_NUMBER_MAX;
     const statements = this.source
-      .spellingOf(message)
+      .detailsOf(message)
       .reserved.map((items) => items.map((item) => item.replace(/ to max$/, ` to ${max}`)));
     if (!this.normalizes) return statements.map((items) => `reserved ${items.join(', ')};`);
     const start = (item: string): number =>
@@ -144,7 +144,7 @@ class ProtoPrinter {
   private extendBlocks(extensions: readonly FieldDescriptorProto[]): Lines {
     const blocks = new Map<ExtendBlock, Lines[]>();
     for (const field of extensions) {
-      const extendBlock = this.source.spellingOf(field).extendBlock!;
+      const extendBlock = this.source.detailsOf(field).extendBlock!;
       if (!blocks.has(extendBlock)) blocks.set(extendBlock, []);
       blocks.get(extendBlock)!.push(this.field(field));
     }
@@ -154,7 +154,7 @@ class ProtoPrinter {
   }
 
   private field(field: FieldDescriptorProto): Lines {
-    const { body, options } = this.source.spellingOf(field);
+    const { body, options } = this.source.detailsOf(field);
     const group = this.groupOf(field);
     if (group !== null) {
       const list = options.length === 0 ? '' : ` [${options.map(({ text }) => text).join(', ')}]`;
@@ -172,7 +172,7 @@ class ProtoPrinter {
   }
 
   private groupOf(field: FieldDescriptorProto): DescriptorProto | null {
-    return field.type === FieldType.GROUP ? this.source.spellingOf(field).body : null;
+    return field.type === FieldType.GROUP ? this.source.detailsOf(field).body : null;
   }
 
   private label(field: FieldDescriptorProto): string {
@@ -184,7 +184,7 @@ class ProtoPrinter {
   }
 
   private typeName(field: FieldDescriptorProto): string {
-    const [written] = this.normalizes ? [] : this.source.spellingOf(field).typeNames;
+    const [written] = this.normalizes ? [] : this.source.detailsOf(field).typeNames;
     return written ?? typeNameOf(field);
   }
 
@@ -194,7 +194,7 @@ class ProtoPrinter {
       : enumType.value;
     const lines = [
       ...this.optionStatements(enumType),
-      ...this.source.spellingOf(enumType).reserved.map((items) => `reserved ${items.join(', ')};`),
+      ...this.source.detailsOf(enumType).reserved.map((items) => `reserved ${items.join(', ')};`),
       ...values.flatMap((value) => this.withOptions(`${value.name} = ${value.number}`, value)),
     ];
     return block(heading('enum', enumType), [lines]);
@@ -208,7 +208,7 @@ class ProtoPrinter {
   }
 
   private method(method: MethodDescriptorProto): Lines {
-    const written = this.normalizes ? [] : this.source.spellingOf(method).typeNames;
+    const written = this.normalizes ? [] : this.source.detailsOf(method).typeNames;
     const input = `${method.clientStreaming ? 'stream ' : ''}${written[0] ?? method.inputType}`;
     const output = `${method.serverStreaming ? 'stream ' : ''}${written[1] ?? method.outputType}`;
     const head = `rpc ${method.name} (${input}) returns (${output})`;
@@ -217,12 +217,12 @@ class ProtoPrinter {
   }
 
   private optionStatements(owner: object): Lines {
-    const lines = this.source.spellingOf(owner).options.map(({ text }) => `option ${text};`);
+    const lines = this.source.detailsOf(owner).options.map(({ text }) => `option ${text};`);
     return this.normalizes ? lines.sort() : lines;
   }
 
   private withOptions(head: string, owner: object): Lines {
-    const { options } = this.source.spellingOf(owner);
+    const { options } = this.source.detailsOf(owner);
     // Confluent prints `default` and `json_name` last.
     const texts = options
       .toSorted((a, b) => Number(isPseudoOption(a)) - Number(isPseudoOption(b)))

@@ -3,8 +3,8 @@
  * are identified by number, so names may change and fields may be added or removed. Only changes that would cause data
  * to be misread are reported.
  */
-import { ComparedPairs } from '../comparison-cache.ts';
-import type { Roles } from '../roles.ts';
+import { ComparisonCache } from '../comparison-cache.ts';
+import type { ReaderWriterLabels } from '../roles.ts';
 import {
   type Element,
   FieldType,
@@ -77,12 +77,14 @@ const DESCRIPTIONS = {
     `Multiple fields in the oneof at path '${path}' in the ${reader} schema are outside a oneof in the ${writer} schema`,
   FIELD_MOVED_TO_EXISTING_ONEOF: (path, { reader, writer }) =>
     `A field in the oneof at path '${path}' in the ${reader} schema is outside an existing oneof in the ${writer} schema`,
-} as const satisfies { readonly [errorType: string]: (path: string, roles: Roles) => string };
+} as const satisfies {
+  readonly [errorType: string]: (path: string, roles: ReaderWriterLabels) => string;
+};
 
 export function protobufIncompatibilities(
   reader: LinkedProto,
   writer: LinkedProto,
-  roles: Roles,
+  roles: ReaderWriterLabels,
 ): string[] {
   return new ProtobufComparison(writer, reader).compareFiles().map(({ errorType, path }) => {
     const description = DESCRIPTIONS[errorType](`#/${path.join('/')}`, roles);
@@ -94,7 +96,7 @@ class ProtobufComparison {
   private readonly writer: LinkedProto;
   private readonly reader: LinkedProto;
   /** The memoized comparisons of imported messages, which are compared only when a field uses them. */
-  private readonly imported: ComparedPairs<MessageElement, Difference> = new ComparedPairs();
+  private readonly imported: ComparisonCache<MessageElement, Difference> = new ComparisonCache();
 
   constructor(writer: LinkedProto, reader: LinkedProto) {
     this.writer = writer;
@@ -200,7 +202,7 @@ class ProtobufComparison {
     // files, which are identical in both schemas.
     const areLocal = writer.file === this.writer.file && reader.file === this.reader.file;
     if (areLocal || writer.proto === reader.proto) return [];
-    return this.imported.once(reader, writer, () =>
+    return this.imported.memoize(reader, writer, () =>
       this.compareMessages(writer, reader, localNameOf(reader).split('.')),
     );
   }

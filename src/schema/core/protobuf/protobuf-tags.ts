@@ -87,7 +87,7 @@ function taggablesOf({ source }: CompiledProto): Map<string, Taggable> {
   for (const element of elementsOf(file)) {
     if ((element.kind !== 'message' && element.kind !== 'field') || implicit.has(element.proto))
       continue;
-    const { body } = source.spellingOf(element.proto);
+    const { body } = source.detailsOf(element.proto);
     if (body?.options?.mapEntry) for (const each of [body, ...body.field]) implicit.add(each);
     taggables.set(element.fullName.slice(start), element);
   }
@@ -135,7 +135,7 @@ function setTags(compiled: CompiledProto, element: Taggable, tags: string[]): vo
       `"${element.fullName}" has an invalid (${extension.typeName}) option`,
     );
   }
-  const spelling = source.spellingOf(element.proto);
+  const spelling = source.detailsOf(element.proto);
   spelling.options = spelling.options.filter(
     ({ name: [first] }) => !isMeta(first!.name, first!.isExtension),
   );

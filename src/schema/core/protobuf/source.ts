@@ -8,7 +8,7 @@ import type { DescriptorProto, FileDescriptorProto } from './protobuf-runtime.ts
 
 export type OptionNamePart = { readonly name: string; readonly isExtension: boolean };
 
-export type WrittenOption = {
+export type SourceOption = {
   /** The parts of the option's name. For example, `(confluent.field_meta).tags` has two. */
   readonly name: readonly OptionNamePart[];
   readonly value: readonly Token[];
@@ -20,11 +20,11 @@ export type WrittenOption = {
 /** An `extend` block. Its fields share this object, so that they are printed in one block again. */
 export type ExtendBlock = { readonly extendee: string };
 
-export type Spelling = {
+export type SourceDetails = {
   /** The position of the declaration in the text. */
   offset: number;
   /** The element's options as written. For a field, they include the pseudo-options `default` and `json_name`. */
-  options: WrittenOption[];
+  options: SourceOption[];
   /** The type names as the source text has them: the type of a field, or the input and output types of a method. */
   typeNames: string[];
   /** The message that a `map` or `group` field declares implicitly. */
@@ -41,7 +41,7 @@ export class ProtoSource {
   /** The `syntax` or `edition` statement without its semicolon; null if the file has none. */
   syntaxStatement: string | null = null;
   private readonly text: string;
-  private readonly spellings: Map<object, Spelling> = new Map();
+  private readonly detailsByElement: Map<object, SourceDetails> = new Map();
 
   constructor(descriptor: FileDescriptorProto, text: string) {
     this.descriptor = descriptor;
@@ -49,11 +49,11 @@ export class ProtoSource {
   }
 
   /**
-   * Returns how the file, or one of its declarations, was written in the source text. The `Spelling` is created empty
+   * Returns how the file, or one of its declarations, was written in the source text. The `SourceDetails` is created empty
    * on first use, and the parser fills it in.
    */
-  spellingOf(proto: object): Spelling {
-    let spelling = this.spellings.get(proto);
+  detailsOf(proto: object): SourceDetails {
+    let spelling = this.detailsByElement.get(proto);
     if (spelling === undefined) {
       spelling = {
         offset: 0,
@@ -64,7 +64,7 @@ export class ProtoSource {
         reserved: [],
         extensions: [],
       };
-      this.spellings.set(proto, spelling);
+      this.detailsByElement.set(proto, spelling);
     }
     return spelling;
   }
@@ -74,16 +74,16 @@ export class ProtoSource {
   }
 
   errorIn(proto: object, reason: string): ProtoSourceError {
-    return this.errorAt(this.spellingOf(proto), reason);
+    return this.errorAt(this.detailsOf(proto), reason);
   }
 }
 
 /** Whether the option has this one-part name, such as `packed`. */
-export function isOption({ name }: WrittenOption, wanted: string): boolean {
+export function isOption({ name }: SourceOption, wanted: string): boolean {
   return name.length === 1 && !name[0]!.isExtension && name[0]!.name === wanted;
 }
 
 /** Returns true for `default` and `json_name`, which are written as options but set fields of the descriptor itself. */
-export function isPseudoOption(option: WrittenOption): boolean {
+export function isPseudoOption(option: SourceOption): boolean {
   return isOption(option, 'default') || isOption(option, 'json_name');
 }

@@ -8,7 +8,7 @@ import {
   tokenize,
 } from './lexer.ts';
 import { bytesOf, integerOf } from './literals.ts';
-import type { OptionNamePart, WrittenOption } from './source.ts';
+import type { OptionNamePart, SourceOption } from './source.ts';
 
 /**
  * The maximum length of a name. Every full name repeats the enclosing names, so unbounded names would need quadratic
@@ -88,7 +88,7 @@ export class TokenReader {
   }
 
   /** Reads `name = value`. The value stays a list of tokens until the option's type is known. */
-  option(): WrittenOption {
+  option(): SourceOption {
     const { offset } = this.peek();
     const name: OptionNamePart[] = [];
     const spelledName = this.spell(() => {
@@ -113,8 +113,8 @@ export class TokenReader {
   /**
    * Reads the bracketed options of a field or enum value, `[name = value, …]`. Returns an empty list if none follow.
    */
-  compactOptions(): WrittenOption[] {
-    const options: WrittenOption[] = [];
+  compactOptions(): SourceOption[] {
+    const options: SourceOption[] = [];
     if (!this.accept('[')) return options;
     do options.push(this.option());
     while (this.accept(','));
@@ -176,6 +176,6 @@ export class TokenReader {
 }
 
 /** Parses the text of one Protobuf option, `name = value`. */
-export function parseOption(text: string): WrittenOption {
+export function parseOption(text: string): SourceOption {
   return new TokenReader(text).option();
 }

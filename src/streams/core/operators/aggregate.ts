@@ -7,7 +7,7 @@ import type { StorePlan } from '../stores/store-plan.ts';
 import {
   type Callback,
   type Combiner,
-  dropsIncomplete,
+  dropIfNullKeyOrValue,
   type OldValues,
   type Operator,
 } from './operator.ts';
@@ -33,7 +33,7 @@ export function aggregateStream(
     const sendsOldValues = oldValues.isEnabled;
     const downstream = { next, sendsOldValues };
     return (message) => {
-      if (dropsIncomplete(task, message)) return;
+      if (dropIfNullKeyOrValue(task, message)) return;
       const { key, value, headers } = message;
       const keyBytes = encodeBytes(store.keyCodec, key);
       const old = store.get(keyBytes);
@@ -96,7 +96,7 @@ export function aggregateTable(
     const sendsOldValues = oldValues.isEnabled;
     const downstream = { next, sendsOldValues };
     return (message) => {
-      if (dropsIncomplete(task, message)) return;
+      if (dropIfNullKeyOrValue(task, message)) return;
       const { key, headers } = message;
       const change = message.value as Regrouped;
       const keyBytes = encodeBytes(store.keyCodec, key);

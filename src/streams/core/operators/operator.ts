@@ -59,10 +59,10 @@ export type Callback<Result = unknown> = (value: unknown, key: unknown) => Resul
 /** An aggregator, reducer, merger or joiner. */
 export type Combiner = (a: unknown, b: unknown, key: unknown) => unknown;
 
-export type Stamped = { readonly value: unknown; readonly timestamp: number };
+export type ValueAndTimestamp = { readonly value: unknown; readonly timestamp: number };
 
 /** Reads a row of a table. Only a versioned table uses `asOfMs`. */
-export type Lookup = (key: unknown, asOfMs?: number) => Stamped | undefined;
+export type Lookup = (key: unknown, asOfMs?: number) => ValueAndTimestamp | undefined;
 
 /** How a join reads a table: from the table's store, or computed from the stores upstream. */
 export type TableView = {
@@ -74,7 +74,7 @@ export type TableView = {
 export type OldValues = { isEnabled: boolean };
 
 /** Returns true, and counts the record as dropped, if its key or value is null. */
-export function dropsIncomplete(task: TaskContext, { key, value }: Message): boolean {
+export function dropIfNullKeyOrValue(task: TaskContext, { key, value }: Message): boolean {
   if (key !== null && value !== null) return false;
   task.drop(key === null ? 'null-key' : 'null-value');
   return true;
@@ -84,7 +84,7 @@ export function dropsIncomplete(task: TaskContext, { key, value }: Message): boo
  * Advances an operator's stream time, `time`, to the record's timestamp if that is later. Returns the resulting stream
  * time.
  */
-export function observe(time: DurableTime, { timestamp }: Message): number {
+export function advanceStreamTime(time: DurableTime, { timestamp }: Message): number {
   if (timestamp > time.ms) time.ms = timestamp;
   return time.ms;
 }

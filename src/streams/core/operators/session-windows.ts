@@ -2,7 +2,7 @@
 import { encodeBytes } from '../codec.ts';
 import { NO_HEADERS, newMessage } from '../message.ts';
 import type { SessionStore } from '../stores/session-store.ts';
-import { type Operator, observe } from './operator.ts';
+import { advanceStreamTime, type Operator } from './operator.ts';
 import { finalResults, updatesOf, type WindowedAggregation } from './time-windows.ts';
 
 export function aggregateSessions(spec: WindowedAggregation<SessionStore>): Operator {
@@ -19,7 +19,7 @@ export function aggregateSessions(spec: WindowedAggregation<SessionStore>): Oper
       const { key, value, timestamp } = message;
       if (key === null) return task.drop('null-key');
       const keyBytes = encodeBytes(store.keyCodec, key);
-      const closeMs = observe(observed, message) - graceMs - gapMs;
+      const closeMs = advanceStreamTime(observed, message) - graceMs - gapMs;
       const sessions = store.overlapping(keyBytes, timestamp - gapMs, timestamp + gapMs);
       const start = Math.min(timestamp, sessions[0]?.start ?? timestamp);
       const end = Math.max(timestamp, sessions.at(-1)?.end ?? timestamp);

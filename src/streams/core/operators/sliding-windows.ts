@@ -8,7 +8,12 @@ import { encodeBytes } from '../codec.ts';
 import { copyValue, type Message, newMessage } from '../message.ts';
 import type { Downstream, Row } from '../stores/store.ts';
 import type { WindowStore } from '../stores/window-store.ts';
-import { dropsIncomplete, type Operator, observe, type TaskContext } from './operator.ts';
+import {
+  advanceStreamTime,
+  dropIfNullKeyOrValue,
+  type Operator,
+  type TaskContext,
+} from './operator.ts';
 import { finalResults, updatesOf, type WindowedAggregation } from './time-windows.ts';
 
 export function aggregateSlidingWindows(spec: WindowedAggregation<WindowStore>): Operator {
@@ -21,8 +26,8 @@ export function aggregateSlidingWindows(spec: WindowedAggregation<WindowStore>):
       store.startingBetween(afterMs - sizeMs, closeMs - sizeMs - 1),
     );
     return (message) => {
-      if (dropsIncomplete(task, message)) return;
-      const closeMs = observe(observed, message) - graceMs;
+      if (dropIfNullKeyOrValue(task, message)) return;
+      const closeMs = advanceStreamTime(observed, message) - graceMs;
       if (message.timestamp + sizeMs < closeMs) return task.drop('late');
       const insertion = new Insertion(task, spec, store, downstream, message, closeMs);
       if (message.timestamp < sizeMs) return insertion.insertEarly();

@@ -4,8 +4,13 @@ import { type Message, newMessage, type Receiver, withValue } from '../message.t
 import type { StorePlan } from '../stores/store-plan.ts';
 import type { UnmatchedStore } from '../stores/unmatched-store.ts';
 import type { WindowStore } from '../stores/window-store.ts';
-import { type Combiner, dropsIncomplete, type Operator, observe } from './operator.ts';
-import { valueForUse } from './table.ts';
+import {
+  advanceStreamTime,
+  type Combiner,
+  dropIfNullKeyOrValue,
+  type Operator,
+} from './operator.ts';
+import { valueForCallback } from './table.ts';
 
 export type JoinType = 'inner' | 'left' | 'outer';
 
@@ -36,7 +41,7 @@ export function storeJoinSide(plan: StorePlan<WindowStore>): Operator {
     const store = task.store(plan);
     return (message) => {
       const { key, value } = message;
-      next(withValue(message, valueForUse(value, key === null)));
+      next(withValue(message, valueForCallback(value, key === null)));
       if (key !== null) store.append(encodeBytes(store.keyCodec, key), message);
     };
   };
@@ -59,18 +64,18 @@ export function joinSide(join: StreamJoin, isLeft: boolean): Operator {
     }));
     return (message) => {
       const { key, value, timestamp, headers } = message;
-      const nowMs = observe(observed, message);
+      const nowMs = advanceStreamTime(observed, message);
       if (keepsUnmatched && key === null && value !== null) {
         return next(withValue(message, combine(value, null, key)));
       }
-      if (dropsIncomplete(task, message)) return;
+      if (dropIfNullKeyOrValue(task, message)) return;
       if (unmatched && timestamp === nowMs && nextScan.timestamp + forwardMs + graceMs < nowMs) {
         emitUnmatched(join, unmatched, nextScan, message, next);
       }
       const keyBytes = encodeBytes(others.keyCodec, key);
       const partners = others.fetch(keyBytes, timestamp - backMs, timestamp + forwardMs);
       for (const partner of partners) {
-        const own = valueForUse(value, partner === partners.at(-1));
+        const own = valueForCallback(value, partner === partners.at(-1));
         const result = combine(own, others.decodeValue(partner.value), key);
         unmatched?.remove(partner.start, !isLeft, keyBytes, timestamp);
         next(newMessage(key, result, Math.max(timestamp, partner.start), headers));

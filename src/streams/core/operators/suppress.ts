@@ -4,7 +4,7 @@ import { NO_TIME, newMessage } from '../message.ts';
 import { originOf } from '../stores/buffered-record.ts';
 import type { StorePlan } from '../stores/store-plan.ts';
 import type { SuppressBuffer } from '../stores/suppress-buffer.ts';
-import { type Operator, observe, type TableView, withOrigin } from './operator.ts';
+import { advanceStreamTime, type Operator, type TableView, withOrigin } from './operator.ts';
 
 export type Suppression = {
   readonly buffer: StorePlan<SuppressBuffer>;
@@ -38,7 +38,7 @@ export function suppress(spec: Suppression): Operator {
         newValue: encodeNullable(buffer.valueCodec, message.value),
         bufferTimeMs: waiting?.bufferTimeMs ?? timeMs,
       });
-      const dueMs = observe(observed, message) - spec.waitMs;
+      const dueMs = advanceStreamTime(observed, message) - spec.waitMs;
       for (;;) {
         const due = buffer.takeFirst(buffer.size > spec.maxRecords ? Infinity : dueMs);
         if (due === undefined) return;

@@ -132,6 +132,6 @@ export function mappedView(parent: TableView, mapper: Callback): TableView {
  * Returns the value to pass to one of several callbacks that may each modify it: a copy, or the original for the last
  * callback.
  */
-export function valueForUse(value: unknown, isLastUse: boolean): unknown {
+export function valueForCallback(value: unknown, isLastUse: boolean): unknown {
   return isLastUse ? value : copyValue(value);
 }

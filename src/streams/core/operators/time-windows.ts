@@ -5,8 +5,8 @@ import type { Downstream, Row, Store } from '../stores/store.ts';
 import type { StorePlan } from '../stores/store-plan.ts';
 import type { WindowStore } from '../stores/window-store.ts';
 import type { Aggregation } from './aggregate.ts';
-import { type OldValues, type Operator, observe, type TaskContext } from './operator.ts';
-import { valueForUse } from './table.ts';
+import { advanceStreamTime, type OldValues, type Operator, type TaskContext } from './operator.ts';
+import { valueForCallback } from './table.ts';
 
 export type WindowSpec = {
   readonly kind: 'time' | 'sliding' | 'session';
@@ -73,7 +73,7 @@ export function aggregateTimeWindows(spec: WindowedAggregation<WindowStore>): Op
       const { key, value, timestamp, headers } = message;
       if (key === null) return task.drop('null-key');
       const keyBytes = encodeBytes(store.keyCodec, key);
-      const closeMs = observe(observed, message) - graceMs;
+      const closeMs = advanceStreamTime(observed, message) - graceMs;
       for (let start = firstStart(timestamp); start <= timestamp; start += advanceMs) {
         const end = start + sizeMs;
         if (end <= closeMs) {
@@ -81,7 +81,7 @@ export function aggregateTimeWindows(spec: WindowedAggregation<WindowStore>): Op
           continue;
         }
         const old = store.get(keyBytes, start);
-        const input = valueForUse(value, start + advanceMs > timestamp);
+        const input = valueForCallback(value, start + advanceMs > timestamp);
         const result = add(store.decodeValue(old?.value) ?? initial(), input, key);
         const oldValue = downstream?.sendsOldValues
           ? (store.decodeValue(old?.value) ?? initial())

@@ -22,7 +22,7 @@ import {
   windowPlan,
 } from '../stores/store-plan.ts';
 import {
-  type Flow,
+  type BasePlan,
   type Graph,
   keyCodecOf,
   type Node,
@@ -36,7 +36,7 @@ import { storeOf, type TablePlan } from './table-steps.ts';
 
 /** A stream that is grouped by key. `name` names its repartition topic, which otherwise gets the name of the store. */
 export type GroupedStream = StreamPlan & { readonly name: string | undefined };
-export type GroupedTable = Flow & { readonly name: string | undefined };
+export type GroupedTable = BasePlan & { readonly name: string | undefined };
 
 export type Windowing = { readonly windows: WindowSpec; readonly emitsOnClose: boolean };
 
@@ -87,7 +87,7 @@ function planAggregate(
 }
 
 function toTable(
-  flow: Flow,
+  flow: BasePlan,
   { store, graceMs, oldValues }: Omit<Aggregate, 'operator'>,
 ): TablePlan {
   return {
@@ -104,7 +104,7 @@ function toTable(
 }
 
 function resultCodec(
-  grouped: Flow,
+  grouped: BasePlan,
   kind: AggregationKind,
   options: StateOptions,
 ): InternalCodec | undefined {
@@ -154,7 +154,7 @@ export function addAggregation(
 }
 
 function addAggregator(
-  input: Flow,
+  input: BasePlan,
   name: string,
   aggregate: Aggregate,
   aggregation: Aggregation,

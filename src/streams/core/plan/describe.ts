@@ -10,14 +10,14 @@ export function describeAsText(topology: Topology): string {
   const sections = Array.from({ length: subtopologies.length + globalTables.length }, (_, id) => {
     const nodes = subtopologies.find((it) => it.id === id)?.nodes;
     if (nodes === undefined) return describeGlobalTable(globals.next().value!, id);
-    const lines = byReach(nodes).flatMap((node) => describeNode(node, shorten));
+    const lines = sortByPathCount(nodes).flatMap((node) => describeNode(node, shorten));
     return `  Sub-topology: ${id}\n${lines.join('\n')}\n\n`;
   });
   return `Topologies:\n ${sections.join('')}`;
 }
 
 /** Sorts nodes as Java's topology description does: those with the most paths below them come first. */
-function byReach(nodes: readonly Node[]): Node[] {
+function sortByPathCount(nodes: readonly Node[]): Node[] {
   const reach = new Map<Node, number>();
   for (const node of nodes.toReversed()) {
     reach.set(

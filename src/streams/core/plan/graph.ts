@@ -202,7 +202,7 @@ export type StateOptions = {
  * What the plans of streams and tables have in common. A codec is undefined after a step that may have changed the type
  * of the key or value.
  */
-export type Flow = {
+export type BasePlan = {
   readonly graph: Graph;
   readonly node: Node;
   readonly keyCodec: InternalCodec | undefined;
@@ -211,15 +211,15 @@ export type Flow = {
   readonly topics: readonly string[];
 };
 
-export type StreamPlan = Flow & {
+export type StreamPlan = BasePlan & {
   /** Whether a step may have changed the keys since the records were read. */
   readonly needsRepartition: boolean;
 };
 
-export function keyCodecOf(flow: Pick<Flow, 'graph' | 'keyCodec'>): InternalCodec {
+export function keyCodecOf(flow: Pick<BasePlan, 'graph' | 'keyCodec'>): InternalCodec {
   return flow.keyCodec ?? flow.graph.options.defaultKeyCodec;
 }
 
-export function valueCodecOf(flow: Pick<Flow, 'graph' | 'valueCodec'>): InternalCodec {
+export function valueCodecOf(flow: Pick<BasePlan, 'graph' | 'valueCodec'>): InternalCodec {
   return flow.valueCodec ?? flow.graph.options.defaultValueCodec;
 }

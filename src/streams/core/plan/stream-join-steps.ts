@@ -15,7 +15,7 @@ import { GraceBuffer } from '../stores/grace-buffer.ts';
 import { bufferPlan, windowPlan } from '../stores/store-plan.ts';
 import { UnmatchedStore } from '../stores/unmatched-store.ts';
 import {
-  type Flow,
+  type BasePlan,
   type GlobalTablePlan,
   keyCodecOf,
   type Node,
@@ -31,7 +31,7 @@ import type { TablePlan } from './table-steps.ts';
  * Throws if one side of a join has an explicit key codec and the other has the default codec. Equal keys would then be
  * encoded differently and be in different partitions, so the join would silently miss them.
  */
-export function requireSameKeyEncoding(left: Flow, right: Flow): void {
+export function requireSameKeyEncoding(left: BasePlan, right: BasePlan): void {
   const { defaultKeyCodec } = left.graph.options;
   const [a, b] = [keyCodecOf(left), keyCodecOf(right)];
   if (isSameCodec(a, b) || (a !== defaultKeyCodec && b !== defaultKeyCodec)) return;
@@ -106,7 +106,7 @@ export function addStreamJoin(
 
 type JoinNames = Record<'leftStep' | 'rightStep' | 'left' | 'right' | 'unmatched', string>;
 
-function streamJoinNames({ graph }: Flow, type: JoinType, options: StateOptions): JoinNames {
+function streamJoinNames({ graph }: BasePlan, type: JoinType, options: StateOptions): JoinNames {
   const { stepName, storeName } = options;
   const leftSuffix = type === 'outer' ? '-outer-this-join' : '-this-join';
   const rightSuffix = type === 'inner' ? '-other-join' : '-outer-other-join';
@@ -124,8 +124,8 @@ function streamJoinNames({ graph }: Flow, type: JoinType, options: StateOptions)
 }
 
 function planStreamJoin(
-  left: Flow,
-  right: Flow,
+  left: BasePlan,
+  right: BasePlan,
   spec: Omit<StreamJoin, 'left' | 'right' | 'unmatched'>,
   names: JoinNames,
 ): StreamJoin {

@@ -54,7 +54,7 @@ function commonCodec(codecs: readonly (InternalCodec | undefined)[]): InternalCo
 }
 
 /** What a step may change about a record. */
-export type Changes = 'nothing' | 'key' | 'value' | 'both';
+export type ChangedParts = 'nothing' | 'key' | 'value' | 'both';
 
 /**
  * Adds a step with one input to a stream, and returns the resulting stream.
@@ -64,7 +64,7 @@ export type Changes = 'nothing' | 'key' | 'value' | 'both';
 export function addStreamStep(
   stream: StreamPlan,
   kind: string,
-  changes: Changes,
+  changes: ChangedParts,
   spec: Pick<NodeSpec, 'operator' | 'stores' | 'asyncStep'>,
   { name, onError }: StepOptions,
 ): StreamPlan {

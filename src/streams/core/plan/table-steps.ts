@@ -20,7 +20,7 @@ import type { TableStore } from '../stores/key-value-store.ts';
 import { bufferPlan, keyValuePlan, type StorePlan, tablePlan } from '../stores/store-plan.ts';
 import { SuppressBuffer } from '../stores/suppress-buffer.ts';
 import {
-  type Flow,
+  type BasePlan,
   type GlobalTablePlan,
   type Graph,
   keyCodecOf,
@@ -33,7 +33,7 @@ import {
 import { repartition } from './repartition.ts';
 import { addSource } from './stream-steps.ts';
 
-export type TablePlan = Flow & {
+export type TablePlan = BasePlan & {
   readonly isVersioned: boolean;
   /** How long after its end a window of this table closes. Undefined if the table is not windowed. */
   readonly graceMs: number | undefined;
@@ -52,7 +52,7 @@ export type TablePlan = Flow & {
 };
 
 export function storeOf(
-  flow: Pick<Flow, 'graph' | 'keyCodec' | 'valueCodec'>,
+  flow: Pick<BasePlan, 'graph' | 'keyCodec' | 'valueCodec'>,
   name: string,
   historyMs: number | undefined,
 ): StorePlan<TableStore> {
@@ -65,7 +65,7 @@ export function storesOf(table: Materialization): () => StorePlan[] {
 
 /** Adds the step that turns the records of `input` into a table. */
 export function addTableSource(
-  input: Flow,
+  input: BasePlan,
   name: string,
   storeName: string,
   options: StateOptions,

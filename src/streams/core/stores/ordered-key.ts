@@ -6,20 +6,20 @@
 import type { ByteString } from '../byte-string.ts';
 import type { StoreQuery } from './store.ts';
 
-export function terminated(key: ByteString): ByteString {
+export function terminatedKey(key: ByteString): ByteString {
   return `${key.includes('\0') ? key.replaceAll('\0', '\0\x01') : key}\0\0`;
 }
 
 /** Extracts the record key from a local key, which consists of the terminated key and `suffixBytes` more bytes. */
-export function keyBefore(localKey: ByteString, suffixBytes: number): ByteString {
+export function recordKeyOf(localKey: ByteString, suffixBytes: number): ByteString {
   return localKey.slice(0, -suffixBytes - 2).replaceAll('\0\x01', '\0');
 }
 
 /** Returns the bounds of the local keys that belong to the key range of a query. */
 export function localBounds({ fromKey, toKey }: StoreQuery): [ByteString, ByteString | null] {
   return [
-    fromKey === undefined ? '' : terminated(fromKey),
+    fromKey === undefined ? '' : terminatedKey(fromKey),
     // 0xff sorts after every time suffix, because times are never negative.
-    toKey === undefined ? null : `${terminated(toKey)}\xff`,
+    toKey === undefined ? null : `${terminatedKey(toKey)}\xff`,
   ];
 }

@@ -7,7 +7,7 @@ import { encodeNullable, type Windowed } from '../codec.ts';
 import { type Message, NO_TIME } from '../message.ts';
 import type { BufferedTable } from './buffered-table.ts';
 import { type Entry, scan } from './engine.ts';
-import { keyBefore, localBounds, terminated } from './ordered-key.ts';
+import { localBounds, recordKeyOf, terminatedKey } from './ordered-key.ts';
 import {
   type Downstream,
   type Row,
@@ -42,7 +42,7 @@ export class SessionStore extends Store {
 
   /** Returns the sessions of a key that overlap the inclusive range, in ascending order. */
   overlapping(key: ByteString, fromMs: number, toMs: number): Row[] {
-    const prefix = terminated(key);
+    const prefix = terminatedKey(key);
     const from = prefix + timeBound(Math.max(fromMs, this.firstLiveMs));
     const rows: Row[] = [];
     for (const entry of scan(this.sessions, from, `${prefix}\xff`)) {
@@ -59,7 +59,7 @@ export class SessionStore extends Store {
     const { start, end } = update.key as Windowed<unknown>;
     const suffix = int64Bytes(end) + int64Bytes(start);
     const value = encodeNullable(this.valueCodec, update.value);
-    const oldValue = this.sessions.get(terminated(key) + suffix) ?? null;
+    const oldValue = this.sessions.get(terminatedKey(key) + suffix) ?? null;
     this.write(key, suffix, value);
     this.publish(key + suffix, oldValue, value, logTimeMs, update, downstream);
   }
@@ -100,17 +100,17 @@ export class SessionStore extends Store {
 
   private write(key: ByteString, suffix: ByteString, value: ByteString | null): void {
     this.latestEndMs.raiseTo(int64At(suffix, 0));
-    this.sessions.put(terminated(key) + suffix, value);
+    this.sessions.put(terminatedKey(key) + suffix, value);
     this.byEnd.put(suffix + key, value === null ? null : '');
   }
 }
 
 function localKeyOf(indexKey: ByteString): ByteString {
-  return terminated(indexKey.slice(SUFFIX_BYTES)) + indexKey.slice(0, SUFFIX_BYTES);
+  return terminatedKey(indexKey.slice(SUFFIX_BYTES)) + indexKey.slice(0, SUFFIX_BYTES);
 }
 
 function toRow([localKey, value]: Entry): Row {
   const end = int64At(localKey, localKey.length - SUFFIX_BYTES);
   const start = int64At(localKey, localKey.length - 8);
-  return { key: keyBefore(localKey, SUFFIX_BYTES), value, timestamp: end, start, end };
+  return { key: recordKeyOf(localKey, SUFFIX_BYTES), value, timestamp: end, start, end };
 }

@@ -8,7 +8,7 @@ import { type Message, NO_TIME } from '../message.ts';
 import type { BufferedTable } from './buffered-table.ts';
 import type { Entry } from './engine.ts';
 import type { TableStore } from './key-value-store.ts';
-import { keyBefore, localBounds, terminated } from './ordered-key.ts';
+import { localBounds, recordKeyOf, terminatedKey } from './ordered-key.ts';
 import {
   type Downstream,
   type Row,
@@ -62,7 +62,7 @@ export class VersionedStore extends Store implements TableStore {
     if (timestamp < Math.max(0, this.historyStartMs)) return;
     const time = int64Bytes(timestamp);
     const stored = value === null ? this.deletion(key, timestamp) : `\x01${value}`;
-    this.versions.put(terminated(key) + time, stored);
+    this.versions.put(terminatedKey(key) + time, stored);
     this.byTime.put(time + key, stored === null ? null : '');
     this.observedMs.raiseTo(timestamp);
     this.expire();
@@ -74,7 +74,7 @@ export class VersionedStore extends Store implements TableStore {
     for (;;) {
       const [entry] = this.versions.page(from, to, 1, false);
       if (entry === undefined) return;
-      const row = this.get(keyBefore(entry[0], 8), asOfMs);
+      const row = this.get(recordKeyOf(entry[0], 8), asOfMs);
       if (row !== undefined) yield row;
       from = `${entry[0].slice(0, -8)}\xff`;
     }
@@ -93,7 +93,7 @@ export class VersionedStore extends Store implements TableStore {
   }
 
   private find(key: ByteString, asOfMs: number): Entry | undefined {
-    const prefix = terminated(key);
+    const prefix = terminatedKey(key);
     return this.versions.page(prefix, prefix + timeBound(asOfMs + 1), 1, true)[0];
   }
 
@@ -106,7 +106,7 @@ export class VersionedStore extends Store implements TableStore {
       const [indexKey] = this.byTime.first(this.historyStartMs - 1) ?? [];
       if (indexKey === undefined) return;
       this.byTime.put(indexKey, null);
-      const prefix = terminated(indexKey.slice(8));
+      const prefix = terminatedKey(indexKey.slice(8));
       const localKey = prefix + indexKey.slice(0, 8);
       const [predecessor] = this.versions.page(prefix, localKey, 1, true);
       if (predecessor !== undefined) this.versions.put(predecessor[0], null);

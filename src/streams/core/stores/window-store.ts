@@ -12,7 +12,7 @@ import { encodeBytes, encodeNullable } from '../codec.ts';
 import { type Message, NO_TIME } from '../message.ts';
 import type { BufferedTable } from './buffered-table.ts';
 import { scan } from './engine.ts';
-import { keyBefore, localBounds, terminated } from './ordered-key.ts';
+import { localBounds, recordKeyOf, terminatedKey } from './ordered-key.ts';
 import {
   type Downstream,
   type Row,
@@ -52,7 +52,7 @@ export class WindowStore extends Store {
 
   get(key: ByteString, start: number): Row | undefined {
     if (start < this.firstLiveMs) return undefined;
-    const stored = this.windows.get(terminated(key) + int64Bytes(start) + NO_SEQUENCE);
+    const stored = this.windows.get(terminatedKey(key) + int64Bytes(start) + NO_SEQUENCE);
     return stored === undefined ? undefined : this.toRow(key, start, stored);
   }
 
@@ -95,7 +95,7 @@ export class WindowStore extends Store {
   }
 
   *iterate(key: ByteString, fromMs: number, toMs: number, isReverse: boolean): Generator<Row> {
-    const prefix = terminated(key);
+    const prefix = terminatedKey(key);
     const from = prefix + timeBound(Math.max(fromMs, this.firstLiveMs));
     const to = prefix + timeBound(toMs + 1);
     for (const [localKey, stored] of scan(this.windows, from, to, isReverse)) {
@@ -111,7 +111,7 @@ export class WindowStore extends Store {
     for (const [indexKey] of this.byStart.between(fromMs, toMs)) {
       const localKey = localKeyOf(indexKey);
       const stored = this.windows.get(localKey)!;
-      yield this.toRow(keyBefore(localKey, SUFFIX_BYTES), int64At(indexKey, 0), stored);
+      yield this.toRow(recordKeyOf(localKey, SUFFIX_BYTES), int64At(indexKey, 0), stored);
     }
   }
 
@@ -130,7 +130,7 @@ export class WindowStore extends Store {
     for (const [localKey, stored] of scan(this.windows, ...localBounds(query))) {
       const start = int64At(localKey, localKey.length - SUFFIX_BYTES);
       if (start < this.firstLiveMs) continue;
-      yield this.toRow(keyBefore(localKey, SUFFIX_BYTES), start, stored);
+      yield this.toRow(recordKeyOf(localKey, SUFFIX_BYTES), start, stored);
     }
   }
 
@@ -144,7 +144,7 @@ export class WindowStore extends Store {
     const start = int64At(suffix, 0);
     this.latestStartMs.raiseTo(start);
     if (start < this.firstLiveMs) return;
-    const prefix = terminated(key);
+    const prefix = terminatedKey(key);
     this.windows.put(prefix + suffix, value === null ? null : int64Bytes(timestamp) + value);
     if (isIndexed && value !== null) return;
     this.byStart.put(suffix.slice(0, 8) + prefix + suffix.slice(8), value === null ? null : '');

@@ -31,7 +31,7 @@ type Slots = { running: number; readonly waiting: RingQueue<AsyncCall> };
  */
 const QUEUED_RECORDS_MIN = 1024;
 
-export class Stages {
+export class AsyncStages {
   /** The async calls that are ready to start. The runtime removes them from this array and runs them. */
   readonly calls: AsyncCall[] = [];
   private readonly context: StageContext;

@@ -3,7 +3,7 @@ import { copyValue, type Message, newMessage, type Receiver, withValue } from '.
 import type { TaskContext } from '../operators/operator.ts';
 import type { Node } from '../plan/graph.ts';
 import type { Subtopology } from '../plan/topology.ts';
-import type { AsyncCall, Stages } from './async-stages.ts';
+import type { AsyncCall, AsyncStages } from './async-stages.ts';
 
 /** Handles an error of a step. It throws to stop the task, or returns to continue without the record. */
 export type StepFailure = (node: Node, message: Message, error: unknown) => void;
@@ -12,7 +12,7 @@ export type StepFailure = (node: Node, message: Message, error: unknown) => void
 export function connect(
   { nodes, stageByNode }: Subtopology,
   task: TaskContext,
-  stages: Stages,
+  stages: AsyncStages,
   fail: StepFailure,
 ): Map<Node, Receiver> {
   const receiverByNode = new Map<Node, Receiver>();
@@ -21,7 +21,7 @@ export function connect(
     const stage = stageByNode.get(node)!;
     const outputStage = step === undefined ? stage : stage + 1;
     const each = children.map((child) =>
-      crossing(stages, outputStage, stageByNode.get(child)!, receiverByNode.get(child)!),
+      crossStages(stages, outputStage, stageByNode.get(child)!, receiverByNode.get(child)!),
     );
     const next = fanOut(each);
     const receive = node.operator(task, { next, each }, node.name);
@@ -56,9 +56,9 @@ function guarded(node: Node, receive: Receiver, fail: StepFailure): Receiver {
  * Returns a receiver that delivers records from stage `from` to stage `to`. Stages are the parts of a sub-topology that
  * async steps separate. Records queue behind earlier async calls, so that their order is kept.
  */
-function crossing(stages: Stages, from: number, to: number, receive: Receiver): Receiver {
+function crossStages(stages: AsyncStages, from: number, to: number, receive: Receiver): Receiver {
   if (from === to) return receive;
-  const rest = crossing(stages, from + 1, to, receive);
+  const rest = crossStages(stages, from + 1, to, receive);
   return (message) => stages.pass(from, () => rest(message));
 }
 

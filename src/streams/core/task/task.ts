@@ -22,7 +22,7 @@ import type { Node, OnError } from '../plan/graph.ts';
 import type { TaskSpec } from '../plan/partition-counts.ts';
 import type { Store } from '../stores/store.ts';
 import type { StorePlan } from '../stores/store-plan.ts';
-import { type AsyncCall, type CallOutcome, Stages } from './async-stages.ts';
+import { type AsyncCall, AsyncStages, type CallOutcome } from './async-stages.ts';
 import { connect } from './dataflow.ts';
 import { deadLetter } from './dead-letter.ts';
 import { InputQueue } from './input-queue.ts';
@@ -62,7 +62,7 @@ export class Task implements TaskContext {
   awaitedTopic: string | null = null;
   private readonly settings: TaskSettings;
   private readonly inputs: Input[] = [];
-  private readonly stages: Stages = new Stages(this);
+  private readonly stages: AsyncStages = new AsyncStages(this);
   private readonly punctuations: Record<Clock, Punctuations> = {
     stream: new Punctuations(),
     wall: new Punctuations(),

@@ -4,16 +4,16 @@
  * protocols. It returns the responses as lines.
  */
 
-import { creationOf } from '../../../simulator/topics.ts';
+import { createTopicsRequest } from '../../../simulator/topics.ts';
 import { type Message, TcpClient } from '../../../support/tcp-client.ts';
 import { subscription } from '../../core/group/subscription-bytes.ts';
-import { GroupTalk } from './group-conversation-base.ts';
+import { GroupConversationBase } from './group-conversation-base.ts';
 
 const GROUP_CONFIG = 32;
 const NO_ID = 'AAAAAAAAAAAAAAAAAAAAAA';
 const TOPICS = ['cc-a', 'cc-b'];
 
-export class ConsumerConversation extends GroupTalk {
+export class ConsumerConversation extends GroupConversationBase {
   static async hold(port: number): Promise<readonly string[]> {
     const conversation = new ConsumerConversation(await TcpClient.open(port));
     await conversation.prepare();
@@ -30,7 +30,7 @@ export class ConsumerConversation extends GroupTalk {
   }
 
   private async prepare(): Promise<void> {
-    const created = await this.client.askAny('CreateTopics', 7, creationOf(TOPICS, 4));
+    const created = await this.client.requestAny('CreateTopics', 7, createTopicsRequest(TOPICS, 4));
     for (const { name, topicId } of created['topics'] as { name: string; topicId: string }[]) {
       this.aliases.set(topicId, `ID-OF-${name}`);
     }
@@ -41,11 +41,11 @@ export class ConsumerConversation extends GroupTalk {
       resourceName,
       configs,
     }));
-    await this.client.askAny('IncrementalAlterConfigs', 1, { resources, validateOnly: false });
+    await this.client.requestAny('IncrementalAlterConfigs', 1, { resources, validateOnly: false });
     const keys = { key: '', keyType: 0, coordinatorKeys: ['cg'] };
     for (;;) {
-      const found = await this.client.askAny('FindCoordinator', 4, keys);
-      const probe = await this.client.askAny('DescribeGroups', 5, describe(['cg']));
+      const found = await this.client.requestAny('FindCoordinator', 4, keys);
+      const probe = await this.client.requestAny('DescribeGroups', 5, describe(['cg']));
       const [coordinator] = found['coordinators'] as { errorCode: number }[];
       const [group] = probe['groups'] as { errorCode: number }[];
       if (coordinator?.errorCode === 0 && group?.errorCode === 0) return;
@@ -252,7 +252,7 @@ export class ConsumerConversation extends GroupTalk {
   private async untilEpoch(groupId: string, groupEpoch: number): Promise<void> {
     for (;;) {
       const request = describeConsumer([groupId]);
-      const described = await this.client.askAny('ConsumerGroupDescribe', 1, request);
+      const described = await this.client.requestAny('ConsumerGroupDescribe', 1, request);
       const [group] = described['groups'] as { groupEpoch: number }[];
       if (group?.groupEpoch === groupEpoch) return;
     }

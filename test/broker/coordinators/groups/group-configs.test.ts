@@ -6,8 +6,8 @@ import type { SimConnection } from '../../../simulator/sim-net.ts';
 const GROUP = 32;
 
 function intervalFor(sim: SimBroker, connection: SimConnection, memberId: string): number {
-  sim.ask(connection, 'FindCoordinator', 4, { keyType: 0, coordinatorKeys: ['g'] });
-  const response = sim.ask(connection, 'ConsumerGroupHeartbeat', 1, {
+  sim.request(connection, 'FindCoordinator', 4, { keyType: 0, coordinatorKeys: ['g'] });
+  const response = sim.request(connection, 'ConsumerGroupHeartbeat', 1, {
     groupId: 'g',
     memberId,
     memberEpoch: 0,
@@ -23,13 +23,13 @@ it.each([
   ['group.consumer.max.heartbeat.interval.ms', '6000', 6000],
   ['group.consumer.max.heartbeat.interval.ms', '12000', 9000],
   ['group.consumer.min.heartbeat.interval.ms', '10000', 10_000],
-])('%s=%s gives %i to a group that is configured with 9000', (bound, value, expected) => {
+])('with %s=%s, a group heartbeat interval of 9000 becomes %i', (bound, value, expected) => {
   const sim = new SimBroker();
   const connection = sim.connect();
   const name = 'consumer.heartbeat.interval.ms';
   const configs = [{ name, configOperation: 0, value: '9000' }];
   const resources = [{ resourceType: GROUP, resourceName: 'g', configs }];
-  const { responses } = sim.ask(connection, 'IncrementalAlterConfigs', 1, { resources });
+  const { responses } = sim.request(connection, 'IncrementalAlterConfigs', 1, { resources });
   expect(responses).toMatchObject([{ errorCode: 0 }]);
   expect(intervalFor(sim, connection, 'm1')).toBe(9000);
   sim.restart('clean', { [bound]: value, 'group.consumer.heartbeat.interval.ms': value });

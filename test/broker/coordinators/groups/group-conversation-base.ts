@@ -19,7 +19,7 @@ const UNORDERED = new Set([
   'standbyPartitions',
 ]);
 
-export class GroupTalk {
+export class GroupConversationBase {
   readonly lines: string[] = [];
   protected readonly client: TcpClient;
   protected readonly aliases: Map<string, string> = new Map();
@@ -29,7 +29,7 @@ export class GroupTalk {
   }
 
   protected async say(api: ApiName, version: number, body: Message): Promise<Message> {
-    const response = await this.client.askAny(api, version, body);
+    const response = await this.client.requestAny(api, version, body);
     const text = JSON.stringify(this.normalize('', response));
     this.lines.push(`${api} v${version} ${text}`);
     return response;

@@ -8,7 +8,7 @@
  */
 import { ErrorCode, errorName } from '../../../../src/protocol/error-codes.ts';
 import type { ApiName } from '../../../simulator/messages.ts';
-import { creationOf } from '../../../simulator/topics.ts';
+import { createTopicsRequest } from '../../../simulator/topics.ts';
 import { type Message, TcpClient } from '../../../support/tcp-client.ts';
 import { subscription } from '../../core/group/subscription-bytes.ts';
 
@@ -20,7 +20,7 @@ const MEMBER_ID = /[\w.]+-[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-
 /** Kafka returns these lists in hash order. */
 const UNORDERED = new Set(['partitions', 'groups', 'members', 'results']);
 
-export class Conversation {
+export class ClassicGroupsConversation {
   readonly lines: string[] = [];
   private readonly main: TcpClient;
   private readonly a: TcpClient;
@@ -40,7 +40,7 @@ export class Conversation {
       await TcpClient.open(port),
       await TcpClient.open(port),
     ] as const;
-    const conversation = new Conversation(...clients);
+    const conversation = new ClassicGroupsConversation(...clients);
     await conversation.prepare();
     await conversation.findCoordinators();
     await conversation.refusals();
@@ -52,13 +52,13 @@ export class Conversation {
   }
 
   private async prepare(): Promise<void> {
-    const created = await this.main.askAny('CreateTopics', 7, creationOf([TOPIC], 2));
+    const created = await this.main.requestAny('CreateTopics', 7, createTopicsRequest([TOPIC], 2));
     this.topicId = (created['topics'] as { topicId: string }[])[0]!.topicId;
     const keys = { key: '', keyType: 0, coordinatorKeys: [GROUP] };
     for (;;) {
       // Apache Kafka needs a while to create the topic and to load the coordinator.
-      const found = await this.main.askAny('FindCoordinator', 4, keys);
-      const probe = await this.main.askAny('DescribeGroups', 5, {
+      const found = await this.main.requestAny('FindCoordinator', 4, keys);
+      const probe = await this.main.requestAny('DescribeGroups', 5, {
         groups: [GROUP],
         includeAuthorizedOperations: false,
       });
@@ -184,7 +184,7 @@ export class Conversation {
 
   private async rebalance(memberA: string): Promise<void> {
     const { a, b } = this;
-    const joiningB = b.askAny('JoinGroup', 3, join({}));
+    const joiningB = b.requestAny('JoinGroup', 3, join({}));
     while ((await this.state()) !== 'PreparingRebalance');
     await this.say('Heartbeat', 4, heartbeat({ memberId: memberA }), a);
     await this.say('SyncGroup', 5, sync({ memberId: memberA }), a);
@@ -194,7 +194,7 @@ export class Conversation {
     const joinedB = await joiningB;
     this.note('B joined', joinedB);
     const memberB = joinedB['memberId'] as string;
-    const syncingB = b.askAny('SyncGroup', 2, sync({ memberId: memberB, generationId: 2 }));
+    const syncingB = b.requestAny('SyncGroup', 2, sync({ memberId: memberB, generationId: 2 }));
     const assignments = [{ memberId: memberA, assignment: Buffer.from('AA') }];
     await this.say('SyncGroup', 5, sync({ memberId: memberA, generationId: 2, assignments }), a);
     this.note('B synced', await syncingB);
@@ -244,7 +244,7 @@ export class Conversation {
 
   private async state(): Promise<string> {
     const request = { groups: [GROUP], includeAuthorizedOperations: false };
-    const described = await this.main.askAny('DescribeGroups', 5, request);
+    const described = await this.main.requestAny('DescribeGroups', 5, request);
     return (described['groups'] as { groupState: string }[])[0]!.groupState;
   }
 
@@ -267,7 +267,7 @@ export class Conversation {
     body: Message,
     client: TcpClient = this.main,
   ): Promise<Message> {
-    const response = await client.askAny(api, version, body);
+    const response = await client.requestAny(api, version, body);
     this.note(`${api} v${version}`, response);
     return response;
   }

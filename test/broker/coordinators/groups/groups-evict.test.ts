@@ -6,12 +6,12 @@ import { subscription } from '../../core/group/subscription-bytes.ts';
 
 async function stateOf(client: TcpClient): Promise<string> {
   const request = { groups: ['g'], includeAuthorizedOperations: false };
-  const described = await client.askAny('DescribeGroups', 5, request);
+  const described = await client.requestAny('DescribeGroups', 5, request);
   return (described['groups'] as { groupState: string }[])[0]!.groupState;
 }
 
 describe('a member whose connection closes', () => {
-  it('is removed immediately', async () => {
+  it('a member is removed immediately when its connection closes', async () => {
     const config = {
       'group.initial.rebalance.delay.ms': '0',
       'odradek.group.evict.on.disconnect': 'true',
@@ -23,9 +23,9 @@ describe('a member whose connection closes', () => {
       const member = await TcpClient.open(port);
       // The response waits until the coordinator is available.
       const keys = { key: '', keyType: 0, coordinatorKeys: ['g'] };
-      const found = await member.askAny('FindCoordinator', 4, keys);
+      const found = await member.requestAny('FindCoordinator', 4, keys);
       expect((found['coordinators'] as Message[])[0]).toMatchObject({ errorCode: 0, port });
-      const joined = await member.askAny('JoinGroup', 3, {
+      const joined = await member.requestAny('JoinGroup', 3, {
         groupId: 'g',
         sessionTimeoutMs: 60_000,
         rebalanceTimeoutMs: 60_000,

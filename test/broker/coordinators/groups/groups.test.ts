@@ -7,7 +7,7 @@ import { GroupHost } from '../../../../src/broker/coordinators/groups/group-host
 import { newMetadataDelta } from '../../../../src/broker/core/metadata/delta.ts';
 import type { MetadataImageView } from '../../../../src/broker/core/metadata/image.ts';
 import type { NodeView } from '../../../../src/broker/node/node-view.ts';
-import { Answers } from '../../../../src/broker/node/response-queue.ts';
+import { ResponseQueue } from '../../../../src/broker/node/response-queue.ts';
 import type { Partition } from '../../../../src/broker/replication/partition.ts';
 import type { PartitionTable } from '../../../../src/broker/replication/partition-table.ts';
 import type { Access } from '../../../../src/broker/security/authorization/access.ts';
@@ -35,7 +35,7 @@ class Bench {
   readonly created: CreateTopicsRequest[] = [];
   /** The responses by ticket. Null for a ticket that completed without a response body. */
   readonly answers: Map<number, object | null> = new Map();
-  private readonly box: Answers = new Answers();
+  private readonly box: ResponseQueue = new ResponseQueue();
   readonly setConfigs: Set<string> = new Set();
   readonly host: GroupHost;
   private leaders: number[] = [];

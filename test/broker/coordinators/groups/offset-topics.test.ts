@@ -9,10 +9,10 @@ it.each([2, 9])('stores the topic id with the offset: OffsetCommit version %i', 
   const sim = new SimBroker({ properties: { 'offsets.topic.num.partitions': '1' } });
   const connection = sim.connect();
   createTopic(sim, connection, 't', 1);
-  sim.ask(connection, 'FindCoordinator', 4, { keyType: 0, coordinatorKeys: ['g'] });
+  sim.request(connection, 'FindCoordinator', 4, { keyType: 0, coordinatorKeys: ['g'] });
   const partitions = [{ partitionIndex: 0, committedOffset: 5, committedMetadata: '' }];
   const topics = [{ name: 't', partitions }];
-  const committed = sim.ask(connection, 'OffsetCommit', version, { groupId: 'g', topics });
+  const committed = sim.request(connection, 'OffsetCommit', version, { groupId: 'g', topics });
   expect(committed.topics[0]!.partitions).toEqual([{ partitionIndex: 0, errorCode: 0 }]);
   const log = sim.broker.partitions.find('__consumer_offsets', 0)!.log!;
   const read = log.read(0, 4096, log.logEndOffset, true);

@@ -18,14 +18,14 @@ class Group {
     this.connection = this.sim.connect();
     this.topicId = createTopic(this.sim, this.connection, 't', 3);
     const request = { keyType: 0, coordinatorKeys: ['g'] };
-    const { coordinators } = this.sim.ask(this.connection, 'FindCoordinator', 6, request);
+    const { coordinators } = this.sim.request(this.connection, 'FindCoordinator', 6, request);
     expect(coordinators).toMatchObject([{ errorCode: ErrorCode.NONE, nodeId: 1 }]);
   }
 
   beat(memberId: string, memberEpoch = 0) {
     const subscribedTopicNames = memberEpoch === 0 ? ['t'] : null;
     const request = { groupId: 'g', memberId, memberEpoch, subscribedTopicNames };
-    return this.sim.ask(this.connection, 'ShareGroupHeartbeat', 1, request);
+    return this.sim.request(this.connection, 'ShareGroupHeartbeat', 1, request);
   }
 
   /**
@@ -45,7 +45,8 @@ class Group {
 
   describe() {
     const request = { groupIds: ['g'], includeAuthorizedOperations: false };
-    const ask = () => this.sim.ask(this.connection, 'ShareGroupDescribe', 1, request).groups[0]!;
+    const ask = () =>
+      this.sim.request(this.connection, 'ShareGroupDescribe', 1, request).groups[0]!;
     let group = ask();
     // The coordinator may still be loading, as after a restart.
     while (group.errorCode === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS) group = ask();
@@ -54,7 +55,7 @@ class Group {
 }
 
 describe('a share group', () => {
-  it('assigns partitions to its members, and keeps them across a restart', () => {
+  it('a share group assigns partitions to its members, and keeps them across a restart', () => {
     const group = new Group();
     const { topicId } = group;
     const startMs = group.sim.clock.nowMs;
@@ -86,11 +87,11 @@ describe('a share group', () => {
     expect(again).toMatchObject({ errorCode: ErrorCode.NONE, assignment: null });
   });
 
-  it('is deleted together with its share state', () => {
+  it('a share group is deleted together with its share state', () => {
     const group = new Group();
     const { memberEpoch } = group.join('a');
     const remove = () =>
-      group.sim.ask(group.connection, 'DeleteGroups', 2, { groupsNames: ['g'] }).results;
+      group.sim.request(group.connection, 'DeleteGroups', 2, { groupsNames: ['g'] }).results;
     expect(remove()).toEqual([{ groupId: 'g', errorCode: ErrorCode.NON_EMPTY_GROUP }]);
     expect(group.beat('a', -1)).toMatchObject({ errorCode: ErrorCode.NONE, memberEpoch: -1 });
     expect(group.beat('a', memberEpoch).errorCode).toBe(ErrorCode.UNKNOWN_MEMBER_ID);
@@ -98,16 +99,16 @@ describe('a share group', () => {
     expect(group.describe()).toMatchObject({ errorCode: ErrorCode.GROUP_ID_NOT_FOUND });
     const topics = [{ topicId: group.topicId, partitions: [{ partition: 0, leaderEpoch: 0 }] }];
     const read = { groupId: 'g', topics };
-    const { results } = group.sim.ask(group.connection, 'ReadShareGroupState', 0, read);
+    const { results } = group.sim.request(group.connection, 'ReadShareGroupState', 0, read);
     expect(results[0]!.partitions[0]!.errorCode).toBe(ErrorCode.INVALID_REQUEST);
     expect(group.beat('a')).toMatchObject({ errorCode: ErrorCode.NONE, assignment: NOTHING });
   });
 
-  it('is rejected if share.version is disabled', () => {
+  it('a share group is rejected if share.version is disabled', () => {
     const group = new Group();
     const featureUpdates = [{ feature: 'share.version', maxVersionLevel: 0, upgradeType: 2 }];
     const request = { timeoutMs: 1000, featureUpdates, validateOnly: false };
-    const updated = group.sim.ask(group.connection, 'UpdateFeatures', 2, request);
+    const updated = group.sim.request(group.connection, 'UpdateFeatures', 2, request);
     expect(updated.errorCode).toBe(ErrorCode.NONE);
     const { UNSUPPORTED_VERSION } = ErrorCode;
     expect(group.beat('a')).toMatchObject({ errorCode: UNSUPPORTED_VERSION, errorMessage: null });

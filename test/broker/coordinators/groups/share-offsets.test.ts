@@ -17,30 +17,33 @@ class Admin {
 
   constructor() {
     const request = { keyType: 0, coordinatorKeys: ['g'] };
-    this.sim.ask(this.connection, 'FindCoordinator', 6, request);
+    this.sim.request(this.connection, 'FindCoordinator', 6, request);
     const partitionData = [{ index: 0, records: batchOf(['a', 'b', 'c', 'd', 'e']) }];
     const produce = { acks: 1, timeoutMs: 1000, topicData: [{ name: 't', partitionData }] };
-    this.sim.ask(this.connection, 'Produce', PRODUCE_BY_NAME, produce);
+    this.sim.request(this.connection, 'Produce', PRODUCE_BY_NAME, produce);
   }
 
   alter(partitionIndex: number, startOffset: number, topicName = 't') {
     const topics = [{ topicName, partitions: [{ partitionIndex, startOffset }] }];
-    return this.sim.ask(this.connection, 'AlterShareGroupOffsets', 0, { groupId: 'g', topics });
+    return this.sim.request(this.connection, 'AlterShareGroupOffsets', 0, { groupId: 'g', topics });
   }
 
   describe(topics: { topicName: string; partitions: number[] }[] | null, groupId = 'g') {
     const request = { groups: [{ groupId, topics }] };
-    return this.sim.ask(this.connection, 'DescribeShareGroupOffsets', 1, request).groups[0]!;
+    return this.sim.request(this.connection, 'DescribeShareGroupOffsets', 1, request).groups[0]!;
   }
 
   delete(...names: string[]) {
     const topics = names.map((topicName) => ({ topicName }));
-    return this.sim.ask(this.connection, 'DeleteShareGroupOffsets', 0, { groupId: 'g', topics });
+    return this.sim.request(this.connection, 'DeleteShareGroupOffsets', 0, {
+      groupId: 'g',
+      topics,
+    });
   }
 }
 
 describe('offsets of a share group', () => {
-  it('are altered, described with their lag, and deleted', () => {
+  it('share group offsets are altered, described with their lag, and deleted', () => {
     const admin = new Admin();
     const { topicId } = admin;
     const altered = admin.alter(0, 2);
@@ -88,7 +91,7 @@ describe('offsets of a share group', () => {
     ]);
   });
 
-  it('cannot be altered for an unknown partition, or while the group has members', () => {
+  it('share group offsets cannot be altered for an unknown partition, or while the group has members', () => {
     const admin = new Admin();
     const { UNKNOWN_TOPIC_OR_PARTITION, NON_EMPTY_GROUP, GROUP_ID_NOT_FOUND } = ErrorCode;
     const errorMessage = 'This server does not host this topic-partition.';
@@ -101,7 +104,7 @@ describe('offsets of a share group', () => {
       errorMessage: 'Group g not found.',
     });
     const joining = { groupId: 'g', memberId: 'm', memberEpoch: 0, subscribedTopicNames: ['t'] };
-    admin.sim.ask(admin.connection, 'ShareGroupHeartbeat', 1, joining);
+    admin.sim.request(admin.connection, 'ShareGroupHeartbeat', 1, joining);
     const refused = { errorCode: NON_EMPTY_GROUP, errorMessage: 'The group is not empty.' };
     expect(admin.alter(0, 0)).toMatchObject({ ...refused, responses: [] });
     expect(admin.delete('t')).toMatchObject({ ...refused, responses: [] });

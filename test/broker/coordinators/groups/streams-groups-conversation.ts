@@ -3,17 +3,17 @@
  * invalid requests, internal topics, each step of a task move, standby tasks, endpoints, offsets, and protocol changes.
  */
 import type { StreamsGroupHeartbeatRequestTopology } from '../../../../src/protocol/generated/streams-group-heartbeat.ts';
-import { creationOf } from '../../../simulator/topics.ts';
+import { createTopicsRequest } from '../../../simulator/topics.ts';
 import { type Message, TcpClient } from '../../../support/tcp-client.ts';
 import { subscription } from '../../core/group/subscription-bytes.ts';
-import { GroupTalk } from './group-conversation-base.ts';
+import { GroupConversationBase } from './group-conversation-base.ts';
 
 const GROUP_CONFIG = 32;
 const NO_ID = 'AAAAAAAAAAAAAAAAAAAAAA';
 const GROUPS = ['sg', 'sb', 'sm'];
 const INTERNAL_TOPICS = ['sg-by-key', 'sg-counts'];
 
-export class StreamsConversation extends GroupTalk {
+export class StreamsConversation extends GroupConversationBase {
   static async hold(port: number): Promise<readonly string[]> {
     const conversation = new StreamsConversation(await TcpClient.open(port));
     await conversation.prepare();
@@ -29,7 +29,7 @@ export class StreamsConversation extends GroupTalk {
   }
 
   private async prepare(): Promise<void> {
-    await this.client.askAny('CreateTopics', 7, creationOf(['sg-in'], 4));
+    await this.client.requestAny('CreateTopics', 7, createTopicsRequest(['sg-in'], 4));
     // Without these settings the first assignment takes seconds, and later ones come at most once a second.
     const common = {
       'streams.assignment.interval.ms': '0',
@@ -45,12 +45,12 @@ export class StreamsConversation extends GroupTalk {
       });
       return { resourceType: GROUP_CONFIG, resourceName, configs };
     });
-    await this.client.askAny('IncrementalAlterConfigs', 1, { resources, validateOnly: false });
+    await this.client.requestAny('IncrementalAlterConfigs', 1, { resources, validateOnly: false });
     const keys = { key: '', keyType: 0, coordinatorKeys: ['sg'] };
     const probe = { groups: ['sg'], includeAuthorizedOperations: false };
     for (;;) {
-      const found = await this.client.askAny('FindCoordinator', 4, keys);
-      const described = await this.client.askAny('DescribeGroups', 5, probe);
+      const found = await this.client.requestAny('FindCoordinator', 4, keys);
+      const described = await this.client.requestAny('DescribeGroups', 5, probe);
       const [coordinator] = found['coordinators'] as { errorCode: number }[];
       const [group] = described['groups'] as { errorCode: number }[];
       if (coordinator?.errorCode === 0 && group?.errorCode === 0) return;

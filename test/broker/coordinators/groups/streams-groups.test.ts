@@ -48,12 +48,12 @@ class Application {
     this.connection = this.sim.connect();
     createTopic(this.sim, this.connection, 'in', 3);
     const request = { keyType: 0, coordinatorKeys: ['g'] };
-    this.sim.ask(this.connection, 'FindCoordinator', 6, request);
+    this.sim.request(this.connection, 'FindCoordinator', 6, request);
   }
 
   beat(memberId: string, memberEpoch: number, more: object) {
     const request = { groupId: 'g', memberId, memberEpoch, endpointInformationEpoch: 0, ...more };
-    return this.sim.ask(this.connection, 'StreamsGroupHeartbeat', 0, request);
+    return this.sim.request(this.connection, 'StreamsGroupHeartbeat', 0, request);
   }
 
   join(memberId: string, topology: Topology) {
@@ -64,7 +64,8 @@ class Application {
 
   describe() {
     const request = { groupIds: ['g'], includeAuthorizedOperations: false };
-    const ask = () => this.sim.ask(this.connection, 'StreamsGroupDescribe', 0, request).groups[0]!;
+    const ask = () =>
+      this.sim.request(this.connection, 'StreamsGroupDescribe', 0, request).groups[0]!;
     let group = ask();
     // The coordinator may still be loading, as after a restart.
     while (group.errorCode === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS) group = ask();
@@ -73,7 +74,7 @@ class Application {
 }
 
 describe('a streams group', () => {
-  it('gets its internal topics and tasks, and keeps them across a restart', () => {
+  it('a streams group gets its internal topics and tasks, and keeps them across a restart', () => {
     const application = new Application();
     const { sim } = application;
     let answer = application.join('a', countTopology({ 'cleanup.policy': 'compact' }));
@@ -104,7 +105,7 @@ describe('a streams group', () => {
     expect(again).toMatchObject({ errorCode: ErrorCode.NONE, status: [], activeTasks: null });
   });
 
-  it('reports why a topic cannot be created, and does not retry with every heartbeat', () => {
+  it('a streams group reports why a topic cannot be created, and does not retry with every heartbeat', () => {
     const application = new Application();
     const { sim } = application;
     let answer = application.join('a', countTopology({ 'cleanup.policy': 'burn' }));
@@ -118,7 +119,7 @@ describe('a streams group', () => {
     expect(sim.broker.image.topicsByName.has('by-key')).toBe(false);
   });
 
-  it('gets no topics that its members are not authorized to create', () => {
+  it('a streams group gets no topics that its members are not authorized to create', () => {
     const application = new Application({
       'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
       'allow.everyone.if.no.acl.found': 'true',
@@ -131,7 +132,7 @@ describe('a streams group', () => {
       { resourceType: topic, resourceName: 'by-key', operation: create, permissionType: 2 },
       { resourceType: topic, resourceName: 'by-key', operation: describe, permissionType: 3 },
     ].map((it) => ({ ...acl, ...it }));
-    const { results } = sim.ask(connection, 'CreateAcls', 3, { creations });
+    const { results } = sim.request(connection, 'CreateAcls', 3, { creations });
     expect(results.map(({ errorCode }) => errorCode)).toEqual([0, 0, 0]);
     const { errorCode, status } = application.join('a', countTopology());
     expect(errorCode).toBe(ErrorCode.NONE);
@@ -141,7 +142,7 @@ describe('a streams group', () => {
     expect(sim.broker.image.topicsByName.has('counts')).toBe(false);
   });
 
-  it('may not use Kafka internal topics or invalid topic names', () => {
+  it('a streams group may not use Kafka internal topics or invalid topic names', () => {
     const application = new Application();
     const [first, second] = countTopology().subtopologies;
     for (const [topic, why] of [
@@ -155,14 +156,14 @@ describe('a streams group', () => {
     }
   });
 
-  it('is rejected if the cluster or the broker has streams groups disabled', () => {
+  it('a streams group is rejected if the cluster or the broker has streams groups disabled', () => {
     const { UNSUPPORTED_VERSION } = ErrorCode;
     const without = { 'group.coordinator.rebalance.protocols': 'classic,consumer' };
     expect(new Application(without).join('a', countTopology()).errorCode).toBe(UNSUPPORTED_VERSION);
     const application = new Application();
     const featureUpdates = [{ feature: 'streams.version', maxVersionLevel: 0, upgradeType: 2 }];
     const request = { timeoutMs: 1000, featureUpdates, validateOnly: false };
-    const updated = application.sim.ask(application.connection, 'UpdateFeatures', 2, request);
+    const updated = application.sim.request(application.connection, 'UpdateFeatures', 2, request);
     expect(updated.errorCode).toBe(ErrorCode.NONE);
     expect(application.join('a', countTopology()).errorCode).toBe(UNSUPPORTED_VERSION);
     expect(application.describe().errorCode).toBe(UNSUPPORTED_VERSION);

@@ -62,7 +62,7 @@ class Bench {
     this.topicId = createTopic(this.sim, this.connection, 't', 4);
     this.classicMemberId = '';
     for (const keyType of [0, 1]) {
-      this.sim.ask(this.connection, 'FindCoordinator', 4, { keyType, coordinatorKeys: ['x'] });
+      this.sim.request(this.connection, 'FindCoordinator', 4, { keyType, coordinatorKeys: ['x'] });
     }
     this.makeSegmentsSmall();
   }
@@ -78,7 +78,7 @@ class Bench {
       resourceName,
       configs,
     }));
-    const { responses } = this.sim.ask(this.connection, 'IncrementalAlterConfigs', 1, {
+    const { responses } = this.sim.request(this.connection, 'IncrementalAlterConfigs', 1, {
       resources,
       validateOnly: false,
     });
@@ -92,7 +92,7 @@ class Bench {
   /** Joins a classic group and stores an assignment. */
   joinClassic(): void {
     const { sim, connection } = this;
-    const joined = sim.ask(connection, 'JoinGroup', 3, {
+    const joined = sim.request(connection, 'JoinGroup', 3, {
       groupId: 'classic',
       sessionTimeoutMs: 300_000,
       rebalanceTimeoutMs: 300_000,
@@ -102,7 +102,7 @@ class Bench {
     });
     expect(joined.errorCode).toBe(ErrorCode.NONE);
     this.classicMemberId = joined.memberId;
-    const synced = sim.ask(connection, 'SyncGroup', 3, {
+    const synced = sim.request(connection, 'SyncGroup', 3, {
       groupId: 'classic',
       generationId: joined.generationId,
       memberId: joined.memberId,
@@ -112,7 +112,7 @@ class Bench {
   }
 
   heartbeat(memberId: string, memberEpoch: number, more: object = {}): number {
-    const response = this.sim.ask(this.connection, 'ConsumerGroupHeartbeat', 1, {
+    const response = this.sim.request(this.connection, 'ConsumerGroupHeartbeat', 1, {
       groupId: 'new',
       memberId,
       memberEpoch,
@@ -135,7 +135,7 @@ class Bench {
 
   commitOffset(groupId: string, partitionIndex: number, committedOffset: number): void {
     const partitions = [{ partitionIndex, committedOffset, committedMetadata: `m${groupId}` }];
-    const { topics } = this.sim.ask(this.connection, 'OffsetCommit', 8, {
+    const { topics } = this.sim.request(this.connection, 'OffsetCommit', 8, {
       groupId,
       topics: [{ name: 't', partitions }],
     });
@@ -144,7 +144,7 @@ class Bench {
 
   commitInTransaction(producer: TestProducer, groupId: string, committedOffset: number): void {
     const partitions = [{ partitionIndex: 0, committedOffset }];
-    const { topics } = this.sim.ask(this.connection, 'TxnOffsetCommit', 5, {
+    const { topics } = this.sim.request(this.connection, 'TxnOffsetCommit', 5, {
       ...producer,
       groupId,
       topics: [{ name: 't', partitions }],
@@ -182,7 +182,7 @@ class Bench {
     const groupIds = ['classic', 'new', 'offsets', 'pending', 'deleted'];
     const groups = groupIds.map((groupId) => ({ groupId, topics: null }));
     const offsets = (requireStable: boolean): ResponseOf<'OffsetFetch'> => {
-      const response = sim.ask(connection, 'OffsetFetch', 8, { groups, requireStable });
+      const response = sim.request(connection, 'OffsetFetch', 8, { groups, requireStable });
       // The partitions are in commit order, which compaction changes, so they are sorted.
       for (const { topics } of response.groups) {
         for (const topic of topics) topic.partitions.sort(byPartitionIndex);
@@ -191,14 +191,14 @@ class Bench {
     };
     const transactionalIds = ['empty', 'committed', 'aborted', 'open'];
     return {
-      listed: sim.ask(connection, 'ListGroups', 5, {}).groups.sort(byGroupId),
-      classic: sim.ask(connection, 'DescribeGroups', 5, { groups: groupIds }),
-      consumer: sim.ask(connection, 'ConsumerGroupDescribe', 1, { groupIds }),
+      listed: sim.request(connection, 'ListGroups', 5, {}).groups.sort(byGroupId),
+      classic: sim.request(connection, 'DescribeGroups', 5, { groups: groupIds }),
+      consumer: sim.request(connection, 'ConsumerGroupDescribe', 1, { groupIds }),
       offsets: offsets(false),
       stableOffsets: offsets(true),
-      transactions: sim.ask(connection, 'DescribeTransactions', 0, { transactionalIds }),
+      transactions: sim.request(connection, 'DescribeTransactions', 0, { transactionalIds }),
       states: sim
-        .ask(connection, 'ListTransactions', 1, { durationFilter: -1 })
+        .request(connection, 'ListTransactions', 1, { durationFilter: -1 })
         .transactionStates.sort((a, b) => a.producerId - b.producerId),
       values: [this.values(0), this.values(1)],
     };
@@ -274,7 +274,9 @@ function fill(bench: Bench): TestProducer {
   const open = producerOf('open');
   bench.joinClassic();
   bench.commitOffset('deleted', 0, 1);
-  const { results } = sim.ask(bench.connection, 'DeleteGroups', 2, { groupsNames: ['deleted'] });
+  const { results } = sim.request(bench.connection, 'DeleteGroups', 2, {
+    groupsNames: ['deleted'],
+  });
   expect(results[0]!.errorCode).toBe(ErrorCode.NONE);
   let epoch = bench.joinNew('m1');
   for (let i = 0; i < 12; i++) {
@@ -305,7 +307,7 @@ function fill(bench: Bench): TestProducer {
 }
 
 describe('a coordinator that loads its compacted log', () => {
-  it('has the same state as its predecessor, and continues from it', () => {
+  it('a coordinator that loads its compacted log has the same state as its predecessor, and continues from it', () => {
     const bench = new Bench();
     const open = fill(bench);
     const before = bench.tell();

@@ -2,7 +2,7 @@
 import { ZERO_UUID } from '../../../../src/base/uuid.ts';
 import type { FetchPartition } from '../../../../src/broker/replication/fetch-item.ts';
 
-export function asked(topic: string, partitionIndex: number): FetchPartition {
+export function fetchPartition(topic: string, partitionIndex: number): FetchPartition {
   return {
     topic,
     topicId: ZERO_UUID,

@@ -5,7 +5,7 @@ import { InternalTopic } from '../../../../src/broker/coordinators/shards/intern
 import { KafkaConfig } from '../../../../src/broker/core/config/kafka-config.ts';
 import type { MetadataImageView } from '../../../../src/broker/core/metadata/image.ts';
 import type { NodeView } from '../../../../src/broker/node/node-view.ts';
-import { Answers } from '../../../../src/broker/node/response-queue.ts';
+import { ResponseQueue } from '../../../../src/broker/node/response-queue.ts';
 import { ApiKey } from '../../../../src/protocol/api-keys.ts';
 import type { AlterPartitionReassignmentsRequest } from '../../../../src/protocol/generated/alter-partition-reassignments.ts';
 
@@ -37,7 +37,7 @@ class Bench {
     this.topic = new InternalTopic(
       node as unknown as NodeView,
       channel as unknown as ControllerChannel,
-      new Answers(),
+      new ResponseQueue(),
       NAME,
     );
   }

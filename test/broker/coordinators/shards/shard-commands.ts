@@ -58,7 +58,7 @@ export function commitCommand(
 }
 
 /** Builds a heartbeat, by default that of a new member. */
-export function beatCommand(
+export function heartbeatCommand(
   ticket: number,
   changes: Partial<ConsumerHeartbeatCommand> = {},
 ): GroupRequest {

@@ -14,7 +14,7 @@ import { FakePartition } from './fake-partition.ts';
 
 type Answer = { readonly ticket: number; readonly response: Record<string, unknown> };
 
-export class ShardBench<Command extends object, Rec, Continuation> {
+export class ShardHarness<Command extends object, Rec, Continuation> {
   readonly log: FakePartition;
   readonly answers: Answer[] = [];
   readonly errors: string[] = [];
@@ -84,22 +84,22 @@ export class ShardBench<Command extends object, Rec, Continuation> {
     }
   }
 
-  limit(config: { readonly maxMessageBytes: number; readonly segmentBytes: number }): void {
+  setSizeLimits(config: { readonly maxMessageBytes: number; readonly segmentBytes: number }): void {
     this.log.partition.config = config as TopicConfig;
   }
 
-  answer(ticket: number): Record<string, unknown> | undefined {
+  responseTo(ticket: number): Record<string, unknown> | undefined {
     return this.answers.find((answer) => answer.ticket === ticket)?.response;
   }
 }
 
-export type GroupBench = ShardBench<GroupCommand, GroupRecord, GroupContinuation>;
+export type GroupShardHarness = ShardHarness<GroupCommand, GroupRecord, GroupContinuation>;
 
-export function groupBench(
+export function groupShardHarness(
   prepare?: (log: FakePartition) => void,
   cluster: ClusterView = EMPTY_CLUSTER,
-): GroupBench {
+): GroupShardHarness {
   const config = { ...defaultGroupConfig, initialRebalanceDelayMs: 0 };
   const newCore = (): GroupCore => new GroupCore(() => config, new Prng(7), cluster);
-  return new ShardBench('__consumer_offsets', newCore, prepare);
+  return new ShardHarness('__consumer_offsets', newCore, prepare);
 }

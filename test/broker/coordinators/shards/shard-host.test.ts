@@ -4,7 +4,7 @@ import type { TopicConfig } from '../../../../src/broker/core/config/topic-confi
 import type { GroupRequest } from '../../../../src/broker/core/group/group-command.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import { commitCommand, fetchCommand, joinCommand, syncCommand } from './shard-commands.ts';
-import { groupBench } from './shard-harness.ts';
+import { groupShardHarness } from './shard-harness.ts';
 
 const heartbeatCommand: GroupRequest = {
   kind: 'heartbeat',
@@ -17,7 +17,7 @@ const heartbeatCommand: GroupRequest = {
 
 describe('a shard', () => {
   it('holds responses until their records are committed', () => {
-    const bench = groupBench();
+    const bench = groupShardHarness();
     bench.load();
     expect(bench.shard.isActive).toBe(true);
     bench.submit(commitCommand(1, 5));
@@ -26,30 +26,32 @@ describe('a shard', () => {
     expect(bench.shard.openTickets).toBe(2);
     bench.commit();
     expect(bench.answers.map(({ ticket }) => ticket)).toEqual([1, 2]);
-    expect(bench.answer(2)).toMatchObject({ topics: [{ partitions: [{ committedOffset: 5 }] }] });
+    expect(bench.responseTo(2)).toMatchObject({
+      topics: [{ partitions: [{ committedOffset: 5 }] }],
+    });
     bench.submit(fetchCommand(3));
-    expect(bench.answer(3)).toBeDefined();
+    expect(bench.responseTo(3)).toBeDefined();
   });
 
   it('returns an assignment when it is committed', () => {
-    const bench = groupBench();
+    const bench = groupShardHarness();
     bench.load();
     bench.submit(joinCommand(1));
     bench.commit();
     bench.deadline();
     bench.commit();
-    const memberId = bench.answer(1)!['memberId'] as string;
+    const memberId = bench.responseTo(1)!['memberId'] as string;
     bench.submit(syncCommand(2, 1, memberId, Buffer.from('p0')));
-    expect(bench.answer(2)).toBeUndefined();
+    expect(bench.responseTo(2)).toBeUndefined();
     bench.commit();
-    expect(bench.answer(2)).toMatchObject({ errorCode: 0, assignment: Buffer.from('p0') });
+    expect(bench.responseTo(2)).toMatchObject({ errorCode: 0, assignment: Buffer.from('p0') });
   });
 
   it('loads in slices, and meanwhile returns COORDINATOR_LOAD_IN_PROGRESS but accepts heartbeats', () => {
-    const first = groupBench();
+    const first = groupShardHarness();
     first.load();
     for (let i = 0; i < 5; i++) first.submit(commitCommand(i, i));
-    const bench = groupBench((log) => {
+    const bench = groupShardHarness((log) => {
       log.batches.push(...first.log.batches);
       log.logEndOffset = first.log.logEndOffset;
       log.commit();
@@ -60,8 +62,10 @@ describe('a shard', () => {
     expect(bench.shard.nextDeadlineMs(0)).toBe(Infinity);
     bench.submit(joinCommand(1));
     bench.submit(heartbeatCommand);
-    expect(bench.answer(1)).toMatchObject({ errorCode: ErrorCode.COORDINATOR_LOAD_IN_PROGRESS });
-    expect(bench.answer(99)).toMatchObject({ errorCode: ErrorCode.NONE });
+    expect(bench.responseTo(1)).toMatchObject({
+      errorCode: ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
+    });
+    expect(bench.responseTo(99)).toMatchObject({ errorCode: ErrorCode.NONE });
     let calls = 0;
     while (bench.shard.isLoading) {
       bench.load();
@@ -69,43 +73,47 @@ describe('a shard', () => {
     }
     expect(calls).toBe(4);
     bench.submit(fetchCommand(2));
-    expect(bench.answer(2)).toMatchObject({ topics: [{ partitions: [{ committedOffset: 4 }] }] });
+    expect(bench.responseTo(2)).toMatchObject({
+      topics: [{ partitions: [{ committedOffset: 4 }] }],
+    });
   });
 
   it('responds once to every pending request when it is dropped', () => {
-    const bench = groupBench();
+    const bench = groupShardHarness();
     bench.load();
     bench.submit(joinCommand(1));
     bench.submit(commitCommand(2, 3));
     bench.shard.drop();
-    expect(bench.answer(1)).toMatchObject({ errorCode: ErrorCode.NOT_COORDINATOR });
-    expect(bench.answer(2)).toMatchObject({
+    expect(bench.responseTo(1)).toMatchObject({ errorCode: ErrorCode.NOT_COORDINATOR });
+    expect(bench.responseTo(2)).toMatchObject({
       topics: [{ partitions: [{ errorCode: ErrorCode.NOT_COORDINATOR }] }],
     });
     bench.commit();
     bench.submit(heartbeatCommand);
-    expect(bench.answer(99)).toMatchObject({ errorCode: ErrorCode.NOT_COORDINATOR });
+    expect(bench.responseTo(99)).toMatchObject({ errorCode: ErrorCode.NOT_COORDINATOR });
     expect(bench.shard.openTickets).toBe(0);
   });
 
   it('discards the change of a failed append, and reloads the log', () => {
-    const bench = groupBench();
+    const bench = groupShardHarness();
     bench.load();
     bench.submit(commitCommand(1, 5));
     bench.commit();
     bench.log.nextError = ErrorCode.RECORD_LIST_TOO_LARGE;
     bench.submit(commitCommand(2, 6));
-    expect(bench.answer(2)).toMatchObject({
+    expect(bench.responseTo(2)).toMatchObject({
       topics: [{ partitions: [{ errorCode: ErrorCode.NOT_COORDINATOR }] }],
     });
     expect(bench.errors).toHaveLength(1);
     while (bench.shard.isLoading) bench.load();
     bench.submit(fetchCommand(3));
-    expect(bench.answer(3)).toMatchObject({ topics: [{ partitions: [{ committedOffset: 5 }] }] });
+    expect(bench.responseTo(3)).toMatchObject({
+      topics: [{ partitions: [{ committedOffset: 5 }] }],
+    });
   });
 
   it('rejects a record that is too large for the log, and stays active', () => {
-    const bench = groupBench();
+    const bench = groupShardHarness();
     bench.load();
     bench.submit(commitCommand(1, 5));
     const join = { ...joinCommand(2), groupId: 'other' } as GroupRequest;
@@ -113,41 +121,43 @@ describe('a shard', () => {
     bench.commit();
     bench.deadline();
     bench.commit();
-    const memberId = bench.answer(2)!['memberId'] as string;
+    const memberId = bench.responseTo(2)!['memberId'] as string;
     const sync = (ticket: number, generationId: number, assignment: Buffer): GroupRequest =>
       syncCommand(ticket, generationId, memberId, assignment, 'other');
     bench.submit(sync(3, 1, Buffer.alloc(2_000_000)));
-    expect(bench.answer(3)).toMatchObject({ errorCode: ErrorCode.UNKNOWN_SERVER_ERROR });
+    expect(bench.responseTo(3)).toMatchObject({ errorCode: ErrorCode.UNKNOWN_SERVER_ERROR });
     bench.submit({ ...joinCommand(4, memberId), groupId: 'other' } as GroupRequest);
-    expect(bench.answer(4)).toMatchObject({ errorCode: 0, generationId: 2 });
+    expect(bench.responseTo(4)).toMatchObject({ errorCode: 0, generationId: 2 });
     bench.submit(sync(5, 2, Buffer.from('p0')));
     bench.commit();
-    expect(bench.answer(5)).toMatchObject({ errorCode: 0, assignment: Buffer.from('p0') });
+    expect(bench.responseTo(5)).toMatchObject({ errorCode: 0, assignment: Buffer.from('p0') });
     bench.submit(fetchCommand(6));
-    expect(bench.answer(6)).toMatchObject({ topics: [{ partitions: [{ committedOffset: 5 }] }] });
+    expect(bench.responseTo(6)).toMatchObject({
+      topics: [{ partitions: [{ committedOffset: 5 }] }],
+    });
     expect(bench.errors).toEqual([]);
   });
 
   it('rejects an oversized offset commit without changing its state', () => {
-    const bench = groupBench();
+    const bench = groupShardHarness();
     bench.load();
     bench.log.partition.config = { maxMessageBytes: 100, segmentBytes: 1000 } as TopicConfig;
     bench.submit(commitCommand(1, 5));
-    expect(bench.answer(1)).toMatchObject({
+    expect(bench.responseTo(1)).toMatchObject({
       topics: [{ partitions: [{ errorCode: ErrorCode.UNKNOWN_SERVER_ERROR }] }],
     });
     bench.submit(fetchCommand(2));
-    expect(bench.answer(2)).toMatchObject({ topics: [] });
+    expect(bench.responseTo(2)).toMatchObject({ topics: [] });
     expect(bench.log.batches).toEqual([]);
   });
 
   it('stops when its log goes offline', () => {
-    const bench = groupBench();
+    const bench = groupShardHarness();
     bench.load();
     bench.submit(commitCommand(1, 5));
     bench.log.isOffline = true;
     bench.shard.advance(0, 0);
-    expect(bench.answer(1)).toBeDefined();
+    expect(bench.responseTo(1)).toBeDefined();
     expect(bench.shard.isActive).toBe(false);
   });
 
@@ -155,7 +165,7 @@ describe('a shard', () => {
     const bytes = readFileSync(
       new URL('../../../fixtures/groups/consumer-offsets-0.log', import.meta.url),
     );
-    const bench = groupBench((log) => {
+    const bench = groupShardHarness((log) => {
       // The file's offsets start at 0 and have no gaps, so appending assigns the same offsets.
       log.append(bytes);
       log.commit();
@@ -163,11 +173,11 @@ describe('a shard', () => {
     while (bench.shard.isLoading) bench.load();
     expect(bench.errors).toEqual([]);
     bench.submit(fetchCommand(1, 'classic-g'));
-    expect(bench.answer(1)).toMatchObject({
+    expect(bench.responseTo(1)).toMatchObject({
       topics: [{ name: 'in', partitions: [{ committedOffset: 7, metadata: 'meta' }] }],
     });
     bench.submit(fetchCommand(2, 'classic-group'));
-    expect(bench.answer(2)).toMatchObject({
+    expect(bench.responseTo(2)).toMatchObject({
       topics: [
         {
           name: 'in',
@@ -180,7 +190,7 @@ describe('a shard', () => {
       ],
     });
     bench.submit({ kind: 'listGroups', ticket: 3, statesFilter: [], typesFilter: [] });
-    const groups = bench.answer(3)!['groups'] as { groupId: string; groupState: string }[];
+    const groups = bench.responseTo(3)!['groups'] as { groupId: string; groupState: string }[];
     expect(groups.map(({ groupId, groupState }) => `${groupId} ${groupState}`).sort()).toEqual([
       'classic-g Empty',
       'classic-group Empty',

@@ -6,7 +6,7 @@ function reply(ticket: number, requiredOffset: number, deadlineMs: number): Park
 }
 
 describe('the entries of a shard queue', () => {
-  it('leave in order, up to the high watermark', () => {
+  it('shard queue entries leave in order, up to the high watermark', () => {
     const queue = new ShardQueue<never>();
     for (const [ticket, offset] of [
       [1, 5],
@@ -24,7 +24,7 @@ describe('the entries of a shard queue', () => {
     expect([...queue.tickets()]).toEqual([3]);
   });
 
-  it('leave when they time out, and the others keep their order', () => {
+  it('shard queue entries leave when they time out, and the others keep their order', () => {
     const queue = new ShardQueue<never>();
     for (const [ticket, deadlineMs] of [
       [1, 300],
@@ -42,7 +42,7 @@ describe('the entries of a shard queue', () => {
     expect(queue.nextDeadlineMs()).toBe(Infinity);
   });
 
-  it('no longer set the deadline after they have left', () => {
+  it('shard queue entries no longer set the deadline after they have left', () => {
     const queue = new ShardQueue<never>();
     queue.push(reply(1, 1, 100));
     queue.takeCommitted(1);

@@ -16,37 +16,37 @@ import type { ConsumerGroupDescribeResponse } from '../../../../src/protocol/gen
 import { FakeCluster } from '../../core/group/fake-cluster.ts';
 import { defaultTransactionConfig } from '../../core/transaction/transaction-harness.ts';
 import { FakePartition } from './fake-partition.ts';
-import { beatCommand, commitCommand } from './shard-commands.ts';
-import { type GroupBench, groupBench, ShardBench } from './shard-harness.ts';
+import { commitCommand, heartbeatCommand } from './shard-commands.ts';
+import { type GroupShardHarness, groupShardHarness, ShardHarness } from './shard-harness.ts';
 
 const LONG = 'x'.repeat(400);
 const SMALL = { maxMessageBytes: 400, segmentBytes: 100_000 };
 const DEFAULTS = { maxMessageBytes: 1_048_588, segmentBytes: 104_857_600 };
 
 function beat(
-  bench: GroupBench,
+  bench: GroupShardHarness,
   groupId: string,
   memberId: string,
   changes: Partial<ConsumerHeartbeatCommand> = {},
 ): void {
-  bench.submit(beatCommand(bench.answers.length + 1, { groupId, memberId, ...changes }));
+  bench.submit(heartbeatCommand(bench.answers.length + 1, { groupId, memberId, ...changes }));
   bench.commit();
 }
 
-function membersOf(bench: GroupBench, groupId: string): number {
+function membersOf(bench: GroupShardHarness, groupId: string): number {
   const ticket = 1_000_000 + bench.answers.length;
   const command = { groupIds: [groupId], authorizedOperations: 0, ticket };
   bench.submit({ kind: 'consumerDescribe', ...command });
-  const { groups } = bench.answer(ticket) as ConsumerGroupDescribeResponse;
+  const { groups } = bench.responseTo(ticket) as ConsumerGroupDescribeResponse;
   return groups[0]!.members.length;
 }
 
 it('fences every member whose session has expired, except one whose record is too large', () => {
-  const bench = groupBench();
+  const bench = groupShardHarness();
   bench.load();
   const groupIds = Array.from({ length: 100 }, (_, i) => (i === 50 ? LONG : `g${i}`));
   for (const groupId of groupIds) beat(bench, groupId, 'm');
-  bench.limit(SMALL);
+  bench.setSizeLimits(SMALL);
   const ticks = bench.advanceTo(60_000);
   // Each tick fires only some of the timers, so that it stays short.
   expect(ticks).toBeGreaterThan(2);
@@ -56,7 +56,7 @@ it('fences every member whose session has expired, except one whose record is to
   // The timer is retried with a backoff, and a heartbeat in the meantime keeps the member.
   bench.advanceTo(10 * 60_000);
   expect(bench.warnings.length).toBeLessThan(25);
-  bench.limit(DEFAULTS);
+  bench.setSizeLimits(DEFAULTS);
   beat(bench, LONG, 'm');
   bench.advanceTo(bench.nowMs + 40_000);
   expect(membersOf(bench, LONG)).toBe(1);
@@ -68,9 +68,9 @@ it('fences every member whose session has expired, except one whose record is to
 it('resolves the other regular expressions of a group when the record of one is too large', () => {
   const cluster = new FakeCluster();
   for (let i = 0; i < 60; i++) cluster.setTopic(`topic-${i}`, 1);
-  const bench = groupBench(undefined, cluster);
+  const bench = groupShardHarness(undefined, cluster);
   bench.load();
-  bench.limit(SMALL);
+  bench.setSizeLimits(SMALL);
   const regex = (pattern: string) => ({
     subscribedTopicNames: null,
     subscribedTopicRegex: pattern,
@@ -95,13 +95,13 @@ it('resolves the other regular expressions of a group when the record of one is 
   expect(bench.warnings).toHaveLength(1);
   const ticket = 9_000_000;
   bench.submit({ kind: 'consumerDescribe', groupIds: ['g'], authorizedOperations: 0, ticket });
-  const { groups } = bench.answer(ticket) as ConsumerGroupDescribeResponse;
+  const { groups } = bench.responseTo(ticket) as ConsumerGroupDescribeResponse;
   const targets = groups[0]!.members.map(({ memberId, targetAssignment }) => [
     memberId,
     targetAssignment.topicPartitions.map(({ topicName }) => topicName),
   ]);
   expect(Object.fromEntries(targets)).toEqual({ a: [], b: ['topic-7'], c: ['topic-8'] });
-  bench.limit(DEFAULTS);
+  bench.setSizeLimits(DEFAULTS);
   bench.advanceTo(bench.nowMs + 10_000);
   beat(bench, 'g', 'a', regex('topic-.*'));
   bench.advanceTo(bench.nowMs + 1000);
@@ -116,7 +116,7 @@ it('resolves the other regular expressions of a group when the record of one is 
 it('matches a regular expression against many topics over several ticks', () => {
   const cluster = new FakeCluster();
   for (let i = 1000; i < 6000; i++) cluster.setTopic(`a-topic-of-many-${i}`, 1);
-  const bench = groupBench(undefined, cluster);
+  const bench = groupShardHarness(undefined, cluster);
   bench.load();
   beat(bench, 'g', 'm', { subscribedTopicNames: null, subscribedTopicRegex: 'a-topic-.*[05]' });
   bench.log.batches.length = 0;
@@ -131,26 +131,26 @@ it('matches a regular expression against many topics over several ticks', () => 
   const ticket = 9_000_000;
   beat(bench, 'g', 'm', { subscribedTopicNames: null, subscribedTopicRegex: 'a-topic-.*[05]' });
   bench.submit({ kind: 'consumerDescribe', groupIds: ['g'], authorizedOperations: 0, ticket });
-  const { groups } = bench.answer(ticket) as ConsumerGroupDescribeResponse;
+  const { groups } = bench.responseTo(ticket) as ConsumerGroupDescribeResponse;
   expect(groups[0]!.members[0]!.targetAssignment.topicPartitions).toHaveLength(1000);
 });
 
-function offsetsOf(bench: GroupBench, groupId: string): number {
+function offsetsOf(bench: GroupShardHarness, groupId: string): number {
   const ticket = 1_000_000 + bench.answers.length;
   const who = { groupId, memberId: null, memberEpoch: -1 };
   bench.submit({ kind: 'offsetFetch', ticket, ...who, topics: null, requireStable: false });
-  const { topics } = bench.answer(ticket) as { topics: { partitions: object[] }[] };
+  const { topics } = bench.responseTo(ticket) as { topics: { partitions: object[] }[] };
   return topics[0]?.partitions.length ?? 0;
 }
 
 it('expires offsets in batches, and each group independently', () => {
-  const bench = groupBench();
+  const bench = groupShardHarness();
   bench.load();
   for (let i = 0; i < 500; i++) bench.submit(commitCommand(i, 1, `g${i}`, 1));
   bench.submit(commitCommand(500, 1, 'large', 5000));
   bench.submit(commitCommand(501, 1, LONG, 3));
   bench.commit();
-  bench.limit(SMALL);
+  bench.setSizeLimits(SMALL);
   bench.log.batches.length = 0;
   const weekMs = 7 * 24 * 3600 * 1000;
   bench.wallMs += weekMs + 1;
@@ -160,32 +160,36 @@ it('expires offsets in batches, and each group independently', () => {
   expect(offsetsOf(bench, LONG)).toBe(3);
   expect(bench.warnings).toHaveLength(1);
   expect(Math.max(...bench.log.batches.map(({ length }) => length))).toBeLessThanOrEqual(400);
-  bench.limit(DEFAULTS);
+  bench.setSizeLimits(DEFAULTS);
   expect(bench.advanceTo(1_199_999)).toBe(0);
   bench.advanceTo(1_200_000);
   expect(offsetsOf(bench, LONG)).toBe(0);
 });
 
 it('does not immediately retry an oversized expiration when nothing else is left', () => {
-  const bench = groupBench();
+  const bench = groupShardHarness();
   bench.load();
   bench.submit(commitCommand(1, 1, LONG, 3));
   bench.commit();
-  bench.limit(SMALL);
+  bench.setSizeLimits(SMALL);
   bench.wallMs += 7 * 24 * 3600 * 1000 + 1;
   bench.advanceTo(1_200_000);
   // There is one warning per expiration check.
   expect(bench.warnings).toHaveLength(2);
   expect(offsetsOf(bench, LONG)).toBe(3);
-  bench.limit(DEFAULTS);
+  bench.setSizeLimits(DEFAULTS);
   bench.advanceTo(1_800_000);
   expect(offsetsOf(bench, LONG)).toBe(0);
 });
 
-type TransactionBench = ShardBench<TransactionCommand, TransactionRecord, TransactionContinuation>;
+type TransactionBench = ShardHarness<
+  TransactionCommand,
+  TransactionRecord,
+  TransactionContinuation
+>;
 
 it('aborts every timed-out transaction, except one whose record is too large', () => {
-  const bench: TransactionBench = new ShardBench('__transaction_state', () => {
+  const bench: TransactionBench = new ShardHarness('__transaction_state', () => {
     const sends: never[] = [];
     return new TransactionCore(() => defaultTransactionConfig, sends);
   });
@@ -219,16 +223,16 @@ it('aborts every timed-out transaction, except one whose record is too large', (
   const stateOf = (transactionalId: string): unknown => {
     const ticket = 1_000_000 + bench.answers.length;
     bench.submit({ kind: 'describeTransaction', ticket, transactionalId });
-    return bench.answer(ticket)!['transactionState'];
+    return bench.responseTo(ticket)!['transactionState'];
   };
-  bench.limit(SMALL);
+  bench.setSizeLimits(SMALL);
   const ticks = bench.advanceTo(15_000);
   expect(ticks).toBeGreaterThan(2);
   expect(ticks).toBeLessThan(10);
   for (const id of ids) expect(stateOf(id)).toBe(id === LONG ? 'Ongoing' : 'PrepareAbort');
   expect(bench.warnings).toHaveLength(1);
   // The next check finds it again.
-  bench.limit(DEFAULTS);
+  bench.setSizeLimits(DEFAULTS);
   bench.advanceTo(20_000);
   expect(stateOf(LONG)).toBe('PrepareAbort');
 });

@@ -14,13 +14,13 @@ import type { TransactionContinuation } from '../../../../src/broker/core/transa
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import { defaultTransactionConfig } from '../../core/transaction/transaction-harness.ts';
 import {
-  beatCommand,
   commitCommand,
   fetchCommand,
+  heartbeatCommand,
   joinCommand,
   syncCommand,
 } from './shard-commands.ts';
-import { type GroupBench, groupBench, ShardBench } from './shard-harness.ts';
+import { type GroupShardHarness, groupShardHarness, ShardHarness } from './shard-harness.ts';
 
 function committed(errorCode: ErrorCode): object {
   return { topics: [{ partitions: [{ errorCode }] }] };
@@ -34,69 +34,71 @@ function pass(bench: { nowMs: number; wallMs: number; tick(): void }, ms: number
 }
 
 /** Joins a classic group as its only member, which must send SyncGroup next. Returns the member id. */
-function joined(bench: GroupBench): string {
+function joined(bench: GroupShardHarness): string {
   bench.submit(joinCommand(1));
   bench.commit();
   bench.deadline();
   bench.commit();
-  return bench.answer(1)!['memberId'] as string;
+  return bench.responseTo(1)!['memberId'] as string;
 }
 
 describe('a group coordinator below min.insync.replicas', () => {
-  it('appends nothing, and stays active', () => {
-    const bench = groupBench();
+  it('a group coordinator below min.insync.replicas appends nothing, and stays active', () => {
+    const bench = groupShardHarness();
     bench.load();
     bench.submit(commitCommand(1, 5));
     bench.commit();
     bench.log.isUnderMinIsr = true;
     const { logEndOffset } = bench.log;
     bench.submit(commitCommand(2, 6));
-    expect(bench.answer(2)).toMatchObject(committed(ErrorCode.COORDINATOR_NOT_AVAILABLE));
+    expect(bench.responseTo(2)).toMatchObject(committed(ErrorCode.COORDINATOR_NOT_AVAILABLE));
     expect(bench.log.logEndOffset).toBe(logEndOffset);
     bench.submit(fetchCommand(3));
-    expect(bench.answer(3)).toMatchObject({ topics: [{ partitions: [{ committedOffset: 5 }] }] });
+    expect(bench.responseTo(3)).toMatchObject({
+      topics: [{ partitions: [{ committedOffset: 5 }] }],
+    });
     bench.log.isUnderMinIsr = false;
     bench.submit(commitCommand(4, 7));
     bench.commit();
-    expect(bench.answer(4)).toMatchObject(committed(ErrorCode.NONE));
+    expect(bench.responseTo(4)).toMatchObject(committed(ErrorCode.NONE));
     expect([...bench.errors, ...bench.warnings]).toEqual([]);
   });
 
   it('fails SyncGroup immediately, even if earlier requests are still pending', () => {
-    const bench = groupBench();
+    const bench = groupShardHarness();
     bench.load();
     const memberId = joined(bench);
     bench.submit(commitCommand(2, 5, 'another'));
     bench.log.isUnderMinIsr = true;
     bench.submit(syncCommand(3, 1, memberId, Buffer.from('p0')));
-    expect(bench.answer(3)).toMatchObject({ errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE });
-    expect(bench.answer(2)).toBeUndefined();
+    expect(bench.responseTo(3)).toMatchObject({ errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE });
+    expect(bench.responseTo(2)).toBeUndefined();
     bench.log.isUnderMinIsr = false;
     bench.submit(joinCommand(4, memberId));
     bench.commit();
-    expect(bench.answer(4)).toMatchObject({ errorCode: 0, generationId: 2 });
+    expect(bench.responseTo(4)).toMatchObject({ errorCode: 0, generationId: 2 });
     bench.submit(syncCommand(5, 2, memberId, Buffer.from('p0')));
     bench.commit();
-    expect(bench.answer(5)).toMatchObject({ errorCode: 0, assignment: Buffer.from('p0') });
+    expect(bench.responseTo(5)).toMatchObject({ errorCode: 0, assignment: Buffer.from('p0') });
   });
 });
 
-function beat(bench: GroupBench, changes: Partial<ConsumerHeartbeatCommand> = {}): number {
+function beat(bench: GroupShardHarness, changes: Partial<ConsumerHeartbeatCommand> = {}): number {
   const ticket = bench.answers.length + 1;
-  bench.submit(beatCommand(ticket, changes));
+  bench.submit(heartbeatCommand(ticket, changes));
   return ticket;
 }
 
-function memberCount(bench: GroupBench): number {
+function memberCount(bench: GroupShardHarness): number {
   const ticket = 1_000_000 + bench.answers.length;
   bench.submit({ kind: 'consumerDescribe', groupIds: ['g'], authorizedOperations: 0, ticket });
-  const { groups } = bench.answer(ticket) as { groups: { members: object[] }[] };
+  const { groups } = bench.responseTo(ticket) as { groups: { members: object[] }[] };
   return groups[0]!.members.length;
 }
 
 describe('a member of a consumer group', () => {
-  it('is fenced as soon as there are enough replicas again', () => {
-    const bench = groupBench();
+  it('a consumer group member is fenced as soon as there are enough replicas again', () => {
+    const bench = groupShardHarness();
     bench.load();
     beat(bench);
     bench.commit();
@@ -108,14 +110,14 @@ describe('a member of a consumer group', () => {
     expect(memberCount(bench)).toBe(0);
   });
 
-  it('whose leave could not be written is still removed later', () => {
-    const bench = groupBench();
+  it('a consumer group member whose leave could not be written is still removed later', () => {
+    const bench = groupShardHarness();
     bench.load();
     beat(bench);
     bench.commit();
     bench.log.isUnderMinIsr = true;
     const ticket = beat(bench, { memberEpoch: -1 });
-    expect(bench.answer(ticket)).toMatchObject({
+    expect(bench.responseTo(ticket)).toMatchObject({
       errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE,
     });
     bench.log.isUnderMinIsr = false;
@@ -126,7 +128,7 @@ describe('a member of a consumer group', () => {
 
 describe('a group coordinator whose records are not committed', () => {
   it('returns an error after offsets.commit.timeout.ms, although the records may commit later', () => {
-    const bench = groupBench();
+    const bench = groupShardHarness();
     bench.load();
     bench.submit(commitCommand(1, 5));
     bench.commit();
@@ -135,22 +137,24 @@ describe('a group coordinator whose records are not committed', () => {
     bench.submit(fetchCommand(3));
     expect(bench.shard.nextDeadlineMs(bench.nowMs)).toBe(5000);
     pass(bench, 1999);
-    expect(bench.answer(2)).toBeUndefined();
+    expect(bench.responseTo(2)).toBeUndefined();
     pass(bench, 1);
-    expect(bench.answer(2)).toMatchObject(committed(ErrorCode.COORDINATOR_NOT_AVAILABLE));
-    expect(bench.answer(3)).toBeUndefined();
+    expect(bench.responseTo(2)).toMatchObject(committed(ErrorCode.COORDINATOR_NOT_AVAILABLE));
+    expect(bench.responseTo(3)).toBeUndefined();
     expect(bench.shard.nextDeadlineMs(bench.nowMs)).toBe(8000);
     pass(bench, 3000);
     // Consumers before 3.9 would not retry after COORDINATOR_NOT_AVAILABLE.
-    expect(bench.answer(3)).toMatchObject({ errorCode: ErrorCode.NOT_COORDINATOR });
+    expect(bench.responseTo(3)).toMatchObject({ errorCode: ErrorCode.NOT_COORDINATOR });
     expect(bench.shard.openTickets).toBe(0);
     bench.commit();
     bench.submit(fetchCommand(4));
-    expect(bench.answer(4)).toMatchObject({ topics: [{ partitions: [{ committedOffset: 6 }] }] });
+    expect(bench.responseTo(4)).toMatchObject({
+      topics: [{ partitions: [{ committedOffset: 6 }] }],
+    });
   });
 
   it('serves read-only requests from the uncommitted state after half a second', () => {
-    const bench = groupBench();
+    const bench = groupShardHarness();
     bench.load();
     bench.submit(commitCommand(1, 5));
     bench.submit(fetchCommand(2, 'g', false));
@@ -158,31 +162,33 @@ describe('a group coordinator whose records are not committed', () => {
     pass(bench, 499);
     expect(bench.answers).toEqual([]);
     pass(bench, 1);
-    expect(bench.answer(2)).toMatchObject({ topics: [{ partitions: [{ committedOffset: 5 }] }] });
-    expect(bench.answer(3)).toMatchObject({ errorCode: 0, groups: [{ groupId: 'g' }] });
-    expect(bench.answer(1)).toBeUndefined();
+    expect(bench.responseTo(2)).toMatchObject({
+      topics: [{ partitions: [{ committedOffset: 5 }] }],
+    });
+    expect(bench.responseTo(3)).toMatchObject({ errorCode: 0, groups: [{ groupId: 'g' }] });
+    expect(bench.responseTo(1)).toBeUndefined();
     const transactions = new TransactionBench();
     transactions.init(1);
     transactions.submit({ kind: 'describeTransaction', ticket: 2, transactionalId: 'tx' });
     pass(transactions, 500);
-    expect(transactions.answer(2)).toMatchObject({ errorCode: 0, transactionState: 'Empty' });
+    expect(transactions.responseTo(2)).toMatchObject({ errorCode: 0, transactionState: 'Empty' });
   });
 
   it('fails a pending SyncGroup, so that the member rejoins', () => {
-    const bench = groupBench();
+    const bench = groupShardHarness();
     bench.load();
     const memberId = joined(bench);
     bench.submit(syncCommand(2, 1, memberId, Buffer.from('p0')));
     pass(bench, 5000);
-    expect(bench.answer(2)).toMatchObject({ errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE });
+    expect(bench.responseTo(2)).toMatchObject({ errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE });
     bench.commit();
     bench.submit(joinCommand(3, memberId));
     bench.commit();
-    expect(bench.answer(3)).toMatchObject({ errorCode: 0, generationId: 2 });
+    expect(bench.responseTo(3)).toMatchObject({ errorCode: 0, generationId: 2 });
   });
 });
 
-class TransactionBench extends ShardBench<
+class TransactionBench extends ShardHarness<
   TransactionCommand,
   TransactionRecord,
   TransactionContinuation
@@ -247,34 +253,34 @@ class TransactionBench extends ShardBench<
   get state(): unknown {
     const ticket = 1_000_000 + this.answers.length;
     this.submit({ kind: 'describeTransaction', ticket, transactionalId: 'tx' });
-    return this.answer(ticket)!['transactionState'];
+    return this.responseTo(ticket)!['transactionState'];
   }
 }
 
 describe('a transaction', () => {
-  it('whose EndTxn is committed late still completes', () => {
+  it('a transaction whose EndTxn is committed late still completes', () => {
     const bench = new TransactionBench();
     bench.init(1);
     bench.add(2);
     bench.commit();
     bench.end(3);
     pass(bench, 59_999);
-    expect(bench.answer(3)).toBeUndefined();
+    expect(bench.responseTo(3)).toBeUndefined();
     // The transaction's own timeout has now passed.
     pass(bench, 1);
-    expect(bench.answer(3)).toMatchObject({ errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE });
+    expect(bench.responseTo(3)).toMatchObject({ errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE });
     expect(bench.sends).toEqual([]);
     bench.end(4);
     bench.commit();
-    expect(bench.answer(4)).toMatchObject({ errorCode: ErrorCode.CONCURRENT_TRANSACTIONS });
+    expect(bench.responseTo(4)).toMatchObject({ errorCode: ErrorCode.CONCURRENT_TRANSACTIONS });
     expect(bench.sends).toMatchObject([{ kind: 'writeMarkers', isCommit: true }]);
     bench.markerDone();
     bench.commit();
     bench.end(5);
-    expect(bench.answer(5)).toMatchObject({ errorCode: ErrorCode.NONE });
+    expect(bench.responseTo(5)).toMatchObject({ errorCode: ErrorCode.NONE });
   });
 
-  it('whose completion cannot be written is completed when the ISR recovers', () => {
+  it('a transaction whose completion cannot be written is completed when the ISR recovers', () => {
     const bench = new TransactionBench();
     bench.init(1);
     bench.add(2);
@@ -290,19 +296,19 @@ describe('a transaction', () => {
     expect(bench.shard.nextDeadlineMs(bench.nowMs)).toBeGreaterThan(bench.nowMs + 1000);
   });
 
-  it('begins with the epoch of the last InitProducerId that was stored', () => {
+  it('a transaction begins with the epoch of the last InitProducerId that was stored', () => {
     const bench = new TransactionBench();
     bench.init(1);
     bench.init(2, 0);
     bench.commit();
-    expect(bench.answer(2)).toMatchObject({ producerId: 7, producerEpoch: 1 });
+    expect(bench.responseTo(2)).toMatchObject({ producerId: 7, producerEpoch: 1 });
     bench.log.isUnderMinIsr = true;
     bench.init(3, 1);
-    expect(bench.answer(3)).toMatchObject({ errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE });
+    expect(bench.responseTo(3)).toMatchObject({ errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE });
     bench.log.isUnderMinIsr = false;
     // This retries the second request, whose response might have been lost.
     bench.init(4, 0);
     bench.commit();
-    expect(bench.answer(4)).toMatchObject({ errorCode: 0, producerEpoch: 1 });
+    expect(bench.responseTo(4)).toMatchObject({ errorCode: 0, producerEpoch: 1 });
   });
 });

@@ -24,14 +24,20 @@ class Bench {
     this.topicId = createTopic(this.sim, this.sim.connect(), 't', 1);
     (this.sim.broker.image.features as Map<string, number>).set('share.version', 1);
     const key = `${GROUP}:${this.topicId}:0`;
-    this.sim.ask(this.sim.connect(), 'FindCoordinator', 6, { keyType: 2, coordinatorKeys: [key] });
+    this.sim.request(this.sim.connect(), 'FindCoordinator', 6, {
+      keyType: 2,
+      coordinatorKeys: [key],
+    });
     const partitions = [{ partition: 0, stateEpoch: 1, startOffset: 0 }];
     const topics = [{ topicId: this.topicId, partitions }];
-    this.sim.ask(this.sim.connect(), 'InitializeShareGroupState', 0, { groupId: GROUP, topics });
+    this.sim.request(this.sim.connect(), 'InitializeShareGroupState', 0, {
+      groupId: GROUP,
+      topics,
+    });
   }
 
   produce(...values: string[]): void {
-    this.sim.ask(this.sim.connect(), 'Produce', 12, produceRequest('t', 0, batchOf(values)));
+    this.sim.request(this.sim.connect(), 'Produce', 12, produceRequest('t', 0, batchOf(values)));
   }
 }
 
@@ -69,7 +75,7 @@ class Member {
   }
 
   fetch(said: readonly Said[] = [], fields: object = {}): ShareFetchResponse {
-    return this.bench.sim.ask(this.connection, 'ShareFetch', 2, this.request(said, fields));
+    return this.bench.sim.request(this.connection, 'ShareFetch', 2, this.request(said, fields));
   }
 
   /** Fetches, and returns the acquired ranges as `first-last xCount` with any acknowledgement error. */
@@ -82,7 +88,7 @@ class Member {
 
   acknowledge(...said: Said[]): number {
     const request = this.request(said);
-    const response = this.bench.sim.ask(this.connection, 'ShareAcknowledge', 2, request);
+    const response = this.bench.sim.request(this.connection, 'ShareAcknowledge', 2, request);
     return response.errorCode || response.responses[0]!.partitions[0]!.errorCode;
   }
 }
@@ -103,7 +109,7 @@ function textOf({
 }
 
 describe('a share fetch', () => {
-  it('gives each member different records, with their data, and applies acknowledgements', () => {
+  it('a ShareFetch gives each member different records, with their data, and applies acknowledgements', () => {
     const bench = new Bench();
     const [a, b] = [new Member(bench, 'a'), new Member(bench, 'b')];
     bench.produce('1', '2', '3');
@@ -122,7 +128,7 @@ describe('a share fetch', () => {
     expect(a.take([[5, 5, 1]])).toBe(`error ${INVALID_RECORD_STATE}`);
   });
 
-  it('waits for new records, and for records that others release or whose lock expires', () => {
+  it('a ShareFetch waits for new records, and for records that others release or whose lock expires', () => {
     const bench = new Bench();
     const [a, b] = [new Member(bench, 'a'), new Member(bench, 'b')];
     const wait = { maxWaitMs: 60_000 };
@@ -143,7 +149,7 @@ describe('a share fetch', () => {
     expect(next(b, () => a.connection.cut())).toBe('0-0 x4');
   });
 
-  it('gets a response when its session ends while its acknowledgements are being persisted', () => {
+  it('a ShareFetch gets a response when its session ends while its acknowledgements are being persisted', () => {
     const bench = new Bench();
     const [a, twin] = [new Member(bench, 'a'), new Member(bench, 'a')];
     bench.produce('1');
@@ -158,7 +164,7 @@ describe('a share fetch', () => {
     expect(codes).toEqual([ErrorCode.SHARE_SESSION_NOT_FOUND, NONE]);
   });
 
-  it('does not wait for minBytes when maxBytes is smaller', () => {
+  it('a ShareFetch does not wait for minBytes when maxBytes is smaller', () => {
     const bench = new Bench();
     const a = new Member(bench, 'a');
     for (const value of ['1', '2', '3']) bench.produce(value);
@@ -167,7 +173,7 @@ describe('a share fetch', () => {
     expect(bench.sim.clock.nowMs - nowMs).toBeLessThan(5000);
   });
 
-  it('waits for the other partitions when one partition is unknown', () => {
+  it('a ShareFetch waits for the other partitions when one partition is unknown', () => {
     const bench = new Bench();
     const a = new Member(bench, 'a');
     const partitions = [{ partitionIndex: 0, acknowledgementBatches: [] }];
@@ -180,7 +186,7 @@ describe('a share fetch', () => {
     expect(bench.sim.clock.nowMs - nowMs).toBeGreaterThanOrEqual(500);
   });
 
-  it('delays its error response when the share state cannot be read', () => {
+  it('a ShareFetch delays its error response when the share state cannot be read', () => {
     const bench = new Bench();
     const a = new Member(bench, 'a');
     const { broker, clock } = bench.sim;
@@ -196,14 +202,14 @@ describe('a share fetch', () => {
     expect(a.take()).toBe('0-0 x1');
   });
 
-  it('with maxRecords 0 gets an immediate response', () => {
+  it('a ShareFetch with maxRecords 0 gets an immediate response', () => {
     const bench = new Bench();
     const { nowMs } = bench.sim.clock;
     expect(new Member(bench, 'a').take([], { maxRecords: 0 })).toBe('nothing');
     expect(bench.sim.clock.nowMs - nowMs).toBeLessThan(500);
   });
 
-  it('keeps acquired records when the same broker stays leader in the next epoch', () => {
+  it('a ShareFetch keeps acquired records when the same broker stays leader in the next epoch', () => {
     const bench = new Bench();
     const [a, b] = [new Member(bench, 'a'), new Member(bench, 'b')];
     bench.produce('1');
@@ -223,7 +229,7 @@ describe('a share fetch', () => {
     expect(b.take()).toBe('1-1 x1');
   });
 
-  it('may acknowledge each offset only once', () => {
+  it('a share group member may acknowledge each offset only once', () => {
     const bench = new Bench();
     const a = new Member(bench, 'a');
     bench.produce('1', '2');
@@ -237,7 +243,7 @@ describe('a share fetch', () => {
     expect(a.take([[0, 1, 1]])).toBe('');
   });
 
-  it('resumes from the persisted state after a restart', () => {
+  it('a ShareFetch resumes from the persisted state after a restart', () => {
     const bench = new Bench();
     const a = new Member(bench, 'a');
     bench.produce('1', '2', '3', '4');
@@ -249,13 +255,13 @@ describe('a share fetch', () => {
     expect(new Member(bench, 'b').take([], { maxWaitMs: 5000 })).toBe('1-1 x2, 3-3 x1');
   });
 
-  it("uses the group's lock duration, capped by the broker's maximum", () => {
+  it("a ShareFetch uses the group's lock duration, capped by the broker's maximum", () => {
     const properties = { 'share.coordinator.state.topic.num.partitions': '1' };
     const bench = new Bench();
     const { sim } = bench;
     const configs = [{ name: 'share.record.lock.duration.ms', configOperation: 0, value: '50000' }];
     const resources = [{ resourceType: 32, resourceName: GROUP, configs }];
-    const { responses } = sim.askOnce('IncrementalAlterConfigs', 1, { resources });
+    const { responses } = sim.requestOnce('IncrementalAlterConfigs', 1, { resources });
     expect(responses[0]!.errorCode).toBe(NONE);
     expect(new Member(bench, 'a').fetch().acquisitionLockTimeoutMs).toBe(50_000);
     const lockMsMax = { 'group.share.max.record.lock.duration.ms': '40000' };
@@ -265,7 +271,7 @@ describe('a share fetch', () => {
     expect(new Member(bench, 'b').fetch().acquisitionLockTimeoutMs).toBe(40_000);
   });
 
-  it('persists its acknowledgements even if it must wait for a new coordinator', () => {
+  it('a ShareFetch persists its acknowledgements even if it must wait for a new coordinator', () => {
     const bench = new Bench();
     const a = new Member(bench, 'a');
     const { sim } = bench;
@@ -283,7 +289,7 @@ describe('a share fetch', () => {
     expect(responses[0]!.partitions[0]!.errorCode).toBe(NONE);
   });
 
-  it('keeps state that is not persisted yet when all members reconnect', () => {
+  it('a ShareFetch keeps state that is not persisted yet when all members reconnect', () => {
     const bench = new Bench();
     const [a, b] = [new Member(bench, 'a'), new Member(bench, 'b')];
     bench.produce('1');
@@ -298,7 +304,7 @@ describe('a share fetch', () => {
     expect(b.acknowledge([0, 0, 1])).toBe(NONE);
   });
 
-  it('can close its session, and respects the session limit', () => {
+  it('a ShareFetch can close its session, and respects the session limit', () => {
     const bench = new Bench({ 'group.share.max.share.sessions': '1' });
     const [a, b] = [new Member(bench, 'a'), new Member(bench, 'b')];
     bench.produce('1');
@@ -326,11 +332,11 @@ describe('a member above its quota', () => {
     const entity = [{ entityType: 'user', entityName: null }];
     const ops = [{ key: 'consumer_byte_rate', value: 1000, remove: false }];
     const entries = [{ entity, ops }];
-    bench.sim.ask(bench.sim.connect(), 'AlterClientQuotas', 1, { entries });
+    bench.sim.request(bench.sim.connect(), 'AlterClientQuotas', 1, { entries });
     return bench;
   }
 
-  it('gets the quota rate on average', () => {
+  it('a share group member above its quota gets the quota rate on average', () => {
     const bench = startWithQuota();
     const { clock } = bench.sim;
     const a = new Member(bench, 'a');
@@ -347,7 +353,7 @@ describe('a member above its quota', () => {
     expect(sizeBytes).toBeLessThan(130_000);
   });
 
-  it('gets no more bytes in one response than the quota windows allow', () => {
+  it('a share group member above its quota gets no more bytes in one response than the quota windows allow', () => {
     const a = new Member(startWithQuota(), 'a');
     const { throttleTimeMs, responses } = a.fetch([], { maxRecords: 100 });
     expect(throttleTimeMs).toBe(0);

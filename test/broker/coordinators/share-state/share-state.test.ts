@@ -32,14 +32,14 @@ class Coordinator {
   find(partition: number): object {
     const key = `${GROUP}:${this.topicId}:${partition}`;
     const request = { keyType: 2, coordinatorKeys: [key] };
-    return this.sim.ask(this.sim.connect(), 'FindCoordinator', 6, request).coordinators[0]!;
+    return this.sim.request(this.sim.connect(), 'FindCoordinator', 6, request).coordinators[0]!;
   }
 
   ask(what: (typeof KEYS)[number], fields: Fields = {}, partition = 0): Fields {
     const [name, version] = APIS[what];
     const topics = [{ topicId: this.topicId, partitions: [{ partition, ...fields }] }];
     const connection = this.sim.connect();
-    const { results } = this.sim.ask(connection, name, version, { groupId: GROUP, topics });
+    const { results } = this.sim.request(connection, name, version, { groupId: GROUP, topics });
     expect(results).toMatchObject([{ topicId: this.topicId }]);
     expect(results[0]!.partitions).toHaveLength(1);
     const answer = results[0]!.partitions[0]!;
@@ -63,7 +63,7 @@ const DONE = { errorCode: ErrorCode.NONE, errorMessage: null };
 const BATCH = { firstOffset: 12, lastOffset: 14, deliveryState: 2, deliveryCount: 1 };
 
 describe('the state of a share group', () => {
-  it('is persisted and survives a restart', () => {
+  it('share group state is persisted and survives a restart', () => {
     const it = new Coordinator();
     const asked = { leaderEpoch: 0 };
     const unknown = { startOffset: -1, deliveryCompleteCount: -1, stateEpoch: 0, leaderEpoch: 0 };
@@ -105,7 +105,7 @@ describe('the state of a share group', () => {
     expect(write(2, 5)).toBe(ErrorCode.NONE);
   });
 
-  it('does not move backwards on a late write', () => {
+  it('share group state does not move backwards on a late write', () => {
     const it = new Coordinator();
     it.ask('initialize', { stateEpoch: 1, startOffset: 0 });
     const write = (startOffset: number, deliveryCompleteCount: number, stateBatches: object[]) =>
@@ -124,22 +124,22 @@ describe('the state of a share group', () => {
     expect(it.ask('read', { leaderEpoch: 0 })['errorCode']).toBe(INVALID_REQUEST);
     expect(it.ask('initialize', {}, -1)['errorCode']).toBe(INVALID_REQUEST);
     expect(it.ask('initialize', {}, 2)['errorCode']).toBe(UNKNOWN_TOPIC_OR_PARTITION);
-    const empty = it.sim.ask(it.sim.connect(), 'ReadShareGroupState', 0, {
+    const empty = it.sim.request(it.sim.connect(), 'ReadShareGroupState', 0, {
       groupId: '',
       topics: [],
     });
     expect(empty.results).toEqual([]);
   });
 
-  it('is deleted with its topic', () => {
+  it('share group state is deleted with its topic', () => {
     const it = new Coordinator();
     it.ask('initialize', { startOffset: 3 });
     const request = { topics: [{ name: 't' }], timeoutMs: 1000 };
-    it.sim.ask(it.sim.connect(), 'DeleteTopics', 6, request);
+    it.sim.request(it.sim.connect(), 'DeleteTopics', 6, request);
     it.sim.runUntil(() => it.log.highWatermark === 2, 'a tombstone behind the snapshot');
   });
 
-  it('is pruned to the latest snapshot of each partition and the updates after it', () => {
+  it('share group state is pruned to the latest snapshot of each partition and the updates after it', () => {
     const it = new Coordinator({
       'share.coordinator.snapshot.update.records.per.snapshot': '10',
       'share.coordinator.state.topic.prune.interval.ms': '60000',

@@ -109,7 +109,7 @@ function answer(
 }
 
 describe('markers for other brokers', () => {
-  it('go to the leader of each partition, and each outcome is reported once', () => {
+  it('markers for other brokers go to the leader of each partition, and each outcome is reported once', () => {
     const cluster = new FakeCluster();
     cluster.sender.start(markersOf(10, [0, 1, 2]));
     expect(cluster.take()).toEqual(['10 t-0 here']);
@@ -122,7 +122,7 @@ describe('markers for other brokers', () => {
     expect(cluster.take()).toEqual([]);
   });
 
-  it('wait for the request in flight, and are then sent in one batch', () => {
+  it('markers for other brokers wait for the request in flight, and are then sent in one batch', () => {
     const cluster = new FakeCluster();
     for (const producerId of [10, 11, 12]) cluster.sender.start(markersOf(producerId, [1]));
     expect(cluster.takeSent()).toEqual(['to 2: 10@7 t-1']);
@@ -136,7 +136,7 @@ describe('markers for other brokers', () => {
     expect(cluster.take()).toEqual(['10 t-1 written', '11 t-1 written', '12 t-1 fenced']);
   });
 
-  it('are retried with the current leader when no response arrives', () => {
+  it('markers for other brokers are retried with the current leader when no response arrives', () => {
     const cluster = new FakeCluster();
     cluster.sender.start(markersOf(10, [1]));
     cluster.takeSent();
@@ -153,7 +153,7 @@ describe('markers for other brokers', () => {
     expect(cluster.take()).toEqual(['10 t-1 again in 100', '10 t-1 again in 100', '10 t-1 gone']);
   });
 
-  it('are dropped when this broker is no longer the coordinator', () => {
+  it('markers for other brokers are dropped when this broker is no longer the coordinator', () => {
     const cluster = new FakeCluster();
     cluster.sender.start(markersOf(10, [1]));
     cluster.sender.start(markersOf(11, [1]));
@@ -166,7 +166,7 @@ describe('markers for other brokers', () => {
     expect(cluster.take()).toEqual([]);
   });
 
-  it('continue in the next epoch of the same coordinator', () => {
+  it('markers for other brokers continue in the next epoch of the same coordinator', () => {
     const cluster = new FakeCluster();
     cluster.sender.start(markersOf(10, [1]));
     cluster.coordinator = { coordinatorEpoch: 8, firstEpoch: 7 };
@@ -177,7 +177,7 @@ describe('markers for other brokers', () => {
     expect(cluster.take()).toEqual(['10 t-1 again in 100', '10 t-1 written']);
   });
 
-  it('are not reported to a coordinator that has reloaded since', () => {
+  it('markers for other brokers are not reported to a coordinator that has reloaded since', () => {
     const cluster = new FakeCluster();
     cluster.sender.start(markersOf(10, [1]));
     cluster.sender.start(markersOf(11, [1, 2]));

@@ -5,7 +5,7 @@ import {
   type PendingWriteTxnMarkers,
 } from '../../../../src/broker/coordinators/transactions/marker-writer.ts';
 import type { NodeView } from '../../../../src/broker/node/node-view.ts';
-import type { Answers } from '../../../../src/broker/node/response-queue.ts';
+import type { ResponseQueue } from '../../../../src/broker/node/response-queue.ts';
 import type { Partition } from '../../../../src/broker/replication/partition.ts';
 import type { PartitionTable } from '../../../../src/broker/replication/partition-table.ts';
 import { ErrorCode, errorName } from '../../../../src/protocol/error-codes.ts';
@@ -47,7 +47,7 @@ class Bench {
       node as unknown as NodeView,
       partitions as unknown as PartitionTable,
       { appendMarker: () => ErrorCode.NONE },
-      answers as unknown as Answers,
+      answers as unknown as ResponseQueue,
     );
   }
 
@@ -73,7 +73,7 @@ class Bench {
 }
 
 describe('an appended marker', () => {
-  it('succeeds when it is committed', () => {
+  it('an appended marker succeeds when it is committed', () => {
     const bench = new Bench();
     bench.write(1);
     bench.writer.advance();
@@ -83,7 +83,7 @@ describe('an appended marker', () => {
     expect(bench.told).toEqual(['1 NONE']);
   });
 
-  it('fails when another leader has committed a different record at its offset', () => {
+  it('an appended marker fails when another leader has committed a different record at its offset', () => {
     const bench = new Bench();
     bench.write(1);
     bench.moveLeadership(2, 1);
@@ -92,7 +92,7 @@ describe('an appended marker', () => {
     expect(bench.told).toEqual(['1 NOT_LEADER_OR_FOLLOWER']);
   });
 
-  it('must be retried when leadership was lost and regained meanwhile', () => {
+  it('an appended marker must be retried when leadership was lost and regained meanwhile', () => {
     const bench = new Bench();
     bench.write(1);
     bench.moveLeadership(THIS_BROKER, 2);
@@ -101,7 +101,7 @@ describe('an appended marker', () => {
     expect(bench.told).toEqual(['1 NOT_LEADER_OR_FOLLOWER']);
   });
 
-  it('times out when the followers do not replicate it', () => {
+  it('an appended marker times out when the followers do not replicate it', () => {
     const bench = new Bench();
     bench.write(1);
     expect(bench.writer.nextDeadlineMs(bench.nowMs)).toBe(1000 + REQUEST_TIMEOUT_MS);
@@ -116,7 +116,7 @@ describe('an appended marker', () => {
 });
 
 describe('a marker', () => {
-  it('is not appended while the ISR is below min.insync.replicas', () => {
+  it('a marker is not appended while the ISR is below min.insync.replicas', () => {
     const bench = new Bench();
     bench.fake.isUnderMinIsr = true;
     bench.write(1);

@@ -1,7 +1,7 @@
 /** Brokers get the IDs for idempotent producers from the controller. */
 import { expect, it } from 'vitest';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
-import { askNode } from '../../../simulator/request-node.ts';
+import { requestNode } from '../../../simulator/request-node.ts';
 import { SimCluster } from '../../../simulator/sim-cluster.ts';
 
 it('InitProducerId fails within seconds while there is no controller', () => {
@@ -9,7 +9,7 @@ it('InitProducerId fails within seconds while there is no controller', () => {
   const ask = (): number => {
     const nobody = { transactionalId: null, producerId: -1, producerEpoch: -1 };
     const request = { ...nobody, transactionTimeoutMs: 1000 };
-    return askNode(cluster, 1, 'InitProducerId', 4, request).errorCode;
+    return requestNode(cluster, 1, 'InitProducerId', 4, request).errorCode;
   };
   cluster.kill(2);
   cluster.kill(3);

@@ -41,7 +41,7 @@ class Player {
     this.connection = this.sim.connect();
     createTopic(this.sim, this.connection, 't', 2);
     for (const keyType of [0, 1]) {
-      this.sim.ask(this.connection, 'FindCoordinator', 4, { keyType, coordinatorKeys: ['x'] });
+      this.sim.request(this.connection, 'FindCoordinator', 4, { keyType, coordinatorKeys: ['x'] });
     }
   }
 
@@ -94,7 +94,7 @@ class Player {
     const partitions = [{ partitionIndex: 0, committedOffset }];
     const topics = [{ name: 't', partitions }];
     const body = { ...this.producer!, groupId: 'g', topics };
-    const response = this.sim.ask(this.connection, 'TxnOffsetCommit', 5, body);
+    const response = this.sim.request(this.connection, 'TxnOffsetCommit', 5, body);
     return response.topics[0]!.partitions[0]!.errorCode;
   }
 
@@ -108,8 +108,8 @@ class Player {
     });
     const topics = [{ name: 't', partitionIndexes: [0] }];
     const request = { groupId: 'g', topics };
-    const any = sim.ask(connection, 'OffsetFetch', 5, request).topics[0]!.partitions[0]!;
-    const stable = sim.ask(connection, 'OffsetFetch', 7, { ...request, requireStable: true });
+    const any = sim.request(connection, 'OffsetFetch', 5, request).topics[0]!.partitions[0]!;
+    const stable = sim.request(connection, 'OffsetFetch', 7, { ...request, requireStable: true });
     const ofStable = stable.topics[0]!.partitions[0]!;
     lines.push(`g at ${any.committedOffset}, stable: ${errorName(ofStable.errorCode)}`);
     return lines;
@@ -159,7 +159,7 @@ function showBatch(log: string, batch: DecodedBatch): string {
   return `${batch.records.map((record) => record.value)} of ${nameOf(batch)}`;
 }
 
-it('transcript flow', () => {
+it('a transaction follows the steps in transaction-flow.txt', () => {
   const player = new Player();
   const file = new URL('../../../interaction/transaction-flow.txt', import.meta.url);
   runTranscript(file, (command) => player.run(command));

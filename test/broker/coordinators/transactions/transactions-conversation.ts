@@ -7,7 +7,7 @@
  */
 import { ErrorCode, errorName } from '../../../../src/protocol/error-codes.ts';
 import type { ApiName } from '../../../simulator/messages.ts';
-import { batchOf, creationOf } from '../../../simulator/topics.ts';
+import { batchOf, createTopicsRequest } from '../../../simulator/topics.ts';
 import { type Message, TcpClient } from '../../../support/tcp-client.ts';
 
 const TOPIC = 'txn-topic';
@@ -55,13 +55,13 @@ export class TransactionConversation {
   }
 
   private async prepare(): Promise<void> {
-    await this.client.askAny('CreateTopics', 7, creationOf([TOPIC], 2));
+    await this.client.requestAny('CreateTopics', 7, createTopicsRequest([TOPIC], 2));
     for (const [keyType, key] of [
       [0, GROUP],
       [1, 'x'],
     ] as const) {
       for (;;) {
-        const found = await this.client.askAny('FindCoordinator', 4, {
+        const found = await this.client.requestAny('FindCoordinator', 4, {
           key: '',
           keyType,
           coordinatorKeys: [key],
@@ -367,7 +367,7 @@ export class TransactionConversation {
   /** Sends a request, retries on transient errors, and records the final response. */
   private async say(api: ApiName, v: number, body: Message): Promise<Message> {
     for (let tries = 1; ; tries++) {
-      const response = await this.client.askAny(api, v, body);
+      const response = await this.client.requestAny(api, v, body);
       if (this.hasRetried(response) && tries < TRIES_MAX) {
         await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
         continue;

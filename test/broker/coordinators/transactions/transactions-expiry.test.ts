@@ -34,7 +34,7 @@ describe('transactional.id.expiration.ms', () => {
 
   function errorOf(sim: SimBroker, connection: SimConnection, transactionalId: string): number {
     const request = { transactionalIds: [transactionalId] };
-    const { transactionStates } = sim.ask(connection, 'DescribeTransactions', 0, request);
+    const { transactionStates } = sim.request(connection, 'DescribeTransactions', 0, request);
     return transactionStates[0]!.errorCode;
   }
 
@@ -75,7 +75,7 @@ describe('producer.id.expiration.ms', () => {
 
   function producersOf(sim: SimBroker, connection: SimConnection): number[] {
     const topics = [{ name: 't', partitionIndexes: [0] }];
-    const response = sim.ask(connection, 'DescribeProducers', 0, { topics });
+    const response = sim.request(connection, 'DescribeProducers', 0, { topics });
     const { activeProducers } = response.topics[0]!.partitions[0]!;
     return activeProducers.map(({ producerId }) => producerId);
   }
@@ -93,7 +93,7 @@ describe('producer.id.expiration.ms', () => {
     const records = batchOf(['x'], options, sim.clock.wallMs);
     const request = produceRequest('t', 0, records);
     const transactionalId = isTransactional ? producer.transactionalId : null;
-    const response = sim.ask(connection, 'Produce', 12, { ...request, transactionalId });
+    const response = sim.request(connection, 'Produce', 12, { ...request, transactionalId });
     return response.responses[0]!.partitionResponses[0]!.errorCode;
   }
 
@@ -111,7 +111,7 @@ describe('producer.id.expiration.ms', () => {
     expect(endTransaction(sim, connection, open, true)).toBe(ErrorCode.NONE);
   });
 
-  it('can be changed dynamically', () => {
+  it('producer.id.expiration.ms can be changed dynamically', () => {
     const { sim, connection } = newBroker({
       ...properties,
       'producer.id.expiration.ms': '86400000',
@@ -121,7 +121,7 @@ describe('producer.id.expiration.ms', () => {
     expect(producersOf(sim, connection)).toEqual([5000]);
     const name = 'producer.id.expiration.ms';
     const configs = [{ name, configOperation: 0, value: String(EXPIRATION_MS) }];
-    const response = sim.ask(connection, 'IncrementalAlterConfigs', 1, {
+    const response = sim.request(connection, 'IncrementalAlterConfigs', 1, {
       resources: [{ resourceType: BROKER_RESOURCE, resourceName: '', configs }],
     });
     expect(response.responses[0]!.errorCode).toBe(0);

@@ -43,12 +43,12 @@ function lastStableOffset(sim: SimBroker, connection: SimConnection): number {
 
 function stateOf(sim: SimBroker, connection: SimConnection, transactionalId = 'tx'): string {
   const request = { transactionalIds: [transactionalId] };
-  const { transactionStates } = sim.ask(connection, 'DescribeTransactions', 0, request);
+  const { transactionStates } = sim.request(connection, 'DescribeTransactions', 0, request);
   return transactionStates[0]!.transactionState;
 }
 
 describe('transactions', () => {
-  it('are invisible to read_committed until they commit, and gone when they abort', () => {
+  it('transactions are invisible to read_committed until they commit, and gone when they abort', () => {
     const { sim, connection, producer } = newBench();
     expect(produceInTransaction(sim, connection, producer, 't', 0, ['a', 'b'])).toBe(0);
     expect(readCommitted(sim, connection, 't', 0)).toEqual([]);
@@ -66,7 +66,7 @@ describe('transactions', () => {
     expect(producer.producerEpoch).toBe(2);
   });
 
-  it('wake a read_committed fetch when they end, not when they grow', () => {
+  it('transactions wake a read_committed fetch when they end, not when they grow', () => {
     const { sim, connection, producer } = newBench();
     produceInTransaction(sim, connection, producer, 't', 0, ['a']);
     const reader = sim.connect();
@@ -81,7 +81,7 @@ describe('transactions', () => {
     expect(valuesOf(body.responses[0]!.partitions[0]!).slice(0, 2)).toEqual(['a', 'b']);
   });
 
-  it('fence the previous producer, on the partitions too', () => {
+  it('transactions fence the previous producer, on the partitions too', () => {
     const { sim, connection, producer } = newBench();
     produceInTransaction(sim, connection, producer, 't', 0, ['zombie']);
     const successor = initProducer(sim, connection, 'tx');
@@ -100,7 +100,7 @@ describe('transactions', () => {
     expect(readCommitted(sim, connection, 't', 0)).toEqual(['next']);
   });
 
-  it('reject late requests of the previous transaction (KAFKA-17754)', () => {
+  it('transactions reject late requests of the previous transaction (KAFKA-17754)', () => {
     const { sim, connection, producer } = newBench();
     const before = { ...producer };
     produceInTransaction(sim, connection, producer, 't', 0, ['a']);
@@ -117,7 +117,7 @@ describe('transactions', () => {
     expect(readCommitted(sim, connection, 't', 0)).toEqual(['a', 'b']);
   });
 
-  it('of older clients require AddPartitionsToTxn before a produce', () => {
+  it('transactions of older clients require AddPartitionsToTxn before a produce', () => {
     const { sim, connection, producer } = newBench();
     const produceWith = (apiVersion: number, partition: number): number =>
       produceInTransaction(sim, connection, producer, 't', partition, ['v'], { apiVersion });
@@ -125,7 +125,7 @@ describe('transactions', () => {
     expect(produceWith(11, 0)).toBe(ErrorCode.TRANSACTION_ABORTABLE);
     const { transactionalId, producerId, producerEpoch } = producer;
     const add = (apiVersion: number, topic: string, partitions: number[], epochToSend: number) =>
-      sim.ask(connection, 'AddPartitionsToTxn', apiVersion, {
+      sim.request(connection, 'AddPartitionsToTxn', apiVersion, {
         v3AndBelowTransactionalId: transactionalId,
         v3AndBelowProducerId: producerId,
         v3AndBelowProducerEpoch: epochToSend,
@@ -150,15 +150,15 @@ describe('transactions', () => {
     expect(errorOf(add(0, 't', [0], producerEpoch))).toBe(0);
     expect(produceWith(9, 0)).toBe(0);
     const end = { transactionalId, producerId, producerEpoch, committed: true };
-    expect(sim.ask(connection, 'EndTxn', 1, { ...end, producerEpoch: 9 }).errorCode).toBe(
+    expect(sim.request(connection, 'EndTxn', 1, { ...end, producerEpoch: 9 }).errorCode).toBe(
       ErrorCode.INVALID_PRODUCER_EPOCH,
     );
-    expect(sim.ask(connection, 'EndTxn', 4, end).errorCode).toBe(0);
-    expect(sim.ask(connection, 'EndTxn', 3, end).errorCode).toBe(0);
+    expect(sim.request(connection, 'EndTxn', 4, end).errorCode).toBe(0);
+    expect(sim.request(connection, 'EndTxn', 3, end).errorCode).toBe(0);
     expect(readCommitted(sim, connection, 't', 0)).toEqual(['v']);
   });
 
-  it('accept batched AddPartitionsToTxn requests from brokers, to add and to verify', () => {
+  it('transactions accept batched AddPartitionsToTxn requests from brokers, to add and to verify', () => {
     const { sim, connection, producer } = newBench();
     const other = initProducer(sim, connection, 'tx2');
     const transaction = (it: TestProducer, verifyOnly: boolean, partitions: number[]) => ({
@@ -167,7 +167,7 @@ describe('transactions', () => {
       topics: [{ name: 't', partitions }],
     });
     const ask = (transactions: ReturnType<typeof transaction>[]) =>
-      sim.ask(connection, 'AddPartitionsToTxn', 5, { transactions }).resultsByTransaction;
+      sim.request(connection, 'AddPartitionsToTxn', 5, { transactions }).resultsByTransaction;
     ask([transaction(producer, false, [0])]);
     const results = ask([
       transaction(producer, true, [0, 1]),
@@ -186,16 +186,16 @@ describe('transactions', () => {
     ]);
   });
 
-  it('need a transactional id', () => {
+  it('transactions need a transactional id', () => {
     const { sim, connection, producer } = newBench();
     const request = produceRequest('t', 0, transactionalBatch(producer, ['a']));
-    const { responses } = sim.ask(connection, 'Produce', 12, request);
+    const { responses } = sim.request(connection, 'Produce', 12, request);
     expect(responses[0]!.partitionResponses[0]!.errorCode).toBe(
       ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
     );
   });
 
-  it('keep the order of pipelined requests while the first is being verified', () => {
+  it('transactions keep the order of pipelined requests while the first is being verified', () => {
     const { sim, connection, producer } = newBench();
     for (const [i, value] of ['a', 'b', 'c'].entries()) {
       const request = produceRequest('t', 0, transactionalBatch(producer, [value], i));
@@ -207,7 +207,7 @@ describe('transactions', () => {
     expect(readCommitted(sim, connection, 't', 0)).toEqual(['a', 'b', 'c']);
   });
 
-  it('are aborted when they time out', () => {
+  it('transactions are aborted when they time out', () => {
     const { sim, connection, producer } = newBench(5000);
     produceInTransaction(sim, connection, producer, 't', 0, ['slow']);
     sim.runFor(16_000);
@@ -216,7 +216,7 @@ describe('transactions', () => {
     expect(endTransaction(sim, connection, producer, true)).toBe(ErrorCode.INVALID_TXN_STATE);
   });
 
-  it('that hang can be aborted by an administrator with WriteTxnMarkers', () => {
+  it('transactions that hang can be aborted by an administrator with WriteTxnMarkers', () => {
     const { sim, connection, producer } = newBench();
     produceInTransaction(sim, connection, producer, 't', 0, ['hangs']);
     const { producerId, producerEpoch } = producer;
@@ -230,15 +230,15 @@ describe('transactions', () => {
         { name: '__consumer_offsets', partitionIndexes: [0] },
       ],
     };
-    const { markers } = sim.ask(connection, 'WriteTxnMarkers', 1, { markers: [marker] });
+    const { markers } = sim.request(connection, 'WriteTxnMarkers', 1, { markers: [marker] });
     expect(
       markers[0]!.topics.map(({ partitions }) => partitions.map((it) => it.errorCode)),
     ).toEqual([[0, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION], [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION]]);
     expect(lastStableOffset(sim, connection)).toBe(2);
-    expect(sim.ask(connection, 'WriteTxnMarkers', 1, { markers: [] }).markers).toEqual([]);
+    expect(sim.request(connection, 'WriteTxnMarkers', 1, { markers: [] }).markers).toEqual([]);
   });
 
-  it('of version 2 reject a marker with their current epoch, because it is a late marker', () => {
+  it('transactions of version 2 reject a marker with their current epoch, because it is a late marker', () => {
     const { sim, connection, producer } = newBench();
     produceInTransaction(sim, connection, producer, 't', 0, ['a']);
     const end = (producerEpoch: number): number => {
@@ -250,7 +250,7 @@ describe('transactions', () => {
         transactionVersion: 2,
         topics: [{ name: 't', partitionIndexes: [0] }],
       };
-      const { markers } = sim.ask(connection, 'WriteTxnMarkers', 2, { markers: [marker] });
+      const { markers } = sim.request(connection, 'WriteTxnMarkers', 2, { markers: [marker] });
       return markers[0]!.topics[0]!.partitions[0]!.errorCode;
     };
     expect(end(producer.producerEpoch)).toBe(ErrorCode.INVALID_PRODUCER_EPOCH);
@@ -260,7 +260,7 @@ describe('transactions', () => {
     expect(end(-1)).toBe(ErrorCode.UNKNOWN_SERVER_ERROR);
   });
 
-  it('can be completed after a process crash', () => {
+  it('transactions can be completed after a process crash', () => {
     const { sim, producer } = newBench();
     let connection = sim.connect();
     produceInTransaction(sim, connection, producer, 't', 0, ['a']);
@@ -282,12 +282,12 @@ describe('transactions', () => {
     expect(stateOf(sim, connection)).toBe('CompleteCommit');
   });
 
-  it('are listed', () => {
+  it('ListTransactions lists and filters transactions', () => {
     const { sim, connection, producer } = newBench();
     initProducer(sim, connection, 'other');
     produceInTransaction(sim, connection, producer, 't', 0, ['a']);
     const list = (request: object) => {
-      const response = sim.ask(connection, 'ListTransactions', 2, request);
+      const response = sim.request(connection, 'ListTransactions', 2, request);
       return [
         response.errorCode,
         response.transactionStates.map(({ transactionalId }) => transactionalId).sort(),
@@ -298,7 +298,7 @@ describe('transactions', () => {
     expect(list({ stateFilters: ['Ongoing', 'What'] })).toEqual([0, ['tx'], ['What']]);
     expect(list({ transactionalIdPattern: 'o.*' })).toEqual([0, ['other'], []]);
     expect(list({ transactionalIdPattern: '(' })[0]).toBe(ErrorCode.INVALID_REGULAR_EXPRESSION);
-    const { transactionStates } = sim.ask(connection, 'DescribeTransactions', 0, {
+    const { transactionStates } = sim.request(connection, 'DescribeTransactions', 0, {
       transactionalIds: ['tx', '', 'nobody'],
     });
     expect(transactionStates.map(({ errorCode }) => errorCode)).toEqual([
@@ -312,13 +312,13 @@ describe('transactions', () => {
 
 it('ListTransactions reports unknown state filters even before any transaction exists', () => {
   const stateFilters = ['What', 'Ongoing', 'What'];
-  const response = new SimBroker().askOnce('ListTransactions', 2, { stateFilters });
+  const response = new SimBroker().requestOnce('ListTransactions', 2, { stateFilters });
   expect(response).toMatchObject({ errorCode: 0, unknownStateFilters: ['What'] });
 });
 
 describe('offsets in transactions', () => {
   function fetchOffset(sim: SimBroker, connection: SimConnection, requireStable: boolean) {
-    const { groups } = sim.ask(connection, 'OffsetFetch', 8, {
+    const { groups } = sim.request(connection, 'OffsetFetch', 8, {
       groups: [{ groupId: 'g', topics: [{ name: 't', partitionIndexes: [0] }] }],
       requireStable,
     });
@@ -334,7 +334,7 @@ describe('offsets in transactions', () => {
     more: { readonly apiVersion?: number; readonly generationId?: number; memberId?: string } = {},
   ): number {
     const { apiVersion = 5, ...member } = more;
-    const { topics } = sim.ask(connection, 'TxnOffsetCommit', apiVersion, {
+    const { topics } = sim.request(connection, 'TxnOffsetCommit', apiVersion, {
       ...producer,
       groupId: 'g',
       ...member,
@@ -346,13 +346,13 @@ describe('offsets in transactions', () => {
   function groupBench(): Bench {
     const bench = newBench();
     const { sim, connection } = bench;
-    sim.ask(connection, 'FindCoordinator', 4, { keyType: 0, coordinatorKeys: ['g'] });
+    sim.request(connection, 'FindCoordinator', 4, { keyType: 0, coordinatorKeys: ['g'] });
     return bench;
   }
 
-  it('of a consumer group (KIP-848) are fenced by member and epoch', () => {
+  it('transactional offset commits of a consumer group (KIP-848) are fenced by member and epoch', () => {
     const { sim, connection, producer } = groupBench();
-    const { memberEpoch } = sim.ask(connection, 'ConsumerGroupHeartbeat', 1, {
+    const { memberEpoch } = sim.request(connection, 'ConsumerGroupHeartbeat', 1, {
       groupId: 'g',
       memberId: 'member-1',
       memberEpoch: 0,
@@ -373,7 +373,7 @@ describe('offsets in transactions', () => {
     expect(fetchOffset(sim, connection, true)).toEqual({ committedOffset: 7, errorCode: 0 });
   });
 
-  it('become visible once the transaction is committed', () => {
+  it('transactional offset commits become visible once the transaction is committed', () => {
     const { sim, connection, producer } = groupBench();
     expect(commit(sim, connection, producer, 5)).toBe(0);
     expect(fetchOffset(sim, connection, false)).toEqual({ committedOffset: -1, errorCode: 0 });
@@ -385,7 +385,7 @@ describe('offsets in transactions', () => {
     expect(fetchOffset(sim, connection, true)).toEqual({ committedOffset: 5, errorCode: 0 });
   });
 
-  it('survive a process crash, whether pending or committed', () => {
+  it('transactional offset commits survive a process crash, whether pending or committed', () => {
     const { sim, producer } = groupBench();
     let connection = sim.connect();
     commit(sim, connection, producer, 5);
@@ -402,7 +402,7 @@ describe('offsets in transactions', () => {
     expect(fetchOffset(sim, connection, true)).toEqual({ committedOffset: 5, errorCode: 0 });
   });
 
-  it('are rejected for unknown members, stale epochs, and groups not added to the transaction', () => {
+  it('transactional offset commits are rejected for unknown members, stale epochs, and groups not added to the transaction', () => {
     const { sim, connection, producer } = groupBench();
     expect(commit(sim, connection, producer, 1, { apiVersion: 3 })).toBe(
       ErrorCode.INVALID_TXN_STATE,
@@ -413,13 +413,13 @@ describe('offsets in transactions', () => {
     const { transactionalId, producerId, producerEpoch } = producer;
     const add = { transactionalId, producerId, producerEpoch, groupId: 'g' };
     const old = { ...add, producerEpoch: 9 };
-    expect(sim.ask(connection, 'AddOffsetsToTxn', 1, old).errorCode).toBe(
+    expect(sim.request(connection, 'AddOffsetsToTxn', 1, old).errorCode).toBe(
       ErrorCode.INVALID_PRODUCER_EPOCH,
     );
-    expect(sim.ask(connection, 'AddOffsetsToTxn', 3, old).errorCode).toBe(
+    expect(sim.request(connection, 'AddOffsetsToTxn', 3, old).errorCode).toBe(
       ErrorCode.PRODUCER_FENCED,
     );
-    expect(sim.ask(connection, 'AddOffsetsToTxn', 4, add).errorCode).toBe(0);
+    expect(sim.request(connection, 'AddOffsetsToTxn', 4, add).errorCode).toBe(0);
     expect(commit(sim, connection, producer, 1, { apiVersion: 3 })).toBe(0);
     expect(commit(sim, connection, producer, 1, { generationId: 4, memberId: 'm' })).toBe(
       ErrorCode.UNKNOWN_MEMBER_ID,
@@ -429,7 +429,7 @@ describe('offsets in transactions', () => {
     );
   });
 
-  it('of a zombie producer are rejected without affecting others, even with verification disabled', () => {
+  it('transactional offset commits of a zombie producer are rejected without affecting others, even with verification disabled', () => {
     const properties = {
       ...TRANSACTION_PROPERTIES,
       'transaction.partition.verification.enable': 'false',
@@ -437,7 +437,7 @@ describe('offsets in transactions', () => {
     const sim = new SimBroker({ properties });
     const connection = sim.connect();
     createTopic(sim, connection, 't', 1);
-    sim.ask(connection, 'FindCoordinator', 4, { keyType: 0, coordinatorKeys: ['g'] });
+    sim.request(connection, 'FindCoordinator', 4, { keyType: 0, coordinatorKeys: ['g'] });
     const zombie = initProducer(sim, connection, 'tx');
     const successor = initProducer(sim, connection, 'tx');
     expect(commit(sim, connection, successor, 5)).toBe(0);

@@ -80,9 +80,9 @@ describe('verification by another broker', () => {
     });
   }
 
-  it('has one request in flight, with each transactional ID at most once', () => {
+  it('verification by another broker has one request in flight, with each transactional ID at most once', () => {
     const { sender, sent, outcomes } = newSender();
-    for (const id of ['a', 'b', 'c', 'b']) sender.ask(COORDINATOR, verification(id));
+    for (const id of ['a', 'b', 'c', 'b']) sender.enqueue(COORDINATOR, verification(id));
     expect(idsOf(sent)).toEqual(['a']);
     sender.onReply(COORDINATOR, response(['a', ErrorCode.NONE]));
     expect(idsOf(sent)).toEqual(['b c']);
@@ -98,14 +98,14 @@ describe('verification by another broker', () => {
     ]);
   });
 
-  it('fails when the response is missing, has a top-level error, or omits the transaction', () => {
+  it('verification by another broker fails when the response is missing, has a top-level error, or omits the transaction', () => {
     const { sender, outcomes } = newSender();
-    sender.ask(COORDINATOR, verification('a'));
+    sender.enqueue(COORDINATOR, verification('a'));
     sender.onReply(COORDINATOR, null);
-    sender.ask(COORDINATOR, verification('b'));
+    sender.enqueue(COORDINATOR, verification('b'));
     const errorCode = ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
     sender.onReply(COORDINATOR, { ...response(), errorCode });
-    sender.ask(COORDINATOR, verification('c'));
+    sender.enqueue(COORDINATOR, verification('c'));
     sender.onReply(COORDINATOR, response());
     // A response without a request in flight.
     sender.onReply(COORDINATOR, response(['c', ErrorCode.NONE]));
@@ -116,15 +116,15 @@ describe('verification by another broker', () => {
     ]);
   });
 
-  it('needs a coordinator', () => {
+  it('verification by another broker needs a coordinator', () => {
     const { sender, outcomes } = newSender();
-    sender.ask(-1, verification('a'));
+    sender.enqueue(-1, verification('a'));
     expect(outcomes).toEqual(['a COORDINATOR_NOT_AVAILABLE COORDINATOR_NOT_AVAILABLE']);
   });
 
   it('fails all pending verifications at shutdown', () => {
     const { sender, outcomes } = newSender();
-    for (const id of ['a', 'b']) sender.ask(COORDINATOR, verification(id));
+    for (const id of ['a', 'b']) sender.enqueue(COORDINATOR, verification(id));
     sender.dropAll();
     expect(outcomes).toEqual([
       'a NETWORK_EXCEPTION NETWORK_EXCEPTION',
@@ -148,7 +148,7 @@ describe('a transaction with a remote coordinator', () => {
     });
     const connection = sim.connect();
     createTopic(sim, connection, 't', 1);
-    sim.ask(connection, 'FindCoordinator', 4, { keyType: 0, coordinatorKeys: ['g'] });
+    sim.request(connection, 'FindCoordinator', 4, { keyType: 0, coordinatorKeys: ['g'] });
     const sent: Sent[] = [];
     const { broker } = sim;
     broker.transactions.topic.leaderFor = () => COORDINATOR;

@@ -1,11 +1,11 @@
 /** The OAUTHBEARER exchange as a state machine: client messages and the server's responses. */
 import { describe, expect, it } from 'vitest';
 import { OAuthBearerExchange } from '../../../../src/broker/core/authentication/oauthbearer-exchange.ts';
-import type { TokenVerdict } from '../../../../src/protocol/sasl/sasl-work.ts';
+import type { TokenValidationResult } from '../../../../src/protocol/sasl/sasl-work.ts';
 
-const ALICE: TokenVerdict = { isValid: true, name: 'alice', expiresAtMs: 5000 };
+const ALICE: TokenValidationResult = { isValid: true, name: 'alice', expiresAtMs: 5000 };
 
-function respond(message: string, verdict: TokenVerdict = ALICE) {
+function respond(message: string, verdict: TokenValidationResult = ALICE) {
   const seen: string[] = [];
   const exchange = new OAuthBearerExchange((token) => {
     seen.push(token);
@@ -19,7 +19,7 @@ describe('OAUTHBEARER', () => {
     ['n,,\x01auth=Bearer a.b.c\x01\x01', 'a.b.c'],
     ['n,,\x01auth=bearer   a_b-c~d+e/f==\x01\x01', 'a_b-c~d+e/f=='],
     ['n,a=alice,\x01traceId=12 3\x01auth=Bearer a.b.\x01\x01', 'a.b.'],
-  ])('reads the token of %j', (message, token) => {
+  ])('OAUTHBEARER reads the token of %j', (message, token) => {
     const { step, seen } = respond(message);
     expect(seen).toEqual([token]);
     expect(step).toEqual({
@@ -42,13 +42,13 @@ describe('OAUTHBEARER', () => {
     'y,,\x01auth=Bearer a\x01\x01',
     'n,a=a,b,\x01auth=Bearer a\x01\x01',
     'n,,\x01a1=x\x01auth=Bearer a\x01\x01',
-  ])('rejects the malformed message %j', (message) => {
+  ])('OAUTHBEARER rejects the malformed message %j', (message) => {
     const { step, seen } = respond(message);
     expect(step).toMatchObject({ kind: 'refused', message: null });
     expect(seen).toEqual([]);
   });
 
-  it('sends an error challenge for an invalid token, and fails when the client acknowledges it', () => {
+  it('OAUTHBEARER sends an error challenge for an invalid token, and fails when the client acknowledges it', () => {
     const verdict = {
       isValid: false,
       reason: 'the token has expired',
@@ -64,7 +64,7 @@ describe('OAUTHBEARER', () => {
     });
   });
 
-  it('names the scope that is missing', () => {
+  it('OAUTHBEARER names the scope that is missing', () => {
     const verdict = { isValid: false, reason: '', missingScope: '[a, b]' } as const;
     expect(respond('n,,\x01auth=Bearer a\x01\x01', verdict).step).toEqual({
       kind: 'continued',
@@ -72,14 +72,14 @@ describe('OAUTHBEARER', () => {
     });
   });
 
-  it('rejects an authorization id that differs from the principal', () => {
+  it('OAUTHBEARER rejects an authorization id that differs from the principal', () => {
     expect(respond('n,a=bob,\x01auth=Bearer a\x01\x01').step).toMatchObject({
       kind: 'refused',
       message: expect.stringContaining('authorization id (bob) that is different from'),
     });
   });
 
-  it('resumes with the result of asynchronous validation', () => {
+  it('OAUTHBEARER resumes with the result of asynchronous validation', () => {
     const work = { kind: 'verifyToken', listenerName: 'L', token: 'a' } as const;
     const exchange = new OAuthBearerExchange((token) => ({ ...work, token }));
     const step = exchange.respond(Buffer.from('n,,\x01auth=Bearer a\x01\x01'));

@@ -16,7 +16,7 @@ describe('a PLAIN exchange', () => {
     ['\0alice\0alice-secret', 'alice'],
     ['alice\0alice\0alice-secret', 'alice'],
     ['\0Zoë\0пароль', 'Zoë'],
-  ])('authenticates %j', (token, name) => {
+  ])('PLAIN authenticates %j', (token, name) => {
     expect(respond(token)).toMatchObject({ kind: 'completed', identity: { name } });
   });
 
@@ -33,7 +33,7 @@ describe('a PLAIN exchange', () => {
     ['', 'Invalid SASL/PLAIN response: expected 3 tokens, got 1'],
     ['\0alice', 'Invalid SASL/PLAIN response: expected 3 tokens, got 2'],
     ['\0a\0b\0c\0d', 'Invalid SASL/PLAIN response: expected 3 tokens, got 4'],
-  ])('refuses %j', (token, message) => {
+  ])('PLAIN rejects %j', (token, message) => {
     expect(respond(token)).toEqual({ kind: 'refused', message, reason: message });
   });
 });

@@ -20,7 +20,7 @@ describe('principal mapping', () => {
     ['cn=duke,ou=sme,dc=mycp,dc=com', 'DUKE@SME'],
     ['cN=duke,OU=JavaSoft,O=Sun Microsystems', 'DUKE'],
     ['OU=JavaSoft,O=Sun Microsystems', 'OU=JavaSoft,O=Sun Microsystems'],
-  ])('maps %s to %s', (subject, name) => {
+  ])('the principal mapper maps %s to %s', (subject, name) => {
     expect(map(DOCUMENTED, subject)).toBe(name);
   });
 
@@ -31,7 +31,7 @@ describe('principal mapping', () => {
     ['RULE:^CN=(.*)$/$1-$2-\\$1-$10/', 'a-$2-$1-a0'],
     ['RULE:(?i)^cn=(.*)$/x\\/$1/', 'x/a'],
     ['', undefined],
-  ])('with the rules %s maps CN=a to %s', (rules, name) => {
+  ])('the principal mapping rules %s map CN=a to %s', (rules, name) => {
     expect(map(rules, 'CN=a')).toBe(name);
   });
 
@@ -43,7 +43,7 @@ describe('principal mapping', () => {
     'RULE:a/b/X',
     'RULE:^CN=(\\p{InGreek}+)$/$1/',
     'RULE:^(?:CN=([^,]+),?|[^,]+,?)+$/$1/',
-  ])('rejects the invalid rules %s', (rules) => {
+  ])('the principal mapper rejects the invalid rules %s', (rules) => {
     expect(() => map(rules, 'CN=a')).toThrow('ssl.principal.mapping.rules: Invalid rule');
   });
 });
@@ -59,7 +59,7 @@ describe("rules in Java's syntax, recorded from SslPrincipalMapper", () => {
     .filter((row) => 'rules' in row);
 
   it.each(rows.filter((row) => 'names' in row))(
-    '$rules gives the same principals',
+    '$rules gives the same principals as SslPrincipalMapper',
     ({ rules, names }) => {
       const mapped = Object.keys(names).map((subject) => [
         subject,
@@ -69,7 +69,10 @@ describe("rules in Java's syntax, recorded from SslPrincipalMapper", () => {
     },
   );
 
-  it.each(rows.filter((row) => 'error' in row))('$rules fails startup', ({ rules }) => {
-    expect(() => map(rules, 'CN=a')).toThrow('ssl.principal.mapping.rules: Invalid rule');
-  });
+  it.each(rows.filter((row) => 'error' in row))(
+    'the principal mapping rule $rules fails startup',
+    ({ rules }) => {
+      expect(() => map(rules, 'CN=a')).toThrow('ssl.principal.mapping.rules: Invalid rule');
+    },
+  );
 });

@@ -42,7 +42,7 @@ function logIn(session: SaslSession, nowMs: number, name = 'alice') {
 }
 
 describe('a SASL session', () => {
-  it('accepts ApiVersions, SaslHandshake and SaslAuthenticate, then any request', () => {
+  it('a SASL session accepts ApiVersions, SaslHandshake and SaslAuthenticate, then any request', () => {
     const session = sessionWith();
     expect(session.admit(ApiVersions, true, 0)).toBeNull();
     expect(logIn(session, 0).response).toMatchObject({ errorCode: 0, sessionLifetimeMs: 0 });
@@ -60,7 +60,7 @@ describe('a SASL session', () => {
     expect(session.identity?.name).toBe('alice');
   });
 
-  it('rejects other requests before authentication, without delay', () => {
+  it('a SASL session rejects other requests before authentication, without delay', () => {
     expect(sessionWith().admit(Metadata, true, 0)).toMatchObject({
       isDelayed: false,
       reason: expect.stringContaining('wrong security protocol'),
@@ -74,14 +74,14 @@ describe('a SASL session', () => {
     );
   });
 
-  it('accepts ApiVersions again after an unsupported version', () => {
+  it('a SASL session accepts ApiVersions again after an unsupported version', () => {
     const session = sessionWith();
     expect(session.admit(ApiVersions, false, 0)).toBeNull();
     expect(session.admit(ApiVersions, true, 0)).toBeNull();
     expect(session.admit(ApiVersions, true, 0)).not.toBeNull();
   });
 
-  it('lists its mechanisms and fails when the client asks for another one', () => {
+  it('a SASL session lists its mechanisms and fails when the client asks for another one', () => {
     const session = sessionWith();
     session.admit(SaslHandshake, true, 0);
     expect(session.onHandshake('GSSAPI', 1)).toEqual({
@@ -91,7 +91,7 @@ describe('a SASL session', () => {
     expect(session.admit(SaslHandshake, true, 0)).not.toBeNull();
   });
 
-  it('accepts only SaslAuthenticate after the handshake', () => {
+  it('a SASL session accepts only SaslAuthenticate after the handshake', () => {
     const session = sessionWith();
     session.admit(SaslHandshake, true, 0);
     session.onHandshake('PLAIN', 1);
@@ -102,7 +102,7 @@ describe('a SASL session', () => {
     }
   });
 
-  it('rejects all requests after a failed authentication', () => {
+  it('a SASL session rejects all requests after a failed authentication', () => {
     const session = sessionWith();
     session.admit(SaslHandshake, true, 0);
     session.onHandshake('PLAIN', 1);
@@ -116,7 +116,7 @@ describe('a SASL session', () => {
     }
   });
 
-  it('accepts raw tokens after SaslHandshake version 0', () => {
+  it('a SASL session accepts raw tokens after SaslHandshake version 0', () => {
     const session = sessionWith();
     session.admit(SaslHandshake, true, 0);
     session.onHandshake('PLAIN', 0);
@@ -128,7 +128,7 @@ describe('a SASL session', () => {
 });
 
 describe('a SASL session with a lifetime', () => {
-  it('closes at the first request after it expires, and not before', () => {
+  it('a SASL session closes at the first request after it expires, and not before', () => {
     const session = sessionWith(5000);
     expect(logIn(session, 1000).response.sessionLifetimeMs).toBe(5000);
     expect(session.admit(Metadata, true, 6000)).toBeNull();
@@ -139,7 +139,7 @@ describe('a SASL session with a lifetime', () => {
     });
   });
 
-  it('continues after the same user re-authenticates, even after expiry', () => {
+  it('a SASL session continues after the same user re-authenticates, even after expiry', () => {
     const session = sessionWith(5000);
     logIn(session, 1000);
     expect(logIn(session, 60_000).response.errorCode).toBe(ErrorCode.NONE);
@@ -147,7 +147,7 @@ describe('a SASL session with a lifetime', () => {
     expect(session.admit(Metadata, true, 65_001)).not.toBeNull();
   });
 
-  it('rejects a second re-authentication within a second', () => {
+  it('a SASL session rejects a second re-authentication within a second', () => {
     const session = sessionWith(5000);
     logIn(session, 1000);
     logIn(session, 2000);
@@ -155,7 +155,7 @@ describe('a SASL session with a lifetime', () => {
     expect(session.onHandshake('PLAIN', 1).response.errorCode).toBe(ErrorCode.ILLEGAL_SASL_STATE);
   });
 
-  it('rejects re-authentication as another user', () => {
+  it('a SASL session rejects re-authentication as another user', () => {
     const session = sessionWith(5000);
     logIn(session, 1000);
     expect(logIn(session, 3000, 'bob').response).toMatchObject({
@@ -165,7 +165,7 @@ describe('a SASL session with a lifetime', () => {
     expect(session.admit(Metadata, true, 3000)).not.toBeNull();
   });
 
-  it('fails at the next request after a change of mechanism', () => {
+  it('a SASL session fails at the next request after a change of mechanism', () => {
     const session = sessionWith(5000);
     logIn(session, 1000);
     session.admit(SaslHandshake, true, 3000);

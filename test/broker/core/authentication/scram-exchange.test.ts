@@ -4,8 +4,8 @@ import { describe, expect, it } from 'vitest';
 import { areBytesEqual } from '../../../../src/base/hash.ts';
 import type { SaslStep } from '../../../../src/broker/core/authentication/sasl-exchange.ts';
 import {
+  type ScramAccount,
   ScramExchange,
-  type ScramLogin,
 } from '../../../../src/broker/core/authentication/scram-exchange.ts';
 import { ScramClient } from '../../../../src/protocol/sasl/sasl-client.ts';
 import {
@@ -27,7 +27,7 @@ function loginOf(
   name: string,
   password: string,
   salt = Buffer.from('W22ZaJ0SNY7soEsUEjb6gQ==', 'base64'),
-): ScramLogin {
+): ScramAccount {
   const salted = pbkdf2Sync(password, salt, 4096, mechanism.keyBytes, mechanism.hash);
   const credential = scramCredential(mechanism, salt, 4096, salted);
   return { credential, identityName: name, expiresAtMs: Infinity };
@@ -72,7 +72,7 @@ function logIn(
 }
 
 describe('a SCRAM exchange', () => {
-  it('matches the example of RFC 7677', () => {
+  it('the SCRAM exchange matches the example of RFC 7677', () => {
     const exchange = exchangeFor('user', 'pencil');
     expect(say(exchange, 'n,,n=user,r=rOprNGfwEbeRWgbNEkqO').text).toBe(
       'r=rOprNGfwEbeRWgbNEkqO%hvYDpWUa2RaTCAfuxFIlj)hNlF$k0,s=W22ZaJ0SNY7soEsUEjb6gQ==,i=4096',
@@ -97,7 +97,7 @@ describe('a SCRAM exchange', () => {
     }
   });
 
-  it('rejects a wrong password and an unknown user at the same step, with the same message', () => {
+  it('the SCRAM server rejects a wrong password and an unknown user at the same step, with the same message', () => {
     const refusals = [
       logIn(exchangeFor('alice', 'secret'), sha256, 'alice', 'wrong'),
       logIn(exchangeFor('alice', 'secret'), sha256, 'nobody', 'secret'),
@@ -111,7 +111,7 @@ describe('a SCRAM exchange', () => {
     }
   });
 
-  it('gives an unknown user the same realistic salt each time', () => {
+  it('the SCRAM server gives an unknown user the same realistic salt each time', () => {
     const ask = (name: string): string =>
       /s=([^,]+)/.exec(say(exchangeFor('alice', 'secret'), `n,,n=${name},r=abc`).text!)![1]!;
     expect(ask('nobody')).toBe(ask('nobody'));
@@ -126,11 +126,11 @@ describe('a SCRAM exchange', () => {
     ['a bare equals sign', 'n,,n=a=b,r=abc'],
     ['no nonce', 'n,,n=alice'],
     ['a trailing newline', 'n,,n=alice,r=abc\n'],
-  ])('refuses a first message with %s', (_, message) => {
+  ])('the SCRAM server rejects a first message with %s', (_, message) => {
     expect(say(exchangeFor('alice', 'secret'), message).kind).toBe('refused');
   });
 
-  it('rejects an authorization id that differs from the username', () => {
+  it('the SCRAM server rejects an authorization id that differs from the username', () => {
     const step = say(exchangeFor('alice', 'secret'), 'n,a=bob,n=alice,r=abc');
     expect(step).toMatchObject({
       kind: 'refused',
@@ -139,7 +139,7 @@ describe('a SCRAM exchange', () => {
     expect(say(exchangeFor('alice', 'secret'), 'n,a=alice,n=alice,r=abc').kind).toBe('continued');
   });
 
-  it('rejects a wrong nonce and a proof of the wrong length', () => {
+  it('the SCRAM server rejects a wrong nonce and a proof of the wrong length', () => {
     for (const final of [
       'c=biws,r=other,p=AAAA',
       'c=biws,r=abc%hvYDpWUa2RaTCAfuxFIlj)hNlF$k0,p=AAAA',
@@ -151,7 +151,7 @@ describe('a SCRAM exchange', () => {
     }
   });
 
-  it('does not accept user credentials as a delegation token', () => {
+  it('the SCRAM server does not accept user credentials as a delegation token', () => {
     const exchange = exchangeFor('alice', 'secret');
     const client = new ScramClient(sha256, 'alice', 'abc', true);
     const first = exchange.respond(client.first());
@@ -168,12 +168,12 @@ describe('a SCRAM client', () => {
     ['too many iterations', 'r=abcdef,s=AAAA,i=9999999'],
     ['a nonce of its own', 'r=xyz,s=AAAA,i=4096'],
     ['the nonce that it was sent', 'r=abc,s=AAAA,i=4096'],
-  ])('refuses a server that asks for %s', (_, message) => {
+  ])('the SCRAM client rejects a server that asks for %s', (_, message) => {
     const client = new ScramClient(sha256, 'alice', 'abc', false);
     expect(client.onToken(Buffer.from(message)).kind).toBe('failed');
   });
 
-  it('refuses a server that does not know the password', () => {
+  it('the SCRAM client rejects a server that does not know the password', () => {
     const client = new ScramClient(sha256, 'alice', 'abc', false);
     client.onToken(Buffer.from('r=abcdef,s=AAAA,i=4096'));
     client.onSaltedPassword(Buffer.alloc(32));

@@ -1,7 +1,7 @@
 /** Validation of unsecured tokens, and of the claims of signed tokens. */
 import { describe, expect, it } from 'vitest';
-import { judgeClaims } from '../../../../src/broker/core/authentication/signed-token.ts';
-import { judgeUnsecuredToken } from '../../../../src/broker/core/authentication/unsecured-token.ts';
+import { validateSignedClaims } from '../../../../src/broker/core/authentication/signed-token.ts';
+import { validateUnsecuredToken } from '../../../../src/broker/core/authentication/unsecured-token.ts';
 
 const NOW_MS = 1_700_000_000_000;
 const NOW = NOW_MS / 1000;
@@ -19,14 +19,14 @@ function tokenOf(claims: object, header: object = { alg: 'none' }, signature = '
   return `${parts.join('.')}.${signature}`;
 }
 
-function reasonOf(verdict: ReturnType<typeof judgeClaims>): string {
+function reasonOf(verdict: ReturnType<typeof validateSignedClaims>): string {
   return verdict.isValid ? `lets ${verdict.name} in` : verdict.reason;
 }
 
 describe('an unsecured token', () => {
-  it('gives the principal and the expiry time', () => {
+  it('an unsecured token gives the principal and the expiry time', () => {
     const token = tokenOf({ sub: 'alice', iat: NOW - 5, exp: NOW + 60.5 });
-    expect(judgeUnsecuredToken(token, RULES, NOW_MS)).toEqual({
+    expect(validateUnsecuredToken(token, RULES, NOW_MS)).toEqual({
       isValid: true,
       name: 'alice',
       expiresAtMs: NOW_MS + 60_500,
@@ -40,8 +40,8 @@ describe('an unsecured token', () => {
     [{ sub: 'alice', exp: String(NOW + 1) }, 'claim exp must be a number'],
     [{ sub: 'alice', exp: NOW }, 'the token has expired'],
     [{ sub: 'alice', iat: NOW + 1, exp: NOW + 2 }, 'the token was issued in the future'],
-  ])('with %j is refused', (claims, reason) => {
-    expect(reasonOf(judgeUnsecuredToken(tokenOf(claims), RULES, NOW_MS))).toBe(reason);
+  ])('an unsecured token with %j is rejected', (claims, reason) => {
+    expect(reasonOf(validateUnsecuredToken(tokenOf(claims), RULES, NOW_MS))).toBe(reason);
   });
 
   it.each([
@@ -49,20 +49,24 @@ describe('an unsecured token', () => {
     ['a.b.c', 'the token header or payload is not a JSON object'],
     [tokenOf({ sub: 'alice' }, { alg: 'HS256' }), 'the token algorithm is not "none"'],
     [tokenOf({ sub: 'alice' }, undefined, 'c2ln'), 'an unsecured token must not have a signature'],
-  ])('is rejected when it is malformed: %j', (token, reason) => {
-    expect(reasonOf(judgeUnsecuredToken(token, RULES, NOW_MS))).toBe(reason);
+  ])('an unsecured token is rejected when it is malformed: %j', (token, reason) => {
+    expect(reasonOf(validateUnsecuredToken(token, RULES, NOW_MS))).toBe(reason);
   });
 
-  it('is accepted after expiry within the allowed clock skew', () => {
+  it('an unsecured token is accepted after expiry within the allowed clock skew', () => {
     const token = tokenOf({ sub: 'alice', exp: NOW - 2 });
-    expect(judgeUnsecuredToken(token, { ...RULES, clockSkewMs: 2000 }, NOW_MS).isValid).toBe(false);
-    expect(judgeUnsecuredToken(token, { ...RULES, clockSkewMs: 2001 }, NOW_MS).isValid).toBe(true);
+    expect(validateUnsecuredToken(token, { ...RULES, clockSkewMs: 2000 }, NOW_MS).isValid).toBe(
+      false,
+    );
+    expect(validateUnsecuredToken(token, { ...RULES, clockSkewMs: 2001 }, NOW_MS).isValid).toBe(
+      true,
+    );
   });
 
-  it('must have the required scopes, and a string counts as one scope', () => {
+  it('an unsecured token must have the required scopes, and a string counts as one scope', () => {
     const rules = { ...RULES, requiredScope: ['read', 'write'] };
     const withScope = (scope: unknown) =>
-      judgeUnsecuredToken(tokenOf({ sub: 'alice', exp: NOW + 1, scope }), rules, NOW_MS);
+      validateUnsecuredToken(tokenOf({ sub: 'alice', exp: NOW + 1, scope }), rules, NOW_MS);
     expect(withScope(['write', 'read']).isValid).toBe(true);
     expect(withScope('read write')).toMatchObject({
       isValid: false,
@@ -81,12 +85,14 @@ describe('the claims of a signed token', () => {
     [{ client_id: 'alice', exp: 1, scp: ['a', 'a'] }, /claim scp has an empty or duplicate value/],
     [{ client_id: 'alice', exp: 1, scp: [''] }, /empty or duplicate value/],
     [{ sub: 'alice', exp: 1 }, 'claim client_id must be a non-empty string'],
-  ])('%j', (claims, outcome) => {
-    expect(reasonOf(judgeClaims(claims, rules))).toMatch(outcome);
+  ])('validates the signed token claims %j', (claims, outcome) => {
+    expect(reasonOf(validateSignedClaims(claims, rules))).toMatch(outcome);
   });
 
-  it('must have no audience if none is expected', () => {
+  it('a signed token must have no audience if none is expected', () => {
     const claims = { client_id: 'alice', exp: 1, aud: 'another' };
-    expect(reasonOf(judgeClaims(claims, { ...rules, audiences: [] }))).toMatch(/has an audience/);
+    expect(reasonOf(validateSignedClaims(claims, { ...rules, audiences: [] }))).toMatch(
+      /has an audience/,
+    );
   });
 });

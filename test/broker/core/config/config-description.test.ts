@@ -82,7 +82,7 @@ describe('configs are described as Apache Kafka describes them', () => {
     CLIENT_METRICS: describeClientMetricsConfigs(overridesOf('CLIENT_METRICS'), null),
   };
   for (const [resource, described] of Object.entries(describedByResource)) {
-    it(`of a ${resource.toLowerCase()}`, () => {
+    it(`describes the configs of a ${resource.toLowerCase()} as Apache Kafka does`, () => {
       const byName = (a: { name: string }, b: { name: string }): number =>
         a.name < b.name ? -1 : 1;
       const expected = rows.filter((row) => row.resource === resource).sort(byName);
@@ -95,20 +95,20 @@ describe('configs are described as Apache Kafka describes them', () => {
     ['leader.replication.throttled.replicas', '0:1,0:1', '0:1,0:1'],
     ['follower.replication.throttled.replicas', '1:2, 0:1 ,1:2', '1:2,0:1,1:2'],
     ['cleanup.policy', 'compact,delete,compact', 'compact,delete'],
-  ])('shows %s=%s as %s', (name, given, shown) => {
+  ])('DescribeConfigs shows %s=%s as %s', (name, given, shown) => {
     const [described] = describeTopicConfigs(new Map([[name, given]]), broker, [name]);
     expect(described!.value).toBe(shown);
     expect(described!.synonyms[0]).toMatchObject({ name, value: shown });
   });
 
-  it('returns only the requested configs', () => {
+  it('DescribeConfigs returns only the requested configs', () => {
     const described = describeTopicConfigs(new Map(), broker, ['retention.ms', 'no.such.config']);
     expect(described.map(({ name, value }) => [name, value])).toEqual([
       ['retention.ms', broker.text('log.retention.ms')],
     ]);
   });
 
-  it('never shows a password', () => {
+  it('DescribeConfigs never shows a password', () => {
     const secret = broker.withDynamic(
       new Map(),
       new Map([['listener.name.external.ssl.key.password', 'hunter2']]),
@@ -116,7 +116,7 @@ describe('configs are described as Apache Kafka describes them', () => {
     expect(JSON.stringify(describeBrokerConfigs(secret, null))).not.toContain('hunter2');
   });
 
-  it('omits odradek.* configs unless they were set dynamically', () => {
+  it('DescribeConfigs omits odradek.* configs unless they were set dynamically', () => {
     const properties = new Map([...broker.staticProperties, ['odradek.tail.bytes', '2000000']]);
     const altered = new Map([['odradek.client.metrics', 'true']]);
     const node = new KafkaConfig(properties, 'localhost', new Map(), altered);

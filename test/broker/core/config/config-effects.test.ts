@@ -72,7 +72,7 @@ function isReadByWayOf({ name, effect }: ConfigDefinition): boolean {
 }
 
 describe('the table of configs', () => {
-  it('matches every config definition of Apache Kafka', () => {
+  it('the config table matches every config definition of Apache Kafka', () => {
     const sets = new Map<ConfigSet, string[]>();
     for (const fact of facts) {
       const definition = configDefinitions(fact.set).get(fact.name);
@@ -94,7 +94,7 @@ describe('the table of configs', () => {
     }
   });
 
-  it('marks a config as effective exactly when the code reads it', () => {
+  it('the config table marks a config as effective exactly when the code reads it', () => {
     const { plain, patterns } = quotedTexts();
     const isRead = (name: string): boolean =>
       plain.has(name) || patterns.some((pattern) => pattern.test(name));
@@ -118,7 +118,7 @@ function configOf(more: Readonly<Record<string, string>>): KafkaConfig {
 }
 
 describe('a config without effect', () => {
-  it('is reported in a single warning, grouped by reason', () => {
+  it('a config without effect is reported in a single warning, grouped by reason', () => {
     const config = configOf({
       'num.io.threads': '16',
       'background.threads': '20',
@@ -134,13 +134,16 @@ describe('a config without effect', () => {
     ]);
   });
 
-  it.each(['config/single.properties', 'config/development.properties'])('is not in %s', (path) => {
-    const text = readFileSync(join(src, '..', path), 'utf8');
-    const pairs = [...text.matchAll(/^([\w.]+)=(.*)$/gm)].map(([, key, value]) => [key!, value!]);
-    expect(configWarnings(new KafkaConfig(new Map(pairs as [string, string][])))).toEqual([]);
-  });
+  it.each(['config/single.properties', 'config/development.properties'])(
+    '%s contains no config without effect',
+    (path) => {
+      const text = readFileSync(join(src, '..', path), 'utf8');
+      const pairs = [...text.matchAll(/^([\w.]+)=(.*)$/gm)].map(([, key, value]) => [key!, value!]);
+      expect(configWarnings(new KafkaConfig(new Map(pairs as [string, string][])))).toEqual([]);
+    },
+  );
 
-  it('is reported once when it is set dynamically', () => {
+  it('a config without effect is reported once when it is set dynamically', () => {
     const sim = new SimBroker();
     const connection = sim.connect();
     createTopic(sim, connection, 'a', 1, { preallocate: 'true', 'retention.ms': '1000' });
@@ -157,7 +160,7 @@ describe('an unknown config', () => {
     ['num.partitons', ': did you mean num.partitions?'],
     ['zookeeper.session.timeout.ms', ''],
     ['brokers', ''],
-  ])('%s is reported, with a suggestion if a name is close', (key, advice) => {
+  ])('the unknown config %s is reported, with a suggestion if a name is close', (key, advice) => {
     expect(unknownConfigText(key)).toBe(`unknown config ${key} is ignored${advice}`);
   });
 });
@@ -165,9 +168,12 @@ describe('an unknown config', () => {
 describe('a Java class that would enforce security or a policy', () => {
   const refused = [...configDefinitions('broker').values()].filter((it) => it.effect === 'refused');
 
-  it.each(refused.map(({ name }) => name))('%s fails startup', (name) => {
-    expect(() => configOf({ [name]: 'org.apache.kafka.Guard' })).toThrow(ConfigError);
-    const { defaultValue } = configDefinitions('broker').get(name)!;
-    if (defaultValue !== null) configOf({ [name]: defaultValue });
-  });
+  it.each(refused.map(({ name }) => name))(
+    'the unsupported security or policy class %s fails startup',
+    (name) => {
+      expect(() => configOf({ [name]: 'org.apache.kafka.Guard' })).toThrow(ConfigError);
+      const { defaultValue } = configDefinitions('broker').get(name)!;
+      if (defaultValue !== null) configOf({ [name]: defaultValue });
+    },
+  );
 });

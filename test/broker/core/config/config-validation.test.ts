@@ -75,14 +75,14 @@ function errorOf(test: Case): string | null {
 
 describe('invalid configs are rejected with the messages of Apache Kafka', () => {
   for (const test of cases) {
-    it(`${test.check} ${JSON.stringify(test.configs)}`, () => {
+    it(`matches the validation result of Apache Kafka: ${test.check} ${JSON.stringify(test.configs)}`, () => {
       expect(errorOf(test)).toBe(test.error);
     });
   }
 });
 
 describe('a list', () => {
-  it('with a long run of spaces is parsed in linear time', () => {
+  it('a list config with a long run of spaces is parsed in linear time', () => {
     const text = `compact${' '.repeat(32_000)}delete`;
     const broker = new KafkaConfig(nodeProperties({}));
     for (let i = 0; i < 300; i++) {
@@ -93,7 +93,7 @@ describe('a list', () => {
 });
 
 describe('a ConfigError has the key, the value and the valid values', () => {
-  it('for a value out of range', () => {
+  it('a ConfigError for a value out of range has the key, the value and the valid values', () => {
     try {
       new KafkaConfig(nodeProperties({ 'num.partitions': '0' }));
       expect.unreachable();

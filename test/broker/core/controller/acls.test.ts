@@ -88,7 +88,7 @@ describe('CreateAcls', () => {
       { principal: 'alice' },
       '42 Could not parse principal from `alice` (no colon is present separating the principal type from the principal name)',
     ],
-  ])('of %j: %s', (changes, expected) => {
+  ])('CreateAcls with %j returns %s', (changes, expected) => {
     const controller = new ControllerHarness();
     // An invalid ACL does not affect the others.
     expect(create(controller, changes, { resourceName: 'other' })).toEqual([expected, '0']);
@@ -196,7 +196,7 @@ describe('ACL filters', () => {
     [{ operation: 4 }, ['foo:4']],
     [{ permissionType: 2 }, ['foo:4']],
     [{ operation: 99 }, []],
-  ])('%j', (filter, expected) => {
+  ])('the ACL filter %j matches the expected ACLs', (filter, expected) => {
     expect(describeAll(controller, filter)).toEqual(expected);
   });
 });

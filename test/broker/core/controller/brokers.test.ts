@@ -13,7 +13,7 @@ function partitionOf(controller: ControllerHarness, name: string): Partial<Parti
 }
 
 describe('an empty log', () => {
-  it('is bootstrapped with the feature levels, in one metadata transaction', () => {
+  it('an empty metadata log is bootstrapped with the feature levels, in one metadata transaction', () => {
     const controller = new ControllerHarness();
     expect(controller.kinds().slice(0, 2)).toEqual([
       'BeginTransactionRecord',
@@ -29,12 +29,15 @@ describe('an empty log', () => {
   it.each([
     [12, false],
     [13, true],
-  ])('at metadata.version %i is bootstrapped in a transaction: %s', (level, isTransaction) => {
-    const controller = new ControllerHarness({}, [['metadata.version', level]]);
-    expect(controller.kinds().includes('BeginTransactionRecord')).toBe(isTransaction);
-    expect(controller.kinds().includes('EndTransactionRecord')).toBe(isTransaction);
-    expect(controller.image.features.get('metadata.version')).toBe(level);
-  });
+  ])(
+    'an empty metadata log at metadata.version %i is bootstrapped in a transaction: %s',
+    (level, isTransaction) => {
+      const controller = new ControllerHarness({}, [['metadata.version', level]]);
+      expect(controller.kinds().includes('BeginTransactionRecord')).toBe(isTransaction);
+      expect(controller.kinds().includes('EndTransactionRecord')).toBe(isTransaction);
+      expect(controller.image.features.get('metadata.version')).toBe(level);
+    },
+  );
 });
 
 describe('registration', () => {
@@ -56,7 +59,7 @@ describe('registration', () => {
     expect(controller.records).toEqual([]);
   });
 
-  it('after a kill is accepted at once, and the broker leads again in a new leader epoch', () => {
+  it('a registration after a kill is accepted at once, and the broker leads again in a new leader epoch', () => {
     const controller = new ControllerHarness();
     controller.addBroker(1);
     controller.createTopics([topic('t')]);
@@ -94,7 +97,7 @@ describe('registration', () => {
     },
   );
 
-  it('of a new incarnation moves leadership to another ISR member', () => {
+  it('a registration of a new incarnation moves leadership to another ISR member', () => {
     const controller = new ControllerHarness();
     controller.addBroker(1);
     controller.addBroker(2);
@@ -103,7 +106,7 @@ describe('registration', () => {
     expect(partitionOf(controller, 't')).toMatchObject({ isr: [2], elr: [], leader: 2 });
   });
 
-  it('is fenced by a controlled shutdown, and a new incarnation leads again', () => {
+  it('a broker is fenced by a controlled shutdown, and a new incarnation leads again', () => {
     const controller = new ControllerHarness();
     controller.addBroker(1);
     controller.createTopics([topic('t')]);
@@ -125,7 +128,7 @@ describe('registration', () => {
 });
 
 describe('producer ids', () => {
-  it('are allocated in blocks of 1000', () => {
+  it('producer ids are allocated in blocks of 1000', () => {
     const controller = new ControllerHarness();
     const brokerEpoch = controller.addBroker(1);
     const request = { brokerId: 1, brokerEpoch };

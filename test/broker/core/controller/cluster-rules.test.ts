@@ -77,7 +77,7 @@ describe('UpdateFeatures', () => {
       9,
       invalid('group.version', 1, 'The controller does not support the given upgrade type.'),
     ],
-  ])('of %j, type %i: %s', (levels, upgradeType, expected) => {
+  ])('UpdateFeatures of %j with upgrade type %i returns %s', (levels, upgradeType, expected) => {
     const controller = new ControllerHarness();
     expect(outcome(update(controller, levels, upgradeType))).toBe(expected);
   });
@@ -213,11 +213,11 @@ describe('client quotas', () => {
       { connection_creation_rate: 1 },
       '42 Invalid quota entity combination, IP entity shouldnot be combined with User or ClientId',
     ],
-  ])('of %j, %j: %s', (entity, ops, expected) => {
+  ])('AlterClientQuotas of %j with %j returns %s', (entity, ops, expected) => {
     expect(alterQuota(new ControllerHarness(), entity, ops)).toBe(expected);
   });
 
-  it('are stored, changed, removed and described', () => {
+  it('client quotas are stored, changed, removed and described', () => {
     const controller = new ControllerHarness();
     alterQuota(controller, { user: 'a' }, { producer_byte_rate: 10, consumer_byte_rate: 20 });
     alterQuota(controller, { user: 'a', 'client-id': null }, { producer_byte_rate: 30 });
@@ -265,7 +265,7 @@ function alterScram(controller: ControllerHarness, change: ScramChange): string[
 }
 
 describe('SCRAM credentials', () => {
-  it('are stored as the two keys of RFC 5802, and described without them', () => {
+  it('SCRAM credentials are stored as the two keys of RFC 5802, and described without them', () => {
     const controller = new ControllerHarness();
     const alice = upsertion('alice');
     expect(alterScram(controller, { upsertions: [alice] })).toEqual(['alice 0']);
@@ -310,7 +310,7 @@ describe('SCRAM credentials', () => {
       { upsertions: [upsertion('a', 1), upsertion('a', 2), upsertion('b')] },
       ['b 0', 'a 92 A user credential cannot be altered twice in the same request'],
     ],
-  ])('are validated: case %#', (change, expected) => {
+  ])('SCRAM credentials are validated: case %#', (change, expected) => {
     expect(alterScram(new ControllerHarness(), change)).toEqual(expected);
   });
 });

@@ -53,7 +53,7 @@ function valuesOf(controller: ControllerHarness, type: number, name: string): ob
 }
 
 describe('incremental changes', () => {
-  it('set, delete, append and subtract', () => {
+  it('incremental config changes set, delete, append and subtract values', () => {
     const controller = newController();
     const changes = change(
       TOPIC,
@@ -73,7 +73,7 @@ describe('incremental changes', () => {
     expect(valuesOf(controller, TOPIC, 'a')).toMatchObject({ 'cleanup.policy': 'compact' });
   });
 
-  it('subtract one occurrence of a duplicate entry for each mention', () => {
+  it('incremental config changes subtract one occurrence of a duplicate entry for each mention', () => {
     const controller = newController();
     const name = 'leader.replication.throttled.replicas';
     controller.alterConfigs([change(TOPIC, 'a', [name, SET, '0:1,1:1,0:1,2:1,2:1'])]);
@@ -81,7 +81,7 @@ describe('incremental changes', () => {
     expect(valuesOf(controller, TOPIC, 'a')).toMatchObject({ [name]: '1:1,0:1' });
   });
 
-  it('write nothing for a topic where nothing changes, but always for a broker', () => {
+  it('incremental config changes write nothing for a topic where nothing changes, but always for a broker', () => {
     const controller = newController();
     controller.alterConfigs([change(TOPIC, 'a', ['retention.ms', SET, '5'])]);
     expect(controller.records).toEqual([]);
@@ -93,7 +93,7 @@ describe('incremental changes', () => {
     expect(controller.kinds()).toEqual(['ConfigRecord']);
   });
 
-  it('apply atomically per resource, independently of other resources', () => {
+  it('incremental config changes apply atomically per resource, independently of other resources', () => {
     const controller = newController();
     const mixed = change(TOPIC, 'a', ['retention.ms', SET, '9'], ['segment.ms', SET, 'x']);
     const results = controller.alterConfigs([
@@ -107,7 +107,7 @@ describe('incremental changes', () => {
     expect(valuesOf(controller, TOPIC, 'a')).toEqual({ 'retention.ms': '5', 'segment.ms': '6' });
   });
 
-  it('write nothing with validateOnly', () => {
+  it('incremental config changes write nothing with validateOnly', () => {
     const controller = newController();
     const changes = [change(TOPIC, 'a', ['retention.ms', SET, '9'])];
     expect(controller.alterConfigs(changes, true).map(outcome)).toEqual(['0']);
@@ -147,13 +147,13 @@ describe('incremental changes', () => {
       change(BROKER, '', ['min.insync.replicas', DELETE, null]),
       '40 Cluster-level min.insync.replicas cannot be removed while ELR is enabled.',
     ],
-  ])('are refused: %j', (wanted, expected) => {
+  ])('rejects the incremental config change %j', (wanted, expected) => {
     const controller = newController();
     expect(controller.alterConfigs([wanted]).map(outcome)).toEqual([expected]);
     expect(controller.records).toEqual([]);
   });
 
-  it('succeed although an earlier version stored a config that no longer exists', () => {
+  it('incremental config changes succeed although an earlier version stored a config that no longer exists', () => {
     const controller = newController();
     const name = 'message.format.version';
     const left = { resourceType: TOPIC, resourceName: 'a', name, value: '2.8' };
@@ -168,7 +168,7 @@ describe('incremental changes', () => {
     ]);
   });
 
-  it('reject cordoned.log.dirs below metadata.version 4.3-IV0', () => {
+  it('incremental config changes reject cordoned.log.dirs below metadata.version 4.3-IV0', () => {
     const controller = new ControllerHarness({}, [['metadata.version', 29]]);
     controller.addBroker(1);
     const cordon = change(BROKER, '1', ['cordoned.log.dirs', SET, '/data']);
@@ -179,7 +179,7 @@ describe('incremental changes', () => {
     expect(newer.alterConfigs([cordon]).map(outcome)).toEqual(['0']);
   });
 
-  it('sent directly to a controller accept only paths that are already cordoned', () => {
+  it('incremental config changes sent directly to a controller accept only paths that are already cordoned', () => {
     const controller = new ControllerHarness({ 'log.dirs': '/data,/more' });
     controller.addBroker(1);
     const cordon = (value: string | null, isDirect: boolean): string => {
@@ -195,7 +195,7 @@ describe('incremental changes', () => {
     for (const value of ['/more,/data', '/more', '', null]) expect(cordon(value, true)).toBe('0');
   });
 
-  it('clear the ELR when min.insync.replicas changes', () => {
+  it('incremental config changes clear the ELR when min.insync.replicas changes', () => {
     const controller = newController();
     controller.alterConfigs([change(TOPIC, 'a', ['min.insync.replicas', SET, '2'])]);
     expect(controller.kinds()).toEqual(['ConfigRecord', 'ClearElrRecord']);
@@ -307,7 +307,7 @@ describe('validation on the receiving broker', () => {
       '42 Unexpected node id. Expected 1, but received 2',
     ],
     [replacement(LOGGER, '1', { root: 'INFO' }), '42 Unknown resource type 8'],
-  ])('%j', (wanted, expected) => {
+  ])('the receiving broker validates the config change %j', (wanted, expected) => {
     expect(check(wanted)).toEqual([expected.trim()]);
   });
 
@@ -317,7 +317,7 @@ describe('validation on the receiving broker', () => {
     [4, 8, 'ask the controller'],
     [4, 1, 'less than half'],
     [1, 0, 'at least 1'],
-  ])('lets %i cleaner threads become %i: %s', (now, next, expected) => {
+  ])('validates a change of log.cleaner.threads from %i to %i: %s', (now, next, expected) => {
     const node = new ControllerHarness({ 'log.cleaner.threads': `${now}` }).config;
     const wanted = change(BROKER, '1', ['log.cleaner.threads', SET, `${next}`]);
     const [error] = configChangeErrors([wanted], node, loggers, true, () => null);

@@ -20,11 +20,14 @@ describe('an internal topic', () => {
     [2, {}, 2],
     [5, {}, 3],
     [1, { 'offsets.topic.replication.factor': '3' }, 3],
-  ])('with %i brokers and %j has %i replicas', (brokerCount, properties, expected) => {
-    const { config } = new ControllerHarness(properties);
-    const { replicationFactor } = autoTopic('__consumer_offsets', config, brokerCount);
-    expect(replicationFactor).toBe(expected);
-  });
+  ])(
+    'an internal topic with %i brokers and %j has %i replicas',
+    (brokerCount, properties, expected) => {
+      const { config } = new ControllerHarness(properties);
+      const { replicationFactor } = autoTopic('__consumer_offsets', config, brokerCount);
+      expect(replicationFactor).toBe(expected);
+    },
+  );
 });
 
 describe('missing replicas', () => {
@@ -40,7 +43,7 @@ describe('missing replicas', () => {
     return (missing?.partitions ?? []).map(({ replicas }) => replicas);
   };
 
-  it('are added as brokers join, with leaders spread evenly', () => {
+  it('missing replicas of an internal topic are added as brokers join, with leaders spread evenly', () => {
     expect(replicasOf('__consumer_offsets', [1])).toEqual([]);
     expect(replicasOf('__consumer_offsets', [1, 2])).toEqual([
       [1, 2],
@@ -51,7 +54,7 @@ describe('missing replicas', () => {
     expect(replicasOf('__consumer_offsets', [1, 2, 3, 4])).toHaveLength(4);
   });
 
-  it('are not added with a configured replication factor, or to a regular topic', () => {
+  it('missing replicas of an internal topic are not added with a configured replication factor, or to a regular topic', () => {
     const properties = { 'offsets.topic.replication.factor': '1' };
     expect(replicasOf('__consumer_offsets', [1, 2], properties)).toEqual([]);
     expect(replicasOf('t', [1, 2])).toEqual([]);

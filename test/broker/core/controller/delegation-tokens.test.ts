@@ -62,7 +62,7 @@ function newTokens(properties: Record<string, string> = {}): Tokens {
 }
 
 describe('a delegation token', () => {
-  it('is stored as a record with its id, from which its HMAC is derived', () => {
+  it('a delegation token is stored as a record with its id, from which its HMAC is derived', () => {
     const tokens = newTokens();
     const { wallMs } = tokens;
     const created = tokens.create(-1, ['bob'], 'carol');
@@ -90,7 +90,7 @@ describe('a delegation token', () => {
     ]);
   });
 
-  it('has the shorter of the requested and the maximum lifetime', () => {
+  it('a delegation token has the shorter of the requested and the maximum lifetime', () => {
     const tokens = newTokens({
       'delegation.token.max.lifetime.ms': '5000',
       'delegation.token.expiry.time.ms': '2000',
@@ -105,7 +105,7 @@ describe('a delegation token', () => {
     expect(times(9000)).toEqual([2000, 5000]);
   });
 
-  it('can be renewed by its owner and renewers, up to its maximum lifetime', () => {
+  it('a delegation token can be renewed by its owner and renewers, up to its maximum lifetime', () => {
     const tokens = newTokens();
     const { hmac, maxTimestampMs } = tokens.create(3 * DAY_MS, ['bob'], 'carol');
     tokens.nowMs += DAY_MS / 2;
@@ -126,7 +126,7 @@ describe('a delegation token', () => {
     });
   });
 
-  it('can be expired immediately or after a period', () => {
+  it('a delegation token can be expired immediately or after a period', () => {
     const tokens = newTokens();
     const { hmac, tokenId } = tokens.create();
     expect(tokens.expire(hmac, -1, 'User:bob').errorCode).toBe(
@@ -142,7 +142,7 @@ describe('a delegation token', () => {
     expect(tokens.renew(Buffer.from('?')).errorCode).toBe(ErrorCode.DELEGATION_TOKEN_NOT_FOUND);
   });
 
-  it('is found after a controller failover', () => {
+  it('a delegation token is found after a controller failover', () => {
     const tokens = newTokens();
     const { hmac } = tokens.create();
     tokens.run({ kind: 'activated', bootstrap: [] });
@@ -150,7 +150,7 @@ describe('a delegation token', () => {
     expect(tokens.renew(tokens.create().hmac).errorCode).toBe(0);
   });
 
-  it('is removed at the first check after it expires', () => {
+  it('a delegation token is removed at the first check after it expires', () => {
     const tokens = newTokens({ 'delegation.token.expiry.check.interval.ms': '60000' });
     tokens.checksEachStep = false;
     const lasting = tokens.create();
@@ -163,7 +163,7 @@ describe('a delegation token', () => {
     tokens.checkShadow();
   });
 
-  it('is not created without a secret key, or at an old metadata.version', () => {
+  it('a delegation token is not created without a secret key, or at an old metadata.version', () => {
     expect(newTokens({ [KEY]: '' }).create()).toMatchObject({
       errorCode: ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED,
       expiryTimestampMs: 0,
@@ -174,7 +174,7 @@ describe('a delegation token', () => {
     expect(old.create().errorCode).toBe(ErrorCode.UNSUPPORTED_VERSION);
   });
 
-  it('is rejected when its renewers do not fit in a record batch', () => {
+  it('a delegation token is rejected when its renewers do not fit in a record batch', () => {
     const tokens = newTokens();
     const many = Array.from({ length: 400_000 }, (_, i) => `somebody-with-a-name-${i}`);
     expect(tokens.create(-1, many).errorCode).toBe(ErrorCode.RECORD_LIST_TOO_LARGE);

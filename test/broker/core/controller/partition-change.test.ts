@@ -99,7 +99,7 @@ function imageOf(test: Case): { image: MetadataImage; topic: TopicImage } {
 }
 
 describe('a partition change', () => {
-  it("matches Apache Kafka's PartitionChangeBuilder in 1,500 random cases", () => {
+  it("a partition change matches Apache Kafka's PartitionChangeBuilder in 1,500 random cases", () => {
     const cases = kafkaCases();
     expect(cases).toHaveLength(1500);
     for (const test of cases) {

@@ -103,7 +103,7 @@ describe('AlterPartition', () => {
 });
 
 describe('eligible leader replicas', () => {
-  it('are the replicas that left the ISR while it fell below min.insync.replicas', () => {
+  it('eligible leader replicas are the replicas that left the ISR while it fell below min.insync.replicas', () => {
     const controller = cluster(3, { 'min.insync.replicas': '2' });
     fence(controller, 1);
     expect(controller.partition('t')).toMatchObject({ leader: 2, isr: [2, 3], elr: [] });
@@ -121,7 +121,7 @@ describe('eligible leader replicas', () => {
     expect(controller.partition('t')).toMatchObject({ isr: [1, 2], elr: [] });
   });
 
-  it('fall back to the last known leader, in the RECOVERING state, when none is left', () => {
+  it('eligible leader replicas fall back to the last known leader, in the RECOVERING state, when none is left', () => {
     const controller = cluster(3);
     fence(controller, 1, 2, 3);
     expect(controller.partition('t')).toMatchObject({ isr: [], elr: [3], lastKnownElr: [3] });
@@ -140,7 +140,7 @@ describe('eligible leader replicas', () => {
     });
   });
 
-  it('are not tracked without the feature, and the last replica stays in the ISR', () => {
+  it('eligible leader replicas are not tracked without the feature, and the last replica stays in the ISR', () => {
     const controller = new ControllerHarness({}, [['metadata.version', 25]]);
     for (const brokerId of [1, 2]) controller.addBroker(brokerId);
     controller.createTopics([assigned('t', [[0, [1, 2]]])]);
@@ -161,7 +161,7 @@ function electLeaders(controller: ControllerHarness, electionType: number, all =
 }
 
 describe('leader election', () => {
-  it('of type PREFERRED moves leadership back to the preferred replica', () => {
+  it('leader election of type PREFERRED moves leadership back to the preferred replica', () => {
     const controller = cluster(3);
     expect(electLeaders(controller, 0)[0]!.errorCode).toBe(ErrorCode.ELECTION_NOT_NEEDED);
     expect(electLeaders(controller, 0, true)).toEqual([]);
@@ -175,7 +175,7 @@ describe('leader election', () => {
     expect(controller.partition('t').leader).toBe(1);
   });
 
-  it('of type UNCLEAN applies only to leaderless partitions', () => {
+  it('leader election of type UNCLEAN applies only to leaderless partitions', () => {
     const controller = cluster(3);
     expect(electLeaders(controller, 1)[0]!.errorCode).toBe(ErrorCode.ELECTION_NOT_NEEDED);
     fence(controller, 1, 2, 3);
@@ -188,7 +188,7 @@ describe('leader election', () => {
     expect(electLeaders(controller, 9)[0]!.errorCode).toBe(ErrorCode.INVALID_REQUEST);
   });
 
-  it('of preferred leaders runs periodically', () => {
+  it('leader election of preferred leaders runs periodically', () => {
     const controller = cluster(3);
     fence(controller, 1);
     controller.heartbeat(1);
@@ -201,7 +201,7 @@ describe('leader election', () => {
     expect(never.soft.nextBalanceAtMs).toBe(Number.POSITIVE_INFINITY);
   });
 
-  it('is unclean only where the topic allows it', () => {
+  it('leader election is unclean only where the topic allows it', () => {
     const controller = cluster(3);
     fence(controller, 1, 2, 3);
     controller.heartbeat(1);
@@ -242,7 +242,7 @@ function list(controller: ControllerHarness): object[] {
 }
 
 describe('reassignments', () => {
-  it('add the new replicas, wait until they are in sync, then drop the old ones', () => {
+  it('reassignments add the new replicas, wait until they are in sync, then drop the old ones', () => {
     const controller = cluster(5);
     expect(reassign(controller, [4, 5, 3])).toBe('0');
     const moving = { replicas: [4, 5, 3, 1, 2], addingReplicas: [4, 5], removingReplicas: [1, 2] };
@@ -264,14 +264,14 @@ describe('reassignments', () => {
     expect(list(controller)).toEqual([]);
   });
 
-  it('that only reorder the replicas complete immediately', () => {
+  it('reassignments that only reorder the replicas complete immediately', () => {
     const controller = cluster(3);
     expect(reassign(controller, [3, 2, 1])).toBe('0');
     expect(controller.partition('t')).toMatchObject({ replicas: [3, 2, 1], leader: 1 });
     expect(list(controller)).toEqual([]);
   });
 
-  it('remove the adding replicas when they are cancelled', () => {
+  it('reassignments remove the adding replicas when they are cancelled', () => {
     const controller = cluster(5);
     reassign(controller, [4, 5, 3]);
     alterPartition(controller, { isr: [1, 2, 3, 4] });
@@ -285,7 +285,7 @@ describe('reassignments', () => {
     expect(reassign(controller, null)).toBe('85');
   });
 
-  it('replace an earlier reassignment', () => {
+  it('reassignments replace an earlier reassignment', () => {
     const controller = cluster(5);
     reassign(controller, [4, 2, 3]);
     reassign(controller, [5, 2, 3]);
@@ -311,7 +311,10 @@ describe('reassignments', () => {
     [[1, 1], true, '39 The manual partition assignment includes the broker 1 more than once.'],
     [[1, 2], false, '38 The replication factor is changed from 3 to 2'],
     [[1, 2], true, '0'],
-  ])('to %j (factor may change: %s) return %s', (replicas, mayChange, outcome) => {
-    expect(reassign(cluster(3), replicas, mayChange)).toBe(outcome);
-  });
+  ])(
+    'a reassignment to %j (replication factor may change: %s) returns %s',
+    (replicas, mayChange, outcome) => {
+      expect(reassign(cluster(3), replicas, mayChange)).toBe(outcome);
+    },
+  );
 });

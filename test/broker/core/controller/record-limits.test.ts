@@ -60,7 +60,7 @@ function outcomes(all: readonly Outcome[]): string[] {
 }
 
 describe('the limit on records per request', () => {
-  it('applies to AlterClientQuotas', () => {
+  it('the limit on records per request applies to AlterClientQuotas', () => {
     const controller = new ControllerHarness();
     controller.checksEachStep = false;
     // A very large request must not overflow the stack either.
@@ -70,7 +70,7 @@ describe('the limit on records per request', () => {
     expect(controller.records).toHaveLength(RECORDS_MAX);
   });
 
-  it('applies to config changes, even with validateOnly', () => {
+  it('the limit on records per request applies to config changes, even with validateOnly', () => {
     const controller = new ControllerHarness();
     controller.checksEachStep = false;
     expect(alterConfigs(controller, RECORDS_MAX + 1)).toEqual([TOO_MANY]);
@@ -80,7 +80,7 @@ describe('the limit on records per request', () => {
     expect(controller.records).toHaveLength(RECORDS_MAX);
   });
 
-  it('applies to UpdateFeatures, where a repeated feature counts once', () => {
+  it('the limit on records per request applies to UpdateFeatures, where a repeated feature counts once', () => {
     const controller = new ControllerHarness();
     // Every node supports an unknown feature at level 0.
     const names = many(RECORDS_MAX + 1, (i) => `f${i}`);
@@ -91,7 +91,7 @@ describe('the limit on records per request', () => {
     expect(controller.kinds()).toEqual(['FeatureLevelRecord']);
   });
 
-  it('applies to CreateTopics', () => {
+  it('the limit on records per request applies to CreateTopics', () => {
     const controller = new ControllerHarness();
     controller.addBroker(1);
     controller.checksEachStep = false;
@@ -103,7 +103,7 @@ describe('the limit on records per request', () => {
     expect(controller.records).toHaveLength(RECORDS_MAX);
   });
 
-  it('applies to ElectLeaders', () => {
+  it('the limit on records per request applies to ElectLeaders', () => {
     const controller = clusterWithTwo(RECORDS_MAX + 1);
     const elect = (topicPartitions: { topic: string; partitions: number[] }[] | null): string[] => {
       const request = { electionType: 0, topicPartitions, timeoutMs: 1000 };
@@ -124,7 +124,7 @@ describe('the limit on records per request', () => {
     expect(controller.records).toHaveLength(RECORDS_MAX);
   });
 
-  it('fails only the reassignments beyond it', () => {
+  it('the limit on records per request fails only the reassignments beyond it', () => {
     const controller = clusterWithTwo(RECORDS_MAX + 1);
     const topics = many(2, (i) => ({
       name: `t${i}`,
@@ -198,7 +198,7 @@ function clusterWithTwo(partitionCount: number): ControllerHarness {
 }
 
 describe('the limit on the size of a metadata batch', () => {
-  it('applies to quotas with long names', () => {
+  it('the metadata batch size limit applies to quotas with long names', () => {
     const controller = new ControllerHarness();
     const name = (i: number): string => `${i}${LONG}`.slice(0, LONG.length);
     const [refused, ...rest] = alterQuotas(controller, 256, name);
@@ -210,7 +210,7 @@ describe('the limit on the size of a metadata batch', () => {
     expect(alterQuotas(controller, 250, name)).toEqual(['0']);
   });
 
-  it('applies to partitions with very many replicas', () => {
+  it('the metadata batch size limit applies to partitions with very many replicas', () => {
     const controller = new ControllerHarness();
     controller.checksEachStep = false;
     const brokerIds = many(40, (i) => i + 1);
@@ -225,7 +225,7 @@ describe('the limit on the size of a metadata batch', () => {
     expect(controller.records).toEqual([]);
   });
 
-  it('applies to broker and controller registrations', () => {
+  it('the metadata batch size limit applies to broker and controller registrations', () => {
     const controller = new ControllerHarness();
     const features = many(256, (i) => {
       return { name: `${i}${LONG}`, minSupportedVersion: 0, maxSupportedVersion: 0 };

@@ -49,14 +49,14 @@ describe('a registration', () => {
       ErrorCode.UNSUPPORTED_VERSION,
     ],
     ['of a broker that also knows more', { features: features({}) }, ErrorCode.NONE],
-  ])('%s', (_what, options, errorCode) => {
+  ])('validates a registration %s', (_what, options, errorCode) => {
     const controller = new ControllerHarness();
     controller.registerBroker(2);
     expect(controller.tryRegister(1, options)).toMatchObject({ errorCode });
     expect(controller.records.length > 0).toBe(errorCode === ErrorCode.NONE);
   });
 
-  it('with the id of a live broker is rejected until that session expires', () => {
+  it('a registration with the id of a live broker is rejected until that session expires', () => {
     const controller = new ControllerHarness();
     controller.registerBroker(1);
     controller.heartbeat(1);
@@ -68,7 +68,7 @@ describe('a registration', () => {
     expect(controller.tryRegister(1, second).errorCode).toBe(ErrorCode.NONE);
   });
 
-  it('of a killed broker with its old directory is accepted immediately', () => {
+  it('a registration of a killed broker with its old directory is accepted immediately', () => {
     const controller = new ControllerHarness();
     controller.registerBroker(1);
     controller.heartbeat(1);
@@ -77,7 +77,7 @@ describe('a registration', () => {
     expect(controller.image.brokers.get(1)).toMatchObject({ fenced: true, ...OTHER });
   });
 
-  it('of the same incarnation keeps its epoch and state', () => {
+  it('a registration of the same incarnation keeps its epoch and state', () => {
     const controller = new ControllerHarness();
     const brokerEpoch = controller.addBroker(1);
     controller.createTopics([topic('t')]);
@@ -90,18 +90,21 @@ describe('a registration', () => {
   it.each([
     ['unclean: neither in sync nor eligible', () => -1, []],
     ['clean: eligible', cleanly, [1]],
-  ] as const)('after a shutdown that was %s', (_what, previousEpochOf, elr) => {
-    const controller = new ControllerHarness({ 'min.insync.replicas': '2' });
-    controller.addBroker(1);
-    controller.addBroker(2);
-    controller.createTopics([assigned('t', [[0, [1, 2]]])]);
-    controller.registerBroker(1, { ...OTHER, previousBrokerEpoch: previousEpochOf(controller) });
-    expect(controller.partition('t')).toMatchObject({ leader: 2, isr: [2], elr });
-  });
+  ] as const)(
+    'updates the ISR and ELR when a broker registers after a shutdown that was %s',
+    (_what, previousEpochOf, elr) => {
+      const controller = new ControllerHarness({ 'min.insync.replicas': '2' });
+      controller.addBroker(1);
+      controller.addBroker(2);
+      controller.createTopics([assigned('t', [[0, [1, 2]]])]);
+      controller.registerBroker(1, { ...OTHER, previousBrokerEpoch: previousEpochOf(controller) });
+      expect(controller.partition('t')).toMatchObject({ leader: 2, isr: [2], elr });
+    },
+  );
 });
 
 describe('heartbeats', () => {
-  it('unfence a broker once it has read its own registration', () => {
+  it('heartbeats unfence a broker once it has read its own registration', () => {
     const controller = new ControllerHarness();
     const brokerEpoch = controller.registerBroker(1);
     const behind = { currentMetadataOffset: brokerEpoch - 1 };
@@ -117,7 +120,7 @@ describe('heartbeats', () => {
   it.each([
     [2, -1],
     [1, 3],
-  ])('of broker %i with the broker epoch %i are refused', (brokerId, brokerEpoch) => {
+  ])('heartbeats of broker %i with the broker epoch %i are refused', (brokerId, brokerEpoch) => {
     const controller = new ControllerHarness();
     controller.registerBroker(1);
     expect(controller.heartbeat(brokerId, { brokerEpoch })).toMatchObject({
@@ -126,7 +129,7 @@ describe('heartbeats', () => {
     });
   });
 
-  it('that stop coming fence the broker when its session ends, one broker at a time', () => {
+  it('missing heartbeats fence a broker when its session expires, one broker at a time', () => {
     const controller = new ControllerHarness(NEVER_IDLE);
     for (const brokerId of [1, 2, 3]) {
       controller.registerBroker(brokerId);
@@ -145,7 +148,7 @@ describe('heartbeats', () => {
     expect(controller.nextDeadlineMs()).toBe(controller.nowMs + 5000);
   });
 
-  it('get a full session for every unfenced broker after a controller failover', () => {
+  it('every unfenced broker gets a full session after a controller failover', () => {
     const controller = new ControllerHarness(NEVER_IDLE);
     for (const brokerId of [1, 2]) controller.addBroker(brokerId);
     controller.registerBroker(3);
@@ -161,7 +164,7 @@ describe('heartbeats', () => {
     expect(controller.nextDeadlineMs()).toBeGreaterThan(controller.nowMs + 100_000);
   });
 
-  it('drive a controlled shutdown: leaders move, other brokers catch up, then the broker may stop', () => {
+  it('heartbeats drive a controlled shutdown: leaders move, other brokers catch up, then the broker may stop', () => {
     const controller = new ControllerHarness();
     for (const brokerId of [1, 2]) {
       controller.registerBroker(brokerId);
@@ -183,7 +186,7 @@ describe('heartbeats', () => {
     expect(controller.tryRegister(1, { ...OTHER, logDirs: [logDirOf(9)] }).errorCode).toBe(0);
   });
 
-  it('report failed directories, whose replicas leave the ISR', () => {
+  it('heartbeats report failed directories, whose replicas leave the ISR', () => {
     const controller = new ControllerHarness();
     const [a, b] = [logDirOf(11), logDirOf(12)];
     controller.registerBroker(1, { logDirs: [a, b] });
@@ -209,7 +212,7 @@ describe('heartbeats', () => {
     expect(controller.partition('t', 1)).toMatchObject({ leader: 2, isr: [2] });
   });
 
-  it('report cordoned directories: no new replica is placed there', () => {
+  it('heartbeats report cordoned directories: no new replica is placed there', () => {
     const controller = new ControllerHarness();
     controller.addBroker(1);
     controller.heartbeat(1, { cordonedLogDirs: [LOG_DIR] });

@@ -332,6 +332,6 @@ function addOnce(owned: Set<string>, partition: string): void {
   owned.add(partition);
 }
 
-it('group simulation, consumer protocol', () => {
+it('consumer groups keep their invariants in a seeded simulation', () => {
   runSeeds(200, (seed) => new Simulation(seed).run());
 });

@@ -118,7 +118,7 @@ function replayKept(log: readonly ClassicRecord[], kept: (index: number) => bool
 }
 
 describe('compacted group logs', () => {
-  it('rebuild the same state as the full log', () => {
+  it('compacted group logs rebuild the same state as the full log', () => {
     const prng = new Prng(20);
     let compactions = 0;
     for (let round = 0; round < 150; round++) {

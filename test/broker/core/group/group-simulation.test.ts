@@ -327,7 +327,7 @@ class Simulation {
   }
 }
 
-it('group simulation, classic protocol', () => {
+it('classic groups keep their invariants in a seeded simulation', () => {
   runSeeds(200, (seed) => {
     const simulation = new Simulation(seed);
     for (let i = 0; i < 200; i++) simulation.step();

@@ -11,11 +11,11 @@ import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import type { TranscriptCommand } from '../../../interaction/transcript.ts';
 import { FakeCluster } from './fake-cluster.ts';
 import { defaultGroupConfig, GroupHarness } from './group-harness.ts';
-import { STORY_REQUESTS, StoryLine } from './transcript-requests.ts';
+import { TRANSCRIPT_REQUESTS, TranscriptLine } from './transcript-requests.ts';
 
 const errorNames = new Map(Object.entries(ErrorCode).map(([name, code]) => [code as number, name]));
 
-export class Story {
+export class GroupTranscriptRunner {
   private readonly cluster = new FakeCluster();
   private harness: GroupHarness = new GroupHarness(defaultGroupConfig, 1, this.cluster);
   private nextTicket = 1;
@@ -45,12 +45,12 @@ export class Story {
 
   private execute(name: string, args: ReadonlyMap<string, string>): void {
     const { harness, cluster } = this;
-    const request = STORY_REQUESTS[name];
+    const request = TRANSCRIPT_REQUESTS[name];
     if (request !== undefined) {
-      harness.run(request(new StoryLine(args, this.nextTicket++, this.idOf)));
+      harness.run(request(new TranscriptLine(args, this.nextTicket++, this.idOf)));
       return;
     }
-    const line = new StoryLine(args, 0);
+    const line = new TranscriptLine(args, 0);
     switch (name) {
       case 'topic':
         cluster.setTopic(args.get('name')!, line.number('partitions', 1));

@@ -2,14 +2,14 @@
 import { readdirSync } from 'node:fs';
 import { describe, it } from 'vitest';
 import { runTranscript } from '../../../interaction/transcript.ts';
-import { Story } from './group-transcript-runner.ts';
+import { GroupTranscriptRunner } from './group-transcript-runner.ts';
 
 const folder = new URL('../../../interaction/', import.meta.url);
 
 describe('group transcripts', () => {
   for (const name of readdirSync(folder).filter((file) => /^group-.*\.txt$/.test(file))) {
     it(name, () => {
-      const story = new Story();
+      const story = new GroupTranscriptRunner();
       runTranscript(new URL(name, folder), (command) => story.run(command));
     });
   }

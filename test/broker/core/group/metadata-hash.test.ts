@@ -22,7 +22,7 @@ function casesOf(kind: string): string[][] {
 }
 
 describe('XXH3', () => {
-  it.each(casesOf('bytes'))('of %s bytes', (length, hash) => {
+  it.each(casesOf('bytes'))('computes the expected XXH3 hash of %s bytes', (length, hash) => {
     const bytes = Buffer.from(Array.from({ length: Number(length) }, (_, i) => i * 7 + 3));
     expect(xxh3(bytes)).toBe(BigInt(hash!));
   });
@@ -30,7 +30,7 @@ describe('XXH3', () => {
 
 describe('metadata hash', () => {
   it.each(casesOf('topic'))(
-    'of topic %s (%s), %s partitions',
+    'matches Apache Kafka on the hash of topic %s (%s) with %s partitions',
     (name, topicId, count, text, hash) => {
       const racks =
         text === '-' ? [] : text!.split(';').map((one) => one.split(',').filter(Boolean));
@@ -42,12 +42,15 @@ describe('metadata hash', () => {
     },
   );
 
-  it.each(casesOf('group'))('of a group that reads %s', (text, hash) => {
-    const hashes = text === '-' ? [] : text!.split(',').map((one) => one.split('='));
-    // Reverse the order, which must not affect the hash.
-    const byTopic = new Map(hashes.reverse().map(([name, one]) => [name!, BigInt(one!)]));
-    expect(groupHash(byTopic)).toBe(BigInt(hash!));
-  });
+  it.each(casesOf('group'))(
+    'matches Apache Kafka on the hash of a group that reads %s',
+    (text, hash) => {
+      const hashes = text === '-' ? [] : text!.split(',').map((one) => one.split('='));
+      // Reverse the order, which must not affect the hash.
+      const byTopic = new Map(hashes.reverse().map(([name, one]) => [name!, BigInt(one!)]));
+      expect(groupHash(byTopic)).toBe(BigInt(hash!));
+    },
+  );
 
   it('matches the hash in an Apache Kafka log and keeps all 64 bits', () => {
     const file = new URL('../../../fixtures/groups/consumer-offsets-0.log', import.meta.url);

@@ -10,8 +10,8 @@ import { expect, it } from 'vitest';
 import { Prng } from '../../../../src/base/prng.ts';
 import type {
   ShareDeletionReply,
+  ShareInitReply,
   SharePartitionRef,
-  ShareStartReply,
 } from '../../../../src/broker/core/group/share/share-command.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import type { DeleteGroupsResponse } from '../../../../src/protocol/generated/delete-groups.ts';
@@ -158,7 +158,7 @@ class Simulation {
   private deliver(): void {
     for (const { ticket, response } of this.harness.replies.splice(0)) {
       if (!('toInitialize' in response)) continue;
-      const reply = response as ShareStartReply<ShareGroupHeartbeatResponse>;
+      const reply = response as ShareInitReply<ShareGroupHeartbeatResponse>;
       if (reply.toInitialize.length > 0) this.told.push(reply.toInitialize);
       const client = this.clients.find((candidate) => candidate.ticket === ticket);
       if (client === undefined) continue;
@@ -263,6 +263,6 @@ function hear(client: Client, response: ShareGroupHeartbeatResponse): void {
   );
 }
 
-it('group simulation, share groups', () => {
+it('share groups keep their invariants in a seeded simulation', () => {
   runSeeds(30, (seed) => new Simulation(seed).run());
 });

@@ -2,9 +2,11 @@
 import type { GroupCommand } from '../../../../src/broker/core/group/group-command.ts';
 import type { SharePartitionRef } from '../../../../src/broker/core/group/share/share-command.ts';
 import { topicIdOf } from './fake-cluster.ts';
-import type { StoryLine } from './transcript-requests.ts';
+import type { TranscriptLine } from './transcript-requests.ts';
 
-export const SHARE_STORY_REQUESTS: Readonly<Record<string, (line: StoryLine) => GroupCommand>> = {
+export const SHARE_TRANSCRIPT_REQUESTS: Readonly<
+  Record<string, (line: TranscriptLine) => GroupCommand>
+> = {
   /**
    * A joining heartbeat subscribes to `topics` (default `t`). A later one sends a subscription only if the line has
    * one.

@@ -50,7 +50,12 @@ export class StreamsClient {
     return { memberEpoch, activeTasks, standbyTasks: [...this.tasks.standby], warmupTasks: [] };
   }
 
-  hear({ errorCode, memberEpoch, activeTasks, standbyTasks }: StreamsGroupHeartbeatResponse): void {
+  onResponse({
+    errorCode,
+    memberEpoch,
+    activeTasks,
+    standbyTasks,
+  }: StreamsGroupHeartbeatResponse): void {
     if (errorCode !== ErrorCode.NONE) {
       const { FENCED_MEMBER_EPOCH, UNKNOWN_MEMBER_ID, GROUP_ID_NOT_FOUND } = ErrorCode;
       expect([FENCED_MEMBER_EPOCH, UNKNOWN_MEMBER_ID, GROUP_ID_NOT_FOUND]).toContain(errorCode);
@@ -67,12 +72,12 @@ export class StreamsClient {
     this.begin();
   }
 
-  miss(): void {
+  onResponseLost(): void {
     this.lastSaid = null;
   }
 
   /** Finishes applying the pending assignment. Returns false if there was none. */
-  work(): boolean {
+  applyPendingAssignment(): boolean {
     if (this.next === null) return false;
     this.tasks = this.next;
     this.next = null;

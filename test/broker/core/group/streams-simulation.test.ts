@@ -119,7 +119,7 @@ class Simulation {
     const log = this.prng.chance(0.5) ? compacted(this.harness.log, this.prng) : this.harness.log;
     this.harness.reload(log);
     for (const client of this.clients) {
-      if (client.ticket !== 0) client.miss();
+      if (client.ticket !== 0) client.onResponseLost();
       client.ticket = 0;
     }
   }
@@ -130,7 +130,7 @@ class Simulation {
 
   /** Lets the client apply its pending assignment and report that immediately. */
   private work(client: StreamsClient): void {
-    if (!client.work()) return;
+    if (!client.applyPendingAssignment()) return;
     this.beat(client);
     this.deliver(0);
   }
@@ -160,9 +160,9 @@ class Simulation {
       const client = this.clients.find((candidate) => candidate.ticket === ticket);
       if (client === undefined) continue;
       client.ticket = 0;
-      if (this.prng.chance(lossChance)) client.miss();
-      else client.hear(reply.response);
-      if (!this.isSlow && client.work()) this.beat(client);
+      if (this.prng.chance(lossChance)) client.onResponseLost();
+      else client.onResponse(reply.response);
+      if (!this.isSlow && client.applyPendingAssignment()) this.beat(client);
     }
   }
 
@@ -217,6 +217,6 @@ class Held {
   }
 }
 
-it('group simulation, streams protocol', () => {
+it('streams groups keep their invariants in a seeded simulation', () => {
   runSeeds(40, (seed) => new Simulation(seed).run());
 });

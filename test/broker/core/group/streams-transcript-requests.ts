@@ -5,9 +5,11 @@ import type {
   StreamsGroupHeartbeatRequestTaskIds,
   StreamsGroupHeartbeatRequestTopology,
 } from '../../../../src/protocol/generated/streams-group-heartbeat.ts';
-import type { StoryLine } from './transcript-requests.ts';
+import type { TranscriptLine } from './transcript-requests.ts';
 
-export const STREAMS_STORY_REQUESTS: Readonly<Record<string, (line: StoryLine) => GroupCommand>> = {
+export const STREAMS_TRANSCRIPT_REQUESTS: Readonly<
+  Record<string, (line: TranscriptLine) => GroupCommand>
+> = {
   /** A joining heartbeat sends the topology. A later one reports its tasks if the line has `active` or `standby`. */
   'streams-beat': (line) => {
     const memberEpoch = line.number('epoch', 0);
@@ -67,7 +69,7 @@ export const EMPTY_HEARTBEAT: StreamsGroupHeartbeatRequest = {
  * Builds a topology that reads `topics`. `store` adds changelogs, and `via` a repartition topic and a second
  * subtopology.
  */
-function storyTopology(line: StoryLine): StreamsGroupHeartbeatRequestTopology {
+function storyTopology(line: TranscriptLine): StreamsGroupHeartbeatRequestTopology {
   const topology = topologyOf(line.list('topics', 't'), line.list('store'), line.list('via'));
   for (const subtopology of topology.subtopologies) {
     subtopology.sourceTopicRegex = line.list('regex');
@@ -114,7 +116,7 @@ type Topic = {
 };
 
 /** Parses tasks by subtopology, as in `0:0+1,1:0`. */
-function tasks(line: StoryLine, role: string): StreamsGroupHeartbeatRequestTaskIds[] {
+function tasks(line: TranscriptLine, role: string): StreamsGroupHeartbeatRequestTaskIds[] {
   return line.list(role).map((part) => {
     const [subtopologyId = '', partitions = ''] = part.split(':');
     return { subtopologyId, partitions: partitions.split('+').map(Number) };

@@ -6,7 +6,7 @@ import type { GroupRecord } from '../../../../src/broker/core/group/group-hard.t
 import type { GroupOutbox } from '../../../../src/broker/core/group/group-state.ts';
 import { FakeCluster } from './fake-cluster.ts';
 import { defaultGroupConfig, GroupHarness } from './group-harness.ts';
-import { STORY_REQUESTS, StoryLine } from './transcript-requests.ts';
+import { TRANSCRIPT_REQUESTS, TranscriptLine } from './transcript-requests.ts';
 
 const SESSION_TIMEOUT_MS = defaultGroupConfig.streams.sessionTimeoutMs;
 
@@ -32,7 +32,7 @@ class Refusing extends GroupHarness {
 }
 
 function request(name: string, args: Record<string, string>): GroupCommand {
-  return STORY_REQUESTS[name]!(new StoryLine(new Map(Object.entries(args)), 1));
+  return TRANSCRIPT_REQUESTS[name]!(new TranscriptLine(new Map(Object.entries(args)), 1));
 }
 
 it('accepts a member after its first write failed', () => {

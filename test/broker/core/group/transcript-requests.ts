@@ -3,12 +3,12 @@ import { ZERO_UUID } from '../../../../src/base/uuid.ts';
 import type { GroupCommand } from '../../../../src/broker/core/group/group-command.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import { topicIdOf } from './fake-cluster.ts';
-import { SHARE_STORY_REQUESTS } from './share-transcript-requests.ts';
-import { STREAMS_STORY_REQUESTS } from './streams-transcript-requests.ts';
+import { SHARE_TRANSCRIPT_REQUESTS } from './share-transcript-requests.ts';
+import { STREAMS_TRANSCRIPT_REQUESTS } from './streams-transcript-requests.ts';
 import { subscription } from './subscription-bytes.ts';
 
 /** The arguments of one transcript line, with accessors that supply defaults. */
-export class StoryLine {
+export class TranscriptLine {
   readonly ticket: number;
   private readonly args: ReadonlyMap<string, string>;
   private readonly idOf: (alias: string) => string;
@@ -59,145 +59,146 @@ export class StoryLine {
   }
 }
 
-export const STORY_REQUESTS: Readonly<Record<string, (line: StoryLine) => GroupCommand>> = {
-  join: (line) => ({
-    ...line.member,
-    kind: 'join',
-    principal: 'User:ANONYMOUS',
-    ticket: line.ticket,
-    apiVersion: line.number('v', 9),
-    connectionId: line.number('connection', 1),
-    clientId: line.text('client', 'c'),
-    clientHost: '/127.0.0.1',
-    sessionTimeoutMs: line.number('session', 10_000),
-    rebalanceTimeoutMs: line.number('rebalance', 60_000),
-    protocolType: line.text('type', 'consumer'),
-    protocols: line.list('protocols', 'range:t').map((part) => {
-      const [name = '', topics = ''] = part.split(':');
-      return { name, metadata: subscription(topics.split('+')) };
-    }),
-  }),
-
-  sync: (line) => ({
-    ...line.member,
-    kind: 'sync',
-    ticket: line.ticket,
-    generationId: line.number('generation', 1),
-    protocolType: line.find('type'),
-    protocolName: line.find('protocol'),
-    assignments: line.list('assign').map((part) => {
-      const at = part.indexOf(':');
-      const assignment = Buffer.from(part.slice(at + 1));
-      return { memberId: line.memberId(part.slice(0, at)), assignment };
-    }),
-  }),
-
-  heartbeat: (line) => ({
-    ...line.member,
-    kind: 'heartbeat',
-    ticket: line.ticket,
-    generationId: line.number('generation', 1),
-  }),
-
-  leave: (line) => ({
-    kind: 'leave',
-    ticket: line.ticket,
-    apiVersion: line.number('v', 5),
-    groupId: line.groupId,
-    members: line
-      .text('members', '')
-      .split(',')
-      .map((part) => {
-        const [id = '', instance] = part.split('/');
-        return { memberId: line.memberId(id), groupInstanceId: instance ?? null };
+export const TRANSCRIPT_REQUESTS: Readonly<Record<string, (line: TranscriptLine) => GroupCommand>> =
+  {
+    join: (line) => ({
+      ...line.member,
+      kind: 'join',
+      principal: 'User:ANONYMOUS',
+      ticket: line.ticket,
+      apiVersion: line.number('v', 9),
+      connectionId: line.number('connection', 1),
+      clientId: line.text('client', 'c'),
+      clientHost: '/127.0.0.1',
+      sessionTimeoutMs: line.number('session', 10_000),
+      rebalanceTimeoutMs: line.number('rebalance', 60_000),
+      protocolType: line.text('type', 'consumer'),
+      protocols: line.list('protocols', 'range:t').map((part) => {
+        const [name = '', topics = ''] = part.split(':');
+        return { name, metadata: subscription(topics.split('+')) };
       }),
-  }),
-
-  'commit-offsets': (line) => ({
-    ...line.member,
-    kind: 'offsetCommit',
-    ticket: line.ticket,
-    apiVersion: line.number('v', 9),
-    generationIdOrMemberEpoch: line.number('generation', -1),
-    retentionTimeMs: line.number('retention', -1),
-    topics: committedOffsets(line),
-  }),
-
-  'commit-in-transaction': (line) => ({
-    ...line.member,
-    kind: 'txnOffsetCommit',
-    ticket: line.ticket,
-    apiVersion: line.number('v', 5),
-    producerId: line.number('producer', 1),
-    producerEpoch: 0,
-    generationId: line.number('generation', -1),
-    topics: committedOffsets(line),
-  }),
-
-  'fetch-offsets': (line) => ({
-    kind: 'offsetFetch',
-    ticket: line.ticket,
-    groupId: line.groupId,
-    memberId: line.has('member') ? line.memberId() : null,
-    memberEpoch: line.number('epoch', -1),
-    requireStable: line.has('stable'),
-    topics: line.has('topics')
-      ? line.list('topics').map((part) => {
-          const [name = '', partition] = part.split(':');
-          const topicId = line.text('topicId', ZERO_UUID);
-          const partitionIndexes = [Number(partition)];
-          return { name, topicId, errorCode: ErrorCode.NONE, partitionIndexes };
-        })
-      : null,
-  }),
-
-  'delete-offsets': (line) => ({
-    kind: 'offsetDelete',
-    ticket: line.ticket,
-    groupId: line.groupId,
-    topics: line.list('topics').map((part) => {
-      const [name = '', partition] = part.split(':');
-      const partitionIndex = Number(partition);
-      return { name, partitions: [{ partitionIndex, errorCode: ErrorCode.NONE }] };
     }),
-  }),
 
-  describe: (line) => ({
-    kind: 'describeGroups',
-    ticket: line.ticket,
-    apiVersion: line.number('v', 6),
-    groupIds: line.list('groups', 'g'),
-    authorizedOperations: -2147483648,
-  }),
+    sync: (line) => ({
+      ...line.member,
+      kind: 'sync',
+      ticket: line.ticket,
+      generationId: line.number('generation', 1),
+      protocolType: line.find('type'),
+      protocolName: line.find('protocol'),
+      assignments: line.list('assign').map((part) => {
+        const at = part.indexOf(':');
+        const assignment = Buffer.from(part.slice(at + 1));
+        return { memberId: line.memberId(part.slice(0, at)), assignment };
+      }),
+    }),
 
-  'describe-consumer': (line) => ({
-    kind: 'consumerDescribe',
-    ticket: line.ticket,
-    groupIds: line.list('groups', 'g'),
-    authorizedOperations: 0,
-  }),
+    heartbeat: (line) => ({
+      ...line.member,
+      kind: 'heartbeat',
+      ticket: line.ticket,
+      generationId: line.number('generation', 1),
+    }),
 
-  list: (line) => ({
-    kind: 'listGroups',
-    ticket: line.ticket,
-    statesFilter: line.list('states'),
-    typesFilter: line.list('types'),
-  }),
+    leave: (line) => ({
+      kind: 'leave',
+      ticket: line.ticket,
+      apiVersion: line.number('v', 5),
+      groupId: line.groupId,
+      members: line
+        .text('members', '')
+        .split(',')
+        .map((part) => {
+          const [id = '', instance] = part.split('/');
+          return { memberId: line.memberId(id), groupInstanceId: instance ?? null };
+        }),
+    }),
 
-  'delete-groups': (line) => ({
-    kind: 'deleteGroups',
-    ticket: line.ticket,
-    groupIds: line.list('groups', 'g'),
-    areStatesDeleted: line.has('stateless'),
-  }),
+    'commit-offsets': (line) => ({
+      ...line.member,
+      kind: 'offsetCommit',
+      ticket: line.ticket,
+      apiVersion: line.number('v', 9),
+      generationIdOrMemberEpoch: line.number('generation', -1),
+      retentionTimeMs: line.number('retention', -1),
+      topics: committedOffsets(line),
+    }),
 
-  beat: heartbeatOf,
-  ...SHARE_STORY_REQUESTS,
-  ...STREAMS_STORY_REQUESTS,
-};
+    'commit-in-transaction': (line) => ({
+      ...line.member,
+      kind: 'txnOffsetCommit',
+      ticket: line.ticket,
+      apiVersion: line.number('v', 5),
+      producerId: line.number('producer', 1),
+      producerEpoch: 0,
+      generationId: line.number('generation', -1),
+      topics: committedOffsets(line),
+    }),
+
+    'fetch-offsets': (line) => ({
+      kind: 'offsetFetch',
+      ticket: line.ticket,
+      groupId: line.groupId,
+      memberId: line.has('member') ? line.memberId() : null,
+      memberEpoch: line.number('epoch', -1),
+      requireStable: line.has('stable'),
+      topics: line.has('topics')
+        ? line.list('topics').map((part) => {
+            const [name = '', partition] = part.split(':');
+            const topicId = line.text('topicId', ZERO_UUID);
+            const partitionIndexes = [Number(partition)];
+            return { name, topicId, errorCode: ErrorCode.NONE, partitionIndexes };
+          })
+        : null,
+    }),
+
+    'delete-offsets': (line) => ({
+      kind: 'offsetDelete',
+      ticket: line.ticket,
+      groupId: line.groupId,
+      topics: line.list('topics').map((part) => {
+        const [name = '', partition] = part.split(':');
+        const partitionIndex = Number(partition);
+        return { name, partitions: [{ partitionIndex, errorCode: ErrorCode.NONE }] };
+      }),
+    }),
+
+    describe: (line) => ({
+      kind: 'describeGroups',
+      ticket: line.ticket,
+      apiVersion: line.number('v', 6),
+      groupIds: line.list('groups', 'g'),
+      authorizedOperations: -2147483648,
+    }),
+
+    'describe-consumer': (line) => ({
+      kind: 'consumerDescribe',
+      ticket: line.ticket,
+      groupIds: line.list('groups', 'g'),
+      authorizedOperations: 0,
+    }),
+
+    list: (line) => ({
+      kind: 'listGroups',
+      ticket: line.ticket,
+      statesFilter: line.list('states'),
+      typesFilter: line.list('types'),
+    }),
+
+    'delete-groups': (line) => ({
+      kind: 'deleteGroups',
+      ticket: line.ticket,
+      groupIds: line.list('groups', 'g'),
+      areStatesDeleted: line.has('stateless'),
+    }),
+
+    beat: heartbeatOf,
+    ...SHARE_TRANSCRIPT_REQUESTS,
+    ...STREAMS_TRANSCRIPT_REQUESTS,
+  };
 
 /** Parses offsets such as `t:0:17,u:1:4`. In `t:0:17:3`, the handler has already found error code 3. */
-function committedOffsets(line: StoryLine) {
+function committedOffsets(line: TranscriptLine) {
   return line.list('offsets').map((part) => {
     const [name = '', partition, offset, error] = part.split(':');
     const committed = {
@@ -212,7 +213,7 @@ function committedOffsets(line: StoryLine) {
 }
 
 /** Builds a consumer heartbeat. A joining one has all required fields; a later one has only those on the line. */
-function heartbeatOf(line: StoryLine): GroupCommand {
+function heartbeatOf(line: TranscriptLine): GroupCommand {
   const { groupInstanceId: instanceId, ...member } = line.member;
   const memberEpoch = line.number('epoch', 0);
   const isFirst = memberEpoch === 0;

@@ -172,12 +172,12 @@ describe('StandardAuthorizer', () => {
       'User:alice@h DESCRIBE TOPIC foo',
       true,
     ],
-  ])('%s: %j, %s', (_what, acls, question, expected) => {
+  ])('applies the ACLs (%s): %j, %s', (_what, acls, question, expected) => {
     const authorizer = authorizerWith(acls.map((text, i) => parseAcl(text, `id${i}`)));
     expect(asks(authorizer, question)).toBe(expected);
   });
 
-  it('allows a super user everything, even before the ACLs are loaded', () => {
+  it('the authorizer allows a super user everything, even before the ACLs are loaded', () => {
     const denial = parseAcl('deny User:*@* ALL TOPIC *', 'id');
     const superUsers = { 'super.users': ' User:admin; User:CN=a,O=b ;' };
     const authorizer = authorizerWith([denial], superUsers);
@@ -188,7 +188,7 @@ describe('StandardAuthorizer', () => {
     expect(asks(authorizer, 'User:admin@h READ TOPIC foo')).toBe(true);
   });
 
-  it('denies all other principals until the ACLs are loaded', () => {
+  it('the authorizer denies all other principals until the ACLs are loaded', () => {
     const authorizer = authorizerWith([], { 'allow.everyone.if.no.acl.found': 'true' });
     expect(asks(authorizer, 'User:alice@h READ TOPIC foo')).toBe(true);
     const { WRITE } = AclOperation;
@@ -198,7 +198,7 @@ describe('StandardAuthorizer', () => {
     expect(authorizer.allowsSome('User:alice', 'h', WRITE, ResourceType.TOPIC)).toBe(false);
   });
 
-  it('with allow.everyone.if.no.acl.found opens only resources that have no ACL for any principal', () => {
+  it('allow.everyone.if.no.acl.found allows access only to resources that have no ACL for any principal', () => {
     const acls = [parseAcl('allow User:bob@* READ TOPIC foo', 'id')];
     const authorizer = authorizerWith(acls, { 'allow.everyone.if.no.acl.found': 'TRUE' });
     expect(asks(authorizer, 'User:alice@h READ TOPIC other')).toBe(true);
@@ -206,7 +206,7 @@ describe('StandardAuthorizer', () => {
     expect(asks(authorizer, 'User:bob@h WRITE TOPIC foo')).toBe(false);
   });
 
-  it('names the ACL that caused a denial', () => {
+  it('the authorizer names the ACL that caused a denial', () => {
     const acls = [parseAcl('deny User:bob@* READ TOPIC foo', 'id')];
     const authorizer = authorizerWith(acls);
     const why = (principal: string): string =>
@@ -218,7 +218,7 @@ describe('StandardAuthorizer', () => {
     expect(why('User:alice')).toBe('DefaultDeny');
   });
 
-  it('ignores an operation of a later version, whatever its number', () => {
+  it('the authorizer ignores an operation of a later version, whatever its number', () => {
     for (const operation of [16, 31, 35, 127]) {
       const acl = { ...parseAcl('allow User:alice@* ALL TOPIC foo', 'id'), operation };
       expect(asks(authorizerWith([acl]), 'User:alice@h READ TOPIC foo')).toBe(false);
@@ -245,14 +245,14 @@ describe('authorization by resource type', () => {
     [['allow User:alice@* WRITE TOPIC foo*', 'deny User:alice@* WRITE TOPIC foo*'], false],
     [['allow User:alice@* WRITE TOPIC *', 'deny User:alice@* WRITE TOPIC f*'], true],
     [['allow User:alice@* WRITE TOPIC foo', 'deny User:bob@* WRITE TOPIC *'], true],
-  ])('%j: %s', (acls, expected) => {
+  ])('authorization by resource type with the ACLs %j returns %s', (acls, expected) => {
     const authorizer = authorizerWith(acls.map((text, i) => parseAcl(text, `id${i}`)));
     expect(authorizer.allowsSome('User:alice', 'h', WRITE, ResourceType.TOPIC)).toBe(expected);
   });
 });
 
 describe('newAuthorizer', () => {
-  it('returns null without authorizer.class.name', () => {
+  it('newAuthorizer returns null without authorizer.class.name', () => {
     expect(newAuthorizer(configOf({ 'super.users': 'nonsense' }))).toBeNull();
   });
 
@@ -262,7 +262,7 @@ describe('newAuthorizer', () => {
       { 'authorizer.class.name': STANDARD, 'super.users': 'User:a,bob;carol' },
       /expected a string in format principalType:principalName but got carol/,
     ],
-  ])('refuses %j', (properties, message) => {
+  ])('newAuthorizer rejects %j', (properties, message) => {
     expect(() => newAuthorizer(configOf(properties as Record<string, string>))).toThrow(message);
   });
 });
@@ -304,7 +304,7 @@ describe('the ACL index', () => {
     return isNamed ? isAllowed : true;
   }
 
-  it('agrees with a linear scan while ACLs are added and removed', () => {
+  it('the ACL index agrees with a linear scan while ACLs are added and removed', () => {
     const prng = new Prng(11);
     const pick = <T>(from: readonly T[]): T => from[prng.below(from.length)]!;
     const names = ['*', 'a', 'ab', 'abc', 'abd', 'b', 'hardcode', ''];

@@ -14,7 +14,7 @@ function decodeHex(hex: string): MetadataRecord {
 }
 
 describe('the frame', () => {
-  it('is a frame version, the api key, the version and the body', () => {
+  it('a metadata record is encoded as frame version, API key, version and body', () => {
     const record: MetadataRecord = {
       kind: 'FeatureLevelRecord',
       name: 'group.version',
@@ -26,7 +26,7 @@ describe('the frame', () => {
     expect(decodeHex(hex)).toEqual(record);
   });
 
-  it('is rejected with a reason when it is malformed', () => {
+  it('a metadata record is rejected with a reason when it is malformed', () => {
     for (const hex of ['', '00', '01', '0102', '02140000', '016300', '01140100', '0114000001']) {
       expect(() => decodeHex(hex)).toThrow(ProtocolError);
     }
@@ -37,7 +37,7 @@ describe('the frame', () => {
 });
 
 describe('recordVersion', () => {
-  it('follows the metadata.version, as MetadataVersion of Kafka 4.3.1 does', () => {
+  it('the record version follows the metadata.version, as MetadataVersion of Kafka 4.3.1 does', () => {
     const change: MetadataRecord = partitionChange('AAAAAAAAAAAAAAAAAAAAZA', 0);
     expect([7, 16, 17, 22, 23, 30].map((level) => recordVersion(change, level))).toEqual([
       0, 0, 1, 1, 2, 2,
@@ -48,7 +48,7 @@ describe('recordVersion', () => {
     ]);
   });
 
-  it('of a broker registration change is the lowest that can represent the change', () => {
+  it('the record version of a broker registration change is the lowest that can represent the change', () => {
     const change = {
       kind: 'BrokerRegistrationChangeRecord',
       brokerId: 1,

@@ -95,7 +95,7 @@ function firstPartition(image: MetadataImage): PartitionImage | undefined {
 }
 
 describe('topics and partitions', () => {
-  it('are created and extended, and appear in the delta', () => {
+  it('topics are created and extended, and appear in the delta', () => {
     const image = newMetadataImage();
     const created = replayAll(image, topic, partition(0), partition(1));
     expect(created.createdTopics).toEqual([TOPIC_ID]);
@@ -110,7 +110,7 @@ describe('topics and partitions', () => {
     expect(image.topicsByName.get('orders')?.partitions.length).toBe(3);
   });
 
-  it('bump the partition epoch on every change, and the leader epoch when a leader is set', () => {
+  it('replay bumps the partition epoch on every change, and the leader epoch when a leader is set', () => {
     const image = newMetadataImage();
     replayAll(image, topic, partition(0));
     const before = firstPartition(image);
@@ -130,7 +130,7 @@ describe('topics and partitions', () => {
     });
   });
 
-  it('keep the directories of remaining replicas when a change sets only the replicas', () => {
+  it('partitions keep the directories of remaining replicas when a change sets only the replicas', () => {
     const image = newMetadataImage();
     replayAll(image, topic, partition(0), {
       ...partitionChange(TOPIC_ID, 0),
@@ -139,7 +139,7 @@ describe('topics and partitions', () => {
     expect(firstPartition(image)?.directories).toEqual(['AAAAAAAAAAAAAAAAAAAAAA', DIR_B]);
   });
 
-  it('of a metadata.version without directory ids count as migrating', () => {
+  it('partitions of a metadata.version without directory ids count as migrating', () => {
     const image = newMetadataImage();
     replayAll(image, topic, { ...partition(0), directories: [] });
     expect(firstPartition(image)?.directories).toEqual([
@@ -148,7 +148,7 @@ describe('topics and partitions', () => {
     ]);
   });
 
-  it('lose their configs with the topic', () => {
+  it('topics lose their configs with the topic', () => {
     const image = newMetadataImage();
     replayAll(image, topic, partition(0), partition(1), config('retention.ms', '5'));
     const delta = replayAll(image, { kind: 'RemoveTopicRecord', topicId: TOPIC_ID });
@@ -157,7 +157,7 @@ describe('topics and partitions', () => {
     expect(image).toEqual(newMetadataImage());
   });
 
-  it('that are created and deleted within one delta do not appear in it', () => {
+  it('topics that are created and deleted within one delta do not appear in it', () => {
     const image = newMetadataImage();
     const delta = replayAll(image, topic, partition(0), {
       kind: 'RemoveTopicRecord',
@@ -166,7 +166,7 @@ describe('topics and partitions', () => {
     expect(isEmptyDelta(delta)).toBe(true);
   });
 
-  it('have their ELR cleared for one topic or for all', () => {
+  it('partitions have their ELR cleared for one topic or for all', () => {
     for (const topicName of ['orders', '']) {
       const image = newMetadataImage();
       replayAll(image, topic, { ...partition(0), eligibleLeaderReplicas: [2], isr: [1] });
@@ -177,7 +177,7 @@ describe('topics and partitions', () => {
     }
   });
 
-  it('throw on a record that does not fit the image', () => {
+  it('replay throws on a record that is inconsistent with the image', () => {
     const image = newMetadataImage();
     replayAll(image, topic);
     expect(() => replayAll(image, topic)).toThrow('already exists');
@@ -187,7 +187,7 @@ describe('topics and partitions', () => {
 });
 
 describe('brokers', () => {
-  it('register, change and unregister', () => {
+  it('replay registers, changes and unregisters brokers', () => {
     const image = newMetadataImage();
     const delta = replayAll(image, broker(1, 7), brokerChange({ fenced: -1 }));
     expect(delta.changedBrokers).toEqual([1]);
@@ -204,7 +204,7 @@ describe('brokers', () => {
     expect(image.brokers.size).toBe(0);
   });
 
-  it('reject a change with another broker epoch', () => {
+  it('replay rejects a broker change with another broker epoch', () => {
     const image = newMetadataImage();
     replayAll(image, broker(1, 8));
     expect(() => replayAll(image, brokerChange({ fenced: -1 }))).toThrow('broker epoch 8, not 7');
@@ -212,7 +212,7 @@ describe('brokers', () => {
 });
 
 describe('configs and features', () => {
-  it('are set, changed and removed', () => {
+  it('replay sets, changes and removes configs', () => {
     const image = newMetadataImage();
     replayAll(image, config('a', '1'), config('b', '2'), config('a', '3'));
     expect([...configsOf(image, 2, 'orders')]).toEqual([
@@ -224,7 +224,7 @@ describe('configs and features', () => {
     expect(image).toEqual(newMetadataImage());
   });
 
-  it('finalize levels, and level 0 removes the feature', () => {
+  it('replay finalizes feature levels, and level 0 removes the feature', () => {
     const image = newMetadataImage();
     expect(metadataVersionOf(image)).toBe(7);
     const level = (featureLevel: number): MetadataRecord => ({
@@ -238,7 +238,7 @@ describe('configs and features', () => {
     expect(image.features.size).toBe(0);
   });
 
-  it('leave kraft.version to the control records of the quorum', () => {
+  it('replay leaves kraft.version to the control records of the quorum', () => {
     const image = newMetadataImage();
     const name = 'kraft.version';
     const delta = replayAll(image, { kind: 'FeatureLevelRecord', name, featureLevel: 1 });
@@ -248,7 +248,7 @@ describe('configs and features', () => {
 });
 
 describe('metadata transactions', () => {
-  it('apply their records at the end and not before', () => {
+  it('metadata transactions apply their records at the end and not before', () => {
     const image = newMetadataImage();
     const open = replayAll(image, { kind: 'BeginTransactionRecord', name: 'x' }, topic);
     expect(isEmptyDelta(open)).toBe(true);
@@ -259,7 +259,7 @@ describe('metadata transactions', () => {
     expect(image.transaction).toBeNull();
   });
 
-  it('leave nothing when they are aborted', () => {
+  it('metadata transactions leave nothing when they are aborted', () => {
     const image = newMetadataImage();
     replayAll(image, { kind: 'BeginTransactionRecord', name: null }, topic, {
       kind: 'AbortTransactionRecord',
@@ -334,7 +334,7 @@ const everything: readonly MetadataRecord[] = [
 ];
 
 describe('snapshotRecords', () => {
-  it('rebuild an equal image, through the codec', () => {
+  it('snapshot records rebuild an equal image, through the codec', () => {
     const image = newMetadataImage();
     replayAll(image, ...everything);
     const again = newMetadataImage();
@@ -347,7 +347,7 @@ describe('snapshotRecords', () => {
     expect(again).toEqual(image);
   });
 
-  it('omit what an old metadata.version cannot represent', () => {
+  it('snapshot records omit what an old metadata.version cannot represent', () => {
     const image = newMetadataImage();
     replayAll(image, ...everything, {
       kind: 'FeatureLevelRecord',
@@ -364,7 +364,7 @@ describe('snapshotRecords', () => {
     for (const record of records) encodeMetadataRecord(record, 8);
   });
 
-  it('are empty after everything has been removed', () => {
+  it('snapshot records are empty after everything has been removed', () => {
     const image = newMetadataImage();
     replayAll(
       image,

@@ -4,9 +4,9 @@ import type { ClientQuotaView } from '../../../../src/broker/core/metadata/image
 import {
   clientQuotaLimits,
   limitOf,
-  measuredAs,
+  quotaMetricTags,
 } from '../../../../src/broker/core/quota/client-quota-limits.ts';
-import { ClientMeters } from '../../../../src/broker/core/quota/client-quota-sensors.ts';
+import { ClientQuotaSensors } from '../../../../src/broker/core/quota/client-quota-sensors.ts';
 import { ConnectionQuotas } from '../../../../src/broker/core/quota/connection-quotas.ts';
 import {
   type MutationQuota,
@@ -136,7 +136,7 @@ function quota({ user, clientId }: Entity, key: string, value: number): ClientQu
 }
 
 describe('a windowed rate', () => {
-  it('drops a value after all windows have elapsed', () => {
+  it('a windowed rate drops a value after all windows have elapsed', () => {
     const rate = new WindowedRate(WINDOWS, 1000, 0);
     rate.record(5, 0);
     expect(rate.measure(10_999)).toBeGreaterThan(0);
@@ -145,7 +145,7 @@ describe('a windowed rate', () => {
 });
 
 describe('a rate measured in windows', () => {
-  it("matches Apache Kafka's rate and throttle time", () => {
+  it("a windowed rate matches Apache Kafka's rate and throttle time", () => {
     let rate: WindowedRate | null = null;
     let nowMs = 1_000_000;
     for (const line of MEASURED.trim().split('\n')) {
@@ -158,7 +158,7 @@ describe('a rate measured in windows', () => {
     }
   });
 
-  it('undoes a value when its negative is recorded', () => {
+  it('a windowed rate undoes a value when its negative is recorded', () => {
     const rate = new WindowedRate(WINDOWS, 1000, 0);
     rate.record(20_000, 0);
     expect(rate.throttleTimeMs(0)).toBe(10_000);
@@ -168,7 +168,7 @@ describe('a rate measured in windows', () => {
 });
 
 describe('a token bucket', () => {
-  it('starts full, refills at its rate, and holds no more than a burst', () => {
+  it('a token bucket starts full, refills at its rate, and holds no more than a burst', () => {
     const bucket = new TokenBucket(WINDOWS, 5, 1000);
     bucket.take(60, 1000);
     expect(bucket.throttleTimeMs(1000)).toBe(1000);
@@ -180,7 +180,7 @@ describe('a token bucket', () => {
     expect(bucket.throttleTimeMs(1_000_000)).toBe(200);
   });
 
-  it('never empties without a limit, and is full when it gets one', () => {
+  it('a token bucket never empties without a limit, and is full when it gets one', () => {
     const bucket = new TokenBucket(WINDOWS, Infinity, 0);
     bucket.take(1_000_000, 0);
     expect(bucket.throttleTimeMs(0)).toBe(0);
@@ -191,19 +191,19 @@ describe('a token bucket', () => {
 });
 
 describe('a limit', () => {
-  it('of NaN means no limit, as in Apache Kafka', () => {
+  it('a quota limit of NaN means no limit, as in Apache Kafka', () => {
     const limits = clientQuotaLimits(
       [quota({ clientId: 'a' }, 'producer_byte_rate', Number.NaN)],
       'producer_byte_rate',
     );
-    expect(limitOf(limits, measuredAs(limits, 'alice', 'a'))).toBe(Infinity);
+    expect(limitOf(limits, quotaMetricTags(limits, 'alice', 'a'))).toBe(Infinity);
     const connections = new ConnectionQuotas(WINDOWS, (ip) => ip, 0);
     const entity = [{ entityType: 'ip', entityName: null }];
     connections.update([{ entity, values: new Map([['connection_creation_rate', Number.NaN]]) }]);
     expect(connections.isEnabled).toBe(false);
   });
 
-  it('that is tiny gives the largest throttle time that fits in a response', () => {
+  it('a quota limit that is tiny gives the largest throttle time that fits in a response', () => {
     const rate = new WindowedRate(WINDOWS, 0.001, 0);
     rate.record(1e9, 0);
     expect(rate.throttleTimeMs(0)).toBe(0x7fff_ffff);
@@ -218,7 +218,7 @@ describe('a controller mutation quota', () => {
     return { bucket: new TokenBucket(WINDOWS, 1, 0), isStrict, throttleTimeMs: 0 };
   };
 
-  it('in strict mode rejects changes only while the balance is negative', () => {
+  it('the mutation quota in strict mode rejects changes only while the balance is negative', () => {
     const mutations = newQuota(true);
     expect(takeMutations(mutations, 13, 0)).toBe(true);
     expect(mutations.throttleTimeMs).toBe(0);
@@ -227,7 +227,7 @@ describe('a controller mutation quota', () => {
     expect(takeMutations(mutations, 1, 2000)).toBe(true);
   });
 
-  it('in permissive mode rejects nothing, and returns a throttle time', () => {
+  it('the mutation quota in permissive mode rejects nothing, and returns a throttle time', () => {
     const mutations = newQuota(false);
     expect(takeMutations(mutations, 11, 0)).toBe(true);
     expect(mutations.throttleTimeMs).toBe(0);
@@ -238,7 +238,7 @@ describe('a controller mutation quota', () => {
 
 describe("a client's quota", () => {
   it.each(PRECEDENCE)(
-    'for user %s and client id %j matches Apache Kafka for every combination of entities',
+    'a client quota for user %s and client id %j matches Apache Kafka for every combination of entities',
     (user, clientId, answers) => {
       for (let mask = 0; mask < 256; mask++) {
         const quotas = ENTITIES.map((entity, i) => quota(entity, 'producer_byte_rate', i));
@@ -246,34 +246,36 @@ describe("a client's quota", () => {
           quotas.filter((_, i) => (mask & (1 << i)) !== 0),
           'producer_byte_rate',
         );
-        const limit = limitOf(limits, measuredAs(limits, user, clientId));
+        const limit = limitOf(limits, quotaMetricTags(limits, user, clientId));
         expect(limit === Infinity ? '-' : String(limit), `mask ${mask}`).toBe(answers[mask]);
       }
     },
   );
 
-  it('of one type does not affect another type', () => {
+  it('a client quota of one type does not affect another type', () => {
     const quotas = [quota({ user: null }, 'consumer_byte_rate', 7)];
     expect(clientQuotaLimits(quotas, 'producer_byte_rate').levels).toBe(0);
     expect(clientQuotaLimits(quotas, 'consumer_byte_rate').levels).not.toBe(0);
   });
 });
 
-describe('client meters', () => {
-  const newMeters = (quotas: readonly ClientQuotaView[]): ClientMeters<WindowedRate> => {
-    const meters = new ClientMeters((limit, nowMs) => new WindowedRate(WINDOWS, limit, nowMs));
+describe('client quota sensors', () => {
+  const newMeters = (quotas: readonly ClientQuotaView[]): ClientQuotaSensors<WindowedRate> => {
+    const meters = new ClientQuotaSensors(
+      (limit, nowMs) => new WindowedRate(WINDOWS, limit, nowMs),
+    );
     meters.update(clientQuotaLimits(quotas, 'producer_byte_rate'));
     return meters;
   };
 
-  it('are shared by clients that share a quota', () => {
+  it('quota sensors are shared by clients that share a quota', () => {
     const meters = newMeters([quota({ user: null }, 'producer_byte_rate', 5)]);
     const one = meters.find('User:alice', 'a', 0);
     expect(meters.find('User:alice', 'b', 0)).toBe(one);
     expect(meters.find('User:bob', 'a', 0)).not.toBe(one);
   });
 
-  it('keep what they have measured when limits change', () => {
+  it('quota sensors keep what they have measured when limits change', () => {
     const meters = newMeters([quota({ clientId: 'a' }, 'producer_byte_rate', 1000)]);
     const meter = meters.find('User:alice', 'a', 0);
     meter.record(8000, 0);
@@ -288,7 +290,7 @@ describe('client meters', () => {
     expect(meter.throttleTimeMs(0)).toBe(6000);
   });
 
-  it('are dropped after an hour without use', () => {
+  it('quota sensors are dropped after an hour without use', () => {
     const meters = newMeters([quota({ user: null }, 'producer_byte_rate', 5)]);
     const before = meters.find('User:alice', 'a', 0);
     before.record(1, 0);
@@ -301,13 +303,13 @@ describe('client meters', () => {
 });
 
 describe('a flood of distinct client ids', () => {
-  it('creates a bounded number of meters, and active clients keep theirs', () => {
+  it('a flood of client ids creates a bounded number of quota sensors, and active clients keep theirs', () => {
     const limits = clientQuotaLimits(
       [quota({ clientId: null }, 'producer_byte_rate', 1000)],
       'producer_byte_rate',
     );
     let madeCount = 0;
-    const meters = new ClientMeters((limit, nowMs) => {
+    const meters = new ClientQuotaSensors((limit, nowMs) => {
       madeCount++;
       return new WindowedRate(WINDOWS, limit, nowMs);
     });
@@ -324,13 +326,15 @@ describe('a flood of distinct client ids', () => {
     expect(madeCount).toBe(30_002);
   });
 
-  it('is bounded sooner when the ids have the maximum length', () => {
+  it('fewer quota sensors are kept when client ids have the maximum length', () => {
     const long = 'x'.repeat(32_000);
     const limits = clientQuotaLimits(
       [quota({ clientId: null }, 'producer_byte_rate', 1000)],
       'producer_byte_rate',
     );
-    const meters = new ClientMeters((limit, nowMs) => new WindowedRate(WINDOWS, limit, nowMs));
+    const meters = new ClientQuotaSensors(
+      (limit, nowMs) => new WindowedRate(WINDOWS, limit, nowMs),
+    );
     meters.update(limits);
     const first = meters.find('User:alice', 'first', 0);
     const long0 = meters.find('User:alice', `${long}0`, 0);
@@ -345,7 +349,7 @@ describe('a flood of distinct client ids', () => {
 });
 
 describe('the connection creation rate', () => {
-  it('of an address counts served connections, and throttles for at most one window', () => {
+  it('the connection rate of an address counts served connections, and throttles for at most one window', () => {
     const quotas = new ConnectionQuotas(WINDOWS, (ip) => ip, 0);
     expect(quotas.isEnabled).toBe(false);
     const ip = (entityName: string | null, rate: number): ClientQuotaView => ({
@@ -365,7 +369,7 @@ describe('the connection creation rate', () => {
     expect(served('10.0.0.1')).toBe(0);
   });
 
-  it('of an evicted address starts from zero', () => {
+  it('the connection rate of an evicted address starts from zero', () => {
     const quotas = new ConnectionQuotas(WINDOWS, (ip) => ip, 0);
     const entity = [{ entityType: 'ip', entityName: null }];
     quotas.update([{ entity, values: new Map([['connection_creation_rate', 0.1]]) }]);
@@ -378,7 +382,7 @@ describe('the connection creation rate', () => {
     expect(quotas.recordAddress('other-0', 0)).toBe(0);
   });
 
-  it('does not count rejected connections', () => {
+  it('the connection rate does not count rejected connections', () => {
     const quotas = new ConnectionQuotas(WINDOWS, (ip) => ip, 0);
     const values = new Map([['connection_creation_rate', 1]]);
     quotas.update([{ entity: [{ entityType: 'ip', entityName: null }], values }]);
@@ -387,7 +391,7 @@ describe('the connection creation rate', () => {
     expect(quotas.recordAddress('10.0.0.1', 11_000)).toBe(0);
   });
 
-  it('of the node throttles connections above the limit', () => {
+  it('the connection rate of the node throttles connections above the limit', () => {
     const quotas = new ConnectionQuotas(WINDOWS, (ip) => ip, 0);
     quotas.creationRateMax = 1;
     for (let i = 0; i < 10; i++) expect(quotas.recordAccepted(0)).toBe(0);

@@ -10,7 +10,7 @@ const votedDirectoryId = 'JTxoDPvCQMe9ycOsNF7YkA';
 const state = { leaderId: -1, leaderEpoch: 7, votedId: 2, votedDirectoryId };
 
 describe('election state', () => {
-  it('includes the voted directory id with kraft.version 1', () => {
+  it('the election state includes the voted directory id with kraft.version 1', () => {
     const text = encodeElectionState(state, 1, [1, 2]);
     expect(text).toBe(
       `{"leaderId":-1,"leaderEpoch":7,"votedId":2,"votedDirectoryId":"${votedDirectoryId}","data_version":1}`,
@@ -18,7 +18,7 @@ describe('election state', () => {
     expect(decodeElectionState(text)).toEqual(state);
   });
 
-  it('includes the voters instead with kraft.version 0', () => {
+  it('the election state includes the voters instead with kraft.version 0', () => {
     const text = encodeElectionState(state, 0, [1, 2]);
     expect(text).toBe(
       '{"clusterId":"","leaderId":-1,"leaderEpoch":7,"votedId":2,"appliedOffset":0,' +
@@ -37,7 +37,7 @@ describe('election state', () => {
     '{"data_version":1,"leaderId":1,"leaderEpoch":1.5,"votedId":1}',
     '{"data_version":1,"leaderId":1,"leaderEpoch":1,"votedId":1,"votedDirectoryId":7}',
     '{"data_version":1,"leaderId":1,"leaderEpoch":1,"votedId":1,"votedDirectoryId":"short"}',
-  ])('rejects %j', (text) => {
+  ])('the election state parser rejects %j', (text) => {
     expect(decodeElectionState(text)).toBeNull();
   });
 });

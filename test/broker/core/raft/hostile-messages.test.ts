@@ -13,7 +13,7 @@ import type {
 import type { VoterEndpoint } from '../../../../src/broker/core/raft/voters/voter-set.ts';
 import { Violation } from '../../../simulator/quorum-checker.ts';
 import type { SimNode } from '../../../simulator/quorum-node.ts';
-import { CALM, QuorumSimulation } from '../../../simulator/quorum-simulation.ts';
+import { NO_FAULTS, QuorumSimulation } from '../../../simulator/quorum-simulation.ts';
 
 const SEEDS = 60;
 const NUMBERS = [-2147483648, -2, -1, 0, 1, 2, 3, 4, 5, 6, 10, 100, 2147483647];
@@ -180,7 +180,7 @@ class Liar {
 
 function quorum(seed: number): { simulation: QuorumSimulation; liar: Liar; prng: Prng } {
   const prng = new Prng(seed);
-  const simulation = new QuorumSimulation(seed, { ...CALM, observerCount: 1 });
+  const simulation = new QuorumSimulation(seed, { ...NO_FAULTS, observerCount: 1 });
   simulation.startAll();
   simulation.runFor(1000);
   return { simulation, liar: new Liar(prng, simulation), prng };
@@ -198,19 +198,19 @@ function ignoringViolations(run: () => void): void {
 describe('hostile messages', () => {
   const seeds = Array.from({ length: SEEDS }, (_, i) => i);
 
-  it.each(seeds)('requests, seed %i', (seed) => {
+  it.each(seeds)('the quorum survives hostile requests, seed %i', (seed) => {
     const { simulation, liar, prng } = quorum(seed);
     const pick = (): SimNode => simulation.nodes[prng.below(simulation.nodes.length)]!;
     ignoringViolations(() => {
       for (let i = 0; i < 100; i++) {
-        simulation.ask(pick(), liar.request(), () => {});
+        simulation.request(pick(), liar.request(), () => {});
         if (prng.chance(0.3)) simulation.runFor(prng.below(300));
         if (prng.chance(0.1)) simulation.propose();
       }
     });
   });
 
-  it.each(seeds)('responses, seed %i', (seed) => {
+  it.each(seeds)('the quorum survives hostile responses, seed %i', (seed) => {
     const { simulation, liar, prng } = quorum(seed);
     ignoringViolations(() => {
       for (let i = 0; i < 150; i++) {

@@ -17,12 +17,12 @@ import type {
 } from '../../../../src/broker/core/raft/raft-message.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import type { SimNode } from '../../../simulator/quorum-node.ts';
-import { CALM, QuorumSimulation } from '../../../simulator/quorum-simulation.ts';
+import { NO_FAULTS, QuorumSimulation } from '../../../simulator/quorum-simulation.ts';
 
 type Quorum = { simulation: QuorumSimulation; leader: SimNode; follower: SimNode };
 
-function quorum(setting: Partial<typeof CALM> = {}): Quorum {
-  const calm = { ...CALM, delayMaxMs: 1, flushMaxMs: 0 };
+function quorum(setting: Partial<typeof NO_FAULTS> = {}): Quorum {
+  const calm = { ...NO_FAULTS, delayMaxMs: 1, flushMaxMs: 0 };
   const simulation = new QuorumSimulation(1, { ...calm, ...setting });
   simulation.startAll();
   simulation.runFor(1000);
@@ -33,7 +33,7 @@ function quorum(setting: Partial<typeof CALM> = {}): Quorum {
 
 function ask({ simulation }: Quorum, node: SimNode, request: RaftRequest): RaftResponse | null {
   const heard: RaftResponse[] = [];
-  simulation.ask(node, request, (response) => heard.push(response));
+  simulation.request(node, request, (response) => heard.push(response));
   simulation.runFor(20);
   return heard[0] ?? null;
 }
@@ -144,7 +144,7 @@ describe('Vote', () => {
     expect(ask(q, node, request)).toMatchObject({ errorCode, voteGranted });
   });
 
-  it('is granted to only one candidate per epoch', () => {
+  it('a vote is granted to only one candidate per epoch', () => {
     const q = quorum();
     const first = vote(q.follower, {});
     expect(ask(q, q.follower, first)).toMatchObject({ voteGranted: true });
@@ -155,8 +155,8 @@ describe('Vote', () => {
 });
 
 describe('a voter without an endpoint for the controller listener', () => {
-  it('is logged as unreachable by a node that needs its vote', () => {
-    const setting = { ...CALM, delayMaxMs: 1, flushMaxMs: 0 };
+  it('a voter without a controller endpoint is logged as unreachable by a node that needs its vote', () => {
+    const setting = { ...NO_FAULTS, delayMaxMs: 1, flushMaxMs: 0 };
     const simulation = new QuorumSimulation(1, setting, undefined, true);
     simulation.startAll();
     simulation.runFor(1000);
@@ -171,8 +171,8 @@ describe('a voter without an endpoint for the controller listener', () => {
 });
 
 describe('a voter whose disk was replaced', () => {
-  it('is asked for its vote again, with a backoff', () => {
-    const setting = { ...CALM, delayMaxMs: 1, flushMaxMs: 0 };
+  it('a voter whose disk was replaced is asked for its vote again, with a backoff', () => {
+    const setting = { ...NO_FAULTS, delayMaxMs: 1, flushMaxMs: 0 };
     const simulation = new QuorumSimulation(1, setting, undefined, true);
     simulation.startAll();
     simulation.runFor(1000);
@@ -241,7 +241,7 @@ describe('Fetch', () => {
     expect(ask(q, q.leader, make(q))).toMatchObject(expected);
   });
 
-  it('is rejected by a follower, which returns the leader and its endpoint', () => {
+  it('a Fetch is rejected by a follower, which returns the leader and its endpoint', () => {
     const q = quorum();
     const { nodeId } = q.leader;
     expect(ask(q, q.follower, fetch(q.leader, {}))).toMatchObject({
@@ -252,18 +252,18 @@ describe('Fetch', () => {
     });
   });
 
-  it('waits for records, and completes immediately when the leader resigns', () => {
+  it('a Fetch waits for records, and completes immediately when the leader resigns', () => {
     const q = quorum();
     const at = { fetchOffset: 3, lastFetchedEpoch: 1, highWatermark: 3, maxWaitMs: 5000 };
     const heard: RaftResponse[] = [];
-    q.simulation.ask(q.leader, fetch(q.leader, at), (response) => heard.push(response));
+    q.simulation.request(q.leader, fetch(q.leader, at), (response) => heard.push(response));
     q.simulation.runFor(100);
     expect(heard).toEqual([]);
     q.leader.resign();
     expect(heard).toMatchObject([{ errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER }]);
   });
 
-  it('completes when the high watermark advances, even without records (KIP-1166)', () => {
+  it('a Fetch completes when the high watermark advances, even without records (KIP-1166)', () => {
     const q = quorum();
     const at = { fetchOffset: 3, lastFetchedEpoch: 1, maxWaitMs: 5000 };
     expect(ask(q, q.leader, fetch(q.leader, { ...at, highWatermark: 2 }))).toMatchObject({
@@ -271,7 +271,7 @@ describe('Fetch', () => {
     });
   });
 
-  it('completes on a new high watermark in versions that do not report one', () => {
+  it('a Fetch completes on a new high watermark in versions that do not report one', () => {
     const q = quorum();
     const { leader } = q;
     const leaderEpoch = epochOf(leader);
@@ -283,7 +283,7 @@ describe('Fetch', () => {
     expect(ask(q, leader, request)).toMatchObject({ highWatermark: fetchOffset });
   });
 
-  it('from the start is served by a snapshot as soon as there is one', () => {
+  it('a Fetch from the start is served by a snapshot as soon as there is one', () => {
     const q = quorum();
     q.leader.takeSnapshot();
     expect(ask(q, q.leader, fetch(q.leader, {}))).toMatchObject({
@@ -293,7 +293,7 @@ describe('Fetch', () => {
 });
 
 describe('records from a deposed leader', () => {
-  it('are appended only up to the first batch of its successor', () => {
+  it('records from a deposed leader are appended only up to the first batch of its successor', () => {
     const { simulation, follower, leader } = quorum();
     const raft = follower.raft!;
     const { endOffset } = raft.log;
@@ -327,7 +327,7 @@ describe('a diverging epoch', () => {
     ['the log before the snapshot is deleted', 3],
     ['the log still has those records', 0],
   ])(
-    'does not truncate records that a snapshot covers, even without a high watermark: %s',
+    'a diverging epoch does not truncate records that a snapshot covers, even without a high watermark: %s',
     (_name, startOffset) => {
       const q = quorum();
       const { simulation, follower, leader } = q;
@@ -389,7 +389,7 @@ describe('voter changes', () => {
     ['an existing voter', 2, ErrorCode.DUPLICATE_VOTER],
     ['a voter that does not respond', 9, ErrorCode.REQUEST_TIMED_OUT],
     ['a voter that has not caught up', 4, ErrorCode.REQUEST_TIMED_OUT],
-  ])('add %s', (_name, voterId, errorCode) => {
+  ])('AddRaftVoter returns the expected error code for %s', (_name, voterId, errorCode) => {
     const q = quorum({ observerCount: 1 });
     const request: RaftRequest = {
       kind: 'AddRaftVoter',
@@ -401,14 +401,14 @@ describe('voter changes', () => {
       listeners: [{ name: 'CONTROLLER', host: `n${voterId}`, port: 9093 }],
       ackWhenCommitted: true,
     };
-    q.simulation.ask(q.leader, request, (response) =>
+    q.simulation.request(q.leader, request, (response) =>
       expect(response).toMatchObject({ errorCode }),
     );
     q.simulation.runFor(2000);
     expect.assertions(1);
   });
 
-  it('ignore a late response that belongs to an earlier change', () => {
+  it('voter changes ignore a late response that belongs to an earlier change', () => {
     const q = quorum();
     const raft = q.leader.raft!;
     let nowMs = q.simulation.nowMs + q.leader.clockOffsetMs;
@@ -450,7 +450,7 @@ describe('voter changes', () => {
     expect(replies(answer(second))).toEqual([1002]);
   });
 
-  it('require kraft.version 1', () => {
+  it('voter changes require kraft.version 1', () => {
     const q = quorum({ isStatic: true });
     const request: RaftRequest = {
       kind: 'RemoveRaftVoter',
@@ -461,7 +461,7 @@ describe('voter changes', () => {
     expect(ask(q, q.leader, request)).toMatchObject({ errorCode: ErrorCode.UNSUPPORTED_VERSION });
   });
 
-  it('remove neither a voter with another directory id nor the last voter', () => {
+  it('voter changes remove neither a voter with another directory id nor the last voter', () => {
     const q = quorum({ voterCount: 1 });
     const { nodeId: voterId, directoryId } = q.leader;
     const remove = (voterDirectoryId: string): RaftResponse | null =>
@@ -470,7 +470,7 @@ describe('voter changes', () => {
     expect(remove(directoryId)).toMatchObject({ errorCode: ErrorCode.VOTER_NOT_FOUND });
   });
 
-  it('are refused by a follower', () => {
+  it('voter changes are rejected by a follower', () => {
     const q = quorum();
     const { nodeId: voterId, directoryId: voterDirectoryId } = q.leader;
     const request: RaftRequest = {
@@ -486,7 +486,7 @@ describe('voter changes', () => {
 });
 
 describe('DescribeQuorum', () => {
-  it('is served by the leader', () => {
+  it('DescribeQuorum is served by the leader', () => {
     const q = quorum({ observerCount: 1 });
     const { leader, simulation } = q;
     const nowMs = simulation.nowMs + leader.clockOffsetMs;
@@ -514,7 +514,7 @@ describe('DescribeQuorum', () => {
     expect(votersBefore(leader.raft!, 2).offset).toBe(1);
   });
 
-  it('does not report a replica as caught up if it keeps fetching the same offset', () => {
+  it('DescribeQuorum does not report a replica as caught up if it keeps fetching the same offset', () => {
     const q = quorum();
     const { leader, simulation } = q;
     const caughtUp = (): number => {
@@ -534,7 +534,7 @@ describe('DescribeQuorum', () => {
     expect(caughtUp()).toBeGreaterThan(0);
   });
 
-  it('omits observers that have not fetched for five minutes', () => {
+  it('DescribeQuorum omits observers that have not fetched for five minutes', () => {
     const q = quorum();
     const { leader, simulation } = q;
     ask(q, leader, fetch(leader, {}));
@@ -545,7 +545,7 @@ describe('DescribeQuorum', () => {
     expect(observersAt(nowMs + 300_000)).toEqual([]);
   });
 
-  it('lists a replica once after a kraft.version upgrade and its removal as a voter', () => {
+  it('DescribeQuorum lists a replica once after a kraft.version upgrade and its removal as a voter', () => {
     const q = quorum({ isStatic: true });
     const { leader, follower, simulation } = q;
     // Wait until all voters have reported their directory ids.
@@ -563,7 +563,7 @@ describe('DescribeQuorum', () => {
     expect(names).toEqual([[voterId, voterDirectoryId]]);
   });
 
-  it('is rejected by a follower, which still knows the leader', () => {
+  it('DescribeQuorum is rejected by a follower, which still knows the leader', () => {
     const q = quorum();
     const raft = q.follower.raft!;
     const { partition } = describeQuorum(raft, 0, 0);

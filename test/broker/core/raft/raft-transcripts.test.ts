@@ -7,10 +7,10 @@ import { findVoter } from '../../../../src/broker/core/raft/voters/voter-set.ts'
 import { errorName } from '../../../../src/protocol/error-codes.ts';
 import { runTranscript, type TranscriptCommand } from '../../../interaction/transcript.ts';
 import type { SimNode } from '../../../simulator/quorum-node.ts';
-import { CALM, QuorumSimulation } from '../../../simulator/quorum-simulation.ts';
+import { NO_FAULTS, QuorumSimulation } from '../../../simulator/quorum-simulation.ts';
 
 class Player {
-  private simulation: QuorumSimulation = new QuorumSimulation(0, CALM, undefined, true);
+  private simulation: QuorumSimulation = new QuorumSimulation(0, NO_FAULTS, undefined, true);
 
   run(command: TranscriptCommand): string[] {
     const { simulation } = this;
@@ -43,7 +43,7 @@ class Player {
         return [];
       }
       case 'cut':
-        simulation.part((args.get('node') ?? '').split(',').map(Number));
+        simulation.partition((args.get('node') ?? '').split(',').map(Number));
         return [];
       case 'heal':
         simulation.healNetwork();
@@ -65,10 +65,10 @@ class Player {
         node().trimLog();
         return [];
       case 'add':
-        simulation.askToAdd(node(), (response) => this.hear(response));
+        simulation.requestAddVoter(node(), (response) => this.hear(response));
         return [];
       case 'remove':
-        simulation.askToRemove(number('node'), this.directoryOf(number('node')), (it) =>
+        simulation.requestRemoveVoter(number('node'), this.directoryOf(number('node')), (it) =>
           this.hear(it),
         );
         return [];
@@ -106,7 +106,7 @@ class Player {
 function newQuorum(args: TranscriptCommand['args']): QuorumSimulation {
   const number = (key: string, or: number): number => Number(args.get(key) ?? or);
   const setting = {
-    ...CALM,
+    ...NO_FAULTS,
     delayMaxMs: 1,
     flushMaxMs: 0,
     voterCount: number('voters', 3),

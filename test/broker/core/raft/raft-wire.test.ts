@@ -207,24 +207,24 @@ function requestOverTheWire(request: RaftRequest, version: number): RaftRequest 
 }
 
 describe('messages of the quorum', () => {
-  it.each(requests)('$kind request', (request) => {
+  it.each(requests)('a $kind request round-trips through the wire format', (request) => {
     expect(requestOverTheWire(request, codecs[request.kind]![4])).toEqual(request);
   });
 
-  it.each(responses)('$kind response', (response) => {
+  it.each(responses)('a $kind response round-trips through the wire format', (response) => {
     const [, , write, read, version] = codecs[response.kind]!;
     const request = requests.find(({ kind }) => kind === response.kind)!;
     const received = overTheWire(toWireResponse(response, null), write, read, version);
     expect(fromWireResponse(request, received)).toEqual(response);
   });
 
-  it('requires version 2 for a pre-vote', () => {
+  it('a pre-vote requires Vote version 2', () => {
     const [request] = requests;
     expect(toWireRequest(request!).minVersion).toBe(2);
     expect(toWireRequest({ ...request!, preVote: false } as RaftRequest).minVersion).toBe(0);
   });
 
-  it('reads the first versions, which have no directory ids', () => {
+  it('decodes the earliest message versions, which have no directory ids', () => {
     const [voteRequest, , endRequest, fetchRequest] = requests;
     expect(requestOverTheWire({ ...voteRequest!, preVote: false } as RaftRequest, 0)).toMatchObject(
       { voterId: -1, replicaDirectoryId: ZERO_UUID, lastOffset: 77 },
@@ -238,7 +238,7 @@ describe('messages of the quorum', () => {
     });
   });
 
-  it('keeps the diverging epoch and the snapshot of a Fetch apart', () => {
+  it('distinguishes the diverging epoch from the snapshot id in a Fetch response', () => {
     const response = responses[3] as Extract<RaftResponse, { kind: 'Fetch' }>;
     const snapshotId = { endOffset: 50, epoch: 3 };
     const other: RaftResponse = { ...response, divergingEpoch: null, snapshotId };

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { FetchSessionClient } from '../../../../src/broker/core/replica/fetch-session-client.ts';
-import type { FetchAsk } from '../../../../src/broker/core/replica/follower.ts';
+import type { FetchPartitionRequest } from '../../../../src/broker/core/replica/follower.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 
-const ask = (fetchOffset: number): FetchAsk => ({
+const ask = (fetchOffset: number): FetchPartitionRequest => ({
   currentLeaderEpoch: 1,
   fetchOffset,
   lastFetchedEpoch: 1,
@@ -13,18 +13,18 @@ const ask = (fetchOffset: number): FetchAsk => ({
 /** Returns a client with an established session for partitions 'a' and 'b' at offset 0. */
 function withSession(): FetchSessionClient<string> {
   const client = new FetchSessionClient<string>();
-  client.want('a', ask(0));
-  client.want('b', ask(0));
+  client.setPartition('a', ask(0));
+  client.setPartition('b', ask(0));
   client.takeRequest();
   expect(client.onResponse(ErrorCode.NONE, 77)).toBe(true);
   return client;
 }
 
 describe('a fetch session', () => {
-  it('starts with a full fetch and then sends only changes', () => {
+  it('a fetch session starts with a full fetch and then sends only changes', () => {
     const client = new FetchSessionClient<string>();
-    client.want('a', ask(0));
-    client.want('b', ask(0));
+    client.setPartition('a', ask(0));
+    client.setPartition('b', ask(0));
     expect(client.takeRequest()).toEqual({
       sessionId: 0,
       sessionEpoch: 0,
@@ -35,8 +35,8 @@ describe('a fetch session', () => {
       forgotten: [],
     });
     client.onResponse(ErrorCode.NONE, 77);
-    client.want('a', ask(0));
-    client.want('b', ask(9));
+    client.setPartition('a', ask(0));
+    client.setPartition('b', ask(9));
     const wanted = [{ partition: 'b', asked: ask(9) }];
     expect(client.takeRequest()).toEqual({
       sessionId: 77,
@@ -49,20 +49,20 @@ describe('a fetch session', () => {
     expect(client.takeRequest()).toEqual(nothing);
   });
 
-  it.each<Partial<FetchAsk>>([
+  it.each<Partial<FetchPartitionRequest>>([
     { fetchOffset: 1 },
     { currentLeaderEpoch: 2 },
     { lastFetchedEpoch: 2 },
     { logStartOffset: 1 },
-  ])('sends a partition when one field changes: %j', (change) => {
+  ])('a fetch session sends a partition when one field changes: %j', (change) => {
     const client = withSession();
     const changed = { ...ask(0), ...change };
-    client.want('a', changed);
-    client.want('b', ask(0));
+    client.setPartition('a', changed);
+    client.setPartition('b', ask(0));
     expect(client.takeRequest().wanted).toEqual([{ partition: 'a', asked: changed }]);
   });
 
-  it('wraps from the maximum epoch to 1, because 0 would open a new session', () => {
+  it('a fetch session wraps from the maximum epoch to 1, because 0 would open a new session', () => {
     const client = withSession();
     (client as unknown as { sessionEpoch: number }).sessionEpoch = 0x7fff_ffff;
     expect(client.takeRequest().sessionEpoch).toBe(0x7fff_ffff);
@@ -70,12 +70,12 @@ describe('a fetch session', () => {
     expect(client.takeRequest().sessionEpoch).toBe(1);
   });
 
-  it('removes partitions, except one that is added again', () => {
+  it('a fetch session removes partitions, except one that is added again', () => {
     const client = withSession();
     client.forget('a');
     client.forget('b');
-    client.want('b', ask(0));
-    expect(client.findAsked('a')).toBeUndefined();
+    client.setPartition('b', ask(0));
+    expect(client.findRequested('a')).toBeUndefined();
     expect(client.takeRequest()).toMatchObject({
       wanted: [{ partition: 'b', asked: ask(0) }],
       forgotten: ['a'],
@@ -86,9 +86,9 @@ describe('a fetch session', () => {
     [ErrorCode.FETCH_SESSION_ID_NOT_FOUND, 0],
     [ErrorCode.INVALID_FETCH_SESSION_EPOCH, 77],
     [ErrorCode.UNKNOWN_SERVER_ERROR, 77],
-  ])('sends a full fetch after error %i', (errorCode, sessionId) => {
+  ])('a fetch session sends a full fetch after error %i', (errorCode, sessionId) => {
     const client = withSession();
-    client.want('a', ask(5));
+    client.setPartition('a', ask(5));
     client.takeRequest();
     expect(client.onResponse(errorCode, 77)).toBe(false);
     client.forget('b');
@@ -96,10 +96,10 @@ describe('a fetch session', () => {
     expect(client.takeRequest()).toEqual({ sessionId, sessionEpoch: 0, wanted, forgotten: [] });
   });
 
-  it('sends full fetches after a missing response, until it gets a session', () => {
+  it('a fetch session sends full fetches after a missing response, until it gets a session', () => {
     const client = withSession();
     client.takeRequest();
-    client.startOver();
+    client.forceFullFetch();
     expect(client.takeRequest()).toMatchObject({ sessionId: 77, sessionEpoch: 0 });
     expect(client.onResponse(ErrorCode.NONE, 0)).toBe(true);
     const again = client.takeRequest();

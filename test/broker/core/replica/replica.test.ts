@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import {
-  type FetchAnswer,
+  type FetchPartitionResponse,
   type FollowerLog,
-  onFetchAnswer,
+  onFetchResponse,
   onLeaderRange,
 } from '../../../../src/broker/core/replica/follower.ts';
 import { PartitionLeader } from '../../../../src/broker/core/replica/leader.ts';
@@ -25,7 +25,7 @@ function advance(leader: PartitionLeader, minIsr = 2, nowMs = 0, eligibility = E
 }
 
 describe('a leader', () => {
-  it('advances the high watermark to the smallest end offset in the ISR, never backwards', () => {
+  it('the leader advances the high watermark to the smallest end offset in the ISR, never backwards', () => {
     const leader = newLeader();
     expect(advance(leader)).toBe(50);
     fetch(leader, 2, 110);
@@ -36,13 +36,13 @@ describe('a leader', () => {
     expect(advance(leader)).toBe(105);
   });
 
-  it('commits nothing with fewer in-sync replicas than the minimum', () => {
+  it('the leader commits nothing with fewer in-sync replicas than the minimum', () => {
     const leader = newLeader({ ...STATE, isr: [1] });
     expect(advance(leader, 2, LAG_MS + 1)).toBe(50);
     expect(advance(leader, 1, LAG_MS + 1)).toBe(120);
   });
 
-  it('waits for a follower that is about to join the ISR, unless it is ineligible', () => {
+  it('the leader waits for a follower that is about to join the ISR, unless it is ineligible', () => {
     const leader = newLeader({ ...STATE, isr: [1, 2] });
     fetch(leader, 2, 120);
     fetch(leader, 3, 115);
@@ -53,7 +53,7 @@ describe('a leader', () => {
     expect(advance(other, 1)).toBe(115);
   });
 
-  it('proposes an ISR expansion once and waits for the maximal ISR meanwhile', () => {
+  it('the leader proposes an ISR expansion once and waits for the maximal ISR meanwhile', () => {
     const leader = newLeader({ ...STATE, isr: [1, 2] });
     const follower = leader.find(3)!;
     fetch(leader, 3, 99);
@@ -77,23 +77,23 @@ describe('a leader', () => {
     expect(advance(leader)).toBe(120);
   });
 
-  it('proposes an ISR shrink for a follower that lags for too long', () => {
+  it('the leader proposes an ISR shrink for a follower that lags for too long', () => {
     const leader = newLeader();
     fetch(leader, 2, 120, 20_000);
     expect(leader.proposeShrink(120, LAG_MS, LAG_MS)).toBeNull();
     const proposed = leader.proposeShrink(120, LAG_MS, LAG_MS + 1);
     expect(proposed?.isr.map(({ brokerId }) => brokerId)).toEqual([1, 2]);
     expect(leader.proposeShrink(120, LAG_MS, LAG_MS + 2)).toBeNull();
-    leader.onProposalRefused(proposed!);
+    leader.onProposalRejected(proposed!);
     expect(leader.proposeShrink(120, LAG_MS, LAG_MS + 2)).not.toBeNull();
   });
 
-  it('counts a proposed ISR member until the metadata log has the result', () => {
+  it('the leader counts a proposed ISR member until the metadata log has the result', () => {
     const leader = newLeader({ ...STATE, isr: [1, 2] });
     fetch(leader, 2, 120);
     fetch(leader, 3, 110);
     const proposed = leader.proposeExpansion(leader.find(3)!, EVERYBODY)!;
-    leader.onProposalGranted(proposed, 8);
+    leader.onProposalAccepted(proposed, 8);
     expect(leader.isPending(proposed)).toBe(true);
     expect(advance(leader, 1, LAG_MS + 1)).toBe(110);
     leader.onState({ ...STATE, isr: [1, 2] }, LAG_MS + 1);
@@ -103,25 +103,25 @@ describe('a leader', () => {
     expect(advance(leader, 1, LAG_MS + 1)).toBe(120);
   });
 
-  it('keeps a proposal pending when the response to an earlier one arrives', () => {
+  it('the leader keeps a proposal pending when the response to an earlier one arrives', () => {
     const leader = newLeader();
     const earlier = leader.proposeShrink(120, LAG_MS, LAG_MS + 1)!;
     leader.onState({ ...STATE, partitionEpoch: 8 }, LAG_MS + 1);
     const later = leader.proposeShrink(120, LAG_MS, LAG_MS + 2)!;
-    leader.onProposalRefused(earlier);
-    leader.onProposalGranted(earlier, 8);
+    leader.onProposalRejected(earlier);
+    leader.onProposalAccepted(earlier, 8);
     expect(leader.isPending(later)).toBe(true);
-    leader.onProposalGranted(later, 8);
+    leader.onProposalAccepted(later, 8);
     expect(leader.isPending(later)).toBe(false);
   });
 
-  it('does not wait after its election for a follower that was out of sync', () => {
+  it('the leader does not wait after its election for a follower that was out of sync', () => {
     const leader = newLeader({ ...STATE, isr: [1, 2] });
     fetch(leader, 2, 120);
     expect(advance(leader)).toBe(120);
   });
 
-  it('returns the smallest log start offset of the live replicas as the low watermark', () => {
+  it('the leader returns the smallest log start offset of the live replicas as the low watermark', () => {
     const leader = newLeader();
     fetch(leader, 2, 110);
     fetch(leader, 3, 110);
@@ -130,7 +130,7 @@ describe('a leader', () => {
     expect(leader.lowWatermark(30, { ...EVERYBODY, isAlive: (id) => id === 2 })).toBe(20);
   });
 
-  it('counts a follower as caught up when it reaches the log end of its previous fetch', () => {
+  it('the leader counts a follower as caught up when it reaches the log end of its previous fetch', () => {
     const leader = newLeader();
     fetch(leader, 2, 100, 1000);
     fetch(leader, 2, 120, 40_000);
@@ -154,7 +154,7 @@ const ASKED = {
   lastFetchedEpoch: 4,
   logStartOffset: 10,
 };
-const ANSWER: FetchAnswer = {
+const ANSWER: FetchPartitionResponse = {
   errorCode: ErrorCode.NONE,
   highWatermark: 90,
   logStartOffset: 20,
@@ -162,7 +162,7 @@ const ANSWER: FetchAnswer = {
 };
 
 describe('a follower', () => {
-  const cases: [string, Partial<FetchAnswer>, object][] = [
+  const cases: [string, Partial<FetchPartitionResponse>, object][] = [
     [
       'appends what continues its log',
       {},
@@ -200,14 +200,16 @@ describe('a follower', () => {
     ],
   ];
   for (const [name, answer, step] of cases) {
-    it(name, () => expect(onFetchAnswer(LOG, ASKED, { ...ANSWER, ...answer })).toEqual(step));
+    it(name, () => expect(onFetchResponse(LOG, ASKED, { ...ANSWER, ...answer })).toEqual(step));
   }
 
-  it('drops a response for an outdated fetch offset', () => {
-    expect(onFetchAnswer(LOG, { ...ASKED, fetchOffset: 99 }, ANSWER)).toEqual({ kind: 'backOff' });
+  it('a follower drops a response for an outdated fetch offset', () => {
+    expect(onFetchResponse(LOG, { ...ASKED, fetchOffset: 99 }, ANSWER)).toEqual({
+      kind: 'backOff',
+    });
   });
 
-  it('adapts to the range of its leader', () => {
+  it('a follower truncates, restarts its log or backs off after OFFSET_OUT_OF_RANGE', () => {
     const ranges: [number, number, object][] = [
       [0, 70, { kind: 'truncate', endOffset: 70 }],
       [0, 5, { kind: 'truncate', endOffset: 10 }],

@@ -8,7 +8,7 @@ import { acknowledge } from '../../../../src/broker/core/share-partition/acknowl
 import { acquire } from '../../../../src/broker/core/share-partition/acquire.ts';
 import {
   complete,
-  doneCount,
+  deliveryCompleteCountOf,
   expireLocks,
   fetchOffset,
   newSharePartition,
@@ -189,6 +189,7 @@ export class SharePartitionSimulation {
       expected = lastOffset + 1;
     }
     if (expected !== nextOffset) throw new Error(`runs end at ${expected}, not ${nextOffset}`);
-    if (doneCount(this.partition) > nextOffset - startOffset) throw new Error('too many are done');
+    if (deliveryCompleteCountOf(this.partition) > nextOffset - startOffset)
+      throw new Error('too many are done');
   }
 }

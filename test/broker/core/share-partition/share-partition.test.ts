@@ -4,7 +4,7 @@ import { acknowledge } from '../../../../src/broker/core/share-partition/acknowl
 import { type Acquisition, acquire } from '../../../../src/broker/core/share-partition/acquire.ts';
 import {
   complete,
-  doneCount,
+  deliveryCompleteCountOf,
   expireLocks,
   fetchOffset,
   moveStart,
@@ -77,7 +77,7 @@ describe('a share partition', () => {
     const partition = newSharePartition(0, []);
     take(partition, 'a');
     expect(say(partition, 'a', 5, 7, RELEASE, REJECT, ACCEPT)).toBe(ErrorCode.NONE);
-    expect(doneCount(partition)).toBe(2);
+    expect(deliveryCompleteCountOf(partition)).toBe(2);
     expect(take(partition, 'b', { recordsMax: 1 })).toBe('5-5 x2');
     expect(say(partition, 'a', 8, 19, RENEW)).toBe(ErrorCode.NONE);
     expireLocks(partition, CONFIG, 29_999);
@@ -160,7 +160,7 @@ describe('a share partition', () => {
     ];
     expect(take(partition, 'a', { recordsMax: 40, aborted })).toBe('10-19 x1, 30-39 x1');
     expect(partition.startOffset).toBe(10);
-    expect(doneCount(partition)).toBe(10);
+    expect(deliveryCompleteCountOf(partition)).toBe(10);
   });
 
   it('archives aborted batches that are inside the acquired range, overlap its end, or are redelivered', () => {
@@ -176,7 +176,7 @@ describe('a share partition', () => {
     expect(take(partition, 'b', { recordsMax: 40, aborted })).toBe(
       '0-1 x2, 4-4 x2, 6-17 x2, 22-38 x1',
     );
-    expect(doneCount(partition)).toBe(2 + 1 + 4 + 1);
+    expect(deliveryCompleteCountOf(partition)).toBe(2 + 1 + 4 + 1);
   });
 
   it.each(Array.from({ length: 40 }, (_, seed) => seed))(

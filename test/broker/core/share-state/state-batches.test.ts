@@ -64,11 +64,11 @@ describe('state batches', () => {
       7,
       [batch(7, 9, 0, 1)],
     ],
-  ])('%s', (_name, known, newer, startOffset, expected) => {
+  ])('combines state batches: %s', (_name, known, newer, startOffset, expected) => {
     expect(combineBatches(known, newer, startOffset)).toEqual(expected);
   });
 
-  it('are correct for every offset, sorted, and fully merged', () => {
+  it('combined state batches are correct for every offset, sorted, and fully merged', () => {
     const prng = new Prng(932);
     for (let round = 0; round < 2000; round++) {
       const random = (): StateBatch => {

@@ -17,7 +17,7 @@ const CLIENT: ClientAttributes = {
 };
 
 describe('client metrics', () => {
-  it('are decoded with the attributes of the client and of the data point', () => {
+  it('client metrics are decoded with the attributes of the client and of the data point', () => {
     const bytes = metricsData(
       [
         { name: 'a.total', value: 3, sum: 'delta', attributes: { topic: 't' } },
@@ -56,7 +56,7 @@ describe('client metrics', () => {
     ]);
   });
 
-  it('throw only a ProtocolError when they are truncated or corrupt', () => {
+  it('client metrics throw only a ProtocolError when they are truncated or corrupt', () => {
     const prng = new Prng(714);
     const good = metricsData([{ name: 'a', value: 1, attributes: { topic: 't' } }], { x: 'y' });
     let refused = 0;
@@ -75,7 +75,7 @@ describe('client metrics', () => {
     expect(refused).toBeGreaterThan(1000);
   });
 
-  it('are rejected when tiny data points would expand to a lot of memory', () => {
+  it('client metrics are rejected when tiny data points would expand to a lot of memory', () => {
     const emptyPoints = Buffer.concat(new Array(300_000).fill(field(1, '')));
     const metric = field(2, Buffer.concat([field(1, 'a'), field(5, emptyPoints)]));
     expect(() => readOtlpMetrics(field(1, field(2, metric)))).toThrow('more than 20000 values');
@@ -85,7 +85,7 @@ describe('client metrics', () => {
     );
   });
 
-  it('keep the last gauge value and the counter total until they expire', () => {
+  it('client metrics keep the last gauge value and the counter total until they expire', () => {
     const metrics = new ClientMetrics();
     const take = (nowMs: number, ...points: Parameters<typeof metricsData>[0]): void =>
       metrics.take(CLIENT, readOtlpMetrics(metricsData(points)), 30_000, nowMs);
@@ -103,7 +103,7 @@ describe('client metrics', () => {
     expect(values(1000 + 90_000)).toEqual([]);
   });
 
-  it('are bounded across all clients, and expired series free their space', () => {
+  it('client metrics are bounded across all clients, and expired series free their space', () => {
     const metrics = new ClientMetrics();
     const points = readOtlpMetrics(
       metricsData(Array.from({ length: 15_000 }, (_, index) => ({ name: `m${index}`, value: 1 }))),

@@ -35,7 +35,7 @@ const metadata: TransactionMetadata = {
 };
 
 describe('transaction log records', () => {
-  it('match those of Apache Kafka, byte for byte', () => {
+  it('transaction log records match those of Apache Kafka, byte for byte', () => {
     const lines = readFileSync(fixture, 'utf8').trimEnd().split('\n');
     const statuses = new Set<number>();
     const hard = newTransactionHard();
@@ -53,14 +53,14 @@ describe('transaction log records', () => {
     expect(hard.metadataById.get('new')?.status).toBe(TransactionStatus.COMPLETE_COMMIT);
   });
 
-  it('keep all but the tagged fields in version 0', () => {
+  it('transaction log records keep all but the tagged fields in version 0', () => {
     const record = { transactionalId: 'old', value: metadata };
     const { key, value } = encodeTransactionRecord(record, 0);
     expect(value!.readInt16BE(0)).toBe(0);
     expect(decodeTransactionRecord(key, value)).toEqual(record);
   });
 
-  it('are skipped if their type is unknown and rejected if their version is', () => {
+  it('skips transaction log records of an unknown type, and rejects those of an unknown version', () => {
     const { key, value } = encodeTransactionRecord({ transactionalId: 'x', value: metadata }, 2);
     const later = Buffer.from(key);
     later.writeInt16BE(1, 0);

@@ -1,17 +1,17 @@
 import { expect, it } from 'vitest';
 import {
-  ago,
-  counted,
   durationText,
-  listed,
-  named,
+  formatAgo,
+  formatCount,
+  formatList,
+  formatName,
   numberText,
 } from '../../../../src/broker/core/why/formatting.ts';
 
 it('formats numbers with thousands separators', () => {
   expect([0, 999, 1204, 1_234_567].map(numberText)).toEqual(['0', '999', '1,204', '1,234,567']);
-  expect(counted(1, 'record')).toBe('1 record');
-  expect(counted(1204, 'record')).toBe('1,204 records');
+  expect(formatCount(1, 'record')).toBe('1 record');
+  expect(formatCount(1204, 'record')).toBe('1,204 records');
 });
 
 it('formats durations with at most two units', () => {
@@ -23,20 +23,25 @@ it('formats durations with at most two units', () => {
 });
 
 it('formats elapsed times', () => {
-  expect([0, 499, 500, 14_200].map(ago)).toEqual(['just now', 'just now', '0.5 s ago', '14 s ago']);
+  expect([0, 499, 500, 14_200].map(formatAgo)).toEqual([
+    'just now',
+    'just now',
+    '0.5 s ago',
+    '14 s ago',
+  ]);
 });
 
 it('abbreviates long lists', () => {
   const words = ['a', 'b', 'c', 'd', 'e'];
-  expect([0, 1, 2, 3, 5].map((count) => listed(words.slice(0, count)))).toEqual([
+  expect([0, 1, 2, 3, 5].map((count) => formatList(words.slice(0, count)))).toEqual([
     ...['', 'a', 'a and b', 'a, b and c', 'a, b, c and 2 more'],
   ]);
 });
 
 it('quotes, escapes and truncates names', () => {
-  expect(named('orders.eu-1')).toBe('orders.eu-1');
-  expect(named('a b')).toBe('"a b"');
-  expect(named('')).toBe('""');
-  expect(named('x\u001b[2J\u202e')).not.toMatch(/\p{C}/u);
-  expect(named('x'.repeat(5000)).length).toBeLessThan(110);
+  expect(formatName('orders.eu-1')).toBe('orders.eu-1');
+  expect(formatName('a b')).toBe('"a b"');
+  expect(formatName('')).toBe('""');
+  expect(formatName('x\u001b[2J\u202e')).not.toMatch(/\p{C}/u);
+  expect(formatName('x'.repeat(5000)).length).toBeLessThan(110);
 });

@@ -1,7 +1,7 @@
 /** Tests groups whose partitions are led by other brokers, so that this broker does not know their offsets. */
 import { expect, it } from 'vitest';
-import type { GroupStanding } from '../../../../src/broker/core/group/group-status.ts';
-import { readerOf } from '../../../../src/broker/core/why/fetch-activity.ts';
+import type { GroupStatus } from '../../../../src/broker/core/group/group-status.ts';
+import { fetchActivityOf } from '../../../../src/broker/core/why/fetch-activity.ts';
 import { whyGroup } from '../../../../src/broker/core/why/why-group.ts';
 import type { WhyView } from '../../../../src/broker/core/why/why-view.ts';
 
@@ -19,11 +19,11 @@ const ELSEWHERE: WhyView = {
     led: null,
   }),
   findOpenTransaction: () => null,
-  readerOf: () => readerOf([]),
+  fetchActivityOf: () => fetchActivityOf([]),
   deliveriesOf: () => [],
 };
 
-const EMPTY: GroupStanding = {
+const EMPTY: GroupStatus = {
   groupId: 'billing',
   protocol: 'offsets',
   state: 'Empty',

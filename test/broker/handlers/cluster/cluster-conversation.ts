@@ -7,7 +7,7 @@
  */
 import { errorName } from '../../../../src/protocol/error-codes.ts';
 import type { ApiName } from '../../../simulator/messages.ts';
-import { creationOf } from '../../../simulator/topics.ts';
+import { createTopicsRequest } from '../../../simulator/topics.ts';
 import { type Message, TcpClient } from '../../../support/tcp-client.ts';
 
 const TOPIC = 'cluster-topic';
@@ -38,7 +38,7 @@ export class ClusterConversation {
   }
 
   private async prepare(): Promise<void> {
-    await this.client.askAny('CreateTopics', 7, creationOf([TOPIC], 2));
+    await this.client.requestAny('CreateTopics', 7, createTopicsRequest([TOPIC], 2));
   }
 
   private async elections(): Promise<void> {
@@ -127,7 +127,7 @@ export class ClusterConversation {
     }
     const software = { clientSoftwareName: 'conf', clientSoftwareVersion: '1' };
     for (const v of [3, 4]) {
-      const found = await this.client.askAny('ApiVersions', v, software);
+      const found = await this.client.requestAny('ApiVersions', v, software);
       const finalized = (found['finalizedFeatures'] as { name: string; maxVersionLevel: number }[])
         .map(({ name, maxVersionLevel }) => `${name}=${maxVersionLevel}`)
         .sort();
@@ -220,7 +220,7 @@ export class ClusterConversation {
   private async say(api: ApiName, version: number, body: Message): Promise<void> {
     let answer: string;
     try {
-      answer = JSON.stringify(readable(await this.client.askAny(api, version, body)));
+      answer = JSON.stringify(readable(await this.client.requestAny(api, version, body)));
     } catch (error) {
       answer = (error as Error).message;
     }

@@ -16,7 +16,7 @@ function ask(
   changes: Partial<MetadataRequest> = {},
 ): MetadataResponse {
   const topics = names?.map((name) => ({ name, topicId: ZERO_UUID })) ?? null;
-  return sim.askOnce('Metadata', version, {
+  return sim.requestOnce('Metadata', version, {
     topics,
     allowAutoTopicCreation: version < 4,
     includeClusterAuthorizedOperations: false,
@@ -148,7 +148,7 @@ describe('DescribeTopicPartitions', () => {
     limit: number,
     cursor: [string, number] | null = null,
   ): { topics: [string | null, number, number[]][]; next: [string, number] | null } {
-    const response = sim.askOnce('DescribeTopicPartitions', 0, {
+    const response = sim.requestOnce('DescribeTopicPartitions', 0, {
       topics: names.map((name) => ({ name })),
       responsePartitionLimit: limit,
       cursor: cursor === null ? null : { topicName: cursor[0], partitionIndex: cursor[1] },
@@ -210,7 +210,7 @@ describe('DescribeCluster', () => {
   it('lists the brokers, and rejects other endpoint types', () => {
     const sim = new SimBroker();
     const common = { includeClusterAuthorizedOperations: true, includeFencedBrokers: true };
-    const response = sim.askOnce('DescribeCluster', 2, { ...common, endpointType: 1 });
+    const response = sim.requestOnce('DescribeCluster', 2, { ...common, endpointType: 1 });
     expect(response).toMatchObject({
       errorCode: 0,
       controllerId: 1,
@@ -218,7 +218,8 @@ describe('DescribeCluster', () => {
       clusterAuthorizedOperations: 8096,
     });
     const codes = [2, 3].map(
-      (endpointType) => sim.askOnce('DescribeCluster', 1, { ...common, endpointType }).errorCode,
+      (endpointType) =>
+        sim.requestOnce('DescribeCluster', 1, { ...common, endpointType }).errorCode,
     );
     expect(codes).toEqual([114, 115]);
   });

@@ -14,7 +14,10 @@ function set(
 ): number {
   const configs = [{ name, configOperation: 0, value }];
   const resources = [{ resourceType, resourceName, configs }];
-  const response = sim.askOnce('IncrementalAlterConfigs', 1, { resources, validateOnly: false });
+  const response = sim.requestOnce('IncrementalAlterConfigs', 1, {
+    resources,
+    validateOnly: false,
+  });
   return response.responses[0]!.errorCode;
 }
 
@@ -26,11 +29,11 @@ function describeAll(
 ): DescribeConfigsResponse['results'][number] {
   const resources = [{ resourceType, resourceName, configurationKeys }];
   const request = { resources, includeSynonyms: true, includeDocumentation: false };
-  return sim.askOnce('DescribeConfigs', 4, request).results[0]!;
+  return sim.requestOnce('DescribeConfigs', 4, request).results[0]!;
 }
 
 describe('configs', () => {
-  it('are described with their source, immediately after a change', () => {
+  it('configs are described with their source, immediately after a change', () => {
     const sim = new SimBroker();
     createTopic(sim, sim.connect(), 't', 1);
     expect(set(sim, BROKER, '', 'log.retention.ms', '5000')).toBe(0);
@@ -60,7 +63,7 @@ describe('configs', () => {
     expect(sim.broker.config.long('log.retention.ms')).toBe(5000);
   });
 
-  it('are supported for loggers, groups and client metrics', () => {
+  it('configs are supported for loggers, groups and client metrics', () => {
     const sim = new SimBroker();
     expect(set(sim, LOGGER, '1', 'root', 'WARN')).toBe(0);
     expect(describeAll(sim, LOGGER, '1').configs[0]).toMatchObject({ value: 'WARN' });
@@ -75,7 +78,7 @@ describe('configs', () => {
     });
     const list = (version: number, resourceTypes: number[]): unknown =>
       sim
-        .askOnce('ListConfigResources', version, { resourceTypes })
+        .requestOnce('ListConfigResources', version, { resourceTypes })
         .configResources.map((it) => [it.resourceType, it.resourceName]);
     expect(list(0, [])).toEqual([[METRICS, 'm']]);
     expect(list(1, [])).toEqual([
@@ -84,7 +87,7 @@ describe('configs', () => {
       [LOGGER, '1'],
       [BROKER, '1'],
     ]);
-    expect(sim.askOnce('ListConfigResources', 1, { resourceTypes: [3] }).errorCode).toBe(35);
+    expect(sim.requestOnce('ListConfigResources', 1, { resourceTypes: [3] }).errorCode).toBe(35);
   });
 
   it.each([
@@ -96,7 +99,7 @@ describe('configs', () => {
     [LOGGER, '2', 42, 'Unexpected broker id, expected 1 but received 2'],
     [METRICS, '', 42, 'Client metrics subscription name must not be empty'],
     [GROUP, '', 42, 'Group name must not be empty'],
-  ])('of resource %i "%s" are rejected', (type, name, errorCode, errorMessage) => {
+  ])('configs of resource %i "%s" are rejected', (type, name, errorCode, errorMessage) => {
     const result = describeAll(new SimBroker(), type, name);
     expect(result).toMatchObject({ errorCode, errorMessage, configs: [] });
   });
@@ -116,7 +119,7 @@ describe('InitProducerId', () => {
     const sim = new SimBroker();
     let connection = sim.connect();
     const next = (): number => {
-      const response = sim.ask(connection, 'InitProducerId', 4, request);
+      const response = sim.request(connection, 'InitProducerId', 4, request);
       expect(response).toMatchObject({ errorCode: 0, producerEpoch: 0 });
       return response.producerId;
     };
@@ -132,21 +135,21 @@ describe('InitProducerId', () => {
     [{ producerEpoch: 5 }, 42],
     [{ transactionalId: '' }, 42],
     [{ transactionalId: 'tx' }, 16],
-  ])('rejects %j', (changes, errorCode) => {
-    const response = new SimBroker().askOnce('InitProducerId', 4, { ...request, ...changes });
+  ])('InitProducerId rejects %j', (changes, errorCode) => {
+    const response = new SimBroker().requestOnce('InitProducerId', 4, { ...request, ...changes });
     expect(response).toMatchObject({ errorCode, producerId: -1, producerEpoch: -1 });
   });
 });
 
 describe('partitions', () => {
-  it('delete records up to the high watermark, and no further', () => {
+  it('DeleteRecords deletes up to the high watermark, and no further', () => {
     const sim = new SimBroker();
     createTopic(sim, sim.connect(), 't', 3);
     createTopic(sim, sim.connect(), 'compacted', 1, { 'cleanup.policy': 'compact' });
     const ask = (name: string, partitionIndex: number, offset: number): [number, number] => {
       const partitions = [{ partitionIndex, offset }];
       const topics = [{ name, partitions }];
-      const response = sim.askOnce('DeleteRecords', 2, { topics, timeoutMs: 1000 });
+      const response = sim.requestOnce('DeleteRecords', 2, { topics, timeoutMs: 1000 });
       const { errorCode, lowWatermark } = response.topics[0]!.partitions[0]!;
       return [errorCode, lowWatermark];
     };
@@ -159,7 +162,7 @@ describe('partitions', () => {
     expect(ask('compacted', 0, 0)).toEqual([44, -1]);
   });
 
-  it('use the last offset if DeleteRecords lists them twice', () => {
+  it('DeleteRecords uses the last offset of a partition that is listed twice', () => {
     const sim = new SimBroker();
     const connection = sim.connect();
     createTopic(sim, connection, 't', 2);
@@ -169,7 +172,7 @@ describe('partitions', () => {
       { name: 't', partitions: [at(0, 3), at(1, 0)] },
       { name: 't', partitions: [at(0, 1)] },
     ];
-    const response = sim.ask(connection, 'DeleteRecords', 2, { topics, timeoutMs: 1000 });
+    const response = sim.request(connection, 'DeleteRecords', 2, { topics, timeoutMs: 1000 });
     expect(response.topics).toEqual([
       {
         name: 't',
@@ -181,13 +184,13 @@ describe('partitions', () => {
     ]);
   });
 
-  it('return the end offsets of leader epochs', () => {
+  it('OffsetForLeaderEpoch returns the end offsets of leader epochs', () => {
     const sim = new SimBroker();
     createTopic(sim, sim.connect(), 't', 1);
     const ask = (partition: number, currentLeaderEpoch: number, epoch: number): number[] => {
       const partitions = [{ partition, currentLeaderEpoch, leaderEpoch: epoch }];
       const request = { replicaId: -1, topics: [{ topic: 't', partitions }] };
-      const found = sim.askOnce('OffsetForLeaderEpoch', 4, request).topics[0]!.partitions[0]!;
+      const found = sim.requestOnce('OffsetForLeaderEpoch', 4, request).topics[0]!.partitions[0]!;
       return [found.errorCode, found.leaderEpoch, found.endOffset];
     };
     expect(ask(0, -1, 0)).toEqual([0, 0, 0]);
@@ -197,16 +200,16 @@ describe('partitions', () => {
     expect(ask(0, -1, 5)).toEqual([0, -1, -1]);
   });
 
-  it('report their producers and their sizes', () => {
+  it('partitions report their producers and their sizes', () => {
     const sim = new SimBroker();
     createTopic(sim, sim.connect(), 't', 2);
     const topics = [
       { name: 't', partitionIndexes: [0, 9] },
       { name: 'nope', partitionIndexes: [0] },
     ];
-    const producers = sim.askOnce('DescribeProducers', 0, { topics }).topics;
+    const producers = sim.requestOnce('DescribeProducers', 0, { topics }).topics;
     expect(producers.flatMap((it) => it.partitions).map((it) => it.errorCode)).toEqual([0, 3, 3]);
-    const dirs = sim.askOnce('DescribeLogDirs', 4, {
+    const dirs = sim.requestOnce('DescribeLogDirs', 4, {
       topics: [{ topic: 't', partitions: [1, 9] }],
     });
     expect(dirs.results).toMatchObject([
@@ -218,7 +221,7 @@ describe('partitions', () => {
         ],
       },
     ]);
-    const all = sim.askOnce('DescribeLogDirs', 1, { topics: null });
+    const all = sim.requestOnce('DescribeLogDirs', 1, { topics: null });
     expect(all.results[0]?.topics[0]?.partitions).toHaveLength(2);
   });
 });

@@ -6,7 +6,7 @@ import { createTopic } from '../../../simulator/topics.ts';
 const BROKER = 4;
 
 function join(sim: SimBroker, groupId: string, memberId: string): number {
-  const response = sim.askOnce('ConsumerGroupHeartbeat', 1, {
+  const response = sim.requestOnce('ConsumerGroupHeartbeat', 1, {
     groupId,
     memberId,
     memberEpoch: 0,
@@ -23,23 +23,23 @@ function join(sim: SimBroker, groupId: string, memberId: string): number {
 }
 
 describe('a dynamic broker config', () => {
-  it('may cordon directories through a broker listener, but not through a controller listener', () => {
+  it('a dynamic broker config may cordon directories through a broker listener, but not through a controller listener', () => {
     const sim = new SimBroker();
     const configs = [{ name: 'cordoned.log.dirs', configOperation: 0, value: '/data' }];
     const resources = [{ resourceType: BROKER, resourceName: '1', configs }];
     const cordonBy = (listener: string): number => {
       const connection = sim.connect(listener);
-      return sim.ask(connection, 'IncrementalAlterConfigs', 1, { resources }).responses[0]!
+      return sim.request(connection, 'IncrementalAlterConfigs', 1, { resources }).responses[0]!
         .errorCode;
     };
     expect(cordonBy('CONTROLLER')).toBe(ErrorCode.INVALID_CONFIG);
     expect(cordonBy('PLAINTEXT')).toBe(ErrorCode.NONE);
   });
 
-  it('takes effect in running group coordinators', () => {
+  it('a dynamic broker config takes effect in running group coordinators', () => {
     const sim = new SimBroker();
     createTopic(sim, sim.connect(), 't', 4);
-    const coordinators = sim.askOnce('FindCoordinator', 4, {
+    const coordinators = sim.requestOnce('FindCoordinator', 4, {
       key: '',
       keyType: 0,
       coordinatorKeys: ['slow', 'fast'],
@@ -52,7 +52,10 @@ describe('a dynamic broker config', () => {
       { name: 'group.consumer.assignment.interval.ms', configOperation: 0, value: '0' },
     ];
     const resources = [{ resourceType: BROKER, resourceName: '', configs }];
-    const altered = sim.askOnce('IncrementalAlterConfigs', 1, { resources, validateOnly: false });
+    const altered = sim.requestOnce('IncrementalAlterConfigs', 1, {
+      resources,
+      validateOnly: false,
+    });
     expect(altered.responses[0]!.errorCode).toBe(0);
     expect(join(sim, 'slow', 'c')).toBe(first + 2);
     expect(join(sim, 'fast', 'a')).toBe(first);

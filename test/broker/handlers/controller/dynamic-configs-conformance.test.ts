@@ -1,8 +1,8 @@
 /** Compares the rejected dynamic config values and their messages with those of Apache Kafka 4.3.1. */
 import { it } from 'vitest';
-import { expectSameAnswers } from '../../conformance.ts';
+import { expectSameResponses } from '../../conformance.ts';
 import { DynamicConfigsConversation } from './dynamic-configs-conversation.ts';
 
 it('rejects the same dynamic config values as Apache Kafka', async () => {
-  await expectSameAnswers('configs/dynamic.txt', DynamicConfigsConversation.hold);
+  await expectSameResponses('configs/dynamic.txt', DynamicConfigsConversation.hold);
 });

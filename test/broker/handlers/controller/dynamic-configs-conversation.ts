@@ -84,7 +84,7 @@ export class DynamicConfigsConversation {
     const configs = [{ name, configOperation: 0, value }];
     const resources = [{ resourceType: BROKER, resourceName, configs }];
     const request = { resources, validateOnly: true };
-    const { responses } = await this.client.askAny('IncrementalAlterConfigs', 1, request);
+    const { responses } = await this.client.requestAny('IncrementalAlterConfigs', 1, request);
     const [{ errorCode, errorMessage }] = responses as [Message];
     const whose = resourceName === '' ? 'default' : `broker ${resourceName}`;
     const outcome =

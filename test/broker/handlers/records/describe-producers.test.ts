@@ -1,7 +1,7 @@
 /** Every replica of a partition can describe its producers, not only the leader. */
 import { expect, it } from 'vitest';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
-import type { ApiName, ResponseOf, SomeRequest } from '../../../simulator/messages.ts';
+import type { ApiName, PartialRequest, ResponseOf } from '../../../simulator/messages.ts';
 import { SimCluster } from '../../../simulator/sim-cluster.ts';
 import { batchOf, PRODUCE_BY_NAME, produceRequest } from '../../../simulator/topics.ts';
 
@@ -12,7 +12,7 @@ function ask<A extends ApiName>(
   nodeId: number,
   apiName: A,
   apiVersion: number,
-  request: SomeRequest<A>,
+  request: PartialRequest<A>,
 ): ResponseOf<A> {
   const connection = cluster.node(nodeId).sim.connect();
   connection.send(apiName, apiVersion, request);
@@ -20,7 +20,7 @@ function ask<A extends ApiName>(
   return connection.takeReply(apiName);
 }
 
-it('is served by the leader and the follower, but not by a broker without a replica', () => {
+it('DescribeProducers is served by the leader and the follower, but not by a broker without a replica', () => {
   const cluster = new SimCluster().start();
   const assignments = [{ partitionIndex: 0, brokerIds: [2, 3] }];
   const topic = { name: 't', numPartitions: -1, replicationFactor: -1, assignments };

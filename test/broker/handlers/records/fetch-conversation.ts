@@ -7,7 +7,7 @@ import { errorName } from '../../../../src/protocol/error-codes.ts';
 import { decodeBatches } from '../../../../src/protocol/records/decode-batch.ts';
 import type { RecordBatchOptions } from '../../../../src/protocol/records/record-batch-builder.ts';
 import type { ApiName } from '../../../simulator/messages.ts';
-import { batchOf, creationOf } from '../../../simulator/topics.ts';
+import { batchOf, createTopicsRequest } from '../../../simulator/topics.ts';
 import { type Message, TcpClient } from '../../../support/tcp-client.ts';
 
 const TOPIC = 'read';
@@ -50,11 +50,11 @@ export class FetchConversation {
   }
 
   private async prepare(): Promise<void> {
-    const creation = creationOf([TOPIC, OTHER], 2);
+    const creation = createTopicsRequest([TOPIC, OTHER], 2);
     // Retention is disabled: the timestamps are years old, and on a slow machine retention would delete the records.
     const configs = [{ name: 'retention.ms', value: '-1' }];
     const request = { ...creation, topics: creation.topics!.map((it) => ({ ...it, configs })) };
-    const { topics } = await this.client.askAny('CreateTopics', 7, request);
+    const { topics } = await this.client.requestAny('CreateTopics', 7, request);
     for (const { name, topicId } of topics as { name: string; topicId: string }[]) {
       this.topicIds.set(name, topicId);
     }
@@ -73,7 +73,7 @@ export class FetchConversation {
       const partitionData = [{ index, records: batchOf(values, options, timestamp) }];
       const topicData = [{ name: TOPIC, partitionData }];
       const request = { transactionalId, acks: -1, timeoutMs: 5000, topicData };
-      const { responses } = await this.client.askAny('Produce', FETCH_BY_NAME, request);
+      const { responses } = await this.client.requestAny('Produce', FETCH_BY_NAME, request);
       const [{ partitionResponses }] = responses as [{ partitionResponses: Message[] }];
       if (partitionResponses[0]!['errorCode'] === 0) return;
     }
@@ -107,16 +107,16 @@ export class FetchConversation {
     let producer: Message;
     do {
       const key = { key: '', keyType: 1, coordinatorKeys: [transactionalId] };
-      await this.client.askAny('FindCoordinator', 4, key);
+      await this.client.requestAny('FindCoordinator', 4, key);
       const asked = { transactionalId, transactionTimeoutMs: 60_000 };
       const request = { ...asked, producerId: -1, producerEpoch: -1 };
-      producer = await this.client.askAny('InitProducerId', 5, request);
+      producer = await this.client.requestAny('InitProducerId', 5, request);
     } while (producer['errorCode'] !== 0);
     const { producerId, producerEpoch } = producer as { producerId: number; producerEpoch: number };
     const options = { producerId, producerEpoch, baseSequence: 0, isTransactional: true };
     // An old timestamp would make the segment roll before the marker.
     await this.produce(1, [value], options, transactionalId, Date.now());
-    await this.client.askAny('EndTxn', 5, {
+    await this.client.requestAny('EndTxn', 5, {
       transactionalId,
       producerId,
       producerEpoch,
@@ -127,7 +127,7 @@ export class FetchConversation {
     const wanted = committed ? 4 : 2;
     for (;;) {
       const request = { replicaId: -1, isolationLevel: 1, topics };
-      const reply = await this.client.askAny('ListOffsets', 7, request);
+      const reply = await this.client.requestAny('ListOffsets', 7, request);
       const [{ partitions }] = reply['topics'] as [{ partitions: { offset: number }[] }];
       if (partitions[0]!.offset === wanted) return;
     }
@@ -283,7 +283,7 @@ export class FetchConversation {
   }
 
   private async answer(api: ApiName, version: number, request: Message): Promise<Message | null> {
-    const reply = await this.client.askAny(api, version, request);
+    const reply = await this.client.requestAny(api, version, request);
     this.lines.push(`  ${JSON.stringify(reply, (key, value) => this.readable(key, value))}`);
     return reply;
   }

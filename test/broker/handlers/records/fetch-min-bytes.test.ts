@@ -51,7 +51,7 @@ describe('a long poll for minBytes', () => {
     const request = { ...fetchRequest('t', 0, 0, limits), topics: [{ topic: 't', partitions }] };
     const startMs = sim.clock.nowMs;
     for (let i = 0; i < 2; i++) {
-      const { responses } = sim.ask(connection, 'Fetch', FETCH_BY_NAME, request);
+      const { responses } = sim.request(connection, 'Fetch', FETCH_BY_NAME, request);
       expect(responses[0]!.partitions.map((it) => valuesOf(it).length)).toEqual([1, 1, 1, 1]);
     }
     expect(sim.clock.nowMs - startMs).toBeLessThan(1000);

@@ -1,7 +1,7 @@
 /** Fetch from a consumer's point of view. Numbers in titles refer to the list of client behaviours. */
 import { describe, expect, it, vi } from 'vitest';
 import { Prng } from '../../../../src/base/prng.ts';
-import type { Messages, Some } from '../../../simulator/messages.ts';
+import type { DeepPartial, Messages } from '../../../simulator/messages.ts';
 import { SimBroker } from '../../../simulator/sim-broker.ts';
 import { SimDisk } from '../../../simulator/sim-disk.ts';
 import type { SimConnection } from '../../../simulator/sim-net.ts';
@@ -32,7 +32,7 @@ function start(
 }
 
 describe('fetched records', () => {
-  it('start with the whole batch that contains the fetch offset (39)', () => {
+  it('fetched records start with the whole batch that contains the fetch offset (39)', () => {
     const { sim, connection } = start();
     produce(sim, connection, 't', 0, batchOf(['a', 'b', 'c']));
     produce(sim, connection, 't', 0, batchOf(['d']));
@@ -40,20 +40,20 @@ describe('fetched records', () => {
     expect(valuesOf(read)).toEqual(['a', 'b', 'c', 'd']);
   });
 
-  it('are empty rather than null if there are none, in every version (21)', () => {
+  it('fetched records are empty rather than null if there are none, in every version (21)', () => {
     const { sim, connection, topicId } = start();
     for (let version = 4; version <= 18; version++) {
       const byId = version >= 13;
       const request = fetchRequest('t', 0, 0);
       const topics = [{ ...request.topics![0]!, topicId: byId ? topicId : ZERO_UUID }];
-      const response = sim.ask(connection, 'Fetch', version, { ...request, topics });
+      const response = sim.request(connection, 'Fetch', version, { ...request, topics });
       const partition = response.responses[0]!.partitions[0]!;
       expect(partition.errorCode).toBe(0);
       expect(partition.records).toEqual(Buffer.alloc(0));
     }
   });
 
-  it('are returned for every requested partition, in request order (22, 23)', () => {
+  it('fetched records are returned for every requested partition, in request order (22, 23)', () => {
     const { sim, connection } = start({}, 3);
     for (const i of [0, 1, 2]) produce(sim, connection, 't', i, batchOf([`p${i}`]));
     const part = (partition: number): object => ({
@@ -61,7 +61,7 @@ describe('fetched records', () => {
       fetchOffset: 0,
       partitionMaxBytes: 1000,
     });
-    const response = sim.ask(connection, 'Fetch', FETCH_BY_NAME, {
+    const response = sim.request(connection, 'Fetch', FETCH_BY_NAME, {
       ...fetchRequest('t', 0, 0),
       topics: [{ topic: 't', partitions: [part(2), part(0), part(7), part(1)] }],
     });
@@ -71,18 +71,18 @@ describe('fetched records', () => {
     expect(partitions.map(valuesOf)).toEqual([['p2'], ['p0'], [], ['p1']]);
   });
 
-  it('keep the offsets contiguous and the leader epoch of their batch (46, 50, 51)', () => {
+  it('fetched records keep the offsets contiguous and the leader epoch of their batch (46, 50, 51)', () => {
     const { sim, connection } = start();
     for (let i = 0; i < 5; i++) produce(sim, connection, 't', 0, batchOf([`${i}`, 'x']));
     const batches = batchesOf(fetch(sim, connection, 't', 0, 0));
     const offsets = batches.flatMap(({ records }) => records.map(({ offset }) => offset));
     expect(offsets).toEqual([0, 1, 2, 3, 4, 5, 6, 7, 8, 9]);
     expect(new Set(batches.map((batch) => batch.partitionLeaderEpoch))).toEqual(new Set([0]));
-    const { topics } = sim.ask(connection, 'Metadata', 12, { topics: [{ name: 't' }] });
+    const { topics } = sim.request(connection, 'Metadata', 12, { topics: [{ name: 't' }] });
     expect(topics[0]!.partitions[0]!.leaderEpoch).toBe(0);
   });
 
-  it('are cut at the size limits, but never below one batch', () => {
+  it('fetched records are cut at the size limits, but never below one batch', () => {
     const { sim, connection } = start({}, 2);
     const batch = batchOf(['x'.repeat(1000)]);
     for (const partition of [0, 0, 0, 1]) produce(sim, connection, 't', partition, batch);
@@ -90,7 +90,7 @@ describe('fetched records', () => {
       const partitions = [0, 1].map((partition) => {
         return { partition, fetchOffset: 0, partitionMaxBytes };
       });
-      const response = sim.ask(connection, 'Fetch', FETCH_BY_NAME, {
+      const response = sim.request(connection, 'Fetch', FETCH_BY_NAME, {
         ...fetchRequest('t', 0, 0),
         maxBytes,
         topics: [{ topic: 't', partitions }],
@@ -104,7 +104,7 @@ describe('fetched records', () => {
     expect(read(100_000, 100_000)).toEqual([3, 1]);
   });
 
-  it('of every size are read from disk after a restart, forwards and backwards', () => {
+  it('fetched records of every size are read from disk after a restart, forwards and backwards', () => {
     const { sim, connection } = start();
     const sizes = [100, 150_000, 70_000, 10, 200_000, 300_000, 65_536, 900_000, 20];
     for (const size of sizes) produce(sim, connection, 't', 0, batchOf(['x'.repeat(size)]));
@@ -117,7 +117,7 @@ describe('fetched records', () => {
     }
   });
 
-  it('with read_committed are empty for an empty log (43), and complete without transactions', () => {
+  it('fetched records with read_committed are empty for an empty log (43), and complete without transactions', () => {
     const { sim, connection } = start();
     const committed = { isolationLevel: 1 };
     const empty = fetch(sim, connection, 't', 0, 0, committed);
@@ -137,21 +137,24 @@ describe('OFFSET_OUT_OF_RANGE is for offsets outside log start and log end (42)'
     { offset: 2, errorCode: 0 },
     { offset: 5, errorCode: 0 },
     { offset: 6, errorCode: OUT_OF_RANGE },
-  ])('offset $offset of 2..5: $errorCode', ({ offset, errorCode }) => {
-    const { sim, connection } = start();
-    for (let i = 0; i < 5; i++) produce(sim, connection, 't', 0, batchOf([`${i}`]));
-    sim.ask(connection, 'DeleteRecords', 2, {
-      topics: [{ name: 't', partitions: [{ partitionIndex: 0, offset: 2 }] }],
-      timeoutMs: 1000,
-    });
-    expect(fetch(sim, connection, 't', 0, offset).errorCode).toBe(errorCode);
-  });
+  ])(
+    'a fetch at offset $offset of a log with offsets 2..5 returns error code $errorCode',
+    ({ offset, errorCode }) => {
+      const { sim, connection } = start();
+      for (let i = 0; i < 5; i++) produce(sim, connection, 't', 0, batchOf([`${i}`]));
+      sim.request(connection, 'DeleteRecords', 2, {
+        topics: [{ name: 't', partitions: [{ partitionIndex: 0, offset: 2 }] }],
+        timeoutMs: 1000,
+      });
+      expect(fetch(sim, connection, 't', 0, offset).errorCode).toBe(errorCode);
+    },
+  );
 });
 
 describe('a long poll', () => {
   const poll = { maxWaitMs: 5000 };
 
-  it('returns empty at its deadline', () => {
+  it('a long poll returns empty at its deadline', () => {
     const { sim, connection } = start();
     const startMs = sim.clock.nowMs;
     expect(fetch(sim, connection, 't', 0, 0, poll)).toMatchObject({ errorCode: 0 });
@@ -159,7 +162,7 @@ describe('a long poll', () => {
     expect(sim.clock.nowMs - startMs).toBeLessThan(5100);
   });
 
-  it('returns with the first record', () => {
+  it('a long poll returns with the first record', () => {
     const { sim, connection } = start();
     connection.send('Fetch', FETCH_BY_NAME, fetchRequest('t', 0, 0, poll));
     sim.settle();
@@ -170,7 +173,7 @@ describe('a long poll', () => {
     expect(valuesOf(partitions[0]!)).toEqual(['a']);
   });
 
-  it('waits until minBytes are available', () => {
+  it('a long poll waits until minBytes are available', () => {
     const { sim, connection } = start();
     const more = { maxWaitMs: 60_000, minBytes: 200 };
     connection.send('Fetch', FETCH_BY_NAME, fetchRequest('t', 0, 0, more));
@@ -183,7 +186,7 @@ describe('a long poll', () => {
     expect(connection.replies).toHaveLength(1);
   });
 
-  it('does not read before minBytes can be available, however many appends there are', () => {
+  it('a long poll does not read before minBytes can be available, however many appends there are', () => {
     const { sim, connection } = start();
     const log = sim.broker.partitions.find('t', 0)!.log!;
     const readToSend = vi.spyOn(log, 'readToSend');
@@ -206,12 +209,12 @@ describe('a long poll', () => {
     { what: 'an unknown topic', topic: 'nope', offset: 0, epoch: -1, errorCode: 3 },
     { what: 'an offset out of range', topic: 't', offset: 9, epoch: -1, errorCode: 1 },
     { what: 'an unknown leader epoch', topic: 't', offset: 0, epoch: 5, errorCode: 75 },
-  ])('returns immediately with $what (40)', ({ topic, offset, epoch, errorCode }) => {
+  ])('a long poll returns immediately with $what (40)', ({ topic, offset, epoch, errorCode }) => {
     const { sim, connection } = start();
     const startMs = sim.clock.nowMs;
     const request = fetchRequest(topic, 0, offset, poll);
     request.topics![0]!.partitions![0]!.currentLeaderEpoch = epoch;
-    const response = sim.ask(connection, 'Fetch', FETCH_BY_NAME, request);
+    const response = sim.request(connection, 'Fetch', FETCH_BY_NAME, request);
     expect(response.responses[0]!.partitions[0]!.errorCode).toBe(errorCode);
     expect(sim.clock.nowMs - startMs).toBeLessThan(100);
   });
@@ -219,29 +222,32 @@ describe('a long poll', () => {
   it.each([
     { what: 'is not there', topic: 'nope', offset: 0, errorCode: 3, waits: true },
     { what: 'has no such offset', topic: 'u', offset: 9, errorCode: 1, waits: false },
-  ])('of two partitions of which one $what', ({ topic, offset, errorCode, waits }) => {
-    const { sim, connection } = start();
-    createTopic(sim, connection, 'u');
-    const startMs = sim.clock.nowMs;
-    const asked = [fetchRequest('t', 0, 0), fetchRequest(topic, 0, offset)];
-    const topics = asked.map((request) => request.topics![0]!);
-    const request = { ...fetchRequest('', 0, 0, poll), topics };
-    const { responses } = sim.ask(connection, 'Fetch', FETCH_BY_NAME, request);
-    expect(responses.map((it) => it.partitions[0]!.errorCode)).toEqual([0, errorCode]);
-    expect(sim.clock.nowMs - startMs >= poll.maxWaitMs).toBe(waits);
-  });
+  ])(
+    'a long poll of two partitions returns an error only for the one that $what',
+    ({ topic, offset, errorCode, waits }) => {
+      const { sim, connection } = start();
+      createTopic(sim, connection, 'u');
+      const startMs = sim.clock.nowMs;
+      const asked = [fetchRequest('t', 0, 0), fetchRequest(topic, 0, offset)];
+      const topics = asked.map((request) => request.topics![0]!);
+      const request = { ...fetchRequest('', 0, 0, poll), topics };
+      const { responses } = sim.request(connection, 'Fetch', FETCH_BY_NAME, request);
+      expect(responses.map((it) => it.partitions[0]!.errorCode)).toEqual([0, errorCode]);
+      expect(sim.clock.nowMs - startMs >= poll.maxWaitMs).toBe(waits);
+    },
+  );
 
-  it('returns an error when its topic is deleted (40)', () => {
+  it('a long poll returns an error when its topic is deleted (40)', () => {
     const { sim, connection } = start();
     connection.send('Fetch', FETCH_BY_NAME, fetchRequest('t', 0, 0, poll));
     sim.settle();
     const admin = sim.connect();
-    sim.ask(admin, 'DeleteTopics', 5, { topicNames: ['t'], timeoutMs: 1000 });
+    sim.request(admin, 'DeleteTopics', 5, { topicNames: ['t'], timeoutMs: 1000 });
     sim.settle();
     expect(connection.takeReply('Fetch').responses[0]!.partitions[0]!.errorCode).toBe(3);
   });
 
-  it('is dropped when its client disconnects', () => {
+  it('a long poll is dropped when its client disconnects', () => {
     const { sim, connection } = start();
     connection.send('Fetch', FETCH_BY_NAME, fetchRequest('t', 0, 0, { maxWaitMs: 60_000 }));
     sim.settle();
@@ -270,14 +276,14 @@ describe('disk reads', () => {
     return { sim, connection: sim.connect(), disk };
   }
 
-  it('are not started when the response is already full', () => {
+  it('disk reads are not started when the response is already full', () => {
     const { sim, connection, disk } = startCold();
     produce(sim, connection, 't', 0, batchOf(['y'.repeat(1000)]));
     const { reads } = disk.counters;
     const part = (partition: number, fetchOffset: number): object => {
       return { partition, fetchOffset, partitionMaxBytes: 10_000 };
     };
-    const response = sim.ask(connection, 'Fetch', FETCH_BY_NAME, {
+    const response = sim.request(connection, 'Fetch', FETCH_BY_NAME, {
       ...fetchRequest('t', 0, 0, { maxBytes: 100 }),
       topics: [{ topic: 't', partitions: [part(0, 1), part(1, 0)] }],
     });
@@ -286,7 +292,7 @@ describe('disk reads', () => {
     expect(disk.counters.reads).toBe(reads);
   });
 
-  it('complete in the same tick on a fast disk', () => {
+  it('disk reads complete in the same tick on a fast disk', () => {
     const { sim, connection } = startCold(0);
     connection.send('Fetch', FETCH_BY_NAME, fetchRequest('t', 1, 0));
     sim.tick();
@@ -294,14 +300,14 @@ describe('disk reads', () => {
     expect(valuesOf(partition!)).toEqual(['x'.repeat(1000)]);
   });
 
-  it('that fail immediately return KAFKA_STORAGE_ERROR', () => {
+  it('disk reads that fail immediately return KAFKA_STORAGE_ERROR', () => {
     const { sim, connection, disk } = startCold(0);
     disk.failNext('read', 'EIO');
-    const response = sim.ask(connection, 'Fetch', FETCH_BY_NAME, fetchRequest('t', 1, 0));
+    const response = sim.request(connection, 'Fetch', FETCH_BY_NAME, fetchRequest('t', 1, 0));
     expect(response.responses[0]!.partitions[0]!.errorCode).toBe(56);
   });
 
-  it('are limited per response for a nearby client, and less so for a distant one', () => {
+  it('disk reads are limited per response for a nearby client, and less so for a distant one', () => {
     const disk = new SimDisk(new Prng(1), {
       writeLaterProbability: 0,
       readLaterProbability: 0,
@@ -319,7 +325,7 @@ describe('disk reads', () => {
         return { partition, fetchOffset, partitionMaxBytes: 1_000_000 };
       });
       const request = { ...fetchRequest('t', 0, 0), topics: [{ topic: 't', partitions }] };
-      const { responses } = sim.ask(connection, 'Fetch', FETCH_BY_NAME, request);
+      const { responses } = sim.request(connection, 'Fetch', FETCH_BY_NAME, request);
       return responses[0]!.partitions.filter((it) => valuesOf(it).length > 0).length;
     };
     expect([countAt(0), countAt(1)]).toEqual([4, 2]);
@@ -327,7 +333,7 @@ describe('disk reads', () => {
     expect(countAt(0)).toBe(4);
   });
 
-  it('are the only thing that their fetch waits for', () => {
+  it('disk reads are the only thing that their fetch waits for', () => {
     const { sim, connection } = startCold();
     connection.send('Fetch', FETCH_BY_NAME, fetchRequest('t', 1, 0));
     sim.tick();
@@ -345,13 +351,13 @@ describe('a last fetched epoch', () => {
     [0, 2, { errorCode: 0, divergingEpoch: { epoch: 0, endOffset: 1 } }],
     [7, 1, { errorCode: OUT_OF_RANGE }],
   ])(
-    'of %i at offset %i, where epoch 0 ends at offset 1',
+    'checks last fetched epoch %i at offset %i for divergence, where epoch 0 ends at offset 1',
     (lastFetchedEpoch, fetchOffset, expected) => {
       const { sim, connection } = start();
       produce(sim, connection, 't', 0, batchOf(['a']));
       const request = fetchRequest('t', 0, fetchOffset);
       request.topics![0]!.partitions![0]!.lastFetchedEpoch = lastFetchedEpoch;
-      const response = sim.ask(connection, 'Fetch', FETCH_BY_NAME, request);
+      const response = sim.request(connection, 'Fetch', FETCH_BY_NAME, request);
       expect(response.responses[0]!.partitions).toMatchObject([expected]);
     },
   );
@@ -371,12 +377,12 @@ class Session {
   }
 
   fetch(
-    topics: Some<Messages['Fetch'][0]>['topics'] & object,
-    more: Some<Messages['Fetch'][0]> = {},
+    topics: DeepPartial<Messages['Fetch'][0]>['topics'] & object,
+    more: DeepPartial<Messages['Fetch'][0]> = {},
   ): Messages['Fetch'][1] {
     const { sessionId, sessionEpoch } = this;
     const request = { ...fetchRequest('', 0, 0), sessionId, sessionEpoch, topics, ...more };
-    const response = this.sim.ask(this.connection, 'Fetch', this.version, request);
+    const response = this.sim.request(this.connection, 'Fetch', this.version, request);
     if (response.errorCode === 0) {
       this.sessionId = response.sessionId;
       this.sessionEpoch++;
@@ -395,7 +401,7 @@ function want(topicId: string, fetchOffset: number, ...indexes: number[]): objec
 }
 
 describe('fetch sessions (48)', () => {
-  it('return only the partitions that changed', () => {
+  it('fetch sessions return only the partitions that changed', () => {
     const { sim, topicId } = start({}, 2);
     const session = new Session(sim);
     const first = session.fetch([want(topicId, 0, 0, 1)]);
@@ -409,7 +415,7 @@ describe('fetch sessions (48)', () => {
     expect(session.fetch([want(topicId, 1, 1)]).responses).toEqual([]);
   });
 
-  it('return a partition whose log start offset has advanced', () => {
+  it('fetch sessions return a partition whose log start offset has advanced', () => {
     const { sim, connection, topicId } = start();
     produce(sim, connection, 't', 0, batchOf(['a']));
     produce(sim, connection, 't', 0, batchOf(['b']));
@@ -417,12 +423,12 @@ describe('fetch sessions (48)', () => {
     session.fetch([want(topicId, 2, 0)]);
     expect(session.fetch([]).responses).toEqual([]);
     const topics = [{ name: 't', partitions: [{ partitionIndex: 0, offset: 1 }] }];
-    sim.ask(connection, 'DeleteRecords', 2, { topics, timeoutMs: 1000 });
+    sim.request(connection, 'DeleteRecords', 2, { topics, timeoutMs: 1000 });
     expect(session.fetch([]).responses).toMatchObject([{ partitions: [{ logStartOffset: 1 }] }]);
     expect(session.fetch([]).responses).toEqual([]);
   });
 
-  it('return a partition again after a diverging epoch, even without other changes', () => {
+  it('fetch sessions return a partition again after a diverging epoch, even without other changes', () => {
     const { sim, connection, topicId } = start();
     produce(sim, connection, 't', 0, batchOf(['a']));
     const session = new Session(sim);
@@ -439,7 +445,7 @@ describe('fetch sessions (48)', () => {
     expect(session.fetch([]).responses).toEqual([]);
   });
 
-  it('reject a wrong epoch and an unknown session id', () => {
+  it('fetch sessions reject a wrong epoch and an unknown session id', () => {
     const { sim, topicId } = start();
     const session = new Session(sim);
     session.fetch([want(topicId, 0, 0)]);
@@ -449,7 +455,7 @@ describe('fetch sessions (48)', () => {
     expect(session.fetch([]).errorCode).toBe(70);
   });
 
-  it('fail a parked request if another request has used the session', () => {
+  it('fetch sessions fail a parked request if another request has used the session', () => {
     const { sim, topicId } = start();
     const session = new Session(sim);
     const { sessionId } = session.fetch([want(topicId, 0, 0)]);
@@ -468,11 +474,11 @@ describe('fetch sessions (48)', () => {
     expect(late).toMatchObject({ errorCode: 71, sessionId, responses: [] });
   });
 
-  it('that use topic ids reject a request with topic names', () => {
+  it('fetch sessions that use topic ids reject a request with topic names', () => {
     const { sim, topicId } = start();
     const session = new Session(sim);
     const { sessionId } = session.fetch([want(topicId, 0, 0)]);
-    const response = sim.ask(session.connection, 'Fetch', FETCH_BY_NAME, {
+    const response = sim.request(session.connection, 'Fetch', FETCH_BY_NAME, {
       ...fetchRequest('t', 0, 0),
       sessionId,
       sessionEpoch: 1,
@@ -480,7 +486,7 @@ describe('fetch sessions (48)', () => {
     expect(response.errorCode).toBe(106);
   });
 
-  it('remove forgotten partitions, and end when none is left', () => {
+  it('fetch sessions remove forgotten partitions, and end when none is left', () => {
     const { sim, topicId } = start({}, 2);
     const session = new Session(sim);
     session.fetch([want(topicId, 0, 0, 1)]);
@@ -493,7 +499,7 @@ describe('fetch sessions (48)', () => {
     expect(session.fetch([], forget(1)).sessionId).toBe(0);
   });
 
-  it('return an error for an unknown topic id in every response until it is forgotten', () => {
+  it('fetch sessions return an error for an unknown topic id in every response until it is forgotten', () => {
     const { sim, topicId } = start();
     const session = new Session(sim);
     const unknown = 'xxxxxxxxxxxxxxxxxxxxxA';
@@ -509,11 +515,11 @@ describe('fetch sessions (48)', () => {
     expect(session.fetch([], forgotten).responses).toEqual([]);
   });
 
-  it('return UNKNOWN_TOPIC_OR_PARTITION for a deleted topic, and INCONSISTENT_TOPIC_ID for a recreated one', () => {
+  it('fetch sessions return UNKNOWN_TOPIC_OR_PARTITION for a deleted topic, and INCONSISTENT_TOPIC_ID for a recreated one', () => {
     const { sim, connection, topicId } = start();
     const session = new Session(sim);
     session.fetch([want(topicId, 0, 0)]);
-    sim.ask(connection, 'DeleteTopics', 5, { topicNames: ['t'], timeoutMs: 1000 });
+    sim.request(connection, 'DeleteTopics', 5, { topicNames: ['t'], timeoutMs: 1000 });
     expect(session.fetch([]).responses[0]!.partitions[0]!.errorCode).toBe(3);
     createTopic(sim, connection, 't');
     expect(session.fetch([]).responses[0]!.partitions[0]!.errorCode).toBe(103);
@@ -521,7 +527,7 @@ describe('fetch sessions (48)', () => {
     expect(full.responses[0]!.partitions[0]!.errorCode).toBe(100);
   });
 
-  it('serve a partition last after it has returned data', () => {
+  it('fetch sessions serve a partition last after it has returned data', () => {
     const { sim, connection, topicId } = start({}, 3);
     for (const i of [0, 1, 2]) {
       for (let j = 0; j < 3; j++) produce(sim, connection, 't', i, batchOf(['x'.repeat(500)]));
@@ -539,7 +545,7 @@ describe('fetch sessions (48)', () => {
     expect(new Set(served)).toEqual(new Set([0, 1, 2]));
   });
 
-  it('end with epoch -1', () => {
+  it('fetch sessions end with epoch -1', () => {
     const { sim, topicId } = start();
     const session = new Session(sim);
     session.fetch([want(topicId, 0, 0)]);
@@ -553,10 +559,10 @@ describe('fetch sessions (48)', () => {
 });
 
 describe('topic ids', () => {
-  it('that are unknown get UNKNOWN_TOPIC_ID, with the id echoed (36)', () => {
+  it('topic ids that are unknown get UNKNOWN_TOPIC_ID, with the id echoed (36)', () => {
     const { sim, connection } = start();
     const unknown = 'xxxxxxxxxxxxxxxxxxxxxA';
-    const response = sim.ask(connection, 'Fetch', FETCH_BY_ID, {
+    const response = sim.request(connection, 'Fetch', FETCH_BY_ID, {
       ...fetchRequest('', 0, 0),
       topics: [want(unknown, 0, 0)],
     });
@@ -565,19 +571,19 @@ describe('topic ids', () => {
     ]);
   });
 
-  it('are not used before version 13 (34, 35)', () => {
+  it('topic ids are not used before version 13 (34, 35)', () => {
     const { sim, connection } = start();
     produce(sim, connection, 't', 0, batchOf(['a']));
     for (let version = 4; version <= 12; version++) {
-      const response = sim.ask(connection, 'Fetch', version, fetchRequest('t', 0, 0));
+      const response = sim.request(connection, 'Fetch', version, fetchRequest('t', 0, 0));
       expect(response.responses[0]!.topic).toBe('t');
       expect(valuesOf(response.responses[0]!.partitions[0]!)).toEqual(['a']);
     }
   });
 
-  it('of the metadata log are not served', () => {
+  it('topic ids of the metadata log are not served', () => {
     const { sim, connection } = start();
-    const response = sim.ask(connection, 'Fetch', FETCH_BY_ID, {
+    const response = sim.request(connection, 'Fetch', FETCH_BY_ID, {
       ...fetchRequest('', 0, 0),
       topics: [want('AAAAAAAAAAAAAAAAAAAAAQ', 0, 0)],
     });

@@ -22,7 +22,7 @@ class Listing {
 
   find(timestamp: number, version = 11, partitionIndex = 0, currentLeaderEpoch = -1): Found {
     const asked = { partitionIndex, timestamp, currentLeaderEpoch };
-    const response = this.sim.ask(this.connection, 'ListOffsets', version, {
+    const response = this.sim.request(this.connection, 'ListOffsets', version, {
       replicaId: -1,
       topics: [{ name: 't', partitions: [asked] }],
     });
@@ -57,14 +57,14 @@ describe('ListOffsets', () => {
     expect(listing.find(LATEST)).toMatchObject({ offset: 3, leaderEpoch: 0 });
     expect(listing.find(T + 10)).toMatchObject({ offset: 1, timestamp: T + 10, leaderEpoch: 0 });
     listing.sim.restart('clean');
-    const found = listing.sim.ask(listing.sim.connect(), 'ListOffsets', 11, {
+    const found = listing.sim.request(listing.sim.connect(), 'ListOffsets', 11, {
       topics: [{ name: 't', partitions: [{ partitionIndex: 0, timestamp: EARLIEST }] }],
     });
     expect(found.topics[0]!.partitions[0]).toMatchObject({ offset: 0, leaderEpoch: 0 });
   });
 
   it.each(['NONE', 'GZIP', 'SNAPPY', 'LZ4', 'ZSTD'] as const)(
-    'by time finds the record inside a batch in %s (72)',
+    'ListOffsets by time finds the record inside a batch in %s (72)',
     (name) => {
       const listing = new Listing();
       listing.produce([0, 10, 20], CompressionType[name]);
@@ -129,7 +129,7 @@ describe('ListOffsets', () => {
     listing.produce([0]);
     listing.produce([10]);
     const { sim, connection } = listing;
-    sim.ask(connection, 'DeleteRecords', 2, {
+    sim.request(connection, 'DeleteRecords', 2, {
       topics: [{ name: 't', partitions: [{ partitionIndex: 0, offset: 1 }] }],
       timeoutMs: 1000,
     });
@@ -161,7 +161,7 @@ describe('ListOffsets', () => {
   it('rejects a partition that is listed twice', () => {
     const { sim, connection } = new Listing();
     const asked = { partitionIndex: 0, timestamp: LATEST };
-    const response = sim.ask(connection, 'ListOffsets', 5, {
+    const response = sim.request(connection, 'ListOffsets', 5, {
       topics: [{ name: 't', partitions: [asked, asked, { ...asked, partitionIndex: 1 }] }],
     });
     const codes = response.topics[0]!.partitions.map(({ errorCode }) => errorCode);
@@ -174,14 +174,19 @@ describe('OffsetForLeaderEpoch (71, 74)', () => {
     { leaderEpoch: 0, expected: { errorCode: 0, leaderEpoch: 0, endOffset: 3 } },
     { leaderEpoch: 1, expected: { errorCode: 0, leaderEpoch: -1, endOffset: -1 } },
     { leaderEpoch: -1, expected: { errorCode: 0, leaderEpoch: -1, endOffset: -1 } },
-  ])('epoch $leaderEpoch', ({ leaderEpoch, expected }) => {
-    const listing = new Listing();
-    listing.produce([0, 1, 2]);
-    const { sim, connection } = listing;
-    const response = sim.ask(connection, 'OffsetForLeaderEpoch', 4, {
-      replicaId: -1,
-      topics: [{ topic: 't', partitions: [{ partition: 0, currentLeaderEpoch: -1, leaderEpoch }] }],
-    });
-    expect(response.topics[0]!.partitions[0]).toMatchObject(expected);
-  });
+  ])(
+    'OffsetForLeaderEpoch returns the end offset, or -1, for epoch $leaderEpoch',
+    ({ leaderEpoch, expected }) => {
+      const listing = new Listing();
+      listing.produce([0, 1, 2]);
+      const { sim, connection } = listing;
+      const response = sim.request(connection, 'OffsetForLeaderEpoch', 4, {
+        replicaId: -1,
+        topics: [
+          { topic: 't', partitions: [{ partition: 0, currentLeaderEpoch: -1, leaderEpoch }] },
+        ],
+      });
+      expect(response.topics[0]!.partitions[0]).toMatchObject(expected);
+    },
+  );
 });

@@ -79,7 +79,11 @@ export class ProduceConversation {
       assignments: [],
       configs: Object.entries(configs).map(([config, value]) => ({ name: config, value })),
     }));
-    await this.client.askAny('CreateTopics', 7, { topics, timeoutMs: 5000, validateOnly: false });
+    await this.client.requestAny('CreateTopics', 7, {
+      topics,
+      timeoutMs: 5000,
+      validateOnly: false,
+    });
     await this.initProducer('internal topics');
   }
 
@@ -200,7 +204,7 @@ export class ProduceConversation {
     await this.sendIn(older, 11, 3);
     const topics = [{ name: 'sequences', partitions: [1] }];
     const { transactionalId, producerId, producerEpoch } = older;
-    await this.client.askAny('AddPartitionsToTxn', 3, {
+    await this.client.requestAny('AddPartitionsToTxn', 3, {
       transactions: [],
       v3AndBelowTransactionalId: transactionalId,
       v3AndBelowProducerId: producerId,
@@ -218,14 +222,14 @@ export class ProduceConversation {
       { name: 'transaction.partition.verification.enable', configOperation: 0, value: 'false' },
     ];
     const resources = [{ resourceType: 4, resourceName: '', configs }];
-    await this.client.askAny('IncrementalAlterConfigs', 1, { resources, validateOnly: false });
+    await this.client.requestAny('IncrementalAlterConfigs', 1, { resources, validateOnly: false });
     const producer = { transactionalId: 'last', producerId: 4243, producerEpoch: 0x7fff };
     await this.sendIn(producer, 11, 0);
     for (const producerEpoch of [0x7ffe, 0x7fff, 0x7fff]) {
       const topics = [{ name: 'sequences', partitionIndexes: [1] }];
       const marker = { producerId: 4243, producerEpoch, transactionResult: true, topics };
       const markers = [{ ...marker, coordinatorEpoch: 0, transactionVersion: 2 }];
-      const answer = await this.client.askAny('WriteTxnMarkers', 2, { markers });
+      const answer = await this.client.requestAny('WriteTxnMarkers', 2, { markers });
       this.lines.push(`marker of epoch ${producerEpoch}`, `  ${JSON.stringify(answer)}`);
     }
   }
@@ -233,10 +237,10 @@ export class ProduceConversation {
   private async initProducer(transactionalId: string): Promise<Producer> {
     for (;;) {
       const key = { key: '', keyType: 1, coordinatorKeys: [transactionalId] };
-      await this.client.askAny('FindCoordinator', 4, key);
+      await this.client.requestAny('FindCoordinator', 4, key);
       const request = { transactionalId, transactionTimeoutMs: 60_000 };
       const asked = { ...request, producerId: -1, producerEpoch: -1 };
-      const reply = await this.client.askAny('InitProducerId', 5, asked);
+      const reply = await this.client.requestAny('InitProducerId', 5, asked);
       const { errorCode, producerId, producerEpoch } = reply as Message & Producer;
       if (errorCode === 0) return { transactionalId, producerId, producerEpoch };
     }
@@ -283,7 +287,7 @@ export class ProduceConversation {
   /** Produces with retries, because a new topic's leader and a dynamic config take a moment to apply. */
   private async produce(version: number, request: Message): Promise<readonly Message[]> {
     for (let tries = 0; ; tries++) {
-      const { responses } = await this.client.askAny('Produce', version, request);
+      const { responses } = await this.client.requestAny('Produce', version, request);
       const [first] = responses as { partitionResponses: { errorCode: number }[] }[];
       const errorCode = first?.partitionResponses[0]?.errorCode ?? 0;
       if (!RETRIED.has(errorCode) || tries === TRIES_MAX) return responses as Message[];

@@ -42,7 +42,7 @@ describe('a produce', () => {
     for (let version = 3; version <= 13; version++) {
       const request = produceRequest('t', 0, batchOf(['a', 'b']));
       request.topicData![0]!.topicId = topicId;
-      const response = sim.ask(connection, 'Produce', version, request);
+      const response = sim.request(connection, 'Produce', version, request);
       expect(response.responses[0]!.partitionResponses[0]).toMatchObject({
         errorCode: 0,
         baseOffset: (version - 3) * 2,
@@ -54,7 +54,7 @@ describe('a produce', () => {
 
   it('returns a result per partition, in request order (22, 25)', () => {
     const { sim, connection } = start();
-    const response = sim.ask(connection, 'Produce', PRODUCE_BY_NAME, {
+    const response = sim.request(connection, 'Produce', PRODUCE_BY_NAME, {
       acks: -1,
       timeoutMs: 1000,
       topicData: [
@@ -75,13 +75,13 @@ describe('a produce', () => {
     expect(codes[2]).not.toBe(0);
   });
 
-  it('is rejected above max.message.bytes (53)', () => {
+  it('a Produce request is rejected above max.message.bytes (53)', () => {
     const { sim, connection } = start({ 'max.message.bytes': '500' });
     expect(produce(sim, connection, 't', 0, batchOf(['x'.repeat(600)])).errorCode).toBe(10);
     expect(produce(sim, connection, 't', 0, batchOf(['x'.repeat(400)])).errorCode).toBe(0);
   });
 
-  it('without keys is rejected on a compacted topic, with the invalid records listed (54)', () => {
+  it('a Produce request without keys is rejected on a compacted topic, with the invalid records listed (54)', () => {
     const { sim, connection } = start({ 'cleanup.policy': 'compact' });
     const batch = batchOf([{ key: 'k', value: '0' }, { value: '1' }, { value: '2' }]);
     const answer = produce(sim, connection, 't', 0, batch);
@@ -92,7 +92,7 @@ describe('a produce', () => {
     expect(produce(sim, connection, 't', 0, keyed).errorCode).toBe(0);
   });
 
-  it('with a wrong max timestamp is stored with the correct one (55)', () => {
+  it('a Produce request with a wrong max timestamp is stored with the correct one (55)', () => {
     const { sim, connection } = start();
     const batch = batchOf([
       { value: 'a', timestamp: 1_700_000_000_500 },
@@ -106,7 +106,7 @@ describe('a produce', () => {
   });
 
   it.each(['NONE', 'GZIP', 'SNAPPY', 'LZ4', 'ZSTD'] as const)(
-    'in %s is fetched byte for byte, except for its offsets (27)',
+    'a Produce request in %s is fetched byte for byte, except for its offsets (27)',
     (name) => {
       const { sim, connection } = start();
       const compressionType = CompressionType[name];
@@ -120,7 +120,7 @@ describe('a produce', () => {
     },
   );
 
-  it('with LogAppendTime carries the broker’s time', () => {
+  it('a Produce request with LogAppendTime carries the broker’s time', () => {
     const { sim, connection } = start({ 'message.timestamp.type': 'LogAppendTime' });
     const answer = produce(sim, connection, 't', 0, batchOf(['a', 'b']));
     expect(answer.logAppendTimeMs).toBeGreaterThan(1_700_000_000_000);
@@ -128,7 +128,7 @@ describe('a produce', () => {
     expect(times).toEqual([answer.logAppendTimeMs, answer.logAppendTimeMs]);
   });
 
-  it('is rejected if its CRC, magic or record count is wrong (26)', () => {
+  it('a Produce request is rejected if its CRC, magic or record count is wrong (26)', () => {
     const { sim, connection } = start();
     const crc = batchOf(['a']);
     crc[crc.length - 1]! ^= 1;
@@ -144,21 +144,21 @@ describe('a produce', () => {
     expect(produce(sim, connection, 't', 0, batchOf(['good']))).toMatchObject({ baseOffset: 0 });
   });
 
-  it('with acks other than -1, 0 and 1 is rejected', () => {
+  it('a Produce request with acks other than -1, 0 and 1 is rejected', () => {
     const { sim, connection } = start();
     const request = produceRequest('t', 0, batchOf(['a']), 2);
-    const response = sim.ask(connection, 'Produce', PRODUCE_BY_NAME, request);
+    const response = sim.request(connection, 'Produce', PRODUCE_BY_NAME, request);
     expect(response.responses[0]!.partitionResponses[0]!.errorCode).toBe(21);
   });
 
-  it('to an internal topic is rejected', () => {
+  it('a Produce request to an internal topic is rejected', () => {
     const { sim, connection } = start();
-    sim.ask(connection, 'FindCoordinator', 4, { coordinatorKeys: ['g'] });
+    sim.request(connection, 'FindCoordinator', 4, { coordinatorKeys: ['g'] });
     sim.settle();
     expect(produce(sim, connection, '__consumer_offsets', 0, batchOf(['a'])).errorCode).toBe(17);
   });
 
-  it('right after CreateTopics finds the topic (29)', () => {
+  it('a Produce request right after CreateTopics finds the topic (29)', () => {
     const sim = new SimBroker();
     const connection = sim.connect();
     connection.send('CreateTopics', 7, {
@@ -176,12 +176,12 @@ describe('a produce', () => {
 });
 
 describe('a rejected produce', () => {
-  it('has no leader hint for an unknown topic (33)', () => {
+  it('a rejected Produce request has no leader hint for an unknown topic (33)', () => {
     const { sim, connection } = start();
     for (const version of [12, 13]) {
       const request = produceRequest('missing', 0, batchOf(['a']));
       request.topicData![0]!.topicId = 'xxxxxxxxxxxxxxxxxxxxxA';
-      const response = sim.ask(connection, 'Produce', version, request);
+      const response = sim.request(connection, 'Produce', version, request);
       const [answer] = response.responses[0]!.partitionResponses;
       expect(answer!.errorCode).toBe(version === 12 ? 3 : 100);
       expect(answer!.currentLeader).toEqual({ leaderId: -1, leaderEpoch: -1 });
@@ -269,7 +269,7 @@ describe('idempotence', () => {
     const { sim, connection } = start();
     const ids = new Set<number>();
     for (let version = 0; version <= 5; version++) {
-      const answer = sim.ask(connection, 'InitProducerId', version, { transactionalId: null });
+      const answer = sim.request(connection, 'InitProducerId', version, { transactionalId: null });
       expect(answer).toMatchObject({ errorCode: 0, producerEpoch: 0 });
       ids.add(answer.producerId);
     }
@@ -282,7 +282,7 @@ describe('idempotence', () => {
     const connection = sim.connect();
     createTopic(sim, connection, 't');
     const request = { ...produceRequest('t', 0, sequenced(0)), timeoutMs: 0 };
-    const first = sim.ask(connection, 'Produce', PRODUCE_BY_NAME, request);
+    const first = sim.request(connection, 'Produce', PRODUCE_BY_NAME, request);
     const again = produce(sim, connection, 't', 0, sequenced(0));
     expect([0, 7]).toContain(first.responses[0]!.partitionResponses[0]!.errorCode);
     expect(again).toMatchObject({ errorCode: 0, baseOffset: 0 });
@@ -296,7 +296,7 @@ describe('idempotence', () => {
       const connection = sim.connect();
       createTopic(sim, connection, 't');
       const request = { ...produceRequest('t', 0, sequenced(0)), acks, timeoutMs: 0 };
-      const reply = sim.ask(connection, 'Produce', PRODUCE_BY_NAME, request);
+      const reply = sim.request(connection, 'Produce', PRODUCE_BY_NAME, request);
       expect(reply.responses[0]!.partitionResponses[0]).toMatchObject({
         errorCode: 0,
         baseOffset: 0,
@@ -321,7 +321,7 @@ describe('idempotence', () => {
 });
 
 describe('a disk that fails', () => {
-  it('causes KAFKA_STORAGE_ERROR, and acknowledged records stay readable after a restart', () => {
+  it('a failing disk causes KAFKA_STORAGE_ERROR, and acknowledged records stay readable after a restart', () => {
     const disk = new SimDisk(new Prng(5), { writeLaterProbability: 0, delayMax: 0 });
     const properties = { 'log.dirs': '/data', 'metadata.log.dir': '/meta' };
     const sim = new SimBroker({ disk, properties });

@@ -21,26 +21,26 @@ function subscribe(sim: SimBroker, name: string, values: Readonly<Record<string,
   }));
   const resources = [{ resourceType: 16, resourceName: name, configs }];
   const request = { resources, validateOnly: false };
-  const { responses } = sim.ask(sim.connect(), 'IncrementalAlterConfigs', 1, request);
+  const { responses } = sim.request(sim.connect(), 'IncrementalAlterConfigs', 1, request);
   expect(responses[0]).toMatchObject({ errorCode: ErrorCode.NONE });
 }
 
 function open(sim: SimBroker, clientSoftwareName: string): SimConnection {
   const connection = sim.connect();
-  sim.ask(connection, 'ApiVersions', 4, { clientSoftwareName, clientSoftwareVersion: '4.3.1' });
+  sim.request(connection, 'ApiVersions', 4, { clientSoftwareName, clientSoftwareVersion: '4.3.1' });
   return connection;
 }
 
 describe('client metrics', () => {
-  it('are advertised only if odradek.client.metrics is set', () => {
+  it('client metrics are advertised only if odradek.client.metrics is set', () => {
     const keys = (sim: SimBroker): number[] =>
-      sim.ask(sim.connect(), 'ApiVersions', 0, {}).apiKeys.map(({ apiKey }) => apiKey);
+      sim.request(sim.connect(), 'ApiVersions', 0, {}).apiKeys.map(({ apiKey }) => apiKey);
     const wanted = [ApiKey.GetTelemetrySubscriptions, ApiKey.PushTelemetry];
     expect(keys(new SimBroker({ properties: ENABLED }))).toEqual(expect.arrayContaining(wanted));
     expect(keys(new SimBroker()).filter((key) => wanted.some((it) => it === key))).toEqual([]);
   });
 
-  it('cause a warning if there is a subscription but collection is disabled', () => {
+  it('client metrics cause a warning if there is a subscription but collection is disabled', () => {
     const sim = new SimBroker();
     subscribe(sim, 's', { metrics: '*' });
     sim.settle();
@@ -48,7 +48,7 @@ describe('client metrics', () => {
     expect(sim.lines.map(({ message }) => message)).toContainEqual(warning);
   });
 
-  it('of matching subscriptions reach the admin server', () => {
+  it('client metrics of matching subscriptions reach the admin server', () => {
     const sim = new SimBroker({ properties: ENABLED });
     subscribe(sim, 'java', {
       metrics: 'org.apache.kafka.producer.',
@@ -57,7 +57,9 @@ describe('client metrics', () => {
     });
     subscribe(sim, 'others', { metrics: '*', match: 'client_software_name=librdkafka' });
     const java = open(sim, 'apache-kafka-java');
-    const asked = sim.ask(java, 'GetTelemetrySubscriptions', 0, { clientInstanceId: ZERO_UUID });
+    const asked = sim.request(java, 'GetTelemetrySubscriptions', 0, {
+      clientInstanceId: ZERO_UUID,
+    });
     expect(asked).toMatchObject({
       errorCode: ErrorCode.NONE,
       acceptedCompressionTypes: [4, 3, 1, 2],
@@ -71,7 +73,7 @@ describe('client metrics', () => {
     const name = 'org.apache.kafka.producer.record.send.total';
     const bytes = metricsData([{ name, value: 5, sum: 'delta', attributes: { 'to-pic': 'a"b' } }]);
     const push = (fields: object): number =>
-      sim.ask(java, 'PushTelemetry', 0, {
+      sim.request(java, 'PushTelemetry', 0, {
         clientInstanceId,
         subscriptionId,
         terminating: false,
@@ -93,12 +95,12 @@ describe('client metrics', () => {
     expect(sample).toContain('client_software_name="apache-kafka-java"');
   });
 
-  it('are rejected with an error code that tells the client what to do', () => {
+  it('client metrics are rejected with an error code that tells the client what to do', () => {
     const sim = new SimBroker({ properties: ENABLED });
     subscribe(sim, 's', { metrics: '*', 'interval.ms': '1000' });
     const client = open(sim, 'x');
     const ask = (clientInstanceId: string) =>
-      sim.ask(client, 'GetTelemetrySubscriptions', 0, { clientInstanceId });
+      sim.request(client, 'GetTelemetrySubscriptions', 0, { clientInstanceId });
     const { clientInstanceId, subscriptionId } = ask(ZERO_UUID);
     expect(ask(clientInstanceId)).toMatchObject({ errorCode: ErrorCode.THROTTLING_QUOTA_EXCEEDED });
     const push = (fields: object): number => {
@@ -111,7 +113,7 @@ describe('client metrics', () => {
         compressionType: 0,
         metrics,
       };
-      return sim.ask(client, 'PushTelemetry', 0, { ...usual, ...fields }).errorCode;
+      return sim.request(client, 'PushTelemetry', 0, { ...usual, ...fields }).errorCode;
     };
     expect(push({ clientInstanceId: ZERO_UUID })).toBe(ErrorCode.INVALID_REQUEST);
     expect(push({ compressionType: 9 })).toBe(ErrorCode.UNSUPPORTED_COMPRESSION_TYPE);

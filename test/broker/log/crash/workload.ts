@@ -21,7 +21,7 @@ import {
   partitionLeaderEpoch,
 } from '../../../../src/protocol/records/record-batch.ts';
 import { RecordBatchBuilder } from '../../../../src/protocol/records/record-batch-builder.ts';
-import { Lines, ROOT, settle, smallConfig, WALL_MS } from '../store.ts';
+import { CapturingLogger, ROOT, settle, smallConfig, WALL_MS } from '../store.ts';
 import { type Expectation, type History, violation } from './expectation.ts';
 import type { RecordingDisk } from './recording-disk.ts';
 import { examineLog, type FoundBatch } from './recovered-log.ts';
@@ -53,7 +53,7 @@ const TRANSACTIONAL_ID = 2;
 export function managerOptions(): LogManagerOptions {
   return {
     directories: [{ path: ROOT, directoryId: DIRECTORY_ID }],
-    logger: new Lines(),
+    logger: new CapturingLogger(),
     prng: new Prng(1),
     tailBytesMax: 1,
     openFilesMax: 3,

@@ -11,10 +11,10 @@ import type {
   BatchChecks,
   UncheckedLog,
 } from '../../../../src/broker/log/recovery/batch-checks.ts';
-import { ThreadChecks } from '../../../../src/broker/runtime/disk/batch-check-threads.ts';
+import { BatchCheckThreads } from '../../../../src/broker/runtime/disk/batch-check-threads.ts';
 import { FileDisk } from '../../../../src/broker/runtime/disk/file-disk.ts';
 import { buildEndTxnMarkerBatch } from '../../../../src/protocol/records/control-record.ts';
-import { batchOf, Lines, WALL_MS } from '../../log/store.ts';
+import { batchOf, CapturingLogger, WALL_MS } from '../../log/store.ts';
 
 const MEGABYTE = 1024 * 1024;
 /** Larger than the threshold above which recovery starts worker threads. */
@@ -36,7 +36,7 @@ function newRoot(): string {
   return root;
 }
 
-function waitForAll({ states }: ThreadChecks): void {
+function waitForAll({ states }: BatchCheckThreads): void {
   for (let i = 0; i < states.length - 1; i++) {
     for (let state = Atomics.load(states, i); state !== CHECKED; state = Atomics.load(states, i)) {
       if (Atomics.wait(states, i, state, 30_000) === 'timed-out')
@@ -51,7 +51,7 @@ class HelpedDisk extends FileDisk {
 
   override startChecks(logs: readonly UncheckedLog[], threadsMax: number): BatchChecks | null {
     const checks = super.startChecks(logs, threadsMax);
-    if (!(checks instanceof ThreadChecks)) return checks;
+    if (!(checks instanceof BatchCheckThreads)) return checks;
     waitForAll(checks);
     const take = checks.take.bind(checks);
     checks.take = (directory) => {
@@ -63,8 +63,12 @@ class HelpedDisk extends FileDisk {
   }
 }
 
-function open(disk: FileDisk, root: string, recoveryThreads: number): [LogManager, Lines] {
-  const logger = new Lines();
+function open(
+  disk: FileDisk,
+  root: string,
+  recoveryThreads: number,
+): [LogManager, CapturingLogger] {
+  const logger = new CapturingLogger();
   const directories = [{ path: root, directoryId: ZERO_UUID }];
   const manager = new LogManager(disk, {
     directories,

@@ -53,26 +53,29 @@ function drawOperation(model: Disk, prng: Prng, content: Buffer): (disk: Disk) =
 }
 
 describe('DeferringDisk', () => {
-  it.each([1, 2, 3, 4, 5])('hides the refusals of a virus scanner (seed %i)', (seed) => {
-    const prng = new Prng(seed);
-    const [model, physical] = [newDisk(), newDisk()];
-    const rules = { windowsRenames: true, scanProbability: 0.5, ignoresCase: seed % 2 === 0 };
-    let disk = mountDisk(physical, rules, prng, [ROOT]);
-    for (let step = 0; step < 400; step++) {
-      const operation = drawOperation(model, prng, Buffer.from(`${step}`));
-      operation(model);
-      operation(disk);
-      if (prng.chance(0.5)) disk.takeCompletions();
-      if (prng.chance(0.05)) disk = mountDisk(physical, rules, prng, [ROOT]);
-      expect(contentsOf(disk), `step ${step}`).toEqual(contentsOf(model));
-    }
-    expect(physical.exists(JOURNAL)).toBe(true);
-    withPendingChanges(physical, [ROOT]).finish();
-    expect(contentsOf(physical)).toEqual(contentsOf(model));
-    expect(physical.exists(JOURNAL)).toBe(false);
-  });
+  it.each([1, 2, 3, 4, 5])(
+    'DeferringDisk masks the sharing violations that a virus scanner causes (seed %i)',
+    (seed) => {
+      const prng = new Prng(seed);
+      const [model, physical] = [newDisk(), newDisk()];
+      const rules = { windowsRenames: true, scanProbability: 0.5, ignoresCase: seed % 2 === 0 };
+      let disk = mountDisk(physical, rules, prng, [ROOT]);
+      for (let step = 0; step < 400; step++) {
+        const operation = drawOperation(model, prng, Buffer.from(`${step}`));
+        operation(model);
+        operation(disk);
+        if (prng.chance(0.5)) disk.takeCompletions();
+        if (prng.chance(0.05)) disk = mountDisk(physical, rules, prng, [ROOT]);
+        expect(contentsOf(disk), `step ${step}`).toEqual(contentsOf(model));
+      }
+      expect(physical.exists(JOURNAL)).toBe(true);
+      withPendingChanges(physical, [ROOT]).finish();
+      expect(contentsOf(physical)).toEqual(contentsOf(model));
+      expect(physical.exists(JOURNAL)).toBe(false);
+    },
+  );
 
-  it('ignores a journal entry that leads out of the log directory', () => {
+  it('DeferringDisk ignores a journal entry that points outside the log directory', () => {
     const disk = newDisk();
     disk.writeFileAtomic(`${ROOT}/../other`, Buffer.from('kept'), true);
     disk.writeFileAtomic(JOURNAL, Buffer.from('[{"kind":"remove","path":"../other"}]\n'), true);
@@ -80,7 +83,7 @@ describe('DeferringDisk', () => {
     expect(disk.exists(`${ROOT}/../other`)).toBe(true);
   });
 
-  it('refuses further changes once the journal cannot be written', () => {
+  it('DeferringDisk rejects further changes once the journal cannot be written', () => {
     const physical = newDisk();
     physical.writeFileAtomic(`${ROOT}/a`, Buffer.from('a'), true);
     const disk = mountDisk(physical, { heldPaths: new Set([`${ROOT}/a`]) }, new Prng(1), [ROOT]);
@@ -108,7 +111,7 @@ describe('DeferringDisk.shutDown', () => {
     for (let tick = 0; tick < 20; tick++) disk.takeCompletions();
   }
 
-  it('waits until another program has closed a file, and leaves no journal', async () => {
+  it('DeferringDisk.shutDown waits until another program has closed a file, and leaves no journal', async () => {
     const { physical, disk, heldPaths, warn } = replaceHeldCheckpoint();
     const shutdown = disk.shutDown();
     expect(physical.exists(JOURNAL)).toBe(true);
@@ -119,7 +122,7 @@ describe('DeferringDisk.shutDown', () => {
     expect(warn).not.toHaveBeenCalled();
   });
 
-  it('warns when a change stays pending, and the next startup applies it', async () => {
+  it('DeferringDisk.shutDown warns when a change stays pending, and the next startup applies it', async () => {
     const { physical, disk, warn } = replaceHeldCheckpoint();
     const shutdown = disk.shutDown();
     passDeadline(disk);
@@ -129,7 +132,7 @@ describe('DeferringDisk.shutDown', () => {
     expect(String(physical.readFile(CHECKPOINT))).toBe('new');
   });
 
-  it('does not fail for a log directory whose journal cannot be read', async () => {
+  it('DeferringDisk.shutDown does not fail for a log directory whose journal cannot be read', async () => {
     const { physical } = replaceHeldCheckpoint();
     vi.spyOn(physical, 'readFile').mockImplementation(() => {
       throw new Error('EIO');

@@ -73,7 +73,7 @@ function takeAll(): void {
 }
 
 // This test comes first: the process has not seen EMFILE yet.
-it('keeps descriptors for all I/O in flight, whatever other code takes under a high limit', () => {
+it('the log store keeps descriptors for all I/O in flight, whatever other code takes under a high limit', () => {
   const { disk, pool, root } = newDisk();
   limit.left = 100;
   disk.keepSpareFiles();
@@ -89,7 +89,7 @@ it('keeps descriptors for all I/O in flight, whatever other code takes under a h
   return disk.abandon();
 });
 
-it('writes checkpoints repeatedly when no descriptor is free', () => {
+it('the log store writes checkpoints repeatedly when no descriptor is free', () => {
   const { disk, pool, root } = newDisk();
   limit.left = 20;
   disk.keepSpareFiles();
@@ -108,7 +108,7 @@ it('writes checkpoints repeatedly when no descriptor is free', () => {
   disk.dropSpareFiles();
 });
 
-it('opens any number of files by closing idle ones', () => {
+it('the log store opens any number of files by closing idle ones', () => {
   const { disk, pool, root } = newDisk();
   limit.left = 10;
   disk.keepSpareFiles();
@@ -124,7 +124,7 @@ it('opens any number of files by closing idle ones', () => {
   disk.dropSpareFiles();
 });
 
-it('closes idle files when connections need the descriptors', () => {
+it('the log store closes idle files when connections need the descriptors', () => {
   const budget = processDescriptors();
   const isExceeded = vi.spyOn(budget, 'isExceeded').mockReturnValue(false);
   const { disk, pool, root } = newDisk();
@@ -138,7 +138,7 @@ it('closes idle files when connections need the descriptors', () => {
   return disk.abandon();
 });
 
-it('waits for a descriptor that another thread has taken', () => {
+it('the log store waits for a descriptor that another thread has taken', () => {
   const { disk, root } = newDisk();
   limit.left = 0;
   onSleep(() => limit.left++);
@@ -146,7 +146,7 @@ it('waits for a descriptor that another thread has taken', () => {
   expect(String(disk.readFile(`${root}/checkpoint`))).toBe('a');
 });
 
-it('fails when nothing can be closed and no descriptor becomes free', () => {
+it('the log store fails when nothing can be closed and no descriptor becomes free', () => {
   onSleep();
   const { disk, pool, root } = newDisk();
   const file = new LogFile(`${root}/log`);
@@ -165,7 +165,7 @@ describe.each(['EBUSY', 'EPERM'])('a file that another program has locked (%s)',
     return { disk, path: `${root}/file` };
   }
 
-  it('is opened and read once the lock is released', () => {
+  it('a locked file is opened and read once the lock is released', () => {
     const { disk, path } = newLockedFile();
     onSleep(() => {
       lock.code = null;
@@ -176,13 +176,13 @@ describe.each(['EBUSY', 'EPERM'])('a file that another program has locked (%s)',
     return disk.abandon();
   });
 
-  it('fails the open when the lock stays', () => {
+  it('opening a file fails if it stays locked', () => {
     const { disk, path } = newLockedFile();
     onSleep();
     expect(() => disk.open(path, false)).toThrow('locked');
   });
 
-  it('does not block a checkpoint, which can be deferred', () => {
+  it('a locked file does not block a checkpoint, which can be deferred', () => {
     const { disk, path } = newLockedFile();
     const sleep = onSleep();
     expect(() => disk.writeFileAtomic(path, Buffer.from('b'), false)).toThrow('locked');

@@ -40,7 +40,7 @@ const DISKS = [
 ] as const;
 
 describe.each(DISKS)('a disk on %s', (_kind, create) => {
-  it('writes many buffers at a position and reads them back', async () => {
+  it('the disk writes many buffers at a position and reads them back', async () => {
     const { disk, root } = start(create());
     const file = disk.open(`${root}/a`, true);
     const buffers: Buffer[] = [];
@@ -65,7 +65,7 @@ describe.each(DISKS)('a disk on %s', (_kind, create) => {
     disk.close(file);
   });
 
-  it('truncates, and fills a later gap with zeros', () => {
+  it('the disk truncates, and fills a later gap with zeros', () => {
     const { disk, root } = start(create());
     const file = disk.open(`${root}/a`, true);
     disk.writeSync(file, 0, Buffer.alloc(10_000, 1));
@@ -75,7 +75,7 @@ describe.each(DISKS)('a disk on %s', (_kind, create) => {
     disk.close(file);
   });
 
-  it('lists, renames, removes and replaces files', () => {
+  it('the disk lists, renames, removes and replaces files', () => {
     const { disk, root } = start(create());
     expect(disk.readFile(`${root}/a`)).toBeNull();
     disk.writeFileAtomic(`${root}/a`, Buffer.from('one'), true);
@@ -99,7 +99,7 @@ describe.each(DISKS)('a disk on %s', (_kind, create) => {
 });
 
 describe.each(DISKS)('a removal on %s', (_kind, create) => {
-  it('ends with a completion, even if the file is already gone', async () => {
+  it('a removal ends with a completion, even if the file is already gone', async () => {
     const { disk, root } = start(create());
     disk.writeFileAtomic(`${root}/a`, Buffer.from('one'), false);
     disk.requestRemove(`${root}/a`, 5);
@@ -111,7 +111,7 @@ describe.each(DISKS)('a removal on %s', (_kind, create) => {
 });
 
 describe('a file', () => {
-  it('reports its modification time', () => {
+  it('a file reports its modification time', () => {
     const disk = new FileDisk(() => {});
     const root = newRoot();
     disk.writeFileAtomic(`${root}/a`, Buffer.from('a'), false);
@@ -126,7 +126,7 @@ describe('a file', () => {
 });
 
 describe('slow writes', () => {
-  it('go through the thread pool until one is fast again', async () => {
+  it('slow writes go through the thread pool until one is fast again', async () => {
     let nowMs = 0;
     let stepMs = 20;
     // A synchronous write reads the clock before and after.
@@ -149,7 +149,7 @@ describe('slow writes', () => {
     disk.close(file);
   });
 
-  it('on one device do not affect other devices, and write all bytes', async () => {
+  it('slow writes on one device do not affect other devices, and write all bytes', async () => {
     let stepMs = 20;
     let nowMs = 0;
     const slow: number[] = [];

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { ReadPace } from '../../../../src/broker/runtime/disk/read-latency-tracker.ts';
+import { ReadLatencyTracker } from '../../../../src/broker/runtime/disk/read-latency-tracker.ts';
 
 /** Returns how many synchronous reads of `tookMs` it takes to switch to the thread pool. */
-function readsUntilSlow(pace: ReadPace, tookMs: number, countMax = 10_000): number {
+function readsUntilSlow(pace: ReadLatencyTracker, tookMs: number, countMax = 10_000): number {
   for (let count = 0; count < countMax; count++) {
     if (!pace.isFast) return count;
     pace.onReadInLoop(tookMs);
@@ -10,23 +10,23 @@ function readsUntilSlow(pace: ReadPace, tookMs: number, countMax = 10_000): numb
   return Infinity;
 }
 
-function readsUntilFast(pace: ReadPace): number {
+function readsUntilFast(pace: ReadLatencyTracker): number {
   let count = 0;
   for (; !pace.isFast; count++) pace.onReadInPool();
   return count;
 }
 
-describe('the pace of reads', () => {
-  it('stays in the loop while the page cache serves, even if a single read takes long', () => {
-    const pace = new ReadPace();
+describe('read latency tracking', () => {
+  it('reads stay on the event loop while the page cache serves them, even if a single read is slow', () => {
+    const pace = new ReadLatencyTracker();
     for (let i = 0; i < 1000; i++) {
       pace.onReadInLoop(i % 20 === 0 ? 10 : 0.15);
       expect(pace.isFast).toBe(true);
     }
   });
 
-  it('switches to the pool after a few slow reads, and retries with exponential backoff', () => {
-    const pace = new ReadPace();
+  it('reads move to the thread pool after a few slow ones, and return with exponential backoff', () => {
+    const pace = new ReadLatencyTracker();
     expect(readsUntilSlow(pace, 10)).toBeLessThanOrEqual(2);
     let last = readsUntilFast(pace);
     for (let i = 0; i < 5; i++) {
@@ -38,8 +38,8 @@ describe('the pace of reads', () => {
     }
   });
 
-  it('resets the backoff after many fast reads', () => {
-    const pace = new ReadPace();
+  it('the backoff is reset after many fast reads', () => {
+    const pace = new ReadLatencyTracker();
     readsUntilSlow(pace, 100);
     const first = readsUntilFast(pace);
     readsUntilSlow(pace, 100);

@@ -40,7 +40,7 @@ type Outcome = { readonly errorCode: number; readonly errorMessage: string | nul
 async function change(client: TcpClient, name: string, value: string): Promise<Outcome> {
   const configs = [{ name, configOperation: 0, value }];
   const resources = [{ resourceType: 4, resourceName: '', configs }];
-  const response = await client.ask('IncrementalAlterConfigs', 1, { resources });
+  const response = await client.request('IncrementalAlterConfigs', 1, { resources });
   return response.responses[0]!;
 }
 
@@ -48,7 +48,7 @@ async function change(client: TcpClient, name: string, value: string): Promise<O
 async function untilServed(broker: Broker): Promise<void> {
   for (;;) {
     const client = await open(broker);
-    const answer = await client.ask('ApiVersions', 0, {}).catch(() => null);
+    const answer = await client.request('ApiVersions', 0, {}).catch(() => null);
     if (answer !== null) return;
   }
 }
@@ -58,10 +58,10 @@ describe('limits of connections', () => {
     { 'max.connections.per.ip': '2' },
     { 'max.connections.per.ip': '50', 'max.connections.per.ip.overrides': '127.0.0.1:2' },
     { 'max.connections.per.ip': '50', 'max.connections.per.ip.overrides': 'localhost:2' },
-  ])('per address: %o', async (config) => {
+  ])('connections are limited per address: %o', async (config) => {
     const broker = await start(config);
     const allowed = [await open(broker), await open(broker)];
-    for (const client of allowed) await client.ask('ApiVersions', 0, {});
+    for (const client of allowed) await client.request('ApiVersions', 0, {});
     const third = await open(broker);
     await third.closed;
     await allowed[0]!.close();
@@ -71,13 +71,13 @@ describe('limits of connections', () => {
   it('max.connections: a client above the limit waits for a slot', async () => {
     const broker = await start({ 'max.connections': '2' });
     const allowed = [await open(broker), await open(broker)];
-    for (const client of allowed) await client.ask('ApiVersions', 0, {});
+    for (const client of allowed) await client.request('ApiVersions', 0, {});
     const third = await open(broker);
     let isAnswered = false;
-    const answer = third.ask('ApiVersions', 0, {}).then(() => {
+    const answer = third.request('ApiVersions', 0, {}).then(() => {
       isAnswered = true;
     });
-    for (let i = 0; i < 20; i++) await allowed[0]!.ask('ApiVersions', 0, {});
+    for (let i = 0; i < 20; i++) await allowed[0]!.request('ApiVersions', 0, {});
     expect(isAnswered).toBe(false);
     await allowed[1]!.close();
     await answer;
@@ -85,21 +85,21 @@ describe('limits of connections', () => {
 
   it('max.connections: a waiting client that closes frees its descriptor', async () => {
     const broker = await start({ 'max.connections': '1' });
-    await (await open(broker)).ask('ApiVersions', 0, {});
+    await (await open(broker)).request('ApiVersions', 0, {});
     const [silent, asking] = [await open(broker), await open(broker)];
-    const answer = asking.ask('ApiVersions', 0, {}).catch(() => null);
+    const answer = asking.request('ApiVersions', 0, {}).catch(() => null);
     // Half-closed sockets end only when the broker closes its side too.
     for (const { socket } of [silent, asking]) socket.end();
     await Promise.all([silent.closed, asking.closed]);
     expect(await answer).toBeNull();
   });
 
-  it('can be changed while the broker runs', async () => {
+  it('connection limits can be changed while the broker runs', async () => {
     const broker = await start({ 'max.connections': '1' });
     const first = await open(broker);
-    await first.ask('ApiVersions', 0, {});
+    await first.request('ApiVersions', 0, {});
     const second = await open(broker);
-    const answer = second.ask('ApiVersions', 0, {});
+    const answer = second.request('ApiVersions', 0, {});
     expect(await change(first, 'max.connections', '5')).toMatchObject({ errorCode: 0 });
     await answer;
     expect(await change(first, 'max.connections.per.ip', '2')).toMatchObject({ errorCode: 0 });
@@ -117,17 +117,17 @@ const TWO_LISTENERS = {
 async function servedOf(opened: readonly TcpClient[]): Promise<number[]> {
   const served = new Set<number>();
   opened.forEach((client, at) => {
-    void client.ask('ApiVersions', 0, {}).then(
+    void client.request('ApiVersions', 0, {}).then(
       () => served.add(at),
       () => {},
     );
   });
-  for (let i = 0; i < 20; i++) await opened[0]!.ask('ApiVersions', 0, {});
+  for (let i = 0; i < 20; i++) await opened[0]!.request('ApiVersions', 0, {});
   return [...served].sort();
 }
 
 describe('limits of one listener', () => {
-  it('apply only to that listener, and can be changed', async () => {
+  it('per-listener connection limits apply only to that listener, and can be changed', async () => {
     const name = 'listener.name.outer.max.connections';
     const broker = await start({ ...TWO_LISTENERS, [name]: 1 });
     const inner = [await open(broker, 0), await open(broker, 0)];
@@ -135,37 +135,40 @@ describe('limits of one listener', () => {
     const outer = [await open(broker, 1), await open(broker, 1), await open(broker, 1)];
     expect(await servedOf(outer)).toEqual([0]);
     expect(await change(inner[0]!, name, '2')).toMatchObject({ errorCode: 0 });
-    await outer[1]!.ask('ApiVersions', 0, {});
+    await outer[1]!.request('ApiVersions', 0, {});
     expect(await servedOf(outer)).toEqual([0, 1]);
   });
 
-  it('exempt inter-broker connections, and the longest idle client is closed instead', async () => {
+  it('per-listener connection limits exempt inter-broker connections, and the longest idle client is closed instead', async () => {
     const broker = await start({ ...TWO_LISTENERS, 'max.connections': 2 });
     const [idle, busy] = [await open(broker, 1), await open(broker, 1)];
     expect(await servedOf([idle, busy])).toEqual([0, 1]);
-    await busy.ask('ApiVersions', 0, {});
+    await busy.request('ApiVersions', 0, {});
     const ofBroker = await open(broker, 0);
-    await ofBroker.ask('ApiVersions', 0, {});
+    await ofBroker.request('ApiVersions', 0, {});
     await idle.closed;
-    await busy.ask('ApiVersions', 0, {});
+    await busy.request('ApiVersions', 0, {});
   });
 });
 
 const LOCK_OUTS = ['max.connections', 'listener.name.plaintext.max.connection.creation.rate'];
 
 describe('a dynamic config that would lock out all clients', () => {
-  it.each(LOCK_OUTS)('is refused: %s=0', async (name) => {
-    const broker = await start();
-    const client = await open(broker);
-    const { errorCode, errorMessage } = await change(client, name, '0');
-    expect(errorCode).toBe(42);
-    expect(errorMessage).toContain(`Invalid ${name.replace('listener.name.plaintext.', '')} 0`);
-    await (await open(broker)).ask('ApiVersions', 0, {});
-  });
+  it.each(LOCK_OUTS)(
+    'the dynamic config %s=0, which would lock out all clients, is rejected',
+    async (name) => {
+      const broker = await start();
+      const client = await open(broker);
+      const { errorCode, errorMessage } = await change(client, name, '0');
+      expect(errorCode).toBe(42);
+      expect(errorMessage).toContain(`Invalid ${name.replace('listener.name.plaintext.', '')} 0`);
+      await (await open(broker)).request('ApiVersions', 0, {});
+    },
+  );
 
   // A request sent directly to the controller bypasses the broker's validation, like a value stored before that check
   // existed.
-  it.each(LOCK_OUTS)('does not lock out clients if it is already stored: %s=0', async (name) => {
+  it.each(LOCK_OUTS)('an already stored %s=0 does not lock out clients', async (name) => {
     const directory = mkdtempSync(join(tmpdir(), 'odradek-limits-'));
     directories.push(directory);
     const [port, controllerPort] = (await findFreePorts('127.0.0.1', 2)) as [number, number];
@@ -179,7 +182,7 @@ describe('a dynamic config that would lock out all clients', () => {
     const before = await start(config, directory);
     const stored = await change(await openAt(controllerPort), name, '0');
     expect(stored).toMatchObject({ errorCode: 0 });
-    await (await open(before)).ask('ApiVersions', 0, {});
+    await (await open(before)).request('ApiVersions', 0, {});
     await Promise.all(clients.splice(0).map((client) => client.close()));
     await brokers.pop()!.stop();
     const after = await start(config, directory);

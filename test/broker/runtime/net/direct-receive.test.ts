@@ -38,7 +38,7 @@ describe('receiveDirectly', () => {
     close();
   });
 
-  it('detects the end of the connection', async () => {
+  it('receiveDirectly detects the end of the connection', async () => {
     const { accepted, client, close } = await acceptOne();
     const target = Buffer.alloc(10);
     receiveDirectly(accepted, { target: () => target, received: () => {} });
@@ -49,7 +49,7 @@ describe('receiveDirectly', () => {
     close();
   });
 
-  it('returns false for a socket without the private API', () => {
+  it('receiveDirectly returns false for a socket without the private API', () => {
     const never = { target: () => Buffer.alloc(1), received: () => {} };
     expect(receiveDirectly({ _handle: null } as unknown as Socket, never)).toBe(false);
     const handle = { useUserBuffer: () => {} };

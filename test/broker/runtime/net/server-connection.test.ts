@@ -3,20 +3,20 @@ import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { TransportEvents } from '../../../../src/broker/connections/transport.ts';
 import {
-  type LoginLimits,
-  ServedSocket,
+  type PreAuthLimits,
+  ServerConnection,
 } from '../../../../src/broker/runtime/net/server-connection.ts';
 import { FrameBuffers } from '../../../../src/platform/net/frame-buffers.ts';
 import { PreAuthMemory } from '../../../../src/platform/net/frame-splitter.ts';
 
 type Served = {
-  readonly served: ServedSocket;
+  readonly served: ServerConnection;
   readonly client: Socket;
   /** The events that the socket has reported, in order. */
   readonly told: string[];
 };
 
-async function serveOne(logins: LoginLimits | null): Promise<Served> {
+async function serveOne(logins: PreAuthLimits | null): Promise<Served> {
   const server = createServer({ pauseOnConnect: true }).listen(0, '127.0.0.1');
   await once(server, 'listening');
   const client = connect((server.address() as AddressInfo).port, '127.0.0.1');
@@ -34,13 +34,13 @@ async function serveOne(logins: LoginLimits | null): Promise<Served> {
     onTurnedAway: () => {},
     onDrained: () => false,
   };
-  const served = new ServedSocket(7, accepted, {
+  const served = new ServerConnection(7, accepted, {
     isController: false,
     logins,
     frameBytesMax: 100,
     frameBuffers: new FrameBuffers(),
     preAuthMemory: new PreAuthMemory(0),
-    leavingByMemory: new Map(),
+    unsentCountByBuffer: new Map(),
     unref: false,
     events,
     wake: () => accepted.emit('woken'),
@@ -54,15 +54,15 @@ function frameOf(text: string): Buffer {
   return Buffer.concat([Buffer.of(0, 0, 0, text.length), Buffer.from(text)]);
 }
 
-describe('a socket that is served', () => {
-  it('reports its complete frames, and then its close', async () => {
+describe('a server connection', () => {
+  it('a server connection reports its complete frames, and then its close', async () => {
     const { served, client, told } = await serveOne(null);
     client.end(Buffer.concat([frameOf('one'), frameOf('two'), frameOf('three').subarray(0, 6)]));
     await once(served.socket, 'close');
     expect(told).toEqual(['7: one', '7: two', '7 forgotten', '7 closed']);
   });
 
-  it('ignores data after a rejected frame while it waits to close', async () => {
+  it('a server connection ignores data after a rejected frame while it waits to close', async () => {
     const { served, client, told } = await serveOne({ frameBytesMax: 3, failureDelayMs: 60_000 });
     client.write(frameOf('long'));
     await once(served.socket, 'woken');

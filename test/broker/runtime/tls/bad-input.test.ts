@@ -72,7 +72,7 @@ function open(listenerName: string): Socket {
 
 async function expectOthersServed(): Promise<void> {
   const client = await TcpClient.open(portOf('PLAINTEXT'));
-  expect((await client.ask('ApiVersions', 0, {})).errorCode).toBe(0);
+  expect((await client.request('ApiVersions', 0, {})).errorCode).toBe(0);
   await client.close();
 }
 
@@ -91,19 +91,22 @@ it.each([
     /invalid frame size of \d+ bytes; socket.request.max.bytes is/,
   ],
   ['who has not logged in', 'SASL_PLAINTEXT', METADATA, /wrong security protocol/],
-])('%s at a listener %s', async (_, listener, bytes, message) => {
-  const socket = open(listener);
-  const closed = once(socket, 'close');
-  await once(socket, 'connect');
-  const client = `127.0.0.1:${socket.localPort}`;
-  socket.write(bytes);
-  await closed;
-  const warning = warnings.find(({ message: text }) => message.test(text));
-  expect(warning?.fields).toMatchObject({ client, listener });
-  await expectOthersServed();
-});
+])(
+  'closes the connection and warns about %s at a listener %s',
+  async (_, listener, bytes, message) => {
+    const socket = open(listener);
+    const closed = once(socket, 'close');
+    await once(socket, 'connect');
+    const client = `127.0.0.1:${socket.localPort}`;
+    socket.write(bytes);
+    await closed;
+    const warning = warnings.find(({ message: text }) => message.test(text));
+    expect(warning?.fields).toMatchObject({ client, listener });
+    await expectOthersServed();
+  },
+);
 
-it('a client with an untrusted certificate', async () => {
+it('rejects a client with an untrusted certificate', async () => {
   const [entry] = readKeyStore(readFileSync(pathOf('stranger.p12')), PASSWORD, null).keys;
   const socket = connectSecurely({
     port: portOf('SSL'),
@@ -117,7 +120,7 @@ it('a client with an untrusted certificate', async () => {
   await expectOthersServed();
 });
 
-it('more than a thousand unfinished handshakes', async () => {
+it('still serves clients with more than a thousand unfinished handshakes', async () => {
   const first = open('SSL');
   const closed = once(first, 'close');
   await once(first, 'connect');
@@ -132,7 +135,7 @@ it('more than a thousand unfinished handshakes', async () => {
     }),
     'secureConnect',
   );
-  expect((await client.ask('ApiVersions', 0, {})).errorCode).toBe(0);
+  expect((await client.request('ApiVersions', 0, {})).errorCode).toBe(0);
   await client.close();
   await expectOthersServed();
   for (const socket of others) socket.destroy();

@@ -54,7 +54,7 @@ it('a handshake that never starts times out', async () => {
 });
 
 it.each(['required', 'requested'] as const)(
-  'a certificate that has expired is refused where one is %s',
+  'an expired certificate is rejected when a client certificate is %s',
   async (clientAuth) => {
     const expired = pairOf('expired.p12');
     const context = { ...pairOf('broker.p12'), ca: expired.cert };

@@ -74,17 +74,17 @@ async function ask(config: Record<string, string>, host = '127.0.0.1', port?: nu
 }
 
 describe('a connection to another node', () => {
-  it('succeeds when both sides trust each other', async () => {
+  it('a TLS connection to a peer succeeds when both sides trust each other', async () => {
     expect(await ask({ ...OWN, ...TRUST })).toBeGreaterThan(100);
   });
 
-  it('reports why one side does not trust the other', async () => {
+  it('a TLS connection to a peer reports why one side does not trust the other', async () => {
     expect(await ask(OWN)).toBe('self-signed certificate in certificate chain');
     expect(await ask({ ...OWN, ...TRUST }, '127.1')).toContain('127.1. is not in the cert');
     expect(await ask(TRUST)).toMatch(/certificate required|it may not trust this node/);
   });
 
-  it('reports an expired certificate', async () => {
+  it('a TLS connection to a peer reports an expired certificate', async () => {
     const { ca, certificate, key } = newLocalCertificate([], Date.parse('2020-01-01T00:00:00Z'));
     const server = createTlsServer({ cert: certificate, key });
     const port = await listen(server);
@@ -93,15 +93,15 @@ describe('a connection to another node', () => {
     server.close();
   });
 
-  it('uses the stores that are configured when it is opened', () => {
+  it('a TLS connection to a peer uses the stores that are configured when it is opened', () => {
     const tls = new PeerTls(nodeConfig(TRUST), 'broker');
-    expect(tls.follow(nodeConfig(TRUST))).toBe(false);
-    expect(tls.follow(nodeConfig({ ...TRUST, ...OWN }))).toBe(true);
+    expect(tls.reconfigure(nodeConfig(TRUST))).toBe(false);
+    expect(tls.reconfigure(nodeConfig({ ...TRUST, ...OWN }))).toBe(true);
     const missing = { ...TRUST, 'ssl.truststore.location': '/nowhere.jks' };
-    expect(() => tls.follow(nodeConfig(missing))).toThrow('cannot be read');
+    expect(() => tls.reconfigure(nodeConfig(missing))).toThrow('cannot be read');
   });
 
-  it('survives a key store change, because the old and new stores must trust each other', () => {
+  it('a TLS connection to a peer survives a key store change, because the old and new stores must trust each other', () => {
     const listener = new ListenerTls(nodeConfig({ ...OWN, ...TRUST }), 'SSL');
     const check = (stores: Record<string, string>) => () =>
       listener.check(nodeConfig({ ...OWN, ...FREE, ...stores }));
@@ -113,7 +113,7 @@ describe('a connection to another node', () => {
     expect(check(others)).toThrow('does not trust the current certificate');
   });
 
-  it('reports a port without TLS, but not a closed port', async () => {
+  it('a TLS connection to a peer reports a port without TLS, but not a closed port', async () => {
     const server = createServer((socket) => socket.once('data', () => socket.end()));
     const port = await listen(server);
     expect(await ask(TRUST, '127.0.0.1', port)).toContain('or may use a different protocol');

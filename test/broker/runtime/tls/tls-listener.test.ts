@@ -70,7 +70,7 @@ async function setKeyStore(broker: Broker, keyStore: string): Promise<Outcome> {
   const name = 'listener.name.ssl.ssl.keystore.location';
   const configs = [{ name, configOperation: 0, value: keyStore }];
   const resources = [{ resourceType: 4, resourceName: '1', configs }];
-  const { responses } = await admin.ask('IncrementalAlterConfigs', 1, { resources });
+  const { responses } = await admin.request('IncrementalAlterConfigs', 1, { resources });
   return responses[0]!;
 }
 
@@ -82,12 +82,12 @@ async function subjectOf(broker: Broker): Promise<unknown> {
 
 async function createTopic(client: TcpClient, name: string): Promise<number> {
   const topics = [{ name, numPartitions: 1, replicationFactor: 1 }];
-  const { topics: created } = await client.ask('CreateTopics', 7, { topics, timeoutMs: 1000 });
+  const { topics: created } = await client.request('CreateTopics', 7, { topics, timeoutMs: 1000 });
   return created[0]!.errorCode;
 }
 
 describe('a listener with TLS', () => {
-  it('presents its certificate and serves requests', async () => {
+  it('a TLS listener presents its certificate and serves requests', async () => {
     const opened = await open(await start());
     const socket = opened.socket as TLSSocket;
     expect(socket.getProtocol()).toBe('TLSv1.3');
@@ -95,7 +95,7 @@ describe('a listener with TLS', () => {
     expect(await createTopic(opened, 'orders')).toBe(0);
   });
 
-  it('accepts only the configured protocols and cipher suites', async () => {
+  it('a TLS listener accepts only the configured protocols and cipher suites', async () => {
     const broker = await start({
       'ssl.enabled.protocols': 'TLSv1.2',
       'ssl.cipher.suites': 'TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384',
@@ -107,7 +107,7 @@ describe('a listener with TLS', () => {
     await expect(open(broker, { minVersion: 'TLSv1.3' })).rejects.toThrow('protocol version');
   });
 
-  it("derives the principal from the subject of the client's certificate", async () => {
+  it("a TLS listener derives the principal from the subject of the client's certificate", async () => {
     const config = {
       'ssl.client.auth': 'required',
       'authorizer.class.name': STANDARD,
@@ -123,7 +123,7 @@ describe('a listener with TLS', () => {
     }
   });
 
-  it('with ssl.client.auth=requested accepts a missing certificate but not an untrusted one', async () => {
+  it('a TLS listener with ssl.client.auth=requested accepts a missing certificate but not an untrusted one', async () => {
     const config = {
       'ssl.client.auth': 'requested',
       'authorizer.class.name': STANDARD,
@@ -138,7 +138,7 @@ describe('a listener with TLS', () => {
     await expect(createTopic(other, 'theirs')).rejects.toThrow('was closed');
   });
 
-  it('accepts a new key store at run time if the subject is unchanged or changes are allowed', async () => {
+  it('a TLS listener accepts a new key store at run time if the subject is unchanged or changes are allowed', async () => {
     const strict = await start();
     for (const [keyStore, why] of [
       [pathOf('stranger.p12'), 'the new certificate is for CN=stranger'],
@@ -154,7 +154,7 @@ describe('a listener with TLS', () => {
     expect(await subjectOf(free)).toBe('stranger');
   });
 
-  it('reloads a key store file that was replaced when its config is set again', async () => {
+  it('a TLS listener reloads a key store file that was replaced when its config is set again', async () => {
     const directory = mkdtempSync(join(tmpdir(), 'odradek-key-store-'));
     const keyStore = join(directory, 'broker.p12');
     try {
@@ -169,7 +169,7 @@ describe('a listener with TLS', () => {
     }
   });
 
-  it('restarts with the dynamically configured key store when the original one is gone', async () => {
+  it('a TLS listener restarts with the dynamically configured key store when the original one is gone', async () => {
     const dataDir = mkdtempSync(join(tmpdir(), 'odradek-key-store-'));
     const first = join(dataDir, 'first.p12');
     copyFileSync(pathOf('broker.p12'), first);
@@ -191,12 +191,12 @@ describe('a listener with TLS', () => {
     }
   });
 
-  it('disconnects a plaintext client and keeps serving others', async () => {
+  it('a TLS listener disconnects a plaintext client and keeps serving others', async () => {
     const broker = await start();
     const { port, host } = broker.listeners[0]!;
     const plain = await TcpClient.open(port, host);
     clients.push(plain);
-    await expect(plain.ask('ApiVersions', 0, {})).rejects.toThrow();
+    await expect(plain.request('ApiVersions', 0, {})).rejects.toThrow();
     const silent = connectPlain({ port, host });
     expect(await createTopic(await open(broker), 'orders')).toBe(0);
     silent.destroy();
@@ -204,7 +204,7 @@ describe('a listener with TLS', () => {
 });
 
 it.each(['required', 'requested'])(
-  'tells a client that its certificate is not trusted (%s)',
+  'a TLS listener tells a client that its certificate is not trusted (%s)',
   async (auth) => {
     const { port, host } = (await start({ 'ssl.client.auth': auth })).listeners[0]!;
     for (const maxVersion of ['TLSv1.3', 'TLSv1.2'] as const) {
@@ -227,7 +227,7 @@ describe('a listener with TLS does not start', () => {
     [{ 'ssl.cipher.suites': 'TLS_AES_128' }, 'unknown cipher suite TLS_AES_128'],
     [{ 'ssl.truststore.type': 'PEM' }, 'SSL trust store password cannot be specified for PEM'],
     [{ 'ssl.principal.mapping.rules': 'RULE:a' }, 'Invalid rule'],
-  ])('with %j', async (config, message) => {
+  ])('a TLS listener fails startup with %j', async (config, message) => {
     await expect(startBroker({ config: { ...CONFIG, ...config } })).rejects.toThrow(message);
   });
 });
@@ -236,7 +236,7 @@ describe('a listener with TLS does not start', () => {
 describe('stores that Java accepts', () => {
   const isServed = (opening: Promise<TcpClient>): Promise<boolean> =>
     opening
-      .then((opened) => opened.ask('ApiVersions', 3, {}))
+      .then((opened) => opened.request('ApiVersions', 3, {}))
       .then(
         () => true,
         () => false,
@@ -275,7 +275,7 @@ describe('stores that Java accepts', () => {
         },
       ];
       const resources = [{ resourceType: 4, resourceName: '1', configs }];
-      const { responses } = await admin.ask('IncrementalAlterConfigs', 1, { resources });
+      const { responses } = await admin.request('IncrementalAlterConfigs', 1, { resources });
       expect(responses[0]!.errorCode).toBe(ErrorCode.NONE);
       expect(await admitted(broker)).toEqual(names);
     },
@@ -310,7 +310,7 @@ describe('stores that Java accepts', () => {
     [['localhost', 'mykey', 'kafka'], 'localhost'],
     [['a', 'q'], 'a'],
     [['q', 'a'], 'q'],
-  ])('of the aliases %j, %s is chosen', (aliases, chosen) => {
+  ])('of the key aliases %j, %s is chosen', (aliases, chosen) => {
     const [entry] = readKeyStore(readFileSync(pathOf('client.p12')), PASSWORD, null).keys;
     expect(chooseKeys(aliases.map((alias) => ({ ...entry!, alias })))).toMatchObject([
       { alias: chosen },
@@ -335,7 +335,7 @@ it('completes the handshake of a client that waited above max.connections', asyn
   const broker = await start({ 'max.connections': 1 });
   const first = await open(broker);
   const waiting = open(broker);
-  for (let i = 0; i < 20; i++) await first.ask('ApiVersions', 0, {});
+  for (let i = 0; i < 20; i++) await first.request('ApiVersions', 0, {});
   await first.close();
-  expect((await (await waiting).ask('ApiVersions', 0, {})).errorCode).toBe(ErrorCode.NONE);
+  expect((await (await waiting).request('ApiVersions', 0, {})).errorCode).toBe(ErrorCode.NONE);
 });

@@ -3,7 +3,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { type Broker, startBroker } from '../../../../src/index.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import type { CreateDelegationTokenResponse } from '../../../../src/protocol/generated/create-delegation-token.ts';
-import { logIn } from '../../../support/authenticate.ts';
+import { authenticateClient } from '../../../support/authenticate.ts';
 import { TcpClient } from '../../../support/tcp-client.ts';
 
 const PLAIN_MODULE = 'org.apache.kafka.common.security.plain.PlainLoginModule';
@@ -42,7 +42,9 @@ async function open(listenerName = 'SASL_PLAINTEXT'): Promise<TcpClient> {
 
 async function as(name: string): Promise<TcpClient> {
   const client = await open();
-  expect(await logIn(client, 'PLAIN', name, name.slice(0, 1))).toMatchObject({ errorCode: 0 });
+  expect(await authenticateClient(client, 'PLAIN', name, name.slice(0, 1))).toMatchObject({
+    errorCode: 0,
+  });
   return client;
 }
 
@@ -51,12 +53,15 @@ async function withToken(
   mechanism = 'SCRAM-SHA-256',
 ) {
   const client = await open();
-  return { client, answer: await logIn(client, mechanism, tokenId, hmac.toString('base64'), true) };
+  return {
+    client,
+    answer: await authenticateClient(client, mechanism, tokenId, hmac.toString('base64'), true),
+  };
 }
 
 function create(client: TcpClient, request: object = {}, version = 3) {
   const whole = { ...NOBODY, renewers: [], maxLifetimeMs: -1, ...request };
-  return client.ask('CreateDelegationToken', version, whole);
+  return client.request('CreateDelegationToken', version, whole);
 }
 
 async function allow(resourceType: number, resourceName: string, operation: number): Promise<void> {
@@ -70,13 +75,13 @@ async function allow(resourceType: number, resourceName: string, operation: numb
     operation,
     permissionType: 3,
   };
-  const { results } = await admin.ask('CreateAcls', 3, { creations: [acl] });
+  const { results } = await admin.request('CreateAcls', 3, { creations: [acl] });
   expect(results[0]!.errorCode).toBe(0);
 }
 
 describe('a delegation token', () => {
   it.each(['SCRAM-SHA-256', 'SCRAM-SHA-512'])(
-    'authenticates its owner with %s',
+    'a delegation token authenticates its owner with %s',
     async (mechanism) => {
       const token = await create(await as('alice'), { maxLifetimeMs: 60_000 });
       expect(token.errorCode).toBe(0);
@@ -85,14 +90,14 @@ describe('a delegation token', () => {
       expect(answer.sessionLifetimeMs).toBeGreaterThan(50_000);
       expect(answer.sessionLifetimeMs).toBeLessThanOrEqual(60_000);
       const topics = [{ name: `of-${mechanism}`, numPartitions: 1, replicationFactor: 1 }];
-      const created = await client.ask('CreateTopics', 7, { topics, timeoutMs: 1000 });
+      const created = await client.request('CreateTopics', 7, { topics, timeoutMs: 1000 });
       expect(created.topics[0]!.errorCode).toBe(0);
       // The second authentication uses the credential that was cached by the first.
       expect((await withToken(token, mechanism)).answer.errorCode).toBe(0);
     },
   );
 
-  it('is rejected with a wrong secret, and after it has expired', async () => {
+  it('a delegation token is rejected with a wrong secret, and after it has expired', async () => {
     const alice = await as('alice');
     const token = await create(alice);
     const invalid =
@@ -103,38 +108,46 @@ describe('a delegation token', () => {
     expect((await withToken({ ...token, tokenId: 'alice' })).answer).toMatchObject(refused);
     // A token id is not accepted as a SCRAM user name.
     const { tokenId, hmac } = token;
-    const asUser = await logIn(await open(), 'SCRAM-SHA-256', tokenId, hmac.toString('base64'));
+    const asUser = await authenticateClient(
+      await open(),
+      'SCRAM-SHA-256',
+      tokenId,
+      hmac.toString('base64'),
+    );
     expect(asUser).toMatchObject(refused);
     expect((await withToken(token)).answer.errorCode).toBe(0);
-    await alice.ask('ExpireDelegationToken', 2, { hmac, expiryTimePeriodMs: -1 });
+    await alice.request('ExpireDelegationToken', 2, { hmac, expiryTimePeriodMs: -1 });
     expect((await withToken(token)).answer).toMatchObject(refused);
   });
 
-  it('is denied to unauthenticated clients, and to clients that authenticated with a token', async () => {
+  it('a delegation token is denied to unauthenticated clients, and to clients that authenticated with a token', async () => {
     const { client } = await withToken(await create(await as('alice')));
     const errorCode = ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED;
     const hmac = Buffer.from('hmac');
     for (const it of [client, await open('PLAINTEXT')]) {
       expect(await create(it)).toMatchObject({ errorCode, expiryTimestampMs: -1 });
-      expect(await it.ask('RenewDelegationToken', 2, { hmac, renewPeriodMs: 1 })).toMatchObject({
-        errorCode,
-      });
+      expect(await it.request('RenewDelegationToken', 2, { hmac, renewPeriodMs: 1 })).toMatchObject(
+        {
+          errorCode,
+        },
+      );
       expect(
-        await it.ask('ExpireDelegationToken', 2, { hmac, expiryTimePeriodMs: 1 }),
+        await it.request('ExpireDelegationToken', 2, { hmac, expiryTimePeriodMs: 1 }),
       ).toMatchObject({ errorCode });
-      expect(await it.ask('DescribeDelegationToken', 3, { owners: null })).toMatchObject({
+      expect(await it.request('DescribeDelegationToken', 3, { owners: null })).toMatchObject({
         errorCode,
         tokens: [],
       });
     }
   });
 
-  it('can be changed only by its owner and renewers', async () => {
+  it('a delegation token can be changed only by its owner and renewers', async () => {
     const bob = await as('bob');
     const carol = await as('carol');
     const { hmac } = await create(bob);
     const renew = async (client: TcpClient, secret: Buffer): Promise<number> =>
-      (await client.ask('RenewDelegationToken', 2, { hmac: secret, renewPeriodMs: -1 })).errorCode;
+      (await client.request('RenewDelegationToken', 2, { hmac: secret, renewPeriodMs: -1 }))
+        .errorCode;
     expect(await renew(bob, hmac)).toBe(0);
     expect(await renew(carol, hmac)).toBe(ErrorCode.DELEGATION_TOKEN_OWNER_MISMATCH);
     expect(await renew(carol, Buffer.from('?'))).toBe(ErrorCode.DELEGATION_TOKEN_NOT_FOUND);
@@ -146,7 +159,7 @@ describe('a delegation token', () => {
     );
   });
 
-  it('can be created and described for another user with the required ACLs', async () => {
+  it('a delegation token can be created and described for another user with the required ACLs', async () => {
     const bob = await as('bob');
     const forDave = { ownerPrincipalType: 'User', ownerPrincipalName: 'dave' };
     expect((await create(bob, forDave)).errorCode).toBe(
@@ -161,14 +174,16 @@ describe('a delegation token', () => {
     });
     const owners = [{ principalType: 'User', principalName: 'dave' }];
     const idsSeenBy = async (client: TcpClient): Promise<string[]> =>
-      (await client.ask('DescribeDelegationToken', 3, { owners })).tokens.map((it) => it.tokenId);
+      (await client.request('DescribeDelegationToken', 3, { owners })).tokens.map(
+        (it) => it.tokenId,
+      );
     const own = await create(await as('dave'));
     const another = await create(await as('dave'));
     expect(await idsSeenBy(await as('dave'))).toContain(token.tokenId);
     // The requester of a token may see it, but not renew it.
     expect(await idsSeenBy(bob)).toEqual([token.tokenId]);
     const renewal = { hmac: token.hmac, renewPeriodMs: -1 };
-    expect((await bob.ask('RenewDelegationToken', 2, renewal)).errorCode).toBe(
+    expect((await bob.request('RenewDelegationToken', 2, renewal)).errorCode).toBe(
       ErrorCode.DELEGATION_TOKEN_OWNER_MISMATCH,
     );
     await allow(DELEGATION_TOKEN, own.tokenId, 8);
@@ -176,16 +191,16 @@ describe('a delegation token', () => {
     await allow(USER, 'User:dave', 14);
     expect(await idsSeenBy(bob)).toEqual([token.tokenId, own.tokenId, another.tokenId]);
     expect(await idsSeenBy(bob)).toEqual(await idsSeenBy(await as('alice')));
-    const none = await bob.ask('DescribeDelegationToken', 3, { owners: [] });
+    const none = await bob.request('DescribeDelegationToken', 3, { owners: [] });
     expect(none).toEqual({ errorCode: 0, tokens: [], throttleTimeMs: 0 });
   });
 
-  it('is described as it was created, in every version', async () => {
+  it('a delegation token is described as it was created, in every version', async () => {
     const carol = await as('carol');
     const renewers = [{ principalType: 'User', principalName: 'bob' }];
     for (const version of [1, 2, 3]) {
       const token = await create(carol, { renewers }, version);
-      const { tokens } = await carol.ask('DescribeDelegationToken', version, { owners: null });
+      const { tokens } = await carol.request('DescribeDelegationToken', version, { owners: null });
       expect(tokens.at(-1)).toMatchObject({
         principalName: 'carol',
         tokenRequesterPrincipalName: version < 3 ? '' : 'carol',

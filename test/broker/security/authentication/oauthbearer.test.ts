@@ -86,36 +86,36 @@ async function show(token: string) {
   const { port } = broker!.listeners.find(({ name }) => name === 'SASL_PLAINTEXT')!;
   const client = await TcpClient.open(port);
   clients.push(client);
-  await client.ask('SaslHandshake', 1, { mechanism: 'OAUTHBEARER' });
+  await client.request('SaslHandshake', 1, { mechanism: 'OAUTHBEARER' });
   const authBytes = Buffer.from(`n,,\x01auth=Bearer ${token}\x01\x01`);
-  const answer = await client.ask('SaslAuthenticate', 2, { authBytes });
+  const answer = await client.request('SaslAuthenticate', 2, { authBytes });
   return { client, answer, text: answer.authBytes.toString() };
 }
 
 describe('a signed token', () => {
-  it('authenticates its subject until it expires', async () => {
+  it('a signed token authenticates its subject until it expires', async () => {
     await start(writeKeys(old));
     const { client, answer } = await show(await sign(old));
     expect(answer).toMatchObject({ errorCode: 0, authBytes: Buffer.alloc(0) });
     expect(answer.sessionLifetimeMs).toBeGreaterThan(50_000);
     expect(answer.sessionLifetimeMs).toBeLessThanOrEqual(60_000);
-    expect((await client.ask('Metadata', 12, { topics: null })).brokers).toHaveLength(1);
+    expect((await client.request('Metadata', 12, { topics: null })).brokers).toHaveLength(1);
   });
 
-  it('is rejected in two steps: an error challenge, then a failure', async () => {
+  it('a signed token is rejected in two steps: an error challenge, then a failure', async () => {
     await start(writeKeys(old));
     const { client, answer, text } = await show(await sign(old, { aud: 'another' }));
     expect(answer.errorCode).toBe(0);
     expect(text).toBe(INVALID);
     const authBytes = Buffer.from([1]);
-    expect(await client.ask('SaslAuthenticate', 2, { authBytes })).toMatchObject({
+    expect(await client.request('SaslAuthenticate', 2, { authBytes })).toMatchObject({
       errorCode: ErrorCode.SASL_AUTHENTICATION_FAILED,
       errorMessage: INVALID,
     });
     await client.closed;
   });
 
-  it('must have a valid signature, issuer, expiry and subject', async () => {
+  it('a signed token must have a valid signature, issuer, expiry and subject', async () => {
     await start(writeKeys(old));
     const now = Math.floor(Date.now() / 1000);
     const forged = await sign({ ...young, kid: 'old' });
@@ -133,15 +133,15 @@ describe('a signed token', () => {
     for (const token of refused) expect((await show(token)).text, token).toBe(INVALID);
   });
 
-  it('that has just expired gets a session of zero length, so the next request closes the connection', async () => {
+  it('a signed token that has just expired gets a session of zero length, so the next request closes the connection', async () => {
     await start(writeKeys(old));
     const now = Math.floor(Date.now() / 1000);
     const { client, answer } = await show(await sign(old, { exp: now - 5 }));
     expect(answer).toMatchObject({ errorCode: 0, sessionLifetimeMs: 0 });
-    await expect(client.ask('Metadata', 12, { topics: null })).rejects.toThrow('was closed');
+    await expect(client.request('Metadata', 12, { topics: null })).rejects.toThrow('was closed');
   });
 
-  it('may be signed with a key that was added to the JWKS file later', async () => {
+  it('a signed token may be signed with a key that was added to the JWKS file later', async () => {
     await start(writeKeys(old));
     expect((await show(await sign(young))).text).toBe(INVALID);
     writeKeys(young);
@@ -149,7 +149,7 @@ describe('a signed token', () => {
     expect((await show(await sign(old))).text).toBe(INVALID);
   });
 
-  it('may be signed with a key that the issuer has rotated in since', async () => {
+  it('a signed token may be signed with a key that the issuer has rotated in since', async () => {
     let keys = [old];
     let askedCount = 0;
     issuer = createServer((_request, response) => {
@@ -169,7 +169,7 @@ describe('a signed token', () => {
     expect(askedCount).toBe(3);
   });
 
-  it('waits for an issuer that is not reachable yet', async () => {
+  it('a signed token waits for an issuer that is not reachable yet', async () => {
     issuer = createServer((_request, response) => {
       response.end(JSON.stringify({ keys: [old.jwk] }));
     });

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { type Broker, startBroker } from '../../../../src/index.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
-import { logIn } from '../../../support/authenticate.ts';
+import { authenticateClient } from '../../../support/authenticate.ts';
 import { framed, TcpClient } from '../../../support/tcp-client.ts';
 
 const PLAIN_MODULE = 'org.apache.kafka.common.security.plain.PlainLoginModule';
@@ -38,7 +38,7 @@ async function open(listenerName = 'SASL_PLAINTEXT'): Promise<TcpClient> {
 
 async function createTopic(client: TcpClient, name: string): Promise<number> {
   const topics = [{ name, numPartitions: 1, replicationFactor: 1 }];
-  const { topics: created } = await client.ask('CreateTopics', 7, { topics, timeoutMs: 1000 });
+  const { topics: created } = await client.request('CreateTopics', 7, { topics, timeoutMs: 1000 });
   return created[0]!.errorCode;
 }
 
@@ -47,7 +47,7 @@ async function setScramUser(name: string, mechanism: number, password: string): 
   const [hash, keyBytes] = mechanism === 1 ? ['sha256', 32] : ['sha512', 64];
   const saltedPassword = pbkdf2Sync(password, salt, 4096, Number(keyBytes), String(hash));
   const admin = await open('PLAINTEXT');
-  const { results } = await admin.ask('AlterUserScramCredentials', 0, {
+  const { results } = await admin.request('AlterUserScramCredentials', 0, {
     deletions: [],
     upsertions: [{ name, mechanism, iterations: 4096, salt, saltedPassword }],
   });
@@ -57,14 +57,16 @@ async function setScramUser(name: string, mechanism: number, password: string): 
 describe('a listener with SASL', () => {
   it('authenticates users with PLAIN, each with their own permissions', async () => {
     const alice = await open();
-    await alice.ask('ApiVersions', 3, {
+    await alice.request('ApiVersions', 3, {
       clientSoftwareName: 'test',
       clientSoftwareVersion: '1',
     });
-    expect(await logIn(alice, 'PLAIN', 'alice', 'alice-secret')).toMatchObject({ errorCode: 0 });
+    expect(await authenticateClient(alice, 'PLAIN', 'alice', 'alice-secret')).toMatchObject({
+      errorCode: 0,
+    });
     expect(await createTopic(alice, 'hers')).toBe(0);
     const bob = await open();
-    await logIn(bob, 'PLAIN', 'bob', 'bob-secret');
+    await authenticateClient(bob, 'PLAIN', 'bob', 'bob-secret');
     expect(await createTopic(bob, 'his')).toBe(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
   });
 
@@ -74,24 +76,34 @@ describe('a listener with SASL', () => {
   ] as const)('applies changes to %s credentials at runtime', async (mechanism, type) => {
     const invalid = `Authentication failed during authentication due to invalid credentials with SASL mechanism ${mechanism}`;
     const refused = { errorCode: ErrorCode.SASL_AUTHENTICATION_FAILED, errorMessage: invalid };
-    expect(await logIn(await open(), mechanism, 'carol', 'first')).toMatchObject(refused);
+    expect(await authenticateClient(await open(), mechanism, 'carol', 'first')).toMatchObject(
+      refused,
+    );
     await setScramUser('carol', type, 'first');
-    expect(await logIn(await open(), mechanism, 'carol', 'first')).toMatchObject({ errorCode: 0 });
+    expect(await authenticateClient(await open(), mechanism, 'carol', 'first')).toMatchObject({
+      errorCode: 0,
+    });
     await setScramUser('carol', type, 'second');
-    expect(await logIn(await open(), mechanism, 'carol', 'first')).toMatchObject(refused);
-    expect(await logIn(await open(), mechanism, 'carol', 'second')).toMatchObject({ errorCode: 0 });
+    expect(await authenticateClient(await open(), mechanism, 'carol', 'first')).toMatchObject(
+      refused,
+    );
+    expect(await authenticateClient(await open(), mechanism, 'carol', 'second')).toMatchObject({
+      errorCode: 0,
+    });
     const admin = await open('PLAINTEXT');
-    await admin.ask('AlterUserScramCredentials', 0, {
+    await admin.request('AlterUserScramCredentials', 0, {
       deletions: [{ name: 'carol', mechanism: type }],
       upsertions: [],
     });
-    expect(await logIn(await open(), mechanism, 'carol', 'second')).toMatchObject(refused);
+    expect(await authenticateClient(await open(), mechanism, 'carol', 'second')).toMatchObject(
+      refused,
+    );
   });
 
   it('delays the response to a wrong password, then closes the connection', async () => {
     const client = await open();
     const startedAtMs = performance.now();
-    expect(await logIn(client, 'PLAIN', 'alice', 'wrong')).toMatchObject({
+    expect(await authenticateClient(client, 'PLAIN', 'alice', 'wrong')).toMatchObject({
       errorCode: ErrorCode.SASL_AUTHENTICATION_FAILED,
       errorMessage: 'Authentication failed: Invalid username or password',
     });
@@ -105,7 +117,7 @@ describe('a listener with SASL', () => {
     const name = 'listener.name.sasl_plaintext.plain.sasl.jaas.config';
     const configs = [{ name, configOperation: 0, value: `${PLAIN_MODULE} required user_bob="b";` }];
     const resources = [{ resourceType: 4, resourceName: '1', configs }];
-    const { responses } = await admin.ask('IncrementalAlterConfigs', 1, { resources });
+    const { responses } = await admin.request('IncrementalAlterConfigs', 1, { resources });
     expect(responses[0]).toMatchObject({
       errorCode: ErrorCode.INVALID_REQUEST,
       errorMessage: expect.stringContaining('for existing listener ListenerName(SASL_PLAINTEXT)'),
@@ -114,7 +126,7 @@ describe('a listener with SASL', () => {
 
   it('lists its mechanisms when a client requests an unsupported one', async () => {
     const client = await open();
-    expect(await client.ask('SaslHandshake', 1, { mechanism: 'GSSAPI' })).toEqual({
+    expect(await client.request('SaslHandshake', 1, { mechanism: 'GSSAPI' })).toEqual({
       errorCode: ErrorCode.UNSUPPORTED_SASL_MECHANISM,
       mechanisms: ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'],
     });
@@ -123,12 +135,12 @@ describe('a listener with SASL', () => {
 
   it('closes the connection on a request before authentication, and keeps serving others', async () => {
     const client = await open();
-    await expect(client.ask('Metadata', 12, { topics: null })).rejects.toThrow('was closed');
+    await expect(client.request('Metadata', 12, { topics: null })).rejects.toThrow('was closed');
     const alice = await open();
-    await logIn(alice, 'PLAIN', 'alice', 'alice-secret');
+    await authenticateClient(alice, 'PLAIN', 'alice', 'alice-secret');
     const stranger = await open();
-    await stranger.ask('SaslHandshake', 1, { mechanism: 'PLAIN' });
-    expect(await stranger.ask('Metadata', 13, { topics: null })).toMatchObject({
+    await stranger.request('SaslHandshake', 1, { mechanism: 'PLAIN' });
+    expect(await stranger.request('Metadata', 13, { topics: null })).toMatchObject({
       errorCode: ErrorCode.ILLEGAL_SASL_STATE,
       brokers: [],
     });
@@ -141,15 +153,15 @@ describe('a listener with SASL', () => {
     stranger.socket.write(Buffer.from([0, 8, 0, 1]));
     await stranger.closed;
     const alice = await open();
-    await logIn(alice, 'PLAIN', 'alice', 'alice-secret');
+    await authenticateClient(alice, 'PLAIN', 'alice', 'alice-secret');
     const names = Array.from({ length: 3000 }, (_, i) => ({ name: `${i}-${'x'.repeat(200)}` }));
-    const metadata = await alice.ask('Metadata', 1, { topics: names });
+    const metadata = await alice.request('Metadata', 1, { topics: names });
     expect(metadata.topics).toHaveLength(3000);
   });
 
   it('accepts raw tokens from clients without SaslAuthenticate', async () => {
     const client = await open();
-    await client.ask('SaslHandshake', 0, { mechanism: 'PLAIN' });
+    await client.request('SaslHandshake', 0, { mechanism: 'PLAIN' });
     client.socket.removeAllListeners('data');
     const answered = once(client.socket, 'data');
     client.socket.write(framed(Buffer.from('\0alice\0alice-secret')));
@@ -161,7 +173,7 @@ describe('a listener with SASL', () => {
 describe('a listener without SASL', () => {
   it('responds to SaslHandshake with ILLEGAL_SASL_STATE, like Apache Kafka', async () => {
     const client = await open('PLAINTEXT');
-    expect(await client.ask('SaslHandshake', 1, { mechanism: 'PLAIN' })).toEqual({
+    expect(await client.request('SaslHandshake', 1, { mechanism: 'PLAIN' })).toEqual({
       errorCode: ErrorCode.ILLEGAL_SASL_STATE,
       mechanisms: [],
     });
@@ -169,7 +181,7 @@ describe('a listener without SASL', () => {
   });
 });
 
-describe('a listener with SASL fails startup', () => {
+describe('an invalid SASL listener config', () => {
   it.each([
     [{ 'sasl.enabled.mechanisms': 'GSSAPI' }, 'Kerberos (GSSAPI) is not supported'],
     [{ 'sasl.enabled.mechanisms': 'PLAIN,CRAM-MD5' }, 'CRAM-MD5 is not supported'],
@@ -188,7 +200,7 @@ describe('a listener with SASL fails startup', () => {
       },
       'com.example.Mine cannot be loaded',
     ],
-  ])('with %j', async (config, message) => {
+  ])('startup fails with the SASL config %j', async (config, message) => {
     await expect(startBroker({ config: { ...CONFIG, ...config } })).rejects.toThrow(message);
   });
 });

@@ -9,7 +9,7 @@ import {
 } from '../../../../src/broker/runtime/broker-process.ts';
 import { startAdmin } from '../../../../src/start/admin.ts';
 import { nodeProperties } from '../../../../src/start/node-properties.ts';
-import { logIn } from '../../../support/authenticate.ts';
+import { authenticateClient } from '../../../support/authenticate.ts';
 import { TcpClient } from '../../../support/tcp-client.ts';
 
 const PLAIN_MODULE = 'org.apache.kafka.common.security.plain.PlainLoginModule';
@@ -62,12 +62,12 @@ async function logInBadly(open: () => Promise<TcpClient>): Promise<void> {
     ['PLAIN', 'alice', WRONG],
     ['SCRAM-SHA-256', 'alice', WRONG],
   ] as const) {
-    said.push(JSON.stringify(await logIn(await open(), mechanism, name, password)));
+    said.push(JSON.stringify(await authenticateClient(await open(), mechanism, name, password)));
   }
   const bearer = await open();
-  await bearer.ask('SaslHandshake', 1, { mechanism: 'OAUTHBEARER' });
+  await bearer.request('SaslHandshake', 1, { mechanism: 'OAUTHBEARER' });
   for (const text of [`n,,\x01auth=Bearer ${SECRETS.bearer}\x01\x01`, '\x01']) {
-    const answer = await bearer.ask('SaslAuthenticate', 2, { authBytes: Buffer.from(text) });
+    const answer = await bearer.request('SaslAuthenticate', 2, { authBytes: Buffer.from(text) });
     said.push(answer.authBytes.toString(), answer.errorMessage ?? '');
   }
 }
@@ -82,18 +82,18 @@ it('no secret appears in logs, responses or HTTP output', async () => {
     return client;
   };
   const alice = await open();
-  expect((await logIn(alice, 'PLAIN', 'alice', SECRETS.alice)).errorCode).toBe(0);
+  expect((await authenticateClient(alice, 'PLAIN', 'alice', SECRETS.alice)).errorCode).toBe(0);
   const request = { ownerPrincipalType: null, ownerPrincipalName: null, renewers: [] };
-  const { hmac, tokenId } = await alice.ask('CreateDelegationToken', 3, {
+  const { hmac, tokenId } = await alice.request('CreateDelegationToken', 3, {
     ...request,
     maxLifetimeMs: -1,
   });
   const token = hmac.toString('base64');
-  const byToken = await logIn(await open(), 'SCRAM-SHA-256', tokenId, token, true);
+  const byToken = await authenticateClient(await open(), 'SCRAM-SHA-256', tokenId, token, true);
   expect(byToken.errorCode).toBe(0);
   await logInBadly(open);
   const admin = await open('PLAINTEXT');
-  const described = await admin.ask('DescribeConfigs', 4, {
+  const described = await admin.request('DescribeConfigs', 4, {
     resources: [{ resourceType: 4, resourceName: '1', configurationKeys: null }],
     includeSynonyms: true,
     includeDocumentation: true,
@@ -108,7 +108,7 @@ it('no secret appears in logs, responses or HTTP output', async () => {
     const resources = [
       { resourceType: 4, resourceName: '1', configs: [{ name, configOperation: 0, value }] },
     ];
-    said.push(JSON.stringify(await admin.ask('IncrementalAlterConfigs', 1, { resources })));
+    said.push(JSON.stringify(await admin.request('IncrementalAlterConfigs', 1, { resources })));
   }
   for (const path of PATHS) {
     const page = await fetch(`${broker.adminUrl}${path}`);

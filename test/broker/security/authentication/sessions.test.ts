@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type Broker, startBroker } from '../../../../src/index.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import { encodeRequest } from '../../../simulator/messages.ts';
-import { logIn } from '../../../support/authenticate.ts';
+import { authenticateClient } from '../../../support/authenticate.ts';
 import { framed, TcpClient } from '../../../support/tcp-client.ts';
 
 const PLAIN_MODULE = 'org.apache.kafka.common.security.plain.PlainLoginModule';
@@ -44,7 +44,7 @@ async function open(): Promise<TcpClient> {
 
 async function alice(): Promise<TcpClient> {
   const client = await open();
-  expect(await logIn(client, 'PLAIN', 'alice', 'a')).toMatchObject({
+  expect(await authenticateClient(client, 'PLAIN', 'alice', 'a')).toMatchObject({
     errorCode: 0,
     sessionLifetimeMs: SESSION_MS,
   });
@@ -61,37 +61,37 @@ async function waitedMs(asked: () => Promise<unknown>): Promise<number> {
 describe('before authentication', () => {
   it('ApiVersions is allowed once, and again only after an unsupported version', async () => {
     const client = await open();
-    expect((await client.ask('ApiVersions', 4, SOFTWARE)).errorCode).toBe(0);
-    await expect(client.ask('ApiVersions', 4, SOFTWARE)).rejects.toThrow(CLOSED);
+    expect((await client.request('ApiVersions', 4, SOFTWARE)).errorCode).toBe(0);
+    await expect(client.request('ApiVersions', 4, SOFTWARE)).rejects.toThrow(CLOSED);
     const newer = await open();
     const frame = encodeRequest('ApiVersions', 3, {}, 0);
     frame.writeInt16BE(99, 2);
     newer.socket.write(framed(frame));
-    expect(await newer.expectReply('ApiVersions', 0, 0)).toMatchObject({
+    expect(await newer.expectResponse('ApiVersions', 0, 0)).toMatchObject({
       errorCode: ErrorCode.UNSUPPORTED_VERSION,
     });
-    expect((await newer.ask('ApiVersions', 4, SOFTWARE)).errorCode).toBe(0);
-    expect((await logIn(newer, 'PLAIN', 'alice', 'a')).errorCode).toBe(0);
+    expect((await newer.request('ApiVersions', 4, SOFTWARE)).errorCode).toBe(0);
+    expect((await authenticateClient(newer, 'PLAIN', 'alice', 'a')).errorCode).toBe(0);
   });
 
   it('any other request after SaslHandshake gets ILLEGAL_SASL_STATE', async () => {
     const client = await open();
-    await client.ask('SaslHandshake', 1, { mechanism: 'PLAIN' });
+    await client.request('SaslHandshake', 1, { mechanism: 'PLAIN' });
     const errorCode = ErrorCode.ILLEGAL_SASL_STATE;
-    expect(await client.ask('FindCoordinator', 2, { key: 'g', keyType: 0 })).toMatchObject({
+    expect(await client.request('FindCoordinator', 2, { key: 'g', keyType: 0 })).toMatchObject({
       errorCode,
     });
     await client.closed;
     const other = await open();
-    await other.ask('SaslHandshake', 1, { mechanism: 'PLAIN' });
-    expect(await other.ask('ApiVersions', 3, {})).toMatchObject({ errorCode });
+    await other.request('SaslHandshake', 1, { mechanism: 'PLAIN' });
+    expect(await other.request('ApiVersions', 3, {})).toMatchObject({ errorCode });
     await other.closed;
   });
 
   it('the response to a disabled mechanism is delayed like that to a wrong password', async () => {
     const client = await open();
     const ms = await waitedMs(async () => {
-      const answer = await client.ask('SaslHandshake', 1, { mechanism: 'SCRAM-SHA-512' });
+      const answer = await client.request('SaslHandshake', 1, { mechanism: 'SCRAM-SHA-512' });
       expect(answer.errorCode).toBe(ErrorCode.UNSUPPORTED_SASL_MECHANISM);
     });
     expect(ms).toBeGreaterThanOrEqual(DELAY_MS - 1);
@@ -109,45 +109,45 @@ describe('before authentication', () => {
 });
 
 describe.concurrent('a session', () => {
-  it('that has expired is closed at its next request, not before', async () => {
+  it('a SASL session that has expired is closed at its next request, not before', async () => {
     const client = await alice();
     await pause(SESSION_MS + 50);
     expect(client.socket.destroyed).toBe(false);
-    await expect(client.ask('Metadata', 12, { topics: null })).rejects.toThrow(CLOSED);
+    await expect(client.request('Metadata', 12, { topics: null })).rejects.toThrow(CLOSED);
   });
 
-  it('continues after a late re-authentication', async () => {
+  it('a SASL session continues after a late re-authentication', async () => {
     const client = await alice();
     await pause(SESSION_MS + 50);
-    expect((await logIn(client, 'PLAIN', 'alice', 'a')).errorCode).toBe(0);
-    expect((await client.ask('Metadata', 12, { topics: null })).brokers).toHaveLength(1);
+    expect((await authenticateClient(client, 'PLAIN', 'alice', 'a')).errorCode).toBe(0);
+    expect((await client.request('Metadata', 12, { topics: null })).brokers).toHaveLength(1);
   });
 
-  it('expires for old clients too', async () => {
+  it('a SASL session expires for old clients too', async () => {
     const client = await open();
-    await client.ask('SaslHandshake', 1, { mechanism: 'PLAIN' });
+    await client.request('SaslHandshake', 1, { mechanism: 'PLAIN' });
     const authBytes = Buffer.from('\0alice\0a');
-    expect((await client.ask('SaslAuthenticate', 0, { authBytes })).errorCode).toBe(0);
+    expect((await client.request('SaslAuthenticate', 0, { authBytes })).errorCode).toBe(0);
     await pause(SESSION_MS + 50);
-    await expect(client.ask('Metadata', 12, { topics: null })).rejects.toThrow(CLOSED);
+    await expect(client.request('Metadata', 12, { topics: null })).rejects.toThrow(CLOSED);
   });
 
-  it('cannot change its principal by re-authenticating', async () => {
+  it('a SASL session cannot change its principal by re-authenticating', async () => {
     const client = await alice();
     await pause(AGAIN_MS + 50);
-    expect(await logIn(client, 'PLAIN', 'bob', 'b')).toMatchObject({
+    expect(await authenticateClient(client, 'PLAIN', 'bob', 'b')).toMatchObject({
       errorCode: ErrorCode.SASL_AUTHENTICATION_FAILED,
       errorMessage: 'Cannot change principals during re-authentication from User.alice: User.bob',
     });
     await client.closed;
   });
 
-  it('cannot change its mechanism, which is detected at the next request', async () => {
+  it('a SASL session cannot change its mechanism, which is detected at the next request', async () => {
     const client = await alice();
     await pause(AGAIN_MS + 50);
-    const handshake = await client.ask('SaslHandshake', 1, { mechanism: 'SCRAM-SHA-256' });
+    const handshake = await client.request('SaslHandshake', 1, { mechanism: 'SCRAM-SHA-256' });
     expect(handshake.errorCode).toBe(0);
     const authBytes = Buffer.from('n,,n=alice,r=abc');
-    await expect(client.ask('SaslAuthenticate', 2, { authBytes })).rejects.toThrow(CLOSED);
+    await expect(client.request('SaslAuthenticate', 2, { authBytes })).rejects.toThrow(CLOSED);
   });
 });

@@ -11,8 +11,8 @@ import { apiName } from '../../../../src/protocol/api-keys.ts';
 import { type ApiName, decodeResponse, encodeRequest } from '../../../simulator/messages.ts';
 import { SimBroker } from '../../../simulator/sim-broker.ts';
 import { TcpClient } from '../../../support/tcp-client.ts';
-import { ACL_CONFIGS, AclConversation, withoutNames } from './acl-conversation.ts';
-import { clusterLines, controllerLines } from './auth-table.ts';
+import { ACL_CONFIGS, AclConversation, withoutRequestDescription } from './acl-conversation.ts';
+import { clusterRows, controllerRows } from './auth-table.ts';
 
 const fixture = new URL('../../../fixtures/acls/conversation.txt', import.meta.url);
 const controllerFixture = new URL('../../../fixtures/acls/controller.txt', import.meta.url);
@@ -43,14 +43,14 @@ type Ask = (apiName: ApiName, version: number, request: object) => Promise<unkno
 async function askController(ask: Ask): Promise<string[]> {
   const answers: string[] = [];
   const isToAlter = (need: string): boolean => /^ALTER(_CONFIGS)? /.test(need);
-  const asked = [...controllerLines, ...clusterLines.filter(({ needs }) => isToAlter(needs[0]!))];
+  const asked = [...controllerRows, ...clusterRows.filter(({ needs }) => isToAlter(needs[0]!))];
   for (const { apiKey, request } of asked) {
     const api = servedApis.advertised(true).find((it) => it.apiKey === apiKey);
     if (api === undefined) continue;
     const name = apiName(apiKey) as ApiName;
     for (const version of [api.minVersion, api.maxVersion]) {
       const answer = (await ask(name, version, request)) ?? 'closed';
-      answers.push(`${name} v${version} ${withoutNames(JSON.stringify(answer))}`);
+      answers.push(`${name} v${version} ${withoutRequestDescription(JSON.stringify(answer))}`);
     }
   }
   return answers;
@@ -73,7 +73,7 @@ it('denies requests on a controller listener like Apache Kafka', async () => {
   });
   const connection = sim.connect('CONTROLLER');
   const lines = await askController(async (name, version, request) =>
-    sim.askAny(connection, name, version, request),
+    sim.requestAny(connection, name, version, request),
   );
   expect(lines).toEqual(linesOf(controllerFixture));
 });

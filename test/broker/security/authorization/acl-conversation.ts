@@ -10,8 +10,8 @@ import { ApiKey, apiName } from '../../../../src/protocol/api-keys.ts';
 import { ErrorCode, errorName } from '../../../../src/protocol/error-codes.ts';
 import { type ApiName, encodeRequest } from '../../../simulator/messages.ts';
 import { TcpClient } from '../../../support/tcp-client.ts';
-import { type AuthLine, GROUP, TOPIC } from './auth-row.ts';
-import { clusterLines, resourceLines, TRANSACTIONAL_ID } from './auth-table.ts';
+import { type AuthRow, GROUP, TOPIC } from './auth-row.ts';
+import { clusterRows, resourceRows, TRANSACTIONAL_ID } from './auth-table.ts';
 
 export const ACL_CONFIGS: Readonly<Record<string, string>> = {
   'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
@@ -128,16 +128,16 @@ export class AclConversation {
   private async denials(): Promise<void> {
     await this.create([{ resourceType: CLUSTER, operation: ALL, permissionType: 3 }]);
     await this.deny([2, 3, 5], '*', [ALL]);
-    const isOfCluster = ({ denied, needs }: AuthLine): boolean =>
+    const isOfCluster = ({ denied, needs }: AuthRow): boolean =>
       denied === ErrorCode.CLUSTER_AUTHORIZATION_FAILED || needs[0]!.includes('CLUSTER');
-    for (const line of resourceLines) if (!isOfCluster(line)) await this.sayLine(line);
+    for (const line of resourceRows) if (!isOfCluster(line)) await this.sayLine(line);
     const others = [DESCRIBE_CONFIGS, ALTER_CONFIGS, IDEMPOTENT_WRITE, CREATE, DESCRIBE];
     await this.deny([CLUSTER], 'kafka-cluster', others);
     // CLUSTER_ACTION stays allowed, because Apache Kafka's broker needs it to reach its own controller.
-    const ofCluster = [...resourceLines.filter(isOfCluster), ...clusterLines].filter(
+    const ofCluster = [...resourceRows.filter(isOfCluster), ...clusterRows].filter(
       ({ needs }) => !needs[0]!.startsWith('CLUSTER_ACTION'),
     );
-    const needsAlter = ({ needs }: AuthLine): boolean => needs[0]!.startsWith('ALTER CLUSTER');
+    const needsAlter = ({ needs }: AuthRow): boolean => needs[0]!.startsWith('ALTER CLUSTER');
     for (const line of ofCluster) if (!needsAlter(line)) await this.sayLine(line);
     await this.say('DescribeCluster', 2, {
       endpointType: 1,
@@ -145,7 +145,7 @@ export class AclConversation {
     });
     await this.deny([CLUSTER], 'kafka-cluster', [ALTER]);
     // WriteTxnMarkers accepts either CLUSTER_ACTION or ALTER.
-    const isMarking = ({ apiKey }: AuthLine): boolean => apiKey === ApiKey.WriteTxnMarkers;
+    const isMarking = ({ apiKey }: AuthRow): boolean => apiKey === ApiKey.WriteTxnMarkers;
     for (const line of ofCluster) {
       if (needsAlter(line) && !isMarking(line)) await this.sayLine(line);
     }
@@ -182,7 +182,7 @@ export class AclConversation {
     return (resources as { acls: unknown[] }[]).reduce((sum, { acls }) => sum + acls.length, 0);
   }
 
-  private async sayLine({ apiKey, version, request }: AuthLine): Promise<void> {
+  private async sayLine({ apiKey, version, request }: AuthRow): Promise<void> {
     const api = servedApis.advertised(false).find((it) => it.apiKey === apiKey)!;
     const versions = version === undefined ? [api.minVersion, api.maxVersion] : [version];
     for (const each of new Set(versions)) {
@@ -208,7 +208,7 @@ export class AclConversation {
   }
 
   private async ask(api: ApiName, version: number, body: object): Promise<Answer> {
-    return (await this.client.askAny(api, version, body)) as Answer;
+    return (await this.client.requestAny(api, version, body)) as Answer;
   }
 
   private async until(condition: () => Promise<boolean>): Promise<void> {
@@ -226,7 +226,7 @@ function bytesAsText(name: string, value: unknown): unknown {
 const RANDOM: ReadonlySet<string> = new Set(['port', 'clusterId', 'brokers', 'topicId']);
 
 /** Removes the request description from a denial message, because Apache Kafka includes the connection in it. */
-export function withoutNames(text: string): string {
+export function withoutRequestDescription(text: string): string {
   return text.replace(/Request \w.*? needs (\w+) permission\./g, 'Request needs $1 permission.');
 }
 
@@ -236,7 +236,7 @@ function readable(value: unknown): unknown {
     const list = value.map((each) => readable(each));
     return list.sort((a, b) => (JSON.stringify(a) < JSON.stringify(b) ? -1 : 1));
   }
-  if (typeof value === 'string') return withoutNames(value);
+  if (typeof value === 'string') return withoutRequestDescription(value);
   if (typeof value !== 'object' || value === null) return value;
   const entries = Object.entries(value).map(([name, field]) => {
     if (/errorCode$/i.test(name)) return [name, errorName(field as number)];

@@ -5,13 +5,13 @@ import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 export const TOPIC = 'orders';
 export const GROUP = 'readers';
 
-export type AuthLine = {
+export type AuthRow = {
   readonly apiKey: ApiKey;
   readonly version?: number;
   readonly onController?: true;
   readonly request: object;
   /** A request that a super user sends first, to create the resource to be denied. */
-  readonly before?: Pick<AuthLine, 'apiKey' | 'request'>;
+  readonly before?: Pick<AuthRow, 'apiKey' | 'request'>;
   /** The error code that appears in the response for a principal without permissions. */
   readonly denied: number;
   /** The required permissions, such as `READ TOPIC orders`. All of them are needed. */
@@ -20,13 +20,13 @@ export type AuthLine = {
 
 const { TOPIC_AUTHORIZATION_FAILED, GROUP_AUTHORIZATION_FAILED } = ErrorCode;
 
-export function line(
+export function authRow(
   apiKey: ApiKey,
   denied: number,
   needs: readonly string[],
   request: object,
   version?: number,
-): AuthLine {
+): AuthRow {
   return version === undefined
     ? { apiKey, denied, needs, request }
     : { apiKey, denied, needs, request, version };
@@ -37,8 +37,8 @@ export function onTopic(
   operation: string,
   request: object,
   version?: number,
-): AuthLine {
-  return line(
+): AuthRow {
+  return authRow(
     apiKey,
     TOPIC_AUTHORIZATION_FAILED,
     [`${operation} TOPIC ${TOPIC}`],
@@ -52,8 +52,8 @@ export function onGroup(
   operation: string,
   request: object,
   version?: number,
-): AuthLine {
-  return line(
+): AuthRow {
+  return authRow(
     apiKey,
     GROUP_AUTHORIZATION_FAILED,
     [`${operation} GROUP ${GROUP}`],

@@ -1,7 +1,7 @@
 /** The part of `auth-table.ts` about share and streams groups. */
 import { ApiKey } from '../../../../src/protocol/api-keys.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
-import { type AuthLine, GROUP, line, onGroup, TOPIC } from './auth-row.ts';
+import { type AuthRow, authRow, GROUP, onGroup, TOPIC } from './auth-row.ts';
 
 const { GROUP_AUTHORIZATION_FAILED } = ErrorCode;
 
@@ -18,8 +18,8 @@ const shareOffsets = {
   topics: [{ topicName: TOPIC, partitions: [{ partitionIndex: 0, startOffset: 0 }] }],
 };
 
-export const shareGroupLines: readonly AuthLine[] = [
-  line(
+export const shareGroupRows: readonly AuthRow[] = [
+  authRow(
     ApiKey.ShareGroupHeartbeat,
     GROUP_AUTHORIZATION_FAILED,
     [`READ GROUP ${GROUP}`, `DESCRIBE TOPIC ${TOPIC}`],
@@ -29,20 +29,20 @@ export const shareGroupLines: readonly AuthLine[] = [
     groupIds: [GROUP],
     includeAuthorizedOperations: true,
   }),
-  line(
+  authRow(
     ApiKey.DescribeShareGroupOffsets,
     GROUP_AUTHORIZATION_FAILED,
     [`DESCRIBE GROUP ${GROUP}`, `DESCRIBE TOPIC ${TOPIC}`],
     { groups: [{ groupId: GROUP, topics: [{ topicName: TOPIC, partitions: [0] }] }] },
   ),
-  line(
+  authRow(
     ApiKey.AlterShareGroupOffsets,
     GROUP_AUTHORIZATION_FAILED,
     [`READ GROUP ${GROUP}`, `READ TOPIC ${TOPIC}`],
     shareOffsets,
   ),
   {
-    ...line(
+    ...authRow(
       ApiKey.DeleteShareGroupOffsets,
       GROUP_AUTHORIZATION_FAILED,
       [`DELETE GROUP ${GROUP}`, `READ TOPIC ${TOPIC}`],
@@ -74,15 +74,15 @@ const streamsHeartbeat = {
   processId: 'p',
 };
 
-export const streamsGroupLines: readonly AuthLine[] = [
-  line(
+export const streamsGroupRows: readonly AuthRow[] = [
+  authRow(
     ApiKey.StreamsGroupHeartbeat,
     GROUP_AUTHORIZATION_FAILED,
     [`READ GROUP ${GROUP}`, `DESCRIBE TOPIC ${TOPIC}`],
     streamsHeartbeat,
   ),
   {
-    ...line(
+    ...authRow(
       ApiKey.StreamsGroupDescribe,
       GROUP_AUTHORIZATION_FAILED,
       [`DESCRIBE GROUP ${GROUP}`, `DESCRIBE TOPIC ${TOPIC}`],

@@ -5,8 +5,8 @@
 import { ApiKey } from '../../../../src/protocol/api-keys.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import { batchOf } from '../../../simulator/topics.ts';
-import { type AuthLine, GROUP, line, onGroup, onTopic, TOPIC } from './auth-row.ts';
-import { shareGroupLines, streamsGroupLines } from './auth-table-groups.ts';
+import { type AuthRow, authRow, GROUP, onGroup, onTopic, TOPIC } from './auth-row.ts';
+import { shareGroupRows, streamsGroupRows } from './auth-table-groups.ts';
 
 export const TRANSACTIONAL_ID = 'writer';
 const CLUSTER = 'CLUSTER kafka-cluster';
@@ -34,13 +34,13 @@ const offset = {
   committedMetadata: null,
 };
 
-function onCluster(apiKey: ApiKey, operation: string, request: object): AuthLine {
-  return line(apiKey, CLUSTER_AUTHORIZATION_FAILED, [`${operation} ${CLUSTER}`], request);
+function onCluster(apiKey: ApiKey, operation: string, request: object): AuthRow {
+  return authRow(apiKey, CLUSTER_AUTHORIZATION_FAILED, [`${operation} ${CLUSTER}`], request);
 }
 
-function inTransaction(apiKey: ApiKey, request: object, more: readonly string[] = []): AuthLine {
+function inTransaction(apiKey: ApiKey, request: object, more: readonly string[] = []): AuthRow {
   const needs = [`WRITE TRANSACTIONAL_ID ${TRANSACTIONAL_ID}`, ...more];
-  return line(apiKey, TRANSACTIONAL_ID_AUTHORIZATION_FAILED, needs, request);
+  return authRow(apiKey, TRANSACTIONAL_ID_AUTHORIZATION_FAILED, needs, request);
 }
 
 function produce(isTransactional: boolean): object {
@@ -81,14 +81,14 @@ function fetch(replicaId: number): object {
   };
 }
 
-const recordLines: readonly AuthLine[] = [
+const recordLines: readonly AuthRow[] = [
   onTopic(ApiKey.Produce, 'WRITE', produce(false), 9),
   {
     ...inTransaction(ApiKey.Produce, produce(true), [`WRITE TOPIC ${TOPIC}`]),
     version: 9,
   },
   onTopic(ApiKey.Fetch, 'READ', fetch(-1), 12),
-  line(ApiKey.Fetch, TOPIC_AUTHORIZATION_FAILED, [`CLUSTER_ACTION ${CLUSTER}`], fetch(2), 12),
+  authRow(ApiKey.Fetch, TOPIC_AUTHORIZATION_FAILED, [`CLUSTER_ACTION ${CLUSTER}`], fetch(2), 12),
   onTopic(ApiKey.ListOffsets, 'DESCRIBE', {
     replicaId: -1,
     isolationLevel: 0,
@@ -129,9 +129,9 @@ const newTopic = {
   configs: [],
 };
 
-const topicLines: readonly AuthLine[] = [
+const topicLines: readonly AuthRow[] = [
   onTopic(ApiKey.Metadata, 'DESCRIBE', metadata),
-  line(
+  authRow(
     ApiKey.Metadata,
     TOPIC_AUTHORIZATION_FAILED,
     ['DESCRIBE TOPIC fresh', 'CREATE TOPIC fresh'],
@@ -142,24 +142,24 @@ const topicLines: readonly AuthLine[] = [
     responsePartitionLimit: 10,
     cursor: null,
   }),
-  line(
+  authRow(
     ApiKey.CreateTopics,
     TOPIC_AUTHORIZATION_FAILED,
     ['CREATE TOPIC invoices', 'DESCRIBE_CONFIGS TOPIC invoices'],
     { topics: [newTopic], timeoutMs, validateOnly: true },
   ),
-  line(
+  authRow(
     ApiKey.CreateTopics,
     TOPIC_AUTHORIZATION_FAILED,
     [`CREATE ${CLUSTER}`, 'DESCRIBE_CONFIGS TOPIC invoices'],
     { topics: [newTopic], timeoutMs, validateOnly: true },
   ),
-  line(ApiKey.DeleteTopics, TOPIC_AUTHORIZATION_FAILED, ['DELETE TOPIC no-topic'], {
+  authRow(ApiKey.DeleteTopics, TOPIC_AUTHORIZATION_FAILED, ['DELETE TOPIC no-topic'], {
     topics: [{ name: 'no-topic', topicId: ZERO }],
     topicNames: [],
     timeoutMs,
   }),
-  line(ApiKey.DeleteTopics, TOPIC_AUTHORIZATION_FAILED, [`DELETE ${CLUSTER}`], {
+  authRow(ApiKey.DeleteTopics, TOPIC_AUTHORIZATION_FAILED, [`DELETE ${CLUSTER}`], {
     topics: [{ name: 'no-topic', topicId: ZERO }],
     topicNames: [],
     timeoutMs,
@@ -181,7 +181,7 @@ function config(resourceType: number, resourceName: string): object {
   };
 }
 
-function configLines(apiKey: ApiKey, operation: string): AuthLine[] {
+function configLines(apiKey: ApiKey, operation: string): AuthRow[] {
   return [
     onTopic(apiKey, operation, config(2, TOPIC)),
     onGroup(apiKey, operation, config(32, GROUP)),
@@ -199,7 +199,7 @@ const marker = {
   transactionVersion: 0,
 };
 
-export const clusterLines: readonly AuthLine[] = [
+export const clusterRows: readonly AuthRow[] = [
   ...configLines(ApiKey.DescribeConfigs, 'DESCRIBE_CONFIGS'),
   ...configLines(ApiKey.AlterConfigs, 'ALTER_CONFIGS'),
   ...configLines(ApiKey.IncrementalAlterConfigs, 'ALTER_CONFIGS'),
@@ -256,7 +256,7 @@ export const clusterLines: readonly AuthLine[] = [
   onCluster(ApiKey.WriteTxnMarkers, 'CLUSTER_ACTION', { markers: [marker] }),
   onCluster(ApiKey.WriteTxnMarkers, 'ALTER', { markers: [marker] }),
   ...[ApiKey.ShareFetch, ApiKey.ShareAcknowledge].map((apiKey) =>
-    line(apiKey, GROUP_AUTHORIZATION_FAILED, [`READ GROUP ${GROUP}`], {
+    authRow(apiKey, GROUP_AUTHORIZATION_FAILED, [`READ GROUP ${GROUP}`], {
       groupId: GROUP,
       memberId: 'm',
       topics: [],
@@ -286,16 +286,16 @@ const heartbeat = {
   topicPartitions: [],
 };
 
-const groupLines: readonly AuthLine[] = [
+const groupLines: readonly AuthRow[] = [
   onGroup(ApiKey.FindCoordinator, 'DESCRIBE', { key: '', keyType: 0, coordinatorKeys: [GROUP] }),
   onGroup(ApiKey.FindCoordinator, 'DESCRIBE', { key: GROUP, keyType: 0, coordinatorKeys: [] }, 3),
-  line(
+  authRow(
     ApiKey.FindCoordinator,
     TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
     [`DESCRIBE TRANSACTIONAL_ID ${TRANSACTIONAL_ID}`],
     { key: '', keyType: 1, coordinatorKeys: [TRANSACTIONAL_ID] },
   ),
-  line(ApiKey.FindCoordinator, CLUSTER_AUTHORIZATION_FAILED, [`CLUSTER_ACTION ${CLUSTER}`], {
+  authRow(ApiKey.FindCoordinator, CLUSTER_AUTHORIZATION_FAILED, [`CLUSTER_ACTION ${CLUSTER}`], {
     key: '',
     keyType: 2,
     coordinatorKeys: [`g:${ZERO}:0`],
@@ -320,14 +320,14 @@ const groupLines: readonly AuthLine[] = [
     ...member,
     members: [{ memberId: 'm', groupInstanceId: null, reason: null }],
   }),
-  line(
+  authRow(
     ApiKey.ConsumerGroupHeartbeat,
     GROUP_AUTHORIZATION_FAILED,
     [`READ GROUP ${GROUP}`, `DESCRIBE TOPIC ${TOPIC}`],
     heartbeat,
   ),
   {
-    ...line(
+    ...authRow(
       ApiKey.ConsumerGroupDescribe,
       GROUP_AUTHORIZATION_FAILED,
       [`DESCRIBE GROUP ${GROUP}`, `DESCRIBE TOPIC ${TOPIC}`],
@@ -340,7 +340,7 @@ const groupLines: readonly AuthLine[] = [
     includeAuthorizedOperations: true,
   }),
   onGroup(ApiKey.DeleteGroups, 'DELETE', { groupsNames: [GROUP] }),
-  line(
+  authRow(
     ApiKey.OffsetCommit,
     GROUP_AUTHORIZATION_FAILED,
     [`READ GROUP ${GROUP}`, `READ TOPIC ${TOPIC}`],
@@ -353,7 +353,7 @@ const groupLines: readonly AuthLine[] = [
     },
     9,
   ),
-  line(
+  authRow(
     ApiKey.OffsetFetch,
     GROUP_AUTHORIZATION_FAILED,
     [`DESCRIBE GROUP ${GROUP}`, `DESCRIBE TOPIC ${TOPIC}`],
@@ -373,7 +373,7 @@ const groupLines: readonly AuthLine[] = [
     9,
   ),
   {
-    ...line(
+    ...authRow(
       ApiKey.OffsetDelete,
       GROUP_AUTHORIZATION_FAILED,
       [`DELETE GROUP ${GROUP}`, `READ TOPIC ${TOPIC}`],
@@ -402,7 +402,7 @@ function addPartitions(topic: string): object {
   };
 }
 
-const transactionLines: readonly AuthLine[] = [
+const transactionLines: readonly AuthRow[] = [
   inTransaction(ApiKey.InitProducerId, { ...init, transactionalId: TRANSACTIONAL_ID }),
   {
     ...inTransaction(
@@ -412,11 +412,11 @@ const transactionLines: readonly AuthLine[] = [
     ),
     version: 6,
   },
-  line(ApiKey.InitProducerId, CLUSTER_AUTHORIZATION_FAILED, [`IDEMPOTENT_WRITE ${CLUSTER}`], {
+  authRow(ApiKey.InitProducerId, CLUSTER_AUTHORIZATION_FAILED, [`IDEMPOTENT_WRITE ${CLUSTER}`], {
     ...init,
     transactionalId: null,
   }),
-  line(ApiKey.InitProducerId, CLUSTER_AUTHORIZATION_FAILED, ['WRITE TOPIC anything'], {
+  authRow(ApiKey.InitProducerId, CLUSTER_AUTHORIZATION_FAILED, ['WRITE TOPIC anything'], {
     ...init,
     transactionalId: null,
   }),
@@ -438,7 +438,7 @@ const transactionLines: readonly AuthLine[] = [
     [`READ GROUP ${GROUP}`, `READ TOPIC ${TOPIC}`],
   ),
   inTransaction(ApiKey.EndTxn, { ...producer, committed: false }),
-  line(
+  authRow(
     ApiKey.DescribeTransactions,
     TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
     [`DESCRIBE TRANSACTIONAL_ID ${TRANSACTIONAL_ID}`],
@@ -447,21 +447,21 @@ const transactionLines: readonly AuthLine[] = [
 ];
 
 /** The rows for topics, groups and transactional ids. */
-export const resourceLines: readonly AuthLine[] = [
+export const resourceRows: readonly AuthRow[] = [
   ...recordLines,
   ...topicLines,
   ...groupLines,
-  ...shareGroupLines,
-  ...streamsGroupLines,
+  ...shareGroupRows,
+  ...streamsGroupRows,
   ...transactionLines,
 ];
 
-function onController(apiKey: ApiKey, operation: string): AuthLine {
+function onController(apiKey: ApiKey, operation: string): AuthRow {
   return { ...onCluster(apiKey, operation, {}), onController: true };
 }
 
 /** The rows for APIs that only a controller listener serves, or that behave differently there. */
-export const controllerLines: readonly AuthLine[] = [
+export const controllerRows: readonly AuthRow[] = [
   onController(ApiKey.Fetch, 'CLUSTER_ACTION'),
   onController(ApiKey.FetchSnapshot, 'CLUSTER_ACTION'),
   onController(ApiKey.Vote, 'CLUSTER_ACTION'),

@@ -13,11 +13,11 @@ import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import type { ApiName } from '../../../simulator/messages.ts';
 import { SimBroker } from '../../../simulator/sim-broker.ts';
 import type { SimConnection } from '../../../simulator/sim-net.ts';
-import { type AuthLine, GROUP, TOPIC } from './auth-row.ts';
-import { clusterLines, controllerLines, resourceLines, TRANSACTIONAL_ID } from './auth-table.ts';
+import { type AuthRow, GROUP, TOPIC } from './auth-row.ts';
+import { clusterRows, controllerRows, resourceRows, TRANSACTIONAL_ID } from './auth-table.ts';
 
 const STANDARD = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer';
-const LINES: readonly AuthLine[] = [...resourceLines, ...clusterLines, ...controllerLines];
+const LINES: readonly AuthRow[] = [...resourceRows, ...clusterRows, ...controllerRows];
 /** These APIs are open to all clients, or filter their response by the principal's permissions. */
 const WITHOUT_LINE: ReadonlySet<number> = new Set([
   ApiKey.ApiVersions,
@@ -92,7 +92,7 @@ class Bench {
     authorizer!.onMetadataDelta(after, metadataDeltaBetween(newMetadataImage(), after));
   }
 
-  ask(line: Pick<AuthLine, 'apiKey' | 'version' | 'onController' | 'request'>): Json {
+  ask(line: Pick<AuthRow, 'apiKey' | 'version' | 'onController' | 'request'>): Json {
     const isController = line.onController === true;
     const versions = servedApis
       .advertised(isController)
@@ -102,7 +102,7 @@ class Bench {
   }
 
   /** Sends a request as the super user, in the API's newest version. */
-  asSuperUser({ apiKey, request }: Pick<AuthLine, 'apiKey' | 'request'>): Json {
+  asSuperUser({ apiKey, request }: Pick<AuthRow, 'apiKey' | 'request'>): Json {
     const api = servedApis.advertised(false).find((it) => it.apiKey === apiKey)!;
     return this.asAdmin(apiKey, api.maxVersion, request);
   }
@@ -112,7 +112,7 @@ class Bench {
   }
 
   private askOn(connection: SimConnection, apiKey: ApiKey, version: number, request: object): Json {
-    return this.sim.askAny(connection, apiName(apiKey) as ApiName, version, request) as Json;
+    return this.sim.requestAny(connection, apiName(apiKey) as ApiName, version, request) as Json;
   }
 
   restart(): void {
@@ -148,11 +148,11 @@ function denials(response: Json): number[] {
 
 describe('each API', () => {
   it.each(
-    LINES.map((line): [string, AuthLine] => [
+    LINES.map((line): [string, AuthRow] => [
       `${apiName(line.apiKey)}${line.onController ? ' of a controller' : ''}: ${line.needs.join(', ')}`,
       line,
     ]),
-  )('%s', (_name, line) => {
+  )('requires exactly the listed permissions: %s', (_name, line) => {
     const bench = new Bench();
     if (line.before !== undefined) bench.asSuperUser(line.before);
     bench.grant([]);
@@ -167,7 +167,7 @@ describe('each API', () => {
   });
 
   it.each([false, true])(
-    'has a row in the permission table or is exempt (controller: %s)',
+    'each API has a row in the permission table or is exempt (controller: %s)',
     (isController) => {
       for (const { apiKey } of servedApis.advertised(isController)) {
         const lines = LINES.filter((line) => line.apiKey === apiKey);
@@ -178,7 +178,7 @@ describe('each API', () => {
   );
 });
 
-describe('a response hides from an unauthorized principal', () => {
+describe('responses to an unauthorized principal', () => {
   let bench: Bench;
   beforeEach(() => {
     bench = new Bench();
@@ -186,7 +186,7 @@ describe('a response hides from an unauthorized principal', () => {
   const names = (response: Json, list: string, name: string): unknown[] =>
     response[list]!.map((each) => each[name]);
 
-  it('the topics in topic lists', () => {
+  it('topic lists omit the topics that the principal may not describe', () => {
     bench.asAdmin(ApiKey.CreateTopics, 7, {
       topics: [{ name: 'hidden', numPartitions: 1, replicationFactor: 1 }],
       timeoutMs: 1000,
@@ -203,7 +203,7 @@ describe('a response hides from an unauthorized principal', () => {
     expect(names(bench.ask(partitions), 'topics', 'name')).toEqual([TOPIC]);
   });
 
-  it('the partition count of a topic, even with a cursor past its end', () => {
+  it('hides the partition count of an unauthorized topic, even with a cursor past its end', () => {
     bench.grant([]);
     const askFrom = (partitionIndex: number): unknown =>
       bench.ask({
@@ -220,7 +220,7 @@ describe('a response hides from an unauthorized principal', () => {
     });
   });
 
-  it('200,000 topics in one request', () => {
+  it('responds to DescribeTopicPartitions for 200,000 unauthorized topics', () => {
     bench.grant([]);
     const topics = Array.from({ length: 200_000 }, (_, i) => ({ name: `t${i}` }));
     const request = { topics, responsePartitionLimit: 10 };
@@ -228,7 +228,7 @@ describe('a response hides from an unauthorized principal', () => {
     expect(response['topics']).toHaveLength(topics.length);
   });
 
-  it('the names of topics that are requested by id', () => {
+  it('hides the names of unauthorized topics that are requested by id', () => {
     const [topic] = bench.asAdmin(ApiKey.Metadata, 12, { topics: [{ name: TOPIC }] })['topics']!;
     bench.grant([]);
     const { topicId } = topic as unknown as { topicId: string };
@@ -243,7 +243,7 @@ describe('a response hides from an unauthorized principal', () => {
     expect(bench.ask(deleted)['responses']).toMatchObject([{ errorCode: 29, name: TOPIC }]);
   });
 
-  it('whether a topic exists', () => {
+  it('hides from an unauthorized principal whether a topic exists', () => {
     bench.grant([]);
     const request = { topics: [{ name: TOPIC }, { name: 'no-such-topic' }] };
     const { topics } = bench.ask({ apiKey: ApiKey.Metadata, request });
@@ -275,7 +275,7 @@ describe('a response hides from an unauthorized principal', () => {
     }
   });
 
-  it('transactions', () => {
+  it('hides transactions from an unauthorized principal', () => {
     const init = { transactionalId: TRANSACTIONAL_ID, transactionTimeoutMs: 1000 };
     const found = bench.asAdmin(ApiKey.InitProducerId, 4, { ...init, producerId: -1 });
     expect(found['errorCode']).toBe(0);
@@ -287,7 +287,7 @@ describe('a response hides from an unauthorized principal', () => {
     expect(ids).toEqual([TRANSACTIONAL_ID]);
   });
 
-  it('operations that are not allowed (KIP-430)', () => {
+  it('omits denied operations from the authorized operations (KIP-430)', () => {
     const { READ, WRITE, DESCRIBE, ALTER } = AclOperation;
     const bits = (...operations: number[]): number =>
       operations.reduce((sum, operation) => sum | (1 << operation), 0);
@@ -323,13 +323,16 @@ describe('delegation tokens', () => {
     ApiKey.RenewDelegationToken,
     ApiKey.ExpireDelegationToken,
     ApiKey.DescribeDelegationToken,
-  ])('are denied to unauthenticated clients, regardless of their ACLs (API %i)', (apiKey) => {
-    const bench = new Bench({ 'allow.everyone.if.no.acl.found': 'true' });
-    const { DELEGATION_TOKEN_REQUEST_NOT_ALLOWED } = ErrorCode;
-    expect(bench.ask({ apiKey, request: {} })['errorCode']).toBe(
-      DELEGATION_TOKEN_REQUEST_NOT_ALLOWED,
-    );
-  });
+  ])(
+    'delegation token requests are denied to unauthenticated clients, regardless of their ACLs (API %i)',
+    (apiKey) => {
+      const bench = new Bench({ 'allow.everyone.if.no.acl.found': 'true' });
+      const { DELEGATION_TOKEN_REQUEST_NOT_ALLOWED } = ErrorCode;
+      expect(bench.ask({ apiKey, request: {} })['errorCode']).toBe(
+        DELEGATION_TOKEN_REQUEST_NOT_ALLOWED,
+      );
+    },
+  );
 });
 
 describe('ACLs of a broker', () => {
@@ -346,7 +349,7 @@ describe('ACLs of a broker', () => {
   const types = { resourceTypeFilter: 1, patternTypeFilter: 1, operation: 1, permissionType: 1 };
   const any = { ...names, ...types };
 
-  it('take effect when their creation or deletion is acknowledged', () => {
+  it('ACLs take effect when their creation or deletion is acknowledged', () => {
     const bench = new Bench();
     const topic = { apiKey: ApiKey.Metadata, request: { topics: [{ name: TOPIC }] } };
     expect(denials(bench.ask(topic))).toEqual([29]);
@@ -361,7 +364,7 @@ describe('ACLs of a broker', () => {
     expect(denials(bench.ask(topic))).toEqual([29]);
   });
 
-  it('survive a restart', () => {
+  it('ACLs survive a restart', () => {
     const bench = new Bench();
     bench.asAdmin(ApiKey.CreateAcls, 3, { creations: [acl] });
     bench.restart();

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Requester } from '../../../../src/broker/connections/request-context.ts';
-import { Denials } from '../../../../src/broker/security/authorization/denial-log.ts';
+import { DenialLog } from '../../../../src/broker/security/authorization/denial-log.ts';
 import { AclOperation, ResourceType } from '../../../../src/protocol/acl.ts';
 
 const REQUESTER = { principal: 'User:alice', host: '10.0.0.1' } as Requester;
@@ -8,7 +8,7 @@ const REQUESTER = { principal: 'User:alice', host: '10.0.0.1' } as Requester;
 class Bench {
   readonly lines: { message: string; fields: { name?: string; rule?: string } }[] = [];
   rulesAsked = 0;
-  readonly denials = new Denials({
+  readonly denials = new DenialLog({
     debug: () => {},
     info: (message, fields = {}) => this.lines.push({ message, fields }),
     warn: () => {},

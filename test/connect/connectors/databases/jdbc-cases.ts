@@ -336,7 +336,7 @@ function reads(): void {
     ]);
   });
 
-  it('names a missing or nullable incrementing column', async () => {
+  it('reports a missing or nullable incrementing column', async () => {
     await sql('create table items (id int)');
     await expect((await source(BY_ID)).take(1)).rejects.toThrow('validate.non.null=false');
     await expect(
@@ -350,7 +350,7 @@ function tracksTime(): void {
     sql(`create table items (id int primary key, at ${timestampType()} not null); insert into items values
       (1, '2024-01-02 00:00:00'), (2, '2024-01-01 00:00:00.5'), (3, '2024-01-02 00:00:00'), (4, '2999-01-01 00:00:00')`);
 
-  it('stores a timestamp only with the last row that has it', async () => {
+  it('advances the timestamp offset only at the last row with that timestamp', async () => {
     await create();
     const records = await (await source({ mode: 'timestamp', 'timestamp.column.name': 'at' })).take(
       3,
@@ -360,7 +360,7 @@ function tracksTime(): void {
     expect(records.map(({ position }) => position.offset)).toEqual([first, first, second]);
   });
 
-  it('resumes between rows of one timestamp, sees updates, and leaves future rows', async () => {
+  it('resumes between rows with the same timestamp, captures updates, and does not read future rows', async () => {
     await create();
     const config = { ...BY_ID, mode: 'timestamp+incrementing', 'timestamp.column.name': 'at' };
     const first = await source(config);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { postgresSource } from '../../../../src/connect/connectors/debezium/postgres/postgres-plugin.ts';
-import { loginOf } from '../../../../src/connect/connectors/jdbc/confluent-settings.ts';
+import { credentialsOf } from '../../../../src/connect/connectors/jdbc/confluent-settings.ts';
 import { parseJdbcUrl } from '../../../../src/connect/connectors/jdbc/jdbc-url.ts';
 import { confluentJdbcSink } from '../../../../src/connect/connectors/jdbc/sink/confluent-sink.ts';
 import { sourceConfig } from '../../../../src/connect/connectors/jdbc/source/source-config.ts';
@@ -51,7 +51,7 @@ describe('JDBC URLs', () => {
       'jdbc:mysql://db/shop?sessionVariables=secret',
       'does not implement the parameter sessionVariables',
     ],
-  ])('refuses %s without repeating it', (url, reason) => {
+  ])('rejects the JDBC URL %s without echoing it', (url, reason) => {
     expect(() => parseJdbcUrl(url, login)).toThrow(reason);
     expect(() => parseJdbcUrl(url, login)).not.toThrow('secret');
   });
@@ -65,7 +65,7 @@ describe('JDBC URLs', () => {
       'connection.sslmode': 'verify-full',
       'connection.currentSchema': 'setting',
     });
-    expect(parseJdbcUrl(url, loginOf(config))).toMatchObject({
+    expect(parseJdbcUrl(url, credentialsOf(config))).toMatchObject({
       sslMode: 'verify-full',
       searchPath: 'url',
     });
@@ -116,13 +116,13 @@ describe('validation', () => {
     [postgresSource, { ...debezium, 'table.whitelist': 'a' }, 'renamed to table.include.list'],
     [postgresSource, { ...debezium, 'skipped.operations': 'c,x' }, 'Expected c, u, d, t or none'],
     [postgresSource, { ...debezium, 'column.mask.hash.ROT13.with.salt.s': 'a' }, 'hash algorithm'],
-  ])('reports case %#', async (plugin, raw, reason) => {
+  ])('reports the validation error of config %#', async (plugin, raw, reason) => {
     expect(await problemsOf(plugin, raw)).toContain(reason);
   });
 });
 
 describe('dates and times', () => {
-  it('agree with Date on every 97th day of twenty thousand years', () => {
+  it('date conversions match Date on every 97th day of twenty thousand years', () => {
     const wrong = [];
     for (let seconds = -3_650_000 * 86_400; seconds < 3_650_000 * 86_400; seconds += 97 * 86_400) {
       const text = formatDate({ seconds, micros: 0 });

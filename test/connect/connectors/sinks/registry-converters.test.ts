@@ -53,7 +53,7 @@ describe.each(['Avro', 'Protobuf', 'JsonSchema'])('%sConverter', (name) => {
     expect(textOf(await roundTrip(name, `${name}-copy`, read))).toBe(textOf(order()));
   });
 
-  it('handles a struct that has the name of its field, a repeated struct, and unnamed ones', async () => {
+  it('round-trips a struct named like its field, a repeated struct, and unnamed structs', async () => {
     const named = structSchema([['n', { type: 'int32' }]], { name: 'db.address' });
     const unnamed = structSchema([['s', { type: 'string' }]]);
     const schema = structSchema([
@@ -132,12 +132,12 @@ it('Avro carries schemaless data, raw bytes and scrubbed names', async () => {
   );
 });
 
-it('writes with the latest schema, or only with a registered one, if it may not register', async () => {
+it('uses the latest schema, or only a registered one, when auto-registration is disabled', async () => {
   const fields = [
     { name: 'extra', type: 'string', default: 'd' },
     { name: 'count', type: 'long' },
   ];
-  await registry.ask('POST', '/subjects/fixed-value/versions', {
+  await registry.request('POST', '/subjects/fixed-value/versions', {
     schema: JSON.stringify({ type: 'record', name: 'R', fields }),
   });
   const settings = { 'auto.register.schemas': 'false' };
@@ -149,7 +149,7 @@ it('writes with the latest schema, or only with a registered one, if it may not 
   ).toBe('{"extra":"d","count":3}');
 });
 
-it('names the subject by the strategy', async () => {
+it('derives the subject from the subject name strategy', async () => {
   await converter('Avro', {
     'value.subject.name.strategy': 'io.confluent.kafka.serializers.subject.TopicRecordNameStrategy',
   }).encode('t', order());

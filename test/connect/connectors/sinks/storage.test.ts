@@ -150,7 +150,7 @@ describe('rotation', () => {
   });
 
   it.each(['x/../../other', 'x/..', 'x/./y'])(
-    'the field value %s cannot leave its directory',
+    'rejects the field value %s, which would escape its directory',
     (note) => {
       expect(() => written({ partitioner: byNote }, noted(note))).toThrow(
         'is not a valid directory',
@@ -213,7 +213,7 @@ describe('the task', () => {
     Array.from({ length: to - from }, (_, index) => sinkRecord(from + index, value(from + index)));
 
   it.each([1, 2, 3, 4, 5])(
-    'stores each record once through outages and crashes (seed %i)',
+    'stores each record exactly once despite outages and crashes (seed %i)',
     async (seed) => {
       const random = new Prng(seed);
       const files = new Map<number, Buffer>();

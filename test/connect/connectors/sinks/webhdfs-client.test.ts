@@ -31,7 +31,7 @@ it.each([
   ['EOFException', true],
   ['BlockMissingException', true],
   ['AccessControlException', false],
-])('%s is retriable: %s', async (exception, isRetriable) => {
+])('the WebHDFS error %s is retriable: %s', async (exception, isRetriable) => {
   const client = await clientOf(403, { RemoteException: { exception } });
   const error = await client.read('/file').catch((it) => it);
   expect([error.message, error instanceof RetriableError]).toEqual([

@@ -21,7 +21,7 @@ export function installDebezium(): string {
   return jars;
 }
 
-export function startJava(): { readonly start: StartCapture; close(): void } {
+export function startJavaCapture(): { readonly start: StartCapture; close(): void } {
   const jars = installDebezium();
   const options = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-Duser.timezone=UTC'];
   const java = spawn('java', [...options, '-cp', join(jars, '*'), here('RunDebezium.java')], {

@@ -7,7 +7,7 @@ import type { SourceRecord } from '../../../../src/connect/data/record.ts';
 import { jsonText, startSource } from '../../connectors/databases/tasks.ts';
 import type { Captured, RecordText, StartCapture } from './capture.ts';
 
-export const startOwn: StartCapture = async (config, offset) => {
+export const startOdradekCapture: StartCapture = async (config, offset) => {
   const settings = withPrefix(config, 'transforms.t.');
   const plugin = plugins.find(({ className }) => className === settings['type']);
   const transform: Transform =

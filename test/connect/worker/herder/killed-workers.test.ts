@@ -6,7 +6,7 @@ import { pathToFileURL } from 'node:url';
 import { beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { startTestBroker } from '../../../../src/testing/index.ts';
 import { buildProgram, killAll, Program } from '../../../cli/program-process.ts';
-import { type Json, POLL, type RestClient, restClient } from './test-worker.ts';
+import { type Json, POLL_OPTIONS, type RestClient, restClient } from './test-worker.ts';
 
 const COUNTERS = 6;
 
@@ -52,7 +52,11 @@ it('loses and repeats no record when the leader is killed, and a frozen worker r
     'group.min.session.timeout.ms': '1000',
     'transaction.state.log.num.partitions': '1',
   };
-  const kafka = await startTestBroker({ topics: { counts: {} }, config, timeoutMs: POLL.timeout });
+  const kafka = await startTestBroker({
+    topics: { counts: {} },
+    config,
+    timeoutMs: POLL_OPTIONS.timeout,
+  });
   onTestFinished(async () => {
     await killAll();
     await kafka.stop();
@@ -69,12 +73,12 @@ it('loses and repeats no record when the leader is killed, and a frozen worker r
   };
   /** Waits until the workers run these numbers of tasks, and every counter has advanced. */
   const untilWorking = async (workers: Worker[], loads: number[]) => {
-    await expect.poll(() => loadsOf(workers), POLL).toEqual(loads);
+    await expect.poll(() => loadsOf(workers), POLL_OPTIONS).toEqual(loads);
     const before = await readCounts();
     await expect
       .poll(
         async () => (await readCounts()).every(({ length }, at) => length > before[at]!.length),
-        POLL,
+        POLL_OPTIONS,
       )
       .toBe(true);
   };
@@ -133,7 +137,7 @@ function workerStarter(directory: string, bootstrapServers: string): () => Promi
       '0',
     ]);
     const announced = /Connect on http:\/\/(\S+),/;
-    await vi.waitFor(() => expect(program.output).toMatch(announced), POLL);
+    await vi.waitFor(() => expect(program.output).toMatch(announced), POLL_OPTIONS);
     return { ...restClient(announced.exec(program.output)![1]!), program };
   };
 }

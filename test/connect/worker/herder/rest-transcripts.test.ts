@@ -9,7 +9,7 @@ import { gunzipSync } from 'node:zlib';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { startTestBroker, type TestBroker } from '../../../../src/testing/index.ts';
 import { OTHER_CONFIG_RECORDS, REJECTIONS, VALIDATION_ERRORS } from './rest-differences.ts';
-import { type Json, POLL, startWorker, type TestWorker } from './test-worker.ts';
+import { type Json, POLL_OPTIONS, startWorker, type TestWorker } from './test-worker.ts';
 
 it('responds to every route like the Java worker, and writes the same records', async () => {
   expect(await replay('rest-routes')).toBe(239);
@@ -26,7 +26,7 @@ async function replay(name: string): Promise<number> {
   const topics =
     name === 'rest-takeover' ? { 'connect-configs': compacted, 'connect-offsets': compacted } : {};
   const player = new Player(
-    await startTestBroker({ topics, timeoutMs: POLL.timeout }),
+    await startTestBroker({ topics, timeoutMs: POLL_OPTIONS.timeout }),
     name === 'rest-routes',
   );
   onTestFinished(async () => {
@@ -61,7 +61,7 @@ class Player {
   }
 
   async play(step: Json): Promise<void> {
-    const eventually = (check: () => Promise<void>) => vi.waitFor(check, POLL);
+    const eventually = (check: () => Promise<void>) => vi.waitFor(check, POLL_OPTIONS);
     const label = `step ${step.n}`;
     if (step.worker) await this.startWorker(step.worker);
     else if (step.append) appendFileSync(step.append.file, step.append.text);
@@ -69,7 +69,7 @@ class Player {
     else if (step.request?.method === 'GET') await eventually(() => this.request(step));
     else if (step.request) await this.request(step);
     else if (step.wait?.states)
-      await this.worker!.reaches(step.wait.connector, ...step.wait.states);
+      await this.worker!.waitForStates(step.wait.connector, ...step.wait.states);
     else if (step.wait) await eventually(() => this.checkOffset(step.wait));
     else if (step.internal) await this.checkInternal(step);
     else if (step.file) {
@@ -162,7 +162,7 @@ class Player {
       )) {
         expect(offsets, `step ${n}`).toContainEqual({ key, value });
       }
-    }, POLL);
+    }, POLL_OPTIONS);
   }
 
   private async read(topic: string): Promise<Json[]> {

@@ -38,14 +38,14 @@ export type RestClient = {
   /** Returns the connector's state, followed by the state of each task. */
   states(name: string): Promise<string[]>;
   /** Waits until `states` returns the expected states. */
-  reaches(name: string, ...expected: string[]): Promise<void>;
+  waitForStates(name: string, ...expected: string[]): Promise<void>;
 };
 
 /** `log` has the worker's warnings and errors. */
 export type TestWorker = RestClient & { log: string[]; close(): Promise<void> };
 
 /** Only a test that fails waits this long. */
-export const POLL: { timeout: number; interval: number } = {
+export const POLL_OPTIONS: { timeout: number; interval: number } = {
   timeout: Number(process.env['POLL_TIMEOUT_MS'] ?? 120_000),
   interval: 20,
 };
@@ -100,8 +100,8 @@ export function restClient(id: string): RestClient {
     return [connector, ...tasks].map((instance) => instance?.state);
   };
   const reaches = (name: string, ...expected: string[]) =>
-    expect.poll(() => states(name), POLL).toEqual(expected);
-  return { id, url: `http://${id}`, send, get, states, reaches };
+    expect.poll(() => states(name), POLL_OPTIONS).toEqual(expected);
+  return { id, url: `http://${id}`, send, get, states, waitForStates: reaches };
 }
 
 // biome-ignore lint/suspicious/noExplicitAny: tests read arbitrary JSON

@@ -12,7 +12,7 @@ import { startTestBroker, type TestBroker } from '../../../../src/testing/index.
 import { listSource, valuesIn } from '../tasks/task-fixture.ts';
 import {
   type Json,
-  POLL,
+  POLL_OPTIONS,
   startWorker,
   type TestWorker,
   type TestWorkerOptions,
@@ -53,7 +53,7 @@ let workers: TestWorker[];
 
 beforeEach(async () => {
   kafka = await startTestBroker({
-    timeoutMs: POLL.timeout,
+    timeoutMs: POLL_OPTIONS.timeout,
     config: { 'group.min.session.timeout.ms': '1000' },
   });
   probe = new Probe();
@@ -90,7 +90,7 @@ async function untilLoads(worker: TestWorker, ...loads: number[]): Promise<strin
     owners = tasks.map((task: Json) => (task.state === 'RUNNING' ? task.worker_id : null));
     return workers.map(({ id }) => owners.filter((owner) => owner === id).length).sort();
   };
-  await expect.poll(read, POLL).toEqual(loads);
+  await expect.poll(read, POLL_OPTIONS).toEqual(loads);
   return owners;
 }
 
@@ -101,7 +101,7 @@ function temporaryDirectory(): string {
 }
 
 describe('a group of workers', () => {
-  it('shares the tasks, and moves only those that must move', async () => {
+  it('distributes tasks across workers, and moves only those that must move', async () => {
     const first = await addWorker();
     await first.send('PUT', '/connectors/p/config', probeConfig(6));
     await untilLoads(first, 6);
@@ -115,7 +115,7 @@ describe('a group of workers', () => {
     await untilLoads(second, 3, 3);
     expect(probe.starts).toHaveLength(13);
     await third.send('PUT', '/connectors/p/pause');
-    await second.reaches('p', ...Array(7).fill('PAUSED'));
+    await second.waitForStates('p', ...Array(7).fill('PAUSED'));
   });
 
   it('forwards changes to the leader, and the restart of a task to its worker', async () => {
@@ -139,7 +139,7 @@ describe('a group of workers', () => {
     expect((await follower.send('PUT', '/connectors/p/pause?forward=false')).status).toBe(409);
     const task = (await untilLoads(leader, 1, 1)).indexOf(follower.id);
     expect((await leader.send('POST', `/connectors/p/tasks/${task}/restart`)).status).toBe(204);
-    await expect.poll(() => probe.starts.slice(2), POLL).toEqual([`p-${task}`]);
+    await expect.poll(() => probe.starts.slice(2), POLL_OPTIONS).toEqual([`p-${task}`]);
 
     // The offsets change only after the tasks have stopped on every worker. Large integers keep their digits.
     await follower.send('PUT', '/connectors/p/stop');
@@ -156,7 +156,7 @@ describe('a group of workers', () => {
     expect((await follower.send('PUT', '/connectors/p/config', probeConfig(1))).status).toBe(201);
   });
 
-  it('computes the task configs again when a task on any worker asks for it', async () => {
+  it('recomputes task configs when a task on any worker requests reconfiguration', async () => {
     probe.tables = 2;
     const leader = await addWorker();
     const follower = await addWorker();
@@ -170,15 +170,15 @@ describe('a group of workers', () => {
   it('keeps writing configs after a former leader has fenced its producer', async () => {
     const worker = await addWorker({ mode: { exactlyOnce: 'preparing' } });
     await worker.send('PUT', '/connectors/p/config', probeConfig(1));
-    await worker.reaches('p', ...running(2));
+    await worker.waitForStates('p', ...running(2));
     const client = new Client({ bootstrapServers: kafka.bootstrapServers });
     onTestFinished(() => client.close());
     await new Admin(client).transactions.fence('connect-cluster-connect-cluster');
     expect((await worker.send('PUT', '/connectors/p/pause')).status).toBe(202);
-    await worker.reaches('p', 'PAUSED', 'PAUSED');
+    await worker.waitForStates('p', 'PAUSED', 'PAUSED');
   });
 
-  it('restarts an exactly-once task that a zombie has fenced, but not twice', async () => {
+  it('restarts an exactly-once task that a zombie has fenced, but not a second time', async () => {
     const source = listSource(['a']);
     const worker = await addWorker({ plugins: [source.plugin], mode: { exactlyOnce: 'enabled' } });
     await worker.send('PUT', '/connectors/p/config', {
@@ -188,30 +188,32 @@ describe('a group of workers', () => {
     const client = new Client(kafka);
     onTestFinished(() => client.close());
     const fenceAndAdd = async (value: string) => {
-      await expect.poll(() => source.committed.at(-1), POLL).toBe(source.items.length);
+      await expect.poll(() => source.committed.at(-1), POLL_OPTIONS).toBe(source.items.length);
       await new Admin(client).transactions.fence('connect-cluster-p-0');
       source.items.push(value);
     };
     await fenceAndAdd('b');
     await fenceAndAdd('c');
-    await worker.reaches('p', 'RUNNING', 'FAILED');
+    await worker.waitForStates('p', 'RUNNING', 'FAILED');
     expect([await valuesIn(kafka, 'out', 2), source.closed]).toEqual([['a', 'b'], 2]);
   });
 
   it('stops its tasks when it cannot reach the cluster, and starts them again', async () => {
     const worker = await addWorker({ mode: { sessionTimeoutMs: 1000 } });
     await worker.send('PUT', '/connectors/p/config', probeConfig(1));
-    await worker.reaches('p', ...running(2));
+    await worker.waitForStates('p', ...running(2));
     const outage = kafka.faults.add({ api: 'Heartbeat', error: 'COORDINATOR_NOT_AVAILABLE' });
     const refusal = kafka.faults.add({ api: 'JoinGroup', error: 'COORDINATOR_NOT_AVAILABLE' });
-    await expect.poll(() => probe.running.size, POLL).toBe(0);
-    await expect.poll(async () => (await worker.send('GET', '/health')).status, POLL).toBe(500);
+    await expect.poll(() => probe.running.size, POLL_OPTIONS).toBe(0);
+    await expect
+      .poll(async () => (await worker.send('GET', '/health')).status, POLL_OPTIONS)
+      .toBe(500);
     for (const fault of [outage, refusal]) fault.remove();
-    await expect.poll(() => probe.running.size, POLL).toBe(1);
-    await worker.reaches('p', ...running(2));
+    await expect.poll(() => probe.running.size, POLL_OPTIONS).toBe(1);
+    await worker.waitForStates('p', ...running(2));
   });
 
-  it('refuses to join Java workers', async () => {
+  it('refuses to join a group of Java workers', async () => {
     const client = new Client({ bootstrapServers: kafka.bootstrapServers });
     onTestFinished(() => client.close());
     const protocol = {
@@ -233,18 +235,18 @@ describe('a group of workers', () => {
     await addWorker();
   });
 
-  it('follows the cluster back to a snapshot', async () => {
+  it('reloads its connectors when the cluster is restored from a snapshot', async () => {
     const worker = await addWorker();
     await worker.send('PUT', '/connectors/p/config', probeConfig(1));
-    await worker.reaches('p', ...running(2));
+    await worker.waitForStates('p', ...running(2));
     const snapshot = await kafka.snapshot();
     await worker.send('PUT', '/connectors/later/config', probeConfig(1));
-    await worker.reaches('later', ...running(2));
+    await worker.waitForStates('later', ...running(2));
     await kafka.restore(snapshot);
-    await expect.poll(() => worker.get('/connectors'), POLL).toEqual(['p']);
-    await worker.reaches('p', ...running(2));
+    await expect.poll(() => worker.get('/connectors'), POLL_OPTIONS).toEqual(['p']);
+    await worker.waitForStates('p', ...running(2));
     // The snapshot contains the status RUNNING, so that status does not show that the task has restarted.
-    await expect.poll(() => [...probe.running.keys()], POLL).toEqual(['p-0']);
+    await expect.poll(() => [...probe.running.keys()], POLL_OPTIONS).toEqual(['p-0']);
   });
 });
 
@@ -253,15 +255,15 @@ describe('a worker', () => {
     const worker = await addWorker();
     probe.tables = new Error('the database is down');
     await worker.send('PUT', '/connectors/p/config', probeConfig(2));
-    await worker.reaches('p', 'FAILED');
+    await worker.waitForStates('p', 'FAILED');
     expect((await worker.get('/connectors/p/status')).connector.trace).toContain(
       'the database is down',
     );
     probe.tables = 3;
     const trace = async () => (await worker.get('/connectors/p/status')).connector.trace;
-    await expect.poll(trace, POLL).toContain('more than its tasks.max of 2');
+    await expect.poll(trace, POLL_OPTIONS).toContain('more than its tasks.max of 2');
     probe.tables = 2;
-    await worker.reaches('p', ...running(3));
+    await worker.waitForStates('p', ...running(3));
   });
 
   it('keeps a connector whose plug-in it does not have, and skips malformed records', async () => {
@@ -276,7 +278,7 @@ describe('a worker', () => {
     ];
     await kafka.produce('connect-configs', records);
     const worker = await addWorker();
-    await worker.reaches('java', 'FAILED', 'FAILED');
+    await worker.waitForStates('java', 'FAILED', 'FAILED');
     const { type, connector } = await worker.get('/connectors/java/status');
     expect([type, connector.trace]).toEqual([
       'unknown',
@@ -286,7 +288,7 @@ describe('a worker', () => {
     expect(await kafka.records('connect-configs')).toHaveLength(records.length);
   });
 
-  it('refuses a config topic with several partitions', async () => {
+  it('rejects a config topic with several partitions', async () => {
     const client = new Client({ bootstrapServers: kafka.bootstrapServers });
     onTestFinished(() => client.close());
     const topic = { name: 'connect-configs', partitions: 2, replicationFactor: 1 };
@@ -297,7 +299,7 @@ describe('a worker', () => {
     await expect(addWorker()).rejects.toThrow('connect-configs has 2 partitions');
   });
 
-  it('gives the values of config providers to tasks, and to nobody else', async () => {
+  it('exposes config provider values only to tasks', async () => {
     const file = join(temporaryDirectory(), 'secrets.properties');
     writeFileSync(file, 'password=hunter2\n');
     const variable = (key: string) => `\${file:${file}:${key}}`;
@@ -311,7 +313,7 @@ describe('a worker', () => {
       '/connectors/p/config',
       probeConfig(1, { password: variable('password') }),
     );
-    await worker.reaches('p', ...running(2));
+    await worker.waitForStates('p', ...running(2));
     expect(probe.passwords).toEqual(['hunter2']);
     const invalid = probeConfig(1, { name: variable('password'), port: variable('password') });
     const validated = await worker.send('PUT', '/connector-plugins/Probe/config/validate', invalid);
@@ -333,11 +335,11 @@ describe('a worker', () => {
     } as const;
     const connectors = [new Map(Object.entries(probeConfig(2, { name: 'p' })))];
     const worker = await addWorker({ settings: { mode }, connectors });
-    await worker.reaches('p', ...running(3));
+    await worker.waitForStates('p', ...running(3));
     await worker.send('PATCH', '/connectors/p/config', { 'tasks.max': 1 });
-    await worker.reaches('p', ...running(2));
+    await worker.waitForStates('p', ...running(2));
     await worker.send('PUT', '/connectors/p/stop');
-    await worker.reaches('p', 'STOPPED');
+    await worker.waitForStates('p', 'STOPPED');
     expect(probe.running.size).toBe(0);
     await removeWorker(worker);
     expect(await kafka.records('connect-configs')).toEqual([]);
@@ -367,7 +369,7 @@ describe('a worker', () => {
   it("logs a task's lines at the level that the API has set", async () => {
     const worker = await addWorker();
     await worker.send('PUT', '/connectors/p/config', probeConfig(1));
-    await worker.reaches('p', ...running(2));
+    await worker.waitForStates('p', ...running(2));
     const { log } = probe.running.get('p-0')!;
     log.debug('hidden');
     expect((await worker.send('PUT', '/admin/loggers/test', { level: 'DEBUG' })).json).toEqual([
@@ -378,7 +380,7 @@ describe('a worker', () => {
     expect(worker.log).toEqual(['[debug] [p|task-0] shown']);
   });
 
-  it('refuses requests from web pages', async () => {
+  it('rejects requests from web pages', async () => {
     const worker = await addWorker();
     const rebound = { host: 'rebound.example.com', 'accept-language': 'en' };
     expect((await worker.send('GET', '/connectors', undefined, rebound)).status).toBe(403);

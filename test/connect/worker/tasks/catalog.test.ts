@@ -20,7 +20,7 @@ describe('the plug-in catalog', () => {
     }
   });
 
-  it('finds a class by its aliases, and says what is wrong with other names', async () => {
+  it('finds a plug-in class by its aliases, and explains why other names are rejected', async () => {
     const custom = ['a.Same', 'b.Same'].map((className) =>
       definePredicate({ className, create: () => () => true }),
     );
@@ -56,7 +56,7 @@ describe('client settings', () => {
     producer: mapOf({ acks: '1', 'linger.ms': '5' }),
   };
 
-  it("apply a connector's overrides over the worker's", () => {
+  it("a connector's client overrides take precedence over the worker's settings", () => {
     const settings = new ClientSettings(
       worker,
       mapOf({ 'producer.override.linger.ms': '9', 'producer.override.sasl.jaas.config': 'mine' }),
@@ -68,7 +68,7 @@ describe('client settings', () => {
     expect(settings.client('consumer', 'id').properties).toEqual(properties);
   });
 
-  it("do not send the worker's credentials to another cluster", () => {
+  it("the worker's credentials are not sent to another cluster", () => {
     const settings = new ClientSettings(
       worker,
       mapOf({ 'consumer.override.bootstrap.servers': 'other:9092' }),
@@ -80,7 +80,7 @@ describe('client settings', () => {
     });
   });
 
-  it('reject what is invalid, unsupported or forbidden, and accept tuning', () => {
+  it('rejects invalid, unsupported or forbidden client settings, and accepts tuning settings', () => {
     const config = mapOf({
       'producer.override.acks': '2',
       'producer.override.partitioner.class': 'com.example.Mine',

@@ -4,13 +4,13 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { FileOffsetStore } from '../../../../src/connect/worker/offsets/file-offset-store.ts';
 import { OffsetTable } from '../../../../src/connect/worker/offsets/offset-store.ts';
-import { flatText, parseFlat } from '../../../../src/connect/worker/offsets/positions.ts';
+import { flatToJson, parseFlat } from '../../../../src/connect/worker/offsets/positions.ts';
 import {
   broker,
   connectorOf,
   listSink,
   listSource,
-  POLL,
+  POLL_OPTIONS,
   valuesIn,
   worker,
 } from './task-fixture.ts';
@@ -29,20 +29,20 @@ function temporaryFile(): string {
 describe('the format of source offsets', () => {
   it('orders members as a Java HashMap does', () => {
     // The expected orders are those of a recorded Java worker.
-    expect(flatText({ kafka_topic: 'a', kafka_partition: 0 })).toBe(
+    expect(flatToJson({ kafka_topic: 'a', kafka_partition: 0 })).toBe(
       '{"kafka_partition":0,"kafka_topic":"a"}',
     );
-    expect(flatText({ ts_usec: 3, txId: 2, lsn: 1 })).toBe('{"lsn":1,"txId":2,"ts_usec":3}');
+    expect(flatToJson({ ts_usec: 3, txId: 2, lsn: 1 })).toBe('{"lsn":1,"txId":2,"ts_usec":3}');
   });
 
   it('keeps every digit of an int64', () => {
     const text = '{"a":9223372036854775807,"b":7,"c":1.5,"d":null,"e":"1"}';
     expect(parseFlat(text)).toEqual({ a: 2n ** 63n - 1n, b: 7, c: 1.5, d: null, e: '1' });
-    expect(flatText(parseFlat(text)!)).toBe(text);
+    expect(flatToJson(parseFlat(text)!)).toBe(text);
     expect(() => parseFlat('{"a":[1]}')).toThrow('field a contains ARRAY');
   });
 
-  it('reuses the key that is stored, and removes every spelling of it', () => {
+  it('reuses the stored offset key, and removes every equivalent serialization of it', () => {
     const table = new OffsetTable();
     const keys = ['["c",{"a":1,"b":2}]', '["c",{"b":2,"a":1}]'];
     for (const [n, key] of keys.entries()) table.apply({ key, value: `{"n":${n}}` });
@@ -58,7 +58,7 @@ describe('the format of source offsets', () => {
 });
 
 describe('the standalone offsets file', () => {
-  it('lets a new worker resume', async () => {
+  it('a new standalone worker resumes from the offsets file', async () => {
     const kafka = await broker();
     const source = listSource(['a']);
     const settings = { mode: { kind: 'standalone' as const, offsetFile: temporaryFile() } };
@@ -77,7 +77,7 @@ describe('the standalone offsets file', () => {
     [Buffer.from('aced00057372', 'hex'), 'a Java worker wrote it'],
     [Buffer.from('{"a":1}'), 'expected an array'],
     [Buffer.from('[{"key":'), 'JSON'],
-  ])('is not overwritten if it has other contents: %#', async (bytes, reason) => {
+  ])('an offsets file with unrecognized contents is not overwritten: %#', async (bytes, reason) => {
     const path = temporaryFile();
     writeFileSync(path, bytes);
     await expect(FileOffsetStore.open(path)).rejects.toThrow(reason);
@@ -134,11 +134,11 @@ describe('the offsets API', () => {
     const { runtime, log } = await worker(kafka, [listSource([]).plugin]);
     expect(await runtime.readOffsets(connectorOf(SOURCE))).toEqual(at(1));
     await expect
-      .poll(() => log, POLL)
+      .poll(() => log, POLL_OPTIONS)
       .toEqual([expect.stringContaining('skipped the record of connect-offsets-0 at offset 0')]);
   });
 
-  it('refuses an offsets topic that is not compacted', async () => {
+  it('rejects an offsets topic that is not compacted', async () => {
     const kafka = await broker({ topics: { 'connect-offsets': {} } });
     const { start } = await worker(kafka, [listSource([]).plugin]);
     expect(await start(SOURCE).trace()).toContain('connect-offsets has cleanup.policy=delete');

@@ -7,7 +7,7 @@ import {
   connectorOf,
   listSink,
   numbered,
-  POLL,
+  POLL_OPTIONS,
   type Worker,
   worker,
 } from './task-fixture.ts';
@@ -61,7 +61,7 @@ describe('a sink task', () => {
     const sink = listSink();
     const host = await worker(kafka, [sink.plugin]);
     host.start({ ...SINK, 'consumer.override.isolation.level': 'read_committed' });
-    await expect.poll(() => committed(host), POLL).toEqual([2]);
+    await expect.poll(() => committed(host), POLL_OPTIONS).toEqual([2]);
     expect(sink.values).toEqual([]);
   });
 
@@ -71,7 +71,7 @@ describe('a sink task', () => {
     const sink = listSink(() => ({ put: async (records) => void sizes.push(records.length) }));
     const host = await worker(kafka, [sink.plugin], { offsetFlushIntervalMs: 1e9 });
     const first = host.start({ ...SINK, 'consumer.override.max.poll.records': '2' });
-    await expect.poll(() => sink.values, POLL).toEqual(numbered(5));
+    await expect.poll(() => sink.values, POLL_OPTIONS).toEqual(numbered(5));
     await first.stop();
     expect(sizes.filter((size) => size > 0)).toEqual([2, 2, 1]);
     expect([first.states, first.topics, sink.closed, await committed(host)]).toEqual([
@@ -82,7 +82,7 @@ describe('a sink task', () => {
     ]);
     await kafka.produce('in', { value: 'r5' });
     host.start(SINK);
-    await expect.poll(() => sink.values, POLL).toEqual(numbered(6));
+    await expect.poll(() => sink.values, POLL_OPTIONS).toEqual(numbered(6));
   });
 
   it('fetches nothing more and commits nothing while its server is down, and then loses nothing', async () => {
@@ -96,14 +96,14 @@ describe('a sink task', () => {
     }));
     const host = await worker(kafka, [sink.plugin]);
     const task = host.start(SINK);
-    await expect.poll(() => refusals, POLL).toBeGreaterThan(0);
+    await expect.poll(() => refusals, POLL_OPTIONS).toBeGreaterThan(0);
     const fetches = kafka.requests({ api: 'Fetch' }).length;
     await kafka.produce('in', { value: 'r3' });
     const seen = refusals;
-    await expect.poll(() => refusals, POLL).toBeGreaterThan(seen + 1);
+    await expect.poll(() => refusals, POLL_OPTIONS).toBeGreaterThan(seen + 1);
     expect([kafka.requests({ api: 'Fetch' }).length, await committed(host)]).toEqual([fetches, []]);
     isDown = false;
-    await expect.poll(() => committed(host), POLL).toEqual([4]);
+    await expect.poll(() => committed(host), POLL_OPTIONS).toEqual([4]);
     expect([sink.values, task.states]).toEqual([numbered(4), ['RUNNING']]);
     expect(host.log).toEqual(['[test|task-0] writing to the sink failed, retrying: refusal 1']);
   });
@@ -116,7 +116,7 @@ describe('a sink task', () => {
     }));
     const host = await worker(kafka, [sink.plugin]);
     const task = host.start(SINK);
-    await expect.poll(() => sink.values.length, POLL).toBe(10);
+    await expect.poll(() => sink.values.length, POLL_OPTIONS).toBe(10);
     await task.stop();
     expect(await committed(host)).toEqual([2]);
   });
@@ -132,7 +132,7 @@ describe('a sink task', () => {
     }));
     const host = await worker(kafka, [sink.plugin]);
     host.start(SINK);
-    await expect.poll(() => committed(host), POLL).toEqual([2]);
+    await expect.poll(() => committed(host), POLL_OPTIONS).toEqual([2]);
     expect(sink.values).toEqual(['a', 'b', 'a', 'b']);
   });
 
@@ -153,7 +153,7 @@ describe('a sink task', () => {
     expect([sink.closed, await committed(host)]).toEqual([1, []]);
   });
 
-  it('starts where the plug-in seeks, and reads topics that match topics.regex', async () => {
+  it('starts at the offset to which the plug-in seeks, and consumes topics that match topics.regex', async () => {
     const kafka = await withRecords(numbered(4));
     await kafka.produce('input', { value: 'another topic' });
     const sink = listSink((context) => ({
@@ -161,7 +161,7 @@ describe('a sink task', () => {
     }));
     const host = await worker(kafka, [sink.plugin]);
     host.start({ ...SINK, topics: '', 'topics.regex': '(?!x)i.' });
-    await expect.poll(() => committed(host), POLL).toEqual([4]);
+    await expect.poll(() => committed(host), POLL_OPTIONS).toEqual([4]);
     expect(sink.values).toEqual(['r2', 'r3']);
   });
 
@@ -170,17 +170,17 @@ describe('a sink task', () => {
     const sink = listSink();
     const host = await worker(kafka, [sink.plugin], { offsetFlushIntervalMs: 1e9 });
     const first = host.start(SINK);
-    await expect.poll(() => sink.values.length, POLL).toBe(4);
+    await expect.poll(() => sink.values.length, POLL_OPTIONS).toBe(4);
     first.pause();
     const second = host.start(SINK, { task: 1 });
-    await expect.poll(() => second.states, POLL).toEqual(['RUNNING']);
+    await expect.poll(() => second.states, POLL_OPTIONS).toEqual(['RUNNING']);
     await kafka.produce(
       'in',
       [0, 1].map((partition) => ({ value: `r${4 + partition}`, partition })),
     );
-    await expect.poll(() => sink.values.length, POLL).toBe(5);
+    await expect.poll(() => sink.values.length, POLL_OPTIONS).toBe(5);
     first.resume();
-    await expect.poll(() => sink.values.toSorted(), POLL).toEqual(numbered(6));
+    await expect.poll(() => sink.values.toSorted(), POLL_OPTIONS).toEqual(numbered(6));
   });
 
   it('keeps running while the broker drops its connections', async () => {
@@ -188,18 +188,18 @@ describe('a sink task', () => {
     const sink = listSink();
     const host = await worker(kafka, [sink.plugin]);
     const task = host.start(SINK);
-    await expect.poll(() => committed(host), POLL).toEqual([1]);
+    await expect.poll(() => committed(host), POLL_OPTIONS).toEqual([1]);
     const fault = kafka.faults.add({ clientId: 'connector-consumer-test-0', connection: 'close' });
     await kafka.produce('in', { value: 'b' });
-    await expect.poll(() => host.log.length, POLL).toBeGreaterThan(0);
+    await expect.poll(() => host.log.length, POLL_OPTIONS).toBeGreaterThan(0);
     fault.remove();
-    await expect.poll(() => committed(host), POLL).toEqual([2]);
+    await expect.poll(() => committed(host), POLL_OPTIONS).toEqual([2]);
     expect([sink.values, task.states]).toEqual([['a', 'b'], ['RUNNING']]);
   });
 });
 
 describe('the dead letter queue', () => {
-  it("receives the original bytes with Java's ten headers, from a converter and from the plug-in", async () => {
+  it("the dead letter queue receives the original bytes with Java's ten headers, from a converter and from the plug-in", async () => {
     const records = [
       { value: '"ok"' },
       { key: 'k', value: 'not json', headers: { trace: 'abc' }, timestamp: 5 },
@@ -214,7 +214,7 @@ describe('the dead letter queue', () => {
     }));
     const host = await worker(kafka, [sink.plugin]);
     host.start({ ...JSON_SINK, ...DEAD_LETTERS, 'errors.tolerance': 'all' });
-    await expect.poll(() => committed(host), POLL).toEqual([3]);
+    await expect.poll(() => committed(host), POLL_OPTIONS).toEqual([3]);
     const [unparsed, rejected] = await kafka.records('dead');
     expect(unparsed).toMatchObject({ key: 'k', value: 'not json', timestamp: 5 });
     expect(unparsed!.headers).toEqual({
@@ -238,19 +238,19 @@ describe('the dead letter queue', () => {
     });
   });
 
-  it('is acknowledged before the offset is committed', async () => {
+  it('a dead letter record is acknowledged before the offset is committed', async () => {
     const kafka = await withRecords(['not json']);
     const fault = kafka.faults.add({ api: 'Produce', topic: 'dead', error: 'NOT_ENOUGH_REPLICAS' });
     const host = await worker(kafka, [listSink().plugin]);
     host.start({ ...JSON_SINK, ...DEAD_LETTERS, 'errors.tolerance': 'all' });
-    await expect.poll(() => fault.hits, POLL).toBeGreaterThan(3);
+    await expect.poll(() => fault.hits, POLL_OPTIONS).toBeGreaterThan(3);
     expect(await committed(host)).toEqual([]);
     fault.remove();
-    await expect.poll(() => committed(host), POLL).toEqual([1]);
+    await expect.poll(() => committed(host), POLL_OPTIONS).toEqual([1]);
     expect(await kafka.records('dead')).toHaveLength(1);
   });
 
-  it('does not save the task without errors.tolerance=all, and the log shows records only on request', async () => {
+  it('a task with a dead letter queue still fails without errors.tolerance=all, and logs records only with errors.log.include.messages', async () => {
     const kafka = await withRecords(['secret text']);
     const host = await worker(kafka, [listSink().plugin]);
     const config = {

@@ -15,7 +15,7 @@ import {
   connectorOf,
   listSource,
   numbered,
-  POLL,
+  POLL_OPTIONS,
   valuesIn,
   worker,
 } from './task-fixture.ts';
@@ -54,33 +54,33 @@ describe('a source task', () => {
     expect(await valuesIn(kafka, 'out', 3)).toEqual(['a', 'b', 'c']);
   });
 
-  it('stops polling and stores no offset while the broker refuses records, and then loses nothing', async () => {
+  it('stops polling and stores no offset while the broker rejects records, and then loses nothing', async () => {
     const kafka = await broker({ topics: { out: {} } });
     const fault = kafka.faults.add({ api: 'Produce', topic: 'out', error: 'NOT_ENOUGH_REPLICAS' });
     const values = numbered(5000).map((it) => it.padEnd(100, '.'));
     const source = listSource(values);
     const { start } = await worker(kafka, [source.plugin]);
     start({ ...SOURCE, 'producer.override.buffer.memory': '50000' });
-    await expect.poll(() => fault.hits, POLL).toBeGreaterThan(3);
+    await expect.poll(() => fault.hits, POLL_OPTIONS).toBeGreaterThan(3);
     expect(source.polled).toBeLessThan(1000);
     expect(source.committed).toEqual([]);
     fault.remove();
     expect(await valuesIn(kafka, 'out', 5000)).toEqual(values);
-    await expect.poll(() => source.committed.at(-1), POLL).toBe(5000);
+    await expect.poll(() => source.committed.at(-1), POLL_OPTIONS).toBe(5000);
   });
 
-  it('is not created while it starts paused, and writes nothing during a pause', async () => {
+  it('a source task that starts paused is not created, and writes nothing while paused', async () => {
     const kafka = await broker({ topics: { out: {} } });
     const source = listSource(['a']);
     const { start } = await worker(kafka, [source.plugin]);
     const task = start(SOURCE, { isPaused: true });
-    await expect.poll(() => task.states, POLL).toEqual(['PAUSED']);
+    await expect.poll(() => task.states, POLL_OPTIONS).toEqual(['PAUSED']);
     expect(source.polled).toBe(0);
     task.resume();
     await kafka.records('out', { count: 1 });
     task.pause();
     source.items.push('b');
-    await expect.poll(() => task.states, POLL).toEqual(['PAUSED', 'RUNNING', 'PAUSED']);
+    await expect.poll(() => task.states, POLL_OPTIONS).toEqual(['PAUSED', 'RUNNING', 'PAUSED']);
     await task.stop();
     expect(await valuesIn(kafka, 'out')).toEqual(['a']);
     expect(source.committed).toEqual([1]);
@@ -105,7 +105,7 @@ describe('a source task', () => {
     const source = listSource(['a', 'bad', 'x'.repeat(1000), 'd']);
     const { start, log } = await worker(kafka, [source.plugin, rejectBad]);
     start({ ...REJECT_BAD, 'errors.tolerance': 'all', 'errors.log.enable': 'true' });
-    await expect.poll(() => source.committed, POLL).toEqual([4]);
+    await expect.poll(() => source.committed, POLL_OPTIONS).toEqual([4]);
     expect(await valuesIn(kafka, 'out')).toEqual(['a', 'd']);
     expect(log.join('\n')).toMatch(
       /TRANSFORMATION.*a bad record\n.*skipped a record of out.*\n.*KAFKA_PRODUCE/,
@@ -117,17 +117,17 @@ describe('a source task', () => {
     const source = listSource(['a']);
     const { start, log } = await worker(kafka, [source.plugin]);
     start({ ...SOURCE, 'errors.tolerance': 'all' });
-    await expect.poll(() => source.committed, POLL).toEqual([1]);
+    await expect.poll(() => source.committed, POLL_OPTIONS).toEqual([1]);
     const fault = kafka.faults.add({ clientId: 'connector-producer-test-0', connection: 'close' });
     source.items.push('b');
-    await expect.poll(() => log.length, POLL).toBeGreaterThan(0);
+    await expect.poll(() => log.length, POLL_OPTIONS).toBeGreaterThan(0);
     // The retries have expired the topic's metadata by now, and every lookup fails.
     source.items.push('c');
-    await expect.poll(() => source.polled, POLL).toBe(3);
+    await expect.poll(() => source.polled, POLL_OPTIONS).toBe(3);
     const { hits } = fault;
-    await expect.poll(() => fault.hits, POLL).toBeGreaterThan(hits + 5);
+    await expect.poll(() => fault.hits, POLL_OPTIONS).toBeGreaterThan(hits + 5);
     fault.remove();
-    await expect.poll(() => source.committed.at(-1), POLL).toBe(3);
+    await expect.poll(() => source.committed.at(-1), POLL_OPTIONS).toBe(3);
     expect(await valuesIn(kafka, 'out')).toEqual(['a', 'b', 'c']);
   });
 
@@ -188,7 +188,7 @@ describe('a source task', () => {
     ]);
   });
 
-  it('creates topics by the first matching group of topic.creation', async () => {
+  it('a source task is abandoned if it does not stop in time, and then writes nothing', async () => {
     const kafka = await broker({ config: { 'auto.create.topics.enable': false } });
     const source = listSource(['logs.a', 'logs.skip', 'other'].map((topic) => ({ topic })));
     const { start } = await worker(kafka, [source.plugin]);
@@ -203,7 +203,7 @@ describe('a source task', () => {
       'topic.creation.logs.partitions': '5',
       'producer.override.compression.type': 'gzip',
     });
-    await expect.poll(() => source.committed, POLL).toEqual([3]);
+    await expect.poll(() => source.committed, POLL_OPTIONS).toEqual([3]);
     const client = new Client(kafka);
     const admin = new Admin(client);
     const topics = await admin.topics.describe(['logs.a', 'logs.skip', 'other']);
@@ -228,7 +228,7 @@ describe('a source task', () => {
     });
     const { start, log } = await worker(kafka, [stuck], { taskShutdownTimeoutMs: 20 });
     const task = start({ 'connector.class': 'Stuck' });
-    await expect.poll(() => task.states, POLL).toEqual(['RUNNING']);
+    await expect.poll(() => task.states, POLL_OPTIONS).toEqual(['RUNNING']);
     await task.stop();
     expect(log).toEqual(['[test|task-0] abandoned the task, which did not stop within 20 ms']);
   });
@@ -263,12 +263,12 @@ describe('an exactly-once source task', () => {
     const source = listSource(['a']);
     const { start, runtime } = await worker(kafka, [source.plugin], EXACTLY_ONCE);
     const zombie = start(SOURCE);
-    await expect.poll(() => source.committed, POLL).toEqual([1]);
+    await expect.poll(() => source.committed, POLL_OPTIONS).toEqual([1]);
     await runtime.fenceProducers(connectorOf(SOURCE), 1);
     source.items.push('b');
     await zombie.trace();
     start(SOURCE);
-    await expect.poll(() => source.committed, POLL).toEqual([1, 2]);
+    await expect.poll(() => source.committed, POLL_OPTIONS).toEqual([1, 2]);
     expect(await valuesIn(kafka, 'out', 2)).toEqual(['a', 'b']);
   });
 
@@ -284,7 +284,7 @@ describe('an exactly-once source task', () => {
     await expect
       .poll(
         () => kafka.requests({ api: 'Produce' }).reduce((sum, it) => sum + it.recordCount!, 0),
-        POLL,
+        POLL_OPTIONS,
       )
       .toBe(6);
     expect(source.committed).toEqual([]);

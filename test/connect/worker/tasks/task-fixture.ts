@@ -27,7 +27,7 @@ import {
 } from '../../../../src/testing/index.ts';
 
 /** Only a test that fails waits this long. */
-export const POLL: { timeout: number; interval: number } = {
+export const POLL_OPTIONS: { timeout: number; interval: number } = {
   timeout: Number(process.env['POLL_TIMEOUT_MS'] ?? 120_000),
   interval: 10,
 };
@@ -45,7 +45,7 @@ export type Worker = {
 };
 
 export async function broker(options: TestBrokerOptions = {}): Promise<TestBroker> {
-  const kafka = await startTestBroker({ timeoutMs: POLL.timeout, ...options });
+  const kafka = await startTestBroker({ timeoutMs: POLL_OPTIONS.timeout, ...options });
   onTestFinished(() => kafka.stop());
   return kafka;
 }
@@ -66,8 +66,8 @@ export async function worker(
     .set('value.converter', 'StringConverter');
   const timeouts = {
     offsetFlushIntervalMs: 20,
-    offsetFlushTimeoutMs: POLL.timeout,
-    taskShutdownTimeoutMs: POLL.timeout,
+    offsetFlushTimeoutMs: POLL_OPTIONS.timeout,
+    taskShutdownTimeoutMs: POLL_OPTIONS.timeout,
   };
   const log: string[] = [];
   const write = (message: string, fields?: object) =>
@@ -98,7 +98,7 @@ export async function worker(
     );
     handles.push(handle);
     const failure = async (): Promise<string> => {
-      await expect.poll(() => states.at(-1), POLL).toBe('FAILED');
+      await expect.poll(() => states.at(-1), POLL_OPTIONS).toBe('FAILED');
       return trace;
     };
     return Object.assign(handle, { states, topics, trace: failure });

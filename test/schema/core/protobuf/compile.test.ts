@@ -27,12 +27,12 @@ function base64Of(file: Parameters<typeof create<typeof FileDescriptorProtoSchem
   return Buffer.from(bytes).toString('base64');
 }
 
-describe("protoc's answers", () => {
+describe("comparison with protoc's recorded output", () => {
   const answers = JSON.parse(gunzipSync(readFileSync(RECORDED_ANSWERS)).toString());
   const sets = sampleSets();
 
   it.each(Object.entries(sets))(
-    'has the same descriptor, and prints it stably: %s',
+    'compiles to the same descriptor as protoc, and prints it stably: %s',
     (name, files) => {
       const expected = Buffer.from(answers[name], 'base64');
       const comparison = new ProtocComparison(schemas, expected, (path: string) => files[path]);
@@ -65,13 +65,16 @@ describe("Confluent's options", () => {
       '(confluent.field_meta) = {params: [{key: "scale", value: "2"}]}',
       '\x0c\x12\x0a\x0a\x05scale\x12\x012',
     ],
-  ])('keeps %s in the descriptor, and when that is registered', (option, meta) => {
-    expect(metaOf(person(option))).toEqual([`1088 ${meta}`]);
-    const stored = parse(serializeProtobufSchema(person(option), [])).canonicalText;
-    expect(metaOf(stored)).toEqual([`1088 ${meta}`]);
-  });
+  ])(
+    'keeps the option %s in the descriptor, also after the descriptor is registered',
+    (option, meta) => {
+      expect(metaOf(person(option))).toEqual([`1088 ${meta}`]);
+      const stored = parse(serializeProtobufSchema(person(option), [])).canonicalText;
+      expect(metaOf(stored)).toEqual([`1088 ${meta}`]);
+    },
+  );
 
-  it('reads a tag without the import', () => {
+  it('reads a Confluent tag without an import of confluent/meta.proto', () => {
     const text = proto3('message Person { string ssn = 1 [(confluent.field_meta).tags = "PII"]; }');
     expect(metaOf(text)).toEqual(['1088 \x05\x1a\x03PII']);
     expect(parse(serializeProtobufSchema(text, [])).canonicalText).toContain('{ tags: "PII" }');
@@ -109,7 +112,7 @@ describe("Confluent's options", () => {
 });
 
 describe('options that no file defines', () => {
-  it('stay in the descriptor, uninterpreted', () => {
+  it('undefined options stay in the descriptor, uninterpreted', () => {
     const { canonicalText } = parse(
       proto3(`import "gogo.proto"; option php_generic_services = true; option (a).b = -1; option (c) = { d: [1, 2] };
         option (e) = "f\\n"; option (g) = 1.5; option (h) = ["i"]; option (j) = 18446744073709551615;`),
@@ -118,7 +121,7 @@ describe('options that no file defines', () => {
     expect(parse(serializeProtobufSchema(canonicalText, [])).canonicalText).toBe(canonicalText);
   });
 
-  it('are an error in a descriptor, which has only their numbers', () => {
+  it('undefined options are an error in a descriptor, which has only their numbers', () => {
     const { options } = descriptorOf(
       'import "google/protobuf/descriptor.proto"; extend google.protobuf.FileOptions { optional int32 x = 5000; } option (x) = 1;',
     );
@@ -134,7 +137,7 @@ describe('built-in files', () => {
       import "confluent/type/decimal.proto";
       message Bill { google.type.Money total = 1; ${type} rate = 2; google.type.Month month = 3; }`);
 
-  it('encode and decode data', () => {
+  it('built-in types encode and decode data', () => {
     const codec = openDataCodec('PROTOBUF', bill('confluent.type.Decimal'), []);
     const json =
       '{"total":{"currencyCode":"EUR","units":"12","nanos":5},"rate":{"value":"MDk=","precision":5,"scale":2},"month":"MAY"}';
@@ -144,7 +147,7 @@ describe('built-in files', () => {
     expect(codec.decode(codec.encode(json))).toBe(json);
   });
 
-  it('are compared by their fields', () => {
+  it('built-in types are compared by their fields', () => {
     const [confluent, google] = [
       parse(bill('confluent.type.Decimal')),
       parse(bill('google.type.Money')),
@@ -155,7 +158,7 @@ describe('built-in files', () => {
     ]);
   });
 
-  it('give way to a reference of the same name', () => {
+  it('a reference overrides the built-in file of the same name', () => {
     const money = {
       name: 'google/type/money.proto',
       text: proto3('package google.type; message Money { string text = 1; }'),
@@ -171,7 +174,7 @@ describe('limits', () => {
   const many = (count: number, make: (index: number) => string, separator = ' '): string =>
     Array.from({ length: count }, (_, index) => make(index)).join(separator);
 
-  it('allow 32 levels of messages', () => {
+  it('allows 32 levels of nested messages', () => {
     expect(parse(nested(32)).canonicalText).toContain(`${' '.repeat(62)}message M {}`);
   });
 
@@ -197,13 +200,13 @@ describe('limits', () => {
     ['nested names', nested(3, 'M'.repeat(400)), 'longer than 1000 characters'],
     ['numbers', `enum E { A = ${'9'.repeat(500_000)}; }`, 'expected an enum number'],
     ['strings', `import "${'\\\\'.repeat(500_000)}`, 'unterminated string'],
-  ])('bound %s, also in stored schemas', (_, text, reason) => {
+  ])('limits %s, also in stored schemas', (_, text, reason) => {
     for (const isStored of [false, true]) {
       expect(() => parseSchema('PROTOBUF', text, [], isStored)).toThrow(invalid(reason));
     }
   });
 
-  it('bound the nesting of a descriptor', () => {
+  it('limits the nesting depth of a descriptor', () => {
     const nest = (depth: number): object => ({
       name: 'M',
       nestedType: depth === 1 ? [] : [nest(depth - 1)],
@@ -214,12 +217,12 @@ describe('limits', () => {
     expect(() => parse(base64Of({ messageType: [nest(500)] }))).toThrow(invalid('recursion'));
   });
 
-  it('allow more statements than a call can take arguments', () => {
+  it('accepts more statements than a function call can take arguments', () => {
     const text = `message M { reserved ${many(150_000, (index) => `${index + 1}`, ',')}; }`;
     expect(parse(text).normalizedText).toContain('reserved 150000;');
   });
 
-  it('link each reference once, however many files import it', () => {
+  it('links each reference once, however many files import it', () => {
     const file = (index: number): string =>
       proto3(
         `${many(Math.min(index, 2), (back) => `import public "${index - back - 1}";`)} message M${index} { M0 m = 1; }`,

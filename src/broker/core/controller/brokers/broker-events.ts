@@ -121,7 +121,7 @@ export function pushControlledShutdown(
  * unclean shutdown the broker may have lost unflushed records, so it also leaves the eligible leader replicas (ELR), if
  * that feature is enabled.
  */
-export function pushIncarnationGone(
+export function pushBrokerRestarted(
   decision: Decision,
   brokerId: number,
   isClean: boolean,

@@ -9,7 +9,7 @@
 import type { ControllerContext } from '../controller-context.ts';
 
 /** The part of the timeout in which a fetch is no sign of life, because it may have been sent before the disconnect. */
-const IN_TRANSIT_SHARE = 1 / 3;
+const IN_TRANSIT_FRACTION = 1 / 3;
 
 export function decideBrokerDisconnected(context: ControllerContext, brokerId: number): void {
   const { image, soft, config, nowMs } = context;
@@ -19,7 +19,7 @@ export function decideBrokerDisconnected(context: ControllerContext, brokerId: n
   if (fencedEpochs.get(brokerId) === broker.brokerEpoch) return;
   const timeoutMs = config.int('odradek.broker.disconnect.timeout.ms');
   byBroker.set(brokerId, {
-    countsFromMs: nowMs + IN_TRANSIT_SHARE * timeoutMs,
+    countsFromMs: nowMs + IN_TRANSIT_FRACTION * timeoutMs,
     endMs: nowMs + timeoutMs,
   });
 }

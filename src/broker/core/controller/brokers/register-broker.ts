@@ -28,7 +28,7 @@ import type { MetadataRecord } from '../../metadata/metadata-record.ts';
 import { type ApiError, apiError, NO_ERROR } from '../api-error.ts';
 import type { ControllerContext } from '../controller-context.ts';
 import { recordsError } from '../record-limits.ts';
-import { pushBrokerUnregistered, pushIncarnationGone } from './broker-events.ts';
+import { pushBrokerRestarted, pushBrokerUnregistered } from './broker-events.ts';
 import { isReservedDirectory } from './directories.ts';
 
 /** The first BrokerRegistration version that carries the broker epoch of the last clean shutdown (KIP-966). */
@@ -55,7 +55,7 @@ export function decideRegisterBroker(
   } else {
     const saysSo = apiVersion >= FIRST_VERSION_WITH_PREVIOUS_EPOCH;
     const isClean = saysSo && before?.brokerEpoch === request.previousBrokerEpoch;
-    if (before !== undefined) pushIncarnationGone(context, brokerId, isClean, records);
+    if (before !== undefined) pushBrokerRestarted(context, brokerId, isClean, records);
     brokerEpoch = context.nextMetadataOffset + records.length;
     records.push(registrationRecord(image, request, brokerEpoch, undefined));
     soft.heartbeats.register(brokerId, brokerEpoch);

@@ -11,7 +11,7 @@ import {
 import { ConfigResourceType } from '../../../../protocol/config/resource-type.ts';
 import { ErrorCode } from '../../../../protocol/error-codes.ts';
 import {
-  type ConfigRefusal,
+  type ConfigRejection,
   validateClientMetricsConfig,
   validateGroupConfig,
   validateTopicConfig,
@@ -69,7 +69,7 @@ function topicError(
   return toApiError(validateTopicConfig(values, config, existing));
 }
 
-function toApiError(refusal: ConfigRefusal | null): ApiError | null {
+function toApiError(refusal: ConfigRejection | null): ApiError | null {
   return refusal === null ? null : apiError(refusal.errorCode, refusal.error);
 }
 

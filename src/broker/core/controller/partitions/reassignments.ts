@@ -116,7 +116,7 @@ function changeTarget(
 ): PartitionTarget | ApiError {
   const error = replicaListError(image, replicas);
   if (error !== null) return error;
-  const factor = settledFactor(partition);
+  const factor = targetReplicationFactor(partition);
   if (!mayChangeFactor && factor !== replicas.length) {
     const message = `The replication factor is changed from ${factor} to ${replicas.length}`;
     return apiError(ErrorCode.INVALID_REPLICATION_FACTOR, message);
@@ -125,7 +125,11 @@ function changeTarget(
 }
 
 /** Returns the replication factor without the replicas that are being removed. */
-function settledFactor({ replicas, addingReplicas, removingReplicas }: PartitionImage): number {
+function targetReplicationFactor({
+  replicas,
+  addingReplicas,
+  removingReplicas,
+}: PartitionImage): number {
   const all = new Set([...replicas, ...addingReplicas]);
   for (const removing of removingReplicas) all.delete(removing);
   return all.size;

@@ -42,7 +42,7 @@ const ENTITY_RANKS: ReadonlyMap<string, number> = new Map([
   ['client-id', 0],
   ['user', 1],
 ]);
-const PLACES_OF_FEW: ReadonlyMap<string, number> = new Map([
+const KEY_RANKS_PARTIAL: ReadonlyMap<string, number> = new Map([
   ['consumer_byte_rate', 0],
   ['controller_mutation_rate', 1],
 ]);
@@ -50,17 +50,17 @@ const PLACES_OF_FEW: ReadonlyMap<string, number> = new Map([
  * The order of quota keys in a response when all four quotas are set. It differs from the order of fewer keys, because
  * the fourth entry makes Apache Kafka's hash map resize.
  */
-const PLACES_OF_ALL: ReadonlyMap<string, number> = new Map([
+const KEY_RANKS_FULL: ReadonlyMap<string, number> = new Map([
   ['producer_byte_rate', 0],
   ['consumer_byte_rate', 1],
   ['controller_mutation_rate', 2],
 ]);
-const LAST_PLACE = 3;
+const LAST_KEY_RANK = 3;
 /**
  * The order in which records are written for these two quotas when one request sets both. It imitates Apache Kafka, and
  * determines their order in later DescribeClientQuotas responses.
  */
-const SET_AT_ONCE: readonly string[] = ['request_percentage', 'producer_byte_rate'];
+const RECORD_ORDER_IN_ONE_REQUEST: readonly string[] = ['request_percentage', 'producer_byte_rate'];
 
 export function decideAlterClientQuotas(
   image: MetadataImageView,
@@ -113,7 +113,7 @@ function sortByRank<T>(
   places: ReadonlyMap<string, number>,
   nameOf: (item: T) => string,
 ): T[] {
-  const placeOf = (item: T): number => places.get(nameOf(item)) ?? LAST_PLACE;
+  const placeOf = (item: T): number => places.get(nameOf(item)) ?? LAST_KEY_RANK;
   return items.sort((a, b) => placeOf(a) - placeOf(b));
 }
 
@@ -139,7 +139,10 @@ function alterOne(
     if (current?.get(key) === value) continue;
     changes.push({ kind: 'ClientQuotaRecord', entity: copy, key, value, remove });
   }
-  changes.sort((a, b) => SET_AT_ONCE.indexOf(a.key) - SET_AT_ONCE.indexOf(b.key));
+  changes.sort(
+    (a, b) =>
+      RECORD_ORDER_IN_ONE_REQUEST.indexOf(a.key) - RECORD_ORDER_IN_ONE_REQUEST.indexOf(b.key),
+  );
   for (const change of changes) records.push(change);
   return NO_ERROR;
 }
@@ -222,7 +225,7 @@ export function describeClientQuotas(
 }
 
 function valuesInReplyOrder(values: ReadonlyMap<string, number>): { key: string; value: number }[] {
-  const places = values.size < USER_AND_CLIENT_QUOTAS.size ? PLACES_OF_FEW : PLACES_OF_ALL;
+  const places = values.size < USER_AND_CLIENT_QUOTAS.size ? KEY_RANKS_PARTIAL : KEY_RANKS_FULL;
   const list = [...values].map(([key, value]) => ({ key, value }));
   return sortByRank(list, places, ({ key }) => key);
 }

@@ -30,10 +30,10 @@ export function decideCreateDelegationToken(
 ): CreateDelegationTokenResponse {
   const { config, image, soft, wallMs } = context;
   const owner = ownerOf(request, requester);
-  const refused = refusedCreation(ErrorCode.NONE, owner, requester, 0);
+  const refused = createTokenErrorResponse(ErrorCode.NONE, owner, requester, 0);
   const key = keyOf(context);
   if (typeof key === 'number') return { ...refused, errorCode: key };
-  const lifetimeMsMax = lesser(
+  const lifetimeMsMax = cappedDurationMs(
     config.long('delegation.token.max.lifetime.ms'),
     request.maxLifetimeMs,
   );
@@ -81,7 +81,7 @@ export function ownerOf(
  * Builds a CreateDelegationToken response with an error code and no token. `timestampMs` fills its timestamp fields:
  * Apache Kafka's brokers send -1 there, and its controllers send 0.
  */
-export function refusedCreation(
+export function createTokenErrorResponse(
   errorCode: number,
   owner: string,
   requester: string,
@@ -111,12 +111,15 @@ export function decideRenewDelegationToken(
 ): RenewDelegationTokenResponse {
   const { config, wallMs } = context;
   const token = findToken(context, request.hmac);
-  if (typeof token === 'number') return answerWith(token, 0);
-  if (hasExpired(token, wallMs)) return answerWith(ErrorCode.DELEGATION_TOKEN_EXPIRED, 0);
+  if (typeof token === 'number') return respondWith(token, 0);
+  if (hasExpired(token, wallMs)) return respondWith(ErrorCode.DELEGATION_TOKEN_EXPIRED, 0);
   if (!isOwnerOrRenewer(token, requester)) {
-    return answerWith(ErrorCode.DELEGATION_TOKEN_OWNER_MISMATCH, 0);
+    return respondWith(ErrorCode.DELEGATION_TOKEN_OWNER_MISMATCH, 0);
   }
-  const periodMs = lesser(config.long('delegation.token.expiry.time.ms'), request.renewPeriodMs);
+  const periodMs = cappedDurationMs(
+    config.long('delegation.token.expiry.time.ms'),
+    request.renewPeriodMs,
+  );
   return extend(token, wallMs + periodMs, records);
 }
 
@@ -127,17 +130,17 @@ export function decideExpireDelegationToken(
 ): ExpireDelegationTokenResponse {
   const { soft, wallMs } = context;
   const token = findToken(context, request.hmac);
-  if (typeof token === 'number') return answerWith(token, 0);
+  if (typeof token === 'number') return respondWith(token, 0);
   if (!isOwnerOrRenewer(token, requester)) {
-    return answerWith(ErrorCode.DELEGATION_TOKEN_OWNER_MISMATCH, 0);
+    return respondWith(ErrorCode.DELEGATION_TOKEN_OWNER_MISMATCH, 0);
   }
   const { expiryTimePeriodMs } = request;
   if (expiryTimePeriodMs < 0) {
     soft.tokenIdBySecret?.delete(request.hmac.toString('base64'));
     records.push({ kind: 'RemoveDelegationTokenRecord', tokenId: token.tokenId });
-    return answerWith(ErrorCode.NONE, wallMs);
+    return respondWith(ErrorCode.NONE, wallMs);
   }
-  if (hasExpired(token, wallMs)) return answerWith(ErrorCode.DELEGATION_TOKEN_EXPIRED, 0);
+  if (hasExpired(token, wallMs)) return respondWith(ErrorCode.DELEGATION_TOKEN_EXPIRED, 0);
   return extend(token, wallMs + expiryTimePeriodMs, records);
 }
 
@@ -165,14 +168,14 @@ function extend(
 ): RenewDelegationTokenResponse {
   const expirationTimestamp = Math.min(token.maxTimestamp, expiryMs);
   records.push(tokenRecord({ ...token, expirationTimestamp }));
-  return answerWith(ErrorCode.NONE, expirationTimestamp);
+  return respondWith(ErrorCode.NONE, expirationTimestamp);
 }
 
 function tokenRecord(token: DelegationTokenImage): MetadataRecord {
   return { kind: 'DelegationTokenRecord', ...token, renewers: [...token.renewers] };
 }
 
-function answerWith(errorCode: number, expiryTimestampMs: number): RenewDelegationTokenResponse {
+function respondWith(errorCode: number, expiryTimestampMs: number): RenewDelegationTokenResponse {
   return { errorCode, expiryTimestampMs, throttleTimeMs: 0 };
 }
 
@@ -205,6 +208,6 @@ function hasExpired(token: DelegationTokenImage, wallMs: number): boolean {
 }
 
 /** Returns the requested duration, capped at `allowedMs`. Returns `allowedMs` if `askedMs` is zero or negative. */
-function lesser(allowedMs: number, askedMs: number): number {
+function cappedDurationMs(allowedMs: number, askedMs: number): number {
   return askedMs > 0 ? Math.min(allowedMs, askedMs) : allowedMs;
 }

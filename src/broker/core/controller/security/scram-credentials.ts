@@ -43,7 +43,7 @@ export function decideAlterScramCredentials(
   for (const change of changes) {
     const { name } = change;
     if (errorByUser.has(name)) continue;
-    const error = changeByUser.delete(name) ? TWICE : changeError(image, change);
+    const error = changeByUser.delete(name) ? DUPLICATE_USER : changeError(image, change);
     if (error === null) changeByUser.set(name, change);
     else errorByUser.set(name, error);
   }
@@ -67,7 +67,7 @@ export function decideAlterScramCredentials(
   return { throttleTimeMs: 0, results };
 }
 
-const TWICE = apiError(
+const DUPLICATE_USER = apiError(
   ErrorCode.DUPLICATE_RESOURCE,
   'A user credential cannot be altered twice in the same request',
 );

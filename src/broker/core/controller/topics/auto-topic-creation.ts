@@ -52,7 +52,7 @@ export function missingReplicas(
 }
 
 /** Returns whether any partition of the topic is being reassigned. */
-export function isMoving({ partitions }: TopicView): boolean {
+export function hasReassignment({ partitions }: TopicView): boolean {
   return partitions.some((it) => it.addingReplicas.length + it.removingReplicas.length > 0);
 }
 

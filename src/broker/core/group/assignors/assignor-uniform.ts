@@ -17,7 +17,7 @@ function assign(input: AssignorInput): AssignorOutput {
   return input.isHomogeneous ? assignHomogeneous(input) : assignHeterogeneous(input);
 }
 
-type Room = { readonly index: number; missing: number };
+type MemberCapacity = { readonly index: number; missing: number };
 
 function assignHomogeneous(input: AssignorInput): AssignorOutput {
   const draft = new AssignmentDraft(input);
@@ -28,7 +28,7 @@ function assignHomogeneous(input: AssignorInput): AssignorOutput {
   for (const topicId of topicIds) total += input.partitionCountByTopic.get(topicId)!;
   const quota = Math.floor(total / memberCount);
   let extras = total % memberCount;
-  const rooms: Room[] = [];
+  const rooms: MemberCapacity[] = [];
   for (let index = 0; index < memberCount; index++) {
     const size = draft.sizes[index]!;
     if (size > quota && extras > 0) {
@@ -47,15 +47,15 @@ function assignHomogeneous(input: AssignorInput): AssignorOutput {
     extras--;
     room.missing++;
   }
-  fillRooms(input, draft, topicIds, rooms);
+  fillCapacities(input, draft, topicIds, rooms);
   return draft.finish();
 }
 
-function fillRooms(
+function fillCapacities(
   input: AssignorInput,
   draft: AssignmentDraft,
   topicIds: ReadonlySet<Uuid>,
-  rooms: readonly Room[],
+  rooms: readonly MemberCapacity[],
 ): void {
   let next = 0;
   for (const topicId of topicIds) {
@@ -74,7 +74,7 @@ function assignHeterogeneous(input: AssignorInput): AssignorOutput {
   const subscribers = subscribersByTopic(draft.members);
   // Assign the topics with the fewest subscribers first. Topics with more subscribers can then even out the load.
   const topics = [...subscribers].sort(([, a], [, b]) => a.length - b.length);
-  for (const [topicId, indexes] of topics) giveUntaken(input, draft, topicId, indexes);
+  for (const [topicId, indexes] of topics) assignUnassigned(input, draft, topicId, indexes);
   balance(draft, subscribers);
   return draft.finish();
 }
@@ -85,14 +85,14 @@ function assignHeterogeneous(input: AssignorInput): AssignorOutput {
  * It works level by level: each member with the lowest count gets one partition, in index order, and joins the next
  * level. A heap gives the same result, but the initial assignment would need a heap operation for every partition.
  */
-function giveUntaken(
+function assignUnassigned(
   input: AssignorInput,
   draft: AssignmentDraft,
   topicId: Uuid,
   indexes: readonly number[],
 ): void {
   const count = input.partitionCountByTopic.get(topicId)!;
-  let partition = nextUntaken(draft, topicId, 0, count);
+  let partition = nextUnassigned(draft, topicId, 0, count);
   if (partition === count) return;
   const bySize = [...indexes].sort((a, b) => draft.sizes[a]! - draft.sizes[b]! || a - b);
   let end = 0;
@@ -104,13 +104,13 @@ function giveUntaken(
     if (end > start) level = merged(level, bySize, start, end);
     for (let i = 0; i < level.length; i++) {
       draft.give(level[i]!, topicId, partition);
-      partition = nextUntaken(draft, topicId, partition + 1, count);
+      partition = nextUnassigned(draft, topicId, partition + 1, count);
       if (partition === count) return;
     }
   }
 }
 
-function nextUntaken(
+function nextUnassigned(
   draft: AssignmentDraft,
   topicId: Uuid,
   from: number,

@@ -8,7 +8,10 @@ import { ErrorCode } from '../../../../protocol/error-codes.ts';
 import { FIRST_JOIN_WITH_REQUIRED_MEMBER_ID } from '../../../../protocol/first-versions.ts';
 import { joinConsumerGroup } from '../consumer/consumer-classic.ts';
 import { forgetConsumerTimers } from '../consumer/consumer-timers.ts';
-import { emitGroupGone, openWork } from '../consumer/consumer-working-state.ts';
+import {
+  emitGroupTombstones,
+  openConsumerWorkingState,
+} from '../consumer/consumer-working-state.ts';
 import { trackConnection } from '../evict-on-disconnect.ts';
 import type { JoinCommand } from '../group-command.ts';
 import {
@@ -78,7 +81,7 @@ export function join(d: Decision, command: JoinCommand): void {
     }
     // An empty consumer or streams group is replaced by a classic group.
     if (consumerGroup !== undefined) {
-      emitGroupGone(openWork(d, groupId));
+      emitGroupTombstones(openConsumerWorkingState(d, groupId));
       forgetConsumerTimers(d, groupId);
     } else if (streamsGroup !== undefined) {
       removeStreamsGroup(d, streamsGroup);

@@ -106,7 +106,7 @@ export function onAssignmentPersisted(d: Decision, continuation: GroupContinuati
 }
 
 /** Fails all pending SyncGroup requests and starts a rebalance, because the assignment could not be written. */
-export function onAssignmentRefused(
+export function onAssignmentWriteFailed(
   d: Decision,
   continuation: GroupContinuation,
   errorCode: ErrorCode,

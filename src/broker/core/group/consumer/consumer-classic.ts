@@ -12,7 +12,7 @@ import type { HeartbeatCommand, JoinCommand, LeaveCommand, SyncCommand } from '.
 import { joinErrorResponse, syncErrorResponse } from '../group-replies.ts';
 import type { Decision, GroupProtocol } from '../group-state.ts';
 import { groupTimeouts } from '../group-timeouts.ts';
-import { isTooSoon, updateTargetAssignment } from './consumer-epochs.ts';
+import { isWithinAssignmentInterval, updateTargetAssignment } from './consumer-epochs.ts';
 import { fenceMembers } from './consumer-fence.ts';
 import {
   type ConsumerGroupView,
@@ -23,18 +23,18 @@ import {
 } from './consumer-hard.ts';
 import { applyMetadata } from './consumer-heartbeat.ts';
 import {
-  findOwnMember,
+  checkGroupSize,
+  findRequestingMember,
   findStaticMember,
   isHeldByAnother,
   isRefusal,
   reconcileMember,
-  refuseWhenFull,
   subscribe,
 } from './consumer-membership.ts';
 import { canDowngradeWithout, convertToClassic } from './consumer-migration.ts';
 import { ownedByTopicId, readSubscription, writeAssignment } from './consumer-protocol-codec.ts';
 import { cancelMember, isMemberScheduled, scheduleMember } from './consumer-timers.ts';
-import { openWork } from './consumer-working-state.ts';
+import { openConsumerWorkingState } from './consumer-working-state.ts';
 
 /** Handles JoinGroup for a consumer group. `newMemberId` is used if the request has no member id. */
 export function joinConsumerGroup(d: Decision, command: JoinCommand, newMemberId: string): void {
@@ -45,12 +45,12 @@ export function joinConsumerGroup(d: Decision, command: JoinCommand, newMemberId
   const { consumer } = d.soft.config;
   const isUnknown = command.memberId === '';
   const memberId = isUnknown ? newMemberId : command.memberId;
-  const work = openWork(d, command.groupId);
+  const work = openConsumerWorkingState(d, command.groupId);
   if (!consumer.canUpgrade && !consumer.canDowngrade) {
     refuse(command.memberId, ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
     return;
   }
-  const full = refuseWhenFull(d, work.group, memberId);
+  const full = checkGroupSize(d, work.group, memberId);
   const subscription = readSubscription(command.protocols[0]?.metadata ?? Buffer.alloc(0));
   if (full !== null) {
     refuse('', full.errorCode);
@@ -78,7 +78,7 @@ function joinAs(
   subscription: Subscription,
 ): void {
   const { groupId, groupInstanceId: instanceId, ticket, apiVersion } = command;
-  const work = openWork(d, groupId);
+  const work = openConsumerWorkingState(d, groupId);
   const replaced = instanceId === null ? undefined : findStaticMember(work.group, instanceId);
   const member = subscribe(work, {
     memberId,
@@ -223,7 +223,7 @@ function classicMember(
   memberId: string,
   instanceId: string | null,
 ): ConsumerMember | ErrorCode {
-  const member = findOwnMember(group, memberId, instanceId);
+  const member = findRequestingMember(group, memberId, instanceId);
   if (isRefusal(member)) return member.errorCode;
   return member.classic === null ? ErrorCode.UNKNOWN_MEMBER_ID : member;
 }
@@ -246,7 +246,7 @@ export function heartbeatConsumerGroup(d: Decision, command: HeartbeatCommand): 
     member.memberEpoch < group.assignmentEpoch ||
     member.state === MemberState.UNREVOKED_PARTITIONS ||
     (member.state === MemberState.UNRELEASED_PARTITIONS && !isWaiting(group, member)) ||
-    isAssignmentLeftToJoin(d, group);
+    needsRejoinForAssignment(d, group);
   if (!mustRejoin) return ErrorCode.NONE;
   expectRejoin(d, group, member);
   return ErrorCode.REBALANCE_IN_PROGRESS;
@@ -257,11 +257,11 @@ export function heartbeatConsumerGroup(d: Decision, command: HeartbeatCommand): 
  * trigger it. This happens when the last member that used the consumer protocol has left and the migration policy
  * forbids a downgrade. (Apache Kafka 4.3 leaves the departed member's partitions unassigned in this case.)
  */
-function isAssignmentLeftToJoin(d: Decision, group: ConsumerGroupView): boolean {
+function needsRejoinForAssignment(d: Decision, group: ConsumerGroupView): boolean {
   if (group.groupEpoch <= group.assignmentEpoch) return false;
   for (const { classic } of group.memberById.values()) if (classic === null) return false;
   const { assignmentIntervalMs } = groupTimeouts(d, group.groupId, 'consumer');
-  return !isTooSoon(d, group.assignmentTimestampMs, assignmentIntervalMs);
+  return !isWithinAssignmentInterval(d, group.assignmentTimestampMs, assignmentIntervalMs);
 }
 
 /** Returns true if another member still owns a partition of this member's target assignment. */
@@ -287,11 +287,11 @@ export function leaveConsumerGroup(
       groupInstanceId !== null && memberId === ''
         ? findStaticMember(group, groupInstanceId)
         : undefined;
-    const member = byInstance ?? findOwnMember(group, memberId, groupInstanceId);
+    const member = byInstance ?? findRequestingMember(group, memberId, groupInstanceId);
     if (isRefusal(member)) return { memberId, groupInstanceId, errorCode: member.errorCode };
     gone.add(member.memberId);
     return { memberId, groupInstanceId, errorCode: ErrorCode.NONE };
   });
-  fenceMembers(openWork(d, command.groupId), gone);
+  fenceMembers(openConsumerWorkingState(d, command.groupId), gone);
   return members;
 }

@@ -1,5 +1,5 @@
 /** Handles ConsumerGroupDescribe requests (KIP-848). */
-import { OPERATIONS_NOT_ASKED } from '../../../../protocol/authorized-operations.ts';
+import { AUTHORIZED_OPERATIONS_OMITTED } from '../../../../protocol/authorized-operations.ts';
 import { ErrorCode } from '../../../../protocol/error-codes.ts';
 import type {
   ConsumerGroupDescribeResponse,
@@ -44,7 +44,7 @@ export function describedConsumerError(
     assignmentEpoch: 0,
     assignorName: '',
     members: [],
-    authorizedOperations: OPERATIONS_NOT_ASKED,
+    authorizedOperations: AUTHORIZED_OPERATIONS_OMITTED,
   };
 }
 

@@ -6,7 +6,7 @@ import type { Uuid } from '../../../../base/uuid.ts';
 import type { Assignor, AssignorMember } from '../assignors/assignor.ts';
 import { rangeAssignor } from '../assignors/assignor-range.ts';
 import { uniformAssignor } from '../assignors/assignor-uniform.ts';
-import type { Decision, Work } from '../group-state.ts';
+import type { ConsumerWorkingState, Decision } from '../group-state.ts';
 import { groupHash } from '../metadata-hash.ts';
 import { type ConsumerGroupView, type ConsumerMember, EMPTY_TARGET } from './consumer-hard.ts';
 import { isSameTarget } from './consumer-reconcile.ts';
@@ -26,7 +26,7 @@ export function assignorNames(configured: readonly string[]): string[] {
   return names.filter((name) => assignors.some((assignor) => assignor.name === name));
 }
 
-export function bumpGroupEpoch(work: Work, metadataHash: bigint): void {
+export function bumpGroupEpoch(work: ConsumerWorkingState, metadataHash: bigint): void {
   const value = { groupEpoch: work.group.groupEpoch + 1, metadataHash };
   emit(work, { kind: 'consumerGroup', groupId: work.groupId, value });
 }
@@ -35,7 +35,7 @@ export function bumpGroupEpoch(work: Work, metadataHash: bigint): void {
  * Bumps the group epoch if `mustBump` is set or topic metadata changed
  * (GroupMetadataManager.updateSubscriptionMetadata).
  */
-export function updateSubscriptionMetadata(work: Work, mustBump: boolean): void {
+export function updateSubscriptionMetadata(work: ConsumerWorkingState, mustBump: boolean): void {
   const { d, groupId } = work;
   const metadataHash = hashOfTopics(d, subscribedTopicNames(work.group));
   if (mustBump || metadataHash !== work.group.metadataHash) bumpGroupEpoch(work, metadataHash);
@@ -45,7 +45,7 @@ export function updateSubscriptionMetadata(work: Work, mustBump: boolean): void 
   }
 }
 
-export function hasMetadataExpired(work: Work): boolean {
+export function hasMetadataExpired(work: ConsumerWorkingState): boolean {
   const { soft } = work.d;
   return consumerTimersOf(soft, work.groupId).metadataVersion < soft.metadataVersion;
 }
@@ -80,10 +80,13 @@ export function preferredAssignor(d: Decision, group: ConsumerGroupView): string
  * Computes a new target assignment if the group epoch is ahead of the assignment epoch, at most once per assignment
  * interval (KIP-1263). Within the interval the old assignment stays in effect, and a later heartbeat retries.
  */
-export function updateTargetAssignment(work: Work, assignmentIntervalMs: number): void {
+export function updateTargetAssignment(
+  work: ConsumerWorkingState,
+  assignmentIntervalMs: number,
+): void {
   const { d, groupId, group } = work;
   if (group.groupEpoch <= group.assignmentEpoch) return;
-  if (isTooSoon(d, group.assignmentTimestampMs, assignmentIntervalMs)) return;
+  if (isWithinAssignmentInterval(d, group.assignmentTimestampMs, assignmentIntervalMs)) return;
   const name = preferredAssignor(d, group);
   const assignor = assignors.find((candidate) => candidate.name === name) ?? uniformAssignor;
   const output = assignor.assign(assignorInput(d, group));
@@ -99,7 +102,7 @@ export function updateTargetAssignment(work: Work, assignmentIntervalMs: number)
  * Returns true if it is too early for a new target assignment, because the last one was computed less than
  * `assignmentIntervalMs` ago. Returns false if none has been computed yet.
  */
-export function isTooSoon(
+export function isWithinAssignmentInterval(
   { wallMs }: Decision,
   assignmentTimestampMs: number,
   assignmentIntervalMs: number,

@@ -3,14 +3,18 @@
  * timeout. Their partitions become available immediately.
  */
 
-import type { Decision, GroupTimer, Work } from '../group-state.ts';
+import type { ConsumerWorkingState, Decision, GroupTimer } from '../group-state.ts';
 import { bumpGroupEpoch, hashOfTopics } from './consumer-epochs.ts';
 import { downgradeWithout } from './consumer-migration.ts';
 import { forgetUnusedRegexes } from './consumer-regex.ts';
 import { cancelMemberTimers } from './consumer-timers.ts';
-import { emitMemberGone, openWork, subscribedTopicNames } from './consumer-working-state.ts';
+import {
+  emitMemberTombstones,
+  openConsumerWorkingState,
+  subscribedTopicNames,
+} from './consumer-working-state.ts';
 
-export function fenceMembers(work: Work, memberIds: ReadonlySet<string>): void {
+export function fenceMembers(work: ConsumerWorkingState, memberIds: ReadonlySet<string>): void {
   const { d, groupId } = work;
   if (memberIds.size === 0) return;
   // If only classic members remain, the group is downgraded to a classic group.
@@ -18,7 +22,7 @@ export function fenceMembers(work: Work, memberIds: ReadonlySet<string>): void {
   const patterns: string[] = [];
   for (const memberId of memberIds) {
     patterns.push(work.group.memberById.get(memberId)?.subscribedTopicRegex ?? '');
-    emitMemberGone(work, memberId);
+    emitMemberTombstones(work, memberId);
     cancelMemberTimers(d, groupId, memberId);
   }
   forgetUnusedRegexes(work, patterns);
@@ -29,8 +33,8 @@ type MemberTimerEvent = Extract<GroupTimer, { readonly memberId: string }>;
 
 /** Fences a member whose session, rebalance, join or sync timeout has expired. */
 export function onConsumerTimer(d: Decision, timer: MemberTimerEvent): void {
-  // Read the group through `openWork`, so that records emitted earlier for the current command are already applied.
-  const work = openWork(d, timer.groupId);
+  // Read the group through `openConsumerWorkingState`, so that records emitted earlier for this command are applied.
+  const work = openConsumerWorkingState(d, timer.groupId);
   const member = work.group.memberById.get(timer.memberId);
   if (member === undefined) {
     // The member is not in the group, for example because its record could not be written. Only its timers remain.

@@ -7,7 +7,7 @@ import { ErrorCode } from '../../../../protocol/error-codes.ts';
 import type { ConsumerGroupHeartbeatResponse } from '../../../../protocol/generated/consumer-group-heartbeat.ts';
 import type { ConsumerHeartbeatCommand } from '../group-command.ts';
 import { hasGroup } from '../group-kinds.ts';
-import type { Decision, Work } from '../group-state.ts';
+import type { ConsumerWorkingState, Decision } from '../group-state.ts';
 import { groupTimeouts } from '../group-timeouts.ts';
 import {
   hasMetadataExpired,
@@ -25,20 +25,25 @@ import {
   type PartitionEpochs,
 } from './consumer-hard.ts';
 import {
+  checkGroupSize,
   findMember,
-  findOwnStaticMember,
   isRefusal,
   type Refusal,
   reconcileMember,
   refusal,
-  refuseWhenFull,
   subscribe,
+  validateStaticMember,
 } from './consumer-membership.ts';
 import { openForHeartbeat } from './consumer-migration.ts';
 import { isSameEpochs } from './consumer-reconcile.ts';
-import { findRegexError, followRegex } from './consumer-regex.ts';
+import { findRegexError, updateRegexSubscription } from './consumer-regex.ts';
 import { scheduleMember } from './consumer-timers.ts';
-import { currentOf, emitCurrent, emitMember, openWork } from './consumer-working-state.ts';
+import {
+  currentAssignmentOf,
+  emitCurrentAssignment,
+  emitMember,
+  openConsumerWorkingState,
+} from './consumer-working-state.ts';
 
 /** The first ConsumerGroupHeartbeat version in which the client generates its own member id. */
 const FIRST_VERSION_WITH_OWN_MEMBER_ID = 1;
@@ -111,10 +116,10 @@ function decideHeartbeat(
   d: Decision,
   command: ConsumerHeartbeatCommand,
 ): ConsumerGroupHeartbeatResponse | Refusal {
-  return command.memberEpoch < JOIN_GROUP_EPOCH ? leave(d, command) : stay(d, command);
+  return command.memberEpoch < JOIN_GROUP_EPOCH ? leave(d, command) : joinOrHeartbeat(d, command);
 }
 
-function stay(
+function joinOrHeartbeat(
   d: Decision,
   command: ConsumerHeartbeatCommand,
 ): ConsumerGroupHeartbeatResponse | Refusal {
@@ -122,7 +127,7 @@ function stay(
   const badRegex = findBadRegex(d, command);
   const work = openForHeartbeat(d, command, badRegex);
   if (isRefusal(work)) return work;
-  const full = refuseWhenFull(d, work.group, command.memberId);
+  const full = checkGroupSize(d, work.group, command.memberId);
   if (full !== null) return full;
   const memberId = command.memberId === '' ? randomUuid(d.soft.prng) : command.memberId;
   const member = subscribe(work, {
@@ -175,7 +180,7 @@ function findBadRegex(d: Decision, command: ConsumerHeartbeatCommand): Refusal |
 
 /** Updates the member's metadata from its heartbeat. Returns true if its subscription changed. */
 function updateMember(
-  work: Work,
+  work: ConsumerWorkingState,
   memberId: string,
   before: ConsumerMember,
   command: ConsumerHeartbeatCommand,
@@ -205,7 +210,7 @@ function updateMember(
  * matches.
  */
 export function applyMetadata(
-  work: Work,
+  work: ConsumerWorkingState,
   memberId: string,
   before: ConsumerMember | undefined,
   metadata: ConsumerMemberMetadata,
@@ -219,7 +224,7 @@ export function applyMetadata(
     metadata.subscribedTopicNames,
   );
   const after = work.group.memberById.get(memberId)!;
-  const regexChange = followRegex(work, before, after, principal);
+  const regexChange = updateRegexSubscription(work, before, after, principal);
   // Do not bump the group epoch for a new regex whose matching topics are not known yet. `resolveRegexes` bumps it
   // later.
   const mustBump = namesChanged || regexChange === 'updatedAndResolved';
@@ -289,11 +294,11 @@ function leave(
       : `Group ${groupId} not found.`;
     return refusal(ErrorCode.GROUP_ID_NOT_FOUND, message);
   }
-  const work = openWork(d, groupId);
+  const work = openConsumerWorkingState(d, groupId);
   const member =
     instanceId === null
       ? findMember(work.group, memberId)
-      : findOwnStaticMember(work.group, memberId, instanceId);
+      : validateStaticMember(work.group, memberId, instanceId);
   if (isRefusal(member)) return member;
   if (instanceId !== null && memberEpoch === LEAVE_GROUP_STATIC_EPOCH) {
     // A static member leaves temporarily: it keeps its partitions until it rejoins or its session expires.
@@ -303,8 +308,8 @@ function leave(
         new Map([...epochs.keys()].map((partition) => [partition, 0])),
       ]),
     );
-    const current = { ...currentOf(member), memberEpoch, assigned };
-    emitCurrent(work, memberId, { ...current, pendingRevocation: NO_PARTITIONS });
+    const current = { ...currentAssignmentOf(member), memberEpoch, assigned };
+    emitCurrentAssignment(work, memberId, { ...current, pendingRevocation: NO_PARTITIONS });
   } else {
     fenceMembers(work, new Set([member.memberId]));
   }

@@ -3,7 +3,7 @@
  * ConsumerGroupHeartbeat and the requests of the classic protocol.
  */
 import { ErrorCode } from '../../../../protocol/error-codes.ts';
-import type { Decision, Work } from '../group-state.ts';
+import type { ConsumerWorkingState, Decision } from '../group-state.ts';
 import {
   type ConsumerGroupView,
   type ConsumerMember,
@@ -20,11 +20,11 @@ import {
 } from './consumer-reconcile.ts';
 import { cancelMember, cancelMemberTimers, scheduleMember } from './consumer-timers.ts';
 import {
-  currentOf,
+  currentAssignmentOf,
   emit,
-  emitCurrent,
+  emitCurrentAssignment,
   emitMember,
-  emitMemberGone,
+  emitMemberTombstones,
   memberMetadataOf,
   subscribedTopicIds,
 } from './consumer-working-state.ts';
@@ -45,7 +45,7 @@ export function refusal(errorCode: ErrorCode, message: string): Refusal {
 }
 
 /** Returns GROUP_MAX_SIZE_REACHED if the group is full and `memberId` is not already a member, and null otherwise. */
-export function refuseWhenFull(
+export function checkGroupSize(
   d: Decision,
   group: ConsumerGroupView,
   memberId: string,
@@ -73,7 +73,7 @@ export function findStaticMember(
 }
 
 /** Returns the static member with this instance id, or an error if it is unknown or has a different member id. */
-export function findOwnStaticMember(
+export function validateStaticMember(
   group: ConsumerGroupView,
   memberId: string,
   instanceId: string,
@@ -88,17 +88,17 @@ export function findOwnStaticMember(
 }
 
 /** Returns the member that a request identifies, or an error. An instance id must match the member id. */
-export function findOwnMember(
+export function findRequestingMember(
   group: ConsumerGroupView,
   memberId: string,
   instanceId: string | null,
 ): ConsumerMember | Refusal {
   return instanceId === null
     ? findMember(group, memberId)
-    : findOwnStaticMember(group, memberId, instanceId);
+    : validateStaticMember(group, memberId, instanceId);
 }
 
-export type Joiner = {
+export type JoiningMember = {
   readonly memberId: string;
   readonly instanceId: string | null;
   readonly memberEpoch: number;
@@ -114,7 +114,10 @@ export type Joiner = {
 };
 
 /** Returns the existing member that the request identifies, a new empty member if it is joining, or an error. */
-export function subscribe(work: Work, joiner: Joiner): ConsumerMember | Refusal {
+export function subscribe(
+  work: ConsumerWorkingState,
+  joiner: JoiningMember,
+): ConsumerMember | Refusal {
   const { memberId, instanceId, mayJoin } = joiner;
   if (instanceId === null) {
     const existing = findMember(work.group, memberId);
@@ -127,12 +130,12 @@ export function subscribe(work: Work, joiner: Joiner): ConsumerMember | Refusal 
       ? newConsumerMember(memberId)
       : replaceStaticMember(work, existing, joiner, instanceId);
   }
-  const existing = findOwnStaticMember(work.group, memberId, instanceId);
+  const existing = validateStaticMember(work.group, memberId, instanceId);
   if (isRefusal(existing) || joiner.isClassic) return existing;
   return checkEpoch(existing, joiner);
 }
 
-function checkEpoch(member: ConsumerMember, joiner: Joiner): ConsumerMember | Refusal {
+function checkEpoch(member: ConsumerMember, joiner: JoiningMember): ConsumerMember | Refusal {
   const { memberEpoch } = joiner;
   // Epoch 0 means that the member rejoins, whatever its previous epoch was.
   if (memberEpoch === 0 || memberEpoch === member.memberEpoch) return member;
@@ -160,9 +163,9 @@ function isSubset(owned: OwnedPartitions | null, member: ConsumerMember): boolea
 
 /** Replaces a static member that rejoins with a new member id. The new member inherits its metadata and assignment. */
 function replaceStaticMember(
-  work: Work,
+  work: ConsumerWorkingState,
   old: ConsumerMember,
-  joiner: Joiner,
+  joiner: JoiningMember,
   instanceId: string,
 ): ConsumerMember | Refusal {
   const { memberId } = joiner;
@@ -175,11 +178,15 @@ function replaceStaticMember(
   }
   if (joiner.refusal !== null) return joiner.refusal;
   const target = work.group.targetByMember.get(old.memberId) ?? EMPTY_TARGET;
-  emitMemberGone(work, old.memberId);
+  emitMemberTombstones(work, old.memberId);
   cancelMemberTimers(work.d, groupId, old.memberId);
   emitMember(work, memberId, memberMetadataOf(old));
   emit(work, { kind: 'consumerTargetMember', groupId, memberId, value: target });
-  emitCurrent(work, memberId, { ...currentOf(old), memberEpoch: 0, previousMemberEpoch: 0 });
+  emitCurrentAssignment(work, memberId, {
+    ...currentAssignmentOf(old),
+    memberEpoch: 0,
+    previousMemberEpoch: 0,
+  });
   return work.group.memberById.get(memberId)!;
 }
 
@@ -188,7 +195,7 @@ function replaceStaticMember(
  * updated member.
  */
 export function reconcileMember(
-  work: Work,
+  work: ConsumerWorkingState,
   memberId: string,
   hasSubscriptionChanged: boolean,
   owned: OwnedPartitions | null,
@@ -206,7 +213,7 @@ export function reconcileMember(
     isHeld: (topicId, partition) => isHeldByAnother(group, memberId, topicId, partition),
   });
   if (next === null || isSameCurrent(next, member)) return member;
-  emitCurrent(work, memberId, next);
+  emitCurrentAssignment(work, memberId, next);
   const updated = work.group.memberById.get(memberId)!;
   if (updated.classic === null) {
     if (updated.state === MemberState.UNREVOKED_PARTITIONS) {

@@ -23,7 +23,7 @@ import {
 import { prepareRebalance, rescheduleSession } from '../classic/rebalance.ts';
 import { hasGroup } from '../group-kinds.ts';
 import { completeJoinWithError, completeSyncWithError } from '../group-replies.ts';
-import type { ClassicGroup, Decision, Work } from '../group-state.ts';
+import type { ClassicGroup, ConsumerWorkingState, Decision } from '../group-state.ts';
 import { hashOfTopics } from './consumer-epochs.ts';
 import {
   type Assignment,
@@ -38,10 +38,10 @@ import { readAssignment, readSubscription, writeAssignment } from './consumer-pr
 import { forgetConsumerTimers, scheduleMember } from './consumer-timers.ts';
 import {
   emit,
-  emitCurrent,
-  emitGroupGone,
+  emitCurrentAssignment,
+  emitGroupTombstones,
   emitMember,
-  openWork,
+  openConsumerWorkingState,
   subscribedTopicNames,
 } from './consumer-working-state.ts';
 
@@ -60,9 +60,9 @@ export function openForHeartbeat(
   d: Decision,
   joining: Joining,
   otherwiseWrong: Refusal | null,
-): Work | Refusal {
+): ConsumerWorkingState | Refusal {
   const { groupId, memberId } = joining;
-  if (d.hard.consumerGroupById.has(groupId)) return openWork(d, groupId);
+  if (d.hard.consumerGroupById.has(groupId)) return openConsumerWorkingState(d, groupId);
   const classic = d.soft.groupById.get(groupId);
   const isJoining = joining.memberEpoch === 0;
   const { shareGroupById, streamsGroupById } = d.hard;
@@ -72,11 +72,11 @@ export function openForHeartbeat(
       : `Consumer group ${groupId} not found.`;
     return refusal(ErrorCode.GROUP_ID_NOT_FOUND, message);
   }
-  if (classic === undefined) return otherwiseWrong ?? openWork(d, groupId);
+  if (classic === undefined) return otherwiseWrong ?? openConsumerWorkingState(d, groupId);
   if (classic.state === 'Empty') {
     if (otherwiseWrong !== null) return otherwiseWrong;
     dropClassicGroup(d, classic);
-    return openWork(d, groupId);
+    return openConsumerWorkingState(d, groupId);
   }
   return upgrade(d, classic, memberId, otherwiseWrong);
 }
@@ -104,7 +104,7 @@ function upgrade(
   classic: ClassicGroup,
   memberId: string,
   otherwiseWrong: Refusal | null,
-): Work | Refusal {
+): ConsumerWorkingState | Refusal {
   const { groupId } = classic;
   const { canUpgrade, maxSize } = d.soft.config.consumer;
   const cannot = (why: string): Refusal =>
@@ -127,7 +127,7 @@ function upgrade(
   if (otherwiseWrong !== null) return otherwiseWrong;
   const { generationId } = classic;
   dropClassicGroup(d, classic);
-  const work = openWork(d, groupId);
+  const work = openConsumerWorkingState(d, groupId);
   for (const [id, { metadata }] of members) emitMember(work, id, metadata);
   const metadataHash = hashOfTopics(d, subscribedTopicNames(work.group));
   emit(work, { kind: 'consumerGroup', groupId, value: { groupEpoch: generationId, metadataHash } });
@@ -143,7 +143,7 @@ function upgrade(
         new Map(partitions.map((partition) => [partition, generationId])),
       ]),
     );
-    emitCurrent(work, id, {
+    emitCurrentAssignment(work, id, {
       memberEpoch: generationId,
       previousMemberEpoch: generationId,
       state: MemberState.STABLE,
@@ -228,14 +228,20 @@ function assignmentById(
  * Removes the given members and converts the group to a classic group, if only classic members remain and a downgrade
  * is allowed. Otherwise it changes nothing and returns false.
  */
-export function downgradeWithout(work: Work, memberIds: ReadonlySet<string>): boolean {
+export function downgradeWithout(
+  work: ConsumerWorkingState,
+  memberIds: ReadonlySet<string>,
+): boolean {
   if (!canDowngradeWithout(work, memberIds)) return false;
   convertToClassic(work, memberIds);
   prepareRebalance(work.d, work.d.soft.groupById.get(work.groupId)!);
   return true;
 }
 
-export function canDowngradeWithout(work: Work, memberIds: ReadonlySet<string>): boolean {
+export function canDowngradeWithout(
+  work: ConsumerWorkingState,
+  memberIds: ReadonlySet<string>,
+): boolean {
   const { config } = work.d.soft;
   let remaining = 0;
   for (const [memberId, member] of work.group.memberById) {
@@ -246,7 +252,10 @@ export function canDowngradeWithout(work: Work, memberIds: ReadonlySet<string>):
   return remaining > 0 && config.consumer.canDowngrade && remaining <= config.groupMaxSize;
 }
 
-export function convertToClassic(work: Work, leavingIds: ReadonlySet<string>): ClassicGroup {
+export function convertToClassic(
+  work: ConsumerWorkingState,
+  leavingIds: ReadonlySet<string>,
+): ClassicGroup {
   const { d, groupId, group } = work;
   const members: [ConsumerMember, Assignment][] = [];
   for (const [memberId, member] of group.memberById) {
@@ -257,7 +266,7 @@ export function convertToClassic(work: Work, leavingIds: ReadonlySet<string>): C
   classic.generationId = group.groupEpoch;
   classic.protocolType = 'consumer';
   forgetConsumerTimers(d, groupId);
-  emitGroupGone(work);
+  emitGroupTombstones(work);
   for (const [member] of members) {
     assert(member.classic !== null);
     const classicMember = newMember(groupId, member.memberId, member.instanceId, {

@@ -8,16 +8,16 @@
 import { compileRe2, RE2_PATTERN_CHARS_MAX } from '../../../../base/text/re2.ts';
 import type {
   ConsumerTimers,
+  ConsumerWorkingState,
   Decision,
   GroupSoft,
   RegexMatching,
   RegexReader,
-  Work,
 } from '../group-state.ts';
 import { bumpGroupEpoch, hashOfTopics } from './consumer-epochs.ts';
 import { type ConsumerMember, hasRegex } from './consumer-hard.ts';
 import { consumerTimersOf } from './consumer-timers.ts';
-import { emit, openWork, subscribedTopicNames } from './consumer-working-state.ts';
+import { emit, openConsumerWorkingState, subscribedTopicNames } from './consumer-working-state.ts';
 import { matchedTopics, matchSlice, startMatching } from './regex-matching.ts';
 
 const REFRESH_INTERVAL_MS_MIN = 10_000;
@@ -41,8 +41,8 @@ export type RegexChange = 'none' | 'updated' | 'updatedAndResolved';
  * Returns `'none'` if the regex is unchanged, `'updatedAndResolved'` if it was removed or its topics are already known,
  * and `'updated'` otherwise.
  */
-export function followRegex(
-  work: Work,
+export function updateRegexSubscription(
+  work: ConsumerWorkingState,
   before: ConsumerMember | undefined,
   after: ConsumerMember,
   principal: string,
@@ -68,7 +68,7 @@ export function followRegex(
   return change;
 }
 
-export function forgetUnusedRegexes(work: Work, patterns: Iterable<string>): void {
+export function forgetUnusedRegexes(work: ConsumerWorkingState, patterns: Iterable<string>): void {
   const { groupId } = work;
   for (const pattern of new Set(patterns)) {
     if (pattern === '' || work.group.memberCountByRegex.has(pattern)) continue;
@@ -76,7 +76,7 @@ export function forgetUnusedRegexes(work: Work, patterns: Iterable<string>): voi
   }
 }
 
-function mustRefresh(work: Work, member: ConsumerMember): boolean {
+function mustRefresh(work: ConsumerWorkingState, member: ConsumerMember): boolean {
   const { d, group } = work;
   // Fast path: most groups use no regex. A member that subscribes by regex triggers the refresh with its own heartbeats.
   if (!hasRegex(member) && group.regexByPattern.size === 0) return false;
@@ -90,7 +90,10 @@ function mustRefresh(work: Work, member: ConsumerMember): boolean {
   return false;
 }
 
-function scheduleResolution({ d, groupId, group }: Work, reader: RegexReader): void {
+function scheduleResolution(
+  { d, groupId, group }: ConsumerWorkingState,
+  reader: RegexReader,
+): void {
   const timers = consumerTimersOf(d.soft, groupId);
   const { regex, regexRetryAtMs } = timers;
   if (d.soft.timers.isScheduled(regex)) return;
@@ -114,7 +117,7 @@ const SLICE_PAUSE_MS = 1;
  */
 export function resolveRegexes(d: Decision, groupId: string): void {
   if (!d.hard.consumerGroupById.has(groupId)) return;
-  const work = openWork(d, groupId);
+  const work = openConsumerWorkingState(d, groupId);
   const timers = consumerTimersOf(d.soft, groupId);
   const { patternsToResolve } = timers;
   const subscribed = work.group.memberCountByRegex;
@@ -154,7 +157,7 @@ function nextMatching(
 }
 
 /** Emits the record that stores the topics matched by a regex. Returns true if they differ from the stored ones. */
-function storeTopics(work: Work, matching: RegexMatching): boolean {
+function storeTopics(work: ConsumerWorkingState, matching: RegexMatching): boolean {
   const { d, groupId } = work;
   const { pattern, version } = matching;
   const topics = matchedTopics(matching);
@@ -168,6 +171,6 @@ function storeTopics(work: Work, matching: RegexMatching): boolean {
  * Delays the group's next regex resolution, because the record with the last result could not be written. Without this
  * backoff, every heartbeat would trigger the resolution again.
  */
-export function regexRefused(soft: GroupSoft, groupId: string, nowMs: number): void {
+export function onRegexWriteFailed(soft: GroupSoft, groupId: string, nowMs: number): void {
   consumerTimersOf(soft, groupId).regexRetryAtMs = nowMs + REFRESH_INTERVAL_MS_MIN;
 }

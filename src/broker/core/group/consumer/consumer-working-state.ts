@@ -7,7 +7,7 @@
  */
 import { DraftMap, type MutableMap } from '../../../../base/collections/draft-map.ts';
 import type { Uuid } from '../../../../base/uuid.ts';
-import type { Decision, Draft, Work } from '../group-state.ts';
+import type { ConsumerGroupDraft, ConsumerWorkingState, Decision } from '../group-state.ts';
 import {
   applyConsumerRecord,
   applyWithOwners,
@@ -26,7 +26,7 @@ import { isReconciledTo } from './consumer-reconcile.ts';
  * Returns the working state of a consumer group for the current command, creating it on first use. If the group does
  * not exist, the working state holds a new, empty group.
  */
-export function openWork(d: Decision, groupId: string): Work {
+export function openConsumerWorkingState(d: Decision, groupId: string): ConsumerWorkingState {
   let work = d.works.get(groupId);
   if (work !== undefined) return work;
   const group = d.hard.consumerGroupById.get(groupId);
@@ -40,7 +40,7 @@ export function openWork(d: Decision, groupId: string): Work {
   return work;
 }
 
-export function emit(work: Work, record: ConsumerRecord): void {
+export function emit(work: ConsumerWorkingState, record: ConsumerRecord): void {
   work.d.out.records.push(record);
   if (work.isNew) {
     applyWithOwners(work.draft!, record);
@@ -49,7 +49,7 @@ export function emit(work: Work, record: ConsumerRecord): void {
   const hard = work.d.hard.consumerGroupById.get(work.groupId) as ConsumerGroup;
   work.draft ??= { ...hard };
   work.group = work.draft;
-  copyWhatChanges(work.draft, hard, record);
+  prepareCopyOnWrite(work.draft, hard, record);
   applyConsumerRecord(work.draft, record);
 }
 
@@ -59,7 +59,11 @@ export function emit(work: Work, record: ConsumerRecord): void {
  * concerns one member and a group may have thousands. `ownerByPartition` is never wrapped, since one command reconciles
  * only one member.
  */
-function copyWhatChanges(draft: Draft, hard: ConsumerGroup, record: ConsumerRecord): void {
+function prepareCopyOnWrite(
+  draft: ConsumerGroupDraft,
+  hard: ConsumerGroup,
+  record: ConsumerRecord,
+): void {
   switch (record.kind) {
     case 'consumerMember':
       draft.memberById = own(draft.memberById, hard.memberById);
@@ -146,21 +150,29 @@ export function memberMetadataOf(member: ConsumerMember): ConsumerMemberMetadata
   };
 }
 
-export function currentOf(member: ConsumerMember): CurrentAssignment {
+export function currentAssignmentOf(member: ConsumerMember): CurrentAssignment {
   const { memberEpoch, previousMemberEpoch, state, assigned, pendingRevocation } = member;
   return { memberEpoch, previousMemberEpoch, state, assigned, pendingRevocation };
 }
 
-export function emitMember(work: Work, memberId: string, value: ConsumerMemberMetadata): void {
+export function emitMember(
+  work: ConsumerWorkingState,
+  memberId: string,
+  value: ConsumerMemberMetadata,
+): void {
   emit(work, { kind: 'consumerMember', groupId: work.groupId, memberId, value });
 }
 
-export function emitCurrent(work: Work, memberId: string, value: CurrentAssignment): void {
+export function emitCurrentAssignment(
+  work: ConsumerWorkingState,
+  memberId: string,
+  value: CurrentAssignment,
+): void {
   emit(work, { kind: 'consumerCurrent', groupId: work.groupId, memberId, value });
 }
 
 /** Emits the tombstones that delete one member. */
-export function emitMemberGone(work: Work, memberId: string): void {
+export function emitMemberTombstones(work: ConsumerWorkingState, memberId: string): void {
   const { groupId } = work;
   emit(work, { kind: 'consumerCurrent', groupId, memberId, value: null });
   emit(work, { kind: 'consumerTargetMember', groupId, memberId, value: null });
@@ -168,7 +180,7 @@ export function emitMemberGone(work: Work, memberId: string): void {
 }
 
 /** Emits the tombstones that delete the group. Its committed offsets are not deleted. */
-export function emitGroupGone(work: Work): void {
+export function emitGroupTombstones(work: ConsumerWorkingState): void {
   const { groupId } = work;
   const memberIds = [...work.group.memberById.keys()];
   for (const memberId of memberIds) {

@@ -17,7 +17,7 @@ export type ShareAssignorInput = {
 
 type Slot = { readonly topicId: Uuid; readonly partition: number };
 
-type Sharer = {
+type AssignedMember = {
   readonly target: Assignment;
   readonly assigned: Map<Uuid, number[]>;
   /**
@@ -30,11 +30,11 @@ type Sharer = {
 
 /** Returns an assignment for every input member. Partitions are sorted, and topics without partitions are omitted. */
 export function assignShares(input: ShareAssignorInput): ReadonlyMap<string, Assignment> {
-  const sharerById: Map<string, Sharer> = new Map();
+  const sharerById: Map<string, AssignedMember> = new Map();
   for (const [memberId, { target }] of input.memberById) {
     sharerById.set(memberId, { target, assigned: new Map(), slots: new Set(), wanted: 0 });
   }
-  for (const { topicIds, members } of audiences(input)) {
+  for (const { topicIds, members } of subscriberSets(input)) {
     const slots = topicIds.flatMap((topicId) =>
       (input.assignableByTopic.get(topicId) ?? []).map((partition) => ({ topicId, partition })),
     );
@@ -44,13 +44,13 @@ export function assignShares(input: ShareAssignorInput): ReadonlyMap<string, Ass
   return new Map([...sharerById].map(([memberId, { assigned }]) => [memberId, assigned]));
 }
 
-type Audience = { readonly topicIds: readonly Uuid[]; readonly members: readonly string[] };
+type SubscriberSet = { readonly topicIds: readonly Uuid[]; readonly members: readonly string[] };
 
 /**
  * Splits the topics into sets that are assigned independently, each with its subscribers. As in Kafka, all topics form
  * one set if all members have the same subscription; otherwise each topic is its own set.
  */
-function audiences({ memberById }: ShareAssignorInput): Audience[] {
+function subscriberSets({ memberById }: ShareAssignorInput): SubscriberSet[] {
   const membersByTopic: Map<Uuid, string[]> = new Map();
   for (const [memberId, { topicIds }] of memberById) {
     for (const topicId of topicIds) {
@@ -67,7 +67,7 @@ function audiences({ memberById }: ShareAssignorInput): Audience[] {
   return [...membersByTopic].map(([topicId, members]) => ({ topicIds: [topicId], members }));
 }
 
-function spread(slots: readonly Slot[], sharers: readonly Sharer[]): void {
+function spread(slots: readonly Slot[], sharers: readonly AssignedMember[]): void {
   const membersPerSlot = Math.ceil(sharers.length / slots.length);
   const total = membersPerSlot * slots.length;
   const memberCounts = new Array<number>(slots.length).fill(0);
@@ -91,7 +91,7 @@ function spread(slots: readonly Slot[], sharers: readonly Sharer[]): void {
 /** Lets each member keep its current partitions, up to its quota and up to `membersPerSlot` members per partition. */
 function keep(
   slots: readonly Slot[],
-  sharers: readonly Sharer[],
+  sharers: readonly AssignedMember[],
   memberCounts: number[],
   membersPerSlot: number,
 ): void {
@@ -121,7 +121,11 @@ function keep(
  * Assigns partitions round-robin to the members that are below their quota, until each partition has `membersPerSlot`
  * members. A partition gets fewer members, but at least one, if every member that is below its quota already has it.
  */
-function fill(sharers: readonly Sharer[], memberCounts: number[], membersPerSlot: number): void {
+function fill(
+  sharers: readonly AssignedMember[],
+  memberCounts: number[],
+  membersPerSlot: number,
+): void {
   const unfilled = sharers.filter(({ slots, wanted }) => slots.size < wanted);
   let at = 0;
   memberCounts.forEach((count, index) => {

@@ -83,19 +83,19 @@ export type ShareRequest =
 export type SharePartitionRef = { readonly topicId: Uuid; readonly partition: number };
 
 /** A share-partition to initialize. A `startOffset` of -1 means that `share.auto.offset.reset` applies. */
-export type ShareStart = SharePartitionRef & { readonly startOffset: number };
+export type SharePartitionInit = SharePartitionRef & { readonly startOffset: number };
 
 /**
  * A response, with the partitions whose share state the caller must ask the share coordinator to initialize. The caller
  * receives it after the command's records are committed.
  */
-export type ShareStartReply<Response> = {
+export type ShareInitReply<Response> = {
   readonly response: Response;
   readonly stateEpoch: number;
-  readonly toInitialize: readonly ShareStart[];
+  readonly toInitialize: readonly SharePartitionInit[];
 };
 
-export type ShareNotedReply = { readonly errorCode: ErrorCode };
+export type ShareRecordedReply = { readonly errorCode: ErrorCode };
 
 export type ShareStatesReply = {
   readonly errorCode: ErrorCode;

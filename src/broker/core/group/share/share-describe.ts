@@ -1,5 +1,5 @@
 /** Handles ShareGroupDescribe requests (KIP-932). */
-import { OPERATIONS_NOT_ASKED } from '../../../../protocol/authorized-operations.ts';
+import { AUTHORIZED_OPERATIONS_OMITTED } from '../../../../protocol/authorized-operations.ts';
 import { ErrorCode } from '../../../../protocol/error-codes.ts';
 import type {
   ShareGroupDescribeResponse,
@@ -39,7 +39,7 @@ export function describedShareError(
     assignmentEpoch: 0,
     assignorName: '',
     members: [],
-    authorizedOperations: OPERATIONS_NOT_ASKED,
+    authorizedOperations: AUTHORIZED_OPERATIONS_OMITTED,
   };
 }
 

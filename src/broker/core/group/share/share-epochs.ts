@@ -4,7 +4,7 @@
  */
 import type { Uuid } from '../../../../base/uuid.ts';
 import type { AssignorMember } from '../assignors/assignor.ts';
-import { hashOfTopics, isTooSoon } from '../consumer/consumer-epochs.ts';
+import { hashOfTopics, isWithinAssignmentInterval } from '../consumer/consumer-epochs.ts';
 import { type Assignment, EMPTY_TARGET, MemberState } from '../consumer/consumer-hard.ts';
 import { isSameTarget } from '../consumer/consumer-reconcile.ts';
 import { consumerTimersOf } from '../consumer/consumer-timers.ts';
@@ -12,13 +12,13 @@ import { assignShares } from './share-assignor.ts';
 import type { ShareMember } from './share-hard.ts';
 import {
   emitShare,
-  type ShareWork,
+  type ShareWorkingState,
   shareTopicIds,
   shareTopicNames,
 } from './share-working-state.ts';
 
 /** Bumps the group epoch if `mustBump` is set or topic metadata changed. Returns true if it did. */
-export function updateShareEpoch(work: ShareWork, mustBump: boolean): boolean {
+export function updateShareEpoch(work: ShareWorkingState, mustBump: boolean): boolean {
   const { d, groupId, group } = work;
   const timers = consumerTimersOf(d.soft, groupId);
   if (!mustBump && timers.metadataVersion >= d.soft.metadataVersion) return false;
@@ -29,7 +29,7 @@ export function updateShareEpoch(work: ShareWork, mustBump: boolean): boolean {
   return true;
 }
 
-export function bumpShareEpoch(work: ShareWork, metadataHash: bigint): void {
+export function bumpShareEpoch(work: ShareWorkingState, metadataHash: bigint): void {
   const value = { groupEpoch: work.group.groupEpoch + 1, metadataHash };
   emitShare(work, { kind: 'shareGroup', groupId: work.groupId, value });
 }
@@ -38,7 +38,7 @@ export function bumpShareEpoch(work: ShareWork, metadataHash: bigint): void {
  * Returns true if a subscribed topic has initialized partitions that are in no member's target assignment. Returns
  * false if the group is empty or a new assignment is already due.
  */
-export function hasUnassigned({ d, group }: ShareWork): boolean {
+export function hasUnassigned({ d, group }: ShareWorkingState): boolean {
   if (group.memberById.size === 0 || group.assignmentEpoch < group.groupEpoch) return false;
   const assigned: Map<Uuid, Set<number>> = new Map();
   for (const target of group.targetByMember.values()) {
@@ -59,12 +59,13 @@ export function hasUnassigned({ d, group }: ShareWork): boolean {
   return false;
 }
 
-export function updateShareTargets(work: ShareWork, assignmentIntervalMs: number): void {
+export function updateShareTargets(work: ShareWorkingState, assignmentIntervalMs: number): void {
   const { d, groupId, group } = work;
   if (group.groupEpoch <= group.assignmentEpoch) return;
   // The assignment interval limits partition movement, so it does not delay the first assignment.
   const hasAny = [...group.targetByMember.values()].some((target) => target.size > 0);
-  if (hasAny && isTooSoon(d, group.assignmentTimestampMs, assignmentIntervalMs)) return;
+  if (hasAny && isWithinAssignmentInterval(d, group.assignmentTimestampMs, assignmentIntervalMs))
+    return;
   const memberById: Map<string, AssignorMember> = new Map();
   const assignableByTopic: Map<Uuid, readonly number[]> = new Map();
   for (const [memberId, member] of group.memberById) {
@@ -88,7 +89,7 @@ export function updateShareTargets(work: ShareWork, assignmentIntervalMs: number
  * Gives the member its target assignment, limited to the topics that it subscribes to, and returns the updated member.
  */
 export function reconcileShare(
-  work: ShareWork,
+  work: ShareWorkingState,
   memberId: string,
   hasSubscriptionChanged: boolean,
 ): ShareMember {

@@ -20,14 +20,15 @@ export type ShareMemberMetadata = {
 };
 
 /** A share group member's epoch and current partitions, as stored in ShareGroupCurrentMemberAssignmentValue. */
-export type ShareCurrent = {
+export type ShareCurrentAssignment = {
   readonly memberEpoch: number;
   readonly previousMemberEpoch: number;
   readonly state: number;
   readonly assigned: Assignment;
 };
 
-export type ShareMember = ShareMemberMetadata & ShareCurrent & { readonly memberId: string };
+export type ShareMember = ShareMemberMetadata &
+  ShareCurrentAssignment & { readonly memberId: string };
 
 export type StateTopics = ReadonlyMap<
   Uuid,
@@ -97,7 +98,7 @@ export type ShareRecord =
       readonly kind: 'shareCurrent';
       readonly groupId: string;
       readonly memberId: string;
-      readonly value: ShareCurrent | null;
+      readonly value: ShareCurrentAssignment | null;
     }
   | {
       readonly kind: 'shareStates';
@@ -111,7 +112,7 @@ export const NO_STATES: SharePartitionStates = {
   deleting: new Map(),
 };
 
-const NO_CURRENT: ShareCurrent = {
+const NO_CURRENT: ShareCurrentAssignment = {
   memberEpoch: 0,
   previousMemberEpoch: 0,
   state: MemberState.STABLE,
@@ -188,7 +189,7 @@ export function replayShare(groupById: Map<string, ShareGroup>, record: ShareRec
 function putMember(
   group: ShareGroup,
   memberId: string,
-  value: ShareMemberMetadata | ShareCurrent,
+  value: ShareMemberMetadata | ShareCurrentAssignment,
 ): void {
   const before = group.memberById.get(memberId) ?? newShareMember(memberId);
   group.memberById.set(memberId, { ...before, ...value });

@@ -12,7 +12,7 @@ import { cancelMemberTimers, scheduleMember } from '../consumer/consumer-timers.
 import { hasGroup } from '../group-kinds.ts';
 import type { Decision } from '../group-state.ts';
 import { groupTimeouts } from '../group-timeouts.ts';
-import type { ShareHeartbeatCommand, ShareStart, ShareStartReply } from './share-command.ts';
+import type { ShareHeartbeatCommand, ShareInitReply, SharePartitionInit } from './share-command.ts';
 import {
   bumpShareEpoch,
   hasUnassigned,
@@ -23,27 +23,27 @@ import {
 import type { ShareMember } from './share-hard.ts';
 import { wirePartitions } from './share-record-codec.ts';
 import {
-  findWithoutState,
+  findUninitializedPartitions,
   isInitializing,
   shareSoftOf,
   startInitializing,
 } from './share-states.ts';
 import {
   emitShare,
-  openShareWork,
-  type ShareWork,
+  openShareWorkingState,
+  type ShareWorkingState,
   shareTopicNames,
 } from './share-working-state.ts';
 
 /** A shortened heartbeat interval for a member whose assignment is about to change. */
-const SOON_MS = 250;
+const SHORT_HEARTBEAT_INTERVAL_MS = 250;
 
-type HeartbeatReply = ShareStartReply<ShareGroupHeartbeatResponse>;
+type HeartbeatReply = ShareInitReply<ShareGroupHeartbeatResponse>;
 
 export function shareHeartbeat(d: Decision, command: ShareHeartbeatCommand): void {
   const outcome =
     findInvalid(command) ??
-    (command.memberEpoch === LEAVE_GROUP_EPOCH ? leave(d, command) : stay(d, command));
+    (command.memberEpoch === LEAVE_GROUP_EPOCH ? leave(d, command) : joinOrHeartbeat(d, command));
   const response = isRefusal(outcome)
     ? shareHeartbeatError(outcome.errorCode, outcome.message)
     : outcome;
@@ -80,11 +80,11 @@ function findInvalid(command: ShareHeartbeatCommand): Refusal | null {
   return null;
 }
 
-function stay(d: Decision, command: ShareHeartbeatCommand): HeartbeatReply | Refusal {
+function joinOrHeartbeat(d: Decision, command: ShareHeartbeatCommand): HeartbeatReply | Refusal {
   const { groupId, memberId, memberEpoch } = command;
   const refused = findMembershipError(d, command);
   if (refused !== null) return refused;
-  const work = openShareWork(d, groupId);
+  const work = openShareWorkingState(d, groupId);
   const before = work.group.memberById.get(memberId);
   const { sessionTimeoutMs, heartbeatIntervalMs, assignmentIntervalMs } = groupTimeouts(
     d,
@@ -109,7 +109,7 @@ function stay(d: Decision, command: ShareHeartbeatCommand): HeartbeatReply | Ref
     memberId,
     memberEpoch: member.memberEpoch,
     heartbeatIntervalMs: isAssignmentPending(work, new Set(member.subscribedTopicNames))
-      ? Math.min(heartbeatIntervalMs, SOON_MS)
+      ? Math.min(heartbeatIntervalMs, SHORT_HEARTBEAT_INTERVAL_MS)
       : heartbeatIntervalMs,
     assignment: mustTell ? { topicPartitions: wirePartitions(member.assigned) } : null,
   };
@@ -166,7 +166,7 @@ function findFenced(member: ShareMember, epoch: number): Refusal | null {
 
 /** Updates the member's metadata from its heartbeat. Returns true if its subscription changed. */
 function updateMember(
-  work: ShareWork,
+  work: ShareWorkingState,
   before: ShareMember | undefined,
   command: ShareHeartbeatCommand,
 ): boolean {
@@ -191,8 +191,8 @@ function updateMember(
   return hasOtherNames;
 }
 
-function initializeStates(work: ShareWork): readonly ShareStart[] {
-  const topics = findWithoutState(work);
+function initializeStates(work: ShareWorkingState): readonly SharePartitionInit[] {
+  const topics = findUninitializedPartitions(work);
   if (topics.size === 0) return [];
   startInitializing(work, topics);
   return [...topics].flatMap(([topicId, { partitions }]) =>
@@ -204,7 +204,7 @@ function initializeStates(work: ShareWork): readonly ShareStart[] {
  * Returns true if the group and topic metadata are unchanged since a heartbeat last found no partition to initialize or
  * assign.
  */
-function isKnownSettled({ d, groupId, group }: ShareWork): boolean {
+function isKnownSettled({ d, groupId, group }: ShareWorkingState): boolean {
   const { settled } = shareSoftOf(d.soft, groupId);
   return (
     settled !== null &&
@@ -216,12 +216,12 @@ function isKnownSettled({ d, groupId, group }: ShareWork): boolean {
 }
 
 /** Returns true if a new assignment is pending, or partitions of these topics are being initialized. */
-function isAssignmentPending(work: ShareWork, topicNames: ReadonlySet<string>): boolean {
+function isAssignmentPending(work: ShareWorkingState, topicNames: ReadonlySet<string>): boolean {
   const { groupEpoch, assignmentEpoch } = work.group;
   return groupEpoch > assignmentEpoch || isInitializing(work, topicNames);
 }
 
-function noteSettled(work: ShareWork): void {
+function noteSettled(work: ShareWorkingState): void {
   if (isAssignmentPending(work, shareTopicNames(work.group))) return;
   const { d, groupId, group } = work;
   const { states, groupEpoch, assignmentEpoch } = group;
@@ -237,7 +237,7 @@ function leave(d: Decision, command: ShareHeartbeatCommand): HeartbeatReply | Re
     return refusal(ErrorCode.GROUP_ID_NOT_FOUND, `Group ${groupId} not found.`);
   }
   if (!group.memberById.has(memberId)) return notMember(groupId, memberId);
-  fenceShareMember(openShareWork(d, groupId), memberId);
+  fenceShareMember(openShareWorkingState(d, groupId), memberId);
   const { response } = shareHeartbeatError(ErrorCode.NONE, null);
   return {
     response: { ...response, memberId, memberEpoch },
@@ -251,10 +251,10 @@ export function onShareSession(d: Decision, groupId: string, memberId: string): 
   const group = d.hard.shareGroupById.get(groupId);
   // If the member's record could not be written, it never joined and only its timers remain.
   if (group?.memberById.has(memberId) !== true) cancelMemberTimers(d, groupId, memberId);
-  else fenceShareMember(openShareWork(d, groupId), memberId);
+  else fenceShareMember(openShareWorkingState(d, groupId), memberId);
 }
 
-function fenceShareMember(work: ShareWork, memberId: string): void {
+function fenceShareMember(work: ShareWorkingState, memberId: string): void {
   const { d, groupId } = work;
   emitShare(work, { kind: 'shareCurrent', groupId, memberId, value: null });
   emitShare(work, { kind: 'shareTargetMember', groupId, memberId, value: null });

@@ -19,12 +19,12 @@ import type {
   ShareAlterOffsetsCommand,
   ShareDeleteOffsetsCommand,
   ShareDeletionReply,
-  ShareStart,
-  ShareStartReply,
+  ShareInitReply,
+  SharePartitionInit,
 } from './share-command.ts';
 import { notShareGroup } from './share-heartbeat.ts';
 import { startDeleting, startInitializing } from './share-states.ts';
-import { openShareWork } from './share-working-state.ts';
+import { openShareWorkingState } from './share-working-state.ts';
 
 const UNKNOWN_PARTITION = {
   errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
@@ -44,12 +44,12 @@ export function alterShareOffsets(d: Decision, command: ShareAlterOffsetsCommand
   const refused = findNotAlterable(d, groupId, true);
   if (refused !== null) {
     const response = shareOffsetsError(refused.errorCode, refused.message);
-    const reply: ShareStartReply<object> = { response, stateEpoch: 0, toInitialize: [] };
+    const reply: ShareInitReply<object> = { response, stateEpoch: 0, toInitialize: [] };
     d.out.replies.push({ ticket, response: reply });
     return;
   }
-  const work = openShareWork(d, groupId);
-  const toInitialize: ShareStart[] = [];
+  const work = openShareWorkingState(d, groupId);
+  const toInitialize: SharePartitionInit[] = [];
   const topics: Map<Uuid, { topicName: string; partitions: number[] }> = new Map();
   const responses = command.topics.map(({ topicName, partitions }): AlteredTopic => {
     const topic = d.soft.cluster.findTopicByName(topicName);
@@ -68,7 +68,7 @@ export function alterShareOffsets(d: Decision, command: ShareAlterOffsetsCommand
   if (topics.size > 0) startInitializing(work, topics);
   const response = { ...shareOffsetsError(ErrorCode.NONE, null), responses };
   const { groupEpoch: stateEpoch } = work.group;
-  const reply: ShareStartReply<AlterShareGroupOffsetsResponse> = {
+  const reply: ShareInitReply<AlterShareGroupOffsetsResponse> = {
     response,
     stateEpoch,
     toInitialize,
@@ -89,7 +89,7 @@ export function deleteShareOffsets(d: Decision, command: ShareDeleteOffsetsComma
     d.out.replies.push({ ticket, response: reply });
     return;
   }
-  const work = openShareWork(d, groupId);
+  const work = openShareWorkingState(d, groupId);
   const { initialized, deleting } = work.group.states;
   const topicIds: Uuid[] = [];
   const responses: DeletedTopic[] = [];

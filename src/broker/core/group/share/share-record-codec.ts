@@ -5,7 +5,12 @@ import { ProtocolError } from '../../../../protocol/protocol-error.ts';
 import { ExactWireReader, WireReader } from '../../../../protocol/wire-reader.ts';
 import { WireWriter } from '../../../../protocol/wire-writer.ts';
 import type { Assignment } from '../consumer/consumer-hard.ts';
-import type { ShareCurrent, SharePartitionStates, ShareRecord, StateTopics } from './share-hard.ts';
+import type {
+  ShareCurrentAssignment,
+  SharePartitionStates,
+  ShareRecord,
+  StateTopics,
+} from './share-hard.ts';
 
 const VALUE_VERSION = 0;
 
@@ -183,7 +188,7 @@ function readTargetMember(bytes: Buffer): Assignment {
   return readPartitions(value.topicPartitions);
 }
 
-function readCurrent(bytes: Buffer): ShareCurrent {
+function readCurrent(bytes: Buffer): ShareCurrentAssignment {
   const value = generated.readShareGroupCurrentMemberAssignmentValue(valueReader(bytes), 0);
   const { assignedPartitions, ...epochs } = value;
   return { ...epochs, assigned: readPartitions(assignedPartitions) };

@@ -9,16 +9,16 @@ import type { Decision, GroupSoft, ShareSoft } from '../group-state.ts';
 import type {
   ShareInitializedCommand,
   ShareListStatesCommand,
-  ShareNotedReply,
   SharePartitionRef,
+  ShareRecordedReply,
   ShareStatesDeletedCommand,
   ShareStatesReply,
 } from './share-command.ts';
 import type { ShareGroupView, SharePartitionStates, StateTopics } from './share-hard.ts';
 import {
   emitShare,
-  openShareWork,
-  type ShareWork,
+  openShareWorkingState,
+  type ShareWorkingState,
   shareTopicNames,
 } from './share-working-state.ts';
 
@@ -48,7 +48,7 @@ export function activateShareStates(d: Decision, { groupId, states }: ShareGroup
 }
 
 /** Returns the subscribed partitions that are not initialized and have no initialization in flight. */
-export function findWithoutState({ d, groupId, group }: ShareWork): StateTopics {
+export function findUninitializedPartitions({ d, groupId, group }: ShareWorkingState): StateTopics {
   const { initialized, initializing } = group.states;
   const { retryAtMsByTopic } = shareSoftOf(d.soft, groupId);
   const missing: Map<Uuid, { topicName: string; partitions: number[] }> = new Map();
@@ -66,7 +66,7 @@ export function findWithoutState({ d, groupId, group }: ShareWork): StateTopics 
   return missing;
 }
 
-export function startInitializing(work: ShareWork, topics: StateTopics): void {
+export function startInitializing(work: ShareWorkingState, topics: StateTopics): void {
   const { initializing, initialized, deleting } = work.group.states;
   const { retryAtMsByTopic } = shareSoftOf(work.d.soft, work.groupId);
   const { nowMs, soft } = work.d;
@@ -82,7 +82,7 @@ export function startInitializing(work: ShareWork, topics: StateTopics): void {
 export function onShareInitialized(d: Decision, command: ShareInitializedCommand): void {
   const { groupId, initialized, failed, ticket } = command;
   if (d.hard.shareGroupById.has(groupId)) {
-    const work = openShareWork(d, groupId);
+    const work = openShareWorkingState(d, groupId);
     const { states } = work.group;
     // A partition that is no longer marked as initializing was deleted meanwhile, and is ignored.
     const done = only(states.initializing, initialized);
@@ -100,7 +100,7 @@ export function onShareInitialized(d: Decision, command: ShareInitializedCommand
       emitStates(work, { initializing: rest, initialized: all, deleting: states.deleting });
     }
   }
-  const response: ShareNotedReply = { errorCode: ErrorCode.NONE };
+  const response: ShareRecordedReply = { errorCode: ErrorCode.NONE };
   d.out.replies.push({ ticket, response });
 }
 
@@ -118,7 +118,7 @@ export function onShareTopicsDeleted(d: Decision, topicIds: readonly Uuid[]): vo
       initializing.has(id) || initialized.has(id) || deleting.has(id);
     if (!topicIds.some(isConcerned)) continue;
     const isLeft = ([topicId]: readonly [Uuid, unknown]): boolean => !topicIds.includes(topicId);
-    emitStates(openShareWork(d, groupId), {
+    emitStates(openShareWorkingState(d, groupId), {
       initializing: new Map([...initializing].filter(isLeft)),
       initialized: new Map([...initialized].filter(isLeft)),
       deleting: new Map([...deleting].filter(isLeft)),
@@ -132,7 +132,7 @@ export function onShareTopicsDeleted(d: Decision, topicIds: readonly Uuid[]): vo
  * Marks the share state of all the group's topics as being deleted, and returns the partitions whose state the share
  * coordinator must delete. Topics from an earlier, unfinished deletion are included.
  */
-export function startDeletingAll(work: ShareWork): readonly SharePartitionRef[] {
+export function startDeletingAll(work: ShareWorkingState): readonly SharePartitionRef[] {
   const { initializing, initialized, deleting } = work.group.states;
   const topics = joined(joined(initialized, initializing), wholeTopics(work.d, deleting.keys()));
   if (topics.size === 0) return [];
@@ -147,7 +147,7 @@ export function startDeletingAll(work: ShareWork): readonly SharePartitionRef[] 
  * must delete. A topic whose earlier deletion did not finish is included again.
  */
 export function startDeleting(
-  work: ShareWork,
+  work: ShareWorkingState,
   topicIds: readonly Uuid[],
 ): readonly SharePartitionRef[] {
   const { initializing, initialized, deleting } = work.group.states;
@@ -173,18 +173,21 @@ export function onShareStatesDeleted(d: Decision, command: ShareStatesDeletedCom
   const states = d.hard.shareGroupById.get(groupId)?.states;
   if (states !== undefined && topicIds.some((topicId) => states.deleting.has(topicId))) {
     const left = [...states.deleting].filter(([topicId]) => !topicIds.includes(topicId));
-    emitStates(openShareWork(d, groupId), { ...states, deleting: new Map(left) });
+    emitStates(openShareWorkingState(d, groupId), { ...states, deleting: new Map(left) });
   }
-  const response: ShareNotedReply = { errorCode: ErrorCode.NONE };
+  const response: ShareRecordedReply = { errorCode: ErrorCode.NONE };
   d.out.replies.push({ ticket, response });
 }
 
-function emitStates(work: ShareWork, value: SharePartitionStates): void {
+function emitStates(work: ShareWorkingState, value: SharePartitionStates): void {
   emitShare(work, { kind: 'shareStates', groupId: work.groupId, value });
 }
 
 /** Returns true if partitions of any of these topics are being initialized. */
-export function isInitializing({ d, group }: ShareWork, topicNames: ReadonlySet<string>): boolean {
+export function isInitializing(
+  { d, group }: ShareWorkingState,
+  topicNames: ReadonlySet<string>,
+): boolean {
   for (const [topicId, { topicName }] of group.states.initializing) {
     if (!topicNames.has(topicName)) continue;
     if (d.soft.cluster.findTopicById(topicId) !== undefined) return true;

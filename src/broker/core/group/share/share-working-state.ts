@@ -14,7 +14,7 @@ import {
   type ShareRecord,
 } from './share-hard.ts';
 
-export type ShareWork = {
+export type ShareWorkingState = {
   readonly d: Decision;
   readonly groupId: string;
   /** The group with all records applied that the current command has emitted so far. */
@@ -23,12 +23,12 @@ export type ShareWork = {
 };
 
 /** Creates the working state for an existing share group, or for a new one if the id is unknown. */
-export function openShareWork(d: Decision, groupId: string): ShareWork {
+export function openShareWorkingState(d: Decision, groupId: string): ShareWorkingState {
   const group = d.hard.shareGroupById.get(groupId) ?? newShareGroup(groupId);
   return { d, groupId, group, draft: null };
 }
 
-export function emitShare(work: ShareWork, record: ShareRecord): void {
+export function emitShare(work: ShareWorkingState, record: ShareRecord): void {
   work.d.out.records.push(record);
   if (work.draft === null) {
     const { memberById, targetByMember } = work.group;
@@ -61,7 +61,7 @@ export function shareTopicIds(d: Decision, member: ShareMember): Set<Uuid> {
 }
 
 /** Emits the tombstones that delete the group. */
-export function emitShareGroupGone(work: ShareWork): void {
+export function emitShareGroupTombstones(work: ShareWorkingState): void {
   const { groupId } = work;
   const memberIds = [...work.group.memberById.keys()];
   for (const memberId of memberIds) {

@@ -1,5 +1,5 @@
 /** Handles StreamsGroupDescribe requests (KIP-1071). */
-import { OPERATIONS_NOT_ASKED } from '../../../../protocol/authorized-operations.ts';
+import { AUTHORIZED_OPERATIONS_OMITTED } from '../../../../protocol/authorized-operations.ts';
 import { ErrorCode } from '../../../../protocol/error-codes.ts';
 import type {
   StreamsGroupDescribeResponse,
@@ -45,7 +45,7 @@ export function describedStreamsError(
     assignmentEpoch: 0,
     topology: null,
     members: [],
-    authorizedOperations: OPERATIONS_NOT_ASKED,
+    authorizedOperations: AUTHORIZED_OPERATIONS_OMITTED,
   };
 }
 

@@ -3,7 +3,7 @@
  * computes the target assignment (GroupMetadataManager.streamsGroupHeartbeat, TargetAssignmentBuilder).
  */
 import { StreamsStatus } from '../../../../protocol/streams-status.ts';
-import { hashOfTopics, isTooSoon } from '../consumer/consumer-epochs.ts';
+import { hashOfTopics, isWithinAssignmentInterval } from '../consumer/consumer-epochs.ts';
 import { consumerTimersOf } from '../consumer/consumer-timers.ts';
 import type { Decision, ResolvedTopology } from '../group-state.ts';
 import { groupTimeouts } from '../group-timeouts.ts';
@@ -57,7 +57,7 @@ export function resolveCachedTopology(
  * Returns the values that bump the group epoch when they change: the topic metadata hash, the validated topology epoch
  * and the assignment configs.
  */
-export function epochFacts(
+export function groupEpochInputs(
   d: Decision,
   groupId: string,
   { configured, metadataHash }: ResolvedTopology,
@@ -73,7 +73,7 @@ export function epochFacts(
   };
 }
 
-export function isSameEpochFacts(
+export function isSameGroupEpochInputs(
   a: Omit<StreamsEpoch, 'groupEpoch'>,
   b: Omit<StreamsEpoch, 'groupEpoch'>,
 ): boolean {
@@ -120,7 +120,7 @@ export function updateTargets(
   const { assignmentTimestampMs } = group;
   // The assignment interval limits task movement, so it does not delay the first assignment.
   const hasAny = [...group.targetByMember.values()].some(({ active }) => active.size > 0);
-  if (hasAny && isTooSoon(d, assignmentTimestampMs, assignmentIntervalMs)) {
+  if (hasAny && isWithinAssignmentInterval(d, assignmentTimestampMs, assignmentIntervalMs)) {
     const restMs = assignmentTimestampMs + assignmentIntervalMs - d.wallMs;
     return { ...last, status: delayed('assignment interval'), delayMs: restMs };
   }

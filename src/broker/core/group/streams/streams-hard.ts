@@ -38,7 +38,7 @@ export const NOTHING_HELD: HeldTasks = {
 };
 
 /** A streams group member's epoch, state and current tasks, as stored in StreamsGroupCurrentMemberAssignmentValue. */
-export type StreamsCurrent = {
+export type StreamsCurrentAssignment = {
   readonly memberEpoch: number;
   readonly previousMemberEpoch: number;
   readonly state: number;
@@ -47,7 +47,7 @@ export type StreamsCurrent = {
 };
 
 export type StreamsMember = StreamsMemberMetadata &
-  StreamsCurrent & {
+  StreamsCurrentAssignment & {
     readonly memberId: string;
   };
 
@@ -117,9 +117,9 @@ export type StreamsRecord =
     >
   | OfMember<'streamsMember', StreamsMemberMetadata>
   | OfMember<'streamsTargetMember', TaskAssignment>
-  | OfMember<'streamsCurrent', StreamsCurrent>;
+  | OfMember<'streamsCurrent', StreamsCurrentAssignment>;
 
-const NO_CURRENT: StreamsCurrent = {
+const NO_CURRENT: StreamsCurrentAssignment = {
   memberEpoch: 0,
   previousMemberEpoch: 0,
   state: StreamsMemberState.STABLE,
@@ -206,7 +206,7 @@ export function replayStreams(groupById: Map<string, StreamsGroup>, record: Stre
 function putMember(
   group: StreamsGroup,
   memberId: string,
-  change: StreamsMemberMetadata | StreamsCurrent | undefined,
+  change: StreamsMemberMetadata | StreamsCurrentAssignment | undefined,
 ): void {
   const before = group.memberById.get(memberId);
   if (before !== undefined) countHolder(group, before, -1);

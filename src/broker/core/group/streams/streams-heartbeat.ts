@@ -16,8 +16,8 @@ import { groupTimeouts } from '../group-timeouts.ts';
 import type { StreamsHeartbeatCommand, StreamsHeartbeatReply } from './streams-command.ts';
 import { endpointPartitions } from './streams-endpoints.ts';
 import {
-  epochFacts,
-  isSameEpochFacts,
+  groupEpochInputs,
+  isSameGroupEpochInputs,
   resolveCachedTopology,
   updateTargets,
 } from './streams-epochs.ts';
@@ -39,9 +39,9 @@ import {
   ownedTasks,
 } from './streams-membership.ts';
 import {
-  hasMissedTasks,
   isSameCurrentTasks,
   isSameHeld,
+  needsAssignmentResend,
   reconcileTasks,
   taskIdsOf,
 } from './streams-reconcile.ts';
@@ -51,7 +51,7 @@ import { findInvalidHeartbeat, findInvalidTask } from './streams-validation.ts';
 import type { ConfiguredTopology, Topology, TopologyStatus } from './topology.ts';
 
 /** A shortened heartbeat interval for a member that is about to receive tasks. */
-const SOON_MS = 250;
+const SHORT_HEARTBEAT_INTERVAL_MS = 250;
 /**
  * The minimum heartbeat interval while topics of the topology are missing. Kafka Streams waits only two heartbeat
  * intervals for missing topics, so a short configured interval would make the application fail too early.
@@ -61,7 +61,7 @@ const MISSING_TOPICS_INTERVAL_MS = 5000;
 export function streamsHeartbeat(d: Decision, command: StreamsHeartbeatCommand): void {
   const outcome =
     findInvalidHeartbeat(command) ??
-    (command.memberEpoch === LEAVE_GROUP_EPOCH ? leave(d, command) : stay(d, command));
+    (command.memberEpoch === LEAVE_GROUP_EPOCH ? leave(d, command) : joinOrHeartbeat(d, command));
   const response = isRefusal(outcome)
     ? streamsHeartbeatError(outcome.errorCode, outcome.message)
     : outcome;
@@ -106,7 +106,10 @@ function leave(d: Decision, command: StreamsHeartbeatCommand): StreamsHeartbeatR
 }
 
 /** Handles a heartbeat that joins or stays in the group. Records are emitted only after all validation has passed. */
-function stay(d: Decision, command: StreamsHeartbeatCommand): StreamsHeartbeatReply | Refusal {
+function joinOrHeartbeat(
+  d: Decision,
+  command: StreamsHeartbeatCommand,
+): StreamsHeartbeatReply | Refusal {
   const { groupId, memberId } = command;
   const refused = findMembershipError(d, command);
   if (refused !== null) return refused;
@@ -124,11 +127,9 @@ function stay(d: Decision, command: StreamsHeartbeatCommand): StreamsHeartbeatRe
   const hasChanged = !isSameMetadata(before, metadata);
   if (hasChanged) records.push({ kind: 'streamsMember', groupId, memberId, value: metadata });
   if (group.topology === null) records.push({ kind: 'streamsTopology', groupId, value: topology });
-  const facts = epochFacts(d, groupId, resolvedTopology);
-  const mustBump = hasChanged || !isSameEpochFacts(group, facts);
-  const { metadataHash, validatedTopologyEpoch, assignmentConfigs } = facts;
-  const groupEpoch = group.groupEpoch + (mustBump ? 1 : 0);
-  const epoch = { metadataHash, validatedTopologyEpoch, assignmentConfigs, groupEpoch };
+  const inputs = groupEpochInputs(d, groupId, resolvedTopology);
+  const mustBump = hasChanged || !isSameGroupEpochInputs(group, inputs);
+  const epoch = { groupEpoch: group.groupEpoch + (mustBump ? 1 : 0), ...inputs };
   if (mustBump) records.push({ kind: 'streamsGroup', groupId, value: epoch });
 
   if (group.memberById.size === 0) startInitialDelay(d, groupId);
@@ -149,7 +150,7 @@ function stay(d: Decision, command: StreamsHeartbeatCommand): StreamsHeartbeatRe
     const { memberEpoch, previousMemberEpoch, state, assigned, pendingRevocation } = member;
     const value = { memberEpoch, previousMemberEpoch, state, assigned, pendingRevocation };
     records.push({ kind: 'streamsCurrent', groupId, memberId, value });
-    followRebalance(d, groupId, member);
+    updateRebalanceTimeout(d, groupId, member);
   }
   const classic = d.soft.groupById.get(groupId);
   // An empty classic group is replaced by the streams group.
@@ -160,7 +161,7 @@ function stay(d: Decision, command: StreamsHeartbeatCommand): StreamsHeartbeatRe
   scheduleMember(d, groupId, memberId, 'streamsSession', sessionTimeoutMs);
   const statuses = [staleStatus(group, member), update.status, configured.status];
   const response = respond(d, command, group, before, member, statuses);
-  const soonMs = isWaiting(member, configured) ? SOON_MS : heartbeatIntervalMs;
+  const soonMs = isWaiting(member, configured) ? SHORT_HEARTBEAT_INTERVAL_MS : heartbeatIntervalMs;
   const missingTopicsIntervalMs = Math.max(heartbeatIntervalMs, MISSING_TOPICS_INTERVAL_MS);
   return {
     response: {
@@ -222,7 +223,7 @@ function startInitialDelay(d: Decision, groupId: string): void {
 }
 
 /** Starts the rebalance timeout if the member has tasks to revoke, and cancels it otherwise. */
-function followRebalance(d: Decision, groupId: string, member: StreamsMember): void {
+function updateRebalanceTimeout(d: Decision, groupId: string, member: StreamsMember): void {
   const { memberId, memberEpoch, rebalanceTimeoutMs } = member;
   if (member.state === StreamsMemberState.UNREVOKED_TASKS) {
     scheduleMember(d, groupId, memberId, 'streamsRebalance', rebalanceTimeoutMs, memberEpoch);
@@ -270,7 +271,7 @@ function respond(
   const { assigned } = member;
   const hasNewTasks =
     command.memberEpoch === JOIN_GROUP_EPOCH || !isSameHeld(before.assigned, assigned);
-  const mustTell = hasNewTasks || hasMissedTasks(member, ownedTasks(command));
+  const mustTell = hasNewTasks || needsAssignmentResend(member, ownedTasks(command));
   const isNew = group.topology === null;
   if (hasNewTasks && member.userEndpoint !== null && !isNew) streams.endpointEpoch++;
   const { endpointEpoch } = streams;

@@ -8,7 +8,7 @@ import { hasGroup } from '../group-kinds.ts';
 import type { Decision, GroupTimer } from '../group-state.ts';
 import type { StreamsHeartbeatCommand } from './streams-command.ts';
 import type { StreamsGroupView, StreamsMember, StreamsMemberMetadata } from './streams-hard.ts';
-import { isWithin, taskIdsOf } from './streams-reconcile.ts';
+import { isTaskSubset, taskIdsOf } from './streams-reconcile.ts';
 import { readTasks } from './streams-record-codec.ts';
 import { forgetStreamsSoft, streamsSoftOf } from './streams-soft.ts';
 import type { TaskAssignment, TaskIds } from './task-assignor.ts';
@@ -55,9 +55,9 @@ function findFenced(member: StreamsMember, command: StreamsHeartbeatCommand): Re
     const owned = ownedTasks(command);
     const hasOnlyItsOwn =
       owned !== null &&
-      isWithin(owned.active, taskIdsOf(assigned.active)) &&
-      isWithin(owned.standby, assigned.standby) &&
-      isWithin(owned.warmup, assigned.warmup);
+      isTaskSubset(owned.active, taskIdsOf(assigned.active)) &&
+      isTaskSubset(owned.standby, assigned.standby) &&
+      isTaskSubset(owned.warmup, assigned.warmup);
     if (hasOnlyItsOwn) return null;
   }
   const what = epoch > memberEpoch ? 'greater' : 'smaller';

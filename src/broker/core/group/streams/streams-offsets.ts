@@ -25,7 +25,7 @@ export function findStreamsCommitError(
   const member = group.memberById.get(memberId);
   if (member === undefined) return ErrorCode.UNKNOWN_MEMBER_ID;
   if (apiVersion < FIRST_VERSION_WITH_STALE_EPOCH) return ErrorCode.UNSUPPORTED_VERSION;
-  const mayCommit = mayCommitIn(d, group, member, memberEpoch, topics);
+  const mayCommit = isValidCommitEpoch(d, group, member, memberEpoch, topics);
   return mayCommit ? ErrorCode.NONE : ErrorCode.STALE_MEMBER_EPOCH;
 }
 
@@ -40,7 +40,7 @@ export function findStreamsTxnCommitError(
   if (memberEpoch < 0 && memberId === '' && groupInstanceId === null) return ErrorCode.NONE;
   const member = group.memberById.get(memberId);
   if (member === undefined) return ErrorCode.UNKNOWN_MEMBER_ID;
-  const mayCommit = mayCommitIn(d, group, member, memberEpoch, topics);
+  const mayCommit = isValidCommitEpoch(d, group, member, memberEpoch, topics);
   return mayCommit ? ErrorCode.NONE : ErrorCode.ILLEGAL_GENERATION;
 }
 
@@ -48,7 +48,7 @@ export function findStreamsTxnCommitError(
  * Returns true if the member may commit with this epoch. An older epoch is valid for tasks that were assigned to the
  * member in that epoch or earlier (KIP-1251).
  */
-function mayCommitIn(
+function isValidCommitEpoch(
   d: Decision,
   group: StreamsGroupView,
   member: StreamsMember,

@@ -9,7 +9,7 @@ import {
   type HeldTasks,
   NOTHING_HELD,
   processTaskKey,
-  type StreamsCurrent,
+  type StreamsCurrentAssignment,
   type StreamsMember,
   StreamsMemberState,
   type TaskEpochs,
@@ -33,7 +33,7 @@ export type TaskReconciliation = {
  * Returns the member's next assignment and state, the member itself if nothing changes, or null if the member must be
  * fenced.
  */
-export function reconcileTasks(r: TaskReconciliation): StreamsCurrent | null {
+export function reconcileTasks(r: TaskReconciliation): StreamsCurrentAssignment | null {
   const { member, assignmentEpoch, owned } = r;
   const { memberEpoch } = member;
   switch (member.state) {
@@ -52,11 +52,14 @@ export function reconcileTasks(r: TaskReconciliation): StreamsCurrent | null {
   }
 }
 
-export function isReconciledToTasks(member: StreamsCurrent, assignmentEpoch: number): boolean {
+export function isReconciledToTasks(
+  member: StreamsCurrentAssignment,
+  assignmentEpoch: number,
+): boolean {
   return member.state === StreamsMemberState.STABLE && member.memberEpoch === assignmentEpoch;
 }
 
-function nextTasks(r: TaskReconciliation, memberEpoch: number): StreamsCurrent {
+function nextTasks(r: TaskReconciliation, memberEpoch: number): StreamsCurrentAssignment {
   const { member, target, holders, assignmentEpoch } = r;
   const { assigned, processId } = member;
   const isProcessHolding = (subtopologyId: string, task: number): boolean =>
@@ -75,7 +78,7 @@ function nextTasks(r: TaskReconciliation, memberEpoch: number): StreamsCurrent {
   };
   const previousMemberEpoch = member.memberEpoch;
   const kept = { active: active.kept, standby: standby.kept, warmup: warmup.kept };
-  if (mayHaveAny(r, pendingRevocation, kept)) {
+  if (mayOwnRevokedTasks(r, pendingRevocation, kept)) {
     return {
       memberEpoch,
       previousMemberEpoch,
@@ -104,7 +107,7 @@ function nextTasks(r: TaskReconciliation, memberEpoch: number): StreamsCurrent {
  * immediately in this case, and two members run it briefly.) The result is false if the report equals `kept`, because
  * such a member may not report again for minutes.
  */
-function mayHaveAny(
+function mayOwnRevokedTasks(
   { owned, isJoining }: TaskReconciliation,
   revoked: HeldTasks,
   kept: TaskAssignment,
@@ -119,8 +122,8 @@ function mayHaveAny(
  * that assignment and the response may have been lost. A member that has revoked some but not all of its tasks pending
  * revocation evidently received the response, so the result is then false.
  */
-export function hasMissedTasks(
-  { assigned, pendingRevocation }: StreamsCurrent,
+export function needsAssignmentResend(
+  { assigned, pendingRevocation }: StreamsCurrentAssignment,
   owned: TaskAssignment | null,
 ): boolean {
   if (owned === null || isSameAssignment(owned, tasksOf(assigned))) return false;
@@ -137,13 +140,13 @@ function ownsAny(owned: TaskAssignment, { active, standby, warmup }: HeldTasks):
 
 function ownsAll(owned: TaskAssignment, { active, standby, warmup }: HeldTasks): boolean {
   return (
-    isWithin(taskIdsOf(active), owned.active) &&
-    isWithin(standby, owned.standby) &&
-    isWithin(warmup, owned.warmup)
+    isTaskSubset(taskIdsOf(active), owned.active) &&
+    isTaskSubset(standby, owned.standby) &&
+    isTaskSubset(warmup, owned.warmup)
   );
 }
 
-export function isWithin(tasks: TaskIds, others: TaskIds): boolean {
+export function isTaskSubset(tasks: TaskIds, others: TaskIds): boolean {
   return [...tasks].every(([subtopologyId, numbers]) => {
     const known = new Set(others.get(subtopologyId));
     return numbers.every((task) => known.has(task));
@@ -223,7 +226,10 @@ function withEpochs(tasks: TaskIds, before: TaskEpochs, newEpoch: number): TaskE
   );
 }
 
-export function isSameCurrentTasks(a: StreamsCurrent, b: StreamsCurrent): boolean {
+export function isSameCurrentTasks(
+  a: StreamsCurrentAssignment,
+  b: StreamsCurrentAssignment,
+): boolean {
   return (
     a === b ||
     (a.memberEpoch === b.memberEpoch &&

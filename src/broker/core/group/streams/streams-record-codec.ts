@@ -4,7 +4,12 @@ import * as generated from '../../../../protocol/generated/streams-group-records
 import { ProtocolError } from '../../../../protocol/protocol-error.ts';
 import { ExactWireReader, WireReader } from '../../../../protocol/wire-reader.ts';
 import { WireWriter } from '../../../../protocol/wire-writer.ts';
-import type { HeldTasks, StreamsCurrent, StreamsEpoch, StreamsRecord } from './streams-hard.ts';
+import type {
+  HeldTasks,
+  StreamsCurrentAssignment,
+  StreamsEpoch,
+  StreamsRecord,
+} from './streams-hard.ts';
 import type { TaskAssignment, TaskIds } from './task-assignor.ts';
 import type { Topology } from './topology.ts';
 
@@ -106,7 +111,7 @@ function writeGroup(w: WireWriter, epoch: StreamsEpoch): void {
   generated.writeStreamsGroupMetadataValue(w, value, 0);
 }
 
-function writeCurrent(w: WireWriter, current: StreamsCurrent): void {
+function writeCurrent(w: WireWriter, current: StreamsCurrentAssignment): void {
   const { memberEpoch, previousMemberEpoch, state, assigned, pendingRevocation } = current;
   const value = {
     memberEpoch,
@@ -224,7 +229,7 @@ function readTargetMember(bytes: Buffer): TaskAssignment {
   };
 }
 
-function readCurrent(bytes: Buffer): StreamsCurrent {
+function readCurrent(bytes: Buffer): StreamsCurrentAssignment {
   const value = generated.readStreamsGroupCurrentMemberAssignmentValue(valueReader(bytes), 0);
   const { memberEpoch, previousMemberEpoch, state } = value;
   return {

@@ -3,7 +3,7 @@ import { ErrorCode } from '../../../../protocol/error-codes.ts';
 import { JOIN_GROUP_EPOCH, LEAVE_GROUP_STATIC_EPOCH } from '../consumer/consumer-hard.ts';
 import { type Refusal, refusal } from '../consumer/consumer-membership.ts';
 import type { StreamsHeartbeatCommand } from './streams-command.ts';
-import { type ConfiguredTopology, findTopologyFault, type Topology } from './topology.ts';
+import { type ConfiguredTopology, findTopologyError, type Topology } from './topology.ts';
 
 type NamedTopics = {
   readonly sourceTopics: readonly string[];
@@ -104,7 +104,7 @@ function findInvalidTopology({ epoch, subtopologies }: Topology): Refusal | null
       return wrong(`Subtopology ${subtopologyId} co-partitions topics that it does not have.`);
     }
   }
-  const fault = findTopologyFault({ epoch, subtopologies });
+  const fault = findTopologyError({ epoch, subtopologies });
   return fault === null ? null : wrong(fault);
 }
 

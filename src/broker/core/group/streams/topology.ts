@@ -64,7 +64,7 @@ export function requiredTopics({ subtopologies }: Topology): ReadonlySet<string>
  * null otherwise. An example is a repartition topic that no subtopology writes, or that is written only in a cycle. The
  * caller must have checked that copartition groups refer to sources of their subtopology.
  */
-export function findTopologyFault({ subtopologies }: Topology): string | null {
+export function findTopologyError({ subtopologies }: Topology): string | null {
   for (const { name, partitions } of subtopologies.flatMap((it) => it.repartitionSourceTopics)) {
     if (partitions >= 0) continue;
     const wanted = 'must have at least one partition, or 0 to derive the count from the topology';

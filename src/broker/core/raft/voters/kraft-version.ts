@@ -5,7 +5,7 @@
  */
 import { ZERO_UUID } from '../../../../base/uuid.ts';
 import { ErrorCode } from '../../../../protocol/error-codes.ts';
-import { appendControls } from '../leader-append.ts';
+import { appendControlRecords } from '../leader-append.ts';
 import type { RaftCommand, RaftEffect } from '../raft-command.ts';
 import { kraftVersionOf, type Raft } from '../raft-state.ts';
 import { votersRecord } from './voter-set.ts';
@@ -21,10 +21,10 @@ export function upgradeKraftVersion(raft: Raft, command: Upgrade, out: RaftEffec
     errorCode = ErrorCode.NOT_CONTROLLER;
     errorMessage = 'This node is not the quorum leader';
   } else if (kraftVersion !== kraftVersionOf(raft)) {
-    errorMessage = refusalOfUpgrade(raft, kraftVersion);
+    errorMessage = checkKraftVersionUpgrade(raft, kraftVersion);
     if (errorMessage !== null) errorCode = ErrorCode.INVALID_UPDATE_VERSION;
     else if (!validateOnly) {
-      appendControls(
+      appendControlRecords(
         raft,
         [
           { kind: 'KRaftVersion', record: { version: 0, kRaftVersion: kraftVersion } },
@@ -38,7 +38,7 @@ export function upgradeKraftVersion(raft: Raft, command: Upgrade, out: RaftEffec
 }
 
 /** Returns the reason why this leader cannot upgrade now, or null if it can or no upgrade is needed. */
-export function refusalOfUpgrade(raft: Raft, kraftVersion: number): string | null {
+export function checkKraftVersionUpgrade(raft: Raft, kraftVersion: number): string | null {
   const before = kraftVersionOf(raft);
   const { role } = raft;
   if (role.kind !== 'leader' || kraftVersion === before) return null;

@@ -31,15 +31,15 @@ import {
 } from '../raft-state.ts';
 import { findReplica, noteContact } from '../replicas.ts';
 import { leaderFields, voterChangeResponse } from '../responses.ts';
-import { checkLeaderRequest, hasOtherCluster } from '../serve-fetch.ts';
+import { checkLeaderRequest, hasClusterIdMismatch } from '../serve-fetch.ts';
 import { lastVoterSet } from './voter-history.ts';
 import {
+  DEFAULT_KRAFT_VERSIONS,
   endpointNamed,
   findVoter,
   hasVotersInLog,
   isSameVoter,
   isVoterIn,
-  KRAFT_VERSIONS_UNTOLD,
   printReplica,
   type ReplicaKey,
   type Voter,
@@ -80,7 +80,7 @@ export function handleAddVoterRequest(
     voterId,
     voterDirectoryId,
     endpoints: listeners,
-    kRaftVersionFeature: KRAFT_VERSIONS_UNTOLD,
+    kRaftVersionFeature: DEFAULT_KRAFT_VERSIONS,
   };
   const deadlineMs = nowMs + raft.options.requestTimeoutMs;
   const change = { ticket, deadlineMs, voter, ackWhenCommitted, correlationId: asked, offset: -1 };
@@ -117,7 +117,7 @@ function withoutVoterKey(change: 'Add' | 'Remove'): Refusal {
 }
 
 function checkChangeRequest(raft: Raft, clusterId: string | null): Refusal | null {
-  if (hasOtherCluster(raft, clusterId)) {
+  if (hasClusterIdMismatch(raft, clusterId)) {
     return {
       errorCode: ErrorCode.INCONSISTENT_CLUSTER_ID,
       message: 'The cluster id does not match',
@@ -153,7 +153,7 @@ function checkNoChange(raft: Raft, nowMs: number, out: RaftEffect[]): Refusal | 
 }
 
 /** Continues an AddRaftVoter with the new voter's ApiVersions response, which is null if the request failed. */
-export function onNewVoterAnswered(
+export function onNewVoterApiVersions(
   raft: Raft,
   correlationId: number,
   response: ApiVersionsResponse | null,
@@ -283,7 +283,7 @@ function updateVoter(
   out: RaftEffect[],
 ): number {
   const { voterId, voterDirectoryId, listeners, kRaftVersionFeature } = request;
-  if (hasOtherCluster(raft, request.clusterId)) return ErrorCode.INCONSISTENT_CLUSTER_ID;
+  if (hasClusterIdMismatch(raft, request.clusterId)) return ErrorCode.INCONSISTENT_CLUSTER_ID;
   const errorCode = checkLeaderRequest(raft, request.currentLeaderEpoch);
   if (errorCode !== ErrorCode.NONE) return errorCode;
   const { minSupportedVersion: min, maxSupportedVersion: max } = kRaftVersionFeature;

@@ -27,7 +27,7 @@ export function newVoterHistory(
 ): VoterHistory {
   const history: VoterHistory = { staticVoters, entries: [] };
   if (snapshot !== null) resetToSnapshot(history, snapshot);
-  noteControls(history, controls);
+  applyControlRecords(history, controls);
   return history;
 }
 
@@ -56,7 +56,7 @@ export function resetToSnapshot(history: VoterHistory, snapshot: SnapshotVoters)
   history.entries.push({ kraftVersion, voters, offset: snapshotId.endOffset - 1 });
 }
 
-export function noteControls(
+export function applyControlRecords(
   history: VoterHistory,
   controls: readonly OffsetControlRecord[],
 ): void {

@@ -40,7 +40,7 @@ export const SUPPORTED_KRAFT_VERSIONS: Voter['kRaftVersionFeature'] = {
   maxSupportedVersion: 1,
 };
 /** The range of `kraft.version` assumed for a voter that has not reported which versions it supports. */
-export const KRAFT_VERSIONS_UNTOLD: Voter['kRaftVersionFeature'] = {
+export const DEFAULT_KRAFT_VERSIONS: Voter['kRaftVersionFeature'] = {
   minSupportedVersion: 0,
   maxSupportedVersion: 0,
 };

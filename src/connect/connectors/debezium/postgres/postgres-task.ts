@@ -4,7 +4,7 @@ import { wallMs } from '../../../../platform/real-time.ts';
 import { RetriableError } from '../../../data/errors.ts';
 import type { SourceContext, SourceTask } from '../../../data/plugin.ts';
 import type { Flat, Position, SourceRecord } from '../../../data/record.ts';
-import { pause } from '../../sql/abortable-sleep.ts';
+import { abortableSleep } from '../../sql/abortable-sleep.ts';
 import { PostgresConnection } from '../../sql/postgres-connection.ts';
 import { ChangeEvents } from './events/change-events.ts';
 import { checkOffset, commitLsnOf } from './offsets.ts';
@@ -50,7 +50,7 @@ export class PostgresTask implements SourceTask {
         if (this.context.signal.aborted) return;
         if (!(error instanceof RetriableError)) throw error;
         this.context.log.warn(`${error.message}; retrying in ${delayMs} ms`);
-        await pause(delayMs, this.context.signal);
+        await abortableSleep(delayMs, this.context.signal);
       }
     }
   }

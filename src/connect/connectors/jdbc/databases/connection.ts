@@ -4,7 +4,7 @@ import { ConnectConfigError, RetriableError } from '../../../data/errors.ts';
 import type { TaskContext } from '../../../data/plugin.ts';
 import { loadPostgresDriver } from '../../sql/postgres-connection.ts';
 import { DIALECTS, type Dialect } from '../dialect.ts';
-import { type DatabaseAddress, type Login, parseJdbcUrl } from '../jdbc-url.ts';
+import { type DatabaseAddress, type JdbcCredentials, parseJdbcUrl } from '../jdbc-url.ts';
 import type { Database } from './database.ts';
 import { loadMysqlDriver, openMysql } from './mysql.ts';
 import { openPostgres } from './postgres.ts';
@@ -13,7 +13,7 @@ import { loadSqliteDriver, openSqlite } from './sqlite.ts';
 const DRIVERS = { postgres: loadPostgresDriver, mysql: loadMysqlDriver, sqlite: loadSqliteDriver };
 
 /** Checks a URL, and that its driver is installed. It does not connect: a database may start after its connector. */
-export function checkConnectionUrl(url: string, login: Login): Problem[] {
+export function checkConnectionUrl(url: string, login: JdbcCredentials): Problem[] {
   try {
     DRIVERS[parseJdbcUrl(url, login).kind]();
     return [];

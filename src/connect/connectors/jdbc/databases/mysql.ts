@@ -136,7 +136,7 @@ class MysqlDatabase implements Database {
     if (fields === undefined) throw new ConnectError('MySQL: the statement is not a query');
     const columns = fields.map((field) => describe(field, this.address));
     const repairs = fields.flatMap((field, index) => {
-      const repair = repairOf(field, columns[index]!, this.address);
+      const repair = cellConverterOf(field, columns[index]!, this.address);
       return repair === null ? [] : [{ index, repair }];
     });
     const iterator = stream[Symbol.asyncIterator]();
@@ -212,7 +212,7 @@ function describe(field: mysql.FieldPacket, { tinyInt1isBit }: MysqlAddress): Re
 }
 
 /** Returns a function for the values that the driver does not deliver in the form of their `ColumnType`, or null. */
-function repairOf(
+function cellConverterOf(
   { columnType }: mysql.FieldPacket,
   { type }: ResultColumn,
   address: MysqlAddress,

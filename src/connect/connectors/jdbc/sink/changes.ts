@@ -18,11 +18,11 @@ import { type SinkOptions, TOPIC_PLACEHOLDER } from './sink-options.ts';
 export type SinkColumn = ColumnMapping & Field & { readonly isKey: boolean };
 
 /** The table and columns that records of one topic and schema write. Key columns come first. */
-export type Shape = { readonly table: TableName; readonly columns: readonly SinkColumn[] };
+export type TableShape = { readonly table: TableName; readonly columns: readonly SinkColumn[] };
 
 export type Change = {
   readonly kind: 'write' | 'delete' | 'truncate';
-  readonly shape: Shape;
+  readonly shape: TableShape;
   /** One cell for each column of the shape. */
   readonly cells: readonly Cell[];
   readonly record: SinkRecord;
@@ -33,7 +33,7 @@ type Origin = { readonly column: SinkColumn; readonly isInKey: boolean; readonly
 type Plan = {
   readonly key: Schema | null;
   readonly row: Schema | null;
-  readonly shape: Shape;
+  readonly shape: TableShape;
   readonly origins: readonly Origin[];
 };
 

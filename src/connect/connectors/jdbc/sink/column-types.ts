@@ -13,9 +13,9 @@ import {
   DAY_SECONDS,
   fromMicros,
   fromMillis,
-  type Moment,
   parseDateTime,
   parseTime,
+  type SecondsAndMicros,
 } from '../../sql/temporal.ts';
 import type { Cell, Dialect } from '../dialect.ts';
 import { TimeZone } from '../time-zone.ts';
@@ -47,11 +47,14 @@ const STRING_TYPES: ReadonlyMap<string | undefined, TypeNames> = new Map([
   ['io.debezium.time.Interval', ['INTERVAL', 'TEXT', 'TEXT']],
 ]);
 
-type Temporal = readonly [kind: 'date' | 'time' | 'timestamp', toMoment: (value: never) => Moment];
+type Temporal = readonly [
+  kind: 'date' | 'time' | 'timestamp',
+  toMoment: (value: never) => SecondsAndMicros,
+];
 
-const ofDate = (date: Date): Moment => fromMillis(date.getTime());
-const ofMillis = (ms: number | bigint): Moment => fromMillis(Number(ms));
-const ofNanos = (nanos: bigint): Moment => fromMicros(nanos / 1000n);
+const ofDate = (date: Date): SecondsAndMicros => fromMillis(date.getTime());
+const ofMillis = (ms: number | bigint): SecondsAndMicros => fromMillis(Number(ms));
+const ofNanos = (nanos: bigint): SecondsAndMicros => fromMicros(nanos / 1000n);
 
 const CONNECT_TEMPORALS: ReadonlyMap<string | undefined, Temporal> = new Map([
   [LogicalName.date, ['date', ofDate]],

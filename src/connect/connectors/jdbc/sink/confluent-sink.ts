@@ -9,7 +9,7 @@ import {
   unsupported,
 } from '../../../data/config.ts';
 import type { SinkPlugin } from '../../../data/plugin.ts';
-import { CONFLUENT_SETTINGS, CONFLUENT_VERSION, loginOf } from '../confluent-settings.ts';
+import { CONFLUENT_SETTINGS, CONFLUENT_VERSION, credentialsOf } from '../confluent-settings.ts';
 import { checkConnectionUrl } from '../databases/connection.ts';
 import { parseJdbcUrl } from '../jdbc-url.ts';
 import { TimeZone } from '../time-zone.ts';
@@ -102,12 +102,12 @@ const plugin: SinkPlugin<Config> = {
   version: CONFLUENT_VERSION,
   config: definition,
   validate: async (config) => [
-    ...checkConnectionUrl(config['connection.url'], loginOf(config)),
+    ...checkConnectionUrl(config['connection.url'], credentialsOf(config)),
     ...checkKeyOptions(optionsOf(config), 'pk.mode', 'pk.fields'),
   ],
   create: async (config, context) =>
     openSinkTask(
-      parseJdbcUrl(config['connection.url'], loginOf(config)),
+      parseJdbcUrl(config['connection.url'], credentialsOf(config)),
       optionsOf(config),
       context,
     ),

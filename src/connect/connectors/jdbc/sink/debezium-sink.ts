@@ -10,7 +10,7 @@ import {
 } from '../../../data/config.ts';
 import type { SinkPlugin } from '../../../data/plugin.ts';
 import { checkConnectionUrl } from '../databases/connection.ts';
-import { type Login, parseJdbcUrl } from '../jdbc-url.ts';
+import { type JdbcCredentials, parseJdbcUrl } from '../jdbc-url.ts';
 import { checkTimeZone, TimeZone } from '../time-zone.ts';
 import {
   checkKeyOptions,
@@ -126,7 +126,7 @@ const definition = defineConfig({
 });
 type Config = ConfigOf<typeof definition>;
 
-function loginOf(config: Config): Login {
+function credentialsOf(config: Config): JdbcCredentials {
   return { user: config['connection.username'], password: config['connection.password'] };
 }
 
@@ -164,12 +164,12 @@ const plugin: SinkPlugin<Config> = {
   version: '3.6.0.Final',
   config: definition,
   validate: async (config) => [
-    ...checkConnectionUrl(config['connection.url'], loginOf(config)),
+    ...checkConnectionUrl(config['connection.url'], credentialsOf(config)),
     ...checkKeyOptions(optionsOf(config), 'primary.key.mode', 'primary.key.fields'),
   ],
   create: async (config, context) =>
     openSinkTask(
-      parseJdbcUrl(config['connection.url'], loginOf(config)),
+      parseJdbcUrl(config['connection.url'], credentialsOf(config)),
       optionsOf(config),
       context,
     ),

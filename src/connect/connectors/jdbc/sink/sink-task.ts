@@ -5,10 +5,10 @@ import type { SinkRecord } from '../../../data/record.ts';
 import { Connection } from '../databases/connection.ts';
 import type { Database } from '../databases/database.ts';
 import type { DatabaseAddress } from '../jdbc-url.ts';
-import { type Change, ChangeMapper, type Shape } from './changes.ts';
+import { type Change, ChangeMapper, type TableShape } from './changes.ts';
 import type { SinkOptions } from './sink-options.ts';
 import { type Batch, batchChanges, batchStatement } from './statements.ts';
-import { TableKeeper } from './table-manager.ts';
+import { TableManager } from './table-manager.ts';
 
 type Rejection = readonly [SinkRecord, DataError];
 
@@ -27,14 +27,14 @@ class JdbcSinkTask implements SinkTask {
   private readonly options: SinkOptions;
   private readonly context: SinkContext;
   private readonly mapper: ChangeMapper;
-  private readonly tables: TableKeeper;
+  private readonly tables: TableManager;
 
   constructor(connection: Connection, options: SinkOptions, context: SinkContext) {
     this.connection = connection;
     this.options = options;
     this.context = context;
     this.mapper = new ChangeMapper(options, connection.dialect);
-    this.tables = new TableKeeper(options, connection.dialect);
+    this.tables = new TableManager(options, connection.dialect);
   }
 
   async put(records: readonly SinkRecord[]): Promise<void> {
@@ -66,7 +66,7 @@ class JdbcSinkTask implements SinkTask {
     };
     // DDL comes first, because MySQL would commit the transaction before it.
     const changes: Change[] = [];
-    const namesByShape = new Map<Shape, readonly string[]>();
+    const namesByShape = new Map<TableShape, readonly string[]>();
     for (const record of records) {
       try {
         const change = this.mapper.map(record);

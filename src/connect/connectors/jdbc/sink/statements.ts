@@ -1,6 +1,6 @@
 /** Builds the SQL of the JDBC sink. Names are always quoted, and the values of records are always parameters. */
 import { type Cell, type Dialect, quoteTable, type Statement, tableText } from '../dialect.ts';
-import type { Change, Shape, SinkColumn } from './changes.ts';
+import type { Change, SinkColumn, TableShape } from './changes.ts';
 import type { SinkOptions } from './sink-options.ts';
 
 /** SQLite's limit, which is the lowest of the three. */
@@ -94,14 +94,14 @@ export function batchStatement(
   };
 }
 
-export function createTable({ table, columns }: Shape, dialect: Dialect): string {
+export function createTable({ table, columns }: TableShape, dialect: Dialect): string {
   const keys = columns.filter(({ isKey }) => isKey).map(({ name }) => dialect.quote(name));
   const parts = columns.map((column) => columnDefinition(column, dialect));
   if (keys.length > 0) parts.push(`PRIMARY KEY (${keys.join(', ')})`);
   return `CREATE TABLE ${quoteTable(dialect, table)} (${parts.join(', ')})`;
 }
 
-export function addColumn({ table }: Shape, column: SinkColumn, dialect: Dialect): string {
+export function addColumn({ table }: TableShape, column: SinkColumn, dialect: Dialect): string {
   return `ALTER TABLE ${quoteTable(dialect, table)} ADD COLUMN ${columnDefinition(column, dialect)}`;
 }
 

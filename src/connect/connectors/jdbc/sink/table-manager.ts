@@ -1,7 +1,7 @@
 import { ConnectError, DataError, RetriableError } from '../../../data/errors.ts';
 import type { Database } from '../databases/database.ts';
 import { type Dialect, tableText } from '../dialect.ts';
-import type { Shape, SinkColumn } from './changes.ts';
+import type { SinkColumn, TableShape } from './changes.ts';
 import type { SinkOptions } from './sink-options.ts';
 import { addColumn, createTable } from './statements.ts';
 
@@ -11,10 +11,10 @@ const REMEDIES = {
 } as const;
 
 /** Creates tables and adds columns as far as the settings allow, and remembers which shapes fit their table. */
-export class TableKeeper {
+export class TableManager {
   private readonly options: SinkOptions;
   private readonly dialect: Dialect;
-  private namesByShape = new WeakMap<Shape, readonly string[]>();
+  private namesByShape = new WeakMap<TableShape, readonly string[]>();
 
   constructor(options: SinkOptions, dialect: Dialect) {
     this.options = options;
@@ -32,7 +32,7 @@ export class TableKeeper {
    */
   async prepare(
     database: Database,
-    shape: Shape,
+    shape: TableShape,
     isWrite: boolean,
   ): Promise<readonly string[] | null> {
     const known = this.namesByShape.get(shape);
@@ -73,7 +73,7 @@ export class TableKeeper {
   /** Runs DDL that creates `column`, and returns the table's columns. It is no failure if another task was faster. */
   private async alter(
     database: Database,
-    { table }: Shape,
+    { table }: TableShape,
     sql: string,
     column: SinkColumn,
   ): Promise<readonly string[]> {

@@ -1,13 +1,13 @@
 /** The incrementing and timestamp modes: the query for new rows, and the offset of each row. */
 import { ConnectError, DataError } from '../../../data/errors.ts';
 import type { Flat } from '../../../data/record.ts';
-import { fromMillis, type Moment, toMillis } from '../../sql/temporal.ts';
+import { fromMillis, type SecondsAndMicros, toMillis } from '../../sql/temporal.ts';
 import type { ResultColumn, Row } from '../databases/database.ts';
 import type { Cell, Dialect, Statement } from '../dialect.ts';
 import type { TimeZone } from '../time-zone.ts';
 import { readInstant, readInt64 } from './row-mapping.ts';
 import type { SourceConfig } from './source-config.ts';
-import type { Feed } from './tables.ts';
+import type { QuerySource } from './tables.ts';
 
 /** Throws unless a stored offset has the shape that the connector writes. */
 export function checkOffset(offset: Flat): void {
@@ -23,17 +23,17 @@ export function checkOffset(offset: Flat): void {
   }
 }
 
-export function timestampOffset(instant: Moment): Flat {
+export function timestampOffset(instant: SecondsAndMicros): Flat {
   return { timestamp_nanos: instant.micros * 1000, timestamp: toMillis(instant) };
 }
 
-function instantOf(offset: Flat | null): Moment {
+function instantOf(offset: Flat | null): SecondsAndMicros {
   const instant = fromMillis(Number(offset?.['timestamp'] ?? 0));
   const nanos = offset?.['timestamp_nanos'];
   return nanos == null ? instant : { ...instant, micros: Math.floor(Number(nanos) / 1000) };
 }
 
-export class Progress {
+export class IncrementalQuery {
   readonly usesTimestamps: boolean;
   private readonly idColumn: string | null;
   private readonly timeColumns: readonly string[];
@@ -55,7 +55,7 @@ export class Progress {
   }
 
   /** Returns the query for the rows after `offset`. In the timestamp modes, the rows are older than `end`. */
-  statement(feed: Feed, offset: Flat | null, end: Moment): Statement {
+  statement(feed: QuerySource, offset: Flat | null, end: SecondsAndMicros): Statement {
     const { dialect, zone } = this;
     const values: Cell[] = [];
     const bind = (value: Cell): string => dialect.placeholder(values.push(value));
@@ -83,7 +83,7 @@ export class Progress {
   }
 
   /** Checks the columns of a result, and returns the function that gives a row's offset: null in bulk mode. */
-  offsetReader(feed: Feed, columns: readonly ResultColumn[]): (row: Row) => Flat | null {
+  offsetReader(feed: QuerySource, columns: readonly ResultColumn[]): (row: Row) => Flat | null {
     const ids = this.locate(
       feed,
       columns,
@@ -104,7 +104,7 @@ export class Progress {
   }
 
   private locate(
-    feed: Feed,
+    feed: QuerySource,
     columns: readonly ResultColumn[],
     names: readonly string[],
     types: RegExp,

@@ -16,9 +16,9 @@ import {
   formatDate,
   formatTime,
   fromMillis,
-  type Moment,
   parseDateTime,
   parseTime,
+  type SecondsAndMicros,
   toMicros,
   toMillis,
 } from '../../sql/temporal.ts';
@@ -78,7 +78,7 @@ export function mapRows(
 }
 
 /** Returns the instant in a timestamp column. SQLite may hold it as milliseconds since 1970. */
-export function readInstant(cell: Present, zone: TimeZone): Moment {
+export function readInstant(cell: Present, zone: TimeZone): SecondsAndMicros {
   return typeof cell === 'string' ? zone.toInstant(parseDateTime(cell)) : fromMillis(Number(cell));
 }
 
@@ -196,7 +196,7 @@ function mapTimestamp(granularity: SourceConfig['timestamp.granularity'], zone: 
     return [primitiveSchema('int64'), (cell) => readInt64(count(cell))];
   if (!granularity.includes('iso'))
     return [primitiveSchema('string'), (cell) => String(count(cell))];
-  const format = (local: Moment): string =>
+  const format = (local: SecondsAndMicros): string =>
     `${formatDate(local)}T${formatTime(local, isNanos ? 9 : 6)}`;
   return [primitiveSchema('string'), (cell) => format(zone.toLocal(readInstant(cell, zone)))];
 }

@@ -1,5 +1,5 @@
 import type { SourcePlugin } from '../../../data/plugin.ts';
-import { CONFLUENT_VERSION, loginOf } from '../confluent-settings.ts';
+import { CONFLUENT_VERSION, credentialsOf } from '../confluent-settings.ts';
 import { Connection, checkConnectionUrl } from '../databases/connection.ts';
 import { parseJdbcUrl } from '../jdbc-url.ts';
 import { checkOffset } from './incremental-query.ts';
@@ -16,7 +16,7 @@ const plugin: SourcePlugin<SourceConfig> = {
   exactlyOnce: ({ mode }) => mode.includes('incrementing'),
   async validate(config) {
     return [
-      ...checkConnectionUrl(config['connection.url'], loginOf(config)),
+      ...checkConnectionUrl(config['connection.url'], credentialsOf(config)),
       ...checkSourceConfig(config),
     ];
   },
@@ -25,7 +25,7 @@ const plugin: SourcePlugin<SourceConfig> = {
   },
   async create(config, context) {
     const connection = new Connection(
-      parseJdbcUrl(config['connection.url'], loginOf(config)),
+      parseJdbcUrl(config['connection.url'], credentialsOf(config)),
       'source',
       context,
     );

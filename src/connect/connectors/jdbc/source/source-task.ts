@@ -5,22 +5,22 @@ import { NULL_DATA } from '../../../data/data.ts';
 import { DataError } from '../../../data/errors.ts';
 import type { SourceContext, SourceTask } from '../../../data/plugin.ts';
 import type { Flat, Header, SourceRecord } from '../../../data/record.ts';
-import { pause } from '../../sql/abortable-sleep.ts';
-import { fromMicros, fromMillis, type Moment, toMicros } from '../../sql/temporal.ts';
+import { abortableSleep } from '../../sql/abortable-sleep.ts';
+import { fromMicros, fromMillis, type SecondsAndMicros, toMicros } from '../../sql/temporal.ts';
 import type { Connection } from '../databases/connection.ts';
 import type { Cursor, Database, Row } from '../databases/database.ts';
 import { TimeZone } from '../time-zone.ts';
-import { checkOffset, Progress, timestampOffset } from './incremental-query.ts';
+import { checkOffset, IncrementalQuery, timestampOffset } from './incremental-query.ts';
 import { mapRows, type RowMapping, readInstant } from './row-mapping.ts';
 import type { SourceConfig } from './source-config.ts';
-import { type Feed, queryFeed, tableFeeds } from './tables.ts';
+import { customQuerySource, type QuerySource, tableSources } from './tables.ts';
 
 const NO_HEADERS: readonly Header[] = [];
 /** The fewest rows that are fetched in one round trip. */
 const FETCH_ROWS_MIN = 1000;
 
-type FeedState = {
-  readonly feed: Feed;
+type QuerySourceState = {
+  readonly feed: QuerySource;
   /** The offset of the last record that was read. The next query continues after it. */
   offset: Flat | null;
   dueMs: number;
@@ -28,7 +28,7 @@ type FeedState = {
 };
 
 type Scan = {
-  readonly state: FeedState;
+  readonly state: QuerySourceState;
   readonly cursor: Cursor;
   readonly offsetOf: (row: Row) => Flat | null;
   /** The last fetched row. It is held back, because its offset can depend on the row that follows. */
@@ -40,8 +40,8 @@ export class JdbcSourceTask implements SourceTask {
   private readonly connection: Connection;
   private readonly context: SourceContext;
   private readonly zone: TimeZone;
-  private readonly progress: Progress;
-  private states = new Map<string, FeedState>();
+  private readonly progress: IncrementalQuery;
+  private states = new Map<string, QuerySourceState>();
   private discoveryDueMs = 0;
   private scan: Scan | null = null;
   private ready: SourceRecord[] = [];
@@ -51,14 +51,14 @@ export class JdbcSourceTask implements SourceTask {
     this.connection = connection;
     this.context = context;
     this.zone = new TimeZone(config['db.timezone']);
-    this.progress = new Progress(config, connection.dialect, this.zone);
+    this.progress = new IncrementalQuery(config, connection.dialect, this.zone);
   }
 
   async poll(): Promise<SourceRecord[]> {
     const { signal } = this.context;
     try {
       if (this.ready.length === 0) {
-        if (this.scan === null) await pause(this.nextDueMs() - nowMs(), signal);
+        if (this.scan === null) await abortableSleep(this.nextDueMs() - nowMs(), signal);
         this.ready = await this.connection.use((database) => this.fetch(database));
       }
     } catch (error) {
@@ -101,10 +101,10 @@ export class JdbcSourceTask implements SourceTask {
   private async discover(database: Database): Promise<void> {
     const { config, connection } = this;
     const feeds = config.query
-      ? [queryFeed(config)]
-      : tableFeeds(await database.tables(), config, connection.address, connection.dialect);
+      ? [customQuerySource(config)]
+      : tableSources(await database.tables(), config, connection.address, connection.dialect);
     if (feeds.length === 0) this.context.log.warn("no table matches the connector's settings");
-    const states = new Map<string, FeedState>();
+    const states = new Map<string, QuerySourceState>();
     for (const feed of feeds) {
       const state = this.states.get(feed.select);
       states.set(
@@ -116,7 +116,7 @@ export class JdbcSourceTask implements SourceTask {
     this.discoveryDueMs = nowMs() + config['table.poll.interval.ms'];
   }
 
-  private async firstOffset(database: Database, feed: Feed): Promise<Flat | null> {
+  private async firstOffset(database: Database, feed: QuerySource): Promise<Flat | null> {
     if (this.config.mode === 'bulk') return null;
     for (const partition of feed.partitions) {
       const offset = await this.context.offset(partition);
@@ -131,7 +131,7 @@ export class JdbcSourceTask implements SourceTask {
     );
   }
 
-  private async databaseTime(database: Database): Promise<Moment> {
+  private async databaseTime(database: Database): Promise<SecondsAndMicros> {
     const cursor = await database.query({ sql: this.connection.dialect.now, values: [] });
     const [row] = await cursor.read(2);
     return readInstant(row![0]!, this.zone);
@@ -139,7 +139,7 @@ export class JdbcSourceTask implements SourceTask {
 
   /** Starts the query that has been due for the longest time. Returns null if none is due. */
   private async startScan(database: Database): Promise<Scan | null> {
-    let state: FeedState | undefined;
+    let state: QuerySourceState | undefined;
     for (const each of this.states.values())
       if (each.dueMs <= (state?.dueMs ?? nowMs())) state = each;
     if (state === undefined) return null;
@@ -158,7 +158,7 @@ export class JdbcSourceTask implements SourceTask {
     return { state, cursor, offsetOf: this.progress.offsetReader(feed, cursor.columns), held: [] };
   }
 
-  private warnOfSkippedColumns(feed: Feed, { columns }: Cursor): void {
+  private warnOfSkippedColumns(feed: QuerySource, { columns }: Cursor): void {
     const names = columns.filter(({ type }) => type === null).map(({ name }) => name);
     if (names.length === 0) return;
     this.context.log.warn(

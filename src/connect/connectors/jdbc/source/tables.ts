@@ -8,7 +8,7 @@ import type { DatabaseAddress } from '../jdbc-url.ts';
 import type { SourceConfig } from './source-config.ts';
 
 /** A table or the custom query. */
-export type Feed = {
+export type QuerySource = {
   /** The table's unqualified name; undefined for the query. */
   readonly table: string | undefined;
   readonly topic: string;
@@ -17,7 +17,7 @@ export type Feed = {
   readonly partitions: readonly [Flat, ...Flat[]];
 };
 
-export function queryFeed(config: SourceConfig): Feed {
+export function customQuerySource(config: SourceConfig): QuerySource {
   const select = config.query.replace(/;\s*$/, '');
   return {
     table: undefined,
@@ -27,12 +27,12 @@ export function queryFeed(config: SourceConfig): Feed {
   };
 }
 
-export function tableFeeds(
+export function tableSources(
   tables: readonly ListedTable[],
   config: SourceConfig,
   address: DatabaseAddress,
   dialect: Dialect,
-): Feed[] {
+): QuerySource[] {
   const namesOf = (table: ListedTable): string[] => [
     tableText(table),
     ...(address.kind === 'postgres' ? [`${address.database}.${tableText(table)}`] : []),

@@ -6,9 +6,9 @@ import {
   type Failure,
   fail,
   numberOf,
-  type Run,
   type Source,
   subschemaOf,
+  type ValidationState,
 } from './check.ts';
 import { canonicalText } from './value-keywords.ts';
 
@@ -22,7 +22,7 @@ export function arrayChecks(source: Source): Check[] {
 }
 
 function forArrays(
-  check: (items: readonly unknown[], run: Run, evaluated: Evaluated) => Failure | null,
+  check: (items: readonly unknown[], run: ValidationState, evaluated: Evaluated) => Failure | null,
 ): Check {
   return (value, run, evaluated) => (Array.isArray(value) ? check(value, run, evaluated) : null);
 }

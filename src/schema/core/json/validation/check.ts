@@ -12,7 +12,7 @@ export type Failure = {
 };
 
 /** The state of one validation. */
-export type Run = {
+export type ValidationState = {
   readonly budget: StepBudget;
   /** The URIs of the schema resources that are being evaluated, outermost first, each once. */
   readonly dynamicScope: Set<string>;
@@ -25,7 +25,7 @@ export type Run = {
 export type Evaluated = Set<string | number> | null;
 
 /** A compiled schema or keyword. It validates a value, and returns the failure, or null if the value is valid. */
-export type Check = (value: unknown, run: Run, evaluated: Evaluated) => Failure | null;
+export type Check = (value: unknown, run: ValidationState, evaluated: Evaluated) => Failure | null;
 
 /** A schema object that is being compiled. */
 export type Source = {
@@ -64,7 +64,7 @@ export function checkChild(
   check: Check,
   key: string | number,
   child: unknown,
-  run: Run,
+  run: ValidationState,
 ): Failure | null {
   const failure = check(child, run, null);
   failure?.path.push(key);

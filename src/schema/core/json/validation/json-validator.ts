@@ -15,7 +15,7 @@ import { StepBudget, StepLimitError } from '../../../../base/text/java-regex/bou
 import { JavaRegexError } from '../../../../base/text/java-regex/java-regex.ts';
 import { InvalidSchemaError, type NamedSchema } from '../../parsed-schema.ts';
 import { parseSchemaJson } from '../../schema-json.ts';
-import { baseUriOf, JsonDocuments, type Located } from '../json-documents.ts';
+import { baseUriOf, JsonDocuments, type LocatedSchema } from '../json-documents.ts';
 import { type JsonPattern, JsonPatterns } from '../json-pattern.ts';
 import { arrayChecks, unevaluatedItemsChecks } from './array-keywords.ts';
 import { type Check, every, fail, type Source } from './check.ts';
@@ -97,7 +97,7 @@ class Compiler {
     return root;
   }
 
-  private checkOf(located: Located): Check {
+  private checkOf(located: LocatedSchema): Check {
     const { schema } = located;
     if (!isJsonObject(schema)) return schema === false ? REJECT : ACCEPT;
     const known = this.compiled.get(schema);
@@ -119,7 +119,7 @@ class Compiler {
     return check;
   }
 
-  private compileKeywords(schema: JsonObject, located: Located, resource: string): Check {
+  private compileKeywords(schema: JsonObject, located: LocatedSchema, resource: string): Check {
     const { dialect } = located;
     const references = this.referenceChecks(schema, located);
     if (!dialect.readsBesideRef && typeof schema.get('$ref') === 'string') return references[0]!;
@@ -144,7 +144,7 @@ class Compiler {
     return (value, run, evaluated) => isolated(all, value, run, evaluated ?? new Set());
   }
 
-  private referenceChecks(schema: JsonObject, located: Located): Check[] {
+  private referenceChecks(schema: JsonObject, located: LocatedSchema): Check[] {
     return ['$ref', '$dynamicRef', '$recursiveRef'].flatMap((keyword) => {
       const reference = schema.get(keyword);
       if (typeof reference !== 'string') return [];

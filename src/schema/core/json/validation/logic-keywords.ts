@@ -4,9 +4,9 @@ import {
   type Evaluated,
   type Failure,
   fail,
-  type Run,
   type Source,
   subschemaOf,
+  type ValidationState,
 } from './check.ts';
 
 export function logicChecks(source: Source): Check[] {
@@ -43,7 +43,7 @@ export function logicChecks(source: Source): Check[] {
 export function isolated(
   check: Check,
   value: unknown,
-  run: Run,
+  run: ValidationState,
   evaluated: Evaluated,
 ): Failure | null {
   if (evaluated === null) return check(value, run, null);

@@ -8,9 +8,9 @@ import {
   fail,
   isObject,
   type Members,
-  type Run,
   type Source,
   subschemaOf,
+  type ValidationState,
 } from './check.ts';
 import { namesOf } from './value-keywords.ts';
 
@@ -27,7 +27,7 @@ export function objectChecks(source: Source): Check[] {
 }
 
 function forObjects(
-  check: (object: Members, run: Run, evaluated: Evaluated) => Failure | null,
+  check: (object: Members, run: ValidationState, evaluated: Evaluated) => Failure | null,
 ): Check {
   return (value, run, evaluated) => (isObject(value) ? check(value, run, evaluated) : null);
 }
@@ -75,7 +75,7 @@ function propertyChecks(source: Source): Check[] {
   const checkProperty = (
     name: string,
     value: unknown,
-    run: Run,
+    run: ValidationState,
     evaluated: Evaluated,
   ): Failure | null => {
     const own = listed.get(name);
@@ -92,10 +92,15 @@ function propertyChecks(source: Source): Check[] {
   return [forEachProperty(checkProperty)];
 }
 
-type PropertyCheck = (name: string, value: unknown, run: Run) => Failure | null;
+type PropertyCheck = (name: string, value: unknown, run: ValidationState) => Failure | null;
 
 function forEachProperty(
-  check: (name: string, value: unknown, run: Run, evaluated: Evaluated) => Failure | null,
+  check: (
+    name: string,
+    value: unknown,
+    run: ValidationState,
+    evaluated: Evaluated,
+  ) => Failure | null,
 ): Check {
   return forObjects((object, run, evaluated) => {
     for (const name of namesOf(object, run)) {

@@ -1,6 +1,13 @@
 /** Keywords that test one value without applying a subschema: `type`, `enum`, bounds, `pattern`, `format`. */
 import { type Json, printJson } from '../../../../base/json/lossless-json.ts';
-import { type Check, fail, isObject, numberOf, type Run, type Source } from './check.ts';
+import {
+  type Check,
+  fail,
+  isObject,
+  numberOf,
+  type Source,
+  type ValidationState,
+} from './check.ts';
 import { formatTest } from './formats.ts';
 
 /** The tolerance for `multipleOf`, needed because the quotient of two decimal fractions is rarely exact in binary. */
@@ -23,7 +30,11 @@ const BOUNDS = [
  * The size keywords, such as `minLength` and `maxItems`. Each entry has the keyword's suffix, the unit for messages,
  * and a function that measures a value.
  */
-const SIZES: readonly (readonly [string, string, (value: unknown, run: Run) => number | null])[] = [
+const SIZES: readonly (readonly [
+  string,
+  string,
+  (value: unknown, run: ValidationState) => number | null,
+])[] = [
   [
     'Length',
     'characters',
@@ -47,7 +58,10 @@ export function valueChecks(source: Source): Check[] {
   ];
 }
 
-function assertion(message: string, holds: (value: unknown, run: Run) => boolean): Check {
+function assertion(
+  message: string,
+  holds: (value: unknown, run: ValidationState) => boolean,
+): Check {
   return (value, run) => (holds(value, run) ? null : fail(message));
 }
 
@@ -93,7 +107,7 @@ function enumChecks({ schema }: Source): Check[] {
 }
 
 /** Serializes a JSON value so that equal values have the same text, whatever the order of their properties. */
-export function canonicalText(value: unknown, run: Run | null): string {
+export function canonicalText(value: unknown, run: ValidationState | null): string {
   if (Array.isArray(value)) return `[${value.map((item) => canonicalText(item, run)).join()}]`;
   if (isObject(value)) {
     const member = (name: string): string =>
@@ -149,14 +163,14 @@ function sizeChecks(source: Source): Check[] {
   });
 }
 
-function codePointCount(text: string, run: Run): number {
+function codePointCount(text: string, run: ValidationState): number {
   run.budget.spend(text.length >> 4);
   let count = 0;
   for (let at = 0; at < text.length; at += text.codePointAt(at)! > 0xffff ? 2 : 1) count++;
   return count;
 }
 
-export function namesOf(object: object, run: Run): string[] {
+export function namesOf(object: object, run: ValidationState): string[] {
   const names = Object.keys(object);
   run.budget.spend(names.length);
   return names;
@@ -164,7 +178,7 @@ export function namesOf(object: object, run: Run): string[] {
 
 function stringChecks(source: Source): Check[] {
   const checks: Check[] = [];
-  const add = (message: string, holds: (text: string, run: Run) => boolean): void => {
+  const add = (message: string, holds: (text: string, run: ValidationState) => boolean): void => {
     checks.push(assertion(message, (value, run) => typeof value !== 'string' || holds(value, run)));
   };
   const pattern = source.schema.get('pattern');

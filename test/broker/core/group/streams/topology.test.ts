@@ -4,7 +4,7 @@ import { gunzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
 import {
   configureTopology,
-  findTopologyFault,
+  findTopologyError,
   type Subtopology,
   type Topology,
 } from '../../../../../src/broker/core/group/streams/topology.ts';
@@ -34,7 +34,7 @@ it.each(ANSWERS.map((answer, line) => ({ line, answer })))(
     const { topology, countByTopic, error } = answer;
     const configured = configureTopology(topology, (topic) => countByTopic[topic]);
     if (error !== undefined) {
-      expect(findTopologyFault(topology)).toBe(error);
+      expect(findTopologyError(topology)).toBe(error);
       expect(configured).toMatchObject({ subtopologyById: null, status: { statusDetail: error } });
       return;
     }
@@ -56,7 +56,7 @@ it.each(ANSWERS.map((answer, line) => ({ line, answer })))(
       numberOfTasks: answer.numberOfTasks,
       internalTopicsToCreate: answer.internalTopicsToCreate,
     });
-    if (subtopologyById !== null) expect(findTopologyFault(topology)).toBeNull();
+    if (subtopologyById !== null) expect(findTopologyError(topology)).toBeNull();
   },
 );
 
@@ -79,7 +79,7 @@ it('resolves a long chain of subtopologies listed in reverse order', () => {
   const topology = { epoch: 0, subtopologies: chain.reverse() as Topology['subtopologies'] };
   const configured = configureTopology(topology, (topic) => (topic === 'in' ? 3 : undefined));
   expect(configured.subtopologyById?.get(`${size - 1}`)?.numberOfTasks).toBe(3);
-  expect(findTopologyFault(topology)).toBeNull();
+  expect(findTopologyError(topology)).toBeNull();
 });
 
 it('refuses a repartition topic with a negative partition count', () => {
@@ -87,7 +87,7 @@ it('refuses a repartition topic with a negative partition count', () => {
   const [topic] = second.repartitionSourceTopics;
   const repartitionSourceTopics = [{ ...topic!, partitions: -2 }];
   const subtopologies = [first, { ...second, repartitionSourceTopics }];
-  expect(findTopologyFault({ epoch: 0, subtopologies })).toBe(
+  expect(findTopologyError({ epoch: 0, subtopologies })).toBe(
     'Repartition topic t0 must have at least one partition, or 0 to derive the count from the topology, but it is set to -2.',
   );
 });

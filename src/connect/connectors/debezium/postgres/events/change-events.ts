@@ -26,7 +26,7 @@ export type Environment = {
 };
 
 /** Where in the log, or in which snapshot, an event occurred. */
-export type Provenance = SnapshotPoint & {
+export type EventSourceInfo = SnapshotPoint & {
   /** The end of the previous transaction. Unlike an offset's `lsn_commit`, heartbeats do not advance it. */
   readonly previousLsn?: bigint | null;
   readonly origin?: { readonly name: string; readonly originLsn: bigint } | null;
@@ -122,7 +122,7 @@ export class ChangeEvents {
 
   source(
     { schema, name }: Pick<TableDefinition, 'schema' | 'name'>,
-    at: Provenance,
+    at: EventSourceInfo,
     marker: SnapshotMarker | null = null,
   ): Struct {
     const { 'topic.prefix': prefix, 'database.dbname': database } = this.config;

@@ -14,7 +14,7 @@ import type { LogMessage, RowChange, Tuple } from '../replication/pgoutput.ts';
 import {
   type ChangeEvents,
   type Envelope,
-  type Provenance,
+  type EventSourceInfo,
   sourceRecord,
   structData,
 } from './change-events.ts';
@@ -43,7 +43,7 @@ export class StreamEvents {
   private readonly messageSchemas: ReturnType<typeof messageSchemas>;
   /** Null stands for a table that is not captured. */
   private readonly tables = new Map<number, TableMapping | null>();
-  private readonly at: Mutable<StreamPosition & Provenance>;
+  private readonly at: Mutable<StreamPosition & EventSourceInfo>;
   private isInTransaction = false;
   private readonly eventCounts = new Map<string, bigint>();
   private eventCount = 0n;

@@ -3,13 +3,13 @@ import type { Schema, Value } from '../../../../data/data.ts';
 import { DataError } from '../../../../data/errors.ts';
 import { dateOf, dateSchema, timeSchema, timestampSchema } from '../../../../data/schemas.ts';
 import {
-  type ClockReading,
   DAY_SECONDS,
   formatDate,
   formatTime,
-  type Moment,
   parseDateTime,
   parseTime,
+  type SecondsAndMicros,
+  type TimeWithOffset,
   toMicros,
   toMillis,
 } from '../../../sql/temporal.ts';
@@ -18,9 +18,9 @@ import { debeziumSchema, type TypeMapping } from './type-mapping.ts';
 
 type Mode = PostgresConfig['time.precision.mode'];
 type Unit = 'connect' | 'iso' | 'millis' | 'micros' | 'nanos';
-type Representation = readonly [schema: Schema, convert: (moment: Moment) => Value];
+type Representation = readonly [schema: Schema, convert: (moment: SecondsAndMicros) => Value];
 
-const EPOCH: Moment = { seconds: 0, micros: 0 };
+const EPOCH: SecondsAndMicros = { seconds: 0, micros: 0 };
 const INT64_BOUNDS = [2n ** 63n - 1n, -(2n ** 63n)] as const;
 /** Debezium's values for `infinity` and `-infinity`. The milliseconds are constants of PostgreSQL's JDBC driver. */
 const INFINITE_MILLIS = [9_223_372_036_825_200_000n, -9_223_372_036_832_400_000n] as const;
@@ -32,15 +32,15 @@ const INTERVAL =
 /** Debezium counts 365.25 / 12 days for a month. */
 const MONTH_SECONDS = 2_629_800;
 
-const toNanos = (moment: Moment): bigint => {
+const toNanos = (moment: SecondsAndMicros): bigint => {
   const nanos = toMicros(moment) * 1000n;
   if (BigInt.asIntN(64, nanos) === nanos) return nanos;
   throw new DataError('the timestamp is out of range for nanoseconds');
 };
-const toDate = (moment: Moment): Date => dateOf(toMillis(moment));
-const isoTimestamp = (moment: Moment, digits: number = 0): string =>
+const toDate = (moment: SecondsAndMicros): Date => dateOf(toMillis(moment));
+const isoTimestamp = (moment: SecondsAndMicros, digits: number = 0): string =>
   `${formatDate(moment)}T${formatTime(moment, digits)}Z`;
-const inUtc = ({ seconds, micros, offsetSeconds }: ClockReading): Moment => ({
+const inUtc = ({ seconds, micros, offsetSeconds }: TimeWithOffset): SecondsAndMicros => ({
   seconds: seconds - (offsetSeconds ?? 0),
   micros,
 });
@@ -122,7 +122,7 @@ function unitOf(mode: Mode, digits: number): Unit {
 
 function mapping(
   [schema, convert]: Representation,
-  parse: (text: string) => Moment,
+  parse: (text: string) => SecondsAndMicros,
   infinities: readonly [Value, Value] | null,
 ): TypeMapping {
   return {

@@ -4,7 +4,7 @@ import { nowMs } from '../../../../../platform/real-time.ts';
 import { ConnectError } from '../../../../data/errors.ts';
 import type { TaskContext } from '../../../../data/plugin.ts';
 import type { Flat, SourceRecord } from '../../../../data/record.ts';
-import { pause } from '../../../sql/abortable-sleep.ts';
+import { abortableSleep } from '../../../sql/abortable-sleep.ts';
 import { PostgresConnection } from '../../../sql/postgres-connection.ts';
 import type { ChangeEvents } from '../events/change-events.ts';
 import { StreamEvents } from '../events/stream-events.ts';
@@ -76,7 +76,7 @@ export class Session {
 
   async next(): Promise<SourceRecord[]> {
     const { done, value } = await this.batches!.next();
-    if (done) await pause(IDLE_POLL_MS, this.options.context.signal);
+    if (done) await abortableSleep(IDLE_POLL_MS, this.options.context.signal);
     return done ? [] : value;
   }
 
@@ -99,7 +99,7 @@ export class Session {
     if (config['snapshot.mode'] === 'when_needed' || config['snapshot.mode'] === 'always')
       return true;
     if (config['slot.drop.on.stop']) return false;
-    if (slot === null) throw lostSlot(config);
+    if (slot === null) throw lostSlotError(config);
     // This is no failure, because Java's driver can advance a slot over log records of no interest.
     context.log.warn(
       `the replication slot ${config['slot.name']} is ahead of the stored offset; changes between the two are not captured`,
@@ -128,7 +128,7 @@ export class Session {
   }: Opened): AsyncGenerator<SourceRecord[]> {
     const { config, context, offset } = this.options;
     if (point !== null) {
-      await pause(config['snapshot.delay.ms'], context.signal);
+      await abortableSleep(config['snapshot.delay.ms'], context.signal);
       yield* snapshot.records(point);
     }
     if (replication === null) return this.close();
@@ -191,7 +191,7 @@ type Opened = {
   readonly point: SnapshotPoint | null;
 };
 
-function lostSlot(config: PostgresConfig): ConnectError {
+function lostSlotError(config: PostgresConfig): ConnectError {
   return new ConnectError(
     `The replication slot ${config['slot.name']} no longer exists, so the changes since the stored offset are lost. ` +
       "To take a new snapshot, reset the connector's offsets or set snapshot.mode=when_needed.",

@@ -15,7 +15,7 @@ const FIRST_FETCH_ROWS = 64;
 /** The size that a fetch aims at, so that wide rows do not fill the memory. */
 const FETCH_CHARS = 8 * 1024 * 1024;
 
-type Held = { readonly table: TableMapping; readonly row: Tuple; marker: SnapshotMarker };
+type PendingRow = { readonly table: TableMapping; readonly row: Tuple; marker: SnapshotMarker };
 
 export class Snapshot {
   private readonly connection: PostgresConnection;
@@ -58,8 +58,8 @@ export class Snapshot {
       await this.connection.query(`LOCK ${tables.map(quoteTable).join(', ')} IN ACCESS SHARE MODE`);
     }
     // The latest row is held back until it is known whether it is the last one of its table, or of the snapshot.
-    let held: Held | null = null;
-    const release = ({ table, row, marker }: Held): SourceRecord =>
+    let held: PendingRow | null = null;
+    const release = ({ table, row, marker }: PendingRow): SourceRecord =>
       this.events.read(table, row, point, marker);
     for (const listed of tables) {
       const table = this.events.mapTable(await this.catalog.describe(listed));
