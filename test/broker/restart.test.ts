@@ -2,7 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { LeaderRecoveryState, type PartitionImage } from '../../src/broker/core/metadata/image.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
 import { SimBroker } from '../simulator/sim-broker.ts';
-import { createTopic, createTopicsRequest } from '../simulator/topics.ts';
+import { createTopicsRequest } from '../simulator/topics.ts';
+import { createSimTopic } from '../support/create-topic.ts';
 
 function partition(sim: SimBroker): PartitionImage {
   return sim.broker.image.topicsByName.get('t')!.partitions[0]!;
@@ -15,7 +16,7 @@ function creationError(sim: SimBroker, topic: string): number {
 describe('a single broker', () => {
   it('a single broker is elected leader as RECOVERED after a clean shutdown', () => {
     const sim = new SimBroker();
-    createTopic(sim, sim.connect(), 't', 1);
+    createSimTopic(sim, sim.connect(), 't', 1);
     for (let times = 0; times < 2; times++) {
       const { leaderEpoch } = partition(sim);
       sim.restart('clean');
@@ -30,7 +31,7 @@ describe('a single broker', () => {
 
   it('a single broker is elected leader immediately as RECOVERING after it was killed', () => {
     const sim = new SimBroker();
-    createTopic(sim, sim.connect(), 't', 1);
+    createSimTopic(sim, sim.connect(), 't', 1);
     const { nowMs } = sim.clock;
     sim.restart('process');
     expect(sim.clock.nowMs - nowMs).toBeLessThan(100);
@@ -45,7 +46,7 @@ describe('a single broker', () => {
 
   it('a single broker leads no partitions after it is unregistered while running, and recovers with a restart', () => {
     const sim = new SimBroker();
-    createTopic(sim, sim.connect(), 't', 1);
+    createSimTopic(sim, sim.connect(), 't', 1);
     expect(sim.requestOnce('UnregisterBroker', 0, { brokerId: 1 }).errorCode).toBe(ErrorCode.NONE);
     expect(partition(sim)).toMatchObject({ leader: -1, isr: [], elr: [1] });
     expect(creationError(sim, 'u')).toBe(ErrorCode.INVALID_REPLICATION_FACTOR);

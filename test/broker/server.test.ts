@@ -7,13 +7,13 @@ import { SimBroker } from '../simulator/sim-broker.ts';
 import { SimDisk } from '../simulator/sim-disk.ts';
 import {
   batchOf,
-  createTopic,
   FETCH_BY_NAME,
   fetchRequest,
   PRODUCE_BY_NAME,
   produce,
   produceRequest,
 } from '../simulator/topics.ts';
+import { createSimTopic } from '../support/create-topic.ts';
 
 const factsUrl = new URL('../fixtures/apiversions-broker.txt', import.meta.url);
 
@@ -32,7 +32,7 @@ describe('responses', () => {
     const sim = new SimBroker();
     const consumer = sim.connect();
     const producer = sim.connect();
-    createTopic(sim, producer, 't');
+    createSimTopic(sim, producer, 't');
     consumer.send('Fetch', FETCH_BY_NAME, fetchRequest('t', 0, 0, { maxWaitMs: 10_000 }));
     consumer.send('Metadata', 12, { topics: null });
     consumer.send('ApiVersions', 3, { clientSoftwareName: 'a', clientSoftwareVersion: '1' });
@@ -61,7 +61,7 @@ describe('responses', () => {
   it('responses are not sent for a produce with acks=0, and later responses are not shifted', () => {
     const sim = new SimBroker();
     const connection = sim.connect();
-    createTopic(sim, connection, 't');
+    createSimTopic(sim, connection, 't');
     for (let i = 0; i < 3; i++) {
       const request = produceRequest('t', 0, batchOf([`${i}`]), 0);
       connection.send('Produce', PRODUCE_BY_NAME, request);
@@ -203,7 +203,7 @@ describe('an invalid request', () => {
   it('closes the connection for a bad frame behind a long poll, after responding to the poll', () => {
     const sim = new SimBroker();
     const connection = sim.connect();
-    createTopic(sim, connection, 't');
+    createSimTopic(sim, connection, 't');
     connection.send('Fetch', FETCH_BY_NAME, fetchRequest('t', 0, 0, { maxWaitMs: 500 }));
     connection.sendFrame(header(999, 0));
     sim.runUntil(() => connection.isClosed);
@@ -239,7 +239,7 @@ describe('connections.max.idle.ms', () => {
   it('keeps a connection with a pending request', () => {
     const sim = new SimBroker({ properties });
     const waiting = sim.connect();
-    createTopic(sim, waiting, 't');
+    createSimTopic(sim, waiting, 't');
     waiting.send('Fetch', FETCH_BY_NAME, fetchRequest('t', 0, 0, { maxWaitMs: 200_000 }));
     sim.runFor(190_000);
     expect([waiting.isClosed, waiting.replies.length]).toEqual([false, 0]);
@@ -254,7 +254,7 @@ describe('back-pressure', () => {
   it('stops reading from a client that does not read, bounds its buffers, and resumes', () => {
     const sim = new SimBroker();
     const connection = sim.connect();
-    createTopic(sim, connection, 't');
+    createSimTopic(sim, connection, 't');
     const megabyte = 'x'.repeat(900_000);
     produce(sim, connection, 't', 0, batchOf([megabyte]));
     connection.isReading = false;
@@ -280,8 +280,8 @@ describe('back-pressure', () => {
   it('buffers a bounded number of response bytes behind a long poll', () => {
     const sim = new SimBroker();
     const connection = sim.connect();
-    createTopic(sim, connection, 'empty');
-    createTopic(sim, connection, 't');
+    createSimTopic(sim, connection, 'empty');
+    createSimTopic(sim, connection, 't');
     produce(sim, connection, 't', 0, batchOf(['x'.repeat(900_000)]));
     const poll = fetchRequest('empty', 0, 0, { maxWaitMs: 1000 });
     connection.send('Fetch', FETCH_BY_NAME, poll);
@@ -297,7 +297,7 @@ describe('back-pressure', () => {
   it('stops reading from a client with too many pending requests', () => {
     const sim = new SimBroker();
     const connection = sim.connect();
-    createTopic(sim, connection, 't');
+    createSimTopic(sim, connection, 't');
     connection.send('Fetch', FETCH_BY_NAME, fetchRequest('t', 0, 0, { maxWaitMs: 1000 }));
     for (let i = 0; i < 1200; i++) connection.send('ApiVersions', 0, {});
     sim.settle();
@@ -327,7 +327,7 @@ describe('a graceful shutdown', () => {
     const consumer = sim.connect();
     const producer = sim.connect();
     const member = sim.connect();
-    createTopic(sim, consumer, 't');
+    createSimTopic(sim, consumer, 't');
     sim.request(member, 'FindCoordinator', 4, { keyType: 0, coordinatorKeys: ['g'] });
     sim.settle();
     const request = fetchRequest('t', 0, 0, { maxWaitMs: 60_000 });
@@ -351,7 +351,7 @@ describe('a graceful shutdown', () => {
   it('a graceful shutdown and a restart lose no state', () => {
     const sim = new SimBroker();
     let connection = sim.connect();
-    const topicId = createTopic(sim, connection, 't', 2, { 'max.message.bytes': '1000' });
+    const topicId = createSimTopic(sim, connection, 't', 2, { 'max.message.bytes': '1000' });
     produce(sim, connection, 't', 1, batchOf(['a', 'b']));
     const { producerId } = sim.request(connection, 'InitProducerId', 4, { transactionalId: null });
     for (const kind of ['clean', 'process'] as const) {

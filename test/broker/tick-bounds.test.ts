@@ -9,12 +9,12 @@ import { SimBroker } from '../simulator/sim-broker.ts';
 import type { SimConnection } from '../simulator/sim-net.ts';
 import {
   batchOf,
-  createTopic,
   createTopicsRequest,
   fetchRequest,
   PRODUCE_BY_NAME,
   produceRequest,
 } from '../simulator/topics.ts';
+import { createSimTopic } from '../support/create-topic.ts';
 
 const MEGABYTE = 1024 * 1024;
 const LARGE_BYTES = 900_000;
@@ -47,7 +47,7 @@ describe('large responses', () => {
   it('large responses to new fetches are spread over ticks', () => {
     const sim = new SimBroker();
     const connection = sim.connect();
-    createTopic(sim, connection, 't');
+    createSimTopic(sim, connection, 't');
     const batch = batchOf(['x'.repeat(LARGE_BYTES)]);
     sim.request(connection, 'Produce', PRODUCE_BY_NAME, produceRequest('t', 0, batch, -1));
     const consumers = connectMany(sim, CONSUMERS);
@@ -60,7 +60,7 @@ describe('large responses', () => {
   it('large responses do not delay requests of other APIs', () => {
     const sim = new SimBroker();
     const connection = sim.connect();
-    createTopic(sim, connection, 't');
+    createSimTopic(sim, connection, 't');
     const batch = batchOf(['x'.repeat(LARGE_BYTES)]);
     sim.request(connection, 'Produce', PRODUCE_BY_NAME, produceRequest('t', 0, batch, -1));
     const consumers = connectMany(sim, CONSUMERS);
@@ -77,7 +77,7 @@ describe('large responses', () => {
   it('large responses to waiting fetches are spread over ticks, in request order', () => {
     const sim = new SimBroker();
     const connection = sim.connect();
-    createTopic(sim, connection, 't');
+    createSimTopic(sim, connection, 't');
     const consumers = connectMany(sim, CONSUMERS);
     const poll = fetchRequest('t', 0, 0, { maxWaitMs: 60_000 });
     for (const consumer of consumers) consumer.send('Fetch', 12, poll);
@@ -121,7 +121,7 @@ describe('compressed batches', () => {
   it('compressed batches count with their decompressed size', () => {
     const sim = new SimBroker();
     const connection = sim.connect();
-    createTopic(sim, connection, 't');
+    createSimTopic(sim, connection, 't');
     const builder = new RecordBatchBuilder({ compressionType: CompressionType.GZIP });
     builder.append(sim.clock.wallMs, null, Buffer.alloc(LARGE_BYTES));
     const request = produceRequest('t', 0, builder.build(), -1);

@@ -2,18 +2,18 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { findFreePorts } from '../../src/platform/net/free-ports.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
 import type { ResponseOf } from '../simulator/messages.ts';
 import { batchOf, PRODUCE_BY_NAME, produceRequest } from '../simulator/topics.ts';
 import { TcpClient } from '../support/tcp-client.ts';
+import { until } from '../support/until.js';
 import { buildProgram, killAll, Program } from './program-process.ts';
 
 const INTERNAL = ['__consumer_offsets', '__transaction_state'];
 const NODE_IDS = [1, 2, 3];
-const POLL_MS = 100;
+const TIMEOUT_MS = 300_000;
 
 let directory = '';
 let controllerPort = 0;
@@ -73,29 +73,30 @@ function partitionsOf(names: readonly string[]): Promise<Partition[]> {
 
 /** Waits until every partition has `replicaCount` replicas, all of them in the ISR. */
 async function untilReplicated(names: readonly string[], replicaCount: number): Promise<void> {
-  for (;;) {
+  await vi.waitFor(async () => {
     const partitions = await partitionsOf(names);
-    const isDone = ({ replicaNodes, isrNodes }: Partition): boolean =>
-      replicaNodes.length === replicaCount && isrNodes.length === replicaCount;
-    if (partitions.length > 0 && partitions.every(isDone)) return;
-    await sleep(POLL_MS);
-  }
+    expect(partitions).not.toEqual([]);
+    const isBehind = ({ replicaNodes, isrNodes }: Partition): boolean =>
+      replicaNodes.length !== replicaCount || isrNodes.length !== replicaCount;
+    expect(partitions.filter(isBehind)).toEqual([]);
+  }, TIMEOUT_MS);
 }
 
 /** Produces a batch and returns its base offset, which for a duplicate is the offset of the original. */
 async function produce(index: number, baseSequence: number): Promise<number> {
   const producer = { producerId: 77, producerEpoch: 0, baseSequence };
-  for (;;) {
+  const { baseOffset } = await until(`a leader of partition ${index}`, TIMEOUT_MS, async () => {
     const leader = (await partitionsOf(['t'])).find((it) => it.partitionIndex === index)!.leaderId;
     const request = produceRequest('t', index, batchOf([`${baseSequence}`], producer, Date.now()));
     const { responses } = await withClient(leader, (client) =>
       client.request('Produce', PRODUCE_BY_NAME, request),
     );
-    const { errorCode, baseOffset } = responses[0]!.partitionResponses[0]!;
-    if (errorCode === ErrorCode.NONE) return baseOffset;
-    expect(errorCode).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER);
-    await sleep(POLL_MS);
-  }
+    const produced = responses[0]!.partitionResponses[0]!;
+    if (produced.errorCode === ErrorCode.NONE) return produced;
+    expect(produced.errorCode).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    return null;
+  });
+  return baseOffset;
 }
 
 /** Creates the internal topics while the cluster has only one broker, so that they start with one replica. */

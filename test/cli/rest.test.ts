@@ -11,11 +11,8 @@ const MEMORY = ['start', '--port', '0', '--memory'];
 
 /** Waits until the program's output matches the pattern, and returns the first capture group. */
 async function printed(program: Program, pattern: RegExp): Promise<string> {
-  for (;;) {
-    const match = pattern.exec(program.output);
-    if (match !== null) return match[1]!;
-    await new Promise((resolve) => program.child.stdout!.once('data', resolve));
-  }
+  await expect.poll(() => program.output, { timeout: 60_000 }).toMatch(pattern);
+  return pattern.exec(program.output)![1]!;
 }
 
 it('uses the certificate, users and schema registry of the broker that embeds it', async () => {

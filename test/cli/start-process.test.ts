@@ -148,10 +148,8 @@ describe('a cluster whose parent was killed', () => {
     const addresses = await program.serving();
     await program.stop('SIGKILL');
     removeWhileUsed(directory);
-    const startMs = performance.now();
-    while ((await Promise.all(addresses.map(accepts))).includes(true)) {
-      expect(performance.now() - startMs).toBeLessThan(60_000);
-    }
+    const findAccepting = (): Promise<boolean[]> => Promise.all(addresses.map(accepts));
+    await expect.poll(findAccepting, { timeout: 60_000 }).not.toContain(true);
   });
 });
 

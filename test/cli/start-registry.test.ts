@@ -18,13 +18,9 @@ afterEach(async () => {
 
 async function registryOf(program: Program): Promise<{ readonly url: string }> {
   await program.serving();
-  for (;;) {
-    const [, url] = /^odradek: schema registry on (\S+)$/m.exec(program.output) ?? [];
-    if (url !== undefined) return { url };
-    const said = new Promise((resolve) => program.child.stdout!.once('data', resolve));
-    const ended = program.ended.then(() => true);
-    if ((await Promise.race([said, ended])) === true) throw new Error(program.output);
-  }
+  const pattern = /^odradek: schema registry on (\S+)$/m;
+  await expect.poll(() => program.output, { timeout: 60_000 }).toMatch(pattern);
+  return { url: pattern.exec(program.output)![1]! };
 }
 
 it('keeps its schemas with the data of the broker', async () => {

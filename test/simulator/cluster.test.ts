@@ -2,26 +2,14 @@ import { describe, expect, it } from 'vitest';
 import type { Partition } from '../../src/broker/replication/partition.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
 import { decodeBatches } from '../../src/protocol/records/decode-batch.ts';
+import { createSimClusterTopic } from '../support/create-topic.ts';
 import type { ResponseOf } from './messages.ts';
 import { requestNode } from './request-node.ts';
 import { SimCluster } from './sim-cluster.ts';
 import type { SimConnection } from './sim-net.ts';
 import { batchOf, PRODUCE_BY_NAME, produceRequest } from './topics.ts';
 
-function createTopic(cluster: SimCluster, nodeId: number, name: string, minIsr = 2): void {
-  const { topics } = requestNode(cluster, nodeId, 'CreateTopics', 7, {
-    topics: [
-      {
-        name,
-        numPartitions: 1,
-        replicationFactor: 3,
-        configs: [{ name: 'min.insync.replicas', value: String(minIsr) }],
-      },
-    ],
-    timeoutMs: 10_000,
-  });
-  expect(topics[0]).toMatchObject({ errorCode: 0 });
-}
+const REPLICATED = { replicationFactor: 3, configs: { 'min.insync.replicas': '2' } };
 
 function findPartition(cluster: SimCluster, nodeId: number, topic: string): Partition | undefined {
   return cluster.node(nodeId).sim.broker.partitions.find(topic, 0);
@@ -128,7 +116,8 @@ function haveSame(cluster: SimCluster, topic: string): boolean {
 describe('three brokers', () => {
   it('three brokers form one cluster, and each of them can create topics', () => {
     const cluster = new SimCluster().start();
-    for (const nodeId of [1, 2, 3]) createTopic(cluster, nodeId, `t${nodeId}`);
+    for (const nodeId of [1, 2, 3])
+      createSimClusterTopic(cluster, nodeId, `t${nodeId}`, REPLICATED);
     cluster.runUntil(
       () => cluster.nodes.every(({ sim }) => sim.broker.image.topicsByName.size === 3),
       'three topics everywhere',
@@ -138,12 +127,12 @@ describe('three brokers', () => {
   it('three brokers find each other through controller.quorum.voters when they listen on all interfaces', () => {
     const listeners = 'PLAINTEXT://:9092,NODES://:9094,CONTROLLER://:9093';
     const cluster = new SimCluster({ properties: { listeners } }).start();
-    createTopic(cluster, 1, 't');
+    createSimClusterTopic(cluster, 1, 't', REPLICATED);
   });
 
   it('three brokers have the same records, acknowledged only when the whole ISR has them', () => {
     const cluster = new SimCluster().start();
-    createTopic(cluster, 1, 't');
+    createSimClusterTopic(cluster, 1, 't', REPLICATED);
     const producer = new Producer(cluster, 't');
     producer.produce(20);
     cluster.runUntil(() => haveSame(cluster, 't'), 'three equal logs');
@@ -154,7 +143,7 @@ describe('three brokers', () => {
 
   it('three brokers continue when the controller and the leader crash, and let them rejoin', () => {
     const cluster = new SimCluster().start();
-    createTopic(cluster, 1, 't');
+    createSimClusterTopic(cluster, 1, 't', REPLICATED);
     const producer = new Producer(cluster, 't');
     producer.produce(10);
     for (const find of [() => cluster.findController()!.nodeId, () => findLeader(cluster, 't')!]) {
@@ -173,7 +162,7 @@ describe('three brokers', () => {
 
   it('three brokers retain the last five batches of a producer across a rolling restart', () => {
     const cluster = new SimCluster().start();
-    createTopic(cluster, 1, 't');
+    createSimClusterTopic(cluster, 1, 't', REPLICATED);
     const append = (baseSequence: number): object => {
       cluster.runUntil(() => findLeader(cluster, 't') !== undefined, 'a leader');
       const batch = batchOf([`${baseSequence}`], { producerId: 7, producerEpoch: 0, baseSequence });
@@ -194,7 +183,7 @@ describe('three brokers', () => {
 
   it('three brokers have all advanced their log start offset when DeleteRecords succeeds', () => {
     const cluster = new SimCluster().start();
-    createTopic(cluster, 1, 't');
+    createSimClusterTopic(cluster, 1, 't', REPLICATED);
     const producer = new Producer(cluster, 't');
     producer.produce(5);
     const topics = [{ name: 't', partitions: [{ partitionIndex: 0, offset: 3 }] }];
@@ -211,7 +200,7 @@ describe('three brokers', () => {
 
   it('three brokers time out DeleteRecords while a replica is unresponsive', () => {
     const cluster = new SimCluster().start();
-    createTopic(cluster, 1, 't');
+    createSimClusterTopic(cluster, 1, 't', REPLICATED);
     const producer = new Producer(cluster, 't');
     producer.produce(5);
     const leaderId = findLeader(cluster, 't')!;

@@ -1,6 +1,7 @@
 /** Tests followers' incremental fetch sessions: each Fetch request lists only the partitions that changed. */
 import { expect, it, vi } from 'vitest';
 import type { FetchRequest } from '../../src/protocol/generated/fetch.ts';
+import { createSimClusterTopic } from '../support/create-topic.ts';
 import { requestNode } from './request-node.ts';
 import { SimCluster } from './sim-cluster.ts';
 import { batchOf, PRODUCE_BY_NAME, produceRequest } from './topics.ts';
@@ -9,8 +10,7 @@ const PARTITIONS = 30;
 
 function startCluster(): SimCluster {
   const cluster = new SimCluster().start();
-  const topic = { name: 't', numPartitions: PARTITIONS, replicationFactor: 3, configs: [] };
-  requestNode(cluster, 1, 'CreateTopics', 7, { topics: [topic], timeoutMs: 10_000 });
+  createSimClusterTopic(cluster, 1, 't', { numPartitions: PARTITIONS, replicationFactor: 3 });
   cluster.runUntil(() => haveSame(cluster, 0), 'replicas everywhere');
   cluster.runFor(3000);
   return cluster;

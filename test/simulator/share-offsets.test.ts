@@ -4,21 +4,13 @@
  */
 import { expect, it } from 'vitest';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
+import { createSimClusterTopic } from '../support/create-topic.ts';
 import { requestNode } from './request-node.ts';
 import { GROUP, initializeGroup, leaderOf, STATE_TOPIC } from './share-groups.ts';
 import { SimCluster } from './sim-cluster.ts';
 import { batchOf, PRODUCE_BY_NAME, produceRequest } from './topics.ts';
 
 const PARTITIONS = 3;
-
-function createTopic(cluster: SimCluster): string {
-  const assignments = Array.from({ length: PARTITIONS }, (_, partitionIndex) => {
-    return { partitionIndex, brokerIds: [partitionIndex + 1] };
-  });
-  const topic = { name: 't', numPartitions: -1, replicationFactor: -1, assignments, configs: [] };
-  const request = { topics: [topic], timeoutMs: 10_000 };
-  return requestNode(cluster, 1, 'CreateTopics', 7, request).topics[0]!.topicId;
-}
 
 /** Acquires the first `count` records for a member, which accepts all but the first. */
 function read(cluster: SimCluster, topicId: string, partitionIndex: number, count: number): void {
@@ -48,7 +40,8 @@ function read(cluster: SimCluster, topicId: string, partitionIndex: number, coun
 it('reports the start offsets and the lag through any broker', () => {
   const properties = { 'share.coordinator.state.topic.num.partitions': '1' };
   const cluster = new SimCluster({ properties }).start();
-  const topicId = createTopic(cluster);
+  const replicas = Array.from({ length: PARTITIONS }, (_, index) => [index + 1]);
+  const topicId = createSimClusterTopic(cluster, 1, 't', { replicas });
   initializeGroup(cluster, topicId, PARTITIONS);
   for (let partition = 0; partition < PARTITIONS; partition++) {
     const batch = batchOf(['a', 'b', 'c', 'd', 'e', 'f']);

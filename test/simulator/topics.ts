@@ -1,4 +1,4 @@
-/** Helpers for the first steps of most whole-broker tests: create a topic, produce to it and fetch from it. */
+/** Helpers for the first steps of most whole-broker tests: produce to a topic and fetch from it. */
 import {
   type DecodedBatch,
   type DecodedRecord,
@@ -19,29 +19,6 @@ export type FetchedPartition = Messages['Fetch'][1]['responses'][number]['partit
 /** The last version of each API that identifies topics by name instead of by id. */
 export const PRODUCE_BY_NAME = 12;
 export const FETCH_BY_NAME = 12;
-
-export function createTopic(
-  sim: SimBroker,
-  connection: SimConnection,
-  name: string,
-  numPartitions = 1,
-  configs: Readonly<Record<string, string>> = {},
-): string {
-  const { topics } = sim.request(connection, 'CreateTopics', 7, {
-    topics: [
-      {
-        name,
-        numPartitions,
-        replicationFactor: 1,
-        configs: Object.entries(configs).map(([key, value]) => ({ name: key, value })),
-      },
-    ],
-    timeoutMs: 10_000,
-  });
-  const { errorCode, errorMessage, topicId } = topics[0]!;
-  if (errorCode !== 0) throw new Error(`CreateTopics: ${errorCode} ${errorMessage}`);
-  return topicId;
-}
 
 /** Returns a CreateTopics request for topics with replication factor 1. */
 export function createTopicsRequest(

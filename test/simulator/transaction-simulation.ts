@@ -9,10 +9,11 @@
 
 import { Prng } from '../../src/base/prng.ts';
 import { newMetadataDelta } from '../../src/broker/core/metadata/delta.ts';
+import { createSimTopic } from '../support/create-topic.ts';
 import { SimBroker } from './sim-broker.ts';
 import { SimDisk } from './sim-disk.ts';
 import type { SimConnection } from './sim-net.ts';
-import { createTopic, fetch } from './topics.ts';
+import { fetch } from './topics.ts';
 import {
   type ClientWorld,
   PARTITIONS,
@@ -90,7 +91,7 @@ export class TransactionSimulation {
     this.sim = new SimBroker({ seed, disk, properties: TRANSACTION_PROPERTIES });
     this.reader = this.sim.connect();
     this.zombie = this.sim.connect();
-    createTopic(this.sim, this.reader, TOPIC, PARTITIONS);
+    createSimTopic(this.sim, this.reader, TOPIC, PARTITIONS);
     this.sim.request(this.reader, 'FindCoordinator', 4, { keyType: 1, coordinatorKeys: ['x'] });
     this.sim.request(this.reader, 'FindCoordinator', 4, { keyType: 0, coordinatorKeys: ['x'] });
     this.world = {

@@ -1,6 +1,7 @@
 /** Tests which errors clients get, and when, while the ISR is smaller than `min.insync.replicas`. */
 import { describe, expect, it } from 'vitest';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
+import { createSimClusterTopic } from '../support/create-topic.ts';
 import { requestNode } from './request-node.ts';
 import { SimCluster } from './sim-cluster.ts';
 import { batchOf, PRODUCE_BY_NAME, produceRequest } from './topics.ts';
@@ -21,10 +22,10 @@ function produce(cluster: SimCluster, nodeId: number, value: string): number {
 describe('with the ISR below min.insync.replicas', () => {
   it('a Produce request times out waiting for the missing replica, and later ones are rejected', () => {
     const cluster = new SimCluster().start();
-    const assignments = [{ partitionIndex: 0, brokerIds: [1, 2] }];
-    const configs = [{ name: 'min.insync.replicas', value: '2' }];
-    const topic = { name: 't', numPartitions: -1, replicationFactor: -1, assignments, configs };
-    requestNode(cluster, 1, 'CreateTopics', 7, { topics: [topic], timeoutMs: 10_000 });
+    createSimClusterTopic(cluster, 1, 't', {
+      replicas: [[1, 2]],
+      configs: { 'min.insync.replicas': '2' },
+    });
     cluster.runUntil(() => isrOf(cluster, 1, 't').length === 2, 'two replicas');
     expect(produce(cluster, 1, 'a')).toBe(ErrorCode.NONE);
     cluster.kill(2);
@@ -58,8 +59,7 @@ describe('with the ISR below min.insync.replicas', () => {
       });
       return response.topics[0]!.partitions[0]!.errorCode;
     };
-    const topic = { name: 't', numPartitions: 1, replicationFactor: 3, configs: [] };
-    requestNode(cluster, 1, 'CreateTopics', 7, { topics: [topic], timeoutMs: 10_000 });
+    createSimClusterTopic(cluster, 1, 't', { replicationFactor: 3 });
     const find = (): number => {
       const keys = { keyType: 0, coordinatorKeys: ['g'] };
       const response = requestNode(cluster, 1, 'FindCoordinator', 4, keys);

@@ -14,10 +14,12 @@ import {
 } from '../../src/index.ts';
 import type { DecodedBatch } from '../../src/protocol/records/decode-batch.ts';
 import { batchesOf, batchOf, fetchRequest, produceRequest } from '../simulator/topics.ts';
+import { createTopicOverTcp } from '../support/create-topic.ts';
 import { TcpClient } from '../support/tcp-client.ts';
+import { until } from '../support/until.js';
 
 /** Upper bound for each wait. The controller detects a killed leader only after the session timeout of nine seconds. */
-const PATIENCE_MS = 120_000;
+const TIMEOUT_MS = 120_000;
 
 const clusters: Cluster[] = [];
 const directories: string[] = [];
@@ -58,22 +60,10 @@ async function withBroker<T>(address: string, work: (client: TcpClient) => Promi
   }
 }
 
-async function until<T>(what: string, ask: () => Promise<T | null>): Promise<T> {
-  const endMs = performance.now() + PATIENCE_MS;
-  for (;;) {
-    const found = await ask();
-    if (found !== null) return found;
-    if (performance.now() > endMs) throw new Error(`${what} does not come`);
-    await new Promise((resolve) => setTimeout(resolve, 20));
-  }
-}
-
-function createTopic(cluster: Cluster, name: string): Promise<void> {
-  return withClient(cluster, async (client) => {
-    const topics = [{ name, numPartitions: 1, replicationFactor: -1 }];
-    const created = await client.request('CreateTopics', 7, { topics, timeoutMs: 10_000 });
-    expect(created.topics[0]).toMatchObject({ errorCode: 0 });
-  });
+function createWithDefaultReplication(cluster: Cluster, name: string): Promise<string> {
+  return withClient(cluster, (client) =>
+    createTopicOverTcp(client, name, { replicationFactor: -1 }),
+  );
 }
 
 type PartitionState = { leaderId: number; isrNodes: number[]; replicaNodes: number[] };
@@ -91,7 +81,7 @@ function leaderAmong(
   topic: string,
   isIt: (state: PartitionState) => boolean,
 ): Promise<ClusterBroker> {
-  return until('the leader', async () => {
+  return until('the leader', TIMEOUT_MS, async () => {
     const state = await findPartition(cluster, topic);
     const isFound = state !== null && state.leaderId > 0 && isIt(state);
     return isFound ? cluster.brokers[state.leaderId - 1]! : null;
@@ -104,7 +94,7 @@ function runningLeader(cluster: Cluster, topic: string): Promise<ClusterBroker> 
 
 /** Produces one record with acks=all, and retries while the partition has no leader. */
 async function produce(cluster: Cluster, topic: string, value: string): Promise<void> {
-  await until(`acknowledging ${value}`, async () => {
+  await until(`acknowledging ${value}`, TIMEOUT_MS, async () => {
     const leader = await runningLeader(cluster, topic);
     const request = produceRequest(topic, 0, batchOf([value]));
     const response = await withBroker(leader.bootstrapServers, (client) =>
@@ -117,7 +107,9 @@ async function produce(cluster: Cluster, topic: string, value: string): Promise<
 async function readValues(cluster: Cluster, topic: string): Promise<string[]> {
   const values: string[] = [];
   for (;;) {
-    const batches = await until('what to read', () => fetchFrom(cluster, topic, values.length));
+    const batches = await until('what to read', TIMEOUT_MS, () =>
+      fetchFrom(cluster, topic, values.length),
+    );
     if (batches.length === 0) return values;
     values.push(...batches.flatMap(({ records }) => records.map(({ value }) => String(value))));
   }
@@ -143,7 +135,7 @@ describe('a cluster in one process', () => {
   it('a local cluster has three brokers, and topics of three replicas', async () => {
     const cluster = await start();
     expect(cluster.bootstrapServers.split(',')).toHaveLength(3);
-    await createTopic(cluster, 'orders');
+    await createWithDefaultReplication(cluster, 'orders');
     await leaderAmong(cluster, 'orders', isWhole);
     const state = await findPartition(cluster, 'orders');
     expect([...state!.replicaNodes].sort()).toEqual([1, 2, 3]);
@@ -153,13 +145,13 @@ describe('a cluster in one process', () => {
 
   it('a local cluster fails over when the leader is killed, and returns it to the ISR after a restart', async () => {
     const cluster = await start();
-    await createTopic(cluster, 'orders');
+    await createWithDefaultReplication(cluster, 'orders');
     const leader = await leaderAmong(cluster, 'orders', isWhole);
     await produce(cluster, 'orders', 'before');
     await leader.kill();
     expect(leader.isRunning).toBe(false);
     await produce(cluster, 'orders', 'without');
-    await createTopic(cluster, 'meanwhile');
+    await createWithDefaultReplication(cluster, 'meanwhile');
     await leader.restart();
     await leaderAmong(cluster, 'orders', isWhole);
     await produce(cluster, 'orders', 'after');
@@ -168,7 +160,7 @@ describe('a cluster in one process', () => {
 
   it('a broker hands over its leaderships during controlled shutdown', async () => {
     const cluster = await start();
-    await createTopic(cluster, 'orders');
+    await createWithDefaultReplication(cluster, 'orders');
     const leader = await leaderAmong(cluster, 'orders', isWhole);
     await leader.stop();
     const state = await findPartition(cluster, 'orders');
@@ -180,7 +172,7 @@ describe('a cluster in one process', () => {
   it('a local cluster keeps its data across a restart', async () => {
     const dataDir = newDirectory();
     const first = await start({ dataDir });
-    await createTopic(first, 'orders');
+    await createWithDefaultReplication(first, 'orders');
     await leaderAmong(first, 'orders', isWhole);
     await produce(first, 'orders', 'one');
     await first.stop();
@@ -197,12 +189,12 @@ describe('a cluster in one process', () => {
 
   it('a local cluster loses no acknowledged record when all brokers are killed', async () => {
     const cluster = await start({ dataDir: newDirectory() });
-    await createTopic(cluster, 'orders');
+    await createWithDefaultReplication(cluster, 'orders');
     await produce(cluster, 'orders', 'one');
     await Promise.all(cluster.brokers.map((broker) => broker.kill()));
     await Promise.all(cluster.brokers.map((broker) => broker.restart()));
     // The records become visible only after the followers have fetched and the high watermark has advanced.
-    const values = await until('what was acknowledged', async () => {
+    const values = await until('what was acknowledged', TIMEOUT_MS, async () => {
       const found = await readValues(cluster, 'orders');
       return found.length > 0 ? found : null;
     });
@@ -233,7 +225,7 @@ describe('a cluster in one process', () => {
   it('a local cluster works with one broker, and with two', async () => {
     for (const brokers of [1, 2]) {
       const cluster = await start({ brokers });
-      await createTopic(cluster, 'orders');
+      await createWithDefaultReplication(cluster, 'orders');
       await produce(cluster, 'orders', 'one');
       expect(await readValues(cluster, 'orders')).toEqual(['one']);
     }

@@ -3,7 +3,8 @@ import { expect, it, vi } from 'vitest';
 import { crc32c } from '../../src/base/crc32c.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
 import { SimBroker } from '../simulator/sim-broker.ts';
-import { batchOf, createTopic, PRODUCE_BY_NAME } from '../simulator/topics.ts';
+import { batchOf, PRODUCE_BY_NAME } from '../simulator/topics.ts';
+import { createSimTopic } from '../support/create-topic.ts';
 
 vi.mock('../../src/base/load-package.ts', async (importOriginal) => {
   const original = await importOriginal<typeof import('../../src/base/load-package.ts')>();
@@ -21,7 +22,7 @@ const SNAPPY = 2;
 it('names the missing codec package in the response and in a warning', () => {
   const sim = new SimBroker();
   const connection = sim.connect();
-  createTopic(sim, connection, 'orders', 1);
+  createSimTopic(sim, connection, 'orders', 1);
   const records = Buffer.from(batchOf(['x']));
   records.writeInt16BE(SNAPPY, ATTRIBUTES_AT);
   records.writeUInt32BE(crc32c(records, ATTRIBUTES_AT, records.length) >>> 0, CRC_AT);

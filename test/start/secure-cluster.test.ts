@@ -13,7 +13,9 @@ import { clientTlsOf, connectTls } from '../../src/platform/tls/client-tls.ts';
 import { startAdmin } from '../../src/start/admin.ts';
 import { batchOf, PRODUCE_BY_NAME, produceRequest } from '../simulator/topics.ts';
 import { authenticateClient } from '../support/authenticate.ts';
+import { createTopicOverTcp } from '../support/create-topic.ts';
 import { TcpClient } from '../support/tcp-client.ts';
+import { until } from '../support/until.js';
 
 const NODE_IDS = [1, 2, 3];
 const PORTS = [9092, 9093, 9094];
@@ -96,21 +98,16 @@ async function open(
   return TcpClient.over(socket, 'secureConnect');
 }
 
-async function createTopic(client: TcpClient, name: string, replicas: number): Promise<void> {
-  const topics = [{ name, numPartitions: 1, replicationFactor: replicas }];
-  const created = await client.request('CreateTopics', 7, { topics, timeoutMs: 30_000 });
-  expect(created.topics[0]!.errorCode).toBe(0);
-}
-
 /** Produces one record with acks=all, trying each client until one reaches the leader. */
 async function produce(clients: readonly TcpClient[], topic: string): Promise<void> {
-  for (;;) {
+  await until(`a leader of ${topic}`, 120_000, async () => {
     for (const client of clients) {
       const request = { ...produceRequest(topic, 0, batchOf(['one'])), timeoutMs: 30_000 };
       const { responses } = await client.request('Produce', PRODUCE_BY_NAME, request);
-      if (responses[0]!.partitionResponses[0]!.errorCode === 0) return;
+      if (responses[0]!.partitionResponses[0]!.errorCode === 0) return true;
     }
-  }
+    return false;
+  });
 }
 
 async function isrOf(client: TcpClient, topic: string): Promise<number> {
@@ -129,9 +126,10 @@ it('three nodes with TLS and SASL between them elect a leader, replicate, and fo
     }),
   );
   // At most one of the three nodes is the active controller, so the others forward the request.
-  for (const [i, client] of clients.entries()) await createTopic(client, `t${i}`, 3);
+  for (const [i, client] of clients.entries())
+    await createTopicOverTcp(client, `t${i}`, { replicationFactor: 3 });
   await produce(clients, 't0');
-  while ((await isrOf(clients[0]!, 't0')) < 3);
+  await expect.poll(() => isrOf(clients[0]!, 't0'), { timeout: 120_000 }).toBe(3);
   expect(warnings).toEqual([]);
   await Promise.all(clients.map((client) => client.close()));
 });
@@ -160,7 +158,7 @@ it('nodes can authenticate to each other with mutual TLS alone', async () => {
   };
   const brokers = [await start(1), await start(2)];
   const clients = await Promise.all(brokers.map((broker) => open(broker, { ...TRUST, ...OWN })));
-  await createTopic(clients[1]!, 't', 2);
+  await createTopicOverTcp(clients[1]!, 't', { replicationFactor: 2 });
   await produce(clients, 't');
   expect(await isrOf(clients[0]!, 't')).toBe(2);
   await Promise.all(clients.map((client) => client.close()));

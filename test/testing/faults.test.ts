@@ -8,13 +8,13 @@ import { SimBroker } from '../simulator/sim-broker.ts';
 import type { SimConnection } from '../simulator/sim-net.ts';
 import {
   batchOf,
-  createTopic,
   FETCH_BY_NAME,
   fetchRequest,
   PRODUCE_BY_NAME,
   produceRequest,
   valuesOf,
 } from '../simulator/topics.ts';
+import { createSimTopic } from '../support/create-topic.ts';
 
 const DELAY_MS = 700;
 const LIST_GROUPS = { statesFilter: [], typesFilter: [] };
@@ -28,7 +28,7 @@ beforeEach(() => {
   faults = new TestFaults();
   sim = new SimBroker({ faultPort: faults.newPort(1) });
   connection = sim.connect();
-  topicId = createTopic(sim, connection, 'orders', 2);
+  topicId = createSimTopic(sim, connection, 'orders', 2);
 });
 
 function produce(version = PRODUCE_BY_NAME): { index: number; errorCode: number }[] {
@@ -135,7 +135,7 @@ describe('an injected error', () => {
   });
 
   it('an injected error for one topic does not hide the fault for another topic', () => {
-    createTopic(sim, connection, 'bills');
+    createSimTopic(sim, connection, 'bills');
     const error = 'OFFSET_OUT_OF_RANGE';
     const added = ['orders', 'bills'].map((topic) => faults.add({ api: 'Fetch', topic, error }));
     const { responses } = sim.requestOnce('Fetch', FETCH_BY_NAME, fetchRequest('bills', 0, 0));
@@ -145,7 +145,7 @@ describe('an injected error', () => {
 
   it('injects an error into a Metadata response for all topics', () => {
     faults.add({ api: 'Metadata', topic: 'orders', error: 'LEADER_NOT_AVAILABLE', times: 1 });
-    createTopic(sim, connection, 'others');
+    createSimTopic(sim, connection, 'others');
     const ask = () => sim.request(connection, 'Metadata', 12, { topics: null });
     const codes = ({ topics }: ReturnType<typeof ask>) =>
       Object.fromEntries(topics.map(({ name, errorCode }) => [name, errorCode]));
@@ -232,7 +232,7 @@ describe('a response', () => {
     const properties = { 'odradek.tail.bytes': `${4 * 1024 * 1024}` };
     sim = new SimBroker({ faultPort: faults.newPort(), properties });
     connection = sim.connect();
-    createTopic(sim, connection, 'orders', 2);
+    createSimTopic(sim, connection, 'orders', 2);
     const write = (partition: number, letter: string): void => {
       const records = batchOf([letter.repeat(900_000)]);
       const request = produceRequest('orders', partition, records);

@@ -1,7 +1,7 @@
 /** Tests the admin server of a running broker over HTTP. */
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import { KafkaConfig } from '../../../src/broker/core/config/kafka-config.ts';
 import { BrokerProcess, StoppedAtStartError } from '../../../src/broker/runtime/broker-process.ts';
 import {
@@ -15,6 +15,7 @@ import { LazyPinoLogger } from '../../../src/platform/process/pino-logger.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { startAdmin } from '../../../src/start/admin.ts';
 import { batchOf, fetchRequest, produceRequest } from '../../simulator/topics.ts';
+import { createTopicOverTcp } from '../../support/create-topic.ts';
 import { TcpClient } from '../../support/tcp-client.ts';
 import { type Family, parseMetrics } from './metrics-parser.ts';
 
@@ -37,12 +38,6 @@ async function open(broker: Broker): Promise<TcpClient> {
   const client = await TcpClient.open(broker.listeners[0]!.port);
   clients.push(client);
   return client;
-}
-
-async function createTopic(client: TcpClient, name: string, numPartitions = 1): Promise<void> {
-  const topics = [{ name, numPartitions, replicationFactor: 1 }];
-  const created = await client.request('CreateTopics', 7, { topics, timeoutMs: 60_000 });
-  expect(created.topics[0]!.errorCode).toBe(0);
 }
 
 /** Ignores the outcome of a request: the response may arrive later, or the connection may close first. */
@@ -93,11 +88,12 @@ async function ticketsOf(broker: Broker, query = ''): Promise<Ticket[]> {
   return body['tickets'] as Ticket[];
 }
 
-async function untilTickets(broker: Broker, count: number): Promise<Ticket[]> {
-  for (;;) {
+function untilTickets(broker: Broker, count: number): Promise<Ticket[]> {
+  return vi.waitFor(async () => {
     const tickets = await ticketsOf(broker);
-    if (tickets.length === count) return tickets;
-  }
+    expect(tickets).toHaveLength(count);
+    return tickets;
+  }, 60_000);
 }
 
 describe('the admin server', () => {
@@ -234,7 +230,7 @@ describe('/metrics', () => {
   it('/metrics parses, in both formats, with and without partitions', async () => {
     const broker = await start();
     const client = await open(broker);
-    await createTopic(client, 'quoted', 2);
+    await createTopicOverTcp(client, 'quoted', { numPartitions: 2 });
     const openMetrics = 'application/openmetrics-text;version=1.0.0,text/plain;q=0.5';
     for (const path of ['/metrics', '/metrics?partitions=true']) {
       const plain = await metrics(broker, path);
@@ -263,7 +259,7 @@ describe('/metrics', () => {
 
   it('/metrics reports tick times, event loop delay and memory', async () => {
     const broker = await start();
-    await createTopic(await open(broker), 'ticking');
+    await createTopicOverTcp(await open(broker), 'ticking');
     const families = await metrics(broker);
     const { count, longestMs } = broker.tickTimes;
     const seconds = sampleOf(families, 'odradek_tick_longest_seconds')!;
@@ -302,7 +298,7 @@ describe('/metrics', () => {
   it('/metrics counts requests, records, bytes and errors exactly', async () => {
     const broker = await start();
     const client = await open(broker);
-    await createTopic(client, 't', 3);
+    await createTopicOverTcp(client, 't', { numPartitions: 3 });
     const before = await metrics(broker);
     const batches = [batchOf(['a', 'b', 'c']), batchOf(['d'])];
     await client.request('Produce', 12, produceRequest('t', 0, batches[0]!));
@@ -359,7 +355,7 @@ describe('/metrics', () => {
     client.socket.on('data', (chunk: Buffer) => {
       received += chunk.length;
     });
-    await createTopic(client, 't');
+    await createTopicOverTcp(client, 't');
     await client.request('Produce', 12, produceRequest('t', 0, batchOf(['a'])));
     sent = client.socket.bytesWritten;
     const after = await metrics(broker);
@@ -377,7 +373,7 @@ describe('/inspect', () => {
   it('/inspect finds a parked fetch', async () => {
     const broker = await start();
     const client = await open(broker);
-    await createTopic(client, 't');
+    await createTopicOverTcp(client, 't');
     leaveOpen(
       client.request('Fetch', 12, fetchRequest('t', 0, 0, { maxWaitMs: 60_000, minBytes: 10 })),
     );
@@ -462,7 +458,7 @@ describe('/inspect', () => {
   it('/inspect lists partitions in pages', async () => {
     const broker = await start();
     const client = await open(broker);
-    await createTopic(client, 'pages', 5);
+    await createTopicOverTcp(client, 'pages', { numPartitions: 5 });
     await client.request('Produce', 12, produceRequest('pages', 4, batchOf(['a', 'b'])));
     const seen: unknown[] = [];
     let offset: unknown = 0;

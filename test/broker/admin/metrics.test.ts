@@ -9,7 +9,8 @@ import type { Broker } from '../../../src/broker/broker.ts';
 import type { ProcessView } from '../../../src/broker/inspect/process-view.ts';
 import { SimBroker } from '../../simulator/sim-broker.ts';
 import { SimCluster } from '../../simulator/sim-cluster.ts';
-import { batchOf, createTopic, produceRequest } from '../../simulator/topics.ts';
+import { batchOf, produceRequest } from '../../simulator/topics.ts';
+import { createSimTopic } from '../../support/create-topic.ts';
 import { parseMetrics } from './metrics-parser.ts';
 
 function metricsOf(broker: Broker): (sample: string) => number | undefined {
@@ -103,7 +104,7 @@ describe('a broker', () => {
 
   it('a broker counts the replicas in a failed log directory as offline', () => {
     const sim = new SimBroker();
-    createTopic(sim, sim.connect(), 't', 2);
+    createSimTopic(sim, sim.connect(), 't', 2);
     const offline = 'kafka_server_replicamanager_offlinereplicacount';
     expect(metricsOf(sim.broker)(offline)).toBe(0);
     const log = sim.broker.partitions.find('t', 1)!.log!;

@@ -8,19 +8,19 @@ import { SimBroker } from '../../simulator/sim-broker.ts';
 import { SimDisk } from '../../simulator/sim-disk.ts';
 import {
   batchOf,
-  createTopic,
   fetch,
   fetchRequest,
   PRODUCE_BY_NAME,
   produceRequest,
   recordsOf,
 } from '../../simulator/topics.ts';
+import { createSimTopic } from '../../support/create-topic.ts';
 
 describe('a client that closes', () => {
   it('a client that closes right after its last Produce with acks=0 has all its records appended', () => {
     const sim = new SimBroker();
     const connection = sim.connect();
-    createTopic(sim, connection, 't');
+    createSimTopic(sim, connection, 't');
     const producer = sim.connect();
     for (let i = 0; i < 500; i++) {
       const request = produceRequest('t', 0, batchOf([`${i}`]), 0);
@@ -36,7 +36,7 @@ describe('a client that closes', () => {
   it('a client that closes leaves no pending requests behind', () => {
     const sim = new SimBroker();
     const connection = sim.connect();
-    createTopic(sim, connection, 't');
+    createSimTopic(sim, connection, 't');
     const other = sim.connect();
     const poll = fetchRequest('t', 0, 0, { maxWaitMs: 60_000 });
     for (let i = 0; i < 3; i++) other.send('Fetch', 12, poll);
@@ -56,7 +56,7 @@ describe('a fetch that is woken', () => {
   it('a woken fetch has its response sent before those that were ready earlier in the tick', () => {
     const sim = new SimBroker();
     const [consumer, other, producer] = [sim.connect(), sim.connect(), sim.connect()];
-    createTopic(sim, consumer, 't');
+    createSimTopic(sim, consumer, 't');
     consumer.send('Fetch', 12, fetchRequest('t', 0, 0, { maxWaitMs: 60_000 }));
     sim.settle();
     const send = vi.spyOn(sim.net, 'send');
@@ -73,7 +73,7 @@ describe('producers that are faster than the disk', () => {
     const disk = new SimDisk(new Prng(1), { writeLaterProbability: 1, delayMax: 30 });
     const sim = new SimBroker({ disk, properties: { 'odradek.tail.bytes': '67108864' } });
     const connection = sim.connect();
-    createTopic(sim, connection, 't');
+    createSimTopic(sim, connection, 't');
     const { log } = sim.broker.partitions.find('t', 0)!;
     const [SIZE_BYTES, COUNT] = [500_000, 40];
     const request = produceRequest('t', 0, batchOf(['x'.repeat(SIZE_BYTES)]), -1);
@@ -93,7 +93,7 @@ describe('producers that are faster than the disk', () => {
     const disk = new SimDisk(new Prng(1), { writeLaterProbability: 1, delayMax: 30 });
     const sim = new SimBroker({ disk, properties: { 'odradek.tail.bytes': '1048576' } });
     const connection = sim.connect();
-    createTopic(sim, connection, 't');
+    createSimTopic(sim, connection, 't');
     const { log } = sim.broker.partitions.find('t', 0)!;
     const [SIZE_BYTES, COUNT] = [200_000, 60];
     const request = produceRequest('t', 0, batchOf(['x'.repeat(SIZE_BYTES)]), 1);

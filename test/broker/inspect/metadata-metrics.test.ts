@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { type Metric, metadataMetrics } from '../../../src/broker/inspect/metadata-metrics.ts';
 import { SimBroker } from '../../simulator/sim-broker.ts';
 import { SimCluster } from '../../simulator/sim-cluster.ts';
+import { createTopicRequest } from '../../support/create-topic.ts';
 
 function metricsOf({ broker, clock }: SimBroker): readonly Metric[] {
   return metadataMetrics(broker, clock.nowMs, clock.wallMs);
@@ -16,21 +17,10 @@ function find(sim: SimBroker, type: string, name: string, tag = ''): number | un
   return metricsOf(sim).find(matches)?.value;
 }
 
-function createTopic(sim: SimBroker, name: string, replicas: readonly (readonly number[])[]): void {
-  const assignments = replicas.map((brokerIds, partitionIndex) => ({
-    partitionIndex,
-    brokerIds: [...brokerIds],
-  }));
-  sim.connect().send('CreateTopics', 7, {
-    topics: [{ name, numPartitions: -1, replicationFactor: -1, assignments }],
-    timeoutMs: 10_000,
-  });
-}
-
 describe('metadata metrics', () => {
   it('metadata metrics of a single node report its applied offset, brokers, topics and partitions', () => {
     const sim = new SimBroker();
-    createTopic(sim, 'a', [[1], [1]]);
+    sim.connect().send('CreateTopics', 7, createTopicRequest('a', { replicas: [[1], [1]] }));
     sim.runUntil(() => sim.broker.image.topicsByName.has('a'));
     const controller = (name: string): number | undefined => find(sim, 'KafkaController', name);
     expect(controller('ActiveControllerCount')).toBe(1);
@@ -81,8 +71,14 @@ describe('metadata metrics', () => {
 
   it('metadata metrics of a cluster report the leader, offline partitions and preferred leader imbalance', () => {
     const cluster = new SimCluster({ seed: 3 }).start();
-    createTopic(cluster.node(1).sim, 'alone', [[3]]);
-    createTopic(cluster.node(1).sim, 'both', [[3, 1]]);
+    cluster
+      .node(1)
+      .sim.connect()
+      .send('CreateTopics', 7, createTopicRequest('alone', { replicas: [[3]] }));
+    cluster
+      .node(1)
+      .sim.connect()
+      .send('CreateTopics', 7, createTopicRequest('both', { replicas: [[3, 1]] }));
     const hasTopics = ({ sim }: { sim: SimBroker }): boolean =>
       sim.broker.image.topicsByName.size === 2;
     cluster.runUntil(() => cluster.nodes.every(hasTopics), 'the topics');
@@ -115,7 +111,7 @@ describe('metadata metrics', () => {
     const { nodeId, sim } = cluster.findController()!;
     cluster.partition([nodeId]);
     const { metadataOffset } = sim.broker.image;
-    createTopic(sim, 'late', [[nodeId]]);
+    sim.connect().send('CreateTopics', 7, createTopicRequest('late', { replicas: [[nodeId]] }));
     cluster.runUntil(() => sim.broker.quorum.nextOffset > metadataOffset + 1, 'the records');
     const applied = find(sim, 'KafkaController', 'LastAppliedRecordOffset');
     expect(applied).toBe(sim.broker.quorum.nextOffset - 1);

@@ -7,8 +7,9 @@ import { ClusterSimulation } from '../../simulator/cluster-simulation.ts';
 import { SimBroker } from '../../simulator/sim-broker.ts';
 import { SimCluster } from '../../simulator/sim-cluster.ts';
 import { SimDisk } from '../../simulator/sim-disk.ts';
-import { batchOf, createTopic, fetchRequest, produceRequest } from '../../simulator/topics.ts';
+import { batchOf, fetchRequest, produceRequest } from '../../simulator/topics.ts';
 import { TransactionSimulation } from '../../simulator/transaction-simulation.ts';
+import { createSimTopic } from '../../support/create-topic.ts';
 
 const TICKS_BETWEEN_LOOKS = 5;
 const JOIN = {
@@ -28,7 +29,7 @@ describe('an open request', () => {
   it('an open request waits for records', () => {
     const sim = new SimBroker();
     const connection = sim.connect();
-    createTopic(sim, connection, 't');
+    createSimTopic(sim, connection, 't');
     const sentAtMs = sim.clock.nowMs;
     connection.send('Fetch', 12, fetchRequest('t', 0, 0, { maxWaitMs: 500, minBytes: 7 }));
     sim.tick();
@@ -50,7 +51,7 @@ describe('an open request', () => {
   it('an open request is listed before later requests from any connection', () => {
     const sim = new SimBroker();
     const [first, second] = [sim.connect(), sim.connect()];
-    createTopic(sim, first, 't');
+    createSimTopic(sim, first, 't');
     for (const connection of [second, first]) {
       connection.send('Fetch', 12, fetchRequest('t', 0, 0, { maxWaitMs: 500, minBytes: 7 }));
       sim.tick();
@@ -63,7 +64,7 @@ describe('an open request', () => {
     const disk = new SimDisk(new Prng(1), { writeLaterProbability: 1, delayMax: 5 });
     const sim = new SimBroker({ disk });
     const connection = sim.connect();
-    createTopic(sim, connection, 't');
+    createSimTopic(sim, connection, 't');
     connection.send('Produce', 12, produceRequest('t', 0, batchOf(['a', 'b'])));
     connection.send('Produce', 12, produceRequest('unknown', 0, batchOf(['c'])));
     sim.tick();

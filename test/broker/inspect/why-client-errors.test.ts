@@ -2,13 +2,14 @@
 import { expect, it } from 'vitest';
 import type { ReplySlot } from '../../../src/broker/connections/connection.ts';
 import { type Explanation, whySubjects } from '../../../src/broker/inspect/why.ts';
-import { createTopic, createTopicsRequest } from '../../simulator/topics.ts';
+import { createTopicsRequest } from '../../simulator/topics.ts';
+import { createSimTopic } from '../../support/create-topic.ts';
 import { NamedClient, start, why } from './named-client.ts';
 
 it('an error counts until the same request succeeds', () => {
   const sim = start();
-  createTopic(sim, sim.connect(), 'orders', 1, { 'max.message.bytes': '1000' });
-  createTopic(sim, sim.connect(), 'others');
+  createSimTopic(sim, sim.connect(), 'orders', 1, { 'max.message.bytes': '1000' });
+  createSimTopic(sim, sim.connect(), 'others');
   const writer = new NamedClient(sim, 'writer');
   const large = 'x'.repeat(2000);
   writer.produce('orders', 0, [large]);
@@ -33,7 +34,7 @@ it('an error for an unknown topic counts until the topic exists', () => {
   expect(why(sim, 'reader').cause).toBe('noTopic');
   const slot = { apiKey: 3, clientId: 'reader' } as ReplySlot;
   expect(sim.broker.clientRefusals.hasUnresolvedErrors(slot)).toBe(true);
-  createTopic(sim, sim.connect(), 'orders');
+  createSimTopic(sim, sim.connect(), 'orders');
   client.request('Metadata', 12, request);
   expect(why(sim, 'reader').cause).toBeNull();
   // The client's responses are no longer scanned.
@@ -42,7 +43,7 @@ it('an error for an unknown topic counts until the topic exists', () => {
 
 it('an error is forgotten after ten minutes', () => {
   const sim = start();
-  createTopic(sim, sim.connect(), 'orders', 1, { 'max.message.bytes': '1000' });
+  createSimTopic(sim, sim.connect(), 'orders', 1, { 'max.message.bytes': '1000' });
   const writer = new NamedClient(sim, 'writer');
   writer.produce('orders', 0, ['x'.repeat(2000)]);
   const inTime = (ms: number): Explanation | null | undefined =>

@@ -1,12 +1,13 @@
 /** Explanations of groups that are waiting, that have caught up, or whose position this broker does not know. */
 import { expect, it } from 'vitest';
-import { createTopic, FETCH_BY_NAME, fetchRequest } from '../../simulator/topics.ts';
+import { FETCH_BY_NAME, fetchRequest } from '../../simulator/topics.ts';
+import { createSimTopic } from '../../support/create-topic.ts';
 import { subscription } from '../core/group/subscription-bytes.ts';
 import { findCoordinator, NamedClient, start, why } from './named-client.ts';
 
 it('reports the position of a group, or that it is unknown', () => {
   const sim = start();
-  createTopic(sim, sim.connect(), 'orders');
+  createSimTopic(sim, sim.connect(), 'orders');
   findCoordinator(sim, 'billing');
   new NamedClient(sim, 'writer').produce('orders', 0, ['a', 'b']);
   const reader = new NamedClient(sim, 'reader');
@@ -33,7 +34,7 @@ it('reports the position of a group, or that it is unknown', () => {
 
 it('explains a group with more members than partitions', () => {
   const sim = start();
-  createTopic(sim, sim.connect(), 'orders');
+  createSimTopic(sim, sim.connect(), 'orders');
   findCoordinator(sim, 'billing');
   const [first, second] = ['a', 'b'].map((name) => new NamedClient(sim, name));
   let epoch = first!.heartbeat('billing', 0, ['orders']);
@@ -51,7 +52,7 @@ it('explains a group with more members than partitions', () => {
 
 it('explains a member that does not revoke reassigned partitions', () => {
   const sim = start();
-  const topicId = createTopic(sim, sim.connect(), 'orders', 2);
+  const topicId = createSimTopic(sim, sim.connect(), 'orders', 2);
   findCoordinator(sim, 'billing');
   const [first, second] = ['a', 'b'].map((name) => new NamedClient(sim, name));
   const both = { topicPartitions: [{ topicId, partitions: [0, 1] }] };
@@ -71,7 +72,7 @@ it('explains a member that does not revoke reassigned partitions', () => {
 
 it('explains a member that was assigned an id and has not rejoined with it', () => {
   const sim = start();
-  createTopic(sim, sim.connect(), 'orders');
+  createSimTopic(sim, sim.connect(), 'orders');
   findCoordinator(sim, 'billing');
   const join = {
     ...{ groupId: 'billing', sessionTimeoutMs: 45_000, rebalanceTimeoutMs: 300_000 },
@@ -105,7 +106,7 @@ it('quotes names from users without interpreting them', () => {
 it('explains a group without members, and the offset where the next member resumes', () => {
   const sim = start();
   const admin = sim.connect();
-  createTopic(sim, admin, 'orders');
+  createSimTopic(sim, admin, 'orders');
   findCoordinator(sim, 'billing');
   const writer = new NamedClient(sim, 'writer');
   writer.produce('orders', 0, ['a', 'b', 'c', 'd']);

@@ -2,7 +2,8 @@
 import { expect, it } from 'vitest';
 import type { PartialRequest } from '../../simulator/messages.ts';
 import type { SimBroker } from '../../simulator/sim-broker.ts';
-import { createTopic, FETCH_BY_NAME, fetchRequest } from '../../simulator/topics.ts';
+import { FETCH_BY_NAME, fetchRequest } from '../../simulator/topics.ts';
+import { createSimTopic } from '../../support/create-topic.ts';
 import { findCoordinator, NamedClient, start, why } from './named-client.ts';
 
 const AT_ONCE = {
@@ -63,14 +64,14 @@ it('an application waits for more members, then for missing topics', () => {
     cause: 'noTopic',
     sentence: 'app is waiting for its topics: Source topics orders are missing.',
   });
-  createTopic(sim, sim.connect(), 'orders');
+  createSimTopic(sim, sim.connect(), 'orders');
   first.beat();
   expect(why(sim, 'app').cause).toBeNull();
 });
 
 it('an application that is not waiting reports its position', () => {
   const sim = start({ properties: AT_ONCE });
-  createTopic(sim, sim.connect(), 'orders');
+  createSimTopic(sim, sim.connect(), 'orders');
   findCoordinator(sim, 'app');
   const { client } = new Application(sim, 'first');
   new NamedClient(sim, 'writer').produce('orders', 0, ['a', 'b']);
@@ -83,7 +84,7 @@ it('an application that is not waiting reports its position', () => {
 
 it('an application waits for a member that does not revoke its tasks', () => {
   const sim = start({ properties: AT_ONCE });
-  createTopic(sim, sim.connect(), 'orders', 2);
+  createSimTopic(sim, sim.connect(), 'orders', 2);
   findCoordinator(sim, 'app');
   const first = new Application(sim, 'first');
   new Application(sim, 'second');

@@ -1,24 +1,23 @@
 /** Ten reasons why a client can be stuck, each with its explanation, on a whole broker in virtual time. */
 import { expect, it } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
-import { requestNode } from '../../simulator/request-node.ts';
 import { SimCluster } from '../../simulator/sim-cluster.ts';
 import { SimDisk } from '../../simulator/sim-disk.ts';
 import {
   batchOf,
-  createTopic,
   FETCH_BY_NAME,
   fetchRequest,
   PRODUCE_BY_NAME,
   produceRequest,
 } from '../../simulator/topics.ts';
 import { initProducer, produceInTransaction } from '../../simulator/transactions.ts';
+import { createSimClusterTopic, createSimTopic } from '../../support/create-topic.ts';
 import { subscription } from '../core/group/subscription-bytes.ts';
 import { explanationsFor, findCoordinator, NamedClient, start, why } from './named-client.ts';
 
 it('explains a dead member that blocks the rebalance', () => {
   const sim = start();
-  createTopic(sim, sim.connect(), 'orders');
+  createSimTopic(sim, sim.connect(), 'orders');
   findCoordinator(sim, 'billing');
   const join = {
     ...{ groupId: 'billing', sessionTimeoutMs: 45_000, rebalanceTimeoutMs: 300_000 },
@@ -41,7 +40,7 @@ it('explains a dead member that blocks the rebalance', () => {
 it('explains an open transaction that blocks read_committed consumers', () => {
   const sim = start();
   const admin = sim.connect();
-  createTopic(sim, admin, 'orders');
+  createSimTopic(sim, admin, 'orders');
   new NamedClient(sim, 'writer').produce('orders', 0, ['a']);
   const producer = initProducer(sim, admin, 'tx-7');
   expect(produceInTransaction(sim, admin, producer, 'orders', 0, ['b', 'c'])).toBe(0);
@@ -59,7 +58,7 @@ it('explains an open transaction that blocks read_committed consumers', () => {
 it('explains an offset below the log start offset', () => {
   const sim = start();
   const admin = sim.connect();
-  createTopic(sim, admin, 'orders');
+  createSimTopic(sim, admin, 'orders');
   new NamedClient(sim, 'writer').produce('orders', 0, ['a', 'b', 'c', 'd']);
   const partitions = [{ partitionIndex: 0, offset: 3 }];
   sim.request(admin, 'DeleteRecords', 2, {
@@ -80,7 +79,7 @@ it('explains an offset below the log start offset', () => {
 
 it('explains a partition that the application has paused', () => {
   const sim = start();
-  createTopic(sim, sim.connect(), 'orders', 2);
+  createSimTopic(sim, sim.connect(), 'orders', 2);
   findCoordinator(sim, 'billing');
   for (const partition of [0, 1]) {
     new NamedClient(sim, 'writer').produce('orders', partition, ['a']);
@@ -105,7 +104,7 @@ it('explains a full disk', () => {
   const disk = new SimDisk(new Prng(5), { writeLaterProbability: 0, delayMax: 1 });
   const properties = { 'log.dirs': '/data-a,/data-b', 'metadata.log.dir': '/meta' };
   const sim = start({ disk, properties });
-  createTopic(sim, sim.connect(), 'orders');
+  createSimTopic(sim, sim.connect(), 'orders');
   const writer = new NamedClient(sim, 'writer');
   expect(writer.produce('orders', 0, ['a'])).toBe(0);
   disk.failNext('write', 'ENOSPC');
@@ -121,7 +120,7 @@ it('explains a missing ACL', () => {
   const authorizer = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer';
   const properties = { 'authorizer.class.name': authorizer, 'super.users': 'User:ANONYMOUS' };
   const sim = start({ properties });
-  createTopic(sim, sim.connect(), 'orders');
+  createSimTopic(sim, sim.connect(), 'orders');
   const reader = new NamedClient(sim, 'reader');
   const { connectionId } = reader.connection;
   sim.broker.connections.find(connectionId)!.requester.principal = 'User:alice';
@@ -136,7 +135,7 @@ it('explains a missing ACL', () => {
 
 it('explains a client that a quota throttles', () => {
   const sim = start();
-  createTopic(sim, sim.connect(), 'orders');
+  createSimTopic(sim, sim.connect(), 'orders');
   const entity = [{ entityType: 'client-id', entityName: 'writer' }];
   const ops = [{ key: 'producer_byte_rate', value: 1000, remove: false }];
   sim.requestOnce('AlterClientQuotas', 1, { entries: [{ entity, ops }] });
@@ -150,7 +149,7 @@ it('explains a client that a quota throttles', () => {
 
 it('explains a record over the size limit', () => {
   const sim = start();
-  createTopic(sim, sim.connect(), 'orders', 1, { 'max.message.bytes': '1000' });
+  createSimTopic(sim, sim.connect(), 'orders', 1, { 'max.message.bytes': '1000' });
   new NamedClient(sim, 'writer').produce('orders', 0, ['x'.repeat(2000)]);
   const { cause, sentence } = why(sim, 'writer');
   expect(cause).toBe('recordTooLarge');
@@ -161,10 +160,10 @@ it('explains a record over the size limit', () => {
 
 it('explains a replica that is not in sync', () => {
   const cluster = new SimCluster().start();
-  const assignments = [{ partitionIndex: 0, brokerIds: [1, 2] }];
-  const configs = [{ name: 'min.insync.replicas', value: '2' }];
-  const topic = { name: 't', numPartitions: -1, replicationFactor: -1, assignments, configs };
-  requestNode(cluster, 1, 'CreateTopics', 7, { topics: [topic], timeoutMs: 10_000 });
+  createSimClusterTopic(cluster, 1, 't', {
+    replicas: [[1, 2]],
+    configs: { 'min.insync.replicas': '2' },
+  });
   const { sim } = cluster.node(1);
   const isrCount = (): number | undefined => {
     return sim.broker.image.topicsByName.get('t')?.partitions[0]?.isr.length;
@@ -189,7 +188,7 @@ it('explains a replica that is not in sync', () => {
 
 it('explains a deleted topic', () => {
   const sim = start();
-  createTopic(sim, sim.connect(), 'orders');
+  createSimTopic(sim, sim.connect(), 'orders');
   findCoordinator(sim, 'billing');
   const reader = new NamedClient(sim, 'reader');
   reader.heartbeat('billing', 0, ['orders']);

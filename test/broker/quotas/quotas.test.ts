@@ -7,12 +7,12 @@ import { SimCluster } from '../../simulator/sim-cluster.ts';
 import type { SimConnection } from '../../simulator/sim-net.ts';
 import {
   batchOf,
-  createTopic,
   FETCH_BY_NAME,
   fetchRequest,
   PRODUCE_BY_NAME,
   produceRequest,
 } from '../../simulator/topics.ts';
+import { createSimTopic } from '../../support/create-topic.ts';
 
 type Entity = { entityType: string; entityName: string | null }[];
 
@@ -20,7 +20,7 @@ const DEFAULT_USER: Entity = [{ entityType: 'user', entityName: null }];
 const THIS_IP: Entity = [{ entityType: 'ip', entityName: '127.0.0.1' }];
 
 /** Returns the throttle time for one request of more than 10,000 bytes under a quota of 1000 bytes per second. */
-function waitFor(sizeBytes: number): number {
+function throttleMsFor(sizeBytes: number): number {
   return sizeBytes - 10_000;
 }
 
@@ -42,7 +42,7 @@ function start(
 ): { sim: SimBroker; connection: SimConnection } {
   const sim = new SimBroker({ properties });
   const connection = sim.connect();
-  createTopic(sim, connection, 't');
+  createSimTopic(sim, connection, 't');
   for (const [key, value] of Object.entries(quotas)) {
     setQuota(sim, DEFAULT_USER, key, value, connection);
   }
@@ -93,7 +93,7 @@ describe('a producer above its quota', () => {
 
   it('a producer above its quota gets the throttle time immediately, and its next request is delayed', () => {
     const { sim, connection } = start({ producer_byte_rate: 1000 });
-    const waitMs = waitFor(sizeBytesOf(request));
+    const waitMs = throttleMsFor(sizeBytesOf(request));
     let throttleTimeMs = 0;
     const firstMs = timed(sim, () => {
       throttleTimeMs = sim.request(connection, 'Produce', PRODUCE_BY_NAME, request).throttleTimeMs;
@@ -119,7 +119,7 @@ describe('a producer above its quota', () => {
       atMs.push(sim.clock.nowMs - startMs);
       throttled.push(connection.takeReply('Produce').throttleTimeMs);
     }
-    expect(throttled[0]).toBe(waitFor(sizeBytesOf(request)));
+    expect(throttled[0]).toBe(throttleMsFor(sizeBytesOf(request)));
     for (let i = 1; i < count; i++) {
       expect(atMs[i]! - atMs[i - 1]!).toBeGreaterThanOrEqual(throttled[i - 1]!);
       expect(throttled[i]).toBeGreaterThan(0);
@@ -130,7 +130,7 @@ describe('a producer above its quota', () => {
     const { sim, connection } = start({ producer_byte_rate: 1000 });
     connection.send('Produce', PRODUCE_BY_NAME, { ...request, acks: 0 });
     const waitMs = timed(sim, () => sim.request(connection, 'ApiVersions', 0, {}));
-    expect(waitMs).toBeGreaterThanOrEqual(waitFor(sizeBytesOf(request)) - 10);
+    expect(waitMs).toBeGreaterThanOrEqual(throttleMsFor(sizeBytesOf(request)) - 10);
   });
 
   it('a producer above its quota is no longer throttled once the quota is removed and the throttle time has passed', () => {

@@ -12,12 +12,12 @@ import { SimBroker } from '../../simulator/sim-broker.ts';
 import type { SimConnection } from '../../simulator/sim-net.ts';
 import {
   batchOf,
-  createTopic,
   FETCH_BY_NAME,
   fetchRequest,
   PRODUCE_BY_NAME,
   produceRequest,
 } from '../../simulator/topics.ts';
+import { createSimTopic } from '../../support/create-topic.ts';
 
 const RUNS_MAX = 1000;
 const WAIT_MS = 5000;
@@ -98,7 +98,7 @@ it('a replay reproduces a consumer that hangs once in 200 runs', async () => {
   const path = join(directory, 'run');
   const sim = new SimBroker({ record: path });
   const clients = [sim.connect(), sim.connect()];
-  createTopic(sim, clients[0]!, 'orders');
+  createSimTopic(sim, clients[0]!, 'orders');
   const prng = new Prng(1);
   let runs = 1;
   while (run(sim, clients, runs - 1, prng) < WAIT_MS / 2) {

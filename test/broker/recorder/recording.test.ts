@@ -7,7 +7,8 @@ import { Replay } from '../../../src/broker/recorder/replay.ts';
 import type { ReplayEnding } from '../../../src/broker/recorder/replay-ending.ts';
 import type { ProduceRequest } from '../../../src/protocol/generated/produce.ts';
 import { SimBroker } from '../../simulator/sim-broker.ts';
-import { batchOf, createTopic, fetch, produce, valuesOf } from '../../simulator/topics.ts';
+import { batchOf, fetch, produce, valuesOf } from '../../simulator/topics.ts';
+import { createSimTopic } from '../../support/create-topic.ts';
 
 let directory: string;
 
@@ -33,7 +34,7 @@ async function recordSim(record: string): Promise<Map<number, Buffer[]>> {
     sent.set(connectionId, [...(sent.get(connectionId) ?? []), bytes]);
   };
   const client = sim.connect();
-  createTopic(sim, client, 'orders', 2);
+  createSimTopic(sim, client, 'orders', 2);
   for (const value of ['first', 'b', 'c']) produce(sim, client, 'orders', 0, batchOf([value]));
   expect(valuesOf(fetch(sim, client, 'orders', 0, 0))).toEqual(['first', 'b', 'c']);
   sim.restart('clean');
@@ -91,7 +92,7 @@ describe('a recording', () => {
     const sim = new SimBroker({ record: path });
     const release = vi.spyOn(sim.net, 'release');
     const client = sim.connect();
-    createTopic(sim, client, 'orders', 1, { 'message.timestamp.type': 'LogAppendTime' });
+    createSimTopic(sim, client, 'orders', 1, { 'message.timestamp.type': 'LogAppendTime' });
     const batches = ['a', 'b', 'c'].map((letter) => batchOf([letter.repeat(100_000)]));
     for (const batch of batches) produce(sim, client, 'orders', 0, batch);
     sim.stop();

@@ -11,7 +11,8 @@ import { FailingPaths } from '../../simulator/failing-paths.ts';
 import { SimBroker } from '../../simulator/sim-broker.ts';
 import { SimDisk } from '../../simulator/sim-disk.ts';
 import type { SimConnection } from '../../simulator/sim-net.ts';
-import { batchOf, createTopic, fetch, produce, valuesOf } from '../../simulator/topics.ts';
+import { batchOf, fetch, produce, valuesOf } from '../../simulator/topics.ts';
+import { createSimTopic } from '../../support/create-topic.ts';
 
 const PARTITIONS = [0, 1, 2, 3];
 const PROPERTIES = {
@@ -40,7 +41,7 @@ class Bench {
     this.acknowledged = PARTITIONS.map(() => []);
     this.producerId = 0;
     this.sequences = PARTITIONS.map(() => 0);
-    createTopic(this.sim, this.connection, 't', PARTITIONS.length, TOPIC_CONFIGS);
+    createSimTopic(this.sim, this.connection, 't', PARTITIONS.length, TOPIC_CONFIGS);
   }
 
   /** Produces as an idempotent producer, so that producer snapshots are written. */
@@ -143,7 +144,7 @@ describe('an unwritable metadata directory', () => {
       bench.writeALot('before');
       bench.faults.fail(/^\/meta\/__cluster_metadata-0\//, code);
       const { sim } = bench;
-      expect(() => createTopic(sim, sim.connect(), 'lost')).toThrow(HaltError);
+      expect(() => createSimTopic(sim, sim.connect(), 'lost')).toThrow(HaltError);
       expect(bench.sim.linesWith('Log directory /meta is offline').length).toBe(1);
       bench.restart();
       bench.expectNothingLost();
@@ -172,7 +173,7 @@ describe('an unwritable metadata directory', () => {
     expect(
       sim.linesWith('failed to write a metadata snapshot: Error: ENOSPC').length,
     ).toBeGreaterThan(0);
-    createTopic(sim, sim.connect(), 'more');
+    createSimTopic(sim, sim.connect(), 'more');
     bench.restart();
     expect(sim.broker.image.topicsByName.has('more')).toBe(true);
     expect(bench.writeALot('after')).toEqual([0, 0, 0, 0]);

@@ -12,6 +12,7 @@ import {
   produceRequest,
   valuesOf,
 } from '../../simulator/topics.ts';
+import { createSimClusterTopic } from '../../support/create-topic.ts';
 
 const LEADER = 1;
 const FOLLOWER = 2;
@@ -26,9 +27,7 @@ class Bench {
   constructor() {
     const { cluster } = this;
     cluster.start();
-    const assignments = [{ partitionIndex: 0, brokerIds: [LEADER, FOLLOWER] }];
-    const topic = { name: 't', numPartitions: -1, replicationFactor: -1, assignments };
-    requestNode(cluster, LEADER, 'CreateTopics', 7, { topics: [topic], timeoutMs: 10_000 });
+    createSimClusterTopic(cluster, LEADER, 't', { replicas: [[LEADER, FOLLOWER]] });
     cluster.runUntil(
       () => [LEADER, FOLLOWER].every((nodeId) => this.partitionAt(nodeId)?.leaderId === LEADER),
       'both replicas',

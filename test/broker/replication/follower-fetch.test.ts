@@ -15,6 +15,7 @@ import {
   produceRequest,
   valuesOf,
 } from '../../simulator/topics.ts';
+import { createSimClusterTopic } from '../../support/create-topic.ts';
 
 const FETCH_BY_ID = 16;
 const LEADER = 1;
@@ -40,10 +41,7 @@ class Bench {
   constructor() {
     const { cluster } = this;
     cluster.start();
-    const assignments = [{ partitionIndex: 0, brokerIds: [LEADER, FOLLOWER] }];
-    const topic = { name: 't', numPartitions: -1, replicationFactor: -1, assignments };
-    const request = { topics: [topic], timeoutMs: 10_000 };
-    this.topicId = requestNode(cluster, LEADER, 'CreateTopics', 7, request).topics[0]!.topicId;
+    this.topicId = createSimClusterTopic(cluster, LEADER, 't', { replicas: [[LEADER, FOLLOWER]] });
     cluster.runUntil(() => this.follower?.logEndOffset === 0, 'the first fetch of the follower');
     cluster.kill(FOLLOWER);
     const produce = produceRequest('t', 0, batchOf(['a']), 1);
@@ -164,9 +162,7 @@ describe('an uncommitted record', () => {
 
   it('an uncommitted record counts in the latest offset for a debugging consumer, which may also query a follower', () => {
     const { cluster } = new Bench();
-    const assignments = [{ partitionIndex: 0, brokerIds: [LEADER, OUTSIDER] }];
-    const topic = { name: 'u', numPartitions: -1, replicationFactor: -1, assignments };
-    requestNode(cluster, LEADER, 'CreateTopics', 7, { topics: [topic], timeoutMs: 10_000 });
+    createSimClusterTopic(cluster, LEADER, 'u', { replicas: [[LEADER, OUTSIDER]] });
     const { partitions } = cluster.node(OUTSIDER).sim.broker;
     cluster.runUntil(() => (partitions.find('u', 0)?.log ?? null) !== null, 'the replica');
     const endOf = (name: string, nodeId: number, replicaId: number): object => {

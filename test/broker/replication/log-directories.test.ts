@@ -6,13 +6,13 @@ import { SimDisk } from '../../simulator/sim-disk.ts';
 import type { SimConnection } from '../../simulator/sim-net.ts';
 import {
   batchOf,
-  createTopic,
   fetch,
   PRODUCE_BY_NAME,
   produce,
   produceRequest,
   valuesOf,
 } from '../../simulator/topics.ts';
+import { createSimTopic } from '../../support/create-topic.ts';
 
 const STORAGE_ERROR = 56;
 const TWO_DATA_DIRECTORIES = {
@@ -37,7 +37,7 @@ describe('a broker with several log directories', () => {
   it('keeps running without a failed directory, and uses it again after a restart', () => {
     const disk = new SimDisk(new Prng(5), { writeLaterProbability: 0, delayMax: 1 });
     const { sim, connection } = startOn(disk, TWO_DATA_DIRECTORIES);
-    createTopic(sim, connection, 't', 4);
+    createSimTopic(sim, connection, 't', 4);
     for (let i = 0; i < 4; i++) {
       expect(produce(sim, connection, 't', i, batchOf([`a${i}`])).errorCode).toBe(0);
     }
@@ -61,7 +61,7 @@ describe('a broker with several log directories', () => {
     }
     expect(served).toBe(2);
     // New partitions go to the directory that is online.
-    createTopic(sim, connection, 'new', 2);
+    createSimTopic(sim, connection, 'new', 2);
     expect(produce(sim, connection, 'new', 0, batchOf(['n'])).errorCode).toBe(0);
     expect(produce(sim, connection, 'new', 1, batchOf(['n'])).errorCode).toBe(0);
 
@@ -76,7 +76,7 @@ describe('a broker with several log directories', () => {
   it('places no partition in the metadata-only directory', () => {
     const disk = new SimDisk(new Prng(9), { writeLaterProbability: 0, delayMax: 0 });
     const { sim, connection } = startOn(disk, TWO_DATA_DIRECTORIES);
-    createTopic(sim, connection, 't', 4);
+    createSimTopic(sim, connection, 't', 4);
     const paths = [...sim.broker.partitions.values()].map(({ log }) => log!.logDirectory.path);
     expect(paths.sort()).toEqual(['/data-a', '/data-a', '/data-b', '/data-b']);
     expect([...logDirs(sim, connection).keys()].sort()).toEqual(['/data-a', '/data-b']);
@@ -90,7 +90,7 @@ describe('a broker with several log directories', () => {
     const disk = new SimDisk(new Prng(11), { writeLaterProbability: 0, delayMax: 0 });
     const properties = { ...TWO_DATA_DIRECTORIES, 'cordoned.log.dirs': '/data-a' };
     const { sim, connection } = startOn(disk, properties);
-    createTopic(sim, connection, 't', 3);
+    createSimTopic(sim, connection, 't', 3);
     const paths = [...sim.broker.partitions.values()].map(({ log }) => log!.logDirectory.path);
     expect(new Set(paths)).toEqual(new Set(['/data-b']));
     const { results } = sim.request(connection, 'DescribeLogDirs', 5, { topics: null });
@@ -100,7 +100,7 @@ describe('a broker with several log directories', () => {
   it('starts without a directory whose meta.properties is corrupt', () => {
     const disk = new SimDisk(new Prng(10), { writeLaterProbability: 0, delayMax: 0 });
     const { sim, connection } = startOn(disk, TWO_DATA_DIRECTORIES);
-    createTopic(sim, connection, 't', 2);
+    createSimTopic(sim, connection, 't', 2);
     for (const i of [0, 1]) produce(sim, connection, 't', i, batchOf(['a']));
     sim.stop();
     const path = '/data-b/meta.properties';
@@ -124,7 +124,7 @@ describe('a broker with several log directories', () => {
     const disk = new SimDisk(new Prng(6), { writeLaterProbability: 0, delayMax: 0 });
     const properties = { ...TWO_DATA_DIRECTORIES, 'odradek.flush.before.ack': 'true' };
     const { sim, connection } = startOn(disk, properties);
-    createTopic(sim, connection, 't', 2);
+    createSimTopic(sim, connection, 't', 2);
     disk.failNext('flush', 'EIO');
     expect(produce(sim, connection, 't', 0, batchOf(['x'])).errorCode).toBe(STORAGE_ERROR);
     expect(produce(sim, connection, 't', 1, batchOf(['y'])).errorCode).toBe(0);
@@ -142,7 +142,7 @@ describe.each(['odradek.flush.before.ack=true', 'log.flush.interval.messages=1']
       for (let seed = 1; seed <= 20; seed++) {
         const disk = new SimDisk(new Prng(seed), { writeLaterProbability: 0.3, delayMax: 3 });
         const { sim, connection } = startOn(disk, properties);
-        createTopic(sim, connection, 't', 1);
+        createSimTopic(sim, connection, 't', 1);
         const values: string[] = [];
         for (let i = 0; i < 5; i++) {
           const value = `v${i}`;
@@ -160,7 +160,7 @@ describe.each(['odradek.flush.before.ack=true', 'log.flush.interval.messages=1']
     it('batches many produce requests into few flushes', () => {
       const disk = new SimDisk(new Prng(1), { writeLaterProbability: 0, delayMax: 4 });
       const { sim, connection } = startOn(disk, properties);
-      createTopic(sim, connection, 't', 1);
+      createSimTopic(sim, connection, 't', 1);
       produce(sim, connection, 't', 0, batchOf(['first']));
       const { flushes } = disk.counters;
       for (let i = 0; i < 100; i++) {

@@ -9,7 +9,8 @@ import { SimBroker } from '../../simulator/sim-broker.ts';
 import { SimCluster } from '../../simulator/sim-cluster.ts';
 import { SimDisk } from '../../simulator/sim-disk.ts';
 import type { SimConnection } from '../../simulator/sim-net.ts';
-import { batchOf, createTopic, fetch, produce, valuesOf } from '../../simulator/topics.ts';
+import { batchOf, fetch, produce, valuesOf } from '../../simulator/topics.ts';
+import { createSimClusterTopic, createSimTopic } from '../../support/create-topic.ts';
 
 const PROPERTIES = {
   'log.dirs': '/a,/b,/c',
@@ -86,7 +87,7 @@ describe('moving a log to another directory', () => {
     const disk = new SimDisk(new Prng(3), { writeLaterProbability: 0.3, delayMax: 3 });
     const sim = start(disk);
     const connection = sim.connect();
-    createTopic(sim, connection, 't', 1, { 'segment.bytes': '1048576' });
+    createSimTopic(sim, connection, 't', 1, { 'segment.bytes': '1048576' });
     fill(sim, connection, 0, 1200);
     const [from, to] = placesOf(sim, 't');
     expect(alter(sim, connection, 't', 0, to)).toBe(0);
@@ -119,7 +120,7 @@ describe('moving a log to another directory', () => {
   it('moving a log to another directory is cancelled by a request for the current directory', () => {
     const sim = start(new SimDisk(new Prng(4), { writeLaterProbability: 0, delayMax: 50 }));
     const connection = sim.connect();
-    createTopic(sim, connection, 't', 1);
+    createSimTopic(sim, connection, 't', 1);
     fill(sim, connection, 0, 10);
     const [from, to] = placesOf(sim, 't');
     const { directoryId } = sim.broker.partitions.find('t', 0)!.log!.logDirectory;
@@ -138,7 +139,7 @@ describe('moving a log to another directory', () => {
   it('moving a log to another directory resumes after a restart', () => {
     const sim = start(new SimDisk(new Prng(5), { writeLaterProbability: 0, delayMax: 50 }));
     const connection = sim.connect();
-    createTopic(sim, connection, 't', 1);
+    createSimTopic(sim, connection, 't', 1);
     fill(sim, connection, 0, 800);
     const [, to] = placesOf(sim, 't');
     alter(sim, connection, 't', 0, to);
@@ -150,7 +151,7 @@ describe('moving a log to another directory', () => {
   it('moving a log to another directory preserves the log start offset, compaction and producer state', () => {
     const sim = start(new SimDisk(new Prng(6), FAST));
     const connection = sim.connect();
-    createTopic(sim, connection, 't', 1);
+    createSimTopic(sim, connection, 't', 1);
     const producer = { producerId: 7, producerEpoch: 0 };
     for (let i = 0; i < 5; i++) {
       produce(
@@ -182,7 +183,7 @@ describe('moving a log to another directory', () => {
   it('moving a log to another directory fails with the same errors as in Apache Kafka', () => {
     const sim = start(new SimDisk(new Prng(7), FAST));
     const connection = sim.connect();
-    createTopic(sim, connection, 't', 1);
+    createSimTopic(sim, connection, 't', 1);
     const [, to] = placesOf(sim, 't');
     expect(alter(sim, connection, 't', 0, '/nowhere')).toBe(57);
     expect(alter(sim, connection, 't', 0, 'relative')).toBe(57);
@@ -192,7 +193,7 @@ describe('moving a log to another directory', () => {
     expect(alter(sim, connection, 't', 0, '/c')).toBe(39);
     expect(alter(sim, connection, 'x'.repeat(260), 0, to)).toBe(17);
     // The new topic is created in the directory that was requested for it earlier.
-    createTopic(sim, connection, 'new', 1);
+    createSimTopic(sim, connection, 'new', 1);
     expect(placesOf(sim, 'new')[0]).toBe(to);
   });
 
@@ -200,7 +201,7 @@ describe('moving a log to another directory', () => {
     const disk = new SimDisk(new Prng(8), { writeLaterProbability: 0, delayMax: 20 });
     const sim = start(disk);
     const connection = sim.connect();
-    createTopic(sim, connection, 't', 1);
+    createSimTopic(sim, connection, 't', 1);
     fill(sim, connection, 0, 50);
     const [from, to] = placesOf(sim, 't');
     alter(sim, connection, 't', 0, to);
@@ -218,9 +219,7 @@ describe('a replica that is reassigned to another broker', () => {
     const properties = { 'log.dirs': '/a,/b', 'metadata.log.dir': '/meta' };
     const cluster = new SimCluster({ nodes: 2, properties }).start();
     const indexes = [0, 1, 2, 3];
-    const assignments = indexes.map((partitionIndex) => ({ partitionIndex, brokerIds: [1] }));
-    const created = { name: 't', numPartitions: -1, replicationFactor: -1, assignments };
-    requestNode(cluster, 1, 'CreateTopics', 7, { topics: [created], timeoutMs: 10_000 });
+    createSimClusterTopic(cluster, 1, 't', { replicas: indexes.map(() => [1]) });
     const { partitions } = cluster.node(2).sim.broker;
     cluster.runUntil(() => partitions.find('t', 0) !== undefined, 'the topic on the other broker');
     const dirs = [{ path: '/b', topics: [{ name: 't', partitions: indexes }] }];
@@ -250,7 +249,7 @@ describe('a crash while a log is moved', () => {
       const disk = new SimDisk(new Prng(100 * draw + change), FAST);
       const sim = start(disk, { ...PROPERTIES, 'odradek.flush.before.ack': 'true' });
       const connection = sim.connect();
-      createTopic(sim, connection, 't', 1);
+      createSimTopic(sim, connection, 't', 1);
       fill(sim, connection, 0, 5);
       const [, to] = placesOf(sim, 't');
       const before = disk.changeCount;

@@ -4,15 +4,14 @@ import type { Partition } from '../../../src/broker/replication/partition.ts';
 import { requestNode } from '../../simulator/request-node.ts';
 import { SimCluster } from '../../simulator/sim-cluster.ts';
 import { batchOf, PRODUCE_BY_NAME, produceRequest } from '../../simulator/topics.ts';
+import { createSimClusterTopic } from '../../support/create-topic.ts';
 
 const LEADER = 1;
 const FOLLOWER = 2;
 
 it('a follower skips batches with a newer leader epoch than its own', () => {
   const cluster = new SimCluster().start();
-  const assignments = [{ partitionIndex: 0, brokerIds: [LEADER, FOLLOWER] }];
-  const topic = { name: 't', numPartitions: -1, replicationFactor: -1, assignments };
-  requestNode(cluster, LEADER, 'CreateTopics', 7, { topics: [topic], timeoutMs: 10_000 });
+  createSimClusterTopic(cluster, LEADER, 't', { replicas: [[LEADER, FOLLOWER]] });
   const partitionOf = (nodeId: number): Partition | undefined =>
     cluster.node(nodeId).sim.broker.partitions.find('t', 0);
   cluster.runUntil(() => partitionOf(LEADER)?.isrCount === 2, 'both replicas');

@@ -2,7 +2,8 @@
 import { describe, expect, it } from 'vitest';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { SimBroker } from '../../simulator/sim-broker.ts';
-import { batchOf, createTopic, fetchRequest, produce } from '../../simulator/topics.ts';
+import { batchOf, fetchRequest, produce } from '../../simulator/topics.ts';
+import { createSimTopic } from '../../support/create-topic.ts';
 
 const PARTITION_COUNT = 4;
 
@@ -27,7 +28,7 @@ function restartWithout(sim: SimBroker, directory: string): () => void {
 describe('the directory of a deleted topic', () => {
   it('the directory of a deleted topic is kept for file.delete.delay.ms after the deletion, regardless of the last periodic deadline', () => {
     const sim = new SimBroker();
-    createTopic(sim, sim.connect(), 't', 1, { 'file.delete.delay.ms': '1000' });
+    createSimTopic(sim, sim.connect(), 't', 1, { 'file.delete.delay.ms': '1000' });
     // The log store's periodic deadline is every 5 s. This time falls between two of them.
     sim.runFor(8000);
     const connection = sim.connect();
@@ -59,7 +60,7 @@ describe('DescribeLogDirs', () => {
 describe('ListOffsets', () => {
   it('returns KAFKA_STORAGE_ERROR when a timestamp lookup takes the directory offline', () => {
     const sim = new SimBroker({ properties: { 'log.dirs': '/a,/b' } });
-    createTopic(sim, sim.connect(), 't', 2);
+    createSimTopic(sim, sim.connect(), 't', 2);
     const partitionIndex = sim.disk.exists('/b/t-0') ? 0 : 1;
     produce(sim, sim.connect(), 't', partitionIndex, batchOf(['x'], {}, 1000));
     sim.broker.partitions.find('t', partitionIndex)!.log!.tail.clear();
@@ -78,7 +79,7 @@ describe('ListOffsets', () => {
 describe('a directory that fails at startup', () => {
   it('a directory that fails at startup keeps its partitions, which return KAFKA_STORAGE_ERROR until it is repaired', () => {
     const sim = new SimBroker({ properties: { 'log.dirs': '/a,/b' } });
-    createTopic(sim, sim.connect(), 't', PARTITION_COUNT);
+    createSimTopic(sim, sim.connect(), 't', PARTITION_COUNT);
     const write = (topic: string, partition: number): number => {
       return produce(sim, sim.connect(), topic, partition, batchOf(['x'])).errorCode;
     };
@@ -99,7 +100,7 @@ describe('a directory that fails at startup', () => {
       expect(errors).toEqual(isInB ? [NOT_LEADER_OR_FOLLOWER, KAFKA_STORAGE_ERROR] : [0, 0]);
     }
     // New partitions go to the directory that is online.
-    createTopic(sim, sim.connect(), 'new', 2);
+    createSimTopic(sim, sim.connect(), 'new', 2);
     expect([write('new', 0), write('new', 1)]).toEqual([0, 0]);
     repair();
     sim.restart('clean', { 'log.dirs': '/a,/b' });

@@ -4,15 +4,14 @@ import type { Partition } from '../../../src/broker/replication/partition.ts';
 import { requestNode } from '../../simulator/request-node.ts';
 import { SimCluster } from '../../simulator/sim-cluster.ts';
 import { batchOf, PRODUCE_BY_NAME, produceRequest } from '../../simulator/topics.ts';
+import { createSimClusterTopic } from '../../support/create-topic.ts';
 
 const LEADER = 1;
 const NEWCOMER = 3;
 
 it('a new replica replicates a log that starts inside a batch', () => {
   const cluster = new SimCluster().start();
-  const assignments = [{ partitionIndex: 0, brokerIds: [LEADER] }];
-  const topic = { name: 't', numPartitions: -1, replicationFactor: -1, assignments };
-  requestNode(cluster, LEADER, 'CreateTopics', 7, { topics: [topic], timeoutMs: 10_000 });
+  createSimClusterTopic(cluster, LEADER, 't', { replicas: [[LEADER]] });
   const partitionOf = (nodeId: number): Partition | undefined =>
     cluster.node(nodeId).sim.broker.partitions.find('t', 0);
   cluster.runUntil(() => partitionOf(LEADER)?.isrCount === 1, 'the partition');

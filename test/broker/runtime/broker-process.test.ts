@@ -19,6 +19,7 @@ import { startAdmin } from '../../../src/start/admin.ts';
 import { nodeProperties } from '../../../src/start/node-properties.ts';
 import { encodeRequest } from '../../simulator/messages.ts';
 import { batchesOf, batchOf, fetchRequest, produceRequest } from '../../simulator/topics.ts';
+import { createTopicOverTcp } from '../../support/create-topic.ts';
 import { framed, TcpClient } from '../../support/tcp-client.ts';
 
 const brokers: Broker[] = [];
@@ -51,12 +52,6 @@ function newDirectory(): string {
   return directory;
 }
 
-async function createTopic(client: TcpClient, name: string): Promise<void> {
-  const topics = [{ name, numPartitions: 1, replicationFactor: 1 }];
-  const created = await client.request('CreateTopics', 7, { topics, timeoutMs: 60_000 });
-  expect(created.topics[0]!.errorCode).toBe(0);
-}
-
 async function produce(client: TcpClient, topic: string, ...values: string[]): Promise<number> {
   const request = produceRequest(topic, 0, batchOf(values));
   const response = await client.request('Produce', 9, request);
@@ -85,7 +80,7 @@ describe('several log directories', () => {
       config: { 'log.dirs': `${good},${bad}` },
     });
     const client = await open(broker);
-    await createTopic(client, 'kept');
+    await createTopicOverTcp(client, 'kept');
     await produce(client, 'kept', 'value');
     const { results } = await client.request('DescribeLogDirs', 4, { topics: null });
     expect(results).toMatchObject([
@@ -239,7 +234,7 @@ describe('back-pressure', () => {
   it('a client that does not read is paused, and receives every response once it reads', async () => {
     const broker = await start();
     const client = await open(broker);
-    await createTopic(client, 't');
+    await createTopicOverTcp(client, 't');
     const value = 'x'.repeat(900_000);
     await produce(client, 't', value);
     client.socket.pause();
@@ -263,7 +258,7 @@ describe('shutdown', () => {
   it('shutdown completes a long poll, closes connections, and can be requested twice', async () => {
     const broker = await start();
     const client = await open(broker);
-    await createTopic(client, 't');
+    await createTopicOverTcp(client, 't');
     const poll = client.request('Fetch', 12, fetchRequest('t', 0, 0, { maxWaitMs: 60_000 }));
     // A response to a later request on another connection shows that the poll has been received.
     await (await open(broker)).request('Metadata', 12, { topics: [] });
@@ -277,7 +272,7 @@ describe('shutdown', () => {
     const dataDir = newDirectory();
     const first = await start({ dataDir });
     const client = await open(first);
-    await createTopic(client, 't');
+    await createTopicOverTcp(client, 't');
     expect(await produce(client, 't', 'a', 'b')).toBe(0);
     await first.stop();
     const second = await start({ dataDir });
@@ -308,13 +303,13 @@ describe('a data directory', () => {
     const first = await start({ dataDir });
     await expect(startBroker({ port: 0, dataDir })).rejects.toThrow(/in use/);
     const client = await open(first);
-    await createTopic(client, 't');
+    await createTopicOverTcp(client, 't');
     expect(await produce(client, 't', 'a')).toBe(0);
   });
 
   it('an in-memory data directory is not shared between brokers', async () => {
     const [one, two] = [await start({ memory: true }), await start({ memory: true })];
-    await createTopic(await open(one), 't');
+    await createTopicOverTcp(await open(one), 't');
     const { topics } = await (await open(two)).request('Metadata', 12, { topics: null });
     expect(topics).toEqual([]);
   });

@@ -10,12 +10,12 @@ import { SimBroker } from '../../simulator/sim-broker.ts';
 import { SimCluster } from '../../simulator/sim-cluster.ts';
 import type { SimConnection } from '../../simulator/sim-net.ts';
 import {
-  createTopic,
   PRODUCE_BY_NAME,
   type ProducedPartition,
   produce,
   produceRequest,
 } from '../../simulator/topics.ts';
+import { createSimTopic } from '../../support/create-topic.ts';
 
 type Bytes = Buffer | null;
 
@@ -50,7 +50,7 @@ class Bench {
   readonly registry: TestRegistry = new TestRegistry();
 
   constructor(configs: Readonly<Record<string, string>> = ON) {
-    createTopic(this.sim, this.connection, 'orders', 1, configs);
+    createSimTopic(this.sim, this.connection, 'orders', 1, configs);
   }
 
   /** Registers and stores a schema, and returns its ID. */
@@ -63,7 +63,7 @@ class Bench {
   store(): void {
     const { sim, connection } = this;
     if (sim.broker.partitions.findTopic('_schemas') === undefined) {
-      createTopic(sim, connection, '_schemas', 1, { 'cleanup.policy': 'compact' });
+      createSimTopic(sim, connection, '_schemas', 1, { 'cleanup.policy': 'compact' });
     }
     expect(produce(sim, connection, '_schemas', 0, takeLog(this.registry)).errorCode).toBe(NONE);
   }

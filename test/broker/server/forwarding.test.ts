@@ -13,11 +13,12 @@ import { WireWriter } from '../../../src/protocol/wire-writer.ts';
 import { decodeResponse, encodeRequest, type PartialRequest } from '../../simulator/messages.ts';
 import { SimCluster } from '../../simulator/sim-cluster.ts';
 import type { SimConnection } from '../../simulator/sim-net.ts';
+import { createTopicRequest } from '../../support/create-topic.ts';
 
 const LOCALHOST = Buffer.from([127, 0, 0, 1]);
 
 function createTopics(name: string): PartialRequest<'CreateTopics'> {
-  return { topics: [{ name, numPartitions: 1, replicationFactor: 3 }], timeoutMs: 10_000 };
+  return createTopicRequest(name, { replicationFactor: 3 });
 }
 
 /** Returns the ID of a node that is not the quorum leader. */
@@ -25,7 +26,7 @@ function otherNode(cluster: SimCluster): number {
   return 1 + (cluster.findController()!.nodeId % 3);
 }
 
-function waitFor(cluster: SimCluster, connection: SimConnection): unknown {
+function runUntilReply(cluster: SimCluster, connection: SimConnection): unknown {
   cluster.runUntil(
     () => connection.isClosed || connection.replies.length > 0,
     'a reply, or the end of the connection',
@@ -39,12 +40,12 @@ describe('a broker that is not the controller', () => {
     const connection = cluster.node(otherNode(cluster)).sim.connect();
     for (const apiVersion of [2, 7]) {
       connection.send('CreateTopics', apiVersion, createTopics(`t${apiVersion}`));
-      expect(waitFor(cluster, connection)).toMatchObject({
+      expect(runUntilReply(cluster, connection)).toMatchObject({
         topics: [{ name: `t${apiVersion}`, errorCode: ErrorCode.NONE }],
       });
     }
     connection.send('CreateTopics', 7, createTopics('t7'));
-    expect(waitFor(cluster, connection)).toMatchObject({
+    expect(runUntilReply(cluster, connection)).toMatchObject({
       topics: [{ errorCode: ErrorCode.TOPIC_ALREADY_EXISTS }],
     });
   });
@@ -56,7 +57,7 @@ describe('a broker that is not the controller', () => {
     connection.send('CreateTopics', 7, createTopics('t'));
     cluster.step();
     cluster.kill(controllerId);
-    const response = waitFor(cluster, connection) as { topics: { errorCode: number }[] };
+    const response = runUntilReply(cluster, connection) as { topics: { errorCode: number }[] };
     // The first controller may have committed the topic before it died.
     const { NONE, TOPIC_ALREADY_EXISTS } = ErrorCode;
     expect([NONE, TOPIC_ALREADY_EXISTS]).toContain(response.topics[0]!.errorCode);
@@ -71,7 +72,7 @@ describe('a broker that is not the controller', () => {
     cluster.partition([nodeId]);
     connection.send('CreateTopics', 7, createTopics('t'));
     const startMs = cluster.clock.nowMs;
-    expect(waitFor(cluster, connection)).toMatchObject({
+    expect(runUntilReply(cluster, connection)).toMatchObject({
       topics: [{ errorCode: ErrorCode.REQUEST_TIMED_OUT }],
     });
     const waitedMs = cluster.clock.nowMs - startMs;
@@ -88,7 +89,7 @@ describe('a broker that is not the controller', () => {
     cluster.runFor(5000);
     expect(connection.replies).toEqual([]);
     cluster.heal();
-    expect(waitFor(cluster, connection)).toMatchObject({ topics: [{ errorCode: 0 }] });
+    expect(runUntilReply(cluster, connection)).toMatchObject({ topics: [{ errorCode: 0 }] });
   });
 });
 
@@ -116,7 +117,7 @@ describe('an Envelope', () => {
   function send(nodeId: number, request: object): number {
     const connection = cluster.node(nodeId).sim.connect('CONTROLLER');
     connection.sendAny('Envelope', 0, request);
-    const response = waitFor(cluster, connection) as { errorCode: number };
+    const response = runUntilReply(cluster, connection) as { errorCode: number };
     connection.cut();
     return response.errorCode;
   }
@@ -150,7 +151,10 @@ describe('an Envelope', () => {
   it('an Envelope returns the response with the correlation ID of the embedded request', () => {
     const connection = cluster.findController()!.sim.connect('CONTROLLER');
     connection.sendAny('Envelope', 0, envelope(inner));
-    const response = waitFor(cluster, connection) as { responseData: Buffer; errorCode: number };
+    const response = runUntilReply(cluster, connection) as {
+      responseData: Buffer;
+      errorCode: number;
+    };
     expect(response.errorCode).toBe(ErrorCode.NONE);
     expect(response.responseData.readInt32BE(0)).toBe(99);
   });
@@ -165,7 +169,7 @@ describe('an Envelope', () => {
     const connection = guarded.findController()!.sim.connect('CONTROLLER');
     const ask = (apiName: string, apiVersion: number, request: object): unknown => {
       connection.sendAny(apiName, apiVersion, request);
-      return waitFor(guarded, connection);
+      return runUntilReply(guarded, connection);
     };
     const create = (more: object = {}): number => {
       const response = ask('Envelope', 0, envelope(inner, more)) as { responseData: Buffer };
@@ -193,7 +197,7 @@ describe('an Envelope', () => {
   it('an Envelope is not accepted on client listeners', () => {
     const connection = cluster.findController()!.sim.connect();
     connection.sendAny('Envelope', 0, envelope(inner));
-    expect(waitFor(cluster, connection)).toBeNull();
+    expect(runUntilReply(cluster, connection)).toBeNull();
     expect(connection.isClosed).toBe(true);
     expect(ApiKey.Envelope).toBe(58);
   });

@@ -9,7 +9,7 @@ import { apiName } from '../../../src/protocol/api-keys.ts';
 import { hostileRequest, type KnownNames } from '../../simulator/hostile-messages.ts';
 import { SimBroker } from '../../simulator/sim-broker.ts';
 import type { SimConnection } from '../../simulator/sim-net.ts';
-import { createTopic } from '../../simulator/topics.ts';
+import { createSimTopic } from '../../support/create-topic.ts';
 
 const REQUESTS = 400;
 const CONNECTIONS = 4;
@@ -33,7 +33,7 @@ class HostileRun {
     this.sim = new SimBroker({ seed, properties: idleProperties });
     const connection = this.sim.connect();
     const topics = ['orders', 'events', 'topic-1'];
-    const topicIds = topics.map((name) => createTopic(this.sim, connection, name, 2));
+    const topicIds = topics.map((name) => createSimTopic(this.sim, connection, name, 2));
     const { prng } = this;
     this.known = {
       topics,

@@ -6,14 +6,8 @@ import { requestNode } from '../../simulator/request-node.ts';
 import { SimBroker } from '../../simulator/sim-broker.ts';
 import { SimCluster } from '../../simulator/sim-cluster.ts';
 import { SimDisk } from '../../simulator/sim-disk.ts';
-import {
-  batchOf,
-  createTopic,
-  createTopicsRequest,
-  fetch,
-  produce,
-  valuesOf,
-} from '../../simulator/topics.ts';
+import { batchOf, createTopicsRequest, fetch, produce, valuesOf } from '../../simulator/topics.ts';
+import { createSimTopic } from '../../support/create-topic.ts';
 
 const { NONE, INVALID_TOPIC_EXCEPTION, KAFKA_STORAGE_ERROR } = ErrorCode;
 
@@ -111,7 +105,7 @@ describe('a broker with a case-insensitive log directory', () => {
     const rules = { ignoresCase: false };
     const sim = new SimBroker({ disk: newDisk(rules), properties: { 'log.dirs': '/a,/b' } });
     for (const name of ['orders', 'first', 'second', 'Orders'])
-      createTopic(sim, sim.connect(), name);
+      createSimTopic(sim, sim.connect(), name);
     const pathOf = (topic: string): string => sim.broker.logs.findLog(topic, 0)!.logDirectory.path;
     expect(pathOf('orders')).not.toBe(pathOf('Orders'));
     rules.ignoresCase = true;

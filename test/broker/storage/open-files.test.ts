@@ -7,7 +7,6 @@ import { SimBroker } from '../../simulator/sim-broker.ts';
 import { SimDisk } from '../../simulator/sim-disk.ts';
 import {
   batchOf,
-  createTopic,
   FETCH_BY_NAME,
   fetch,
   PRODUCE_BY_NAME,
@@ -15,6 +14,7 @@ import {
   produceRequest,
   valuesOf,
 } from '../../simulator/topics.ts';
+import { createSimTopic } from '../../support/create-topic.ts';
 
 const JOURNAL = '/data/.pending-changes';
 const HIGH_WATERMARKS = '/data/replication-offset-checkpoint';
@@ -49,7 +49,7 @@ describe('a file that another program has open', () => {
   it('a file that another program has open postpones the checkpoint, with one warning, and leaves nothing behind', () => {
     const heldPaths = new Set([HIGH_WATERMARKS]);
     const sim = start({ windowsRenames: true, heldPaths });
-    createTopic(sim, sim.connect(), 't');
+    createSimTopic(sim, sim.connect(), 't');
     write(sim, 'a');
     sim.runFor(6000);
     const checkpoint = (): string => String(sim.disk.readFile(HIGH_WATERMARKS));
@@ -86,10 +86,10 @@ describe('a file that another program has open', () => {
   it('a file that another program has open does not keep a topic from being deleted and created again', () => {
     const heldPaths = new Set(['/data/t-0/00000000000000000000.log']);
     const sim = start({ windowsRenames: true, heldPaths });
-    createTopic(sim, sim.connect(), 't');
+    createSimTopic(sim, sim.connect(), 't');
     write(sim, 'old');
     deleteTopic(sim);
-    createTopic(sim, sim.connect(), 't');
+    createSimTopic(sim, sim.connect(), 't');
     write(sim, 'new');
     sim.restart('process');
     expect(read(sim)).toEqual(['new']);
@@ -118,9 +118,9 @@ describe('a file that another program has open', () => {
       'segment.ms': '1',
       'min.cleanable.dirty.ratio': '0',
     };
-    createTopic(sim, connection, 't', 1, configs);
+    createSimTopic(sim, connection, 't', 1, configs);
     for (let i = 0; i < 5; i++) {
-      createTopic(sim, connection, `other-${i}`);
+      createSimTopic(sim, connection, `other-${i}`);
       const record = { key: 'k', value: `v${i}`, timestamp: sim.clock.wallMs + 10 * i };
       produce(sim, connection, 't', 0, batchOf([record]));
     }
@@ -136,7 +136,7 @@ describe("a directory that contains the broker's own open files", () => {
   it('a directory with open files is deleted while a write is in flight', () => {
     const sim = start({ windowsRenames: true });
     const connection = sim.connect();
-    createTopic(sim, connection, 't');
+    createSimTopic(sim, connection, 't');
     const log = sim.broker.logs.findLog('t', 0)!;
     connection.send('Produce', PRODUCE_BY_NAME, produceRequest('t', 0, batchOf(['a'])));
     sim.runUntil(() => log.writes.isInFlight, 'the write');
@@ -149,7 +149,7 @@ describe("a directory that contains the broker's own open files", () => {
 
   it('a directory with open files is moved to another log directory', () => {
     const sim = start({ windowsRenames: true }, { 'log.dirs': '/a,/b' });
-    createTopic(sim, sim.connect(), 't');
+    createSimTopic(sim, sim.connect(), 't');
     write(sim, 'a');
     const pathOf = (): string => sim.broker.logs.findLog('t', 0)!.logDirectory.path;
     const path = pathOf() === '/a' ? '/b' : '/a';
@@ -168,7 +168,7 @@ describe('a broker with 14 file descriptors', () => {
   it('writes, flushes and reads 200 partitions at once', () => {
     const sim = start({ openFilesMax: 16 }, { 'odradek.flush.before.ack': 'true' });
     const indexes = Array.from({ length: 200 }, (_, index) => index);
-    createTopic(sim, sim.connect(), 't', indexes.length);
+    createSimTopic(sim, sim.connect(), 't', indexes.length);
     const partitionData = indexes.map((index) => ({ index, records: batchOf([`v${index}`]) }));
     const request = { acks: -1, timeoutMs: 3_600_000, topicData: [{ name: 't', partitionData }] };
     const { responses } = sim.requestOnce('Produce', PRODUCE_BY_NAME, request);
@@ -197,7 +197,7 @@ describe('a broker with 14 file descriptors', () => {
 describe('a clean shutdown', () => {
   function countFlushes(partitionCount: number): number {
     const sim = start({});
-    createTopic(sim, sim.connect(), 't', partitionCount);
+    createSimTopic(sim, sim.connect(), 't', partitionCount);
     write(sim, 'a');
     const methods = [
       'flushSync',
@@ -216,7 +216,7 @@ describe('a clean shutdown', () => {
 
   it('a clean shutdown leaves the directory of an empty partition to be flushed with its first record', () => {
     const sim = start({}, { 'odradek.flush.before.ack': 'true' });
-    createTopic(sim, sim.connect(), 't');
+    createSimTopic(sim, sim.connect(), 't');
     sim.restart('clean');
     const flushDirectory = vi.spyOn(sim.disk, 'requestFlushDirectory');
     write(sim, 'a');

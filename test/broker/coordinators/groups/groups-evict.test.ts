@@ -38,7 +38,7 @@ describe('a member whose connection closes', () => {
       expect(joined).toMatchObject({ errorCode: 0, generationId: 1 });
       expect(await stateOf(watcher)).toBe('CompletingRebalance');
       await member.close();
-      while ((await stateOf(watcher)) !== 'Empty');
+      await expect.poll(() => stateOf(watcher), { timeout: 60_000 }).toBe('Empty');
       await watcher.close();
     } finally {
       await broker.stop();

@@ -3,12 +3,12 @@ import { expect, it } from 'vitest';
 import { decodeGroupRecord } from '../../../../src/broker/core/group/group-record-codec.ts';
 import { decodeBatches } from '../../../../src/protocol/records/decode-batch.ts';
 import { SimBroker } from '../../../simulator/sim-broker.ts';
-import { createTopic } from '../../../simulator/topics.ts';
+import { createSimTopic } from '../../../support/create-topic.ts';
 
 it.each([2, 9])('stores the topic id with the offset: OffsetCommit version %i', (version) => {
   const sim = new SimBroker({ properties: { 'offsets.topic.num.partitions': '1' } });
   const connection = sim.connect();
-  createTopic(sim, connection, 't', 1);
+  createSimTopic(sim, connection, 't', 1);
   sim.request(connection, 'FindCoordinator', 4, { keyType: 0, coordinatorKeys: ['g'] });
   const partitions = [{ partitionIndex: 0, committedOffset: 5, committedMetadata: '' }];
   const topics = [{ name: 't', partitions }];

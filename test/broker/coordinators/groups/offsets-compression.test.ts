@@ -4,7 +4,7 @@ import { compressionNames } from '../../../../src/protocol/compression/compressi
 import { compressionType } from '../../../../src/protocol/records/record-batch.ts';
 import { SimBroker } from '../../../simulator/sim-broker.ts';
 import type { SimConnection } from '../../../simulator/sim-net.ts';
-import { createTopic } from '../../../simulator/topics.ts';
+import { createSimTopic } from '../../../support/create-topic.ts';
 
 function committedOffsets(sim: SimBroker, connection: SimConnection): number[] {
   const groups = [{ groupId: 'g', topics: null }];
@@ -23,7 +23,7 @@ it.each([0, 1, 2, 3, 4])(
     };
     const sim = new SimBroker({ properties });
     const connection = sim.connect();
-    createTopic(sim, connection, 't', 5);
+    createSimTopic(sim, connection, 't', 5);
     sim.request(connection, 'FindCoordinator', 4, { keyType: 0, coordinatorKeys: ['g'] });
     const partitions = [0, 1, 2, 3, 4].map((partitionIndex) => {
       return { partitionIndex, committedOffset: 10 + partitionIndex, committedMetadata: 'm' };

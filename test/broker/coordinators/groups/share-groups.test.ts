@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import { SimBroker } from '../../../simulator/sim-broker.ts';
 import type { SimConnection } from '../../../simulator/sim-net.ts';
-import { createTopic } from '../../../simulator/topics.ts';
+import { createSimTopic } from '../../../support/create-topic.ts';
 
 const NOTHING = { topicPartitions: [] };
 
@@ -16,7 +16,7 @@ class Group {
     const few = { 'share.coordinator.state.topic.num.partitions': '2' };
     this.sim = new SimBroker({ properties: { ...few, ...properties } });
     this.connection = this.sim.connect();
-    this.topicId = createTopic(this.sim, this.connection, 't', 3);
+    this.topicId = createSimTopic(this.sim, this.connection, 't', 3);
     const request = { keyType: 0, coordinatorKeys: ['g'] };
     const { coordinators } = this.sim.request(this.connection, 'FindCoordinator', 6, request);
     expect(coordinators).toMatchObject([{ errorCode: ErrorCode.NONE, nodeId: 1 }]);

@@ -3,7 +3,8 @@ import { describe, expect, it } from 'vitest';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import { SimBroker } from '../../../simulator/sim-broker.ts';
 import type { SimConnection } from '../../../simulator/sim-net.ts';
-import { batchOf, createTopic, PRODUCE_BY_NAME } from '../../../simulator/topics.ts';
+import { batchOf, PRODUCE_BY_NAME } from '../../../simulator/topics.ts';
+import { createSimTopic } from '../../../support/create-topic.ts';
 
 const DONE = { errorCode: ErrorCode.NONE, errorMessage: null };
 const NOWHERE = { startOffset: -1, leaderEpoch: 0, lag: -1 };
@@ -13,7 +14,7 @@ class Admin {
     properties: { 'share.coordinator.state.topic.num.partitions': '2' },
   });
   readonly connection: SimConnection = this.sim.connect();
-  readonly topicId: string = createTopic(this.sim, this.connection, 't', 2);
+  readonly topicId: string = createSimTopic(this.sim, this.connection, 't', 2);
 
   constructor() {
     const request = { keyType: 0, coordinatorKeys: ['g'] };

@@ -6,7 +6,7 @@ import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import type { StreamsGroupHeartbeatRequestTopology } from '../../../../src/protocol/generated/streams-group-heartbeat.ts';
 import { SimBroker } from '../../../simulator/sim-broker.ts';
 import type { SimConnection } from '../../../simulator/sim-net.ts';
-import { createTopic } from '../../../simulator/topics.ts';
+import { createSimTopic } from '../../../support/create-topic.ts';
 
 const MISSING_INTERNAL_TOPICS = 3;
 
@@ -46,7 +46,7 @@ class Application {
     const few = { 'offsets.topic.num.partitions': '2' };
     this.sim = new SimBroker({ properties: { ...few, ...properties } });
     this.connection = this.sim.connect();
-    createTopic(this.sim, this.connection, 'in', 3);
+    createSimTopic(this.sim, this.connection, 'in', 3);
     const request = { keyType: 0, coordinatorKeys: ['g'] };
     this.sim.request(this.connection, 'FindCoordinator', 6, request);
   }

@@ -19,7 +19,6 @@ import { type DecodedBatch, decodeBatches } from '../../../../src/protocol/recor
 import type { ResponseOf } from '../../../simulator/messages.ts';
 import { SimBroker } from '../../../simulator/sim-broker.ts';
 import type { SimConnection } from '../../../simulator/sim-net.ts';
-import { createTopic } from '../../../simulator/topics.ts';
 import {
   endTransaction,
   initProducer,
@@ -27,6 +26,7 @@ import {
   readCommitted,
   type TestProducer,
 } from '../../../simulator/transactions.ts';
+import { createSimTopic } from '../../../support/create-topic.ts';
 import { subscription } from '../../core/group/subscription-bytes.ts';
 
 const GROUP_TOPIC = '__consumer_offsets';
@@ -59,7 +59,7 @@ class Bench {
   constructor() {
     this.sim = new SimBroker({ properties: PROPERTIES });
     this.connection = this.sim.connect();
-    this.topicId = createTopic(this.sim, this.connection, 't', 4);
+    this.topicId = createSimTopic(this.sim, this.connection, 't', 4);
     this.classicMemberId = '';
     for (const keyType of [0, 1]) {
       this.sim.request(this.connection, 'FindCoordinator', 4, { keyType, coordinatorKeys: ['x'] });

@@ -7,7 +7,8 @@ import type {
 } from '../../../../src/protocol/generated/share-fetch.ts';
 import { SimBroker } from '../../../simulator/sim-broker.ts';
 import type { SimConnection } from '../../../simulator/sim-net.ts';
-import { batchOf, createTopic, produceRequest } from '../../../simulator/topics.ts';
+import { batchOf, produceRequest } from '../../../simulator/topics.ts';
+import { createSimTopic } from '../../../support/create-topic.ts';
 
 const GROUP = 'g';
 const UNKNOWN_ID = 'xxxxxxxxxxxxxxxxxxxxxA';
@@ -21,7 +22,7 @@ class Bench {
     this.sim = new SimBroker({
       properties: { 'share.coordinator.state.topic.num.partitions': '1', ...properties },
     });
-    this.topicId = createTopic(this.sim, this.sim.connect(), 't', 1);
+    this.topicId = createSimTopic(this.sim, this.sim.connect(), 't', 1);
     (this.sim.broker.image.features as Map<string, number>).set('share.version', 1);
     const key = `${GROUP}:${this.topicId}:0`;
     this.sim.request(this.sim.connect(), 'FindCoordinator', 6, {

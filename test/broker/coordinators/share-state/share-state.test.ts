@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import { SimBroker } from '../../../simulator/sim-broker.ts';
-import { createTopic } from '../../../simulator/topics.ts';
+import { createSimTopic } from '../../../support/create-topic.ts';
 
 const GROUP = 'a:b';
 const KEYS = ['initialize', 'write', 'read', 'summarize', 'delete'] as const;
@@ -24,7 +24,7 @@ class Coordinator {
     this.sim = new SimBroker({
       properties: { 'share.coordinator.state.topic.num.partitions': '2', ...properties },
     });
-    this.topicId = createTopic(this.sim, this.sim.connect(), 't', 2);
+    this.topicId = createSimTopic(this.sim, this.sim.connect(), 't', 2);
     expect(this.find(0)).toMatchObject({ errorCode: ErrorCode.NONE, nodeId: 1 });
   }
 

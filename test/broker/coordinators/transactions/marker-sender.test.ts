@@ -16,7 +16,6 @@ import type {
   WriteTxnMarkersResponse,
 } from '../../../../src/protocol/generated/write-txn-markers.ts';
 import { SimBroker } from '../../../simulator/sim-broker.ts';
-import { createTopic } from '../../../simulator/topics.ts';
 import {
   endTransaction,
   initProducer,
@@ -24,6 +23,7 @@ import {
   readCommitted,
   TRANSACTION_PROPERTIES,
 } from '../../../simulator/transactions.ts';
+import { createSimTopic } from '../../../support/create-topic.ts';
 
 const THIS_BROKER = 1;
 
@@ -201,8 +201,8 @@ describe('WriteTxnMarkers', () => {
   it('writes a bounded number of markers per tick, so other requests are served meanwhile', () => {
     const sim = new SimBroker({ properties: TRANSACTION_PROPERTIES });
     const connection = sim.connect();
-    createTopic(sim, connection, 'huge', 1);
-    createTopic(sim, connection, 't', 1);
+    createSimTopic(sim, connection, 'huge', 1);
+    createSimTopic(sim, connection, 't', 1);
     const producer = initProducer(sim, connection, 'tx');
     produceInTransaction(sim, connection, producer, 't', 0, ['a']);
     const admin = sim.connect();

@@ -11,7 +11,7 @@ import { type DecodedBatch, decodeBatches } from '../../../../src/protocol/recor
 import { runTranscript, type TranscriptCommand } from '../../../interaction/transcript.ts';
 import { SimBroker } from '../../../simulator/sim-broker.ts';
 import type { SimConnection } from '../../../simulator/sim-net.ts';
-import { createTopic, fetch } from '../../../simulator/topics.ts';
+import { fetch } from '../../../simulator/topics.ts';
 import {
   endTransaction,
   initProducer,
@@ -20,6 +20,7 @@ import {
   type TestProducer,
   TRANSACTION_PROPERTIES,
 } from '../../../simulator/transactions.ts';
+import { createSimTopic } from '../../../support/create-topic.ts';
 
 const READ_BYTES = 1024 * 1024;
 const ONE_PARTITION = {
@@ -39,7 +40,7 @@ class Player {
   constructor() {
     this.sim = new SimBroker({ properties: ONE_PARTITION });
     this.connection = this.sim.connect();
-    createTopic(this.sim, this.connection, 't', 2);
+    createSimTopic(this.sim, this.connection, 't', 2);
     for (const keyType of [0, 1]) {
       this.sim.request(this.connection, 'FindCoordinator', 4, { keyType, coordinatorKeys: ['x'] });
     }

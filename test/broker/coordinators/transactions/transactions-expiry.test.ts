@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import { SimBroker } from '../../../simulator/sim-broker.ts';
 import type { SimConnection } from '../../../simulator/sim-net.ts';
-import { batchOf, createTopic, produceRequest } from '../../../simulator/topics.ts';
+import { batchOf, produceRequest } from '../../../simulator/topics.ts';
 import {
   endTransaction,
   initProducer,
@@ -11,6 +11,7 @@ import {
   type TestProducer,
   TRANSACTION_PROPERTIES,
 } from '../../../simulator/transactions.ts';
+import { createSimTopic } from '../../../support/create-topic.ts';
 
 const EXPIRATION_MS = 60_000;
 const CHECK_INTERVAL_MS = 10_000;
@@ -22,7 +23,7 @@ function newBroker(properties: Readonly<Record<string, string>>): {
 } {
   const sim = new SimBroker({ properties: { ...TRANSACTION_PROPERTIES, ...properties } });
   const connection = sim.connect();
-  createTopic(sim, connection, 't', 1);
+  createSimTopic(sim, connection, 't', 1);
   return { sim, connection };
 }
 

@@ -5,7 +5,6 @@ import { SimBroker } from '../../../simulator/sim-broker.ts';
 import type { SimConnection } from '../../../simulator/sim-net.ts';
 import {
   batchOf,
-  createTopic,
   type FetchedPartition,
   fetch,
   fetchRequest,
@@ -22,6 +21,7 @@ import {
   TRANSACTION_PROPERTIES,
   transactionalBatch,
 } from '../../../simulator/transactions.ts';
+import { createSimTopic } from '../../../support/create-topic.ts';
 
 type Bench = {
   readonly sim: SimBroker;
@@ -32,7 +32,7 @@ type Bench = {
 function newBench(transactionTimeoutMs = 60_000): Bench {
   const sim = new SimBroker({ properties: TRANSACTION_PROPERTIES });
   const connection = sim.connect();
-  createTopic(sim, connection, 't', 2);
+  createSimTopic(sim, connection, 't', 2);
   const producer = initProducer(sim, connection, 'tx', transactionTimeoutMs);
   return { sim, connection, producer };
 }
@@ -436,7 +436,7 @@ describe('offsets in transactions', () => {
     };
     const sim = new SimBroker({ properties });
     const connection = sim.connect();
-    createTopic(sim, connection, 't', 1);
+    createSimTopic(sim, connection, 't', 1);
     sim.request(connection, 'FindCoordinator', 4, { keyType: 0, coordinatorKeys: ['g'] });
     const zombie = initProducer(sim, connection, 'tx');
     const successor = initProducer(sim, connection, 'tx');

@@ -16,8 +16,9 @@ import type {
 } from '../../../../src/protocol/generated/add-partitions-to-txn.ts';
 import { SimBroker } from '../../../simulator/sim-broker.ts';
 import type { SimConnection } from '../../../simulator/sim-net.ts';
-import { createTopic, produceRequest } from '../../../simulator/topics.ts';
+import { produceRequest } from '../../../simulator/topics.ts';
 import { TRANSACTION_PROPERTIES, transactionalBatch } from '../../../simulator/transactions.ts';
+import { createSimTopic } from '../../../support/create-topic.ts';
 
 const COORDINATOR = 2;
 const COORDINATOR_END_POINT = {
@@ -147,7 +148,7 @@ describe('a transaction with a remote coordinator', () => {
       properties: { ...TRANSACTION_PROPERTIES, 'offsets.topic.num.partitions': '1' },
     });
     const connection = sim.connect();
-    createTopic(sim, connection, 't', 1);
+    createSimTopic(sim, connection, 't', 1);
     sim.request(connection, 'FindCoordinator', 4, { keyType: 0, coordinatorKeys: ['g'] });
     const sent: Sent[] = [];
     const { broker } = sim;

@@ -15,7 +15,7 @@ import {
 } from '../../../../src/protocol/config/config-definitions.ts';
 import { ConfigError } from '../../../../src/protocol/config/config-value.ts';
 import { SimBroker } from '../../../simulator/sim-broker.ts';
-import { createTopic } from '../../../simulator/topics.ts';
+import { createSimTopic } from '../../../support/create-topic.ts';
 
 type Fact = {
   readonly set: ConfigSet;
@@ -146,8 +146,8 @@ describe('a config without effect', () => {
   it('a config without effect is reported once when it is set dynamically', () => {
     const sim = new SimBroker();
     const connection = sim.connect();
-    createTopic(sim, connection, 'a', 1, { preallocate: 'true', 'retention.ms': '1000' });
-    createTopic(sim, connection, 'b', 1, { preallocate: 'true', 'compression.lz4.level': '9' });
+    createSimTopic(sim, connection, 'a', 1, { preallocate: 'true', 'retention.ms': '1000' });
+    createSimTopic(sim, connection, 'b', 1, { preallocate: 'true', 'compression.lz4.level': '9' });
     const told = sim.lines.filter(({ message }) => message.startsWith('configs without effect'));
     expect(told.map(({ level, message }) => `${level}: ${message}`)).toEqual([
       'warn: configs without effect: preallocate (files grow as they are written)',

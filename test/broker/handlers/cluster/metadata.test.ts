@@ -5,7 +5,7 @@ import type {
   MetadataResponse,
 } from '../../../../src/protocol/generated/metadata.ts';
 import { SimBroker } from '../../../simulator/sim-broker.ts';
-import { createTopic } from '../../../simulator/topics.ts';
+import { createSimTopic } from '../../../support/create-topic.ts';
 
 const NOT_ASKED = -2147483648;
 
@@ -74,7 +74,7 @@ describe('Metadata', () => {
 
   it('distinguishes a request for all topics from a request for none', () => {
     const sim = new SimBroker();
-    createTopic(sim, sim.connect(), 't', 1);
+    createSimTopic(sim, sim.connect(), 't', 1);
     const names = (version: number, asked: string[] | null): (string | null)[] =>
       ask(sim, version, asked).topics.map(({ name }) => name);
     expect(names(0, [])).toEqual(['t']);
@@ -85,7 +85,7 @@ describe('Metadata', () => {
 
   it('accepts topic ids from version 12', () => {
     const sim = new SimBroker();
-    createTopic(sim, sim.connect(), 't', 1);
+    createSimTopic(sim, sim.connect(), 't', 1);
     const { topicId } = ask(sim, 10, ['t']).topics[0]!;
     const unknown = 'b8tRS7h4TJ2Vt43Dp85v2A';
     const topics = [
@@ -119,7 +119,7 @@ describe('Metadata', () => {
 
   it('supports every version', () => {
     const sim = new SimBroker();
-    createTopic(sim, sim.connect(), 't', 2);
+    createSimTopic(sim, sim.connect(), 't', 2);
     for (let version = 0; version <= 13; version++) {
       const response = ask(sim, version, ['t', 't']);
       expect(outcomes(response)).toEqual([['t', 0, 2]]);
@@ -129,7 +129,7 @@ describe('Metadata', () => {
 
   it('reports the same topic with a new leader epoch after a crash', () => {
     const sim = new SimBroker();
-    createTopic(sim, sim.connect(), 't', 2);
+    createSimTopic(sim, sim.connect(), 't', 2);
     const before = ask(sim, 13, ['t']).topics[0]!;
     sim.restart('process');
     const after = ask(sim, 13, ['t']).topics[0]!;
@@ -166,8 +166,8 @@ describe('DescribeTopicPartitions', () => {
 
   it('pages through the topics in name order', () => {
     const sim = new SimBroker();
-    createTopic(sim, sim.connect(), 'b', 4);
-    createTopic(sim, sim.connect(), 'a', 3);
+    createSimTopic(sim, sim.connect(), 'b', 4);
+    createSimTopic(sim, sim.connect(), 'a', 3);
     expect(page(sim, ['b', 'a'], 2)).toEqual({ topics: [['a', 0, [0, 1]]], next: ['a', 2] });
     expect(page(sim, ['b', 'a'], 1, ['a', 2])).toEqual({
       topics: [['a', 0, [2]]],
@@ -185,13 +185,13 @@ describe('DescribeTopicPartitions', () => {
 
   it('returns no partitions for a cursor past the last one', () => {
     const sim = new SimBroker();
-    createTopic(sim, sim.connect(), 'a', 1);
+    createSimTopic(sim, sim.connect(), 'a', 1);
     expect(page(sim, ['a'], 9, ['a', 9])).toEqual({ topics: [['a', 0, []]], next: null });
   });
 
   it('reports unknown topics, and rejects an invalid cursor', () => {
     const sim = new SimBroker();
-    createTopic(sim, sim.connect(), 'a', 1);
+    createSimTopic(sim, sim.connect(), 'a', 1);
     expect(page(sim, ['nope', 'sp ace', 'a', 'a'], 9).topics).toEqual([
       ['a', 0, [0]],
       ['nope', 3, []],

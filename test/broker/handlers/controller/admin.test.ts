@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { DescribeConfigsResponse } from '../../../../src/protocol/generated/describe-configs.ts';
 import { SimBroker } from '../../../simulator/sim-broker.ts';
-import { batchOf, createTopic, produce } from '../../../simulator/topics.ts';
+import { batchOf, produce } from '../../../simulator/topics.ts';
+import { createSimTopic } from '../../../support/create-topic.ts';
 
 const [TOPIC, BROKER, LOGGER, METRICS, GROUP] = [2, 4, 8, 16, 32] as const;
 
@@ -35,7 +36,7 @@ function describeAll(
 describe('configs', () => {
   it('configs are described with their source, immediately after a change', () => {
     const sim = new SimBroker();
-    createTopic(sim, sim.connect(), 't', 1);
+    createSimTopic(sim, sim.connect(), 't', 1);
     expect(set(sim, BROKER, '', 'log.retention.ms', '5000')).toBe(0);
     expect(describeAll(sim, TOPIC, 't', ['retention.ms']).configs).toEqual([
       {
@@ -144,8 +145,8 @@ describe('InitProducerId', () => {
 describe('partitions', () => {
   it('DeleteRecords deletes up to the high watermark, and no further', () => {
     const sim = new SimBroker();
-    createTopic(sim, sim.connect(), 't', 3);
-    createTopic(sim, sim.connect(), 'compacted', 1, { 'cleanup.policy': 'compact' });
+    createSimTopic(sim, sim.connect(), 't', 3);
+    createSimTopic(sim, sim.connect(), 'compacted', 1, { 'cleanup.policy': 'compact' });
     const ask = (name: string, partitionIndex: number, offset: number): [number, number] => {
       const partitions = [{ partitionIndex, offset }];
       const topics = [{ name, partitions }];
@@ -165,7 +166,7 @@ describe('partitions', () => {
   it('DeleteRecords uses the last offset of a partition that is listed twice', () => {
     const sim = new SimBroker();
     const connection = sim.connect();
-    createTopic(sim, connection, 't', 2);
+    createSimTopic(sim, connection, 't', 2);
     for (const value of ['a', 'b', 'c']) produce(sim, connection, 't', 0, batchOf([value]));
     const at = (partitionIndex: number, offset: number): object => ({ partitionIndex, offset });
     const topics = [
@@ -186,7 +187,7 @@ describe('partitions', () => {
 
   it('OffsetForLeaderEpoch returns the end offsets of leader epochs', () => {
     const sim = new SimBroker();
-    createTopic(sim, sim.connect(), 't', 1);
+    createSimTopic(sim, sim.connect(), 't', 1);
     const ask = (partition: number, currentLeaderEpoch: number, epoch: number): number[] => {
       const partitions = [{ partition, currentLeaderEpoch, leaderEpoch: epoch }];
       const request = { replicaId: -1, topics: [{ topic: 't', partitions }] };
@@ -202,7 +203,7 @@ describe('partitions', () => {
 
   it('partitions report their producers and their sizes', () => {
     const sim = new SimBroker();
-    createTopic(sim, sim.connect(), 't', 2);
+    createSimTopic(sim, sim.connect(), 't', 2);
     const topics = [
       { name: 't', partitionIndexes: [0, 9] },
       { name: 'nope', partitionIndexes: [0] },

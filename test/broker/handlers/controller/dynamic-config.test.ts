@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import { SimBroker } from '../../../simulator/sim-broker.ts';
-import { createTopic } from '../../../simulator/topics.ts';
+import { createSimTopic } from '../../../support/create-topic.ts';
 
 const BROKER = 4;
 
@@ -38,7 +38,7 @@ describe('a dynamic broker config', () => {
 
   it('a dynamic broker config takes effect in running group coordinators', () => {
     const sim = new SimBroker();
-    createTopic(sim, sim.connect(), 't', 4);
+    createSimTopic(sim, sim.connect(), 't', 4);
     const coordinators = sim.requestOnce('FindCoordinator', 4, {
       key: '',
       keyType: 0,

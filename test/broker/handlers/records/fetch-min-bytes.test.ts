@@ -6,19 +6,19 @@ import { SimDisk } from '../../../simulator/sim-disk.ts';
 import {
   batchesOf,
   batchOf,
-  createTopic,
   FETCH_BY_NAME,
   fetch,
   fetchRequest,
   produce,
   valuesOf,
 } from '../../../simulator/topics.ts';
+import { createSimTopic } from '../../../support/create-topic.ts';
 
 describe('a long poll for minBytes', () => {
   it('returns immediately when its size limit is reached, even below minBytes', () => {
     const sim = new SimBroker();
     const connection = sim.connect();
-    createTopic(sim, connection, 't');
+    createSimTopic(sim, connection, 't');
     for (let i = 0; i < 5; i++) produce(sim, connection, 't', 0, batchOf(['x'.repeat(400)]));
     const startMs = sim.clock.nowMs;
     const limits = { maxWaitMs: 60_000, minBytes: 1000 };
@@ -40,7 +40,7 @@ describe('a long poll for minBytes', () => {
     });
     const sim = new SimBroker({ disk });
     const before = sim.connect();
-    createTopic(sim, before, 't', 4);
+    createSimTopic(sim, before, 't', 4);
     for (let i = 0; i < 4; i++) produce(sim, before, 't', i, batchOf(['x'.repeat(900_000)]));
     sim.restart('clean');
     const connection = sim.connect();

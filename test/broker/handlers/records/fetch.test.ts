@@ -8,7 +8,6 @@ import type { SimConnection } from '../../../simulator/sim-net.ts';
 import {
   batchesOf,
   batchOf,
-  createTopic,
   FETCH_BY_NAME,
   fetch,
   fetchRequest,
@@ -16,6 +15,7 @@ import {
   recordsOf,
   valuesOf,
 } from '../../../simulator/topics.ts';
+import { createSimTopic } from '../../../support/create-topic.ts';
 
 const FETCH_BY_ID = 16;
 const OUT_OF_RANGE = 1;
@@ -27,7 +27,7 @@ function start(
 ): { sim: SimBroker; connection: SimConnection; topicId: string } {
   const sim = new SimBroker();
   const connection = sim.connect();
-  const topicId = createTopic(sim, connection, 't', partitions, configs);
+  const topicId = createSimTopic(sim, connection, 't', partitions, configs);
   return { sim, connection, topicId };
 }
 
@@ -226,7 +226,7 @@ describe('a long poll', () => {
     'a long poll of two partitions returns an error only for the one that $what',
     ({ topic, offset, errorCode, waits }) => {
       const { sim, connection } = start();
-      createTopic(sim, connection, 'u');
+      createSimTopic(sim, connection, 'u');
       const startMs = sim.clock.nowMs;
       const asked = [fetchRequest('t', 0, 0), fetchRequest(topic, 0, offset)];
       const topics = asked.map((request) => request.topics![0]!);
@@ -270,7 +270,7 @@ describe('disk reads', () => {
     // The metadata log gets its own directory, because a broker halts if it cannot write that log.
     const sim = new SimBroker({ disk, properties: { 'metadata.log.dir': '/meta' } });
     const before = sim.connect();
-    createTopic(sim, before, 't', 2);
+    createSimTopic(sim, before, 't', 2);
     for (const i of [0, 1]) produce(sim, before, 't', i, batchOf(['x'.repeat(1000)]));
     sim.restart('clean');
     return { sim, connection: sim.connect(), disk };
@@ -315,7 +315,7 @@ describe('disk reads', () => {
     });
     const sim = new SimBroker({ disk });
     const before = sim.connect();
-    createTopic(sim, before, 't', 4);
+    createSimTopic(sim, before, 't', 4);
     const batch = batchOf(['x'.repeat(900_000)]);
     for (let i = 0; i < 8; i++) produce(sim, before, 't', i % 4, batch);
     sim.restart('clean');
@@ -521,7 +521,7 @@ describe('fetch sessions (48)', () => {
     session.fetch([want(topicId, 0, 0)]);
     sim.request(connection, 'DeleteTopics', 5, { topicNames: ['t'], timeoutMs: 1000 });
     expect(session.fetch([]).responses[0]!.partitions[0]!.errorCode).toBe(3);
-    createTopic(sim, connection, 't');
+    createSimTopic(sim, connection, 't');
     expect(session.fetch([]).responses[0]!.partitions[0]!.errorCode).toBe(103);
     const full = new Session(sim).fetch([want(topicId, 0, 0)]);
     expect(full.responses[0]!.partitions[0]!.errorCode).toBe(100);

@@ -3,7 +3,8 @@ import { describe, expect, it } from 'vitest';
 import { CompressionType } from '../../../../src/protocol/compression/compression.ts';
 import { SimBroker } from '../../../simulator/sim-broker.ts';
 import type { SimConnection } from '../../../simulator/sim-net.ts';
-import { batchOf, createTopic, produce } from '../../../simulator/topics.ts';
+import { batchOf, produce } from '../../../simulator/topics.ts';
+import { createSimTopic } from '../../../support/create-topic.ts';
 
 const T = 1_700_000_000_000;
 const LATEST = -1;
@@ -17,7 +18,7 @@ class Listing {
   readonly connection: SimConnection = this.sim.connect();
 
   constructor(configs: Record<string, string> = {}) {
-    createTopic(this.sim, this.connection, 't', 2, configs);
+    createSimTopic(this.sim, this.connection, 't', 2, configs);
   }
 
   find(timestamp: number, version = 11, partitionIndex = 0, currentLeaderEpoch = -1): Found {

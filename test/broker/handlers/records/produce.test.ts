@@ -10,7 +10,6 @@ import type { SimConnection } from '../../../simulator/sim-net.ts';
 import {
   batchesOf,
   batchOf,
-  createTopic,
   fetch,
   PRODUCE_BY_NAME,
   produce,
@@ -18,6 +17,7 @@ import {
   recordsOf,
   valuesOf,
 } from '../../../simulator/topics.ts';
+import { createSimTopic } from '../../../support/create-topic.ts';
 
 const CRC_START = 21;
 
@@ -27,7 +27,7 @@ function start(
 ): { sim: SimBroker; connection: SimConnection; topicId: string } {
   const sim = new SimBroker({ properties });
   const connection = sim.connect();
-  const topicId = createTopic(sim, connection, 't', 1, configs);
+  const topicId = createSimTopic(sim, connection, 't', 1, configs);
   return { sim, connection, topicId };
 }
 
@@ -280,7 +280,7 @@ describe('idempotence', () => {
     const disk = new SimDisk(new Prng(3), { writeLaterProbability: 1, delayMax: 0 });
     const sim = new SimBroker({ disk });
     const connection = sim.connect();
-    createTopic(sim, connection, 't');
+    createSimTopic(sim, connection, 't');
     const request = { ...produceRequest('t', 0, sequenced(0)), timeoutMs: 0 };
     const first = sim.request(connection, 'Produce', PRODUCE_BY_NAME, request);
     const again = produce(sim, connection, 't', 0, sequenced(0));
@@ -294,7 +294,7 @@ describe('idempotence', () => {
     (acks) => {
       const sim = new SimBroker();
       const connection = sim.connect();
-      createTopic(sim, connection, 't');
+      createSimTopic(sim, connection, 't');
       const request = { ...produceRequest('t', 0, sequenced(0)), acks, timeoutMs: 0 };
       const reply = sim.request(connection, 'Produce', PRODUCE_BY_NAME, request);
       expect(reply.responses[0]!.partitionResponses[0]).toMatchObject({
@@ -308,7 +308,7 @@ describe('idempotence', () => {
     const disk = new SimDisk(new Prng(3), { writeLaterProbability: 0, delayMax: 0 });
     const sim = new SimBroker({ disk });
     const connection = sim.connect();
-    createTopic(sim, connection, 't');
+    createSimTopic(sim, connection, 't');
     const request = produceRequest('t', 0, sequenced(0));
     for (let i = 0; i < 2; i++) connection.send('Produce', PRODUCE_BY_NAME, request);
     sim.runUntil(() => connection.replies.length === 2);
@@ -326,7 +326,7 @@ describe('a disk that fails', () => {
     const properties = { 'log.dirs': '/data', 'metadata.log.dir': '/meta' };
     const sim = new SimBroker({ disk, properties });
     const connection = sim.connect();
-    createTopic(sim, connection, 't');
+    createSimTopic(sim, connection, 't');
     expect(produce(sim, connection, 't', 0, batchOf(['a'])).errorCode).toBe(0);
     disk.failNext('write', 'EIO');
     expect(produce(sim, connection, 't', 0, batchOf(['b'])).errorCode).toBe(56);

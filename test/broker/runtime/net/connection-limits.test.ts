@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import { type Broker, type ConfigOptions, startBroker } from '../../../../src/index.ts';
 import { findFreePorts } from '../../../../src/platform/net/free-ports.ts';
 import { TcpClient } from '../../../support/tcp-client.ts';
@@ -46,11 +46,7 @@ async function change(client: TcpClient, name: string, value: string): Promise<O
 
 /** Reconnects until served, because a slot is free only after the server has seen the other connection close. */
 async function untilServed(broker: Broker): Promise<void> {
-  for (;;) {
-    const client = await open(broker);
-    const answer = await client.request('ApiVersions', 0, {}).catch(() => null);
-    if (answer !== null) return;
-  }
+  await vi.waitFor(async () => (await open(broker)).request('ApiVersions', 0, {}), 60_000);
 }
 
 describe('limits of connections', () => {

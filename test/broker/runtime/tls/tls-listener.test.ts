@@ -13,6 +13,7 @@ import { chooseKeys } from '../../../../src/platform/tls/key-selection.ts';
 import { readKeyStore } from '../../../../src/platform/tls/key-store.ts';
 import { pemOf } from '../../../../src/platform/tls/pem.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
+import { tryCreateTopicOverTcp } from '../../../support/create-topic.ts';
 import { TcpClient } from '../../../support/tcp-client.ts';
 
 const PASSWORD = 'store-secret';
@@ -80,19 +81,13 @@ async function subjectOf(broker: Broker): Promise<unknown> {
   return (socket as TLSSocket).getPeerCertificate().subject.CN;
 }
 
-async function createTopic(client: TcpClient, name: string): Promise<number> {
-  const topics = [{ name, numPartitions: 1, replicationFactor: 1 }];
-  const { topics: created } = await client.request('CreateTopics', 7, { topics, timeoutMs: 1000 });
-  return created[0]!.errorCode;
-}
-
 describe('a listener with TLS', () => {
   it('a TLS listener presents its certificate and serves requests', async () => {
     const opened = await open(await start());
     const socket = opened.socket as TLSSocket;
     expect(socket.getProtocol()).toBe('TLSv1.3');
     expect(socket.getPeerCertificate().subject.CN).toBe('broker');
-    expect(await createTopic(opened, 'orders')).toBe(0);
+    expect(await tryCreateTopicOverTcp(opened, 'orders')).toBe(0);
   });
 
   it('a TLS listener accepts only the configured protocols and cipher suites', async () => {
@@ -115,11 +110,11 @@ describe('a listener with TLS', () => {
       'ssl.principal.mapping.rules': 'RULE:^CN=(.*?),.*$/$1/',
     };
     const broker = await start(config);
-    expect(await createTopic(await open(broker, client), 'orders')).toBe(0);
+    expect(await tryCreateTopicOverTcp(await open(broker, client), 'orders')).toBe(0);
     // In TLS 1.3, the client completes its handshake before it learns that its certificate is missing or untrusted.
     for (const certificate of [{}, stranger]) {
       const other = await open(broker, certificate);
-      await expect(createTopic(other, 'theirs')).rejects.toThrow('was closed');
+      await expect(tryCreateTopicOverTcp(other, 'theirs')).rejects.toThrow('was closed');
     }
   });
 
@@ -130,12 +125,12 @@ describe('a listener with TLS', () => {
       'super.users': 'User:CN=client,OU=Tests,O=Odradek',
     };
     const broker = await start(config);
-    expect(await createTopic(await open(broker, client), 'orders')).toBe(0);
-    expect(await createTopic(await open(broker), 'theirs')).toBe(
+    expect(await tryCreateTopicOverTcp(await open(broker, client), 'orders')).toBe(0);
+    expect(await tryCreateTopicOverTcp(await open(broker), 'theirs')).toBe(
       ErrorCode.TOPIC_AUTHORIZATION_FAILED,
     );
     const other = await open(broker, stranger);
-    await expect(createTopic(other, 'theirs')).rejects.toThrow('was closed');
+    await expect(tryCreateTopicOverTcp(other, 'theirs')).rejects.toThrow('was closed');
   });
 
   it('a TLS listener accepts a new key store at run time if the subject is unchanged or changes are allowed', async () => {
@@ -198,7 +193,7 @@ describe('a listener with TLS', () => {
     clients.push(plain);
     await expect(plain.request('ApiVersions', 0, {})).rejects.toThrow();
     const silent = connectPlain({ port, host });
-    expect(await createTopic(await open(broker), 'orders')).toBe(0);
+    expect(await tryCreateTopicOverTcp(await open(broker), 'orders')).toBe(0);
     silent.destroy();
   });
 });

@@ -5,6 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { type Broker, startBroker } from '../../../../src/index.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import { authenticateClient } from '../../../support/authenticate.ts';
+import { tryCreateTopicOverTcp } from '../../../support/create-topic.ts';
 import { framed, TcpClient } from '../../../support/tcp-client.ts';
 
 const PLAIN_MODULE = 'org.apache.kafka.common.security.plain.PlainLoginModule';
@@ -36,12 +37,6 @@ async function open(listenerName = 'SASL_PLAINTEXT'): Promise<TcpClient> {
   return client;
 }
 
-async function createTopic(client: TcpClient, name: string): Promise<number> {
-  const topics = [{ name, numPartitions: 1, replicationFactor: 1 }];
-  const { topics: created } = await client.request('CreateTopics', 7, { topics, timeoutMs: 1000 });
-  return created[0]!.errorCode;
-}
-
 async function setScramUser(name: string, mechanism: number, password: string): Promise<void> {
   const salt = Buffer.from('salt');
   const [hash, keyBytes] = mechanism === 1 ? ['sha256', 32] : ['sha512', 64];
@@ -64,10 +59,10 @@ describe('a listener with SASL', () => {
     expect(await authenticateClient(alice, 'PLAIN', 'alice', 'alice-secret')).toMatchObject({
       errorCode: 0,
     });
-    expect(await createTopic(alice, 'hers')).toBe(0);
+    expect(await tryCreateTopicOverTcp(alice, 'hers')).toBe(0);
     const bob = await open();
     await authenticateClient(bob, 'PLAIN', 'bob', 'bob-secret');
-    expect(await createTopic(bob, 'his')).toBe(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+    expect(await tryCreateTopicOverTcp(bob, 'his')).toBe(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
   });
 
   it.each([
@@ -145,7 +140,7 @@ describe('a listener with SASL', () => {
       brokers: [],
     });
     await stranger.closed;
-    expect(await createTopic(alice, 'hers')).toBe(0);
+    expect(await tryCreateTopicOverTcp(alice, 'hers')).toBe(0);
   });
 
   it('rejects large frames before authentication, and accepts them afterwards', async () => {
@@ -177,7 +172,7 @@ describe('a listener without SASL', () => {
       errorCode: ErrorCode.ILLEGAL_SASL_STATE,
       mechanisms: [],
     });
-    expect(await createTopic(client, 'mine')).toBe(0);
+    expect(await tryCreateTopicOverTcp(client, 'mine')).toBe(0);
   });
 });
 
