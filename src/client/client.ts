@@ -5,7 +5,7 @@
 
 import type { Socket } from 'node:net';
 import { ZERO_UUID } from '../base/uuid.ts';
-import { nowMs, setTimeout } from '../platform/real-time.ts';
+import { sleep, waitAtMost } from '../platform/timers.ts';
 import type { Api } from '../protocol/api.ts';
 import { DEFAULT_PORT } from '../protocol/config/endpoints.ts';
 import { ErrorCode, isRetriable } from '../protocol/error-codes.ts';
@@ -25,11 +25,9 @@ import {
   UnavailableError,
 } from './kafka-error.ts';
 import { apiVersionsRequest } from './request-builders.ts';
+import { RETRIES_MAX, RETRY_BACKOFF_MS, retry } from './retries.ts';
 import type { SecureConnections } from './secure-connections.ts';
-import { waitAtMost } from './wait-at-most.ts';
 
-const RETRIES_MAX = 20;
-const RETRY_BACKOFF_MS = 100;
 /** CoordinatorType of Apache Kafka. */
 const GROUP_KEY_TYPE = 0;
 const TRANSACTION_KEY_TYPE = 1;
@@ -269,7 +267,7 @@ export class Client {
       const isMissing = errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
       if (isMissing && !allowAutoTopicCreation) throw missingTopic(name);
       if (!isRetriable(errorCode)) break;
-      await pause(RETRY_BACKOFF_MS);
+      await sleep(RETRY_BACKOFF_MS);
     }
     throw responseError(`topic ${name}`, errorCode, null);
   }
@@ -457,33 +455,6 @@ function readiness(topic: MetadataResponseTopic): number {
 function sortedByPartition(topic: MetadataResponseTopic): MetadataResponseTopic {
   const partitions = topic.partitions.toSorted((a, b) => a.partitionIndex - b.partitionIndex);
   return { ...topic, partitions };
-}
-
-export function pause(delayMs: number): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, delayMs));
-}
-
-/**
- * Repeats a request for about two seconds while its error code is retriable or its broker is lost, as in a
- * rolling restart. Returns the last response.
- */
-export async function retry<Response>(
-  ask: () => Promise<Response>,
-  errorOf: (response: Response) => number,
-): Promise<Response> {
-  const endMs = nowMs() + RETRIES_MAX * RETRY_BACKOFF_MS;
-  for (let tries = 1; ; tries++) {
-    try {
-      const response = await ask();
-      const errorCode = errorOf(response);
-      if (errorCode === ErrorCode.NONE || !isRetriable(errorCode) || tries >= RETRIES_MAX) {
-        return response;
-      }
-    } catch (error) {
-      if (!(error instanceof LostBrokerError) || nowMs() >= endMs) throw error;
-    }
-    await pause(RETRY_BACKOFF_MS);
-  }
 }
 
 export function parseBootstrapServers(text: string): Address[] {

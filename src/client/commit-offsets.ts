@@ -4,9 +4,10 @@ import { ZERO_UUID } from '../base/uuid.ts';
 import { ErrorCode, errorName, isRetriable } from '../protocol/error-codes.ts';
 import type { OffsetCommitResponse } from '../protocol/generated/offset-commit.ts';
 import { offsetCommit } from './apis.ts';
-import { type Client, retry } from './client.ts';
+import type { Client } from './client.ts';
 import { checkResponse, KafkaError } from './kafka-error.ts';
 import { groupByTopic, type TopicPartition } from './partition-offsets.ts';
+import { retry } from './retries.ts';
 
 export type NewOffset = TopicPartition & {
   /** The offset of the next record to consume. */

@@ -2,10 +2,11 @@
 
 import { ErrorCode } from '../protocol/error-codes.ts';
 import { offsetFetch } from './apis.ts';
-import { type Client, retry } from './client.ts';
+import type { Client } from './client.ts';
 import { checkResponse } from './kafka-error.ts';
 import { groupByTopic, type TopicPartition } from './partition-offsets.ts';
 import { offsetFetchRequest } from './request-builders.ts';
+import { retry } from './retries.ts';
 
 export type CommittedOffset = TopicPartition & {
   readonly offset: number;

@@ -4,9 +4,10 @@
  * (SchemaRegistryCoordinator), so Odradek and Confluent instances can serve one cluster together.
  */
 import type { BrokerLogger } from '../base/logger.ts';
-import { type Client, pause } from '../client/client.ts';
+import type { Client } from '../client/client.ts';
 import { GroupSession } from '../client/group/group-session.ts';
 import { clearTimeout, setTimeout } from '../platform/real-time.ts';
+import { sleep } from '../platform/timers.ts';
 import type { JoinGroupResponse } from '../protocol/generated/join-group.ts';
 
 /** The address at which other registries reach a registry. */
@@ -122,7 +123,7 @@ export class LeaderElection {
           this.logger.warn(`the schema registry leader election failed, retrying: ${message}`);
         problem = message;
         this.session.reconnect();
-        await pause(RETRY_BACKOFF_MS);
+        await sleep(RETRY_BACKOFF_MS);
       }
       this.setLeader(null);
     }

@@ -5,13 +5,14 @@
  */
 import type { BrokerLogger } from '../base/logger.ts';
 import { UserError } from '../base/user-error.ts';
-import { type Client, pause } from '../client/client.ts';
+import type { Client } from '../client/client.ts';
 import type { Consumer } from '../client/consumer/consumer.ts';
 import { newTopicReader } from '../client/consumer/topic-reader.ts';
 import { fetchOffsets } from '../client/partition-offsets.ts';
 import { Producer } from '../client/producer/producer.ts';
 import type { Delivery } from '../client/producer/producer-types.ts';
 import { clearTimeout, setTimeout, wallMs } from '../platform/real-time.ts';
+import { sleep } from '../platform/timers.ts';
 import type { MetadataResponseTopic } from '../protocol/generated/metadata.ts';
 import { EARLIEST_TIMESTAMP, LATEST_TIMESTAMP } from '../protocol/list-offsets-timestamps.ts';
 import { openSchemasTopic, type SchemasTopic } from './schemas-topic.ts';
@@ -74,7 +75,7 @@ export class RegistryLog {
     // loop has noticed and restarted from the beginning.
     for (let ms = 0; end < this.nextOffset && !this.isClosed; ms += RETRY_BACKOFF_MS) {
       if (ms > TIMEOUT_MS) throw new TimeoutError(`timed out reloading ${this.spec.name}`);
-      await pause(RETRY_BACKOFF_MS);
+      await sleep(RETRY_BACKOFF_MS);
     }
     await this.until(end);
   }
@@ -131,7 +132,7 @@ export class RegistryLog {
         if (consumer !== null)
           this.logger.warn(`cannot read ${this.spec.name}, retrying: ${message}`);
         consumer = null;
-        await pause(RETRY_BACKOFF_MS);
+        await sleep(RETRY_BACKOFF_MS);
       }
     }
   }

@@ -1,6 +1,6 @@
 /** Polls for a condition until a timeout. The timeout error describes the last state that was seen. */
-import { pause } from '../client/client.ts';
 import { keepProcessAlive } from '../platform/process/keep-process-alive.ts';
+import { sleep } from '../platform/timers.ts';
 import type { OptionTypes } from '../start/option-validation.ts';
 import { Deadline, TIMED_OUT } from './deadline.ts';
 
@@ -77,7 +77,7 @@ export async function poll<Thing>(
     const seen = await look(deadline);
     if ('found' in seen) return seen.found;
     if (isLast || deadline.isAbandoned) throw new NotReadyError(seen.instead);
-    await pause(POLL_INTERVAL_MS);
+    await sleep(POLL_INTERVAL_MS);
   }
 }
 

@@ -1,10 +1,11 @@
 // Members of a share group on several brokers, with leader changes and members that leave.
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { newProgram } from '../../src/cli/program.ts';
-import { Client, pause } from '../../src/client/client.ts';
+import { Client } from '../../src/client/client.ts';
 import { UnavailableError } from '../../src/client/kafka-error.ts';
 import { ShareConsumer, type SharedRecord } from '../../src/client/share/share-consumer.ts';
 import { type Cluster, startCluster } from '../../src/index.ts';
+import { sleep } from '../../src/platform/timers.ts';
 import { AcknowledgeType } from '../../src/protocol/acknowledge-type.ts';
 import { runCommand } from '../cli/run-command.ts';
 
@@ -66,7 +67,7 @@ async function pollOnce(consumer: ShareConsumer, recordsMax = Infinity): Promise
     return await consumer.poll(recordsMax);
   } catch (error) {
     if (!(error instanceof UnavailableError)) throw error;
-    await pause(50);
+    await sleep(50);
     return [];
   }
 }

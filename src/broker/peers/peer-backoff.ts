@@ -2,15 +2,16 @@
  * Tracks TLS and SASL failures with other nodes. It logs one line per cause and node, repeats it after a minute, and
  * backs off exponentially between attempts.
  */
+
+import { type Backoff, backoffMs } from '../../base/backoff.ts';
 import type { BrokerLogger } from '../../base/logger.ts';
 import { hostAndPortText } from '../../protocol/config/endpoints.ts';
 import type { PeerAddress } from './peer-connection.ts';
 
-const BACKOFF_MS_MIN = 100;
-const BACKOFF_MS_MAX = 2000;
+const BACKOFF: Backoff = { initialMs: 100, maxMs: 2000 };
 const LOG_AGAIN_AFTER_MS = 60_000;
 
-type PeerFailureState = { reason: string; loggedAtMs: number; backoffMs: number; endsAtMs: number };
+type PeerFailureState = { reason: string; loggedAtMs: number; count: number; endsAtMs: number };
 
 export class PeerBackoff {
   private readonly logger: BrokerLogger;
@@ -27,7 +28,7 @@ export class PeerBackoff {
     const failure = this.failureByNode.get(node) ?? {
       reason: '',
       loggedAtMs: nowMs,
-      backoffMs: BACKOFF_MS_MIN / 2,
+      count: 0,
       endsAtMs: -Infinity,
     };
     this.failureByNode.set(node, failure);
@@ -38,8 +39,8 @@ export class PeerBackoff {
     }
     // Double the backoff only once per backoff period, because all connections to one node fail together.
     if (nowMs >= failure.endsAtMs) {
-      failure.backoffMs = Math.min(failure.backoffMs * 2, BACKOFF_MS_MAX);
-      failure.endsAtMs = nowMs + failure.backoffMs;
+      failure.count++;
+      failure.endsAtMs = nowMs + backoffMs(BACKOFF, failure.count);
     }
     return failure.endsAtMs;
   }

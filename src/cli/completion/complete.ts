@@ -1,7 +1,7 @@
 /** Finds the completions of a command line from the definitions of the commands, and from the cluster that it names. */
 import type { Command } from 'commander';
 import { Admin } from '../../client/admin/admin.ts';
-import { waitAtMost } from '../../client/wait-at-most.ts';
+import { waitAtMost } from '../../platform/timers.ts';
 import type { KafkaTool } from '../kafka-tools/kafka-tool.ts';
 import { useClient } from '../use-client.ts';
 

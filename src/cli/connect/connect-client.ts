@@ -1,8 +1,8 @@
 /** A client for the REST API of any Kafka Connect worker. */
 import { UserError } from '../../base/user-error.ts';
-import { pause } from '../../client/client.ts';
 import { ServiceClient, type ServiceResponse } from '../../http/service-client.ts';
 import { readUserText } from '../../platform/files/user-file.ts';
+import { sleep } from '../../platform/timers.ts';
 import { parseUser } from '../access/user-argument.ts';
 import { DEFAULT_CONNECT_PORT } from '../service-ports.ts';
 
@@ -46,6 +46,7 @@ export class ConnectClient {
 
   /** Sends a request, and repeats it while a Java worker reports a rebalance. Throws for an error response. */
   async send(method: string, path: string, body: string | null = null): Promise<ServiceResponse> {
+    // `retryWhile` does not fit, because this loop is limited by a count and retries on a response.
     for (let retries = 0; ; retries++) {
       const response = await this.service.send(method, path, body);
       const { status, json } = response;
@@ -56,7 +57,7 @@ export class ConnectClient {
       const isRebalancing = status >= 409 && /rebalance|momentarily/.test(message);
       if (!isRebalancing || retries === REBALANCE_RETRIES)
         throw new ConnectResponseError(message, status);
-      await pause(REBALANCE_BACKOFF_MS);
+      await sleep(REBALANCE_BACKOFF_MS);
     }
   }
 

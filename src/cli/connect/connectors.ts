@@ -1,12 +1,12 @@
 /** `odradek connectors`: manages the connectors of Odradek's workers or Apache Kafka's. */
 import { jsonMembers } from '../../base/json/json-members.ts';
 import { UserError } from '../../base/user-error.ts';
-import { pause } from '../../client/client.ts';
 import { haveSameEntries } from '../../connect/core/config-records.ts';
 import type { StatusJson } from '../../connect/http/connector-json.ts';
 import { readConnectorFiles } from '../../connect/start/connector-files.ts';
 import { readUserText } from '../../platform/files/user-file.ts';
 import { nowMs } from '../../platform/real-time.ts';
+import { sleep } from '../../platform/timers.ts';
 import { type OutputOptions, printableText, printJson, printLine, printTable } from '../output.ts';
 import {
   ConnectClient,
@@ -221,7 +221,7 @@ async function waitFor(
   options: WaitOptions,
 ): Promise<void> {
   if (options.wait !== true) return;
-  for (const deadlineMs = nowMs() + options.timeoutMs; ; await pause(POLL_INTERVAL_MS)) {
+  for (const deadlineMs = nowMs() + options.timeoutMs; ; await sleep(POLL_INTERVAL_MS)) {
     const status = await client.find<StatusJson>(connectorPath(name, '/status'));
     if (status !== null && hasSettled(status, expected)) return;
     if (nowMs() < deadlineMs) continue;

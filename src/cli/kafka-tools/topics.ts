@@ -4,7 +4,7 @@ import { UserError } from '../../base/user-error.ts';
 import type { Admin } from '../../client/admin/admin.ts';
 import { checkResult } from '../../client/admin/result.ts';
 import type { ReplicaAssignment } from '../../client/admin/topics.ts';
-import { retry } from '../../client/client.ts';
+import { retry } from '../../client/retries.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { printLine, printNote } from '../output.ts';
 import {

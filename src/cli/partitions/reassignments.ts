@@ -3,9 +3,9 @@ import { byteSizeText } from '../../base/text/byte-size.ts';
 import { UserError } from '../../base/user-error.ts';
 import type { Admin } from '../../client/admin/admin.ts';
 import type { PartitionResult, Reassignment } from '../../client/admin/partitions.ts';
-import { pause } from '../../client/client.ts';
 import { responseError, UnavailableError } from '../../client/kafka-error.ts';
 import { type TopicPartition, topicPartitionKey } from '../../client/partition-offsets.ts';
+import { sleep } from '../../platform/timers.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { type OutputOptions, printJson, printNote, printTable } from '../output.ts';
 import { Progress } from '../progress.ts';
@@ -106,7 +106,7 @@ export async function awaitReassignments(
       if (!(error instanceof UnavailableError) || Date.now() - answeredAtMs > OUTAGE_MS_MAX)
         throw error;
     }
-    await pause(pollMs);
+    await sleep(pollMs);
   }
   progress.clear();
 }

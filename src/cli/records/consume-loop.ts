@@ -1,5 +1,5 @@
 /** Runs a consume command: prints what a `Consumer` returns, commits what was printed, and decides when to stop. */
-import { type Client, pause } from '../../client/client.ts';
+import type { Client } from '../../client/client.ts';
 import type { CommittedOffset } from '../../client/committed-offsets.ts';
 import { Consumer } from '../../client/consumer/consumer.ts';
 import { LogTruncationError } from '../../client/consumer/consumer-errors.ts';
@@ -7,6 +7,7 @@ import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
 import { checkResponse, UnavailableError } from '../../client/kafka-error.ts';
 import type { Position } from '../../client/partition-offsets.ts';
 import { type PartitionWithLeader, topicPartitionKey } from '../../client/partition-offsets.ts';
+import { sleep } from '../../platform/timers.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { printNote, writeOut } from '../output.ts';
 import { Progress } from '../progress.ts';
@@ -150,7 +151,7 @@ class ConsumeLoop {
       if (isFirst) this.topics.markAsInitial();
       if (allExist) return;
       if (Date.now() >= endMs) this.isStopped = true;
-      else await pause(RETRY_BACKOFF_MS);
+      else await sleep(RETRY_BACKOFF_MS);
     }
   }
 
@@ -175,7 +176,7 @@ class ConsumeLoop {
     if (this.outageSinceMs !== null || Date.now() >= this.nextRefreshAtMs) await this.refresh();
     await consumer.update();
     if (this.awaitsGroupOffsets || !(await this.commitPrinted())) {
-      await pause(RETRY_BACKOFF_MS);
+      await sleep(RETRY_BACKOFF_MS);
       return;
     }
     this.pauseFinished();
@@ -285,7 +286,7 @@ class ConsumeLoop {
       this.noteWaiting(error.message);
     }
     if (this.plan.endsAtEnd && Date.now() - this.outageSinceMs >= OUTAGE_MS_MAX) throw error;
-    await pause(RETRY_BACKOFF_MS);
+    await sleep(RETRY_BACKOFF_MS);
   }
 
   /** Handles log truncation: seeks to the offset at which the log diverged, as Kafka's console consumer does. */

@@ -1,10 +1,11 @@
 /** Runs a share consume command: fetches records from a share group, prints them, and acknowledges them. */
 import { UserError } from '../../base/user-error.ts';
-import { type Client, pause } from '../../client/client.ts';
+import type { Client } from '../../client/client.ts';
 import { UnavailableError } from '../../client/kafka-error.ts';
 import { topicPartitionKey } from '../../client/partition-offsets.ts';
 import { ShareConsumer, type SharedRecord } from '../../client/share/share-consumer.ts';
 import { nowMs } from '../../platform/real-time.ts';
+import { sleep } from '../../platform/timers.ts';
 import { AcknowledgeType } from '../../protocol/acknowledge-type.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { printNote, writeOut } from '../output.ts';
@@ -125,7 +126,7 @@ class ShareConsumeLoop {
         }
       }
       if (nowMs() - this.lastRecordAtMs >= idleMsMax) this.isStopped = true;
-      else await pause(RETRY_BACKOFF_MS);
+      else await sleep(RETRY_BACKOFF_MS);
     }
   }
 
@@ -185,7 +186,7 @@ class ShareConsumeLoop {
     }
     const endsByItself = this.plan.idleMsMax !== Infinity;
     if (endsByItself && nowMs() - this.outageSinceMs >= OUTAGE_MS_MAX) throw error;
-    await pause(RETRY_BACKOFF_MS);
+    await sleep(RETRY_BACKOFF_MS);
   }
 
   private reportUnacknowledged(consumer: ShareConsumer): void {

@@ -11,12 +11,13 @@ import {
 } from '../../protocol/generated/list-groups.ts';
 import { offsetDelete } from '../../protocol/generated/offset-delete.ts';
 import { offsetFetch } from '../apis.ts';
-import { type Client, retry } from '../client.ts';
+import type { Client } from '../client.ts';
 import { commitOffsets, type NewOffset } from '../commit-offsets.ts';
 import { type CommittedOffset, sendOffsetFetch } from '../committed-offsets.ts';
 import { checkResponse, LostBrokerError } from '../kafka-error.ts';
 import type { TopicPartition } from '../partition-offsets.ts';
 import { leaveGroupRequest, offsetFetchRequest } from '../request-builders.ts';
+import { retry } from '../retries.ts';
 import {
   type DescribedGroup,
   fromClassicGroup,

@@ -9,8 +9,9 @@ import {
   describeQuorum,
 } from '../../protocol/generated/describe-quorum.ts';
 import { removeRaftVoter } from '../../protocol/generated/remove-raft-voter.ts';
-import { type Client, retry } from '../client.ts';
+import type { Client } from '../client.ts';
 import { checkResponse, KafkaError } from '../kafka-error.ts';
+import { retry } from '../retries.ts';
 
 /** `default.api.timeout.ms` of Kafka's admin client. */
 const ADD_VOTER_TIMEOUT_MS = 60_000;

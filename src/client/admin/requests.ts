@@ -1,6 +1,7 @@
 /** What the admin calls share: the operation timeout, and retries for requests to a group coordinator. */
 import { ErrorCode } from '../../protocol/error-codes.ts';
-import { type Client, retry } from '../client.ts';
+import type { Client } from '../client.ts';
+import { retry } from '../retries.ts';
 
 /** How long a broker may take to complete an operation: `request.timeout.ms` of Kafka's admin client. */
 export const OPERATION_TIMEOUT_MS = 30_000;

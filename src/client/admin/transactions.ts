@@ -10,10 +10,11 @@ import { describeTransactions } from '../../protocol/generated/describe-transact
 import { listTransactions } from '../../protocol/generated/list-transactions.ts';
 import { writeTxnMarkers } from '../../protocol/generated/write-txn-markers.ts';
 import { initProducerId } from '../apis.ts';
-import { type Client, retry } from '../client.ts';
+import type { Client } from '../client.ts';
 import { checkResponse, KafkaError } from '../kafka-error.ts';
 import { groupByTopic, type TopicPartition, topicPartitionKey } from '../partition-offsets.ts';
 import { initProducerIdRequest, NO_PRODUCER } from '../producer/producer-identity.ts';
+import { retry } from '../retries.ts';
 
 /**
  * The versions of ListTransactions that added the duration and pattern filters. An older broker would ignore them and

@@ -2,7 +2,7 @@
 import { nowMs } from '../../platform/real-time.ts';
 import { ErrorCode, isRetriable } from '../../protocol/error-codes.ts';
 import { EARLIEST_TIMESTAMP, LATEST_TIMESTAMP } from '../../protocol/list-offsets-timestamps.ts';
-import { type Client, retry } from '../client.ts';
+import type { Client } from '../client.ts';
 import type { CommittedOffset } from '../committed-offsets.ts';
 import { checkResponse, KafkaError } from '../kafka-error.ts';
 import type { Position } from '../partition-offsets.ts';
@@ -13,7 +13,7 @@ import {
   type TopicPartition,
   topicPartitionKey,
 } from '../partition-offsets.ts';
-import { RETRY_BACKOFF_MS } from '../retries.ts';
+import { RETRY_BACKOFF_MS, retry } from '../retries.ts';
 import { UnknownPartitionError } from './consumer-errors.ts';
 import type { ConsumerOptions, LogEnd } from './consumer-options.ts';
 import type { Fetcher } from './fetcher.ts';

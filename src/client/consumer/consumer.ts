@@ -1,4 +1,6 @@
 /** The Kafka consumer: reads partitions that the caller or a group assigns to it. */
+
+import { waitAtMost } from '../../platform/timers.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { MetadataResponseTopic } from '../../protocol/generated/metadata.ts';
 import type { Client } from '../client.ts';
@@ -9,7 +11,6 @@ import { GroupMember } from '../group/group-member.ts';
 import type { Member, RebalanceListener } from '../group/member.ts';
 import { KafkaError } from '../kafka-error.ts';
 import { type Position, type TopicPartition, topicPartitionKey } from '../partition-offsets.ts';
-import { waitAtMost } from '../wait-at-most.ts';
 import { Assignment } from './assignment.ts';
 import { LogTruncationError, OutOfRangeError } from './consumer-errors.ts';
 import type { ConsumerOptions, LogEnd } from './consumer-options.ts';

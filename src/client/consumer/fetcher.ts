@@ -7,6 +7,7 @@
  * a new leader.
  */
 import { clearTimeout, setTimeout } from '../../platform/real-time.ts';
+import { sleep } from '../../platform/timers.ts';
 import { ErrorCode, isRetriable } from '../../protocol/error-codes.ts';
 import type {
   FetchRequest,
@@ -16,7 +17,7 @@ import type {
 import type { MetadataResponseTopic } from '../../protocol/generated/metadata.ts';
 import { ProtocolError } from '../../protocol/protocol-error.ts';
 import { fetch } from '../apis.ts';
-import { type Client, pause } from '../client.ts';
+import type { Client } from '../client.ts';
 import { errorText } from '../error-text.ts';
 import { RefusedError } from '../kafka-error.ts';
 import { type Position, type TopicPartition, topicPartitionKey } from '../partition-offsets.ts';
@@ -158,7 +159,7 @@ export class Fetcher {
     if (batches.length > 0) return batches;
     this.throwDeferred();
     if (this.staleTopics.size > 0) {
-      await pause(RETRY_BACKOFF_MS);
+      await sleep(RETRY_BACKOFF_MS);
       await this.refreshStaleTopics();
     }
     return batches;

@@ -3,12 +3,13 @@
  * contents of subscriptions and assignments are left to a `GroupProtocol`.
  */
 import { clearInterval, nowMs, setInterval } from '../../platform/real-time.ts';
+import { sleep } from '../../platform/timers.ts';
 import { ErrorCode, isRetriable } from '../../protocol/error-codes.ts';
 import { heartbeat } from '../../protocol/generated/heartbeat.ts';
 import { type JoinGroupResponse, joinGroup } from '../../protocol/generated/join-group.ts';
 import { leaveGroup } from '../../protocol/generated/leave-group.ts';
 import { syncGroup } from '../../protocol/generated/sync-group.ts';
-import { type Client, pause } from '../client.ts';
+import type { Client } from '../client.ts';
 import { Coordinator } from '../coordinator.ts';
 import { errorText } from '../error-text.ts';
 import { RefusedError, UnavailableError } from '../kafka-error.ts';
@@ -86,7 +87,7 @@ export class GroupSession {
         this.heartbeatTimer.unref();
         return assignment;
       }
-      await pause(RETRY_BACKOFF_MS);
+      await sleep(RETRY_BACKOFF_MS);
     }
     throw new UnavailableError(`cannot join group ${groupId}: it did not become stable`);
   }

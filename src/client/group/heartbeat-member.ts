@@ -4,8 +4,9 @@
  */
 import { newUuid } from '../../platform/new-uuid.ts';
 import { clearTimeout, setTimeout } from '../../platform/real-time.ts';
+import { sleep } from '../../platform/timers.ts';
 import { ErrorCode, isRetriable } from '../../protocol/error-codes.ts';
-import { type Client, pause } from '../client.ts';
+import type { Client } from '../client.ts';
 import type { Membership } from '../commit-offsets.ts';
 import { Coordinator } from '../coordinator.ts';
 import { responseError, UnavailableError } from '../kafka-error.ts';
@@ -71,7 +72,7 @@ export abstract class HeartbeatMember<Response extends HeartbeatResponse> extend
         await this.applyTarget();
         return this.owned;
       }
-      await pause(RETRY_BACKOFF_MS);
+      await sleep(RETRY_BACKOFF_MS);
     }
     if (this.isClosed) return [];
     throw new UnavailableError(`cannot join group ${this.groupId}: it did not become stable`);

@@ -1,4 +1,6 @@
 /** What members of classic, consumer and streams groups have in common: owned partitions and their offsets. */
+
+import { waitAtMost } from '../../platform/timers.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { Client } from '../client.ts';
 import { type Membership, sendOffsetCommit } from '../commit-offsets.ts';
@@ -6,7 +8,6 @@ import { type CommittedOffset, sendOffsetFetch } from '../committed-offsets.ts';
 import type { Coordinator } from '../coordinator.ts';
 import type { Position } from '../partition-offsets.ts';
 import { type TopicPartition, topicPartitionKey } from '../partition-offsets.ts';
-import { waitAtMost } from '../wait-at-most.ts';
 import type { Assignor } from './assignor.ts';
 
 /**

@@ -6,6 +6,7 @@
 
 import type { Uuid } from '../../base/uuid.ts';
 import { nowMs } from '../../platform/real-time.ts';
+import { sleep, waitAtMost } from '../../platform/timers.ts';
 import { AcknowledgeType } from '../../protocol/acknowledge-type.ts';
 import { ErrorCode, errorName, isRetriable } from '../../protocol/error-codes.ts';
 import type { MetadataResponseTopic } from '../../protocol/generated/metadata.ts';
@@ -18,13 +19,12 @@ import {
 import { ProtocolError } from '../../protocol/protocol-error.ts';
 import { type DecodedRecord, decodeBatch } from '../../protocol/records/decode-batch.ts';
 import { FINAL_EPOCH } from '../../protocol/session-epochs.ts';
-import { type Client, pause } from '../client.ts';
+import type { Client } from '../client.ts';
 import { type FetchedRecord, intactBatches } from '../consumer/fetched-batch.ts';
 import { errorText } from '../error-text.ts';
 import { KafkaError, RefusedError, UnavailableError } from '../kafka-error.ts';
 import { topicPartitionKey } from '../partition-offsets.ts';
 import { RETRY_BACKOFF_MS } from '../retries.ts';
-import { waitAtMost } from '../wait-at-most.ts';
 import { ShareMember } from './share-member.ts';
 import {
   ackedRecordCount,
@@ -184,7 +184,7 @@ export class ShareConsumer {
     await this.followAssignment();
     this.fetchFromIdleLeaders(recordsMax);
     if (this.replyByLeader.size === 0) {
-      await pause(RETRY_BACKOFF_MS);
+      await sleep(RETRY_BACKOFF_MS);
       return [];
     }
     const reply = await Promise.race(this.replyByLeader.values());
@@ -202,7 +202,7 @@ export class ShareConsumer {
     }
     if (!this.partitionsByLeader.has(session.leaderId)) await this.closeSession(session);
     // Back off before the next metadata lookup, because electing a new leader takes a moment.
-    else if (records.length === 0 && this.nextLookupAtMs === 0) await pause(RETRY_BACKOFF_MS);
+    else if (records.length === 0 && this.nextLookupAtMs === 0) await sleep(RETRY_BACKOFF_MS);
     if (records.length === 0) this.throwDeferred();
     // If the consumer is closing, return no records: `close` releases them to the group.
     return this.closing === null ? records : [];

@@ -5,13 +5,14 @@
 
 import { newUuid } from '../../platform/new-uuid.ts';
 import { clearTimeout, setTimeout } from '../../platform/real-time.ts';
+import { sleep } from '../../platform/timers.ts';
 import { ErrorCode, errorName, isRetriable } from '../../protocol/error-codes.ts';
 import {
   type ShareGroupHeartbeatResponse,
   type ShareGroupHeartbeatResponseTopicPartitions,
   shareGroupHeartbeat,
 } from '../../protocol/generated/share-group-heartbeat.ts';
-import { type Client, pause } from '../client.ts';
+import type { Client } from '../client.ts';
 import { Coordinator } from '../coordinator.ts';
 import { RefusedError, UnavailableError } from '../kafka-error.ts';
 import { RETRY_BACKOFF_MS } from '../retries.ts';
@@ -83,7 +84,7 @@ export class ShareMember {
         this.scheduleHeartbeat();
         return;
       }
-      await pause(RETRY_BACKOFF_MS);
+      await sleep(RETRY_BACKOFF_MS);
     }
     throw new UnavailableError(
       `cannot join share group ${this.groupId}: no coordinator is available`,

@@ -3,6 +3,8 @@
  * Kafka, a connector has no running instance that could be assigned to another worker, so workers never send task
  * configs or fencing requests to each other.
  */
+
+import { type Backoff, backoffMs } from '../../base/backoff.ts';
 import type { StoredConnector } from './config-state.ts';
 import { truncateTrace } from './status-records.ts';
 import type { Effect, LocalInstanceState, WorkerView } from './worker-view.ts';
@@ -26,8 +28,7 @@ type LeaderConnectorState = {
   failure: Failure | null;
 };
 
-const BACKOFF_MS = 250;
-const BACKOFF_MAX_MS = 60_000;
+const BACKOFF: Backoff = { initialMs: 250, maxMs: 60_000 };
 
 export class LeaderJobs {
   private readonly view: WorkerView;
@@ -73,7 +74,7 @@ export class LeaderJobs {
       led.failure = null;
     } else {
       const count = (led.failure?.count ?? 0) + 1;
-      const retryAtMs = nowMs + Math.min(BACKOFF_MS * 2 ** (count - 1), BACKOFF_MAX_MS);
+      const retryAtMs = nowMs + backoffMs(BACKOFF, count);
       led.failure = { trace: truncateTrace(trace), position: config.position, count, retryAtMs };
     }
     led.isRestarting = false;

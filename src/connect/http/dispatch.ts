@@ -2,7 +2,8 @@
  * Brings a request to the worker that must handle it. During a rebalance the request is held and tried again, where
  * Apache Kafka's worker responds with 409.
  */
-import { pause } from '../../client/client.ts';
+
+import { RETRY_BACKOFF_MS, retryWhile } from '../../client/retries.ts';
 import type { Request } from '../../http/fastify.ts';
 import { type BufferedResponse, sendHttpRequest } from '../../http/http-request.ts';
 import { nowMs } from '../../platform/real-time.ts';
@@ -11,7 +12,6 @@ import { queryFlag, type Response, type Route, type Worker } from './routes.ts';
 
 /** The request timeout of Apache Kafka's worker. */
 const TIMEOUT_MS = 90_000;
-const RETRY_BACKOFF_MS = 100;
 const FORWARDED_HEADERS: readonly string[] = ['content-type', 'authorization'];
 /** After these errors the other worker has not received the request, so it is safe to send it again. */
 const CONNECT_ERRORS: readonly unknown[] = [
@@ -33,19 +33,16 @@ export async function dispatch(
   // A request that another worker has forwarded is not forwarded again: that worker finds the new destination.
   const mayForward = queryFlag(request, 'forward', true);
   const deadlineMs = nowMs() + TIMEOUT_MS;
-  for (;;) {
-    try {
-      const destination = await route.destination(worker, request);
-      if (destination === 'self') return await route.handle(worker, request);
-      if (destination === null || !mayForward) throw new WrongWorkerError();
-      return await forward(worker, destination.url, request, ca);
-    } catch (error) {
-      const isTemporary = error instanceof WrongWorkerError || error instanceof UnreachableError;
-      if (!isTemporary || !mayForward || nowMs() > deadlineMs || worker.herder.isClosed)
-        throw error;
-    }
-    await pause(RETRY_BACKOFF_MS);
-  }
+  const shouldRetry = (error: unknown): boolean => {
+    const isTemporary = error instanceof WrongWorkerError || error instanceof UnreachableError;
+    return isTemporary && mayForward && nowMs() <= deadlineMs && !worker.herder.isClosed;
+  };
+  return retryWhile(shouldRetry, RETRY_BACKOFF_MS, async () => {
+    const destination = await route.destination!(worker, request);
+    if (destination === 'self') return route.handle(worker, request);
+    if (destination === null || !mayForward) throw new WrongWorkerError();
+    return forward(worker, destination.url, request, ca);
+  });
 }
 
 class UnreachableError extends ApiError {}

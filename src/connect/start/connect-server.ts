@@ -11,6 +11,7 @@ import type { ServerCertificate } from '../../http/fastify.ts';
 import { type HttpApp, type LazyServer, listenLazily } from '../../http/lazy-server.ts';
 import { SerialQueue } from '../../platform/serial-queue.ts';
 import { listenError } from '../../platform/start-errors.ts';
+import { TIMER_MAX_MS } from '../../platform/timers.ts';
 import { hostAndPortText, isAnyHost } from '../../protocol/config/endpoints.ts';
 import type { Properties, WorkerSettings } from '../worker/settings/worker-settings.ts';
 
@@ -88,7 +89,7 @@ export async function startConnectServer(options: ConnectServerOptions): Promise
     settings: settingsOf(options, server.port),
     host: { initialConnectors } satisfies ConnectHost,
     heapMegabytes: options.heapMegabytes,
-    closeTimeoutMs: Math.min(options.worker.taskShutdownTimeoutMs + CLOSE_MARGIN_MS, 2 ** 31 - 1),
+    closeTimeoutMs: Math.min(options.worker.taskShutdownTimeoutMs + CLOSE_MARGIN_MS, TIMER_MAX_MS),
     logger: options.logger,
     errorBody: (status, message) => ({ error_code: status, message }),
   });

@@ -5,7 +5,7 @@
 import type { BrokerLogger } from '../../base/logger.ts';
 import { UserError } from '../../base/user-error.ts';
 import { ConfigAdmin, topicResource } from '../../client/admin/configs.ts';
-import { Client, type ClientOptions, pause } from '../../client/client.ts';
+import { Client, type ClientOptions } from '../../client/client.ts';
 import { Consumer } from '../../client/consumer/consumer.ts';
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
 import { UnavailableError } from '../../client/kafka-error.ts';
@@ -13,6 +13,7 @@ import { fetchOffsets } from '../../client/partition-offsets.ts';
 import { Producer } from '../../client/producer/producer.ts';
 import { withRetries } from '../../client/retries.ts';
 import { clearTimeout, setTimeout, wallMs } from '../../platform/real-time.ts';
+import { sleep } from '../../platform/timers.ts';
 import type { MetadataResponseTopic } from '../../protocol/generated/metadata.ts';
 import { EARLIEST_TIMESTAMP, LATEST_TIMESTAMP } from '../../protocol/list-offsets-timestamps.ts';
 import { createMissingTopic } from './create-topic.ts';
@@ -187,7 +188,7 @@ export class TopicLog {
         if (consumer !== null)
           this.options.logger.warn(`cannot read ${this.name}, retrying: ${message}`);
         consumer = null;
-        await pause(RETRY_BACKOFF_MS);
+        await sleep(RETRY_BACKOFF_MS);
       }
     }
   }

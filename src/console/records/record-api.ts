@@ -2,10 +2,10 @@
 import { UserError } from '../../base/user-error.ts';
 import { authorizedTopics } from '../../client/caller-authorization.ts';
 import { responseError } from '../../client/kafka-error.ts';
-import { waitAtMost } from '../../client/wait-at-most.ts';
 import type { Request } from '../../http/fastify.ts';
 import { BadRequestError } from '../../http/query.ts';
 import { nowMs } from '../../platform/real-time.ts';
+import { waitAtMost } from '../../platform/timers.ts';
 import { AclOperation } from '../../protocol/acl.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import {

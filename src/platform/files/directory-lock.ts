@@ -12,6 +12,7 @@ import { readFile, utimes } from 'node:fs/promises';
 import { join } from 'node:path';
 import { HaltError } from '../../base/halt.ts';
 import { clearTimeout, nowMs, setTimeout, wallMs } from '../real-time.ts';
+import { sleep } from '../timers.ts';
 import {
   type FoundLock,
   markKernelLocked,
@@ -294,10 +295,6 @@ function inUseMessage(
 
 function ageMs({ modifiedMs }: FoundLock): number {
   return Math.abs(wallMs() - modifiedMs);
-}
-
-function sleep(ms: number): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, ms));
 }
 
 type WatchedUser = {

@@ -1,6 +1,7 @@
 /** The errors with which Windows refuses to open, rename or remove a file that another program has open. */
 import { existsSync } from 'node:fs';
-import { nowMs, setTimeout } from '../real-time.ts';
+import { nowMs } from '../real-time.ts';
+import { sleep } from '../timers.ts';
 
 /** How long startup retries after a sharing violation. An error that lasts longer is probably due to permissions. */
 const RETRY_MS_MAX = 3000;
@@ -41,6 +42,6 @@ export async function retrySharingViolations<Result>(
       const isTransient = (code === 'EPERM' || code === 'EBUSY') && syscall !== 'mkdir';
       if (!isTransient || nowMs() >= deadlineMs) throw error;
     }
-    await new Promise<void>((resolve) => setTimeout(resolve, RETRY_INTERVAL_MS));
+    await sleep(RETRY_INTERVAL_MS);
   }
 }

@@ -4,7 +4,7 @@
  */
 
 import type { Re2 } from '../../base/text/re2.ts';
-import { type Client, pause } from '../../client/client.ts';
+import type { Client } from '../../client/client.ts';
 import type { NewOffset } from '../../client/commit-offsets.ts';
 import type { CommittedOffset } from '../../client/committed-offsets.ts';
 import { Consumer as KafkaConsumer } from '../../client/consumer/consumer.ts';
@@ -18,8 +18,8 @@ import {
   topicPartitionKey,
 } from '../../client/partition-offsets.ts';
 import { RETRY_BACKOFF_MS } from '../../client/retries.ts';
-import { waitAtMost } from '../../client/wait-at-most.ts';
 import { nowMs } from '../../platform/real-time.ts';
+import { sleep, waitAtMost } from '../../platform/timers.ts';
 import type { EmbeddedFormat } from '../embedded-format.ts';
 import { illegalState, partitionNotFound } from '../rest-error.ts';
 
@@ -314,7 +314,7 @@ export class Consumer {
     } catch (error) {
       if (!(error instanceof UnavailableError)) throw error;
       // The partition leader is unavailable. Refresh the metadata to find the new leader, instead of failing the read.
-      await pause(RETRY_BACKOFF_MS);
+      await sleep(RETRY_BACKOFF_MS);
       await consumer.loadPartitions(consumer.assignment);
     }
   }

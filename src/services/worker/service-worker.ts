@@ -9,6 +9,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { TLSSocket } from 'node:tls';
 import { fileURLToPath } from 'node:url';
 import { Worker } from 'node:worker_threads';
+import { type Backoff, backoffMs } from '../../base/backoff.ts';
 import type { BrokerLogger } from '../../base/logger.ts';
 import { UserError } from '../../base/user-error.ts';
 import type { HttpApp } from '../../http/lazy-server.ts';
@@ -38,9 +39,8 @@ export type ServiceWorkerOptions<Settings> = {
 
 export const HEAP_CONFIG = 'odradek.service.heap.megabytes';
 const CLOSE_TIMEOUT_MS = 10_000;
-/** A service that keeps failing is restarted after a delay, which doubles from the first value to the second. */
-const RESTART_DELAY_MIN_MS = 250;
-const RESTART_DELAY_MAX_MS = 30_000;
+/** The delay before a service that keeps failing is restarted. */
+const RESTART_BACKOFF: Backoff = { initialMs: 250, maxMs: 30_000 };
 
 export class ServiceWorker<Settings> implements HttpApp {
   private readonly options: ServiceWorkerOptions<Settings>;
@@ -48,7 +48,7 @@ export class ServiceWorker<Settings> implements HttpApp {
   private isClosed: boolean;
   private keepsRunning = false;
   private restartTimer: NodeJS.Timeout | null = null;
-  private restartDelayMs = 0;
+  private repeatedFailures = 0;
   private restartedAtMs = -Infinity;
 
   constructor(options: ServiceWorkerOptions<Settings>) {
@@ -98,14 +98,11 @@ export class ServiceWorker<Settings> implements HttpApp {
   /** Restarts a started service, at once unless it has failed recently. Returns false if it is not restarted. */
   private scheduleRestart(): boolean {
     if (!this.keepsRunning) return false;
-    const isRepeated = nowMs() - this.restartedAtMs < 2 * RESTART_DELAY_MAX_MS;
-    const doubledMs = Math.min(
-      Math.max(2 * this.restartDelayMs, RESTART_DELAY_MIN_MS),
-      RESTART_DELAY_MAX_MS,
-    );
-    this.restartDelayMs = isRepeated ? doubledMs : 0;
+    const isRepeated = nowMs() - this.restartedAtMs < 2 * RESTART_BACKOFF.maxMs;
+    this.repeatedFailures = isRepeated ? this.repeatedFailures + 1 : 0;
+    const delayMs = isRepeated ? backoffMs(RESTART_BACKOFF, this.repeatedFailures) : 0;
     if (this.restartTimer !== null) clearTimeout(this.restartTimer);
-    this.restartTimer = setTimeout(() => void this.restart(), this.restartDelayMs).unref();
+    this.restartTimer = setTimeout(() => void this.restart(), delayMs).unref();
     return true;
   }
 

@@ -1,6 +1,7 @@
 /** Sends an interactive query to the instances that run the store's tasks, and merges their rows. */
 import { partitionOfKey } from '../../client/producer/partitioner.ts';
 import { nowMs } from '../../platform/real-time.ts';
+import { sleep } from '../../platform/timers.ts';
 import type { StoreQueries } from '../api/running-application.ts';
 import { fromByteString } from '../core/byte-string.ts';
 import { StreamsError, TopologyError } from '../core/errors.ts';
@@ -11,7 +12,6 @@ import type { StorePlan } from '../core/stores/store-plan.ts';
 import { GLOBAL_TASK_ID } from '../core/task/global-tables.ts';
 import { isRestored } from '../runtime/changelog-reader.ts';
 import type { Instance } from '../runtime/instance.ts';
-import { Signal } from '../runtime/signal.ts';
 import {
   PartitionUnavailableError,
   type QueryRequest,
@@ -111,7 +111,7 @@ export class QueryRouter {
           });
         }
       }
-      await new Signal().wait(RETRY_MS);
+      await sleep(RETRY_MS);
     }
   }
 

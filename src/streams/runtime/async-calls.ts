@@ -1,6 +1,8 @@
 /** Runs the calls of a task's async steps, with their timeouts and retries. */
 
+import { backoffMs } from '../../base/backoff.ts';
 import { clearTimeout, setTimeout } from '../../platform/real-time.ts';
+import { TIMER_MAX_MS } from '../../platform/timers.ts';
 import type { AsyncCallContext } from '../api/options.ts';
 import { copyValue } from '../core/message.ts';
 import type { AsyncStep } from '../core/plan/graph.ts';
@@ -8,18 +10,16 @@ import type { AsyncCall, CallOutcome } from '../core/task/async-stages.ts';
 import type { Task } from '../core/task/task.ts';
 
 const BACKOFF_MAX_MS = 10_000;
-/** The longest delay that `setTimeout` supports. Node fires a timer with a longer delay immediately. */
-const TIMER_MAX_MS = 2 ** 31 - 1;
 
-function backoffMs(step: AsyncStep, attempt: number): number {
-  return Math.min(step.backoffMs * 2 ** (attempt - 1), Math.max(step.backoffMs, BACKOFF_MAX_MS));
+function retryDelayMs({ backoffMs: initialMs }: AsyncStep, attempt: number): number {
+  return backoffMs({ initialMs, maxMs: Math.max(initialMs, BACKOFF_MAX_MS) }, attempt);
 }
 
 /** Returns how long one call can take with all its attempts. */
 export function longestCallMs(step: AsyncStep): number {
   let totalMs = step.timeoutMs;
   for (let attempt = 1; attempt <= step.retries; attempt++) {
-    totalMs += backoffMs(step, attempt) + step.timeoutMs;
+    totalMs += retryDelayMs(step, attempt) + step.timeoutMs;
   }
   return totalMs;
 }
@@ -88,7 +88,10 @@ export class AsyncCalls {
       this.cancellations.delete(cancel);
       this.attempt(call, failedAttempt + 1);
     };
-    const timer = setTimeout(resume, Math.min(backoffMs(call.step, failedAttempt), TIMER_MAX_MS));
+    const timer = setTimeout(
+      resume,
+      Math.min(retryDelayMs(call.step, failedAttempt), TIMER_MAX_MS),
+    );
     this.cancellations.add(cancel);
   }
 

@@ -9,6 +9,7 @@ import { Admin } from '../../client/admin/admin.ts';
 import { Client } from '../../client/client.ts';
 import { KafkaError } from '../../client/kafka-error.ts';
 import { nowMs, wallMs } from '../../platform/real-time.ts';
+import { sleep } from '../../platform/timers.ts';
 import { messageOf } from '../core/errors.ts';
 import type { Layout } from '../core/plan/partition-counts.ts';
 import type { Topology } from '../core/plan/topology.ts';
@@ -334,7 +335,7 @@ export class Instance {
     // Close without aborting: the next producer's `initTransactions` aborts the open transaction.
     await this.committer?.producer.close();
     this.committer = null;
-    await new Signal().wait(RECOVERY_BACKOFF_MS);
+    await sleep(RECOVERY_BACKOFF_MS);
   }
 
   /**

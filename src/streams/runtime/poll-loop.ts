@@ -5,6 +5,7 @@ import { OutOfRangeError } from '../../client/consumer/consumer-errors.ts';
 import type { FetchedBatch } from '../../client/consumer/fetched-batch.ts';
 import { KafkaError } from '../../client/kafka-error.ts';
 import { RETRY_BACKOFF_MS } from '../../client/retries.ts';
+import { sleep } from '../../platform/timers.ts';
 import { ProtocolError } from '../../protocol/protocol-error.ts';
 import { messageOf } from '../core/errors.ts';
 import type { SourceTopic } from '../core/plan/graph.ts';
@@ -73,7 +74,7 @@ export abstract class PollLoop {
         this.events.warn(
           `loading a schema for topic "${source.topic}" failed, and is retried: ${messageOf(error)}`,
         );
-        await new Signal().wait(IDLE_MS);
+        await sleep(IDLE_MS);
       }
     }
   }
@@ -86,7 +87,7 @@ export abstract class PollLoop {
       } catch (error) {
         if (!(error instanceof KafkaError && error.retriable) || this.isClosed) throw error;
         this.events.warn(`fetching failed, and is retried: ${error.message}`);
-        await new Signal().wait(RETRY_BACKOFF_MS);
+        await sleep(RETRY_BACKOFF_MS);
       }
     }
   }

@@ -10,6 +10,7 @@ import {
   type DirectoryLocks,
   lockDirectories,
 } from '../../platform/files/directory-lock.ts';
+import { TIMER_MAX_MS } from '../../platform/timers.ts';
 import type { RunningApplication } from '../api/running-application.ts';
 import { messageOf, StreamsError } from '../core/errors.ts';
 import type { Topology } from '../core/plan/topology.ts';
@@ -99,7 +100,7 @@ async function assemble(
       const timeoutMs = new Options('query()', given, ['timeout']).duration('timeout') ?? 30_000;
       return router.reader(
         requireStore('query()', table),
-        Math.min(timeoutMs, 2 ** 31 - 1),
+        Math.min(timeoutMs, TIMER_MAX_MS),
       ) as never;
     },
     status: () => statusOf(instance),

@@ -7,11 +7,12 @@
  * complete, both on those instances and on a new one that restores it from the changelogs.
  */
 import { Admin } from '../../../src/client/admin/admin.ts';
-import { Client, pause } from '../../../src/client/client.ts';
+import { Client } from '../../../src/client/client.ts';
 import { Consumer } from '../../../src/client/consumer/consumer.ts';
 import { KafkaError } from '../../../src/client/kafka-error.ts';
 import { Producer } from '../../../src/client/producer/producer.ts';
 import { withRetries } from '../../../src/client/retries.ts';
+import { sleep } from '../../../src/platform/timers.ts';
 import type { Topology } from '../../../src/streams/core/plan/topology.ts';
 import { MemoryEngine } from '../../../src/streams/core/stores/memory-engine.ts';
 import type { StartOptions } from '../../../src/streams/index.ts';
@@ -83,7 +84,7 @@ export class StreamsSimulation {
     const isClassic = mode.groupProtocol === 'classic';
     this.world = new World(this.cluster);
     this.driver = new SimProcess(this.world);
-    this.topology = ordersTopology(() => pause(prng.below(20)));
+    this.topology = ordersTopology(() => sleep(prng.below(20)));
     this.options = {
       ...mode,
       bootstrapServers: nodes.map(({ nodeId }) => `node${nodeId}:9092`).join(','),
@@ -107,7 +108,7 @@ export class StreamsSimulation {
     this.spawn(this.driver, () => this.readOutput());
     let isProducing = true;
     this.spawn(this.driver, async () => {
-      for (; isProducing; await pause(prng.below(100)))
+      for (; isProducing; await sleep(prng.below(100)))
         this.produceOrder(ACCOUNTS[prng.below(ACCOUNTS.length)]!);
     });
     for (const name of ['a', 'b', 'c']) this.addHost(name);
@@ -260,7 +261,7 @@ export class StreamsSimulation {
       names.map((name) => ({ name, partitions: PARTITIONS })),
     );
     if (results.some((it) => it.errorCode !== 0)) throw new KafkaError(JSON.stringify(results));
-    await pause(200);
+    await sleep(200);
     this.producer = new Producer(client, { retryMs: RETRY_MS });
     for (const name of names) await this.producer.loadTopic(name);
     for (const account of ACCOUNTS) this.append('accounts', account, account, 0);

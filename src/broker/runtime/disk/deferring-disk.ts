@@ -11,7 +11,7 @@
  */
 import type { BrokerLogger } from '../../../base/logger.ts';
 import { isSharingViolation } from '../../../platform/files/sharing-violation.ts';
-import { setTimeout } from '../../../platform/real-time.ts';
+import { sleep } from '../../../platform/timers.ts';
 import type { Disk, DiskCompletion, FileHandle, FileInfo } from '../../log/disk.ts';
 import type { BatchChecks, UncheckedLog } from '../../log/recovery/batch-checks.ts';
 import {
@@ -100,7 +100,7 @@ export class DeferringDisk implements Disk {
     for (;;) {
       left = left.filter((changes) => !this.finishRoot(changes));
       if (left.length === 0 || nowMs() >= deadlineMs) break;
-      await new Promise<void>((resolve) => setTimeout(resolve, SHUTDOWN_RETRY_MS));
+      await sleep(SHUTDOWN_RETRY_MS);
     }
     for (const changes of left) {
       const [first] = changes.values();

@@ -1,7 +1,8 @@
 /** `odradek kafka-producer-perf-test`: ProducerPerformance of Apache Kafka. */
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { type Client, pause } from '../../../client/client.ts';
+import type { Client } from '../../../client/client.ts';
 import { Producer } from '../../../client/producer/producer.ts';
+import { sleep } from '../../../platform/timers.ts';
 import { printLine } from '../../output.ts';
 import { useClient } from '../../use-client.ts';
 import { CONNECTION_OPTIONS, type KafkaTool } from '../kafka-tool.ts';
@@ -79,7 +80,7 @@ class PerfTest {
     for (let index = 0; index < plan.recordCount && this.failure === null; ) {
       index = this.sendSome(index);
       const dueInMs = this.total.startMs + (1000 * index) / plan.recordsPerSecond - Date.now();
-      await (dueInMs >= 1 && index < plan.recordCount ? pause(dueInMs) : nextTurn());
+      await (dueInMs >= 1 && index < plan.recordCount ? sleep(dueInMs) : nextTurn());
       await producer.waitForBufferSpace();
       if (Date.now() - (this.transactionStartMs ?? Infinity) >= (plan.transactionMs ?? 0))
         await this.commit();

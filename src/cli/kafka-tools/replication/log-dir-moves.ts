@@ -1,16 +1,15 @@
 /** The part of kafka-reassign-partitions that moves replicas between the log directories of a broker. */
 import { UserError } from '../../../base/user-error.ts';
 import type { Admin } from '../../../client/admin/admin.ts';
-import { pause } from '../../../client/client.ts';
 import { errorText } from '../../../client/error-text.ts';
 import { compareTopicPartitions, topicPartitionKey } from '../../../client/partition-offsets.ts';
+import { RETRY_BACKOFF_MS } from '../../../client/retries.ts';
+import { sleep } from '../../../platform/timers.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { printLine } from '../../output.ts';
 import { type ReplicaLog, replicaKey } from '../../partitions/cluster-state.ts';
 import type { LogDirMove } from './json-files.ts';
 import { plural, ReassignmentFailure } from './tool-output.ts';
-
-const RETRY_BACKOFF_MS = 100;
 
 export function sortedMoves(moves: readonly LogDirMove[]): LogDirMove[] {
   return [...moves].sort((a, b) => a.brokerId - b.brokerId || compareTopicPartitions(a, b));
@@ -39,7 +38,7 @@ export async function startLogDirMoves(
         `Timed out before log directory ${plural('move', pending)} could be started for: ${pending.map(replicaKey)}`,
       );
     }
-    await pause(RETRY_BACKOFF_MS);
+    await sleep(RETRY_BACKOFF_MS);
   }
 }
 

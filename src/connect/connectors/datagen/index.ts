@@ -1,10 +1,10 @@
 /** A source of random records, with the class name and settings of Confluent's Datagen connector. */
 import { randomInt } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { Prng } from '../../../base/prng.ts';
 import { decodeText } from '../../../base/text/decode-text.ts';
 import { VERSION } from '../../../base/version.ts';
+import { sleep } from '../../../platform/timers.ts';
 import { type ConfigOf, defineConfig, nonEmpty, setting } from '../../data/config.ts';
 import { type Data, fieldIndex, type Struct } from '../../data/data.ts';
 import { ConnectConfigError } from '../../data/errors.ts';
@@ -50,8 +50,6 @@ const NO_KEY: Data = { schema: primitiveSchema('string', { optional: true }), va
 const INT64 = primitiveSchema('int64');
 /** The records of one poll if there is no pause between records. */
 const BATCH_RECORDS = 500;
-/** The longest delay that a timer supports. */
-const DELAY_MAX_MS = 2 ** 31 - 1;
 
 const datagen: SourcePlugin<Config> = {
   kind: 'source',
@@ -157,9 +155,8 @@ class DatagenTask implements SourceTask {
     if (left <= 0) return [];
     if (intervalMs <= 0)
       return Array.from({ length: Math.min(left, BATCH_RECORDS) }, () => this.next());
-    await sleep(Math.min(Math.random() * intervalMs, DELAY_MAX_MS), undefined, {
-      signal: this.context.signal,
-    });
+    await sleep(Math.random() * intervalMs, this.context.signal);
+    this.context.signal.throwIfAborted();
     return [this.next()];
   }
 

@@ -1,7 +1,7 @@
 /** Carries out the effects of `WorkerCore`, and reports their outcomes to it. */
 import type { BrokerLogger } from '../../../base/logger.ts';
-import { pause } from '../../../client/client.ts';
 import { nowMs, wallMs } from '../../../platform/real-time.ts';
+import { sleep } from '../../../platform/timers.ts';
 import { encodeConfigRecord, type Properties } from '../../core/config-records.ts';
 import type { Command } from '../../core/decide.ts';
 import { encodeStatusRecord, type StatusRecord } from '../../core/status-records.ts';
@@ -182,7 +182,7 @@ export class EffectRunner {
     } catch (error) {
       if (this.ports.isClosed) return;
       this.warn('cannot write to the status topic, retrying', error);
-      await pause(STATUS_RETRY_BACKOFF_MS);
+      await sleep(STATUS_RETRY_BACKOFF_MS);
     }
     this.ports.core.onStatusesWritten();
     this.ports.scheduleReconcile();

@@ -3,10 +3,11 @@
  * out what the core decides. Apache Kafka calls this part of a worker the herder.
  */
 import type { BrokerLogger } from '../../../base/logger.ts';
-import { pause } from '../../../client/client.ts';
 import { KafkaError } from '../../../client/kafka-error.ts';
+import { retryWhile } from '../../../client/retries.ts';
 import { clearTimeout, nowMs, setTimeout } from '../../../platform/real-time.ts';
 import { SerialQueue } from '../../../platform/serial-queue.ts';
+import { sleep } from '../../../platform/timers.ts';
 import { assignTasks, type GroupAssignment } from '../../core/assignment.ts';
 import { classNameOf, decodeConfigRecord, encodeConfigRecord } from '../../core/config-records.ts';
 import { ConfigState } from '../../core/config-state.ts';
@@ -203,14 +204,9 @@ export class Herder implements EffectPorts {
     // The first JoinGroup can wait for a killed member's session to expire, which may outlast the request's timeout.
     const { mode } = this.settings;
     const deadlineMs = nowMs() + (mode.kind === 'distributed' ? 2 * mode.rebalanceTimeoutMs : 0);
-    for (;;) {
-      try {
-        return await this.join();
-      } catch (error) {
-        if (!(error instanceof KafkaError && error.retriable) || nowMs() > deadlineMs) throw error;
-        await pause(REJOIN_BACKOFF_MS);
-      }
-    }
+    const shouldRetry = (error: unknown): boolean =>
+      error instanceof KafkaError && error.retriable && nowMs() <= deadlineMs;
+    await retryWhile(shouldRetry, REJOIN_BACKOFF_MS, () => this.join());
   }
 
   private async maintainMembership(): Promise<void> {
@@ -231,7 +227,7 @@ export class Herder implements EffectPorts {
         if (message !== this.groupProblem)
           this.logger.warn(`cannot rejoin the Connect group, retrying: ${message}`);
         this.groupProblem = message;
-        await pause(REJOIN_BACKOFF_MS);
+        await sleep(REJOIN_BACKOFF_MS);
       }
     }
   }

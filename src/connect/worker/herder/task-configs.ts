@@ -1,5 +1,6 @@
 /** Resolves a connector's variables and computes its task configs. */
-import { waitAtMost } from '../../../client/wait-at-most.ts';
+
+import { waitAtMost } from '../../../platform/timers.ts';
 import { classNameOf, type Properties } from '../../core/config-records.ts';
 import { TASK_LIMIT_CONFIG } from '../../core/framework-config.ts';
 import { ConnectError } from '../../data/errors.ts';
@@ -50,11 +51,6 @@ export async function withPluginTimeout<Result>(
   action: string,
   work: Promise<Result>,
 ): Promise<Result> {
-  let isDone = false;
-  await waitAtMost(
-    work.then(() => (isDone = true)),
-    PLUGIN_TIMEOUT_MS,
-  );
-  if (isDone) return work;
+  if (await waitAtMost(work, PLUGIN_TIMEOUT_MS)) return work;
   throw new ConnectError(`The connector did not ${action} within ${PLUGIN_TIMEOUT_MS / 1000} s`);
 }

@@ -1,5 +1,6 @@
 /** Decides what happens to a record that cannot be processed: retry it, report it, skip it, or fail the task (KIP-298). */
 import { inspect } from 'node:util';
+import { backoffMs } from '../../../base/backoff.ts';
 import type { FetchedRecord } from '../../../client/consumer/fetched-batch.ts';
 import { nowMs } from '../../../platform/real-time.ts';
 import { ConnectError, RetriableError } from '../../data/errors.ts';
@@ -43,12 +44,9 @@ export class ErrorPolicy {
     const { retryTimeoutMs, retryDelayMaxMs } = this.settings;
     const deadlineMs = nowMs() + retryTimeoutMs;
     let error = firstError;
-    for (
-      let delayMs = FIRST_DELAY_MS;
-      error instanceof RetriableError && nowMs() < deadlineMs;
-      delayMs *= 2
-    ) {
-      await this.control.sleep(Math.min(delayMs, retryDelayMaxMs, deadlineMs - nowMs()));
+    for (let failures = 1; error instanceof RetriableError && nowMs() < deadlineMs; failures++) {
+      const delayMs = backoffMs({ initialMs: FIRST_DELAY_MS, maxMs: retryDelayMaxMs }, failures);
+      await this.control.sleep(Math.min(delayMs, deadlineMs - nowMs()));
       if (this.control.isStopping) throw error;
       try {
         return await retry();

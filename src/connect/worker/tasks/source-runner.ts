@@ -1,6 +1,6 @@
 /** Runs a source task: polls the plug-in, passes its records through the pipeline, produces them, and stores offsets. */
-import { waitAtMost } from '../../../client/wait-at-most.ts';
 import { nowMs, wallMs } from '../../../platform/real-time.ts';
+import { waitAtMost } from '../../../platform/timers.ts';
 import type { SourcePlugin, SourceTask } from '../../data/plugin.ts';
 import type { SourceRecord } from '../../data/record.ts';
 import { flatToJson } from '../offsets/positions.ts';

@@ -1,17 +1,18 @@
 /** The life cycle that source and sink tasks share: start, pause, failure, graceful shutdown and abandonment. */
+
+import { type Backoff, backoffMs } from '../../../base/backoff.ts';
 import type { BrokerLogger } from '../../../base/logger.ts';
 import { Client, type ClientOptions } from '../../../client/client.ts';
 import { KafkaError } from '../../../client/kafka-error.ts';
 import { clearTimeout, setImmediate, setTimeout } from '../../../platform/real-time.ts';
+import { TIMER_MAX_MS } from '../../../platform/timers.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { RetriableError } from '../../data/errors.ts';
 import type { TaskContext } from '../../data/plugin.ts';
 import { errorMessage, errorTrace } from './error-trace.ts';
 import type { TaskHandle, TaskListener, TaskSpec, TaskState } from './task-runtime.ts';
 
-const BACKOFF_MIN_MS = 100;
-const BACKOFF_MAX_MS = 5000;
-const TIMER_MAX_MS = 2 ** 31 - 1;
+const BACKOFF: Backoff = { initialMs: 100, maxMs: 5000 };
 
 export class TaskControl implements TaskHandle {
   readonly log: BrokerLogger;
@@ -145,10 +146,10 @@ export class TaskControl implements TaskHandle {
   /** Waits before the next attempt after `failures` consecutive ones, and logs the first. */
   backOff(what: string, error: unknown, failures: number): Promise<void> {
     this.log[failures === 1 ? 'warn' : 'debug'](`${what} failed, retrying: ${errorMessage(error)}`);
-    return this.sleep(Math.min(BACKOFF_MIN_MS * 2 ** (failures - 1), BACKOFF_MAX_MS));
+    return this.sleep(backoffMs(BACKOFF, failures));
   }
 
-  /** Repeats `attempt` while its error is temporary and the task is not stopping. */
+  /** Repeats `attempt` while its error is temporary. Unlike `retryWhile`, it gives up as soon as the task is stopping. */
   async retry<Result>(
     what: string,
     attempt: () => Promise<Result>,

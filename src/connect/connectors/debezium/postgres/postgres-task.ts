@@ -1,10 +1,11 @@
 /** The task of Debezium's PostgreSQL source. After a retriable failure it reconnects, and resumes after its last record. */
 import { randomUUID } from 'node:crypto';
+import { type Backoff, backoffMs } from '../../../../base/backoff.ts';
 import { wallMs } from '../../../../platform/real-time.ts';
+import { sleep } from '../../../../platform/timers.ts';
 import { RetriableError } from '../../../data/errors.ts';
 import type { SourceContext, SourceTask } from '../../../data/plugin.ts';
 import type { Flat, Position, SourceRecord } from '../../../data/record.ts';
-import { abortableSleep } from '../../sql/abortable-sleep.ts';
 import { PostgresConnection } from '../../sql/postgres-connection.ts';
 import { ChangeEvents } from './events/change-events.ts';
 import { checkOffset, commitLsnOf } from './offsets.ts';
@@ -12,7 +13,7 @@ import { addressOf, type PostgresConfig } from './postgres-config.ts';
 import { Session } from './replication/session.ts';
 import { dropSlot } from './replication/slot.ts';
 
-const RETRY_DELAY_MS_MAX = 5000;
+const BACKOFF: Backoff = { initialMs: 100, maxMs: 5000 };
 const DROP_SLOT_TIMEOUT_MS = 10_000;
 
 export class PostgresTask implements SourceTask {
@@ -39,18 +40,15 @@ export class PostgresTask implements SourceTask {
   async start(): Promise<void> {
     this.offset = await this.context.offset(this.events.partition);
     if (this.offset !== null) checkOffset(this.offset);
-    for (
-      let delayMs = 100;
-      this.session === null;
-      delayMs = Math.min(delayMs * 2, RETRY_DELAY_MS_MAX)
-    ) {
+    for (let failures = 1; this.session === null; failures++) {
       try {
         this.session = await this.openSession();
       } catch (error) {
         if (this.context.signal.aborted) return;
         if (!(error instanceof RetriableError)) throw error;
+        const delayMs = backoffMs(BACKOFF, failures);
         this.context.log.warn(`${error.message}; retrying in ${delayMs} ms`);
-        await abortableSleep(delayMs, this.context.signal);
+        await sleep(delayMs, this.context.signal);
       }
     }
   }

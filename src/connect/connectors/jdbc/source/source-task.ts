@@ -1,11 +1,11 @@
 /** Runs the query of each table in turn, and streams its rows through a cursor. */
 import { isDeepStrictEqual } from 'node:util';
 import { nowMs } from '../../../../platform/real-time.ts';
+import { sleep } from '../../../../platform/timers.ts';
 import { NULL_DATA } from '../../../data/data.ts';
 import { DataError } from '../../../data/errors.ts';
 import type { SourceContext, SourceTask } from '../../../data/plugin.ts';
 import type { Flat, Header, SourceRecord } from '../../../data/record.ts';
-import { abortableSleep } from '../../sql/abortable-sleep.ts';
 import { fromMicros, fromMillis, type SecondsAndMicros, toMicros } from '../../sql/temporal.ts';
 import type { Connection } from '../databases/connection.ts';
 import type { Cursor, Database, Row } from '../databases/database.ts';
@@ -58,7 +58,7 @@ export class JdbcSourceTask implements SourceTask {
     const { signal } = this.context;
     try {
       if (this.ready.length === 0) {
-        if (this.scan === null) await abortableSleep(this.nextDueMs() - nowMs(), signal);
+        if (this.scan === null) await sleep(this.nextDueMs() - nowMs(), signal);
         this.ready = await this.connection.use((database) => this.fetch(database));
       }
     } catch (error) {

@@ -1,10 +1,10 @@
 /** One run of the connector, from connecting until the first failure: the snapshot if one is due, then the stream. */
 
 import { nowMs } from '../../../../../platform/real-time.ts';
+import { sleep } from '../../../../../platform/timers.ts';
 import { ConnectError } from '../../../../data/errors.ts';
 import type { TaskContext } from '../../../../data/plugin.ts';
 import type { Flat, SourceRecord } from '../../../../data/record.ts';
-import { abortableSleep } from '../../../sql/abortable-sleep.ts';
 import { PostgresConnection } from '../../../sql/postgres-connection.ts';
 import type { ChangeEvents } from '../events/change-events.ts';
 import { StreamEvents } from '../events/stream-events.ts';
@@ -76,7 +76,7 @@ export class Session {
 
   async next(): Promise<SourceRecord[]> {
     const { done, value } = await this.batches!.next();
-    if (done) await abortableSleep(IDLE_POLL_MS, this.options.context.signal);
+    if (done) await sleep(IDLE_POLL_MS, this.options.context.signal);
     return done ? [] : value;
   }
 
@@ -128,7 +128,7 @@ export class Session {
   }: Opened): AsyncGenerator<SourceRecord[]> {
     const { config, context, offset } = this.options;
     if (point !== null) {
-      await abortableSleep(config['snapshot.delay.ms'], context.signal);
+      await sleep(config['snapshot.delay.ms'], context.signal);
       yield* snapshot.records(point);
     }
     if (replication === null) return this.close();

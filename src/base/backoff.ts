@@ -1,0 +1,7 @@
+/** An exponential backoff without jitter: the delay starts at `initialMs`, and doubles with each failure up to `maxMs`. */
+export type Backoff = { readonly initialMs: number; readonly maxMs: number };
+
+/** Returns the delay after `failures` consecutive failures, counted from 1. */
+export function backoffMs({ initialMs, maxMs }: Backoff, failures: number): number {
+  return Math.min(initialMs * 2 ** (failures - 1), maxMs);
+}
