@@ -1,11 +1,11 @@
-// npm run image -- --tag NAME [--platform linux/amd64,linux/arm64] [other `docker build` options]
+// npm run image -- --tag NAME [--platform linux/amd64,linux/arm64] [--package FILE] [other `docker build` options]
 //
-// Builds the container image. All network access happens here, before `docker build`: this script packs the package
-// and installs it with its dependencies for each architecture.
+// Builds the container image. All network access happens here, before `docker build`: this script packs the package,
+// unless `--package` names a packed one, and installs it with its dependencies for each architecture.
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const here = fileURLToPath(new URL('.', import.meta.url));
@@ -16,17 +16,25 @@ const ARCHITECTURES = { 'linux/amd64': 'x64', 'linux/arm64': 'arm64' };
 const OTHER_PEERS = ['@duckdb/node-api', 'jest-environment-node', 'lmdb', 'vitest'];
 
 const args = process.argv.slice(2);
+const givenPackage = takeOption('--package');
 const context = mkdtempSync(join(tmpdir(), 'odradek-image-'));
 try {
-  const packed = pack();
+  const packed =
+    givenPackage === undefined ? pack() : resolve(process.env['INIT_CWD'] ?? '', givenPackage);
   for (const architecture of architectures()) install(packed, architecture);
-  rmSync(packed);
+  if (givenPackage === undefined) rmSync(packed);
   for (const name of ['root', 'collect.sh', 'strip.js', 'Dockerfile']) {
     cpSync(join(here, name), join(context, name), { recursive: true });
   }
   run('docker', ['build', '--network', 'none', ...args, context]);
 } finally {
   rmSync(context, { recursive: true, force: true });
+}
+
+/** Removes an option of this script from the arguments for `docker build`, and returns its value. */
+function takeOption(name) {
+  const at = args.indexOf(name);
+  return at < 0 ? undefined : args.splice(at, 2)[1];
 }
 
 /** Returns the architectures of `--platform`, or this machine's architecture by default. */

@@ -4,12 +4,15 @@ on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
 
 permissions:
   contents: read
 
 concurrency:
-  group: ${{ github.workflow }}-${{ github.ref }}
+  group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
@@ -33,17 +36,44 @@ jobs:
           cache: npm
       - run: npm test
 
-  check:
-    name: npm run check
-    runs-on: ubuntu-latest
-    timeout-minutes: 15
+  # The stages of .ci/run, each on a machine of its own: the short form for a change, and `--all` every night or on request.
+  stage:
+    name: ${{ matrix.stage }}
+    runs-on: ubuntu-22.04
+    timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: [check, test, clients, sdk, connect, install, streams, image, console, windows]
+    env:
+      STAGE: ${{ matrix.stage }}
+      TIER: ${{ contains(fromJSON('["schedule", "workflow_dispatch"]'), github.event_name) && '--all' || '' }}
     steps:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
       - uses: actions/setup-node@v4
         with:
-          node-version: "24"
+          node-version: "20"
           cache: npm
-      - run: npm ci
-      - run: npm run check
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: "17"
+      - uses: actions/setup-go@v5
+        with:
+          go-version: stable
+          cache: false
+      - uses: actions/setup-python@v5
+        with:
+          python-version: "3.11"
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - if: matrix.stage != 'image'
+        run: .ci/run --stage "$STAGE" ${TIER:+"$TIER"}
+      # The image suite starts a Docker daemon of its own, which needs root and the runner's bridge.
+      - if: matrix.stage == 'image'
+        run: |
+          sudo systemctl stop docker.socket docker
+          sudo --preserve-env env "PATH=$PATH" .ci/run --stage image ${TIER:+"$TIER"}

@@ -3,7 +3,7 @@
 //
 //   node config/build/packed-scripts.js          before: npm's `prepack`
 //   node config/build/packed-scripts.js --undo   after:  npm's `postpack`, or the next build if packing was interrupted
-import { readFileSync, statSync, utimesSync, writeFileSync } from 'node:fs';
+import { readFileSync, renameSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
 const path = fileURLToPath(new URL('../../package.json', import.meta.url));
@@ -11,6 +11,9 @@ const names = ['"prepare":', '"prepare-clone":'];
 const [from, to] = process.argv[2] === '--undo' ? names.toReversed() : names;
 
 const { atime, mtime } = statSync(path);
-writeFileSync(path, readFileSync(path, 'utf8').replace(from, to));
-// Restore the mtime, so that the build does not look out of date.
-utimesSync(path, atime, mtime);
+// Other processes may read the file meanwhile, so it is replaced in one step. It keeps its mtime, so that the build does
+// not look out of date.
+const next = `${path}.next`;
+writeFileSync(next, readFileSync(path, 'utf8').replace(from, to));
+utimesSync(next, atime, mtime);
+renameSync(next, path);

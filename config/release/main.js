@@ -13,7 +13,7 @@ import { buildWheel } from './wheel.js';
 /** @import { Platform } from './platforms.js' */
 /** @typedef {{ platforms: readonly Platform[], forms: readonly string[], out: string }} Release */
 
-const FORMS = ['executable', 'wheel', 'jars', 'go'];
+const FORMS = ['npm', 'executable', 'wheel', 'jars', 'go'];
 const PLATFORM_NAMES = PLATFORMS.map(({ name }) => name);
 const USAGE = `usage: npm run release -- --out DIR [--platform NAME,...] [--only FORM,...]
 
@@ -77,6 +77,7 @@ async function build({ platforms, forms, out }) {
   ]);
   const files = [packed, ...(library?.files ?? [])];
   if (forms.includes('go')) files.push(await buildGoModule(out));
+  if (forms.every((form) => form === 'npm')) return files;
   for (const platform of platforms) {
     const runtime = await buildRuntime(platform, join(out, packed), work);
     const licenses = `odradek-${version}-${platform.name}-LICENSES.txt`;

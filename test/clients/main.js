@@ -1,6 +1,13 @@
-// Runs the black-box client suites. Each suite gets a new broker, and prints `ok SUITE CASE` or `FAILED SUITE CASE:
-// reason` for every case. Up to three suites run at once, because they mostly wait. The last line is `N passed, N
-// failed`.
+// Runs the black-box suites: real clients over TCP. Each suite gets a new broker, and prints `ok SUITE CASE` or `FAILED SUITE
+// CASE: reason` for every case. test/support/suite.js has the options, besides these:
+//
+//   --suite NAME            run one suite; the option can be repeated. `--case` selects among its cases
+//   --target kafka          run the same cases against Apache Kafka
+//   --count N               the number of records that each client produces
+//   --jobs N                the number of suites that run at once. Default: 3, because they mostly wait
+//   --keep                  keep the data directories
+//   --record                record each broker's inputs, and replay them
+//   --record-megabytes N    with a size limit that rotates the recording often
 //
 // Every client produces the same records, and each partition must contain exactly these, in order. For record `i` of
 // `COUNT`:
@@ -11,209 +18,119 @@
 // - Every fifth record has the headers `number=i` and `empty=`.
 //
 // A client that cannot send null sends empty keys and values instead.
-import { spawn } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createInterface } from 'node:readline';
-import { fileURLToPath } from 'node:url';
-import { parseArgs } from 'node:util';
+import { run } from '../support/run.js';
+import { parseOptions, runSuite, selectByName } from '../support/suite.js';
 import { suites } from './suites.js';
 import { startTarget } from './target.js';
 
-const here = fileURLToPath(new URL('.', import.meta.url));
-process.env['CLIENTS_CACHE'] ??= join(homedir(), '.cache', 'odradek-clients');
+const here = import.meta.dirname;
+const SUITE_TIMEOUT_MS = 480_000;
 
-const { values: options } = parseArgs({
-  options: {
-    target: { type: 'string', default: 'odradek' },
-    suite: { type: 'string', multiple: true },
-    case: { type: 'string', default: '' },
-    count: { type: 'string', default: '100000' },
-    jobs: { type: 'string', default: '3' },
-    keep: { type: 'boolean', default: false },
-    record: { type: 'boolean', default: false },
-    'record-megabytes': { type: 'string' },
-    list: { type: 'boolean', default: false },
-  },
+const options = parseOptions({
+  target: { type: 'string', default: 'odradek' },
+  suite: { type: 'string', multiple: true },
+  count: { type: 'string' },
+  jobs: { type: 'string', default: '3' },
+  keep: { type: 'boolean', default: false },
+  record: { type: 'boolean', default: false },
+  'record-megabytes': { type: 'string' },
 });
+const isShortForm = !options.all && options.suite === undefined;
 
+process.env['CLIENTS_CACHE'] ??= join(homedir(), '.cache', 'odradek-clients');
 if (options.record) process.env['RECORD'] = options['record-megabytes'] ?? '';
-
-const totals = { passed: 0, failed: 0 };
-const reportedSuites = new Set();
-
-function report(line) {
-  reportedSuites.add(line.split(' ')[1]);
-  if (line.startsWith('ok ')) totals.passed += 1;
-  else totals.failed += 1;
-  console.log(line);
-}
-
-function elapsed(startMs) {
-  return `${((performance.now() - startMs) / 1000).toFixed(0)} s`;
+if (options.all) {
+  process.env['KILLS'] ??= '3';
+  process.env['PROTOC_FULL'] ??= '1';
 }
 
 /** Runs a suite's program, and reports its case lines. Its other output is shown only if a case failed. */
 async function runProgram(context, command, args = [], environment = {}) {
-  const child = spawn(command, args, {
-    cwd: here,
-    stdio: ['ignore', 'pipe', 'pipe'],
-    env: {
-      ...process.env,
-      SUITE: context.suite,
-      BOOTSTRAP: context.server?.bootstrap ?? '',
-      COUNT: context.count,
-      CASE: context.pattern,
-      DIRECTORY: context.directory,
-      ...environment,
-    },
-  });
-  let cases = 0;
-  let failures = 0;
-  const said = [];
-  const listen = (stream) => {
-    createInterface({ input: stream }).on('line', (line) => {
-      if (line.startsWith('ok ') || line.startsWith('FAILED ')) {
-        cases += 1;
-        if (line.startsWith('FAILED ')) failures += 1;
-        report(line);
-      } else {
-        said.push(line);
-      }
-    });
+  let hasPassed = true;
+  const otherLines = [];
+  const onLine = (line) => {
+    if (!/^(ok|FAILED) /.test(line)) return void otherLines.push(line);
+    hasPassed &&= line.startsWith('ok ');
+    context.report(line);
   };
-  listen(child.stdout);
-  listen(child.stderr);
-  const timer = setTimeout(() => child.kill('SIGKILL'), context.timeoutMs);
-  const code = await new Promise((resolve) => {
-    child.on('error', (error) => resolve(error.message));
-    child.on('close', (exitCode, signal) => resolve(exitCode ?? signal));
-  });
-  clearTimeout(timer);
-  if (code !== 0)
-    report(`FAILED ${context.suite} program: it ended with ${code} after ${cases} cases`);
-  if (code !== 0 || failures > 0) console.log(said.slice(-60).join('\n'));
-  return code === 0 && failures === 0;
+  const env = {
+    SUITE: context.suite,
+    BOOTSTRAP: context.server?.bootstrap ?? '',
+    COUNT: context.count,
+    CASE: context.pattern,
+    DIRECTORY: context.directory,
+    ...environment,
+  };
+  await run(command, args, { cwd: here, env, timeoutMs: context.timeoutMs, onLine }).catch(
+    (error) => onLine(`FAILED ${context.suite} program: ${error.message}`),
+  );
+  if (!hasPassed) console.log(otherLines.slice(-60).join('\n'));
+  return hasPassed;
 }
 
-async function runSuite(suite) {
-  const startMs = performance.now();
+/** Runs the programs of a suite that needs nothing but one broker. */
+async function runAgainstBroker(suite, context) {
+  const data = join(context.directory, 'data');
+  context.server = await startTarget(options.target, data, { configs: suite.configs });
+  let hasPassed = await context.runProgram(...suite.program());
+  if (suite.nextProgram)
+    hasPassed = (await context.runProgram(...suite.nextProgram())) && hasPassed;
+  if (!hasPassed) console.log(`the end of the broker's log:\n${context.server.logTail()}`);
+}
+
+async function runClientSuite(suite, totals) {
   const directory = mkdtempSync(join(tmpdir(), `odradek-${suite.name}-`));
   const context = {
     suite: suite.name,
     target: options.target,
-    count: options.count,
-    pattern: options.case,
+    count: options.count ?? (isShortForm ? '10000' : '100000'),
+    pattern: options.case ?? '',
     directory,
-    timeoutMs: suite.timeoutMs ?? 240_000,
-    report,
+    timeoutMs: suite.timeoutMs ?? SUITE_TIMEOUT_MS,
+    report(line) {
+      totals[line.startsWith('ok ') ? 'passed' : 'failed']++;
+      console.log(line);
+    },
     runProgram: (...rest) => runProgram(context, ...rest),
   };
   try {
-    if (suite.run) {
-      await suite.run(context);
-    } else {
-      context.server = await startTarget(options.target, join(directory, 'data'), {
-        configs: suite.configs,
-      });
-      let passed = await context.runProgram(...suite.program());
-      if (suite.nextProgram) passed = (await context.runProgram(...suite.nextProgram())) && passed;
-      if (!passed) console.log(`the end of the broker's log:\n${context.server.logTail()}`);
-    }
-  } catch (error) {
-    report(`FAILED ${suite.name} suite: ${error.message}`);
-  }
-  try {
-    await context.server?.stop();
-  } catch (error) {
-    report(`FAILED ${suite.name} broker: ${error.message}\n${context.server.logTail()}`);
+    await (suite.run ? suite.run(context) : runAgainstBroker(suite, context));
+  } finally {
+    await context.server?.stop().catch((error) => {
+      context.report(`FAILED ${suite.name} broker: ${error.message}\n${context.server.logTail()}`);
+    });
+    if (!options.keep) rmSync(directory, { recursive: true, force: true });
   }
   // A suite that ran nothing must not look like one that passed.
-  const mustReport = options.case === '';
-  if (mustReport && !reportedSuites.has(suite.name)) report(`FAILED ${suite.name} suite: no case`);
-  if (!options.keep) rmSync(directory, { recursive: true, force: true });
-  console.log(`${suite.name}: ${elapsed(startMs)}`);
+  if (options.case === undefined && totals.passed + totals.failed === 0)
+    throw new Error('no case ran');
 }
 
-/** Runs one step of `prepare.sh` at low priority, so that running suites come first. Returns whether it succeeded. */
-async function prepareStep(step) {
-  const startMs = performance.now();
-  const child = spawn('nice', ['bash', join(here, 'prepare.sh'), step], {
-    stdio: ['ignore', 'pipe', 'pipe'],
-  });
-  let said = '';
-  for (const stream of [child.stdout, child.stderr]) {
-    stream.setEncoding('utf8').on('data', (text) => {
-      said = (said + text).slice(-20_000);
-    });
-  }
-  const code = await new Promise((resolve) => {
-    child.on('error', (error) => resolve(error.message));
-    child.on('close', resolve);
-  });
-  console.log(`prepare ${step}: ${elapsed(startMs)}`);
-  if (code !== 0) console.log(said.split('\n').slice(-40).join('\n'));
-  return code === 0;
-}
-
-/** Installs the suites' dependencies one step at a time. A suite starts as soon as its own steps are done. */
-class Preparation {
-  constructor(steps) {
-    this.results = new Map();
-    this.next = undefined;
-    this.finished = this.run(steps);
-  }
-
-  async run(steps) {
-    for (const step of steps) {
-      this.next = prepareStep(step);
-      this.results.set(step, await this.next);
-    }
-  }
-
-  isOver(suite) {
-    return suite.needs.every((step) => this.results.has(step));
-  }
-
-  missing(suite) {
-    return suite.needs.filter((step) => !this.results.get(step));
-  }
-}
-
-async function main() {
-  const unknown = (options.suite ?? []).filter((name) => !suites.some((s) => s.name === name));
-  if (unknown.length > 0) throw new Error(`no such suite: ${unknown.join(', ')}`);
-  const waiting = suites.filter(
-    (suite) =>
-      (options.suite?.includes(suite.name) ?? true) &&
-      (suite.targets?.includes(options.target) ?? true),
-  );
-  if (options.list) {
-    for (const suite of waiting) console.log(suite.name);
-    return;
-  }
-  const steps = new Set(waiting.flatMap((suite) => suite.needs));
+/** Installs what the suites need, one step of `prepare.sh` at a time. */
+async function prepare(cases) {
   // The `java` step also installs Apache Kafka itself.
-  if (options.target === 'kafka') await prepareStep('java');
-  const preparation = new Preparation(steps);
-  const worker = async () => {
-    while (waiting.length > 0) {
-      const at = waiting.findIndex((suite) => preparation.isOver(suite));
-      if (at < 0) {
-        await preparation.next;
-        continue;
-      }
-      const [suite] = waiting.splice(at, 1);
-      const missing = preparation.missing(suite);
-      if (missing.length > 0) report(`FAILED ${suite.name} prepare: ${missing.join(', ')}`);
-      else await runSuite(suite);
-    }
-  };
-  await Promise.all(Array.from({ length: Number(options.jobs) }, worker));
-  await preparation.finished;
-  console.log(`${totals.passed} passed, ${totals.failed} failed`);
-  process.exitCode = totals.failed > 0 || totals.passed === 0 ? 1 : 0;
+  const steps = [
+    ...(options.target === 'kafka' ? ['java'] : []),
+    ...cases.flatMap(({ needs }) => needs),
+  ];
+  for (const step of new Set(steps)) {
+    const startMs = performance.now();
+    await run('bash', [join(here, 'prepare.sh'), step]);
+    console.log(`prepared ${step} (${Math.round((performance.now() - startMs) / 1000)} s)`);
+  }
 }
 
-await main();
+const cases = suites
+  .filter(({ targets }) => targets?.includes(options.target) ?? true)
+  .map((suite) => ({
+    ...suite,
+    countsTests: true,
+    run: (totals) => runClientSuite(suite, totals),
+  }));
+await runSuite(
+  { cases: selectByName(cases, options.suite, options), jobs: Number(options.jobs), prepare },
+  options,
+);

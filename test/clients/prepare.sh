@@ -12,18 +12,7 @@ mkdir -p "$CLIENTS_CACHE"
 # Runs a command up to three times, because registries sometimes time out.
 retry() { "$@" || { sleep 2 && "$@"; } || { sleep 5 && "$@"; }; }
 
-# Installs those of the named Debian packages that are missing.
-debian() {
-  local missing=() package
-  for package in "$@"; do
-    dpkg -s "$package" >/dev/null 2>&1 || missing+=("$package")
-  done
-  [ ${#missing[@]} -eq 0 ] && return
-  local as_root=()
-  [ "$(id -u)" -eq 0 ] || as_root=(sudo -n)
-  retry "${as_root[@]}" apt-get update -qq
-  DEBIAN_FRONTEND=noninteractive retry "${as_root[@]}" apt-get -o DPkg::Lock::Timeout=600 install -y -qq --no-install-recommends "${missing[@]}"
-}
+debian() { retry bash "$here/../support/debian.sh" "$@"; }
 
 # kcat, and the headers that librdkafka is built against.
 system() {

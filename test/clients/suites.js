@@ -447,7 +447,18 @@ function takeTurns(...halves) {
   return places.sort((a, b) => a.place - b.place).map(({ suite }) => suite);
 }
 
+/**
+ * The short form: each client library, each group protocol, transactions, security, crashes, the exchange of data
+ * directories and a mixed quorum with Apache Kafka, the registry and the REST proxy. It compiles no C++ or Rust.
+ */
+const SHORT = [
+  ...['java', 'confluent-python', 'kafkajs', 'platformatic', 'franz-go', 'sarama-newest', 'kcat'],
+  ...['group-java-consumer', 'group-confluent-classic', 'franz-go-share', 'eos-franz-go'],
+  ...['security', 'kill', 'own-client', 'checkers', 'golden', 'quorum-two-of-ours'],
+  ...['in-tests-kafkajs', 'schema-registry', 'rest'],
+];
+
 export const suites = takeTurns(
   all.filter(({ waits }) => !waits),
   all.filter(({ waits }) => waits),
-);
+).map((suite) => ({ ...suite, isLong: !SHORT.includes(suite.name) }));

@@ -1,64 +1,33 @@
-// Runs the console's browser tests. Installs Debian's Chromium if none is found. The last line is `N passed, N failed`.
+// Runs the console's browser tests. Installs Debian's Chromium if none is found. test/support/suite.js has the options.
 //
-//   npm run test:console                       test all pages
-//   SCREENSHOTS=1 npm run test:console         also write the screenshots of docs/operating/console.md
-//   REVIEW=DIR npm run test:console            also write screenshots of many pages: wide and narrow, light and dark
-//   npm run test:console -- FILE -t PATTERN    run only some tests
-import { spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+//   npm run test:console -- --suite manage --case PATTERN   one file, and only the tests whose names match
+//   SCREENSHOTS=1 npm run test:console                      also write the screenshots of docs/operating/console.md
+//   REVIEW=DIR npm run test:console                         also write screenshots of many pages: wide and narrow, light and dark
+import { existsSync, readdirSync } from 'node:fs';
+import { installDebianPackages, runVitest } from '../support/run.js';
+import { parseOptions, runSuite, selectByName } from '../support/suite.js';
 
 const PACKAGE = 'chromium-headless-shell';
 const PATHS = [`/usr/bin/${PACKAGE}`, '/usr/bin/chromium', '/usr/bin/google-chrome'];
+const ENDING = '.browser.ts';
 
-const find = () => process.env['CHROMIUM'] ?? PATHS.find((it) => existsSync(it));
-const problem = find() === undefined ? install() : null;
-if (problem === null) runTests(find());
-else {
-  // No test ran, so the totals report neither a failure nor a pass.
-  console.log(
-    `the console was NOT tested: there is no Chromium, and apt-get cannot install one: ${problem}`,
-  );
-  console.log('0 passed, 0 failed');
-}
+const options = parseOptions({ suite: { type: 'string', multiple: true } });
+const findChromium = () => process.env['CHROMIUM'] ?? PATHS.find((path) => existsSync(path));
 
-/** Installs Chromium with apt-get. Returns null on success, and otherwise the reason for the failure. */
-function install() {
-  console.log(`installing ${PACKAGE}`);
-  const env = { ...process.env, DEBIAN_FRONTEND: 'noninteractive' };
-  for (const args of [['update'], ['install', '-y', '--no-install-recommends', PACKAGE]]) {
-    const { error, status, stderr } = spawnSync('apt-get', ['-qq', ...args], {
-      env,
-      encoding: 'utf8',
-    });
-    if (error !== undefined) return error.message;
-    if (status !== 0) return stderr.trim();
-  }
-  return null;
-}
+const files = readdirSync(import.meta.dirname)
+  .filter((file) => file.endsWith(ENDING))
+  .map((file) => ({ name: file.slice(0, -ENDING.length) }));
+const args = [
+  ...selectByName(files, options.suite, options).map(({ name }) => `console/${name}${ENDING}`),
+  ...(options.case === undefined ? [] : ['-t', options.case]),
+];
+// The files share one vitest process, which loads the broker once.
+const run = (totals) => runVitest(totals, 'console', args, { CHROMIUM: findChromium() });
 
-function runTests(chromium) {
-  const directory = mkdtempSync(join(tmpdir(), 'odradek-console-'));
-  const report = join(directory, 'report.json');
-  try {
-    const vitest = join('node_modules', 'vitest', 'vitest.mjs');
-    const args = [vitest, 'run', '--config', 'config/build/vitest.console.config.ts'];
-    const reporters = ['--reporter=verbose', '--reporter=json', `--outputFile.json=${report}`];
-    const { status } = spawnSync(
-      process.execPath,
-      [...args, ...reporters, ...process.argv.slice(2)],
-      {
-        env: { ...process.env, CHROMIUM: chromium },
-        stdio: 'inherit',
-      },
-    );
-    const { numPassedTests, numFailedTests } = JSON.parse(readFileSync(report, 'utf8'));
-    // A test file that fails to load fails the run, but vitest counts no failed test.
-    const failed = status !== 0 && numFailedTests === 0 ? 1 : numFailedTests;
-    console.log(`${numPassedTests} passed, ${failed} failed`);
-    process.exitCode = status ?? 1;
-  } finally {
-    rmSync(directory, { recursive: true, force: true });
-  }
-}
+await runSuite(
+  {
+    cases: options.list ? files : [{ name: 'console', countsTests: true, run }],
+    prepare: async () => findChromium() ?? installDebianPackages(PACKAGE),
+  },
+  options,
+);

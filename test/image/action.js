@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { run } from './commands.js';
+import { run } from '../support/run.js';
 import { checkClient, expectEqual } from './container.js';
 
 const directory = fileURLToPath(new URL('../../docker/action/', import.meta.url));
@@ -28,12 +28,14 @@ async function runStep() {
 
 async function startBroker(temporary, output, environment, pids) {
   await run(join(directory, 'start.sh'), [], {
-    GITHUB_ACTION_PATH: directory,
-    GITHUB_OUTPUT: output,
-    GITHUB_ENV: environment,
-    RUNNER_TEMP: temporary,
-    ODRADEK_PORT: '0',
-    ODRADEK_CONFIG: 'num.partitions=3\n\ngroup.initial.rebalance.delay.ms=0\n',
+    env: {
+      GITHUB_ACTION_PATH: directory,
+      GITHUB_OUTPUT: output,
+      GITHUB_ENV: environment,
+      RUNNER_TEMP: temporary,
+      ODRADEK_PORT: '0',
+      ODRADEK_CONFIG: 'num.partitions=3\n\ngroup.initial.rebalance.delay.ms=0\n',
+    },
   });
   const outputs = Object.fromEntries(
     readFileSync(output, 'utf8')

@@ -3,7 +3,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
-import { run, until } from './commands.js';
+import { run } from '../support/run.js';
+import { until } from './commands.js';
 import { checkClient, expectEqual, variables, withContainer } from './container.js';
 
 const SERVING = /odradek: serving on/;

@@ -4,7 +4,7 @@
 import { realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { run } from './commands.js';
+import { run } from '../support/run.js';
 import { isHealthy, readOurs, withServices } from './compose.js';
 
 const jars = fileURLToPath(new URL('../clients/java/kafka.sh', import.meta.url));

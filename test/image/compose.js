@@ -5,7 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parse } from 'yaml';
-import { run, until } from './commands.js';
+import { run } from '../support/run.js';
+import { until } from './commands.js';
 import { expectEqual, image } from './container.js';
 
 const ours = fileURLToPath(new URL('../../docker/compose.yaml', import.meta.url));
@@ -169,7 +170,8 @@ export async function withServices(file, names, work) {
   const path = join(directory, 'compose.json');
   writeFileSync(path, JSON.stringify(file));
   const environment = { ODRADEK_IMAGE: image };
-  const compose = (...args) => run('docker-compose', ['--file', path, ...args], environment);
+  const compose = (...args) =>
+    run('docker-compose', ['--file', path, ...args], { env: environment });
   try {
     await compose('up', '--detach', ...names);
     await work(compose);

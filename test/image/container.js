@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { run } from './commands.js';
+import { run } from '../support/run.js';
 
 export const image = 'odradek-test';
 const launcher = fileURLToPath(new URL('../../bin/odradek.js', import.meta.url));

@@ -1,6 +1,6 @@
 // Starts a private Docker daemon that does not touch an existing one. Its data, socket and process are removed
 // afterwards.
-import { execFileSync, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import {
   existsSync,
   mkdirSync,
@@ -13,7 +13,8 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { run, until } from './commands.js';
+import { findProgram, installDebianPackages, run } from '../support/run.js';
+import { until } from './commands.js';
 
 const START_TIMEOUT_MS = 30_000;
 const LINK = 'docker0';
@@ -21,7 +22,6 @@ const CONTROL_GROUPS = '/sys/fs/cgroup';
 const CONTROL_GROUP = 'odradek-containers';
 
 export async function startDaemon() {
-  await install();
   const kept = process.env['CONTAINERS'];
   const directory = kept ?? mkdtempSync(join(tmpdir(), 'odradek-containers-'));
   mkdirSync(join(directory, 'run'), { recursive: true });
@@ -91,22 +91,9 @@ function removeControlGroups() {
 }
 
 /** Installs Debian's Docker packages if they are missing. Compose is a separate program there. */
-async function install() {
-  const missing = Object.entries({ dockerd: 'docker.io', 'docker-compose': 'docker-compose' })
-    .filter(([program]) => !isInstalled(program))
-    .map(([, name]) => name);
-  if (missing.length === 0) return;
-  console.log(`installing ${missing.join(', ')}`);
-  const apt = (...args) => run('apt-get', ['-qq', ...args], { DEBIAN_FRONTEND: 'noninteractive' });
-  await apt('update');
-  await apt('install', '-y', '--no-install-recommends', ...missing);
-}
-
-function isInstalled(program) {
-  try {
-    execFileSync('which', [program]);
-    return true;
-  } catch {
-    return false;
-  }
+export async function installDocker() {
+  const packages = Object.entries({ dockerd: 'docker.io', 'docker-compose': 'docker-compose' });
+  await installDebianPackages(
+    ...packages.filter(([program]) => findProgram(program) === undefined).map(([, name]) => name),
+  );
 }

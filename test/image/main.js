@@ -1,86 +1,60 @@
-// Builds the container image with a private Docker daemon, and tests it as users run it. The last line is `N passed, N
-// failed`.
+// Builds the container image with a private Docker daemon, and tests it as users run it. `--all` adds the real
+// Testcontainers modules, clusters, and Apache Kafka nodes. test/support/suite.js has the options, besides:
 //
-//   npm run test:image                     Testcontainers contracts, Compose files, users, signals, volumes
-//   npm run test:image -- --case Python    only the cases whose names match
-//   npm run test:image -- --list           list the case names
-//   npm run test:image -- --modules        instead, download and run the real Testcontainers modules and Apache Kafka nodes
-//   npm run test:image -- --time           only measure the time to the first response
-
-import { fileURLToPath } from 'node:url';
-import { parseArgs } from 'node:util';
+//   --release DIR   take the npm package from the output of `npm run release`. Default: pack it
+//   --time          only measure the time to the first response
+import { join } from 'node:path';
+import { npmPackage } from '../support/release.js';
+import { root, run } from '../support/run.js';
+import { parseOptions, runSuite, selectByPattern } from '../support/suite.js';
 import { actionCases } from './action.js';
 import { behaviourCases } from './behaviour.js';
 import { besideCases } from './beside.js';
-import { run } from './commands.js';
 import { composeCases } from './compose.js';
 import { image } from './container.js';
 import { contractCases } from './contracts.js';
-import { startDaemon } from './daemon.js';
+import { installDocker, startDaemon } from './daemon.js';
 import { printFirstAnswers } from './measure.js';
 import { moduleCases } from './modules.js';
 import { serviceCases } from './services.js';
 import { sizeCases } from './size.js';
 
 const BASE_IMAGE = 'node:24-bookworm-slim';
-const { values: options } = parseArgs({
-  options: {
-    case: { type: 'string' },
-    list: { type: 'boolean', default: false },
-    modules: { type: 'boolean', default: false },
-    time: { type: 'boolean', default: false },
-  },
+
+const options = parseOptions({
+  release: { type: 'string' },
+  time: { type: 'boolean', default: false },
 });
-const here = (path) => fileURLToPath(new URL(path, import.meta.url));
 
-const isAsked = ({ name }) => options.case === undefined || new RegExp(options.case).test(name);
-const small = options.modules
-  ? []
-  : [...contractCases, ...behaviourCases, ...actionCases, ...sizeCases].filter(isAsked);
-/** The cases with several containers or a JVM. They run one at a time, so that a small machine has enough resources. */
-const large = (
-  options.modules ? [...moduleCases, ...besideCases] : [...composeCases, ...serviceCases]
-).filter(isAsked);
-if (options.list) for (const { name } of [...small, ...large]) console.log(name);
-else await runAll();
+const withFlags = (flags, cases) =>
+  cases.map((each) => ({ ...flags, ...each, run: () => each.run() }));
+const cases = [
+  ...withFlags({}, [...contractCases, ...behaviourCases, ...actionCases, ...sizeCases]),
+  // The cases with several containers or a JVM run one at a time, so that a small machine has enough resources.
+  ...withFlags({ isExclusive: true }, [...composeCases, ...serviceCases]),
+  ...withFlags({ isExclusive: true, isLong: true }, [...moduleCases, ...besideCases]),
+];
+let daemon;
 
-async function runAll() {
-  const daemon = await startDaemon();
-  let failed = 0;
-  const work = async (waiting) => {
-    for (let one = waiting.shift(); one !== undefined; one = waiting.shift()) {
-      if (!(await passes(one))) failed++;
-    }
-  };
-  try {
-    await build();
-    if (options.time) return await printFirstAnswers();
-    const waiting = [...small];
-    await Promise.all([work(waiting), work(waiting)]);
-    await work([...large]);
-  } finally {
-    await daemon.stop();
-  }
-  console.log(`${small.length + large.length - failed} passed, ${failed} failed`);
-  if (failed > 0) process.exitCode = 1;
-}
-
-async function build() {
+async function buildImage() {
+  daemon = await startDaemon();
   const found = await run('docker', ['images', '--quiet', BASE_IMAGE]);
-  if (found.trim() === '') await run(here('base-image.sh'), [BASE_IMAGE]);
-  await run(process.execPath, [here('../../docker/build.js'), '--tag', image], {
-    DOCKER_BUILDKIT: '0',
+  if (found.trim() === '') await run(join(import.meta.dirname, 'base-image.sh'), [BASE_IMAGE]);
+  const args = ['--package', await npmPackage(options.release), '--tag', image];
+  await run(process.execPath, [join(root, 'docker/build.js'), ...args], {
+    env: { DOCKER_BUILDKIT: '0' },
   });
 }
 
-async function passes({ name, run: runCase }) {
-  const startMs = performance.now();
-  try {
-    await runCase();
-    console.log(`${name}: ${((performance.now() - startMs) / 1000).toFixed(1)} s`);
-    return true;
-  } catch (error) {
-    console.log(`${name}: FAILED ${error.stack}`);
-    return false;
-  }
-}
+await runSuite(
+  {
+    cases: options.time
+      ? [{ name: 'time to the first response', run: () => printFirstAnswers() }]
+      : selectByPattern(cases, options),
+    jobs: 2,
+    prepare: installDocker,
+    setUp: buildImage,
+    tearDown: () => daemon?.stop(),
+  },
+  options,
+);

@@ -6,7 +6,8 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { run, until } from './commands.js';
+import { run } from '../support/run.js';
+import { until } from './commands.js';
 import { checkClient, image } from './container.js';
 
 const programs = fileURLToPath(new URL('./modules/', import.meta.url));

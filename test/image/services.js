@@ -1,5 +1,6 @@
 // The image in place of cp-schema-registry and cp-kafka-rest, in a compose file such as Confluent's examples have.
-import { run, until } from './commands.js';
+import { run } from '../support/run.js';
+import { until } from './commands.js';
 import { isHealthy, readOurs, withServices } from './compose.js';
 import { expectEqual, image } from './container.js';
 

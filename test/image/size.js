@@ -2,7 +2,7 @@
 
 import { spawn } from 'node:child_process';
 import { createGzip } from 'node:zlib';
-import { run } from './commands.js';
+import { run } from '../support/run.js';
 import { image } from './container.js';
 
 const DISK_BYTES = 150e6;

@@ -2,11 +2,11 @@
 // and uses the native codecs.
 import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { temporaryDirectory } from '../support/run.js';
 import {
   BUILD_TIMEOUT_MS,
   here,
   keptPackages,
-  newDirectory,
   nodeOf,
   nodes,
   ownNode,
@@ -54,7 +54,7 @@ const managers = {
 
 async function install({ path, add, start, environment }, isGit, major) {
   const node = await nodeOf(major);
-  const directory = newDirectory();
+  const directory = temporaryDirectory();
   writeFileSync(join(directory, 'package.json'), '{ "name": "project", "private": true }\n');
   copyFileSync(join(here, 'smoke.cjs'), join(directory, 'smoke.cjs'));
   const timeoutMs = isGit ? BUILD_TIMEOUT_MS : undefined;
@@ -78,7 +78,6 @@ async function refuse(manager, refusal, major) {
     (error) => error.message,
   );
   if (!refusal.test(problem)) throw new Error(problem);
-  return 'asks first';
 }
 
 export const installingCases = [false, true].flatMap((isGit) =>

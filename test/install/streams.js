@@ -1,7 +1,8 @@
 // `odradek/streams` from the packed file in an empty project, with and without its optional peer `lmdb`.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { here, newDirectory, ownNode, packedFile, run } from './project.js';
+import { temporaryDirectory } from '../support/run.js';
+import { here, ownNode, packedFile, run } from './project.js';
 
 const { devDependencies } = JSON.parse(readFileSync(join(here, '../../package.json'), 'utf8'));
 
@@ -26,7 +27,7 @@ await kafka.stop();
 `;
 
 async function check() {
-  const cwd = newDirectory();
+  const cwd = temporaryDirectory();
   writeFileSync(join(cwd, 'package.json'), '{ "private": true }\n');
   writeFileSync(join(cwd, 'main.mjs'), PROGRAM);
   for (const [spec, expected] of [

@@ -12,6 +12,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../../config/release/files.js';
+import { temporaryDirectory } from '../support/run.js';
 
 export const executableCases = {
   async 'the PATH of these tests has no Node'(workspace) {
@@ -37,7 +38,7 @@ export const executableCases = {
   },
 
   async 'many processes unpack into an empty cache at once'(workspace) {
-    const env = { ODRADEK_CACHE: workspace.newDirectory('cache') };
+    const env = { ODRADEK_CACHE: temporaryDirectory('cache') };
     const runs = Array.from({ length: 8 }, () =>
       workspace.run(workspace.executable, ['--version'], { env }),
     );
@@ -46,7 +47,7 @@ export const executableCases = {
   },
 
   async 'a damaged cache is repaired'(workspace) {
-    const env = { ODRADEK_CACHE: workspace.newDirectory('cache') };
+    const env = { ODRADEK_CACHE: temporaryDirectory('cache') };
     const first = await workspace.run(workspace.executable, ['--version'], { env });
     const app = join(env.ODRADEK_CACHE, readdirSync(env.ODRADEK_CACHE)[0], 'app');
     rmSync(join(app, 'bin'), { recursive: true });
@@ -55,7 +56,7 @@ export const executableCases = {
   },
 
   async 'an unusable cache directory is reported with the variable that moves it'(workspace) {
-    const env = { ODRADEK_CACHE: join(workspace.newDirectory('cache'), 'file') };
+    const env = { ODRADEK_CACHE: join(temporaryDirectory('cache'), 'file') };
     writeFileSync(env.ODRADEK_CACHE, '');
     const output = await workspace.run(workspace.executable, ['--version'], { env, exitCode: 1 });
     assert.match(output, /^odradek: cannot unpack .*ENOTDIR.*\nSet ODRADEK_CACHE/);
@@ -73,7 +74,7 @@ export const executableCases = {
 
   'an optional library is found in the working directory'(workspace) {
     return withBroker(workspace, [], /serving on (\S+)/, async (servers) => {
-      const cwd = workspace.newDirectory('project');
+      const cwd = temporaryDirectory('project');
       const args = ['sql', '--csv', 'select 6 * 7 as answer', '-b', servers];
       const missing = await workspace.run(workspace.executable, args, { cwd, exitCode: 1 });
       assert.match(missing, /npm install @duckdb\/node-api/);

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { symlinkSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { root } from '../../config/release/files.js';
+import { temporaryDirectory } from '../support/run.js';
 import { untilStopped } from './workspace.js';
 
 /** The user's project, which the second case creates and the later ones use. */
@@ -34,7 +35,7 @@ export const goCases = {
     const replace = '-replace=odradek/odradektest=./odradektest';
     await workspace.run('go', ['mod', 'edit', replace], { cwd });
     await workspace.run('go', ['vet'], { cwd });
-    const bin = workspace.newDirectory('bin');
+    const bin = temporaryDirectory('bin');
     symlinkSync(workspace.executable, join(bin, 'odradek'));
     const env = { PATH: `${bin}${delimiter}${workspace.env.PATH}` };
     return (await goTest(workspace, ['-skip', 'TestFails'], env)).match(/--- PASS/g).length;

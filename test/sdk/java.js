@@ -5,6 +5,7 @@ import { cpSync, readdirSync, rmSync, truncateSync, writeFileSync } from 'node:f
 import { homedir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { root } from '../../config/release/files.js';
+import { temporaryDirectory } from '../support/run.js';
 import { samplesOf, untilStopped } from './workspace.js';
 
 const FOLDERS = ['docs/examples/spring-boot', 'test/sdk/java'];
@@ -84,7 +85,7 @@ export const javaCases = {
   async 'JVMs unpack at once, repair the cache, and take their brokers with them when they are killed'(
     workspace,
   ) {
-    const cache = workspace.newDirectory('cache');
+    const cache = temporaryDirectory('cache');
     const startAndKill = async () => {
       const options = { env: { ODRADEK_CACHE: cache }, exitCode: 'SIGKILL' };
       await untilStopped(

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../../config/release/files.js';
+import { temporaryDirectory } from '../support/run.js';
 import { samplesOf, untilStopped } from './workspace.js';
 
 const SOURCES = join(root, 'src/sdk/python');
@@ -14,7 +15,7 @@ let environment;
 /** Installs the wheel and the tools into a virtual environment once. Resolves to a function that runs its commands. */
 function python(workspace) {
   environment ??= (async () => {
-    const directory = workspace.newDirectory('venv');
+    const directory = temporaryDirectory('venv');
     const run = (command, args, options) =>
       workspace.run(join(directory, 'bin', command), args, options);
     await workspace.run('python3', ['-m', 'venv', directory]);
@@ -45,7 +46,7 @@ export const pythonCases = {
       await run('ruff', ['check', '--no-cache', '--config', config], { cwd });
       await run('ruff', ['format', '--no-cache', '--config', config, '--diff'], { cwd });
     }
-    const cache = workspace.newDirectory('mypy');
+    const cache = temporaryDirectory('mypy');
     await run('mypy', ['--cache-dir', cache, 'odradek', join(root, FOLDERS[0], 'billing.py')], {
       cwd: SOURCES,
     });

@@ -1,78 +1,42 @@
 // A user's machine for the suites: the release files, a PATH without Node, and directories outside the checkout.
-import { execFile } from 'node:child_process';
-import {
-  cpSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { root, version } from '../../config/release/files.js';
 import { hostPlatform } from '../../config/release/platforms.js';
+import { run, temporaryDirectory } from '../support/run.js';
 
-const TIMEOUT_MS = 15 * 60_000;
 const NODE_COMMANDS = ['node', 'nodejs', 'npm', 'npx'];
 
 export class Workspace {
-  directory = mkdtempSync(join(tmpdir(), 'odradek-sdk-'));
+  directory = temporaryDirectory('sdk');
   version = version;
   platform = hostPlatform();
 
-  /** `release` is a directory with the output of `npm run release`. Without it, call `build`. */
+  /** `release` is a directory with the output of `npm run release`. */
   constructor(release) {
-    this.release = release ?? join(this.directory, 'release');
+    this.release = release;
     /** The single executable. */
     this.executable = join(this.release, `odradek-${version}-${this.platform.name}`);
-    const inherited = Object.entries(process.env).filter(
-      ([name]) => !/^(npm_|ODRADEK)/i.test(name),
-    );
+    const inherited = Object.keys(process.env).filter((name) => name.startsWith('ODRADEK'));
     this.env = {
-      ...Object.fromEntries(inherited),
+      ...Object.fromEntries(inherited.map((name) => [name, undefined])),
       PATH: this.pathWithoutNode(),
-      ODRADEK_CACHE: this.newDirectory('cache'),
+      ODRADEK_CACHE: temporaryDirectory('cache'),
     };
-  }
-
-  /** Builds the release with the options of `npm run release`. */
-  build(...options) {
-    const args = [join(root, 'config/release/main.js'), '--out', this.release, ...options];
-    return this.run(process.execPath, args, { env: process.env });
-  }
-
-  newDirectory(name) {
-    return mkdtempSync(join(this.directory, `${name}-`));
   }
 
   /** Copies folders of the repository into one new directory, and returns it. */
   copy(...folders) {
     // Users' paths often contain a space.
-    const directory = this.newDirectory('my project');
+    const directory = temporaryDirectory('my project');
     for (const folder of folders) cpSync(join(root, folder), directory, { recursive: true });
     return directory;
   }
 
   /** Runs a command and resolves to its output. Rejects with the end of the output unless it exits with `exitCode`. */
   run(command, args, { cwd = this.directory, env = {}, exitCode = 0 } = {}) {
-    const options = { cwd, env: { ...this.env, ...env }, timeout: TIMEOUT_MS, maxBuffer: 2 ** 28 };
-    return new Promise((resolve, reject) => {
-      const child = execFile(command, args, options, (error, stdout, stderr) => {
-        const status = error === null ? 0 : (error.code ?? error.signal);
-        const output = `${stdout}${stderr}`;
-        if (status === exitCode) resolve(output);
-        else reject(new Error(`${command} ${args.join(' ')}: ${status}\n${output.slice(-8000)}`));
-      });
-      child.stdin.end();
-    });
-  }
-
-  remove() {
-    rmSync(this.directory, { recursive: true, force: true });
+    return run(command, args, { cwd, env: { ...this.env, ...env }, exitCode });
   }
 
   /** Replaces each directory on the PATH that contains Node with links to its other commands. */

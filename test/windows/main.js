@@ -1,12 +1,12 @@
 // Installs the packed package and the single executable for Windows, and runs scenarios.js against them under Wine.
-// The last line is `N passed, N failed`.
+// test/support/suite.js has the options, besides:
 //
-//   npm run test:windows                      all scenarios
-//   npm run test:windows -- --case retention  the scenarios whose names match
+//   --release DIR   the output of `npm run release` for windows-x64. Default: build one
 import { spawnSync } from 'node:child_process';
 import {
   closeSync,
   copyFileSync,
+  cpSync,
   mkdtempSync,
   openSync,
   readFileSync,
@@ -14,74 +14,61 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { root, version } from '../../config/release/files.js';
-import { newDirectory, run, temporary } from '../install/project.js';
+import { version } from '../../config/release/files.js';
+import { releaseDirectory } from '../support/release.js';
+import { root, run, temporaryDirectory } from '../support/run.js';
+import { addTotalsLine, parseOptions, runSuite } from '../support/suite.js';
 import { driveC, nodeExe, setUpWine, stopWine, wineEnvironment } from './wine.js';
 
 const TIMEOUT_MS = 20 * 60_000;
-const FILES = ['scenarios.js', 'broker-process.js', 'executable.js', 'signal-bridge.cjs'];
 
-const [release] = await Promise.all([buildRelease(), setUpWine()]);
-// Windows paths often contain a space.
-const project = mkdtempSync(join(driveC, 'my project '));
-try {
-  await install();
-  const { status, output } = runScenarios();
-  process.stdout.write(output);
-  if (!/^\d+ passed, \d+ failed$/m.test(output))
-    console.log('FAILED before the last scenario\n0 passed, 1 failed');
-  process.exitCode = status ?? 1;
-} finally {
-  stopWine();
-  for (const directory of [project, temporary]) rmSync(directory, { recursive: true, force: true });
-}
+const options = parseOptions({ release: { type: 'string' } });
+let project;
 
-/** Builds the npm package and the single executable, and resolves to their directory. */
-async function buildRelease() {
-  const out = newDirectory();
-  const script = join(root, 'config/release/main.js');
-  await run(process.execPath, [
-    script,
+async function installProject() {
+  const release = await releaseDirectory(
+    options.release,
     '--platform',
     'windows-x64',
     '--only',
     'executable',
-    '--out',
-    out,
-  ]);
-  return out;
-}
-
-async function install() {
-  const archive = join(release, `odradek-${version}.tgz`);
+  );
+  // Windows paths often contain a space.
+  project = mkdtempSync(join(driveC, 'my project '));
   copyFileSync(join(release, `odradek-${version}-windows-x64.exe`), join(project, 'odradek.exe'));
   writeFileSync(join(project, 'package.json'), '{ "private": true, "type": "module" }\n');
-  const options = [
-    '--os=win32',
-    '--cpu=x64',
-    '--prefer-offline',
-    '--ignore-scripts',
-    '--no-audit',
-    '--no-fund',
-  ];
-  await run('npm', ['install', ...options, archive, 'kafkajs@2.2.4'], { cwd: project });
-  for (const name of FILES)
-    copyFileSync(fileURLToPath(new URL(name, import.meta.url)), join(project, name));
+  const machine = ['--os=win32', '--cpu=x64'];
+  const quiet = ['--prefer-offline', '--ignore-scripts', '--no-audit', '--no-fund'];
+  const packages = [join(release, `odradek-${version}.tgz`), 'kafkajs@2.2.4'];
+  await run('npm', ['install', ...machine, ...quiet, ...packages], { cwd: project });
+  for (const folder of ['windows', 'support'])
+    cpSync(join(root, 'test', folder), join(project, folder), { recursive: true });
 }
 
 /** The output goes through a file, because Node for Windows cannot write to a Linux pipe (EBADF). */
-function runScenarios() {
-  const path = join(newDirectory(), 'output');
+async function runScenarios(totals) {
+  const path = join(temporaryDirectory(), 'output');
   const file = openSync(path, 'a');
+  const filter = options.case === undefined ? [] : ['--case', options.case];
   // The variables of `npm run` describe the Linux side.
   const inherited = Object.entries(process.env).filter(([name]) => !name.startsWith('npm_'));
-  const { status } = spawnSync('wine', [nodeExe, 'scenarios.js', ...process.argv.slice(2)], {
+  const { status, signal } = spawnSync('wine', [nodeExe, 'windows/scenarios.js', ...filter], {
     cwd: project,
     env: { ...Object.fromEntries(inherited), ...wineEnvironment },
     stdio: ['ignore', file, file],
     timeout: TIMEOUT_MS,
   });
   closeSync(file);
-  return { status, output: readFileSync(path, 'utf8') };
+  for (const line of readFileSync(path, 'utf8').trimEnd().split('\n')) {
+    if (!addTotalsLine(totals, line)) console.log(line);
+  }
+  if (status !== 0) throw new Error(`scenarios.js ended with ${status ?? signal}`);
 }
+
+function tearDown() {
+  stopWine();
+  if (project !== undefined) rmSync(project, { recursive: true, force: true });
+}
+
+const cases = [{ name: 'the scenarios under Wine', countsTests: true, run: runScenarios }];
+await runSuite({ cases, prepare: setUpWine, setUp: installProject, tearDown }, options);

@@ -4,9 +4,9 @@ import { once } from 'node:events';
 import { closeSync, existsSync, openSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { parseArgs } from 'node:util';
 import { Worker } from 'node:worker_threads';
 import { startBroker } from 'odradek';
+import { parseOptions, runSuite, selectByPattern } from '../support/suite.js';
 import { BrokerProcess, killBrokers, odradek, until } from './broker-process.js';
 import { serveFromExecutable } from './executable.js';
 
@@ -156,21 +156,17 @@ const scenarios = {
 };
 
 assert.equal(process.platform, 'win32');
-const pattern = new RegExp(
-  parseArgs({ options: { case: { type: 'string', default: '' } } }).values.case,
-);
-const selected = Object.entries(scenarios).filter(([name]) => pattern.test(name));
-let failed = 0;
-for (const [at, [name, scenario]] of selected.entries()) {
-  const timeout = setTimeout(SCENARIO_TIMEOUT_MS).then(() => assert.fail('timed out'));
-  try {
-    await Promise.race([scenario(resolve(`data-${at}`)), timeout]);
-    console.log(`ok      ${name}`);
-  } catch (error) {
-    failed++;
-    console.log(`FAILED  ${name}: ${error.stack}`);
-  }
-  await killBrokers();
-}
-console.log(`${selected.length - failed} passed, ${failed} failed`);
-process.exit(failed > 0 ? 1 : 0);
+const cases = Object.entries(scenarios).map(([name, scenario], at) => ({
+  name,
+  async run() {
+    const timeout = setTimeout(SCENARIO_TIMEOUT_MS).then(() => assert.fail('timed out'));
+    try {
+      await Promise.race([scenario(resolve(`data-${at}`)), timeout]);
+    } finally {
+      await killBrokers();
+    }
+  },
+}));
+const options = parseOptions();
+await runSuite({ cases: selectByPattern(cases, options) }, options);
+process.exit();

@@ -5,7 +5,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { run } from '../install/project.js';
+import { findProgram, installDebianPackages, run } from '../support/run.js';
 
 /** Node 24 does not start under Wine 8. */
 const NODE_VERSION = '22.24.0';
@@ -25,7 +25,7 @@ const inCache = { cwd: cache, env: wineEnvironment };
 
 export async function setUpWine() {
   mkdirSync(cache, { recursive: true });
-  if (!['wine', 'ld'].every(isInstalled)) await installPackages();
+  if (!['wine', 'ld'].every(findProgram)) await installDebianPackages('wine', 'wine64', 'binutils');
   await Promise.all([
     existsSync(nodeExe) || fetchNode(),
     existsSync(join(prefix, 'ready')) || createPrefix(),
@@ -35,24 +35,6 @@ export async function setUpWine() {
 /** Ends every process of this prefix, and no other. */
 export function stopWine() {
   spawnSync('wineserver', ['--kill'], { env: { ...process.env, ...wineEnvironment } });
-}
-
-function isInstalled(command) {
-  return spawnSync(command, ['--version']).error === undefined;
-}
-
-async function installPackages() {
-  const apt = [
-    'env',
-    'DEBIAN_FRONTEND=noninteractive',
-    'apt-get',
-    '-qq',
-    '-o',
-    'DPkg::Lock::Timeout=600',
-  ];
-  const [command, ...args] = process.getuid() === 0 ? apt : ['sudo', ...apt];
-  await run(command, [...args, 'update']);
-  await run(command, [...args, 'install', '--no-install-recommends', 'wine', 'wine64', 'binutils']);
 }
 
 async function fetchNode() {

@@ -11,11 +11,6 @@ if [ "$1" = kfake ]; then
   echo "$program"
   exit
 fi
-if [ ! -e /usr/include/librdkafka/rdkafka.h ]; then
-  as_root=()
-  [ "$(id -u)" -eq 0 ] || as_root=(sudo -n)
-  { "${as_root[@]}" apt-get update -qq || true
-    DEBIAN_FRONTEND=noninteractive "${as_root[@]}" apt-get install -y -qq --no-install-recommends librdkafka-dev; } >&2
-fi
+[ -e /usr/include/librdkafka/rdkafka.h ] || bash "$here/../../support/debian.sh" librdkafka-dev >&2
 [ "$program" -nt "$here/$1.c" ] || cc -O2 -Wall -Wextra -o "$program" "$here/$1.c" -lrdkafka -lpthread
 echo "$program"

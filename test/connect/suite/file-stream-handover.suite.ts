@@ -8,13 +8,14 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { beforeAll, expect, it, onTestFinished } from 'vitest';
 import { startTestBroker } from '../../../src/testing/index.ts';
+import { findProgram } from '../../support/run.js';
 import {
   POLL_OPTIONS,
   type RestClient,
   restClient,
   startWorker,
 } from '../worker/herder/test-worker.ts';
-import { findProgram, installFromDebian } from './servers/install.ts';
+import { installFromDebian } from './servers/install.js';
 import { freePort, ServerProcess } from './servers/server-process.ts';
 
 const JAVA_FOLDER = fileURLToPath(new URL('../../clients/java/', import.meta.url));

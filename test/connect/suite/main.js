@@ -1,69 +1,38 @@
-// Tests connectors against real servers, which the suites install and start. The last line is `N passed, N failed`.
+// Tests connectors against real servers, which the suites install and start. A suite is a vitest file `NAME.suite.ts` in
+// this folder. test/support/suite.js has the options, besides these:
 //
-//   npm run test:connect                        the suites that CI runs
-//   npm run test:connect -- --all               every suite
-//   npm run test:connect -- --suite NAME        one suite; the option can be repeated
-//   npm run test:connect -- --case PATTERN      only the tests whose name matches
-//   npm run test:connect -- --full              a million rows in the pipeline suites
-//   npm run test:connect -- --list              the names of the suites
-//
-// A suite is a vitest file `NAME.suite.ts` in this folder.
-import { spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+//   --suite NAME   run one suite; the option can be repeated. `--case` selects among its tests
+//   --full         put a million rows through the pipeline suites. `--all` includes it
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { parseArgs } from 'node:util';
+import { runVitest } from '../../support/run.js';
+import { parseOptions, runSuite, selectByName } from '../../support/suite.js';
+import { mysqlProgram, postgresPrograms } from './servers/install.js';
 
-/** The suites that run without `--all`. Together they should take less than three minutes. */
-const IN_CI = /^(file-stream|debezium|jdbc)(?!.*-(java|long)$)/;
+/** The short form: change capture, and the JDBC connectors on every database. */
+const SHORT = ['debezium', 'debezium-pipeline', 'file-stream', 'jdbc'];
 const ENDING = '.suite.ts';
 
-const { values: options } = parseArgs({
-  options: {
-    all: { type: 'boolean', default: false },
-    suite: { type: 'string', multiple: true },
-    case: { type: 'string' },
-    full: { type: 'boolean', default: false },
-    list: { type: 'boolean', default: false },
-  },
+const options = parseOptions({
+  suite: { type: 'string', multiple: true },
+  full: { type: 'boolean', default: false },
 });
-const folder = fileURLToPath(new URL('.', import.meta.url));
-const suites = readdirSync(folder)
-  .filter((name) => name.endsWith(ENDING))
-  .map((name) => name.slice(0, -ENDING.length));
-const unknown = options.suite?.find((name) => !suites.includes(name));
+const env = { CONNECT_TEST_FULL: String(options.full || options.all) };
+const filter = options.case === undefined ? [] : ['-t', options.case];
 
-if (options.list) {
-  for (const name of suites) console.log(IN_CI.test(name) ? name : `${name} (with --all)`);
-} else if (unknown !== undefined) {
-  console.error(`unknown suite "${unknown}": expected one of ${suites.join(', ')}`);
-  process.exitCode = 2;
-} else {
-  run(options.suite ?? suites.filter((name) => options.all || IN_CI.test(name)));
+const suites = readdirSync(import.meta.dirname)
+  .filter((file) => file.endsWith(ENDING))
+  .map((file) => {
+    const name = file.slice(0, -ENDING.length);
+    const args = [join(import.meta.dirname, file), ...filter];
+    const run = (totals) => runVitest(totals, 'connect', args, env);
+    return { name, countsTests: true, isLong: !SHORT.includes(name), run };
+  });
+
+/** Installs the databases ahead of time. Any other server is installed by the one suite that needs it. */
+async function prepare(cases) {
+  if (cases.some(({ name }) => /debezium|jdbc|pipeline/.test(name))) postgresPrograms();
+  if (cases.some(({ name }) => name === 'jdbc')) mysqlProgram();
 }
 
-function run(names) {
-  const directory = mkdtempSync(join(tmpdir(), 'odradek-connect-'));
-  const report = join(directory, 'report.json');
-  try {
-    const { status } = spawnSync(
-      process.execPath,
-      [
-        join('node_modules', 'vitest', 'vitest.mjs'),
-        ...['run', '--config', 'config/build/vitest.connect.config.ts'],
-        ...['--reporter=verbose', '--reporter=json', `--outputFile.json=${report}`],
-        ...(options.case === undefined ? [] : ['-t', options.case]),
-        ...names.map((name) => join(folder, name + ENDING)),
-      ],
-      { stdio: 'inherit', env: { ...process.env, CONNECT_TEST_FULL: String(options.full) } },
-    );
-    const totals = existsSync(report) ? JSON.parse(readFileSync(report, 'utf8')) : {};
-    // A server that fails to start fails the run, but vitest counts no failed test.
-    const failed = Math.max(totals.numFailedTests ?? 0, status === 0 ? 0 : 1);
-    console.log(`${totals.numPassedTests ?? 0} passed, ${failed} failed`);
-    process.exitCode = failed === 0 ? 0 : 1;
-  } finally {
-    rmSync(directory, { recursive: true, force: true });
-  }
-}
+await runSuite({ cases: selectByName(suites, options.suite, options), prepare }, options);

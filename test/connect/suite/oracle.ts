@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import type { Json } from '../worker/herder/test-worker.ts';
-import { cacheDirectory } from './servers/install.ts';
+import { cacheDirectory } from './servers/install.js';
 
 const PACKAGES = [
   'confluent-kafka[avro,json,protobuf,schemaregistry]==2.16.2',

@@ -1,23 +1,24 @@
-// npm run test:streams [-- --full] [--target odradek|kafka] [--protocol classic|streams] [--case PATTERN] [--seed N]
-// Runs Streams applications as processes on real clusters. It needs Java and Maven. `--full` takes a million
-// records, also freezes a broker, and adds an undisturbed run.
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { parseArgs } from 'node:util';
-import { Cluster } from './cluster.js';
+// Runs Streams applications as processes on real clusters. It needs Java and Maven. test/support/suite.js has the options,
+// besides these:
+//
+//   --full                       take a million records, also freeze a broker, and add an undisturbed run. `--all` includes it
+//   --target odradek|kafka       the brokers
+//   --protocol classic|streams   the group protocol
+//   --seed N                     the seed of the input and the faults
+import { rmSync } from 'node:fs';
+import { run, temporaryDirectory } from '../../support/run.js';
+import { parseOptions, runSuite, selectByPattern } from '../../support/suite.js';
+import { Cluster, kafkaScript } from './cluster.js';
 import { checkExactlyOnce } from './exactly-once.js';
 import { checkMove } from './move.js';
 
-const { values: options } = parseArgs({
-  options: {
-    full: { type: 'boolean', default: false },
-    target: { type: 'string', default: 'odradek' },
-    protocol: { type: 'string', default: 'classic' },
-    case: { type: 'string', default: '' },
-    seed: { type: 'string', default: '1' },
-  },
+const options = parseOptions({
+  full: { type: 'boolean', default: false },
+  target: { type: 'string', default: 'odradek' },
+  protocol: { type: 'string', default: 'classic' },
+  seed: { type: 'string', default: '1' },
 });
+const isFull = options.full || options.all;
 if (!['odradek', 'kafka'].includes(options.target)) throw new Error('--target is odradek or kafka');
 if (!['classic', 'streams'].includes(options.protocol))
   throw new Error('--protocol is classic or streams');
@@ -27,18 +28,22 @@ const SHORT_COUNT = 20_000;
 const defaults = {
   target: options.target,
   protocol: options.protocol,
-  count: options.full ? 1_000_000 : SHORT_COUNT,
+  count: isFull ? 1_000_000 : SHORT_COUNT,
 };
-const cases = [
+const scenarios = [
   {
     name: 'exactly once with faults',
     brokers: 3,
     check: checkExactlyOnce,
-    faults: options.full ? FAULTS : FAULTS.slice(0, 3),
+    faults: isFull ? FAULTS : FAULTS.slice(0, 3),
   },
-  ...(options.full
-    ? [{ name: 'exactly once undisturbed', brokers: 3, check: checkExactlyOnce, faults: [] }]
-    : []),
+  {
+    name: 'exactly once undisturbed',
+    isLong: true,
+    brokers: 3,
+    check: checkExactlyOnce,
+    faults: [],
+  },
   {
     name: 'a streams group on Apache Kafka',
     brokers: 1,
@@ -49,15 +54,10 @@ const cases = [
     count: SHORT_COUNT,
   },
   { name: 'moves from Java and back', brokers: 1, check: checkMove },
-].filter(({ name }) => new RegExp(options.case).test(name));
+];
 
-// On exit, the brokers and instances are killed too.
-for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit(1));
-
-let failedCount = 0;
-for (const each of cases) {
-  const { name, brokers, check, faults, target, protocol, count } = { ...defaults, ...each };
-  const directory = mkdtempSync(join(tmpdir(), 'odradek-streams-'));
+async function runScenario({ name, brokers, check, faults, target, protocol, count }) {
+  const directory = temporaryDirectory('streams');
   const startMs = performance.now();
   const log = (message) =>
     console.log(`${name}: ${message} (${Math.round((performance.now() - startMs) / 1000)} s)`);
@@ -65,14 +65,19 @@ for (const each of cases) {
   try {
     cluster = await Cluster.start(target, directory, brokers);
     await check(cluster, directory, { count, faults, protocol, seed: Number(options.seed), log });
-    log('passed');
-  } catch (error) {
-    failedCount++;
-    console.log(`FAILED ${name}: ${error.stack}`);
   } finally {
     await cluster?.stop();
     rmSync(directory, { recursive: true, force: true });
   }
 }
-console.log(`${cases.length - failedCount} passed, ${failedCount} failed`);
-process.exit(failedCount === 0 ? 0 : 1);
+
+// On exit, the brokers and instances are killed too.
+for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit(1));
+
+const cases = scenarios.map((each) => ({
+  ...each,
+  run: () => runScenario({ ...defaults, ...each }),
+}));
+const prepare = () => run('bash', [kafkaScript, 'jars']);
+await runSuite({ cases: selectByPattern(cases, { ...options, all: isFull }), prepare }, options);
+process.exit();

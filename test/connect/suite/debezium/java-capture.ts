@@ -5,7 +5,7 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { cacheDirectory } from '../servers/install.ts';
+import { cacheDirectory } from '../servers/install.js';
 import type { Captured, StartCapture } from './capture.ts';
 
 const here = (name: string): string => fileURLToPath(new URL(name, import.meta.url));

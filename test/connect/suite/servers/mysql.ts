@@ -1,14 +1,13 @@
-import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import mysql from 'mysql2/promise';
 import type { DatabaseServer } from './database-server.ts';
-import { findProgram, installFromCondaForge, isRoot } from './install.ts';
+import { isRoot, mysqlProgram } from './install.js';
 import { freePort, ServerProcess } from './server-process.ts';
 
 /** Starts MySQL, with the default database `test`. */
 export async function startMysql(): Promise<DatabaseServer> {
-  const mysqld = findMysql() ?? join(installFromCondaForge('mysql-server=9.6'), 'bin', 'mysqld');
+  const mysqld = mysqlProgram();
   const server = new ServerProcess('mysql');
   const login = { port: await freePort(), user: 'root', password: 'test-password' };
   const inDirectory = (name: string): string => join(server.directory, name);
@@ -66,12 +65,4 @@ export async function startMysql(): Promise<DatabaseServer> {
     stop: () => server.stop(),
     close: () => server.close(),
   };
-}
-
-/** Returns the `mysqld` on the PATH, unless it is MariaDB's, which is initialized differently. */
-function findMysql(): string | undefined {
-  const path = findProgram('mysqld');
-  if (path === undefined) return undefined;
-  const version = spawnSync(path, ['--version'], { encoding: 'utf8' }).stdout ?? '';
-  return /Ver (8|9|\d\d)\./.test(version) && !version.includes('MariaDB') ? path : undefined;
 }

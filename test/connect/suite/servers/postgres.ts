@@ -1,11 +1,9 @@
-import { existsSync, readdirSync, realpathSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import pg from 'pg';
 import type { DatabaseServer } from './database-server.ts';
-import { findProgram, installFromCondaForge, installFromDebian } from './install.ts';
+import { postgresPrograms } from './install.js';
 import { freePort, ServerProcess } from './server-process.ts';
-
-const DEBIAN_VERSIONS = '/usr/lib/postgresql';
 
 /**
  * Starts PostgreSQL with logical replication and SCRAM authentication. Its default database is `postgres`.
@@ -16,7 +14,7 @@ export async function startPostgres({
 }: {
   tls?: boolean;
 } = {}): Promise<DatabaseServer> {
-  const bin = findPostgres() ?? installPostgres();
+  const bin = postgresPrograms();
   const server = new ServerProcess('postgres', { unprivileged: true });
   const login = { port: await freePort(), user: 'postgres', password: 'test-password' };
   writeFileSync(join(server.directory, 'password'), login.password);
@@ -62,26 +60,4 @@ export async function startPostgres({
     stop: () => server.stop(),
     close: () => server.close(),
   };
-}
-
-/** Returns the directory of an installed server's programs. Debian does not put them on the PATH. */
-function findPostgres(): string | undefined {
-  const onPath = findProgram('initdb');
-  const versions = existsSync(DEBIAN_VERSIONS) ? readdirSync(DEBIAN_VERSIONS) : [];
-  return [
-    ...(onPath === undefined ? [] : [dirname(realpathSync(onPath))]),
-    ...versions.map((version) => join(DEBIAN_VERSIONS, version, 'bin')),
-  ].find((bin) => existsSync(join(bin, 'postgres')));
-}
-
-function installPostgres(): string {
-  // conda-forge comes first, because Debian's package also creates and starts a system-wide server.
-  if (findProgram('micromamba') !== undefined) {
-    return join(installFromCondaForge('postgresql=18'), 'bin');
-  }
-  const bin = installFromDebian('postgresql') ? findPostgres() : undefined;
-  if (bin !== undefined) return bin;
-  throw new Error(
-    'cannot install PostgreSQL: put initdb and postgres (version 14 or newer), or micromamba, on the PATH',
-  );
 }

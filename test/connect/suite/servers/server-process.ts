@@ -6,7 +6,8 @@ import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { findProgram, isRoot } from './install.ts';
+import { findProgram } from '../../../support/run.js';
+import { isRoot } from './install.js';
 
 /** OpenSearch needs several minutes on an overloaded machine. */
 const START_TIMEOUT_MS = 600_000;

@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { AwsClient } from 'aws4fetch';
-import { cacheDirectory, installFromCondaForge } from './install.ts';
+import { cacheDirectory, installFromCondaForge } from './install.js';
 import { freePort, ServerProcess } from './server-process.ts';
 
 /** `stop` kills the server and keeps its data, and `start` starts it again on the same port. */

@@ -1,0 +1,115 @@
+// The stages of `.ci/run`. It needs Node, Python, Go, a JDK with Maven, openssl, micromamba and Debian's apt, and with `--all`
+// also Cargo and a C++ compiler. Everything else comes from package registries.
+//
+//   .ci/run                  the checks, `npm test`, and the short form of every suite
+//   .ci/run --all            every test and every suite in full
+//   .ci/run --stage NAME     one stage; the option can be repeated
+//   .ci/run --list           list the stages
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { releaseDirectory } from './support/release.js';
+import { countVitest, root, run } from './support/run.js';
+import { addTotalsLine, parseOptions, runSuite, selectByName } from './support/suite.js';
+
+const ACTIONLINT = 'github.com/rhysd/actionlint/cmd/actionlint@v1.7.12';
+/** The timeout only catches hangs. */
+const STAGE_TIMEOUT_MS = 90 * 60_000;
+const REPEATED_LINES_MAX = 200;
+
+const options = parseOptions({ stage: { type: 'string', multiple: true } });
+const tier = options.all ? ['--all'] : [];
+/** The lines that report a failure. They are repeated at the end, where they are easy to find in a long log. */
+const failureLines = [];
+/** The background installation of each suite, by stage name. */
+const installations = new Map();
+let release;
+
+/** Two stages run at a time, and the longest start first. The vitest stage uses every core by itself. */
+const STAGES = [
+  { name: 'check', run: check },
+  { name: 'test', run: test, isExclusive: true },
+  suite('clients', 'test/clients/main.js'),
+  { name: 'release', run: buildReleaseOnce },
+  suite('sdk', 'test/sdk/main.js', { needsRelease: true }),
+  suite('connect', 'test/connect/suite/main.js'),
+  suite('install', 'test/install/main.js', { needsRelease: true }),
+  suite('streams', 'test/streams/suite/main.js'),
+  suite('image', 'test/image/main.js', { needsRelease: true }),
+  suite('console', 'test/console/main.js'),
+  suite('windows', 'test/windows/main.js', { needsRelease: true }),
+];
+
+async function check(totals) {
+  const workflows = readdirSync(join(root, '.github/workflows'));
+  await show('check', totals, 'npm', ['run', '--silent', 'check']);
+  await show('check', totals, 'go', [
+    'run',
+    ACTIONLINT,
+    ...workflows.map((name) => `.github/workflows/${name}`),
+  ]);
+}
+
+function test(totals) {
+  const script = ['run', '--silent', options.all ? 'test:all' : 'test', '--'];
+  return countVitest(totals, (reporters) => show('test', totals, 'npm', [...script, ...reporters]));
+}
+
+/** Defines the stage that runs the suite with this main file. */
+function suite(name, main, { needsRelease = false } = {}) {
+  const runStage = async (totals) => {
+    const given = needsRelease ? ['--release', await buildReleaseOnce()] : [];
+    await installations.get(name);
+    await show(name, totals, process.execPath, [main, ...tier, ...given]);
+  };
+  return { name, main, run: runStage };
+}
+
+/** Builds the release files for this machine and for Windows, which all stages share. */
+function buildReleaseOnce() {
+  release ??= import('../config/release/platforms.js').then(({ hostPlatform }) =>
+    releaseDirectory(undefined, '--platform', `${hostPlatform().name},windows-x64`),
+  );
+  return release;
+}
+
+/** Installs the project and builds it, once. Then starts the suites' installations, one at a time and at low priority. */
+async function setUp(stages) {
+  await show('build', null, process.execPath, ['config/build/set-up.js']);
+  let previous = Promise.resolve();
+  for (const { name, main } of stages.filter((stage) => stage.main !== undefined)) {
+    const install = () => show(name, null, 'nice', [process.execPath, main, ...tier, '--prepare']);
+    // The suite repeats an installation that failed, and then reports the error itself.
+    previous = previous.then(install).catch(() => {});
+    installations.set(name, previous);
+  }
+}
+
+/** Runs a command, and prints its output behind the stage's name. A suite's last line is added to `totals` instead. */
+function show(stage, totals, command, args) {
+  const onLine = (line) => {
+    if (totals !== null && addTotalsLine(totals, line)) return;
+    console.log(`[${stage}] ${line}`);
+    if (/^\s*FAIL(ED)? /.test(line)) failureLines.push(`[${stage}] ${line}`);
+  };
+  return run(command, args, {
+    cwd: root,
+    env: { NO_COLOR: '1' },
+    timeoutMs: STAGE_TIMEOUT_MS,
+    onLine,
+  });
+}
+
+function printSummary(results) {
+  for (const line of failureLines.slice(0, REPEATED_LINES_MAX)) console.log(line);
+  const row = (name, seconds, rest) =>
+    console.log(`${name.padEnd(8)} ${seconds.toFixed(0).padStart(5)} s  ${rest}`);
+  for (const { name, seconds, passed, failed } of results)
+    row(name, seconds, `passed: ${passed}, failed: ${failed}`);
+  row('total', process.uptime(), 'with the build, and two stages at a time');
+}
+
+const stages = selectByName(STAGES, options.stage, options);
+await runSuite(
+  { cases: stages, jobs: 2, setUp: () => setUp(stages), tearDown: printSummary },
+  options,
+);

@@ -1,0 +1,96 @@
+/**
+ * Installs the servers of the suites from Debian or conda-forge.
+ *
+ *   CONNECT_TEST_CACHE   where conda-forge's packages are kept. Default: ~/.cache/odradek-connect, and for root
+ *                        /var/cache/odradek-connect, because some servers must run as another user.
+ */
+import { spawnSync } from 'node:child_process';
+import { existsSync, readdirSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { dirname, join, resolve } from 'node:path';
+import { findProgram, root } from '../../../support/run.js';
+
+const DEBIAN_POSTGRES = '/usr/lib/postgresql';
+
+export const isRoot = process.getuid?.() === 0;
+
+/** The directory for downloads that outlive a run. */
+export const cacheDirectory = resolve(
+  process.env['CONNECT_TEST_CACHE'] ??
+    join(isRoot ? '/var/cache' : join(homedir(), '.cache'), 'odradek-connect'),
+);
+
+/**
+ * Installs packages from conda-forge, unless an earlier run did, and returns the prefix. Programs are in its `bin`.
+ *
+ * @param packages Match specifications, such as `mysql-server=9`.
+ * @throws If micromamba is missing or fails. The message says what to install.
+ */
+export function installFromCondaForge(...packages) {
+  const prefix = join(cacheDirectory, packages.join('+').replace(/[^\w.+-]+/g, '-'));
+  const complete = join(prefix, '.complete');
+  if (existsSync(complete)) return prefix;
+  const names = packages.join(' ');
+  if (findProgram('micromamba') === undefined) {
+    throw new Error(`cannot install ${names} from conda-forge: put micromamba on the PATH`);
+  }
+  console.log(`installing ${names} from conda-forge`);
+  rmSync(prefix, { recursive: true, force: true });
+  const channel = ['--override-channels', '-c', 'conda-forge'];
+  run('micromamba', ['create', '-y', '-q', '-p', prefix, ...channel, ...packages]);
+  writeFileSync(complete, '');
+  return prefix;
+}
+
+/** Installs Debian packages. Returns false if this machine has no apt-get or this user is not root. */
+export function installFromDebian(...packages) {
+  if (!isRoot || findProgram('apt-get') === undefined) return false;
+  run('bash', [join(root, 'test/support/debian.sh'), ...packages]);
+  return true;
+}
+
+/** Returns the directory of PostgreSQL's programs, and installs them if necessary. */
+export function postgresPrograms() {
+  return findPostgres() ?? installPostgres();
+}
+
+/** Returns the path of `mysqld`, and installs it if necessary. */
+export function mysqlProgram() {
+  return findMysql() ?? join(installFromCondaForge('mysql-server=9.6'), 'bin', 'mysqld');
+}
+
+/** Returns the directory of an installed server's programs. Debian does not put them on the PATH. */
+function findPostgres() {
+  const onPath = findProgram('initdb');
+  const versions = existsSync(DEBIAN_POSTGRES) ? readdirSync(DEBIAN_POSTGRES) : [];
+  return [
+    ...(onPath === undefined ? [] : [dirname(realpathSync(onPath))]),
+    ...versions.map((version) => join(DEBIAN_POSTGRES, version, 'bin')),
+  ].find((bin) => existsSync(join(bin, 'postgres')));
+}
+
+function installPostgres() {
+  // conda-forge comes first, because Debian's package also creates and starts a system-wide server.
+  if (findProgram('micromamba') !== undefined) {
+    return join(installFromCondaForge('postgresql=18'), 'bin');
+  }
+  const bin = installFromDebian('postgresql') ? findPostgres() : undefined;
+  if (bin !== undefined) return bin;
+  throw new Error(
+    'cannot install PostgreSQL: put initdb and postgres (version 14 or newer), or micromamba, on the PATH',
+  );
+}
+
+/** Returns the `mysqld` on the PATH, unless it is MariaDB's, which is initialized differently. */
+function findMysql() {
+  const path = findProgram('mysqld');
+  if (path === undefined) return undefined;
+  const version = spawnSync(path, ['--version'], { encoding: 'utf8' }).stdout ?? '';
+  return /Ver (8|9|\d\d)\./.test(version) && !version.includes('MariaDB') ? path : undefined;
+}
+
+function run(command, args) {
+  const { error, status, stderr } = spawnSync(command, args, { encoding: 'utf8' });
+  if (error !== undefined) throw error;
+  if (status !== 0) throw new Error(`${command} ${args.join(' ')} failed: ${stderr.trim()}`);
+}

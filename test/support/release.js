@@ -1,0 +1,23 @@
+// The release files that the suites test. CI builds them once, and passes `--release DIR` to each suite.
+import { readFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { root, run, temporaryDirectory } from './run.js';
+
+/**
+ * Resolves to the directory `given`. Without one, it builds a release with these options of `npm run release`, in a
+ * directory that is removed at exit.
+ */
+export async function releaseDirectory(given, ...options) {
+  if (given !== undefined) return resolve(given);
+  const directory = temporaryDirectory('release');
+  await run(process.execPath, ['config/release/main.js', '--out', directory, ...options], {
+    cwd: root,
+  });
+  return directory;
+}
+
+/** Resolves to the path of the npm package in the release `given`, or of a newly packed one. */
+export async function npmPackage(given) {
+  const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+  return join(await releaseDirectory(given, '--only', 'npm'), `odradek-${version}.tgz`);
+}
