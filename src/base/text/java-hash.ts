@@ -1,6 +1,6 @@
 /** Java's hash codes and the iteration order of its hash tables, on which Kafka's behaviour and output depend. */
 
-const BUCKETS_MIN = 16;
+const DEFAULT_CAPACITY = 16;
 const LOAD_FACTOR = 0.75;
 
 /** Computes java.lang.String.hashCode. Both Java and JavaScript strings consist of UTF-16 code units. */
@@ -10,13 +10,22 @@ export function javaHashCode(text: string): number {
   return hash;
 }
 
-/** Returns the items in the order of a java.util.HashSet or HashMap to which they were added one by one. */
-export function inHashOrder<Item>(items: readonly Item[], hashOf: (item: Item) => number): Item[] {
-  let buckets = BUCKETS_MIN;
+/** Returns the distinct strings in the order of a java.util.HashSet or HashMap to which they were added one by one. */
+export function inHashOrder(keys: Iterable<string>, initialCapacity?: number): string[] {
+  return inHashOrderBy([...new Set(keys)], javaHashCode, initialCapacity);
+}
+
+/** Like `inHashOrder`, for items of any type. Duplicates are kept. */
+export function inHashOrderBy<Item>(
+  items: readonly Item[],
+  hashOf: (item: Item) => number,
+  initialCapacity: number = DEFAULT_CAPACITY,
+): Item[] {
+  let buckets = 2 ** Math.ceil(Math.log2(Math.max(initialCapacity, 1)));
   while (items.length > buckets * LOAD_FACTOR) buckets *= 2;
-  const bucketOf = (item: Item): number => {
+  const placed = items.map((item) => {
     const hash = hashOf(item);
-    return (hash ^ (hash >>> 16)) & (buckets - 1);
-  };
-  return [...items].sort((a, b) => bucketOf(a) - bucketOf(b));
+    return { item, bucket: (hash ^ (hash >>> 16)) & (buckets - 1) };
+  });
+  return placed.sort((a, b) => a.bucket - b.bucket).map(({ item }) => item);
 }

@@ -3,12 +3,12 @@
  * key manager, SunX509, takes the first suitable key in the iteration order of a `HashMap` of aliases. This module
  * reproduces that order, so that clients get the same certificate as from Apache Kafka.
  */
-import { inHashOrder, javaHashCode } from '../../base/text/java-hash.ts';
+import { inHashOrderBy, javaHashCode } from '../../base/text/java-hash.ts';
 import type { KeyEntry } from './key-entries.ts';
 
 /** Returns at most one key of each type. Keys without a certificate are skipped. */
 export function chooseKeys(keys: readonly KeyEntry[]): KeyEntry[] {
-  const ordered = inHashOrder(keys, ({ alias }) => javaHashCode(alias.toLowerCase())).filter(
+  const ordered = inHashOrderBy(keys, ({ alias }) => javaHashCode(alias.toLowerCase())).filter(
     ({ chain }) => chain.length > 0,
   );
   const types = ordered.map(({ key }) => key.asymmetricKeyType);

@@ -1,6 +1,6 @@
 /** `odradek kafka-leader-election`: LeaderElectionCommand of Apache Kafka. */
 
-import { inHashOrder, javaHashCode } from '../../../base/text/java-hash.ts';
+import { inHashOrderBy, javaHashCode } from '../../../base/text/java-hash.ts';
 import { UserError } from '../../../base/user-error.ts';
 import type { Admin } from '../../../client/admin/admin.ts';
 import type { ElectionType, PartitionResult } from '../../../client/admin/partitions.ts';
@@ -94,8 +94,8 @@ async function elect(
   }
   checkResponse('the leader election', errorCode);
   const where = (isWanted: (code: number) => boolean): PartitionResult[] =>
-    inHashOrder(
-      inHashOrder(results, partitionHashCode).filter((it) => isWanted(it.errorCode)),
+    inHashOrderBy(
+      inHashOrderBy(results, partitionHashCode).filter((it) => isWanted(it.errorCode)),
       partitionHashCode,
     );
   const election = `leader election (${type.toUpperCase()})`;

@@ -1,5 +1,5 @@
 /** `kafka-reassign-partitions --list`, `--verify` and `--cancel`: the actions for a reassignment that has started. */
-import { inHashOrder, javaHashCode } from '../../../base/text/java-hash.ts';
+import { inHashOrder, inHashOrderBy } from '../../../base/text/java-hash.ts';
 import type { Admin } from '../../../client/admin/admin.ts';
 import { compareTopicPartitions, topicPartitionKey } from '../../../client/partition-offsets.ts';
 import { printLine } from '../../output.ts';
@@ -102,13 +102,13 @@ export async function cancelAssignment(admin: Admin, options: ToolOptions): Prom
 /** Clears the throttles of all brokers, because the file does not name the brokers from which replicas were moved. */
 async function clearThrottles(admin: Admin, assignments: readonly Assignment[]): Promise<void> {
   const named = assignments.flatMap(({ replicas }) => replicas);
-  const brokerIds = inHashOrder(
+  const brokerIds = inHashOrderBy(
     [...new Set([...(await admin.cluster.nodeIds()), ...named])],
     (id) => id,
   );
   printLine(`Clearing broker-level throttles on ${plural('broker', brokerIds)} ${brokerIds}`);
   await clearBrokerThrottles(admin, brokerIds);
-  const topics = inHashOrder([...new Set(assignments.map(({ topic }) => topic))], javaHashCode);
+  const topics = inHashOrder(assignments.map(({ topic }) => topic));
   printLine(`Clearing topic-level throttles on ${plural('topic', topics)} ${topics}`);
   await clearTopicThrottles(admin, topics);
 }

@@ -4,6 +4,7 @@
  */
 
 import { jsonMembers } from '../../../base/json/json-members.ts';
+import { inHashOrder } from '../../../base/text/java-hash.ts';
 import { javaNumberText } from '../../../base/text/java-number.ts';
 import { ConnectError } from '../../data/errors.ts';
 import type { Flat } from '../../data/record.ts';
@@ -13,23 +14,13 @@ export class InvalidOffsetsError extends ConnectError {}
 
 export type OffsetKey = { readonly connector: string; readonly partition: Flat };
 
-/** The size of a new `java.util.HashMap`, which doubles when it is three quarters full. */
-const INITIAL_BUCKETS = 16;
-
 export function offsetKeyText({ connector, partition }: OffsetKey): string {
   return `[${JSON.stringify(connector)},${flatToJson(partition)}]`;
 }
 
 /** Returns the JSON of a partition or an offset, with the members in the order of a Java `HashMap`. */
 export function flatToJson(flat: Flat): string {
-  const names = Object.keys(flat);
-  let buckets = INITIAL_BUCKETS;
-  while (names.length > buckets * 0.75) buckets *= 2;
-  const bucketOf = (name: string): number => javaHash(name) & (buckets - 1);
-  return membersText(
-    flat,
-    names.sort((a, b) => bucketOf(a) - bucketOf(b)),
-  );
+  return membersText(flat, inHashOrder(Object.keys(flat)));
 }
 
 /** Returns a text that is equal for equal partitions, whatever the order of their members. */
@@ -81,11 +72,4 @@ function checkPrimitive(name: string, value: unknown): Flat[string] {
   throw new InvalidOffsetsError(
     `Offsets may only contain primitive types as values, but field ${name} contains ${type}`,
   );
-}
-
-/** `String.hashCode`, spread as `HashMap` spreads it. */
-function javaHash(text: string): number {
-  let hash = 0;
-  for (let at = 0; at < text.length; at++) hash = (Math.imul(hash, 31) + text.charCodeAt(at)) | 0;
-  return hash ^ (hash >>> 16);
 }

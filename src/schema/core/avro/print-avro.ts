@@ -2,6 +2,7 @@
  * Prints Avro schemas with attributes in the order of Avro's Java library (`Schema.toString`), which is also the text
  * that clients send when they look up a schema.
  */
+
 import {
   isJsonObject,
   type Json,
@@ -10,6 +11,7 @@ import {
   sortedByName,
   sortJson,
 } from '../../../base/json/lossless-json.ts';
+import { javaNumberText } from '../../../base/text/java-number.ts';
 import {
   type AvroField,
   type AvroName,
@@ -204,11 +206,5 @@ function withJavaNumbers(value: Json): Json {
     return new Map([...value].map(([name, each]) => [name, withJavaNumbers(each)]));
   if (!(value instanceof JsonNumber) || /^-?\d+$/.test(value.text) || !Number.isFinite(value.value))
     return value;
-  const [digits, exponent] = Math.abs(value.value).toExponential().split('e') as [string, string];
-  const isPlain = value.value === 0 || (Number(exponent) >= -3 && Number(exponent) < 7);
-  const text = isPlain ? `${Math.abs(value.value)}` : digits;
-  const sign = value.text.startsWith('-') ? '-' : '';
-  return new JsonNumber(
-    `${sign}${text}${text.includes('.') ? '' : '.0'}${isPlain ? '' : `E${Number(exponent)}`}`,
-  );
+  return new JsonNumber(javaNumberText(value.value));
 }

@@ -1,22 +1,7 @@
 /**
- * Reproduces the iteration order of Java's collections. Kafka breaks ties by the order of a HashMap or PriorityQueue,
+ * Reproduces the order of Java's PriorityQueue. Kafka breaks ties by this order and by a HashMap's (`inHashOrder`),
  * so using the same order gives a group the same task assignment on either broker.
  */
-
-/** Returns the distinct keys in the order in which a Java HashMap with `initialCapacity` would iterate over them. */
-export function inHashOrder(keys: Iterable<string>, initialCapacity = 16): string[] {
-  const buckets = [...new Set(keys)].map((key) => ({ key, hash: spreadHash(key) }));
-  let capacity = 2 ** Math.ceil(Math.log2(Math.max(initialCapacity, 1)));
-  while (buckets.length > Math.floor(capacity * 0.75)) capacity *= 2;
-  const mask = capacity - 1;
-  return buckets.sort((a, b) => (a.hash & mask) - (b.hash & mask)).map(({ key }) => key);
-}
-
-function spreadHash(key: string): number {
-  let hash = 0;
-  for (let i = 0; i < key.length; i++) hash = (Math.imul(hash, 31) + key.charCodeAt(i)) | 0;
-  return hash ^ (hash >>> 16);
-}
 
 /** A min-heap that breaks ties exactly as Java's PriorityQueue does. */
 export class JavaQueue<T> {

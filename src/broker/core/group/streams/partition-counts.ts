@@ -4,8 +4,9 @@
  * the subtopology that writes it, or that of the topics it is co-partitioned with. A changelog topic gets one partition
  * per task.
  */
+import { inHashOrder } from '../../../../base/text/java-hash.ts';
 import type { StreamsGroupTopologyValueSubtopology } from '../../../../protocol/generated/streams-group-records.ts';
-import { inHashOrder, JavaQueue } from './java-order.ts';
+import { JavaQueue } from './java-order.ts';
 
 type Subtopology = Readonly<StreamsGroupTopologyValueSubtopology>;
 type CountOf = (topic: string) => number;

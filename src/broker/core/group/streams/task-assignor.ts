@@ -5,7 +5,8 @@
  * is below its quota. The remaining tasks go to the process with the fewest tasks per member. Standby tasks are then
  * assigned in the same way, and a process never gets the same task twice.
  */
-import { inHashOrder, JavaQueue } from './java-order.ts';
+import { inHashOrder } from '../../../../base/text/java-hash.ts';
+import { JavaQueue } from './java-order.ts';
 import { type TaskOwner, TaskProcess, taskCountOf } from './task-process.ts';
 import type { ConfiguredSubtopology } from './topology.ts';
 

@@ -1,5 +1,6 @@
 /** A Kafka Streams process and its members during task assignment (Kafka's ProcessState). */
-import { inHashOrder, JavaQueue } from './java-order.ts';
+import { inHashOrder } from '../../../../base/text/java-hash.ts';
+import { JavaQueue } from './java-order.ts';
 
 /** A member and its tasks during assignment. Tasks are identified by number. */
 export type TaskOwner = {

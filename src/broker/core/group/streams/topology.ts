@@ -4,13 +4,13 @@
  * StreamsTopology and ConfiguredTopology).
  */
 
+import { inHashOrder } from '../../../../base/text/java-hash.ts';
 import type { CreateTopicsRequestCreatableTopic } from '../../../../protocol/generated/create-topics.ts';
 import type {
   StreamsGroupTopologyValue,
   StreamsGroupTopologyValueSubtopology,
 } from '../../../../protocol/generated/streams-group-records.ts';
 import { StreamsStatus } from '../../../../protocol/streams-status.ts';
-import { inHashOrder } from './java-order.ts';
 import {
   countInternalPartitions,
   countTasks,

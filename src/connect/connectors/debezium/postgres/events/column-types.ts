@@ -1,4 +1,5 @@
 /** Maps each PostgreSQL type to the schema and values that Debezium gives it. */
+import { inHashOrderBy, javaHashCode } from '../../../../../base/text/java-hash.ts';
 import { type Schema, Struct, type StructSchema, type Value } from '../../../../data/data.ts';
 import { ConnectError, DataError } from '../../../../data/errors.ts';
 import { arraySchema, mapSchema, primitiveSchema, structSchema } from '../../../../data/schemas.ts';
@@ -143,9 +144,11 @@ function mapBits(length: number): TypeMapping {
 function mapHstore(config: PostgresConfig): TypeMapping {
   const entriesOf = (it: string): [string, string | null][] => {
     const tokens = splitList(it.replace(/("(?:[^"\\]|\\.)*")|=>| /gs, (_, quoted = ',') => quoted));
-    return inHashMapOrder(
-      tokens.flatMap((key, index) => (index % 2 === 0 ? [[key!, tokens[index + 1]!]] : [])),
+    const entries = tokens.flatMap((key, index): [string, string | null][] =>
+      index % 2 === 0 ? [[key!, tokens[index + 1]!]] : [],
     );
+    // The order of Java's `HashMap` is visible in the JSON text.
+    return inHashOrderBy(entries, ([key]) => javaHashCode(key));
   };
   if (config['hstore.handling.mode'] === 'map') {
     const schema = mapSchema(STRING, { ...STRING, optional: true });
@@ -158,18 +161,6 @@ function mapHstore(config: PostgresConfig): TypeMapping {
     parse: (it) => `{${entriesOf(it).map(member).join(',')}}`,
     zero: '{}',
   };
-}
-
-/** Sorts entries as Java's `HashMap` iterates them, because that order is visible in the JSON text. */
-function inHashMapOrder<T>(entries: [string, T][]): [string, T][] {
-  let capacity = 16;
-  while (entries.length > capacity * 0.75) capacity *= 2;
-  const bucketOf = (key: string): number => {
-    let hash = 0;
-    for (let at = 0; at < key.length; at++) hash = (Math.imul(hash, 31) + key.charCodeAt(at)) | 0;
-    return (hash ^ (hash >>> 16)) & (capacity - 1);
-  };
-  return entries.sort(([a], [b]) => bucketOf(a) - bucketOf(b));
 }
 
 function splitArray(literal: string): (string | null)[] {
