@@ -1,4 +1,5 @@
 /** Parses the instants and durations that commands accept. */
+import { parseDurationMs } from '../base/text/java-duration.ts';
 import { tryParseShortDuration } from '../base/text/short-duration.ts';
 import { UserError } from '../base/user-error.ts';
 
@@ -15,17 +16,13 @@ export function parseDatetime(text: string): number {
   return timeMs;
 }
 
-const DURATION =
-  /^P(?:([0-9]+)D)?(?:T(?=[0-9])(?:([0-9]+)H)?(?:([0-9]+)M)?(?:([0-9]+(?:\.[0-9]+)?)S)?)?$/i;
-
 /** Parses an ISO 8601 duration, such as `P7D` or `PT1H30M`, into milliseconds. The largest unit is days. */
 export function parseDuration(text: string): number {
-  const match = DURATION.exec(text);
-  if (match === null || text.length < 3) {
+  const durationMs = parseDurationMs(text);
+  if (Number.isNaN(durationMs)) {
     throw new UserError(`invalid duration "${text}": use P7D, PT1H30M or P1DT12H`);
   }
-  const [days, hours, minutes, seconds] = match.slice(1).map((part) => Number(part ?? 0));
-  return (((days! * 24 + hours!) * 60 + minutes!) * 60 + seconds!) * 1000;
+  return durationMs;
 }
 
 /**

@@ -1,13 +1,15 @@
-/** Parses ISO 8601 durations such as `P1DT2H3M4.5S` (Java's Duration.parse). Negative values are not supported. */
+/**
+ * ISO 8601 durations such as `P1DT2H3M4.5S` (Java's `Duration.parse`), for the configs and flags that Kafka defines.
+ * Negative values are not supported. Odradek's own options take the form of `short-duration.ts`.
+ */
 const DURATION =
-  /^\+?p(?:\+?(\d+)d)?(?:t(?:\+?(\d+)h)?(?:\+?(\d+)m)?(?:\+?(\d+(?:[.,]\d*)?)s)?)?$/i;
+  /^\+?P(?!$)(?:\+?(\d+)D)?(?:T(?!$)(?:\+?(\d+)H)?(?:\+?(\d+)M)?(?:\+?(\d+)(?:[.,](\d{0,3})\d*)?S)?)?$/i;
 
-/** Returns the duration in milliseconds, or NaN if the text is not a valid duration. */
+/** Returns the duration in whole milliseconds, or NaN if the text is not a valid duration. */
 export function parseDurationMs(text: string): number {
   const match = DURATION.exec(text);
   if (match === null) return Number.NaN;
-  const [days, hours, minutes, seconds] = match
-    .slice(1)
-    .map((it) => Number((it ?? '0').replace(',', '.')));
-  return Math.floor((((days! * 24 + hours!) * 60 + minutes!) * 60 + seconds!) * 1000);
+  const [, days = 0, hours = 0, minutes = 0, seconds = 0, fraction = ''] = match;
+  const wholeMinutes = (Number(days) * 24 + Number(hours)) * 60 + Number(minutes);
+  return (wholeMinutes * 60 + Number(seconds)) * 1000 + Number(fraction.padEnd(3, '0'));
 }

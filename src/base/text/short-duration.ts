@@ -1,4 +1,4 @@
-/** Durations as people type them: `90s`, `1h30m`, `7d`. */
+/** Durations as people type them: `90s`, `1h30m`, `7d`. Kafka's configs and flags take the form of `java-duration.ts`. */
 const UNIT_MS: { readonly [unit: string]: number } = {
   ms: 1,
   s: 1000,

@@ -4,6 +4,7 @@
  *
  * A `LONG` above 2^53 is rounded to the nearest number, but its `text` stays exact.
  */
+import { parseDurationMs } from '../../base/text/java-duration.ts';
 import type { ConfigDefinition } from './config-definitions.ts';
 
 export type ConfigValue = string | number | boolean | readonly string[] | null;
@@ -203,9 +204,8 @@ function checkRange(definition: ConfigDefinition, value: number, shown: string):
 
 const CHOICE = /^(\(case insensitive\) )?\[(.+)\]$/;
 const DURATION_RESET = '[latest, earliest, by_duration:PnDTnHnMn.nS]';
-/** Matches `by_duration:` with a non-negative duration in the syntax of Java's Duration.parse. */
-const DURATION =
-  /^by_duration:\+?P(?=[0-9T+])(?:\+?[0-9]+D)?(?:T(?=[0-9+])(?:\+?[0-9]+H)?(?:\+?[0-9]+M)?(?:\+?[0-9]+(?:[.,][0-9]{0,9})?S)?)?$/i;
+/** Captures the duration after `by_duration:`. Kafka rejects a fraction that is finer than nanoseconds. */
+const BY_DURATION = /^by_duration:(?!.*[.,]\d{10})(.*)$/i;
 
 function checkString(definition: ConfigDefinition, text: string): void {
   const { validValues, name } = definition;
@@ -214,7 +214,8 @@ function checkString(definition: ConfigDefinition, text: string): void {
     return;
   }
   if (validValues === DURATION_RESET) {
-    if (text === 'latest' || text === 'earliest' || DURATION.test(text)) return;
+    if (text === 'latest' || text === 'earliest') return;
+    if (parseDurationMs(BY_DURATION.exec(text)?.[1] ?? '') >= 0) return;
     const reason =
       `Invalid value \`${text}\` for configuration ${name}. The value must be either ` +
       "'earliest', 'latest' or of the format 'by_duration:<PnDTnHnMn.nS>'.";

@@ -2,13 +2,21 @@
 import type { Header } from '../core/message.ts';
 import type { OnError } from '../core/plan/graph.ts';
 
+/** An amount of one unit, or nothing. */
+type Amount<Unit extends string> = `${number}${Unit}` | '';
+
 /**
- * Milliseconds, or a number with one of the units `ms`, `s`, `m`, `h` and `d`.
+ * Milliseconds, or one or more amounts in the units `w`, `d`, `h`, `m` (or `min`), `s` and `ms`, largest first.
  *
  * @example
- * tumbling('15m', { grace: 500 });
+ * tumbling('1h30m', { grace: 500 });
  */
-export type Duration = number | `${number}${'ms' | 's' | 'm' | 'h' | 'd'}`;
+export type Duration =
+  | number
+  | Exclude<
+      `${Amount<'w'>}${Amount<'d'>}${Amount<'h'>}${Amount<'m' | 'min'>}${Amount<'s'>}${Amount<'ms'>}`,
+      ''
+    >;
 
 /** `'required'`: every step that keeps state needs a name. `'java'`: Java's numbered names are generated. */
 export type Naming = 'required' | 'java';

@@ -1,9 +1,9 @@
 /** Validates what applications pass to the API. An unknown option is an error, never ignored. */
+import { tryParseShortDuration } from '../../base/text/short-duration.ts';
 import type { InternalCodec } from '../core/codec.ts';
 import { TopologyError } from '../core/errors.ts';
 import type { OnError } from '../core/plan/graph.ts';
 
-const MS_BY_UNIT: Readonly<Record<string, number>> = { ms: 1, s: 1e3, m: 6e4, h: 36e5, d: 864e5 };
 /**
  * The longest accepted duration, about 3,000 years. The sum of a timestamp and a few such durations is still a safe
  * integer.
@@ -23,8 +23,7 @@ export function invalid(what: string, expected: string, value: unknown): Topolog
 }
 
 export function toMs(what: string, duration: unknown, minMs = 0): number {
-  const [, amount, unit] = /^(\d+(?:\.\d+)?)(ms|s|m|h|d)$/.exec(String(duration)) ?? [];
-  const ms = unit === undefined ? duration : Math.round(Number(amount) * MS_BY_UNIT[unit]!);
+  const ms = tryParseShortDuration(String(duration)) ?? duration;
   if (typeof ms === 'number' && Number.isInteger(ms) && ms >= minMs && ms <= DURATION_MAX_MS)
     return ms;
   throw invalid(what, `a duration of at least ${minMs} ms, such as 500 or '15m'`, duration);
