@@ -1,4 +1,11 @@
-/** Formats numbers as Java prints them. */
+/** Parses and formats floating-point numbers as Java does. */
+
+const DOUBLE = /^[+-]?(?:NaN|Infinity|(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?[fFdD]?)$/;
+
+/** Parses trimmed decimal text as Java's `Double.parseDouble` does. Returns undefined if the text is not a number. */
+export function parseJavaDouble(text: string): number | undefined {
+  return DOUBLE.test(text) ? Number.parseFloat(text) : undefined;
+}
 
 /** Formats a number as Java's `Double.toString` does: 3.0, 1.0E7, 1.5E-4. */
 export function javaNumberText(value: number): string {

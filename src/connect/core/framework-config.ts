@@ -7,6 +7,8 @@ import {
   atLeast,
   type ConfigDefinition,
   defineConfig,
+  nonEmpty,
+  rangeReason,
   type Setting,
   type SettingMetadata,
   setting,
@@ -40,7 +42,8 @@ const TASK_LIMIT = {
   'tasks.max': setting.int({
     ...common(4, 'HIGH', 'SHORT', 'Tasks max', 'The maximum number of tasks.'),
     default: 1,
-    check: checkTaskLimit,
+    // Each task is a record in the config topic and a Kafka client, so a mistyped limit must not exhaust the worker.
+    check: (count) => rangeReason(count, 1, 10_000),
   }),
   'tasks.max.enforce': setting.boolean({
     ...common(
@@ -222,7 +225,7 @@ const SOURCE_SETTINGS: Settings = {
       "A topic for this connector's offsets alone.",
     ),
     default: null,
-    check: (name) => (name === '' ? 'String must be non-empty' : undefined),
+    check: nonEmpty,
   }),
 };
 
@@ -303,12 +306,6 @@ function converterSettings(role: string, title: string, order: number): Settings
       default: null,
     }),
   };
-}
-
-/** Each task is a record in the config topic and a Kafka client, so a mistyped limit must not exhaust the worker. */
-function checkTaskLimit(count: number): string | undefined {
-  if (count < 1) return 'Value must be at least 1';
-  return count > 10_000 ? 'Value must be no more than 10000' : undefined;
 }
 
 function checkName(name: string): string | undefined {

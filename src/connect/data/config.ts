@@ -12,9 +12,20 @@
  * });
  * type Config = ConfigOf<typeof config>;
  */
+import {
+  choiceReason,
+  EMPTY_STRING_REASON,
+  invalidValue,
+  parseList,
+  parseScalar,
+  rangeReason,
+  typeReason,
+} from '../../base/text/config-def.ts';
 import { javaNumberText } from '../../base/text/java-number.ts';
+import { javaTrim } from '../../base/text/java-trim.ts';
 import { ConnectConfigError } from './errors.ts';
-import { javaTrim } from './text/java-trim.ts';
+
+export { invalidValue, rangeReason };
 
 /** A config as the user wrote it. */
 export type RawConfig = Readonly<Record<string, string | null>>;
@@ -82,7 +93,7 @@ function choice(
   values: readonly string[],
   { ignoreCase = false, ...options }: ChoiceOptions & { readonly default?: string | null } = {},
 ): Setting<string | null> {
-  const reason = `String must be one of${ignoreCase ? ' (case insensitive)' : ''}: ${values.join(', ')}`;
+  const reason = choiceReason(values, ignoreCase);
   const check = Object.assign((value: string) => (values.includes(value) ? undefined : reason), {
     ifNull: reason,
   });
@@ -145,10 +156,7 @@ export function unsupported<T extends SettingValue>(base: Setting<T>, advice?: s
 
 /** Checks that a number is in a range. Both ends are included. */
 export function between(min: number, max: number): Check<number> {
-  const check = (value: number): string | undefined => {
-    if (value < min) return `Value must be at least ${min}`;
-    return value > max ? `Value must be no more than ${max}` : undefined;
-  };
+  const check = (value: number): string | undefined => rangeReason(value, min, max);
   return Object.assign(check, { ifNull: 'Value must be non-null' });
 }
 
@@ -158,7 +166,7 @@ export function atLeast(min: number): Check<number> {
 
 export function nonEmpty(value: string | readonly string[]): string | undefined {
   if (value.length > 0) return undefined;
-  return typeof value === 'string' ? 'String must be non-empty' : 'Empty list';
+  return typeof value === 'string' ? EMPTY_STRING_REASON : 'Empty list';
 }
 
 /** A validation error of one setting. */
@@ -209,7 +217,7 @@ export function validateSetting(
   if (typeof text === 'string') {
     const parsed = parseSetting(definition, javaTrim(text));
     value = parsed ?? null;
-    if (parsed === undefined) errors.push(invalidValue(name, text, parseFailure(definition.type)));
+    if (parsed === undefined) errors.push(invalidValue(name, text, typeReason(definition.type)));
   } else if (definition.default === undefined) {
     errors.push(`Missing required configuration "${name}" which has no default value.`);
   }
@@ -223,11 +231,6 @@ export function validateSetting(
     errors.push(invalidValue(name, shown, reason));
   }
   return { value, errors };
-}
-
-/** Returns Java's message for an invalid setting. */
-export function invalidValue(name: string, value: string | null, reason: string): string {
-  return `Invalid value ${value} for configuration ${name}: ${reason}`;
 }
 
 /** Formats a parsed value or a default as the REST API shows it. */
@@ -248,32 +251,9 @@ export function withPrefix(raw: RawConfig, prefix: string): RawConfig {
   return Object.fromEntries(entries.map(([name, value]) => [name.slice(prefix.length), value]));
 }
 
-const INTEGER_BITS = { SHORT: 16, INT: 32, LONG: 64 } as const;
-
 function parseSetting({ type, spellings }: Setting, text: string): SettingValue | undefined {
-  switch (type) {
-    case 'BOOLEAN':
-      return /^(true|false)$/i.test(text) ? text.toLowerCase() === 'true' : undefined;
-    case 'SHORT':
-    case 'INT':
-    case 'LONG':
-      if (!/^[+-]?\d{1,30}$/.test(text)) return undefined;
-      return BigInt.asIntN(INTEGER_BITS[type], BigInt(text)) === BigInt(text)
-        ? Number(text)
-        : undefined;
-    case 'DOUBLE':
-      return /^[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d+)?$/i.test(text) ? Number(text) : undefined;
-    case 'LIST':
-      return text === '' ? [] : text.split(',').map(javaTrim);
-    case 'STRING':
-    case 'CLASS':
-    case 'PASSWORD':
-      return spellings?.find((spelling) => spelling.toLowerCase() === text.toLowerCase()) ?? text;
-  }
-}
-
-function parseFailure(type: SettingType): string {
-  return type === 'BOOLEAN'
-    ? 'Expected value to be either true or false'
-    : `Not a number of type ${type}`;
+  if (type === 'LIST') return parseList(text);
+  if (type !== 'STRING' && type !== 'CLASS' && type !== 'PASSWORD')
+    return parseScalar(type, text)?.value;
+  return spellings?.find((spelling) => spelling.toLowerCase() === text.toLowerCase()) ?? text;
 }

@@ -1,10 +1,19 @@
 /**
- * Parses and validates config values like org.apache.kafka.common.config.ConfigDef and its validators. The error
- * messages match Kafka's exactly, because clients see them in responses.
- *
- * A `LONG` above 2^53 is rounded to the nearest number, but its `text` stays exact.
+ * Parses and validates the configs of brokers, topics and groups by their definitions. The types and validators that
+ * Connect also has are in `base/text/config-def.ts`. The error messages match Kafka's exactly.
  */
+
+import {
+  choiceReason,
+  EMPTY_STRING_REASON,
+  invalidValue,
+  parseList,
+  parseScalar,
+  rangeReason,
+  typeReason,
+} from '../../base/text/config-def.ts';
 import { parseDurationMs } from '../../base/text/java-duration.ts';
+import { javaTrim } from '../../base/text/java-trim.ts';
 import type { ConfigDefinition } from './config-definitions.ts';
 
 export type ConfigValue = string | number | boolean | readonly string[] | null;
@@ -43,12 +52,6 @@ export class ConfigError extends Error {
   }
 }
 
-const INTEGER_BOUNDS = {
-  SHORT: [-32768n, 32767n],
-  INT: [-2147483648n, 2147483647n],
-  LONG: [-9223372036854775808n, 9223372036854775807n],
-} as const;
-
 const VALID_BY_TYPE: { readonly [type: string]: string } = {
   BOOLEAN: 'true or false',
   SHORT: 'a 16-bit integer',
@@ -70,30 +73,9 @@ function invalid(definition: ConfigDefinition, shown: string, reason: string): C
   return new ConfigError(
     definition.name,
     shown,
-    `Invalid value ${shown} for configuration ${definition.name}: ${reason}`,
+    invalidValue(definition.name, shown, reason),
     validValuesText(definition),
   );
-}
-
-/** Trims like Java's String.trim: removes characters up to U+0020, and no other Unicode whitespace. */
-export function javaTrim(text: string): string {
-  let start = 0;
-  let end = text.length;
-  while (start < end && text.charCodeAt(start) <= 32) start++;
-  while (end > start && text.charCodeAt(end - 1) <= 32) end--;
-  return text.slice(start, end);
-}
-
-/** Formats a number like Java's Double.toString, for the range of values that configs use. */
-function javaDoubleText(value: number): string {
-  if (!Number.isFinite(value)) return String(value);
-  const magnitude = Math.abs(value);
-  if (magnitude !== 0 && (magnitude < 1e-3 || magnitude >= 1e7)) {
-    const [mantissa, exponent] = value.toExponential().split('e') as [string, string];
-    const digits = mantissa.includes('.') ? mantissa : `${mantissa}.0`;
-    return `${digits}E${exponent.replace('+', '')}`;
-  }
-  return Number.isInteger(value) ? `${value}.0` : String(value);
 }
 
 /** Parses and validates a config value. Throws a `ConfigError` if it is invalid. */
@@ -101,15 +83,17 @@ export function parseConfigValue(definition: ConfigDefinition, rawText: string):
   const text = javaTrim(rawText);
   switch (definition.type) {
     case 'BOOLEAN':
-      return parseBoolean(definition, text, rawText);
     case 'INT':
     case 'SHORT':
     case 'LONG':
-      return parseInteger(definition, definition.type, text, rawText);
-    case 'DOUBLE':
-      return parseDouble(definition, text, rawText);
+    case 'DOUBLE': {
+      const parsed = parseScalar(definition.type, text);
+      if (parsed === undefined) throw invalid(definition, rawText, typeReason(definition.type));
+      if (typeof parsed.value === 'number') checkRange(definition, parsed.value, parsed.text);
+      return parsed;
+    }
     case 'LIST':
-      return parseList(definition, text);
+      return parseListConfig(definition, text);
     case 'CLASS':
       checkNoGuard(definition, rawText);
       // Odradek runs no Java, so only the names of Kafka's own classes are meaningful.
@@ -149,39 +133,6 @@ function classNotFound(definition: ConfigDefinition, rawText: string): ConfigErr
   return invalid(definition, rawText, `Class ${rawText} could not be found.`);
 }
 
-function parseBoolean(definition: ConfigDefinition, text: string, rawText: string): ParsedConfig {
-  const lower = text.toLowerCase();
-  if (lower !== 'true' && lower !== 'false') {
-    throw invalid(definition, rawText, 'Expected value to be either true or false');
-  }
-  return { value: lower === 'true', text: lower };
-}
-
-function parseInteger(
-  definition: ConfigDefinition,
-  type: 'INT' | 'SHORT' | 'LONG',
-  text: string,
-  rawText: string,
-): ParsedConfig {
-  const [min, max] = INTEGER_BOUNDS[type];
-  const whole = /^[+-]?[0-9]{1,64}$/.test(text) ? BigInt(text.replace(/^\+/, '')) : null;
-  if (whole === null || whole < min || whole > max) {
-    throw invalid(definition, rawText, `Not a number of type ${type}`);
-  }
-  checkRange(definition, Number(whole), whole.toString());
-  return { value: Number(whole), text: whole.toString() };
-}
-
-function parseDouble(definition: ConfigDefinition, text: string, rawText: string): ParsedConfig {
-  const isNumber = /^[+-]?([0-9]+\.?[0-9]*|\.[0-9]+)([eE][+-]?[0-9]+)?[dDfF]?$/.test(text);
-  if (!isNumber && !/^[+-]?(NaN|Infinity)$/.test(text)) {
-    throw invalid(definition, rawText, 'Not a number of type DOUBLE');
-  }
-  const value = Number(isNumber ? text.replace(/[dDfF]$/, '') : text.replace('+', ''));
-  checkRange(definition, value, javaDoubleText(value));
-  return { value, text: javaDoubleText(value) };
-}
-
 /** Matches the ranges `[min,...]` and `[min,...,max]`. */
 const RANGE = /^\[(-?[0-9.]+),\.\.\.(?:,(-?[0-9.]+))?\]$/;
 
@@ -195,11 +146,8 @@ function checkRange(definition: ConfigDefinition, value: number, shown: string):
   }
   const range = RANGE.exec(definition.validValues);
   if (range === null) return;
-  const [, min, max] = range;
-  if (value < Number(min)) throw invalid(definition, shown, `Value must be at least ${min}`);
-  if (max !== undefined && value > Number(max)) {
-    throw invalid(definition, shown, `Value must be no more than ${max}`);
-  }
+  const reason = rangeReason(value, range[1]!, range[2]);
+  if (reason !== undefined) throw invalid(definition, shown, reason);
 }
 
 const CHOICE = /^(\(case insensitive\) )?\[(.+)\]$/;
@@ -210,7 +158,7 @@ const BY_DURATION = /^by_duration:(?!.*[.,]\d{10})(.*)$/i;
 function checkString(definition: ConfigDefinition, text: string): void {
   const { validValues, name } = definition;
   if (validValues === 'non-empty string') {
-    if (text === '') throw invalid(definition, text, 'String must be non-empty');
+    if (text === '') throw invalid(definition, text, EMPTY_STRING_REASON);
     return;
   }
   if (validValues === DURATION_RESET) {
@@ -225,27 +173,16 @@ function checkString(definition: ConfigDefinition, text: string): void {
   if (choice === null) return;
   const names = choice[2]!.split(', ');
   const found = choice[1] === undefined ? names.includes(text) : names.includes(text.toUpperCase());
-  if (!found) {
-    const how = choice[1] === undefined ? '' : ' (case insensitive)';
-    throw invalid(definition, text, `String must be one of${how}: ${names.join(', ')}`);
-  }
-}
-
-/**
- * Splits a list at commas and trims each entry. Kafka's regular expression for this takes quadratic time on a long run
- * of spaces, which a client could send.
- */
-export function listEntries(text: string): string[] {
-  return text.split(',').map(javaTrim);
+  if (!found) throw invalid(definition, text, choiceReason(names, choice[1] !== undefined));
 }
 
 const THROTTLED_REPLICAS = '[partitionId]:[brokerId],[partitionId]:[brokerId],...';
 /** The `validValues` of `controller.quorum.voters` and `controller.quorum.bootstrap.servers`. */
 const NON_EMPTY = 'non-empty list';
 
-function parseList(definition: ConfigDefinition, text: string): ParsedConfig {
+function parseListConfig(definition: ConfigDefinition, text: string): ParsedConfig {
   const { name, validValues } = definition;
-  const given = text === '' ? [] : listEntries(text);
+  const given = parseList(text);
   // Keep only the first occurrence of each entry.
   const entries = [...new Set(given)];
   // Kafka prints duplicates in throttled replica lists and quorum address lists, which its ValidList does not check.
@@ -273,7 +210,7 @@ function parseList(definition: ConfigDefinition, text: string): ParsedConfig {
       throw new ConfigError(name, text, message, validValuesText(definition));
     }
     if (allowed !== null && !allowed.includes(entry)) {
-      throw invalid(definition, entry, `String must be one of: ${allowed.join(', ')}`);
+      throw invalid(definition, entry, choiceReason(allowed, false));
     }
   }
   return { value: entries, text: shown.join(',') };

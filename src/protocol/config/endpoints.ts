@@ -3,7 +3,8 @@
  * voters and bootstrap servers (SocketServerConfigs, QuorumConfig). An empty host means all interfaces, and port 0
  * means any free port.
  */
-import { ConfigError, listEntries } from './config-value.ts';
+import { parseList } from '../../base/text/config-def.ts';
+import { ConfigError } from './config-value.ts';
 
 /** Kafka's security protocol ids, as used in broker registrations. */
 export const SecurityProtocol = {
@@ -113,7 +114,7 @@ const PROTOCOL_MAP_KEY = 'listener.security.protocol.map';
 export function parseProtocolMap(text: string): Map<string, SecurityProtocolName> {
   const valid = 'NAME:PROTOCOL, separated by commas; PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL';
   const protocolByName = new Map<string, SecurityProtocolName>();
-  for (const pair of listEntries(text)) {
+  for (const pair of parseList(text)) {
     if (pair === '') continue;
     const end = pair.lastIndexOf(':');
     if (end < 0) {

@@ -1,4 +1,5 @@
 /** The v2 routes below `/consumers/{group}`. */
+import { invalidValue, typeReason } from '../../base/text/config-def.ts';
 import { compileJavaLinear, JavaRegexError } from '../../base/text/java-regex/java-regex.ts';
 import { RE2_PATTERN_CHARS_MAX, type Re2 } from '../../base/text/re2.ts';
 import type { NewOffset } from '../../client/commit-offsets.ts';
@@ -204,7 +205,7 @@ function readSettings(fields: Fields, defaultTimeoutMs: number): ConsumerSetting
   }
   const commits = (findText(fields, 'auto.commit.enable') ?? 'true').toLowerCase();
   if (commits !== 'true' && commits !== 'false') {
-    throw invalidConfig('enable.auto.commit', commits, 'Expected value to be either true or false');
+    throw invalidConfig('enable.auto.commit', commits, typeReason('BOOLEAN'));
   }
   const minBytes = findInteger(fields, 'fetch.min.bytes') ?? -1;
   if (minBytes < -1 || minBytes > MIN_BYTES_MAX) {
@@ -227,7 +228,7 @@ function readSettings(fields: Fields, defaultTimeoutMs: number): ConsumerSetting
 }
 
 function invalidConfig(name: string, value: string, why: string): RestError {
-  const text = `Invalid value ${value.slice(0, 100)} for configuration ${name}: ${why}`;
+  const text = invalidValue(name, value.slice(0, 100), why);
   return new RestError(42204, `Invalid consumer configuration: ${text}`);
 }
 

@@ -3,8 +3,8 @@
  * recording contains no secret and its replay still has the same outcomes.
  */
 import { hmac } from '../../../base/hash.ts';
+import { javaTrim } from '../../../base/text/java-trim.ts';
 import { findBrokerDefinition } from '../../../protocol/config/config-definitions.ts';
-import { javaTrim } from '../../../protocol/config/config-value.ts';
 import { ConfigResourceType } from '../../../protocol/config/resource-type.ts';
 import { JaasError, mapJaasOptionValues, parseJaasConfig } from '../../../protocol/sasl/jaas.ts';
 import { AUTHORIZER_KEYS } from '../../core/config/kafka-config.ts';

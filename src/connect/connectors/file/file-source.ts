@@ -1,5 +1,5 @@
 /** `FileStreamSourceConnector`: writes each line of a growing file, or of standard input, to a topic. */
-import { type ConfigOf, defineConfig, nonEmpty, setting } from '../../data/config.ts';
+import { type ConfigOf, defineConfig, nonEmpty, rangeReason, setting } from '../../data/config.ts';
 import { NULL_DATA } from '../../data/data.ts';
 import { ConnectError } from '../../data/errors.ts';
 import { CONNECT_VERSION, type SourcePlugin, type SourceTask } from '../../data/plugin.ts';
@@ -17,7 +17,7 @@ const definition = defineConfig({
   topic: setting.string({ check: nonEmpty, importance: 'HIGH', doc: 'The topic to write to.' }),
   'batch.size': setting.int({
     default: 2000,
-    check: (size) => (size < 1 ? 'Value must be at least 1' : undefined),
+    check: (size) => rangeReason(size, 1),
     importance: 'LOW',
     doc: 'The maximum number of lines in one poll.',
   }),

@@ -2,6 +2,8 @@
  * Infers a value and its schema from text, as Java's `Values.parseString` does for headers. The rules are lossy, and
  * are kept because consumers see their result: `007` is the int8 7, `0.1` is a float32, and `1,2` is 1.
  */
+
+import { javaTrim } from '../../../base/text/java-trim.ts';
 import {
   type Data,
   isList,
@@ -34,7 +36,6 @@ import {
   timestampSchema,
 } from '../schemas.ts';
 import type { DateFormat } from './date-format.ts';
-import { javaTrim } from './java-trim.ts';
 import { ISO_DATE, ISO_TIME, ISO_TIMESTAMP } from './value-text.ts';
 
 const STRING: Schema = { type: 'string' };

@@ -1,4 +1,6 @@
 /** `Cast`: converts fields, or the whole key or value, to another primitive type. */
+import { parseJavaDouble } from '../../../base/text/java-number.ts';
+import { javaTrim } from '../../../base/text/java-trim.ts';
 import { defineConfig, setting } from '../config.ts';
 import {
   type Data,
@@ -12,7 +14,6 @@ import { DataError } from '../errors.ts';
 import { castNumber, type NumericType, numericOf, typeOf, withoutSchema } from '../numbers.ts';
 import type { TransformPlugin } from '../plugin.ts';
 import { cachedBySchema, structSchema, toPhysical, withDefault } from '../schemas.ts';
-import { javaTrim } from '../text/java-trim.ts';
 import { literalText } from '../text/value-text.ts';
 import { dataTransforms, REPLACE_NULL_WITH_DEFAULT } from './define-transform.ts';
 import { inheritedSchemaOptions, requireMap, requireStruct, structData } from './structs.ts';
@@ -30,7 +31,6 @@ const TARGETS = [
 type Target = (typeof TARGETS)[number];
 
 const PURPOSE = 'cast types';
-const FLOAT_SYNTAX = /^[+-]?(?:NaN|Infinity|(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?[fFdD]?)$/;
 
 const config = defineConfig({
   spec: setting.list({
@@ -140,8 +140,8 @@ function canCast(value: Value, target: Target): boolean {
 /** Parses a number as `Integer.parseInt` or `Double.parseDouble` does. */
 function parseNumber(text: string, target: NumericType): number | bigint {
   if (target === 'float32' || target === 'float64') {
-    if (FLOAT_SYNTAX.test(javaTrim(text)))
-      return castNumber(Number.parseFloat(javaTrim(text)), target);
+    const parsed = parseJavaDouble(javaTrim(text));
+    if (parsed !== undefined) return castNumber(parsed, target);
   } else if (/^[+-]?\d{1,100}$/.test(text)) {
     const cast = castNumber(BigInt(text), target);
     if (BigInt(cast) === BigInt(text)) return cast;
