@@ -32,16 +32,10 @@ export function parseMetaProperties(text: string): MetaProperties | null {
   return { clusterId, nodeId, directoryId: values.get('directory.id') ?? null };
 }
 
-const DAYS = ['Sun', 'Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat'];
-const MONTHS = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
-
-/** Formats a time like java.util.Date.toString, in UTC. */
+/** Formats a time like java.util.Date.toString, in UTC. It avoids `base/text/java-date`, which startup would have to load. */
 function javaDateText(wallMs: number): string {
-  const date = new Date(wallMs);
-  const two = (value: number): string => String(value).padStart(2, '0');
-  const time = [date.getUTCHours(), date.getUTCMinutes(), date.getUTCSeconds()].map(two).join(':');
-  const day = `${DAYS[date.getUTCDay()]} ${MONTHS[date.getUTCMonth()]} ${two(date.getUTCDate())}`;
-  return `${day} ${time} UTC ${date.getUTCFullYear()}`;
+  const [weekday, day, month, year, time] = new Date(wallMs).toUTCString().split(/,? /);
+  return `${weekday} ${month} ${day} ${time} UTC ${year}`;
 }
 
 /** Escapes `=`, `:`, `#`, `!`, backslashes and a leading space, like java.util.Properties.store. */

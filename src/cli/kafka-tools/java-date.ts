@@ -1,33 +1,23 @@
 /** Formats times in the local time zone with a pattern of java.text.SimpleDateFormat. */
+import { floorMod } from '../../base/text/java-date/calendar.ts';
+import { splitDatePattern } from '../../base/text/java-date/date-pattern.ts';
+import { formatDateParts, LOCAL_LETTERS } from '../../base/text/java-date/format-date.ts';
 import { UserError } from '../../base/user-error.ts';
 
-/** The supported pattern letters, all of which are numeric fields. */
-const FIELDS: { readonly [letter: string]: (date: Date) => number } = {
-  y: (date) => date.getFullYear(),
-  M: (date) => date.getMonth() + 1,
-  d: (date) => date.getDate(),
-  H: (date) => date.getHours(),
-  m: (date) => date.getMinutes(),
-  s: (date) => date.getSeconds(),
-  S: (date) => date.getMilliseconds(),
-};
+const DAY_MS = 86_400_000;
 
+/** Throws `UserError` for a zone field or an unknown letter. An unclosed quote is ignored. */
 export function javaDateFormat(pattern: string): (wallMs: number) => string {
-  const parts = pattern.match(/'(?:[^']|'')*'|([a-zA-Z])\1*|[^a-zA-Z']+/g) ?? [];
-  const writers = parts.map((part): ((date: Date) => string) => {
-    const field = FIELDS[part[0]!];
-    if (field !== undefined && !(part[0] === 'M' && part.length > 2)) {
-      if (part === 'yy') return (date) => String(field(date) % 100).padStart(2, '0');
-      return (date) => String(field(date)).padStart(part.length, '0');
-    }
-    if (/^[a-zA-Z]/.test(part)) {
-      throw new UserError(`unsupported date pattern ${part}: use yyyy, MM, dd, HH, mm, ss, SSS`);
-    }
-    const text = part === "''" ? "'" : part.replace(/^'|'$/g, '').replaceAll("''", "'");
-    return () => text;
-  });
+  const parts = splitDatePattern(pattern).filter(
+    (it) => typeof it === 'string' || it.letter !== "'",
+  );
+  for (const part of parts) {
+    if (typeof part === 'string' || LOCAL_LETTERS.includes(part.letter)) continue;
+    const field = part.letter.repeat(part.count);
+    throw new UserError(`unsupported date pattern ${field}: use yyyy, MM, dd, HH, mm, ss, SSS`);
+  }
   return (wallMs) => {
-    const date = new Date(wallMs);
-    return writers.map((write) => write(date)).join('');
+    const localMs = Math.floor(wallMs) - new Date(wallMs).getTimezoneOffset() * 60_000;
+    return formatDateParts(parts, Math.floor(localMs / DAY_MS), floorMod(localMs, DAY_MS));
   };
 }

@@ -1,7 +1,7 @@
 /** The settings that Confluent's JDBC source and sink share. */
 import { type RawConfig, type Setting, setting, tuning } from '../../data/config.ts';
+import { checkTimeZone } from '../time-zone.ts';
 import type { JdbcCredentials } from './jdbc-url.ts';
-import { checkTimeZone } from './time-zone.ts';
 
 /** The release of Confluent's connectors whose documentation this implementation follows. */
 export const CONFLUENT_VERSION = '10.8.0';

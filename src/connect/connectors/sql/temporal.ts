@@ -2,6 +2,7 @@
  * Parses and formats the dates and times of SQL databases with microsecond precision, which `Date` lacks.
  * The calendar is the proleptic Gregorian one.
  */
+import { floorMod, prolepticDaysOf } from '../../../base/text/java-date/calendar.ts';
 import { DataError } from '../../data/errors.ts';
 
 export const DAY_SECONDS = 86_400;
@@ -23,7 +24,8 @@ export function parseDateTime(text: string): TimeWithOffset {
     throw new DataError(`"${text}" is not a valid date or timestamp`);
   }
   const year = match[9] === undefined ? Number(match[1]) : 1 - Number(match[1]);
-  return readClock(match, 4, epochDay(year, Number(match[2]), Number(match[3])) * DAY_SECONDS);
+  const days = prolepticDaysOf(year, Number(match[2]), Number(match[3]));
+  return readClock(match, 4, days * DAY_SECONDS);
 }
 
 export function parseTime(text: string): TimeWithOffset {
@@ -44,18 +46,11 @@ function readClock(match: RegExpExecArray, at: number, midnight: number): TimeWi
   };
 }
 
-function parseOffset(text: string): number {
+/** Returns the seconds of an offset whose syntax the caller has checked: `Z`, `+0530`, `-03:30`, `GMT+8`. */
+export function parseOffset(text: string): number {
   if (text === '+00' || text === 'Z') return 0;
-  const [hours = 0, minutes = 0, seconds = 0] = text.match(/\d\d/g)!.map(Number);
-  return (text.startsWith('-') ? -1 : 1) * (hours * 3600 + minutes * 60 + seconds);
-}
-
-/** Returns the days since 1970. It counts years from March, so that a leap day is the last day of its year. */
-function epochDay(year: number, month: number, day: number): number {
-  const y = month <= 2 ? year - 1 : year;
-  const leapDays = Math.floor(y / 4) - Math.floor(y / 100) + Math.floor(y / 400);
-  const dayOfYear = Math.floor((153 * ((month + 9) % 12) + 2) / 5) + day - 1;
-  return y * 365 + leapDays + dayOfYear - 719_468;
+  const [hours = 0, minutes = 0, seconds = 0] = text.match(/\d\d?/g)?.map(Number) ?? [];
+  return (text.includes('-') ? -1 : 1) * (hours * 3600 + minutes * 60 + seconds);
 }
 
 export function toMillis({ seconds, micros }: SecondsAndMicros): number {
@@ -87,7 +82,7 @@ export function formatDate({ seconds }: SecondsAndMicros): string {
 
 /** Formats a moment's time of day. The fraction has at least `minDigits` digits, and no further trailing zeros. */
 export function formatTime({ seconds, micros }: SecondsAndMicros, minDigits: number = 0): string {
-  const ofDay = seconds - Math.floor(seconds / DAY_SECONDS) * DAY_SECONDS;
+  const ofDay = floorMod(seconds, DAY_SECONDS);
   const clock = `${pad(Math.floor(ofDay / 3600))}:${pad(Math.floor(ofDay / 60) % 60)}:${pad(ofDay % 60)}`;
   const fraction = pad(micros, 6).replace(/0+$/, '').padEnd(minDigits, '0');
   return fraction === '' ? clock : `${clock}.${fraction}`;

@@ -5,10 +5,9 @@ import { ConnectConfigError, DataError } from '../../data/errors.ts';
 import { castNumber, numericOf } from '../../data/numbers.ts';
 import type { SinkRecord } from '../../data/record.ts';
 import { DAY_MS, dateOf } from '../../data/schemas.ts';
-import { DateFormat } from '../../data/text/date-format.ts';
-import { parseDatePattern } from '../../data/text/date-pattern.ts';
+import { DateFormat, parseDatePattern } from '../../data/text/date-format.ts';
+import { checkTimeZone, TimeZone } from '../time-zone.ts';
 import type { StorageConfig } from './storage-settings.ts';
-import { TimeZone } from './time-zone.ts';
 
 export type Partitioner = {
   /** Returns the time of a record. It is null unless the partitioner is time-based. */
@@ -38,11 +37,9 @@ export function partitionerOf(config: StorageConfig): Partitioner {
 }
 
 export function timeZoneOf({ timezone }: StorageConfig): TimeZone {
-  try {
-    return new TimeZone(timezone);
-  } catch {
-    throw invalid('timezone', timezone, 'Expected a time zone such as UTC or Europe/Berlin');
-  }
+  // The empty default means that the setting is missing, not UTC.
+  if (timezone !== '' && checkTimeZone(timezone) === undefined) return new TimeZone(timezone);
+  throw invalid('timezone', timezone, 'Expected a time zone such as UTC or Europe/Berlin');
 }
 
 function fieldPartitioner(names: readonly string[]): Partitioner {
@@ -77,7 +74,7 @@ function timePartitioner(config: StorageConfig, durationMs: number, pattern: str
   return {
     timestampOf: extractorOf(config),
     directoryOf(_record, timestamp) {
-      const start = Math.floor(zone.toLocal(timestamp) / durationMs) * durationMs;
+      const start = Math.floor(zone.toLocalMs(timestamp) / durationMs) * durationMs;
       if (start !== last.start) last = { start, directory: format.format(dateOf(start)) };
       return last.directory;
     },

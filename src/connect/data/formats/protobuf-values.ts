@@ -1,4 +1,6 @@
 /** Converts between Connect values and Protobuf messages. */
+
+import { civilDateOf, daysOf } from '../../../base/text/java-date/calendar.ts';
 import {
   type DescField,
   type DescMessage,
@@ -21,7 +23,6 @@ import { Decimal } from '../decimal.ts';
 import { DataError } from '../errors.ts';
 import { numericOf } from '../numbers.ts';
 import { DAY_MS, dateOf, epochMsOf, itemSchemaOf, splitDate } from '../schemas.ts';
-import { civilDateOf, daysOf } from '../text/calendar.ts';
 import { scrubName } from './data-format.ts';
 import { ProtobufMarker, type ProtobufOptions } from './protobuf-constants.ts';
 import { plainFieldsOf } from './protobuf-schema-reader.ts';

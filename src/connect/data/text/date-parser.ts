@@ -1,7 +1,18 @@
 /** Parses dates as a lenient `SimpleDateFormat` does. */
+
+import {
+  daysOf,
+  firstWeekStart,
+  floorMod,
+  weekdayOf,
+} from '../../../base/text/java-date/calendar.ts';
+import {
+  type DateField,
+  type DatePart,
+  MONTH_NAMES,
+  WEEKDAY_NAMES,
+} from '../../../base/text/java-date/date-pattern.ts';
 import { DAY_MS, dateOf } from '../schemas.ts';
-import { daysOf, firstWeekStart, floorMod, weekdayOf } from './calendar.ts';
-import { type DateField, type DatePart, MONTH_NAMES, WEEKDAY_NAMES } from './date-pattern.ts';
 
 /** The parsed fields, by their canonical pattern letter. */
 type Fields = Map<string, number>;

@@ -5,12 +5,12 @@ import { parseJdbcUrl } from '../../../../src/connect/connectors/jdbc/jdbc-url.t
 import { confluentJdbcSink } from '../../../../src/connect/connectors/jdbc/sink/confluent-sink.ts';
 import { sourceConfig } from '../../../../src/connect/connectors/jdbc/source/source-config.ts';
 import { jdbcSource } from '../../../../src/connect/connectors/jdbc/source/source-plugin.ts';
-import { TimeZone } from '../../../../src/connect/connectors/jdbc/time-zone.ts';
 import {
   formatDate,
   parseDateTime,
   toMillis,
 } from '../../../../src/connect/connectors/sql/temporal.ts';
+import { TimeZone } from '../../../../src/connect/connectors/time-zone.ts';
 import type { ConnectorPlugin } from '../../../../src/connect/data/plugin.ts';
 
 const login = { user: 'config', password: 'from-config' };

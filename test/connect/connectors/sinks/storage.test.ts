@@ -13,7 +13,7 @@ import {
 import { partitionerOf } from '../../../../src/connect/connectors/storage/partitioner.ts';
 import { STORAGE_SETTINGS } from '../../../../src/connect/connectors/storage/storage-settings.ts';
 import { StorageTask } from '../../../../src/connect/connectors/storage/storage-task.ts';
-import { TimeZone } from '../../../../src/connect/connectors/storage/time-zone.ts';
+import { TimeZone } from '../../../../src/connect/connectors/time-zone.ts';
 import { defineConfig } from '../../../../src/connect/data/config.ts';
 import { type Data, NULL_DATA, Struct } from '../../../../src/connect/data/data.ts';
 import { RetriableError } from '../../../../src/connect/data/errors.ts';

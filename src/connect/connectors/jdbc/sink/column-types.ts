@@ -17,8 +17,8 @@ import {
   parseTime,
   type SecondsAndMicros,
 } from '../../sql/temporal.ts';
+import { TimeZone } from '../../time-zone.ts';
 import type { Cell, Dialect } from '../dialect.ts';
-import { TimeZone } from '../time-zone.ts';
 import type { SinkOptions } from './sink-options.ts';
 
 export type ColumnMapping = { readonly type: string; bind(value: NonNullable<Value>): Cell };

@@ -9,10 +9,10 @@ import {
   unsupported,
 } from '../../../data/config.ts';
 import type { SinkPlugin } from '../../../data/plugin.ts';
+import { TimeZone } from '../../time-zone.ts';
 import { CONFLUENT_SETTINGS, CONFLUENT_VERSION, credentialsOf } from '../confluent-settings.ts';
 import { checkConnectionUrl } from '../databases/connection.ts';
 import { parseJdbcUrl } from '../jdbc-url.ts';
-import { TimeZone } from '../time-zone.ts';
 import {
   checkKeyOptions,
   INSERT_MODES,

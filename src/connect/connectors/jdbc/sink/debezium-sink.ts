@@ -9,9 +9,9 @@ import {
   unsupported,
 } from '../../../data/config.ts';
 import type { SinkPlugin } from '../../../data/plugin.ts';
+import { checkTimeZone, TimeZone } from '../../time-zone.ts';
 import { checkConnectionUrl } from '../databases/connection.ts';
 import { type JdbcCredentials, parseJdbcUrl } from '../jdbc-url.ts';
-import { checkTimeZone, TimeZone } from '../time-zone.ts';
 import {
   checkKeyOptions,
   INSERT_MODES,

@@ -1,6 +1,6 @@
 /** What Confluent's and Debezium's JDBC sinks have in common, after their settings are parsed. */
 import type { Problem } from '../../../data/config.ts';
-import type { TimeZone } from '../time-zone.ts';
+import type { TimeZone } from '../../time-zone.ts';
 
 export const INSERT_MODES = ['insert', 'upsert', 'update'] as const;
 

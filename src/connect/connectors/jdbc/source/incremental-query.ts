@@ -2,9 +2,9 @@
 import { ConnectError, DataError } from '../../../data/errors.ts';
 import type { Flat } from '../../../data/record.ts';
 import { fromMillis, type SecondsAndMicros, toMillis } from '../../sql/temporal.ts';
+import type { TimeZone } from '../../time-zone.ts';
 import type { ResultColumn, Row } from '../databases/database.ts';
 import type { Cell, Dialect, Statement } from '../dialect.ts';
-import type { TimeZone } from '../time-zone.ts';
 import { readInstant, readInt64 } from './row-mapping.ts';
 import type { SourceConfig } from './source-config.ts';
 import type { QuerySource } from './tables.ts';

@@ -22,9 +22,9 @@ import {
   toMicros,
   toMillis,
 } from '../../sql/temporal.ts';
+import type { TimeZone } from '../../time-zone.ts';
 import type { ColumnType, ResultColumn, Row } from '../databases/database.ts';
 import type { Cell } from '../dialect.ts';
-import type { TimeZone } from '../time-zone.ts';
 import type { SourceConfig } from './source-config.ts';
 
 type Present = NonNullable<Cell>;

@@ -14,12 +14,18 @@ export function floorMod(value: number, divisor: number): number {
 
 /** Returns the day of a date. A month or day outside its range carries over, as in a lenient calendar. */
 export function daysOf(year: number, month: number, day: number): number {
+  const gregorian = prolepticDaysOf(year, month, day);
+  if (gregorian >= GREGORIAN_CUTOVER_DAYS) return gregorian;
+  const years = year + floor((month - 3) / 12);
+  return gregorian + floor(years / 100) - floor(years / 400) - 2;
+}
+
+/** Like `daysOf`, in the calendar of ISO 8601 and SQL, which is Gregorian before 1582 too. */
+export function prolepticDaysOf(year: number, month: number, day: number): number {
   // The year is counted from March, so that the leap day is its last.
-  const years = year + 4800 + floor((month - 3) / 12);
-  const common =
-    day + floor((153 * floorMod(month - 3, 12) + 2) / 5) + 365 * years + floor(years / 4);
-  const gregorian = common - floor(years / 100) + floor(years / 400) - 32_045 - JULIAN_DAY_OF_1970;
-  return gregorian >= GREGORIAN_CUTOVER_DAYS ? gregorian : common - 32_083 - JULIAN_DAY_OF_1970;
+  const years = year + floor((month - 3) / 12);
+  const leapDays = floor(years / 4) - floor(years / 100) + floor(years / 400);
+  return 365 * years + leapDays + floor((153 * floorMod(month - 3, 12) + 2) / 5) + day - 719_469;
 }
 
 export function civilDateOf(days: number): CivilDate {
