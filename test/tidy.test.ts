@@ -27,6 +27,7 @@ const bareImportsAllowed: Record<string, readonly string[]> = {
   'base/ip-address.ts': ['node:net'],
   'base/load-package.ts': ['node:module'],
   'base/zlib.ts': ['node:zlib'],
+  'broker/core/telemetry/protobuf.ts': ['@bufbuild/protobuf/wire'],
   'schema/core/protobuf/protobuf-runtime.ts': [
     '@bufbuild/protobuf',
     '@bufbuild/protobuf/reflect',

@@ -75,6 +75,27 @@ describe('client metrics', () => {
     expect(refused).toBeGreaterThan(1000);
   });
 
+  it.each([
+    ['a length above 2^32', '0a8080808010'],
+    ['a length past the end', '0a0500'],
+    ['a varint of eleven bytes', `10${'80'.repeat(10)}00`],
+    ['a truncated fixed64', '110000'],
+    ['a group', '1314'],
+    ['100,000 nested groups', '13'.repeat(100_000)],
+    ['the end of a group', '14'],
+    ['wire type 7', '17'],
+    ['field number 0', '0000'],
+    ['a number in place of a message', '0801'],
+  ])('client metrics with %s throw a ProtocolError', (_, hex) => {
+    expect(() => readOtlpMetrics(Buffer.from(hex, 'hex'))).toThrow(ProtocolError);
+  });
+
+  it('client metrics may have unknown fields of every wire type but groups', () => {
+    const unknown = Buffer.from(`10${'ff'.repeat(9)}0111${'00'.repeat(8)}1201001500000000`, 'hex');
+    const bytes = Buffer.concat([unknown, metricsData([{ name: 'a', value: 1 }])]);
+    expect(readOtlpMetrics(bytes)).toMatchObject([{ name: 'a', value: 1 }]);
+  });
+
   it('client metrics are rejected when tiny data points would expand to a lot of memory', () => {
     const emptyPoints = Buffer.concat(new Array(300_000).fill(field(1, '')));
     const metric = field(2, Buffer.concat([field(1, 'a'), field(5, emptyPoints)]));
