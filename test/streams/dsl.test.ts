@@ -3,6 +3,7 @@ import { describe, expect, expectTypeOf, it } from 'vitest';
 import {
   bigint64,
   bytes,
+  type Duration,
   float64,
   int32,
   int64,
@@ -33,6 +34,14 @@ const valuesOf = <V>(records: readonly { value: V }[]): V[] => records.map((it) 
 const keyed = (...values: string[]) => values.map((value) => ({ key: 'k', value }));
 
 describe('types and names', () => {
+  it('accepts the durations that the CLI and virtual time accept', () => {
+    expect(tumbling('1h30m')).toEqual(tumbling(5_400_000));
+    expect(tumbling('1w')).toEqual(tumbling('7d'));
+    expect(tumbling('1min500ms')).toEqual(tumbling('60.5s'));
+    expect(tumbling('1h30m')).not.toEqual(tumbling('1h'));
+    expectTypeOf<'' | '5 minutes' | '500'>().extract<Duration>().toBeNever();
+  });
+
   it('infers types from the codecs through every step', () => {
     const app = streams('app');
     const totals = app

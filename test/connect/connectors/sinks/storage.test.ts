@@ -101,6 +101,22 @@ describe('partitioners', () => {
     expect(hours).toEqual(['01', '03']);
   });
 
+  it('follows an offset that changes at one minute past the hour', () => {
+    const zone = new TimeZone('America/St_Johns');
+    const offsets = ['2010-11-07T02:30:59Z', '2010-11-07T02:31:00Z']
+      .map((time) => Date.parse(time))
+      .map((epochMs) => (zone.toLocalMs(epochMs) - epochMs) / HOUR_MS);
+    expect(offsets).toEqual([-2.5, -3.5]);
+  });
+
+  it('accepts the fixed offsets of the JDBC connectors, but no empty or unknown time zone', () => {
+    const directoryIn = (timezone: string) =>
+      directoryOf('Hourly', { ...TIME, timezone }, at('2024-01-01T00:00:00Z'));
+    expect(directoryIn('GMT+8')).toBe('year=2024/month=01/day=01/hour=08');
+    for (const timezone of ['', 'Mars/Olympus'])
+      expect(() => directoryIn(timezone)).toThrow('Expected a time zone');
+  });
+
   it('reads a nested ISO timestamp from schemaless data, and rejects other text', () => {
     const settings = { ...TIME, 'timestamp.extractor': 'RecordField', 'timestamp.field': 'a.b' };
     const record = (b: string) => sinkRecord(0, schemaless({ a: new Map([['b', b]]) }));
