@@ -1,78 +1,73 @@
+/** The config of `npm test`. test/support/tier.ts describes what `npm run test:all` adds. */
+import { hash } from 'node:crypto';
+import { readdirSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { defineConfig, type ViteUserConfig } from 'vitest/config';
-import { BaseSequencer, type TestSpecification } from 'vitest/node';
+import { BaseSequencer, type InlineConfig, type TestSpecification } from 'vitest/node';
+import { IS_FULL_TIER } from '../../test/support/tier.ts';
 
-/** The slowest files, longest first. They start first, because vitest has no recorded durations on a clean machine. */
-const LONG = [
-  'test/broker/log/crash-explorer.test.ts',
-  'test/simulator/cluster-seeds.test.ts',
-  'test/broker/log/compaction.test.ts',
-  'test/simulator/transaction-simulation.test.ts',
-  'test/broker/log/crash.test.ts',
-  'test/protocol/fuzz.test.ts',
-  'test/simulator/quorum.test.ts',
-  'test/broker/replication/move-directories.test.ts',
-  'test/simulator/simulation.test.ts',
-  'test/broker/core/controller/record-limits.test.ts',
-  'test/broker/core/group/consumer-simulation.test.ts',
-  'test/broker/core/group/group-simulation.test.ts',
-  'test/broker/core/controller/controller-simulation.test.ts',
-  'test/broker/log/damaged-files.test.ts',
-];
+const root = fileURLToPath(new URL('../..', import.meta.url));
+
+/** The slowest files. They start first, because vitest has no recorded durations on a clean machine. */
+const SLOWEST =
+  /(crash-explorer|cluster-seeds|transaction-simulation|test-cluster|route-access|\.long)\.test\.ts$/;
+
+const runsLongFiles = IS_FULL_TIER || process.argv.some((word) => word.includes('.long'));
+
+/** Every test file of this tier. The suites in test/clients and test/install have their own runners. */
+const FILES = readdirSync(join(root, 'test'))
+  .filter((name) => name !== 'clients' && name !== 'install')
+  .flatMap((name) => (name.includes('.') ? [name] : filesBelow(name)))
+  .filter((path) => /\.test\.[jt]s$/.test(path) && (runsLongFiles || !path.includes('.long.')))
+  .map((path) => `test/${path}`);
+
+function filesBelow(folder: string): string[] {
+  const paths = readdirSync(join(root, 'test', folder), { recursive: true, encoding: 'utf8' });
+  return paths.map((path) => `${folder}/${path.replaceAll('\\', '/')}`);
+}
 
 /**
- * The files that need their own process, because they use child processes, sockets or the environment, or measure
- * memory.
+ * The files that need their own process: those that replace or reload modules, and those that measure memory, which the
+ * garbage of other files would distort.
  */
-export const ALONE: readonly string[] = [
-  ...LONG,
-  'test/{cli,client,connect,http,platform,rest,services,start,testing}/**/*.test.ts',
-  'test/broker/{admin,runtime}/**/*.test.ts',
-  'test/broker/recorder/recording-held-open.test.ts',
-  'test/manual/{getting-started,sample-types}.test.ts',
-  'test/schema/*.test.ts',
-  'test/schema-registry/http/*.test.ts',
-  'test/streams/{runtime,registry,examples,lmdb-engine,simulation,streams-group}.test.{js,ts}',
-  'test/broker/server/hostile-requests.test.ts',
-  'test/protocol/{compression,wire-budget,wire-dense-frames}.test.ts',
-];
+export const ALONE: string[] = FILES.filter((path) =>
+  /\b(vi\.(mock|doMock|resetModules)|memoryUsage)\(/.test(readFileSync(join(root, path), 'utf8')),
+);
 
-const NOT_HERE = ['test/{clients,install}/**', 'node_modules/**'];
-
-class LongestFirst extends BaseSequencer {
+class Sequencer extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const rank = ({ moduleId }: TestSpecification): number => {
-      const at = LONG.findIndex((path) => moduleId.endsWith(path));
-      return at < 0 ? LONG.length : at;
+    const { shuffle, seed } = this.ctx.config.sequence;
+    const rank = ({ moduleId }: TestSpecification): string => {
+      if (shuffle) return hash('sha1', `${seed}${moduleId.slice(root.length)}`);
+      return SLOWEST.test(moduleId) ? '0' : '1';
     };
-    return (await super.sort(files)).sort((a, b) => rank(a) - rank(b));
+    // Each project stays together, because a shared process ends when the next file belongs to another project.
+    const key = (file: TestSpecification): string => `${file.project.name} ${rank(file)}`;
+    return (await super.sort(files)).sort((a, b) => key(a).localeCompare(key(b)));
   }
 }
 
+export const COMMON: InlineConfig = {
+  root,
+  // The timeout only catches hangs. The longest test takes half a minute on an idle machine.
+  testTimeout: 600_000,
+  hookTimeout: 600_000,
+  sequence: { sequencer: Sequencer },
+  // Transforming modules dominates a short run, so the results are cached by content in node_modules.
+  experimental: { fsModuleCache: true },
+};
+
 const config: ViteUserConfig = defineConfig({
   test: {
-    root: fileURLToPath(new URL('../..', import.meta.url)),
-    // The timeout only catches hangs. The longest test takes half a minute on an idle machine.
-    testTimeout: 600_000,
-    hookTimeout: 600_000,
-    // By default vitest leaves one CPU unused, which is half of a small machine.
-    maxWorkers: availableParallelism(),
-    sequence: { sequencer: LongestFirst },
-    // Transforming modules dominates a short run, so the results are cached by content in node_modules.
-    experimental: { fsModuleCache: true },
+    ...COMMON,
+    // There are more workers than CPUs, because many tests wait for timers and child processes.
+    maxWorkers: availableParallelism() + 2,
     projects: [
-      { extends: true, test: { name: 'alone', include: [...ALONE], exclude: NOT_HERE } },
-      {
-        extends: true,
-        // These files share a process, because most of them run faster than a new process can load the broker.
-        test: {
-          name: 'shared',
-          isolate: false,
-          include: ['test/**/*.test.ts', 'test/streams/*.test.js'],
-          exclude: [...NOT_HERE, ...ALONE],
-        },
-      },
+      { test: { ...COMMON, name: 'alone', include: ALONE } },
+      // These files share a process per worker, because most of them run faster than a new process loads the broker.
+      { test: { ...COMMON, name: 'shared', include: FILES, exclude: ALONE, isolate: false } },
     ],
   },
 });

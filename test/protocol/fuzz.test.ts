@@ -1,13 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import { describeFailure, runFuzz } from '../../src/protocol/generator/fuzz-run.ts';
+import { byTier } from '../support/tier.ts';
+
+const CASES = byTier(5000, 100_000);
 
 describe('the fuzzer', () => {
-  it('the fuzzer finds no failure in 100,000 cases', () => {
-    const result = runFuzz(1, 0, 100_000);
+  it(`the fuzzer finds no failure in ${CASES} cases`, () => {
+    const result = runFuzz(1, 0, CASES);
     expect(result.failures.map(describeFailure)).toEqual([]);
     // Both outcomes must be common, or the mutations are too tame or too wild.
-    expect(result.decoded).toBeGreaterThan(20_000);
-    expect(result.refused).toBeGreaterThan(20_000);
+    expect(result.decoded).toBeGreaterThan(CASES / 5);
+    expect(result.refused).toBeGreaterThan(CASES / 5);
   });
 
   it('the fuzzer is deterministic for a given case', () => {

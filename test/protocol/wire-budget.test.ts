@@ -14,6 +14,7 @@ import { includes } from '../../src/protocol/generator/versions.ts';
 import { ProtocolError } from '../../src/protocol/protocol-error.ts';
 import { allocationBudgetBytes, WireReader } from '../../src/protocol/wire-reader.ts';
 import { WireWriter } from '../../src/protocol/wire-writer.ts';
+import { byTier } from '../support/tier.ts';
 
 setFlagsFromString('--expose-gc');
 const collectGarbage = runInNewContext('gc') as () => void;
@@ -158,7 +159,8 @@ const strangers = [...readSchemas().values()]
 describe('a hostile frame', () => {
   it('a hostile frame is charged for all its allocations, so that the budget bounds them', () => {
     const tooMuch: string[] = [];
-    for (const message of strangers) {
+    // Each measurement costs two full garbage collections, so the short tier samples the messages.
+    for (const message of strangers.filter((_, index) => index % byTier(8, 1) === 0)) {
       const { firstVersion, lastVersion } = message.versions;
       for (const version of new Set([firstVersion, lastVersion])) {
         const frames = framesOf(message, version);

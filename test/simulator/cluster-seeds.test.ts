@@ -1,7 +1,8 @@
 import { describe, it } from 'vitest';
+import { byTier } from '../support/tier.ts';
 import { ClusterSimulation } from './cluster-simulation.ts';
 
-const SEEDS = Number(process.env['SEEDS'] ?? 6);
+const SEEDS = Number(process.env['SEEDS'] ?? byTier(1, 6));
 const FIRST = Number(process.env['SEED'] ?? 1);
 
 describe(`${SEEDS} seeds of a cluster with faults and all kinds of clients`, () => {

@@ -1,9 +1,10 @@
 /** `SEED=n` runs one seed. `SEEDS=n` sets the number of seeds. */
 import { describe, expect, it } from 'vitest';
+import { byTier, IS_FULL_TIER } from '../support/tier.ts';
 import { SHARE_MUTATIONS } from './share-mutations.ts';
 import { ShareSimulation } from './share-simulation.ts';
 
-const SEEDS = Number(process.env['SEEDS'] ?? 3);
+const SEEDS = Number(process.env['SEEDS'] ?? byTier(1, 3));
 const ONLY_SEED = process.env['SEED'];
 const firstSeed = Number(ONLY_SEED ?? 1);
 const seedCount = ONLY_SEED === undefined ? SEEDS : 1;
@@ -23,19 +24,21 @@ describe('a share group whose brokers and members fail and restart', () => {
   });
 });
 
-describe('a deliberate bug', () => {
-  it.each(SHARE_MUTATIONS)(
-    'the share group simulation detects a deliberate bug: $bug',
-    ({ apply }) => {
-      const undo = apply();
-      try {
-        for (let seed = 1; seed <= SEEDS_MAX; seed++) {
-          if (new ShareSimulation(seed).run().length > 0) return;
+if (IS_FULL_TIER) {
+  describe('a deliberate bug', () => {
+    it.each(SHARE_MUTATIONS)(
+      'the share group simulation detects a deliberate bug: $bug',
+      ({ apply }) => {
+        const undo = apply();
+        try {
+          for (let seed = 1; seed <= SEEDS_MAX; seed++) {
+            if (new ShareSimulation(seed).run().length > 0) return;
+          }
+        } finally {
+          undo();
         }
-      } finally {
-        undo();
-      }
-      expect.fail(`${SEEDS_MAX} seeds have not found it`);
-    },
-  );
-});
+        expect.fail(`${SEEDS_MAX} seeds have not found it`);
+      },
+    );
+  });
+}

@@ -1,8 +1,9 @@
 /** `SEED=n` runs one seed. `SEEDS=n` sets the number of seeds, and `STEPS=n` the number of steps per seed. */
 import { describe, expect, it } from 'vitest';
+import { byTier } from '../support/tier.ts';
 import { Simulation } from './simulation.ts';
 
-const SEEDS = Number(process.env['SEEDS'] ?? 100);
+const SEEDS = Number(process.env['SEEDS'] ?? byTier(10, 100));
 const STEPS = Number(process.env['STEPS'] ?? 500);
 const ONLY_SEED = process.env['SEED'];
 

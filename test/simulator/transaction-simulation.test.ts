@@ -1,13 +1,16 @@
 /** `SEED=n` runs one seed. `SEEDS=n` sets the number of seeds. */
 import { describe, expect, it } from 'vitest';
+import { byTier } from '../support/tier.ts';
 import { TRANSACTION_MUTATIONS } from './transaction-mutations.ts';
 import { type TransactionCounts, TransactionSimulation } from './transaction-simulation.ts';
 
-const SEEDS = Number(process.env['SEEDS'] ?? 200);
+const SEEDS = Number(process.env['SEEDS'] ?? byTier(20, 200));
 const ONLY_SEED = process.env['SEED'];
 const SEEDS_PER_TEST = 50;
 /** Some bugs appear only when the process crashes at a particular moment. */
 const MANY_KILLS_PER_MILLE = 30;
+/** Rare bugs need a crash within one particular tick, and any I/O change alters which seed has it. */
+const MUTATION_SEEDS_MAX = 2000;
 
 const firstSeed = ONLY_SEED === undefined ? 1 : Number(ONLY_SEED);
 const endSeed = ONLY_SEED === undefined ? SEEDS + 1 : firstSeed + 1;
@@ -48,10 +51,8 @@ describe('a deliberate bug', () => {
     'the transaction simulation detects a deliberate bug: $bug',
     ({ bug, apply }) => {
       const undo = apply();
-      // Rare bugs need a crash within one particular tick, and any I/O change alters which seed has it.
-      const seedsMax = 10 * SEEDS;
       try {
-        for (let seed = 1; seed <= seedsMax; seed++) {
+        for (let seed = 1; seed <= MUTATION_SEEDS_MAX; seed++) {
           const anomalies = new TransactionSimulation(seed, MANY_KILLS_PER_MILLE).run();
           if (anomalies.length === 0) continue;
           if (process.env['VERBOSE'] !== undefined) console.log(bug, seed, anomalies.slice(0, 3));
@@ -60,7 +61,7 @@ describe('a deliberate bug', () => {
       } finally {
         undo();
       }
-      expect.fail(`${seedsMax} seeds have not found it`);
+      expect.fail(`${MUTATION_SEEDS_MAX} seeds have not found it`);
     },
   );
 });

@@ -1,5 +1,6 @@
 /** `SEED=n` runs one seed and prints its trace. `SEEDS=n` sets the number of seeds for each mode. */
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { byTier, IS_FULL_TIER } from '../support/tier.ts';
 import { STREAMS_MUTATIONS } from './simulation/mutations.ts';
 import { type Mode, StreamsSimulation } from './simulation/simulation.ts';
 
@@ -13,7 +14,7 @@ vi.mock('node:net', async (original) => ({ ...(await original()), ...(await simu
 const ONLY_SEED = process.env['SEED'];
 const seeds =
   ONLY_SEED === undefined
-    ? Array.from({ length: Number(process.env['SEEDS'] ?? 3) }, (_, at) => at + 1)
+    ? Array.from({ length: Number(process.env['SEEDS'] ?? byTier(1, 3)) }, (_, at) => at + 1)
     : [Number(ONLY_SEED)];
 /** Only about one seed in 40 reveals the rarest bug, and any change to the runtime shifts those seeds. */
 const MUTATION_SEEDS_MAX = 150;
@@ -42,14 +43,18 @@ it('repeats a run exactly for the same seed', async () => {
   expect(second!.trace).toEqual(first!.trace);
 });
 
-it.each(STREAMS_MUTATIONS)(
-  'detects a deliberate bug: $bug',
-  async ({ apply, mode, firstSeed = 1 }) => {
-    onTestFinished(apply());
-    const search = async (): Promise<void> => {
-      for (let seed = firstSeed; seed < firstSeed + MUTATION_SEEDS_MAX; seed++)
-        await new StreamsSimulation(seed, mode).run();
-    };
-    await expect(search()).rejects.toThrow(/twice|went from|has lost order|waiting for the output/);
-  },
-);
+if (IS_FULL_TIER) {
+  it.each(STREAMS_MUTATIONS)(
+    'detects a deliberate bug: $bug',
+    async ({ apply, mode, firstSeed = 1 }) => {
+      onTestFinished(apply());
+      const search = async (): Promise<void> => {
+        for (let seed = firstSeed; seed < firstSeed + MUTATION_SEEDS_MAX; seed++)
+          await new StreamsSimulation(seed, mode).run();
+      };
+      await expect(search()).rejects.toThrow(
+        /twice|went from|has lost order|waiting for the output/,
+      );
+    },
+  );
+}

@@ -10,6 +10,7 @@ import { SimDisk } from '../../simulator/sim-disk.ts';
 import { batchOf, fetchRequest, produceRequest } from '../../simulator/topics.ts';
 import { TransactionSimulation } from '../../simulator/transaction-simulation.ts';
 import { createSimTopic } from '../../support/create-topic.ts';
+import { IS_FULL_TIER } from '../../support/tier.ts';
 
 const TICKS_BETWEEN_LOOKS = 5;
 const JOIN = {
@@ -137,12 +138,14 @@ describe('no open request has an unknown place', () => {
     return kinds;
   }
 
-  it('every open request has a known place in a cluster simulation with faults', () => {
-    const kinds = run(() => new ClusterSimulation(3).run());
-    for (const kind of ['parkedFetch', 'parkedProduce', 'quorum', 'forwarder', 'groupShard']) {
-      expect(kinds).toContain(kind);
-    }
-  });
+  if (IS_FULL_TIER) {
+    it('every open request has a known place in a cluster simulation with faults', () => {
+      const kinds = run(() => new ClusterSimulation(3).run());
+      for (const kind of ['parkedFetch', 'parkedProduce', 'quorum', 'forwarder', 'groupShard']) {
+        expect(kinds).toContain(kind);
+      }
+    });
+  }
 
   it('every open request has a known place in a transaction simulation', () => {
     const kinds = run(() => new TransactionSimulation(3).run());

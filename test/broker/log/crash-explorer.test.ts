@@ -1,6 +1,7 @@
 /**
- * Runs every workload of one or two operations, crashes it after every disk operation, and tries every way of losing
- * unflushed data. Each distinct recovered state must satisfy the log's durability guarantees (see test/broker/log/crash).
+ * Runs every workload of one operation, or of two in the full tier, crashes it after every disk operation, and tries
+ * every way of losing unflushed data. Each distinct recovered state must satisfy the log's durability guarantees (see
+ * test/broker/log/crash).
  *
  * A seeded sample of workloads also runs under Windows' rename rules: `SEED` and `CRASH_RESTRICTED_WORKLOADS` widen it.
  *
@@ -9,13 +10,14 @@
  */
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
+import { byTier, IS_FULL_TIER } from '../../support/tier.ts';
 import { Explorer, MODES, type Mode, SETUP_NAMES } from './crash/explorer.ts';
 import { MUTATIONS } from './crash/mutations.ts';
 import { OPERATION_NAMES, type OperationName } from './crash/workload.ts';
 
-const operationsMax = Number(process.env['CRASH_OPERATIONS'] ?? 2);
+const operationsMax = Number(process.env['CRASH_OPERATIONS'] ?? byTier(1, 2));
 const seed = Number(process.env['SEED'] ?? 1);
-const restrictedWorkloads = Number(process.env['CRASH_RESTRICTED_WORKLOADS'] ?? 42);
+const restrictedWorkloads = Number(process.env['CRASH_RESTRICTED_WORKLOADS'] ?? byTier(14, 42));
 
 function* sequences(length: number): Generator<readonly OperationName[]> {
   if (length === 0) {
@@ -66,7 +68,7 @@ describe('crash explorer', () => {
         `${explorer.violations.length} violations, ${Math.round((user - before) / 1e6)} s of CPU\n`,
     );
     expect(explorer.violations).toEqual([]);
-    expect(explorer.distinct.size).toBeGreaterThan(50_000);
+    expect(explorer.distinct.size).toBeGreaterThan(byTier(2000, 50_000));
   });
 
   it('the crash explorer finds no violation under Windows file restrictions, with few descriptors', () => {
@@ -84,15 +86,17 @@ describe('crash explorer', () => {
       explorer.explore(draw(SETUP_NAMES), draw(MODES), [draw(OPERATION_NAMES), last]);
     }
     expect(explorer.violations, `SEED=${seed}`).toEqual([]);
-    expect(explorer.distinct.size).toBeGreaterThan(1000);
+    expect(explorer.distinct.size).toBeGreaterThan(byTier(300, 1000));
   });
 
-  it('no truncated record reappears while a cleaned segment is swapped in', () => {
-    const explorer = new Explorer();
-    exploreTruncations(explorer);
-    expect(explorer.violations).toEqual([]);
-    expect(explorer.workloads).toBeGreaterThan(20);
-  });
+  if (IS_FULL_TIER) {
+    it('no truncated record reappears while a cleaned segment is swapped in', () => {
+      const explorer = new Explorer();
+      exploreTruncations(explorer);
+      expect(explorer.violations).toEqual([]);
+      expect(explorer.workloads).toBeGreaterThan(20);
+    });
+  }
 
   for (const { name, newDisk, patch } of MUTATIONS) {
     it(`the crash explorer finds the bug: ${name}`, () => {

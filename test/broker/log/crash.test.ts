@@ -11,6 +11,7 @@ import type { Log } from '../../../src/broker/log/log.ts';
 import type { LogConfig } from '../../../src/broker/log/log-config.ts';
 import type { LogManager } from '../../../src/broker/log/manager/log-manager.ts';
 import { SimDisk } from '../../simulator/sim-disk.ts';
+import { byTier } from '../../support/tier.ts';
 import { batchOf, newManager, openLog, readValues, settle, smallConfig, WALL_MS } from './store.ts';
 
 type ModelBatch = {
@@ -264,7 +265,7 @@ class History {
 
 describe('random histories', () => {
   const only = process.env['SEED'];
-  const seeds = Number(process.env['SEEDS'] ?? 150);
+  const seeds = Number(process.env['SEEDS'] ?? byTier(20, 150));
   const first = only === undefined ? 1 : Number(only);
   const last = only === undefined ? seeds : first;
   it('random crash histories preserve written and flushed records', () => {

@@ -9,6 +9,7 @@
 import { describe, expect, it } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
 import type { LogConfig } from '../../../src/broker/log/log-config.ts';
+import { byTier } from '../../support/tier.ts';
 import { type CrashState, CrashStates } from './crash/crash-states.ts';
 import { violation } from './crash/expectation.ts';
 import { type Image, RecordingDisk } from './crash/recording-disk.ts';
@@ -116,7 +117,7 @@ class RandomHistory {
 describe('random histories against a naive model', () => {
   const only = process.env['SEED'];
   const first = Number(only ?? 1);
-  const last = only === undefined ? Number(process.env['SEEDS'] ?? 60) : first;
+  const last = only === undefined ? Number(process.env['SEEDS'] ?? byTier(8, 60)) : first;
   it('random histories satisfy the durability guarantees', () => {
     let steps = 0;
     for (let seed = first; seed <= last; seed++) {
@@ -130,6 +131,6 @@ describe('random histories against a naive model', () => {
       steps += history.steps;
     }
     process.stdout.write(`log model: ${steps} steps in ${last - first + 1} histories\n`);
-    if (only === undefined) expect(steps).toBeGreaterThan(5000);
+    if (only === undefined) expect(steps).toBeGreaterThan(byTier(600, 5000));
   });
 });

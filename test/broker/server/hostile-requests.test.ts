@@ -10,10 +10,11 @@ import { hostileRequest, type KnownNames } from '../../simulator/hostile-message
 import { SimBroker } from '../../simulator/sim-broker.ts';
 import type { SimConnection } from '../../simulator/sim-net.ts';
 import { createSimTopic } from '../../support/create-topic.ts';
+import { byTier } from '../../support/tier.ts';
 
 const REQUESTS = 400;
 const CONNECTIONS = 4;
-const SEEDS = Number(process.env['SEEDS'] ?? 12);
+const SEEDS = Number(process.env['SEEDS'] ?? byTier(3, 12));
 const ONLY_SEED = process.env['SEED'];
 /** The heap growth allowed for random requests. The simulated broker keeps everything they create in memory. */
 const HEAP_GROWTH_BYTES_MAX = 400 * 1024 * 1024;

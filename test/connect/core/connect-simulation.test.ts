@@ -2,10 +2,11 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { ConfigState } from '../../../src/connect/core/config-state.ts';
 import { LocalTasks } from '../../../src/connect/core/local-tasks.ts';
 import { WorkerCore } from '../../../src/connect/core/worker-core.ts';
+import { byTier } from '../../support/tier.ts';
 import { ConnectSimulation } from './connect-simulation.ts';
 
 const STEPS = 3000;
-const { SEED, SEEDS = '60' } = process.env;
+const { SEED, SEEDS = byTier(15, 60) } = process.env;
 
 function runSeeds(seeds: number[]): ConnectSimulation['counts'][] {
   return seeds.map((seed) => {

@@ -6,6 +6,7 @@ import {
   assignTasks,
   type InstanceAssignment,
 } from '../../../src/streams/core/assignment/task-assignor.ts';
+import { byTier } from '../../support/tier.ts';
 
 type Instance = {
   id: string;
@@ -86,7 +87,7 @@ class Group {
   }
 }
 
-it.each(Array.from({ length: 60 }, (_, seed) => seed))(
+it.each(Array.from({ length: byTier(15, 60) }, (_, seed) => seed))(
   'converges to a balanced, stable assignment, seed %i',
   (seed) => {
     const prng = new Prng(seed);

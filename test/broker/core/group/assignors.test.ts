@@ -12,6 +12,7 @@ import type {
 import { rangeAssignor } from '../../../../src/broker/core/group/assignors/assignor-range.ts';
 import { uniformAssignor } from '../../../../src/broker/core/group/assignors/assignor-uniform.ts';
 import type { Assignment } from '../../../../src/broker/core/group/consumer/consumer-hard.ts';
+import { byTier } from '../../../support/tier.ts';
 
 type Group = {
   instanceIdOf?: ReadonlyMap<string, string>;
@@ -90,7 +91,7 @@ function topics(prng: Prng, counts: Map<string, number>, all: boolean): Set<stri
   return new Set([...counts.keys()].filter(() => all || prng.chance(0.6)));
 }
 
-const seeds = Array.from({ length: 100 }, (_, i) => i + 1);
+const seeds = Array.from({ length: byTier(10, 100) }, (_, i) => i + 1);
 
 describe('uniform', () => {
   it('balances within one and moves no more than it must (same subscriptions)', () => {

@@ -14,8 +14,9 @@ import type { VoterEndpoint } from '../../../../src/broker/core/raft/voters/vote
 import { Violation } from '../../../simulator/quorum-checker.ts';
 import type { SimNode } from '../../../simulator/quorum-node.ts';
 import { NO_FAULTS, QuorumSimulation } from '../../../simulator/quorum-simulation.ts';
+import { byTier } from '../../../support/tier.ts';
 
-const SEEDS = 60;
+const SEEDS = byTier(10, 60);
 const NUMBERS = [-2147483648, -2, -1, 0, 1, 2, 3, 4, 5, 6, 10, 100, 2147483647];
 
 class Liar {

@@ -7,6 +7,7 @@ import { describe, expect, it } from 'vitest';
 import { openDataCodec } from '../../../../src/schema/core/data/data-codec.ts';
 import * as schemas from '../../../../src/schema/core/schema.ts';
 import { editSchemaTags, listSchemaTags } from '../../../../src/schema/core/schema-tags.ts';
+import { IS_FULL_TIER } from '../../../support/tier.ts';
 import { INVALID_FILES, RECORDED_ANSWERS, sampleSets } from './cases.js';
 import { ProtocComparison } from './protoc-comparison.js';
 
@@ -31,7 +32,7 @@ describe("comparison with protoc's recorded output", () => {
   const answers = JSON.parse(gunzipSync(readFileSync(RECORDED_ANSWERS)).toString());
   const sets = sampleSets();
 
-  it.each(Object.entries(sets))(
+  it.each(Object.entries(sets).filter(([name]) => IS_FULL_TIER || name !== 'random'))(
     'compiles to the same descriptor as protoc, and prints it stably: %s',
     (name, files) => {
       const expected = Buffer.from(answers[name], 'base64');
