@@ -6,6 +6,7 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { findFreePorts } from '../../dist/platform/net/free-ports.js';
+import { until } from '../support/until.js';
 import { cpuSeconds, openFiles, peakMegabytes, residentMegabytes } from './machine.js';
 
 const here = fileURLToPath(new URL('.', import.meta.url));
@@ -240,15 +241,12 @@ export async function startBroker(
     env: ENVIRONMENT,
   });
   const broker = new BrokerProcess(kind, directory, port, tlsPort, child);
-  while (!(await askApiVersions(port))) {
-    if (!broker.isRunning) {
-      throw new Error(`the ${kind} broker ended with ${broker.exitCode}\n${broker.logTail()}`);
-    }
-    if (performance.now() - startMs > START_TIMEOUT_MS) {
-      throw new Error(`the ${kind} broker does not answer\n${broker.logTail()}`);
-    }
-    await new Promise((resolve) => setTimeout(resolve, 1));
-  }
+  const answers = async () => {
+    if (await askApiVersions(port)) return true;
+    if (broker.isRunning) return false;
+    throw new Error(`the ${kind} broker ended with ${broker.exitCode}\n${broker.logTail()}`);
+  };
+  await until(() => `the ${kind} broker\n${broker.logTail()}`, START_TIMEOUT_MS, answers, 1);
   broker.readyMs = performance.now() - startMs;
   return broker;
 }

@@ -4,9 +4,10 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { findFreePorts } from '../../dist/platform/net/free-ports.js';
+import { until } from '../support/until.js';
 import { usualLauncher } from './broker.js';
 import { exactCpuSeconds, loopSeconds } from './machine.js';
-import { until, WireClient } from './wire.js';
+import { POLL_MS, WireClient } from './wire.js';
 
 const NODE_IDS = [1, 2, 3];
 const CLUSTER_ID = 'benchesbenchesbenchegg';
@@ -92,7 +93,7 @@ export class Cluster {
   async awaitOnAll(what, topics, condition) {
     for (const broker of this.nodes.values()) {
       await askBroker(broker, (client) =>
-        until(what, TIMEOUT_MS, async () => condition(await client.metadata(topics))),
+        until(what, TIMEOUT_MS, async () => condition(await client.metadata(topics)), POLL_MS),
       );
     }
   }

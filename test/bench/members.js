@@ -1,7 +1,8 @@
 // Lightweight group members for the classic and the consumer protocol, so that one process can run thousands. Each has
 // its own connection, joins, sends heartbeats at the default interval, rejoins on a rebalance, and can commit offsets.
 import { randomUUID } from 'node:crypto';
-import { pause, WireClient, ZERO_ID } from './wire.js';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { WireClient, ZERO_ID } from './wire.js';
 
 const REBALANCE_IN_PROGRESS = 27;
 const ILLEGAL_GENERATION = 22;
@@ -105,7 +106,7 @@ export class ClassicMember extends Member {
       if (joined.errorCode === MEMBER_ID_REQUIRED) continue;
       if (joined.errorCode === REBALANCE_IN_PROGRESS) continue;
       if (COORDINATOR_ERRORS.includes(joined.errorCode)) {
-        await pause(50);
+        await sleep(50);
         continue;
       }
       if (joined.errorCode !== 0) throw new Error(`joining: error ${joined.errorCode}`);
@@ -157,7 +158,7 @@ export class ConsumerMember extends Member {
     await this.exchange(0, [this.topic], []);
     // The first assignment arrives with the first response, or after other members have revoked partitions.
     while (this.owned.length === 0) {
-      await pause(50);
+      await sleep(50);
       await this.exchange(this.epoch, null, null);
     }
   }
@@ -180,7 +181,7 @@ export class ConsumerMember extends Member {
       topicPartitions,
     });
     if (COORDINATOR_ERRORS.includes(response.errorCode)) {
-      await pause(50);
+      await sleep(50);
       await this.exchange(memberEpoch, subscribedTopicNames, topicPartitions);
       return;
     }
@@ -243,7 +244,7 @@ export function beat(members) {
     let dueMs = performance.now();
     for (let turn = 0; !isStopped && failures.length === 0; turn++) {
       const member = members[turn % members.length];
-      while (performance.now() < dueMs) await pause(1);
+      while (performance.now() < dueMs) await sleep(1);
       send(member, dueMs);
       dueMs += member.intervalMs / members.length;
     }

@@ -4,10 +4,14 @@ import { Connection } from '../../dist/client/connection.js';
 import { ApiKey, findApi } from '../../dist/protocol/api-keys.js';
 import { messageRegistry } from '../../dist/protocol/generated/message-registry.js';
 import { RecordBatchBuilder } from '../../dist/protocol/records/record-batch-builder.js';
+import { until } from '../support/until.js';
 
 /** ConfigResource.Type. */
 const TOPIC_RESOURCE = 2;
 const GROUP_RESOURCE = 32;
+
+/** The polling interval of a wait. It is short, because some waits are part of a measured time. */
+export const POLL_MS = 5;
 
 const apiByName = new Map();
 
@@ -23,23 +27,6 @@ function getApi(name) {
     apiByName.set(name, api);
   }
   return api;
-}
-
-export function pause(delayMs) {
-  return new Promise((resolve) => setTimeout(resolve, delayMs));
-}
-
-/**
- * Polls until the condition returns a truthy value. The timeout turns a stuck broker into a failure instead of a hang.
- */
-export async function until(what, timeoutMs, condition, pollMs = 5) {
-  const deadlineMs = performance.now() + timeoutMs;
-  for (;;) {
-    const value = await condition();
-    if (value) return value;
-    if (performance.now() > deadlineMs) throw new Error(`timed out waiting for ${what}`);
-    await pause(pollMs);
-  }
 }
 
 export class WireClient {
@@ -100,26 +87,36 @@ export class WireClient {
 
   /** Resolves when that many partitions of the topics have leaders. */
   waitForLeaders(names, partitionCount) {
-    return until(`leaders of ${names ?? 'all topics'}`, 300_000, async () => {
-      const { topics } = await this.metadata(names);
-      let ready = 0;
-      for (const topic of topics) {
-        if (topic.errorCode === 0) this.topicIdByName.set(topic.name, topic.topicId);
-        for (const one of topic.partitions) {
-          if (one.errorCode === 0 && one.leaderId >= 0) ready++;
+    return until(
+      `leaders of ${names ?? 'all topics'}`,
+      300_000,
+      async () => {
+        const { topics } = await this.metadata(names);
+        let ready = 0;
+        for (const topic of topics) {
+          if (topic.errorCode === 0) this.topicIdByName.set(topic.name, topic.topicId);
+          for (const one of topic.partitions) {
+            if (one.errorCode === 0 && one.leaderId >= 0) ready++;
+          }
         }
-      }
-      return ready >= partitionCount;
-    });
+        return ready >= partitionCount;
+      },
+      POLL_MS,
+    );
   }
 
   /** Resolves when the groups (key type 0), transactional ids (1) or share partitions (2) have a coordinator that is loaded. */
   waitForCoordinators(coordinatorKeys, keyType) {
-    return until('coordinators', 120_000, async () => {
-      const message = { key: coordinatorKeys[0], keyType, coordinatorKeys };
-      const { coordinators } = await this.request('FindCoordinator', message);
-      return coordinators.every((one) => one.errorCode === 0);
-    });
+    return until(
+      'coordinators',
+      120_000,
+      async () => {
+        const message = { key: coordinatorKeys[0], keyType, coordinatorKeys };
+        const { coordinators } = await this.request('FindCoordinator', message);
+        return coordinators.every((one) => one.errorCode === 0);
+      },
+      POLL_MS,
+    );
   }
 
   alterTopic(name, configs) {
@@ -151,16 +148,21 @@ export class WireClient {
   /** Produces the batches, and retries retriable errors until all are acknowledged, as a client library would. */
   async fill(topic, batchByPartition) {
     let rest = batchByPartition;
-    await until(`producing to ${topic}`, 60_000, async () => {
-      const failed = [];
-      for (const reply of await this.produce(topic, rest)) {
-        if (reply.errorCode === 0) continue;
-        if (!RETRIABLE_ERRORS.includes(reply.errorCode)) check(`producing to ${topic}`, reply);
-        failed.push(reply.index);
-      }
-      rest = rest.filter(([partition]) => failed.includes(partition));
-      return rest.length === 0;
-    });
+    await until(
+      `producing to ${topic}`,
+      60_000,
+      async () => {
+        const failed = [];
+        for (const reply of await this.produce(topic, rest)) {
+          if (reply.errorCode === 0) continue;
+          if (!RETRIABLE_ERRORS.includes(reply.errorCode)) check(`producing to ${topic}`, reply);
+          failed.push(reply.index);
+        }
+        rest = rest.filter(([partition]) => failed.includes(partition));
+        return rest.length === 0;
+      },
+      POLL_MS,
+    );
   }
 
   /** Resolves when a fetch from offset 0 of a partition has returned records. */
@@ -190,10 +192,15 @@ export class WireClient {
       forgottenTopicsData: [],
       rackId: '',
     };
-    return until(`records of ${topic}`, 60_000, async () => {
-      const { responses } = await this.request('Fetch', message);
-      return (responses[0]?.partitions[0]?.records?.length ?? 0) > 0;
-    });
+    return until(
+      `records of ${topic}`,
+      60_000,
+      async () => {
+        const { responses } = await this.request('Fetch', message);
+        return (responses[0]?.partitions[0]?.records?.length ?? 0) > 0;
+      },
+      POLL_MS,
+    );
   }
 
   /**

@@ -6,6 +6,7 @@ import { errorName } from '../../src/protocol/error-codes.ts';
 import type { ApiName } from '../simulator/messages.ts';
 import { createTopicsRequest } from '../simulator/topics.ts';
 import { type Message, TcpClient } from '../support/tcp-client.ts';
+import { untilSucceeds } from '../support/until.js';
 import { subscription } from './core/group/subscription-bytes.ts';
 
 /** How long to wait for a condition before failing. */
@@ -67,7 +68,7 @@ export class CoordinationConversation {
     }));
     await this.client.requestAny('IncrementalAlterConfigs', 1, { resources, validateOnly: false });
     for (const keyType of [0, 1]) {
-      await this.until(
+      await this.requestUntil(
         'FindCoordinator',
         4,
         { key: '', keyType, coordinatorKeys: ['x'] },
@@ -133,10 +134,15 @@ export class CoordinationConversation {
     await this.delete('co-gone');
     await this.say('DescribeTransactions', 0, { transactionalIds: ['co-txn', 'nobody', ''] });
     await this.untilCalm('EndTxn', 3, { transactionalId: 'co-txn', ...producer, committed: true });
-    await this.until('DescribeTransactions', 0, { transactionalIds: ['co-txn'] }, (described) => {
-      const [state] = described['transactionStates'] as Message[];
-      return state?.['transactionState'] === 'CompleteCommit';
-    });
+    await this.requestUntil(
+      'DescribeTransactions',
+      0,
+      { transactionalIds: ['co-txn'] },
+      (described) => {
+        const [state] = described['transactionStates'] as Message[];
+        return state?.['transactionState'] === 'CompleteCommit';
+      },
+    );
     await this.say('DescribeTransactions', 0, { transactionalIds: ['co-txn'] });
   }
 
@@ -218,7 +224,7 @@ export class CoordinationConversation {
     await this.cordon('nowhere');
     await this.cordon('*');
     const wanted = { topics: [{ topic: 'co-a', partitions: [0] }] };
-    await this.until('CreateTopics', 7, probe(), ({ topics }) => {
+    await this.requestUntil('CreateTopics', 7, probe(), ({ topics }) => {
       return (topics as Message[])[0]?.['errorCode'] !== 0;
     });
     await this.say('CreateTopics', 7, createTopicsRequest(['co-late'], 1));
@@ -252,7 +258,7 @@ export class CoordinationConversation {
       await this.say('AlterReplicaLogDirs', 2, { dirs: [{ path, topics }] });
     }
     await this.cordon('');
-    await this.until('CreateTopics', 7, probe(), ({ topics }) => {
+    await this.requestUntil('CreateTopics', 7, probe(), ({ topics }) => {
       return (topics as Message[])[0]?.['errorCode'] === 0;
     });
     await this.describeDirectories(wanted);
@@ -290,7 +296,7 @@ export class CoordinationConversation {
       allowAutoTopicCreation: false,
       includeTopicAuthorizedOperations: false,
     };
-    await this.until('Metadata', 12, request, ({ topics: known }) => {
+    await this.requestUntil('Metadata', 12, request, ({ topics: known }) => {
       return (known as Message[]).every(({ errorCode }) => errorCode === 0);
     });
   }
@@ -303,7 +309,7 @@ export class CoordinationConversation {
       allowAutoTopicCreation: false,
       includeTopicAuthorizedOperations: false,
     };
-    await this.until('Metadata', 12, request, ({ topics: known }) => {
+    await this.requestUntil('Metadata', 12, request, ({ topics: known }) => {
       return (known as Message[])[0]?.['errorCode'] !== 0;
     });
   }
@@ -343,24 +349,22 @@ export class CoordinationConversation {
   /** Retries a request while the coordinator is loading or busy with a transaction. */
   private async untilCalm(api: ApiName, version: number, body: Message): Promise<Message> {
     const busy = /CONCURRENT_TRANSACTIONS|COORDINATOR/;
-    return await this.until(api, version, body, (response) => {
+    return await this.requestUntil(api, version, body, (response) => {
       return !busy.test(JSON.stringify(this.normalize('', response)));
     });
   }
 
-  private async until(
+  private requestUntil(
     api: ApiName,
     version: number,
     body: Message,
     isDone: (response: Message) => boolean,
   ): Promise<Message> {
-    const deadlineMs = performance.now() + PATIENCE_MS;
-    for (;;) {
+    return untilSucceeds(`the expected ${api} response`, PATIENCE_MS, async () => {
       const response = await this.client.requestAny(api, version, body);
       if (isDone(response)) return response;
-      const answer = JSON.stringify(this.normalize('', response));
-      if (performance.now() > deadlineMs) throw new Error(`${api} still answers ${answer}`);
-    }
+      throw new Error(JSON.stringify(this.normalize('', response)));
+    });
   }
 
   private async say(api: ApiName, version: number, body: Message): Promise<Message> {

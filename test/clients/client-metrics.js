@@ -3,8 +3,10 @@
 import { execFile, spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { freePort } from '../support/free-port.js';
+import { until } from '../support/until.js';
 import { expectEqual, runCase } from './quorum.js';
-import { freePort, launcher, startTarget, until } from './target.js';
+import { launcher, startTarget } from './target.js';
 
 const run = promisify(execFile);
 const RECORDS = 20;

@@ -7,7 +7,9 @@ import { createWriteStream, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
-import { freePort, launcher, startTimeoutMs, until } from './target.js';
+import { freePort } from '../support/free-port.js';
+import { until } from '../support/until.js';
+import { launcher, startTimeoutMs } from './target.js';
 
 const run = promisify(execFile);
 const CLUSTER_ID = 'MkU3OEVBNTcwNTJENDM2Qg';

@@ -3,8 +3,9 @@ import { execFile, spawn } from 'node:child_process';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { until } from '../support/until.js';
 import { expectEqual, runCase } from './quorum.js';
-import { launcher, startTarget, until } from './target.js';
+import { launcher, startTarget } from './target.js';
 
 const run = promisify(execFile);
 const GROUP = `my $(touch evaluated) "group's`;

@@ -5,8 +5,9 @@ import { execFile, spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { until } from '../support/until.js';
 import { expectEqual, runCase } from './quorum.js';
-import { launcher, startTimeoutMs, until } from './target.js';
+import { launcher, startTimeoutMs } from './target.js';
 
 const run = promisify(execFile);
 const NEW_NAMESPACE = [

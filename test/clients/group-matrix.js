@@ -11,10 +11,12 @@
 // records, and whenever it is idle. On the input line `leave` it commits, leaves the group and exits.
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { until } from '../support/until.js';
 import { GroupHistory } from './group-history.js';
 import { reportStandstill } from './group-report.js';
 import { Program } from './program.js';
-import { startTarget, until } from './target.js';
+import { startTarget } from './target.js';
 
 const topic = 'flow';
 /** Two partitions for each of the five consumers. */
@@ -80,7 +82,7 @@ class Flow {
     while (!this.stopped) {
       await this.send(Math.max(partitionCount, Math.floor(this.remaining / 400)));
       const pauseMs = this.remaining > 400 * partitionCount ? 25 : 250;
-      await new Promise((resolve) => setTimeout(resolve, pauseMs));
+      await sleep(pauseMs);
     }
     while (this.remaining > 0) await this.send(Math.min(5000, this.remaining));
   }

@@ -5,9 +5,11 @@
 // An instance has BOOTSTRAP, GROUP, INPUT, OUTPUT, TRANSACTIONAL_ID and STATE (a directory) in its environment, and
 // prints `moved COUNT` as it makes progress. After a fatal client error it exits, and is restarted as by a supervisor.
 import { join } from 'node:path';
+import { freePort } from '../support/free-port.js';
+import { until } from '../support/until.js';
 import { connectKafkaJs, connectProducer } from './group-matrix.js';
 import { Program } from './program.js';
-import { freePort, startTarget, until } from './target.js';
+import { startTarget } from './target.js';
 
 export const inputTopic = 'input';
 export const outputTopic = 'output';

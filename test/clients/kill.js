@@ -4,7 +4,9 @@
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { freePort, startTarget, until } from './target.js';
+import { freePort } from '../support/free-port.js';
+import { until } from '../support/until.js';
+import { startTarget } from './target.js';
 
 /** How many more records must be acknowledged before each kill. Small values kill right after a restart. */
 const ackedBeforeKills = [20_000, 500, 60_000, 5_000];

@@ -6,8 +6,9 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
+import { until } from '../support/until.js';
 import { expectEqual, runCase } from './quorum.js';
-import { launcher, startTimeoutMs, until } from './target.js';
+import { launcher, startTimeoutMs } from './target.js';
 
 const run = promisify(execFile);
 const BROKERS = 3;

@@ -5,9 +5,11 @@ import { spawn } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { freePort } from '../support/free-port.js';
+import { until } from '../support/until.js';
 import { newNodes, Producer } from './cluster-kill.js';
 import { runCase } from './quorum.js';
-import { freePort, until } from './target.js';
 
 const SELECTOR = 'org.apache.kafka.common.replica.RackAwareReplicaSelector';
 const NEAR_ID = 2;
@@ -151,7 +153,7 @@ export async function runNearReplicaSuite(context, python, java) {
     });
     await runCase(context, 'the near broker fenced', async () => {
       racks.near.process.kill('SIGSTOP');
-      await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
+      await sleep(PAUSE_MS);
       await racks.readMore();
       racks.near.process.kill('SIGCONT');
       return await racks.readNear();

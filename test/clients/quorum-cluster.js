@@ -3,8 +3,10 @@
 import { spawn } from 'node:child_process';
 import { createWriteStream, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { freePort } from '../support/free-port.js';
+import { until } from '../support/until.js';
 import { Program } from './program.js';
-import { freePort, launcher, startTimeoutMs, until } from './target.js';
+import { launcher, startTimeoutMs } from './target.js';
 
 const CLUSTER_ID = 'clienttestsclienttestg';
 

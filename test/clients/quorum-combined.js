@@ -1,9 +1,11 @@
 // Tests three combined broker and controller nodes: two Odradek and one Apache Kafka. The first node starts as the only
 // voter. The others join with `controller.quorum.auto.join.enable`, as does a node whose disk was replaced. Leaders are
 // killed while topics are being created.
+
+import { until } from '../support/until.js';
 import { checkEqualLogs, checkQuorum, killLeader, Load, runCase, withCluster } from './quorum.js';
 import { QuorumCluster } from './quorum-cluster.js';
-import { startTimeoutMs, until } from './target.js';
+import { startTimeoutMs } from './target.js';
 
 const RECORDS = 300;
 

@@ -4,9 +4,10 @@
 // topics, configs and log.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { until } from '../support/until.js';
 import { checkEqualLogs, checkQuorum, expectEqual, Load, runCase, withCluster } from './quorum.js';
 import { QuorumCluster } from './quorum-cluster.js';
-import { startTimeoutMs, until } from './target.js';
+import { startTimeoutMs } from './target.js';
 
 /** These configs give a snapshot about every thirty topics, which is fetched in many chunks. */
 const oftenSnapshots = {

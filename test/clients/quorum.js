@@ -2,8 +2,9 @@
 // whose leaders are killed while topics are being created. At the end, every acknowledged topic must exist, and the
 // metadata logs of all nodes must be identical.
 import { spawnSync } from 'node:child_process';
+import { until } from '../support/until.js';
 import { QuorumCluster } from './quorum-cluster.js';
-import { launcher, startTimeoutMs, until } from './target.js';
+import { launcher, startTimeoutMs } from './target.js';
 
 const KILLS = 4;
 const RECORDS = 500;

@@ -1,8 +1,9 @@
 // Checks that a record which is produced after `group().ready()` reaches the group, for real clients that start at the
 // end of the log. Each program runs two members for each of its group types, on a topic with the group's name.
+
+import { until } from '../support/until.js';
 import { Program } from './program.js';
 import { runCase } from './quorum.js';
-import { until } from './target.js';
 
 const PARTITIONS = [0, 1, 2];
 const timeoutMs = 120_000;

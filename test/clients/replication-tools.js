@@ -3,9 +3,10 @@
 import { execFile } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { until } from '../support/until.js';
 import { expectEqual, runCase, withCluster } from './quorum.js';
 import { QuorumCluster } from './quorum-cluster.js';
-import { launcher, startTimeoutMs, until } from './target.js';
+import { launcher, startTimeoutMs } from './target.js';
 
 const REASSIGN = 'kafka-reassign-partitions';
 const ELECT = 'kafka-leader-election';

@@ -3,10 +3,12 @@
 // and the third node is killed. At the end, every acknowledged record must be present once and in order.
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { freePort } from '../support/free-port.js';
+import { until } from '../support/until.js';
 import { Producer } from './cluster-kill.js';
 import { runCase, withCluster } from './quorum.js';
 import { QuorumCluster } from './quorum-cluster.js';
-import { freePort, startTimeoutMs, until } from './target.js';
+import { startTimeoutMs } from './target.js';
 
 const NODE_IDS = [1, 2, 3];
 const ACKED_BETWEEN = 1000;

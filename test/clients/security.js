@@ -4,8 +4,10 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { freePort } from '../support/free-port.js';
+import { until } from '../support/until.js';
 import { Program } from './program.js';
-import { freePort, launcher, startTarget, until } from './target.js';
+import { launcher, startTarget } from './target.js';
 
 const keystores = fileURLToPath(new URL('../fixtures/keystores', import.meta.url));
 const topic = 'secured';

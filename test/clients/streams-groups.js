@@ -4,11 +4,12 @@
 import { execFile } from 'node:child_process';
 import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
+import { until } from '../support/until.js';
 import { group, KillRun, partitionCount } from './kill-run.js';
 import { Program } from './program.js';
 import { expectEqual, runCase } from './quorum.js';
 import { checkCounts } from './streams.js';
-import { launcher, startTimeoutMs, until } from './target.js';
+import { launcher, startTimeoutMs } from './target.js';
 
 const run = promisify(execFile);
 

@@ -10,9 +10,11 @@ import {
   rmSync,
   writeFileSync,
 } from 'node:fs';
-import { connect, createServer } from 'node:net';
+import { connect } from 'node:net';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { freePort } from '../support/free-port.js';
+import { until } from '../support/until.js';
 
 const here = fileURLToPath(new URL('.', import.meta.url));
 const root = join(here, '..', '..');
@@ -43,47 +45,6 @@ for (const signal of ['SIGINT', 'SIGTERM']) {
 process.on('exit', () => {
   for (const server of running) server.process.kill('SIGKILL');
 });
-
-/**
- * A restarted server keeps its port, so the port must be outside the ephemeral range that the OS assigns to outgoing
- * connections and to port 0. That range starts at 32768 on Linux, and higher elsewhere.
- */
-const FIRST_PORT = 10_000;
-const END_PORT = 32_000;
-let nextPort = FIRST_PORT + Math.floor(Math.random() * (END_PORT - FIRST_PORT));
-
-/** Returns a free port. No port is returned twice, because its server may not be listening yet. */
-export async function freePort() {
-  for (;;) {
-    const port = nextPort;
-    nextPort = port + 1 < END_PORT ? port + 1 : FIRST_PORT;
-    if (await isFree(port)) return port;
-  }
-}
-
-function isFree(port) {
-  return new Promise((resolve) => {
-    const server = createServer();
-    server.on('error', () => resolve(false));
-    server.listen(port, '127.0.0.1', () => server.close(() => resolve(true)));
-  });
-}
-
-/**
- * Polls until the condition returns a truthy value, and returns that value. The timeout turns a broken server into a
- * failure instead of a hang. `what` may be a function, which is called at the timeout.
- */
-export async function until(what, timeoutMs, condition) {
-  const deadlineMs = performance.now() + timeoutMs;
-  for (;;) {
-    const value = await condition();
-    if (value) return value;
-    if (performance.now() > deadlineMs) {
-      throw new Error(`timed out waiting for ${typeof what === 'function' ? what() : what}`);
-    }
-    await new Promise((resolve) => setTimeout(resolve, 25));
-  }
-}
 
 function accepts(port) {
   return new Promise((resolve) => {

@@ -1,9 +1,9 @@
 // Tests real clients while a broker from `odradek/testing` restores a snapshot and advances its clock. A consumer of
 // each client, each in its own group, must keep reading over its existing connections.
 
+import { until } from '../support/until.js';
 import { Program } from './program.js';
 import { runCase } from './quorum.js';
-import { until } from './target.js';
 
 const topic = 'flow';
 const partitions = [0, 1];

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
 import { run } from '../support/run.js';
-import { until } from './commands.js';
+import { until } from '../support/until.js';
 import { checkClient, expectEqual, variables, withContainer } from './container.js';
 
 const SERVING = /odradek: serving on/;

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parse } from 'yaml';
 import { run } from '../support/run.js';
-import { until } from './commands.js';
+import { until } from '../support/until.js';
 import { expectEqual, image } from './container.js';
 
 const ours = fileURLToPath(new URL('../../docker/compose.yaml', import.meta.url));

@@ -14,7 +14,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { findProgram, installDebianPackages, run } from '../support/run.js';
-import { until } from './commands.js';
+import { until } from '../support/until.js';
 
 const START_TIMEOUT_MS = 30_000;
 const LINK = 'docker0';

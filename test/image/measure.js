@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { run } from '../support/run.js';
-import { until } from './commands.js';
+import { until } from '../support/until.js';
 import { image, variables } from './container.js';
 
 /** The two packages that are started outside a container: this checkout, and the files copied from the image. */

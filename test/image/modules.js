@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { run } from '../support/run.js';
-import { until } from './commands.js';
+import { until } from '../support/until.js';
 import { checkClient, image } from './container.js';
 
 const programs = fileURLToPath(new URL('./modules/', import.meta.url));

@@ -1,6 +1,6 @@
 // The image in place of cp-schema-registry and cp-kafka-rest, in a compose file such as Confluent's examples have.
 import { run } from '../support/run.js';
-import { until } from './commands.js';
+import { until } from '../support/until.js';
 import { isHealthy, readOurs, withServices } from './compose.js';
 import { expectEqual, image } from './container.js';
 

@@ -1,10 +1,10 @@
 // A user's machine for the suites: the release files, a PATH without Node, and directories outside the checkout.
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { setTimeout } from 'node:timers/promises';
 import { root, version } from '../../config/release/files.js';
 import { hostPlatform } from '../../config/release/platforms.js';
 import { run, temporaryDirectory } from '../support/run.js';
+import { until } from '../support/until.js';
 
 const NODE_COMMANDS = ['node', 'nodejs', 'npm', 'npx'];
 
@@ -64,11 +64,7 @@ export function samplesOf(page, language) {
 
 /** Resolves when nothing listens at the admin URL of a broker any more. */
 export async function untilStopped(adminUrl) {
-  const deadlineMs = performance.now() + 60_000;
   const isRefused = (error) => error.cause?.code === 'ECONNREFUSED';
-  while (!(await fetch(adminUrl, { method: 'HEAD' }).then(() => false, isRefused))) {
-    if (performance.now() > deadlineMs)
-      throw new Error(`the broker at ${adminUrl} is still running`);
-    await setTimeout(100);
-  }
+  const isStopped = () => fetch(adminUrl, { method: 'HEAD' }).then(() => false, isRefused);
+  await until(`the broker at ${adminUrl} to stop`, 60_000, isStopped);
 }

@@ -12,6 +12,8 @@ import kafkajs from 'kafkajs';
 
 const LAUNCHER = resolve('node_modules/odradek/bin/odradek.js');
 const POLL_INTERVAL_MS = 100;
+/** Shorter than the timeout of a scenario, so that the failure names the condition. */
+const WAIT_TIMEOUT_MS = 100_000;
 /** Background tasks run at once, and not after minutes. */
 const CONFIG = [
   'log.initial.task.delay.ms=0',
@@ -30,10 +32,15 @@ export async function odradek(...args) {
   return (await promisify(execFile)(process.execPath, [LAUNCHER, ...args])).stdout;
 }
 
-/** Polls while a broker of the scenario runs. */
+/**
+ * Polls while a broker of the scenario runs. This file is copied into a project of its own, where it cannot import
+ * test/support/until.js.
+ */
 export async function until(condition) {
+  const deadlineMs = performance.now() + WAIT_TIMEOUT_MS;
   while (!(await condition())) {
     assert.notEqual(running.size, 0, 'the broker has exited');
+    assert.ok(performance.now() < deadlineMs, `timed out waiting for ${condition}`);
     await setTimeout(POLL_INTERVAL_MS);
   }
 }

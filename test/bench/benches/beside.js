@@ -1,10 +1,11 @@
 // Measures what the schema registry and REST proxy, or the console, add to the broker's startup time and memory.
 // Startups with and without them alternate, each on a new directory. A service gets its first request after idle memory
 // has been read.
+
+import { setTimeout as sleep } from 'node:timers/promises';
 import { usualLauncher } from '../broker.js';
 import { cpuSeconds, residentMegabytes } from '../machine.js';
 import { startServer } from '../server.js';
-import { pause } from '../wire.js';
 
 const IDLE_MS = 3000;
 /** The path of each service's first request, keyed by the name in its address line. */
@@ -25,7 +26,7 @@ async function measure(bench, report, kind, label, names, options) {
   for (const [name, { ms }] of Object.entries(lines)) put(`exec to "${name}"`, 'ms', ms);
   const readyMs = Math.max(...Object.values(lines).map(({ ms }) => ms));
   put('CPU until then', 'ms', cpuSeconds(pid) * 1000);
-  await pause(IDLE_MS);
+  await sleep(IDLE_MS);
   const megabytes = residentMegabytes(pid);
   put('resident memory, idle', 'MB', megabytes);
   for (const name of names) {

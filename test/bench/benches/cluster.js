@@ -1,9 +1,10 @@
 // Measures a cluster of three nodes with three replicas: its startup, produce with acks=all, memory, end-to-end latency,
 // and the time that a partition is unavailable after its leader is killed.
 import { rmSync } from 'node:fs';
+import { until } from '../../support/until.js';
 import { Cluster } from '../cluster.js';
 import { runLoad } from '../load.js';
-import { buildBatch, randomText, until } from '../wire.js';
+import { buildBatch, randomText } from '../wire.js';
 
 const RECORD_BYTES = 1000;
 const PARTITIONS = 6;

@@ -2,10 +2,12 @@
 // the latency of producers to another topic.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { RecordBatchBuilder } from '../../../dist/protocol/records/record-batch-builder.js';
+import { until } from '../../support/until.js';
 import { runLoad, startLoad } from '../load.js';
 import { directoryBytes } from '../machine.js';
-import { pause, randomText, until, WireClient } from '../wire.js';
+import { randomText, WireClient } from '../wire.js';
 
 const RECORD_BYTES = 1000;
 const BATCH_RECORDS = 500;
@@ -91,7 +93,7 @@ async function measure(report, broker, megabytes) {
   load.stop();
   const during = await load.finished;
   // The replaced segment files are deleted after a short delay.
-  await pause(1500);
+  await sleep(1500);
   const cleanedBytes = directoryBytes(topicDirectory);
   const goal = { ratioMax: 1 };
   const what = 'from the change of policy to the end of cleaning';

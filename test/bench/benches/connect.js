@@ -11,10 +11,11 @@ import {
 import { register } from 'node:module';
 import { join } from 'node:path';
 import { Program } from '../../clients/program.js';
-import { freePort } from '../../clients/target.js';
+import { freePort } from '../../support/free-port.js';
+import { until } from '../../support/until.js';
 import { ENVIRONMENT, javaArguments, usualLauncher } from '../broker.js';
 import { cpuSeconds, peakMegabytes } from '../machine.js';
-import { until, WireClient } from '../wire.js';
+import { POLL_MS, WireClient } from '../wire.js';
 
 register('../typescript-hooks.js', import.meta.url);
 const { installDebezium } = await import('../../connect/suite/debezium/java-capture.ts');
@@ -57,9 +58,14 @@ function fileStream(directory, count) {
 
 /** Inserts go from PostgreSQL's write-ahead log into a topic. */
 async function debezium(postgres, pluginPath, count) {
-  await until('the replication slot to be released', TIMEOUT_MS, async () => {
-    return (await postgres.sql('select from pg_replication_slots where active')).length === 0;
-  });
+  await until(
+    'the replication slot to be released',
+    TIMEOUT_MS,
+    async () => {
+      return (await postgres.sql('select from pg_replication_slots where active')).length === 0;
+    },
+    POLL_MS,
+  );
   const insert = (first, last) => `begin; insert into orders select id, 'customer-' || id % 10000,
     id % 10000 / 100.0, now(), repeat('n', 32) from generate_series(${first}, ${last}) id; commit;`;
   await postgres.sql('select pg_drop_replication_slot(slot_name) from pg_replication_slots');
@@ -157,7 +163,7 @@ async function measure(kind, report, broker, workload) {
   const command = commandOf(kind, await writeConfigs(broker, workload));
   const startMs = performance.now();
   const worker = new Program(`the ${kind} worker`, command, ENVIRONMENT, () => false);
-  const waitFor = (what, condition, pollMs) =>
+  const waitFor = (what, condition, pollMs = POLL_MS) =>
     until(what, TIMEOUT_MS, async () => (await condition()) || worker.assertAlive(), pollMs);
   const deliver = async (first) => {
     await workload.add(first);

@@ -3,6 +3,8 @@
 //
 // Members cannot pause without leaving their groups, so the brokers do not alternate: the rounds of one broker are
 // consecutive heartbeat intervals, in each of which every member sends one heartbeat.
+
+import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { classPath } from '../broker.js';
 import { runClient } from '../load.js';
@@ -10,7 +12,7 @@ import { median } from '../median.js';
 import { beat, ClassicMember, ConsumerMember, joinMembers } from '../members.js';
 import { pace } from '../pace.js';
 import { quantile } from '../report.js';
-import { buildBatch, pause, randomText, WireClient } from '../wire.js';
+import { buildBatch, randomText, WireClient } from '../wire.js';
 
 const GROUPS = 200;
 const PER_GROUP = 10;
@@ -32,7 +34,7 @@ async function measureHeartbeats(report, broker, protocol, members) {
     member.latenciesMs = [];
     member.sendDelaysMs = [];
   }
-  await pause(durationMs);
+  await sleep(durationMs);
   const percent = ((broker.cpuSeconds() - cpuBefore) / durationMs) * 1e5;
   const latencies = members.flatMap((member) => member.latenciesMs).sort((a, b) => a - b);
   report.add(kind, `${protocol}: CPU with heartbeats only`, '% of a core', percent);
@@ -83,7 +85,7 @@ async function measureMembers(bench, report, broker, protocol, memberClass, topi
   await joined;
   const joinedSeconds = (performance.now() - startMs) / 1000;
   bench.progress(`${protocol}: ${members.length} members after ${joinedSeconds.toFixed(1)} s`);
-  await pause(members[0].intervalMs * 2);
+  await sleep(members[0].intervalMs * 2);
   for (let round = 0; round < bench.rounds(5); round++) {
     await measureHeartbeats(report, broker, protocol, members);
   }

@@ -1,8 +1,11 @@
 // Measures how costs scale with 10, 100, 1,000 and 10,000 of each kind of resource, each kind on its own broker. It
 // reports the CPU time and memory per additional resource, and the CPU time of ordinary requests at that size. None of
 // these should grow.
+
+import { setTimeout as sleep } from 'node:timers/promises';
+import { until } from '../../support/until.js';
 import { exactCpuSeconds } from '../machine.js';
-import { buildBatch, check, pause, randomText, until, WireClient } from '../wire.js';
+import { buildBatch, check, POLL_MS, randomText, WireClient } from '../wire.js';
 
 const SIZES = [10, 100, 1000, 10_000];
 /** The factor by which a cost may grow from size 100 to the largest size, to allow for noise. */
@@ -27,10 +30,15 @@ async function inParts(from, to, act) {
 
 /** Sends a request, and retries while the coordinator is loading, unavailable or elsewhere. */
 async function askCoordinator(client, name, message) {
-  return await until(name, 60_000, async () => {
-    const response = await client.request(name, message);
-    return [14, 15, 16].includes(response.errorCode) ? null : response;
-  });
+  return await until(
+    name,
+    60_000,
+    async () => {
+      const response = await client.request(name, message);
+      return [14, 15, 16].includes(response.errorCode) ? null : response;
+    },
+    POLL_MS,
+  );
 }
 
 async function addTopics(client, from, to) {
@@ -196,7 +204,7 @@ async function measureSizes(broker, sizes, report, name, { add, isKept = true },
   for (const size of sizes) {
     progress(`${size} ${name}`);
     const micros = await microsecondsOf(broker, () => add(client, count, size, context));
-    await pause(SETTLE_MS);
+    await sleep(SETTLE_MS);
     const requestMicros = (await microsecondsOf(broker, use)) / USES;
     const kilobytes = (broker.residentMegabytes() - emptyMegabytes) * 1024;
     report.addAt(size, `${name}: CPU for one more`, 'us', micros / (size - count));

@@ -1,6 +1,8 @@
 // npm run bench -- guard [COMMIT]: alternates between this build and another commit's, with a new broker each time, and
 // reports the rows that are significantly worse. CPU time is the most reliable figure, because it varies least on a
 // busy machine.
+
+import { setTimeout as sleep } from 'node:timers/promises';
 import { compareBuilds, ROUNDS_MIN } from '../by-chance.js';
 import { Cluster } from '../cluster.js';
 import { describeHead } from '../commits.js';
@@ -8,7 +10,7 @@ import { runLoad } from '../load.js';
 import { exactCpuSeconds } from '../machine.js';
 import { median } from '../median.js';
 import { buildCommit } from '../other-build.js';
-import { pause, WireClient } from '../wire.js';
+import { WireClient } from '../wire.js';
 import { produceReplicated, warmUp } from './cluster.js';
 
 /** The time budget. No round starts if it would end after this. */
@@ -57,7 +59,7 @@ async function measure(bench, launcher) {
   const directory = bench.newDirectory('guard');
   const first = await bench.start('odradek', { directory, launcher });
   // The pause lets deferred startup work finish before the shutdown.
-  await pause(200);
+  await sleep(200);
   await first.stop();
   const broker = await bench.start('odradek', { directory, launcher });
   const startCpu = exactCpuSeconds(broker.pid) * 1000;

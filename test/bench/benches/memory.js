@@ -1,7 +1,8 @@
 // Measures resident memory: when idle, with idle connections, with many partitions, and at its peak under load.
 import { connect } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { runLoad } from '../load.js';
-import { pause, WireClient } from '../wire.js';
+import { WireClient } from '../wire.js';
 
 const CONNECTIONS = 1000;
 const SETTLE_MS = 3000;
@@ -23,7 +24,7 @@ async function measureConnections(report, broker) {
   const idle = broker.residentMegabytes();
   report.add(broker.kind, 'idle', 'MB', idle, { goal: { max: 90 } });
   const sockets = await openIdle(broker.port);
-  await pause(SETTLE_MS);
+  await sleep(SETTLE_MS);
   const label = `with ${CONNECTIONS} idle connections`;
   const connected = broker.residentMegabytes();
   report.add(broker.kind, label, 'MB', connected);
@@ -37,7 +38,7 @@ async function measurePartitions(bench, report, count, goal) {
   await bench.alternateFresh(bench.rounds(5), async (broker) => {
     const client = await WireClient.open(broker.port);
     for (let i = 0; i < count / 100; i++) await client.createTopic(`many-${i}`, 100);
-    await pause(SETTLE_MS);
+    await sleep(SETTLE_MS);
     const label = `${count.toLocaleString('en-US')} empty partitions`;
     report.add(broker.kind, label, 'MB', broker.residentMegabytes(), { goal });
     report.add(broker.kind, `${label}: open files`, '', broker.openFiles());
@@ -49,7 +50,7 @@ export async function run(bench) {
   const megabytes = bench.options.megabytes ?? (bench.isQuick ? 400 : 2000);
   const report = bench.report('memory', 'resident memory');
   await bench.alternateFresh(bench.rounds(5), async (broker) => {
-    await pause(SETTLE_MS);
+    await sleep(SETTLE_MS);
     await measureConnections(report, broker);
     const client = await WireClient.open(broker.port);
     await client.createTopic('loaded', 6);
@@ -59,7 +60,7 @@ export async function run(bench) {
     const label = `${megabytes} MB produced and consumed`;
     const goal = { max: 200 };
     report.add(broker.kind, `peak, ${label}`, 'MB', broker.peakMegabytes(), { goal });
-    await pause(SETTLE_MS);
+    await sleep(SETTLE_MS);
     report.add(broker.kind, `after, ${label}`, 'MB', broker.residentMegabytes());
     client.close();
   });

@@ -1,8 +1,8 @@
 // Measures the time from exec to the first ApiVersions response on a new directory, idle memory and shutdown time.
 // --full adds a restart on the same directory. Formatting Apache Kafka's new directory is not counted.
 import { spawnSync } from 'node:child_process';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { ENVIRONMENT } from '../broker.js';
-import { pause } from '../wire.js';
 
 const IDLE_MS = 3000;
 const START_GOAL = { goal: { max: 150 } };
@@ -32,14 +32,14 @@ export async function run(bench) {
   // The first start of a build saves its code cache, which is a cost of the installation.
   for (const kind of bench.kinds.filter((it) => it !== 'kafka')) {
     const broker = await bench.start(kind);
-    await pause(IDLE_MS);
+    await sleep(IDLE_MS);
     await broker.discard();
   }
   await bench.alternate(bench.rounds(5, 2), async (kind) => {
     const directory = bench.newDirectory(kind);
     const broker = await bench.start(kind, { directory });
     report.add(kind, 'exec to ApiVersions, new directory', 'ms', broker.readyMs, START_GOAL);
-    await pause(IDLE_MS);
+    await sleep(IDLE_MS);
     const memory = broker.residentMegabytes();
     report.add(kind, 'resident memory, idle', 'MB', memory, { goal: { max: 90 } });
     report.add(kind, 'clean stop', 'ms', await broker.stop(), { goal: { max: 300 } });

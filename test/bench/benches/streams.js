@@ -3,7 +3,6 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { Program } from '../../clients/program.js';
-import { until } from '../../clients/target.js';
 import {
   Cluster,
   createTopics,
@@ -12,6 +11,7 @@ import {
   run as runCommand,
   TIMEOUT_MS,
 } from '../../streams/suite/cluster.js';
+import { until } from '../../support/until.js';
 import { peakMegabytes } from '../machine.js';
 
 const programs = join(import.meta.dirname, '../streams');

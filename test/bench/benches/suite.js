@@ -5,6 +5,7 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { classPath, ENVIRONMENT } from '../broker.js';
 import { root } from '../commits.js';
@@ -14,7 +15,7 @@ import { median } from '../median.js';
 import { buildCommit } from '../other-build.js';
 import { BASELINE_COMMIT, kindNames } from '../report.js';
 import { startServer } from '../server.js';
-import { pause, WireClient } from '../wire.js';
+import { WireClient } from '../wire.js';
 
 const tests = join(import.meta.dirname, '..', 'tests');
 const drivers = join(import.meta.dirname, '..', 'drivers');
@@ -125,7 +126,7 @@ async function runFiles(bench, count, broker) {
   let peakMegabytes = 0;
   while (status === null) {
     peakMegabytes = Math.max(peakMegabytes, treeMegabytes(child.pid));
-    await Promise.race([ended, pause(SAMPLE_MS)]);
+    await Promise.race([ended, sleep(SAMPLE_MS)]);
   }
   if (status !== 0)
     throw new Error(`test files with ${JSON.stringify(broker)} ended with ${status}`);

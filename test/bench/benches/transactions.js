@@ -1,10 +1,12 @@
 // Measures transactions of ten records at a fixed rate, from many transactional ids in one process. Each transaction is
 // one Produce, which starts it implicitly (KIP-890), and one EndTxn. It reports commit latency, total latency and CPU
 // time.
+
+import { setTimeout as sleep } from 'node:timers/promises';
 import { RecordBatchBuilder } from '../../../dist/protocol/records/record-batch-builder.js';
 import { pace } from '../pace.js';
 import { quantile } from '../report.js';
-import { check, pause, randomText, WireClient } from '../wire.js';
+import { check, randomText, WireClient } from '../wire.js';
 
 const TRANSACTIONS_PER_SECOND = 1000;
 const RECORDS = 10;
@@ -49,7 +51,7 @@ class TransactionalProducer {
         this.producerEpoch = response.producerEpoch;
         return;
       }
-      await pause(50);
+      await sleep(50);
     }
   }
 
@@ -68,7 +70,7 @@ class TransactionalProducer {
       if (reply.errorCode === 0) break;
       // CONCURRENT_TRANSACTIONS means that the previous transaction's markers are still being written.
       if (reply.errorCode !== CONCURRENT_TRANSACTIONS) check('Produce', reply);
-      await pause(RETRY_MS);
+      await sleep(RETRY_MS);
     }
     this.nextSequence += RECORDS;
   }
@@ -88,7 +90,7 @@ class TransactionalProducer {
         this.producerEpoch = response.producerEpoch;
         return;
       }
-      await pause(RETRY_MS);
+      await sleep(RETRY_MS);
     }
   }
 

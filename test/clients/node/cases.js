@@ -80,13 +80,8 @@ export class Comparison {
   }
 }
 
-export async function until(what, condition, timeoutMs = 60_000) {
-  const deadlineMs = performance.now() + timeoutMs;
-  while (!(await condition())) {
-    if (performance.now() > deadlineMs) throw new Error(`timed out: ${what}`);
-    await new Promise((resolve) => setTimeout(resolve, 20));
-  }
-}
+/** How long a case waits for a condition. */
+export const waitMs = 60_000;
 
 function withDeadline(promise, timeoutMs) {
   let timer;

@@ -1,5 +1,7 @@
 // The cases for clients with the KafkaJS API. `client` hides the differences in their options: admin(), producer({
 // codec, idempotent }), consumer(groupId), assignedCount(consumer), newComparison(first, end), knows(codec).
+
+import { until } from '../../support/until.js';
 import {
   codecs,
   count,
@@ -10,7 +12,7 @@ import {
   recordValue,
   runCases,
   suite,
-  until,
+  waitMs,
 } from './cases.js';
 
 async function withAdmin(client, use) {
@@ -88,7 +90,7 @@ async function codecCase(client, codec) {
   await produce(client, topic, 0, count, { codec, idempotent: false });
   const comparison = client.newComparison(0, count);
   const member = await join(client, topic, () => comparison);
-  await until('all records', () => comparison.done);
+  await until('all records', waitMs, () => comparison.done);
   await leave(topic, member);
 }
 
@@ -98,7 +100,7 @@ async function idempotentCase(client) {
   await produce(client, topic, 0, count, { codec: 'none', idempotent: true });
   const comparison = client.newComparison(0, count);
   const member = await join(client, topic, () => comparison);
-  await until('all records', () => comparison.done);
+  await until('all records', waitMs, () => comparison.done);
   await leave(topic, member);
 }
 
@@ -108,17 +110,17 @@ async function groupCase(client) {
   let comparison = client.newComparison(0, halfCount);
   const members = [];
   for (let m = 0; m < 2; m += 1) members.push(await join(client, topic, () => comparison));
-  await until('both members to have partitions', () => {
+  await until('both members to have partitions', waitMs, () => {
     const [a, b] = members.map(({ consumer }) => client.assignedCount(consumer));
     return a > 0 && b > 0 && a + b === partitionCount;
   });
   await produce(client, topic, 0, halfCount, { codec: 'none', idempotent: false });
-  await until('the first half', () => comparison.done);
+  await until('the first half', waitMs, () => comparison.done);
   await leave(topic, ...members);
   await produce(client, topic, halfCount, 2 * halfCount, { codec: 'none', idempotent: false });
   comparison = client.newComparison(halfCount, 2 * halfCount);
   const restarted = await join(client, topic, () => comparison);
-  await until('the second half from the committed offsets', () => comparison.done);
+  await until('the second half from the committed offsets', waitMs, () => comparison.done);
   await leave(topic, restarted);
 }
 
@@ -126,17 +128,21 @@ async function adminCase(client) {
   const topic = `${suite}-admin`;
   await createTopic(client, topic);
   await withAdmin(client, async (admin) => {
-    await until('three partitions', async () => {
+    await until('three partitions', waitMs, async () => {
       const metadata = await admin.fetchTopicMetadata({ topics: [topic] });
       return (metadata.topics ?? metadata)[0].partitions.length === partitionCount;
     });
     // Apache Kafka responds before the leaders are ready, and the client does not retry this request.
-    await until('offsets', async () => {
+    await until('offsets', waitMs, async () => {
       const offsets = await admin.fetchTopicOffsets(topic).catch(() => []);
       return offsets.length === partitionCount && offsets.every((o) => o.high === '0');
     });
     await admin.deleteTopics({ topics: [topic] });
-    await until('the topic to be gone', async () => !(await admin.listTopics()).includes(topic));
+    await until(
+      'the topic to be gone',
+      waitMs,
+      async () => !(await admin.listTopics()).includes(topic),
+    );
   });
 }
 

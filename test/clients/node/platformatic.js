@@ -1,6 +1,7 @@
 // Tests @platformatic/kafka, which uses only recent, flexible API versions and gives each consumer a stream.
 import { once } from 'node:events';
 import { Admin, Consumer, Producer } from '@platformatic/kafka';
+import { until, untilSucceeds } from '../../support/until.js';
 import {
   bootstrap,
   Comparison,
@@ -13,7 +14,7 @@ import {
   recordValue,
   runCases,
   suite,
-  until,
+  waitMs,
 } from './cases.js';
 
 const base = { clientId: suite, bootstrapBrokers: [bootstrap] };
@@ -32,18 +33,13 @@ function createTopic(topic) {
     await admin.createTopics({ topics: [topic], partitions: partitionCount, replicas: 1 });
     // Apache Kafka responds before the leaders are ready, and this client resends a whole batch after a partial
     // failure.
-    await until('leaders', async () => {
-      try {
-        const partitions = Array.from({ length: partitionCount }, (_, partitionIndex) => ({
-          partitionIndex,
-          timestamp: -1n,
-        }));
-        await admin.listOffsets({ topics: [{ name: topic, partitions }] });
-        return true;
-      } catch {
-        return false;
-      }
-    });
+    const partitions = Array.from({ length: partitionCount }, (_, partitionIndex) => ({
+      partitionIndex,
+      timestamp: -1n,
+    }));
+    await untilSucceeds('leaders', waitMs, () =>
+      admin.listOffsets({ topics: [{ name: topic, partitions }] }),
+    );
   });
 }
 
@@ -121,7 +117,7 @@ async function leave(...members) {
 async function readAll(topic) {
   const comparison = new Comparison(0, count);
   const member = await join(topic, () => comparison, 'earliest');
-  await until('all records', () => comparison.done);
+  await until('all records', waitMs, () => comparison.done);
   await leave(member);
 }
 
@@ -147,7 +143,7 @@ async function groupCase() {
   for (let m = 0; m < 2; m += 1) {
     members.push(await join(topic, () => comparison, 'committed'));
   }
-  await until('both members to have partitions', () => {
+  await until('both members to have partitions', waitMs, () => {
     const [a, b] = members.map(({ consumer }) =>
       (consumer.assignments ?? []).reduce((sum, { partitions }) => sum + partitions.length, 0),
     );
@@ -159,12 +155,12 @@ async function groupCase() {
     await Promise.all(members.map(({ stream }) => once(stream, 'fetch')));
   }
   await produce(topic, 0, halfCount);
-  await until('the first half', () => comparison.done);
+  await until('the first half', waitMs, () => comparison.done);
   await leave(...members);
   await produce(topic, halfCount, 2 * halfCount);
   comparison = new Comparison(halfCount, 2 * halfCount);
   const restarted = await join(topic, () => comparison, 'committed');
-  await until('the second half from the committed offsets', () => comparison.done);
+  await until('the second half from the committed offsets', waitMs, () => comparison.done);
   await leave(restarted);
 }
 
@@ -174,7 +170,11 @@ async function adminCase() {
   await withAdmin(async (admin) => {
     if (!(await admin.listTopics()).includes(topic)) throw new Error('the topic is not listed');
     await admin.deleteTopics({ topics: [topic] });
-    await until('the topic to be gone', async () => !(await admin.listTopics()).includes(topic));
+    await until(
+      'the topic to be gone',
+      waitMs,
+      async () => !(await admin.listTopics()).includes(topic),
+    );
   });
 }
 

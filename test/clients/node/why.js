@@ -6,7 +6,8 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import kafkajs from 'kafkajs';
 import { startTestBroker, startTestCluster } from '../../../dist/testing/index.js';
-import { runCases, until } from './cases.js';
+import { until } from '../../support/until.js';
+import { runCases } from './cases.js';
 
 const { CompressionTypes, Kafka, logLevel } = kafkajs;
 const run = promisify(execFile);
@@ -98,11 +99,9 @@ async function expectWhy(name, cause, pattern, broker = kafka) {
       own !== undefined && (own.reasons[0]?.cause ?? null) === cause && pattern.test(own.sentence)
     );
   };
-  await until(`${cause}: ${pattern}`, isSaid, 30_000).catch((error) => {
-    throw new Error(
-      `${error.message}, instead of ${JSON.stringify(seen.map((it) => it.sentence))}`,
-    );
-  });
+  const what = () =>
+    `${cause}: ${pattern}, instead of ${JSON.stringify(seen.map((it) => it.sentence))}`;
+  await until(what, 30_000, isSaid);
   const { stdout } = await run(process.execPath, [
     launcher,
     'why',

@@ -6,10 +6,10 @@ import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { until } from '../../support/until.js';
 import { Node, newNodes } from '../cluster-kill.js';
 import { checkCopied } from '../copy-history.js';
 import { runCase } from '../quorum.js';
-import { until } from '../target.js';
 
 const run = promisify(execFile);
 const KILLS = Number(process.env['KILLS'] ?? 1);

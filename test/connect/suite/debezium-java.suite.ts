@@ -9,7 +9,7 @@ import {
   isStreaming,
   runScenario,
   type StartCapture,
-  until,
+  untilUnlessFailed,
 } from './debezium/capture.ts';
 import { startJavaCapture } from './debezium/java-capture.ts';
 import { startOdradekCapture } from './debezium/odradek-capture.ts';
@@ -50,8 +50,9 @@ it.each(['odradek', 'java'])(
       const capture = await sides[0]!(connectorConfig(server, first), offset);
       sides.reverse();
       const ids = () => capture.events.map(({ record }) => JSON.parse(record!.key!).payload.id);
-      await until(
+      await untilUnlessFailed(
         capture,
+        `row ${expected.at(-1)}`,
         async () => ids().includes(expected.at(-1)) && isStreaming(server, first),
       ).finally(capture.stop);
       expect(ids()).toEqual(expected);

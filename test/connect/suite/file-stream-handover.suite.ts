@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { beforeAll, expect, it, onTestFinished } from 'vitest';
 import { startTestBroker } from '../../../src/testing/index.ts';
+import { freePort } from '../../support/free-port.js';
 import { findProgram } from '../../support/run.js';
 import {
   POLL_OPTIONS,
@@ -16,7 +17,7 @@ import {
   startWorker,
 } from '../worker/herder/test-worker.ts';
 import { installFromDebian } from './servers/install.js';
-import { freePort, ServerProcess } from './servers/server-process.ts';
+import { ServerProcess } from './servers/server-process.ts';
 
 const JAVA_FOLDER = fileURLToPath(new URL('../../clients/java/', import.meta.url));
 const PACKAGE = 'org.apache.kafka.connect.';

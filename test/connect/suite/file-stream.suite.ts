@@ -12,7 +12,7 @@ import { join } from 'node:path';
 import { afterEach, expect, it, onTestFinished } from 'vitest';
 import { startTestBroker } from '../../../src/testing/index.ts';
 import { killAll, Program } from '../../cli/program-process.ts';
-import { freePort } from './servers/server-process.ts';
+import { freePort } from '../../support/free-port.js';
 
 const POLL = { timeout: 180_000, interval: 20 };
 const KILLS = 3;

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFailed, onTestFinished } from 'vitest';
 import { startTestBroker } from '../../../src/testing/index.ts';
-import { freePort } from './servers/server-process.ts';
+import { freePort } from '../../support/free-port.js';
 import type { HttpServer } from './servers/storage-servers.ts';
 
 /** The timeout of a test that calls `expectSurvivesFailures`, which starts four workers and restarts the server. */

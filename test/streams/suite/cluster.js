@@ -10,7 +10,9 @@ import { checkResponse } from '../../../dist/client/kafka-error.js';
 import { Producer } from '../../../dist/client/producer/producer.js';
 import { withRetries } from '../../../dist/client/retries.js';
 import { Program } from '../../clients/program.js';
-import { freePort, launcher, until } from '../../clients/target.js';
+import { launcher } from '../../clients/target.js';
+import { freePort } from '../../support/free-port.js';
+import { until, untilSucceeds } from '../../support/until.js';
 
 export const kafkaScript = join(import.meta.dirname, '../../clients/java/kafka.sh');
 export const run = promisify(execFile);
@@ -115,9 +117,7 @@ export async function createTopics(client, names, partitions) {
   for (const { name, errorCode, errorMessage } of results)
     checkResponse(name, errorCode, errorMessage);
   for (const name of names)
-    await until(`topic ${name}`, TIMEOUT_MS, () =>
-      client.getTopic(name, false).then(Boolean, () => false),
-    );
+    await untilSucceeds(`topic ${name}`, TIMEOUT_MS, () => client.getTopic(name, false));
 }
 
 /** `records` yields `[key, value, timestamp]`, with strings for key and value. */

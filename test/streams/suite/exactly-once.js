@@ -4,7 +4,7 @@ import { deepStrictEqual, strictEqual } from 'node:assert';
 import { join } from 'node:path';
 import { Prng } from '../../../dist/base/prng.js';
 import { Program } from '../../clients/program.js';
-import { until } from '../../clients/target.js';
+import { until } from '../../support/until.js';
 import { createTopics, follow, produce, TIMEOUT_MS } from './cluster.js';
 
 const PARTITIONS = 4;

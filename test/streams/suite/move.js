@@ -4,7 +4,7 @@ import { deepStrictEqual } from 'node:assert';
 import { join } from 'node:path';
 import { streams, text, topic, tumbling } from 'odradek/streams';
 import { Program } from '../../clients/program.js';
-import { until } from '../../clients/target.js';
+import { until } from '../../support/until.js';
 import { createTopics, follow, kafkaScript, produce, TIMEOUT_MS } from './cluster.js';
 
 const PARTITIONS = 2;

@@ -5,6 +5,8 @@
  *
  * KAFKA_PORT=… records the responses of the broker on that port (see transactions-conformance.test.ts).
  */
+
+import { setTimeout as sleep } from 'node:timers/promises';
 import { ErrorCode, errorName } from '../../../../src/protocol/error-codes.ts';
 import type { ApiName } from '../../../simulator/messages.ts';
 import { batchOf, createTopicsRequest } from '../../../simulator/topics.ts';
@@ -369,7 +371,7 @@ export class TransactionConversation {
     for (let tries = 1; ; tries++) {
       const response = await this.client.requestAny(api, v, body);
       if (this.hasRetried(response) && tries < TRIES_MAX) {
-        await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
+        await sleep(RETRY_MS);
         continue;
       }
       this.lines.push(`${api} v${v} ${this.show(response)}`);

@@ -10,6 +10,7 @@ import { ApiKey, apiName } from '../../../../src/protocol/api-keys.ts';
 import { ErrorCode, errorName } from '../../../../src/protocol/error-codes.ts';
 import { type ApiName, encodeRequest } from '../../../simulator/messages.ts';
 import { TcpClient } from '../../../support/tcp-client.ts';
+import { until } from '../../../support/until.js';
 import { type AuthRow, GROUP, TOPIC } from './auth-row.ts';
 import { clusterRows, resourceRows, TRANSACTIONAL_ID } from './auth-table.ts';
 
@@ -63,7 +64,7 @@ export class AclConversation {
       [1, TRANSACTIONAL_ID],
     ]) {
       const request = { keyType, coordinatorKeys: [key] };
-      await this.until(async () => {
+      await until(`the coordinator of ${key}`, TIMEOUT_MS, async () => {
         const { coordinators } = await this.ask('FindCoordinator', 4, request);
         return (coordinators as Answer[])[0]!['errorCode'] === 0;
       });
@@ -101,10 +102,10 @@ export class AclConversation {
     ];
     for (let version = 1; version <= 3; version++) {
       await this.say('CreateAcls', version, { creations });
-      await this.until(async () => (await this.countAcls()) === 5);
+      await until('5 ACLs', TIMEOUT_MS, async () => (await this.countAcls()) === 5);
       for (const filter of filters) await this.say('DescribeAcls', version, filter);
       await this.say('DeleteAcls', version, { filters });
-      await this.until(async () => (await this.countAcls()) === 0);
+      await until('0 ACLs', TIMEOUT_MS, async () => (await this.countAcls()) === 0);
     }
     for (const any of [
       { resourceType: 1 },
@@ -163,7 +164,7 @@ export class AclConversation {
     );
     await this.create(denials);
     // Waiting for the last ACL is enough, since they take effect together.
-    await this.until(async () => {
+    await until('the ACLs to apply', TIMEOUT_MS, async () => {
       if (operations.includes(ALTER)) {
         const { results } = await this.ask('CreateAcls', 3, {
           creations: [{ ...FIRST, ...ENTRY }],
@@ -209,13 +210,6 @@ export class AclConversation {
 
   private async ask(api: ApiName, version: number, body: object): Promise<Answer> {
     return (await this.client.requestAny(api, version, body)) as Answer;
-  }
-
-  private async until(condition: () => Promise<boolean>): Promise<void> {
-    const endMs = performance.now() + TIMEOUT_MS;
-    while (!(await condition())) {
-      if (performance.now() > endMs) throw new Error('the servers do not agree with themselves');
-    }
   }
 }
 

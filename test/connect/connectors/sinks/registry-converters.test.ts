@@ -8,7 +8,7 @@ import { structSchema } from '../../../../src/connect/data/schemas.ts';
 import { literalText } from '../../../../src/connect/data/text/value-text.ts';
 import { RegistryClient } from '../../../../src/schema/registry-client.ts';
 import { startTestBroker } from '../../../../src/testing/index.ts';
-import { freePort } from '../../suite/servers/server-process.ts';
+import { freePort } from '../../../support/free-port.js';
 import { ORDER, order, schemaless } from './sink-harness.ts';
 
 const kafka = await startTestBroker({ schemaRegistry: true, timeoutMs: 120_000 });

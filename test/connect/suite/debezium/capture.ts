@@ -1,8 +1,10 @@
 /** Runs a scenario with either implementation of the connector, and returns its records in a comparable form. */
-import { setTimeout as delay } from 'node:timers/promises';
 import type { Flat } from '../../../../src/connect/data/record.ts';
+import { until } from '../../../support/until.js';
 import type { DatabaseServer } from '../servers/database-server.ts';
 import type { Scenario } from './scenarios.ts';
+
+const TIMEOUT_MS = 60_000;
 
 /** A record whose key, value and header values are the text of `JsonConverter`, with schemas. */
 export type RecordText = {
@@ -51,16 +53,16 @@ export function connectorConfig(server: DatabaseServer, database: string): Recor
 }
 
 /** Waits for a condition, and throws the capture's error if it fails first. */
-export async function until(
+export async function untilUnlessFailed(
   capture: Capture,
+  what: string,
   condition: () => boolean | Promise<boolean>,
 ): Promise<void> {
-  const deadline = Date.now() + 60_000;
-  while (!(await condition())) {
+  await until(what, TIMEOUT_MS, async () => {
+    if (await condition()) return true;
     if (capture.error !== null) throw capture.error;
-    if (Date.now() > deadline) throw new Error(`timed out: ${condition}`);
-    await delay(10);
-  }
+    return false;
+  });
 }
 
 export async function isStreaming(server: DatabaseServer, slot: string): Promise<boolean> {
@@ -80,12 +82,12 @@ export async function runScenario(
   await server.sql(`create table done (id int primary key); ${scenario.setUp}`, 'shop');
   const capture = await start({ ...connectorConfig(server, 'shop'), ...scenario.config }, null);
   try {
-    await until(capture, () => isStreaming(server, 'shop'));
+    await untilUnlessFailed(capture, 'streaming to start', () => isStreaming(server, 'shop'));
     // The update is there for scenarios that skip inserts.
     const marker = 'insert into done values (1); update done set id = 1';
     for (const change of [...scenario.changes, marker]) await server.sql(change, 'shop');
     const end = (): number => capture.events.findIndex(({ origin }) => origin.endsWith('done'));
-    await until(capture, () => end() >= 0);
+    await untilUnlessFailed(capture, 'the end marker', () => end() >= 0);
     return capture.events
       .slice(0, end())
       .flatMap(({ record }) => (record === null ? [] : [record]));
@@ -93,7 +95,7 @@ export async function runScenario(
     await capture.stop();
     const isActive = async (): Promise<boolean> =>
       (await server.sql('select 1 from pg_replication_slots where active')).length > 0;
-    while (await isActive()) await delay(10);
+    await until('the slot to be released', TIMEOUT_MS, async () => !(await isActive()));
     await server.sql('drop database shop with (force)');
   }
 }

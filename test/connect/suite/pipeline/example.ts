@@ -7,8 +7,9 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect } from 'vitest';
 import { killAll, Program } from '../../../cli/program-process.ts';
+import { freePort } from '../../../support/free-port.js';
+import { until } from '../../../support/until.js';
 import type { DatabaseServer } from '../servers/database-server.ts';
-import { freePort } from '../servers/server-process.ts';
 
 export const PARTITIONS = 3;
 const WORKER_COUNT = 3;
@@ -86,15 +87,15 @@ export class Example {
 
   /** Waits for a condition, and fails at once if a process has exited or a task has failed. */
   async until(what: string, condition: () => Promise<boolean>): Promise<void> {
-    const deadline = Date.now() + 600_000;
-    while (!(await condition())) {
+    const isDone = async (): Promise<boolean> => {
+      if (await condition()) return true;
       const children = [this.streams!, ...[...this.workerByPort.values()].map((it) => it.child)];
       expect(children.filter((child) => child.exitCode !== null).length, 'exited').toBe(0);
       const tasks = [...(await this.statuses()).values()].flatMap((status) => status.tasks);
       expect(tasks.filter(({ state }) => state === 'FAILED')).toEqual([]);
-      if (Date.now() > deadline) throw new Error(`timed out waiting for ${what}`);
-      await new Promise((resolve) => setTimeout(resolve, 200));
-    }
+      return false;
+    };
+    await until(what, 600_000, isDone, 200);
   }
 
   /** The last output of every process. */

@@ -3,9 +3,9 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { expect, onTestFailed, onTestFinished } from 'vitest';
 import { Client } from '../../../../src/client/client.ts';
 import { Consumer } from '../../../../src/client/consumer/consumer.ts';
+import { freePort } from '../../../support/free-port.js';
 import type { DatabaseServer } from '../servers/database-server.ts';
 import { startPostgres } from '../servers/postgres.ts';
-import { freePort } from '../servers/server-process.ts';
 import { Example, PARTITIONS } from './example.ts';
 
 /** `backlog` limits how far the orders run ahead of the JDBC sink, so that every kill happens while rows flow. */

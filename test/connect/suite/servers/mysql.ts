@@ -1,9 +1,10 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import mysql from 'mysql2/promise';
+import { freePort } from '../../../support/free-port.js';
 import type { DatabaseServer } from './database-server.ts';
 import { isRoot, mysqlProgram } from './install.js';
-import { freePort, ServerProcess } from './server-process.ts';
+import { ServerProcess } from './server-process.ts';
 
 /** Starts MySQL, with the default database `test`. */
 export async function startMysql(): Promise<DatabaseServer> {

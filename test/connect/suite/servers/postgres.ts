@@ -1,9 +1,10 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import pg from 'pg';
+import { freePort } from '../../../support/free-port.js';
 import type { DatabaseServer } from './database-server.ts';
 import { postgresPrograms } from './install.js';
-import { freePort, ServerProcess } from './server-process.ts';
+import { ServerProcess } from './server-process.ts';
 
 /**
  * Starts PostgreSQL with logical replication and SCRAM authentication. Its default database is `postgres`.

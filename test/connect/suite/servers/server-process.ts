@@ -2,11 +2,10 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { chownSync, mkdtempSync, rmSync } from 'node:fs';
-import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import { findProgram } from '../../../support/run.js';
+import { until } from '../../../support/until.js';
 import { isRoot } from './install.js';
 
 /** OpenSearch needs several minutes on an overloaded machine. */
@@ -14,19 +13,6 @@ const START_TIMEOUT_MS = 600_000;
 const OUTPUT_KEPT = 8000;
 /** The user `nobody`, for servers that refuse to run as root. */
 const NOBODY = 65_534;
-
-const returnedPorts = new Set<number>();
-
-/** Returns a free port, and never the same one twice: its first taker may not have bound it yet. */
-export async function freePort(): Promise<number> {
-  const server = createServer().listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const { port } = server.address() as AddressInfo;
-  await once(server.close(), 'close');
-  if (returnedPorts.has(port)) return freePort();
-  returnedPorts.add(port);
-  return port;
-}
 
 type Launch = {
   readonly command: string;
@@ -80,15 +66,22 @@ export class ServerProcess {
     process.once('exit', kill);
     this.running = { child, kill };
 
-    for (const deadline = Date.now() + START_TIMEOUT_MS; ; await delay(50)) {
+    let lastError: unknown;
+    const isUp = async (): Promise<boolean> => {
       try {
         await probe();
-        return;
-      } catch (cause) {
-        if (isAlive(child) && Date.now() < deadline) continue;
-        await this.close();
-        throw new Error(`${command} did not start:\n${output}`, { cause });
+        return true;
+      } catch (error) {
+        if (!isAlive(child)) throw error;
+        lastError = error;
+        return false;
       }
+    };
+    try {
+      await until(() => `${command} (${lastError})`, START_TIMEOUT_MS, isUp, 50);
+    } catch (cause) {
+      await this.close();
+      throw new Error(`${command} did not start:\n${output}`, { cause });
     }
   }
 

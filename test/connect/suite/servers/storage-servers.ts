@@ -4,8 +4,9 @@ import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { AwsClient } from 'aws4fetch';
+import { freePort } from '../../../support/free-port.js';
 import { cacheDirectory, installFromCondaForge } from './install.js';
-import { freePort, ServerProcess } from './server-process.ts';
+import { ServerProcess } from './server-process.ts';
 
 /** `stop` kills the server and keeps its data, and `start` starts it again on the same port. */
 export type HttpServer = {

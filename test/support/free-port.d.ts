@@ -1,0 +1,2 @@
+/** Returns a free port. No port is returned twice, because its server may not be listening yet. */
+export function freePort(): Promise<number>;
