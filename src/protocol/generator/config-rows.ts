@@ -83,8 +83,16 @@ would weaken security.
 \`npm run generate\` generates this page from \`src/protocol/schema/configs.table\`.
 For how to set configs, and for Odradek's own, see [configuration](../operating/configuration.md).
 
-A broker config with an entry under "Dynamic" can be changed while the broker runs, with \`odradek configs alter\` or
-\`kafka-configs\`: *cluster-wide* for all brokers or for one, *per-broker* for one broker only.
+The column "Dynamic" has an entry for each broker config that Apache Kafka can change at run time. It says what a running
+Odradek broker does with a change from \`odradek configs alter\` or \`kafka-configs\`:
+
+- *cluster-wide*: the broker accepts a change for all brokers or for one.
+- *per-broker*: the broker accepts a change for one broker only.
+- *per-listener*: the broker accepts a change for one broker, with the prefix \`listener.name.NAME.\` only.
+- **rejected**: the broker rejects the change.
+- **no effect**: the broker accepts and describes the change, but keeps using the static value, even after a restart.
+
+For the last two, change the static config and restart the broker. A change to an **ignored** config is ignored too.
 `;
 
 export function generateConfigPage({ rows, textByReason }: ConfigTable): string {
@@ -113,6 +121,9 @@ function defaultCell(text: string): string {
 }
 
 function runningCell(flags: string): string {
+  if (flags.includes('changeRejected')) return '**rejected**';
+  if (flags.includes('changeIgnored')) return '**no effect**';
+  if (flags.includes('perListener')) return 'per-listener';
   if (flags.includes('clusterWide')) return 'cluster-wide';
   return flags.includes('perBroker') ? 'per-broker' : '';
 }

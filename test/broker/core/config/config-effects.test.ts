@@ -1,4 +1,7 @@
-/** Checks that every Apache Kafka config is defined, and that its documented effect matches the code. */
+/**
+ * Checks that every Apache Kafka config is defined, and the warnings about configs without effect.
+ * dynamic-configs.test.ts checks what a running broker does with a change.
+ */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -94,15 +97,17 @@ describe('the table of configs', () => {
     }
   });
 
-  it('the config table marks a config as effective exactly when the code reads it', () => {
+  // This is a search of the source text. It finds a config that no file mentions, but does not show that a value is applied.
+  it('textual check: the name of an applied broker config appears in src, and that of an ignored one does not', () => {
     const { plain, patterns } = quotedTexts();
-    const isRead = (name: string): boolean =>
+    const isNamed = (name: string): boolean =>
       plain.has(name) || patterns.some((pattern) => pattern.test(name));
     const wrong: string[] = [];
     for (const definition of configDefinitions('broker').values()) {
       const { name, effect } = definition;
-      if (effect === 'nothing' && plain.has(name)) wrong.push(`${name} is read: it acts`);
-      if (!isRead(name) && !isReadByWayOf(definition)) wrong.push(`${name} is not read`);
+      if (effect === 'nothing' && plain.has(name))
+        wrong.push(`${name} is named in src, but marked as ignored`);
+      if (!isNamed(name) && !isReadByWayOf(definition)) wrong.push(`${name} is not named in src`);
     }
     expect(wrong).toEqual([]);
   });
