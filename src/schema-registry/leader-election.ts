@@ -107,6 +107,7 @@ export class LeaderElection {
     await this.running;
   }
 
+  /** Has its own retries, because it survives every error and runs until `close`. */
   private async run(): Promise<void> {
     let problem = '';
     while (!this.isClosed) {

@@ -5,7 +5,10 @@
 import type { BrokerLogger } from '../base/logger.ts';
 import { UserError } from '../base/user-error.ts';
 import { Client, type ClientOptions } from '../client/client.ts';
+import type { FetchedRecord } from '../client/consumer/fetched-batch.ts';
 import { RefusedRecordsError } from '../client/producer/producer-types.ts';
+import { type LogEntry, TopicLog } from '../client/topic-log.ts';
+import { readTopicConfig } from '../client/topic-setup.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 import {
   type CommandResult,
@@ -30,8 +33,6 @@ import {
   replay,
 } from './core/registry-state.ts';
 import { LeaderElection, type RegistryAddress, urlOf } from './leader-election.ts';
-import { type LogEntry, type ReadEntry, RegistryLog, TimeoutError } from './registry-log.ts';
-import { readRecordBytesMax } from './schemas-topic.ts';
 
 /**
  * The registry's settings, which correspond to those of Confluent Schema Registry. They are plain, serializable data.
@@ -57,7 +58,6 @@ export type RegistryNodeOptions = StoreSettings & {
 };
 
 const DEFAULT_GROUP_ID = 'schema-registry';
-const DEFAULT_REPLICATION_FACTOR = 3;
 const FIND_LEADER_TIMEOUT_MS = 20_000;
 const WAITING_MAX = 1000;
 /**
@@ -65,6 +65,9 @@ const WAITING_MAX = 1000;
  * occur during a leader change, when two instances briefly both act as leader.
  */
 const ATTEMPTS_MAX = 3;
+
+/** A read of the schemas topic did not complete in time. A write may still take effect. */
+class TimeoutError extends UserError {}
 
 export class RegistryNode {
   readonly schemas: ParsedSchemaCache;
@@ -74,8 +77,7 @@ export class RegistryNode {
   private readonly topic: string;
   private readonly isModeMutable: boolean;
   private readonly ownUrl: string;
-  private readonly client: Client;
-  private readonly log: RegistryLog;
+  private readonly log: TopicLog;
   private readonly election: LeaderElection;
   private readonly logger: BrokerLogger;
   /**
@@ -91,7 +93,7 @@ export class RegistryNode {
 
   constructor(options: RegistryNodeOptions) {
     const { client, address, logger, groupId = DEFAULT_GROUP_ID } = options;
-    const { topic = SCHEMAS_TOPIC_NAME, replicationFactor = DEFAULT_REPLICATION_FACTOR } = options;
+    const { topic = SCHEMAS_TOPIC_NAME, replicationFactor } = options;
     this.topic = topic;
     this.isModeMutable = options.isModeMutable ?? true;
     this.schemas = new ParsedSchemaCache();
@@ -99,12 +101,20 @@ export class RegistryNode {
     this.clusterId = '';
     this.state = newRegistryState(options.defaultConfig);
     this.ownUrl = urlOf(address);
-    this.client = new Client({ ...client, clientId: 'odradek-schema-registry' });
-    const reader = {
-      onEntry: (entry: ReadEntry) => this.onEntry(entry),
-      onRestart: () => this.onRestart(),
-    };
-    this.log = new RegistryLog(this.client, { name: topic, replicationFactor }, reader, logger);
+    this.log = new TopicLog({
+      client: { ...client, clientId: 'odradek-schema-registry' },
+      topic: { name: topic, partitions: 1, replicationFactorMax: replicationFactor },
+      logger,
+      contents: 'schemas',
+      singlePartitionFor: 'a schema registry',
+      // With one partition, a fetch session saves nothing, and there is nothing else to read while it has no leader.
+      fetch: { waitsForLeaders: false, usesFetchSessions: false },
+      // An HTTP request fails at once while the cluster is unavailable.
+      retryMs: 0,
+      timeoutError: TimeoutError,
+      onRecord: (record) => this.onRecord(record),
+      onReset: () => this.onReset(),
+    });
     this.election = new LeaderElection(new Client(client), groupId, address, logger);
     this.logger = logger;
     this.spellingsByKey = new Map();
@@ -119,7 +129,7 @@ export class RegistryNode {
   }
 
   async open(): Promise<void> {
-    this.clusterId = (await this.client.fetchMetadata([])).clusterId ?? '';
+    this.clusterId = (await this.log.client.fetchMetadata([])).clusterId ?? '';
     await this.log.open();
   }
 
@@ -131,15 +141,18 @@ export class RegistryNode {
   /** Resolves when everything that other registries have written so far has been applied. */
   async catchUp(): Promise<void> {
     try {
-      await this.log.catchUp();
+      await this.log.readToEnd();
     } catch (error) {
       throw toRegistryError(error);
     }
   }
 
+  /** Returns the topic's `max.message.bytes`, or infinity if the registry may not describe the topic's configs. */
   async readRecordBytesMax(): Promise<number> {
     try {
-      return await readRecordBytesMax(this.client, this.topic);
+      return Number(
+        (await readTopicConfig(this.log.client, this.topic, 'max.message.bytes')) ?? Infinity,
+      );
     } catch (error) {
       throw toRegistryError(error);
     }
@@ -177,14 +190,13 @@ export class RegistryNode {
   }
 
   async close(): Promise<void> {
-    this.log.close();
+    await this.log.close();
     await this.election.close();
-    await this.client.close();
   }
 
   private async executeCommand(command: RegistryCommand): Promise<CommandResult> {
     for (let i = 0; i < ATTEMPTS_MAX; i++) {
-      await this.log.catchUp();
+      await this.log.readToEnd();
       const { records, reply } = decide(this.state, this.schemas, command);
       if (records.length === 0) return reply;
       const entries = records.flatMap((record) => this.entriesOf(record));
@@ -217,9 +229,11 @@ export class RegistryNode {
     return [...others.map((it) => ({ key: it, value: null })), { key, value: recordValue(record) }];
   }
 
-  private onEntry({ key, value, offset, timestampMs }: ReadEntry): void {
+  private onRecord({ key: keyBytes, value, offset, timestamp }: FetchedRecord): void {
+    if (keyBytes === null) return;
+    const key = keyBytes.toString();
     try {
-      const record = readRecord(key, value, timestampMs);
+      const record = readRecord(key, value?.toString() ?? null, timestamp);
       if (record === null) return;
       const ownKey = recordKey(record);
       if (key !== ownKey && value !== null) {
@@ -237,7 +251,7 @@ export class RegistryNode {
     }
   }
 
-  private onRestart(): void {
+  private onReset(): void {
     this.logger.warn(`the topic ${this.topic} was recreated: reloading the registry from it`);
     this.state = newRegistryState(this.state.defaultConfig);
     this.spellingsByKey.clear();

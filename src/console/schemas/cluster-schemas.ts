@@ -1,7 +1,7 @@
 /**
  * The schemas of every registry, Odradek's or Confluent's, that stores them in this cluster. The console reads
  * `_schemas` itself, so it needs neither a registry's address nor its credentials. It reads lazily, and only new
- * records.
+ * records. `TopicLog` does not fit, because it creates its topic and reads continuously as one principal.
  *
  * All console users share one cache of the schemas. It is accessible only through `read`, which checks the user's Read
  * ACL on `_schemas` at every call.

@@ -209,6 +209,7 @@ export class Herder implements EffectPorts {
     await retryWhile(shouldRetry, REJOIN_BACKOFF_MS, () => this.join());
   }
 
+  /** Has its own retries, because it survives every error and runs until the worker closes. */
   private async maintainMembership(): Promise<void> {
     while (!this.isClosed) {
       if (this.groupProblem === null) {

@@ -4,11 +4,14 @@ import { UserError } from '../../../base/user-error.ts';
 import { Client, type ClientOptions } from '../../../client/client.ts';
 import { KafkaError } from '../../../client/kafka-error.ts';
 import { Producer } from '../../../client/producer/producer.ts';
-import { wallMs } from '../../../platform/real-time.ts';
+import { logRecord, TopicLog } from '../../../client/topic-log.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { LogEntry } from '../../core/log-entry.ts';
-import type { DistributedMode, StorageTopic } from '../settings/worker-settings.ts';
-import { TopicLog } from '../topic-log.ts';
+import {
+  type DistributedMode,
+  STORAGE_LOG_OPTIONS,
+  type StorageTopic,
+} from '../settings/worker-settings.ts';
 
 export type StoreReader = {
   onEntry(entry: LogEntry, offset: number): void;
@@ -67,6 +70,7 @@ export class TopicStore implements Store {
 
   constructor(topic: StorageTopic, { client, logger, reader }: TopicStoreOptions) {
     this.log = new TopicLog({
+      ...STORAGE_LOG_OPTIONS,
       client,
       topic,
       logger,
@@ -173,10 +177,7 @@ export class ConfigTopicStore extends TopicStore implements ConfigStore {
     try {
       await producer.loadTopic(name);
       producer.beginTransaction();
-      for (const { key, value } of entries) {
-        const bytes = { key: Buffer.from(key), value: value === null ? null : Buffer.from(value) };
-        producer.append(name, { ...bytes, headers: [], timestampMs: wallMs(), partition: 0 });
-      }
+      for (const entry of entries) producer.append(name, logRecord(entry, 0));
       await producer.commitTransaction();
     } catch (error) {
       // The next producer aborts the open transaction when it is initialized.

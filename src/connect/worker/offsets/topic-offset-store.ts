@@ -1,8 +1,8 @@
 /** Source offsets in a compacted topic, in Java's format. */
 import type { BrokerLogger } from '../../../base/logger.ts';
 import type { ClientOptions } from '../../../client/client.ts';
-import type { StorageTopic } from '../settings/worker-settings.ts';
-import { TopicLog, type TopicLogOptions } from '../topic-log.ts';
+import { TopicLog, type TopicLogOptions } from '../../../client/topic-log.ts';
+import { STORAGE_LOG_OPTIONS, type StorageTopic } from '../settings/worker-settings.ts';
 import { type OffsetEntry, type OffsetStore, OffsetTable } from './offset-store.ts';
 
 /** The topic is created and read on first use, so a worker that runs only sinks never waits for it. */
@@ -15,6 +15,7 @@ export class TopicOffsetStore implements OffsetStore {
 
   constructor(client: ClientOptions, topic: StorageTopic, logger: BrokerLogger) {
     this.options = {
+      ...STORAGE_LOG_OPTIONS,
       client,
       topic,
       logger,

@@ -17,6 +17,12 @@ export type StorageTopic = {
   readonly configs: Properties;
 };
 
+/** The `TopicLog` options that all internal topics share. A worker reads committed records only. */
+export const STORAGE_LOG_OPTIONS = {
+  contents: "Connect's state",
+  fetch: { isCommittedOnly: true },
+} as const;
+
 export type DistributedMode = {
   readonly kind: 'distributed';
   /** `group.id`. */

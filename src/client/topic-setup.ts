@@ -1,0 +1,55 @@
+/** Creates and validates the topics that a service needs for itself. */
+import { UserError } from '../base/user-error.ts';
+import { ErrorCode } from '../protocol/error-codes.ts';
+import { ConfigAdmin, topicResource } from './admin/configs.ts';
+import { TopicAdmin } from './admin/topics.ts';
+import type { Client } from './client.ts';
+import { checkResponse } from './kafka-error.ts';
+
+/** A topic, and how to create it if it is missing. A count of -1 selects the broker's default. */
+export type TopicSpec = {
+  readonly name: string;
+  readonly partitions: number;
+  /** Default: one replica for each broker, up to `replicationFactorMax`. */
+  readonly replicationFactor?: number | undefined;
+  /** Default: 3, which is Java's replication factor for internal topics and dead letter queues. */
+  readonly replicationFactorMax?: number | undefined;
+  readonly configs?: ReadonlyMap<string, string>;
+};
+
+/** Creates the topic unless it exists, and returns whether it did. */
+export async function createMissingTopic(client: Client, topic: TopicSpec): Promise<boolean> {
+  const { name, partitions, configs = [], replicationFactorMax = 3 } = topic;
+  const { topics, brokers } = await client.fetchMetadata([name]);
+  if (topics[0]!.errorCode !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return false;
+  const { replicationFactor = Math.min(replicationFactorMax, brokers.length) } = topic;
+  const created = { name, partitions, replicationFactor, configs };
+  const { errorCode, errorMessage } = await new TopicAdmin(client).createOne(created);
+  // Another instance may have created the topic in the meantime.
+  if (errorCode === ErrorCode.TOPIC_ALREADY_EXISTS) return false;
+  checkResponse(`creating topic ${name}`, errorCode, errorMessage);
+  return true;
+}
+
+/** Throws a `UserError` if the topic's `cleanup.policy` deletes records. `contents` names what would be lost. */
+export async function checkIsCompacted(
+  client: Client,
+  name: string,
+  contents: string,
+): Promise<void> {
+  const policy = (await readTopicConfig(client, name, 'cleanup.policy')) ?? 'compact';
+  if (policy === 'compact') return;
+  const remedy = `odradek topics alter ${name} --config cleanup.policy=compact`;
+  throw new UserError(`${name} has cleanup.policy=${policy}, which deletes ${contents}: ${remedy}`);
+}
+
+/** Returns the value of a topic config, or null if the principal may not describe the topic's configs. */
+export async function readTopicConfig(
+  client: Client,
+  name: string,
+  key: string,
+): Promise<string | null> {
+  const admin = new ConfigAdmin(client);
+  const { configs } = await admin.describeOne(topicResource(name), { keys: [key] });
+  return configs[0]?.value ?? null;
+}
