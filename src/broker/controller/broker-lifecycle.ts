@@ -6,10 +6,15 @@
 import { assert } from '../../base/assert.ts';
 import { HaltError } from '../../base/halt.ts';
 import { type Uuid, ZERO_UUID } from '../../base/uuid.ts';
-import { ApiKey } from '../../protocol/api-keys.ts';
 import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
-import type { BrokerHeartbeatResponse } from '../../protocol/generated/broker-heartbeat.ts';
-import type { BrokerRegistrationResponse } from '../../protocol/generated/broker-registration.ts';
+import {
+  type BrokerHeartbeatResponse,
+  brokerHeartbeat,
+} from '../../protocol/generated/broker-heartbeat.ts';
+import {
+  type BrokerRegistrationResponse,
+  brokerRegistration,
+} from '../../protocol/generated/broker-registration.ts';
 import { CASE_INSENSITIVE_FEATURE } from '../core/controller/topics/case-collisions.ts';
 import { MetadataVersion, SUPPORTED_FEATURES } from '../core/metadata/features.ts';
 import { type EndPoint, metadataVersionOf } from '../core/metadata/image.ts';
@@ -304,7 +309,7 @@ export class BrokerLifecycle {
     };
     const timeoutMs = Math.max(1, this.registerDeadlineMs - node.nowMs);
     const ticket = this.tickets.open(NO_TICKET, { kind: 'brokerRegistered' });
-    this.channel.send(ticket, ApiKey.BrokerRegistration, request, timeoutMs);
+    this.channel.send(ticket, brokerRegistration, request, timeoutMs);
   }
 
   private sendHeartbeat(): void {
@@ -329,7 +334,7 @@ export class BrokerLifecycle {
     };
     const timeoutMs = node.config.int('broker.session.timeout.ms');
     const ticket = this.tickets.open(NO_TICKET, { kind: 'brokerHeartbeat' });
-    this.channel.send(ticket, ApiKey.BrokerHeartbeat, request, timeoutMs);
+    this.channel.send(ticket, brokerHeartbeat, request, timeoutMs);
   }
 }
 

@@ -6,7 +6,7 @@
 
 import { addressBytes } from '../../base/text/java-address.ts';
 import { splitPrincipal } from '../../protocol/acl.ts';
-import { type ApiKey, responseHeaderVersion } from '../../protocol/api-keys.ts';
+import { responseHeaderVersion } from '../../protocol/api-keys.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { EnvelopeRequest, EnvelopeResponse } from '../../protocol/generated/envelope.ts';
 import { readResponseHeader } from '../../protocol/generated/headers.ts';
@@ -16,7 +16,7 @@ import { writeRequest } from '../../protocol/request-frame.ts';
 import { WireReader } from '../../protocol/wire-reader.ts';
 import { WireWriter } from '../../protocol/wire-writer.ts';
 import type { RequestContext, Requester } from '../connections/request-context.ts';
-import { getPeerApi } from '../peers/peer-apis.ts';
+import type { PeerApi } from '../peers/peer-connection.ts';
 
 const PRINCIPAL_VERSION = 0;
 
@@ -35,10 +35,9 @@ export function envelopeOf(
 /** Encodes and wraps a request that this broker makes because of a client's request. */
 export function envelopeFor(
   { requester, correlationId, clientId }: RequestContext,
-  apiKey: ApiKey,
+  api: PeerApi,
   request: object,
 ): EnvelopeRequest {
-  const api = getPeerApi(apiKey);
   const writer = new WireWriter();
   writeRequest(writer, api, api.maxVersion, correlationId, clientId, request);
   return envelopeOf(requester, writer.toBuffer());
@@ -50,13 +49,12 @@ export function envelopeFor(
  */
 export function unwrapEnvelopeResponse(
   { errorCode, responseData }: EnvelopeResponse,
-  apiKey: ApiKey,
+  api: PeerApi,
 ): object | null {
   if (errorCode !== ErrorCode.NONE || responseData === null) return null;
-  const api = getPeerApi(apiKey);
   try {
     const reader = new WireReader(responseData);
-    readResponseHeader(reader, responseHeaderVersion(apiKey, api.maxVersion));
+    readResponseHeader(reader, responseHeaderVersion(api.key, api.maxVersion));
     return api.read(reader, api.maxVersion);
   } catch (error) {
     if (error instanceof ProtocolError) return null;

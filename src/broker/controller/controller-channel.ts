@@ -8,12 +8,17 @@
 import { ApiKey } from '../../protocol/api-keys.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { CreateTopicsResponse } from '../../protocol/generated/create-topics.ts';
-import type { EnvelopeRequest, EnvelopeResponse } from '../../protocol/generated/envelope.ts';
+import {
+  type EnvelopeRequest,
+  type EnvelopeResponse,
+  envelope,
+} from '../../protocol/generated/envelope.ts';
 import type { Connections } from '../connections/connections.ts';
 import type { RequestContext } from '../connections/request-context.ts';
 import type { NodeView } from '../node/node-view.ts';
 import { NO_TICKET, type ResponseQueue } from '../node/response-queue.ts';
 import type { NotePlace } from '../node/ticket-place.ts';
+import type { PeerApi } from '../peers/peer-connection.ts';
 import type { PeerOutcome, PeerSender } from '../peers/peers.ts';
 import type { QuorumHost } from '../quorum/quorum-host.ts';
 import { envelopeFor, unwrapEnvelopeResponse } from './client-envelope.ts';
@@ -25,7 +30,7 @@ export type ControllerReply = object | null;
 export type ChannelRequest = {
   /** The ticket that receives the response: an internal ticket, or NO_TICKET. */
   readonly ticket: number;
-  readonly apiKey: ApiKey;
+  readonly api: PeerApi;
   readonly request: object;
   /** The client request that caused this one. Null if there is none, or if this request is already an Envelope. */
   readonly cause: RequestContext | null;
@@ -93,27 +98,27 @@ export class ControllerChannel {
     this.retryAtMs = Infinity;
   }
 
-  send(ticket: number, apiKey: ApiKey, request: object, timeoutMs: number): void {
+  send(ticket: number, api: PeerApi, request: object, timeoutMs: number): void {
     const deadlineMs = this.node.nowMs + timeoutMs;
-    this.start({ ticket, apiKey, request, cause: null, client: NO_TICKET, deadlineMs });
+    this.start({ ticket, api, request, cause: null, client: NO_TICKET, deadlineMs });
   }
 
   /** Sends a request with the ACLs and quotas of the client that caused it (DefaultAutoTopicCreationManager). */
   sendFor(
     cause: RequestContext,
     ticket: number,
-    apiKey: ApiKey,
+    api: PeerApi,
     request: object,
     timeoutMs: number,
   ): void {
     const deadlineMs = this.node.nowMs + timeoutMs;
-    this.start({ ticket, apiKey, request, cause, client: NO_TICKET, deadlineMs });
+    this.start({ ticket, api, request, cause, client: NO_TICKET, deadlineMs });
   }
 
   /** Forwards a client's request unchanged. */
   forward(client: number, ticket: number, request: EnvelopeRequest, timeoutMs: number): void {
     const deadlineMs = this.node.nowMs + timeoutMs;
-    this.start({ ticket, apiKey: ApiKey.Envelope, request, cause: null, client, deadlineMs });
+    this.start({ ticket, api: envelope, request, cause: null, client, deadlineMs });
   }
 
   /**
@@ -194,23 +199,23 @@ export class ControllerChannel {
       Math.min(deadlineMs - node.nowMs, node.config.int('controller.socket.timeout.ms')),
     );
     const tag = { kind: 'controller', channelRequest } as const;
-    const apiKey = cause === null ? channelRequest.apiKey : ApiKey.Envelope;
+    const api = cause === null ? channelRequest.api : envelope;
     const request =
       cause === null
         ? channelRequest.request
-        : envelopeFor(cause, channelRequest.apiKey, channelRequest.request);
-    const lane = LANES.get(apiKey) ?? OTHER_LANE;
+        : envelopeFor(cause, channelRequest.api, channelRequest.request);
+    const lane = LANES.get(api.key) ?? OTHER_LANE;
     const role = 'controller';
-    this.peers.send({ address, role, lane, apiKey, request, timeoutMs, tag }, node.nowMs);
+    this.peers.send({ address, role, lane, api, request, timeoutMs, tag }, node.nowMs);
   }
 
   private onReplied(channelRequest: ChannelRequest, response: object): void {
-    const { apiKey, cause } = channelRequest;
+    const { api, cause } = channelRequest;
     if (cause === null || isNotController(response)) {
       this.onResponse(channelRequest, response);
       return;
     }
-    const reply = unwrapEnvelopeResponse(response as EnvelopeResponse, apiKey);
+    const reply = unwrapEnvelopeResponse(response as EnvelopeResponse, api);
     if (reply === null) this.end(channelRequest, null);
     else this.onResponse(channelRequest, reply);
   }

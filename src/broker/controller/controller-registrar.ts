@@ -3,9 +3,11 @@
  * incarnation, so that brokers and tools know which features it supports.
  */
 import type { Uuid } from '../../base/uuid.ts';
-import { ApiKey } from '../../protocol/api-keys.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
-import type { ControllerRegistrationResponse } from '../../protocol/generated/controller-registration.ts';
+import {
+  type ControllerRegistrationResponse,
+  controllerRegistration,
+} from '../../protocol/generated/controller-registration.ts';
 import { SUPPORTED_FEATURES } from '../core/metadata/features.ts';
 import type { EndPoint } from '../core/metadata/image.ts';
 import type { TicketOpener } from '../node/internal-tickets.ts';
@@ -59,7 +61,7 @@ export class ControllerRegistrar {
       features: SUPPORTED_FEATURES.map((feature) => ({ ...feature })),
     };
     const ticket = this.tickets.open(NO_TICKET, { kind: 'controllerRegistered' });
-    this.channel.send(ticket, ApiKey.ControllerRegistration, request, TIMEOUT_MS);
+    this.channel.send(ticket, controllerRegistration, request, TIMEOUT_MS);
   }
 
   onRegistered(reply: ControllerReply): void {

@@ -1,5 +1,6 @@
 /** One outbound connection to another node. It frames requests, and matches responses to them. */
 import { RingQueue } from '../../base/collections/ring-queue.ts';
+import type { Api } from '../../protocol/api.ts';
 import { ApiKey, responseHeaderVersion } from '../../protocol/api-keys.ts';
 import type { PeerRole } from '../../protocol/config/endpoints.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
@@ -9,7 +10,9 @@ import { writeRequest } from '../../protocol/request-frame.ts';
 import type { SaslClientAuthenticator } from '../../protocol/sasl/sasl-client-authenticator.ts';
 import { WireReader } from '../../protocol/wire-reader.ts';
 import { WireWriter } from '../../protocol/wire-writer.ts';
-import { getPeerApi, type PeerApi } from './peer-apis.ts';
+
+/** The client side of any API, such as `brokerHeartbeat`. The sender of a request knows the message types. */
+export type PeerApi = Api<object, object>;
 
 export type PeerAddress = { readonly host: string; readonly port: number };
 
@@ -22,7 +25,7 @@ export type PeerRequest<Tag> = {
    * connection, so that a long poll does not block other requests.
    */
   readonly lane: string;
-  readonly apiKey: ApiKey;
+  readonly api: PeerApi;
   readonly request: object;
   /** The lowest acceptable API version. The request fails if the peer supports only older ones. */
   readonly minVersion?: number;
@@ -67,8 +70,8 @@ export class PeerConnection<Tag> {
   readonly address: PeerAddress;
   readonly role: PeerRole;
   private readonly clientId: string;
-  /** The highest version of each API that both sides support. Empty until the ApiVersions response arrives. */
-  versions: ReadonlyMap<number, number> = new Map();
+  /** The versions that the peer supports, by API key. Empty until the ApiVersions response arrives. */
+  peerVersions: ReadonlyMap<number, Pick<PeerApi, 'minVersion' | 'maxVersion'>> = new Map();
   /** Whether requests can be sent. They wait until versions are negotiated and authentication is complete. */
   isOpen = false;
   /** The authentication in progress, or null. */
@@ -100,14 +103,21 @@ export class PeerConnection<Tag> {
     this.clientId = `${clientId}-${lane}`;
   }
 
+  /** Returns the highest version of the API that both sides support, or undefined if there is none. */
+  commonVersion(api: PeerApi): number | undefined {
+    const peer = this.peerVersions.get(api.key);
+    if (peer === undefined) return undefined;
+    const version = Math.min(peer.maxVersion, api.maxVersion);
+    return version >= Math.max(peer.minVersion, api.minVersion) ? version : undefined;
+  }
+
   enqueue(
-    apiKey: ApiKey,
+    api: PeerApi,
     apiVersion: number,
     request: object,
     tag: Tag | null,
     deadlineMs: number,
   ): void {
-    const api = getPeerApi(apiKey);
     this.lastCorrelationId = (this.lastCorrelationId + 1) & 0x7fff_ffff;
     const correlationId = this.lastCorrelationId;
     const writer = new WireWriter();

@@ -12,20 +12,26 @@ import { assert } from '../../base/assert.ts';
 import type { BrokerLogger } from '../../base/logger.ts';
 import { ApiKey } from '../../protocol/api-keys.ts';
 import { ConfigError } from '../../protocol/config/config-value.ts';
-import type { ApiVersionsResponse } from '../../protocol/generated/api-versions.ts';
-import type { SaslAuthenticateResponse } from '../../protocol/generated/sasl-authenticate.ts';
-import type { SaslHandshakeResponse } from '../../protocol/generated/sasl-handshake.ts';
+import { type ApiVersionsResponse, apiVersions } from '../../protocol/generated/api-versions.ts';
+import {
+  type SaslAuthenticateResponse,
+  saslAuthenticate,
+} from '../../protocol/generated/sasl-authenticate.ts';
+import {
+  type SaslHandshakeResponse,
+  saslHandshake,
+} from '../../protocol/generated/sasl-handshake.ts';
 import { ProtocolError } from '../../protocol/protocol-error.ts';
 import type {
   AuthenticationStep,
   SaslClientAuthenticator,
 } from '../../protocol/sasl/sasl-client-authenticator.ts';
 import type { Transport } from '../connections/transport.ts';
-import { findPeerApi } from './peer-apis.ts';
 import type { PeerAuthenticator } from './peer-authenticator.ts';
 import { PeerBackoff } from './peer-backoff.ts';
 import {
   type AwaitedReply,
+  type PeerApi,
   PeerConnection,
   type PeerReply,
   type PeerRequest,
@@ -205,7 +211,7 @@ export class Peers<Tag> implements PeerSender<Tag> {
     this.byKey.set(key, connection);
     this.byId.set(connectionId, connection);
     const request = { clientSoftwareName: 'odradek', clientSoftwareVersion: '0' };
-    this.enqueueOwn(connection, ApiKey.ApiVersions, API_VERSIONS_VERSION, request);
+    this.enqueueOwn(connection, apiVersions, API_VERSIONS_VERSION, request);
     return connection;
   }
 
@@ -214,25 +220,25 @@ export class Peers<Tag> implements PeerSender<Tag> {
     peerRequest: PeerRequest<Tag>,
     deadlineMs: number,
   ): void {
-    const { apiKey, request, tag, minVersion = 0 } = peerRequest;
-    const apiVersion = connection.versions.get(apiKey);
+    const { api, request, tag, minVersion = 0 } = peerRequest;
+    const apiVersion = connection.commonVersion(api);
     if (apiVersion === undefined || apiVersion < minVersion) {
       this.outcomes.push({ kind: 'failed', tag, reason: 'unsupportedVersion' });
       return;
     }
-    connection.enqueue(apiKey, apiVersion, request, tag, deadlineMs);
+    connection.enqueue(api, apiVersion, request, tag, deadlineMs);
     this.withOutgoing.add(connection);
   }
 
   private enqueueOwn(
     connection: PeerConnection<Tag>,
-    apiKey: ApiKey,
+    api: PeerApi,
     apiVersion: number,
     request: object,
   ): void {
     const deadlineMs = this.nowMs + SETUP_TIMEOUT_MS;
     this.noteDue(deadlineMs);
-    connection.enqueue(apiKey, apiVersion, request, null, deadlineMs);
+    connection.enqueue(api, apiVersion, request, null, deadlineMs);
     this.withOutgoing.add(connection);
   }
 
@@ -240,7 +246,8 @@ export class Peers<Tag> implements PeerSender<Tag> {
 
   private onOwnReply(connection: PeerConnection<Tag>, { apiKey, response }: PeerReply<Tag>): void {
     if (apiKey === ApiKey.ApiVersions) {
-      connection.versions = commonVersions(response as ApiVersionsResponse);
+      const { apiKeys } = response as ApiVersionsResponse;
+      connection.peerVersions = new Map(apiKeys.map((range) => [range.apiKey, range]));
       this.logIn(connection);
       return;
     }
@@ -263,19 +270,19 @@ export class Peers<Tag> implements PeerSender<Tag> {
     }
     connection.login = login;
     if (login === null) this.onOpen(connection);
-    else this.askForLogin(connection, ApiKey.SaslHandshake, login.handshake);
+    else this.askForLogin(connection, saslHandshake, login.handshake);
   }
 
-  private askForLogin(connection: PeerConnection<Tag>, apiKey: ApiKey, request: object): void {
-    const apiVersion = connection.versions.get(apiKey);
-    if (apiVersion !== undefined) this.enqueueOwn(connection, apiKey, apiVersion, request);
+  private askForLogin(connection: PeerConnection<Tag>, api: PeerApi, request: object): void {
+    const apiVersion = connection.commonVersion(api);
+    if (apiVersion !== undefined) this.enqueueOwn(connection, api, apiVersion, request);
     else this.refuse(connection, 'the node supports no compatible version of the SASL APIs');
   }
 
   private follow(connection: PeerConnection<Tag>, step: AuthenticationStep): void {
     switch (step.kind) {
       case 'authenticate':
-        this.askForLogin(connection, ApiKey.SaslAuthenticate, step.request);
+        this.askForLogin(connection, saslAuthenticate, step.request);
         return;
       case 'work':
         this.logins.start(connection.connectionId, step.work);
@@ -343,15 +350,4 @@ export class Peers<Tag> implements PeerSender<Tag> {
     if (this.byId.delete(connection.connectionId)) this.transport.close(connection.connectionId);
     for (const tag of connection.takeTags()) this.outcomes.push({ kind: 'failed', tag, reason });
   }
-}
-
-function commonVersions({ apiKeys }: ApiVersionsResponse): ReadonlyMap<number, number> {
-  const versions = new Map<number, number>();
-  for (const { apiKey, minVersion, maxVersion } of apiKeys) {
-    const own = findPeerApi(apiKey);
-    if (own === undefined) continue;
-    const version = Math.min(maxVersion, own.maxVersion);
-    if (version >= Math.max(minVersion, own.minVersion)) versions.set(apiKey, version);
-  }
-  return versions;
 }

@@ -36,12 +36,12 @@ export function quorumPorts(
 ): QuorumPorts {
   return {
     send(address: PeerAddress, request: RaftRequest, correlationId: number): void {
-      const { apiKey, request: body, minVersion } = toWireRequest(request);
+      const { api, request: body, minVersion } = toWireRequest(request);
       const waitMs = request.kind === 'Fetch' ? request.maxWaitMs : 0;
       const timeoutMs = node.config.int('controller.quorum.request.timeout.ms') + waitMs + SLACK_MS;
       const tag = { kind: 'raft', correlationId, request } as const;
       const to = { address, role: 'controller', lane: laneOf(request) } as const;
-      peers.send({ apiKey, request: body, minVersion, timeoutMs, tag, ...to }, node.nowMs);
+      peers.send({ api, request: body, minVersion, timeoutMs, tag, ...to }, node.nowMs);
     },
     reply(
       ticket: number,

@@ -4,11 +4,11 @@
  * replaces the original.
  */
 
-import { ApiKey } from '../../protocol/api-keys.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
-import type {
-  AssignReplicasToDirsRequest,
-  AssignReplicasToDirsResponse,
+import {
+  type AssignReplicasToDirsRequest,
+  type AssignReplicasToDirsResponse,
+  assignReplicasToDirs,
 } from '../../protocol/generated/assign-replicas-to-dirs.ts';
 import type { ControllerChannel } from '../controller/controller-channel.ts';
 import type { LogManager } from '../log/manager/log-manager.ts';
@@ -66,7 +66,7 @@ export class DirectoryAssignment {
     }
     const ticket = this.tickets.open(NO_TICKET, { kind: 'directoriesAssigned' });
     const request = requestOf(this.node, replicas);
-    this.channel.send(ticket, ApiKey.AssignReplicasToDirs, request, TIMEOUT_MS);
+    this.channel.send(ticket, assignReplicasToDirs, request, TIMEOUT_MS);
   }
 
   onAssigned(response: AssignReplicasToDirsResponse | null): void {

@@ -2,10 +2,9 @@
  * Looks up the end offsets of partitions as consumers see them: locally if this broker is the leader, otherwise with
  * ListOffsets to the leader (NetworkPartitionMetadataClient).
  */
-import { ApiKey } from '../../protocol/api-keys.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { FIRST_LIST_OFFSETS_WITH_LEADER_EPOCHS } from '../../protocol/first-versions.ts';
-import type { ListOffsetsResponse } from '../../protocol/generated/list-offsets.ts';
+import { type ListOffsetsResponse, listOffsets } from '../../protocol/generated/list-offsets.ts';
 import { LATEST_TIMESTAMP } from '../../protocol/list-offsets-timestamps.ts';
 import { findPeer } from '../node/metadata-view.ts';
 import type { NodeView } from '../node/node-view.ts';
@@ -88,7 +87,7 @@ export class EndOffsets {
         address,
         role: 'broker',
         lane: LANE,
-        apiKey: ApiKey.ListOffsets,
+        api: listOffsets,
         request,
         minVersion: FIRST_LIST_OFFSETS_WITH_LEADER_EPOCHS,
         timeoutMs,

@@ -5,12 +5,12 @@
 
 import type { Deadline } from '../../base/collections/deadline-heap.ts';
 import { ZERO_UUID } from '../../base/uuid.ts';
-import { ApiKey } from '../../protocol/api-keys.ts';
 import {
   FIRST_FETCH_WITH_TOPIC_IDS,
   FIRST_LIST_OFFSETS_WITH_LEADER_EPOCHS,
 } from '../../protocol/first-versions.ts';
-import type { FetchRequest } from '../../protocol/generated/fetch.ts';
+import { type FetchRequest, fetch } from '../../protocol/generated/fetch.ts';
+import { listOffsets } from '../../protocol/generated/list-offsets.ts';
 import { EARLIEST_TIMESTAMP, LATEST_TIMESTAMP } from '../../protocol/list-offsets-timestamps.ts';
 import type { SessionRequest } from '../core/replica/fetch-session-client.ts';
 import { findPeer } from '../node/metadata-view.ts';
@@ -87,8 +87,7 @@ export class FollowerRequests {
     const tag = { kind: 'follower', leaderId } as const;
     const timeoutMs = config.int('replica.socket.timeout.ms');
     const minVersion = FETCH_VERSION_MIN;
-    const apiKey = ApiKey.Fetch;
-    const asked = { address, role: 'broker', lane: LANE, apiKey, request, minVersion } as const;
+    const asked = { address, role: 'broker', lane: LANE, api: fetch, request, minVersion } as const;
     this.peers.send({ timeoutMs, tag, ...asked }, nowMs);
   }
 
@@ -119,7 +118,7 @@ export class FollowerRequests {
         address,
         role: 'broker',
         lane: RANGE_LANE,
-        apiKey: ApiKey.ListOffsets,
+        api: listOffsets,
         request,
         minVersion: FIRST_LIST_OFFSETS_WITH_LEADER_EPOCHS,
         timeoutMs: node.config.int('replica.socket.timeout.ms'),

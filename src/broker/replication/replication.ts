@@ -3,12 +3,12 @@
  * the controller (ReplicaManager, AlterPartitionManager). Partitions with one replica are not tracked.
  */
 import type { Uuid } from '../../base/uuid.ts';
-import { ApiKey } from '../../protocol/api-keys.ts';
 import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
-import type {
-  AlterPartitionRequest,
-  AlterPartitionResponse,
-  AlterPartitionResponsePartitionData,
+import {
+  type AlterPartitionRequest,
+  type AlterPartitionResponse,
+  type AlterPartitionResponsePartitionData,
+  alterPartition,
 } from '../../protocol/generated/alter-partition.ts';
 import type { ControllerChannel, ControllerReply } from '../controller/controller-channel.ts';
 import type { BrokerImage, PartitionImage } from '../core/metadata/image.ts';
@@ -257,7 +257,7 @@ export class Replication {
     const { nodeId: brokerId, brokerEpoch } = node;
     const request = { brokerId, brokerEpoch, topics: [...byTopic.values()] };
     const ticket = this.tickets.open(NO_TICKET, { kind: 'isrAltered' });
-    this.channel.send(ticket, ApiKey.AlterPartition, request, TIMEOUT_MS);
+    this.channel.send(ticket, alterPartition, request, TIMEOUT_MS);
   }
 
   private withOwnEpoch(member: { readonly brokerId: number; readonly brokerEpoch: number }): {

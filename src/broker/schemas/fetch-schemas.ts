@@ -1,8 +1,7 @@
 /** Fetches `_schemas` from its leader, as a consumer would. */
 import { type Uuid, ZERO_UUID } from '../../base/uuid.ts';
-import { ApiKey } from '../../protocol/api-keys.ts';
 import { FIRST_FETCH_WITH_TOPIC_IDS } from '../../protocol/first-versions.ts';
-import type { FetchRequest } from '../../protocol/generated/fetch.ts';
+import { type FetchRequest, fetch } from '../../protocol/generated/fetch.ts';
 import { findPeer } from '../node/metadata-view.ts';
 import type { NodeView } from '../node/node-view.ts';
 import type { PeerSender } from '../peers/peers.ts';
@@ -57,7 +56,7 @@ export function sendSchemasFetch(
       address,
       role: 'broker',
       lane: LANE,
-      apiKey: ApiKey.Fetch,
+      api: fetch,
       request,
       minVersion: FIRST_FETCH_WITH_TOPIC_IDS,
       timeoutMs: TIMEOUT_MS,

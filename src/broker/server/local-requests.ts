@@ -11,16 +11,16 @@ import { handleGuarded } from './guarded-handler.ts';
 import type { RequestPorts } from './request-ports.ts';
 
 export function serveLocal(broker: RequestPorts, channelRequest: ChannelRequest): void {
-  const { apiKey, request, cause, client } = channelRequest;
+  const { request, cause, client } = channelRequest;
   if (client !== NO_TICKET) {
     serveForwarded(broker, channelRequest);
     return;
   }
-  const api = broker.apis.get(apiKey);
+  const api = broker.apis.get(channelRequest.api.key);
   const followUp = { kind: 'askedHere', channelRequest } as const;
   const context = {
     ticket: broker.tickets.open(channelRequest.ticket, followUp),
-    apiKey,
+    apiKey: api.key,
     apiVersion: api.maxVersion,
     correlationId: cause?.correlationId ?? 0,
     clientId: cause?.clientId ?? null,

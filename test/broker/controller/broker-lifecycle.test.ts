@@ -5,6 +5,7 @@ import type { ControllerChannel } from '../../../src/broker/controller/controlle
 import type { LogDirectory } from '../../../src/broker/log/log-directory.ts';
 import type { LogManager } from '../../../src/broker/log/manager/log-manager.ts';
 import type { NodeView } from '../../../src/broker/node/node-view.ts';
+import type { PeerApi } from '../../../src/broker/peers/peer-connection.ts';
 import { ApiKey } from '../../../src/protocol/api-keys.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { SimBroker } from '../../simulator/sim-broker.ts';
@@ -29,7 +30,7 @@ class Bench {
       logger: { debug() {}, info() {}, warn() {}, error() {} },
     };
     this.node = node;
-    const channel = { send: (_ticket: number, apiKey: ApiKey) => this.asked.push(apiKey) };
+    const channel = { send: (_ticket: number, api: PeerApi) => this.asked.push(api.key) };
     this.lifecycle = new BrokerLifecycle(
       node as unknown as NodeView,
       { directories: this.directories } as unknown as LogManager,

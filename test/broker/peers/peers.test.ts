@@ -3,8 +3,6 @@ import { describe, expect, it } from 'vitest';
 import { areBytesEqual, pbkdf2 } from '../../../src/base/hash.ts';
 import type { Transport } from '../../../src/broker/connections/transport.ts';
 import { KafkaConfig } from '../../../src/broker/core/config/kafka-config.ts';
-import type { RaftRequest } from '../../../src/broker/core/raft/raft-message.ts';
-import { findPeerApi } from '../../../src/broker/peers/peer-apis.ts';
 import { PeerAuthenticator } from '../../../src/broker/peers/peer-authenticator.ts';
 import type { PeerRequest } from '../../../src/broker/peers/peer-connection.ts';
 import { type PeerOutcome, Peers } from '../../../src/broker/peers/peers.ts';
@@ -12,6 +10,7 @@ import { ApiKey } from '../../../src/protocol/api-keys.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import {
   type AllocateProducerIdsResponse,
+  allocateProducerIds,
   writeAllocateProducerIdsResponse,
 } from '../../../src/protocol/generated/allocate-producer-ids.ts';
 import { writeApiVersionsResponse } from '../../../src/protocol/generated/api-versions.ts';
@@ -67,7 +66,7 @@ class Bench {
       address: { host: 'other', port: 9092 },
       role: 'broker',
       lane: 'ids',
-      apiKey: ApiKey.AllocateProducerIds,
+      api: allocateProducerIds,
       request: { brokerId: 1, brokerEpoch: 2 },
       timeoutMs: 1000,
       tag,
@@ -115,23 +114,6 @@ function idsReply(correlationId: number, producerIdStart: number): Buffer {
 }
 
 describe('requests to other nodes', () => {
-  it('requests to other nodes cover every API that the quorum uses', () => {
-    // Keyed by request kind, so that the compiler reports a missing one.
-    const kinds: { readonly [Kind in RaftRequest['kind']]: ApiKey } = {
-      AddRaftVoter: ApiKey.AddRaftVoter,
-      ApiVersions: ApiKey.ApiVersions,
-      BeginQuorumEpoch: ApiKey.BeginQuorumEpoch,
-      EndQuorumEpoch: ApiKey.EndQuorumEpoch,
-      Fetch: ApiKey.Fetch,
-      FetchSnapshot: ApiKey.FetchSnapshot,
-      RemoveRaftVoter: ApiKey.RemoveRaftVoter,
-      UpdateRaftVoter: ApiKey.UpdateRaftVoter,
-      Vote: ApiKey.Vote,
-    };
-    const unspoken = Object.values(kinds).filter((apiKey) => findPeerApi(apiKey) === undefined);
-    expect(unspoken).toEqual([]);
-  });
-
   it('requests to other nodes complete in the order they were sent', () => {
     const bench = new Bench();
     bench.ask('a');

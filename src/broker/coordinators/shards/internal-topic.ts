@@ -7,9 +7,14 @@
  * is kept.
  */
 
-import { ApiKey } from '../../../protocol/api-keys.ts';
-import type { AlterPartitionReassignmentsRequest } from '../../../protocol/generated/alter-partition-reassignments.ts';
-import type { CreateTopicsRequest } from '../../../protocol/generated/create-topics.ts';
+import {
+  type AlterPartitionReassignmentsRequest,
+  alterPartitionReassignments,
+} from '../../../protocol/generated/alter-partition-reassignments.ts';
+import {
+  type CreateTopicsRequest,
+  createTopics,
+} from '../../../protocol/generated/create-topics.ts';
 import type { ControllerChannel } from '../../controller/controller-channel.ts';
 import { hasUsableDirectory } from '../../core/controller/brokers/directories.ts';
 import {
@@ -147,7 +152,7 @@ export class InternalTopic {
       allowReplicationFactorChange: true,
       topics: [missing],
     };
-    this.channel.send(NO_TICKET, ApiKey.AlterPartitionReassignments, request, CREATE_RETRY_MS);
+    this.channel.send(NO_TICKET, alterPartitionReassignments, request, CREATE_RETRY_MS);
   }
 
   /**
@@ -182,6 +187,6 @@ export class InternalTopic {
       timeoutMs: CREATE_RETRY_MS,
       validateOnly: false,
     };
-    this.channel.send(NO_TICKET, ApiKey.CreateTopics, request, CREATE_RETRY_MS);
+    this.channel.send(NO_TICKET, createTopics, request, CREATE_RETRY_MS);
   }
 }

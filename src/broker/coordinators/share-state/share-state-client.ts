@@ -4,8 +4,12 @@
  * acknowledgements that are not persisted are lost.
  */
 import { DeadlineHeap, newDeadline } from '../../../base/collections/deadline-heap.ts';
-import { ApiKey } from '../../../protocol/api-keys.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
+import { deleteShareGroupState } from '../../../protocol/generated/delete-share-group-state.ts';
+import { initializeShareGroupState } from '../../../protocol/generated/initialize-share-group-state.ts';
+import { readShareGroupState } from '../../../protocol/generated/read-share-group-state.ts';
+import { readShareGroupStateSummary } from '../../../protocol/generated/read-share-group-state-summary.ts';
+import { writeShareGroupState } from '../../../protocol/generated/write-share-group-state.ts';
 import type {
   ShareStateRequest,
   ShareStateResult,
@@ -16,6 +20,7 @@ import { findPeer } from '../../node/metadata-view.ts';
 import type { NodeView } from '../../node/node-view.ts';
 import type { ResponseQueue } from '../../node/response-queue.ts';
 import type { NotePlace } from '../../node/ticket-place.ts';
+import type { PeerApi } from '../../peers/peer-connection.ts';
 import type { PeerOutcome, PeerSender } from '../../peers/peers.ts';
 import type { ShareStateHost } from './share-state-host.ts';
 import { unavailable } from './share-state-shard.ts';
@@ -42,12 +47,12 @@ export type ShareStateClientFollowUp =
   /** Handles the response of a local shard. */
   | { readonly kind: 'shareStateAnswered'; readonly asked: PendingShareStateCall };
 
-const API_KEYS: { readonly [Kind in ShareStateCall['kind']]: ApiKey } = {
-  initialize: ApiKey.InitializeShareGroupState,
-  read: ApiKey.ReadShareGroupState,
-  write: ApiKey.WriteShareGroupState,
-  delete: ApiKey.DeleteShareGroupState,
-  summarize: ApiKey.ReadShareGroupStateSummary,
+const APIS: { readonly [Kind in ShareStateCall['kind']]: PeerApi } = {
+  initialize: initializeShareGroupState,
+  read: readShareGroupState,
+  write: writeShareGroupState,
+  delete: deleteShareGroupState,
+  summarize: readShareGroupStateSummary,
 };
 /** How long a state read or write is retried. It matches the five attempts of Apache Kafka's PersisterStateManager. */
 const RETRY_TIMEOUT_MS = 30_000;
@@ -165,11 +170,11 @@ export class ShareStateClient {
       groupId,
       topics: [{ topicId, partitions: [{ leaderEpoch: -1, ...call }] }],
     };
-    const apiKey = API_KEYS[call.kind];
+    const api = APIS[call.kind];
     const timeoutMs = node.config.int('request.timeout.ms');
     const tag = { kind: 'shareState', asked } as const;
     const lane = 'share-state';
-    this.peers.send({ address, role: 'broker', lane, apiKey, request, timeoutMs, tag }, node.nowMs);
+    this.peers.send({ address, role: 'broker', lane, api, request, timeoutMs, tag }, node.nowMs);
   }
 
   private retry(asked: PendingShareStateCall): void {

@@ -1,9 +1,15 @@
 /** Sends transaction markers and verification requests over this node's connections to other brokers. */
-import { ApiKey } from '../../../protocol/api-keys.ts';
-import type { AddPartitionsToTxnRequest } from '../../../protocol/generated/add-partitions-to-txn.ts';
-import type { WriteTxnMarkersRequest } from '../../../protocol/generated/write-txn-markers.ts';
+import {
+  type AddPartitionsToTxnRequest,
+  addPartitionsToTxn,
+} from '../../../protocol/generated/add-partitions-to-txn.ts';
+import {
+  type WriteTxnMarkersRequest,
+  writeTxnMarkers,
+} from '../../../protocol/generated/write-txn-markers.ts';
 import { findPeer } from '../../node/metadata-view.ts';
 import type { NodeView } from '../../node/node-view.ts';
+import type { PeerApi } from '../../peers/peer-connection.ts';
 import type { PeerSender } from '../../peers/peers.ts';
 import type { TransactionChannel } from './transaction-channel.ts';
 
@@ -22,14 +28,14 @@ export class PeerTransactionChannel implements TransactionChannel {
   }
 
   sendMarkers(brokerId: number, request: WriteTxnMarkersRequest): boolean {
-    return this.send(ApiKey.WriteTxnMarkers, request, { kind: 'markers', brokerId });
+    return this.send(writeTxnMarkers, request, { kind: 'markers', brokerId });
   }
 
   sendAddPartitions(brokerId: number, request: AddPartitionsToTxnRequest): boolean {
-    return this.send(ApiKey.AddPartitionsToTxn, request, { kind: 'addPartitions', brokerId });
+    return this.send(addPartitionsToTxn, request, { kind: 'addPartitions', brokerId });
   }
 
-  private send(apiKey: ApiKey, request: object, tag: TransactionTag): boolean {
+  private send(api: PeerApi, request: object, tag: TransactionTag): boolean {
     const { node } = this;
     const address = findPeer(node, tag.brokerId);
     if (address === undefined) return false;
@@ -37,7 +43,7 @@ export class PeerTransactionChannel implements TransactionChannel {
     // Markers and verifications use separate connections, so that neither waits for the other.
     const lane = `transactions-${tag.kind}`;
     const role = 'broker';
-    this.peers.send({ address, role, lane, apiKey, request, timeoutMs, tag }, node.nowMs);
+    this.peers.send({ address, role, lane, api, request, timeoutMs, tag }, node.nowMs);
     return true;
   }
 }

@@ -4,8 +4,8 @@
  * rarely wait.
  */
 import { RingQueue } from '../../../base/collections/ring-queue.ts';
-import { ApiKey } from '../../../protocol/api-keys.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
+import { allocateProducerIds } from '../../../protocol/generated/allocate-producer-ids.ts';
 import type { InitProducerIdResponse } from '../../../protocol/generated/init-producer-id.ts';
 import type { ControllerChannel } from '../../controller/controller-channel.ts';
 import {
@@ -98,7 +98,7 @@ export class ProducerIdBlocks {
     const brokerEpoch = image.brokers.get(brokerId)?.brokerEpoch ?? -1;
     const ticket = this.tickets.open(NO_TICKET, { kind: 'producerIdBlock' });
     const request = { brokerId, brokerEpoch };
-    this.channel.send(ticket, ApiKey.AllocateProducerIds, request, TIMEOUT_MS);
+    this.channel.send(ticket, allocateProducerIds, request, TIMEOUT_MS);
   }
 }
 

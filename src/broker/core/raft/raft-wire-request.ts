@@ -5,23 +5,47 @@
 import { assert, unreachable } from '../../../base/assert.ts';
 import { CLUSTER_METADATA_TOPIC_NAME } from '../../../base/internal-topics.ts';
 import { METADATA_TOPIC_ID, ZERO_UUID } from '../../../base/uuid.ts';
+import type { Api } from '../../../protocol/api.ts';
 import { ApiKey } from '../../../protocol/api-keys.ts';
 import {
   FIRST_FETCH_WITH_REPLICA_STATE,
   FIRST_FETCH_WITH_TOPIC_IDS,
 } from '../../../protocol/first-versions.ts';
-import type * as addVoter from '../../../protocol/generated/add-raft-voter.ts';
-import type * as beginEpoch from '../../../protocol/generated/begin-quorum-epoch.ts';
-import type * as endEpoch from '../../../protocol/generated/end-quorum-epoch.ts';
-import type * as fetch from '../../../protocol/generated/fetch.ts';
-import type * as fetchSnapshot from '../../../protocol/generated/fetch-snapshot.ts';
-import type * as removeVoter from '../../../protocol/generated/remove-raft-voter.ts';
-import type * as updateVoter from '../../../protocol/generated/update-raft-voter.ts';
-import type * as vote from '../../../protocol/generated/vote.ts';
+import {
+  type AddRaftVoterRequest,
+  addRaftVoter,
+} from '../../../protocol/generated/add-raft-voter.ts';
+import { apiVersions } from '../../../protocol/generated/api-versions.ts';
+import {
+  type BeginQuorumEpochRequest,
+  beginQuorumEpoch,
+} from '../../../protocol/generated/begin-quorum-epoch.ts';
+import {
+  type EndQuorumEpochRequest,
+  endQuorumEpoch,
+} from '../../../protocol/generated/end-quorum-epoch.ts';
+import { type FetchRequest, fetch } from '../../../protocol/generated/fetch.ts';
+import {
+  type FetchSnapshotRequest,
+  fetchSnapshot,
+} from '../../../protocol/generated/fetch-snapshot.ts';
+import {
+  type RemoveRaftVoterRequest,
+  removeRaftVoter,
+} from '../../../protocol/generated/remove-raft-voter.ts';
+import {
+  type UpdateRaftVoterRequest,
+  updateRaftVoter,
+} from '../../../protocol/generated/update-raft-voter.ts';
+import {
+  type VoteRequest,
+  type VoteRequestPartitionData,
+  vote,
+} from '../../../protocol/generated/vote.ts';
 import type { RaftRequest } from './raft-message.ts';
 
 export type WireRequest = {
-  readonly apiKey: ApiKey;
+  readonly api: Api<object, object>;
   readonly request: object;
   /** The lowest API version that can express this request. */
   readonly minVersion: number;
@@ -37,34 +61,34 @@ const SOFTWARE = { clientSoftwareName: 'odradek', clientSoftwareVersion: '0' };
 export function toWireRequest(request: RaftRequest): WireRequest {
   switch (request.kind) {
     case 'Vote':
-      return { ...wire(ApiKey.Vote, toVote(request)), minVersion: minVoteVersion(request) };
+      return { ...wire(vote, toVote(request)), minVersion: minVoteVersion(request) };
     case 'BeginQuorumEpoch':
-      return wire(ApiKey.BeginQuorumEpoch, toBeginQuorumEpoch(request));
+      return wire(beginQuorumEpoch, toBeginQuorumEpoch(request));
     case 'EndQuorumEpoch':
-      return wire(ApiKey.EndQuorumEpoch, toEndQuorumEpoch(request));
+      return wire(endQuorumEpoch, toEndQuorumEpoch(request));
     case 'Fetch':
-      return wire(ApiKey.Fetch, toFetch(request));
+      return wire(fetch, toFetch(request));
     case 'FetchSnapshot':
-      return wire(ApiKey.FetchSnapshot, toFetchSnapshot(request));
+      return wire(fetchSnapshot, toFetchSnapshot(request));
     case 'AddRaftVoter':
     case 'UpdateRaftVoter': {
       const { kind, ...rest } = request;
       const listeners = rest.listeners.map((listener) => ({ ...listener }));
-      return wire(ApiKey[kind], { ...rest, listeners });
+      return wire(kind === 'AddRaftVoter' ? addRaftVoter : updateRaftVoter, { ...rest, listeners });
     }
     case 'RemoveRaftVoter': {
       const { kind: _, ...rest } = request;
-      return wire(ApiKey.RemoveRaftVoter, rest);
+      return wire(removeRaftVoter, rest);
     }
     case 'ApiVersions':
-      return wire(ApiKey.ApiVersions, SOFTWARE);
+      return wire(apiVersions, SOFTWARE);
     default:
       return unreachable(request);
   }
 }
 
-function wire(apiKey: ApiKey, request: object): WireRequest {
-  return { apiKey, request, minVersion: 0 };
+function wire(api: WireRequest['api'], request: object): WireRequest {
+  return { api, request, minVersion: 0 };
 }
 
 type Of<Kind extends RaftRequest['kind']> = Extract<RaftRequest, { readonly kind: Kind }>;
@@ -73,20 +97,20 @@ function minVoteVersion({ preVote }: Of<'Vote'>): number {
   return preVote ? FIRST_VOTE_WITH_PRE_VOTE : 0;
 }
 
-function toVote(request: Of<'Vote'>): vote.VoteRequest {
+function toVote(request: Of<'Vote'>): VoteRequest {
   const { kind: _, clusterId, voterId, ...partition } = request;
   const partitions = [{ partitionIndex: 0, ...partition }];
   return { clusterId, voterId, topics: [{ topicName: NAME, partitions }] };
 }
 
-function toBeginQuorumEpoch(request: Of<'BeginQuorumEpoch'>): beginEpoch.BeginQuorumEpochRequest {
+function toBeginQuorumEpoch(request: Of<'BeginQuorumEpoch'>): BeginQuorumEpochRequest {
   const { clusterId, voterId, voterDirectoryId, leaderId, leaderEpoch } = request;
   const partitions = [{ partitionIndex: 0, voterDirectoryId, leaderId, leaderEpoch }];
   const leaderEndpoints = request.leaderEndpoints.map((endpoint) => ({ ...endpoint }));
   return { clusterId, voterId, topics: [{ topicName: NAME, partitions }], leaderEndpoints };
 }
 
-function toEndQuorumEpoch(request: Of<'EndQuorumEpoch'>): endEpoch.EndQuorumEpochRequest {
+function toEndQuorumEpoch(request: Of<'EndQuorumEpoch'>): EndQuorumEpochRequest {
   const { clusterId, leaderId, leaderEpoch } = request;
   const preferredCandidates = request.preferredCandidates.map((it) => ({ ...it }));
   const preferredSuccessors = preferredCandidates.map(({ candidateId }) => candidateId);
@@ -101,7 +125,7 @@ function toEndQuorumEpoch(request: Of<'EndQuorumEpoch'>): endEpoch.EndQuorumEpoc
   return { clusterId, topics: [{ topicName: NAME, partitions: [partition] }], leaderEndpoints };
 }
 
-function toFetch(request: Of<'Fetch'>): fetch.FetchRequest {
+function toFetch(request: Of<'Fetch'>): FetchRequest {
   const { clusterId, replicaId, maxWaitMs, maxBytes } = request;
   const partition = {
     partition: 0,
@@ -129,7 +153,7 @@ function toFetch(request: Of<'Fetch'>): fetch.FetchRequest {
   };
 }
 
-function toFetchSnapshot(request: Of<'FetchSnapshot'>): fetchSnapshot.FetchSnapshotRequest {
+function toFetchSnapshot(request: Of<'FetchSnapshot'>): FetchSnapshotRequest {
   const { clusterId, replicaId, maxBytes, snapshotId, position } = request;
   const { currentLeaderEpoch, replicaDirectoryId } = request;
   const partition = {
@@ -150,21 +174,21 @@ export function fromWireRequest(
 ): RaftRequest | null {
   switch (apiKey) {
     case ApiKey.Vote:
-      return fromVote(request as vote.VoteRequest);
+      return fromVote(request as VoteRequest);
     case ApiKey.BeginQuorumEpoch:
-      return fromBeginQuorumEpoch(request as beginEpoch.BeginQuorumEpochRequest);
+      return fromBeginQuorumEpoch(request as BeginQuorumEpochRequest);
     case ApiKey.EndQuorumEpoch:
-      return fromEndQuorumEpoch(request as endEpoch.EndQuorumEpochRequest, apiVersion);
+      return fromEndQuorumEpoch(request as EndQuorumEpochRequest, apiVersion);
     case ApiKey.Fetch:
-      return fromFetch(request as fetch.FetchRequest, apiVersion);
+      return fromFetch(request as FetchRequest, apiVersion);
     case ApiKey.FetchSnapshot:
-      return fromFetchSnapshot(request as fetchSnapshot.FetchSnapshotRequest);
+      return fromFetchSnapshot(request as FetchSnapshotRequest);
     case ApiKey.AddRaftVoter:
-      return { kind: 'AddRaftVoter', ...(request as addVoter.AddRaftVoterRequest) };
+      return { kind: 'AddRaftVoter', ...(request as AddRaftVoterRequest) };
     case ApiKey.RemoveRaftVoter:
-      return { kind: 'RemoveRaftVoter', ...(request as removeVoter.RemoveRaftVoterRequest) };
+      return { kind: 'RemoveRaftVoter', ...(request as RemoveRaftVoterRequest) };
     case ApiKey.UpdateRaftVoter:
-      return { kind: 'UpdateRaftVoter', ...(request as updateVoter.UpdateRaftVoterRequest) };
+      return { kind: 'UpdateRaftVoter', ...(request as UpdateRaftVoterRequest) };
     default:
       assert(false, 'not a Raft request');
   }
@@ -183,14 +207,14 @@ function onlyPartition<Partition>(topics: readonly Topic<Partition>[]): Partitio
   return partition!;
 }
 
-function fromVote(request: vote.VoteRequest): RaftRequest | null {
+function fromVote(request: VoteRequest): RaftRequest | null {
   const partition = onlyPartition(request.topics);
   if (partition === null) return null;
-  const { partitionIndex: _, ...rest } = partition as vote.VoteRequestPartitionData;
+  const { partitionIndex: _, ...rest } = partition as VoteRequestPartitionData;
   return { kind: 'Vote', clusterId: request.clusterId, voterId: request.voterId, ...rest };
 }
 
-function fromBeginQuorumEpoch(request: beginEpoch.BeginQuorumEpochRequest): RaftRequest | null {
+function fromBeginQuorumEpoch(request: BeginQuorumEpochRequest): RaftRequest | null {
   const partition = onlyPartition(request.topics);
   if (partition === null) return null;
   const { clusterId, voterId, leaderEndpoints } = request;
@@ -207,7 +231,7 @@ function fromBeginQuorumEpoch(request: beginEpoch.BeginQuorumEpochRequest): Raft
 }
 
 function fromEndQuorumEpoch(
-  request: endEpoch.EndQuorumEpochRequest,
+  request: EndQuorumEpochRequest,
   apiVersion: number,
 ): RaftRequest | null {
   const partition = onlyPartition(request.topics);
@@ -225,7 +249,7 @@ function fromEndQuorumEpoch(
   return { kind, clusterId, leaderId, leaderEpoch, preferredCandidates, leaderEndpoints };
 }
 
-function fromFetch(request: fetch.FetchRequest, apiVersion: number): RaftRequest | null {
+function fromFetch(request: FetchRequest, apiVersion: number): RaftRequest | null {
   const [topic] = request.topics;
   const [partition] = topic?.partitions ?? [];
   if (request.topics.length !== 1 || topic?.partitions.length !== 1) return null;
@@ -254,7 +278,7 @@ function fromFetch(request: fetch.FetchRequest, apiVersion: number): RaftRequest
   };
 }
 
-function fromFetchSnapshot(request: fetchSnapshot.FetchSnapshotRequest): RaftRequest | null {
+function fromFetchSnapshot(request: FetchSnapshotRequest): RaftRequest | null {
   const [topic] = request.topics;
   const [partition] = topic?.partitions ?? [];
   if (request.topics.length !== 1 || topic?.partitions.length !== 1) return null;

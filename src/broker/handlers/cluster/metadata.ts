@@ -8,10 +8,12 @@
 import { CLUSTER_METADATA_TOPIC_NAME, isInternalTopic } from '../../../base/internal-topics.ts';
 import { ZERO_UUID } from '../../../base/uuid.ts';
 import { AclOperation } from '../../../protocol/acl.ts';
-import { ApiKey } from '../../../protocol/api-keys.ts';
 import { AUTHORIZED_OPERATIONS_OMITTED } from '../../../protocol/authorized-operations.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
-import type { CreateTopicsResponse } from '../../../protocol/generated/create-topics.ts';
+import {
+  type CreateTopicsResponse,
+  createTopics,
+} from '../../../protocol/generated/create-topics.ts';
 import type {
   MetadataRequest,
   MetadataResponse,
@@ -61,7 +63,7 @@ export function handleMetadata(
   const topics = missing.map((name) => autoTopic(name, broker.config, brokerCount));
   const creation = { topics, timeoutMs: 0, validateOnly: false };
   const ticket = broker.tickets.open(context.ticket, followUp);
-  broker.channel.sendFor(context, ticket, ApiKey.CreateTopics, creation, CREATE_TIMEOUT_MS);
+  broker.channel.sendFor(context, ticket, createTopics, creation, CREATE_TIMEOUT_MS);
 }
 
 function requestError(context: RequestContext, request: MetadataRequest): number {

@@ -5,9 +5,11 @@
 
 import { isInternalTopic } from '../../../base/internal-topics.ts';
 import { AclOperation } from '../../../protocol/acl.ts';
-import { ApiKey } from '../../../protocol/api-keys.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
-import type { CreateTopicsResponse } from '../../../protocol/generated/create-topics.ts';
+import {
+  type CreateTopicsResponse,
+  createTopics,
+} from '../../../protocol/generated/create-topics.ts';
 import type {
   StreamsGroupHeartbeatRequest,
   StreamsGroupHeartbeatResponseStatus,
@@ -77,7 +79,7 @@ export function respondToStreamsGroupHeartbeat(
   { context }: FollowUpOf<GroupFollowUp, 'streamsGroupHeartbeat'>,
   { response, topicsToCreate, missingTopicsIntervalMs }: StreamsHeartbeatReply,
 ): void {
-  const detail = createTopics(broker, context, topicsToCreate, 2 * missingTopicsIntervalMs);
+  const detail = createMissingTopics(broker, context, topicsToCreate, 2 * missingTopicsIntervalMs);
   if (detail === null) {
     broker.reply(context.ticket, response);
     return;
@@ -93,7 +95,7 @@ export function respondToStreamsGroupHeartbeat(
  * Starts creating the missing internal topics without waiting for the result. Returns a message for the member if
  * creation is not authorized or has failed recently, and otherwise null.
  */
-function createTopics(
+function createMissingTopics(
   broker: GroupPorts,
   context: RequestContext,
   missing: Topics,
@@ -114,7 +116,7 @@ function createTopics(
     const followUp = { kind: 'streamsTopicsCreated', names, retryDelayMs } as const;
     const ticket = broker.tickets.open(NO_TICKET, followUp);
     const request = { topics, timeoutMs: CREATE_TIMEOUT_MS, validateOnly: false };
-    broker.channel.sendFor(context, ticket, ApiKey.CreateTopics, request, CREATE_TIMEOUT_MS);
+    broker.channel.sendFor(context, ticket, createTopics, request, CREATE_TIMEOUT_MS);
   }
   return describeFailures(broker, missing);
 }

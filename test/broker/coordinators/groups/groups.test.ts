@@ -68,7 +68,7 @@ class Bench {
         this.logs[partition.partitionIndex]!.append(batches),
     };
     const channel = {
-      send: (_ticket: number, _apiKey: number, request: CreateTopicsRequest) =>
+      send: (_ticket: number, _api: object, request: CreateTopicsRequest) =>
         this.created.push(request),
     };
     this.host = new GroupHost(

@@ -6,6 +6,7 @@ import { KafkaConfig } from '../../../../src/broker/core/config/kafka-config.ts'
 import type { MetadataImageView } from '../../../../src/broker/core/metadata/image.ts';
 import type { NodeView } from '../../../../src/broker/node/node-view.ts';
 import { ResponseQueue } from '../../../../src/broker/node/response-queue.ts';
+import type { PeerApi } from '../../../../src/broker/peers/peer-connection.ts';
 import { ApiKey } from '../../../../src/protocol/api-keys.ts';
 import type { AlterPartitionReassignmentsRequest } from '../../../../src/protocol/generated/alter-partition-reassignments.ts';
 
@@ -29,8 +30,8 @@ class Bench {
     this.node = { nowMs: 0, image: null };
     const node = Object.assign(this.node, { nodeId: 1, config, isNewToCluster });
     const channel = {
-      send: (_ticket: number, apiKey: ApiKey, request: AlterPartitionReassignmentsRequest) => {
-        if (apiKey !== ApiKey.AlterPartitionReassignments) return;
+      send: (_ticket: number, api: PeerApi, request: AlterPartitionReassignmentsRequest) => {
+        if (api.key !== ApiKey.AlterPartitionReassignments) return;
         this.asked.push(request.topics[0]!.partitions[0]!.replicas);
       },
     };

@@ -8,11 +8,11 @@ import {
 import type { BrokerImage } from '../../../../src/broker/core/metadata/image.ts';
 import type { PeerTag } from '../../../../src/broker/node-parts.ts';
 import type { PeerRequest } from '../../../../src/broker/peers/peer-connection.ts';
-import { ApiKey } from '../../../../src/protocol/api-keys.ts';
 import { ErrorCode, errorName } from '../../../../src/protocol/error-codes.ts';
-import type {
-  AddPartitionsToTxnRequest,
-  AddPartitionsToTxnResponse,
+import {
+  type AddPartitionsToTxnRequest,
+  type AddPartitionsToTxnResponse,
+  addPartitionsToTxn,
 } from '../../../../src/protocol/generated/add-partitions-to-txn.ts';
 import { SimBroker } from '../../../simulator/sim-broker.ts';
 import type { SimConnection } from '../../../simulator/sim-net.ts';
@@ -191,7 +191,7 @@ describe('a transaction with a remote coordinator', () => {
     expect(sent).toMatchObject([
       {
         address: { host: 'other', port: 9999 },
-        apiKey: ApiKey.AddPartitionsToTxn,
+        api: addPartitionsToTxn,
         request: { transactions: [{ ...producer, verifyOnly: false, topics }] },
       },
     ]);

@@ -203,7 +203,7 @@ function requestOverTheWire(request: RaftRequest, version: number): RaftRequest 
   const [write, read] = codecs[request.kind]!;
   const wire = toWireRequest(request);
   const received = overTheWire(wire.request, write, read, version);
-  return fromWireRequest(wire.apiKey, version, received);
+  return fromWireRequest(wire.api.key, version, received);
 }
 
 describe('messages of the quorum', () => {
@@ -251,6 +251,6 @@ describe('messages of the quorum', () => {
     const wire = toWireRequest(requests[0]!);
     const request = structuredClone(wire.request) as vote.VoteRequest;
     request.topics[0]!.topicName = 'other';
-    expect(fromWireRequest(wire.apiKey, 2, request)).toBeNull();
+    expect(fromWireRequest(wire.api.key, 2, request)).toBeNull();
   });
 });
