@@ -15,3 +15,15 @@ export type Api<Incoming, Outgoing> = {
   read(reader: WireReader, version: number): Incoming;
   write(writer: WireWriter, message: Outgoing, version: number): void;
 };
+
+/** The server side of an API that brokers forward to the active controller (KIP-590). */
+export type Forwardable = {
+  /** The first version whose response begins with `throttleTimeMs`, or Infinity if none does. */
+  readonly throttleTimeFirstSince: number;
+};
+
+/** The server side of a controller API whose response has a top-level error code. */
+export type WithErrorResponse<Response> = {
+  /** Returns a response with this error, in which every other field has its default value. */
+  readonly errorResponse: (error: { errorCode: number; errorMessage: string | null }) => Response;
+};

@@ -4,7 +4,7 @@
  * inner response carries the client's correlation id.
  */
 
-import { apiName, requestHeaderVersion } from '../../protocol/api-keys.ts';
+import { apiName, requestHeaderVersion, responseHeaderVersion } from '../../protocol/api-keys.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { EnvelopeResponse } from '../../protocol/generated/envelope.ts';
 import { readRequestHeader } from '../../protocol/generated/headers.ts';
@@ -22,10 +22,8 @@ import {
   undecidedRequest,
   withDecidedConfigs,
 } from './config-forwarding.ts';
-import { forwardingErrorResponse } from './forwarding-error.ts';
 import { handleGuarded } from './guarded-handler.ts';
 import type { FollowUp, RequestPorts } from './request-ports.ts';
-import { throttleTimePosition } from './throttle-time-position.ts';
 
 /**
  * How long a forwarded request may wait for the controller's response, as in Kafka's NodeToControllerChannelManager.
@@ -125,7 +123,7 @@ export function onForwarded(
     {},
   );
   if (decided === null) {
-    broker.reply(ticket, forwardingErrorResponse(slot.apiKey, request, error));
+    broker.reply(ticket, broker.apis.get(slot.apiKey).errorResponse!(error, request));
     return;
   }
   const outcomes = decided.outcomes.map((outcome) => outcome ?? error);
@@ -134,9 +132,12 @@ export function onForwarded(
 
 /** Throttles the client for the longer of the controller's throttle time and this broker's own. */
 function throttleForwarded(broker: RequestPorts, slot: ReplySlot, reply: Buffer): void {
-  const position = throttleTimePosition(slot.apiKey, slot.apiVersion);
+  const { apiKey, apiVersion } = slot;
+  // The first field follows the correlation id and, in header version 1, one byte for the empty tagged fields.
+  const position = 4 + responseHeaderVersion(apiKey, apiVersion);
+  const isFirst = apiVersion >= broker.apis.get(apiKey).throttleTimeFirstSince;
   // A response that is too short to contain the field is passed on unchanged.
-  const hasThrottleField = position >= 0 && reply.length >= position + 4;
+  const hasThrottleField = isFirst && reply.length >= position + 4;
   const controllerMs = hasThrottleField ? reply.readInt32BE(position) : 0;
   const throttleTimeMs = broker.quotas.onForwardedReply(slot, controllerMs);
   if (hasThrottleField && throttleTimeMs !== controllerMs)

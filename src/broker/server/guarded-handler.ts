@@ -1,29 +1,14 @@
 /** Applies an API's cluster-level authorization rule, then calls its handler. */
 
 import { operationName } from '../../protocol/acl.ts';
-import { ApiKey, apiName } from '../../protocol/api-keys.ts';
+import { apiName } from '../../protocol/api-keys.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { RequestContext } from '../connections/request-context.ts';
 import { type ApiError, apiError } from '../core/controller/api-error.ts';
 import type { HandlerPorts } from '../handlers/handler-ports.ts';
 import type { ServedApi } from '../handlers/served-api.ts';
 import { CLUSTER_DENIED } from '../security/authorization/config-access.ts';
-import { deniedResponse } from '../security/authorization/denied-response.ts';
 import type { ClusterRule } from '../security/authorization/request-rules.ts';
-
-/**
- * Overrides the error message of a cluster authorization failure: the listed APIs use Kafka's generic text, or no
- * message (null). For all other APIs, the message names the missing ACL operation.
- */
-const GENERAL_MESSAGES: ReadonlyMap<number, string | null> = new Map([
-  [ApiKey.AddRaftVoter, CLUSTER_DENIED.errorMessage],
-  [ApiKey.RemoveRaftVoter, CLUSTER_DENIED.errorMessage],
-  [ApiKey.ControllerRegistration, CLUSTER_DENIED.errorMessage],
-  [ApiKey.DescribeQuorum, CLUSTER_DENIED.errorMessage],
-  [ApiKey.AlterClientQuotas, CLUSTER_DENIED.errorMessage],
-  [ApiKey.DescribeClientQuotas, null],
-  [ApiKey.DescribeUserScramCredentials, null],
-]);
 
 export function handleGuarded<Ports extends HandlerPorts>(
   broker: Ports,
@@ -35,7 +20,7 @@ export function handleGuarded<Ports extends HandlerPorts>(
     const { rule } = api;
     if (typeof rule === 'object' && isDenied(broker, context, rule)) {
       const error = denial(broker, context, rule);
-      broker.reply(context.ticket, deniedResponse(api.key, request, error));
+      broker.reply(context.ticket, api.errorResponse!(error, request));
       return;
     }
   }
@@ -46,7 +31,10 @@ export function handleGuarded<Ports extends HandlerPorts>(
 
 function isDenied(broker: HandlerPorts, { requester }: RequestContext, rule: ClusterRule): boolean {
   const { operation, alternative } = rule;
-  if (alternative !== null && broker.access.isQuietlyAllowedOnCluster(requester, alternative)) {
+  if (
+    alternative !== undefined &&
+    broker.access.isQuietlyAllowedOnCluster(requester, alternative)
+  ) {
     return false;
   }
   return !broker.access.isAllowedOnCluster(requester, operation);
@@ -55,13 +43,12 @@ function isDenied(broker: HandlerPorts, { requester }: RequestContext, rule: Clu
 function denial(
   broker: HandlerPorts,
   { apiKey }: RequestContext,
-  { operation }: ClusterRule,
+  { operation, message }: ClusterRule,
 ): ApiError {
   if (!broker.access.isLoaded) {
     // The ACLs are not loaded yet. Quorum replicas treat a denial as fatal, but retry after this error.
     return apiError(ErrorCode.UNKNOWN_SERVER_ERROR, null);
   }
   const specific = `Request ${apiName(apiKey)} needs ${operationName(operation)} permission.`;
-  const general = GENERAL_MESSAGES.get(apiKey);
-  return { ...CLUSTER_DENIED, errorMessage: general === undefined ? specific : general };
+  return { ...CLUSTER_DENIED, errorMessage: message === undefined ? specific : message };
 }

@@ -1,5 +1,5 @@
 // Generated from ../schema/add-raft-voter.schema by ../generator, do not edit.
-import type { Api } from '../api.ts';
+import type { Api, Forwardable, WithErrorResponse } from '../api.ts';
 import type { WireReader } from '../wire-reader.ts';
 import type { WireWriter } from '../wire-writer.ts';
 
@@ -84,9 +84,11 @@ export function writeAddRaftVoterResponse(w: WireWriter, m: AddRaftVoterResponse
   w.unsignedVarint(0);
 }
 
-export const addRaftVoterApi: Api<AddRaftVoterRequest, AddRaftVoterResponse> = {
+export const addRaftVoterApi: Api<AddRaftVoterRequest, AddRaftVoterResponse> & Forwardable & WithErrorResponse<AddRaftVoterResponse> = {
   key: 80, name: 'AddRaftVoter', minVersion: 0, maxVersion: 1,
   read: readAddRaftVoterRequest, write: writeAddRaftVoterResponse,
+  throttleTimeFirstSince: 0,
+  errorResponse: (e) => ({ throttleTimeMs: 0, errorCode: e.errorCode, errorMessage: e.errorMessage }),
 };
 
 export const addRaftVoter: Api<AddRaftVoterResponse, AddRaftVoterRequest> = {

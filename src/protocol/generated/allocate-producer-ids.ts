@@ -1,5 +1,5 @@
 // Generated from ../schema/allocate-producer-ids.schema by ../generator, do not edit.
-import type { Api } from '../api.ts';
+import type { Api, Forwardable, WithErrorResponse } from '../api.ts';
 import type { WireReader } from '../wire-reader.ts';
 import type { WireWriter } from '../wire-writer.ts';
 
@@ -47,9 +47,11 @@ export function writeAllocateProducerIdsResponse(w: WireWriter, m: AllocateProdu
   w.unsignedVarint(0);
 }
 
-export const allocateProducerIdsApi: Api<AllocateProducerIdsRequest, AllocateProducerIdsResponse> = {
+export const allocateProducerIdsApi: Api<AllocateProducerIdsRequest, AllocateProducerIdsResponse> & Forwardable & WithErrorResponse<AllocateProducerIdsResponse> = {
   key: 67, name: 'AllocateProducerIds', minVersion: 0, maxVersion: 0,
   read: readAllocateProducerIdsRequest, write: writeAllocateProducerIdsResponse,
+  throttleTimeFirstSince: 0,
+  errorResponse: (e) => ({ throttleTimeMs: 0, errorCode: e.errorCode, producerIdStart: 0, producerIdLen: 0 }),
 };
 
 export const allocateProducerIds: Api<AllocateProducerIdsResponse, AllocateProducerIdsRequest> = {

@@ -1,5 +1,5 @@
 // Generated from ../schema/alter-client-quotas.schema by ../generator, do not edit.
-import type { Api } from '../api.ts';
+import type { Api, Forwardable } from '../api.ts';
 import type { WireReader } from '../wire-reader.ts';
 import type { WireWriter } from '../wire-writer.ts';
 
@@ -197,9 +197,10 @@ export function writeAlterClientQuotasResponse(w: WireWriter, m: AlterClientQuot
   if (flexible) w.unsignedVarint(0);
 }
 
-export const alterClientQuotasApi: Api<AlterClientQuotasRequest, AlterClientQuotasResponse> = {
+export const alterClientQuotasApi: Api<AlterClientQuotasRequest, AlterClientQuotasResponse> & Forwardable = {
   key: 49, name: 'AlterClientQuotas', minVersion: 0, maxVersion: 1,
   read: readAlterClientQuotasRequest, write: writeAlterClientQuotasResponse,
+  throttleTimeFirstSince: 0,
 };
 
 export const alterClientQuotas: Api<AlterClientQuotasResponse, AlterClientQuotasRequest> = {

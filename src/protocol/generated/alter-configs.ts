@@ -1,5 +1,5 @@
 // Generated from ../schema/alter-configs.schema by ../generator, do not edit.
-import type { Api } from '../api.ts';
+import type { Api, Forwardable } from '../api.ts';
 import type { WireReader } from '../wire-reader.ts';
 import type { WireWriter } from '../wire-writer.ts';
 
@@ -143,9 +143,10 @@ export function writeAlterConfigsResponse(w: WireWriter, m: AlterConfigsResponse
   if (flexible) w.unsignedVarint(0);
 }
 
-export const alterConfigsApi: Api<AlterConfigsRequest, AlterConfigsResponse> = {
+export const alterConfigsApi: Api<AlterConfigsRequest, AlterConfigsResponse> & Forwardable = {
   key: 33, name: 'AlterConfigs', minVersion: 0, maxVersion: 2,
   read: readAlterConfigsRequest, write: writeAlterConfigsResponse,
+  throttleTimeFirstSince: 0,
 };
 
 export const alterConfigs: Api<AlterConfigsResponse, AlterConfigsRequest> = {

@@ -1,5 +1,5 @@
 // Generated from ../schema/alter-partition-reassignments.schema by ../generator, do not edit.
-import type { Api } from '../api.ts';
+import type { Api, Forwardable, WithErrorResponse } from '../api.ts';
 import type { WireReader } from '../wire-reader.ts';
 import type { WireWriter } from '../wire-writer.ts';
 
@@ -158,9 +158,11 @@ export function writeAlterPartitionReassignmentsResponse(w: WireWriter, m: Alter
   w.unsignedVarint(0);
 }
 
-export const alterPartitionReassignmentsApi: Api<AlterPartitionReassignmentsRequest, AlterPartitionReassignmentsResponse> = {
+export const alterPartitionReassignmentsApi: Api<AlterPartitionReassignmentsRequest, AlterPartitionReassignmentsResponse> & Forwardable & WithErrorResponse<AlterPartitionReassignmentsResponse> = {
   key: 45, name: 'AlterPartitionReassignments', minVersion: 0, maxVersion: 1,
   read: readAlterPartitionReassignmentsRequest, write: writeAlterPartitionReassignmentsResponse,
+  throttleTimeFirstSince: 0,
+  errorResponse: (e) => ({ throttleTimeMs: 0, allowReplicationFactorChange: true, errorCode: e.errorCode, errorMessage: e.errorMessage, responses: [] }),
 };
 
 export const alterPartitionReassignments: Api<AlterPartitionReassignmentsResponse, AlterPartitionReassignmentsRequest> = {

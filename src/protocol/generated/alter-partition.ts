@@ -1,5 +1,5 @@
 // Generated from ../schema/alter-partition.schema by ../generator, do not edit.
-import type { Api } from '../api.ts';
+import type { Api, WithErrorResponse } from '../api.ts';
 import type { WireReader } from '../wire-reader.ts';
 import type { WireWriter } from '../wire-writer.ts';
 
@@ -220,9 +220,10 @@ export function writeAlterPartitionResponse(w: WireWriter, m: AlterPartitionResp
   w.unsignedVarint(0);
 }
 
-export const alterPartitionApi: Api<AlterPartitionRequest, AlterPartitionResponse> = {
+export const alterPartitionApi: Api<AlterPartitionRequest, AlterPartitionResponse> & WithErrorResponse<AlterPartitionResponse> = {
   key: 56, name: 'AlterPartition', minVersion: 2, maxVersion: 3,
   read: readAlterPartitionRequest, write: writeAlterPartitionResponse,
+  errorResponse: (e) => ({ throttleTimeMs: 0, errorCode: e.errorCode, topics: [] }),
 };
 
 export const alterPartition: Api<AlterPartitionResponse, AlterPartitionRequest> = {

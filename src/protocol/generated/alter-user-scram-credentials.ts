@@ -1,5 +1,5 @@
 // Generated from ../schema/alter-user-scram-credentials.schema by ../generator, do not edit.
-import type { Api } from '../api.ts';
+import type { Api, Forwardable } from '../api.ts';
 import type { WireReader } from '../wire-reader.ts';
 import type { WireWriter } from '../wire-writer.ts';
 
@@ -128,9 +128,10 @@ export function writeAlterUserScramCredentialsResponse(w: WireWriter, m: AlterUs
   w.unsignedVarint(0);
 }
 
-export const alterUserScramCredentialsApi: Api<AlterUserScramCredentialsRequest, AlterUserScramCredentialsResponse> = {
+export const alterUserScramCredentialsApi: Api<AlterUserScramCredentialsRequest, AlterUserScramCredentialsResponse> & Forwardable = {
   key: 51, name: 'AlterUserScramCredentials', minVersion: 0, maxVersion: 0,
   read: readAlterUserScramCredentialsRequest, write: writeAlterUserScramCredentialsResponse,
+  throttleTimeFirstSince: 0,
 };
 
 export const alterUserScramCredentials: Api<AlterUserScramCredentialsResponse, AlterUserScramCredentialsRequest> = {

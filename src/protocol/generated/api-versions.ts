@@ -1,5 +1,5 @@
 // Generated from ../schema/api-versions.schema by ../generator, do not edit.
-import type { Api } from '../api.ts';
+import type { Api, WithErrorResponse } from '../api.ts';
 import type { WireReader } from '../wire-reader.ts';
 import type { WireWriter } from '../wire-writer.ts';
 
@@ -192,9 +192,10 @@ export function writeApiVersionsResponse(w: WireWriter, m: ApiVersionsResponse, 
   }
 }
 
-export const apiVersionsApi: Api<ApiVersionsRequest, ApiVersionsResponse> = {
+export const apiVersionsApi: Api<ApiVersionsRequest, ApiVersionsResponse> & WithErrorResponse<ApiVersionsResponse> = {
   key: 18, name: 'ApiVersions', minVersion: 0, maxVersion: 4,
   read: readApiVersionsRequest, write: writeApiVersionsResponse,
+  errorResponse: (e) => ({ errorCode: e.errorCode, apiKeys: [], throttleTimeMs: 0, supportedFeatures: [], finalizedFeaturesEpoch: -1, finalizedFeatures: [], zkMigrationReady: false }),
 };
 
 export const apiVersions: Api<ApiVersionsResponse, ApiVersionsRequest> = {

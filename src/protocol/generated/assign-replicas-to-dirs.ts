@@ -1,5 +1,5 @@
 // Generated from ../schema/assign-replicas-to-dirs.schema by ../generator, do not edit.
-import type { Api } from '../api.ts';
+import type { Api, WithErrorResponse } from '../api.ts';
 import type { WireReader } from '../wire-reader.ts';
 import type { WireWriter } from '../wire-writer.ts';
 
@@ -194,9 +194,10 @@ export function writeAssignReplicasToDirsResponse(w: WireWriter, m: AssignReplic
   w.unsignedVarint(0);
 }
 
-export const assignReplicasToDirsApi: Api<AssignReplicasToDirsRequest, AssignReplicasToDirsResponse> = {
+export const assignReplicasToDirsApi: Api<AssignReplicasToDirsRequest, AssignReplicasToDirsResponse> & WithErrorResponse<AssignReplicasToDirsResponse> = {
   key: 73, name: 'AssignReplicasToDirs', minVersion: 0, maxVersion: 0,
   read: readAssignReplicasToDirsRequest, write: writeAssignReplicasToDirsResponse,
+  errorResponse: (e) => ({ throttleTimeMs: 0, errorCode: e.errorCode, directories: [] }),
 };
 
 export const assignReplicasToDirs: Api<AssignReplicasToDirsResponse, AssignReplicasToDirsRequest> = {

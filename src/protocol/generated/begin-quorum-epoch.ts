@@ -1,5 +1,5 @@
 // Generated from ../schema/begin-quorum-epoch.schema by ../generator, do not edit.
-import type { Api } from '../api.ts';
+import type { Api, WithErrorResponse } from '../api.ts';
 import { ZERO_UUID } from '../../base/uuid.ts';
 import type { WireReader } from '../wire-reader.ts';
 import type { WireWriter } from '../wire-writer.ts';
@@ -256,9 +256,10 @@ export function writeBeginQuorumEpochResponse(w: WireWriter, m: BeginQuorumEpoch
   }
 }
 
-export const beginQuorumEpochApi: Api<BeginQuorumEpochRequest, BeginQuorumEpochResponse> = {
+export const beginQuorumEpochApi: Api<BeginQuorumEpochRequest, BeginQuorumEpochResponse> & WithErrorResponse<BeginQuorumEpochResponse> = {
   key: 53, name: 'BeginQuorumEpoch', minVersion: 0, maxVersion: 1,
   read: readBeginQuorumEpochRequest, write: writeBeginQuorumEpochResponse,
+  errorResponse: (e) => ({ errorCode: e.errorCode, topics: [], nodeEndpoints: [] }),
 };
 
 export const beginQuorumEpoch: Api<BeginQuorumEpochResponse, BeginQuorumEpochRequest> = {

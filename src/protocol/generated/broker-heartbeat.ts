@@ -1,5 +1,5 @@
 // Generated from ../schema/broker-heartbeat.schema by ../generator, do not edit.
-import type { Api } from '../api.ts';
+import type { Api, WithErrorResponse } from '../api.ts';
 import type { WireReader } from '../wire-reader.ts';
 import type { WireWriter } from '../wire-writer.ts';
 
@@ -95,9 +95,10 @@ export function writeBrokerHeartbeatResponse(w: WireWriter, m: BrokerHeartbeatRe
   w.unsignedVarint(0);
 }
 
-export const brokerHeartbeatApi: Api<BrokerHeartbeatRequest, BrokerHeartbeatResponse> = {
+export const brokerHeartbeatApi: Api<BrokerHeartbeatRequest, BrokerHeartbeatResponse> & WithErrorResponse<BrokerHeartbeatResponse> = {
   key: 63, name: 'BrokerHeartbeat', minVersion: 0, maxVersion: 2,
   read: readBrokerHeartbeatRequest, write: writeBrokerHeartbeatResponse,
+  errorResponse: (e) => ({ throttleTimeMs: 0, errorCode: e.errorCode, isCaughtUp: false, isFenced: true, shouldShutDown: false }),
 };
 
 export const brokerHeartbeat: Api<BrokerHeartbeatResponse, BrokerHeartbeatRequest> = {

@@ -1,5 +1,5 @@
 // Generated from ../schema/broker-registration.schema by ../generator, do not edit.
-import type { Api } from '../api.ts';
+import type { Api, WithErrorResponse } from '../api.ts';
 import type { WireReader } from '../wire-reader.ts';
 import type { WireWriter } from '../wire-writer.ts';
 
@@ -137,9 +137,10 @@ export function writeBrokerRegistrationResponse(w: WireWriter, m: BrokerRegistra
   w.unsignedVarint(0);
 }
 
-export const brokerRegistrationApi: Api<BrokerRegistrationRequest, BrokerRegistrationResponse> = {
+export const brokerRegistrationApi: Api<BrokerRegistrationRequest, BrokerRegistrationResponse> & WithErrorResponse<BrokerRegistrationResponse> = {
   key: 62, name: 'BrokerRegistration', minVersion: 0, maxVersion: 4,
   read: readBrokerRegistrationRequest, write: writeBrokerRegistrationResponse,
+  errorResponse: (e) => ({ throttleTimeMs: 0, errorCode: e.errorCode, brokerEpoch: -1 }),
 };
 
 export const brokerRegistration: Api<BrokerRegistrationResponse, BrokerRegistrationRequest> = {

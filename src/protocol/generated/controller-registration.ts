@@ -1,5 +1,5 @@
 // Generated from ../schema/controller-registration.schema by ../generator, do not edit.
-import type { Api } from '../api.ts';
+import type { Api, WithErrorResponse } from '../api.ts';
 import type { WireReader } from '../wire-reader.ts';
 import type { WireWriter } from '../wire-writer.ts';
 
@@ -112,9 +112,10 @@ export function writeControllerRegistrationResponse(w: WireWriter, m: Controller
   w.unsignedVarint(0);
 }
 
-export const controllerRegistrationApi: Api<ControllerRegistrationRequest, ControllerRegistrationResponse> = {
+export const controllerRegistrationApi: Api<ControllerRegistrationRequest, ControllerRegistrationResponse> & WithErrorResponse<ControllerRegistrationResponse> = {
   key: 70, name: 'ControllerRegistration', minVersion: 0, maxVersion: 0,
   read: readControllerRegistrationRequest, write: writeControllerRegistrationResponse,
+  errorResponse: (e) => ({ throttleTimeMs: 0, errorCode: e.errorCode, errorMessage: e.errorMessage }),
 };
 
 export const controllerRegistration: Api<ControllerRegistrationResponse, ControllerRegistrationRequest> = {

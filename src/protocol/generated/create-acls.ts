@@ -1,5 +1,5 @@
 // Generated from ../schema/create-acls.schema by ../generator, do not edit.
-import type { Api } from '../api.ts';
+import type { Api, Forwardable } from '../api.ts';
 import type { WireReader } from '../wire-reader.ts';
 import type { WireWriter } from '../wire-writer.ts';
 
@@ -125,9 +125,10 @@ export function writeCreateAclsResponse(w: WireWriter, m: CreateAclsResponse, ve
   if (flexible) w.unsignedVarint(0);
 }
 
-export const createAclsApi: Api<CreateAclsRequest, CreateAclsResponse> = {
+export const createAclsApi: Api<CreateAclsRequest, CreateAclsResponse> & Forwardable = {
   key: 30, name: 'CreateAcls', minVersion: 1, maxVersion: 3,
   read: readCreateAclsRequest, write: writeCreateAclsResponse,
+  throttleTimeFirstSince: 0,
 };
 
 export const createAcls: Api<CreateAclsResponse, CreateAclsRequest> = {

@@ -1,6 +1,6 @@
 // Generated from ../schema/create-delegation-token.schema by ../generator, do not edit.
-import type { Api } from '../api.ts';
-import type { WireReader } from '../wire-reader.ts';
+import type { Api, Forwardable, WithErrorResponse } from '../api.ts';
+import { EMPTY_BYTES, type WireReader } from '../wire-reader.ts';
 import type { WireWriter } from '../wire-writer.ts';
 
 export type CreateDelegationTokenRequest = {
@@ -124,9 +124,11 @@ export function writeCreateDelegationTokenResponse(w: WireWriter, m: CreateDeleg
   if (flexible) w.unsignedVarint(0);
 }
 
-export const createDelegationTokenApi: Api<CreateDelegationTokenRequest, CreateDelegationTokenResponse> = {
+export const createDelegationTokenApi: Api<CreateDelegationTokenRequest, CreateDelegationTokenResponse> & Forwardable & WithErrorResponse<CreateDelegationTokenResponse> = {
   key: 38, name: 'CreateDelegationToken', minVersion: 1, maxVersion: 3,
   read: readCreateDelegationTokenRequest, write: writeCreateDelegationTokenResponse,
+  throttleTimeFirstSince: Infinity,
+  errorResponse: (e) => ({ errorCode: e.errorCode, principalType: '', principalName: '', tokenRequesterPrincipalType: '', tokenRequesterPrincipalName: '', issueTimestampMs: 0, expiryTimestampMs: 0, maxTimestampMs: 0, tokenId: '', hmac: EMPTY_BYTES, throttleTimeMs: 0 }),
 };
 
 export const createDelegationToken: Api<CreateDelegationTokenResponse, CreateDelegationTokenRequest> = {

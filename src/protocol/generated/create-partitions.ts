@@ -1,5 +1,5 @@
 // Generated from ../schema/create-partitions.schema by ../generator, do not edit.
-import type { Api } from '../api.ts';
+import type { Api, Forwardable } from '../api.ts';
 import type { WireReader } from '../wire-reader.ts';
 import type { WireWriter } from '../wire-writer.ts';
 
@@ -143,9 +143,10 @@ export function writeCreatePartitionsResponse(w: WireWriter, m: CreatePartitions
   if (flexible) w.unsignedVarint(0);
 }
 
-export const createPartitionsApi: Api<CreatePartitionsRequest, CreatePartitionsResponse> = {
+export const createPartitionsApi: Api<CreatePartitionsRequest, CreatePartitionsResponse> & Forwardable = {
   key: 37, name: 'CreatePartitions', minVersion: 0, maxVersion: 3,
   read: readCreatePartitionsRequest, write: writeCreatePartitionsResponse,
+  throttleTimeFirstSince: 0,
 };
 
 export const createPartitions: Api<CreatePartitionsResponse, CreatePartitionsRequest> = {

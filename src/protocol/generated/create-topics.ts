@@ -1,5 +1,5 @@
 // Generated from ../schema/create-topics.schema by ../generator, do not edit.
-import type { Api } from '../api.ts';
+import type { Api, Forwardable } from '../api.ts';
 import { ZERO_UUID } from '../../base/uuid.ts';
 import type { WireReader } from '../wire-reader.ts';
 import type { WireWriter } from '../wire-writer.ts';
@@ -259,9 +259,10 @@ export function writeCreateTopicsResponse(w: WireWriter, m: CreateTopicsResponse
   if (flexible) w.unsignedVarint(0);
 }
 
-export const createTopicsApi: Api<CreateTopicsRequest, CreateTopicsResponse> = {
+export const createTopicsApi: Api<CreateTopicsRequest, CreateTopicsResponse> & Forwardable = {
   key: 19, name: 'CreateTopics', minVersion: 2, maxVersion: 7,
   read: readCreateTopicsRequest, write: writeCreateTopicsResponse,
+  throttleTimeFirstSince: 2,
 };
 
 export const createTopics: Api<CreateTopicsResponse, CreateTopicsRequest> = {

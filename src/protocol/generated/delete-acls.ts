@@ -1,5 +1,5 @@
 // Generated from ../schema/delete-acls.schema by ../generator, do not edit.
-import type { Api } from '../api.ts';
+import type { Api, Forwardable } from '../api.ts';
 import type { WireReader } from '../wire-reader.ts';
 import type { WireWriter } from '../wire-writer.ts';
 
@@ -191,9 +191,10 @@ export function writeDeleteAclsResponse(w: WireWriter, m: DeleteAclsResponse, ve
   if (flexible) w.unsignedVarint(0);
 }
 
-export const deleteAclsApi: Api<DeleteAclsRequest, DeleteAclsResponse> = {
+export const deleteAclsApi: Api<DeleteAclsRequest, DeleteAclsResponse> & Forwardable = {
   key: 31, name: 'DeleteAcls', minVersion: 1, maxVersion: 3,
   read: readDeleteAclsRequest, write: writeDeleteAclsResponse,
+  throttleTimeFirstSince: 0,
 };
 
 export const deleteAcls: Api<DeleteAclsResponse, DeleteAclsRequest> = {

@@ -1,5 +1,5 @@
 // Generated from ../schema/delete-topics.schema by ../generator, do not edit.
-import type { Api } from '../api.ts';
+import type { Api, Forwardable } from '../api.ts';
 import { ZERO_UUID } from '../../base/uuid.ts';
 import type { WireReader } from '../wire-reader.ts';
 import type { WireWriter } from '../wire-writer.ts';
@@ -121,9 +121,10 @@ export function writeDeleteTopicsResponse(w: WireWriter, m: DeleteTopicsResponse
   if (flexible) w.unsignedVarint(0);
 }
 
-export const deleteTopicsApi: Api<DeleteTopicsRequest, DeleteTopicsResponse> = {
+export const deleteTopicsApi: Api<DeleteTopicsRequest, DeleteTopicsResponse> & Forwardable = {
   key: 20, name: 'DeleteTopics', minVersion: 1, maxVersion: 6,
   read: readDeleteTopicsRequest, write: writeDeleteTopicsResponse,
+  throttleTimeFirstSince: 1,
 };
 
 export const deleteTopics: Api<DeleteTopicsResponse, DeleteTopicsRequest> = {

@@ -1,5 +1,5 @@
 // Generated from ../schema/describe-acls.schema by ../generator, do not edit.
-import type { Api } from '../api.ts';
+import type { Api, WithErrorResponse } from '../api.ts';
 import type { WireReader } from '../wire-reader.ts';
 import type { WireWriter } from '../wire-writer.ts';
 
@@ -149,9 +149,10 @@ export function writeDescribeAclsResponse(w: WireWriter, m: DescribeAclsResponse
   if (flexible) w.unsignedVarint(0);
 }
 
-export const describeAclsApi: Api<DescribeAclsRequest, DescribeAclsResponse> = {
+export const describeAclsApi: Api<DescribeAclsRequest, DescribeAclsResponse> & WithErrorResponse<DescribeAclsResponse> = {
   key: 29, name: 'DescribeAcls', minVersion: 1, maxVersion: 3,
   read: readDescribeAclsRequest, write: writeDescribeAclsResponse,
+  errorResponse: (e) => ({ throttleTimeMs: 0, errorCode: e.errorCode, errorMessage: e.errorMessage, resources: [] }),
 };
 
 export const describeAcls: Api<DescribeAclsResponse, DescribeAclsRequest> = {

@@ -1,5 +1,5 @@
 // Generated from ../schema/describe-cluster.schema by ../generator, do not edit.
-import type { Api } from '../api.ts';
+import type { Api, WithErrorResponse } from '../api.ts';
 import type { WireReader } from '../wire-reader.ts';
 import type { WireWriter } from '../wire-writer.ts';
 
@@ -105,9 +105,10 @@ export function writeDescribeClusterResponse(w: WireWriter, m: DescribeClusterRe
   w.unsignedVarint(0);
 }
 
-export const describeClusterApi: Api<DescribeClusterRequest, DescribeClusterResponse> = {
+export const describeClusterApi: Api<DescribeClusterRequest, DescribeClusterResponse> & WithErrorResponse<DescribeClusterResponse> = {
   key: 60, name: 'DescribeCluster', minVersion: 0, maxVersion: 2,
   read: readDescribeClusterRequest, write: writeDescribeClusterResponse,
+  errorResponse: (e) => ({ throttleTimeMs: 0, errorCode: e.errorCode, errorMessage: e.errorMessage, endpointType: 1, clusterId: '', controllerId: -1, brokers: [], clusterAuthorizedOperations: -2147483648 }),
 };
 
 export const describeCluster: Api<DescribeClusterResponse, DescribeClusterRequest> = {

@@ -1,5 +1,5 @@
 // Generated from ../schema/describe-delegation-token.schema by ../generator, do not edit.
-import type { Api } from '../api.ts';
+import type { Api, WithErrorResponse } from '../api.ts';
 import type { WireReader } from '../wire-reader.ts';
 import type { WireWriter } from '../wire-writer.ts';
 
@@ -175,9 +175,10 @@ export function writeDescribeDelegationTokenResponse(w: WireWriter, m: DescribeD
   if (flexible) w.unsignedVarint(0);
 }
 
-export const describeDelegationTokenApi: Api<DescribeDelegationTokenRequest, DescribeDelegationTokenResponse> = {
+export const describeDelegationTokenApi: Api<DescribeDelegationTokenRequest, DescribeDelegationTokenResponse> & WithErrorResponse<DescribeDelegationTokenResponse> = {
   key: 41, name: 'DescribeDelegationToken', minVersion: 1, maxVersion: 3,
   read: readDescribeDelegationTokenRequest, write: writeDescribeDelegationTokenResponse,
+  errorResponse: (e) => ({ errorCode: e.errorCode, tokens: [], throttleTimeMs: 0 }),
 };
 
 export const describeDelegationToken: Api<DescribeDelegationTokenResponse, DescribeDelegationTokenRequest> = {

@@ -1,5 +1,5 @@
 // Generated from ../schema/describe-quorum.schema by ../generator, do not edit.
-import type { Api } from '../api.ts';
+import type { Api, Forwardable, WithErrorResponse } from '../api.ts';
 import { ZERO_UUID } from '../../base/uuid.ts';
 import type { WireReader } from '../wire-reader.ts';
 import type { WireWriter } from '../wire-writer.ts';
@@ -259,9 +259,11 @@ export function writeDescribeQuorumResponse(w: WireWriter, m: DescribeQuorumResp
   w.unsignedVarint(0);
 }
 
-export const describeQuorumApi: Api<DescribeQuorumRequest, DescribeQuorumResponse> = {
+export const describeQuorumApi: Api<DescribeQuorumRequest, DescribeQuorumResponse> & Forwardable & WithErrorResponse<DescribeQuorumResponse> = {
   key: 55, name: 'DescribeQuorum', minVersion: 0, maxVersion: 2,
   read: readDescribeQuorumRequest, write: writeDescribeQuorumResponse,
+  throttleTimeFirstSince: Infinity,
+  errorResponse: (e) => ({ errorCode: e.errorCode, errorMessage: e.errorMessage, topics: [], nodes: [] }),
 };
 
 export const describeQuorum: Api<DescribeQuorumResponse, DescribeQuorumRequest> = {

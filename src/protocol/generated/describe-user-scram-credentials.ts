@@ -1,5 +1,5 @@
 // Generated from ../schema/describe-user-scram-credentials.schema by ../generator, do not edit.
-import type { Api } from '../api.ts';
+import type { Api, WithErrorResponse } from '../api.ts';
 import type { WireReader } from '../wire-reader.ts';
 import type { WireWriter } from '../wire-writer.ts';
 
@@ -125,9 +125,10 @@ export function writeDescribeUserScramCredentialsResponse(w: WireWriter, m: Desc
   w.unsignedVarint(0);
 }
 
-export const describeUserScramCredentialsApi: Api<DescribeUserScramCredentialsRequest, DescribeUserScramCredentialsResponse> = {
+export const describeUserScramCredentialsApi: Api<DescribeUserScramCredentialsRequest, DescribeUserScramCredentialsResponse> & WithErrorResponse<DescribeUserScramCredentialsResponse> = {
   key: 50, name: 'DescribeUserScramCredentials', minVersion: 0, maxVersion: 0,
   read: readDescribeUserScramCredentialsRequest, write: writeDescribeUserScramCredentialsResponse,
+  errorResponse: (e) => ({ throttleTimeMs: 0, errorCode: e.errorCode, errorMessage: e.errorMessage, results: [] }),
 };
 
 export const describeUserScramCredentials: Api<DescribeUserScramCredentialsResponse, DescribeUserScramCredentialsRequest> = {

@@ -1,5 +1,5 @@
 // Generated from ../schema/elect-leaders.schema by ../generator, do not edit.
-import type { Api } from '../api.ts';
+import type { Api, Forwardable, WithErrorResponse } from '../api.ts';
 import type { WireReader } from '../wire-reader.ts';
 import type { WireWriter } from '../wire-writer.ts';
 
@@ -146,9 +146,11 @@ export function writeElectLeadersResponse(w: WireWriter, m: ElectLeadersResponse
   if (flexible) w.unsignedVarint(0);
 }
 
-export const electLeadersApi: Api<ElectLeadersRequest, ElectLeadersResponse> = {
+export const electLeadersApi: Api<ElectLeadersRequest, ElectLeadersResponse> & Forwardable & WithErrorResponse<ElectLeadersResponse> = {
   key: 43, name: 'ElectLeaders', minVersion: 0, maxVersion: 2,
   read: readElectLeadersRequest, write: writeElectLeadersResponse,
+  throttleTimeFirstSince: 0,
+  errorResponse: (e) => ({ throttleTimeMs: 0, errorCode: e.errorCode, replicaElectionResults: [] }),
 };
 
 export const electLeaders: Api<ElectLeadersResponse, ElectLeadersRequest> = {

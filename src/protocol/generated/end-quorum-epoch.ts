@@ -1,5 +1,5 @@
 // Generated from ../schema/end-quorum-epoch.schema by ../generator, do not edit.
-import type { Api } from '../api.ts';
+import type { Api, WithErrorResponse } from '../api.ts';
 import type { WireReader } from '../wire-reader.ts';
 import type { WireWriter } from '../wire-writer.ts';
 
@@ -285,9 +285,10 @@ export function writeEndQuorumEpochResponse(w: WireWriter, m: EndQuorumEpochResp
   }
 }
 
-export const endQuorumEpochApi: Api<EndQuorumEpochRequest, EndQuorumEpochResponse> = {
+export const endQuorumEpochApi: Api<EndQuorumEpochRequest, EndQuorumEpochResponse> & WithErrorResponse<EndQuorumEpochResponse> = {
   key: 54, name: 'EndQuorumEpoch', minVersion: 0, maxVersion: 1,
   read: readEndQuorumEpochRequest, write: writeEndQuorumEpochResponse,
+  errorResponse: (e) => ({ errorCode: e.errorCode, topics: [], nodeEndpoints: [] }),
 };
 
 export const endQuorumEpoch: Api<EndQuorumEpochResponse, EndQuorumEpochRequest> = {

@@ -1,5 +1,5 @@
 // Generated from ../schema/envelope.schema by ../generator, do not edit.
-import type { Api } from '../api.ts';
+import type { Api, WithErrorResponse } from '../api.ts';
 import type { WireReader } from '../wire-reader.ts';
 import type { WireWriter } from '../wire-writer.ts';
 
@@ -44,9 +44,10 @@ export function writeEnvelopeResponse(w: WireWriter, m: EnvelopeResponse, _versi
   w.unsignedVarint(0);
 }
 
-export const envelopeApi: Api<EnvelopeRequest, EnvelopeResponse> = {
+export const envelopeApi: Api<EnvelopeRequest, EnvelopeResponse> & WithErrorResponse<EnvelopeResponse> = {
   key: 58, name: 'Envelope', minVersion: 0, maxVersion: 0,
   read: readEnvelopeRequest, write: writeEnvelopeResponse,
+  errorResponse: (e) => ({ responseData: null, errorCode: e.errorCode }),
 };
 
 export const envelope: Api<EnvelopeResponse, EnvelopeRequest> = {

@@ -1,5 +1,5 @@
 // Generated from ../schema/expire-delegation-token.schema by ../generator, do not edit.
-import type { Api } from '../api.ts';
+import type { Api, Forwardable, WithErrorResponse } from '../api.ts';
 import type { WireReader } from '../wire-reader.ts';
 import type { WireWriter } from '../wire-writer.ts';
 
@@ -49,9 +49,11 @@ export function writeExpireDelegationTokenResponse(w: WireWriter, m: ExpireDeleg
   if (flexible) w.unsignedVarint(0);
 }
 
-export const expireDelegationTokenApi: Api<ExpireDelegationTokenRequest, ExpireDelegationTokenResponse> = {
+export const expireDelegationTokenApi: Api<ExpireDelegationTokenRequest, ExpireDelegationTokenResponse> & Forwardable & WithErrorResponse<ExpireDelegationTokenResponse> = {
   key: 40, name: 'ExpireDelegationToken', minVersion: 1, maxVersion: 2,
   read: readExpireDelegationTokenRequest, write: writeExpireDelegationTokenResponse,
+  throttleTimeFirstSince: Infinity,
+  errorResponse: (e) => ({ errorCode: e.errorCode, expiryTimestampMs: 0, throttleTimeMs: 0 }),
 };
 
 export const expireDelegationToken: Api<ExpireDelegationTokenResponse, ExpireDelegationTokenRequest> = {

@@ -1,5 +1,5 @@
 // Generated from ../schema/fetch-snapshot.schema by ../generator, do not edit.
-import type { Api } from '../api.ts';
+import type { Api, WithErrorResponse } from '../api.ts';
 import { ZERO_UUID } from '../../base/uuid.ts';
 import type { WireReader } from '../wire-reader.ts';
 import type { RecordsData, WireWriter } from '../wire-writer.ts';
@@ -322,9 +322,10 @@ function isDefaultFetchSnapshotResponseLeaderIdAndEpoch(m: FetchSnapshotResponse
   );
 }
 
-export const fetchSnapshotApi: Api<FetchSnapshotRequest, FetchSnapshotResponse> = {
+export const fetchSnapshotApi: Api<FetchSnapshotRequest, FetchSnapshotResponse> & WithErrorResponse<FetchSnapshotResponse> = {
   key: 59, name: 'FetchSnapshot', minVersion: 0, maxVersion: 1,
   read: readFetchSnapshotRequest, write: writeFetchSnapshotResponse,
+  errorResponse: (e) => ({ throttleTimeMs: 0, errorCode: e.errorCode, topics: [], nodeEndpoints: [] }),
 };
 
 export const fetchSnapshot: Api<FetchSnapshotResponse, FetchSnapshotRequest> = {

@@ -1,5 +1,5 @@
 // Generated from ../schema/fetch.schema by ../generator, do not edit.
-import type { Api } from '../api.ts';
+import type { Api, WithErrorResponse } from '../api.ts';
 import { ZERO_UUID } from '../../base/uuid.ts';
 import type { WireReader } from '../wire-reader.ts';
 import type { RecordsData, WireWriter } from '../wire-writer.ts';
@@ -612,9 +612,10 @@ function isDefaultFetchResponseSnapshotId(m: FetchResponseSnapshotId): boolean {
   );
 }
 
-export const fetchApi: Api<FetchRequest, FetchResponse> = {
+export const fetchApi: Api<FetchRequest, FetchResponse> & WithErrorResponse<FetchResponse> = {
   key: 1, name: 'Fetch', minVersion: 4, maxVersion: 18,
   read: readFetchRequest, write: writeFetchResponse,
+  errorResponse: (e) => ({ throttleTimeMs: 0, errorCode: e.errorCode, sessionId: 0, responses: [], nodeEndpoints: [] }),
 };
 
 export const fetch: Api<FetchResponse, FetchRequest> = {

@@ -1,5 +1,5 @@
 // Generated from ../schema/incremental-alter-configs.schema by ../generator, do not edit.
-import type { Api } from '../api.ts';
+import type { Api, Forwardable } from '../api.ts';
 import type { WireReader } from '../wire-reader.ts';
 import type { WireWriter } from '../wire-writer.ts';
 
@@ -146,9 +146,10 @@ export function writeIncrementalAlterConfigsResponse(w: WireWriter, m: Increment
   if (flexible) w.unsignedVarint(0);
 }
 
-export const incrementalAlterConfigsApi: Api<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse> = {
+export const incrementalAlterConfigsApi: Api<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse> & Forwardable = {
   key: 44, name: 'IncrementalAlterConfigs', minVersion: 0, maxVersion: 1,
   read: readIncrementalAlterConfigsRequest, write: writeIncrementalAlterConfigsResponse,
+  throttleTimeFirstSince: 0,
 };
 
 export const incrementalAlterConfigs: Api<IncrementalAlterConfigsResponse, IncrementalAlterConfigsRequest> = {

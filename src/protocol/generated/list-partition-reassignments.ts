@@ -1,5 +1,5 @@
 // Generated from ../schema/list-partition-reassignments.schema by ../generator, do not edit.
-import type { Api } from '../api.ts';
+import type { Api, Forwardable, WithErrorResponse } from '../api.ts';
 import type { WireReader } from '../wire-reader.ts';
 import type { WireWriter } from '../wire-writer.ts';
 
@@ -135,9 +135,11 @@ export function writeListPartitionReassignmentsResponse(w: WireWriter, m: ListPa
   w.unsignedVarint(0);
 }
 
-export const listPartitionReassignmentsApi: Api<ListPartitionReassignmentsRequest, ListPartitionReassignmentsResponse> = {
+export const listPartitionReassignmentsApi: Api<ListPartitionReassignmentsRequest, ListPartitionReassignmentsResponse> & Forwardable & WithErrorResponse<ListPartitionReassignmentsResponse> = {
   key: 46, name: 'ListPartitionReassignments', minVersion: 0, maxVersion: 0,
   read: readListPartitionReassignmentsRequest, write: writeListPartitionReassignmentsResponse,
+  throttleTimeFirstSince: 0,
+  errorResponse: (e) => ({ throttleTimeMs: 0, errorCode: e.errorCode, errorMessage: e.errorMessage, topics: [] }),
 };
 
 export const listPartitionReassignments: Api<ListPartitionReassignmentsResponse, ListPartitionReassignmentsRequest> = {

@@ -1,5 +1,5 @@
 // Generated from ../schema/remove-raft-voter.schema by ../generator, do not edit.
-import type { Api } from '../api.ts';
+import type { Api, Forwardable, WithErrorResponse } from '../api.ts';
 import type { WireReader } from '../wire-reader.ts';
 import type { WireWriter } from '../wire-writer.ts';
 
@@ -47,9 +47,11 @@ export function writeRemoveRaftVoterResponse(w: WireWriter, m: RemoveRaftVoterRe
   w.unsignedVarint(0);
 }
 
-export const removeRaftVoterApi: Api<RemoveRaftVoterRequest, RemoveRaftVoterResponse> = {
+export const removeRaftVoterApi: Api<RemoveRaftVoterRequest, RemoveRaftVoterResponse> & Forwardable & WithErrorResponse<RemoveRaftVoterResponse> = {
   key: 81, name: 'RemoveRaftVoter', minVersion: 0, maxVersion: 0,
   read: readRemoveRaftVoterRequest, write: writeRemoveRaftVoterResponse,
+  throttleTimeFirstSince: 0,
+  errorResponse: (e) => ({ throttleTimeMs: 0, errorCode: e.errorCode, errorMessage: e.errorMessage }),
 };
 
 export const removeRaftVoter: Api<RemoveRaftVoterResponse, RemoveRaftVoterRequest> = {

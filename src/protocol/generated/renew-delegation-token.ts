@@ -1,5 +1,5 @@
 // Generated from ../schema/renew-delegation-token.schema by ../generator, do not edit.
-import type { Api } from '../api.ts';
+import type { Api, Forwardable, WithErrorResponse } from '../api.ts';
 import type { WireReader } from '../wire-reader.ts';
 import type { WireWriter } from '../wire-writer.ts';
 
@@ -49,9 +49,11 @@ export function writeRenewDelegationTokenResponse(w: WireWriter, m: RenewDelegat
   if (flexible) w.unsignedVarint(0);
 }
 
-export const renewDelegationTokenApi: Api<RenewDelegationTokenRequest, RenewDelegationTokenResponse> = {
+export const renewDelegationTokenApi: Api<RenewDelegationTokenRequest, RenewDelegationTokenResponse> & Forwardable & WithErrorResponse<RenewDelegationTokenResponse> = {
   key: 39, name: 'RenewDelegationToken', minVersion: 1, maxVersion: 2,
   read: readRenewDelegationTokenRequest, write: writeRenewDelegationTokenResponse,
+  throttleTimeFirstSince: Infinity,
+  errorResponse: (e) => ({ errorCode: e.errorCode, expiryTimestampMs: 0, throttleTimeMs: 0 }),
 };
 
 export const renewDelegationToken: Api<RenewDelegationTokenResponse, RenewDelegationTokenRequest> = {

@@ -1,6 +1,6 @@
 // Generated from ../schema/sasl-authenticate.schema by ../generator, do not edit.
-import type { Api } from '../api.ts';
-import type { WireReader } from '../wire-reader.ts';
+import type { Api, WithErrorResponse } from '../api.ts';
+import { EMPTY_BYTES, type WireReader } from '../wire-reader.ts';
 import type { WireWriter } from '../wire-writer.ts';
 
 export type SaslAuthenticateRequest = {
@@ -51,9 +51,10 @@ export function writeSaslAuthenticateResponse(w: WireWriter, m: SaslAuthenticate
   if (flexible) w.unsignedVarint(0);
 }
 
-export const saslAuthenticateApi: Api<SaslAuthenticateRequest, SaslAuthenticateResponse> = {
+export const saslAuthenticateApi: Api<SaslAuthenticateRequest, SaslAuthenticateResponse> & WithErrorResponse<SaslAuthenticateResponse> = {
   key: 36, name: 'SaslAuthenticate', minVersion: 0, maxVersion: 2,
   read: readSaslAuthenticateRequest, write: writeSaslAuthenticateResponse,
+  errorResponse: (e) => ({ errorCode: e.errorCode, errorMessage: e.errorMessage, authBytes: EMPTY_BYTES, sessionLifetimeMs: 0 }),
 };
 
 export const saslAuthenticate: Api<SaslAuthenticateResponse, SaslAuthenticateRequest> = {

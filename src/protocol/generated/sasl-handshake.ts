@@ -1,5 +1,5 @@
 // Generated from ../schema/sasl-handshake.schema by ../generator, do not edit.
-import type { Api } from '../api.ts';
+import type { Api, WithErrorResponse } from '../api.ts';
 import type { WireReader } from '../wire-reader.ts';
 import type { WireWriter } from '../wire-writer.ts';
 
@@ -35,9 +35,10 @@ export function writeSaslHandshakeResponse(w: WireWriter, m: SaslHandshakeRespon
   w.stringArray(m.mechanisms);
 }
 
-export const saslHandshakeApi: Api<SaslHandshakeRequest, SaslHandshakeResponse> = {
+export const saslHandshakeApi: Api<SaslHandshakeRequest, SaslHandshakeResponse> & WithErrorResponse<SaslHandshakeResponse> = {
   key: 17, name: 'SaslHandshake', minVersion: 0, maxVersion: 1,
   read: readSaslHandshakeRequest, write: writeSaslHandshakeResponse,
+  errorResponse: (e) => ({ errorCode: e.errorCode, mechanisms: [] }),
 };
 
 export const saslHandshake: Api<SaslHandshakeResponse, SaslHandshakeRequest> = {

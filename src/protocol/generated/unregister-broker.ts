@@ -1,5 +1,5 @@
 // Generated from ../schema/unregister-broker.schema by ../generator, do not edit.
-import type { Api } from '../api.ts';
+import type { Api, Forwardable, WithErrorResponse } from '../api.ts';
 import type { WireReader } from '../wire-reader.ts';
 import type { WireWriter } from '../wire-writer.ts';
 
@@ -41,9 +41,11 @@ export function writeUnregisterBrokerResponse(w: WireWriter, m: UnregisterBroker
   w.unsignedVarint(0);
 }
 
-export const unregisterBrokerApi: Api<UnregisterBrokerRequest, UnregisterBrokerResponse> = {
+export const unregisterBrokerApi: Api<UnregisterBrokerRequest, UnregisterBrokerResponse> & Forwardable & WithErrorResponse<UnregisterBrokerResponse> = {
   key: 64, name: 'UnregisterBroker', minVersion: 0, maxVersion: 0,
   read: readUnregisterBrokerRequest, write: writeUnregisterBrokerResponse,
+  throttleTimeFirstSince: 0,
+  errorResponse: (e) => ({ throttleTimeMs: 0, errorCode: e.errorCode, errorMessage: e.errorMessage }),
 };
 
 export const unregisterBroker: Api<UnregisterBrokerResponse, UnregisterBrokerRequest> = {

@@ -1,5 +1,5 @@
 // Generated from ../schema/update-features.schema by ../generator, do not edit.
-import type { Api } from '../api.ts';
+import type { Api, Forwardable, WithErrorResponse } from '../api.ts';
 import type { WireReader } from '../wire-reader.ts';
 import type { WireWriter } from '../wire-writer.ts';
 
@@ -111,9 +111,11 @@ export function writeUpdateFeaturesResponse(w: WireWriter, m: UpdateFeaturesResp
   w.unsignedVarint(0);
 }
 
-export const updateFeaturesApi: Api<UpdateFeaturesRequest, UpdateFeaturesResponse> = {
+export const updateFeaturesApi: Api<UpdateFeaturesRequest, UpdateFeaturesResponse> & Forwardable & WithErrorResponse<UpdateFeaturesResponse> = {
   key: 57, name: 'UpdateFeatures', minVersion: 0, maxVersion: 2,
   read: readUpdateFeaturesRequest, write: writeUpdateFeaturesResponse,
+  throttleTimeFirstSince: 0,
+  errorResponse: (e) => ({ throttleTimeMs: 0, errorCode: e.errorCode, errorMessage: e.errorMessage, results: [] }),
 };
 
 export const updateFeatures: Api<UpdateFeaturesResponse, UpdateFeaturesRequest> = {

@@ -1,5 +1,5 @@
 // Generated from ../schema/update-raft-voter.schema by ../generator, do not edit.
-import type { Api } from '../api.ts';
+import type { Api, WithErrorResponse } from '../api.ts';
 import type { WireReader } from '../wire-reader.ts';
 import type { WireWriter } from '../wire-writer.ts';
 
@@ -163,9 +163,10 @@ function isDefaultUpdateRaftVoterResponseCurrentLeader(m: UpdateRaftVoterRespons
   );
 }
 
-export const updateRaftVoterApi: Api<UpdateRaftVoterRequest, UpdateRaftVoterResponse> = {
+export const updateRaftVoterApi: Api<UpdateRaftVoterRequest, UpdateRaftVoterResponse> & WithErrorResponse<UpdateRaftVoterResponse> = {
   key: 82, name: 'UpdateRaftVoter', minVersion: 0, maxVersion: 0,
   read: readUpdateRaftVoterRequest, write: writeUpdateRaftVoterResponse,
+  errorResponse: (e) => ({ throttleTimeMs: 0, errorCode: e.errorCode, currentLeader: defaultUpdateRaftVoterResponseCurrentLeader() }),
 };
 
 export const updateRaftVoter: Api<UpdateRaftVoterResponse, UpdateRaftVoterRequest> = {

@@ -1,5 +1,5 @@
 // Generated from ../schema/vote.schema by ../generator, do not edit.
-import type { Api } from '../api.ts';
+import type { Api, WithErrorResponse } from '../api.ts';
 import { ZERO_UUID } from '../../base/uuid.ts';
 import type { WireReader } from '../wire-reader.ts';
 import type { WireWriter } from '../wire-writer.ts';
@@ -224,9 +224,10 @@ export function writeVoteResponse(w: WireWriter, m: VoteResponse, version: numbe
   }
 }
 
-export const voteApi: Api<VoteRequest, VoteResponse> = {
+export const voteApi: Api<VoteRequest, VoteResponse> & WithErrorResponse<VoteResponse> = {
   key: 52, name: 'Vote', minVersion: 0, maxVersion: 2,
   read: readVoteRequest, write: writeVoteResponse,
+  errorResponse: (e) => ({ errorCode: e.errorCode, topics: [], nodeEndpoints: [] }),
 };
 
 export const vote: Api<VoteResponse, VoteRequest> = {

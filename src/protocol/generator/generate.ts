@@ -52,10 +52,12 @@ function emitFile(name: string, messages: readonly Message[], apis: readonly Api
   }
   for (const message of messages) code.push(...emitReaders(message), ...emitWriters(message));
   const api = messages.find(({ kind }) => kind === 'request');
-  if (api !== undefined) code.push(...emitApi(apis[api.key!]!));
+  const response = messages.find(({ kind }) => kind === 'response');
+  if (api !== undefined) code.push(...emitApi(apis[api.key!]!, api, response!));
   const text = code.join('\n');
   const out = header(`${name}.schema`);
-  if (api !== undefined) out.push("import type { Api } from '../api.ts';");
+  const apiTypes = new Set(text.match(/(?<=[:&] )(Api|Forwardable|WithErrorResponse)\b/g));
+  if (api !== undefined) out.push(`import type { ${[...apiTypes].join(', ')} } from '../api.ts';`);
   if (/\bZERO_UUID\b/.test(text)) out.push("import { ZERO_UUID } from '../../base/uuid.ts';");
   const empty = /\bEMPTY_BYTES\b/.test(text) ? 'EMPTY_BYTES, ' : '';
   const reader = empty === '' ? 'import type { WireReader }' : `import { ${empty}type WireReader }`;

@@ -1,9 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { servedApis } from '../../../src/broker/server/apis.ts';
-import { throttleTimePosition } from '../../../src/broker/server/throttle-time-position.ts';
 import { apis } from '../../../src/protocol/api-keys.ts';
-
-const CORRELATION_ID_BYTES = 4;
 
 /** Returns whether the decoder's first read is an int32 that becomes throttleTimeMs. */
 function isThrottleTimeFirst(
@@ -24,8 +21,8 @@ function isThrottleTimeFirst(
   return read(reader, version).throttleTimeMs === 4242;
 }
 
-describe('throttleTimePosition', () => {
-  it('throttleTimePosition is defined for exactly those forwarded responses that begin with throttleTimeMs', async () => {
+describe('throttleTimeFirstSince', () => {
+  it('throttleTimeFirstSince covers exactly those forwarded responses that begin with throttleTimeMs', async () => {
     for (const [apiKey, api] of apis.entries()) {
       if (api === undefined || servedApis.find(apiKey, false)?.isForwardable !== true) continue;
       const { name, minVersion, maxVersion } = api;
@@ -34,9 +31,9 @@ describe('throttleTimePosition', () => {
         `../../../src/protocol/generated/${kebab}.ts`
       );
       for (let version = minVersion; version <= maxVersion; version++) {
-        const position = throttleTimePosition(apiKey, version);
+        const { throttleTimeFirstSince } = servedApis.get(apiKey);
         const isFirst = isThrottleTimeFirst(read, version);
-        expect(position >= CORRELATION_ID_BYTES, `${name} ${version}`).toBe(isFirst);
+        expect(version >= throttleTimeFirstSince, `${name} ${version}`).toBe(isFirst);
       }
     }
   });

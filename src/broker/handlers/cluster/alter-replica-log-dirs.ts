@@ -11,6 +11,7 @@ import type {
   AlterReplicaLogDirsResponseAlterReplicaLogDirPartitionResult,
 } from '../../../protocol/generated/alter-replica-log-dirs.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
+import type { ApiError } from '../../core/controller/api-error.ts';
 import type { LogDirectory } from '../../log/log-directory.ts';
 import type { ClusterPorts } from './cluster-ports.ts';
 
@@ -78,4 +79,17 @@ function move(
 
 function isWorking({ error }: LogDirectory): boolean {
   return error === null;
+}
+
+export function alterReplicaLogDirsError(
+  { errorCode }: ApiError,
+  { dirs }: AlterReplicaLogDirsRequest,
+): AlterReplicaLogDirsResponse {
+  const results = dirs.flatMap(({ topics }) =>
+    topics.map(({ name, partitions }) => ({
+      topicName: name,
+      partitions: partitions.map((partitionIndex) => ({ partitionIndex, errorCode })),
+    })),
+  );
+  return { throttleTimeMs: 0, results };
 }

@@ -14,15 +14,15 @@ import { listConfigResourcesApi } from '../../../protocol/generated/list-config-
 import { metadataApi } from '../../../protocol/generated/metadata.ts';
 import type { FollowUps } from '../../node/internal-tickets.ts';
 import { onCluster } from '../../security/authorization/request-rules.ts';
-import { type ServedApi, serve } from '../served-api.ts';
-import { handleAlterReplicaLogDirs } from './alter-replica-log-dirs.ts';
+import { onlyOn, type ServedApi, serve } from '../served-api.ts';
+import { alterReplicaLogDirsError, handleAlterReplicaLogDirs } from './alter-replica-log-dirs.ts';
 import type { ClusterFollowUp, ClusterPorts } from './cluster-ports.ts';
-import { handleDescribeClientQuotas } from './describe-client-quotas.ts';
+import { describeClientQuotasError, handleDescribeClientQuotas } from './describe-client-quotas.ts';
 import { handleDescribeCluster } from './describe-cluster.ts';
 import { handleDescribeConfigs } from './describe-configs.ts';
 import { handleDescribeLogDirs } from './describe-log-dirs.ts';
 import { handleDescribeTopicPartitions } from './describe-topic-partitions.ts';
-import { handleListConfigResources } from './list-config-resources.ts';
+import { handleListConfigResources, listConfigResourcesError } from './list-config-resources.ts';
 import { handleMetadata, respondToMetadata } from './metadata.ts';
 
 const { ALTER, DESCRIBE, DESCRIBE_CONFIGS } = AclOperation;
@@ -30,13 +30,32 @@ const { ALTER, DESCRIBE, DESCRIBE_CONFIGS } = AclOperation;
 export const clusterApis: readonly ServedApi<ClusterPorts>[] = [
   serve(metadataApi, handleMetadata, 'byHandler'),
   serve(describeConfigsApi, handleDescribeConfigs, 'byHandler'),
-  serve(alterReplicaLogDirsApi, handleAlterReplicaLogDirs, onCluster(ALTER)),
-  serve(describeLogDirsApi, handleDescribeLogDirs, onCluster(DESCRIBE)),
-  serve(describeClusterApi, handleDescribeCluster, 'byHandler', ['broker']),
-  serve(describeClusterApi, handleDescribeCluster, onCluster(ALTER), ['controller']),
-  serve(listConfigResourcesApi, handleListConfigResources, onCluster(DESCRIBE_CONFIGS)),
+  serve(
+    alterReplicaLogDirsApi,
+    handleAlterReplicaLogDirs,
+    onCluster(ALTER),
+    alterReplicaLogDirsError,
+  ),
+  serve(describeLogDirsApi, handleDescribeLogDirs, onCluster(DESCRIBE), (error) => ({
+    throttleTimeMs: 0,
+    ...error,
+    results: [],
+  })),
+  onlyOn('broker', serve(describeClusterApi, handleDescribeCluster, 'byHandler')),
+  onlyOn('controller', serve(describeClusterApi, handleDescribeCluster, onCluster(ALTER))),
+  serve(
+    listConfigResourcesApi,
+    handleListConfigResources,
+    onCluster(DESCRIBE_CONFIGS),
+    listConfigResourcesError,
+  ),
   serve(describeTopicPartitionsApi, handleDescribeTopicPartitions, 'byHandler'),
-  serve(describeClientQuotasApi, handleDescribeClientQuotas, onCluster(DESCRIBE_CONFIGS)),
+  serve(
+    describeClientQuotasApi,
+    handleDescribeClientQuotas,
+    onCluster(DESCRIBE_CONFIGS, { message: null }),
+    describeClientQuotasError,
+  ),
 ];
 
 export const clusterFollowUps: FollowUps<ClusterPorts, ClusterFollowUp> = {

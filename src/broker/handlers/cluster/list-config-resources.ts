@@ -6,6 +6,7 @@ import type {
   ListConfigResourcesResponse,
 } from '../../../protocol/generated/list-config-resources.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
+import type { ApiError } from '../../core/controller/api-error.ts';
 import type { ClusterPorts } from './cluster-ports.ts';
 
 /** The first request version with resource types. Version 0 is the former ListClientMetricsResources. */
@@ -63,4 +64,8 @@ function resourceNames(broker: ClusterPorts, resourceType: number): string[] {
         .map((resource) => resource.resourceName);
     }
   }
+}
+
+export function listConfigResourcesError({ errorCode }: ApiError): ListConfigResourcesResponse {
+  return { throttleTimeMs: 0, errorCode, configResources: [] };
 }

@@ -1,7 +1,11 @@
 /** AlterConfigs, the non-incremental API, resets every config that the request omits to its default. */
 
-import type { AlterConfigsRequest } from '../../../protocol/generated/alter-configs.ts';
+import type {
+  AlterConfigsRequest,
+  AlterConfigsResponse,
+} from '../../../protocol/generated/alter-configs.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
+import type { ApiError } from '../../core/controller/api-error.ts';
 import {
   ConfigOperation,
   type ConfigResourceChange,
@@ -25,4 +29,16 @@ export function replacingChanges(request: AlterConfigsRequest): ConfigResourceCh
     changes: configs.map(({ name, value }) => ({ name, value, configOperation })),
     isReplacement: true,
   }));
+}
+
+export function alterConfigsError(
+  error: ApiError,
+  { resources }: { resources: readonly { resourceType: number; resourceName: string }[] },
+): AlterConfigsResponse {
+  const responses = resources.map(({ resourceType, resourceName }) => ({
+    resourceType,
+    resourceName,
+    ...error,
+  }));
+  return { throttleTimeMs: 0, responses };
 }

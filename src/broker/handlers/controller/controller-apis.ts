@@ -27,57 +27,85 @@ import { unregisterBrokerApi } from '../../../protocol/generated/unregister-brok
 import { updateFeaturesApi } from '../../../protocol/generated/update-features.ts';
 import { updateRaftVoterApi } from '../../../protocol/generated/update-raft-voter.ts';
 import { voteApi } from '../../../protocol/generated/vote.ts';
+import { CLUSTER_DENIED } from '../../security/authorization/config-access.ts';
 import { onCluster } from '../../security/authorization/request-rules.ts';
-import { type ServedApi, serve } from '../served-api.ts';
+import { onlyOn, type ServedApi, serve } from '../served-api.ts';
 import { handleAllocateProducerIds } from './allocate-producer-ids.ts';
-import { handleAlterClientQuotas } from './alter-client-quotas.ts';
-import { handleAlterConfigs } from './alter-configs.ts';
+import { alterClientQuotasError, handleAlterClientQuotas } from './alter-client-quotas.ts';
+import { alterConfigsError, handleAlterConfigs } from './alter-configs.ts';
 import { handleAlterPartition } from './alter-partition.ts';
-import { handleAlterPartitionReassignments } from './alter-partition-reassignments.ts';
+import {
+  alterPartitionReassignmentsError,
+  handleAlterPartitionReassignments,
+} from './alter-partition-reassignments.ts';
 import { handleAssignReplicasToDirs } from './assign-replicas-to-dirs.ts';
 import { handleBrokerHeartbeat } from './broker-heartbeat.ts';
 import { handleBrokerRegistration } from './broker-registration.ts';
 import type { ControllerPorts } from './controller-ports.ts';
 import { handleControllerRegistration } from './controller-registration.ts';
-import { handleCreatePartitions } from './create-partitions.ts';
-import { handleCreateTopics } from './create-topics.ts';
-import { handleDeleteTopics } from './delete-topics.ts';
+import { createPartitionsError, handleCreatePartitions } from './create-partitions.ts';
+import { createTopicsError, handleCreateTopics } from './create-topics.ts';
+import { deleteTopicsError, handleDeleteTopics } from './delete-topics.ts';
 import { handleDescribeQuorum } from './describe-quorum.ts';
-import { handleElectLeaders } from './elect-leaders.ts';
+import { electLeadersError, handleElectLeaders } from './elect-leaders.ts';
 import { handleIncrementalAlterConfigs } from './incremental-alter-configs.ts';
-import { handleListPartitionReassignments } from './list-partition-reassignments.ts';
+import {
+  handleListPartitionReassignments,
+  listPartitionReassignmentsError,
+} from './list-partition-reassignments.ts';
 import { handleQuorumRequest } from './quorum-requests.ts';
 import { handleUnregisterBroker } from './unregister-broker.ts';
 import { handleUpdateFeatures } from './update-features.ts';
 
 const { ALTER, ALTER_CONFIGS, CLUSTER_ACTION, DESCRIBE } = AclOperation;
+/** Apache Kafka denies some APIs with its generic message. */
+const GENERIC = { message: CLUSTER_DENIED.errorMessage };
 
 export const controllerApis: readonly ServedApi<ControllerPorts>[] = [
-  serve(createTopicsApi, handleCreateTopics, 'byHandler'),
-  serve(deleteTopicsApi, handleDeleteTopics, 'byHandler'),
-  serve(alterConfigsApi, handleAlterConfigs, 'byHandler'),
-  serve(createPartitionsApi, handleCreatePartitions, 'byHandler'),
-  serve(incrementalAlterConfigsApi, handleIncrementalAlterConfigs, 'byHandler'),
-  serve(electLeadersApi, handleElectLeaders, onCluster(ALTER)),
-  serve(alterPartitionReassignmentsApi, handleAlterPartitionReassignments, onCluster(ALTER)),
-  serve(listPartitionReassignmentsApi, handleListPartitionReassignments, onCluster(DESCRIBE)),
+  serve(createTopicsApi, handleCreateTopics, 'byHandler', createTopicsError),
+  serve(deleteTopicsApi, handleDeleteTopics, 'byHandler', deleteTopicsError),
+  serve(alterConfigsApi, handleAlterConfigs, 'byHandler', alterConfigsError),
+  serve(createPartitionsApi, handleCreatePartitions, 'byHandler', createPartitionsError),
+  serve(incrementalAlterConfigsApi, handleIncrementalAlterConfigs, 'byHandler', alterConfigsError),
+  serve(electLeadersApi, handleElectLeaders, onCluster(ALTER), electLeadersError),
+  serve(
+    alterPartitionReassignmentsApi,
+    handleAlterPartitionReassignments,
+    onCluster(ALTER),
+    alterPartitionReassignmentsError,
+  ),
+  serve(
+    listPartitionReassignmentsApi,
+    handleListPartitionReassignments,
+    onCluster(DESCRIBE),
+    listPartitionReassignmentsError,
+  ),
   serve(unregisterBrokerApi, handleUnregisterBroker, onCluster(ALTER)),
   serve(updateFeaturesApi, handleUpdateFeatures, onCluster(ALTER)),
-  serve(alterClientQuotasApi, handleAlterClientQuotas, onCluster(ALTER_CONFIGS)),
+  serve(
+    alterClientQuotasApi,
+    handleAlterClientQuotas,
+    onCluster(ALTER_CONFIGS, GENERIC),
+    alterClientQuotasError,
+  ),
   serve(brokerRegistrationApi, handleBrokerRegistration, onCluster(CLUSTER_ACTION)),
   serve(brokerHeartbeatApi, handleBrokerHeartbeat, onCluster(CLUSTER_ACTION)),
-  serve(controllerRegistrationApi, handleControllerRegistration, onCluster(CLUSTER_ACTION)),
+  serve(
+    controllerRegistrationApi,
+    handleControllerRegistration,
+    onCluster(CLUSTER_ACTION, GENERIC),
+  ),
   serve(allocateProducerIdsApi, handleAllocateProducerIds, onCluster(CLUSTER_ACTION)),
   serve(alterPartitionApi, handleAlterPartition, onCluster(CLUSTER_ACTION)),
   serve(assignReplicasToDirsApi, handleAssignReplicasToDirs, onCluster(CLUSTER_ACTION)),
-  serve(describeQuorumApi, handleDescribeQuorum, onCluster(DESCRIBE)),
+  serve(describeQuorumApi, handleDescribeQuorum, onCluster(DESCRIBE, GENERIC)),
   serve(voteApi, handleQuorumRequest, onCluster(CLUSTER_ACTION)),
   serve(beginQuorumEpochApi, handleQuorumRequest, onCluster(CLUSTER_ACTION)),
   serve(endQuorumEpochApi, handleQuorumRequest, onCluster(CLUSTER_ACTION)),
   serve(fetchSnapshotApi, handleQuorumRequest, onCluster(CLUSTER_ACTION)),
-  serve(addRaftVoterApi, handleQuorumRequest, onCluster(ALTER)),
-  serve(removeRaftVoterApi, handleQuorumRequest, onCluster(ALTER)),
+  serve(addRaftVoterApi, handleQuorumRequest, onCluster(ALTER, GENERIC)),
+  serve(removeRaftVoterApi, handleQuorumRequest, onCluster(ALTER, GENERIC)),
   serve(updateRaftVoterApi, handleQuorumRequest, onCluster(CLUSTER_ACTION)),
   // On a controller listener, Fetch replicates the metadata log.
-  serve(fetchApi, handleQuorumRequest, onCluster(CLUSTER_ACTION), ['controller']),
+  onlyOn('controller', serve(fetchApi, handleQuorumRequest, onCluster(CLUSTER_ACTION))),
 ];

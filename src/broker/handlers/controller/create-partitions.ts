@@ -3,8 +3,12 @@
  * (core/controller/topics/create-partitions).
  */
 import { AclOperation } from '../../../protocol/acl.ts';
-import type { CreatePartitionsRequest } from '../../../protocol/generated/create-partitions.ts';
+import type {
+  CreatePartitionsRequest,
+  CreatePartitionsResponse,
+} from '../../../protocol/generated/create-partitions.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
+import type { ApiError } from '../../core/controller/api-error.ts';
 import type { ControllerPorts } from './controller-ports.ts';
 
 /**
@@ -24,4 +28,11 @@ export function handleCreatePartitions(
     ? null
     : { alterable: broker.access.filterTopics(requester, AclOperation.ALTER, names) };
   broker.controller.submit({ kind: 'createPartitions', ticket, request, access, mutationQuota });
+}
+
+export function createPartitionsError(
+  error: ApiError,
+  { topics }: CreatePartitionsRequest,
+): CreatePartitionsResponse {
+  return { throttleTimeMs: 0, results: topics.map(({ name }) => ({ name, ...error })) };
 }

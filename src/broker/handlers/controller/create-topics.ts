@@ -3,9 +3,14 @@
  * (core/controller/topics/create-topics).
  */
 
+import { ZERO_UUID } from '../../../base/uuid.ts';
 import { AclOperation } from '../../../protocol/acl.ts';
-import type { CreateTopicsRequest } from '../../../protocol/generated/create-topics.ts';
+import type {
+  CreateTopicsRequest,
+  CreateTopicsResponse,
+} from '../../../protocol/generated/create-topics.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
+import type { ApiError } from '../../core/controller/api-error.ts';
 import type { CreateTopicsAccess } from '../../core/controller/topics/topic-access.ts';
 import type { ControllerPorts } from './controller-ports.ts';
 
@@ -37,4 +42,20 @@ function accessOf(
     : broker.access.filterTopics(requester, CREATE, names);
   const describable = broker.access.filterTopicsQuietly(requester, DESCRIBE_CONFIGS, names);
   return { creatable, describable };
+}
+
+export function createTopicsError(
+  error: ApiError,
+  { topics }: CreateTopicsRequest,
+): CreateTopicsResponse {
+  const none = {
+    topicId: ZERO_UUID,
+    topicConfigErrorCode: 0,
+    numPartitions: -1,
+    replicationFactor: -1,
+  };
+  return {
+    throttleTimeMs: 0,
+    topics: topics.map(({ name }) => ({ name, configs: [], ...none, ...error })),
+  };
 }

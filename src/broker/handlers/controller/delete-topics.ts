@@ -3,9 +3,14 @@
  * (core/controller/topics/delete-topics).
  */
 
+import { ZERO_UUID } from '../../../base/uuid.ts';
 import { AclOperation } from '../../../protocol/acl.ts';
-import type { DeleteTopicsRequest } from '../../../protocol/generated/delete-topics.ts';
+import type {
+  DeleteTopicsRequest,
+  DeleteTopicsResponse,
+} from '../../../protocol/generated/delete-topics.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
+import type { ApiError } from '../../core/controller/api-error.ts';
 import type { DeleteTopicsAccess } from '../../core/controller/topics/topic-access.ts';
 import type { ControllerPorts } from './controller-ports.ts';
 
@@ -54,4 +59,12 @@ function accessOf(
     deletable: broker.access.filterTopics(requester, DELETE, names),
     describable: broker.access.filterTopics(requester, DESCRIBE, names),
   };
+}
+
+export function deleteTopicsError(
+  error: ApiError,
+  { topics, topicNames }: DeleteTopicsRequest,
+): DeleteTopicsResponse {
+  const all = [...topics, ...topicNames.map((name) => ({ name, topicId: ZERO_UUID }))];
+  return { throttleTimeMs: 0, responses: all.map((topic) => ({ ...topic, ...error })) };
 }

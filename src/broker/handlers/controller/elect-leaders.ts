@@ -2,8 +2,12 @@
  * ElectLeaders triggers preferred or unclean leader elections. The handler submits the request to the controller
  * (core/controller/partitions/elect-leaders).
  */
-import type { ElectLeadersRequest } from '../../../protocol/generated/elect-leaders.ts';
+import type {
+  ElectLeadersRequest,
+  ElectLeadersResponse,
+} from '../../../protocol/generated/elect-leaders.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
+import type { ApiError } from '../../core/controller/api-error.ts';
 import type { ControllerPorts } from './controller-ports.ts';
 
 export function handleElectLeaders(
@@ -13,4 +17,15 @@ export function handleElectLeaders(
 ): void {
   const { ticket } = context;
   broker.controller.submit({ kind: 'electLeaders', ticket, request });
+}
+
+export function electLeadersError(
+  error: ApiError,
+  { topicPartitions }: ElectLeadersRequest,
+): ElectLeadersResponse {
+  const replicaElectionResults = (topicPartitions ?? []).map(({ topic, partitions }) => ({
+    topic,
+    partitionResult: partitions.map((partitionId) => ({ partitionId, ...error })),
+  }));
+  return { throttleTimeMs: 0, errorCode: error.errorCode, replicaElectionResults };
 }

@@ -10,7 +10,7 @@ import { listOffsetsApi } from '../../../protocol/generated/list-offsets.ts';
 import { offsetForLeaderEpochApi } from '../../../protocol/generated/offset-for-leader-epoch.ts';
 import { produceApi } from '../../../protocol/generated/produce.ts';
 import type { FollowUps } from '../../node/internal-tickets.ts';
-import { type ServedApi, serve } from '../served-api.ts';
+import { onlyOn, type ServedApi, serve } from '../served-api.ts';
 import { handleDeleteRecords } from './delete-records.ts';
 import { handleDescribeProducers } from './describe-producers.ts';
 import { handleFetch } from './fetch.ts';
@@ -21,7 +21,7 @@ import type { RecordFollowUp, RecordPorts } from './record-ports.ts';
 
 export const recordApis: readonly ServedApi<RecordPorts>[] = [
   serve(produceApi, handleProduce, 'byHandler'),
-  serve(fetchApi, handleFetch, 'byHandler', ['broker']),
+  onlyOn('broker', serve(fetchApi, handleFetch, 'byHandler')),
   serve(listOffsetsApi, handleListOffsets, 'byHandler'),
   serve(deleteRecordsApi, handleDeleteRecords, 'byHandler'),
   serve(offsetForLeaderEpochApi, handleOffsetForLeaderEpoch, 'byHandler'),

@@ -92,3 +92,17 @@ function rejectUnknown(numbers: readonly number[]): void {
   if (numbers.includes(0))
     throw new ProtocolError('an ACL or ACL filter contains an UNKNOWN value');
 }
+
+export function createAclsError(
+  error: ApiError,
+  { creations }: CreateAclsRequest,
+): CreateAclsResponse {
+  return { throttleTimeMs: 0, results: creations.map(() => error) };
+}
+
+export function deleteAclsError(
+  error: ApiError,
+  { filters }: DeleteAclsRequest,
+): DeleteAclsResponse {
+  return { throttleTimeMs: 0, filterResults: filters.map(() => ({ ...error, matchingAcls: [] })) };
+}

@@ -25,6 +25,7 @@ import {
   type RequestContext,
   type Requester,
 } from '../../connections/request-context.ts';
+import type { ApiError } from '../../core/controller/api-error.ts';
 import {
   createTokenErrorResponse,
   isOwnerOrRenewer,
@@ -194,4 +195,17 @@ function describe(
       return { principalType: type, principalName: name };
     }),
   };
+}
+
+export function tokenCreationError({ errorCode }: ApiError): CreateDelegationTokenResponse {
+  return createTokenErrorResponse(
+    errorCode as ErrorCode,
+    ANONYMOUS_PRINCIPAL,
+    ANONYMOUS_PRINCIPAL,
+    -1,
+  );
+}
+
+export function tokenChangeError({ errorCode }: ApiError): RenewDelegationTokenResponse {
+  return { throttleTimeMs: 0, errorCode, expiryTimestampMs: -1 };
 }

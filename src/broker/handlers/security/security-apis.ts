@@ -14,8 +14,17 @@ import { saslAuthenticateApi } from '../../../protocol/generated/sasl-authentica
 import { saslHandshakeApi } from '../../../protocol/generated/sasl-handshake.ts';
 import { onCluster } from '../../security/authorization/request-rules.ts';
 import { type ServedApi, serve, serveWithPrecheck } from '../served-api.ts';
-import { handleCreateAcls, handleDeleteAcls, handleDescribeAcls } from './acls.ts';
-import { handleAlterUserScramCredentials } from './alter-user-scram-credentials.ts';
+import {
+  createAclsError,
+  deleteAclsError,
+  handleCreateAcls,
+  handleDeleteAcls,
+  handleDescribeAcls,
+} from './acls.ts';
+import {
+  alterUserScramCredentialsError,
+  handleAlterUserScramCredentials,
+} from './alter-user-scram-credentials.ts';
 import {
   checkTokenChange,
   checkTokenCreation,
@@ -23,8 +32,13 @@ import {
   handleDescribeDelegationToken,
   handleExpireDelegationToken,
   handleRenewDelegationToken,
+  tokenChangeError,
+  tokenCreationError,
 } from './delegation-tokens.ts';
-import { handleDescribeUserScramCredentials } from './describe-user-scram-credentials.ts';
+import {
+  describeUserScramCredentialsError,
+  handleDescribeUserScramCredentials,
+} from './describe-user-scram-credentials.ts';
 import { handleSaslAuthenticate, handleSaslHandshake } from './sasl.ts';
 import type { SecurityPorts } from './security-ports.ts';
 
@@ -33,28 +47,41 @@ const { ALTER, DESCRIBE } = AclOperation;
 export const securityApis: readonly ServedApi<SecurityPorts>[] = [
   serve(saslHandshakeApi, handleSaslHandshake, 'unrestricted'),
   serve(saslAuthenticateApi, handleSaslAuthenticate, 'unrestricted'),
-  serve(alterUserScramCredentialsApi, handleAlterUserScramCredentials, onCluster(ALTER)),
-  serve(describeUserScramCredentialsApi, handleDescribeUserScramCredentials, onCluster(DESCRIBE)),
+  serve(
+    alterUserScramCredentialsApi,
+    handleAlterUserScramCredentials,
+    onCluster(ALTER),
+    alterUserScramCredentialsError,
+  ),
+  serve(
+    describeUserScramCredentialsApi,
+    handleDescribeUserScramCredentials,
+    onCluster(DESCRIBE, { message: null }),
+    describeUserScramCredentialsError,
+  ),
   serve(describeAclsApi, handleDescribeAcls, onCluster(DESCRIBE)),
-  serve(createAclsApi, handleCreateAcls, onCluster(ALTER)),
-  serve(deleteAclsApi, handleDeleteAcls, onCluster(ALTER)),
+  serve(createAclsApi, handleCreateAcls, onCluster(ALTER), createAclsError),
+  serve(deleteAclsApi, handleDeleteAcls, onCluster(ALTER), deleteAclsError),
   serveWithPrecheck(
     checkTokenCreation,
     createDelegationTokenApi,
     handleCreateDelegationToken,
     'byHandler',
+    tokenCreationError,
   ),
   serveWithPrecheck(
     checkTokenChange,
     renewDelegationTokenApi,
     handleRenewDelegationToken,
     'byHandler',
+    tokenChangeError,
   ),
   serveWithPrecheck(
     checkTokenChange,
     expireDelegationTokenApi,
     handleExpireDelegationToken,
     'byHandler',
+    tokenChangeError,
   ),
   serve(describeDelegationTokenApi, handleDescribeDelegationToken, 'byHandler'),
 ];

@@ -16,17 +16,17 @@ import { handleInitializeShareGroupState } from './initialize-share-group-state.
 import { handleReadShareGroupState } from './read-share-group-state.ts';
 import { handleReadShareGroupStateSummary } from './read-share-group-state-summary.ts';
 import type { ShareStateFollowUp, ShareStatePorts } from './share-state-ports.ts';
-import { respondToShareStateRequest } from './submit-share-state.ts';
+import { denied, respondToShareStateRequest } from './submit-share-state.ts';
 import { handleWriteShareGroupState } from './write-share-group-state.ts';
 
-const requiresClusterAction = onCluster(AclOperation.CLUSTER_ACTION);
+const rule = onCluster(AclOperation.CLUSTER_ACTION);
 
 export const shareStateApis: readonly ServedApi<ShareStatePorts>[] = [
-  serve(initializeShareGroupStateApi, handleInitializeShareGroupState, requiresClusterAction),
-  serve(readShareGroupStateApi, handleReadShareGroupState, requiresClusterAction),
-  serve(writeShareGroupStateApi, handleWriteShareGroupState, requiresClusterAction),
-  serve(deleteShareGroupStateApi, handleDeleteShareGroupState, requiresClusterAction),
-  serve(readShareGroupStateSummaryApi, handleReadShareGroupStateSummary, requiresClusterAction),
+  serve(initializeShareGroupStateApi, handleInitializeShareGroupState, rule, denied),
+  serve(readShareGroupStateApi, handleReadShareGroupState, rule, denied),
+  serve(writeShareGroupStateApi, handleWriteShareGroupState, rule, denied),
+  serve(deleteShareGroupStateApi, handleDeleteShareGroupState, rule, denied),
+  serve(readShareGroupStateSummaryApi, handleReadShareGroupStateSummary, rule, denied),
 ];
 
 export const shareStateFollowUps: FollowUps<ShareStatePorts, ShareStateFollowUp> = {

@@ -3,10 +3,13 @@
  * its shard, and the results are assembled in request order.
  */
 import type { Uuid } from '../../../base/uuid.ts';
+import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
-import type {
-  ShareStateRequest,
-  ShareStateResult,
+import type { ApiError } from '../../core/controller/api-error.ts';
+import {
+  type ShareStateRequest,
+  type ShareStateResult,
+  shareStateError,
 } from '../../core/share-state/share-state-coordinator.ts';
 import type { SharePartition } from '../../core/share-state/share-state-hard.ts';
 import type { ShareStateFollowUp, ShareStatePorts } from './share-state-ports.ts';
@@ -63,4 +66,21 @@ export function respondToShareStateRequest(
     return { topicId, partitions };
   });
   broker.reply(context.ticket, { results });
+}
+
+/** Returns the response to a denied request of any of these APIs, with the error on each partition. */
+export function denied(
+  error: ApiError,
+  { topics }: Request<{ readonly partition: number }>,
+): {
+  results: { topicId: Uuid; partitions: (Omit<ShareStateResult, keyof ApiError> & ApiError)[] }[];
+} {
+  const results = topics.map(({ topicId, partitions }) => ({
+    topicId,
+    partitions: partitions.map(({ partition }) => ({
+      ...shareStateError(partition, ErrorCode.NONE, ''),
+      ...error,
+    })),
+  }));
+  return { results };
 }

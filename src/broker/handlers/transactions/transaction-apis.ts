@@ -30,7 +30,7 @@ import { handleInitProducerId, respondToInitProducerId } from './init-producer-i
 import { handleListTransactions, respondToListTransactions } from './list-transactions.ts';
 import type { TransactionFollowUp, TransactionPorts } from './transaction-ports.ts';
 import { commitVerified, handleTxnOffsetCommit } from './txn-offset-commit.ts';
-import { handleWriteTxnMarkers } from './write-txn-markers.ts';
+import { handleWriteTxnMarkers, writeTxnMarkersError } from './write-txn-markers.ts';
 
 const { ALTER, CLUSTER_ACTION } = AclOperation;
 
@@ -39,7 +39,12 @@ export const transactionApis: readonly ServedApi<TransactionPorts>[] = [
   serve(addPartitionsToTxnApi, handleAddPartitionsToTxn, 'byHandler'),
   serve(addOffsetsToTxnApi, handleAddOffsetsToTxn, 'byHandler'),
   serve(endTxnApi, handleEndTxn, 'byHandler'),
-  serve(writeTxnMarkersApi, handleWriteTxnMarkers, onCluster(CLUSTER_ACTION, ALTER)),
+  serve(
+    writeTxnMarkersApi,
+    handleWriteTxnMarkers,
+    onCluster(CLUSTER_ACTION, { alternative: ALTER }),
+    writeTxnMarkersError,
+  ),
   serve(txnOffsetCommitApi, handleTxnOffsetCommit, 'byHandler'),
   serve(describeTransactionsApi, handleDescribeTransactions, 'byHandler'),
   serve(listTransactionsApi, handleListTransactions, 'byHandler'),

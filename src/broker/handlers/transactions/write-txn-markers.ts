@@ -11,6 +11,7 @@ import type {
   PartitionMarkerResult,
   PendingWriteTxnMarkers,
 } from '../../coordinators/transactions/marker-writer.ts';
+import type { ApiError } from '../../core/controller/api-error.ts';
 import type { TransactionPorts } from './transaction-ports.ts';
 
 export function handleWriteTxnMarkers(
@@ -35,4 +36,18 @@ export function handleWriteTxnMarkers(
     response.markers.push({ producerId: marker.producerId, topics: results });
   }
   if (pending.remaining === 0) broker.reply(context.ticket, response);
+}
+
+export function writeTxnMarkersError(
+  { errorCode }: ApiError,
+  request: WriteTxnMarkersRequest,
+): WriteTxnMarkersResponse {
+  const markers = request.markers.map(({ producerId, topics }) => ({
+    producerId,
+    topics: topics.map(({ name, partitionIndexes }) => ({
+      name,
+      partitions: partitionIndexes.map((partitionIndex) => ({ partitionIndex, errorCode })),
+    })),
+  }));
+  return { markers };
 }

@@ -8,15 +8,17 @@ import type { AclOperation } from '../../../protocol/acl.ts';
 
 export type ClusterRule = {
   readonly operation: AclOperation;
-  /** Another operation that is also sufficient, or null. */
-  readonly alternative: AclOperation | null;
+  /** Another operation that is also sufficient. */
+  readonly alternative?: AclOperation;
+  /** The error message of a denial, or null for none. By default, the message names the missing operation. */
+  readonly message?: string | null;
 };
 
 export type RequestRule = ClusterRule | 'byHandler' | 'unrestricted';
 
 export function onCluster(
   operation: AclOperation,
-  alternative: AclOperation | null = null,
+  options: Omit<ClusterRule, 'operation'> = {},
 ): ClusterRule {
-  return { operation, alternative };
+  return { operation, ...options };
 }
