@@ -1,10 +1,10 @@
 /** The OpenAPI request bodies of the REST proxy, by method and path, each with an example. */
+
+import { arrayOf, FLAG, TEXT, WHOLE_NUMBER } from '../http/open-api.ts';
 import { V2_TYPE } from './media-type.ts';
 
 type Json = { readonly [name: string]: unknown };
 
-const TEXT = { type: 'string' };
-const WHOLE_NUMBER = { type: 'integer', minimum: 0 };
 const ANYTHING = {
   description: 'A base64 string for the binary format, otherwise any JSON value. May be null.',
 };
@@ -100,10 +100,7 @@ const CHANGES_EXAMPLE = [
   { name: 'cleanup.policy', operation: 'DELETE' },
   { name: 'compression.type', value: 'gzip' },
 ];
-const CONFIG_CHANGES = v3Body(
-  { data: CHANGES, validate_only: { type: 'boolean' } },
-  { data: CHANGES_EXAMPLE },
-);
+const CONFIG_CHANGES = v3Body({ data: CHANGES, validate_only: FLAG }, { data: CHANGES_EXAMPLE });
 const CONFIG_VALUE = v3Body({ value: TEXT }, { value: 'gzip' });
 
 const INSTANCE = '/consumers/{group}/instances/{instance}';
@@ -127,7 +124,7 @@ export const REQUEST_BODIES: { readonly [route: string]: Json } = {
   ),
   [`POST ${INSTANCE}/subscription`]: bodyOf(
     [V2_TYPE],
-    { topics: { type: 'array', items: TEXT }, topic_pattern: TEXT },
+    { topics: arrayOf(TEXT), topic_pattern: TEXT },
     { topics: ['orders'] },
   ),
   [`POST ${INSTANCE}/assignments`]: PARTITIONS,
@@ -145,10 +142,10 @@ export const REQUEST_BODIES: { readonly [route: string]: Json } = {
       replication_factor: WHOLE_NUMBER,
       replicas_assignments: listOf({
         partition_id: WHOLE_NUMBER,
-        broker_ids: { type: 'array', items: WHOLE_NUMBER },
+        broker_ids: arrayOf(WHOLE_NUMBER),
       }),
       configs: listOf({ name: TEXT, value: TEXT }),
-      validate_only: { type: 'boolean' },
+      validate_only: FLAG,
     },
     {
       topic_name: 'orders',
@@ -166,7 +163,7 @@ export const REQUEST_BODIES: { readonly [route: string]: Json } = {
     { entries: [{ id: '1', value: { type: 'JSON', data: { foo: 'bar' } } }] },
   ),
   [`POST ${CLUSTER}/topics/-/configs:alter`]: v3Body(
-    { data: listOf({ topic_name: TEXT, configs: CHANGES }), validate_only: { type: 'boolean' } },
+    { data: listOf({ topic_name: TEXT, configs: CHANGES }), validate_only: FLAG },
     { data: [{ topic_name: 'orders', configs: CHANGES_EXAMPLE }] },
   ),
   ...configBodies(`${TOPIC}/configs`),
@@ -192,5 +189,5 @@ function contentOf(properties: Json, example: Json): Json {
 }
 
 function listOf(properties: Json): Json {
-  return { type: 'array', items: { type: 'object', properties } };
+  return arrayOf({ type: 'object', properties });
 }

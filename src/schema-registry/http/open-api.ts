@@ -1,14 +1,18 @@
-/**
- * Builds the OpenAPI document of the registry from its route table. `@fastify/swagger` does not fit, for the reason that
- * `rest/open-api.ts` gives: the routes have no validation schemas, because invalid input must get Confluent's error codes.
- */
-import { VERSION } from '../../base/version.ts';
+/** Describes the routes of the registry for its OpenAPI document. */
+import {
+  arrayOf,
+  errorResponse,
+  FLAG,
+  type OpenApiOperation,
+  openApiDocument,
+  openApiPath,
+  ref,
+  type Schema,
+  TEXT,
+} from '../../http/open-api.ts';
 import type { ReadRoute, WriteRoute } from './routes.ts';
 
-type Json = { readonly [name: string]: unknown };
-
 const JSON_TYPE = 'application/vnd.schemaregistry.v1+json';
-const TEXT = { type: 'string' };
 const NUMBER = { type: 'integer' };
 
 /** The summary of each operation, by method and path. */
@@ -62,7 +66,7 @@ const SUMMARIES: { readonly [route: string]: string } = {
   'GET /v1/metadata/version': 'Get the server version',
 };
 
-const SCHEMA_REQUEST: Json = {
+const SCHEMA_REQUEST: Schema = {
   type: 'object',
   properties: {
     schema: TEXT,
@@ -79,50 +83,38 @@ const SCHEMA_REQUEST: Json = {
     ruleSet: { type: 'object' },
     version: NUMBER,
     id: NUMBER,
-    schemaTagsToAdd: { type: 'array', items: { type: 'object' } },
-    schemaTagsToRemove: { type: 'array', items: { type: 'object' } },
-    propagateSchemaTags: { type: 'boolean' },
+    schemaTagsToAdd: arrayOf({ type: 'object' }),
+    schemaTagsToRemove: arrayOf({ type: 'object' }),
+    propagateSchemaTags: FLAG,
   },
 };
 
-const ERROR: Json = {
+const ERROR: Schema = {
   type: 'object',
   properties: { error_code: NUMBER, message: TEXT },
 };
 
-export function openApi(reads: readonly ReadRoute[], writes: readonly WriteRoute[]): Json {
-  const paths: { [path: string]: { [method: string]: Json } } = {};
-  for (const { method, path } of [...reads, ...writes]) {
-    const name = path.replace(/:(\w+)/g, '{$1}');
-    paths[name] = { ...paths[name], [method.toLowerCase()]: operationOf(method, name) };
-  }
-  return {
-    openapi: '3.1.0',
-    info: {
-      title: 'Schema registry',
-      version: VERSION,
-      description: "Confluent Schema Registry's API, as Odradek serves it.",
-    },
-    paths,
-    components: { schemas: { Schema: SCHEMA_REQUEST, Error: ERROR } },
-  };
+export function openApi(reads: readonly ReadRoute[], writes: readonly WriteRoute[]): Schema {
+  return openApiDocument({
+    title: 'Schema registry',
+    description: "Confluent Schema Registry's API, as Odradek serves it.",
+    schemas: { Schema: SCHEMA_REQUEST, Error: ERROR },
+    pathParameters: { id: NUMBER },
+    operations: [...reads, ...writes].map(operationOf),
+  });
 }
 
-function operationOf(method: string, path: string): Json {
-  const parameters = [...path.matchAll(/\{(\w+)\}/g)].map(([, name]) => {
-    return { name, in: 'path', required: true, schema: name === 'id' ? NUMBER : TEXT };
-  });
-  const takesSchema = method === 'POST' && !path.endsWith('/tags');
-  const schema = takesSchema ? { $ref: '#/components/schemas/Schema' } : { type: 'object' };
+function operationOf({ method, path }: ReadRoute | WriteRoute): OpenApiOperation {
+  const schema = method === 'POST' && !path.endsWith('/tags') ? ref('Schema') : { type: 'object' };
   const hasBody = method === 'POST' || method === 'PUT';
-  const error = { schema: { $ref: '#/components/schemas/Error' } };
   return {
-    summary: SUMMARIES[`${method} ${path}`],
-    ...(parameters.length > 0 && { parameters }),
+    method,
+    route: path,
+    summary: SUMMARIES[`${method} ${openApiPath(path)}`],
     ...(hasBody && { requestBody: { required: true, content: { [JSON_TYPE]: { schema } } } }),
     responses: {
       200: { description: 'Success', content: { [JSON_TYPE]: {} } },
-      default: { description: 'An error code and a message', content: { [JSON_TYPE]: error } },
+      default: errorResponse('An error code and a message', JSON_TYPE),
     },
   };
 }

@@ -1,12 +1,16 @@
 /** The JSON schemas of the request and response bodies of the testing API. */
+
+import {
+  arrayOf,
+  FLAG,
+  type Properties,
+  ref,
+  type Schema,
+  TEXT,
+  WHOLE_NUMBER,
+} from '../../http/open-api.ts';
 import { FAULT_FIELDS, type FieldRule, type FieldRules } from '../faults/fault-fields.ts';
 
-export type Schema = { readonly [keyword: string]: unknown };
-export type Properties = { readonly [name: string]: Schema };
-
-export const TEXT: Schema = { type: 'string' };
-export const FLAG: Schema = { type: 'boolean' };
-export const WHOLE_NUMBER: Schema = { type: 'integer', minimum: 0 };
 const INT64: Schema = { type: 'integer', format: 'int64' };
 const NULLABLE_TEXT: Schema = { type: ['string', 'null'] };
 const BASE64: Schema = { ...NULLABLE_TEXT, contentEncoding: 'base64' };
@@ -16,14 +20,6 @@ const HEADERS: Schema = {
   ...mapOf({ oneOf: [HEADER_VALUE, arrayOf(HEADER_VALUE)] }),
   description: 'An array stands for a header that occurs more than once',
 };
-
-export function ref(name: string): Schema {
-  return { $ref: `#/components/schemas/${name}` };
-}
-
-export function arrayOf(items: Schema): Schema {
-  return { type: 'array', items };
-}
 
 export function described(schema: Schema, description: string): Schema {
   return { ...schema, description };

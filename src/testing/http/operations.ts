@@ -1,17 +1,17 @@
 /** The routes of the testing API. The OpenAPI document, the query check and the hints of a 404 response use this table. */
-import { REQUEST_FIELDS } from '../faults/fault-fields.ts';
-import { SEED_TIMEOUT_MS, WAIT_TIMEOUT_MS } from '../wait.ts';
+
 import {
   arrayOf,
-  described,
   FLAG,
   type Properties,
-  propertiesOf,
   ref,
   type Schema,
   TEXT,
   WHOLE_NUMBER,
-} from './api-schemas.ts';
+} from '../../http/open-api.ts';
+import { REQUEST_FIELDS } from '../faults/fault-fields.ts';
+import { SEED_TIMEOUT_MS, WAIT_TIMEOUT_MS } from '../wait.ts';
+import { described, propertiesOf } from './api-schemas.ts';
 import { WAIT_MS_MAX } from './waits.ts';
 
 export type Operation = {
