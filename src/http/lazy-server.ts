@@ -5,6 +5,8 @@
  */
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { listenOn } from '../platform/net/listen.ts';
+import { hostAndPortText, isAnyHost } from '../protocol/config/endpoints.ts';
 import type { ServerCertificate } from './fastify.ts';
 
 /** The request handler behind a lazy server: a fastify app, or a service in a worker thread. */
@@ -39,10 +41,7 @@ export type LazyServer = {
 const REQUEST_TIMEOUT_MS = 10_000;
 const KEEP_ALIVE_TIMEOUT_MS = 72_000;
 
-/**
- * Starts listening, and rejects if the address cannot be bound. `localhost` binds 127.0.0.1, and also ::1 if it is
- * available.
- */
+/** Starts listening, and rejects if the address cannot be bound (see `listenOn`). */
 export async function listenLazily(
   host: string,
   port: number,
@@ -59,20 +58,12 @@ export async function listenLazily(
       response.end(JSON.stringify(describeFailure((error as Error).message)));
     }
   };
-  const isBoth = host === 'localhost';
-  const servers = [await newServer(answer, options)];
-  await listen(servers[0]!, isBoth ? '127.0.0.1' : host, port);
-  const { address, port: boundPort } = servers[0]!.address() as AddressInfo;
-  if (isBoth) {
-    const second = await newServer(answer, options);
-    const isBound = await listen(second, '::1', boundPort).then(
-      () => true,
-      () => false,
-    );
-    if (isBound) servers.push(second);
-  }
+  const servers = await listenOn({ host, port }, await serverFactory(answer, options));
+  const { address, port: boundPort } = servers[0].address() as AddressInfo;
+  // A wildcard address is replaced by the loopback address, which always works locally.
+  const urlHost = { '0.0.0.0': '127.0.0.1', '::': '::1' }[address] ?? address;
   return {
-    url: urlOf(options.certificate ? 'https' : 'http', address, boundPort),
+    url: serviceUrl(urlHost, boundPort, Boolean(options.certificate)),
     port: boundPort,
     load: async () => {
       await app.open();
@@ -124,29 +115,27 @@ export class LazyApp {
   }
 }
 
-async function newServer(
-  answer: (request: IncomingMessage, response: ServerResponse) => Promise<void>,
-  { certificate, requestTimeoutMs = REQUEST_TIMEOUT_MS, connectionsMax }: LazyServerOptions,
-): Promise<Server> {
-  const server = certificate
-    ? (await import('node:https')).createServer(certificate, answer)
-    : (await import('node:http')).createServer(answer);
-  server.requestTimeout = requestTimeoutMs;
-  server.keepAliveTimeout = KEEP_ALIVE_TIMEOUT_MS;
-  if (connectionsMax !== undefined) server.maxConnections = connectionsMax;
-  return server;
+/** Returns the base URL of a service that is bound to `host`. A wildcard host is replaced by `localhost`. */
+export function serviceUrl(host: string, port: number, isEncrypted: boolean): string {
+  const address = hostAndPortText(isAnyHost(host) ? 'localhost' : host, port);
+  return `${isEncrypted ? 'https' : 'http'}://${address}`;
 }
 
-function listen(server: Server, host: string, port: number): Promise<void> {
-  return new Promise((resolve, reject) => {
-    server.once('error', reject);
-    server.listen({ host, port }, () => {
-      server.off('error', reject);
-      // A failed accept, such as EMFILE, must not crash the process.
-      server.on('error', () => {});
-      resolve();
-    });
-  });
+async function serverFactory(
+  answer: (request: IncomingMessage, response: ServerResponse) => Promise<void>,
+  { certificate, requestTimeoutMs = REQUEST_TIMEOUT_MS, connectionsMax }: LazyServerOptions,
+): Promise<() => Server> {
+  const create: (options: object, listener: typeof answer) => Server = certificate
+    ? (await import('node:https')).createServer
+    : (await import('node:http')).createServer;
+  return () => {
+    const server = create(certificate ?? {}, answer);
+    server.requestTimeout = requestTimeoutMs;
+    server.keepAliveTimeout = KEEP_ALIVE_TIMEOUT_MS;
+    if (connectionsMax !== undefined) server.maxConnections = connectionsMax;
+    // A failed accept, such as EMFILE, must not crash the process.
+    return server.on('error', () => {});
+  };
 }
 
 /** Closes the server without waiting for keep-alive connections. */
@@ -155,10 +144,4 @@ function close(server: Server): Promise<void> {
     server.close(() => resolve());
     server.closeAllConnections();
   });
-}
-
-/** Returns the server's URL. A wildcard address is replaced by the loopback address, which always works locally. */
-function urlOf(scheme: 'http' | 'https', address: string, port: number): string {
-  const host = { '0.0.0.0': '127.0.0.1', '::': '::1' }[address] ?? address;
-  return `${scheme}://${host.includes(':') ? `[${host}]` : host}:${port}`;
 }

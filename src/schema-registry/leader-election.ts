@@ -8,6 +8,7 @@ import type { Client } from '../client/client.ts';
 import { GroupSession } from '../client/group/group-session.ts';
 import { clearTimeout, setTimeout } from '../platform/real-time.ts';
 import { sleep } from '../platform/timers.ts';
+import { hostAndPortText } from '../protocol/config/endpoints.ts';
 import type { JoinGroupResponse } from '../protocol/generated/join-group.ts';
 
 /** The address at which other registries reach a registry. */
@@ -146,7 +147,7 @@ export class LeaderElection {
 }
 
 export function urlOf({ scheme, host, port }: RegistryAddress): string {
-  return `${scheme}://${host.includes(':') ? `[${host}]` : host}:${port}`;
+  return `${scheme}://${hostAndPortText(host, port)}`;
 }
 
 /** Chooses the leader. All members receive the same assignment. */

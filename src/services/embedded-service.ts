@@ -7,10 +7,11 @@ import {
   type LazyServer,
   type LazyServerOptions,
   listenLazily,
+  serviceUrl,
 } from '../http/lazy-server.ts';
 import { listenError } from '../platform/start-errors.ts';
 import type { LocalCertificate } from '../platform/tls/local-certificate.ts';
-import { hostAndPortText, isAnyHost } from '../protocol/config/endpoints.ts';
+import { hostAndPortText } from '../protocol/config/endpoints.ts';
 import {
   type ClientListener,
   chooseClientListener,
@@ -104,8 +105,7 @@ export async function startEmbeddedService<Settings>(
   if (isDowngrade && !isLoopback(host)) {
     logger.warn(`the ${title} accepts passwords over plain HTTP: put a TLS proxy in front of it`);
   }
-  const address = hostAndPortText(isAnyHost(host) ? 'localhost' : host, server.port);
-  const url = `${local === null ? 'http' : 'https'}://${address}`;
+  const url = serviceUrl(host, server.port, local !== null);
   announceService(config, name, { url, ca: local?.ca });
   return { ...server, host };
 }

@@ -1,9 +1,13 @@
 /** Tests the HTTP server that creates its app lazily, at the first request. */
+import { once } from 'node:events';
 import type { Server } from 'node:http';
+import { connect, createServer } from 'node:net';
+import { networkInterfaces } from 'node:os';
 import type { FastifyInstance } from 'fastify';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { newApp } from '../../src/http/fastify.ts';
 import { listenLazily } from '../../src/http/lazy-server.ts';
+import { portOf } from '../../src/platform/net/listen.ts';
 
 it('a lazy server creates its app once, at the first request, and closes it', async () => {
   const calls: string[] = [];
@@ -78,3 +82,42 @@ it('a lazy server survives an accept error', async () => {
   expect(await (await fetch(server.url)).text()).toBe('true');
   await server.close();
 });
+
+const hasIpv6 = Object.values(networkInterfaces())
+  .flat()
+  .some((it) => it?.address === '::1');
+
+const loadApp = async (): Promise<FastifyInstance> => {
+  const app = newApp().get('/', () => 'here');
+  await app.ready();
+  return app;
+};
+
+/** Opens a server and a connection to it, and returns the ports that the two hold. */
+async function holdPorts(host: string): Promise<{ serverPort: number; clientPort: number }> {
+  const server = createServer().listen(0, host);
+  await once(server, 'listening');
+  const client = connect(portOf(server), host);
+  await once(client, 'connect');
+  onTestFinished(() => {
+    client.destroy();
+    server.close();
+  });
+  return { serverPort: portOf(server), clientPort: client.localPort! };
+}
+
+it('a lazy server on localhost fails to start if another server would get some of its clients', async () => {
+  const { serverPort } = await holdPorts(hasIpv6 ? '::1' : '127.0.0.1');
+  const listening = listenLazily('localhost', serverPort, loadApp);
+  await expect(listening).rejects.toMatchObject({ code: 'EADDRINUSE' });
+});
+
+it.each(hasIpv6 ? ['::1'] : [])(
+  'a lazy server on localhost starts if only a client socket has its port on %s',
+  async (host) => {
+    const { clientPort } = await holdPorts(host);
+    const server = await listenLazily('localhost', clientPort, loadApp);
+    onTestFinished(server.close);
+    expect(await (await fetch(`http://localhost:${clientPort}`)).text()).toBe('here');
+  },
+);

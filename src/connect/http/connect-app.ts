@@ -10,6 +10,7 @@ import { basicAuthentication } from '../../http/basic-authentication.ts';
 import { allowCrossOrigin, type CorsSettings } from '../../http/cors.ts';
 import { newApp, type Reply, type Request, type Url } from '../../http/fastify.ts';
 import { apiGuard } from '../../http/request-guard.ts';
+import { hostAndPortText } from '../../protocol/config/endpoints.ts';
 import { encodeConfigRecord, haveSameEntries, type Properties } from '../core/config-records.ts';
 import { decide } from '../core/decide.ts';
 import { ConnectError } from '../data/errors.ts';
@@ -62,7 +63,7 @@ export async function openConnectApp(options: ConnectAppOptions): Promise<Fastif
   const { scheme, host, port } = options.address;
   const herder = new Herder({
     ...options,
-    url: `${scheme}://${host.includes(':') ? `[${host}]` : host}:${port}`,
+    url: `${scheme}://${hostAndPortText(host, port)}`,
   });
   const client = new Client(options.settings.client);
   let clusterId: string | null = null;

@@ -2,7 +2,7 @@
  * Binds servers to a configured host. Node binds a host name to its first address only, and for `localhost` that may be `::1`,
  * while clients try `127.0.0.1` or the reverse. `localhost` therefore gets one server for each loopback address.
  */
-import type { AddressInfo, Server } from 'node:net';
+import { type AddressInfo, connect, type Server } from 'node:net';
 
 export type BindAddress = {
   /** The host to bind, or empty for all interfaces. */
@@ -11,6 +11,9 @@ export type BindAddress = {
   readonly port: number;
   readonly backlog?: number;
 };
+
+/** Windows takes about two seconds to refuse a connection. */
+const PROBE_TIMEOUT_MS = 3000;
 
 /** Resolves to the listening servers, which share one port. Rejects with the error of `listen`; no server stays open then. */
 export async function listenOn<Listening extends Server>(
@@ -24,8 +27,10 @@ export async function listenOn<Listening extends Server>(
   } catch (error) {
     // Any error other than EADDRINUSE means that IPv6 is unavailable, so listen on IPv4 only.
     if ((error as NodeJS.ErrnoException).code !== 'EADDRINUSE') return [ipv4];
-    // Another process has this port on `::1` and would get some clients. Fail for a fixed port; for port 0, retry while
-    // the IPv4 port is still bound, so that the system picks a different one.
+    // If no server has the port on `::1`, only a client socket, then clients are refused there and fall back to IPv4.
+    if (address.port !== 0 && (await refusesConnections('::1', address.port))) return [ipv4];
+    // Another server on `::1` would get some clients. Fail for a fixed port; for port 0, retry while the IPv4 port is
+    // still bound, so that the system picks a different one.
     try {
       if (address.port !== 0) throw error;
       return await listenOn(address, newServer);
@@ -49,5 +54,14 @@ function listen<Listening extends Server>(
       server.off('error', reject);
       resolve(server);
     });
+  });
+}
+
+function refusesConnections(host: string, port: number): Promise<boolean> {
+  return new Promise((resolve) => {
+    const socket = connect({ host, port, timeout: PROBE_TIMEOUT_MS }, () => socket.destroy());
+    socket.on('timeout', () => socket.destroy());
+    socket.on('error', ({ code }: NodeJS.ErrnoException) => resolve(code === 'ECONNREFUSED'));
+    socket.on('close', () => resolve(false));
   });
 }

@@ -1,6 +1,7 @@
 /** The schema registry in the broker's process. */
 import { UserError } from '../../base/user-error.ts';
 import type { Login } from '../../client/caller-authorization.ts';
+import { serviceUrl } from '../../http/lazy-server.ts';
 import {
   callerAccess,
   chooseClientListener,
@@ -14,7 +15,7 @@ import {
   startEmbeddedService,
 } from '../../services/embedded-service.ts';
 import type { RegistryBehavior, RegistrySettings } from './registry-service.ts';
-import { REGISTRY_LIMITS, registryUrl, type SchemaRegistry } from './standalone-registry.ts';
+import { REGISTRY_LIMITS, type SchemaRegistry } from './standalone-registry.ts';
 
 const ACLS_CONFIG = 'odradek.schema.registry.acls';
 
@@ -71,7 +72,7 @@ export async function startEmbeddedRegistry(
     options,
   );
   return {
-    url: registryUrl(host, port, Boolean(options.certificate)),
+    url: serviceUrl(host, port, Boolean(options.certificate)),
     unref,
     close,
   };

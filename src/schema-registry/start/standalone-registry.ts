@@ -1,9 +1,9 @@
 /** A schema registry in a process of its own. `schema-registry/start/embedded-registry.ts` runs one in the broker's process. */
 import type { FastifyInstance } from 'fastify';
 import { UserError } from '../../base/user-error.ts';
-import { type LazyServer, listenLazily } from '../../http/lazy-server.ts';
+import { type LazyServer, listenLazily, serviceUrl } from '../../http/lazy-server.ts';
 import { listenError } from '../../platform/start-errors.ts';
-import { hostAndPortText, isAnyHost } from '../../protocol/config/endpoints.ts';
+import { hostAndPortText } from '../../protocol/config/endpoints.ts';
 import type { RegistryOptions } from './registry-service.ts';
 
 export type SchemaRegistryOptions = RegistryOptions & {
@@ -33,13 +33,8 @@ export async function startSchemaRegistry(options: SchemaRegistryOptions): Promi
     await server.close();
     throw error;
   }
-  const url = registryUrl(options.host, server.port, options.certificate !== undefined);
+  const url = serviceUrl(options.host, server.port, options.certificate !== undefined);
   return { url, close: server.close };
-}
-
-export function registryUrl(host: string, port: number, isEncrypted: boolean): string {
-  const address = hostAndPortText(isAnyHost(host) ? 'localhost' : host, port);
-  return `${isEncrypted ? 'https' : 'http'}://${address}`;
 }
 
 async function listen(

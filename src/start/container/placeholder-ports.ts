@@ -2,7 +2,7 @@
  * Placeholder servers for ports that tools wait for, although no service runs there. They respond with an explanation.
  * Without them, a Testcontainers module would wait for ZooKeeper until its timeout.
  */
-import { once } from 'node:events';
+import { listenOn } from '../../platform/net/listen.ts';
 
 export type PlaceholderPort = { readonly port: number; readonly message: string };
 
@@ -39,7 +39,6 @@ export async function openPlaceholderPort({ port, message }: PlaceholderPort): P
   server.on('clientError', (_error, socket) => {
     if (socket.writable) socket.end(`${message}\n`);
   });
-  server.listen(port);
-  await once(server, 'listening');
+  await listenOn({ host: '', port }, () => server);
   server.unref();
 }

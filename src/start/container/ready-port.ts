@@ -2,9 +2,9 @@
  * Supports the image's health check: a port on 127.0.0.1 reports whether the process is ready, and a file holds the
  * port number. The check can then be a cheap shell script, whatever security the listeners require.
  */
-import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
-import { type AddressInfo, createServer } from 'node:net';
+import { createServer } from 'node:net';
+import { listenOn, portOf } from '../../platform/net/listen.ts';
 
 /**
  * Returns the path of the port file. `/dev/shm` is writable in every container, even with a read-only root file system.
@@ -19,8 +19,7 @@ export async function openReadyPort(status: () => string, file: string): Promise
     socket.on('error', () => {});
     socket.end(`${status()}\n`);
   });
-  server.listen(0, '127.0.0.1');
-  await once(server, 'listening');
+  await listenOn({ host: '127.0.0.1', port: 0 }, () => server);
   server.unref();
-  writeFileSync(file, `${(server.address() as AddressInfo).port}\n`);
+  writeFileSync(file, `${portOf(server)}\n`);
 }

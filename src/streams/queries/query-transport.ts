@@ -10,8 +10,8 @@ import {
   type Server,
   type ServerResponse,
 } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { digest, isEqualInConstantTime } from '../../base/hash.ts';
+import { listenOn, portOf } from '../../platform/net/listen.ts';
 import { messageOf, StreamsError } from '../core/errors.ts';
 import type { Row, StoreQuery } from '../core/stores/store.ts';
 import { Options } from '../dsl/check-options.ts';
@@ -39,29 +39,31 @@ export class QueryTransport {
    * header cannot.
    */
   private readonly authorization: string;
-  private readonly server: Server;
+  private readonly answer: (request: QueryRequest) => Row[];
+  private servers: readonly Server[] = [];
   private readonly agent: Agent = new Agent({ keepAlive: true });
 
   constructor(settings: QuerySettings, answer: (request: QueryRequest) => Row[]) {
     this.settings = settings;
     this.authorization = `Bearer ${digest('sha256', Buffer.from(settings.token)).toString('hex')}`;
-    this.server = createServer((incoming, response) => void this.serve(incoming, response, answer));
+    this.answer = answer;
   }
 
   /** Starts the HTTP server, and returns the address at which other instances reach it. */
   async listen(): Promise<Endpoint> {
     const { host, port, bind } = this.settings;
-    await new Promise<void>((resolve, reject) => {
-      this.server.once('error', (cause) => {
-        reject(
-          new StreamsError(`cannot listen for queries on ${bind}:${port}: ${cause.message}`, {
-            cause,
-          }),
-        );
-      });
-      this.server.listen(port, bind, resolve);
+    // The error listener keeps a failed accept, such as EMFILE, from crashing the process.
+    const newServer = (): Server =>
+      createServer((incoming, response) => void this.serve(incoming, response)).on(
+        'error',
+        () => {},
+      );
+    const servers = await listenOn({ host: bind, port }, newServer).catch((cause: Error) => {
+      const message = `cannot listen for queries on ${bind}:${port}: ${cause.message}`;
+      throw new StreamsError(message, { cause });
     });
-    return { host, port: (this.server.address() as AddressInfo).port };
+    this.servers = servers;
+    return { host, port: portOf(servers[0]) };
   }
 
   async sendQuery(endpoint: Endpoint, query: QueryRequest, timeoutMs: number): Promise<Row[]> {
@@ -95,15 +97,10 @@ export class QueryTransport {
 
   close(): void {
     this.agent.destroy();
-    this.server.close();
-    this.server.closeAllConnections();
+    for (const server of this.servers) server.close().closeAllConnections();
   }
 
-  private async serve(
-    incoming: IncomingMessage,
-    response: ServerResponse,
-    answer: (request: QueryRequest) => Row[],
-  ): Promise<void> {
+  private async serve(incoming: IncomingMessage, response: ServerResponse): Promise<void> {
     const refuse = (status: number, text: string): void => {
       response.writeHead(status, { 'content-type': 'text/plain', connection: 'close' }).end(text);
     };
@@ -114,7 +111,7 @@ export class QueryTransport {
       return refuse(404, 'only POST /query exists');
     try {
       const body = JSON.stringify(
-        answer(parseRequest(await readBody(incoming, REQUEST_BYTES_MAX))),
+        this.answer(parseRequest(await readBody(incoming, REQUEST_BYTES_MAX))),
       );
       response.writeHead(200, { 'content-type': 'application/json' }).end(body);
     } catch (error) {
