@@ -1,7 +1,11 @@
 /** Kafka's error codes. Import them from here instead of from `generated/`. */
-import { errorNameByCode, retriableErrorCodes } from './generated/error-codes.ts';
+import { ErrorCode, retriableErrorCodes } from './generated/error-codes.ts';
 
-export { ErrorCode } from './generated/error-codes.ts';
+export { ErrorCode };
+
+const errorNameByCode: ReadonlyMap<number, string> = new Map(
+  Object.entries(ErrorCode).map(([name, code]) => [code, name]),
+);
 
 /** Returns the name of an error code, or `ERROR_<code>` if Kafka 4.3.1 does not define it. */
 export function errorName(code: number): string {

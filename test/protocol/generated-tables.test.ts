@@ -164,7 +164,6 @@ describe('the table of APIs', () => {
       name: string;
       min: number;
       max: number;
-      clusterAction: boolean;
       forwardable: boolean;
     };
     const rows = facts<ApiFact>('apis');
@@ -178,14 +177,12 @@ describe('the table of APIs', () => {
         name: api.name,
         min: api.minVersion,
         max: api.maxVersion,
-        clusterAction: api.clusterAction,
         forwardable: api.forwardable,
       }).toEqual({
         key: row.key,
         name: row.name,
         min: row.min,
         max: row.max,
-        clusterAction: row.clusterAction,
         forwardable: row.forwardable,
       });
     });

@@ -10,7 +10,6 @@ export type ApiRow = {
   minVersion: number;
   /** The latest version, or -1 if the API has a key but no supported version. */
   maxVersion: number;
-  clusterAction: boolean;
   forwardable: boolean;
 };
 
@@ -35,7 +34,6 @@ export function parseApis(text: string): ApiRow[] {
       name: words[1]!,
       minVersion: min!,
       maxVersion: max ?? min!,
-      clusterAction: words.includes('clusterAction'),
       forwardable: words.includes('forwardable'),
     };
   });
@@ -50,9 +48,7 @@ export function emitErrors(rows: readonly ErrorRow[]): string {
     'export type ErrorCode = (typeof ErrorCode)[keyof typeof ErrorCode];',
     '',
   );
-  out.push('export const errorNameByCode: ReadonlyMap<number, string> = new Map([');
-  for (const row of rows) out.push(`  [${row.code}, '${row.name}'],`);
-  out.push(']);', '', 'export const retriableErrorCodes: ReadonlySet<number> = new Set([');
+  out.push('export const retriableErrorCodes: ReadonlySet<number> = new Set([');
   for (const row of rows.filter((each) => each.retriable))
     out.push(`  ${row.code}, // ${row.name}`);
   out.push(']);', '');
@@ -84,7 +80,7 @@ export function emitApis(
   );
   out.push('  /** The first flexible version, or Infinity if no version is flexible. */');
   out.push('  readonly flexibleVersion: number;');
-  out.push('  readonly clusterAction: boolean;', '  readonly forwardable: boolean;');
+  out.push('  readonly forwardable: boolean;');
   out.push("  readonly listeners: readonly ('broker' | 'controller')[];", '};', '');
   out.push('/** All Kafka APIs, indexed by API key. */');
   out.push('export const apis: readonly ApiInfo[] = [');
@@ -95,8 +91,7 @@ export function emitApis(
     out.push(
       `  { key: ${row.key}, name: '${row.name}', ${versions}, flexibleVersion: ${flexible},`,
     );
-    const marks = `clusterAction: ${row.clusterAction}, forwardable: ${row.forwardable}`;
-    out.push(`    ${marks}, listeners: [${listeners}] },`);
+    out.push(`    forwardable: ${row.forwardable}, listeners: [${listeners}] },`);
   }
   out.push('];', '');
   return out.join('\n');

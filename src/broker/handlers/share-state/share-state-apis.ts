@@ -16,17 +16,17 @@ import { handleInitializeShareGroupState } from './initialize-share-group-state.
 import { handleReadShareGroupState } from './read-share-group-state.ts';
 import { handleReadShareGroupStateSummary } from './read-share-group-state-summary.ts';
 import type { ShareStateFollowUp, ShareStatePorts } from './share-state-ports.ts';
-import { denied, respondToShareStateRequest } from './submit-share-state.ts';
+import { deniedResponse, respondToShareStateRequest } from './submit-share-state.ts';
 import { handleWriteShareGroupState } from './write-share-group-state.ts';
 
 const rule = onCluster(AclOperation.CLUSTER_ACTION);
 
 export const shareStateApis: readonly ServedApi<ShareStatePorts>[] = [
-  serve(initializeShareGroupStateApi, handleInitializeShareGroupState, rule, denied),
-  serve(readShareGroupStateApi, handleReadShareGroupState, rule, denied),
-  serve(writeShareGroupStateApi, handleWriteShareGroupState, rule, denied),
-  serve(deleteShareGroupStateApi, handleDeleteShareGroupState, rule, denied),
-  serve(readShareGroupStateSummaryApi, handleReadShareGroupStateSummary, rule, denied),
+  serve(initializeShareGroupStateApi, handleInitializeShareGroupState, rule, deniedResponse),
+  serve(readShareGroupStateApi, handleReadShareGroupState, rule, deniedResponse),
+  serve(writeShareGroupStateApi, handleWriteShareGroupState, rule, deniedResponse),
+  serve(deleteShareGroupStateApi, handleDeleteShareGroupState, rule, deniedResponse),
+  serve(readShareGroupStateSummaryApi, handleReadShareGroupStateSummary, rule, deniedResponse),
 ];
 
 export const shareStateFollowUps: FollowUps<ShareStatePorts, ShareStateFollowUp> = {

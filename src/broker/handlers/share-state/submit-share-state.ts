@@ -69,7 +69,7 @@ export function respondToShareStateRequest(
 }
 
 /** Returns the response to a denied request of any of these APIs, with the error on each partition. */
-export function denied(
+export function deniedResponse(
   error: ApiError,
   { topics }: Request<{ readonly partition: number }>,
 ): {
