@@ -7,8 +7,6 @@ import type { OffsetFetchResponseGroup } from '../../../protocol/generated/offse
 import { NO_PRODUCER_ID } from '../../../protocol/records/record-batch.ts';
 import { leaveErrorResponse } from '../../core/group/classic/membership.ts';
 import type { ClusterView } from '../../core/group/cluster-view.ts';
-import { describedConsumerError } from '../../core/group/consumer/consumer-describe.ts';
-import { heartbeatError } from '../../core/group/consumer/consumer-heartbeat.ts';
 import { countGroups, describedError, type GroupCounts } from '../../core/group/group-admin.ts';
 import type { GroupCommand, GroupRequest } from '../../core/group/group-command.ts';
 import {
@@ -35,8 +33,8 @@ import type {
   GroupSoft,
 } from '../../core/group/group-state.ts';
 import { type GroupStatus, groupIdsOf, groupStatus } from '../../core/group/group-status.ts';
+import { describedGroupError, heartbeatError } from '../../core/group/modern/modern-responses.ts';
 import type { ShareRequest } from '../../core/group/share/share-command.ts';
-import { describedShareError } from '../../core/group/share/share-describe.ts';
 import { shareHeartbeatError } from '../../core/group/share/share-heartbeat.ts';
 import { shareOffsetsError } from '../../core/group/share/share-offsets.ts';
 import { describedStreamsError } from '../../core/group/streams/streams-describe.ts';
@@ -186,11 +184,11 @@ export function groupErrorResponse(command: GroupRequest, errorCode: ErrorCode):
       return txnOffsetCommitResponse(command, errorCode);
     case 'offsetFetch': {
       // Consumers before 3.9 do not retry after COORDINATOR_NOT_AVAILABLE.
-      const isLate = errorCode === ErrorCode.COORDINATOR_NOT_AVAILABLE;
+      const isUnavailable = errorCode === ErrorCode.COORDINATOR_NOT_AVAILABLE;
       return {
         groupId: command.groupId,
         topics: [],
-        errorCode: isLate ? ErrorCode.NOT_COORDINATOR : errorCode,
+        errorCode: isUnavailable ? ErrorCode.NOT_COORDINATOR : errorCode,
       } satisfies OffsetFetchResponseGroup;
     }
     case 'offsetDelete':
@@ -205,7 +203,7 @@ export function groupErrorResponse(command: GroupRequest, errorCode: ErrorCode):
     case 'consumerDescribe':
       return {
         throttleTimeMs: 0,
-        groups: command.groupIds.map((groupId) => describedConsumerError(groupId, errorCode, null)),
+        groups: command.groupIds.map((groupId) => describedGroupError(groupId, errorCode, null)),
       };
     case 'listGroups':
       return { throttleTimeMs: 0, errorCode, groups: [] };
@@ -229,7 +227,7 @@ function shareErrorResponse(command: ShareRequest, errorCode: ErrorCode): object
     case 'shareHeartbeat':
       return shareHeartbeatError(errorCode, null);
     case 'shareDescribe': {
-      const groups = [describedShareError(command.groupId, errorCode, null)];
+      const groups = [describedGroupError(command.groupId, errorCode, null)];
       return { throttleTimeMs: 0, groups };
     }
     case 'shareListStates':

@@ -8,7 +8,6 @@ import type {
 } from '../../../protocol/generated/describe-groups.ts';
 import type { ListGroupsResponse } from '../../../protocol/generated/list-groups.ts';
 import { memberMetadata } from './classic/classic-group.ts';
-import { forgetConsumerTimers } from './consumer/consumer-timers.ts';
 import {
   consumerGroupState,
   emitGroupTombstones,
@@ -20,8 +19,10 @@ import type {
   ListGroupsCommand,
 } from './group-command.ts';
 import type { GroupHardView } from './group-hard.ts';
-import { hasGroup } from './group-kinds.ts';
+import { findModernGroup, hasGroup } from './group-kinds.ts';
 import type { ClassicGroup, Decision, GroupSoft } from './group-state.ts';
+import { forgetModernSoft } from './modern/member-timers.ts';
+import { addCount } from './modern/modern-hard.ts';
 import { deleteAllOffsets } from './offsets.ts';
 import type { ShareDeletionReply, SharePartitionRef } from './share/share-command.ts';
 import { shareGroupState } from './share/share-describe.ts';
@@ -168,21 +169,13 @@ export function newGroupCounts(): GroupCounts {
 
 export function countGroups(hard: GroupHardView, soft: GroupSoft, counts: GroupCounts): void {
   const { classicByState, consumerByState, shareByState, streamsByState } = counts;
-  for (const { state } of soft.groupById.values()) {
-    classicByState.set(state, (classicByState.get(state) ?? 0) + 1);
-  }
-  for (const group of hard.consumerGroupById.values()) {
-    const state = consumerGroupState(group);
-    consumerByState.set(state, (consumerByState.get(state) ?? 0) + 1);
-  }
-  for (const group of hard.shareGroupById.values()) {
-    const state = shareGroupState(group);
-    shareByState.set(state, (shareByState.get(state) ?? 0) + 1);
-  }
-  for (const group of hard.streamsGroupById.values()) {
-    const state = streamsGroupState(group);
-    streamsByState.set(state, (streamsByState.get(state) ?? 0) + 1);
-  }
+  for (const { state } of soft.groupById.values()) addCount(classicByState, state, 1);
+  for (const group of hard.consumerGroupById.values())
+    addCount(consumerByState, consumerGroupState(group), 1);
+  for (const group of hard.shareGroupById.values())
+    addCount(shareByState, shareGroupState(group), 1);
+  for (const group of hard.streamsGroupById.values())
+    addCount(streamsByState, streamsGroupState(group), 1);
   for (const topics of hard.offsetsByGroup.values()) {
     for (const partitions of topics.values()) counts.offsets += partitions.size;
   }
@@ -224,11 +217,7 @@ function findNotDeletable(d: Decision, groupId: string): ErrorCode {
 
 /** Returns true if a consumer, share or streams group with this id exists and has no members. */
 export function isEmptyGroup({ hard }: Decision, groupId: string): boolean {
-  const group =
-    hard.consumerGroupById.get(groupId) ??
-    hard.shareGroupById.get(groupId) ??
-    hard.streamsGroupById.get(groupId);
-  return group?.memberById.size === 0;
+  return findModernGroup(hard, groupId)?.memberById.size === 0;
 }
 
 function statesToDelete(
@@ -248,12 +237,12 @@ export function removeAnyGroup(d: Decision, groupId: string): void {
     removeGroup(d, group);
   } else if (d.hard.consumerGroupById.has(groupId)) {
     emitGroupTombstones(openConsumerWorkingState(d, groupId));
-    forgetConsumerTimers(d, groupId);
+    forgetModernSoft(d, groupId);
   } else if (streamsGroup !== undefined) {
     removeStreamsGroup(d, streamsGroup);
   } else {
     emitShareGroupTombstones(openShareWorkingState(d, groupId));
-    forgetConsumerTimers(d, groupId);
+    forgetModernSoft(d, groupId);
     d.soft.shareSoftByGroup.delete(groupId);
   }
 }

@@ -30,10 +30,8 @@ import {
 import { type ClusterView, EMPTY_CLUSTER } from './cluster-view.ts';
 import { describeConsumerGroups } from './consumer/consumer-describe.ts';
 import { onConsumerTimer } from './consumer/consumer-fence.ts';
-import { MemberState } from './consumer/consumer-hard.ts';
 import { consumerHeartbeat } from './consumer/consumer-heartbeat.ts';
 import { onRegexWriteFailed, resolveRegexes } from './consumer/consumer-regex.ts';
-import { scheduleMember } from './consumer/consumer-timers.ts';
 import { onConnectionClosed } from './evict-on-disconnect.ts';
 import { deleteGroups, describeGroups, listGroups } from './group-admin.ts';
 import { cleanUp, skipCleanUp } from './group-cleanup.ts';
@@ -45,7 +43,7 @@ import {
   isShareRecord,
   isStreamsRecord,
 } from './group-hard.ts';
-import { hasGroup } from './group-kinds.ts';
+import { findModernGroup, hasGroup } from './group-kinds.ts';
 import type {
   Decision,
   GroupConfig,
@@ -55,7 +53,9 @@ import type {
   GroupTimer,
   MemberTimer,
 } from './group-state.ts';
-import { groupTimeouts } from './group-timeouts.ts';
+import { groupTimeouts } from './modern/group-timeouts.ts';
+import { scheduleMember, updateRebalanceTimeout } from './modern/member-timers.ts';
+import { MemberState } from './modern/modern-hard.ts';
 import { commitOffsets, deleteOffsets, fetchOffsets, onTopicsDeleted } from './offsets.ts';
 import { decideShare } from './share/share-coordinator.ts';
 import { onShareSession } from './share/share-heartbeat.ts';
@@ -78,7 +78,7 @@ export function newGroupSoft(
     newTopicsVersion: cluster.version,
     prng,
     groupById: new Map(),
-    consumerTimersByGroup: new Map(),
+    modernSoftByGroup: new Map(),
     shareSoftByGroup: new Map(),
     streamsSoftByGroup: new Map(),
     timers: new DeadlineHeap(),
@@ -218,13 +218,13 @@ export function revertSoftState(
   const consumer = records.filter(isConsumerRecord);
   for (const record of consumer) {
     const { groupId } = record;
-    const timers = soft.consumerTimersByGroup.get(groupId);
+    const modern = soft.modernSoftByGroup.get(groupId);
     // The failed write may have contained a group epoch bump, so make the next heartbeat check the topic metadata
     // again.
-    if (timers !== undefined) timers.metadataVersion = -1;
+    if (modern !== undefined) modern.metadataVersion = -1;
     // If the tombstone that removes a member was not written, restart its session timer so that the removal is retried.
-    const isGoing = record.kind === 'consumerMember' && record.value === null;
-    if (isGoing) retryTimer(hard, soft, record, 'consumerSession', TIMER_RETRY_MS, nowMs);
+    const isRemoval = record.kind === 'consumerMember' && record.value === null;
+    if (isRemoval) retryTimer(hard, soft, record, 'consumerSession', TIMER_RETRY_MS, nowMs);
   }
   for (const record of records) {
     if (record.kind !== 'groupMetadata') continue;
@@ -246,8 +246,8 @@ export function revertSoftState(
 function revertShares(soft: GroupSoft, records: readonly GroupRecord[]): void {
   for (const record of records) {
     if (!isShareRecord(record)) continue;
-    const timers = soft.consumerTimersByGroup.get(record.groupId);
-    if (timers !== undefined) timers.metadataVersion = -1;
+    const modern = soft.modernSoftByGroup.get(record.groupId);
+    if (modern !== undefined) modern.metadataVersion = -1;
     soft.shareSoftByGroup.delete(record.groupId);
   }
 }
@@ -305,9 +305,9 @@ function activateConsumerGroups(d: Decision): void {
     for (const [memberId, member] of group.memberById) {
       const timeoutMs = member.classic?.sessionTimeoutMs ?? sessionTimeoutMs;
       scheduleMember(d, groupId, memberId, 'consumerSession', timeoutMs);
-      if (member.state !== MemberState.UNREVOKED_PARTITIONS || member.classic !== null) continue;
-      const { rebalanceTimeoutMs, memberEpoch } = member;
-      scheduleMember(d, groupId, memberId, 'consumerRebalance', rebalanceTimeoutMs, memberEpoch);
+      const isRevoking =
+        member.state === MemberState.UNREVOKED_PARTITIONS && member.classic === null;
+      updateRebalanceTimeout(d, groupId, member, 'consumerRebalance', isRevoking);
     }
   }
 }
@@ -384,17 +384,13 @@ export function onTimerWriteFailed(
 function retryTimer(
   hard: GroupHardView,
   soft: GroupSoft,
-  of: { readonly groupId: string; readonly memberId: string; readonly memberEpoch?: number },
+  member: { readonly groupId: string; readonly memberId: string; readonly memberEpoch?: number },
   kind: MemberTimer,
   delayMs: number,
   nowMs: number,
 ): void {
-  const { groupId, memberId, memberEpoch } = of;
-  const group =
-    hard.consumerGroupById.get(groupId) ??
-    hard.shareGroupById.get(groupId) ??
-    hard.streamsGroupById.get(groupId);
-  if (group?.memberById.has(memberId) !== true) return;
+  const { groupId, memberId, memberEpoch } = member;
+  if (findModernGroup(hard, groupId)?.memberById.has(memberId) !== true) return;
   scheduleMember({ soft, nowMs }, groupId, memberId, kind, delayMs, memberEpoch);
 }
 
@@ -407,7 +403,7 @@ function onTimer(d: Decision, timer: GroupTimer): void {
       resolveRegexes(d, timer.groupId);
       return;
     case 'shareSession':
-      onShareSession(d, timer.groupId, timer.memberId);
+      onShareSession(d, timer);
       return;
     case 'streamsSession':
     case 'streamsRebalance':

@@ -1,14 +1,20 @@
-/** Returns true if a group of any type has this id. All group types share one namespace. */
+/** Looks up a group id across group types, which share one namespace. */
+
+import type { GroupHardView } from './group-hard.ts';
 import type { Decision } from './group-state.ts';
+import type { ModernGroupView } from './modern/modern-hard.ts';
 
 export function hasGroup(
   { hard, soft }: Pick<Decision, 'hard' | 'soft'>,
   groupId: string,
 ): boolean {
+  return soft.groupById.has(groupId) || findModernGroup(hard, groupId) !== undefined;
+}
+
+export function findModernGroup(hard: GroupHardView, groupId: string): ModernGroupView | undefined {
   return (
-    soft.groupById.has(groupId) ||
-    hard.consumerGroupById.has(groupId) ||
-    hard.shareGroupById.has(groupId) ||
-    hard.streamsGroupById.has(groupId)
+    hard.consumerGroupById.get(groupId) ??
+    hard.shareGroupById.get(groupId) ??
+    hard.streamsGroupById.get(groupId)
   );
 }

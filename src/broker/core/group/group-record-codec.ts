@@ -21,11 +21,7 @@ import { ProtocolError } from '../../../protocol/protocol-error.ts';
 import { WireReader } from '../../../protocol/wire-reader.ts';
 import { WireWriter } from '../../../protocol/wire-writer.ts';
 import type { EncodedRecord } from '../outbox.ts';
-import {
-  decodeConsumerRecord,
-  encodeConsumerKey,
-  encodeConsumerValue,
-} from './consumer/consumer-record-codec.ts';
+import { decodeConsumerRecord, encodeConsumerValue } from './consumer/consumer-record-codec.ts';
 import {
   type CommittedOffset,
   type GroupMetadata,
@@ -34,12 +30,9 @@ import {
   isShareRecord,
   isStreamsRecord,
 } from './group-hard.ts';
-import { decodeShareRecord, encodeShareKey, encodeShareValue } from './share/share-record-codec.ts';
-import {
-  decodeStreamsRecord,
-  encodeStreamsKey,
-  encodeStreamsValue,
-} from './streams/streams-record-codec.ts';
+import { encodeModernKey } from './modern/modern-record-codec.ts';
+import { decodeShareRecord, encodeShareValue } from './share/share-record-codec.ts';
+import { decodeStreamsRecord, encodeStreamsValue } from './streams/streams-record-codec.ts';
 
 const KEY_TYPE_LEGACY_OFFSET_COMMIT = 0;
 const KEY_TYPE_OFFSET_COMMIT = 1;
@@ -61,13 +54,13 @@ export function encodeGroupRecord(record: GroupRecord): EncodedRecord {
     'a transaction marker must be written as a control record',
   );
   if (isConsumerRecord(record)) {
-    return { key: encodeConsumerKey(record), value: encodeConsumerValue(record) };
+    return { key: encodeModernKey(record), value: encodeConsumerValue(record) };
   }
   if (isShareRecord(record)) {
-    return { key: encodeShareKey(record), value: encodeShareValue(record) };
+    return { key: encodeModernKey(record), value: encodeShareValue(record) };
   }
   if (isStreamsRecord(record)) {
-    return { key: encodeStreamsKey(record), value: encodeStreamsValue(record) };
+    return { key: encodeModernKey(record), value: encodeStreamsValue(record) };
   }
   const key = new WireWriter(256);
   if (record.kind === 'groupMetadata') {

@@ -39,12 +39,15 @@ export type GroupConfig = {
   readonly streams: StreamsGroupConfig;
 };
 
-/** The broker's `group.consumer.*` configs. */
-export type ConsumerGroupConfig = {
+type ModernGroupConfig = {
   readonly maxSize: number;
   readonly sessionTimeoutMs: number;
   readonly heartbeatIntervalMs: number;
   readonly assignmentIntervalMs: number;
+};
+
+/** The broker's `group.consumer.*` configs. */
+export type ConsumerGroupConfig = ModernGroupConfig & {
   readonly regexRefreshIntervalMs: number;
   /** The names of the available assignors. The first is the default. */
   readonly assignors: readonly string[];
@@ -53,21 +56,13 @@ export type ConsumerGroupConfig = {
 };
 
 /** The broker's `group.share.*` configs. */
-export type ShareGroupConfig = {
-  readonly maxSize: number;
-  readonly sessionTimeoutMs: number;
-  readonly heartbeatIntervalMs: number;
-  readonly assignmentIntervalMs: number;
+export type ShareGroupConfig = ModernGroupConfig & {
   /** The time to wait for the share coordinator's response before the initialization of share state is retried. */
   readonly initializeRetryIntervalMs: number;
 };
 
 /** The broker's `group.streams.*` configs. */
-export type StreamsGroupConfig = {
-  readonly maxSize: number;
-  readonly sessionTimeoutMs: number;
-  readonly heartbeatIntervalMs: number;
-  readonly assignmentIntervalMs: number;
+export type StreamsGroupConfig = ModernGroupConfig & {
   readonly initialRebalanceDelayMs: number;
   readonly standbyReplicas: number;
 };
@@ -129,7 +124,8 @@ export type RegexMatching = {
 
 export type RegexReader = { readonly principal: string; readonly clientHost: string };
 
-export type ConsumerTimers = {
+/** The soft state of a consumer, share or streams group. Only consumer groups use the regex fields. */
+export type ModernSoft = {
   /** The version of the cluster metadata that the group epoch reflects. */
   metadataVersion: number;
   /** The timer for the next step of resolving regular expressions. */
@@ -264,8 +260,7 @@ export type GroupSoft = {
    * The classic groups, by group id. Consumer, share and streams groups are in the hard state (`GroupHard`) instead.
    */
   readonly groupById: Map<string, ClassicGroup>;
-  /** The member timers of consumer, share and streams groups, by group id. */
-  readonly consumerTimersByGroup: Map<string, ConsumerTimers>;
+  readonly modernSoftByGroup: Map<string, ModernSoft>;
   readonly shareSoftByGroup: Map<string, ShareSoft>;
   readonly streamsSoftByGroup: Map<string, StreamsSoft>;
   readonly timers: DeadlineHeap<GroupTimer>;

@@ -4,7 +4,7 @@
  */
 import type { Uuid } from '../../../base/uuid.ts';
 import { memberMetadata } from './classic/classic-group.ts';
-import { type ConsumerGroupView, MemberState } from './consumer/consumer-hard.ts';
+import type { ConsumerGroupView } from './consumer/consumer-hard.ts';
 import { readAssignment } from './consumer/consumer-protocol-codec.ts';
 import { consumerGroupState, regexTopics } from './consumer/consumer-working-state.ts';
 import type { GroupHardView } from './group-hard.ts';
@@ -15,7 +15,8 @@ import type {
   GroupSoft,
   MemberTimer,
 } from './group-state.ts';
-import { groupTimeouts } from './group-timeouts.ts';
+import { groupTimeouts } from './modern/group-timeouts.ts';
+import { MemberState, type ModernGroupType } from './modern/modern-hard.ts';
 import { shareGroupState } from './share/share-describe.ts';
 import type { ShareGroupView } from './share/share-hard.ts';
 import { sourcesOf } from './streams/partition-counts.ts';
@@ -89,17 +90,17 @@ export function groupIdsOf({ hard, soft }: Pick<GroupLookupContext, 'hard' | 'so
 }
 
 /** Returns the status of a group, or undefined if it does not exist. */
-export function groupStatus(books: GroupLookupContext, groupId: string): GroupStatus | undefined {
-  const { hard, soft } = books;
+export function groupStatus(context: GroupLookupContext, groupId: string): GroupStatus | undefined {
+  const { hard, soft } = context;
   const offsets = offsetsOf(hard, groupId);
   const classic = soft.groupById.get(groupId);
-  if (classic !== undefined) return { ...classicStatus(books, classic), offsets };
+  if (classic !== undefined) return { ...classicStatus(context, classic), offsets };
   const consumer = hard.consumerGroupById.get(groupId);
-  if (consumer !== undefined) return { ...consumerStatus(books, consumer), offsets };
+  if (consumer !== undefined) return { ...consumerStatus(context, consumer), offsets };
   const share = hard.shareGroupById.get(groupId);
-  if (share !== undefined) return { ...shareStatus(books, share), offsets };
+  if (share !== undefined) return { ...shareStatus(context, share), offsets };
   const streams = hard.streamsGroupById.get(groupId);
-  if (streams !== undefined) return { ...streamsStatus(books, streams), offsets };
+  if (streams !== undefined) return { ...streamsStatus(context, streams), offsets };
   if (offsets.length === 0) return undefined;
   return { ...ofMembers(groupId, 'offsets', 'Empty', []), offsets };
 }
@@ -130,15 +131,15 @@ function timeLeft(
   return Math.max(0, timer.deadlineMs - nowMs);
 }
 
-function classicStatus(books: GroupLookupContext, group: ClassicGroup): WithoutOffsets {
+function classicStatus(context: GroupLookupContext, group: ClassicGroup): WithoutOffsets {
   const { state, currentStateTimestampMs, protocolName } = group;
   const isJoining = state === 'PreparingRebalance';
-  const endsInMs = timeLeft(books, isJoining ? group.joinTimer : group.syncTimer);
+  const endsInMs = timeLeft(context, isJoining ? group.joinTimer : group.syncTimer);
   const isGathering = isJoining && group.isInitialJoin;
   const members = [...group.memberById.values()].map((member): MemberStatus => {
     const { memberId, clientId, clientHost, groupInstanceId, sessionTimeoutMs } = member;
     const isWaiting = member.awaitedJoin !== null || member.awaitedSyncTicket !== null;
-    const sessionEndsInMs = isWaiting ? null : timeLeft(books, member.session);
+    const sessionEndsInMs = isWaiting ? null : timeLeft(context, member.session);
     const subscription = memberMetadata(member, protocolName ?? member.protocols[0]?.name ?? null);
     const awaited = !isGathering && isAwaited(group, member);
     return {
@@ -157,11 +158,11 @@ function classicStatus(books: GroupLookupContext, group: ClassicGroup): WithoutO
   return {
     ...ofMembers(group.groupId, 'classic', state, members),
     stateMs:
-      currentStateTimestampMs < 0 ? null : Math.max(0, books.wallMs - currentStateTimestampMs),
+      currentStateTimestampMs < 0 ? null : Math.max(0, context.wallMs - currentStateTimestampMs),
     gatheringEndsInMs: isGathering ? endsInMs : null,
     expected: isJoining
       ? [...group.pendingMemberById].map(([memberId, { session }]) => {
-          return { memberId, endsInMs: timeLeft(books, session) };
+          return { memberId, endsInMs: timeLeft(context, session) };
         })
       : [],
   };
@@ -174,46 +175,46 @@ function isAwaited(group: ClassicGroup, member: ClassicMember): boolean {
   return group.state === 'CompletingRebalance' && isLeader && member.awaitedSyncTicket === null;
 }
 
-function consumerStatus(books: GroupLookupContext, group: ConsumerGroupView): WithoutOffsets {
+function consumerStatus(context: GroupLookupContext, group: ConsumerGroupView): WithoutOffsets {
   const { groupId } = group;
   const members = [...group.memberById.values()].map((member): MemberStatus => {
     const own = member.classic?.sessionTimeoutMs;
     const partitions = new Map(
       [...member.assigned].map(([id, epochs]) => [id, [...epochs.keys()]]),
     );
-    const isLate = member.state === MemberState.UNREVOKED_PARTITIONS;
+    const isRevoking = member.state === MemberState.UNREVOKED_PARTITIONS;
     return {
-      ...memberOf(books, groupId, member, 'consumer', own),
-      ...awaitedFor(books, groupId, member, isLate, 'consumerRebalance'),
+      ...memberOf(context, groupId, member, 'consumer', own),
+      ...awaitedFor(context, groupId, member, isRevoking, 'consumerRebalance'),
       instanceId: member.instanceId,
       subscribedTopics: [...member.subscribedTopicNames, ...regexTopics(group, member)],
-      assignment: withNames(books, partitions),
+      assignment: withNames(context, partitions),
     };
   });
   return ofMembers(groupId, 'consumer', consumerGroupState(group), members);
 }
 
 function awaitedFor(
-  books: GroupLookupContext,
+  context: GroupLookupContext,
   groupId: string,
-  { memberId }: Named,
+  { memberId }: MemberIdentity,
   isAwaited: boolean,
   timer: 'consumerRebalance' | 'streamsRebalance',
 ): Pick<MemberStatus, 'isAwaited' | 'awaitedEndsInMs'> {
   const awaitedEndsInMs = isAwaited
-    ? timeLeft(books, timerOf(books, groupId, memberId, timer))
+    ? timeLeft(context, timerOf(context, groupId, memberId, timer))
     : null;
   return { isAwaited, awaitedEndsInMs };
 }
 
-function shareStatus(books: GroupLookupContext, group: ShareGroupView): WithoutOffsets {
+function shareStatus(context: GroupLookupContext, group: ShareGroupView): WithoutOffsets {
   const members = [...group.memberById.values()].map((member) => ({
-    ...memberOf(books, group.groupId, member, 'share'),
+    ...memberOf(context, group.groupId, member, 'share'),
     instanceId: null,
     isAwaited: false,
     awaitedEndsInMs: null,
     subscribedTopics: member.subscribedTopicNames,
-    assignment: withNames(books, member.assigned),
+    assignment: withNames(context, member.assigned),
   }));
   return ofMembers(group.groupId, 'share', shareGroupState(group), members);
 }
@@ -222,7 +223,7 @@ function shareStatus(books: GroupLookupContext, group: ShareGroupView): WithoutO
  * Returns the status of a streams group. Each member is reported as subscribed to all source topics of the topology,
  * and as assigned the partitions of its active tasks.
  */
-function streamsStatus(books: GroupLookupContext, group: StreamsGroupView): WithoutOffsets {
+function streamsStatus(context: GroupLookupContext, group: StreamsGroupView): WithoutOffsets {
   const { groupId } = group;
   const sources = new Map(
     (group.topology?.subtopologies ?? []).map((it) => [it.subtopologyId, sourcesOf(it)]),
@@ -231,40 +232,40 @@ function streamsStatus(books: GroupLookupContext, group: StreamsGroupView): With
   const members = [...group.memberById.values()].map((member): MemberStatus => {
     const assignment = [...member.assigned.active].flatMap(([subtopologyId, tasks]) =>
       (sources.get(subtopologyId) ?? []).map((topic) => {
-        const partitionCount = books.soft.cluster.findTopicByName(topic)?.partitionCount ?? 0;
+        const partitionCount = context.soft.cluster.findTopicByName(topic)?.partitionCount ?? 0;
         return { topic, partitions: [...tasks.keys()].filter((it) => it < partitionCount) };
       }),
     );
-    const isLate = member.state === StreamsMemberState.UNREVOKED_TASKS;
+    const isRevoking = member.state === StreamsMemberState.UNREVOKED_TASKS;
     return {
-      ...memberOf(books, groupId, member, 'streams'),
-      ...awaitedFor(books, groupId, member, isLate, 'streamsRebalance'),
+      ...memberOf(context, groupId, member, 'streams'),
+      ...awaitedFor(context, groupId, member, isRevoking, 'streamsRebalance'),
       instanceId: member.instanceId,
       subscribedTopics,
       assignment,
     };
   });
-  const soft = books.soft.streamsSoftByGroup.get(groupId);
+  const soft = context.soft.streamsSoftByGroup.get(groupId);
   return {
     ...ofMembers(groupId, 'streams', streamsGroupState(group), members),
-    gatheringEndsInMs: timeLeft(books, soft?.initialDelay),
+    gatheringEndsInMs: timeLeft(context, soft?.initialDelay),
     problem: soft?.resolvedTopology?.configured.status?.statusDetail ?? null,
   };
 }
 
-type Named = Pick<MemberStatus, 'memberId' | 'clientId' | 'clientHost'>;
+type MemberIdentity = Pick<MemberStatus, 'memberId' | 'clientId' | 'clientHost'>;
 
 /**
  * Returns a member's identity and session status. `ownTimeoutMs` is given for a member with its own session timeout.
  */
 function memberOf(
-  books: GroupLookupContext,
+  context: GroupLookupContext,
   groupId: string,
-  { memberId, clientId, clientHost }: Named,
-  kind: 'consumer' | 'share' | 'streams',
-  ownTimeoutMs: number = groupTimeouts(books, groupId, kind).sessionTimeoutMs,
-): Named & Pick<MemberStatus, 'silentMs' | 'sessionEndsInMs'> {
-  const sessionEndsInMs = timeLeft(books, timerOf(books, groupId, memberId, `${kind}Session`));
+  { memberId, clientId, clientHost }: MemberIdentity,
+  kind: ModernGroupType,
+  ownTimeoutMs: number = groupTimeouts(context, groupId, kind).sessionTimeoutMs,
+): MemberIdentity & Pick<MemberStatus, 'silentMs' | 'sessionEndsInMs'> {
+  const sessionEndsInMs = timeLeft(context, timerOf(context, groupId, memberId, `${kind}Session`));
   const silentMs = sessionEndsInMs === null ? null : Math.max(0, ownTimeoutMs - sessionEndsInMs);
   return { memberId, clientId, clientHost, silentMs, sessionEndsInMs };
 }
@@ -275,7 +276,7 @@ function timerOf(
   memberId: string,
   kind: MemberTimer,
 ): GroupDeadline | undefined {
-  return soft.consumerTimersByGroup.get(groupId)?.byMember.get(memberId)?.get(kind);
+  return soft.modernSoftByGroup.get(groupId)?.byMember.get(memberId)?.get(kind);
 }
 
 /** Replaces topic ids with names. Deleted topics are omitted. */

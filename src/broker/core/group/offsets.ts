@@ -20,11 +20,7 @@ import {
   validateMember,
 } from './classic/classic-group.ts';
 import { rescheduleSession } from './classic/rebalance.ts';
-import {
-  findConsumerCommitError,
-  findConsumerFetchError,
-  hasLongMetadata,
-} from './consumer/consumer-offsets.ts';
+import { partitionEpochsOf } from './consumer/consumer-offsets.ts';
 import { subscribedTopicNames } from './consumer/consumer-working-state.ts';
 import type {
   OffsetCommitCommand,
@@ -36,10 +32,11 @@ import { hasPendingOffset, pendingOffsetsOf, type StoredOffset } from './group-h
 import { hasGroup } from './group-kinds.ts';
 import type { ClassicGroup, Decision } from './group-state.ts';
 import {
-  findStreamsCommitError,
-  findStreamsFetchError,
-  streamsTopicNames,
-} from './streams/streams-offsets.ts';
+  findModernCommitError,
+  findModernFetchError,
+  hasLongMetadata,
+} from './modern/modern-offsets.ts';
+import { streamsTopicNames, taskEpochsOf } from './streams/streams-offsets.ts';
 
 export const INVALID_OFFSET = -1;
 
@@ -79,9 +76,13 @@ export function findCommitError(
 function validateCommit(d: Decision, command: OffsetCommitCommand): ErrorCode {
   const { groupId, memberId, groupInstanceId, generationIdOrMemberEpoch: generationId } = command;
   const consumerGroup = d.hard.consumerGroupById.get(groupId);
-  if (consumerGroup !== undefined) return findConsumerCommitError(d, consumerGroup, command);
+  if (consumerGroup !== undefined) {
+    return findModernCommitError(d, consumerGroup, command, (it) => partitionEpochsOf(d, it));
+  }
   const streamsGroup = d.hard.streamsGroupById.get(groupId);
-  if (streamsGroup !== undefined) return findStreamsCommitError(d, streamsGroup, command);
+  if (streamsGroup !== undefined) {
+    return findModernCommitError(d, streamsGroup, command, (it) => taskEpochsOf(streamsGroup, it));
+  }
   if (d.hard.shareGroupById.has(groupId)) return ErrorCode.GROUP_ID_NOT_FOUND;
   let group = d.soft.groupById.get(groupId);
   if (group === undefined) {
@@ -175,10 +176,9 @@ export function fetchOffsets(d: Decision, command: OffsetFetchCommand): void {
 }
 
 function findFetchError({ hard }: Decision, command: OffsetFetchCommand): ErrorCode {
-  const consumerGroup = hard.consumerGroupById.get(command.groupId);
-  if (consumerGroup !== undefined) return findConsumerFetchError(consumerGroup, command);
-  const streamsGroup = hard.streamsGroupById.get(command.groupId);
-  return streamsGroup === undefined ? ErrorCode.NONE : findStreamsFetchError(streamsGroup, command);
+  const { groupId } = command;
+  const group = hard.consumerGroupById.get(groupId) ?? hard.streamsGroupById.get(groupId);
+  return group === undefined ? ErrorCode.NONE : findModernFetchError(group, command);
 }
 
 function fetchOne(

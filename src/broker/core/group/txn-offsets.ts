@@ -11,11 +11,12 @@ import { ZERO_UUID } from '../../../base/uuid.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { TxnOffsetCommitResponse } from '../../../protocol/generated/txn-offset-commit.ts';
 import { newClassicGroup, validateMember } from './classic/classic-group.ts';
-import { findConsumerTxnCommitError } from './consumer/consumer-offsets.ts';
+import { partitionEpochsOf } from './consumer/consumer-offsets.ts';
 import type { TxnOffsetCommitCommand } from './group-command.ts';
 import type { Decision } from './group-state.ts';
+import { findModernTxnCommitError } from './modern/modern-offsets.ts';
 import { commitPartition, findCommitError } from './offsets.ts';
-import { findStreamsTxnCommitError } from './streams/streams-offsets.ts';
+import { taskEpochsOf } from './streams/streams-offsets.ts';
 
 /**
  * The first TxnOffsetCommit version that may return COORDINATOR_LOAD_IN_PROGRESS. Older producers can treat that error
@@ -50,9 +51,15 @@ export function commitTxnOffsets(d: Decision, command: TxnOffsetCommitCommand): 
 function validateCommit(d: Decision, command: TxnOffsetCommitCommand): ErrorCode {
   const { groupId, memberId, groupInstanceId, generationId } = command;
   const consumerGroup = d.hard.consumerGroupById.get(groupId);
-  if (consumerGroup !== undefined) return findConsumerTxnCommitError(d, consumerGroup, command);
+  if (consumerGroup !== undefined) {
+    return findModernTxnCommitError(d, consumerGroup, command, (it) => partitionEpochsOf(d, it));
+  }
   const streamsGroup = d.hard.streamsGroupById.get(groupId);
-  if (streamsGroup !== undefined) return findStreamsTxnCommitError(d, streamsGroup, command);
+  if (streamsGroup !== undefined) {
+    return findModernTxnCommitError(d, streamsGroup, command, (it) =>
+      taskEpochsOf(streamsGroup, it),
+    );
+  }
   if (d.hard.shareGroupById.has(groupId)) return ErrorCode.GROUP_ID_NOT_FOUND;
   const group = d.soft.groupById.get(groupId);
   if (group === undefined) {

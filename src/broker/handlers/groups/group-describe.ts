@@ -10,8 +10,7 @@ import type { ConsumerGroupDescribeResponseDescribedGroup } from '../../../proto
 import type { ShareGroupDescribeResponseDescribedGroup } from '../../../protocol/generated/share-group-describe.ts';
 import type { StreamsGroupDescribeResponseDescribedGroup } from '../../../protocol/generated/streams-group-describe.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
-import { describedConsumerError } from '../../core/group/consumer/consumer-describe.ts';
-import { describedShareError } from '../../core/group/share/share-describe.ts';
+import { describedGroupError } from '../../core/group/modern/modern-responses.ts';
 import { describedStreamsError } from '../../core/group/streams/streams-describe.ts';
 import { namedTopics } from '../../core/group/streams/streams-validation.ts';
 import { type DescribeCommand, describeEachGroup } from './describe-each-group.ts';
@@ -26,8 +25,12 @@ const HIDDEN_TOPOLOGY =
 /** The behaviour that differs between ConsumerGroupDescribe, ShareGroupDescribe and StreamsGroupDescribe. */
 type DescribeRules<Group> = {
   readonly protocol: GroupProtocol;
-  readonly question: (groupId: string) => DescribeCommand;
-  readonly errorOf: (groupId: string, errorCode: ErrorCode, message: string | null) => Group;
+  readonly commandOf: (groupId: string) => DescribeCommand;
+  readonly errorOf: (
+    groupId: string,
+    errorCode: ErrorCode,
+    message: string | null,
+  ) => NoInfer<Group>;
   /** Returns the topics that a description reveals, each once. */
   readonly topicsOf: (group: Group) => Iterable<string>;
   readonly hiddenMessage: string;
@@ -51,8 +54,8 @@ type DescribeHandler<Group> = {
 export const consumerGroupDescribe: DescribeHandler<ConsumerGroupDescribeResponseDescribedGroup> =
   describeHandler({
     protocol: 'consumer',
-    question: (groupId) => ({ kind: 'consumerDescribe', groupIds: [groupId] }),
-    errorOf: describedConsumerError,
+    commandOf: (groupId) => ({ kind: 'consumerDescribe', groupIds: [groupId] }),
+    errorOf: describedGroupError,
     topicsOf: ({ members }) =>
       assignedTopics(members.flatMap((it) => [it.assignment, it.targetAssignment])),
     hiddenMessage: HIDDEN_ASSIGNMENT,
@@ -61,8 +64,8 @@ export const consumerGroupDescribe: DescribeHandler<ConsumerGroupDescribeRespons
 export const shareGroupDescribe: DescribeHandler<ShareGroupDescribeResponseDescribedGroup> =
   describeHandler({
     protocol: 'share',
-    question: (groupId) => ({ kind: 'shareDescribe', groupId }),
-    errorOf: describedShareError,
+    commandOf: (groupId) => ({ kind: 'shareDescribe', groupId }),
+    errorOf: describedGroupError,
     topicsOf: ({ members }) => assignedTopics(members.map(({ assignment }) => assignment)),
     hiddenMessage: HIDDEN_ASSIGNMENT,
   });
@@ -70,7 +73,7 @@ export const shareGroupDescribe: DescribeHandler<ShareGroupDescribeResponseDescr
 export const streamsGroupDescribe: DescribeHandler<StreamsGroupDescribeResponseDescribedGroup> =
   describeHandler({
     protocol: 'streams',
-    question: (groupId) => ({ kind: 'streamsDescribe', groupId }),
+    commandOf: (groupId) => ({ kind: 'streamsDescribe', groupId }),
     errorOf: describedStreamsError,
     topicsOf: ({ topology }) => namedTopics(topology?.subtopologies ?? []),
     hiddenMessage: HIDDEN_TOPOLOGY,
@@ -79,7 +82,7 @@ export const streamsGroupDescribe: DescribeHandler<StreamsGroupDescribeResponseD
 function describeHandler<Group extends { readonly groupId: string }>(
   rules: DescribeRules<Group>,
 ): DescribeHandler<Group> {
-  const { protocol, question, errorOf, topicsOf, hiddenMessage } = rules;
+  const { protocol, commandOf, errorOf, topicsOf, hiddenMessage } = rules;
   return {
     handle(broker, context, { groupIds, includeAuthorizedOperations }) {
       const accepted: string[] = [];
@@ -92,7 +95,14 @@ function describeHandler<Group extends { readonly groupId: string }>(
         else refused.push({ groupId, errorCode });
       }
       const followUp = { kind: `${protocol}GroupDescribe`, context, refused } as const;
-      describeEachGroup(broker, context, accepted, includeAuthorizedOperations, followUp, question);
+      describeEachGroup(
+        broker,
+        context,
+        accepted,
+        includeAuthorizedOperations,
+        followUp,
+        commandOf,
+      );
     },
     answer(broker, { context, refused }, parts) {
       const groups = refused.map(({ groupId, errorCode }) => errorOf(groupId, errorCode, null));

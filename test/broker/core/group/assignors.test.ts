@@ -11,7 +11,7 @@ import type {
 } from '../../../../src/broker/core/group/assignors/assignor.ts';
 import { rangeAssignor } from '../../../../src/broker/core/group/assignors/assignor-range.ts';
 import { uniformAssignor } from '../../../../src/broker/core/group/assignors/assignor-uniform.ts';
-import type { Assignment } from '../../../../src/broker/core/group/consumer/consumer-hard.ts';
+import type { Assignment } from '../../../../src/broker/core/group/modern/assignment.ts';
 import { byTier } from '../../../support/tier.ts';
 
 type Group = {

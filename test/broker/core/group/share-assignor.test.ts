@@ -5,7 +5,7 @@
 import { expect, it } from 'vitest';
 import { Prng } from '../../../../src/base/prng.ts';
 import type { AssignorMember } from '../../../../src/broker/core/group/assignors/assignor.ts';
-import type { Assignment } from '../../../../src/broker/core/group/consumer/consumer-hard.ts';
+import type { Assignment } from '../../../../src/broker/core/group/modern/assignment.ts';
 import { assignShares } from '../../../../src/broker/core/group/share/share-assignor.ts';
 
 const TOPICS = ['a', 'b', 'c'];

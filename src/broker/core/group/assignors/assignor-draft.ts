@@ -8,7 +8,7 @@
  */
 import { assert } from '../../../../base/assert.ts';
 import type { Uuid } from '../../../../base/uuid.ts';
-import type { Assignment } from '../consumer/consumer-hard.ts';
+import type { Assignment } from '../modern/assignment.ts';
 import type { AssignorInput, AssignorMember, AssignorOutput } from './assignor.ts';
 
 export class AssignmentDraft {

@@ -7,7 +7,7 @@
  * The assignor is not sticky. Otherwise a topic that is subscribed to later would be split differently from the first.
  */
 import type { Uuid } from '../../../../base/uuid.ts';
-import type { Assignment } from '../consumer/consumer-hard.ts';
+import type { Assignment } from '../modern/assignment.ts';
 import type { Assignor, AssignorInput, AssignorMember, AssignorOutput } from './assignor.ts';
 
 export const rangeAssignor: Assignor = { name: 'range', assign };

@@ -1,6 +1,6 @@
 /** The input and output of a server-side assignor (Kafka's PartitionAssignor). */
 import type { Uuid } from '../../../../base/uuid.ts';
-import type { Assignment } from '../consumer/consumer-hard.ts';
+import type { Assignment } from '../modern/assignment.ts';
 
 export type AssignorMember = {
   /** The `group.instance.id` of a static member; null or absent for a dynamic member. */

@@ -7,7 +7,6 @@ import { randomUuid } from '../../../../base/uuid.ts';
 import { ErrorCode } from '../../../../protocol/error-codes.ts';
 import { FIRST_JOIN_WITH_REQUIRED_MEMBER_ID } from '../../../../protocol/first-versions.ts';
 import { joinConsumerGroup } from '../consumer/consumer-classic.ts';
-import { forgetConsumerTimers } from '../consumer/consumer-timers.ts';
 import {
   emitGroupTombstones,
   openConsumerWorkingState,
@@ -29,6 +28,7 @@ import {
   type Decision,
   NEW_MEMBER_JOIN_TIMEOUT_MS,
 } from '../group-state.ts';
+import { forgetModernSoft } from '../modern/member-timers.ts';
 import { removeStreamsGroup } from '../streams/streams-membership.ts';
 import {
   addMember,
@@ -82,7 +82,7 @@ export function join(d: Decision, command: JoinCommand): void {
     // An empty consumer or streams group is replaced by a classic group.
     if (consumerGroup !== undefined) {
       emitGroupTombstones(openConsumerWorkingState(d, groupId));
-      forgetConsumerTimers(d, groupId);
+      forgetModernSoft(d, groupId);
     } else if (streamsGroup !== undefined) {
       removeStreamsGroup(d, streamsGroup);
     }

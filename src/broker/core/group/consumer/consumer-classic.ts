@@ -11,29 +11,26 @@ import { prepareRebalance } from '../classic/rebalance.ts';
 import type { HeartbeatCommand, JoinCommand, LeaveCommand, SyncCommand } from '../group-command.ts';
 import { joinErrorResponse, syncErrorResponse } from '../group-replies.ts';
 import type { Decision, GroupProtocol } from '../group-state.ts';
-import { groupTimeouts } from '../group-timeouts.ts';
-import { isWithinAssignmentInterval, updateTargetAssignment } from './consumer-epochs.ts';
+import { EMPTY_TARGET } from '../modern/assignment.ts';
+import { groupTimeouts } from '../modern/group-timeouts.ts';
+import { cancelMember, isMemberScheduled, scheduleMember } from '../modern/member-timers.ts';
+import { isWithinAssignmentInterval } from '../modern/modern-epochs.ts';
+import { MemberState } from '../modern/modern-hard.ts';
+import { isRefusal } from '../modern/refusal.ts';
+import { updateTargetAssignment } from './consumer-epochs.ts';
 import { fenceMembers } from './consumer-fence.ts';
-import {
-  type ConsumerGroupView,
-  type ConsumerMember,
-  type ConsumerMemberMetadata,
-  EMPTY_TARGET,
-  MemberState,
-} from './consumer-hard.ts';
+import type { ConsumerGroupView, ConsumerMember, ConsumerMemberMetadata } from './consumer-hard.ts';
 import { applyMetadata } from './consumer-heartbeat.ts';
 import {
   checkGroupSize,
   findRequestingMember,
   findStaticMember,
   isHeldByAnother,
-  isRefusal,
   reconcileMember,
   subscribe,
 } from './consumer-membership.ts';
 import { canDowngradeWithout, convertToClassic } from './consumer-migration.ts';
 import { ownedByTopicId, readSubscription, writeAssignment } from './consumer-protocol-codec.ts';
-import { cancelMember, isMemberScheduled, scheduleMember } from './consumer-timers.ts';
 import { openConsumerWorkingState } from './consumer-working-state.ts';
 
 /** Handles JoinGroup for a consumer group. `newMemberId` is used if the request has no member id. */
@@ -261,7 +258,7 @@ function needsRejoinForAssignment(d: Decision, group: ConsumerGroupView): boolea
   if (group.groupEpoch <= group.assignmentEpoch) return false;
   for (const { classic } of group.memberById.values()) if (classic === null) return false;
   const { assignmentIntervalMs } = groupTimeouts(d, group.groupId, 'consumer');
-  return !isWithinAssignmentInterval(d, group.assignmentTimestampMs, assignmentIntervalMs);
+  return !isWithinAssignmentInterval(d, group, assignmentIntervalMs);
 }
 
 /** Returns true if another member still owns a partition of this member's target assignment. */

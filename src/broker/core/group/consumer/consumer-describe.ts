@@ -1,17 +1,19 @@
-/** Handles ConsumerGroupDescribe requests (KIP-848). */
-import { AUTHORIZED_OPERATIONS_OMITTED } from '../../../../protocol/authorized-operations.ts';
+/**
+ * Handles ConsumerGroupDescribe (KIP-848), which also reports each member's target assignment and group protocol.
+ */
 import { ErrorCode } from '../../../../protocol/error-codes.ts';
 import type {
   ConsumerGroupDescribeResponse,
-  ConsumerGroupDescribeResponseAssignment,
   ConsumerGroupDescribeResponseDescribedGroup,
   ConsumerGroupDescribeResponseMember,
 } from '../../../../protocol/generated/consumer-group-describe.ts';
 import type { ConsumerDescribeCommand } from '../group-command.ts';
-import { hasGroup } from '../group-kinds.ts';
 import type { Decision } from '../group-state.ts';
+import { EMPTY_TARGET } from '../modern/assignment.ts';
+import { describeAssignment, describedGroupError } from '../modern/modern-responses.ts';
+import { groupNotFound } from '../modern/refusal.ts';
 import { preferredAssignor } from './consumer-epochs.ts';
-import { type ConsumerGroupView, type ConsumerMember, EMPTY_TARGET } from './consumer-hard.ts';
+import type { ConsumerGroupView, ConsumerMember } from './consumer-hard.ts';
 import { consumerGroupState } from './consumer-working-state.ts';
 
 /** The `MemberType` field of version 1: the group protocol that a member uses. */
@@ -21,31 +23,11 @@ export function describeConsumerGroups(d: Decision, command: ConsumerDescribeCom
   const groups = command.groupIds.map((groupId) => {
     const group = d.hard.consumerGroupById.get(groupId);
     if (group !== undefined) return describeOne(d, group, command.authorizedOperations);
-    const message = hasGroup(d, groupId)
-      ? `Group ${groupId} is not a consumer group.`
-      : `Group ${groupId} not found.`;
-    return describedConsumerError(groupId, ErrorCode.GROUP_ID_NOT_FOUND, message);
+    const { errorCode, message } = groupNotFound(d, 'consumer', groupId);
+    return describedGroupError(groupId, errorCode, message);
   });
   const response: ConsumerGroupDescribeResponse = { throttleTimeMs: 0, groups };
   d.out.replies.push({ ticket: command.ticket, response });
-}
-
-export function describedConsumerError(
-  groupId: string,
-  errorCode: ErrorCode,
-  errorMessage: string | null,
-): ConsumerGroupDescribeResponseDescribedGroup {
-  return {
-    errorCode,
-    errorMessage,
-    groupId,
-    groupState: '',
-    groupEpoch: 0,
-    assignmentEpoch: 0,
-    assignorName: '',
-    members: [],
-    authorizedOperations: AUTHORIZED_OPERATIONS_OMITTED,
-  };
 }
 
 function describeOne(
@@ -54,7 +36,7 @@ function describeOne(
   authorizedOperations: number,
 ): ConsumerGroupDescribeResponseDescribedGroup {
   return {
-    ...describedConsumerError(group.groupId, ErrorCode.NONE, null),
+    ...describedGroupError(group.groupId, ErrorCode.NONE, null),
     groupState: consumerGroupState(group),
     groupEpoch: group.groupEpoch,
     assignmentEpoch: group.assignmentEpoch,
@@ -92,19 +74,4 @@ function describeMember(
     ),
     memberType: member.classic === null ? MemberType.CONSUMER : MemberType.CLASSIC,
   };
-}
-
-/** Converts an assignment for the response. Deleted topics are omitted, because their names are unknown. */
-function describeAssignment(
-  d: Decision,
-  partitionsByTopic: Iterable<readonly [string, readonly number[]]>,
-): ConsumerGroupDescribeResponseAssignment {
-  const topicPartitions: ConsumerGroupDescribeResponseAssignment['topicPartitions'] = [];
-  for (const [topicId, partitions] of partitionsByTopic) {
-    const topic = d.soft.cluster.findTopicById(topicId);
-    if (topic === undefined) continue;
-    const ascending = [...partitions].sort((a, b) => a - b);
-    topicPartitions.push({ topicId, topicName: topic.name, partitions: ascending });
-  }
-  return { topicPartitions };
 }

@@ -1,16 +1,21 @@
 /**
- * Decides when the group epoch of a consumer group is bumped (a subscription or a topic changes), and when a new target
- * assignment is computed.
+ * Bumps the epoch of a consumer group when a subscription or a topic changes, and computes its target assignment.
+ * Unlike in other modern groups (modern-epochs.ts), members vote for the assignor and may subscribe by regular
+ * expression.
  */
 import type { Uuid } from '../../../../base/uuid.ts';
-import type { Assignor, AssignorMember } from '../assignors/assignor.ts';
+import type { Assignor, AssignorInput, AssignorMember } from '../assignors/assignor.ts';
 import { rangeAssignor } from '../assignors/assignor-range.ts';
 import { uniformAssignor } from '../assignors/assignor-uniform.ts';
 import type { ConsumerWorkingState, Decision } from '../group-state.ts';
-import { groupHash } from '../metadata-hash.ts';
-import { type ConsumerGroupView, type ConsumerMember, EMPTY_TARGET } from './consumer-hard.ts';
-import { isSameTarget } from './consumer-reconcile.ts';
-import { consumerTimersOf } from './consumer-timers.ts';
+import { EMPTY_TARGET, isSameTarget } from '../modern/assignment.ts';
+import {
+  hashOfTopics,
+  isWithinAssignmentInterval,
+  markMetadataCurrent,
+  targetRecords,
+} from '../modern/modern-epochs.ts';
+import type { ConsumerGroupView, ConsumerMember } from './consumer-hard.ts';
 import { emit, subscribedTopicIds, subscribedTopicNames } from './consumer-working-state.ts';
 
 const assignors: readonly Assignor[] = [uniformAssignor, rangeAssignor];
@@ -39,24 +44,10 @@ export function updateSubscriptionMetadata(work: ConsumerWorkingState, mustBump:
   const { d, groupId } = work;
   const metadataHash = hashOfTopics(d, subscribedTopicNames(work.group));
   if (mustBump || metadataHash !== work.group.metadataHash) bumpGroupEpoch(work, metadataHash);
-  consumerTimersOf(d.soft, groupId).metadataVersion = d.soft.metadataVersion;
+  markMetadataCurrent(d, groupId);
   if (work.group.hasPartitionMetadata) {
     emit(work, { kind: 'consumerPartitionMetadata', groupId, isPresent: false });
   }
-}
-
-export function hasMetadataExpired(work: ConsumerWorkingState): boolean {
-  const { soft } = work.d;
-  return consumerTimersOf(soft, work.groupId).metadataVersion < soft.metadataVersion;
-}
-
-export function hashOfTopics(d: Decision, names: ReadonlySet<string>): bigint {
-  const hashByTopic: Map<string, bigint> = new Map();
-  for (const name of names) {
-    const hash = d.soft.cluster.findTopicHash(name);
-    if (hash !== undefined) hashByTopic.set(name, hash);
-  }
-  return groupHash(hashByTopic);
 }
 
 /** Returns the assignor that most members request, or the first configured one if no member requests any. */
@@ -84,34 +75,18 @@ export function updateTargetAssignment(
   work: ConsumerWorkingState,
   assignmentIntervalMs: number,
 ): void {
-  const { d, groupId, group } = work;
+  const { d, group } = work;
   if (group.groupEpoch <= group.assignmentEpoch) return;
-  if (isWithinAssignmentInterval(d, group.assignmentTimestampMs, assignmentIntervalMs)) return;
+  if (isWithinAssignmentInterval(d, group, assignmentIntervalMs)) return;
   const name = preferredAssignor(d, group);
   const assignor = assignors.find((candidate) => candidate.name === name) ?? uniformAssignor;
-  const output = assignor.assign(assignorInput(d, group));
-  for (const [memberId, value] of output) {
-    if (isSameTarget(value, group.targetByMember.get(memberId))) continue;
-    emit(work, { kind: 'consumerTargetMember', groupId, memberId, value });
-  }
-  const value = { assignmentEpoch: work.group.groupEpoch, assignmentTimestampMs: d.wallMs };
-  emit(work, { kind: 'consumerTarget', groupId, value });
+  const targets = assignor.assign(assignorInput(d, group));
+  const epoch = { assignmentEpoch: group.groupEpoch, assignmentTimestampMs: d.wallMs };
+  for (const record of targetRecords('consumer', group, targets, isSameTarget, epoch))
+    emit(work, record);
 }
 
-/**
- * Returns true if it is too early for a new target assignment, because the last one was computed less than
- * `assignmentIntervalMs` ago. Returns false if none has been computed yet.
- */
-export function isWithinAssignmentInterval(
-  { wallMs }: Decision,
-  assignmentTimestampMs: number,
-  assignmentIntervalMs: number,
-): boolean {
-  const elapsedMs = wallMs - assignmentTimestampMs;
-  return assignmentTimestampMs !== 0 && elapsedMs >= 0 && elapsedMs < assignmentIntervalMs;
-}
-
-function assignorInput(d: Decision, group: ConsumerGroupView): Parameters<Assignor['assign']>[0] {
+function assignorInput(d: Decision, group: ConsumerGroupView): AssignorInput {
   const memberById: Map<string, AssignorMember> = new Map();
   const partitionCountByTopic: Map<Uuid, number> = new Map();
   const idsBySubscription: Map<string, ReadonlySet<Uuid>> = new Map();

@@ -3,11 +3,12 @@
  * timeout. Their partitions become available immediately.
  */
 
-import type { ConsumerWorkingState, Decision, GroupTimer } from '../group-state.ts';
-import { bumpGroupEpoch, hashOfTopics } from './consumer-epochs.ts';
+import type { ConsumerWorkingState, Decision } from '../group-state.ts';
+import { cancelMemberTimers, confirmTimeout, type MemberTimeout } from '../modern/member-timers.ts';
+import { hashOfTopics } from '../modern/modern-epochs.ts';
+import { bumpGroupEpoch } from './consumer-epochs.ts';
 import { downgradeWithout } from './consumer-migration.ts';
 import { forgetUnusedRegexes } from './consumer-regex.ts';
-import { cancelMemberTimers } from './consumer-timers.ts';
 import {
   emitMemberTombstones,
   openConsumerWorkingState,
@@ -29,19 +30,9 @@ export function fenceMembers(work: ConsumerWorkingState, memberIds: ReadonlySet<
   bumpGroupEpoch(work, hashOfTopics(d, subscribedTopicNames(work.group)));
 }
 
-type MemberTimerEvent = Extract<GroupTimer, { readonly memberId: string }>;
-
 /** Fences a member whose session, rebalance, join or sync timeout has expired. */
-export function onConsumerTimer(d: Decision, timer: MemberTimerEvent): void {
+export function onConsumerTimer(d: Decision, timer: MemberTimeout): void {
   // Read the group through `openConsumerWorkingState`, so that records emitted earlier for this command are applied.
   const work = openConsumerWorkingState(d, timer.groupId);
-  const member = work.group.memberById.get(timer.memberId);
-  if (member === undefined) {
-    // The member is not in the group, for example because its record could not be written. Only its timers remain.
-    cancelMemberTimers(d, timer.groupId, timer.memberId);
-    return;
-  }
-  // Ignore a rebalance timeout that was started in another member epoch than the current one.
-  if (timer.kind === 'consumerRebalance' && member.memberEpoch !== timer.memberEpoch) return;
-  fenceMembers(work, new Set([timer.memberId]));
+  if (confirmTimeout(d, work.group, timer)) fenceMembers(work, new Set([timer.memberId]));
 }

@@ -1,34 +1,33 @@
 /**
- * The hard state of a consumer group (KIP-848), as replayed from `__consumer_offsets`: its epochs, its members, their
- * target and current assignments, and its resolved regular expressions.
+ * The hard state of a consumer group (KIP-848). It adds to modern-hard.ts what only consumer groups have: static and
+ * classic members, regular expressions, and a single owner for each partition.
  *
- * `applyConsumerRecord` is the only writer. Only records with a value create groups and members, tombstones never do,
- * so any legal compaction of the log rebuilds the same state. A member and the maps inside it are immutable: a record
- * replaces them, so a draft of the group (consumer-working-state.ts) can share them.
+ * `applyConsumerRecord` is the only writer. Members are immutable, so a draft of the group (consumer-working-state.ts)
+ * can share them.
  */
 import { unreachable } from '../../../../base/assert.ts';
 import type { MutableMap } from '../../../../base/collections/draft-map.ts';
 import type { Uuid } from '../../../../base/uuid.ts';
+import type { Assignment } from '../modern/assignment.ts';
+import {
+  addCount,
+  applyTargetEpoch,
+  type GroupEpoch,
+  groupToReplay,
+  LEAVE_GROUP_EPOCH,
+  type MemberProgress,
+  MemberState,
+  type ModernGroup,
+  type ModernGroupView,
+  type RecordOfGroup,
+  type RecordOfMember,
+  type TargetEpoch,
+} from '../modern/modern-hard.ts';
 
-/** Partition numbers by topic id, ascending. */
-export type Assignment = ReadonlyMap<Uuid, readonly number[]>;
 /** The epoch in which each partition was assigned to a member, by topic id and then by partition number. */
 export type PartitionEpochs = ReadonlyMap<Uuid, ReadonlyMap<number, number>>;
 
-export const EMPTY_TARGET: Assignment = new Map();
 export const NO_PARTITIONS: PartitionEpochs = new Map();
-
-/** Kafka's MemberState, with the values that the CurrentMemberAssignment record stores. */
-export const MemberState = {
-  STABLE: 0,
-  UNREVOKED_PARTITIONS: 1,
-  UNRELEASED_PARTITIONS: 2,
-} as const;
-
-/** Special values of `memberEpoch` in ConsumerGroupHeartbeat: join, leave, and temporary leave of a static member. */
-export const JOIN_GROUP_EPOCH = 0;
-export const LEAVE_GROUP_EPOCH = -1;
-export const LEAVE_GROUP_STATIC_EPOCH = -2;
 
 /** The additional metadata of a consumer group member that uses the classic protocol. */
 export type ClassicDetails = {
@@ -52,10 +51,7 @@ export type ConsumerMemberMetadata = {
 };
 
 /** A member's epoch, state and current partitions, as stored in ConsumerGroupCurrentMemberAssignmentValue. */
-export type CurrentAssignment = {
-  readonly memberEpoch: number;
-  readonly previousMemberEpoch: number;
-  readonly state: number;
+export type CurrentAssignment = MemberProgress & {
   readonly assigned: PartitionEpochs;
   readonly pendingRevocation: PartitionEpochs;
 };
@@ -70,12 +66,7 @@ export type ResolvedRegex = {
   readonly timestampMs: number;
 };
 
-export type ConsumerGroup = {
-  readonly groupId: string;
-  groupEpoch: number;
-  metadataHash: bigint;
-  assignmentEpoch: number;
-  assignmentTimestampMs: number;
+export type ConsumerGroup = ModernGroup & {
   /** True if the log has a partition metadata record from an older Kafka version, which still needs a tombstone. */
   hasPartitionMetadata: boolean;
   readonly memberById: MutableMap<string, ConsumerMember>;
@@ -93,65 +84,27 @@ export type ConsumerGroup = {
   readonly ownerByPartition: Map<Uuid, Map<number, string>>;
 };
 
-export type ConsumerGroupView = Readonly<{
-  groupId: string;
-  groupEpoch: number;
-  metadataHash: bigint;
-  assignmentEpoch: number;
-  assignmentTimestampMs: number;
-  hasPartitionMetadata: boolean;
-  memberById: ReadonlyMap<string, ConsumerMember>;
-  memberIdByInstance: ReadonlyMap<string, string>;
-  targetByMember: ReadonlyMap<string, Assignment>;
-  regexByPattern: ReadonlyMap<string, ResolvedRegex>;
-  memberCountByTopic: ReadonlyMap<string, number>;
-  memberCountByRegex: ReadonlyMap<string, number>;
-  ownerByPartition: ReadonlyMap<Uuid, ReadonlyMap<number, string>>;
-}>;
+export type ConsumerGroupView = ModernGroupView<ConsumerMember, Assignment> & {
+  readonly hasPartitionMetadata: boolean;
+  readonly memberIdByInstance: ReadonlyMap<string, string>;
+  readonly regexByPattern: ReadonlyMap<string, ResolvedRegex>;
+  readonly memberCountByTopic: ReadonlyMap<string, number>;
+  readonly memberCountByRegex: ReadonlyMap<string, number>;
+  readonly ownerByPartition: ReadonlyMap<Uuid, ReadonlyMap<number, string>>;
+};
 
 export type ConsumerRecord =
-  | {
-      readonly kind: 'consumerGroup';
-      readonly groupId: string;
-      readonly value: { readonly groupEpoch: number; readonly metadataHash: bigint } | null;
-    }
+  | RecordOfGroup<'consumerGroup', GroupEpoch>
+  | RecordOfGroup<'consumerTarget', TargetEpoch>
+  | RecordOfMember<'consumerMember', ConsumerMemberMetadata>
+  | RecordOfMember<'consumerTargetMember', Assignment>
+  | RecordOfMember<'consumerCurrent', CurrentAssignment>
+  | (RecordOfGroup<'consumerRegex', ResolvedRegex> & { readonly pattern: string })
   /** A legacy record that the metadata hash replaces (KIP-1101). It is read, but only its tombstone is written. */
   | {
       readonly kind: 'consumerPartitionMetadata';
       readonly groupId: string;
       readonly isPresent: boolean;
-    }
-  | {
-      readonly kind: 'consumerMember';
-      readonly groupId: string;
-      readonly memberId: string;
-      readonly value: ConsumerMemberMetadata | null;
-    }
-  | {
-      readonly kind: 'consumerTarget';
-      readonly groupId: string;
-      readonly value: {
-        readonly assignmentEpoch: number;
-        readonly assignmentTimestampMs: number;
-      } | null;
-    }
-  | {
-      readonly kind: 'consumerTargetMember';
-      readonly groupId: string;
-      readonly memberId: string;
-      readonly value: Assignment | null;
-    }
-  | {
-      readonly kind: 'consumerCurrent';
-      readonly groupId: string;
-      readonly memberId: string;
-      readonly value: CurrentAssignment | null;
-    }
-  | {
-      readonly kind: 'consumerRegex';
-      readonly groupId: string;
-      readonly pattern: string;
-      readonly value: ResolvedRegex | null;
     };
 
 const NO_CURRENT: CurrentAssignment = {
@@ -203,12 +156,8 @@ export function replayConsumer(
   record: ConsumerRecord,
 ): void {
   const { groupId } = record;
-  let group = groupById.get(groupId);
-  if (group === undefined) {
-    if (isTombstone(record)) return;
-    group = newConsumerGroup(groupId);
-    groupById.set(groupId, group);
-  }
+  const group = groupToReplay(groupById, groupId, isTombstone(record), newConsumerGroup);
+  if (group === undefined) return;
   if (record.kind === 'consumerGroup' && record.value === null) {
     groupById.delete(groupId);
     return;
@@ -246,8 +195,7 @@ export function applyConsumerRecord(group: ConsumerGroup, record: ConsumerRecord
       applyMember(group, record.memberId, record.value);
       return;
     case 'consumerTarget':
-      group.assignmentEpoch = record.value?.assignmentEpoch ?? -1;
-      group.assignmentTimestampMs = record.value?.assignmentTimestampMs ?? 0;
+      applyTargetEpoch(group, record.value);
       return;
     case 'consumerTargetMember':
       if (record.value === null) group.targetByMember.delete(record.memberId);
@@ -304,14 +252,8 @@ function countSubscriptions(
   change: 1 | -1,
 ): void {
   const { subscribedTopicNames, subscribedTopicRegex } = member;
-  for (const name of subscribedTopicNames) count(group.memberCountByTopic, name, change);
-  if (hasRegex(member)) count(group.memberCountByRegex, subscribedTopicRegex!, change);
-}
-
-function count(counts: MutableMap<string, number>, key: string, change: 1 | -1): void {
-  const after = (counts.get(key) ?? 0) + change;
-  if (after === 0) counts.delete(key);
-  else counts.set(key, after);
+  for (const name of subscribedTopicNames) addCount(group.memberCountByTopic, name, change);
+  if (hasRegex(member)) addCount(group.memberCountByRegex, subscribedTopicRegex!, change);
 }
 
 export function hasRegex(member: ConsumerMemberMetadata): boolean {

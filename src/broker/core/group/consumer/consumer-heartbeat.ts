@@ -1,43 +1,48 @@
 /**
  * Handles ConsumerGroupHeartbeat (KIP-848; GroupMetadataManager.consumerGroupHeartbeat). With this one request a member
- * joins, reports its subscription and owned partitions, receives its assignment, and leaves.
+ * joins, reports its subscription and owned partitions, receives its assignment, and leaves. Only this
+ * protocol has static members, regular expressions, and conversion from a classic group.
  */
 import { randomUuid } from '../../../../base/uuid.ts';
 import { ErrorCode } from '../../../../protocol/error-codes.ts';
 import type { ConsumerGroupHeartbeatResponse } from '../../../../protocol/generated/consumer-group-heartbeat.ts';
 import type { ConsumerHeartbeatCommand } from '../group-command.ts';
-import { hasGroup } from '../group-kinds.ts';
 import type { ConsumerWorkingState, Decision } from '../group-state.ts';
-import { groupTimeouts } from '../group-timeouts.ts';
+import { isSameList } from '../modern/assignment.ts';
+import { groupTimeouts } from '../modern/group-timeouts.ts';
+import { scheduleMember } from '../modern/member-timers.ts';
+import { hasMetadataExpired } from '../modern/modern-epochs.ts';
 import {
-  hasMetadataExpired,
-  updateSubscriptionMetadata,
-  updateTargetAssignment,
-} from './consumer-epochs.ts';
+  JOIN_GROUP_EPOCH,
+  LEAVE_GROUP_EPOCH,
+  LEAVE_GROUP_STATIC_EPOCH,
+} from '../modern/modern-hard.ts';
+import { heartbeatError } from '../modern/modern-responses.ts';
+import {
+  groupNotFound,
+  invalidRequest,
+  isBlank,
+  isRefusal,
+  type Refusal,
+  refusal,
+} from '../modern/refusal.ts';
+import { updateSubscriptionMetadata, updateTargetAssignment } from './consumer-epochs.ts';
 import { fenceMembers } from './consumer-fence.ts';
 import {
   type ConsumerMember,
   type ConsumerMemberMetadata,
-  JOIN_GROUP_EPOCH,
-  LEAVE_GROUP_EPOCH,
-  LEAVE_GROUP_STATIC_EPOCH,
   NO_PARTITIONS,
   type PartitionEpochs,
 } from './consumer-hard.ts';
 import {
   checkGroupSize,
-  findMember,
-  isRefusal,
-  type Refusal,
+  findRequestingMember,
   reconcileMember,
-  refusal,
   subscribe,
-  validateStaticMember,
 } from './consumer-membership.ts';
 import { openForHeartbeat } from './consumer-migration.ts';
 import { isSameEpochs } from './consumer-reconcile.ts';
 import { findRegexError, updateRegexSubscription } from './consumer-regex.ts';
-import { scheduleMember } from './consumer-timers.ts';
 import {
   currentAssignmentOf,
   emitCurrentAssignment,
@@ -56,48 +61,32 @@ export function consumerHeartbeat(d: Decision, command: ConsumerHeartbeatCommand
   d.out.replies.push({ ticket: command.ticket, response });
 }
 
-export function heartbeatError(
-  errorCode: ErrorCode,
-  errorMessage: string | null,
-): ConsumerGroupHeartbeatResponse {
-  return {
-    throttleTimeMs: 0,
-    errorCode,
-    errorMessage,
-    memberId: null,
-    memberEpoch: 0,
-    heartbeatIntervalMs: 0,
-    assignment: null,
-  };
-}
-
 function findInvalid(d: Decision, command: ConsumerHeartbeatCommand): Refusal | null {
   const { memberEpoch, serverAssignor } = command;
-  const invalid = (message: string): Refusal => refusal(ErrorCode.INVALID_REQUEST, message);
   const needsMemberId =
     command.apiVersion >= FIRST_VERSION_WITH_OWN_MEMBER_ID ||
     memberEpoch > JOIN_GROUP_EPOCH ||
     memberEpoch === LEAVE_GROUP_EPOCH;
-  if (needsMemberId && isBlank(command.memberId)) return invalid("MemberId can't be empty.");
-  if (isBlank(command.groupId)) return invalid("GroupId can't be empty.");
-  if (isBlank(command.instanceId)) return invalid("InstanceId can't be empty.");
-  if (isBlank(command.rackId)) return invalid("RackId can't be empty.");
+  if (needsMemberId && isBlank(command.memberId)) return invalidRequest("MemberId can't be empty.");
+  if (isBlank(command.groupId)) return invalidRequest("GroupId can't be empty.");
+  if (isBlank(command.instanceId)) return invalidRequest("InstanceId can't be empty.");
+  if (isBlank(command.rackId)) return invalidRequest("RackId can't be empty.");
   if (memberEpoch === JOIN_GROUP_EPOCH) {
     if (command.rebalanceTimeoutMs === -1) {
-      return invalid('RebalanceTimeoutMs must be provided in first request.');
+      return invalidRequest('RebalanceTimeoutMs must be provided in first request.');
     }
     if (command.topicPartitions === null || command.topicPartitions.length > 0) {
-      return invalid('TopicPartitions must be empty when (re-)joining.');
+      return invalidRequest('TopicPartitions must be empty when (re-)joining.');
     }
     if (command.subscribedTopicNames === null && command.subscribedTopicRegex === null) {
-      return invalid(
+      return invalidRequest(
         'Either SubscribedTopicNames or SubscribedTopicRegex must be non-null when (re-)joining.',
       );
     }
   } else if (memberEpoch === LEAVE_GROUP_STATIC_EPOCH) {
-    if (command.instanceId === null) return invalid("InstanceId can't be null.");
+    if (command.instanceId === null) return invalidRequest("InstanceId can't be null.");
   } else if (memberEpoch < LEAVE_GROUP_STATIC_EPOCH) {
-    return invalid('MemberEpoch is invalid.');
+    return invalidRequest('MemberEpoch is invalid.');
   }
   const { assignors } = d.soft.config.consumer;
   if (serverAssignor !== null && !assignors.includes(serverAssignor)) {
@@ -105,11 +94,6 @@ function findInvalid(d: Decision, command: ConsumerHeartbeatCommand): Refusal | 
     return refusal(ErrorCode.UNSUPPORTED_ASSIGNOR, message);
   }
   return null;
-}
-
-/** Returns true for an empty or whitespace-only string, but not for null (Kafka's Utils.throwIfEmptyString). */
-function isBlank(text: string | null): boolean {
-  return text !== null && text.trim() === '';
 }
 
 function decideHeartbeat(
@@ -124,8 +108,8 @@ function joinOrHeartbeat(
   command: ConsumerHeartbeatCommand,
 ): ConsumerGroupHeartbeatResponse | Refusal {
   const isJoining = command.memberEpoch === JOIN_GROUP_EPOCH;
-  const badRegex = findBadRegex(d, command);
-  const work = openForHeartbeat(d, command, badRegex);
+  const regexError = findInvalidRegex(d, command);
+  const work = openForHeartbeat(d, command, regexError);
   if (isRefusal(work)) return work;
   const full = checkGroupSize(d, work.group, command.memberId);
   if (full !== null) return full;
@@ -137,10 +121,10 @@ function joinOrHeartbeat(
     owned: command.topicPartitions,
     mayJoin: isJoining,
     isClassic: false,
-    refusal: badRegex,
+    refusal: regexError,
   });
   if (isRefusal(member)) return member;
-  if (badRegex !== null) return badRegex;
+  if (regexError !== null) return regexError;
   const { heartbeatIntervalMs, sessionTimeoutMs, assignmentIntervalMs } = groupTimeouts(
     d,
     command.groupId,
@@ -154,14 +138,14 @@ function joinOrHeartbeat(
     command.rebalanceTimeoutMs !== -1 &&
     (command.subscribedTopicNames !== null || command.subscribedTopicRegex !== null) &&
     command.topicPartitions !== null;
-  const mustTell =
+  const includesAssignment =
     isJoining || isFullRequest || !isSamePartitions(member.assigned, updated.assigned);
   return {
     ...heartbeatError(ErrorCode.NONE, null),
     memberId,
     memberEpoch: updated.memberEpoch,
     heartbeatIntervalMs,
-    assignment: mustTell ? wireAssignment(updated.assigned) : null,
+    assignment: includesAssignment ? wireAssignment(updated.assigned) : null,
   };
 }
 
@@ -169,7 +153,7 @@ function joinOrHeartbeat(
  * Returns INVALID_REGULAR_EXPRESSION if the subscribed regex is invalid, and null otherwise. The caller runs this check
  * before it emits any record, but reports the error only if there is no group or membership error.
  */
-function findBadRegex(d: Decision, command: ConsumerHeartbeatCommand): Refusal | null {
+function findInvalidRegex(d: Decision, command: ConsumerHeartbeatCommand): Refusal | null {
   const { subscribedTopicRegex: pattern, groupId } = command;
   if (pattern === null || pattern === '') return null;
   const group = d.hard.consumerGroupById.get(groupId);
@@ -228,7 +212,8 @@ export function applyMetadata(
   // Do not bump the group epoch for a new regex whose matching topics are not known yet. `resolveRegexes` bumps it
   // later.
   const mustBump = namesChanged || regexChange === 'updatedAndResolved';
-  if (mustBump || hasMetadataExpired(work)) updateSubscriptionMetadata(work, mustBump);
+  if (mustBump || hasMetadataExpired(work.d, work.groupId))
+    updateSubscriptionMetadata(work, mustBump);
   return namesChanged || regexChange !== 'none';
 }
 
@@ -253,10 +238,6 @@ function isSameMetadata(a: ConsumerMemberMetadata, b: ConsumerMemberMetadata): b
     a.serverAssignor === b.serverAssignor &&
     isSameList(a.subscribedTopicNames, b.subscribedTopicNames)
   );
-}
-
-function isSameList(a: readonly string[], b: readonly string[]): boolean {
-  return a.length === b.length && a.every((item, i) => item === b[i]);
 }
 
 /**
@@ -288,17 +269,9 @@ function leave(
   command: ConsumerHeartbeatCommand,
 ): ConsumerGroupHeartbeatResponse | Refusal {
   const { groupId, memberId, instanceId, memberEpoch } = command;
-  if (!d.hard.consumerGroupById.has(groupId)) {
-    const message = hasGroup(d, groupId)
-      ? `Group ${groupId} is not a consumer group.`
-      : `Group ${groupId} not found.`;
-    return refusal(ErrorCode.GROUP_ID_NOT_FOUND, message);
-  }
+  if (!d.hard.consumerGroupById.has(groupId)) return groupNotFound(d, 'consumer', groupId);
   const work = openConsumerWorkingState(d, groupId);
-  const member =
-    instanceId === null
-      ? findMember(work.group, memberId)
-      : validateStaticMember(work.group, memberId, instanceId);
+  const member = findRequestingMember(work.group, memberId, instanceId);
   if (isRefusal(member)) return member;
   if (instanceId !== null && memberEpoch === LEAVE_GROUP_STATIC_EPOCH) {
     // A static member leaves temporarily: it keeps its partitions until it rejoins or its session expires.

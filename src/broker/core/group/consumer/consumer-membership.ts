@@ -1,24 +1,29 @@
 /**
  * Validates the member id, instance id and member epoch of a request to a consumer group. Used by both
- * ConsumerGroupHeartbeat and the requests of the classic protocol.
+ * ConsumerGroupHeartbeat and the requests of the classic protocol. Share and streams groups have no static
+ * members, so their checks are simpler.
  */
 import { ErrorCode } from '../../../../protocol/error-codes.ts';
 import type { ConsumerWorkingState, Decision } from '../group-state.ts';
+import { EMPTY_TARGET } from '../modern/assignment.ts';
+import { cancelMemberTimers, updateRebalanceTimeout } from '../modern/member-timers.ts';
+import { LEAVE_GROUP_STATIC_EPOCH, MemberState } from '../modern/modern-hard.ts';
 import {
-  type ConsumerGroupView,
-  type ConsumerMember,
-  EMPTY_TARGET,
-  LEAVE_GROUP_STATIC_EPOCH,
-  MemberState,
-  newConsumerMember,
-} from './consumer-hard.ts';
+  fencedMemberEpoch,
+  groupFull,
+  isPreviousEpoch,
+  isRefusal,
+  type Refusal,
+  refusal,
+  unknownMember,
+} from '../modern/refusal.ts';
+import { type ConsumerGroupView, type ConsumerMember, newConsumerMember } from './consumer-hard.ts';
 import {
   isReconciledTo,
   isSameCurrent,
   type OwnedPartitions,
   reconcile,
 } from './consumer-reconcile.ts';
-import { cancelMember, cancelMemberTimers, scheduleMember } from './consumer-timers.ts';
 import {
   currentAssignmentOf,
   emit,
@@ -29,21 +34,6 @@ import {
   subscribedTopicIds,
 } from './consumer-working-state.ts';
 
-/** A rejected request: the error code and Kafka's message for it. */
-export type Refusal = {
-  readonly kind: 'refusal';
-  readonly errorCode: ErrorCode;
-  readonly message: string;
-};
-
-export function isRefusal(value: object): value is Refusal {
-  return 'kind' in value && value.kind === 'refusal';
-}
-
-export function refusal(errorCode: ErrorCode, message: string): Refusal {
-  return { kind: 'refusal', errorCode, message };
-}
-
 /** Returns GROUP_MAX_SIZE_REACHED if the group is full and `memberId` is not already a member, and null otherwise. */
 export function checkGroupSize(
   d: Decision,
@@ -53,15 +43,11 @@ export function checkGroupSize(
   const { maxSize } = d.soft.config.consumer;
   if (group.memberById.size < maxSize) return null;
   if (memberId !== '' && group.memberById.has(memberId)) return null;
-  const message = `The consumer group has reached its maximum capacity of ${maxSize} members.`;
-  return refusal(ErrorCode.GROUP_MAX_SIZE_REACHED, message);
+  return groupFull('consumer', maxSize);
 }
 
 export function findMember(group: ConsumerGroupView, memberId: string): ConsumerMember | Refusal {
-  const member = group.memberById.get(memberId);
-  if (member !== undefined) return member;
-  const message = `Member ${memberId} is not a member of group ${group.groupId}.`;
-  return refusal(ErrorCode.UNKNOWN_MEMBER_ID, message);
+  return group.memberById.get(memberId) ?? unknownMember(group.groupId, memberId);
 }
 
 export function findStaticMember(
@@ -139,18 +125,9 @@ function checkEpoch(member: ConsumerMember, joiner: JoiningMember): ConsumerMemb
   const { memberEpoch } = joiner;
   // Epoch 0 means that the member rejoins, whatever its previous epoch was.
   if (memberEpoch === 0 || memberEpoch === member.memberEpoch) return member;
-  // Accept the previous epoch if the member owns only partitions that are still assigned to it: the response with its
-  // new epoch may have been lost.
-  const isBehind = memberEpoch < member.memberEpoch;
-  if (isBehind && memberEpoch === member.previousMemberEpoch && isSubset(joiner.owned, member)) {
-    return member;
-  }
-  const size = isBehind ? 'smaller' : 'greater';
-  const message =
-    `The consumer group member has a ${size} member epoch (${memberEpoch}) than the one known by ` +
-    `the group coordinator (${member.memberEpoch}). The member must abandon all its partitions ` +
-    'and rejoin.';
-  return refusal(ErrorCode.FENCED_MEMBER_EPOCH, message);
+  // Accept the previous epoch only if the member owns no partitions but those that are still assigned to it.
+  if (isPreviousEpoch(member, memberEpoch) && isSubset(joiner.owned, member)) return member;
+  return fencedMemberEpoch('consumer', member, memberEpoch);
 }
 
 function isSubset(owned: OwnedPartitions | null, member: ConsumerMember): boolean {
@@ -216,12 +193,8 @@ export function reconcileMember(
   emitCurrentAssignment(work, memberId, next);
   const updated = work.group.memberById.get(memberId)!;
   if (updated.classic === null) {
-    if (updated.state === MemberState.UNREVOKED_PARTITIONS) {
-      const { rebalanceTimeoutMs, memberEpoch } = updated;
-      scheduleMember(d, groupId, memberId, 'consumerRebalance', rebalanceTimeoutMs, memberEpoch);
-    } else {
-      cancelMember(d, groupId, memberId, 'consumerRebalance');
-    }
+    const isRevoking = updated.state === MemberState.UNREVOKED_PARTITIONS;
+    updateRebalanceTimeout(d, groupId, updated, 'consumerRebalance', isRevoking);
   }
   return updated;
 }

@@ -21,21 +21,19 @@ import {
   usesConsumerProtocol,
 } from '../classic/classic-group.ts';
 import { prepareRebalance, rescheduleSession } from '../classic/rebalance.ts';
-import { hasGroup } from '../group-kinds.ts';
 import { completeJoinWithError, completeSyncWithError } from '../group-replies.ts';
 import type { ClassicGroup, ConsumerWorkingState, Decision } from '../group-state.ts';
-import { hashOfTopics } from './consumer-epochs.ts';
+import { type Assignment, EMPTY_TARGET } from '../modern/assignment.ts';
+import { forgetModernSoft, scheduleMember } from '../modern/member-timers.ts';
+import { hashOfTopics } from '../modern/modern-epochs.ts';
+import { MemberState } from '../modern/modern-hard.ts';
+import { groupNotFound, type Refusal, refusal } from '../modern/refusal.ts';
 import {
-  type Assignment,
   type ConsumerMember,
   type ConsumerMemberMetadata,
-  EMPTY_TARGET,
-  MemberState,
   NO_PARTITIONS,
 } from './consumer-hard.ts';
-import { type Refusal, refusal } from './consumer-membership.ts';
 import { readAssignment, readSubscription, writeAssignment } from './consumer-protocol-codec.ts';
-import { forgetConsumerTimers, scheduleMember } from './consumer-timers.ts';
 import {
   emit,
   emitCurrentAssignment,
@@ -53,13 +51,13 @@ type Joining = {
 
 /**
  * Returns the working state of the consumer group that a heartbeat names, or an error. For a joining member, it creates
- * the group or upgrades a classic group if that is allowed. `otherwiseWrong` is an error that earlier validation found
+ * the group or upgrades a classic group if that is allowed. `requestError` is an error that earlier validation found
  * in the request: if it is set, no group is created or converted.
  */
 export function openForHeartbeat(
   d: Decision,
   joining: Joining,
-  otherwiseWrong: Refusal | null,
+  requestError: Refusal | null,
 ): ConsumerWorkingState | Refusal {
   const { groupId, memberId } = joining;
   if (d.hard.consumerGroupById.has(groupId)) return openConsumerWorkingState(d, groupId);
@@ -67,18 +65,15 @@ export function openForHeartbeat(
   const isJoining = joining.memberEpoch === 0;
   const { shareGroupById, streamsGroupById } = d.hard;
   if (!isJoining || shareGroupById.has(groupId) || streamsGroupById.has(groupId)) {
-    const message = hasGroup(d, groupId)
-      ? `Group ${groupId} is not a consumer group.`
-      : `Consumer group ${groupId} not found.`;
-    return refusal(ErrorCode.GROUP_ID_NOT_FOUND, message);
+    return groupNotFound(d, 'consumer', groupId, 'Consumer group');
   }
-  if (classic === undefined) return otherwiseWrong ?? openConsumerWorkingState(d, groupId);
+  if (classic === undefined) return requestError ?? openConsumerWorkingState(d, groupId);
   if (classic.state === 'Empty') {
-    if (otherwiseWrong !== null) return otherwiseWrong;
+    if (requestError !== null) return requestError;
     dropClassicGroup(d, classic);
     return openConsumerWorkingState(d, groupId);
   }
-  return upgrade(d, classic, memberId, otherwiseWrong);
+  return upgrade(d, classic, memberId, requestError);
 }
 
 export function dropClassicGroup(d: Decision, group: ClassicGroup): void {
@@ -103,14 +98,14 @@ function upgrade(
   d: Decision,
   classic: ClassicGroup,
   memberId: string,
-  otherwiseWrong: Refusal | null,
+  requestError: Refusal | null,
 ): ConsumerWorkingState | Refusal {
   const { groupId } = classic;
   const { canUpgrade, maxSize } = d.soft.config.consumer;
-  const cannot = (why: string): Refusal =>
+  const cannot = (reason: string): Refusal =>
     refusal(
       ErrorCode.GROUP_ID_NOT_FOUND,
-      `Cannot upgrade classic group ${groupId} to consumer group because ${why}`,
+      `Cannot upgrade classic group ${groupId} to consumer group because ${reason}`,
     );
   if (!canUpgrade) return cannot('online upgrade is disabled.');
   if (!usesConsumerProtocol(classic)) {
@@ -124,7 +119,7 @@ function upgrade(
   }
   const members = readMembers(d, classic);
   if (typeof members === 'string') return cannot(members);
-  if (otherwiseWrong !== null) return otherwiseWrong;
+  if (requestError !== null) return requestError;
   const { generationId } = classic;
   dropClassicGroup(d, classic);
   const work = openConsumerWorkingState(d, groupId);
@@ -265,7 +260,7 @@ export function convertToClassic(
   const classic = newClassicGroup(groupId, d.wallMs);
   classic.generationId = group.groupEpoch;
   classic.protocolType = 'consumer';
-  forgetConsumerTimers(d, groupId);
+  forgetModernSoft(d, groupId);
   emitGroupTombstones(work);
   for (const [member] of members) {
     assert(member.classic !== null);

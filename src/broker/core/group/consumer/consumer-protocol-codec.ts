@@ -14,7 +14,7 @@ import { ProtocolError } from '../../../../protocol/protocol-error.ts';
 import { WireReader } from '../../../../protocol/wire-reader.ts';
 import { WireWriter } from '../../../../protocol/wire-writer.ts';
 import type { ClusterView } from '../cluster-view.ts';
-import type { Assignment } from './consumer-hard.ts';
+import type { Assignment } from '../modern/assignment.ts';
 import type { OwnedPartitions } from './consumer-reconcile.ts';
 
 /** The highest known ConsumerProtocol version. Later versions only append fields, so they are read as this version. */

@@ -6,11 +6,11 @@
  * pending revocation. A partition therefore never has two owners.
  */
 import type { Uuid } from '../../../../base/uuid.ts';
+import type { Assignment } from '../modern/assignment.ts';
+import { MemberState } from '../modern/modern-hard.ts';
 import {
-  type Assignment,
   type ConsumerMember,
   type CurrentAssignment,
-  MemberState,
   NO_PARTITIONS,
   type PartitionEpochs,
 } from './consumer-hard.ts';
@@ -154,17 +154,6 @@ export function isSameEpochs(a: PartitionEpochs, b: PartitionEpochs): boolean {
     const others = b.get(topicId);
     if (others === undefined || others.size !== epochs.size) return false;
     for (const [partition, epoch] of epochs) if (others.get(partition) !== epoch) return false;
-  }
-  return true;
-}
-
-export function isSameTarget(a: Assignment, b: Assignment | undefined): boolean {
-  if (a === b) return true;
-  if (b === undefined || a.size !== b.size) return false;
-  for (const [topicId, partitions] of a) {
-    const others = b.get(topicId);
-    if (others === undefined || others.length !== partitions.length) return false;
-    for (let i = 0; i < partitions.length; i++) if (partitions[i] !== others[i]) return false;
   }
   return true;
 }

@@ -1,73 +1,30 @@
 /**
- * Encodes and decodes consumer group records in `__consumer_offsets`, as Apache Kafka 4.3.1 writes them (value version
- * 0 of each type). The obsolete partition metadata record is read only so that it can be deleted.
+ * Maps consumer group records to and from their own Kafka schemas; modern-record-codec.ts has the common format. The
+ * obsolete partition metadata record is read only so that it can be deleted.
  */
 import { assert, unreachable } from '../../../../base/assert.ts';
 import * as generated from '../../../../protocol/generated/consumer-group-records.ts';
-import { ProtocolError } from '../../../../protocol/protocol-error.ts';
-import { ExactWireReader, WireReader } from '../../../../protocol/wire-reader.ts';
-import { WireWriter } from '../../../../protocol/wire-writer.ts';
+import { ExactWireReader, type WireReader } from '../../../../protocol/wire-reader.ts';
+import type { WireWriter } from '../../../../protocol/wire-writer.ts';
+import { type Assignment, readPartitions, wirePartitions } from '../modern/assignment.ts';
+import type { GroupEpoch, TargetEpoch } from '../modern/modern-hard.ts';
+import {
+  decodeOfGroup,
+  decodeOfMember,
+  KEY_TYPE_BY_KIND,
+  readTargetEpoch,
+  valueReader,
+  valueWriter,
+  wireHash,
+  wireTargetEpoch,
+} from '../modern/modern-record-codec.ts';
 import type {
-  Assignment,
   ConsumerMemberMetadata,
   ConsumerRecord,
   CurrentAssignment,
   PartitionEpochs,
+  ResolvedRegex,
 } from './consumer-hard.ts';
-
-const VALUE_VERSION = 0;
-
-export const ConsumerKeyType = {
-  GROUP: 3,
-  PARTITION_METADATA: 4,
-  MEMBER: 5,
-  TARGET: 6,
-  TARGET_MEMBER: 7,
-  CURRENT: 8,
-  REGEX: 16,
-} as const;
-
-export function encodeConsumerKey(record: ConsumerRecord): Buffer {
-  const w = new WireWriter(128);
-  const { groupId } = record;
-  switch (record.kind) {
-    case 'consumerGroup':
-      w.int16(ConsumerKeyType.GROUP);
-      generated.writeConsumerGroupMetadataKey(w, { groupId }, 0);
-      break;
-    case 'consumerPartitionMetadata':
-      w.int16(ConsumerKeyType.PARTITION_METADATA);
-      generated.writeConsumerGroupPartitionMetadataKey(w, { groupId }, 0);
-      break;
-    case 'consumerMember':
-      w.int16(ConsumerKeyType.MEMBER);
-      generated.writeConsumerGroupMemberMetadataKey(w, record, 0);
-      break;
-    case 'consumerTarget':
-      w.int16(ConsumerKeyType.TARGET);
-      generated.writeConsumerGroupTargetAssignmentMetadataKey(w, { groupId }, 0);
-      break;
-    case 'consumerTargetMember':
-      w.int16(ConsumerKeyType.TARGET_MEMBER);
-      generated.writeConsumerGroupTargetAssignmentMemberKey(w, record, 0);
-      break;
-    case 'consumerCurrent':
-      w.int16(ConsumerKeyType.CURRENT);
-      generated.writeConsumerGroupCurrentMemberAssignmentKey(w, record, 0);
-      break;
-    case 'consumerRegex':
-      w.int16(ConsumerKeyType.REGEX);
-      generated.writeConsumerGroupRegularExpressionKey(
-        w,
-        { groupId, regularExpression: record.pattern },
-        0,
-      );
-      break;
-    default:
-      unreachable(record);
-  }
-  return w.toBuffer();
-}
 
 export function encodeConsumerValue(record: ConsumerRecord): Buffer | null {
   if (record.kind === 'consumerPartitionMetadata') {
@@ -75,31 +32,26 @@ export function encodeConsumerValue(record: ConsumerRecord): Buffer | null {
     return null;
   }
   if (record.value === null) return null;
-  const w = new WireWriter(512);
-  w.int16(VALUE_VERSION);
+  const w = valueWriter();
   switch (record.kind) {
     case 'consumerGroup': {
       const { groupEpoch, metadataHash } = record.value;
-      // Pass the hash as a bigint to keep all 64 bits. The generated writer recognizes the default only as the number
-      // 0.
-      const hash = metadataHash === 0n ? 0 : (metadataHash as unknown as number);
-      generated.writeConsumerGroupMetadataValue(w, { epoch: groupEpoch, metadataHash: hash }, 0);
+      const value = { epoch: groupEpoch, metadataHash: wireHash(metadataHash) };
+      generated.writeConsumerGroupMetadataValue(w, value, 0);
       break;
     }
     case 'consumerMember':
       writeMember(w, record.value);
       break;
-    case 'consumerTarget': {
-      const { assignmentEpoch, assignmentTimestampMs } = record.value;
-      const value = { assignmentEpoch, assignmentTimestamp: assignmentTimestampMs };
-      generated.writeConsumerGroupTargetAssignmentMetadataValue(w, value, 0);
+    case 'consumerTarget':
+      generated.writeConsumerGroupTargetAssignmentMetadataValue(
+        w,
+        wireTargetEpoch(record.value),
+        0,
+      );
       break;
-    }
     case 'consumerTargetMember': {
-      const topicPartitions = [...record.value].map(([topicId, partitions]) => ({
-        topicId,
-        partitions: [...partitions],
-      }));
+      const topicPartitions = wirePartitions(record.value);
       generated.writeConsumerGroupTargetAssignmentMemberValue(w, { topicPartitions }, 0);
       break;
     }
@@ -170,34 +122,21 @@ export function decodeConsumerRecord(
   value: Buffer | null,
 ): ConsumerRecord | undefined {
   switch (keyType) {
-    case ConsumerKeyType.GROUP: {
-      const { groupId } = generated.readConsumerGroupMetadataKey(r, 0);
-      return { kind: 'consumerGroup', groupId, value: value && readGroup(value) };
-    }
-    case ConsumerKeyType.PARTITION_METADATA: {
-      const { groupId } = generated.readConsumerGroupPartitionMetadataKey(r, 0);
-      return { kind: 'consumerPartitionMetadata', groupId, isPresent: value !== null };
-    }
-    case ConsumerKeyType.MEMBER: {
-      const { groupId, memberId } = generated.readConsumerGroupMemberMetadataKey(r, 0);
-      return { kind: 'consumerMember', groupId, memberId, value: value && readMember(value) };
-    }
-    case ConsumerKeyType.TARGET: {
-      const { groupId } = generated.readConsumerGroupTargetAssignmentMetadataKey(r, 0);
-      return { kind: 'consumerTarget', groupId, value: value && readTarget(value) };
-    }
-    case ConsumerKeyType.TARGET_MEMBER: {
-      const { groupId, memberId } = generated.readConsumerGroupTargetAssignmentMemberKey(r, 0);
-      const target = value && readTargetMember(value);
-      return { kind: 'consumerTargetMember', groupId, memberId, value: target };
-    }
-    case ConsumerKeyType.CURRENT: {
-      const { groupId, memberId } = generated.readConsumerGroupCurrentMemberAssignmentKey(r, 0);
-      return { kind: 'consumerCurrent', groupId, memberId, value: value && readCurrent(value) };
-    }
-    case ConsumerKeyType.REGEX: {
-      const key = generated.readConsumerGroupRegularExpressionKey(r, 0);
-      const { groupId, regularExpression: pattern } = key;
+    case KEY_TYPE_BY_KIND.consumerGroup:
+      return decodeOfGroup('consumerGroup', r, value, readGroup);
+    case KEY_TYPE_BY_KIND.consumerMember:
+      return decodeOfMember('consumerMember', r, value, readMember);
+    case KEY_TYPE_BY_KIND.consumerTarget:
+      return decodeOfGroup('consumerTarget', r, value, readTarget);
+    case KEY_TYPE_BY_KIND.consumerTargetMember:
+      return decodeOfMember('consumerTargetMember', r, value, readTargetMember);
+    case KEY_TYPE_BY_KIND.consumerCurrent:
+      return decodeOfMember('consumerCurrent', r, value, readCurrent);
+    case KEY_TYPE_BY_KIND.consumerPartitionMetadata:
+      return { kind: 'consumerPartitionMetadata', groupId: r.string(), isPresent: value !== null };
+    case KEY_TYPE_BY_KIND.consumerRegex: {
+      const { groupId, regularExpression: pattern } =
+        generated.readConsumerGroupRegularExpressionKey(r, 0);
       return { kind: 'consumerRegex', groupId, pattern, value: value && readRegex(value) };
     }
     default:
@@ -205,26 +144,14 @@ export function decodeConsumerRecord(
   }
 }
 
-function valueReader(bytes: Buffer): WireReader {
-  return checkedVersion(new WireReader(bytes));
-}
-
-function checkedVersion(r: WireReader): WireReader {
-  const version = r.int16();
-  if (version !== VALUE_VERSION) {
-    throw new ProtocolError(`unknown consumer group record version ${version}`);
-  }
-  return r;
-}
-
-function readGroup(bytes: Buffer): { groupEpoch: number; metadataHash: bigint } {
-  const r = checkedVersion(new ExactWireReader(bytes));
+function readGroup(bytes: Buffer): GroupEpoch {
+  const r = valueReader('consumer', bytes, ExactWireReader);
   const value = generated.readConsumerGroupMetadataValue(r, 0);
   return { groupEpoch: value.epoch, metadataHash: BigInt(value.metadataHash) };
 }
 
 function readMember(bytes: Buffer): ConsumerMemberMetadata {
-  const value = generated.readConsumerGroupMemberMetadataValue(valueReader(bytes), 0);
+  const value = generated.readConsumerGroupMemberMetadataValue(valueReader('consumer', bytes), 0);
   const { classicMemberMetadata: classic } = value;
   return {
     instanceId: value.instanceId,
@@ -248,24 +175,24 @@ function readMember(bytes: Buffer): ConsumerMemberMetadata {
   };
 }
 
-function readTarget(bytes: Buffer): { assignmentEpoch: number; assignmentTimestampMs: number } {
-  const value = generated.readConsumerGroupTargetAssignmentMetadataValue(valueReader(bytes), 0);
-  const { assignmentEpoch, assignmentTimestamp: assignmentTimestampMs } = value;
-  return { assignmentEpoch, assignmentTimestampMs };
+function readTarget(bytes: Buffer): TargetEpoch {
+  const r = valueReader('consumer', bytes);
+  return readTargetEpoch(generated.readConsumerGroupTargetAssignmentMetadataValue(r, 0));
 }
 
 function readTargetMember(bytes: Buffer): Assignment {
-  const value = generated.readConsumerGroupTargetAssignmentMemberValue(valueReader(bytes), 0);
-  return new Map(
-    value.topicPartitions.map(({ topicId, partitions }) => [
-      topicId,
-      [...partitions].sort((a, b) => a - b),
-    ]),
+  const value = generated.readConsumerGroupTargetAssignmentMemberValue(
+    valueReader('consumer', bytes),
+    0,
   );
+  return readPartitions(value.topicPartitions);
 }
 
 function readCurrent(bytes: Buffer): CurrentAssignment {
-  const value = generated.readConsumerGroupCurrentMemberAssignmentValue(valueReader(bytes), 0);
+  const value = generated.readConsumerGroupCurrentMemberAssignmentValue(
+    valueReader('consumer', bytes),
+    0,
+  );
   return {
     memberEpoch: value.memberEpoch,
     previousMemberEpoch: value.previousMemberEpoch,
@@ -290,11 +217,10 @@ function readEpochs(
   );
 }
 
-function readRegex(bytes: Buffer): {
-  topics: readonly string[];
-  version: number;
-  timestampMs: number;
-} {
-  const value = generated.readConsumerGroupRegularExpressionValue(valueReader(bytes), 0);
+function readRegex(bytes: Buffer): ResolvedRegex {
+  const value = generated.readConsumerGroupRegularExpressionValue(
+    valueReader('consumer', bytes),
+    0,
+  );
   return { topics: value.topics, version: value.version, timestampMs: value.timestamp };
 }

@@ -7,16 +7,17 @@
  */
 import { compileRe2, RE2_PATTERN_CHARS_MAX } from '../../../../base/text/re2.ts';
 import type {
-  ConsumerTimers,
   ConsumerWorkingState,
   Decision,
   GroupSoft,
+  ModernSoft,
   RegexMatching,
   RegexReader,
 } from '../group-state.ts';
-import { bumpGroupEpoch, hashOfTopics } from './consumer-epochs.ts';
+import { modernSoftOf } from '../modern/member-timers.ts';
+import { hashOfTopics, markMetadataCurrent } from '../modern/modern-epochs.ts';
+import { bumpGroupEpoch } from './consumer-epochs.ts';
 import { type ConsumerMember, hasRegex } from './consumer-hard.ts';
-import { consumerTimersOf } from './consumer-timers.ts';
 import { emit, openConsumerWorkingState, subscribedTopicNames } from './consumer-working-state.ts';
 import { matchedTopics, matchSlice, startMatching } from './regex-matching.ts';
 
@@ -94,10 +95,10 @@ function scheduleResolution(
   { d, groupId, group }: ConsumerWorkingState,
   reader: RegexReader,
 ): void {
-  const timers = consumerTimersOf(d.soft, groupId);
-  const { regex, regexRetryAtMs } = timers;
+  const modern = modernSoftOf(d.soft, groupId);
+  const { regex, regexRetryAtMs } = modern;
   if (d.soft.timers.isScheduled(regex)) return;
-  timers.regexReader = reader;
+  modern.regexReader = reader;
   let delayMs = 0;
   for (const { timestampMs } of group.regexByPattern.values()) {
     delayMs = Math.max(delayMs, timestampMs + REFRESH_INTERVAL_MS_MIN - d.wallMs);
@@ -118,17 +119,17 @@ const SLICE_PAUSE_MS = 1;
 export function resolveRegexes(d: Decision, groupId: string): void {
   if (!d.hard.consumerGroupById.has(groupId)) return;
   const work = openConsumerWorkingState(d, groupId);
-  const timers = consumerTimersOf(d.soft, groupId);
-  const { patternsToResolve } = timers;
+  const modern = modernSoftOf(d.soft, groupId);
+  const { patternsToResolve } = modern;
   const subscribed = work.group.memberCountByRegex;
-  const matching = timers.regexMatching ?? nextMatching(d, timers, subscribed);
+  const matching = modern.regexMatching ?? nextMatching(d, modern, subscribed);
   if (matching === null) return;
   const isSubscribed = subscribed.has(matching.pattern);
-  const isOver = !isSubscribed || matchSlice(d, matching);
-  timers.regexMatching = isOver ? null : matching;
-  const isLast = isOver && patternsToResolve.length === 0;
-  if (!isLast) d.soft.timers.schedule(timers.regex, d.nowMs + SLICE_PAUSE_MS);
-  if (!isOver) return;
+  const isDone = !isSubscribed || matchSlice(d, matching);
+  modern.regexMatching = isDone ? null : matching;
+  const isLast = isDone && patternsToResolve.length === 0;
+  if (!isLast) d.soft.timers.schedule(modern.regex, d.nowMs + SLICE_PAUSE_MS);
+  if (!isDone) return;
   const hasChanged = isSubscribed && storeTopics(work, matching);
   const metadataHash = hashOfTopics(d, subscribedTopicNames(work.group));
   // `isHidden`: this regex now matches different topics, but the group's overall topics, and so its hash, are
@@ -136,7 +137,7 @@ export function resolveRegexes(d: Decision, groupId: string): void {
   const isHidden = hasChanged && metadataHash === work.group.metadataHash;
   if (isHidden || (isLast && metadataHash !== work.group.metadataHash)) {
     bumpGroupEpoch(work, metadataHash);
-    timers.metadataVersion = d.soft.metadataVersion;
+    markMetadataCurrent(d, groupId);
   }
 }
 
@@ -146,7 +147,7 @@ export function resolveRegexes(d: Decision, groupId: string): void {
  */
 function nextMatching(
   d: Decision,
-  { patternsToResolve, regexReader }: ConsumerTimers,
+  { patternsToResolve, regexReader }: ModernSoft,
   subscribed: ReadonlyMap<string, number>,
 ): RegexMatching | null {
   if (patternsToResolve.length === 0) {
@@ -172,5 +173,5 @@ function storeTopics(work: ConsumerWorkingState, matching: RegexMatching): boole
  * backoff, every heartbeat would trigger the resolution again.
  */
 export function onRegexWriteFailed(soft: GroupSoft, groupId: string, nowMs: number): void {
-  consumerTimersOf(soft, groupId).regexRetryAtMs = nowMs + REFRESH_INTERVAL_MS_MIN;
+  modernSoftOf(soft, groupId).regexRetryAtMs = nowMs + REFRESH_INTERVAL_MS_MIN;
 }

@@ -3,11 +3,14 @@
  *
  * Later steps of a decision must see the effects of earlier ones, so `emit` both outputs a record and applies it to a
  * draft: a copy-on-write copy of the group's hard state. The draft is created for the first record. A steady-state
- * heartbeat emits no records and copies nothing.
+ * heartbeat emits no records and copies nothing. Only consumer groups use copy-on-write, because they may have
+ * thousands of members.
  */
 import { DraftMap, type MutableMap } from '../../../../base/collections/draft-map.ts';
 import type { Uuid } from '../../../../base/uuid.ts';
 import type { ConsumerGroupDraft, ConsumerWorkingState, Decision } from '../group-state.ts';
+import { topicIdsOf } from '../modern/assignment.ts';
+import { membershipTombstones, memberTombstones } from '../modern/tombstones.ts';
 import {
   applyConsumerRecord,
   applyWithOwners,
@@ -66,25 +69,25 @@ function prepareCopyOnWrite(
 ): void {
   switch (record.kind) {
     case 'consumerMember':
-      draft.memberById = own(draft.memberById, hard.memberById);
-      draft.memberIdByInstance = own(draft.memberIdByInstance, hard.memberIdByInstance);
-      draft.memberCountByTopic = own(draft.memberCountByTopic, hard.memberCountByTopic);
-      draft.memberCountByRegex = own(draft.memberCountByRegex, hard.memberCountByRegex);
+      draft.memberById = overlay(draft.memberById, hard.memberById);
+      draft.memberIdByInstance = overlay(draft.memberIdByInstance, hard.memberIdByInstance);
+      draft.memberCountByTopic = overlay(draft.memberCountByTopic, hard.memberCountByTopic);
+      draft.memberCountByRegex = overlay(draft.memberCountByRegex, hard.memberCountByRegex);
       return;
     case 'consumerCurrent':
-      draft.memberById = own(draft.memberById, hard.memberById);
+      draft.memberById = overlay(draft.memberById, hard.memberById);
       return;
     case 'consumerTargetMember':
-      draft.targetByMember = own(draft.targetByMember, hard.targetByMember);
+      draft.targetByMember = overlay(draft.targetByMember, hard.targetByMember);
       return;
     case 'consumerRegex':
-      draft.regexByPattern = own(draft.regexByPattern, hard.regexByPattern);
+      draft.regexByPattern = overlay(draft.regexByPattern, hard.regexByPattern);
       return;
     default:
   }
 }
 
-function own<Key, Value extends NonNullable<unknown>>(
+function overlay<Key, Value extends NonNullable<unknown>>(
   map: MutableMap<Key, Value>,
   shared: MutableMap<Key, Value>,
 ): MutableMap<Key, Value> {
@@ -126,14 +129,7 @@ export function subscribedTopicIds(
   group: ConsumerGroupView,
   member: ConsumerMemberMetadata,
 ): Set<Uuid> {
-  const ids: Set<Uuid> = new Set();
-  for (const names of [member.subscribedTopicNames, regexTopics(group, member)]) {
-    for (const name of names) {
-      const topic = d.soft.cluster.findTopicByName(name);
-      if (topic !== undefined) ids.add(topic.topicId);
-    }
-  }
-  return ids;
+  return topicIdsOf(d.soft.cluster, member.subscribedTopicNames, regexTopics(group, member));
 }
 
 export function memberMetadataOf(member: ConsumerMember): ConsumerMemberMetadata {
@@ -173,26 +169,13 @@ export function emitCurrentAssignment(
 
 /** Emits the tombstones that delete one member. */
 export function emitMemberTombstones(work: ConsumerWorkingState, memberId: string): void {
-  const { groupId } = work;
-  emit(work, { kind: 'consumerCurrent', groupId, memberId, value: null });
-  emit(work, { kind: 'consumerTargetMember', groupId, memberId, value: null });
-  emit(work, { kind: 'consumerMember', groupId, memberId, value: null });
+  for (const record of memberTombstones('consumer', work.groupId, memberId)) emit(work, record);
 }
 
 /** Emits the tombstones that delete the group. Its committed offsets are not deleted. */
 export function emitGroupTombstones(work: ConsumerWorkingState): void {
   const { groupId } = work;
-  const memberIds = [...work.group.memberById.keys()];
-  for (const memberId of memberIds) {
-    emit(work, { kind: 'consumerCurrent', groupId, memberId, value: null });
-  }
-  for (const memberId of new Set([...memberIds, ...work.group.targetByMember.keys()])) {
-    emit(work, { kind: 'consumerTargetMember', groupId, memberId, value: null });
-  }
-  emit(work, { kind: 'consumerTarget', groupId, value: null });
-  for (const memberId of memberIds) {
-    emit(work, { kind: 'consumerMember', groupId, memberId, value: null });
-  }
+  for (const record of membershipTombstones('consumer', work.group)) emit(work, record);
   for (const pattern of [...work.group.regexByPattern.keys()]) {
     emit(work, { kind: 'consumerRegex', groupId, pattern, value: null });
   }

@@ -5,7 +5,7 @@
  */
 import type { Uuid } from '../../../../base/uuid.ts';
 import type { AssignorMember } from '../assignors/assignor.ts';
-import type { Assignment } from '../consumer/consumer-hard.ts';
+import type { Assignment } from '../modern/assignment.ts';
 
 export const SIMPLE_ASSIGNOR_NAME = 'simple';
 

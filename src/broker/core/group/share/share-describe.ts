@@ -1,46 +1,23 @@
-/** Handles ShareGroupDescribe requests (KIP-932). */
-import { AUTHORIZED_OPERATIONS_OMITTED } from '../../../../protocol/authorized-operations.ts';
+/** Handles ShareGroupDescribe (KIP-932). A share group has only two states, one assignor and no visible targets. */
 import { ErrorCode } from '../../../../protocol/error-codes.ts';
 import type {
   ShareGroupDescribeResponse,
   ShareGroupDescribeResponseDescribedGroup,
   ShareGroupDescribeResponseMember,
 } from '../../../../protocol/generated/share-group-describe.ts';
-import { hasGroup } from '../group-kinds.ts';
 import type { Decision } from '../group-state.ts';
+import { describeAssignment, describedGroupError } from '../modern/modern-responses.ts';
+import { groupNotFound } from '../modern/refusal.ts';
 import { SIMPLE_ASSIGNOR_NAME } from './share-assignor.ts';
 import type { ShareDescribeCommand } from './share-command.ts';
 import type { ShareGroupView, ShareMember } from './share-hard.ts';
 
 export function describeShareGroup(d: Decision, command: ShareDescribeCommand): void {
-  const { groupId, authorizedOperations, ticket } = command;
-  const group = d.hard.shareGroupById.get(groupId);
-  const why = hasGroup(d, groupId) ? 'is not a share group' : 'not found';
-  const { GROUP_ID_NOT_FOUND } = ErrorCode;
-  const described =
-    group === undefined
-      ? describedShareError(groupId, GROUP_ID_NOT_FOUND, `Group ${groupId} ${why}.`)
-      : describeOne(d, group, authorizedOperations);
-  const response: ShareGroupDescribeResponse = { throttleTimeMs: 0, groups: [described] };
-  d.out.replies.push({ ticket, response });
-}
-
-export function describedShareError(
-  groupId: string,
-  errorCode: ErrorCode,
-  errorMessage: string | null,
-): ShareGroupDescribeResponseDescribedGroup {
-  return {
-    errorCode,
-    errorMessage,
-    groupId,
-    groupState: '',
-    groupEpoch: 0,
-    assignmentEpoch: 0,
-    assignorName: '',
-    members: [],
-    authorizedOperations: AUTHORIZED_OPERATIONS_OMITTED,
+  const response: ShareGroupDescribeResponse = {
+    throttleTimeMs: 0,
+    groups: [describeOne(d, command)],
   };
+  d.out.replies.push({ ticket: command.ticket, response });
 }
 
 /** Returns the state of a share group, spelled as Kafka returns it in describe and ListGroups responses. */
@@ -50,11 +27,15 @@ export function shareGroupState(group: ShareGroupView): 'Empty' | 'Stable' {
 
 function describeOne(
   d: Decision,
-  group: ShareGroupView,
-  authorizedOperations: number,
+  { groupId, authorizedOperations }: ShareDescribeCommand,
 ): ShareGroupDescribeResponseDescribedGroup {
+  const group = d.hard.shareGroupById.get(groupId);
+  if (group === undefined) {
+    const { errorCode, message } = groupNotFound(d, 'share', groupId);
+    return describedGroupError(groupId, errorCode, message);
+  }
   return {
-    ...describedShareError(group.groupId, ErrorCode.NONE, null),
+    ...describedGroupError(groupId, ErrorCode.NONE, null),
     groupState: shareGroupState(group),
     groupEpoch: group.groupEpoch,
     assignmentEpoch: group.assignmentEpoch,
@@ -65,13 +46,6 @@ function describeOne(
 }
 
 function describeMember(d: Decision, member: ShareMember): ShareGroupDescribeResponseMember {
-  const topicPartitions: ShareGroupDescribeResponseMember['assignment']['topicPartitions'] = [];
-  for (const [topicId, partitions] of member.assigned) {
-    // Deleted topics are omitted, because their names are unknown.
-    const topicName = d.soft.cluster.findTopicById(topicId)?.name;
-    if (topicName === undefined) continue;
-    topicPartitions.push({ topicId, topicName, partitions: [...partitions] });
-  }
   return {
     memberId: member.memberId,
     rackId: member.rackId,
@@ -79,6 +53,6 @@ function describeMember(d: Decision, member: ShareMember): ShareGroupDescribeRes
     clientId: member.clientId,
     clientHost: member.clientHost,
     subscribedTopicNames: [...member.subscribedTopicNames],
-    assignment: { topicPartitions },
+    assignment: describeAssignment(d, member.assigned),
   };
 }

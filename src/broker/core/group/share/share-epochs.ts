@@ -1,28 +1,28 @@
 /**
  * Bumps the epoch of a share group, computes its target assignment, and reconciles members with it
- * (GroupMetadataManager.shareGroupHeartbeat). No revocation is needed, because several members may share a partition.
+ * (GroupMetadataManager.shareGroupHeartbeat). Unlike in other modern groups (modern-epochs.ts), only initialized
+ * partitions are assigned, and no revocation is needed, because several members may share a partition.
  */
 import type { Uuid } from '../../../../base/uuid.ts';
 import type { AssignorMember } from '../assignors/assignor.ts';
-import { hashOfTopics, isWithinAssignmentInterval } from '../consumer/consumer-epochs.ts';
-import { type Assignment, EMPTY_TARGET, MemberState } from '../consumer/consumer-hard.ts';
-import { isSameTarget } from '../consumer/consumer-reconcile.ts';
-import { consumerTimersOf } from '../consumer/consumer-timers.ts';
+import { type Assignment, EMPTY_TARGET, isSameTarget, topicIdsOf } from '../modern/assignment.ts';
+import {
+  hashOfTopics,
+  hasMetadataExpired,
+  isWithinAssignmentInterval,
+  markMetadataCurrent,
+  targetRecords,
+} from '../modern/modern-epochs.ts';
+import { MemberState } from '../modern/modern-hard.ts';
 import { assignShares } from './share-assignor.ts';
 import type { ShareMember } from './share-hard.ts';
-import {
-  emitShare,
-  type ShareWorkingState,
-  shareTopicIds,
-  shareTopicNames,
-} from './share-working-state.ts';
+import { emitShare, type ShareWorkingState, shareTopicNames } from './share-working-state.ts';
 
 /** Bumps the group epoch if `mustBump` is set or topic metadata changed. Returns true if it did. */
 export function updateShareEpoch(work: ShareWorkingState, mustBump: boolean): boolean {
   const { d, groupId, group } = work;
-  const timers = consumerTimersOf(d.soft, groupId);
-  if (!mustBump && timers.metadataVersion >= d.soft.metadataVersion) return false;
-  timers.metadataVersion = d.soft.metadataVersion;
+  if (!mustBump && !hasMetadataExpired(d, groupId)) return false;
+  markMetadataCurrent(d, groupId);
   const metadataHash = hashOfTopics(d, shareTopicNames(group));
   if (!mustBump && metadataHash === group.metadataHash) return false;
   bumpShareEpoch(work, metadataHash);
@@ -53,23 +53,23 @@ export function hasUnassigned({ d, group }: ShareWorkingState): boolean {
   }
   const names = shareTopicNames(group);
   for (const [topicId, { topicName, partitions }] of group.states.initialized) {
-    const isRead = names.has(topicName) && d.soft.cluster.findTopicById(topicId) !== undefined;
-    if (isRead && assigned.get(topicId)?.size !== partitions.length) return true;
+    const isSubscribed =
+      names.has(topicName) && d.soft.cluster.findTopicById(topicId) !== undefined;
+    if (isSubscribed && assigned.get(topicId)?.size !== partitions.length) return true;
   }
   return false;
 }
 
 export function updateShareTargets(work: ShareWorkingState, assignmentIntervalMs: number): void {
-  const { d, groupId, group } = work;
+  const { d, group } = work;
   if (group.groupEpoch <= group.assignmentEpoch) return;
   // The assignment interval limits partition movement, so it does not delay the first assignment.
-  const hasAny = [...group.targetByMember.values()].some((target) => target.size > 0);
-  if (hasAny && isWithinAssignmentInterval(d, group.assignmentTimestampMs, assignmentIntervalMs))
-    return;
+  const hasTargets = [...group.targetByMember.values()].some((target) => target.size > 0);
+  if (hasTargets && isWithinAssignmentInterval(d, group, assignmentIntervalMs)) return;
   const memberById: Map<string, AssignorMember> = new Map();
   const assignableByTopic: Map<Uuid, readonly number[]> = new Map();
   for (const [memberId, member] of group.memberById) {
-    const topicIds = shareTopicIds(d, member);
+    const topicIds = topicIdsOf(d.soft.cluster, member.subscribedTopicNames);
     for (const topicId of topicIds) {
       const partitions = group.states.initialized.get(topicId)?.partitions;
       if (partitions !== undefined) assignableByTopic.set(topicId, partitions);
@@ -77,12 +77,10 @@ export function updateShareTargets(work: ShareWorkingState, assignmentIntervalMs
     const target = group.targetByMember.get(memberId) ?? EMPTY_TARGET;
     memberById.set(memberId, { topicIds, target });
   }
-  for (const [memberId, value] of assignShares({ memberById, assignableByTopic })) {
-    if (isSameTarget(value, group.targetByMember.get(memberId))) continue;
-    emitShare(work, { kind: 'shareTargetMember', groupId, memberId, value });
-  }
-  const value = { assignmentEpoch: group.groupEpoch, assignmentTimestampMs: d.wallMs };
-  emitShare(work, { kind: 'shareTarget', groupId, value });
+  const targets = assignShares({ memberById, assignableByTopic });
+  const epoch = { assignmentEpoch: group.groupEpoch, assignmentTimestampMs: d.wallMs };
+  for (const record of targetRecords('share', group, targets, isSameTarget, epoch))
+    emitShare(work, record);
 }
 
 /**
@@ -97,7 +95,7 @@ export function reconcileShare(
   const member = group.memberById.get(memberId)!;
   const isCurrent = member.memberEpoch === group.assignmentEpoch;
   if (isCurrent && !hasSubscriptionChanged) return member;
-  const topicIds = shareTopicIds(work.d, member);
+  const topicIds = topicIdsOf(work.d.soft.cluster, member.subscribedTopicNames);
   const target = group.targetByMember.get(memberId) ?? EMPTY_TARGET;
   const assigned: Assignment = new Map([...target].filter(([topicId]) => topicIds.has(topicId)));
   if (isCurrent && isSameTarget(assigned, member.assigned)) return member;

@@ -1,14 +1,23 @@
 /**
- * The hard state of a share group (KIP-932), as replayed from `__consumer_offsets`: its epochs, its members, their
- * target and current assignments, and the partitions for which the share coordinator holds state.
- *
- * `replayShare` is the only writer. Only records with a value create groups and members, tombstones never do, so any
- * legal compaction of the log rebuilds the same state. The values in a group's maps are immutable: a record replaces
- * them.
+ * The hard state of a share group (KIP-932). It adds to modern-hard.ts the partitions for which the share coordinator
+ * holds state. Members share partitions, so there are no owners and no pending revocations. `replayShare` is the only
+ * writer.
  */
 import { unreachable } from '../../../../base/assert.ts';
 import type { Uuid } from '../../../../base/uuid.ts';
-import { type Assignment, EMPTY_TARGET, MemberState } from '../consumer/consumer-hard.ts';
+import { type Assignment, EMPTY_TARGET } from '../modern/assignment.ts';
+import {
+  applyTargetEpoch,
+  type GroupEpoch,
+  groupToReplay,
+  type MemberProgress,
+  MemberState,
+  type ModernGroup,
+  type ModernGroupView,
+  type RecordOfGroup,
+  type RecordOfMember,
+  type TargetEpoch,
+} from '../modern/modern-hard.ts';
 
 /** A share group member's identity and subscription, as stored in ShareGroupMemberMetadataValue. */
 export type ShareMemberMetadata = {
@@ -20,19 +29,17 @@ export type ShareMemberMetadata = {
 };
 
 /** A share group member's epoch and current partitions, as stored in ShareGroupCurrentMemberAssignmentValue. */
-export type ShareCurrentAssignment = {
-  readonly memberEpoch: number;
-  readonly previousMemberEpoch: number;
-  readonly state: number;
+export type ShareCurrentAssignment = MemberProgress & {
   readonly assigned: Assignment;
 };
 
 export type ShareMember = ShareMemberMetadata &
   ShareCurrentAssignment & { readonly memberId: string };
 
+/** Topic names and ascending partition numbers, by topic id. */
 export type StateTopics = ReadonlyMap<
   Uuid,
-  { readonly topicName: string /** In ascending order. */; readonly partitions: readonly number[] }
+  { readonly topicName: string; readonly partitions: readonly number[] }
 >;
 
 /**
@@ -46,65 +53,23 @@ export type SharePartitionStates = {
   readonly deleting: ReadonlyMap<Uuid, string>;
 };
 
-export type ShareGroup = {
-  readonly groupId: string;
-  groupEpoch: number;
-  metadataHash: bigint;
-  assignmentEpoch: number;
-  assignmentTimestampMs: number;
+export type ShareGroup = ModernGroup & {
   states: SharePartitionStates;
   readonly memberById: Map<string, ShareMember>;
   readonly targetByMember: Map<string, Assignment>;
 };
 
-export type ShareGroupView = Readonly<{
-  groupId: string;
-  groupEpoch: number;
-  metadataHash: bigint;
-  assignmentEpoch: number;
-  assignmentTimestampMs: number;
-  states: SharePartitionStates;
-  memberById: ReadonlyMap<string, ShareMember>;
-  targetByMember: ReadonlyMap<string, Assignment>;
-}>;
+export type ShareGroupView = ModernGroupView<ShareMember, Assignment> & {
+  readonly states: SharePartitionStates;
+};
 
 export type ShareRecord =
-  | {
-      readonly kind: 'shareGroup';
-      readonly groupId: string;
-      readonly value: { readonly groupEpoch: number; readonly metadataHash: bigint } | null;
-    }
-  | {
-      readonly kind: 'shareMember';
-      readonly groupId: string;
-      readonly memberId: string;
-      readonly value: ShareMemberMetadata | null;
-    }
-  | {
-      readonly kind: 'shareTarget';
-      readonly groupId: string;
-      readonly value: {
-        readonly assignmentEpoch: number;
-        readonly assignmentTimestampMs: number;
-      } | null;
-    }
-  | {
-      readonly kind: 'shareTargetMember';
-      readonly groupId: string;
-      readonly memberId: string;
-      readonly value: Assignment | null;
-    }
-  | {
-      readonly kind: 'shareCurrent';
-      readonly groupId: string;
-      readonly memberId: string;
-      readonly value: ShareCurrentAssignment | null;
-    }
-  | {
-      readonly kind: 'shareStates';
-      readonly groupId: string;
-      readonly value: SharePartitionStates | null;
-    };
+  | RecordOfGroup<'shareGroup', GroupEpoch>
+  | RecordOfGroup<'shareTarget', TargetEpoch>
+  | RecordOfGroup<'shareStates', SharePartitionStates>
+  | RecordOfMember<'shareMember', ShareMemberMetadata>
+  | RecordOfMember<'shareTargetMember', Assignment>
+  | RecordOfMember<'shareCurrent', ShareCurrentAssignment>;
 
 export const NO_STATES: SharePartitionStates = {
   initializing: new Map(),
@@ -146,12 +111,8 @@ export function newShareMember(memberId: string): ShareMember {
 
 export function replayShare(groupById: Map<string, ShareGroup>, record: ShareRecord): void {
   const { groupId } = record;
-  let group = groupById.get(groupId);
-  if (group === undefined) {
-    if (record.value === null) return;
-    group = newShareGroup(groupId);
-    groupById.set(groupId, group);
-  }
+  const group = groupToReplay(groupById, groupId, record.value === null, newShareGroup);
+  if (group === undefined) return;
   switch (record.kind) {
     case 'shareGroup':
       if (record.value === null) {
@@ -162,8 +123,7 @@ export function replayShare(groupById: Map<string, ShareGroup>, record: ShareRec
       group.metadataHash = record.value.metadataHash;
       return;
     case 'shareTarget':
-      group.assignmentEpoch = record.value?.assignmentEpoch ?? -1;
-      group.assignmentTimestampMs = record.value?.assignmentTimestampMs ?? 0;
+      applyTargetEpoch(group, record.value);
       return;
     case 'shareTargetMember':
       if (record.value === null) group.targetByMember.delete(record.memberId);

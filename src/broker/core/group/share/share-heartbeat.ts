@@ -1,17 +1,35 @@
 /**
  * Handles ShareGroupHeartbeat (KIP-932; GroupMetadataManager.shareGroupHeartbeat). With this one request a member
- * joins, reports its subscription, receives its assignment, and leaves.
+ * joins, reports its subscription, receives its assignment, and leaves. Only this protocol initializes share state,
+ * and its members never report or revoke partitions.
  */
 import { ErrorCode } from '../../../../protocol/error-codes.ts';
 import type { ShareGroupHeartbeatResponse } from '../../../../protocol/generated/share-group-heartbeat.ts';
-import { hashOfTopics } from '../consumer/consumer-epochs.ts';
-import { JOIN_GROUP_EPOCH, LEAVE_GROUP_EPOCH } from '../consumer/consumer-hard.ts';
-import { isRefusal, type Refusal, refusal } from '../consumer/consumer-membership.ts';
-import { isSameTarget } from '../consumer/consumer-reconcile.ts';
-import { cancelMemberTimers, scheduleMember } from '../consumer/consumer-timers.ts';
 import { hasGroup } from '../group-kinds.ts';
 import type { Decision } from '../group-state.ts';
-import { groupTimeouts } from '../group-timeouts.ts';
+import { isSameList, isSameTarget, wirePartitions } from '../modern/assignment.ts';
+import { groupTimeouts, SHORT_HEARTBEAT_INTERVAL_MS } from '../modern/group-timeouts.ts';
+import {
+  cancelMemberTimers,
+  confirmTimeout,
+  type MemberTimeout,
+  scheduleMember,
+} from '../modern/member-timers.ts';
+import { hashOfTopics } from '../modern/modern-epochs.ts';
+import { JOIN_GROUP_EPOCH, LEAVE_GROUP_EPOCH } from '../modern/modern-hard.ts';
+import { heartbeatError } from '../modern/modern-responses.ts';
+import {
+  fencedMemberEpoch,
+  groupFull,
+  groupNotFound,
+  invalidRequest,
+  isBlank,
+  isPreviousEpoch,
+  isRefusal,
+  type Refusal,
+  unknownMember,
+} from '../modern/refusal.ts';
+import { memberTombstones } from '../modern/tombstones.ts';
 import type { ShareHeartbeatCommand, ShareInitReply, SharePartitionInit } from './share-command.ts';
 import {
   bumpShareEpoch,
@@ -21,7 +39,6 @@ import {
   updateShareTargets,
 } from './share-epochs.ts';
 import type { ShareMember } from './share-hard.ts';
-import { wirePartitions } from './share-record-codec.ts';
 import {
   findUninitializedPartitions,
   isInitializing,
@@ -34,9 +51,6 @@ import {
   type ShareWorkingState,
   shareTopicNames,
 } from './share-working-state.ts';
-
-/** A shortened heartbeat interval for a member whose assignment is about to change. */
-const SHORT_HEARTBEAT_INTERVAL_MS = 250;
 
 type HeartbeatReply = ShareInitReply<ShareGroupHeartbeatResponse>;
 
@@ -54,28 +68,18 @@ export function shareHeartbeatError(
   errorCode: ErrorCode,
   errorMessage: string | null,
 ): HeartbeatReply {
-  const response: ShareGroupHeartbeatResponse = {
-    throttleTimeMs: 0,
-    errorCode,
-    errorMessage,
-    memberId: null,
-    memberEpoch: 0,
-    heartbeatIntervalMs: 0,
-    assignment: null,
-  };
-  return { response, stateEpoch: 0, toInitialize: [] };
+  return { response: heartbeatError(errorCode, errorMessage), stateEpoch: 0, toInitialize: [] };
 }
 
 function findInvalid(command: ShareHeartbeatCommand): Refusal | null {
   const { memberId, groupId, rackId, memberEpoch, subscribedTopicNames } = command;
-  const invalid = (message: string): Refusal => refusal(ErrorCode.INVALID_REQUEST, message);
-  if (memberId.trim() === '') return invalid("MemberId can't be empty.");
-  if (groupId.trim() === '') return invalid("GroupId can't be empty.");
-  if (rackId !== null && rackId.trim() === '') return invalid("RackId can't be empty.");
-  if (memberEpoch < LEAVE_GROUP_EPOCH) return invalid('MemberEpoch is invalid.');
-  const namesNothing = subscribedTopicNames === null || subscribedTopicNames.length === 0;
-  if (memberEpoch === JOIN_GROUP_EPOCH && namesNothing) {
-    return invalid('SubscribedTopicNames must be set in first request.');
+  if (isBlank(memberId)) return invalidRequest("MemberId can't be empty.");
+  if (isBlank(groupId)) return invalidRequest("GroupId can't be empty.");
+  if (isBlank(rackId)) return invalidRequest("RackId can't be empty.");
+  if (memberEpoch < LEAVE_GROUP_EPOCH) return invalidRequest('MemberEpoch is invalid.');
+  const hasNoTopics = subscribedTopicNames === null || subscribedTopicNames.length === 0;
+  if (memberEpoch === JOIN_GROUP_EPOCH && hasNoTopics) {
+    return invalidRequest('SubscribedTopicNames must be set in first request.');
   }
   return null;
 }
@@ -100,18 +104,18 @@ function joinOrHeartbeat(d: Decision, command: ShareHeartbeatCommand): Heartbeat
   const toInitialize = isSettled && !hasBumped ? [] : initializeStates(work);
   if (work.draft === null) noteSettled(work);
   scheduleMember(d, groupId, memberId, 'shareSession', sessionTimeoutMs);
-  const mustTell =
+  const includesAssignment =
     memberEpoch === JOIN_GROUP_EPOCH ||
     command.subscribedTopicNames !== null ||
     !isSameTarget(member.assigned, before?.assigned);
   const response = {
-    ...shareHeartbeatError(ErrorCode.NONE, null).response,
+    ...heartbeatError(ErrorCode.NONE, null),
     memberId,
     memberEpoch: member.memberEpoch,
     heartbeatIntervalMs: isAssignmentPending(work, new Set(member.subscribedTopicNames))
       ? Math.min(heartbeatIntervalMs, SHORT_HEARTBEAT_INTERVAL_MS)
       : heartbeatIntervalMs,
-    assignment: mustTell ? { topicPartitions: wirePartitions(member.assigned) } : null,
+    assignment: includesAssignment ? { topicPartitions: wirePartitions(member.assigned) } : null,
   };
   return { response, stateEpoch: work.group.groupEpoch, toInitialize };
 }
@@ -122,46 +126,23 @@ function findMembershipError(d: Decision, command: ShareHeartbeatCommand): Refus
   const isJoining = memberEpoch === JOIN_GROUP_EPOCH;
   const group = d.hard.shareGroupById.get(groupId);
   if (group === undefined) {
-    if (hasGroup(d, groupId)) return notShareGroup(groupId);
-    const message = `Share group ${groupId} not found.`;
-    return isJoining ? null : refusal(ErrorCode.GROUP_ID_NOT_FOUND, message);
+    if (isJoining && !hasGroup(d, groupId)) return null;
+    return groupNotFound(d, 'share', groupId, 'Share group');
   }
   const { maxSize } = d.soft.config.share;
   const member = group.memberById.get(memberId);
   if (member === undefined) {
-    if (group.memberById.size >= maxSize) {
-      const message = `The share group has reached its maximum capacity of ${maxSize} members.`;
-      return refusal(ErrorCode.GROUP_MAX_SIZE_REACHED, message);
-    }
-    return isJoining ? null : notMember(groupId, memberId);
+    if (group.memberById.size >= maxSize) return groupFull('share', maxSize);
+    return isJoining ? null : unknownMember(groupId, memberId);
   }
   return isJoining ? null : findFenced(member, memberEpoch);
 }
 
-export function notShareGroup(groupId: string): Refusal {
-  return refusal(ErrorCode.GROUP_ID_NOT_FOUND, `Group ${groupId} is not a share group.`);
-}
-
-function notMember(groupId: string, memberId: string): Refusal {
-  const message = `Member ${memberId} is not a member of group ${groupId}.`;
-  return refusal(ErrorCode.UNKNOWN_MEMBER_ID, message);
-}
-
-/**
- * Returns FENCED_MEMBER_EPOCH if `epoch` is neither the member's current nor its previous epoch, and null otherwise.
- * The previous epoch is accepted because the response with the new epoch may have been lost.
- */
+/** Returns FENCED_MEMBER_EPOCH if `epoch` is neither the member's current nor its previous epoch, and null otherwise. */
 function findFenced(member: ShareMember, epoch: number): Refusal | null {
-  const { memberEpoch, previousMemberEpoch } = member;
-  if (epoch === memberEpoch || (epoch < memberEpoch && epoch === previousMemberEpoch)) return null;
-  const isGreater = epoch > memberEpoch;
-  const known = `than the one known by the group coordinator (${memberEpoch})`;
-  const previous = `, and it does not match the previous member epoch (${previousMemberEpoch})`;
-  return refusal(
-    ErrorCode.FENCED_MEMBER_EPOCH,
-    `The share group member has a ${isGreater ? 'greater' : 'smaller'} member epoch (${epoch}) ` +
-      `${known}${isGreater ? '' : previous}. The member must abandon all its partitions and rejoin.`,
-  );
+  if (epoch === member.memberEpoch || isPreviousEpoch(member, epoch)) return null;
+  const detail = `, and it does not match the previous member epoch (${member.previousMemberEpoch})`;
+  return fencedMemberEpoch('share', member, epoch, epoch < member.memberEpoch ? detail : '');
 }
 
 /** Updates the member's metadata from its heartbeat. Returns true if its subscription changed. */
@@ -177,8 +158,7 @@ function updateMember(
       ? namesBefore
       : [...new Set(command.subscribedTopicNames)].sort();
   const rackId = command.rackId ?? before?.rackId ?? null;
-  const hasOtherNames =
-    names.length !== namesBefore.length || names.some((name, i) => name !== namesBefore[i]);
+  const hasOtherNames = !isSameList(names, namesBefore);
   const isSame =
     before !== undefined &&
     !hasOtherNames &&
@@ -232,33 +212,22 @@ function noteSettled(work: ShareWorkingState): void {
 function leave(d: Decision, command: ShareHeartbeatCommand): HeartbeatReply | Refusal {
   const { groupId, memberId, memberEpoch } = command;
   const group = d.hard.shareGroupById.get(groupId);
-  if (group === undefined) {
-    if (hasGroup(d, groupId)) return notShareGroup(groupId);
-    return refusal(ErrorCode.GROUP_ID_NOT_FOUND, `Group ${groupId} not found.`);
-  }
-  if (!group.memberById.has(memberId)) return notMember(groupId, memberId);
+  if (group === undefined) return groupNotFound(d, 'share', groupId);
+  if (!group.memberById.has(memberId)) return unknownMember(groupId, memberId);
   fenceShareMember(openShareWorkingState(d, groupId), memberId);
-  const { response } = shareHeartbeatError(ErrorCode.NONE, null);
-  return {
-    response: { ...response, memberId, memberEpoch },
-    stateEpoch: 0,
-    toInitialize: [],
-  };
+  const response = { ...heartbeatError(ErrorCode.NONE, null), memberId, memberEpoch };
+  return { response, stateEpoch: 0, toInitialize: [] };
 }
 
 /** Fences a member whose session has expired. */
-export function onShareSession(d: Decision, groupId: string, memberId: string): void {
-  const group = d.hard.shareGroupById.get(groupId);
-  // If the member's record could not be written, it never joined and only its timers remain.
-  if (group?.memberById.has(memberId) !== true) cancelMemberTimers(d, groupId, memberId);
-  else fenceShareMember(openShareWorkingState(d, groupId), memberId);
+export function onShareSession(d: Decision, timer: MemberTimeout): void {
+  const work = openShareWorkingState(d, timer.groupId);
+  if (confirmTimeout(d, work.group, timer)) fenceShareMember(work, timer.memberId);
 }
 
 function fenceShareMember(work: ShareWorkingState, memberId: string): void {
   const { d, groupId } = work;
-  emitShare(work, { kind: 'shareCurrent', groupId, memberId, value: null });
-  emitShare(work, { kind: 'shareTargetMember', groupId, memberId, value: null });
-  emitShare(work, { kind: 'shareMember', groupId, memberId, value: null });
+  for (const record of memberTombstones('share', groupId, memberId)) emitShare(work, record);
   bumpShareEpoch(work, hashOfTopics(d, shareTopicNames(work.group)));
   cancelMemberTimers(d, groupId, memberId);
 }

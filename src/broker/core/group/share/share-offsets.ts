@@ -12,9 +12,9 @@ import type {
   DeleteShareGroupOffsetsResponseTopic as DeletedTopic,
   DeleteShareGroupOffsetsResponse,
 } from '../../../../protocol/generated/delete-share-group-offsets.ts';
-import { type Refusal, refusal } from '../consumer/consumer-membership.ts';
 import { hasGroup } from '../group-kinds.ts';
 import type { Decision } from '../group-state.ts';
+import { groupNotFound, type Refusal, refusal } from '../modern/refusal.ts';
 import type {
   ShareAlterOffsetsCommand,
   ShareDeleteOffsetsCommand,
@@ -22,7 +22,6 @@ import type {
   ShareInitReply,
   SharePartitionInit,
 } from './share-command.ts';
-import { notShareGroup } from './share-heartbeat.ts';
 import { startDeleting, startInitializing } from './share-states.ts';
 import { openShareWorkingState } from './share-working-state.ts';
 
@@ -58,9 +57,9 @@ export function alterShareOffsets(d: Decision, command: ShareAlterOffsetsCommand
       const isKnown = partitionIndex >= 0 && partitionIndex < (topic?.partitionCount ?? 0);
       if (!isKnown) return { partitionIndex, ...UNKNOWN_PARTITION };
       toInitialize.push({ topicId, partition: partitionIndex, startOffset });
-      const named = topics.get(topicId) ?? { topicName, partitions: [] };
-      named.partitions.push(partitionIndex);
-      topics.set(topicId, named);
+      const entry = topics.get(topicId) ?? { topicName, partitions: [] };
+      entry.partitions.push(partitionIndex);
+      topics.set(topicId, entry);
       return { partitionIndex, errorCode: ErrorCode.NONE, errorMessage: null };
     });
     return { topicName, topicId, partitions: results };
@@ -113,9 +112,7 @@ export function deleteShareOffsets(d: Decision, command: ShareDeleteOffsetsComma
 function findNotAlterable(d: Decision, groupId: string, mayBeNew: boolean): Refusal | null {
   const group = d.hard.shareGroupById.get(groupId);
   if (group === undefined) {
-    if (hasGroup(d, groupId)) return notShareGroup(groupId);
-    const message = `Group ${groupId} not found.`;
-    return mayBeNew ? null : refusal(ErrorCode.GROUP_ID_NOT_FOUND, message);
+    return mayBeNew && !hasGroup(d, groupId) ? null : groupNotFound(d, 'share', groupId);
   }
   if (group.memberById.size === 0) return null;
   return refusal(ErrorCode.NON_EMPTY_GROUP, 'The group is not empty.');

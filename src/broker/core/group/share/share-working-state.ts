@@ -1,16 +1,16 @@
 /**
  * The working state of one share group while the coordinator processes one command. Each emitted record is also applied
  * to a copy of the group, so that later steps see its effect. The copy is made for the first record, so a steady-state
- * heartbeat, which emits none, copies nothing.
+ * heartbeat, which emits none, copies nothing. A share group is small (`group.share.max.size`), so a plain copy
+ * replaces the copy-on-write draft of consumer groups.
  */
-import type { Uuid } from '../../../../base/uuid.ts';
 import type { Decision } from '../group-state.ts';
+import { membershipTombstones } from '../modern/tombstones.ts';
 import {
   newShareGroup,
   replayShare,
   type ShareGroup,
   type ShareGroupView,
-  type ShareMember,
   type ShareRecord,
 } from './share-hard.ts';
 
@@ -51,29 +51,10 @@ export function shareTopicNames(group: ShareGroupView): Set<string> {
   return names;
 }
 
-export function shareTopicIds(d: Decision, member: ShareMember): Set<Uuid> {
-  const ids: Set<Uuid> = new Set();
-  for (const name of member.subscribedTopicNames) {
-    const topic = d.soft.cluster.findTopicByName(name);
-    if (topic !== undefined) ids.add(topic.topicId);
-  }
-  return ids;
-}
-
 /** Emits the tombstones that delete the group. */
 export function emitShareGroupTombstones(work: ShareWorkingState): void {
   const { groupId } = work;
-  const memberIds = [...work.group.memberById.keys()];
-  for (const memberId of memberIds) {
-    emitShare(work, { kind: 'shareCurrent', groupId, memberId, value: null });
-  }
-  for (const memberId of new Set([...memberIds, ...work.group.targetByMember.keys()])) {
-    emitShare(work, { kind: 'shareTargetMember', groupId, memberId, value: null });
-  }
-  emitShare(work, { kind: 'shareTarget', groupId, value: null });
-  for (const memberId of memberIds) {
-    emitShare(work, { kind: 'shareMember', groupId, memberId, value: null });
-  }
+  for (const record of membershipTombstones('share', work.group)) emitShare(work, record);
   emitShare(work, { kind: 'shareStates', groupId, value: null });
   emitShare(work, { kind: 'shareGroup', groupId, value: null });
 }

@@ -1,9 +1,11 @@
 /**
  * Handles the events of streams groups that are not requests: activation and the end of the initial rebalance delay.
  */
-import { consumerTimersOf, scheduleMember } from '../consumer/consumer-timers.ts';
+
 import type { Decision } from '../group-state.ts';
-import { groupTimeouts } from '../group-timeouts.ts';
+import { groupTimeouts } from '../modern/group-timeouts.ts';
+import { scheduleMember, updateRebalanceTimeout } from '../modern/member-timers.ts';
+import { hasMetadataExpired } from '../modern/modern-epochs.ts';
 import { updateTargets } from './streams-epochs.ts';
 import { StreamsMemberState } from './streams-hard.ts';
 import { streamsSoftOf } from './streams-soft.ts';
@@ -12,10 +14,10 @@ import { streamsSoftOf } from './streams-soft.ts';
 export function activateStreamsGroups(d: Decision): void {
   for (const [groupId, group] of d.hard.streamsGroupById) {
     const { sessionTimeoutMs } = groupTimeouts(d, groupId, 'streams');
-    for (const [memberId, { state, rebalanceTimeoutMs, memberEpoch }] of group.memberById) {
+    for (const [memberId, member] of group.memberById) {
       scheduleMember(d, groupId, memberId, 'streamsSession', sessionTimeoutMs);
-      if (state !== StreamsMemberState.UNREVOKED_TASKS) continue;
-      scheduleMember(d, groupId, memberId, 'streamsRebalance', rebalanceTimeoutMs, memberEpoch);
+      const isRevoking = member.state === StreamsMemberState.UNREVOKED_TASKS;
+      updateRebalanceTimeout(d, groupId, member, 'streamsRebalance', isRevoking);
     }
   }
 }
@@ -28,7 +30,7 @@ export function onStreamsInitialDelay(d: Decision, groupId: string): void {
   const { resolvedTopology } = streamsSoftOf(d.soft, groupId);
   if (group === undefined || group.memberById.size === 0 || resolvedTopology === null) return;
   // Topic metadata has changed, so the resolved topology is stale. The next heartbeat resolves it again.
-  if (consumerTimersOf(d.soft, groupId).metadataVersion < d.soft.metadataVersion) return;
+  if (hasMetadataExpired(d, groupId)) return;
   const { records } = updateTargets(d, group, group, resolvedTopology.configured, null);
   for (const record of records) d.out.records.push(record);
 }

@@ -1,34 +1,30 @@
-/** Handles StreamsGroupDescribe requests (KIP-1071). */
+/**
+ * Handles StreamsGroupDescribe (KIP-1071), which reports a topology and tasks instead of an assignor and partitions.
+ */
 import { AUTHORIZED_OPERATIONS_OMITTED } from '../../../../protocol/authorized-operations.ts';
 import { ErrorCode } from '../../../../protocol/error-codes.ts';
 import type {
   StreamsGroupDescribeResponse,
-  StreamsGroupDescribeResponseAssignment,
   StreamsGroupDescribeResponseDescribedGroup,
   StreamsGroupDescribeResponseMember,
   StreamsGroupDescribeResponseTopicInfo,
   StreamsGroupDescribeResponseTopology,
 } from '../../../../protocol/generated/streams-group-describe.ts';
-import { hasGroup } from '../group-kinds.ts';
 import type { Decision } from '../group-state.ts';
+import { groupNotFound } from '../modern/refusal.ts';
 import type { StreamsDescribeCommand } from './streams-command.ts';
 import type { StreamsGroupView, StreamsMember } from './streams-hard.ts';
 import { isReconciledToTasks, taskIdsOf } from './streams-reconcile.ts';
-import { wireTasks } from './streams-record-codec.ts';
+import { wireTaskAssignment } from './streams-record-codec.ts';
 import { NO_TASKS, type TaskAssignment } from './task-assignor.ts';
 import type { Subtopology, Topology } from './topology.ts';
 
 export function describeStreamsGroup(d: Decision, command: StreamsDescribeCommand): void {
-  const { groupId, authorizedOperations, ticket } = command;
-  const group = d.hard.streamsGroupById.get(groupId);
-  const why = hasGroup(d, groupId) ? 'is not a streams group' : 'not found';
-  const { GROUP_ID_NOT_FOUND } = ErrorCode;
-  const described =
-    group === undefined
-      ? describedStreamsError(groupId, GROUP_ID_NOT_FOUND, `Group ${groupId} ${why}.`)
-      : describeOne(d, group, authorizedOperations);
-  const response: StreamsGroupDescribeResponse = { throttleTimeMs: 0, groups: [described] };
-  d.out.replies.push({ ticket, response });
+  const response: StreamsGroupDescribeResponse = {
+    throttleTimeMs: 0,
+    groups: [describeOne(d, command)],
+  };
+  d.out.replies.push({ ticket: command.ticket, response });
 }
 
 export function describedStreamsError(
@@ -64,12 +60,16 @@ export function streamsGroupState(group: StreamsGroupView): StreamsGroupState {
 
 function describeOne(
   d: Decision,
-  group: StreamsGroupView,
-  authorizedOperations: number,
+  { groupId, authorizedOperations }: StreamsDescribeCommand,
 ): StreamsGroupDescribeResponseDescribedGroup {
+  const group = d.hard.streamsGroupById.get(groupId);
+  if (group === undefined) {
+    const { errorCode, message } = groupNotFound(d, 'streams', groupId);
+    return describedStreamsError(groupId, errorCode, message);
+  }
   const { topology } = group;
   return {
-    ...describedStreamsError(group.groupId, ErrorCode.NONE, null),
+    ...describedStreamsError(groupId, ErrorCode.NONE, null),
     groupState: streamsGroupState(group),
     groupEpoch: group.groupEpoch,
     assignmentEpoch: group.assignmentEpoch,
@@ -134,16 +134,8 @@ function describeMember(
     clientTags: member.clientTags,
     taskOffsets: [],
     taskEndOffsets: [],
-    assignment: describeTasks({ active: taskIdsOf(active), standby, warmup }),
-    targetAssignment: describeTasks(target),
+    assignment: wireTaskAssignment({ active: taskIdsOf(active), standby, warmup }),
+    targetAssignment: wireTaskAssignment(target),
     isClassic: false,
-  };
-}
-
-function describeTasks(tasks: TaskAssignment): StreamsGroupDescribeResponseAssignment {
-  return {
-    activeTasks: wireTasks(tasks.active),
-    standbyTasks: wireTasks(tasks.standby),
-    warmupTasks: wireTasks(tasks.warmup),
   };
 }

@@ -13,16 +13,16 @@ import { streamsSoftOf } from './streams-soft.ts';
 import type { TaskIds } from './task-assignor.ts';
 
 /**
- * Returns the active and standby partitions of each member that has a user endpoint. `heard` is the member that sent
+ * Returns the active and standby partitions of each member that has a user endpoint. `sender` is the member that sent
  * the current heartbeat, with its updates applied; it is listed last.
  */
 export function endpointPartitions(
   d: Decision,
   group: StreamsGroupView,
-  heard: StreamsMember,
+  sender: StreamsMember,
 ): StreamsGroupHeartbeatResponseEndpointToPartitions[] {
-  const others = [...group.memberById.values()].filter((it) => it.memberId !== heard.memberId);
-  return [...others, heard].flatMap(({ userEndpoint, assigned }) => {
+  const others = [...group.memberById.values()].filter((it) => it.memberId !== sender.memberId);
+  return [...others, sender].flatMap(({ userEndpoint, assigned }) => {
     if (userEndpoint === null) return [];
     const { host, port } = userEndpoint;
     const activePartitions = topicPartitions(d, group, taskIdsOf(assigned.active));

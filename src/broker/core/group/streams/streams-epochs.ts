@@ -1,12 +1,21 @@
 /**
  * Resolves a streams group's topology against the cluster's topics, determines when the group epoch is bumped, and
- * computes the target assignment (GroupMetadataManager.streamsGroupHeartbeat, TargetAssignmentBuilder).
+ * computes the target assignment (GroupMetadataManager.streamsGroupHeartbeat, TargetAssignmentBuilder). Unlike in other
+ * modern groups (modern-epochs.ts), the epoch also depends on the topology and on configs, and members are told why an
+ * assignment is delayed.
  */
+
+import { hasSameEntries } from '../../../../base/collections/maps.ts';
 import { StreamsStatus } from '../../../../protocol/streams-status.ts';
-import { hashOfTopics, isWithinAssignmentInterval } from '../consumer/consumer-epochs.ts';
-import { consumerTimersOf } from '../consumer/consumer-timers.ts';
 import type { Decision, ResolvedTopology } from '../group-state.ts';
-import { groupTimeouts } from '../group-timeouts.ts';
+import { groupTimeouts } from '../modern/group-timeouts.ts';
+import {
+  hashOfTopics,
+  hasMetadataExpired,
+  isWithinAssignmentInterval,
+  markMetadataCurrent,
+  targetRecords,
+} from '../modern/modern-epochs.ts';
 import type {
   StreamsEpoch,
   StreamsGroupView,
@@ -39,11 +48,10 @@ export function resolveCachedTopology(
 ): ResolvedTopology {
   const { soft } = d;
   const streams = streamsSoftOf(soft, group.groupId);
-  const timers = consumerTimersOf(soft, group.groupId);
   const before = group.topology === null ? null : streams.resolvedTopology;
-  if (before !== null && timers.metadataVersion >= soft.metadataVersion) return before;
+  if (before !== null && !hasMetadataExpired(d, group.groupId)) return before;
   const metadataHash = hashOfTopics(d, requiredTopics(topology));
-  timers.metadataVersion = soft.metadataVersion;
+  markMetadataCurrent(d, group.groupId);
   if (before?.metadataHash === metadataHash) return before;
   const configured = configureTopology(
     topology,
@@ -80,8 +88,7 @@ export function isSameGroupEpochInputs(
   return (
     a.metadataHash === b.metadataHash &&
     a.validatedTopologyEpoch === b.validatedTopologyEpoch &&
-    a.assignmentConfigs.size === b.assignmentConfigs.size &&
-    [...a.assignmentConfigs].every(([key, value]) => b.assignmentConfigs.get(key) === value)
+    hasSameEntries(a.assignmentConfigs, b.assignmentConfigs)
   );
 }
 
@@ -117,28 +124,20 @@ export function updateTargets(
   }
   if (assignmentEpoch >= epoch.groupEpoch) return last;
   const { assignmentIntervalMs } = groupTimeouts(d, groupId, 'streams');
-  const { assignmentTimestampMs } = group;
   // The assignment interval limits task movement, so it does not delay the first assignment.
-  const hasAny = [...group.targetByMember.values()].some(({ active }) => active.size > 0);
-  if (hasAny && isWithinAssignmentInterval(d, assignmentTimestampMs, assignmentIntervalMs)) {
-    const restMs = assignmentTimestampMs + assignmentIntervalMs - d.wallMs;
-    return { ...last, status: delayed('assignment interval'), delayMs: restMs };
+  const hasTargets = [...group.targetByMember.values()].some(({ active }) => active.size > 0);
+  if (hasTargets && isWithinAssignmentInterval(d, group, assignmentIntervalMs)) {
+    const remainingMs = group.assignmentTimestampMs + assignmentIntervalMs - d.wallMs;
+    return { ...last, status: delayed('assignment interval'), delayMs: remainingMs };
   }
   const members = new Map(group.memberById);
   if (member !== null) members.set(member.memberId, member);
   const targets = targetsOf(group, epoch, configured, members);
-  const records: StreamsRecord[] = [];
-  for (const [memberId, value] of targets) {
-    const before = group.targetByMember.get(memberId);
-    if (before !== undefined && isSameAssignment(before, value)) continue;
-    records.push({ kind: 'streamsTargetMember', groupId, memberId, value });
-  }
-  const value = { assignmentEpoch: epoch.groupEpoch, assignmentTimestampMs: d.wallMs };
-  records.push({ kind: 'streamsTarget', groupId, value });
+  const targetEpoch = { assignmentEpoch: epoch.groupEpoch, assignmentTimestampMs: d.wallMs };
   return {
     assignmentEpoch: epoch.groupEpoch,
     target: (member && targets.get(member.memberId)) ?? NO_TASKS,
-    records,
+    records: targetRecords('streams', group, targets, isSameAssignment, targetEpoch),
     status: null,
     delayMs: null,
   };

@@ -1,13 +1,21 @@
 /**
- * The hard state of a streams group (KIP-1071), as replayed from `__consumer_offsets`: its topology, epochs and
- * members, and their target and current tasks.
- *
- * `replayStreams` is the only writer. Only records with a value create groups and members, tombstones never do, so any
- * legal compaction of the log rebuilds the same state. The values in a group's maps are immutable: a record replaces
- * them. The exception is `holders`, which is derived from the members.
+ * The hard state of a streams group (KIP-1071). It adds to modern-hard.ts a topology, and assigns tasks in three roles
+ * (active, standby and warm-up) instead of partitions. `replayStreams` is the only writer.
  */
 import { unreachable } from '../../../../base/assert.ts';
 import type { StreamsGroupMemberMetadataValue } from '../../../../protocol/generated/streams-group-records.ts';
+import {
+  addCount,
+  applyTargetEpoch,
+  type GroupEpoch,
+  groupToReplay,
+  type MemberProgress,
+  type ModernGroup,
+  type ModernGroupView,
+  type RecordOfGroup,
+  type RecordOfMember,
+  type TargetEpoch,
+} from '../modern/modern-hard.ts';
 import type { TaskAssignment, TaskIds } from './task-assignor.ts';
 import type { Topology } from './topology.ts';
 
@@ -38,10 +46,7 @@ export const NOTHING_HELD: HeldTasks = {
 };
 
 /** A streams group member's epoch, state and current tasks, as stored in StreamsGroupCurrentMemberAssignmentValue. */
-export type StreamsCurrentAssignment = {
-  readonly memberEpoch: number;
-  readonly previousMemberEpoch: number;
-  readonly state: number;
+export type StreamsCurrentAssignment = MemberProgress & {
   readonly assigned: HeldTasks;
   readonly pendingRevocation: HeldTasks;
 };
@@ -63,9 +68,7 @@ export type TaskHolders = {
 };
 
 /** A streams group's epoch and the inputs that the epoch was based on, as stored in StreamsGroupMetadataValue. */
-export type StreamsEpoch = {
-  readonly groupEpoch: number;
-  readonly metadataHash: bigint;
+export type StreamsEpoch = GroupEpoch & {
   /**
    * The topology epoch that was validated against the cluster's topics, or -1 if the topics do not satisfy the
    * topology.
@@ -75,49 +78,30 @@ export type StreamsEpoch = {
   readonly assignmentConfigs: ReadonlyMap<string, string>;
 };
 
-export type StreamsGroup = { -readonly [Field in keyof StreamsEpoch]: StreamsEpoch[Field] } & {
-  readonly groupId: string;
-  assignmentEpoch: number;
-  assignmentTimestampMs: number;
+export type StreamsGroup = ModernGroup & {
+  validatedTopologyEpoch: number;
+  assignmentConfigs: ReadonlyMap<string, string>;
   /** The group's topology. It is null only until the group's first records have been replayed. */
   topology: Topology | null;
   readonly memberById: Map<string, StreamsMember>;
   readonly targetByMember: Map<string, TaskAssignment>;
+  /** Derived from the members. */
   readonly holders: {
     readonly active: Map<string, number>;
     readonly byProcess: Map<string, number>;
   };
 };
 
-export type StreamsGroupView = StreamsEpoch &
-  Readonly<{
-    groupId: string;
-    assignmentEpoch: number;
-    assignmentTimestampMs: number;
-    topology: Topology | null;
-    memberById: ReadonlyMap<string, StreamsMember>;
-    targetByMember: ReadonlyMap<string, TaskAssignment>;
-    holders: TaskHolders;
-  }>;
-
-type OfGroup<Kind extends string, Value> = {
-  readonly kind: Kind;
-  readonly groupId: string;
-  /** The record's value, or null for a tombstone. */
-  readonly value: Value | null;
-};
-type OfMember<Kind extends string, Value> = OfGroup<Kind, Value> & { readonly memberId: string };
+export type StreamsGroupView = ModernGroupView<StreamsMember, TaskAssignment> &
+  StreamsEpoch & { readonly topology: Topology | null; readonly holders: TaskHolders };
 
 export type StreamsRecord =
-  | OfGroup<'streamsGroup', StreamsEpoch>
-  | OfGroup<'streamsTopology', Topology>
-  | OfGroup<
-      'streamsTarget',
-      { readonly assignmentEpoch: number; readonly assignmentTimestampMs: number }
-    >
-  | OfMember<'streamsMember', StreamsMemberMetadata>
-  | OfMember<'streamsTargetMember', TaskAssignment>
-  | OfMember<'streamsCurrent', StreamsCurrentAssignment>;
+  | RecordOfGroup<'streamsGroup', StreamsEpoch>
+  | RecordOfGroup<'streamsTopology', Topology>
+  | RecordOfGroup<'streamsTarget', TargetEpoch>
+  | RecordOfMember<'streamsMember', StreamsMemberMetadata>
+  | RecordOfMember<'streamsTargetMember', TaskAssignment>
+  | RecordOfMember<'streamsCurrent', StreamsCurrentAssignment>;
 
 const NO_CURRENT: StreamsCurrentAssignment = {
   memberEpoch: 0,
@@ -163,12 +147,8 @@ export function newStreamsMember(memberId: string): StreamsMember {
 
 export function replayStreams(groupById: Map<string, StreamsGroup>, record: StreamsRecord): void {
   const { groupId } = record;
-  let group = groupById.get(groupId);
-  if (group === undefined) {
-    if (record.value === null) return;
-    group = newStreamsGroup(groupId);
-    groupById.set(groupId, group);
-  }
+  const group = groupToReplay(groupById, groupId, record.value === null, newStreamsGroup);
+  if (group === undefined) return;
   switch (record.kind) {
     case 'streamsGroup':
       if (record.value === null) groupById.delete(groupId);
@@ -178,8 +158,7 @@ export function replayStreams(groupById: Map<string, StreamsGroup>, record: Stre
       group.topology = record.value;
       return;
     case 'streamsTarget':
-      group.assignmentEpoch = record.value?.assignmentEpoch ?? -1;
-      group.assignmentTimestampMs = record.value?.assignmentTimestampMs ?? 0;
+      applyTargetEpoch(group, record.value);
       return;
     case 'streamsTargetMember':
       if (record.value === null) group.targetByMember.delete(record.memberId);
@@ -224,24 +203,18 @@ function countHolder({ holders }: StreamsGroup, member: StreamsMember, differenc
   for (const { active, standby, warmup } of [member.assigned, member.pendingRevocation]) {
     for (const [subtopologyId, epochs] of active) {
       for (const task of epochs.keys()) {
-        count(holders.active, taskKey(subtopologyId, task), difference);
-        count(holders.byProcess, processTaskKey(processId, subtopologyId, task), difference);
+        addCount(holders.active, taskKey(subtopologyId, task), difference);
+        addCount(holders.byProcess, processTaskKey(processId, subtopologyId, task), difference);
       }
     }
     for (const passive of [standby, warmup]) {
       for (const [subtopologyId, tasks] of passive) {
         for (const task of tasks) {
-          count(holders.byProcess, processTaskKey(processId, subtopologyId, task), difference);
+          addCount(holders.byProcess, processTaskKey(processId, subtopologyId, task), difference);
         }
       }
     }
   }
-}
-
-function count(counts: Map<string, number>, key: string, difference: 1 | -1): void {
-  const value = (counts.get(key) ?? 0) + difference;
-  if (value === 0) counts.delete(key);
-  else counts.set(key, value);
 }
 
 /** Returns a task id in Kafka's format. */

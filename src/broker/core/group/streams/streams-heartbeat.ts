@@ -1,18 +1,25 @@
 /**
  * Handles StreamsGroupHeartbeat (KIP-1071; GroupMetadataManager.streamsGroupHeartbeat). With this one request a Kafka
- * Streams client joins, reports its topology, receives its tasks, and leaves.
+ * Streams client joins, reports its topology, receives its tasks, and leaves. Only this protocol returns statuses
+ * and endpoints, and creates internal topics. It needs no working state, because it emits all records at the end.
  */
 
 import { ErrorCode } from '../../../../protocol/error-codes.ts';
 import type { StreamsGroupHeartbeatResponse } from '../../../../protocol/generated/streams-group-heartbeat.ts';
 import { StreamsStatus } from '../../../../protocol/streams-status.ts';
-import { JOIN_GROUP_EPOCH, LEAVE_GROUP_EPOCH } from '../consumer/consumer-hard.ts';
-import { isRefusal, type Refusal, refusal } from '../consumer/consumer-membership.ts';
 import { dropClassicGroup } from '../consumer/consumer-migration.ts';
-import { cancelMember, scheduleMember } from '../consumer/consumer-timers.ts';
-import { hasGroup } from '../group-kinds.ts';
 import type { Decision } from '../group-state.ts';
-import { groupTimeouts } from '../group-timeouts.ts';
+import { groupTimeouts, SHORT_HEARTBEAT_INTERVAL_MS } from '../modern/group-timeouts.ts';
+import { scheduleMember, updateRebalanceTimeout } from '../modern/member-timers.ts';
+import { JOIN_GROUP_EPOCH, LEAVE_GROUP_EPOCH } from '../modern/modern-hard.ts';
+import {
+  groupNotFound,
+  invalidRequest,
+  isRefusal,
+  type Refusal,
+  refusal,
+  unknownMember,
+} from '../modern/refusal.ts';
 import type { StreamsHeartbeatCommand, StreamsHeartbeatReply } from './streams-command.ts';
 import { endpointPartitions } from './streams-endpoints.ts';
 import {
@@ -34,8 +41,6 @@ import {
   findMembershipError,
   isSameMetadata,
   metadataFrom,
-  notStreamsGroup,
-  notStreamsMember,
   ownedTasks,
 } from './streams-membership.ts';
 import {
@@ -50,8 +55,6 @@ import { streamsSoftOf } from './streams-soft.ts';
 import { findInvalidHeartbeat, findInvalidTask } from './streams-validation.ts';
 import type { ConfiguredTopology, Topology, TopologyStatus } from './topology.ts';
 
-/** A shortened heartbeat interval for a member that is about to receive tasks. */
-const SHORT_HEARTBEAT_INTERVAL_MS = 250;
 /**
  * The minimum heartbeat interval while topics of the topology are missing. Kafka Streams waits only two heartbeat
  * intervals for missing topics, so a short configured interval would make the application fail too early.
@@ -94,12 +97,9 @@ export function streamsHeartbeatError(
 function leave(d: Decision, command: StreamsHeartbeatCommand): StreamsHeartbeatReply | Refusal {
   const { groupId, memberId, memberEpoch, shutdownApplication } = command;
   const group = d.hard.streamsGroupById.get(groupId);
-  if (group === undefined) {
-    if (hasGroup(d, groupId)) return notStreamsGroup(groupId);
-    return refusal(ErrorCode.GROUP_ID_NOT_FOUND, `Group ${groupId} not found.`);
-  }
+  if (group === undefined) return groupNotFound(d, 'streams', groupId);
   if (shutdownApplication) streamsSoftOf(d.soft, groupId).shutdownMemberId ??= memberId;
-  if (!group.memberById.has(memberId)) return notStreamsMember(groupId, memberId);
+  if (!group.memberById.has(memberId)) return unknownMember(groupId, memberId);
   fenceStreamsMember(d, group, memberId);
   const reply = streamsHeartbeatError(ErrorCode.NONE, null);
   return { ...reply, response: { ...reply.response, memberId, memberEpoch } };
@@ -118,8 +118,8 @@ function joinOrHeartbeat(
   if (isRefusal(topology)) return topology;
   const resolvedTopology = resolveCachedTopology(d, group, topology);
   const { configured } = resolvedTopology;
-  const wrongTask = configured.status === null ? findInvalidTask(command, configured) : null;
-  if (wrongTask !== null) return wrongTask;
+  const invalidTask = configured.status === null ? findInvalidTask(command, configured) : null;
+  if (invalidTask !== null) return invalidTask;
 
   const records: StreamsRecord[] = [];
   const before = group.memberById.get(memberId) ?? newStreamsMember(memberId);
@@ -133,11 +133,11 @@ function joinOrHeartbeat(
   if (mustBump) records.push({ kind: 'streamsGroup', groupId, value: epoch });
 
   if (group.memberById.size === 0) startInitialDelay(d, groupId);
-  const heard = { ...before, ...metadata };
-  const update = updateTargets(d, group, epoch, configured, heard);
+  const updated = { ...before, ...metadata };
+  const update = updateTargets(d, group, epoch, configured, updated);
   for (const record of update.records) records.push(record);
   const current = reconcileTasks({
-    member: heard,
+    member: updated,
     assignmentEpoch: update.assignmentEpoch,
     target: update.target,
     owned: ownedTasks(command),
@@ -145,12 +145,13 @@ function joinOrHeartbeat(
     holders: group.holders,
   });
   if (current === null) return unknownState();
-  const member = { ...heard, ...current };
+  const member = { ...updated, ...current };
   if (!isSameCurrentTasks(member, before)) {
     const { memberEpoch, previousMemberEpoch, state, assigned, pendingRevocation } = member;
     const value = { memberEpoch, previousMemberEpoch, state, assigned, pendingRevocation };
     records.push({ kind: 'streamsCurrent', groupId, memberId, value });
-    updateRebalanceTimeout(d, groupId, member);
+    const isRevoking = state === StreamsMemberState.UNREVOKED_TASKS;
+    updateRebalanceTimeout(d, groupId, member, 'streamsRebalance', isRevoking);
   }
   const classic = d.soft.groupById.get(groupId);
   // An empty classic group is replaced by the streams group.
@@ -161,7 +162,9 @@ function joinOrHeartbeat(
   scheduleMember(d, groupId, memberId, 'streamsSession', sessionTimeoutMs);
   const statuses = [staleStatus(group, member), update.status, configured.status];
   const response = respond(d, command, group, before, member, statuses);
-  const soonMs = isWaiting(member, configured) ? SHORT_HEARTBEAT_INTERVAL_MS : heartbeatIntervalMs;
+  const intervalMs = isWaiting(member, configured)
+    ? SHORT_HEARTBEAT_INTERVAL_MS
+    : heartbeatIntervalMs;
   const missingTopicsIntervalMs = Math.max(heartbeatIntervalMs, MISSING_TOPICS_INTERVAL_MS);
   return {
     response: {
@@ -169,7 +172,7 @@ function joinOrHeartbeat(
       heartbeatIntervalMs:
         configured.status?.statusCode === StreamsStatus.MISSING_SOURCE_TOPICS
           ? missingTopicsIntervalMs
-          : Math.min(heartbeatIntervalMs, update.delayMs ?? soonMs),
+          : Math.min(heartbeatIntervalMs, update.delayMs ?? intervalMs),
     },
     topicsToCreate: configured.internalTopicsToCreate,
     missingTopicsIntervalMs,
@@ -183,17 +186,17 @@ function isWaiting({ state }: StreamsMember, { status }: ConfiguredTopology): bo
 }
 
 /**
- * Returns the group's topology, or the one in the request (`named`) if the group has none. Returns an error if neither
+ * Returns the group's topology, or the one in the request (`requested`) if the group has none. Returns an error if neither
  * exists, or if the request tries to update the topology, which is not supported yet.
  */
-function topologyOf(group: StreamsGroupView, named: Topology | null): Topology | Refusal {
+function topologyOf(group: StreamsGroupView, requested: Topology | null): Topology | Refusal {
   const { topology } = group;
   if (topology === null) {
-    return named ?? refusal(ErrorCode.UNKNOWN_SERVER_ERROR, 'The group has no topology.');
+    return requested ?? refusal(ErrorCode.UNKNOWN_SERVER_ERROR, 'The group has no topology.');
   }
-  if (named === null || named.epoch < topology.epoch) return topology;
-  if (isSameTopology(named, topology)) return topology;
-  return refusal(ErrorCode.INVALID_REQUEST, 'Topology updates are not supported yet.');
+  if (requested === null || requested.epoch < topology.epoch) return topology;
+  if (isSameTopology(requested, topology)) return topology;
+  return invalidRequest('Topology updates are not supported yet.');
 }
 
 /** Compares two topologies, ignoring the order of their subtopologies. */
@@ -222,34 +225,24 @@ function startInitialDelay(d: Decision, groupId: string): void {
   timers.schedule(initialDelay, d.nowMs + delayMs);
 }
 
-/** Starts the rebalance timeout if the member has tasks to revoke, and cancels it otherwise. */
-function updateRebalanceTimeout(d: Decision, groupId: string, member: StreamsMember): void {
-  const { memberId, memberEpoch, rebalanceTimeoutMs } = member;
-  if (member.state === StreamsMemberState.UNREVOKED_TASKS) {
-    scheduleMember(d, groupId, memberId, 'streamsRebalance', rebalanceTimeoutMs, memberEpoch);
-  } else {
-    cancelMember(d, groupId, memberId, 'streamsRebalance');
-  }
-}
-
 function staleStatus(
   { topology }: StreamsGroupView,
   { topologyEpoch }: StreamsMember,
 ): TopologyStatus | null {
   if (topology === null || topologyEpoch >= topology.epoch) return null;
-  const own = `The member's topology epoch ${topologyEpoch}`;
+  const subject = `The member's topology epoch ${topologyEpoch}`;
   return {
     statusCode: StreamsStatus.STALE_TOPOLOGY,
-    statusDetail: `${own} is behind the group's topology epoch ${topology.epoch}.`,
+    statusDetail: `${subject} is behind the group's topology epoch ${topology.epoch}.`,
   };
 }
 
 function shutdownStatus(memberId: string | null): TopologyStatus | null {
   if (memberId === null) return null;
-  const what = 'encountered a fatal error and requested a shutdown for the entire application.';
+  const reason = 'encountered a fatal error and requested a shutdown for the entire application.';
   return {
     statusCode: StreamsStatus.SHUTDOWN_APPLICATION,
-    statusDetail: `Streams group member ${memberId} ${what}`,
+    statusDetail: `Streams group member ${memberId} ${reason}`,
   };
 }
 
@@ -271,7 +264,7 @@ function respond(
   const { assigned } = member;
   const hasNewTasks =
     command.memberEpoch === JOIN_GROUP_EPOCH || !isSameHeld(before.assigned, assigned);
-  const mustTell = hasNewTasks || needsAssignmentResend(member, ownedTasks(command));
+  const includesAssignment = hasNewTasks || needsAssignmentResend(member, ownedTasks(command));
   const isNew = group.topology === null;
   if (hasNewTasks && member.userEndpoint !== null && !isNew) streams.endpointEpoch++;
   const { endpointEpoch } = streams;
@@ -281,9 +274,9 @@ function respond(
     memberId,
     memberEpoch: member.memberEpoch,
     status: all.filter((status) => status !== null),
-    activeTasks: mustTell ? wireTasks(taskIdsOf(assigned.active)) : null,
-    standbyTasks: mustTell ? wireTasks(assigned.standby) : null,
-    warmupTasks: mustTell ? wireTasks(assigned.warmup) : null,
+    activeTasks: includesAssignment ? wireTasks(taskIdsOf(assigned.active)) : null,
+    standbyTasks: includesAssignment ? wireTasks(assigned.standby) : null,
+    warmupTasks: includesAssignment ? wireTasks(assigned.warmup) : null,
     endpointInformationEpoch: endpointEpoch,
     partitionsByUserEndpoint:
       endpointEpoch === command.endpointInformationEpoch

@@ -1,11 +1,22 @@
-/** Validates streams group members, updates their metadata, and removes members and groups. */
-import { ErrorCode } from '../../../../protocol/error-codes.ts';
+/**
+ * Validates streams group members, updates their metadata, and removes members and groups. Unlike in other modern
+ * groups, members report tasks, and a member's removal leaves the metadata hash unchanged, because the topics belong to
+ * the topology.
+ */
 import type { StreamsGroupHeartbeatRequestTaskIds } from '../../../../protocol/generated/streams-group-heartbeat.ts';
-import { JOIN_GROUP_EPOCH } from '../consumer/consumer-hard.ts';
-import { type Refusal, refusal } from '../consumer/consumer-membership.ts';
-import { cancelMemberTimers } from '../consumer/consumer-timers.ts';
 import { hasGroup } from '../group-kinds.ts';
-import type { Decision, GroupTimer } from '../group-state.ts';
+import type { Decision } from '../group-state.ts';
+import { cancelMemberTimers, confirmTimeout, type MemberTimeout } from '../modern/member-timers.ts';
+import { JOIN_GROUP_EPOCH } from '../modern/modern-hard.ts';
+import {
+  fencedMemberEpoch,
+  groupFull,
+  groupNotFound,
+  isPreviousEpoch,
+  type Refusal,
+  unknownMember,
+} from '../modern/refusal.ts';
+import { membershipTombstones, memberTombstones } from '../modern/tombstones.ts';
 import type { StreamsHeartbeatCommand } from './streams-command.ts';
 import type { StreamsGroupView, StreamsMember, StreamsMemberMetadata } from './streams-hard.ts';
 import { isTaskSubset, taskIdsOf } from './streams-reconcile.ts';
@@ -21,25 +32,13 @@ export function findMembershipError(d: Decision, command: StreamsHeartbeatComman
   if (group === undefined) {
     const isFree = !hasGroup(d, groupId) || d.soft.groupById.get(groupId)?.state === 'Empty';
     if (isJoining && isFree) return null;
-    if (hasGroup(d, groupId)) return notStreamsGroup(groupId);
-    return refusal(ErrorCode.GROUP_ID_NOT_FOUND, `Streams group ${groupId} not found.`);
+    return groupNotFound(d, 'streams', groupId, 'Streams group');
   }
   const member = group.memberById.get(memberId);
   if (member !== undefined) return isJoining ? null : findFenced(member, command);
-  if (!isJoining) return notStreamsMember(groupId, memberId);
+  if (!isJoining) return unknownMember(groupId, memberId);
   const { maxSize } = d.soft.config.streams;
-  if (group.memberById.size < maxSize) return null;
-  const message = `The streams group has reached its maximum capacity of ${maxSize} members.`;
-  return refusal(ErrorCode.GROUP_MAX_SIZE_REACHED, message);
-}
-
-export function notStreamsGroup(groupId: string): Refusal {
-  return refusal(ErrorCode.GROUP_ID_NOT_FOUND, `Group ${groupId} is not a streams group.`);
-}
-
-export function notStreamsMember(groupId: string, memberId: string): Refusal {
-  const message = `Member ${memberId} is not a member of group ${groupId}.`;
-  return refusal(ErrorCode.UNKNOWN_MEMBER_ID, message);
+  return group.memberById.size < maxSize ? null : groupFull('streams', maxSize);
 }
 
 /**
@@ -48,24 +47,19 @@ export function notStreamsMember(groupId: string, memberId: string): Refusal {
  * have been lost.
  */
 function findFenced(member: StreamsMember, command: StreamsHeartbeatCommand): Refusal | null {
-  const { memberEpoch, previousMemberEpoch, assigned } = member;
+  const { memberEpoch, assigned } = member;
   const { memberEpoch: epoch } = command;
   if (epoch === memberEpoch) return null;
-  if (epoch < memberEpoch && epoch === previousMemberEpoch) {
+  if (isPreviousEpoch(member, epoch)) {
     const owned = ownedTasks(command);
-    const hasOnlyItsOwn =
+    const isSubset =
       owned !== null &&
       isTaskSubset(owned.active, taskIdsOf(assigned.active)) &&
       isTaskSubset(owned.standby, assigned.standby) &&
       isTaskSubset(owned.warmup, assigned.warmup);
-    if (hasOnlyItsOwn) return null;
+    if (isSubset) return null;
   }
-  const what = epoch > memberEpoch ? 'greater' : 'smaller';
-  return refusal(
-    ErrorCode.FENCED_MEMBER_EPOCH,
-    `The streams group member has a ${what} member epoch (${epoch}) than the one known by the group ` +
-      `coordinator (${memberEpoch}). The member must abandon all its partitions and rejoin.`,
-  );
+  return fencedMemberEpoch('streams', member, epoch);
 }
 
 /** Returns the tasks that the member reports as owned, or null if the request omits them. */
@@ -120,49 +114,26 @@ export function isSameMetadata(a: StreamsMemberMetadata, b: StreamsMemberMetadat
 export function fenceStreamsMember(d: Decision, group: StreamsGroupView, memberId: string): void {
   const { groupId, metadataHash, validatedTopologyEpoch, assignmentConfigs } = group;
   const { records } = d.out;
-  records.push({ kind: 'streamsCurrent', groupId, memberId, value: null });
-  records.push({ kind: 'streamsTargetMember', groupId, memberId, value: null });
-  records.push({ kind: 'streamsMember', groupId, memberId, value: null });
-  const facts = { metadataHash, validatedTopologyEpoch, assignmentConfigs };
-  const value = { groupEpoch: group.groupEpoch + 1, ...facts };
+  records.push(...memberTombstones('streams', groupId, memberId));
+  const groupEpoch = group.groupEpoch + 1;
+  const value = { groupEpoch, metadataHash, validatedTopologyEpoch, assignmentConfigs };
   records.push({ kind: 'streamsGroup', groupId, value });
   cancelMemberTimers(d, groupId, memberId);
   // The last member is leaving, so clear the shutdown request: the next member is a new run of the application.
   if (group.memberById.size === 1) streamsSoftOf(d.soft, groupId).shutdownMemberId = null;
 }
 
-type StreamsTimer = Extract<GroupTimer, { readonly memberId: string }>;
-
 /** Fences a member whose session or rebalance timeout has expired. */
-export function onStreamsTimer(d: Decision, timer: StreamsTimer): void {
-  const { groupId, memberId } = timer;
-  const group = d.hard.streamsGroupById.get(groupId);
-  const member = group?.memberById.get(memberId);
-  if (group === undefined || member === undefined) {
-    // The member is not in the group, for example because its record could not be written. Only its timers remain.
-    cancelMemberTimers(d, groupId, memberId);
-    return;
-  }
-  // Ignore a rebalance timeout that was started in another member epoch than the current one.
-  if ('memberEpoch' in timer && member.memberEpoch !== timer.memberEpoch) return;
-  fenceStreamsMember(d, group, memberId);
+export function onStreamsTimer(d: Decision, timer: MemberTimeout): void {
+  const group = d.hard.streamsGroupById.get(timer.groupId);
+  if (confirmTimeout(d, group, timer)) fenceStreamsMember(d, group!, timer.memberId);
 }
 
 /** Emits the tombstones that delete the group. Its committed offsets are not deleted. */
 export function removeStreamsGroup(d: Decision, group: StreamsGroupView): void {
   const { groupId } = group;
   const { records } = d.out;
-  const memberIds = [...group.memberById.keys()];
-  const pushAll = (
-    kind: 'streamsCurrent' | 'streamsTargetMember' | 'streamsMember',
-    ids: Iterable<string>,
-  ): void => {
-    for (const memberId of ids) records.push({ kind, groupId, memberId, value: null });
-  };
-  pushAll('streamsCurrent', memberIds);
-  pushAll('streamsTargetMember', new Set([...memberIds, ...group.targetByMember.keys()]));
-  records.push({ kind: 'streamsTarget', groupId, value: null });
-  pushAll('streamsMember', memberIds);
+  for (const record of membershipTombstones('streams', group)) records.push(record);
   records.push({ kind: 'streamsGroup', groupId, value: null });
   records.push({ kind: 'streamsTopology', groupId, value: null });
   forgetStreamsSoft(d, groupId);

@@ -1,13 +1,27 @@
-/** The records of streams groups in `__consumer_offsets`, as Apache Kafka 4.3.1 writes them (value version 0 of each type). */
+/**
+ * Maps streams group records, which hold tasks and a topology, to and from their own Kafka schemas;
+ * modern-record-codec.ts has the common format.
+ */
 import { unreachable } from '../../../../base/assert.ts';
 import * as generated from '../../../../protocol/generated/streams-group-records.ts';
-import { ProtocolError } from '../../../../protocol/protocol-error.ts';
-import { ExactWireReader, WireReader } from '../../../../protocol/wire-reader.ts';
-import { WireWriter } from '../../../../protocol/wire-writer.ts';
+import { ExactWireReader, type WireReader } from '../../../../protocol/wire-reader.ts';
+import type { WireWriter } from '../../../../protocol/wire-writer.ts';
+import type { TargetEpoch } from '../modern/modern-hard.ts';
+import {
+  decodeOfGroup,
+  decodeOfMember,
+  KEY_TYPE_BY_KIND,
+  readTargetEpoch,
+  valueReader,
+  valueWriter,
+  wireHash,
+  wireTargetEpoch,
+} from '../modern/modern-record-codec.ts';
 import type {
   HeldTasks,
   StreamsCurrentAssignment,
   StreamsEpoch,
+  StreamsMemberMetadata,
   StreamsRecord,
 } from './streams-hard.ts';
 import type { TaskAssignment, TaskIds } from './task-assignor.ts';
@@ -16,54 +30,9 @@ import type { Topology } from './topology.ts';
 type WireTasks = { subtopologyId: string; partitions: number[] };
 type WireEpochs = generated.StreamsGroupCurrentMemberAssignmentValueTaskIds;
 
-const VALUE_VERSION = 0;
-
-const StreamsKeyType = {
-  GROUP: 17,
-  MEMBER: 19,
-  TARGET: 20,
-  TARGET_MEMBER: 21,
-  CURRENT: 22,
-  TOPOLOGY: 23,
-} as const;
-
-export function encodeStreamsKey(record: StreamsRecord): Buffer {
-  const w = new WireWriter(128);
-  switch (record.kind) {
-    case 'streamsGroup':
-      w.int16(StreamsKeyType.GROUP);
-      generated.writeStreamsGroupMetadataKey(w, record, 0);
-      break;
-    case 'streamsMember':
-      w.int16(StreamsKeyType.MEMBER);
-      generated.writeStreamsGroupMemberMetadataKey(w, record, 0);
-      break;
-    case 'streamsTarget':
-      w.int16(StreamsKeyType.TARGET);
-      generated.writeStreamsGroupTargetAssignmentMetadataKey(w, record, 0);
-      break;
-    case 'streamsTargetMember':
-      w.int16(StreamsKeyType.TARGET_MEMBER);
-      generated.writeStreamsGroupTargetAssignmentMemberKey(w, record, 0);
-      break;
-    case 'streamsCurrent':
-      w.int16(StreamsKeyType.CURRENT);
-      generated.writeStreamsGroupCurrentMemberAssignmentKey(w, record, 0);
-      break;
-    case 'streamsTopology':
-      w.int16(StreamsKeyType.TOPOLOGY);
-      generated.writeStreamsGroupTopologyKey(w, record, 0);
-      break;
-    default:
-      unreachable(record);
-  }
-  return w.toBuffer();
-}
-
 export function encodeStreamsValue(record: StreamsRecord): Buffer | null {
   if (record.value === null) return null;
-  const w = new WireWriter(512);
-  w.int16(VALUE_VERSION);
+  const w = valueWriter();
   switch (record.kind) {
     case 'streamsGroup':
       writeGroup(w, record.value);
@@ -71,22 +40,16 @@ export function encodeStreamsValue(record: StreamsRecord): Buffer | null {
     case 'streamsMember':
       generated.writeStreamsGroupMemberMetadataValue(w, record.value, 0);
       break;
-    case 'streamsTarget': {
-      const { assignmentEpoch, assignmentTimestampMs: assignmentTimestamp } = record.value;
-      const value = { assignmentEpoch, assignmentTimestamp };
-      generated.writeStreamsGroupTargetAssignmentMetadataValue(w, value, 0);
+    case 'streamsTarget':
+      generated.writeStreamsGroupTargetAssignmentMetadataValue(w, wireTargetEpoch(record.value), 0);
       break;
-    }
-    case 'streamsTargetMember': {
-      const { active, standby, warmup } = record.value;
-      const value = {
-        activeTasks: wireTasks(active),
-        standbyTasks: wireTasks(standby),
-        warmupTasks: wireTasks(warmup),
-      };
-      generated.writeStreamsGroupTargetAssignmentMemberValue(w, value, 0);
+    case 'streamsTargetMember':
+      generated.writeStreamsGroupTargetAssignmentMemberValue(
+        w,
+        wireTaskAssignment(record.value),
+        0,
+      );
       break;
-    }
     case 'streamsCurrent':
       writeCurrent(w, record.value);
       break;
@@ -103,8 +66,7 @@ function writeGroup(w: WireWriter, epoch: StreamsEpoch): void {
   const { groupEpoch, metadataHash, validatedTopologyEpoch, assignmentConfigs } = epoch;
   const value = {
     epoch: groupEpoch,
-    // The hash needs all 64 bits, and the generated writer accepts a bigint.
-    metadataHash: metadataHash as unknown as number,
+    metadataHash: wireHash(metadataHash),
     validatedTopologyEpoch,
     lastAssignmentConfigs: [...assignmentConfigs].map(([key, value]) => ({ key, value })),
   };
@@ -125,6 +87,16 @@ function writeCurrent(w: WireWriter, current: StreamsCurrentAssignment): void {
     warmupTasksPendingRevocation: wireWithoutEpochs(pendingRevocation.warmup),
   };
   generated.writeStreamsGroupCurrentMemberAssignmentValue(w, value, 0);
+}
+
+export function wireTaskAssignment(
+  tasks: TaskAssignment,
+): generated.StreamsGroupTargetAssignmentMemberValue {
+  return {
+    activeTasks: wireTasks(tasks.active),
+    standbyTasks: wireTasks(tasks.standby),
+    warmupTasks: wireTasks(tasks.warmup),
+  };
 }
 
 /** Converts tasks to their wire format, sorted by subtopology id. */
@@ -157,48 +129,25 @@ export function decodeStreamsRecord(
   value: Buffer | null,
 ): StreamsRecord | undefined {
   switch (keyType) {
-    case StreamsKeyType.GROUP: {
-      const key = generated.readStreamsGroupMetadataKey(r, 0);
-      return { kind: 'streamsGroup', ...key, value: value && readGroup(value) };
-    }
-    case StreamsKeyType.MEMBER: {
-      const key = generated.readStreamsGroupMemberMetadataKey(r, 0);
-      const read = generated.readStreamsGroupMemberMetadataValue;
-      return { kind: 'streamsMember', ...key, value: value && read(valueReader(value), 0) };
-    }
-    case StreamsKeyType.TARGET: {
-      const key = generated.readStreamsGroupTargetAssignmentMetadataKey(r, 0);
-      return { kind: 'streamsTarget', ...key, value: value && readTarget(value) };
-    }
-    case StreamsKeyType.TARGET_MEMBER: {
-      const key = generated.readStreamsGroupTargetAssignmentMemberKey(r, 0);
-      return { kind: 'streamsTargetMember', ...key, value: value && readTargetMember(value) };
-    }
-    case StreamsKeyType.CURRENT: {
-      const key = generated.readStreamsGroupCurrentMemberAssignmentKey(r, 0);
-      return { kind: 'streamsCurrent', ...key, value: value && readCurrent(value) };
-    }
-    case StreamsKeyType.TOPOLOGY: {
-      const key = generated.readStreamsGroupTopologyKey(r, 0);
-      return { kind: 'streamsTopology', ...key, value: value && readTopology(value) };
-    }
+    case KEY_TYPE_BY_KIND.streamsGroup:
+      return decodeOfGroup('streamsGroup', r, value, readGroup);
+    case KEY_TYPE_BY_KIND.streamsMember:
+      return decodeOfMember('streamsMember', r, value, readMember);
+    case KEY_TYPE_BY_KIND.streamsTarget:
+      return decodeOfGroup('streamsTarget', r, value, readTarget);
+    case KEY_TYPE_BY_KIND.streamsTargetMember:
+      return decodeOfMember('streamsTargetMember', r, value, readTargetMember);
+    case KEY_TYPE_BY_KIND.streamsCurrent:
+      return decodeOfMember('streamsCurrent', r, value, readCurrent);
+    case KEY_TYPE_BY_KIND.streamsTopology:
+      return decodeOfGroup('streamsTopology', r, value, readTopology);
     default:
       return undefined;
   }
 }
 
-function valueReader(bytes: Buffer): WireReader {
-  return checkedVersion(new WireReader(bytes));
-}
-
-function checkedVersion(r: WireReader): WireReader {
-  const version = r.int16();
-  if (version === VALUE_VERSION) return r;
-  throw new ProtocolError(`unknown streams group record version ${version}`);
-}
-
 function readGroup(bytes: Buffer): StreamsEpoch {
-  const r = checkedVersion(new ExactWireReader(bytes));
+  const r = valueReader('streams', bytes, ExactWireReader);
   const value = generated.readStreamsGroupMetadataValue(r, 0);
   return {
     groupEpoch: value.epoch,
@@ -211,17 +160,23 @@ function readGroup(bytes: Buffer): StreamsEpoch {
 }
 
 function readTopology(bytes: Buffer): Topology {
-  return generated.readStreamsGroupTopologyValue(valueReader(bytes), 0);
+  return generated.readStreamsGroupTopologyValue(valueReader('streams', bytes), 0);
 }
 
-function readTarget(bytes: Buffer): { assignmentEpoch: number; assignmentTimestampMs: number } {
-  const value = generated.readStreamsGroupTargetAssignmentMetadataValue(valueReader(bytes), 0);
-  const { assignmentEpoch, assignmentTimestamp: assignmentTimestampMs } = value;
-  return { assignmentEpoch, assignmentTimestampMs };
+function readMember(bytes: Buffer): StreamsMemberMetadata {
+  return generated.readStreamsGroupMemberMetadataValue(valueReader('streams', bytes), 0);
+}
+
+function readTarget(bytes: Buffer): TargetEpoch {
+  const r = valueReader('streams', bytes);
+  return readTargetEpoch(generated.readStreamsGroupTargetAssignmentMetadataValue(r, 0));
 }
 
 function readTargetMember(bytes: Buffer): TaskAssignment {
-  const value = generated.readStreamsGroupTargetAssignmentMemberValue(valueReader(bytes), 0);
+  const value = generated.readStreamsGroupTargetAssignmentMemberValue(
+    valueReader('streams', bytes),
+    0,
+  );
   return {
     active: readTasks(value.activeTasks),
     standby: readTasks(value.standbyTasks),
@@ -230,7 +185,10 @@ function readTargetMember(bytes: Buffer): TaskAssignment {
 }
 
 function readCurrent(bytes: Buffer): StreamsCurrentAssignment {
-  const value = generated.readStreamsGroupCurrentMemberAssignmentValue(valueReader(bytes), 0);
+  const value = generated.readStreamsGroupCurrentMemberAssignmentValue(
+    valueReader('streams', bytes),
+    0,
+  );
   const { memberEpoch, previousMemberEpoch, state } = value;
   return {
     memberEpoch,

@@ -1,7 +1,7 @@
 /** Creates and deletes the soft state of streams groups, which is not persisted. */
 import { newDeadline } from '../../../../base/collections/deadline-heap.ts';
-import { forgetConsumerTimers } from '../consumer/consumer-timers.ts';
 import type { Decision, GroupSoft, GroupTimer, StreamsSoft } from '../group-state.ts';
+import { forgetModernSoft } from '../modern/member-timers.ts';
 
 export function streamsSoftOf(soft: GroupSoft, groupId: string): StreamsSoft {
   let streams = soft.streamsSoftByGroup.get(groupId);
@@ -18,7 +18,7 @@ export function streamsSoftOf(soft: GroupSoft, groupId: string): StreamsSoft {
 }
 
 export function forgetStreamsSoft(d: Decision, groupId: string): void {
-  forgetConsumerTimers(d, groupId);
+  forgetModernSoft(d, groupId);
   const streams = d.soft.streamsSoftByGroup.get(groupId);
   if (streams === undefined) return;
   d.soft.timers.cancel(streams.initialDelay);

@@ -1,7 +1,7 @@
 /** Validates StreamsGroupHeartbeat requests, with Kafka's error messages (GroupCoordinatorService). */
 import { ErrorCode } from '../../../../protocol/error-codes.ts';
-import { JOIN_GROUP_EPOCH, LEAVE_GROUP_STATIC_EPOCH } from '../consumer/consumer-hard.ts';
-import { type Refusal, refusal } from '../consumer/consumer-membership.ts';
+import { JOIN_GROUP_EPOCH, LEAVE_GROUP_STATIC_EPOCH } from '../modern/modern-hard.ts';
+import { invalidRequest, isBlank, type Refusal, refusal } from '../modern/refusal.ts';
 import type { StreamsHeartbeatCommand } from './streams-command.ts';
 import { type ConfiguredTopology, findTopologyError, type Topology } from './topology.ts';
 
@@ -26,14 +26,10 @@ export function namedTopics(subtopologies: readonly NamedTopics[]): ReadonlySet<
 
 export function findInvalidHeartbeat(command: StreamsHeartbeatCommand): Refusal | null {
   const { topology, memberEpoch } = command;
-  const why = findUnsupported(command) ?? findEmptyName(command) ?? findWrongField(command);
-  if (why !== null) return invalid(why);
+  const reason = findUnsupported(command) ?? findBlankId(command) ?? findInvalidField(command);
+  if (reason !== null) return invalidRequest(reason);
   if (topology === null || memberEpoch !== JOIN_GROUP_EPOCH) return null;
   return findInvalidTopology(topology);
-}
-
-function invalid(message: string): Refusal {
-  return refusal(ErrorCode.INVALID_REQUEST, message);
 }
 
 /** Returns an error message if the request uses a feature of KIP-1071 that Apache Kafka 4.3 does not support yet. */
@@ -46,13 +42,13 @@ function findUnsupported(command: StreamsHeartbeatCommand): string | null {
   return hasRegex ? 'Regular expressions for source topics are not supported yet.' : null;
 }
 
-function findEmptyName({ memberId, groupId, rackId }: StreamsHeartbeatCommand): string | null {
-  if (memberId.trim() === '') return "MemberId can't be empty.";
-  if (groupId.trim() === '') return "GroupId can't be empty.";
-  return rackId !== null && rackId.trim() === '' ? "RackId can't be empty." : null;
+function findBlankId({ memberId, groupId, rackId }: StreamsHeartbeatCommand): string | null {
+  if (isBlank(memberId)) return "MemberId can't be empty.";
+  if (isBlank(groupId)) return "GroupId can't be empty.";
+  return isBlank(rackId) ? "RackId can't be empty." : null;
 }
 
-function findWrongField(command: StreamsHeartbeatCommand): string | null {
+function findInvalidField(command: StreamsHeartbeatCommand): string | null {
   const { memberEpoch, activeTasks, standbyTasks, warmupTasks, topology, clientTags } = command;
   if (memberEpoch === JOIN_GROUP_EPOCH) {
     const { rebalanceTimeoutMs } = command;
@@ -78,21 +74,22 @@ function findWrongField(command: StreamsHeartbeatCommand): string | null {
 }
 
 function findInvalidTopology({ epoch, subtopologies }: Topology): Refusal | null {
-  const wrong = (message: string): Refusal => refusal(ErrorCode.STREAMS_INVALID_TOPOLOGY, message);
+  const invalid = (message: string): Refusal =>
+    refusal(ErrorCode.STREAMS_INVALID_TOPOLOGY, message);
   for (const { stateChangelogTopics } of subtopologies) {
     for (const { name, partitions } of stateChangelogTopics) {
       if (partitions === 0) continue;
-      const why = `must have an undefined partition count, but it is set to ${partitions}.`;
-      return wrong(`Changelog topic ${name} ${why}`);
+      const reason = `must have an undefined partition count, but it is set to ${partitions}.`;
+      return invalid(`Changelog topic ${name} ${reason}`);
     }
   }
   // Apache Kafka lacks the checks below, and returns UNKNOWN_SERVER_ERROR for a topology that would fail them.
-  if (epoch < 0) return wrong('Topology epoch must be non-negative.');
+  if (epoch < 0) return invalid('Topology epoch must be non-negative.');
   const ids = new Set(subtopologies.map(({ subtopologyId }) => subtopologyId));
-  if (ids.size < subtopologies.length) return wrong('Subtopologies must have different ids.');
+  if (ids.size < subtopologies.length) return invalid('Subtopologies must have different ids.');
   for (const { subtopologyId, sourceTopics, repartitionSourceTopics, ...rest } of subtopologies) {
     if (sourceTopics.length + repartitionSourceTopics.length === 0) {
-      return wrong(`Subtopology ${subtopologyId} does not contain any source topics.`);
+      return invalid(`Subtopology ${subtopologyId} does not contain any source topics.`);
     }
     const isIn = (indexes: readonly number[], topics: readonly unknown[]): boolean =>
       indexes.every((index) => index >= 0 && index < topics.length);
@@ -101,11 +98,11 @@ function findInvalidTopology({ epoch, subtopologies }: Topology): Refusal | null
         isIn(group.sourceTopics, sourceTopics) &&
         isIn(group.repartitionSourceTopics, repartitionSourceTopics);
       if (isRight) continue;
-      return wrong(`Subtopology ${subtopologyId} co-partitions topics that it does not have.`);
+      return invalid(`Subtopology ${subtopologyId} co-partitions topics that it does not have.`);
     }
   }
   const fault = findTopologyError({ epoch, subtopologies });
-  return fault === null ? null : wrong(fault);
+  return fault === null ? null : invalid(fault);
 }
 
 /** Returns an error if the member reports a task that is not in the topology, and null otherwise. */
@@ -117,12 +114,12 @@ export function findInvalidTask(
     for (const { subtopologyId, partitions } of tasks ?? []) {
       const count = subtopologyById?.get(subtopologyId)?.numberOfTasks;
       if (count === undefined) {
-        return invalid(`Subtopology ${subtopologyId} does not exist in the topology.`);
+        return invalidRequest(`Subtopology ${subtopologyId} does not exist in the topology.`);
       }
-      const wrong = partitions.find((partition) => partition < 0 || partition >= count);
-      if (wrong === undefined) continue;
+      const task = partitions.find((partition) => partition < 0 || partition >= count);
+      if (task === undefined) continue;
       const known = `Number of tasks for this subtopology: ${count}`;
-      return invalid(`Task ${wrong} for subtopology ${subtopologyId} is invalid. ${known}`);
+      return invalidRequest(`Task ${task} for subtopology ${subtopologyId} is invalid. ${known}`);
     }
   }
   return null;
