@@ -65,9 +65,9 @@ function findRefusal(
     const message = `Use of Kafka internal topics ${internal.join(',')} in a Kafka Streams topology is prohibited.`;
     return streamsHeartbeatError(STREAMS_INVALID_TOPOLOGY, message);
   }
-  const wrong = topics.filter((topic) => topicNameError(topic) !== null);
-  if (wrong.length > 0) {
-    const message = `Topic names ${wrong.join(',')} are not valid topic names.`;
+  const invalid = topics.filter((topic) => topicNameError(topic) !== null);
+  if (invalid.length > 0) {
+    const message = `Topic names ${invalid.join(',')} are not valid topic names.`;
     return streamsHeartbeatError(STREAMS_INVALID_TOPOLOGY, message);
   }
   const topicError = topicAccessError(broker, context, topics);

@@ -82,8 +82,9 @@ export function updateTargetAssignment(
   const assignor = assignors.find((candidate) => candidate.name === name) ?? uniformAssignor;
   const targets = assignor.assign(assignorInput(d, group));
   const epoch = { assignmentEpoch: group.groupEpoch, assignmentTimestampMs: d.wallMs };
-  for (const record of targetRecords('consumer', group, targets, isSameTarget, epoch))
+  for (const record of targetRecords('consumer', group, targets, isSameTarget, epoch)) {
     emit(work, record);
+  }
 }
 
 function assignorInput(d: Decision, group: ConsumerGroupView): AssignorInput {

@@ -79,8 +79,9 @@ export function updateShareTargets(work: ShareWorkingState, assignmentIntervalMs
   }
   const targets = assignShares({ memberById, assignableByTopic });
   const epoch = { assignmentEpoch: group.groupEpoch, assignmentTimestampMs: d.wallMs };
-  for (const record of targetRecords('share', group, targets, isSameTarget, epoch))
+  for (const record of targetRecords('share', group, targets, isSameTarget, epoch)) {
     emitShare(work, record);
+  }
 }
 
 /**

@@ -29,12 +29,12 @@ import {
 const RETRY_MS = 1000;
 
 export function shareSoftOf(soft: GroupSoft, groupId: string): ShareSoft {
-  let own = soft.shareSoftByGroup.get(groupId);
-  if (own === undefined) {
-    own = { settled: null, retryAtMsByTopic: new Map() };
-    soft.shareSoftByGroup.set(groupId, own);
+  let share = soft.shareSoftByGroup.get(groupId);
+  if (share === undefined) {
+    share = { settled: null, retryAtMsByTopic: new Map() };
+    soft.shareSoftByGroup.set(groupId, share);
   }
-  return own;
+  return share;
 }
 
 /**

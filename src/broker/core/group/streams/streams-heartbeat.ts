@@ -186,8 +186,8 @@ function isWaiting({ state }: StreamsMember, { status }: ConfiguredTopology): bo
 }
 
 /**
- * Returns the group's topology, or the one in the request (`requested`) if the group has none. Returns an error if neither
- * exists, or if the request tries to update the topology, which is not supported yet.
+ * Returns the group's topology, or the one in the request (`requested`) if the group has none. Returns an error if
+ * neither exists, or if the request tries to update the topology, which is not supported yet.
  */
 function topologyOf(group: StreamsGroupView, requested: Topology | null): Topology | Refusal {
   const { topology } = group;

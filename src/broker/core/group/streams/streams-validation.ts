@@ -94,15 +94,15 @@ function findInvalidTopology({ epoch, subtopologies }: Topology): Refusal | null
     const isIn = (indexes: readonly number[], topics: readonly unknown[]): boolean =>
       indexes.every((index) => index >= 0 && index < topics.length);
     for (const group of rest.copartitionGroups) {
-      const isRight =
+      const isValid =
         isIn(group.sourceTopics, sourceTopics) &&
         isIn(group.repartitionSourceTopics, repartitionSourceTopics);
-      if (isRight) continue;
+      if (isValid) continue;
       return invalid(`Subtopology ${subtopologyId} co-partitions topics that it does not have.`);
     }
   }
-  const fault = findTopologyError({ epoch, subtopologies });
-  return fault === null ? null : invalid(fault);
+  const error = findTopologyError({ epoch, subtopologies });
+  return error === null ? null : invalid(error);
 }
 
 /** Returns an error if the member reports a task that is not in the topology, and null otherwise. */
