@@ -62,34 +62,28 @@ export function resolveCachedTopology(
 }
 
 /**
- * Returns the values that bump the group epoch when they change: the topic metadata hash, the validated topology epoch
- * and the assignment configs.
+ * Returns the group's epoch after a heartbeat. The epoch is bumped if the member's metadata, the topic metadata hash, the
+ * validated topology epoch or the assignment configs changed.
  */
-export function groupEpochInputs(
+export function nextGroupEpoch(
   d: Decision,
-  groupId: string,
+  group: StreamsGroupView,
   { configured, metadataHash }: ResolvedTopology,
-): Omit<StreamsEpoch, 'groupEpoch'> {
+  hasMemberChanged: boolean,
+): StreamsEpoch {
   const { cluster, config } = d.soft;
   const standbyReplicas =
-    cluster.findGroupConfig(groupId, `streams.${STANDBY_REPLICAS}`) ??
+    cluster.findGroupConfig(group.groupId, `streams.${STANDBY_REPLICAS}`) ??
     config.streams.standbyReplicas;
-  return {
-    metadataHash,
-    validatedTopologyEpoch: configured.status === null ? configured.topologyEpoch : -1,
-    assignmentConfigs: new Map([[STANDBY_REPLICAS, String(standbyReplicas)]]),
-  };
-}
-
-export function isSameGroupEpochInputs(
-  a: Omit<StreamsEpoch, 'groupEpoch'>,
-  b: Omit<StreamsEpoch, 'groupEpoch'>,
-): boolean {
-  return (
-    a.metadataHash === b.metadataHash &&
-    a.validatedTopologyEpoch === b.validatedTopologyEpoch &&
-    hasSameEntries(a.assignmentConfigs, b.assignmentConfigs)
-  );
+  const validatedTopologyEpoch = configured.status === null ? configured.topologyEpoch : -1;
+  const assignmentConfigs = new Map([[STANDBY_REPLICAS, String(standbyReplicas)]]);
+  const mustBump =
+    hasMemberChanged ||
+    metadataHash !== group.metadataHash ||
+    validatedTopologyEpoch !== group.validatedTopologyEpoch ||
+    !hasSameEntries(assignmentConfigs, group.assignmentConfigs);
+  const groupEpoch = group.groupEpoch + (mustBump ? 1 : 0);
+  return { metadataHash, validatedTopologyEpoch, assignmentConfigs, groupEpoch };
 }
 
 export type TargetUpdate = {

@@ -22,12 +22,7 @@ import {
 } from '../modern/refusal.ts';
 import type { StreamsHeartbeatCommand, StreamsHeartbeatReply } from './streams-command.ts';
 import { endpointPartitions } from './streams-endpoints.ts';
-import {
-  groupEpochInputs,
-  isSameGroupEpochInputs,
-  resolveCachedTopology,
-  updateTargets,
-} from './streams-epochs.ts';
+import { nextGroupEpoch, resolveCachedTopology, updateTargets } from './streams-epochs.ts';
 import {
   newStreamsGroup,
   newStreamsMember,
@@ -127,10 +122,9 @@ function joinOrHeartbeat(
   const hasChanged = !isSameMetadata(before, metadata);
   if (hasChanged) records.push({ kind: 'streamsMember', groupId, memberId, value: metadata });
   if (group.topology === null) records.push({ kind: 'streamsTopology', groupId, value: topology });
-  const inputs = groupEpochInputs(d, groupId, resolvedTopology);
-  const mustBump = hasChanged || !isSameGroupEpochInputs(group, inputs);
-  const epoch = { groupEpoch: group.groupEpoch + (mustBump ? 1 : 0), ...inputs };
-  if (mustBump) records.push({ kind: 'streamsGroup', groupId, value: epoch });
+  const epoch = nextGroupEpoch(d, group, resolvedTopology, hasChanged);
+  const isBumped = epoch.groupEpoch > group.groupEpoch;
+  if (isBumped) records.push({ kind: 'streamsGroup', groupId, value: epoch });
 
   if (group.memberById.size === 0) startInitialDelay(d, groupId);
   const updated = { ...before, ...metadata };
@@ -162,9 +156,7 @@ function joinOrHeartbeat(
   scheduleMember(d, groupId, memberId, 'streamsSession', sessionTimeoutMs);
   const statuses = [staleStatus(group, member), update.status, configured.status];
   const response = respond(d, command, group, before, member, statuses);
-  const intervalMs = isWaiting(member, configured)
-    ? SHORT_HEARTBEAT_INTERVAL_MS
-    : heartbeatIntervalMs;
+  const intervalMsMax = isWaiting(member, configured) ? SHORT_HEARTBEAT_INTERVAL_MS : Infinity;
   const missingTopicsIntervalMs = Math.max(heartbeatIntervalMs, MISSING_TOPICS_INTERVAL_MS);
   return {
     response: {
@@ -172,7 +164,7 @@ function joinOrHeartbeat(
       heartbeatIntervalMs:
         configured.status?.statusCode === StreamsStatus.MISSING_SOURCE_TOPICS
           ? missingTopicsIntervalMs
-          : Math.min(heartbeatIntervalMs, update.delayMs ?? intervalMs),
+          : Math.min(heartbeatIntervalMs, update.delayMs ?? intervalMsMax),
     },
     topicsToCreate: configured.internalTopicsToCreate,
     missingTopicsIntervalMs,
