@@ -1,7 +1,7 @@
 /** Prints the result of a query as a table, as JSON lines or as CSV, one chunk of rows at a time. */
 import type { DuckDBResult, DuckDBType, DuckDBValue } from '@duckdb/node-api';
 import { csvCell } from '../../base/text/csv-cell.ts';
-import { shortestFloat } from '../../base/text/java-number.ts';
+import { shortestFloat } from '../../base/text/shortest-float.ts';
 import { printableText, writeOut } from '../output.ts';
 import { clearProgress } from '../progress.ts';
 

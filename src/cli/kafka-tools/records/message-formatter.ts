@@ -1,6 +1,7 @@
 /** Formats records as the console consumer's DefaultMessageFormatter does. */
 
-import { javaNumberText, shortestFloat } from '../../../base/text/java-number.ts';
+import { javaNumberText } from '../../../base/text/java-number.ts';
+import { shortestFloat } from '../../../base/text/shortest-float.ts';
 import { UserError } from '../../../base/user-error.ts';
 import type { FetchedRecord } from '../../../client/consumer/fetched-batch.ts';
 import { TimestampType } from '../../../protocol/records/record-batch.ts';

@@ -1,5 +1,7 @@
 /** Formats values as text, in the two notations of Java's Connect: `toString` and `Values.convertToString`. */
-import { javaNumberText, shortestFloat } from '../../../base/text/java-number.ts';
+
+import { javaNumberText } from '../../../base/text/java-number.ts';
+import { shortestFloat } from '../../../base/text/shortest-float.ts';
 import { isList, isMap, Narrow, type Schema, Struct, type Value } from '../data.ts';
 import { typeOf } from '../numbers.ts';
 import { DAY_MS, itemSchemaOf, keySchemaOf, splitDate } from '../schemas.ts';
