@@ -27,6 +27,14 @@ export function printTable(
   rows: readonly (readonly Cell[])[],
 ): void {
   printLine('');
+  printColumns(columns, rows);
+}
+
+/** Prints the table without a blank line before it. */
+export function printColumns(
+  columns: readonly ColumnWidth[],
+  rows: readonly (readonly Cell[])[],
+): void {
   for (const line of columnsText(columns, rows)) printLine(line);
 }
 

@@ -83,7 +83,9 @@ export function decodeAssignment(bytes: Buffer): Required<MemberAssignment> {
   return { partitions: flatten(assignedPartitions), userData };
 }
 
-export function flatten(topics: readonly TopicPartitions[]): TopicPartition[] {
+export function flatten(
+  topics: readonly { topic: string; partitions: readonly number[] }[],
+): TopicPartition[] {
   return topics.flatMap(({ topic, partitions }) =>
     partitions.map((partition) => ({ topic, partition })),
   );

@@ -1,23 +1,27 @@
 /** `odradek kafka-consumer-groups`: ConsumerGroupCommand of Apache Kafka. */
 
 import { compileRe2 } from '../../../base/text/re2.ts';
-import { UserError } from '../../../base/user-error.ts';
 import type { Admin } from '../../../client/admin/admin.ts';
 import type { ListedGroup } from '../../../client/admin/groups.ts';
 import { printLine, printNote } from '../../output.ts';
-import { columnsText } from '../columns.ts';
-import {
-  CONNECTION_OPTIONS,
-  checkConnection,
-  type KafkaTool,
-  withToolAdmin,
-} from '../kafka-tool.ts';
+import { printColumns } from '../columns.ts';
+import { CONNECTION_OPTIONS, checkConnection, type KafkaTool } from '../kafka-tool.ts';
 import { type ToolOptions, UsageError } from '../tool-options.ts';
 import { deleteGroupOffsets, deleteGroups } from './group-deletion.ts';
 import { describeGroups } from './group-tables.ts';
+import {
+  ACTIONS,
+  checkDescribeView,
+  checkResetMode,
+  forAction,
+  parseList,
+  printGroupList,
+  requireOneOf,
+  tryAction,
+} from './group-tool.ts';
 import { RESET_TARGET_OPTIONS, RESET_TARGETS, resetOffsets } from './offset-reset.ts';
 
-const ACTIONS = ['list', 'describe', 'delete', 'reset-offsets', 'delete-offsets', 'validate-regex'];
+const CONSUMER_ACTIONS = [...ACTIONS, 'validate-regex'];
 const STATES = [
   'PreparingRebalance',
   'CompletingRebalance',
@@ -80,41 +84,18 @@ export const consumerGroupsTool: KafkaTool = {
       printLine(`The regular expression \`${regex}\` is ${verdict}.`);
       return 0;
     }
-    try {
-      await withToolAdmin(options, (admin) => runAction(admin, options));
-    } catch (error) {
-      if (!(error instanceof UserError) || error instanceof UsageError) throw error;
-      // Kafka's tool also exits with 0 after this error.
-      printLine(`\nError: Executing consumer group command failed due to ${error.message}`);
-    }
+    await tryAction('consumer', options, runAction);
+    // Kafka's tool exits with 0 even if the action fails.
     return 0;
   },
 };
-
-function forAction(action: string, options: readonly string[]): { [option: string]: string[] } {
-  return Object.fromEntries(options.map((option) => [option, [action]]));
-}
 
 function checkOptions(options: ToolOptions): void {
   if (!options.has('validate-regex')) checkConnection(options);
   const needsGroup = ['describe', 'delete', 'reset-offsets'].find((action) => options.has(action));
   if (options.has('reset-offsets')) checkReset(options);
-  if (needsGroup !== undefined && !options.has('group') && !options.has('all-groups')) {
-    throw new UsageError(
-      `Option [${needsGroup}] takes one of these options: [group], [all-groups]`,
-    );
-  }
-  if (options.has('describe')) {
-    const views = ['members', 'offsets', 'state'].filter((view) => options.has(view));
-    if (views.length > 1) {
-      throw new UsageError(
-        'Option [describe] takes at most one of these options: [members], [offsets], [state]',
-      );
-    }
-    if (options.find('state') !== undefined) {
-      throw new UsageError('Option [describe] does not take a value for [state]');
-    }
-  }
+  if (needsGroup !== undefined) requireOneOf(options, needsGroup, ['group', 'all-groups']);
+  if (options.has('describe')) checkDescribeView(options);
   if (options.has('delete') && options.has('topic')) {
     throw new UsageError(
       'The consumer does not support topic-specific offset deletion from a consumer group.',
@@ -125,17 +106,15 @@ function checkOptions(options: ToolOptions): void {
   }
   options.checkExclusive('group', ['all-groups', 'list']);
   options.checkExclusive('topic', ['list', 'describe']);
-  if (ACTIONS.filter((action) => options.has(action)).length !== 1) {
-    const all = ACTIONS.map((action) => `--${action}`).join(', ');
+  if (CONSUMER_ACTIONS.filter((action) => options.has(action)).length !== 1) {
+    const all = CONSUMER_ACTIONS.map((action) => `--${action}`).join(', ');
     throw new UsageError(`Command must include exactly one action: ${all}`);
   }
 }
 
 function checkReset(options: ToolOptions): void {
-  if (options.has('dry-run') && options.has('execute')) {
-    throw new UsageError('Option [reset-offsets] only accepts one of [execute] and [dry-run]');
-  }
-  if (!options.has('dry-run') && !options.has('execute')) {
+  if (options.has('dry-run') || options.has('execute')) checkResetMode(options);
+  else {
     printNote(
       'WARN: No action will be performed as the --execute option is missing. ' +
         'In version 5.0, this command will require either --dry-run or --execute to be specified. ' +
@@ -174,10 +153,7 @@ async function listGroups(admin: Admin, options: ToolOptions): Promise<void> {
   const groups = await findGroups(admin, states, types);
   const hasType = options.has('type');
   const hasState = options.has('state');
-  if (!hasType && !hasState) {
-    for (const { groupId } of groups) printLine(groupId);
-    return;
-  }
+  if (!hasType && !hasState) return printGroupList(groups, options);
   const pick = (group: string, type: string, state: string): string[] => [
     group,
     ...(hasType ? [type] : []),
@@ -187,22 +163,9 @@ async function listGroups(admin: Admin, options: ToolOptions): Promise<void> {
     pick(groupId, capitalized(groupType), groupState),
   );
   const width = 10 + Math.max(15, ...groups.map(({ groupId }) => groupId.length));
-  const lines = columnsText([width, 20, 20], [pick('GROUP', 'TYPE', 'STATE'), ...rows]);
-  for (const line of lines) printLine(line);
+  printColumns([width, 20, 20], [pick('GROUP', 'TYPE', 'STATE'), ...rows]);
 }
 
 function capitalized(word: string): string {
   return word === '' ? 'Unknown' : word[0]!.toUpperCase() + word.slice(1).toLowerCase();
-}
-
-function parseList(text: string | undefined, known: readonly string[], what: string): string[] {
-  if (!text) return [];
-  return text.split(',').map((part) => {
-    const word = part.trim().toLowerCase().replaceAll('_', '');
-    const found = known.find((one) => one.toLowerCase() === word);
-    if (found !== undefined) return found;
-    throw new UsageError(
-      `Invalid ${what} list '${text}'. Valid ${what === 'state' ? 'states' : what} are: ${known.join(', ')}`,
-    );
-  });
 }

@@ -6,6 +6,7 @@ import { ErrorCode, errorName } from '../../../protocol/error-codes.ts';
 import { parseTopicArgument } from '../../groups/group-arguments.ts';
 import { printLine } from '../../output.ts';
 import { printTable } from '../columns.ts';
+import type { GroupKind } from './group-tool.ts';
 
 /** The Java exception and its message for each error code. */
 const ERRORS: { readonly [code: number]: readonly [string, string] } = {
@@ -37,35 +38,48 @@ export function exceptionOf(errorCode: number): string {
 }
 
 export async function deleteGroups(admin: Admin, groupIds: readonly string[]): Promise<void> {
+  printDeletions('consumer', await deleteEach(admin, groupIds, async () => null));
+}
+
+/** The ids of the deleted groups, and a line of output for each group that was not deleted. */
+type Deletions = { readonly deleted: string[]; readonly failures: string[] };
+
+/** Deletes the groups in order. `prepare` runs before each deletion, and returns the reason to refuse it or null. */
+export async function deleteEach(
+  admin: Admin,
+  groupIds: readonly string[],
+  prepare: (groupId: string) => Promise<string | null>,
+): Promise<Deletions> {
   const deleted: string[] = [];
   const failures: string[] = [];
   for (const groupId of groupIds) {
-    const errorCode = await admin.groups.delete(groupId);
-    if (errorCode === ErrorCode.NONE) deleted.push(groupId);
-    else {
-      failures.push(`* Group '${groupId}' could not be deleted due to: ${exceptionOf(errorCode)}`);
+    let problem = await prepare(groupId);
+    if (problem === null) {
+      const errorCode = await admin.groups.delete(groupId);
+      if (errorCode !== ErrorCode.NONE) problem = exceptionOf(errorCode);
     }
+    if (problem === null) deleted.push(groupId);
+    else failures.push(`* Group '${groupId}' could not be deleted due to: ${problem}`);
   }
-  printDeletions('consumer', deleted, failures);
+  return { deleted, failures };
 }
 
-/**
- * Prints the outcome of deleting groups. `groupIds` were deleted, and `failures` has a line for each group that was
- * not.
- */
-export function printDeletions(
-  kind: 'consumer' | 'share',
-  groupIds: readonly string[],
-  failures: readonly string[],
-): void {
-  const names = groupIds.map((groupId) => `'${groupId}'`).join(', ');
+export function printDeletions(kind: GroupKind, { deleted, failures }: Deletions): void {
+  // Kafka's streams tool prints '' for an empty list, and ends the last line with a period.
+  const isStreams = kind === 'streams';
+  const names = deleted.length > 0 || isStreams ? quoted(deleted) : '';
   if (failures.length === 0) {
     printLine(`Deletion of requested ${kind} groups (${names}) was successful.`);
     return;
   }
   printLine(`\nError: Deletion of some ${kind} groups failed:`);
   for (const failure of failures) printLine(failure);
-  if (groupIds.length > 0) printLine(`\nThese ${kind} groups were deleted successfully: ${names}`);
+  if (deleted.length === 0) return;
+  printLine(`\nThese ${kind} groups were deleted successfully: ${names}${isStreams ? '.' : ''}`);
+}
+
+export function quoted(names: readonly string[]): string {
+  return `'${names.join("', '")}'`;
 }
 
 export async function deleteGroupOffsets(

@@ -1,16 +1,21 @@
 /** `odradek kafka-consumer-groups --describe`: offsets, members or state of groups, in the columns that scripts read. */
 
-import { UserError } from '../../../base/user-error.ts';
 import type { Admin } from '../../../client/admin/admin.ts';
 import type {
   DescribedGroup,
   DescribedMember,
   TopicPartitions,
 } from '../../../client/admin/group-description.ts';
-import { type TopicPartition, topicPartitionKey } from '../../../client/partition-offsets.ts';
+import { flatten } from '../../../client/group/consumer-protocol.ts';
+import {
+  compareTopicPartitions,
+  type TopicPartition,
+  topicPartitionKey,
+} from '../../../client/partition-offsets.ts';
 import { type Cell, printNote } from '../../output.ts';
 import { type ColumnWidth, printTable } from '../columns.ts';
 import type { ToolOptions } from '../tool-options.ts';
+import { brokerAddress, groupNotFound } from './group-tool.ts';
 
 const REBALANCING = ['PreparingRebalance', 'CompletingRebalance', 'Assigning', 'Reconciling'];
 
@@ -24,10 +29,7 @@ export async function describeGroups(
   const groups: DescribedGroup[] = [];
   for (const groupId of groupIds) {
     const group = await admin.groups.describeConsumerOrStreams(groupId);
-    if (group.state === 'Dead' || group.streams !== undefined) {
-      const exception = 'org.apache.kafka.common.errors.GroupIdNotFoundException';
-      throw new UserError(`${exception}: Group ${groupId} not found.`);
-    }
+    if (group.state === 'Dead' || group.streams !== undefined) throw groupNotFound(groupId);
     groups.push(group);
   }
   for (const group of groups) {
@@ -59,12 +61,14 @@ async function printOffsets(
   const assigned: OffsetRow[] = [...group.members]
     .sort((a, b) => partitionCount(b.assignment) - partitionCount(a.assignment))
     .flatMap((member) =>
-      sorted(flattenPartitions(member.assignment)).map((place) => ({ ...place, member })),
+      flatten(member.assignment)
+        .sort(compareTopicPartitions)
+        .map((place) => ({ ...place, member })),
     );
   const places = new Set(assigned.map(topicPartitionKey));
-  const unassigned = sorted(
-    [...committed.values()].filter((one) => !places.has(topicPartitionKey(one))),
-  );
+  const unassigned = [...committed.values()]
+    .filter((one) => !places.has(topicPartitionKey(one)))
+    .sort(compareTopicPartitions);
   const rows = [...assigned, ...unassigned.map((place) => ({ ...place, member: null }))];
   if (!noteState(group, rows.length)) return;
   const ends = await admin.offsets.ends(rows);
@@ -124,9 +128,8 @@ function printMembers(group: DescribedGroup, isVerbose: boolean): void {
 
 async function printState(admin: Admin, group: DescribedGroup, isVerbose: boolean): Promise<void> {
   if (!noteState(group, 1)) return;
-  const brokers = await admin.cluster.brokers();
   const { coordinatorId: id, assignor, state, members } = group;
-  const node = brokers.find(({ nodeId }) => nodeId === id);
+  const address = await brokerAddress(admin, id);
   const epochs = isVerbose ? [group.groupEpoch, group.assignmentEpoch] : [];
   printTable(
     [15, 25, 20, 20, ...(isVerbose ? [15, 25] : []), null],
@@ -137,7 +140,7 @@ async function printState(admin: Admin, group: DescribedGroup, isVerbose: boolea
         '#MEMBERS',
       ],
       [
-        ...[group.groupId, `${node?.host}:${node?.port}  (${id})`, assignor || null, state],
+        ...[group.groupId, `${address}  (${id})`, assignor || null, state],
         ...epochs,
         members.length,
       ],
@@ -145,23 +148,11 @@ async function printState(admin: Admin, group: DescribedGroup, isVerbose: boolea
   );
 }
 
-function partitionCount(topics: readonly TopicPartitions[]): number {
+export function partitionCount(topics: readonly TopicPartitions[]): number {
   return topics.reduce((count, { partitions }) => count + partitions.length, 0);
 }
 
-function flattenPartitions(topics: readonly TopicPartitions[]): TopicPartition[] {
-  return topics.flatMap(({ topic, partitions }) =>
-    partitions.map((partition) => ({ topic, partition })),
-  );
-}
-
-function sorted<Place extends TopicPartition>(places: readonly Place[]): Place[] {
-  return places.toSorted((a, b) =>
-    a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1,
-  );
-}
-
-function assignmentText(topics: readonly TopicPartitions[]): string | null {
+export function assignmentText(topics: readonly TopicPartitions[]): string | null {
   if (topics.length === 0) return null;
   return topics
     .map(({ topic, partitions }) => `${topic}:${partitions.toSorted((a, b) => a - b).join(',')}`)

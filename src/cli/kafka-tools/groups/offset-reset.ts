@@ -85,7 +85,7 @@ export function resetOptions(options: ToolOptions): Parameters<typeof runReset>[
   };
 }
 
-function printCsv(resets: readonly Reset[], hasSeveralGroups: boolean): void {
+export function printCsv(resets: readonly Reset[], hasSeveralGroups: boolean): void {
   for (const { group, topic, partition, newOffset } of resets) {
     const prefix = hasSeveralGroups ? `${group},` : '';
     printLine(`${prefix}${topic},${partition},${newOffset}`);

@@ -9,7 +9,7 @@ import { runReset } from '../../groups/group-reset.ts';
 import { printLine } from '../../output.ts';
 import { printTable } from '../columns.ts';
 import type { ToolOptions } from '../tool-options.ts';
-import { exceptionOf, messageOf, printDeletions } from './group-deletion.ts';
+import { deleteEach, messageOf, printDeletions } from './group-deletion.ts';
 import { printResets, resetOptions } from './offset-reset.ts';
 
 export async function resetShareOffsets(
@@ -44,24 +44,17 @@ export async function deleteShareGroups(
   groupIds: readonly string[],
   known: readonly ListedGroup[],
 ): Promise<void> {
-  const deleted: string[] = [];
-  const failures: string[] = [];
-  for (const groupId of groupIds) {
+  const deletions = await deleteEach(admin, groupIds, async (groupId) => {
     const group = known.find((one) => one.groupId === groupId);
-    let problem: string | null = null;
     if (group === undefined) {
-      problem = `java.lang.IllegalArgumentException: Group '${groupId}' is not a share group.`;
-    } else if (group.groupState !== 'Empty') {
-      const exception = 'org.apache.kafka.common.errors.GroupNotEmptyException';
-      problem = `${exception}: Share group '${groupId}' is not EMPTY.`;
-    } else {
-      const errorCode = await admin.groups.delete(groupId);
-      if (errorCode !== ErrorCode.NONE) problem = exceptionOf(errorCode);
+      return `java.lang.IllegalArgumentException: Group '${groupId}' is not a share group.`;
     }
-    if (problem === null) deleted.push(groupId);
-    else failures.push(`* Group '${groupId}' could not be deleted due to: ${problem}`);
-  }
-  printDeletions('share', deleted, failures);
+    const exception = 'org.apache.kafka.common.errors.GroupNotEmptyException';
+    return group.groupState === 'Empty'
+      ? null
+      : `${exception}: Share group '${groupId}' is not EMPTY.`;
+  });
+  printDeletions('share', deletions);
 }
 
 export async function deleteOffsetsOfGroup(

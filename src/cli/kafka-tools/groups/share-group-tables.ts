@@ -1,11 +1,12 @@
 /** `odradek kafka-share-groups --describe`: offsets, members or state, in the columns that scripts read. */
 
-import { UserError } from '../../../base/user-error.ts';
 import type { Admin } from '../../../client/admin/admin.ts';
 import type { ShareGroup } from '../../../client/admin/share-groups.ts';
 import { type Cell, printLine, printNote } from '../../output.ts';
 import { type ColumnWidth, printTable } from '../columns.ts';
 import type { ToolOptions } from '../tool-options.ts';
+import { assignmentText, partitionCount } from './group-tables.ts';
+import { brokerAddress, groupNotFound } from './group-tool.ts';
 
 export async function describeShareGroups(
   admin: Admin,
@@ -15,20 +16,16 @@ export async function describeShareGroups(
   const isVerbose = options.has('verbose');
   // A missing group fails the command before anything is printed.
   const groups: ShareGroup[] = [];
-  for (const groupId of groupIds) groups.push(await lookUpShareGroup(admin, groupId));
+  for (const groupId of groupIds) {
+    const group = await admin.shareGroups.find(groupId);
+    if (group === null) throw groupNotFound(groupId);
+    groups.push(group);
+  }
   for (const group of groups) {
     if (options.has('members')) printMembers(group, isVerbose);
     else if (options.has('state')) await printState(admin, group, isVerbose);
     else await printOffsets(admin, group.groupId, isVerbose);
   }
-}
-
-/** Throws the error of Kafka's tool if the group does not exist. */
-async function lookUpShareGroup(admin: Admin, groupId: string): Promise<ShareGroup> {
-  const group = await admin.shareGroups.find(groupId);
-  if (group !== null) return group;
-  const exception = 'org.apache.kafka.common.errors.GroupIdNotFoundException';
-  throw new UserError(`${exception}: Group ${groupId} not found.`);
 }
 
 async function printOffsets(admin: Admin, groupId: string, isVerbose: boolean): Promise<void> {
@@ -67,17 +64,14 @@ function printMembers(group: ShareGroup, isVerbose: boolean): void {
   if (group.members.length === 0) return;
   const members = group.members.toSorted((a, b) => (a.memberId < b.memberId ? -1 : 1));
   const rows = members.map(
-    ({ memberId, clientHost, clientId, memberEpoch, assignment }): Cell[] => [
-      ...[group.groupId, memberId, clientHost, clientId],
-      assignment.topicPartitions.reduce((count, { partitions }) => count + partitions.length, 0),
-      ...(isVerbose ? [memberEpoch] : []),
-      assignment.topicPartitions
-        .map(({ topicName, partitions }) => {
-          return `${topicName}:${partitions.toSorted((a, b) => a - b).join(',')}`;
-        })
-        .sort()
-        .join(';'),
-    ],
+    ({ memberId, clientHost, clientId, memberEpoch, assignment }): Cell[] => {
+      const topics = assignment.topicPartitions.map((it) => ({ ...it, topic: it.topicName }));
+      return [
+        ...[group.groupId, memberId, clientHost, clientId, partitionCount(topics)],
+        ...(isVerbose ? [memberEpoch] : []),
+        assignmentText(topics) ?? '',
+      ];
+    },
   );
   const headings = ['GROUP', 'CONSUMER-ID', 'HOST', 'CLIENT-ID', '#PARTITIONS'];
   if (isVerbose) headings.push('MEMBER-EPOCH');
@@ -88,12 +82,11 @@ function printMembers(group: ShareGroup, isVerbose: boolean): void {
 async function printState(admin: Admin, group: ShareGroup, isVerbose: boolean): Promise<void> {
   noteEmpty(group);
   const { coordinatorId: id, groupId, groupState, groupEpoch, assignmentEpoch, members } = group;
-  const brokers = await admin.cluster.brokers();
-  const node = brokers.find(({ nodeId }) => nodeId === id);
+  const address = await brokerAddress(admin, id);
   const headings = ['GROUP', 'COORDINATOR (ID)', 'STATE'];
   if (isVerbose) headings.push('GROUP-EPOCH', 'ASSIGNMENT-EPOCH');
   const epochs = isVerbose ? [groupEpoch, assignmentEpoch] : [];
-  const row = [groupId, `${node?.host}:${node?.port}  (${id})`, groupState, ...epochs];
+  const row = [groupId, `${address}  (${id})`, groupState, ...epochs];
   const widths = [15, 25, { fixed: 15 }, ...(isVerbose ? [FIXED_12, { fixed: 17 }] : []), null];
   printTable(widths, [
     [...headings, '#MEMBERS'],

@@ -1,17 +1,18 @@
 /** `odradek kafka-share-groups`: ShareGroupCommand of Apache Kafka. */
 
-import { UserError } from '../../../base/user-error.ts';
 import type { Admin } from '../../../client/admin/admin.ts';
 import type { ListedGroup } from '../../../client/admin/groups.ts';
-import { printLine } from '../../output.ts';
-import { columnsText } from '../columns.ts';
-import {
-  CONNECTION_OPTIONS,
-  checkConnection,
-  type KafkaTool,
-  withToolAdmin,
-} from '../kafka-tool.ts';
+import { CONNECTION_OPTIONS, checkConnection, type KafkaTool } from '../kafka-tool.ts';
 import { type ToolOptions, UsageError } from '../tool-options.ts';
+import {
+  ACTIONS,
+  checkDescribeView,
+  checkResetMode,
+  forAction,
+  printGroupList,
+  requireOneOf,
+  tryAction,
+} from './group-tool.ts';
 import {
   deleteOffsetsOfGroup,
   deleteShareGroups,
@@ -19,7 +20,6 @@ import {
 } from './share-group-changes.ts';
 import { describeShareGroups } from './share-group-tables.ts';
 
-const ACTIONS = ['list', 'describe', 'delete', 'reset-offsets', 'delete-offsets'];
 const RESET_TARGETS = ['to-datetime', 'to-earliest', 'to-latest'];
 const STATES = ['Stable', 'Dead', 'Empty'];
 
@@ -54,20 +54,13 @@ export const shareGroupsTool: KafkaTool = {
   },
   actionsByOption: {
     timeout: [],
-    ...Object.fromEntries(
-      ['all-topics', 'dry-run', 'execute', ...RESET_TARGETS].map((one) => [one, ['reset-offsets']]),
-    ),
+    ...forAction('reset-offsets', ['all-topics', 'dry-run', 'execute', ...RESET_TARGETS]),
   },
   async run(options) {
     options.findNumber('timeout');
     checkOptions(options);
-    try {
-      await withToolAdmin(options, (admin) => runAction(admin, options));
-    } catch (error) {
-      if (!(error instanceof UserError) || error instanceof UsageError) throw error;
-      // Kafka's tool also exits with 0 after this error.
-      printLine(`\nError: Executing share group command failed due to ${error.message}`);
-    }
+    await tryAction('share', options, runAction);
+    // Kafka's tool exits with 0 even if the action fails.
     return 0;
   },
 };
@@ -88,15 +81,7 @@ function checkOptions(options: ToolOptions): void {
 const CHECKS: { readonly [action: string]: (options: ToolOptions) => void } = {
   describe(options) {
     requireOneOf(options, 'describe', ['all-groups', 'group']);
-    const views = ['members', 'offsets', 'state'];
-    if (views.filter((view) => options.has(view)).length > 1) {
-      throw new UsageError(
-        `Option [describe] takes at most one of these options: ${listed(views)}`,
-      );
-    }
-    if (options.find('state') !== undefined) {
-      throw new UsageError('Option [describe] does not take a value for [state]');
-    }
+    checkDescribeView(options);
   },
   delete(options) {
     if (!options.has('group') && !options.has('all-groups')) {
@@ -115,12 +100,7 @@ const CHECKS: { readonly [action: string]: (options: ToolOptions) => void } = {
     }
   },
   'reset-offsets'(options) {
-    if (options.has('dry-run') && options.has('execute')) {
-      throw new UsageError('Option [reset-offsets] only accepts one of [execute] and [dry-run]');
-    }
-    if (!options.has('dry-run') && !options.has('execute')) {
-      throw new UsageError('Option [reset-offsets] takes the option: [execute] or [dry-run]');
-    }
+    checkResetMode(options);
     if (!options.has('group')) {
       throw new UsageError('Option [reset-offsets] takes the option: [group]');
     }
@@ -130,17 +110,10 @@ const CHECKS: { readonly [action: string]: (options: ToolOptions) => void } = {
   },
 };
 
-function requireOneOf(options: ToolOptions, action: string, names: readonly string[]): void {
-  if (names.some((name) => options.has(name))) return;
-  throw new UsageError(`Option [${action}] takes one of these options: ${listed(names)}`);
-}
-
-function listed(names: readonly string[]): string {
-  return names.map((name) => `[${name}]`).join(', ');
-}
-
 async function runAction(admin: Admin, options: ToolOptions): Promise<void> {
-  if (options.has('list')) return listShareGroups(admin, options);
+  if (options.has('list')) {
+    return printGroupList(await findGroups(admin, parseStates(options.find('state'))), options);
+  }
   const all = options.has('all-groups') || options.has('delete') ? await findGroups(admin) : [];
   const groupIds = options.has('all-groups')
     ? all.map(({ groupId }) => groupId)
@@ -157,16 +130,7 @@ function findGroups(admin: Admin, states: string[] = []): Promise<ListedGroup[]>
   return admin.groups.list({ states, types: ['share'] });
 }
 
-async function listShareGroups(admin: Admin, options: ToolOptions): Promise<void> {
-  const groups = await findGroups(admin, parseStates(options.find('state')));
-  if (!options.has('state')) {
-    for (const { groupId } of groups) printLine(groupId);
-    return;
-  }
-  const rows = groups.map(({ groupId, groupState }) => [groupId, groupState]);
-  for (const line of columnsText([15, null], [['GROUP', 'STATE'], ...rows])) printLine(line);
-}
-
+/** Unlike `parseList`, this does not ignore underscores. */
 function parseStates(text: string | undefined): string[] {
   if (!text) return [];
   return text.split(',').map((part) => {

@@ -3,7 +3,13 @@ import type { Admin } from '../../../client/admin/admin.ts';
 import { inputTopics, internalTopics } from '../../../client/admin/streams-groups.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { printLine } from '../../output.ts';
-import { deleteGroupOffsets, exceptionOf } from './group-deletion.ts';
+import {
+  deleteEach,
+  deleteGroupOffsets,
+  exceptionOf,
+  printDeletions,
+  quoted,
+} from './group-deletion.ts';
 
 export async function deleteStreamsGroups(
   admin: Admin,
@@ -13,39 +19,23 @@ export async function deleteStreamsGroups(
   const groups = await admin.groups.list({ types: ['streams'] });
   const stateById = new Map(groups.map(({ groupId, groupState }) => [groupId, groupState]));
   const topicsById: Map<string, readonly string[]> = new Map();
-  const deleted: string[] = [];
-  const failures: string[] = [];
-  for (const groupId of groupIds) {
+  const deletions = await deleteEach(admin, groupIds, async (groupId) => {
     const state = stateById.get(groupId);
-    let problem: string | null = null;
     if (state === undefined) {
       const name = 'java.lang.IllegalArgumentException';
-      problem = `${name}: Group '${groupId}' does not exist or is not a streams group.`;
-    } else if (state !== 'Empty') {
+      return `${name}: Group '${groupId}' does not exist or is not a streams group.`;
+    }
+    if (state !== 'Empty') {
       const name = 'org.apache.kafka.common.errors.GroupNotEmptyException';
-      problem = `${name}: Streams group '${groupId}' is not EMPTY.`;
-    } else {
-      if (hasTopics) {
-        const topics = await findInternalTopics(admin, groupId);
-        if (topics.length > 0) topicsById.set(groupId, topics);
-      }
-      const errorCode = await admin.groups.delete(groupId);
-      if (errorCode !== ErrorCode.NONE) problem = exceptionOf(errorCode);
+      return `${name}: Streams group '${groupId}' is not EMPTY.`;
     }
-    if (problem === null) deleted.push(groupId);
-    else failures.push(`* Group '${groupId}' could not be deleted due to: ${problem}`);
-  }
-  const topicFailures = await deleteInternalTopics(admin, deleted, topicsById);
-  if (failures.length === 0) {
-    printLine(`Deletion of requested streams groups (${quoted(deleted)}) was successful.`);
-  } else {
-    printLine('\nError: Deletion of some streams groups failed:');
-    for (const failure of failures) printLine(failure);
-    if (deleted.length > 0) {
-      printLine(`\nThese streams groups were deleted successfully: ${quoted(deleted)}.`);
-    }
-  }
-  const withTopics = deleted.filter((groupId) => topicsById.has(groupId));
+    const topics = hasTopics ? await findInternalTopics(admin, groupId) : [];
+    if (topics.length > 0) topicsById.set(groupId, topics);
+    return null;
+  });
+  const topicFailures = await deleteInternalTopics(admin, deletions.deleted, topicsById);
+  printDeletions('streams', deletions);
+  const withTopics = deletions.deleted.filter((groupId) => topicsById.has(groupId));
   if (topicFailures.length > 0) {
     printLine('Deletion of some associated internal topics failed:');
     for (const failure of topicFailures) printLine(failure);
@@ -55,10 +45,6 @@ export async function deleteStreamsGroups(
       `Deletion of associated internal topics of the streams groups (${names}) was successful.`,
     );
   }
-}
-
-function quoted(names: readonly string[]): string {
-  return `'${names.join("', '")}'`;
 }
 
 async function deleteInternalTopics(

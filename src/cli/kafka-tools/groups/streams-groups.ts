@@ -1,22 +1,23 @@
 /** `odradek kafka-streams-groups`: StreamsGroupCommand of Apache Kafka. */
 
-import { UserError } from '../../../base/user-error.ts';
 import type { Admin } from '../../../client/admin/admin.ts';
-import { printLine } from '../../output.ts';
-import { columnsText } from '../columns.ts';
-import {
-  CONNECTION_OPTIONS,
-  checkConnection,
-  type KafkaTool,
-  withToolAdmin,
-} from '../kafka-tool.ts';
+import { CONNECTION_OPTIONS, checkConnection, type KafkaTool } from '../kafka-tool.ts';
 import { type ToolOptions, UsageError } from '../tool-options.ts';
+import {
+  ACTIONS,
+  checkDescribeView,
+  checkResetMode,
+  forAction,
+  parseList,
+  printGroupList,
+  requireOneOf,
+  tryAction,
+} from './group-tool.ts';
 import { RESET_TARGET_OPTIONS, RESET_TARGETS } from './offset-reset.ts';
 import { deleteStreamsGroups, deleteStreamsOffsets } from './streams-deletion.ts';
 import { resetStreamsOffsets } from './streams-reset.ts';
 import { describeStreamsGroups } from './streams-tables.ts';
 
-const ACTIONS = ['list', 'describe', 'delete', 'reset-offsets', 'delete-offsets'];
 const STATES = ['Empty', 'NotReady', 'Stable', 'Assigning', 'Reconciling', 'Dead'];
 
 export const streamsGroupsTool: KafkaTool = {
@@ -55,19 +56,12 @@ export const streamsGroupsTool: KafkaTool = {
     timeout: [],
     export: ['reset-offsets'],
     'all-input-topics': ['reset-offsets', 'delete-offsets'],
-    ...Object.fromEntries(RESET_TARGETS.map((target) => [target, ['reset-offsets']])),
+    ...forAction('reset-offsets', RESET_TARGETS),
   },
   async run(options) {
     options.findNumber('timeout');
     checkOptions(options);
-    try {
-      await withToolAdmin(options, (admin) => runAction(admin, options));
-      return 0;
-    } catch (error) {
-      if (!(error instanceof UserError) || error instanceof UsageError) throw error;
-      printLine(`\nError: Executing streams group command failed due to ${error.message}`);
-      return 1;
-    }
+    return (await tryAction('streams', options, runAction)) ? 0 : 1;
   },
 };
 
@@ -89,7 +83,10 @@ function checkAvailable(options: ToolOptions): void {
 function checkOptions(options: ToolOptions): void {
   checkAvailable(options);
   checkConnection(options);
-  if (options.has('describe')) checkDescribe(options);
+  if (options.has('describe')) {
+    requireGroup(options, 'describe');
+    checkDescribeView(options);
+  }
   if (options.has('delete')) {
     requireGroup(options, 'delete');
     if (options.has('input-topic') || options.has('all-input-topics')) {
@@ -114,20 +111,7 @@ function checkOptions(options: ToolOptions): void {
 }
 
 function requireGroup(options: ToolOptions, action: string): void {
-  if (options.has('group') || options.has('all-groups')) return;
-  throw new UsageError(`Option [${action}] takes one of these options: [all-groups], [group]`);
-}
-
-function checkDescribe(options: ToolOptions): void {
-  requireGroup(options, 'describe');
-  if (['members', 'offsets', 'state'].filter((view) => options.has(view)).length > 1) {
-    throw new UsageError(
-      'Option [describe] takes at most one of these options: [members], [offsets], [state]',
-    );
-  }
-  if (options.find('state') !== undefined) {
-    throw new UsageError('Option [describe] does not take a value for [state]');
-  }
+  requireOneOf(options, action, ['all-groups', 'group']);
 }
 
 function checkDeleteOffsets(options: ToolOptions): void {
@@ -145,12 +129,7 @@ function checkDeleteOffsets(options: ToolOptions): void {
 }
 
 function checkReset(options: ToolOptions): void {
-  if (options.has('dry-run') && options.has('execute')) {
-    throw new UsageError('Option [reset-offsets] only accepts one of [execute] and [dry-run]');
-  }
-  if (!options.has('dry-run') && !options.has('execute')) {
-    throw new UsageError('Option [reset-offsets] takes the option: [execute] or [dry-run]');
-  }
+  checkResetMode(options);
   requireGroup(options, 'reset-offsets');
   for (const target of RESET_TARGETS) options.checkExclusive(target, RESET_TARGETS);
 }
@@ -176,7 +155,10 @@ function checkInternalTopics(options: ToolOptions): void {
 }
 
 async function runAction(admin: Admin, options: ToolOptions): Promise<void> {
-  if (options.has('list')) return listGroups(admin, options);
+  if (options.has('list')) {
+    const states = parseList(options.find('state'), STATES, 'state');
+    return printGroupList(await admin.groups.list({ states, types: ['streams'] }), options);
+  }
   const groupIds = options.has('all-groups')
     ? (await admin.groups.list({ types: ['streams'] })).map(({ groupId }) => groupId)
     : [...new Set(options.all('group'))];
@@ -190,23 +172,4 @@ async function runAction(admin: Admin, options: ToolOptions): Promise<void> {
     return deleteStreamsOffsets(admin, groupIds[0]!, topics);
   }
   return resetStreamsOffsets(admin, groupIds, options);
-}
-
-async function listGroups(admin: Admin, options: ToolOptions): Promise<void> {
-  const text = options.find('state') ?? '';
-  const states = text === '' ? [] : text.split(',').map((word) => parseState(word, text));
-  const groups = await admin.groups.list({ states, types: ['streams'] });
-  if (!options.has('state')) {
-    for (const { groupId } of groups) printLine(groupId);
-    return;
-  }
-  const rows = groups.map(({ groupId, groupState }) => [groupId, groupState]);
-  for (const line of columnsText([15, null], [['GROUP', 'STATE'], ...rows])) printLine(line);
-}
-
-function parseState(text: string, list: string): string {
-  const word = text.trim().toLowerCase().replaceAll('_', '');
-  const state = STATES.find((one) => one.toLowerCase() === word);
-  if (state !== undefined) return state;
-  throw new UsageError(`Invalid state list '${list}'. Valid states are: ${STATES.join(', ')}`);
 }

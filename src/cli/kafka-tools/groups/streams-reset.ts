@@ -4,10 +4,10 @@ import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { resolvePartitions } from '../../groups/group-arguments.ts';
 import { type Reset, runReset } from '../../groups/group-reset.ts';
 import { printLine } from '../../output.ts';
-import { columnsText } from '../columns.ts';
+import { printColumns } from '../columns.ts';
 import type { ToolOptions } from '../tool-options.ts';
 import { exceptionOf } from './group-deletion.ts';
-import { printActiveGroup, requireScopeAndTarget, resetOptions } from './offset-reset.ts';
+import { printActiveGroup, printCsv, requireScopeAndTarget, resetOptions } from './offset-reset.ts';
 import { committedInputs, findInternalTopics } from './streams-deletion.ts';
 
 export async function resetStreamsOffsets(
@@ -70,17 +70,9 @@ async function deleteTopics(admin: Admin, groupId: string, options: ToolOptions)
   printLine(`\nError: ${what} ${why}`);
 }
 
-function printCsv(resets: readonly Reset[], hasGroups: boolean): void {
-  for (const { group, topic, partition, newOffset } of resets) {
-    printLine(`${hasGroups ? `${group},` : ''}${topic},${partition},${newOffset}`);
-  }
-  printLine('');
-}
-
 function printResets(resets: readonly Reset[], hasHeadings: boolean): void {
   const rows = resets.map((it) => [it.group, it.topic, it.partition, it.newOffset]);
   const widths = [30, 30, 10, 15].map((fixed) => ({ fixed }));
-  const lines = columnsText(widths, [['GROUP', 'TOPIC', 'PARTITION', 'NEW-OFFSET'], ...rows]);
   printLine('');
-  if (hasHeadings) for (const line of lines) printLine(line);
+  if (hasHeadings) printColumns(widths, [['GROUP', 'TOPIC', 'PARTITION', 'NEW-OFFSET'], ...rows]);
 }

@@ -1,11 +1,11 @@
 /** `odradek kafka-streams-groups --describe`: offsets, members or state of groups, in the columns that scripts read. */
 
-import { UserError } from '../../../base/user-error.ts';
 import type { Admin } from '../../../client/admin/admin.ts';
 import type { StreamsGroup, StreamsTasks } from '../../../client/admin/streams-groups.ts';
 import { type Cell, printLine } from '../../output.ts';
-import { type ColumnWidth, columnsText } from '../columns.ts';
+import { type ColumnWidth, printColumns } from '../columns.ts';
 import type { ToolOptions } from '../tool-options.ts';
+import { brokerAddress, groupNotFound } from './group-tool.ts';
 
 export async function describeStreamsGroups(
   admin: Admin,
@@ -15,10 +15,7 @@ export async function describeStreamsGroups(
   const isVerbose = options.has('verbose');
   for (const groupId of groupIds) {
     const group = await admin.streamsGroups.find(groupId);
-    if (group === null) {
-      const exception = 'org.apache.kafka.common.errors.GroupIdNotFoundException';
-      throw new UserError(`${exception}: Group ${groupId} not found.`);
-    }
+    if (group === null) throw groupNotFound(groupId);
     if (options.has('state')) await printState(admin, group, isVerbose);
     // Kafka's tool prints neither members nor offsets for an empty group.
     else if (group.members.length === 0) continue;
@@ -108,9 +105,8 @@ async function printState(admin: Admin, group: StreamsGroup, isVerbose: boolean)
   if (groupState === 'Empty') {
     printLine(`\nError: Streams group '${groupId}' has no active members.`);
   }
-  const brokers = await admin.cluster.brokers();
-  const node = brokers.find(({ nodeId }) => nodeId === coordinatorId);
-  const coordinator = `${node?.host}:${node?.port} (${coordinatorId})`;
+  const address = await brokerAddress(admin, coordinatorId);
+  const coordinator = `${address} (${coordinatorId})`;
   const epochs = isVerbose ? [groupEpoch, assignmentEpoch] : [];
   printTable(
     [15, 25, 25, ...(isVerbose ? [15, 25] : []), null],
@@ -128,5 +124,5 @@ function printTable(
   headings: readonly string[],
   rows: readonly (readonly Cell[])[],
 ): void {
-  for (const line of columnsText(widths, [headings, ...rows])) printLine(line);
+  printColumns(widths, [headings, ...rows]);
 }
