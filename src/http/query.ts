@@ -62,3 +62,8 @@ export function paginate<T>(
   const nextOffset = end < items.length ? end : null;
   return { count: items.length, offset, nextOffset, items: items.slice(offset, end) };
 }
+
+/** Returns all values of a query parameter that may be repeated. */
+export function queryValues({ query }: Request, name: string): string[] {
+  return [query[name] ?? []].flat().map(String);
+}

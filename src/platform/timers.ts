@@ -1,5 +1,5 @@
 /** Waits on real time. `node:timers/promises` does not fit, because a test's fake timers can replace it. */
-import { clearTimeout, setTimeout } from './real-time.ts';
+import { clearTimeout, setImmediate, setTimeout } from './real-time.ts';
 
 /** The longest delay that `setTimeout` supports. Node fires a timer with a longer delay immediately. */
 export const TIMER_MAX_MS: number = 2 ** 31 - 1;
@@ -26,4 +26,9 @@ export function waitAtMost(work: Promise<unknown>, timeoutMs: number): Promise<b
     const timer = setTimeout(resolve, Math.min(timeoutMs, TIMER_MAX_MS), false);
     work.finally(() => clearTimeout(timer)).then(() => resolve(true), reject);
   });
+}
+
+/** Lets the event loop serve sockets, timers and other tasks. */
+export function yieldToEventLoop(): Promise<void> {
+  return new Promise((resolve) => setImmediate(resolve));
 }

@@ -4,13 +4,13 @@
  */
 import { isUtf8 } from 'node:buffer';
 import { compactJson } from '../base/json/json-members.ts';
+import { excerpt } from '../base/text/excerpt.ts';
 import { badRequest, KAFKA_ERROR, RestError } from './rest-error.ts';
 import type { SchemaFormat, SchemaPort } from './schema-port.ts';
 
 export type EmbeddedFormat = 'binary' | 'json' | SchemaFormat;
 
 const FORMATS: readonly EmbeddedFormat[] = ['binary', 'json', 'avro', 'jsonschema', 'protobuf'];
-const SHOWN_CHARS_MAX = 100;
 
 export function findFormat(name: string): EmbeddedFormat | undefined {
   return FORMATS.find((format) => format === name.toLowerCase());
@@ -70,8 +70,4 @@ function jsonOf(bytes: Buffer): string {
     const why = `${(error as Error).message}: use a consumer with the binary format to read it`;
     throw new RestError(KAFKA_ERROR, `Kafka error: a record is not valid JSON: ${why}`);
   }
-}
-
-function excerpt(json: string): string {
-  return json.length <= SHOWN_CHARS_MAX ? json : `${json.slice(0, SHOWN_CHARS_MAX)}…`;
 }

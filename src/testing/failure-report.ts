@@ -1,4 +1,5 @@
 /** Formats the report for a failed test: the recent client requests, and what each pending request waits for. */
+import { excerpt } from '../base/text/excerpt.ts';
 import { openRequests } from '../broker/inspect/open-requests.ts';
 import type { ProcessView } from '../broker/inspect/process-view.ts';
 import type { Parts } from '../broker/parts.ts';
@@ -111,5 +112,5 @@ function partitionText({ topic, partition, ...offsets }: Record<string, unknown>
 }
 
 function shortened(text: string): string {
-  return text.length <= LINE_COLUMNS_MAX ? text : `${text.slice(0, LINE_COLUMNS_MAX)}…`;
+  return excerpt(text, LINE_COLUMNS_MAX);
 }

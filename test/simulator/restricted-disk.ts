@@ -7,7 +7,7 @@ import type { Prng } from '../../src/base/prng.ts';
 import type { Disk, DiskCompletion, FileHandle, FileInfo } from '../../src/broker/log/disk.ts';
 import { reservedFiles } from '../../src/broker/log/file-pool.ts';
 import { DeferringDisk } from '../../src/broker/runtime/disk/deferring-disk.ts';
-import { nameOf, parentOf } from '../../src/broker/runtime/disk/pending-changes.ts';
+import { nameOf, parentOf } from '../../src/broker/runtime/disk/disk-paths.ts';
 
 export type DiskRules = {
   /** An open file cannot be replaced, and a directory that contains one cannot be renamed. */

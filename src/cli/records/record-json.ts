@@ -3,7 +3,9 @@
  * produced exactly as written or is rejected, so that a missing or misspelled field never becomes a null value.
  */
 import { isUtf8 } from 'node:buffer';
+import { isObject } from '../../base/json/is-object.ts';
 import { jsonMembers } from '../../base/json/json-members.ts';
+import { excerpt } from '../../base/text/excerpt.ts';
 import { UserError } from '../../base/user-error.ts';
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
 import type { ProducerRecord } from '../../client/producer/producer-types.ts';
@@ -71,7 +73,7 @@ function readFields(json: string): Map<string, string> {
       : '';
     throw new UserError(`invalid JSON: ${(error as Error).message}${advice}`);
   }
-  if (value === null || typeof value !== 'object' || Array.isArray(value)) {
+  if (!isObject(value)) {
     throw new UserError(`expected an object with value, key, headers: ${excerpt(json)}`);
   }
   const fields = new Map<string, string>();
@@ -156,8 +158,4 @@ function timestampOf(json: string): number | null {
 function parseTimestamp(text: string): number {
   if (/^\d+$/.test(text)) return Number(text);
   return ISO_TIME.test(text) ? Date.parse(text.replace(',', '.')) : Number.NaN;
-}
-
-function excerpt(text: string): string {
-  return text.length <= 100 ? text : `${text.slice(0, 100)}…`;
 }

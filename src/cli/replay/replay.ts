@@ -1,4 +1,5 @@
 /** `odradek replay`: replays a recording made by `odradek start --record`, and prints the selected events. */
+import { excerpt } from '../../base/text/excerpt.ts';
 import { UserError } from '../../base/user-error.ts';
 import { VERSION } from '../../base/version.ts';
 import { inspectConnections } from '../../broker/admin/inspect-connections.ts';
@@ -135,7 +136,7 @@ function printEvent(
     return `${name}=${text}`;
   });
   const line = printableText([time, `after ${tickCount}`, kind, ...words].join(' '));
-  printLine(line.length > LINE_COLUMNS_MAX ? `${line.slice(0, LINE_COLUMNS_MAX)}…` : line);
+  printLine(excerpt(line, LINE_COLUMNS_MAX));
 }
 
 type PlainBuffer = { readonly type: 'Buffer'; readonly data: readonly number[] };

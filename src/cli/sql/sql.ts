@@ -8,6 +8,7 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import type * as DuckDb from '@duckdb/node-api';
 import { nearestWord } from '../../base/text/nearest-word.ts';
+import { quoteName, quoteText } from '../../base/text/sql-quoting.ts';
 import { UserError } from '../../base/user-error.ts';
 import { Admin } from '../../client/admin/admin.ts';
 import type { Client } from '../../client/client.ts';
@@ -20,7 +21,7 @@ import type { RegistryOptions } from '../schemas/registry-client.ts';
 import { withTemporaryDirectory } from '../temporary-directory.ts';
 import { type LoadOptions, loadTopic } from './load-topic.ts';
 import { printResult, type ResultFormat } from './print-result.ts';
-import { quoteName, quoteText, RECORDS_SCHEMA } from './topic-view.ts';
+import { RECORDS_SCHEMA } from './topic-view.ts';
 
 type SqlOptions = OutputOptions &
   RegistryOptions & {

@@ -1,4 +1,5 @@
 /** Writes the SQL for the table that holds a topic's records, and for the view that adds the fields of their values. */
+import { quoteName, quoteText } from '../../base/text/sql-quoting.ts';
 import type { ValueShape } from './value-shape.ts';
 
 /** The schema of the record tables. It keeps them apart from the views, which have the names of the topics. */
@@ -24,14 +25,6 @@ const AVRO_BRANCHES = [
   'array',
   'map',
 ];
-
-export function quoteName(name: string): string {
-  return `"${name.replaceAll('"', '""')}"`;
-}
-
-export function quoteText(text: string): string {
-  return `'${text.replaceAll("'", "''")}'`;
-}
 
 export function recordTableSql(topic: string): string {
   const columns =

@@ -20,7 +20,7 @@ import {
 import type { Client } from '../client.ts';
 import type { NewOffset } from '../commit-offsets.ts';
 import { checkResponse, KafkaError } from '../kafka-error.ts';
-import { groupByTopic, type TopicPartition } from '../partition-offsets.ts';
+import { compareTopicPartitions, groupByTopic, type TopicPartition } from '../partition-offsets.ts';
 import type { Offsets } from './offsets.ts';
 import { offsetsByTopic } from './offsets.ts';
 import { isGroupMissing, withGroupCoordinator } from './requests.ts';
@@ -76,9 +76,7 @@ export class ShareGroupAdmin {
     if (group.errorCode === ErrorCode.GROUP_ID_NOT_FOUND) return [];
     checkResponse(`offsets of group ${groupId}`, group.errorCode, group.errorMessage);
     checkPartitions(group.topics);
-    return offsetsOf(group).sort((a, b) =>
-      a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1,
-    );
+    return offsetsOf(group).sort(compareTopicPartitions);
   }
 
   /** Returns the offsets of many groups of one coordinator, by group id, with one request. Ignores errors. */

@@ -2,6 +2,7 @@
  * The records of the config topic, in the format of Apache Kafka's KafkaConfigBackingStore, so that a Java worker and
  * an Odradek worker can take over from each other.
  */
+import { isObject } from '../../base/json/is-object.ts';
 import { type LogEntry, parseObject } from './log-entry.ts';
 
 /** A config as text, with its `${provider:…}` variables unresolved. */
@@ -129,7 +130,7 @@ function decodeFields(
 }
 
 function readProperties(json: unknown): Properties | null {
-  if (typeof json !== 'object' || json === null || Array.isArray(json)) return null;
+  if (!isObject(json)) return null;
   // Java stores a null value for a setting that is present but unset.
   const entries = Object.entries(json).filter(([, value]) => value !== null);
   return new Map(entries.map(([name, value]) => [name, String(value)]));

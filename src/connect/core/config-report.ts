@@ -9,7 +9,8 @@ import {
   setting,
   validateSetting,
 } from '../data/config.ts';
-import { checkRegex, type Settings } from './framework-config.ts';
+import { checkRegex } from '../data/transforms/define-transform.ts';
+import type { Settings } from './framework-config.ts';
 
 export type ReportedSetting = {
   /** Null for a key that has an error but no definition. */

@@ -2,7 +2,6 @@
  * The settings that the worker itself reads from a connector's config, with the metadata that Apache Kafka's
  * ConnectorConfig, SourceConnectorConfig and SinkConnectorConfig report through the REST API.
  */
-import { JavaRegex, JavaRegexError } from '../../base/text/java-regex/java-regex.ts';
 import {
   atLeast,
   type ConfigDefinition,
@@ -14,6 +13,7 @@ import {
   setting,
   tuning,
 } from '../data/config.ts';
+import { checkRegex } from '../data/transforms/define-transform.ts';
 
 export type Settings = Readonly<Record<string, Setting>>;
 
@@ -317,14 +317,4 @@ function checkName(name: string): string | undefined {
 
 function checkAliases(aliases: readonly string[]): string | undefined {
   return new Set(aliases).size < aliases.length ? 'Duplicate alias provided.' : undefined;
-}
-
-export function checkRegex(pattern: string): string | undefined {
-  try {
-    new JavaRegex(pattern);
-    return undefined;
-  } catch (error) {
-    if (error instanceof JavaRegexError) return `Invalid regex: ${error.message}`;
-    throw error;
-  }
 }

@@ -1,3 +1,5 @@
+import { isObject } from '../../base/json/is-object.ts';
+
 /** A record of the config topic or the status topic, as text. A null `value` is a tombstone. */
 export type LogEntry = { readonly key: string; readonly value: string | null };
 
@@ -5,8 +7,7 @@ export type LogEntry = { readonly key: string; readonly value: string | null };
 export function parseObject(text: string): Readonly<Record<string, unknown>> | null {
   try {
     const json: unknown = JSON.parse(text);
-    const isObject = typeof json === 'object' && !Array.isArray(json);
-    return isObject ? (json as Record<string, unknown> | null) : null;
+    return isObject(json) ? json : null;
   } catch {
     return null;
   }

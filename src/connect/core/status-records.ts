@@ -1,4 +1,5 @@
 /** The records of the status topic, in the format of Apache Kafka's KafkaStatusBackingStore. */
+import { excerpt } from '../../base/text/excerpt.ts';
 import { type LogEntry, parseObject } from './log-entry.ts';
 import type { TaskId } from './task-id.ts';
 
@@ -82,5 +83,5 @@ export function decodeStatusRecord({ key, value }: LogEntry): StatusRecord | nul
 }
 
 export function truncateTrace(trace: string): string {
-  return trace.length <= TRACE_LENGTH_MAX ? trace : `${trace.slice(0, TRACE_LENGTH_MAX)}…`;
+  return excerpt(trace, TRACE_LENGTH_MAX);
 }

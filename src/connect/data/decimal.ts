@@ -1,4 +1,5 @@
 /** An exact decimal number with the semantics of Java's `BigDecimal`. Connect needs no arithmetic on it. */
+import { toBuffer } from '../../base/to-buffer.ts';
 import { DataError } from './errors.ts';
 
 /** Bounds the digits that a change of scale may create, so that `1e999999999` cannot exhaust memory. */
@@ -26,7 +27,7 @@ export class Decimal {
   /** Reads a big-endian two's complement integer. Throws `DataError` if there are no bytes. */
   static fromBytes(bytes: Uint8Array, scale: number): Decimal {
     if (bytes.length === 0) throw new DataError('A decimal needs at least one byte');
-    const hex = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('hex');
+    const hex = toBuffer(bytes).toString('hex');
     return new Decimal(BigInt.asIntN(bytes.length * 8, BigInt(`0x${hex}`)), scale);
   }
 

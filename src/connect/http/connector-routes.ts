@@ -1,6 +1,7 @@
 /** The routes below `/connectors`. */
 import { jsonMembers } from '../../base/json/json-members.ts';
 import type { Request } from '../../http/fastify.ts';
+import { queryValues } from '../../http/query.ts';
 import { TARGET_STATES, type TargetState } from '../core/config-records.ts';
 import { type TaskId, taskId } from '../core/task-id.ts';
 import type { Position } from '../data/record.ts';
@@ -9,14 +10,7 @@ import type { PutResult } from '../worker/herder/connector-admin.ts';
 import { flatToJson, parseFlat } from '../worker/offsets/positions.ts';
 import { infoJson, restartingJson, statusJson } from './connector-json.ts';
 import { bodyOf, configOf, membersOf, textOf } from './request-body.ts';
-import {
-  leaderDestination,
-  queryFlag,
-  queryValues,
-  type Response,
-  type Route,
-  type Worker,
-} from './routes.ts';
+import { leaderDestination, queryFlag, type Response, type Route, type Worker } from './routes.ts';
 
 const CONNECTOR_PATH = '/connectors/:name';
 const ACCEPTED = { status: 202 };

@@ -1,6 +1,7 @@
 /** The routes below `/connector-plugins`. */
 
 import type { Request } from '../../http/fastify.ts';
+import { queryValues } from '../../http/query.ts';
 import type { ReportedSetting } from '../core/config-report.ts';
 import { frameworkSettings } from '../core/framework-config.ts';
 import { checkPluginVersion } from '../core/plugin-version.ts';
@@ -11,7 +12,7 @@ import { validateConnector } from '../worker/herder/validate.ts';
 import { hasRole } from '../worker/herder/validate-plugins.ts';
 import { type PluginCatalog, UnknownPluginError } from '../worker/plugins/catalog.ts';
 import { bodyOf, configOf } from './request-body.ts';
-import { queryFlag, queryValues, type Response, type Route, type Worker } from './routes.ts';
+import { queryFlag, type Response, type Route, type Worker } from './routes.ts';
 
 type PluginJson = { readonly class: string; readonly type: string; readonly version: string };
 

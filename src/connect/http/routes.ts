@@ -1,5 +1,6 @@
 /** The form of a route of the Connect REST API. */
 import type { Request } from '../../http/fastify.ts';
+import { queryValues } from '../../http/query.ts';
 import type { ConnectorAdmin } from '../worker/herder/connector-admin.ts';
 import type { Destination, Herder } from '../worker/herder/herder.ts';
 
@@ -33,11 +34,6 @@ export type Route = {
 
 export function leaderDestination({ herder }: Worker): Destination {
   return herder.findLeader();
-}
-
-/** Returns the values of a query parameter. */
-export function queryValues({ query }: Request, name: string): string[] {
-  return [query[name] ?? []].flat().map(String);
 }
 
 /** Parses a query parameter as Java does: every value but `true` is false. */

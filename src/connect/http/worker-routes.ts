@@ -1,12 +1,13 @@
 /** The routes about the worker itself: its version, its health and its log levels. */
 import { VERSION } from '../../base/version.ts';
 import type { Request } from '../../http/fastify.ts';
+import { queryValues } from '../../http/query.ts';
 import { encodeConfigRecord } from '../core/config-records.ts';
 import { CONNECT_VERSION } from '../data/plugin.ts';
 import { ApiError } from '../worker/herder/api-error.ts';
 import { type LoggerLevel, parseLevel } from '../worker/herder/logger-levels.ts';
 import { bodyOf, textOf } from './request-body.ts';
-import { queryValues, type Response, type Route, type Worker } from './routes.ts';
+import type { Response, Route, Worker } from './routes.ts';
 
 export const WORKER_ROUTES: readonly Route[] = [
   { method: 'GET', path: '/', isPublic: true, handle: getVersion },

@@ -1,6 +1,6 @@
 /** Consumer groups: their members, assignments and lag. */
 import type { DescribedGroup, DescribedMember } from '../../client/admin/group-description.ts';
-import { topicPartitionKey } from '../../client/partition-offsets.ts';
+import { compareTopicPartitions, topicPartitionKey } from '../../client/partition-offsets.ts';
 import {
   type Cluster,
   collection,
@@ -152,11 +152,7 @@ async function fetchLags({ admin }: HandlerContext, group: DescribedGroup): Prom
     const member = memberByPartition.get(key);
     return [{ topic, partition, currentOffset, endOffset: end, lag, member }];
   });
-  return lags.sort(
-    (a, b) =>
-      b.lag - a.lag ||
-      (a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1),
-  );
+  return lags.sort((a, b) => b.lag - a.lag || compareTopicPartitions(a, b));
 }
 
 async function findGroup({ admin, params }: HandlerContext): Promise<DescribedGroup> {

@@ -2,6 +2,8 @@
  * Reads entities from the JSON of requests and of `_schemas`. Unknown fields are skipped, because a
  * newer registry may have written the record. A value of the wrong type is an error that names the field.
  */
+import { isObject } from '../../base/json/is-object.ts';
+import { excerpt } from '../../base/text/excerpt.ts';
 import type { CompatibilityLevel, SchemaType } from '../../schema/core/schema.ts';
 import {
   COMPATIBILITY_LEVELS,
@@ -14,6 +16,7 @@ import {
   SCHEMA_TYPES,
 } from './entities.ts';
 import { invalidCompatibility, invalidSchema, RegistryError } from './registry-error.ts';
+import { sortedEntries } from './schema-contents.ts';
 
 export type Fields = { readonly [name: string]: unknown };
 
@@ -29,7 +32,7 @@ const RULE_MODES: readonly string[] = [
 ];
 
 export function readFields(what: string, value: unknown): Fields {
-  if (typeof value === 'object' && value !== null && !Array.isArray(value)) return value as Fields;
+  if (isObject(value)) return value;
   throw malformed(what, 'an object', value);
 }
 
@@ -77,7 +80,7 @@ export function readMetadata(fields: Fields, name: string = 'metadata'): Metadat
   const value = fields[name] ?? null;
   if (value === null) return null;
   const metadata = readFields(name, value);
-  const tags = sorted(readMap(metadata, 'tags')).map(([path, texts]) => {
+  const tags = sortedEntries(readMap(metadata, 'tags')).map(([path, texts]) => {
     return [path, sortedTexts('tags', texts)] as const;
   });
   const properties = readTexts(metadata, 'properties');
@@ -175,7 +178,7 @@ function readMap(fields: Fields, name: string): Fields {
 
 /** Reads a map of strings, sorted by key. Returns null if it is missing or empty. */
 function readTexts(fields: Fields, name: string): { readonly [key: string]: string } | null {
-  const entries = sorted(readMap(fields, name)).map(([key, value]) => {
+  const entries = sortedEntries(readMap(fields, name)).map(([key, value]) => {
     // Confluent's registry converts numbers and booleans to strings.
     if (!['string', 'number', 'boolean'].includes(typeof value)) {
       throw malformed(`${name}.${key}`, 'a string', value);
@@ -183,10 +186,6 @@ function readTexts(fields: Fields, name: string): { readonly [key: string]: stri
     return [key, String(value)] as const;
   });
   return entries.length === 0 ? null : Object.fromEntries(entries);
-}
-
-function sorted(fields: Fields): [name: string, value: unknown][] {
-  return Object.entries(fields).sort(([a], [b]) => (a < b ? -1 : 1));
 }
 
 function sortedTexts(what: string, value: unknown): string[] {
@@ -212,5 +211,5 @@ function describe(value: unknown): string {
   if (Array.isArray(value)) return 'a list';
   if (typeof value === 'object' && value !== null) return 'an object';
   const text = JSON.stringify(value) ?? 'nothing';
-  return text.length > 100 ? `${text.slice(0, 100)}…` : text;
+  return excerpt(text);
 }

@@ -2,6 +2,7 @@
  * Parses the bodies of schema registry requests. A field that the registry does not support is rejected with HTTP 422,
  * because the client would otherwise assume that it took effect. Unknown fields in stored records are ignored instead.
  */
+import { isObject } from '../../base/json/is-object.ts';
 import { nearestWord } from '../../base/text/nearest-word.ts';
 import { ENTITY_TYPES, type EntityTags } from '../../schema/core/inline-tags.ts';
 import {
@@ -155,7 +156,7 @@ function readBody(body: unknown, shape: Shape): Fields {
 
 /** Throws on an unknown field name, at any depth. Value types are checked later, when each field is read. */
 function checkFieldNames(object: unknown, shape: Shape, prefix: string): void {
-  if (typeof object !== 'object' || object === null || Array.isArray(object)) return;
+  if (!isObject(object)) return;
   for (const [name, value] of Object.entries(object)) {
     // Generated clients send null for every field that is not set.
     if (value === null) continue;

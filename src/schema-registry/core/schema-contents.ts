@@ -55,7 +55,7 @@ function ruleParts(rule: Rule): (string | Buffer)[] {
  * Returns a map's entries sorted by name. Sorting is always needed, because a JavaScript object lists integer-like keys
  * first, whatever the insertion order.
  */
-function sortedEntries<Value>(map: { readonly [name: string]: Value }): [string, Value][] {
+export function sortedEntries<Value>(map: { readonly [name: string]: Value }): [string, Value][] {
   return Object.entries(map).sort(([a], [b]) => (a < b ? -1 : 1));
 }
 

@@ -1,7 +1,7 @@
 /** The types and helpers that the registry's routes share. */
 
 import type { Request } from '../../http/fastify.ts';
-import { stringParam } from '../../http/query.ts';
+import { queryValues, stringParam } from '../../http/query.ts';
 import type { SchemaVersion } from '../core/entities.ts';
 import { inFormat } from '../core/parsed-schemas.ts';
 import { RegistryError } from '../core/registry-error.ts';
@@ -99,13 +99,8 @@ export function formatVersion(
     });
     shown = { ...shown, references };
   }
-  const wanted = textsOf(request, 'findTags');
+  const wanted = queryValues(request, 'findTags');
   if (wanted.length === 0) return shown;
   const isWanted = (tag: string): boolean => wanted.includes('*') || wanted.includes(tag);
   return { ...shown, tags: tagsOfVersion(view, version).filter(({ tags }) => tags.some(isWanted)) };
-}
-
-/** Returns all values of a query parameter that may be repeated. */
-export function textsOf({ query }: Request, name: string): string[] {
-  return [query[name] ?? []].flat().map(String);
 }

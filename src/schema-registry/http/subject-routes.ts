@@ -1,6 +1,7 @@
 /** Routes for subjects and their versions. */
 
 import type { Request } from '../../http/fastify.ts';
+import { queryValues } from '../../http/query.ts';
 import type { SchemaVersion } from '../core/entities.ts';
 import {
   type DeletedFilter,
@@ -33,7 +34,6 @@ import {
   type ReadRoute,
   subjectOf,
   textOf,
-  textsOf,
   type WriteRoute,
 } from './routes.ts';
 import { registeredJson, versionJson } from './schema-json.ts';
@@ -110,8 +110,8 @@ function getReferrers(registry: RegistryPort, request: Request): readonly number
 function getLatestWithMetadata(registry: RegistryPort, request: Request): object {
   const { view } = registry;
   const subject = aliasedSubject(view, subjectOf(request));
-  const keys = textsOf(request, 'key');
-  const values = textsOf(request, 'value');
+  const keys = queryValues(request, 'key');
+  const values = queryValues(request, 'value');
   const pairs = keys.slice(0, values.length).map((key, at) => [key, values[at]!] as const);
   const includesDeleted = flagOf(request, 'deleted');
   const found = findByProperties(view, subject, new Map(pairs), includesDeleted);

@@ -1,4 +1,5 @@
 /** JSON codecs. */
+import { isObject } from '../../base/json/is-object.ts';
 import { utf8Bytes, utf8Text } from '../core/byte-string.ts';
 import type { Codec, InternalCodec } from '../core/codec.ts';
 import { StreamsError, TopologyError } from '../core/errors.ts';
@@ -88,7 +89,7 @@ function lossy(what: string): TypeError {
 }
 
 function sortProperties(_name: string, value: unknown): unknown {
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
+  if (!isObject(value)) return value;
   return Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 

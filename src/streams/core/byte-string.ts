@@ -1,3 +1,5 @@
+import { toBuffer } from '../../base/to-buffer.ts';
+
 /**
  * Bytes held in a string, one code unit (0 to 255) for each byte.
  *
@@ -14,11 +16,6 @@ export function toByteString(bytes: Uint8Array): ByteString {
 
 export function fromByteString(bytes: ByteString): Buffer {
   return Buffer.from(bytes, 'latin1');
-}
-
-/** Returns the bytes as a `Buffer` that shares their memory, without copying. */
-export function toBuffer(bytes: Uint8Array): Buffer {
-  return Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
 }
 
 const NOT_ASCII = /[\u0080-\uffff]/;

@@ -1,4 +1,5 @@
 /** The errors of `odradek/streams`. */
+import { messageOf } from '../../base/error-message.ts';
 
 /**
  * The base class of all errors of `odradek/streams`. The `onError` option never skips one.
@@ -59,8 +60,4 @@ export class RecordError extends StreamsError {
     this.partition = partition;
     this.offset = offset;
   }
-}
-
-export function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

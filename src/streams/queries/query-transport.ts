@@ -10,9 +10,10 @@ import {
   type Server,
   type ServerResponse,
 } from 'node:http';
+import { messageOf } from '../../base/error-message.ts';
 import { digest, isEqualInConstantTime } from '../../base/hash.ts';
 import { listenOn, portOf } from '../../platform/net/listen.ts';
-import { messageOf, StreamsError } from '../core/errors.ts';
+import { StreamsError } from '../core/errors.ts';
 import type { Row, StoreQuery } from '../core/stores/store.ts';
 import { Options } from '../dsl/check-options.ts';
 import type { Endpoint } from '../runtime/membership.ts';

@@ -4,6 +4,7 @@
  * Codecs are synchronous, so schemas are loaded ahead of their use: all versions of the subject when the codec
  * is created, which covers stored state, and any other schema before the batch that names it is processed.
  */
+import { messageOf } from '../../base/error-message.ts';
 import { parseAvroSchema } from '../../schema/core/avro/avro-schema.ts';
 import type { AvroType } from '../../schema/core/avro/avro-type.ts';
 import type { DataCodec } from '../../schema/core/data/codec.ts';
@@ -16,7 +17,7 @@ import {
   RegistryResponseError,
 } from '../../schema/registry-client.ts';
 import type { InternalCodec } from '../core/codec.ts';
-import { messageOf, StreamsError, TopologyError } from '../core/errors.ts';
+import { StreamsError, TopologyError } from '../core/errors.ts';
 import { invalid, Options } from '../dsl/check-options.ts';
 import { fromAvroJson, resolveAvro, toAvroJson } from './avro-values.ts';
 

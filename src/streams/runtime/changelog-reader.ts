@@ -3,12 +3,13 @@ import type { OutOfRangeError } from '../../client/consumer/consumer-errors.ts';
 import type { FetchedBatch } from '../../client/consumer/fetched-batch.ts';
 import { type TopicPartition, topicPartitionKey } from '../../client/partition-offsets.ts';
 import { nowMs } from '../../platform/real-time.ts';
+import { yieldToEventLoop } from '../../platform/timers.ts';
 import type { InputRecord } from '../core/message.ts';
 import type { SourceTopic } from '../core/plan/graph.ts';
 import type { TaskState } from '../core/task/task-state.ts';
 import { recordsOf } from './batch-records.ts';
 import { PollLoop } from './poll-loop.ts';
-import { SLICE_MS, yieldToEventLoop } from './signal.ts';
+import { SLICE_MS } from './signal.ts';
 
 export type Changelog = TopicPartition & {
   readonly topicId: string;

@@ -5,12 +5,12 @@
  * moves has no uncommitted work. After any recoverable failure, the instance discards all uncommitted work and its
  * producer, and continues from the last commit.
  */
+import { messageOf } from '../../base/error-message.ts';
 import { Admin } from '../../client/admin/admin.ts';
 import { Client } from '../../client/client.ts';
 import { KafkaError } from '../../client/kafka-error.ts';
 import { nowMs, wallMs } from '../../platform/real-time.ts';
-import { sleep } from '../../platform/timers.ts';
-import { messageOf } from '../core/errors.ts';
+import { sleep, yieldToEventLoop } from '../../platform/timers.ts';
 import type { Layout } from '../core/plan/partition-counts.ts';
 import type { Topology } from '../core/plan/topology.ts';
 import type { Engine } from '../core/stores/engine.ts';
@@ -21,7 +21,7 @@ import { Committer, isRecoverable, transactionalIdOf } from './committer.ts';
 import { InputReader } from './input-reader.ts';
 import type { Membership } from './membership.ts';
 import type { Settings } from './settings.ts';
-import { Signal, SLICE_MS, yieldToEventLoop } from './signal.ts';
+import { Signal, SLICE_MS } from './signal.ts';
 import { StreamsMembership } from './streams-membership.ts';
 import { type RunningTask, TaskSet } from './task-set.ts';
 import { TopicMonitor } from './topic-monitor.ts';

@@ -5,6 +5,7 @@
  * Keys are the task id, the table's name and the table's key, separated by zero bytes. LMDB limits the size
  * of a key, so the tail of a long one is replaced by its hash and stored in front of the value.
  */
+import { messageOf } from '../../base/error-message.ts';
 import { digest } from '../../base/hash.ts';
 import { loadPackage } from '../../base/load-package.ts';
 import {
@@ -15,7 +16,7 @@ import {
   sized,
   toByteString,
 } from '../core/byte-string.ts';
-import { messageOf, StreamsError } from '../core/errors.ts';
+import { StreamsError } from '../core/errors.ts';
 import type {
   Checkpoint,
   Engine,

@@ -1,4 +1,5 @@
 /** A consumer that is polled in the background until it is closed. */
+import { messageOf } from '../../base/error-message.ts';
 import type { Client } from '../../client/client.ts';
 import { Consumer } from '../../client/consumer/consumer.ts';
 import { OutOfRangeError } from '../../client/consumer/consumer-errors.ts';
@@ -7,7 +8,6 @@ import { KafkaError } from '../../client/kafka-error.ts';
 import { RETRY_BACKOFF_MS } from '../../client/retries.ts';
 import { sleep } from '../../platform/timers.ts';
 import { ProtocolError } from '../../protocol/protocol-error.ts';
-import { messageOf } from '../core/errors.ts';
 import type { SourceTopic } from '../core/plan/graph.ts';
 import { recordsOf } from './batch-records.ts';
 import { prepareCodecs } from './prepare-codecs.ts';

@@ -1,12 +1,8 @@
 /** The ways in which the runtime's loops wait. */
-import { clearTimeout, setImmediate, setTimeout } from '../../platform/real-time.ts';
+import { clearTimeout, setTimeout } from '../../platform/real-time.ts';
 
 /** How long processing or restoring may run before it yields to the event loop, so that heartbeats are sent on time. */
 export const SLICE_MS = 10;
-
-export function yieldToEventLoop(): Promise<void> {
-  return new Promise((resolve) => setImmediate(resolve));
-}
 
 /** Wakes one waiting loop. A notification that comes before the wait is not lost. */
 export class Signal {

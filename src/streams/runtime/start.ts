@@ -3,6 +3,7 @@
  * does not load the Kafka client.
  */
 import { join } from 'node:path';
+import { messageOf } from '../../base/error-message.ts';
 import { Admin } from '../../client/admin/admin.ts';
 import { Client } from '../../client/client.ts';
 import {
@@ -12,7 +13,7 @@ import {
 } from '../../platform/files/directory-lock.ts';
 import { TIMER_MAX_MS } from '../../platform/timers.ts';
 import type { RunningApplication } from '../api/running-application.ts';
-import { messageOf, StreamsError } from '../core/errors.ts';
+import { StreamsError } from '../core/errors.ts';
 import type { Topology } from '../core/plan/topology.ts';
 import type { Engine } from '../core/stores/engine.ts';
 import { MemoryEngine } from '../core/stores/memory-engine.ts';

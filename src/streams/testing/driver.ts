@@ -3,10 +3,10 @@
  * order of Java's `TopologyTestDriver`.
  */
 
+import { toBuffer } from '../../base/to-buffer.ts';
 import { wallMs } from '../../platform/real-time.ts';
 import type { StoreReader } from '../api/stores.ts';
 import type { TestInput, TestOutput } from '../api/test-driver.ts';
-import { toBuffer } from '../core/byte-string.ts';
 import { type RecordError, StreamsError, TopologyError } from '../core/errors.ts';
 import { BY_KEY, NO_HEADERS, type OutputRecord } from '../core/message.ts';
 import { type Layout, planLayout, type TaskSpec } from '../core/plan/partition-counts.ts';

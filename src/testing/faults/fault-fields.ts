@@ -1,6 +1,7 @@
 /**
  * Validates the fields of faults and request filters. The JavaScript API, the HTTP API and the CLI share these rules.
  */
+import { isObject } from '../../base/json/is-object.ts';
 import { nearestWord } from '../../base/text/nearest-word.ts';
 import { apis } from '../../protocol/api-keys.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
@@ -94,7 +95,7 @@ export class FaultError extends Error {
 
 /** Checks that every field is known and has the right type. Returns the fields that are not undefined. */
 export function checkFields(what: string, given: unknown, rules: FieldRules): object {
-  if (typeof given !== 'object' || given === null || Array.isArray(given)) {
+  if (!isObject(given)) {
     throw new FaultError(
       `${what} must be an object with some of these fields: ${Object.keys(rules).join(', ')}`,
     );

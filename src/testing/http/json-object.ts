@@ -1,3 +1,4 @@
+import { isObject } from '../../base/json/is-object.ts';
 import { BadRequestError } from '../../http/query.ts';
 
 /** Checks that a request body is a JSON object with no fields other than `names`. Null allows any field. */
@@ -5,7 +6,7 @@ export function objectOf<Body extends object>(
   body: unknown,
   names: readonly string[] | null,
 ): Body {
-  if (typeof body !== 'object' || body === null || Array.isArray(body)) {
+  if (!isObject(body)) {
     throw new BadRequestError('the body must be a JSON object');
   }
   const unknown = Object.keys(body).find((name) => names !== null && !names.includes(name));

@@ -3,6 +3,7 @@
  * directions, so that no digit changes.
  */
 import { inspect, isDeepStrictEqual } from 'node:util';
+import { isObject } from '../../base/json/is-object.ts';
 import { compactJson, jsonMembers } from '../../base/json/json-members.ts';
 import { parseJson, printJson } from '../../base/json/lossless-json.ts';
 import { JsonText, parseExactly } from '../topics/json-numbers.ts';
@@ -124,8 +125,4 @@ function decodeBase64(text: unknown, what: string): Buffer {
     return Buffer.from(joined, 'base64');
   }
   throw new TypeError(`${what} must be base64, not ${inspect(text, { maxStringLength: 40 })}`);
-}
-
-function isObject(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

@@ -4,6 +4,7 @@
  */
 import { isUtf8 } from 'node:buffer';
 import { inspect, types } from 'node:util';
+import { isObject } from '../../base/json/is-object.ts';
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
 import type { ProducerRecord } from '../../client/producer/producer-types.ts';
 import type { RecordHeader } from '../../protocol/records/record-cursor.ts';
@@ -45,7 +46,7 @@ const FIELDS: readonly string[] = [
  * string would not fail by itself.
  */
 export function checkIsRecord(record: unknown): void {
-  if (typeof record === 'object' && record !== null && !Array.isArray(record)) return;
+  if (isObject(record)) return;
   throw new TypeError(
     `a record must be an object, such as { value: 'text' }, not ${inspect(record)}`,
   );

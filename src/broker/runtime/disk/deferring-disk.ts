@@ -14,14 +14,13 @@ import { isSharingViolation } from '../../../platform/files/sharing-violation.ts
 import { sleep } from '../../../platform/timers.ts';
 import type { Disk, DiskCompletion, FileHandle, FileInfo } from '../../log/disk.ts';
 import type { BatchChecks, UncheckedLog } from '../../log/recovery/batch-checks.ts';
+import { nameOf, parentOf } from './disk-paths.ts';
 import {
   isAbsent,
   JOURNAL_FILE,
   type JournalEntry,
-  nameOf,
   type PendingChange,
   PendingChanges,
-  parentOf,
   targetOf,
 } from './pending-changes.ts';
 

@@ -5,6 +5,7 @@
 
 import { setTimeout } from '../../../platform/real-time.ts';
 import type { Disk, DiskCompletion, FileHandle, FileInfo } from '../../log/disk.ts';
+import { nameOf, notFound, parentOf } from './disk-paths.ts';
 
 const CHUNK_BYTES_MIN = 4 * 1024;
 const CHUNK_BYTES_MAX = 1024 * 1024;
@@ -411,16 +412,4 @@ export class MemoryDisk implements Disk {
     this.completions.push(completion);
     if (this.completions.length === 1) this.wake();
   }
-}
-
-function parentOf(path: string): string {
-  return path.slice(0, Math.max(0, path.lastIndexOf('/')));
-}
-
-function nameOf(path: string): string {
-  return path.slice(path.lastIndexOf('/') + 1);
-}
-
-function notFound(path: string): Error {
-  return Object.assign(new Error(`ENOENT: ${path}`), { code: 'ENOENT' });
 }

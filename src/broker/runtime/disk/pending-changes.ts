@@ -10,6 +10,7 @@
  * missing source proves that the change was applied.
  */
 import type { Disk } from '../../log/disk.ts';
+import { nameOf, parentOf } from './disk-paths.ts';
 
 /**
  * Name of the journal file. Each `record` call appends one line: a JSON array of entries, with paths relative to the
@@ -218,14 +219,6 @@ export function isAbsent(physicalPath: string): boolean {
 
 export function targetOf({ path, name }: PendingChange & { kind: 'rename' }): string {
   return `${parentOf(path)}/${name}`;
-}
-
-export function parentOf(path: string): string {
-  return path.slice(0, Math.max(0, path.lastIndexOf('/')));
-}
-
-export function nameOf(path: string): string {
-  return path.slice(path.lastIndexOf('/') + 1);
 }
 
 function parseLine(line: string): JournalEntry[] | null {

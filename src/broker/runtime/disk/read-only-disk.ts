@@ -4,6 +4,7 @@
  */
 import { closeSync, existsSync, openSync, readdirSync, readSync, statSync } from 'node:fs';
 import type { Disk, DiskCompletion, FileHandle, FileInfo } from '../../log/disk.ts';
+import { nameOf, notFound } from './disk-paths.ts';
 
 /** A file as the dry run sees it: a real file, possibly truncated, or content in memory. */
 type File =
@@ -138,7 +139,7 @@ export class ReadOnlyDisk implements Disk {
     if (file === null) throw notFound(from);
     this.files.set(from, null);
     this.files.set(to, file);
-    this.changes.push(`rename ${from} to ${to.slice(to.lastIndexOf('/') + 1)}`);
+    this.changes.push(`rename ${from} to ${nameOf(to)}`);
   }
 
   remove(path: string): void {
@@ -204,8 +205,4 @@ export class ReadOnlyDisk implements Disk {
 
 function sizeOf(file: File): number {
   return file.kind === 'memory' ? file.content.length : file.sizeBytes;
-}
-
-function notFound(path: string): Error {
-  return Object.assign(new Error(`ENOENT: ${path}`), { code: 'ENOENT' });
 }

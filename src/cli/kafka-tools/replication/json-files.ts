@@ -1,4 +1,5 @@
 /** Reads and writes the JSON files of kafka-reassign-partitions and kafka-leader-election. */
+import { isObject } from '../../../base/json/is-object.ts';
 import { UserError } from '../../../base/user-error.ts';
 import {
   compareTopicPartitions,
@@ -132,10 +133,6 @@ function field<Value>(
   const value = json[name];
   if (isValid(value)) return value;
   throw new UserError(`"${name}" must be ${expected} in ${JSON.stringify(json).slice(0, 200)}`);
-}
-
-function isObject(value: unknown): value is JsonObject {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 function isString(value: unknown): value is string {

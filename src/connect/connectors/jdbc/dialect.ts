@@ -1,5 +1,5 @@
 /** The differences between the SQL of PostgreSQL, MySQL and SQLite. */
-import { quoteName, quoteText } from '../sql/postgres-connection.ts';
+import { quoteName, quoteText } from '../../../base/text/sql-quoting.ts';
 import {
   formatDate,
   formatTime,

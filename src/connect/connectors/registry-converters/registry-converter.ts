@@ -1,4 +1,5 @@
 /** A converter for Confluent's wire format. It returns a promise only while it waits for a schema that is not cached. */
+import { toBuffer } from '../../../base/to-buffer.ts';
 import { UserError } from '../../../base/user-error.ts';
 import { ServiceUnreachableError } from '../../../http/service-client.ts';
 import { findSchemaId, withSchemaId } from '../../../schema/core/schema-id.ts';
@@ -12,7 +13,6 @@ import { ConnectError, DataError, RetriableError } from '../../data/errors.ts';
 import type { DataFormat, FormatCodec } from '../../data/formats/data-format.ts';
 import type { Converter, ConverterRole } from '../../data/plugin.ts';
 import { cachedBySchema } from '../../data/schemas.ts';
-import { bufferOf } from '../../data/text/charsets.ts';
 import type { RegistrySettings } from './registry-settings.ts';
 
 type Registered = { readonly id: number; readonly codec: FormatCodec };
@@ -97,7 +97,7 @@ export class RegistryConverter implements Converter {
 
   decode(topic: string, bytes: Uint8Array | null): Data | Promise<Data> {
     if (bytes === null) return NULL_DATA;
-    const record = bufferOf(bytes);
+    const record = toBuffer(bytes);
     const id = findSchemaId(record, null);
     if (typeof id !== 'number') {
       throw new DataError(

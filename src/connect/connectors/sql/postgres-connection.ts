@@ -44,15 +44,6 @@ const DATA_STATE = /^(21|22|23|42703|42P01|42804)/;
 const NETWORK_CODE = /^E(CONN|PIPE|TIMEDOUT|HOST|NET|NOTFOUND|AI_|ADDR)/;
 const CONNECTION_LOST = /^(Connection terminated|timeout expired|Client .* not queryable)/;
 
-export function quoteName(name: string): string {
-  return `"${name.replaceAll('"', '""')}"`;
-}
-
-/** Quotes text for the statements that take no parameters: DDL, SET and replication commands. */
-export function quoteText(text: string): string {
-  return `'${text.replaceAll("'", "''")}'`;
-}
-
 export function loadPostgresDriver(): typeof pg {
   return loadOptionalPackage<typeof pg>('pg', 'a connector for PostgreSQL');
 }

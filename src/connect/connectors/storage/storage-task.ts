@@ -3,6 +3,7 @@
  * the consumer, and memory holds at most one part of each open file.
  */
 
+import { topicPartitionKey } from '../../../client/partition-offsets.ts';
 import { MissingPackageError } from '../../../platform/optional-package.ts';
 import { wallMs } from '../../../platform/real-time.ts';
 import type { Problem } from '../../data/config.ts';
@@ -60,7 +61,7 @@ export class StorageTask implements SinkTask {
 
   async assigned(partitions: readonly TopicPartition[]): Promise<void> {
     for (const { topic, partition } of partitions) {
-      const key = keyOf({ topic, partition });
+      const key = topicPartitionKey({ topic, partition });
       if (this.#partitions.has(key)) continue;
       const store = await this.#options.openPartition({ topic, partition });
       this.#partitions.set(key, {
@@ -81,10 +82,10 @@ export class StorageTask implements SinkTask {
       await this.#upload(assigned);
     }
     for (const record of records) {
-      const assigned = this.#partitions.get(keyOf(record.origin));
+      const assigned = this.#partitions.get(topicPartitionKey(record.origin));
       if (assigned === undefined)
         throw new ConnectError(
-          `received a record of ${keyOf(record.origin)}, which is not assigned`,
+          `received a record of ${topicPartitionKey(record.origin)}, which is not assigned`,
         );
       if (record.origin.offset <= assigned.takenOffset) continue;
       try {
@@ -103,7 +104,7 @@ export class StorageTask implements SinkTask {
   /** Commits no offset of a record in an open file, so that another task writes that file from its start. */
   async flush(current: readonly TopicPartitionOffset[]): Promise<readonly TopicPartitionOffset[]> {
     return current.flatMap((next) => {
-      const assigned = this.#partitions.get(keyOf(next));
+      const assigned = this.#partitions.get(topicPartitionKey(next));
       // While a failed `put` is being repeated, `current` may lie within a committed file.
       if (assigned === undefined || assigned.takenOffset >= next.offset) return [];
       return { ...next, offset: assigned.writer.firstUncommittedOffset ?? next.offset };
@@ -111,7 +112,7 @@ export class StorageTask implements SinkTask {
   }
 
   revoked(partitions: readonly TopicPartition[]): Promise<void> {
-    return this.#discard(partitions.map(keyOf));
+    return this.#discard(partitions.map(topicPartitionKey));
   }
 
   close(): Promise<void> {
@@ -198,8 +199,4 @@ export function problemsOf(setUp: () => unknown): Problem[] {
       return [{ key: error.key ?? 'connector.class', message: error.message }];
     throw error;
   }
-}
-
-function keyOf({ topic, partition }: TopicPartition): string {
-  return `${topic}-${partition}`;
 }

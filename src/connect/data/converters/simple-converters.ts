@@ -1,4 +1,5 @@
 /** The converters of Apache Kafka for strings, headers, bytes, booleans and numbers. */
+import { toBuffer } from '../../../base/to-buffer.ts';
 import { type ConfigOf, defineConfig, setting } from '../config.ts';
 import {
   type Data,
@@ -12,7 +13,7 @@ import {
 import { DataError } from '../errors.ts';
 import { typeOf } from '../numbers.ts';
 import { CONNECT_VERSION, type ConverterPlugin } from '../plugin.ts';
-import { bufferOf, CHARSET_NAMES, findCharset } from '../text/charsets.ts';
+import { CHARSET_NAMES, findCharset } from '../text/charsets.ts';
 import { parseLiteral } from '../text/parse-literal.ts';
 import { javaText, literalText } from '../text/value-text.ts';
 import { ALL_ROLES, CONVERTER_TYPE } from './converter-type.ts';
@@ -45,7 +46,7 @@ const stringConverter: ConverterPlugin<ConfigOf<typeof stringConfig>> = {
         value === null ? null : charset.encode(javaText(schema, value)),
       decode: (_topic, bytes) => ({
         schema: OPTIONAL_STRING,
-        value: bytes && charset.decode(bufferOf(bytes)),
+        value: bytes && charset.decode(toBuffer(bytes)),
       }),
     };
   },
@@ -61,7 +62,7 @@ const simpleHeaderConverter: ConverterPlugin = {
     encode: (_topic, { schema, value }) =>
       value === null ? null : Buffer.from(literalText(schema, value)),
     decode: (_topic, bytes) =>
-      bytes === null ? NULL_DATA : parseLiteral(bufferOf(bytes).toString()),
+      bytes === null ? NULL_DATA : parseLiteral(toBuffer(bytes).toString()),
   }),
 };
 
@@ -91,7 +92,7 @@ function primitiveConverter(name: string, { type, size, write, read }: Codec): C
     if (bytes !== null && size !== null && bytes.length !== size) {
       throw new DataError(`${name} expects a length of ${size}, but found ${bytes.length} bytes`);
     }
-    return { schema: decodedSchema, value: bytes && read(bufferOf(bytes)) };
+    return { schema: decodedSchema, value: bytes && read(toBuffer(bytes)) };
   };
   return {
     kind: 'converter',

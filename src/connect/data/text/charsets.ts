@@ -65,8 +65,3 @@ export const CHARSET_NAMES = 'UTF-8, UTF-16, UTF-16BE, UTF-16LE, ISO-8859-1, US-
 export function findCharset(name: string): Charset | undefined {
   return BY_NAME.get(name.toUpperCase().replace(/[-_]/g, ''));
 }
-
-/** Returns a `Buffer` over the same memory. */
-export function bufferOf(bytes: Uint8Array): Buffer {
-  return Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
-}

@@ -2,6 +2,7 @@
 
 import { javaNumberText } from '../../../base/text/java-number.ts';
 import { shortestFloat } from '../../../base/text/shortest-float.ts';
+import { toBuffer } from '../../../base/to-buffer.ts';
 import { isList, isMap, Narrow, type Schema, Struct, type Value } from '../data.ts';
 import { typeOf } from '../numbers.ts';
 import { DAY_MS, itemSchemaOf, keySchemaOf, splitDate } from '../schemas.ts';
@@ -13,7 +14,7 @@ export const ISO_TIMESTAMP: DateFormat = new DateFormat("yyyy-MM-dd'T'HH:mm:ss.S
 const DATE_TO_STRING = new DateFormat('EEE MMM dd HH:mm:ss zzz y');
 
 export function base64Of(bytes: Uint8Array): string {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('base64');
+  return toBuffer(bytes).toString('base64');
 }
 
 /** Formats a number of the given type as Java does: `7` for an integer, `7.0` or `1.0E7` for a float. */

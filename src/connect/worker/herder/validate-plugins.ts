@@ -1,4 +1,5 @@
 /** Validates the converters, transforms and predicates that a connector's config names. */
+import { messageOf } from '../../../base/error-message.ts';
 import type { ConfigReport } from '../../core/config-report.ts';
 import { inGroup, type Settings } from '../../core/framework-config.ts';
 import { checkPluginVersion } from '../../core/plugin-version.ts';
@@ -161,10 +162,7 @@ export function addFailure(
   fallbackName: string,
 ): void {
   const key = error instanceof ConnectConfigError ? error.key : null;
-  report.addError(
-    key === null ? fallbackName : prefix + key,
-    error instanceof Error ? error.message : String(error),
-  );
+  report.addError(key === null ? fallbackName : prefix + key, messageOf(error));
 }
 
 /** Returns the plug-in that a setting names, or null if the setting is absent or the plug-in is unknown. */

@@ -1,10 +1,11 @@
 /** The dead letter queue of a sink task: it receives the original bytes of the records that could not be processed. */
+import { messageOf } from '../../../base/error-message.ts';
 import type { FetchedRecord } from '../../../client/consumer/fetched-batch.ts';
 import { wallMs } from '../../../platform/real-time.ts';
 import type { RecordHeader } from '../../../protocol/records/record-cursor.ts';
 import type { ClientSettings } from '../settings/client-settings.ts';
 import type { DeadLetterSettings } from '../settings/task-settings.ts';
-import { errorClassName, errorMessage, errorTrace } from './error-trace.ts';
+import { errorClassName, errorTrace } from './error-trace.ts';
 import type { Stage } from './pipeline.ts';
 import { RecordWriter } from './record-writer.ts';
 import type { TaskControl } from './task-control.ts';
@@ -73,7 +74,7 @@ export class DeadLetterQueue {
       stage: stage.name,
       'class.name': stage.className,
       'exception.class.name': errorClassName(error),
-      'exception.message': errorMessage(error),
+      'exception.message': messageOf(error),
       'exception.stacktrace': errorTrace(error),
     }).map(([name, value]) => ({
       key: `__connect.errors.${name}`,

@@ -1,13 +1,13 @@
 /** Decides what happens to a record that cannot be processed: retry it, report it, skip it, or fail the task (KIP-298). */
 import { inspect } from 'node:util';
 import { backoffMs } from '../../../base/backoff.ts';
+import { messageOf } from '../../../base/error-message.ts';
 import type { FetchedRecord } from '../../../client/consumer/fetched-batch.ts';
 import { nowMs } from '../../../platform/real-time.ts';
 import { ConnectError, RetriableError } from '../../data/errors.ts';
 import type { ConnectRecord, TopicPartitionOffset } from '../../data/record.ts';
 import type { ErrorSettings } from '../settings/task-settings.ts';
 import type { DeadLetterQueue } from './dead-letter-queue.ts';
-import { errorMessage } from './error-trace.ts';
 import type { Pipeline, Stage } from './pipeline.ts';
 import type { TaskControl } from './task-control.ts';
 
@@ -65,7 +65,7 @@ export class ErrorPolicy {
       await this.deadLetters?.add(culprit.fetched, stage, error);
     if (this.settings.isTolerant) return;
     const context = new ConnectError(
-      `${stageText(stage)} failed${recordLocationText(culprit)}: ${errorMessage(error)}`,
+      `${stageText(stage)} failed${recordLocationText(culprit)}: ${messageOf(error)}`,
       {
         cause: error,
       },
@@ -77,7 +77,7 @@ export class ErrorPolicy {
   log(error: unknown, stage: Stage, culprit: FailedRecord): void {
     const { logsErrors, logsRecords } = this.settings;
     if (!logsErrors) return;
-    const message = `${stageText(stage)} failed${recordLocationText(culprit)}: ${errorMessage(error)}`;
+    const message = `${stageText(stage)} failed${recordLocationText(culprit)}: ${messageOf(error)}`;
     this.control.log.error(message, logsRecords ? contentsOf(culprit) : undefined);
   }
 }

@@ -1,11 +1,8 @@
 /** Describes errors for task statuses and dead letter headers. A plug-in may throw any value. */
+import { messageOf } from '../../../base/error-message.ts';
 import { ConnectError } from '../../data/errors.ts';
 
 const CAUSES_MAX = 10;
-
-export function errorMessage(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
-}
 
 /** Returns the name of Java's exception for a Connect error, which existing tools match on, or else the error's name. */
 export function errorClassName(error: unknown): string {
@@ -20,7 +17,7 @@ export function errorTrace(error: unknown): string {
     const stack = at instanceof Error ? (at.stack ?? '') : '';
     const frames = stack.split('\n').filter((line) => line.startsWith('    at '));
     parts.push(
-      `${errorClassName(at)}: ${errorMessage(at)}\n${frames.map((it) => `\t${it.trim()}\n`).join('')}`,
+      `${errorClassName(at)}: ${messageOf(at)}\n${frames.map((it) => `\t${it.trim()}\n`).join('')}`,
     );
     at = at instanceof Error ? at.cause : undefined;
   }

@@ -1,4 +1,5 @@
 /** Assembles the `TaskRuntime` of a worker. */
+import { messageOf } from '../../../base/error-message.ts';
 import type { BrokerLogger } from '../../../base/logger.ts';
 import { UserError } from '../../../base/user-error.ts';
 import { FileOffsetStore } from '../offsets/file-offset-store.ts';
@@ -10,7 +11,6 @@ import { PluginCatalog } from '../plugins/catalog.ts';
 import { ClientSettings } from '../settings/client-settings.ts';
 import { parseTaskSettings } from '../settings/task-settings.ts';
 import type { WorkerSettings } from '../settings/worker-settings.ts';
-import { errorMessage } from './error-trace.ts';
 import { openConverter, Pipeline } from './pipeline.ts';
 import { SinkRunner } from './sink-runner.ts';
 import { transactionalId } from './source-delivery.ts';
@@ -69,7 +69,7 @@ export async function checkWorkerConverters(
 ): Promise<void> {
   for (const role of ['key', 'value', 'header'] as const) {
     await openConverter(plugins, converters, role).catch((cause: unknown) => {
-      throw new UserError(`the worker's ${role}.converter is invalid: ${errorMessage(cause)}`, {
+      throw new UserError(`the worker's ${role}.converter is invalid: ${messageOf(cause)}`, {
         cause,
       });
     });

@@ -6,12 +6,14 @@
  * earlier records. While the sink's server is down it therefore stays in its group, keeps one fetch response in memory,
  * and retries.
  */
+import { messageOf } from '../../../base/error-message.ts';
 import { JavaRegex } from '../../../base/text/java-regex/java-regex.ts';
 import type { Client } from '../../../client/client.ts';
 import { Consumer } from '../../../client/consumer/consumer.ts';
 import { KafkaError } from '../../../client/kafka-error.ts';
 import { topicPartitionKey } from '../../../client/partition-offsets.ts';
 import { clearTimeout, nowMs, setTimeout } from '../../../platform/real-time.ts';
+import { yieldToEventLoop } from '../../../platform/timers.ts';
 import { RetriableError } from '../../data/errors.ts';
 import type { SinkContext, SinkPlugin, SinkTask } from '../../data/plugin.ts';
 import type { TopicPartition, TopicPartitionOffset } from '../../data/record.ts';
@@ -19,11 +21,10 @@ import { removeStaleMembers } from '../remove-stale-members.ts';
 import type { SinkConsumerOptions } from '../settings/client-settings.ts';
 import { DeadLetterQueue } from './dead-letter-queue.ts';
 import { ErrorPolicy } from './error-policy.ts';
-import { errorMessage } from './error-trace.ts';
 import { isMissingTopic } from './record-writer.ts';
 import { fetchedRecordOf, SinkBacklog } from './sink-backlog.ts';
 import { SinkProgress } from './sink-progress.ts';
-import { isRetriable, type TaskControl, yieldToEventLoop } from './task-control.ts';
+import { isRetriable, type TaskControl } from './task-control.ts';
 import type { TaskDependencies } from './task-dependencies.ts';
 
 /** How often an idle task calls `put` without records, and a paused task checks for a rebalance. */
@@ -225,7 +226,7 @@ export class SinkRunner {
     } catch (error) {
       if (!isRetriable(error)) throw error;
       this.control.log.warn(
-        `committing offsets failed, so records are delivered again: ${errorMessage(error)}`,
+        `committing offsets failed, so records are delivered again: ${messageOf(error)}`,
       );
     } finally {
       this.backlog.drop(partitions);

@@ -3,6 +3,7 @@
  * At least once, offsets are stored periodically after a flush. Exactly once (KIP-618), records and offsets are written
  * in one transaction.
  */
+import { messageOf } from '../../../base/error-message.ts';
 import type { Producer } from '../../../client/producer/producer.ts';
 import { wallMs } from '../../../platform/real-time.ts';
 import { SerialQueue } from '../../../platform/serial-queue.ts';
@@ -12,7 +13,6 @@ import type { OffsetEntry } from '../offsets/offset-store.ts';
 import { partitionId } from '../offsets/positions.ts';
 import type { SourceOffsets } from '../offsets/source-offsets.ts';
 import type { WorkerSettings } from '../settings/worker-settings.ts';
-import { errorMessage } from './error-trace.ts';
 import { RecordWriter } from './record-writer.ts';
 import { isRetriable, type TaskControl } from './task-control.ts';
 import type { TaskDependencies } from './task-dependencies.ts';
@@ -68,7 +68,7 @@ export class AtLeastOnceDelivery implements SourceDelivery {
     } catch (error) {
       if (!isRetriable(error)) throw error;
       this.control.log.warn(
-        `storing offsets failed, and is retried at the next commit: ${errorMessage(error)}`,
+        `storing offsets failed, and is retried at the next commit: ${messageOf(error)}`,
       );
       this.pending.restore(positions);
       return [];

@@ -1,6 +1,7 @@
 /** Runs a source task: polls the plug-in, passes its records through the pipeline, produces them, and stores offsets. */
+import { messageOf } from '../../../base/error-message.ts';
 import { nowMs, wallMs } from '../../../platform/real-time.ts';
-import { waitAtMost } from '../../../platform/timers.ts';
+import { waitAtMost, yieldToEventLoop } from '../../../platform/timers.ts';
 import type { SourcePlugin, SourceTask } from '../../data/plugin.ts';
 import type { SourceRecord } from '../../data/record.ts';
 import { flatToJson } from '../offsets/positions.ts';
@@ -8,14 +9,13 @@ import { isExactlyOnce, type SourceOffsets } from '../offsets/source-offsets.ts'
 import { topicCreationRules } from '../settings/topic-creation.ts';
 import type { StorageTopic } from '../settings/worker-settings.ts';
 import { ErrorPolicy } from './error-policy.ts';
-import { errorMessage } from './error-trace.ts';
 import type { OutgoingRecord, Stage } from './pipeline.ts';
 import {
   AtLeastOnceDelivery,
   ExactlyOnceDelivery,
   type SourceDelivery,
 } from './source-delivery.ts';
-import { type TaskControl, yieldToEventLoop } from './task-control.ts';
+import type { TaskControl } from './task-control.ts';
 import type { TaskDependencies } from './task-dependencies.ts';
 
 /** The shortest interval between polls that return nothing. */
@@ -165,7 +165,7 @@ export class SourceRunner {
 
   private sendOrSkip(record: OutgoingRecord, source: SourceRecord): void {
     this.delivery.writer.sendOrSkip(record.topic, record, (error) => {
-      this.control.log.warn(`skipped a record of ${record.topic}: ${errorMessage(error)}`);
+      this.control.log.warn(`skipped a record of ${record.topic}: ${messageOf(error)}`);
       this.errors.log(error, PRODUCE_STAGE, { source });
     });
   }

@@ -1,15 +1,16 @@
 /** The life cycle that source and sink tasks share: start, pause, failure, graceful shutdown and abandonment. */
 
 import { type Backoff, backoffMs } from '../../../base/backoff.ts';
+import { messageOf } from '../../../base/error-message.ts';
 import type { BrokerLogger } from '../../../base/logger.ts';
 import { Client, type ClientOptions } from '../../../client/client.ts';
 import { KafkaError } from '../../../client/kafka-error.ts';
 import { clearTimeout, setImmediate, setTimeout } from '../../../platform/real-time.ts';
-import { TIMER_MAX_MS } from '../../../platform/timers.ts';
+import { TIMER_MAX_MS, yieldToEventLoop } from '../../../platform/timers.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { RetriableError } from '../../data/errors.ts';
 import type { TaskContext } from '../../data/plugin.ts';
-import { errorMessage, errorTrace } from './error-trace.ts';
+import { errorTrace } from './error-trace.ts';
 import type { TaskHandle, TaskListener, TaskSpec, TaskState } from './task-runtime.ts';
 
 const BACKOFF: Backoff = { initialMs: 100, maxMs: 5000 };
@@ -90,13 +91,13 @@ export class TaskControl implements TaskHandle {
   /** Stops the task, which then reports FAILED. An error during shutdown is usually caused by it, and only logged. */
   fail(error: unknown): void {
     if (this.isStopping) {
-      this.log.debug(`error during shutdown: ${errorMessage(error)}`);
+      this.log.debug(`error during shutdown: ${messageOf(error)}`);
       return;
     }
     this.failure = { error };
     const cause =
       error instanceof Error && error.cause instanceof Error ? `: ${error.cause.message}` : '';
-    this.log.error(`the task has failed: ${errorMessage(error)}${cause}`);
+    this.log.error(`the task has failed: ${messageOf(error)}${cause}`);
     this.beginStop();
   }
 
@@ -145,7 +146,7 @@ export class TaskControl implements TaskHandle {
 
   /** Waits before the next attempt after `failures` consecutive ones, and logs the first. */
   backOff(what: string, error: unknown, failures: number): Promise<void> {
-    this.log[failures === 1 ? 'warn' : 'debug'](`${what} failed, retrying: ${errorMessage(error)}`);
+    this.log[failures === 1 ? 'warn' : 'debug'](`${what} failed, retrying: ${messageOf(error)}`);
     return this.sleep(backoffMs(BACKOFF, failures));
   }
 
@@ -171,7 +172,7 @@ export class TaskControl implements TaskHandle {
     try {
       await step();
     } catch (error) {
-      this.log[this.isFinished ? 'debug' : 'warn'](`${what} failed: ${errorMessage(error)}`);
+      this.log[this.isFinished ? 'debug' : 'warn'](`${what} failed: ${messageOf(error)}`);
     }
   }
 
@@ -228,11 +229,6 @@ export function isRetriable(error: unknown): boolean {
 function isFenced(error: unknown): boolean {
   const code = error instanceof KafkaError ? error.code : null;
   return code === ErrorCode.PRODUCER_FENCED || code === ErrorCode.INVALID_PRODUCER_EPOCH;
-}
-
-/** Lets the event loop serve sockets, timers and the other tasks of the worker. */
-export function yieldToEventLoop(): Promise<void> {
-  return new Promise((resolve) => setImmediate(resolve));
 }
 
 function prefixedLogger(logger: BrokerLogger, prefix: string): BrokerLogger {

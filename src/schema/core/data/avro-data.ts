@@ -7,6 +7,7 @@ import {
   type JsonObject,
   printJson,
 } from '../../../base/json/lossless-json.ts';
+import { excerpt } from '../../../base/text/excerpt.ts';
 import { type AvroDefinition, type AvroType, branchName, definitionOf } from '../avro/avro-type.ts';
 import { InvalidRecordError } from '../parsed-schema.ts';
 import { logicalTypeOf } from './avro-logical-types.ts';
@@ -298,7 +299,7 @@ export function fieldPath(path: string, name: string): string {
 
 export function unexpected(expected: string, found: Json, path: string): InvalidRecordError {
   const text = printJson(found);
-  const shown = text.length <= SHOWN_CHARS_MAX ? text : `${text.slice(0, SHOWN_CHARS_MAX)}…`;
+  const shown = excerpt(text, SHOWN_CHARS_MAX);
   const place = path === '' ? '' : `${path}: `;
   return new InvalidRecordError(`${place}expected ${expected}, found ${shown}`);
 }

@@ -1,4 +1,5 @@
 /** The tokens of a .proto file: https://protobuf.com/docs/language-spec#lexical-elements */
+import { excerpt } from '../../../base/text/excerpt.ts';
 import { InvalidSchemaError } from '../parsed-schema.ts';
 
 export type Token = {
@@ -88,7 +89,7 @@ const SHOWN_CHARS_MAX = 200;
 
 /** Shortens a user's text for an error message. */
 export function shorten(text: string): string {
-  return text.length <= SHOWN_CHARS_MAX ? text : `${text.slice(0, SHOWN_CHARS_MAX)}…`;
+  return excerpt(text, SHOWN_CHARS_MAX);
 }
 
 const NO_SPACE_BEFORE = new Set(',:)]<>./');

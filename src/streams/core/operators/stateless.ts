@@ -1,7 +1,8 @@
 /** The operators of a stream that keep no state. */
-import { toBuffer } from '../byte-string.ts';
+import { messageOf } from '../../../base/error-message.ts';
+import { toBuffer } from '../../../base/to-buffer.ts';
 import type { InternalCodec } from '../codec.ts';
-import { messageOf, StreamsError } from '../errors.ts';
+import { StreamsError } from '../errors.ts';
 import { BY_KEY, newMessage, withValue } from '../message.ts';
 import type { Callback, Operator } from './operator.ts';
 

@@ -5,9 +5,10 @@
  * the update that goes downstream, so that several writes to a key collapse into one. Reads never
  * consult the cache, and the cache holds bytes, which no callback can modify.
  */
+import { messageOf } from '../../../base/error-message.ts';
 import { type ByteString, fromByteString, int64At, int64Bytes } from '../byte-string.ts';
 import { decodeBytes, type InternalCodec } from '../codec.ts';
-import { messageOf, StreamsError } from '../errors.ts';
+import { StreamsError } from '../errors.ts';
 import { type Header, type Message, newMessage, type Origin, type Receiver } from '../message.ts';
 import { type BufferedTable, ENTRY_OVERHEAD_BYTES } from './buffered-table.ts';
 

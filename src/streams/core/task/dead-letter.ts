@@ -1,5 +1,5 @@
 /** A failed input record with the headers of Java's dead letter queue (KIP-1034). */
-import { messageOf } from '../errors.ts';
+import { messageOf } from '../../../base/error-message.ts';
 import { BY_KEY, type Header, type Origin, type OutputRecord } from '../message.ts';
 
 /**

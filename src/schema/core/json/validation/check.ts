@@ -45,10 +45,6 @@ export function fail(message: string): Failure {
   return { path: [], message };
 }
 
-export function isObject(value: unknown): value is Members {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
 export function numberOf({ schema }: Source, keyword: string): number | undefined {
   const value = schema.get(keyword);
   return value instanceof JsonNumber ? value.value : undefined;

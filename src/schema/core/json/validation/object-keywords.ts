@@ -1,4 +1,5 @@
 /** Keywords for objects. Only own properties count, so `constructor` is a name like any other. */
+import { isObject } from '../../../../base/json/is-object.ts';
 import { isJsonObject, type Json, type JsonObject } from '../../../../base/json/lossless-json.ts';
 import {
   type Check,
@@ -6,7 +7,6 @@ import {
   type Evaluated,
   type Failure,
   fail,
-  isObject,
   type Members,
   type Source,
   subschemaOf,

@@ -1,13 +1,7 @@
 /** Keywords that test one value without applying a subschema: `type`, `enum`, bounds, `pattern`, `format`. */
+import { isObject } from '../../../../base/json/is-object.ts';
 import { type Json, printJson } from '../../../../base/json/lossless-json.ts';
-import {
-  type Check,
-  fail,
-  isObject,
-  numberOf,
-  type Source,
-  type ValidationState,
-} from './check.ts';
+import { type Check, fail, numberOf, type Source, type ValidationState } from './check.ts';
 import { formatTest } from './formats.ts';
 
 /** The tolerance for `multipleOf`, needed because the quotient of two decimal fractions is rarely exact in binary. */

@@ -1,19 +1,15 @@
 /** Reads a replication slot into a bounded queue, and reports to the server how far the slot may advance. */
 
+import { quoteName, quoteText } from '../../../../../base/text/sql-quoting.ts';
 import {
   clearInterval,
   clearTimeout,
-  setImmediate,
   setInterval,
   setTimeout,
 } from '../../../../../platform/real-time.ts';
+import { yieldToEventLoop } from '../../../../../platform/timers.ts';
 import { RetriableError } from '../../../../data/errors.ts';
-import {
-  type PostgresConnection,
-  postgresError,
-  quoteName,
-  quoteText,
-} from '../../../sql/postgres-connection.ts';
+import { type PostgresConnection, postgresError } from '../../../sql/postgres-connection.ts';
 import { formatLsn } from '../offsets.ts';
 import type { PostgresConfig } from '../postgres-config.ts';
 import { decodeMessage, type LogMessage } from './pgoutput.ts';
@@ -81,7 +77,7 @@ export class ReplicationStream {
       clearTimeout(timer);
     }
     // One turn of the event loop lets the socket deliver what it has, so that batches are large under load.
-    if (this.queue.length < count) await new Promise((resolve) => setImmediate(resolve));
+    if (this.queue.length < count) await yieldToEventLoop();
     if (this.queue.length === 0 && this.failure !== null) throw this.failure;
     const entries = this.queue.splice(0, count);
     for (const { sizeBytes } of entries) this.queueBytes -= sizeBytes;

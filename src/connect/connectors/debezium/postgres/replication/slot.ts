@@ -1,10 +1,7 @@
 /** Prepares the publication and the replication slot. */
+import { quoteName } from '../../../../../base/text/sql-quoting.ts';
 import { ConnectError } from '../../../../data/errors.ts';
-import {
-  type PostgresConnection,
-  quoteName,
-  sqlStateOf,
-} from '../../../sql/postgres-connection.ts';
+import { type PostgresConnection, sqlStateOf } from '../../../sql/postgres-connection.ts';
 import { parseLsn } from '../offsets.ts';
 import type { PostgresConfig } from '../postgres-config.ts';
 import type { ListedTable } from './catalog.ts';

@@ -1,7 +1,8 @@
 /** Reads the existing rows of the captured tables in one transaction. */
+import { quoteName, quoteText } from '../../../../../base/text/sql-quoting.ts';
 import type { SourceRecord } from '../../../../data/record.ts';
 import { compilePatterns, nameFilter } from '../../../sql/name-patterns.ts';
-import { type PostgresConnection, quoteName, quoteText } from '../../../sql/postgres-connection.ts';
+import type { PostgresConnection } from '../../../sql/postgres-connection.ts';
 import type { ChangeEvents, SnapshotMarker } from '../events/change-events.ts';
 import type { TableMapping } from '../events/table-mapping.ts';
 import type { SnapshotPoint } from '../offsets.ts';
