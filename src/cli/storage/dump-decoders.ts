@@ -7,6 +7,7 @@ import {
 } from '../../base/internal-topics.ts';
 import { decodeMetadataRecord } from '../../broker/core/metadata/record-codec.ts';
 import { decodeControlRecord } from '../../broker/core/raft/control-record.ts';
+import { tryDecodeEmbedded } from '../../protocol/consumer-protocol-bytes.ts';
 import type { GroupMetadataValue } from '../../protocol/generated/classic-group-records.ts';
 import {
   readConsumerProtocolAssignment,
@@ -18,15 +19,12 @@ import {
   TransactionRecordKey,
 } from '../../protocol/generated/coordinator-record-keys.ts';
 import { messageRegistry } from '../../protocol/generated/message-registry.ts';
-import { ProtocolError } from '../../protocol/protocol-error.ts';
 import {
   ControlRecordType,
   decodeControlRecordKey,
 } from '../../protocol/records/control-record.ts';
 import type { DecodedRecord } from '../../protocol/records/decode-batch.ts';
 import { WireReader } from '../../protocol/wire-reader.ts';
-
-const CONSUMER_PROTOCOL_VERSION_MAX = 3;
 
 export type Decoder = 'text' | 'hex' | 'metadata' | 'offsets' | 'transactions' | 'shares' | 'none';
 
@@ -108,25 +106,13 @@ function withMembers(group: GroupMetadataValue): object {
   if (group.protocolType !== 'consumer') return group;
   const members = group.members.map((member) => ({
     ...member,
-    subscription: readMembers(member.subscription, readConsumerProtocolSubscription),
-    assignment: readMembers(member.assignment, readConsumerProtocolAssignment),
+    subscription:
+      tryDecodeEmbedded(member.subscription, readConsumerProtocolSubscription) ??
+      member.subscription,
+    assignment:
+      tryDecodeEmbedded(member.assignment, readConsumerProtocolAssignment) ?? member.assignment,
   }));
   return { ...group, members };
-}
-
-function readMembers(
-  bytes: Buffer,
-  read: (reader: WireReader, version: number) => object,
-): object | Buffer {
-  if (bytes.length < 2) return bytes;
-  // Read an unknown newer version as the latest known one: new versions only append fields.
-  const version = Math.min(Math.max(bytes.readInt16BE(0), 0), CONSUMER_PROTOCOL_VERSION_MAX);
-  try {
-    return read(new WireReader(bytes, 2), version);
-  } catch (error) {
-    if (!(error instanceof ProtocolError)) throw error;
-    return bytes;
-  }
 }
 
 export function decodeControl(record: DecodedRecord): DecodedPayload {

@@ -1,13 +1,11 @@
 /** Defines `DescribedGroup`, which describes a group of any type, and converts each type's describe response to it. */
+import { tryDecodeEmbedded } from '../../protocol/consumer-protocol-bytes.ts';
 import type { ConsumerGroupDescribeResponse } from '../../protocol/generated/consumer-group-describe.ts';
 import { readConsumerProtocolAssignment } from '../../protocol/generated/consumer-protocol.ts';
 import type { DescribeGroupsResponse } from '../../protocol/generated/describe-groups.ts';
-import { WireReader } from '../../protocol/wire-reader.ts';
 import type { ShareGroup } from './share-groups.ts';
 import type { StreamsGroup, TaskPartitions } from './streams-groups.ts';
 
-/** The newest version of the consumer protocol's assignment. Later versions only append fields. */
-const ASSIGNMENT_VERSION_MAX = 3;
 /** `MemberType` of a member that still uses the classic protocol in an upgraded group (KIP-1099). */
 const CLASSIC_MEMBER = 0;
 
@@ -145,13 +143,5 @@ function byTopicName({ topicPartitions }: ShareMember['assignment']): TopicParti
  * Connect workers.
  */
 function decodeAssignment(bytes: Buffer): TopicPartitions[] {
-  if (bytes.length < 2) return [];
-  try {
-    const reader = new WireReader(bytes);
-    const version = Math.min(reader.int16(), ASSIGNMENT_VERSION_MAX);
-    const { assignedPartitions } = readConsumerProtocolAssignment(reader, version);
-    return assignedPartitions.map(({ topic, partitions }) => ({ topic, partitions }));
-  } catch {
-    return [];
-  }
+  return tryDecodeEmbedded(bytes, readConsumerProtocolAssignment)?.assignedPartitions ?? [];
 }

@@ -1,4 +1,5 @@
 /** Encodes the subscriptions and assignments that members of a classic `consumer` group exchange. */
+import { decodeEmbedded, encodeEmbedded } from '../../protocol/consumer-protocol-bytes.ts';
 import {
   readConsumerProtocolAssignment,
   readConsumerProtocolSubscription,
@@ -6,16 +7,9 @@ import {
   writeConsumerProtocolSubscription,
 } from '../../protocol/generated/consumer-protocol.ts';
 import type { JoinGroupResponse } from '../../protocol/generated/join-group.ts';
-import { WireReader } from '../../protocol/wire-reader.ts';
-import { WireWriter } from '../../protocol/wire-writer.ts';
 import { groupByTopic, type TopicPartition, topicPartitionKey } from '../partition-offsets.ts';
 import type { MemberAssignment, MemberSubscription } from './assignor.ts';
 
-/**
- * The newest consumer protocol version that is decoded. Later versions only append fields, so they are read as this
- * one.
- */
-const READ_VERSION_MAX = 3;
 const BASIC_VERSION = 0;
 /** The first version with the owned partitions and their generation. */
 const COOPERATIVE_VERSION = 2;
@@ -41,10 +35,7 @@ export function encodeSubscription(
     generationId,
     rackId: null,
   };
-  const w = new WireWriter();
-  w.int16(version);
-  writeConsumerProtocolSubscription(w, subscription, version);
-  return w.toBuffer();
+  return encodeEmbedded(subscription, version, writeConsumerProtocolSubscription);
 }
 
 /**
@@ -53,9 +44,7 @@ export function encodeSubscription(
  */
 export function decodeSubscriptions(members: JoinGroupResponse['members']): MemberSubscription[] {
   const decoded = members.map((member) => {
-    const r = new WireReader(member.metadata);
-    const version = Math.min(r.int16(), READ_VERSION_MAX);
-    return { ...member, ...readConsumerProtocolSubscription(r, version) };
+    return { ...member, ...decodeEmbedded(member.metadata, readConsumerProtocolSubscription) };
   });
   const claimed = new Set<string>();
   return decoded
@@ -69,17 +58,12 @@ export function decodeSubscriptions(members: JoinGroupResponse['members']): Memb
 
 export function encodeAssignment({ partitions, userData = null }: MemberAssignment): Buffer {
   const assignment = { assignedPartitions: byTopic(partitions), userData };
-  const w = new WireWriter();
-  w.int16(BASIC_VERSION);
-  writeConsumerProtocolAssignment(w, assignment, BASIC_VERSION);
-  return w.toBuffer();
+  return encodeEmbedded(assignment, BASIC_VERSION, writeConsumerProtocolAssignment);
 }
 
 export function decodeAssignment(bytes: Buffer): Required<MemberAssignment> {
   if (bytes.length === 0) return { partitions: [], userData: null };
-  const r = new WireReader(bytes);
-  const version = Math.min(r.int16(), READ_VERSION_MAX);
-  const { assignedPartitions, userData } = readConsumerProtocolAssignment(r, version);
+  const { assignedPartitions, userData } = decodeEmbedded(bytes, readConsumerProtocolAssignment);
   return { partitions: flatten(assignedPartitions), userData };
 }
 

@@ -9,6 +9,7 @@ import type { TakenRequest } from '../../broker/server/fault-port.ts';
 import { topicPartitionKey } from '../../client/partition-offsets.ts';
 import { nowMs } from '../../platform/real-time.ts';
 import { ApiKey } from '../../protocol/api-keys.ts';
+import { tryDecodeEmbedded } from '../../protocol/consumer-protocol-bytes.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type {
   ConsumerGroupHeartbeatRequest,
@@ -31,7 +32,6 @@ import type {
   StreamsGroupHeartbeatResponse,
 } from '../../protocol/generated/streams-group-heartbeat.ts';
 import type { SyncGroupRequest, SyncGroupResponse } from '../../protocol/generated/sync-group.ts';
-import { WireReader } from '../../protocol/wire-reader.ts';
 import { type Claim, PartitionClaims } from './partition-claims.ts';
 
 /** Receives the response that the client gets for a request. */
@@ -66,8 +66,6 @@ type TopicPartitions = { readonly topic: string; readonly partitions: readonly n
 
 /** The maximum number of tracked members. A member that dies without leaving its group is never removed otherwise. */
 const MEMBERS_MAX = 10_000;
-/** The newest version of the consumer protocol. Later versions only append fields. */
-const PROTOCOL_VERSION_MAX = 3;
 
 export class PositionTracker {
   private readonly members: Map<string, Member> = new Map();
@@ -123,7 +121,8 @@ export class PositionTracker {
     const { groupId, memberId, protocols } = request;
     const member = this.members.get(keyOf(groupId, memberId));
     if (member !== undefined) {
-      const subscription = readVersioned(protocols[0]?.metadata, readConsumerProtocolSubscription);
+      const bytes = protocols[0]?.metadata;
+      const subscription = bytes && tryDecodeEmbedded(bytes, readConsumerProtocolSubscription);
       this.keepOnly(member, partitionKeys(subscription?.ownedPartitions ?? []));
       member.hasAssignment = false;
     }
@@ -137,7 +136,7 @@ export class PositionTracker {
     return ({ errorCode, assignment }: SyncGroupResponse) => {
       const member = this.members.get(keyOf(groupId, memberId));
       if (member === undefined || errorCode !== ErrorCode.NONE) return;
-      const assigned = readVersioned(assignment, readConsumerProtocolAssignment);
+      const assigned = tryDecodeEmbedded(assignment, readConsumerProtocolAssignment);
       const owned = [...member.claims.keys()];
       this.assign(member, assigned?.assignedPartitions ?? []);
       member.revoked = owned.filter((key) => !member.claims.has(key));
@@ -299,18 +298,4 @@ function partitionKeys(topics: readonly TopicPartitions[]): Set<string> {
       partitions.map((partition) => topicPartitionKey({ topic, partition })),
     ),
   );
-}
-
-/** Decodes a message of the consumer protocol. Returns null for another protocol, such as that of Connect workers. */
-function readVersioned<Message>(
-  bytes: Buffer | undefined,
-  read: (reader: WireReader, version: number) => Message,
-): Message | null {
-  if (bytes === undefined) return null;
-  try {
-    const reader = new WireReader(bytes);
-    return read(reader, Math.min(reader.int16(), PROTOCOL_VERSION_MAX));
-  } catch {
-    return null;
-  }
 }

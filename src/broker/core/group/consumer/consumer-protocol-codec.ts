@@ -1,8 +1,12 @@
 /**
- * Reads and writes the subscription and assignment that a classic consumer embeds in JoinGroup and SyncGroup, each
- * prefixed with an int16 version (ConsumerProtocol in Kafka's clients). The coordinator needs them only for migration
+ * Reads and writes the subscription and assignment of a classic consumer. The coordinator needs them only for migration
  * between the group protocols. Malformed bytes return `undefined`; they do not close the connection.
  */
+import {
+  CONSUMER_PROTOCOL_VERSION_MAX,
+  encodeEmbedded,
+  tryDecodeEmbedded,
+} from '../../../../protocol/consumer-protocol-bytes.ts';
 import {
   type ConsumerProtocolAssignment,
   type ConsumerProtocolSubscription,
@@ -10,38 +14,26 @@ import {
   readConsumerProtocolSubscription,
   writeConsumerProtocolAssignment,
 } from '../../../../protocol/generated/consumer-protocol.ts';
-import { ProtocolError } from '../../../../protocol/protocol-error.ts';
-import { WireReader } from '../../../../protocol/wire-reader.ts';
-import { WireWriter } from '../../../../protocol/wire-writer.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { Assignment } from '../modern/assignment.ts';
 import type { OwnedPartitions } from './consumer-reconcile.ts';
 
-/** The highest known ConsumerProtocol version. Later versions only append fields, so they are read as this version. */
-const VERSION_MAX = 3;
-
 export function readSubscription(bytes: Buffer): ConsumerProtocolSubscription | undefined {
-  return readVersioned(bytes, readConsumerProtocolSubscription);
+  return versionOf(bytes) < 0
+    ? undefined
+    : tryDecodeEmbedded(bytes, readConsumerProtocolSubscription);
 }
 
 /** Decodes an assignment. Empty bytes are an empty assignment; malformed bytes return `undefined`. */
 export function readAssignment(bytes: Buffer): ConsumerProtocolAssignment | undefined {
   if (bytes.length === 0) return { assignedPartitions: [], userData: null };
-  return readVersioned(bytes, readConsumerProtocolAssignment);
+  return versionOf(bytes) < 0
+    ? undefined
+    : tryDecodeEmbedded(bytes, readConsumerProtocolAssignment);
 }
 
-function readVersioned<T>(
-  bytes: Buffer,
-  read: (r: WireReader, version: number) => T,
-): T | undefined {
-  try {
-    const r = new WireReader(bytes);
-    const version = r.int16();
-    return version < 0 ? undefined : read(r, Math.min(version, VERSION_MAX));
-  } catch (error) {
-    if (error instanceof ProtocolError) return undefined;
-    throw error;
-  }
+function versionOf(bytes: Buffer): number {
+  return bytes.length < 2 ? 0 : bytes.readInt16BE(0);
 }
 
 /** Encodes an assignment in the version that the member used for its subscription. */
@@ -50,8 +42,7 @@ export function writeAssignment(
   assignment: Assignment,
   subscription: Buffer,
 ): Buffer {
-  const spoken = subscription.length < 2 ? 0 : subscription.readInt16BE(0);
-  const version = Math.max(0, Math.min(spoken, VERSION_MAX));
+  const version = Math.max(0, Math.min(versionOf(subscription), CONSUMER_PROTOCOL_VERSION_MAX));
   const assignedPartitions: { topic: string; partitions: number[] }[] = [];
   for (const [topicId, partitions] of assignment) {
     const topic = cluster.findTopicById(topicId);
@@ -59,10 +50,8 @@ export function writeAssignment(
       assignedPartitions.push({ topic: topic.name, partitions: [...partitions] });
     }
   }
-  const w = new WireWriter(256);
-  w.int16(version);
-  writeConsumerProtocolAssignment(w, { assignedPartitions, userData: null }, version);
-  return w.toBuffer();
+  const message = { assignedPartitions, userData: null };
+  return encodeEmbedded(message, version, writeConsumerProtocolAssignment);
 }
 
 export function ownedByTopicId(
