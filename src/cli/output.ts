@@ -33,24 +33,24 @@ export type Cell = string | number | boolean | null;
 /** Formats a table. Numeric columns are right-aligned, and all others are left-aligned. */
 export function tableText(headings: readonly string[], rows: readonly (readonly Cell[])[]): string {
   const lines = [headings, ...rows].map((row) => row.map(cellText));
-  const widths = headings.map((_, column) =>
-    Math.max(...lines.map((line) => line[column]!.length)),
+  const isNumber = headings.map(
+    (_, at) =>
+      rows.length > 0 && rows.every((row) => typeof row[at] === 'number' || row[at] === null),
   );
-  const isNumber = headings.map((_, column) =>
-    rows.every((row) => typeof row[column] === 'number' || row[column] === null),
+  return lines.map(lineAligner(lines, isNumber)).join('\n');
+}
+
+/** Returns a function that pads the cells of a line to the column widths of `lines`. Numbers are right-aligned. */
+export function lineAligner(
+  lines: readonly (readonly string[])[],
+  isNumber: readonly boolean[],
+): (line: readonly string[]) => string {
+  const widths = isNumber.map((_, at) =>
+    lines.reduce((most, line) => Math.max(most, line[at]!.length), 0),
   );
-  return lines
-    .map((line) =>
-      line
-        .map((cell, column) =>
-          isNumber[column] && rows.length > 0
-            ? cell.padStart(widths[column]!)
-            : cell.padEnd(widths[column]!),
-        )
-        .join('  ')
-        .trimEnd(),
-    )
-    .join('\n');
+  const pad = (cell: string, at: number): string =>
+    isNumber[at] ? cell.padStart(widths[at]!) : cell.padEnd(widths[at]!);
+  return (line) => line.map(pad).join('  ').trimEnd();
 }
 
 function cellText(cell: Cell): string {

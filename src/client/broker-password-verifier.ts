@@ -3,6 +3,7 @@
  * them. The services therefore store no passwords, whichever store the brokers use.
  */
 import { randomBytes } from 'node:crypto';
+import { RecentItems } from '../base/collections/recent-items.ts';
 import { hmac } from '../base/hash.ts';
 import { nowMs } from '../platform/real-time.ts';
 import { jaasConfigText } from '../protocol/sasl/jaas.ts';
@@ -24,7 +25,7 @@ export class BrokerPasswordVerifier {
   private readonly options: ClientOptions;
   /** The key for hashing credentials, so that the cache holds no password and is useless to another process. */
   private readonly secret: Buffer;
-  private readonly cachedByDigest: Map<string, CachedCheck>;
+  private readonly cachedByDigest: RecentItems<CachedCheck>;
   private activeCheckCount: number;
   /** The queued password checks. Each function starts one check, and is called when a running check ends. */
   private readonly waiting: (() => void)[];
@@ -33,7 +34,7 @@ export class BrokerPasswordVerifier {
   constructor(options: ClientOptions) {
     this.options = options;
     this.secret = randomBytes(32);
-    this.cachedByDigest = new Map();
+    this.cachedByDigest = new RecentItems(CACHE_ENTRIES_MAX);
     this.activeCheckCount = 0;
     this.waiting = [];
   }
@@ -42,16 +43,12 @@ export class BrokerPasswordVerifier {
   async check(name: string, password: string): Promise<boolean> {
     if (name === '' || password === '' || `${name}${password}`.includes('\0')) return false;
     const digest = hmac('sha256', this.secret, Buffer.from(`${name}\0${password}`)).toString('hex');
-    const kept = this.cachedByDigest.get(digest);
+    const kept = this.cachedByDigest.find(digest);
     if (kept !== undefined && kept.endMs > nowMs()) return kept.isRight;
     const isRight = this.checkWithLimit(name, password);
-    this.cachedByDigest.delete(digest);
-    this.cachedByDigest.set(digest, { isRight, endMs: nowMs() + CACHE_TTL_MS });
-    if (this.cachedByDigest.size > CACHE_ENTRIES_MAX) {
-      this.cachedByDigest.delete(this.cachedByDigest.keys().next().value!);
-    }
+    this.cachedByDigest.put(digest, { isRight, endMs: nowMs() + CACHE_TTL_MS });
     // A failed authentication is not cached, because the user may be created before the next attempt.
-    const forget = (): boolean => this.cachedByDigest.delete(digest);
+    const forget = (): void => this.cachedByDigest.delete(digest);
     void isRight.then((it) => it || forget(), forget);
     return isRight;
   }

@@ -4,6 +4,7 @@
  */
 import { randomBytes } from 'node:crypto';
 import type { IncomingHttpHeaders } from 'node:http';
+import { RecentItems } from '../base/collections/recent-items.ts';
 import type { Login } from '../client/caller-authorization.ts';
 
 /** The maximum number of sessions. Beyond it, the least recently used session is ended. */
@@ -14,13 +15,11 @@ const SESSION_HEADER = 'x-odradek-session';
 const LOGIN_HEADER = 'x-odradek-login';
 
 export class Sessions {
-  private readonly loginById: Map<string, Login> = new Map();
+  private readonly loginById: RecentItems<Login> = new RecentItems(SESSIONS_MAX);
 
   open(login: Login): string {
     const id = randomBytes(SESSION_BYTES).toString('base64url');
-    this.loginById.set(id, login);
-    if (this.loginById.size > SESSIONS_MAX)
-      this.loginById.delete(this.loginById.keys().next().value!);
+    this.loginById.put(id, login);
     return id;
   }
 
@@ -29,10 +28,9 @@ export class Sessions {
    */
   find(headers: IncomingHttpHeaders): Login | null {
     const id = String(headers[SESSION_HEADER]);
-    const login = this.loginById.get(id);
+    const login = this.loginById.find(id);
     if (login === undefined) return null;
-    this.loginById.delete(id);
-    this.loginById.set(id, login);
+    this.loginById.put(id, login);
     return login;
   }
 

@@ -18,6 +18,10 @@ export class RecentItems<Thing> {
     if (this.byKey.size > this.countMax) this.byKey.delete(this.byKey.keys().next().value!);
   }
 
+  delete(key: string): void {
+    this.byKey.delete(key);
+  }
+
   values(): IterableIterator<Thing> {
     return this.byKey.values();
   }

@@ -2,8 +2,8 @@
  * Exports the metrics that clients push (KIP-714), with one sample per client and series. For example,
  * `org.apache.kafka.producer.record.send.total` becomes `kafka_client_producer_record_send_total`.
  */
+import type { Labels, MetricsText } from '../../base/text/metrics-text.ts';
 import type { Parts } from '../../broker/parts.ts';
-import type { Labels, MetricsText } from './metrics-text.ts';
 
 type Family = {
   readonly isCounter: boolean;

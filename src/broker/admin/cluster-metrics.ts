@@ -1,10 +1,10 @@
 /** Metrics of the broker's lifecycle state, the metadata log, the quorum and the cluster. */
 
+import type { MetricsText } from '../../base/text/metrics-text.ts';
 import type { LifecyclePhase } from '../../broker/controller/broker-lifecycle.ts';
 import { type Metric, metadataMetrics } from '../../broker/inspect/metadata-metrics.ts';
 import type { ProcessView } from '../../broker/inspect/process-view.ts';
 import type { Parts } from '../../broker/parts.ts';
-import type { MetricsText } from './metrics-text.ts';
 
 /** The values of Apache Kafka's BrokerState. */
 const BROKER_STATES: { readonly [phase in LifecyclePhase]: number } = {

@@ -1,6 +1,6 @@
 /** Metrics of the groups and transactions in the coordinator shards that this broker leads. */
+import type { MetricsText } from '../../base/text/metrics-text.ts';
 import type { Parts } from '../../broker/parts.ts';
-import type { MetricsText } from './metrics-text.ts';
 
 const GROUPS = 'kafka_server_group_coordinator_metrics';
 

@@ -6,6 +6,7 @@
  * a tick.
  */
 import { Readable } from 'node:stream';
+import { type MetricsFormat, MetricsText } from '../../base/text/metrics-text.ts';
 import type { ProcessView } from '../../broker/inspect/process-view.ts';
 import type { Parts } from '../../broker/parts.ts';
 import type { Reply, Request } from '../../http/fastify.ts';
@@ -13,7 +14,6 @@ import { booleanParam } from '../../http/query.ts';
 import { writeClientMetrics } from './client-metrics.ts';
 import { writeClusterMetrics } from './cluster-metrics.ts';
 import { writeCoordinatorMetrics } from './coordinator-metrics.ts';
-import { type MetricsFormat, MetricsText } from './metrics-text.ts';
 import {
   PARTITION_FAMILIES,
   type PartitionFamily,

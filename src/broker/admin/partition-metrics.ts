@@ -1,8 +1,8 @@
 /** Metrics of the replicas on this broker: counts and sizes in total and, on request, per partition. */
 
+import type { MetricsText } from '../../base/text/metrics-text.ts';
 import type { Parts } from '../../broker/parts.ts';
 import type { Partition } from '../replication/partition.ts';
-import type { MetricsText } from './metrics-text.ts';
 
 type OpenLog = NonNullable<Partition['log']>;
 

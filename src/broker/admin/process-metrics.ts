@@ -1,7 +1,7 @@
 /** Metrics of the process: CPU, memory, tick times and event loop delay. */
 import { performance } from 'node:perf_hooks';
+import type { MetricsText } from '../../base/text/metrics-text.ts';
 import type { ProcessView } from '../../broker/inspect/process-view.ts';
-import type { MetricsText } from './metrics-text.ts';
 
 export function writeProcessMetrics(text: MetricsText, view: ProcessView): void {
   const { tickTimes, busyTickTimes, loopDelays } = view;

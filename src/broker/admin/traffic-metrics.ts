@@ -1,6 +1,6 @@
 /** Metrics of connections, requests and throughput. */
+import type { MetricsText } from '../../base/text/metrics-text.ts';
 import type { Parts } from '../../broker/parts.ts';
-import type { MetricsText } from './metrics-text.ts';
 
 export function writeTrafficMetrics(text: MetricsText, broker: Parts): void {
   writeConnections(text, broker);

@@ -2,7 +2,7 @@
 import type { DuckDBResult, DuckDBType, DuckDBValue } from '@duckdb/node-api';
 import { csvCell } from '../../base/text/csv-cell.ts';
 import { shortestFloat } from '../../base/text/shortest-float.ts';
-import { printableText, writeOut } from '../output.ts';
+import { lineAligner, printableText, writeOut } from '../output.ts';
 import { clearProgress } from '../progress.ts';
 
 export type ResultFormat = 'table' | 'json' | 'csv';
@@ -43,18 +43,14 @@ export async function printResult(result: DuckDBResult, format: ResultFormat): P
 
 function tableFormatter(names: readonly string[], types: readonly DuckDBType[]): RowFormatter {
   const isNumber = types.map((type) => NUMBER_TYPE.test(String(type)));
-  const widths = names.map(() => 0);
+  let align: ((line: readonly string[]) => string) | undefined;
   return (rows, isFirst) => {
     const cells = rows.map((row) =>
       row.map((value, at) => (value === null ? 'NULL' : textOf(value, types[at]!))),
     );
     const lines = (isFirst ? [names, ...cells] : cells).map((line) => line.map(printableText));
-    for (const line of isFirst ? lines : []) {
-      for (const [at, cell] of line.entries()) widths[at] = Math.max(widths[at]!, cell.length);
-    }
-    const pad = (cell: string, at: number): string =>
-      isNumber[at] ? cell.padStart(widths[at]!) : cell.padEnd(widths[at]!);
-    return lines.map((line) => line.map(pad).join('  ').trimEnd());
+    align ??= lineAligner(lines, isNumber);
+    return lines.map(align);
   };
 }
 

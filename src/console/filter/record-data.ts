@@ -3,7 +3,7 @@
  * Integers beyond 2^53 keep all their digits.
  */
 
-import { isJsonObject, type Json, JsonNumber, parseJson } from '../../base/json/lossless-json.ts';
+import { parsePlainJson } from '../../base/json/plain-json.ts';
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
 import type { DecodedRecord } from '../records/decoded-record.ts';
 import { textIn } from '../records/display-bytes.ts';
@@ -94,17 +94,11 @@ function parseData(text: string): Data {
   // `trimStart` also removes a byte-order mark.
   const json = text.trimStart();
   try {
-    return /\d{16}/.test(json) ? exactData(parseJson(json)) : (JSON.parse(json) as Data);
+    if (!/\d{16}/.test(json)) return JSON.parse(json) as Data;
+    return parsePlainJson(json, (number) => numberIn(number.text) ?? number.value) as Data;
   } catch {
     return text;
   }
-}
-
-function exactData(json: Json): Data {
-  if (json instanceof JsonNumber) return numberIn(json.text) ?? json.value;
-  if (Array.isArray(json)) return json.map(exactData);
-  if (!isJsonObject(json)) return json;
-  return Object.fromEntries([...json].map(([name, it]) => [name, exactData(it)]));
 }
 
 /** Parses a number, or returns null if the text is not one. */

@@ -3,25 +3,17 @@
  * base64url, and a tagged field with its default value is omitted. A 64-bit integer that a double cannot hold becomes a
  * bigint, as `ExactWireReader` reads it.
  */
+import { parsePlainJson } from '../../base/json/plain-json.ts';
 import { ZERO_UUID } from '../../base/uuid.ts';
 import type { Field, Message } from './parse-schema.ts';
 import { includes } from './versions.ts';
 
 export type JsonObject = { readonly [name: string]: unknown };
 
-/** Prefix that marks an integer that `JSON.parse` would round. */
-const BIG = '\u0000big:';
-const TOKEN = /"(?:[^"\\]|\\.)*"|-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?/g;
-
 /** Parses JSON like `JSON.parse`, but returns integers beyond 2^53 as bigints. */
 export function parseJsonExactly(text: string): unknown {
-  const marked = text.replace(TOKEN, (token) => {
-    const big = /^-?\d{16,}$/.test(token) && !Number.isSafeInteger(Number(token));
-    return big ? JSON.stringify(BIG + token) : token;
-  });
-  if (marked.length === text.length) return JSON.parse(text);
-  return JSON.parse(marked, (_key, value) =>
-    typeof value === 'string' && value.startsWith(BIG) ? BigInt(value.slice(BIG.length)) : value,
+  return parsePlainJson(text, ({ text: digits, value }) =>
+    /^-?\d+$/.test(digits) && !Number.isSafeInteger(value) ? BigInt(digits) : value,
   );
 }
 

@@ -1,4 +1,5 @@
 /** An instance's status with its explanations, and its metrics. */
+import { type Labels, MetricsText } from '../../base/text/metrics-text.ts';
 import { nowMs } from '../../platform/real-time.ts';
 import type { InstanceStatus, TaskStatus } from '../api/running-application.ts';
 import { isRestored, lagOf, type Replica } from './changelog-reader.ts';
@@ -105,73 +106,51 @@ function runningNotes({ task, calls, lastRecordAtMs }: RunningTask): string[] {
   return notes;
 }
 
-type Sample = readonly [labels: string, value: number];
+type Sample = readonly [labels: Labels, value: number | null];
 
-/**
- * Returns the instance's metrics in Prometheus' text format. Label values are names of topics and tasks, which need no
- * escaping.
- */
-export function metricsOf(instance: Instance, applicationId: string): string {
-  const { counters } = instance;
+/** Returns the instance's metrics in Prometheus' text format. A sample whose value is null is omitted. */
+export function metricsOf(instance: Instance, application: string): string {
+  const { counters, changelogs } = instance;
   const { tasks } = statusOf(instance);
-  const family = (name: string, help: string, samples: number | readonly Sample[]): string[] => [
-    `# HELP odradek_streams_${name} ${help}`,
-    `# TYPE odradek_streams_${name} ${name.endsWith('_total') ? 'counter' : 'gauge'}`,
-    ...(typeof samples === 'number' ? [['', samples] as const] : samples).map(
-      ([labels, value]) =>
-        `odradek_streams_${name}{application="${applicationId}"${labels}} ${value}`,
-    ),
-  ];
-  const perTask = (read: (task: TaskStatus) => number | null): Sample[] =>
-    tasks.flatMap((task) =>
-      read(task) === null ? [] : [[`,task="${task.id}"`, read(task)!] as const],
-    );
+  const text = new MetricsText('prometheus');
+  const add = (suffix: string, help: string, samples: number | readonly Sample[]): void => {
+    const name = `odradek_streams_${suffix}`;
+    if (name.endsWith('_total')) text.beginCounter(name, help);
+    else text.beginGauge(name, help);
+    for (const [labels, value] of typeof samples === 'number'
+      ? [[{}, samples] as const]
+      : samples) {
+      if (value !== null) text.sample(name, value, { application, ...labels });
+    }
+  };
   const lags = tasks.flatMap(({ inputs }) =>
-    inputs.flatMap(({ topic, partition, lag }): Sample[] =>
-      lag === null ? [] : [[`,topic="${topic}",partition="${partition}"`, lag]],
-    ),
+    inputs.map(({ topic, partition, lag }): Sample => [{ topic, partition }, lag]),
   );
+  const restoreLags = tasks.map((it): Sample => [{ task: it.id }, it.restoreLag]);
+  const times = tasks.map((it): Sample => [{ task: it.id }, it.streamTime && it.streamTime / 1000]);
   const dropped = [...counters.droppedByReason].map(
-    ([reason, count]): Sample => [`,reason="${reason}"`, count],
+    ([reason, count]): Sample => [{ reason }, count],
   );
   const roles = ['active', 'standby', 'warmup'].map(
-    (role): Sample => [`,role="${role}"`, tasks.filter((it) => it.role === role).length],
+    (role): Sample => [{ role }, tasks.filter((it) => it.role === role).length],
   );
   const openCalls = instance.tasks.running.reduce((sum, { calls }) => sum + calls.runningCount, 0);
-  return [
-    ...family('processed_records_total', 'Input records that were processed.', counters.processed),
-    ...family(
-      'produced_records_total',
-      'Records that were produced, including those of internal topics.',
-      counters.produced,
-    ),
-    ...family('dropped_records_total', 'Records that a step ignored.', dropped),
-    ...family(
-      'restored_records_total',
-      'Changelog records that were restored.',
-      instance.changelogs.restoredCount,
-    ),
-    ...family('commits_total', 'Commits.', counters.commits),
-    ...family('commit_seconds_total', 'Time spent in commits.', counters.commitMs / 1000),
-    ...family('rebalances_total', 'Rebalances.', counters.rebalances),
-    ...family('recoveries_total', 'Rollbacks to the last commit.', counters.recoveries),
-    ...family('tasks', 'Tasks of this instance.', roles),
-    ...family(
-      'input_lag_records',
-      'Offsets between the position and the end of an input partition.',
-      lags,
-    ),
-    ...family(
-      'restore_lag_records',
-      'Changelog offsets that remain to be read.',
-      perTask((it) => it.restoreLag),
-    ),
-    ...family(
-      'stream_time_seconds',
-      'The stream time of a task.',
-      perTask((it) => it.streamTime && it.streamTime / 1000),
-    ),
-    ...family('open_async_calls', 'Async calls that are running or wait for a retry.', openCalls),
-    '',
-  ].join('\n');
+  add('processed_records_total', 'Input records that were processed.', counters.processed);
+  add(
+    'produced_records_total',
+    'Records that were produced, including those of internal topics.',
+    counters.produced,
+  );
+  add('dropped_records_total', 'Records that a step ignored.', dropped);
+  add('restored_records_total', 'Changelog records that were restored.', changelogs.restoredCount);
+  add('commits_total', 'Commits.', counters.commits);
+  add('commit_seconds_total', 'Time spent in commits.', counters.commitMs / 1000);
+  add('rebalances_total', 'Rebalances.', counters.rebalances);
+  add('recoveries_total', 'Rollbacks to the last commit.', counters.recoveries);
+  add('tasks', 'Tasks of this instance.', roles);
+  add('input_lag_records', 'Offsets between the position and the end of an input partition.', lags);
+  add('restore_lag_records', 'Changelog offsets that remain to be read.', restoreLags);
+  add('stream_time_seconds', 'The stream time of a task.', times);
+  add('open_async_calls', 'Async calls that are running or wait for a retry.', openCalls);
+  return text.take();
 }

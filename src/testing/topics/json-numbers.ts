@@ -2,7 +2,8 @@
  * Converts between JSON text and JavaScript values without losing digits. `JSON.parse` rounds a 64-bit id, and
  * `JSON.stringify` rejects a `bigint`. Node 20 has neither `JSON.rawJSON` nor the source text in a reviver.
  */
-import { isJsonObject, type Json, JsonNumber, parseJson } from '../../base/json/lossless-json.ts';
+import type { JsonNumber } from '../../base/json/lossless-json.ts';
+import { parsePlainJson } from '../../base/json/plain-json.ts';
 
 /** JSON text that is written as it is. The HTTP API uses it to store a value with the digits of the request. */
 export class JsonText {
@@ -27,7 +28,7 @@ const PRECISION_MAX = 100;
  */
 export function parseExactly(text: string): unknown {
   const rounded: unknown = JSON.parse(text);
-  return LONG_NUMBER.test(text) ? exactValue(parseJson(text)) : rounded;
+  return LONG_NUMBER.test(text) ? parsePlainJson(text, exactNumber) : rounded;
 }
 
 /** Like `JSON.stringify`, but writes a `bigint` as a number. */
@@ -40,13 +41,6 @@ export function stringifyExactly(value: unknown): string {
     return `${marker}${member}`;
   });
   return marker === null ? text : text.replace(new RegExp(`"${marker}(-?\\d+)"`, 'g'), '$1');
-}
-
-function exactValue(json: Json): unknown {
-  if (json instanceof JsonNumber) return exactNumber(json);
-  if (Array.isArray(json)) return json.map(exactValue);
-  if (!isJsonObject(json)) return json;
-  return Object.fromEntries([...json].map(([name, member]) => [name, exactValue(member)]));
 }
 
 function exactNumber({ text, value }: JsonNumber): number | bigint | string {

@@ -1,8 +1,8 @@
 /** Tests the metrics and health checks of single nodes and of a cluster in the simulator. */
 import { describe, expect, it, vi } from 'vitest';
 import { Durations } from '../../../src/base/durations.ts';
+import { MetricsText } from '../../../src/base/text/metrics-text.ts';
 import { health } from '../../../src/broker/admin/health.ts';
-import { MetricsText } from '../../../src/broker/admin/metrics-text.ts';
 import { writePartitionTotals } from '../../../src/broker/admin/partition-metrics.ts';
 import { writeTrafficMetrics } from '../../../src/broker/admin/traffic-metrics.ts';
 import type { Broker } from '../../../src/broker/broker.ts';

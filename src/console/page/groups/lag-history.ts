@@ -1,4 +1,5 @@
 /** The lag of groups since the page was opened, sampled whenever a table reloads. */
+import { RecentItems } from '../../../base/collections/recent-items.ts';
 import type { GroupProgress, GroupView, TopicProgress } from '../../api-types.ts';
 
 export type Sample = { readonly atMs: number; readonly value: number };
@@ -12,24 +13,19 @@ const SAMPLES_MAX = 300;
 const KEYS_MAX = 1000;
 
 export class LagHistory {
-  private readonly samplesByKey: Map<string, Sample[]> = new Map();
+  private readonly samplesByKey: RecentItems<Sample[]> = new RecentItems(KEYS_MAX);
 
   /** Records a lag sample for `key`. If `lag` is null (unknown), no sample is added. */
   note(key: string, lag: number | null, atMs: number): void {
-    const samples = this.samplesByKey.get(key) ?? [];
+    const samples = this.samplesByKey.find(key) ?? [];
     if (lag !== null) samples.push({ atMs, value: lag });
     const kept = samples.length <= SAMPLES_MAX ? samples : samples.filter((_, i) => i % 2 === 0);
-    // Reinsert the key, so that the least recently used one is evicted first.
-    this.samplesByKey.delete(key);
-    this.samplesByKey.set(key, kept);
-    if (this.samplesByKey.size > KEYS_MAX) {
-      this.samplesByKey.delete(this.samplesByKey.keys().next().value!);
-    }
+    this.samplesByKey.put(key, kept);
   }
 
   /** Returns the samples, oldest first. */
   of(key: string): readonly Sample[] {
-    return this.samplesByKey.get(key) ?? [];
+    return this.samplesByKey.find(key) ?? [];
   }
 }
 

@@ -1,8 +1,8 @@
 /** Client metrics (KIP-714): subscriptions, pushes, and their export by the admin server. */
 import { describe, expect, it } from 'vitest';
+import { MetricsText } from '../../../../src/base/text/metrics-text.ts';
 import { ZERO_UUID } from '../../../../src/base/uuid.ts';
 import { writeClientMetrics } from '../../../../src/broker/admin/client-metrics.ts';
-import { MetricsText } from '../../../../src/broker/admin/metrics-text.ts';
 import { ApiKey } from '../../../../src/protocol/api-keys.ts';
 import { CompressionType, compress } from '../../../../src/protocol/compression/compression.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';

@@ -4,7 +4,7 @@
  * Invariants: the samples of a family directly follow its TYPE and HELP lines; a counter's name ends in `_total`, which
  * OpenMetrics omits from the family name; OpenMetrics ends with `# EOF`.
  */
-import type { DurationsView } from '../../base/durations.ts';
+import type { DurationsView } from '../durations.ts';
 
 export type MetricsFormat = 'prometheus' | 'openmetrics';
 export type Labels = { readonly [name: string]: string | number };
