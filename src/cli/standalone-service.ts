@@ -1,12 +1,16 @@
-/** Endpoint resolution and signal handling shared by `odradek schema-registry` and `odradek rest`. */
+/** Endpoints, logging and signal handling of `odradek schema-registry`, `odradek rest` and `odradek connect`. */
+
 import { hostname } from 'node:os';
+import type { BrokerLogger } from '../base/logger.ts';
 import { UserError } from '../base/user-error.ts';
 import type { ClientOptions } from '../client/client.ts';
-import type { ServerCertificate } from '../http/fastify.ts';
+import type { ServerSettings } from '../http/service-server.ts';
 import { readUserText } from '../platform/files/user-file.ts';
+import { LazyPinoLogger, type LogLevel } from '../platform/process/pino-logger.ts';
 import { readServerProperties } from '../services/settings/server-properties.ts';
 import type { ServiceProperties } from '../services/settings/service-properties.ts';
 import { openReadyPort, readyFile } from '../start/container/ready-port.ts';
+import { rootLogLevel } from '../start/container/root-log-level.ts';
 import { type ConnectionOptions, clientOptions } from './client-options.ts';
 import { printLine, printNote } from './output.ts';
 import { onStopSignal } from './start/signals.ts';
@@ -24,13 +28,10 @@ export type ServiceArguments = ConnectionOptions & {
   readonly container?: boolean | undefined;
 };
 
-export type ServiceEndpoints = {
-  readonly host: string;
-  readonly port: number;
-  readonly advertisedHost: string | undefined;
-  readonly certificate: ServerCertificate | undefined;
-  readonly client: ClientOptions;
-};
+export type ServiceEndpoints = ServerSettings & { readonly client: ClientOptions };
+
+/** How long a service in a container waits for its brokers by default. Docker Compose starts them at the same time. */
+export const CONTAINER_INIT_TIMEOUT_MS = 60_000;
 
 /**
  * Resolves the HTTP listener and the Kafka connection. Command-line options override Confluent's settings.
@@ -84,6 +85,25 @@ export async function serveUntilSignal(
   } finally {
     forget();
   }
+}
+
+/** Returns the level from `--log-level`. If that is the default, `log4j.root.loglevel` overrides it. */
+export function readLogLevel(properties: ServiceProperties, given: LogLevel = 'info'): LogLevel {
+  const level = properties.parsed(['log4j.root.loglevel'], (text, origin) => {
+    return rootLogLevel(text, (message) => properties.warn(message), origin);
+  });
+  return given === 'info' ? (level ?? 'info') : given;
+}
+
+/** Logs `warnings` to standard error and runs `serve` with that logger, which is flushed afterwards. */
+export async function withLogger(
+  level: LogLevel,
+  warnings: readonly string[],
+  serve: (logger: BrokerLogger) => Promise<void>,
+): Promise<void> {
+  const logger = new LazyPinoLogger({ level, fd: 2, pretty: process.stderr.isTTY === true });
+  for (const warning of warnings) logger.warn(warning);
+  await serve(logger).finally(() => logger.flush());
 }
 
 async function announceInContainer(): Promise<void> {

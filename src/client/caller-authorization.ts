@@ -49,6 +49,19 @@ export async function asCaller<Result>(
   }
 }
 
+/** Returns true if the caller may perform `operation` on `topic`, or on the cluster if `topic` is null. */
+export function isCallerAuthorized(
+  access: CallerAccess,
+  login: Login | null,
+  operation: AclOperation,
+  topic: string | null,
+): Promise<boolean> {
+  return asCaller(access, login, async (client) => {
+    if (topic === null) return isAuthorizedOnCluster(client, operation);
+    return (await authorizedTopics(client, operation, [topic])).has(topic);
+  });
+}
+
 /** Returns the topics on which the client's principal may perform `operation`. The topics need not exist. */
 export async function authorizedTopics(
   client: Client,

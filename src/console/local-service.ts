@@ -2,9 +2,10 @@
  * Sends requests to the schema registry and the Connect worker in the broker's process. A request carries the console
  * user's own credentials, so the service authorizes it like any other of that user.
  */
+
 import type { Login } from '../client/caller-authorization.ts';
-import { sendHttpRequest } from '../http/http-request.ts';
 import { BadRequestError, ForbiddenError, NotFoundError } from '../http/query.ts';
+import { sendJsonRequest } from '../http/service-client.ts';
 import type { ConsoleHost, LocalService } from './console-host.ts';
 
 const TIMEOUT_MS = 30_000;
@@ -27,19 +28,11 @@ export async function localService(
   if (address === null) {
     throw new NotFoundError(`${title} does not run in this broker: start it with ${option}`);
   }
-  const credentials = login && Buffer.from(`${login.name}:${login.password}`).toString('base64');
+  const service = { ...address, login, timeoutMs: TIMEOUT_MS };
   return async (method, path, json) => {
-    const headers = {
-      ...(credentials !== null && { authorization: `Basic ${credentials}` }),
-      ...(json !== undefined && { 'content-type': 'application/json' }),
-    };
-    const body = json === undefined ? null : Buffer.from(JSON.stringify(json));
-    const question = { method, headers, body, ca: address.ca };
-    const response = await sendHttpRequest(new URL(address.url + path), question, TIMEOUT_MS).catch(
-      (error: Error) => {
-        throw new BadRequestError(`no response from ${title}: ${error.message}`);
-      },
-    );
+    const response = await sendJsonRequest(service, method, path, json).catch((error: Error) => {
+      throw new BadRequestError(`no response from ${title}: ${error.message}`);
+    });
     const text = response.body.toString();
     if (response.status < 300) return text;
     const message = messageIn(text) ?? `${title} returned HTTP ${response.status}`;

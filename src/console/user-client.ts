@@ -2,7 +2,12 @@
  * The console's Kafka client for one user, opened at the first request. It authenticates as any other client does, so the
  * page can do what that user may do, and no more.
  */
-import { type CallerAccess, callerClient, type Login } from '../client/caller-authorization.ts';
+import {
+  asCaller,
+  type CallerAccess,
+  callerClient,
+  type Login,
+} from '../client/caller-authorization.ts';
 import type { Client } from '../client/client.ts';
 import { UnauthorizedError } from '../http/query.ts';
 import type { RegistryView } from '../schema-registry/core/registry-state.ts';
@@ -57,13 +62,8 @@ export class UserClient {
    * Runs `work` with a temporary Kafka client. The client is closed right after, because the broker's diagnostics would
    * report an idle client that has fetched as a stuck consumer.
    */
-  async read<Result>(work: (reader: Client) => Promise<Result>): Promise<Result> {
-    const reader = callerClient(this.access, this.login);
-    try {
-      return await work(reader);
-    } finally {
-      await reader.close();
-    }
+  read<Result>(work: (reader: Client) => Promise<Result>): Promise<Result> {
+    return asCaller(this.access, this.login, work);
   }
 
   /** Like `read`, for a generator. The client is opened when the first item is requested. */

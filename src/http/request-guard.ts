@@ -42,19 +42,6 @@ export function guardRequest(headers: IncomingHttpHeaders, policy: GuardPolicy):
   }
 }
 
-/**
- * Returns an `onRequest` hook that checks the Host header against DNS rebinding. A server with authentication or TLS
- * does not need it.
- */
-export function apiGuard(names: {
-  readonly host: string;
-  readonly advertisedHost?: string | undefined;
-}): (request: { readonly headers: IncomingHttpHeaders }) => Promise<void> {
-  const own = [names.host, names.advertisedHost ?? names.host].map((name) => name.toLowerCase());
-  const policy: GuardPolicy = { audience: 'api', isOwnName: (name) => own.includes(name) };
-  return async ({ headers }) => guardRequest(headers, policy);
-}
-
 function isTrusted(host: string, { isOwnName }: GuardPolicy): boolean {
   const name = host
     .replace(/:\d*$/, '')
@@ -70,7 +57,7 @@ function isTrusted(host: string, { isOwnName }: GuardPolicy): boolean {
  * Returns true if the Origin header matches the Host header. The scheme is not compared, because a proxy may terminate
  * TLS.
  */
-function isSameOrigin(origin: string, host: string | undefined): boolean {
+export function isSameOrigin(origin: string, host: string | undefined): boolean {
   return URL.canParse(origin) && new URL(origin).host === host?.toLowerCase();
 }
 

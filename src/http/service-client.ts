@@ -2,13 +2,13 @@
 import { percentDecoded } from '../base/text/percent-encoding.ts';
 import { UserError } from '../base/user-error.ts';
 import type { Credentials } from './basic-authentication.ts';
-import { sendHttpRequest } from './http-request.ts';
+import { type BufferedResponse, sendHttpRequest } from './http-request.ts';
 
 export type ServiceClientOptions = {
   /** The service's URL, `http://host:port`. It may include credentials and a context path. */
   readonly url: string;
   /** The credentials for Basic authentication. Default: those in `url`. */
-  readonly login?: Credentials | undefined;
+  readonly login?: Credentials | null | undefined;
   /**
    * The text that is appended to the error message if the service requires authentication and no credentials were
    * given. It tells the user how to pass them.
@@ -81,6 +81,22 @@ export class ServiceClient {
     const isEmpty = text === '' && (status === 202 || status === 204);
     return { status, text, json: isEmpty ? null : parseResponse(name, origin, text) };
   }
+}
+
+/** Sends a request to a service in this process. Unlike `ServiceClient`, it leaves every failure to the caller. */
+export function sendJsonRequest(
+  { url, login, ca, timeoutMs }: Omit<ServiceClientOptions, 'loginHint'>,
+  method: string,
+  path: string,
+  json?: object,
+): Promise<BufferedResponse> {
+  const authorization = login && authorizationOf(login);
+  const headers = {
+    ...(json !== undefined && { 'content-type': 'application/json' }),
+    ...(authorization && { authorization }),
+  };
+  const body = json === undefined ? null : Buffer.from(JSON.stringify(json));
+  return sendHttpRequest(new URL(url + path), { method, headers, body, ca }, timeoutMs);
 }
 
 type Address = { readonly origin: string; readonly base: string; readonly login: Credentials };

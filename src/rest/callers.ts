@@ -3,8 +3,8 @@
  * authentication, each caller gets a separate Kafka client, so the brokers authorize every operation under that user's
  * principal.
  */
-import { optionsOfUser } from '../client/broker-password-verifier.ts';
-import { Client, type ClientOptions } from '../client/client.ts';
+import { type CallerAccess, callerClient } from '../client/caller-authorization.ts';
+import type { Client, ClientOptions } from '../client/client.ts';
 import { Producer } from '../client/producer/producer.ts';
 import { type Credentials, parseCredentials } from '../http/basic-authentication.ts';
 import { clearInterval, nowMs, setInterval } from '../platform/real-time.ts';
@@ -43,20 +43,14 @@ const PRODUCER_OPTIONS = {
 const SWEEP_INTERVAL_MS = 60_000;
 
 export class Callers {
-  private readonly options: ClientOptions;
-  private readonly logIn: boolean;
+  private readonly access: CallerAccess;
   private readonly openSchemas: OpenSchemas | null;
   private readonly callerByLogin: Map<string, KnownCaller>;
   private readonly sweep: NodeJS.Timeout;
 
-  /**
-   * Creates an empty pool of callers. If `logIn` is true, each caller authenticates to Kafka with the Basic credentials
-   * of its HTTP request, which must already have been verified. Otherwise all requests use the credentials in
-   * `options`.
-   */
-  constructor(options: ClientOptions, logIn: boolean, openSchemas: OpenSchemas | null) {
-    this.options = options;
-    this.logIn = logIn;
+  /** Creates an empty pool. If callers authenticate, the credentials of each request must already have been verified. */
+  constructor(access: CallerAccess, openSchemas: OpenSchemas | null) {
+    this.access = access;
     this.openSchemas = openSchemas;
     this.callerByLogin = new Map();
     this.sweep = setInterval(() => this.closeIdle(), SWEEP_INTERVAL_MS).unref();
@@ -67,7 +61,7 @@ export class Callers {
     authorization: string | undefined,
     work: (caller: Caller) => Result,
   ): Promise<Awaited<Result>> {
-    const known = this.find(this.logIn ? parseCredentials(authorization) : null);
+    const known = this.find(this.access.authenticates ? parseCredentials(authorization) : null);
     known.openRequests++;
     try {
       return await work(known.caller);
@@ -102,14 +96,12 @@ export class Callers {
   }
 
   private newCaller(login: Credentials | null): Caller {
-    const { name = '', password = '' } = login ?? {};
-    const options = this.logIn ? optionsOfUser(this.options, name, password) : this.options;
-    const newClient = (): Client => new Client(options);
+    const newClient = (): Client => callerClient(this.access, login);
     const client = newClient();
     const { openSchemas } = this;
     const schemas = openSchemas && lazySchemas(() => openSchemas(login));
     return {
-      user: name,
+      user: login?.name ?? '',
       client,
       producer: new Producer(client, PRODUCER_OPTIONS),
       schemas,

@@ -2,9 +2,11 @@
  * The media types of the v2 API. `application/vnd.kafka.json.v2+json` names the embedded record format, the API version
  * and the serialization of the body. Each of these parts is optional.
  */
+
 import type { IncomingHttpHeaders } from 'node:http';
+import { statusText } from '../http/service-app.ts';
 import { type EmbeddedFormat, findFormat } from './embedded-format.ts';
-import { RestError, statusText } from './rest-error.ts';
+import { RestError } from './rest-error.ts';
 
 const KAFKA_TYPE =
   /^application\/vnd\.kafka(?:\.(binary|json|avro|jsonschema|protobuf))?(?:\.v2)?(?:\+json)?$/;

@@ -2,15 +2,16 @@
  * The fastify app of the REST proxy: it reads bodies as text, enforces limits, and formats errors as Confluent REST
  * Proxy does.
  */
+
 import type { IncomingHttpHeaders } from 'node:http';
 import type { FastifyInstance, FastifyReply, FastifyRequest, HTTPMethods } from 'fastify';
-import { unroutedStatus } from '../http/allowed-methods.ts';
 import { newApp, type Reply, type Request } from '../http/fastify.ts';
+import { type Refusal, refuseUnrouted, sendError, statusText } from '../http/service-app.ts';
 import { clearTimeout, setTimeout } from '../platform/real-time.ts';
 import type { Caller } from './callers.ts';
 import { parseBody } from './json-body.ts';
 import { V2_TYPE } from './media-type.ts';
-import { RestError, restErrorOf, statusText } from './rest-error.ts';
+import { RestError, restErrorOf } from './rest-error.ts';
 
 export type RestRequest = Request;
 export type RestReply = Reply;
@@ -43,32 +44,19 @@ export function newRestApp(onFailure: (error: unknown) => void): FastifyInstance
   const parse = async (_request: FastifyRequest, bytes: Buffer): Promise<string> =>
     parseBody(bytes);
   app.addContentTypeParser('*', { parseAs: 'buffer' }, parse);
-  app.setNotFoundHandler((_request, reply) => {
-    const status = unroutedStatus(reply);
-    return sendError(reply, new RestError(status, statusText(status)));
-  });
+  refuseUnrouted(app, refuse);
   app.setErrorHandler((error, _request, reply) => {
-    const told = restErrorOf(error);
-    if (told.errorCode === 500) onFailure(error);
-    return sendError(reply, told);
+    const { statusCode: status, errorCode, message } = restErrorOf(error);
+    if (errorCode === 500) onFailure(error);
+    if (status === 401) reply.header('www-authenticate', 'Basic realm="Kafka"');
+    return refuse(reply, { status, errorCode, message });
   });
   return app;
 }
 
-function sendError(reply: FastifyReply, error: RestError): FastifyReply {
-  const { statusCode, errorCode, message } = error;
-  if (statusCode === 401) reply.header('www-authenticate', 'Basic realm="Kafka"');
+function refuse(reply: FastifyReply, refusal: Refusal): FastifyReply {
   const isV3 = reply.request.url.startsWith('/v3');
-  reply.code(statusCode).type(isV3 ? 'application/json' : V2_TYPE);
-  return sendJson(reply, JSON.stringify({ error_code: errorCode, message }));
-}
-
-/**
- * Sends JSON as a buffer. For a string, fastify would add a charset, which breaks clients that compare the content
- * type.
- */
-export function sendJson(reply: FastifyReply, json: string): FastifyReply {
-  return reply.send(Buffer.from(json));
+  return sendError(reply, refusal, isV3 ? 'application/json' : V2_TYPE);
 }
 
 /** A hook that closes the connection if the body does not arrive in time. */

@@ -2,12 +2,13 @@
  * The error responses of the REST proxy: an HTTP status, an error code and a message, as in Confluent REST Proxy
  * (io.confluent.kafkarest.Errors, io.confluent.rest.exceptions.KafkaExceptionMapper).
  */
-import { STATUS_CODES } from 'node:http';
+
 import { UserError } from '../base/user-error.ts';
 import { errorText } from '../client/error-text.ts';
 import { RefusedError, UnavailableError } from '../client/kafka-error.ts';
 import { RefusedRecordsError } from '../client/producer/producer-types.ts';
 import { LoginRefusedError } from '../client/secure-connections.ts';
+import { statusText } from '../http/service-app.ts';
 import { ErrorCode, isRetriable } from '../protocol/error-codes.ts';
 
 export class RestError extends Error {
@@ -99,11 +100,6 @@ export function restErrorOf(error: unknown): RestError {
   // Fastify's own errors, such as an oversized body or an unsupported media type.
   const isNamed = statusCode === 415 || statusCode === 404;
   return new RestError(statusCode, isNamed ? statusText(statusCode) : (message ?? ''));
-}
-
-/** Returns a status message in the format of JAX-RS: `HTTP 404 Not Found`. */
-export function statusText(statusCode: number): string {
-  return `HTTP ${statusCode} ${STATUS_CODES[statusCode] ?? ''}`.trimEnd();
 }
 
 /** Throws a `RestError` if a Kafka response has an error code. */

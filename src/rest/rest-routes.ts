@@ -1,22 +1,22 @@
 /** Assembles the REST proxy from its routes, the callers' Kafka clients and the consumer instances. */
+
 import type { FastifyInstance } from 'fastify';
 import { BrokerPasswordVerifier } from '../client/broker-password-verifier.ts';
 import type { ClientOptions } from '../client/client.ts';
-import { basicAuthentication } from '../http/basic-authentication.ts';
-import { allowCrossOrigin, type CorsSettings } from '../http/cors.ts';
-import type { ServerCertificate, Url } from '../http/fastify.ts';
-import { apiGuard } from '../http/request-guard.ts';
+import type { Url } from '../http/fastify.ts';
+import { admitCallers, sendJson } from '../http/service-app.ts';
+import type { ApiSettings } from '../http/service-server.ts';
 import { Callers, withSaslProtocol } from './callers.ts';
 import { JsonList } from './json-list.ts';
 import { openApi } from './open-api.ts';
-import { checkMediaType, limitBody, newRestApp, type Route, sendJson } from './rest-app.ts';
+import { checkMediaType, limitBody, newRestApp, type Route } from './rest-app.ts';
 import type { OpenSchemas } from './schema-port.ts';
 import { Consumers } from './v2/consumers.ts';
 import { v2Routes } from './v2/routes.ts';
 import { v3Routes, v3StreamRoute } from './v3/routes.ts';
 
 /** The settings from Confluent REST Proxy's configuration that apply to both a standalone and an embedded proxy. */
-export type RestBehavior = {
+export type RestBehavior = Pick<ApiSettings, 'cors'> & {
   readonly consumers?: {
     /** `consumer.instance.timeout.ms`: an idle consumer instance is closed after this long. Default: 5 minutes. */
     readonly instanceTimeoutMs?: number | undefined;
@@ -26,51 +26,39 @@ export type RestBehavior = {
      */
     readonly requestTimeoutMs?: number | undefined;
   };
-  /** The CORS settings. Default: cross-origin requests are not allowed. */
-  readonly cors?: CorsSettings | undefined;
 };
 
-export type RestAppOptions = RestBehavior & {
-  /** How the proxy connects to the brokers. */
-  readonly client: ClientOptions;
-  /**
-   * Whether callers use Basic authentication with their Kafka credentials, and the proxy acts under their principal.
-   */
-  readonly logIn: boolean;
-  readonly host: string;
-  /** The host name by which clients reach the proxy. */
-  readonly advertisedHost?: string | undefined;
-  /** The certificate for HTTPS, or null for plain HTTP. */
-  readonly certificate: ServerCertificate | null;
-  /** Opens the schema registry client. If null, the formats that need a schema are refused. */
-  readonly openSchemas: OpenSchemas | null;
-  /** Called for internal errors. */
-  readonly onFailure: (error: unknown) => void;
-};
+export type RestAppOptions = RestBehavior &
+  ApiSettings & {
+    /** How the proxy connects to the brokers. */
+    readonly client: ClientOptions;
+    /**
+     * Whether callers use Basic authentication with their Kafka credentials, and the proxy acts under their principal.
+     */
+    readonly logIn: boolean;
+    /** Opens the schema registry client. If null, the formats that need a schema are refused. */
+    readonly openSchemas: OpenSchemas | null;
+    /** Called for internal errors. */
+    readonly onFailure: (error: unknown) => void;
+  };
 
 /** Opens the proxy's app. Closing it closes all consumer instances, which leave their groups. */
 export async function openRestApp(options: RestAppOptions): Promise<FastifyInstance> {
   const client = options.logIn ? withSaslProtocol(options.client) : options.client;
-  const callers = new Callers(client, options.logIn, options.openSchemas);
+  const callers = new Callers({ client, authenticates: options.logIn }, options.openSchemas);
   const consumers = new Consumers(
     options.consumers?.instanceTimeoutMs,
     options.consumers?.requestTimeoutMs,
   );
   const app = newRestApp(options.onFailure);
-  allowCrossOrigin(app, options.cors);
+  const passwords = options.logIn ? new BrokerPasswordVerifier(client) : null;
+  admitCallers(app, { ...options, realm: 'Kafka', passwords }, Boolean(options.certificate));
   app.addHook('onClose', async () => {
     await consumers.close();
     await callers.close();
   });
   const routes = [...v2Routes(consumers), ...v3Routes()];
   const stream = v3StreamRoute();
-  if (options.logIn) {
-    const passwords = new BrokerPasswordVerifier(client);
-    const check = basicAuthentication('Kafka', (...login) => passwords.check(...login));
-    app.addHook('onRequest', check);
-  } else if (options.certificate === null) {
-    app.addHook('onRequest', apiGuard(options));
-  }
   app.addHook('onRequest', checkMediaType);
   app.get('/', () => ({}));
   app.get('/openapi.json', () => openApi([...routes, stream]));

@@ -1,20 +1,23 @@
 /** A service with its own port in the broker's process. It listens at once; its worker thread starts at the first request. */
+
 import type { BrokerLogger } from '../base/logger.ts';
 import { UserError } from '../base/user-error.ts';
+import type { Login } from '../client/caller-authorization.ts';
+import type { ClientOptions } from '../client/client.ts';
 import type { ServerCertificate } from '../http/fastify.ts';
 import {
   type HttpApp,
   type LazyServer,
   type LazyServerOptions,
-  listenLazily,
   serviceUrl,
 } from '../http/lazy-server.ts';
-import { listenError } from '../platform/start-errors.ts';
+import { errorBody, listenAsService } from '../http/service-server.ts';
 import type { LocalCertificate } from '../platform/tls/local-certificate.ts';
-import { hostAndPortText } from '../protocol/config/endpoints.ts';
+import type { Listener } from '../protocol/config/endpoints.ts';
 import {
   type ClientListener,
   chooseClientListener,
+  clientOptionsOf,
   findPlaintextListener,
   isLoopback,
   type ListeningBroker,
@@ -94,12 +97,8 @@ export async function startEmbeddedService<Settings>(
       errorBody,
     });
   };
-  const describeFailure = (message: string): object => errorBody(500, message);
-  const serverOptions = { ...limits, certificate, describeFailure };
-  const server = await listenLazily(host, options.port, load, serverOptions).catch((error) => {
-    const described = listenError(title, hostAndPortText(host, options.port), error);
-    throw described === error ? error : new UserError((described as Error).message);
-  });
+  const address = { host, port: options.port, certificate };
+  const server = await listenAsService(title, address, limits, load);
   if (clientListener === null) logger.warn(refusal);
   const isDowngrade = listener.securityProtocol === 'SASL_SSL' && local === null;
   if (isDowngrade && !isLoopback(host)) {
@@ -110,8 +109,25 @@ export async function startEmbeddedService<Settings>(
   return { ...server, host };
 }
 
-function errorBody(status: number, message: string): object {
-  return { error_code: status, message };
+/**
+ * Chooses how a service connects under its own identity: as `login` if the client listener authenticates, and otherwise
+ * anonymously. Returns null if that needs a plaintext listener and the broker has none.
+ */
+export function ownConnection(
+  broker: ListeningBroker,
+  clientListener: ClientListener | null,
+  login: Login | null,
+): { readonly listener: Listener; clientOptions(): Promise<ClientOptions> } | null {
+  const isUsable = clientListener !== null && (!clientListener.authenticates || login !== null);
+  const listener = isUsable ? clientListener.via : findPlaintextListener(broker.config);
+  if (listener === undefined) return null;
+  const clientOptions = async (): Promise<ClientOptions> => {
+    const anonymous = await clientOptionsOf(broker, listener);
+    if (!clientListener?.authenticates || login === null) return anonymous;
+    const { optionsOfUser } = await import('../client/broker-password-verifier.ts');
+    return optionsOfUser(anonymous, login.name, login.password);
+  };
+  return { listener, clientOptions };
 }
 
 function refusingApp(message: string): HttpApp {

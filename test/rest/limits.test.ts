@@ -102,7 +102,10 @@ describe('consumer instances', () => {
 
 it('maps every spelling of an Authorization header to the same caller', async () => {
   // These callers never connect to a broker.
-  const callers = new Callers({ bootstrapServers: '127.0.0.1:1' }, true, null);
+  const callers = new Callers(
+    { client: { bootstrapServers: '127.0.0.1:1' }, authenticates: true },
+    null,
+  );
   const callerOf = (scheme: string, login: string): Promise<Caller> => {
     return callers.use(`${scheme}${btoa(login)}`, (caller) => caller);
   };

@@ -4,25 +4,18 @@ import { startConnectServer } from '../../connect/start/connect-server.ts';
 import { readConnectorFiles } from '../../connect/start/connector-files.ts';
 import type { Environment } from '../../platform/config/config-sources.ts';
 import { NonBlockingOutput } from '../../platform/process/non-blocking-output.ts';
-import { LazyPinoLogger } from '../../platform/process/pino-logger.ts';
-import { serveUntilSignal } from '../standalone-service.ts';
+import { serveUntilSignal, withLogger } from '../standalone-service.ts';
 import { type ConnectArguments, readWorkerArguments } from './worker-arguments.ts';
 
 export async function runConnect(args: ConnectArguments, environment: Environment): Promise<void> {
   const { server, logLevel, warnings } = readWorkerArguments(args, environment);
   const connectors = readConnectorFiles(args.files).map(({ config }) => config);
-  const logger = new LazyPinoLogger({
-    level: logLevel,
-    fd: 2,
-    pretty: process.stderr.isTTY === true,
-  });
-  for (const warning of warnings) logger.warn(warning);
   const { mode, client } = server.worker;
   const state =
     mode.kind === 'distributed'
       ? `group ${mode.groupId}`
       : `standalone, offsets in ${mode.offsetFile}`;
-  try {
+  await withLogger(logLevel, warnings, async (logger) => {
     await serveUntilSignal(args, async () => {
       const running = await startConnectServer({ ...server, connectors, logger });
       const line = `odradek: Connect on ${running.url}, for ${client.bootstrapServers} (${state})`;
@@ -33,7 +26,5 @@ export async function runConnect(args: ConnectArguments, environment: Environmen
       new NonBlockingOutput(1).write(`${line}${started}\n`);
       return running;
     });
-  } finally {
-    logger.flush();
-  }
+  });
 }

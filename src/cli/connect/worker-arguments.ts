@@ -10,9 +10,13 @@ import type { Environment } from '../../platform/config/config-sources.ts';
 import { readUserText } from '../../platform/files/user-file.ts';
 import type { LogLevel } from '../../platform/process/pino-logger.ts';
 import { readCors } from '../../services/settings/server-properties.ts';
-import { rootLogLevel } from '../../start/container/root-log-level.ts';
 import { DEFAULT_CONNECT_PORT } from '../service-ports.ts';
-import { resolveEndpoints, type ServiceArguments } from '../standalone-service.ts';
+import {
+  CONTAINER_INIT_TIMEOUT_MS,
+  readLogLevel,
+  resolveEndpoints,
+  type ServiceArguments,
+} from '../standalone-service.ts';
 
 export type ConnectArguments = ServiceArguments & {
   readonly files: readonly string[];
@@ -29,9 +33,6 @@ export type WorkerArguments = {
   readonly logLevel: LogLevel;
   readonly warnings: readonly string[];
 };
-
-/** How long a worker in a container waits for its brokers. Docker Compose starts them at the same time. */
-const CONTAINER_INIT_TIMEOUT_MS = 60_000;
 
 export function readWorkerArguments(
   args: ConnectArguments,
@@ -60,10 +61,7 @@ export function readWorkerArguments(
     pluginFiles: args.plugin,
   });
   const authenticates = client.properties?.get('security.protocol')?.startsWith('SASL_') === true;
-  const level = properties.parsed(['log4j.root.loglevel'], (text, origin) => {
-    return rootLogLevel(text, (message) => properties.warn(message), origin);
-  });
-  const { logLevel = 'info' } = args;
+  const logLevel = readLogLevel(properties, args.logLevel);
   return {
     server: {
       ...endpoints,
@@ -75,7 +73,7 @@ export function readWorkerArguments(
       callers: { client, authenticates },
       initTimeoutMs: args.container ? CONTAINER_INIT_TIMEOUT_MS : 0,
     },
-    logLevel: logLevel === 'info' ? (level ?? 'info') : logLevel,
+    logLevel,
     warnings: properties.warnings(),
   };
 }

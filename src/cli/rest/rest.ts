@@ -1,7 +1,9 @@
 /** `odradek rest`: a standalone REST proxy for any cluster. */
+
 import { UserError } from '../../base/user-error.ts';
 import type { Environment } from '../../platform/config/config-sources.ts';
 import { readUserText } from '../../platform/files/user-file.ts';
+import { REST_CLIENT_ID, startRestServer } from '../../rest/rest-server.ts';
 import type { SchemaPort } from '../../rest/schema-port.ts';
 import {
   readRegistryAccess,
@@ -16,7 +18,6 @@ import {
   type ServiceArguments,
   serveUntilSignal,
 } from '../standalone-service.ts';
-import { openRegistrySchemas, openRest } from './open-rest.ts';
 
 export type RestCommandOptions = ServiceArguments & {
   readonly schemaRegistryUrl?: string | undefined;
@@ -35,14 +36,14 @@ export async function serveRest(args: RestCommandOptions, environment: Environme
   const options = {
     ...endpoints,
     ...readRestBehavior(properties),
-    certificate: endpoints.certificate ?? null,
+    client: { ...endpoints.client, clientId: REST_CLIENT_ID },
     logIn: basicAuth,
     openSchemas: schemasOf(args, properties),
     onFailure: (error: unknown) => printNote((error as Error).stack ?? String(error)),
   };
   for (const warning of properties.warnings()) printNote(`odradek: ${warning}`);
   await serveUntilSignal(args, async () => {
-    const server = await openRest(options);
+    const server = await startRestServer(options);
     printLine(`odradek: REST proxy on ${server.url}, for ${options.client.bootstrapServers}`);
     return server;
   });
@@ -64,7 +65,9 @@ function schemasOf(
   // All callers share one registry client with the proxy's credentials. Their own passwords are meant for the brokers.
   let opened: Promise<SchemaPort> | null = null;
   return () => {
-    opened ??= openRegistrySchemas({ url, login, ca });
+    opened ??= import('../../rest/schemas/registry-schemas.ts').then(
+      ({ RegistrySchemas }) => new RegistrySchemas({ url, login, ca }),
+    );
     return opened;
   };
 }

@@ -3,11 +3,7 @@
  * and can read the worker's files, and its config holds passwords. So a caller may do through the API only what the
  * ACLs let it do to the config topic directly.
  */
-import {
-  asCaller,
-  authorizedTopics,
-  type CallerAccess,
-} from '../../client/caller-authorization.ts';
+import { type CallerAccess, isCallerAuthorized } from '../../client/caller-authorization.ts';
 import { parseCredentials } from '../../http/basic-authentication.ts';
 import type { Request } from '../../http/fastify.ts';
 import { AclOperation } from '../../protocol/acl.ts';
@@ -23,10 +19,9 @@ export async function authorize(
   // A standalone worker has no config topic, and uses the ACLs of the default name.
   const topic = (mode.kind === 'distributed' ? mode : DEFAULT_MODE).configTopic.name;
   const isRead = method === 'GET' || method === 'HEAD';
-  const allowed = await asCaller(callers, parseCredentials(headers.authorization), (client) =>
-    authorizedTopics(client, isRead ? AclOperation.READ : AclOperation.WRITE, [topic]),
-  );
-  if (allowed.has(topic)) return;
+  const operation = isRead ? AclOperation.READ : AclOperation.WRITE;
+  const login = parseCredentials(headers.authorization);
+  if (await isCallerAuthorized(callers, login, operation, topic)) return;
   throw new ApiError(
     403,
     `User is denied this operation: it requires the ${isRead ? 'Read' : 'Write'} ACL on topic ${topic}`,

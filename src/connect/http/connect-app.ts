@@ -1,15 +1,15 @@
 /** A Connect worker with the REST API of Apache Kafka 4.3. */
+
 import type { FastifyInstance } from 'fastify';
 import type { BrokerLogger } from '../../base/logger.ts';
 import { UserError } from '../../base/user-error.ts';
 import { BrokerPasswordVerifier } from '../../client/broker-password-verifier.ts';
 import type { CallerAccess } from '../../client/caller-authorization.ts';
 import { Client } from '../../client/client.ts';
-import { unroutedStatus } from '../../http/allowed-methods.ts';
-import { basicAuthentication } from '../../http/basic-authentication.ts';
-import { allowCrossOrigin, type CorsSettings } from '../../http/cors.ts';
 import { newApp, type Reply, type Request, type Url } from '../../http/fastify.ts';
-import { apiGuard } from '../../http/request-guard.ts';
+import { isSameOrigin } from '../../http/request-guard.ts';
+import { admitCallers, refuseUnrouted, sendError } from '../../http/service-app.ts';
+import type { ApiSettings } from '../../http/service-server.ts';
 import { hostAndPortText } from '../../protocol/config/endpoints.ts';
 import { encodeConfigRecord, haveSameEntries, type Properties } from '../core/config-records.ts';
 import { decide } from '../core/decide.ts';
@@ -26,7 +26,9 @@ import { PLUGIN_ROUTES } from './plugin-routes.ts';
 import type { Response, Route, Worker } from './routes.ts';
 import { WORKER_ROUTES } from './worker-routes.ts';
 
-export type ConnectAppOptions = Omit<HerderOptions, 'url'> & {
+export type ConnectAppOptions = Omit<HerderOptions, 'url'> & ConnectApi;
+
+type ConnectApi = Pick<ApiSettings, 'cors' | 'ca'> & {
   /** The address at which clients and other workers reach this worker. */
   readonly address: {
     readonly scheme: 'http' | 'https';
@@ -42,10 +44,6 @@ export type ConnectAppOptions = Omit<HerderOptions, 'url'> & {
    * and a Host check prevents DNS rebinding.
    */
   readonly callers?: CallerAccess | undefined;
-  /** Default: cross-origin requests are not allowed. */
-  readonly cors?: CorsSettings | undefined;
-  /** The CA that signed the other workers' certificates, in PEM format. */
-  readonly ca?: string | undefined;
 };
 
 const ROUTES: readonly Route[] = [...WORKER_ROUTES, ...PLUGIN_ROUTES, ...CONNECTOR_ROUTES];
@@ -118,18 +116,11 @@ async function storeInitial({ core, configStore }: Herder, config: Properties): 
 }
 
 function newConnectApp(worker: Worker, options: ConnectAppOptions): FastifyInstance {
-  const { callers, address, listenHost, ca } = options;
+  const { callers, address, listenHost, cors, ca } = options;
   const app = newApp({ bodyBytesMax: BODY_BYTES_MAX, ignoresTrailingSlash: true });
-  allowCrossOrigin(app, options.cors);
-  if (callers?.authenticates) {
-    const passwords = new BrokerPasswordVerifier(callers.client);
-    app.addHook<Url>(
-      'onRequest',
-      basicAuthentication('connect', (...login) => passwords.check(...login)),
-    );
-  } else if (address.scheme === 'http') {
-    app.addHook<Url>('onRequest', apiGuard({ host: listenHost, advertisedHost: address.host }));
-  }
+  const names = { host: listenHost, advertisedHost: address.host };
+  const passwords = callers?.authenticates ? new BrokerPasswordVerifier(callers.client) : null;
+  admitCallers(app, { ...names, cors, realm: 'connect', passwords }, address.scheme === 'https');
   // Routes parse the body themselves, because Strimzi sends a JSON content type with requests that have no body.
   app.removeAllContentTypeParsers();
   app.addContentTypeParser('*', { parseAs: 'buffer' }, (_request, body, done) => done(null, body));
@@ -155,8 +146,7 @@ function checkHeaders({ method, headers }: Request, reply: Reply): void {
     throw new ApiError(406, 'HTTP 406 Not Acceptable');
   }
   // A POST without a body, such as a restart, needs no CORS preflight, so any web page could send it.
-  const isForeign =
-    origin !== undefined && !(URL.canParse(origin) && new URL(origin).host === host?.toLowerCase());
+  const isForeign = origin !== undefined && !isSameOrigin(origin, host);
   if (method === 'POST' && isForeign && !reply.raw.hasHeader('access-control-allow-origin')) {
     throw new ApiError(403, `a cross-origin request from ${origin} is refused`);
   }
@@ -177,25 +167,14 @@ function send({ scheme, herder }: Worker, reply: Reply, response: Response): Rep
 }
 
 function handleErrors(app: FastifyInstance, logger: BrokerLogger): void {
-  const refuse = (reply: Reply, status: number, message: string): Reply => {
-    const body = Buffer.from(JSON.stringify({ error_code: status, message }));
-    return reply.code(status).type('application/json').send(body);
-  };
-  app.setNotFoundHandler<Url>((_request, reply) => {
-    const status = unroutedStatus(reply);
-    return refuse(
-      reply,
-      status,
-      `HTTP ${status} ${status === 404 ? 'Not Found' : 'Method Not Allowed'}`,
-    );
-  });
+  refuseUnrouted(app, sendError);
   app.setErrorHandler<Error & { readonly statusCode?: number }, Url>((error, _request, reply) => {
     const { statusCode = 500, message, stack } = error;
-    if (error instanceof ApiError) return refuse(reply, error.status, message);
-    if (error instanceof InvalidOffsetsError) return refuse(reply, 400, message);
+    if (error instanceof ApiError) return sendError(reply, { status: error.status, message });
+    if (error instanceof InvalidOffsetsError) return sendError(reply, { status: 400, message });
     const isExpected =
       statusCode < 500 || error instanceof UserError || error instanceof ConnectError;
     if (!isExpected) logger.error('a request to the Connect REST API failed', { stack });
-    return refuse(reply, statusCode, message);
+    return sendError(reply, { status: statusCode, message });
   });
 }

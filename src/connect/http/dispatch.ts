@@ -5,6 +5,7 @@
 
 import { RETRY_BACKOFF_MS, retryWhile } from '../../client/retries.ts';
 import type { Request } from '../../http/fastify.ts';
+import { forwardedParts } from '../../http/forward-request.ts';
 import { type BufferedResponse, sendHttpRequest } from '../../http/http-request.ts';
 import { nowMs } from '../../platform/real-time.ts';
 import { ApiError, WrongWorkerError } from '../worker/herder/api-error.ts';
@@ -66,22 +67,18 @@ async function forward(
 }
 
 async function send(workerUrl: string, request: Request, ca?: string): Promise<BufferedResponse> {
-  const { method, headers, body } = request;
-  // A client may send an absolute URL (RFC 9112, absolute-form), so only its path and query are kept.
-  const { pathname, search } = new URL(request.url, workerUrl);
-  const url = Object.assign(new URL(workerUrl), { pathname, search });
+  const { url, headers } = forwardedParts(request, workerUrl, FORWARDED_HEADERS);
   url.searchParams.set('forward', 'false');
-  const kept = FORWARDED_HEADERS.flatMap((name) =>
-    typeof headers[name] === 'string' ? [[name, headers[name]]] : [],
-  );
+  const body = Buffer.isBuffer(request.body) ? request.body : null;
   // A pooled connection to a worker that has died would fail in a way that does not show whether it got the request.
-  const question = { method, headers: { ...Object.fromEntries(kept), connection: 'close' }, ca };
+  const question = {
+    method: request.method,
+    headers: { ...headers, connection: 'close' },
+    body,
+    ca,
+  };
   try {
-    return await sendHttpRequest(
-      url,
-      { ...question, body: Buffer.isBuffer(body) ? body : null },
-      TIMEOUT_MS,
-    );
+    return await sendHttpRequest(url, question, TIMEOUT_MS);
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     const text = `IO Error trying to forward REST request to ${workerUrl}: ${message}`;

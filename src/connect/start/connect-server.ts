@@ -2,33 +2,23 @@
  * Starts a Connect worker in a thread of its own, beside a broker or in `odradek connect`. The calling thread keeps the
  * REST API's socket and loads none of Connect's code. If a plug-in crashes the thread, the worker is restarted.
  */
+
 import { hostname } from 'node:os';
 import type { BrokerLogger } from '../../base/logger.ts';
-import { UserError } from '../../base/user-error.ts';
 import type { CallerAccess } from '../../client/caller-authorization.ts';
-import type { CorsSettings } from '../../http/cors.ts';
-import type { ServerCertificate } from '../../http/fastify.ts';
-import { type HttpApp, type LazyServer, listenLazily } from '../../http/lazy-server.ts';
+import type { HttpApp } from '../../http/lazy-server.ts';
+import { errorBody, listenAsService, type ServerSettings } from '../../http/service-server.ts';
 import { SerialQueue } from '../../platform/serial-queue.ts';
-import { listenError } from '../../platform/start-errors.ts';
 import { TIMER_MAX_MS } from '../../platform/timers.ts';
 import { hostAndPortText, isAnyHost } from '../../protocol/config/endpoints.ts';
 import type { Properties, WorkerSettings } from '../worker/settings/worker-settings.ts';
 
-export type ConnectServerOptions = {
+export type ConnectServerOptions = ServerSettings & {
   readonly worker: WorkerSettings;
   /** The connectors to create or update at startup. */
   readonly connectors: readonly Properties[];
-  readonly host: string;
-  /** Use 0 for any free port. */
-  readonly port: number;
-  /** The address at which other workers reach this one. Default: the bound address. */
-  readonly advertisedHost?: string | undefined;
+  /** The port at which other workers reach this one. Default: the bound port. */
   readonly advertisedPort?: number | undefined;
-  readonly certificate?: ServerCertificate | undefined;
-  /** The CA to trust, in PEM format, when a request is forwarded to another worker. */
-  readonly ca?: string | undefined;
-  readonly cors?: CorsSettings | undefined;
   /** The Kafka listener that verifies the passwords of API callers. */
   readonly callers: CallerAccess;
   /** How long startup waits for an unavailable cluster. Default: it fails at once. */
@@ -71,15 +61,8 @@ const CLOSE_MARGIN_MS = 10_000;
  * @throws {UserError} If the port is in use, the cluster is unavailable, or a setting or connector is invalid.
  */
 export async function startConnectServer(options: ConnectServerOptions): Promise<ConnectServer> {
-  const { host, port, certificate } = options;
   const { ServiceWorker } = await import('../../services/worker/service-worker.ts');
-  const server: LazyServer = await listenLazily(host, port, async () => app, {
-    ...LIMITS,
-    certificate,
-  }).catch((error) => {
-    const described = listenError('Connect REST API', hostAndPortText(host, port), error);
-    throw described === error ? error : new UserError((described as Error).message);
-  });
+  const server = await listenAsService('Connect REST API', options, LIMITS, async () => app);
   let hasStarted = false;
   // A distributed worker has stored its connectors. Storing them again would undo changes made through the API.
   const initialConnectors = async (): Promise<readonly Properties[]> =>
@@ -91,7 +74,7 @@ export async function startConnectServer(options: ConnectServerOptions): Promise
     heapMegabytes: options.heapMegabytes,
     closeTimeoutMs: Math.min(options.worker.taskShutdownTimeoutMs + CLOSE_MARGIN_MS, TIMER_MAX_MS),
     logger: options.logger,
-    errorBody: (status, message) => ({ error_code: status, message }),
+    errorBody,
   });
   // Requests wait while the worker is stopped for a snapshot, because each would otherwise start it again.
   const turns = new SerialQueue();
@@ -126,7 +109,7 @@ export async function startConnectServer(options: ConnectServerOptions): Promise
 function settingsOf(options: ConnectServerOptions, boundPort: number): ConnectSettings {
   const { worker, callers, cors, ca, host, certificate, initTimeoutMs = 0 } = options;
   const address = {
-    scheme: certificate === undefined ? ('http' as const) : ('https' as const),
+    scheme: certificate ? ('https' as const) : ('http' as const),
     host: options.advertisedHost ?? (isAnyHost(host) ? hostname() : host),
     port: options.advertisedPort ?? boundPort,
   };

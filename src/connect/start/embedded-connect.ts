@@ -6,12 +6,10 @@ import { DEFAULT_HOST } from '../../protocol/config/endpoints.ts';
 import {
   callerAccess,
   chooseClientListener,
-  clientOptionsOf,
-  findPlaintextListener,
   isLoopback,
   NO_CLIENT_LISTENER,
 } from '../../services/client-listener.ts';
-import type { EmbeddedOptions } from '../../services/embedded-service.ts';
+import { type EmbeddedOptions, ownConnection } from '../../services/embedded-service.ts';
 import { announceService } from '../../services/local-services.ts';
 import type { Properties } from '../worker/settings/worker-settings.ts';
 import { type ConnectServer, startConnectServer } from './connect-server.ts';
@@ -46,31 +44,22 @@ export async function startEmbeddedConnect(
   const { config } = broker;
   const clientListener = chooseClientListener(config, host);
   if (clientListener === null) throw new UserError(`Connect cannot start: ${NO_CLIENT_LISTENER}`);
-  const usesLogin = clientListener.authenticates && login !== null;
-  const listener =
-    clientListener.authenticates && !usesLogin ? findPlaintextListener(config) : clientListener.via;
-  if (listener === undefined) {
+  const own = ownConnection(broker, clientListener, login);
+  if (own === null) {
     throw new UserError(
       "Connect in the broker's process needs --user or a plaintext listener: otherwise run odradek connect --command-config FILE",
     );
   }
-  if (listener.securityProtocol === 'SASL_SSL' && local === null && !isLoopback(host)) {
+  if (own.listener.securityProtocol === 'SASL_SSL' && local === null && !isLoopback(host)) {
     logger.warn(
       "Connect's REST API accepts passwords over plain HTTP: put a TLS proxy in front of it",
     );
   }
-  const { optionsOfUser } = await import('../../client/broker-password-verifier.ts');
   const { HEAP_CONFIG } = await import('../../services/worker/service-worker.ts');
-  const anonymous = {
-    ...(await clientOptionsOf(broker, listener)),
-    clientId: `connect-broker-${config.nodeId}`,
-  };
+  const client = { ...(await own.clientOptions()), clientId: `connect-broker-${config.nodeId}` };
   const server = await startConnectServer({
     ...connect,
-    worker: {
-      ...behavior,
-      client: usesLogin ? optionsOfUser(anonymous, login.name, login.password) : anonymous,
-    },
+    worker: { ...behavior, client },
     host,
     port: options.port,
     certificate: local === null ? undefined : { key: local.key, cert: local.certificate },

@@ -19,16 +19,13 @@ export function startEmbeddedRest(
   registryUrl: string | undefined,
   behavior: RestBehavior = {},
 ): Promise<LazyServer> {
-  const settings = async (endpoint: Endpoint): Promise<RestSettings> => {
-    const { host, advertisedHost, certificate, clientListener } = endpoint;
+  const settings = async ({ clientListener, ...endpoint }: Endpoint): Promise<RestSettings> => {
     const access = await callerAccess(options.broker, clientListener, REST_CLIENT_ID);
     return {
       ...behavior,
+      ...endpoint,
       client: access.client,
       logIn: access.authenticates,
-      host,
-      advertisedHost,
-      certificate,
       registry:
         registryUrl === undefined ? null : { url: registryUrl, ca: options.certificate?.ca },
     };

@@ -1,10 +1,12 @@
 /** The v2 routes below `/consumers/{group}`. */
+
 import { invalidValue, typeReason } from '../../base/text/config-def.ts';
 import { compileJavaLinear, JavaRegexError } from '../../base/text/java-regex/java-regex.ts';
 import { RE2_PATTERN_CHARS_MAX, type Re2 } from '../../base/text/re2.ts';
 import type { NewOffset } from '../../client/commit-offsets.ts';
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
 import { type TopicPartition, topicPartitionKey } from '../../client/partition-offsets.ts';
+import { sendJson } from '../../http/service-app.ts';
 import type { Caller } from '../callers.ts';
 import { decodeEmbedded, findFormat, needsSchema, schemasOf } from '../embedded-format.ts';
 import {
@@ -18,7 +20,7 @@ import {
   getText,
 } from '../json-body.ts';
 import { acceptedOf } from '../media-type.ts';
-import { type RestReply, type RestRequest, sendJson } from '../rest-app.ts';
+import type { RestReply, RestRequest } from '../rest-app.ts';
 import { partitionNotFound, RestError, restErrorOf, unprocessable } from '../rest-error.ts';
 import type { Consumer, ConsumerSettings, OffsetReset } from './consumer.ts';
 import type { Consumers } from './consumers.ts';

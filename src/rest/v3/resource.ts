@@ -1,10 +1,12 @@
 /** The JSON form of every version 3 resource: a kind, links to itself and to related resources, and its fields. */
+
 import type { Admin } from '../../client/admin/admin.ts';
+import { statusText } from '../../http/service-app.ts';
 import type { MetadataResponse } from '../../protocol/generated/metadata.ts';
 import type { Caller } from '../callers.ts';
 import { JsonList } from '../json-list.ts';
 import type { RestReply, RestRequest } from '../rest-app.ts';
-import { RestError, statusText } from '../rest-error.ts';
+import { RestError } from '../rest-error.ts';
 
 /** The arguments of a version 3 handler. The cluster id in the path has already been checked. */
 export type HandlerContext = {

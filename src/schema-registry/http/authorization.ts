@@ -3,12 +3,7 @@
  * `orders-key` and `orders-value`, in any context. Any other subject, such as one from RecordNameStrategy, is treated
  * as a topic with the subject's name, so literal and prefixed ACLs can match it.
  */
-import {
-  asCaller,
-  authorizedTopics,
-  type CallerAccess,
-  isAuthorizedOnCluster,
-} from '../../client/caller-authorization.ts';
+import { type CallerAccess, isCallerAuthorized } from '../../client/caller-authorization.ts';
 import { parseCredentials } from '../../http/basic-authentication.ts';
 import type { Request } from '../../http/fastify.ts';
 import { AclOperation } from '../../protocol/acl.ts';
@@ -38,12 +33,7 @@ export async function authorizeChange(
 ): Promise<void> {
   const { operation, topic } = requiredPermission(view, request);
   const login = parseCredentials(request.headers.authorization);
-  const isAllowed = await asCaller(access, login, async (client) =>
-    topic === null
-      ? isAuthorizedOnCluster(client, OPERATIONS[operation])
-      : (await authorizedTopics(client, OPERATIONS[operation], [topic])).has(topic),
-  );
-  if (isAllowed) return;
+  if (await isCallerAuthorized(access, login, OPERATIONS[operation], topic)) return;
   const right =
     topic === null
       ? `the Describe and ${operation} ACLs on the cluster`

@@ -1,6 +1,7 @@
 /** Forwards write requests to the leader registry. */
 
 import type { Request } from '../../http/fastify.ts';
+import { forwardedParts } from '../../http/forward-request.ts';
 import { type BufferedResponse, sendHttpRequest } from '../../http/http-request.ts';
 import { RegistryError } from '../core/registry-error.ts';
 
@@ -16,16 +17,13 @@ export async function forward(
   request: Request,
   ca: string | undefined,
 ): Promise<BufferedResponse> {
-  const { method, originalUrl, headers, body } = request;
+  const { method, headers, body } = request;
   if (headers[FORWARDED_HEADER] !== undefined) throw new RegistryError(50004, 'Leader not known.');
-  const kept = KEPT_HEADERS.flatMap((name) => {
-    const value = headers[name];
-    return typeof value === 'string' ? [[name, value] as const] : [];
-  });
   try {
-    return await sendHttpRequest(urlAt(writerUrl, originalUrl), {
+    const { url, headers: kept } = forwardedParts(request, writerUrl, KEPT_HEADERS);
+    return await sendHttpRequest(url, {
       method,
-      headers: { ...Object.fromEntries(kept), [FORWARDED_HEADER]: 'true' },
+      headers: { ...kept, [FORWARDED_HEADER]: 'true' },
       body: body === undefined || body === null ? null : Buffer.from(JSON.stringify(body)),
       ca,
     });
@@ -34,16 +32,4 @@ export async function forward(
     const message = `Error while forwarding the request to the leader at ${writerUrl}: ${why}`;
     throw new RegistryError(50003, message);
   }
-}
-
-/**
- * Returns the request's URL at the leader. A client may send an absolute URL (RFC 9112, absolute-form), so only the
- * path and query are kept.
- */
-function urlAt(writerUrl: string, originalUrl: string): URL {
-  const { pathname, search } = new URL(originalUrl, writerUrl);
-  const url = new URL(writerUrl);
-  url.pathname = pathname;
-  url.search = search;
-  return url;
 }

@@ -1,17 +1,16 @@
 /** The HTTP API of Confluent Schema Registry. Every registry serves reads itself, and forwards writes to the leader. */
-import type { FastifyInstance } from 'fastify';
+
+import type { FastifyInstance, FastifyReply } from 'fastify';
 import type { BrokerLogger } from '../../base/logger.ts';
-import { unroutedStatus } from '../../http/allowed-methods.ts';
-import { basicAuthentication, type CheckPassword } from '../../http/basic-authentication.ts';
-import { allowCrossOrigin, type CorsSettings } from '../../http/cors.ts';
+import { newApp, type Reply, type Request, type Url } from '../../http/fastify.ts';
 import {
-  newApp,
-  type Reply,
-  type Request,
-  type ServerCertificate,
-  type Url,
-} from '../../http/fastify.ts';
-import { apiGuard } from '../../http/request-guard.ts';
+  admitCallers,
+  type PasswordVerifier,
+  type Refusal,
+  refuseUnrouted,
+  sendError,
+} from '../../http/service-app.ts';
+import type { ApiSettings } from '../../http/service-server.ts';
 import { RegistryError } from '../core/registry-error.ts';
 import { resolveContextPath } from './context-path.ts';
 import { forward } from './forward.ts';
@@ -24,21 +23,10 @@ import { schemaReadRoutes } from './schema-routes.ts';
 import { settingReadRoutes, settingWriteRoutes } from './setting-routes.ts';
 import { subjectReadRoutes, subjectWriteRoutes } from './subject-routes.ts';
 
-export type RegistryAppOptions = {
-  readonly host: string;
-  /** The host name by which clients and other registries reach this one. */
-  readonly advertisedHost?: string | undefined;
-  /** The certificate for HTTPS. Default: plain HTTP. */
-  readonly certificate?: ServerCertificate | undefined;
+export type RegistryAppOptions = ApiSettings & {
   readonly logger: BrokerLogger;
-  /** The CORS settings. Default: cross-origin requests are not allowed. */
-  readonly cors?: CorsSettings | undefined;
-  /** The CA that signed the other registries' certificates, in PEM format. */
-  readonly ca?: string | undefined;
-  /**
-   * Enables Basic authentication. Without it, all callers are admitted, and only a Host check prevents DNS rebinding.
-   */
-  readonly checkPassword?: CheckPassword | undefined;
+  /** Enables Basic authentication. Default: all callers are admitted. */
+  readonly passwords?: PasswordVerifier | null;
   /**
    * Authorizes a write request, and rejects if the caller may not make the change. Default: all changes are allowed.
    */
@@ -62,14 +50,9 @@ export function newRegistryApp(
   registry: RegistryPort,
   options: RegistryAppOptions,
 ): FastifyInstance {
-  const { certificate, logger, ca, checkPassword } = options;
+  const { certificate, logger, ca } = options;
   const app = newApp({ bodyBytesMax: BODY_BYTES_MAX, rewriteUrl: resolveContextPath });
-  allowCrossOrigin(app, options.cors);
-  if (checkPassword !== undefined) {
-    app.addHook<Url>('onRequest', basicAuthentication('schema registry', checkPassword));
-  } else if (certificate === undefined) {
-    app.addHook<Url>('onRequest', apiGuard(options));
-  }
+  admitCallers(app, { ...options, realm: 'schema registry' }, Boolean(certificate));
   parseJsonBodies(app, registry);
   handleErrors(app, logger);
   for (const { method, path, handle: answer } of READS) {
@@ -143,28 +126,17 @@ function send(request: Request, reply: Reply, answer: unknown): Reply {
 }
 
 function handleErrors(app: FastifyInstance, logger: BrokerLogger): void {
-  const refuse = (request: Request, reply: Reply, status: number, body: object): Reply => {
-    const type = chooseResponseType(request.headers.accept) ?? 'application/json';
-    return reply
-      .code(status)
-      .type(type)
-      .send(Buffer.from(JSON.stringify(body)));
-  };
-  app.setNotFoundHandler<Url>((request, reply) => {
-    const status = unroutedStatus(reply);
-    const reason = status === 404 ? 'Not Found' : 'Method Not Allowed';
-    const message = `HTTP ${status} ${reason}: ${request.method} ${request.originalUrl}`;
-    return refuse(request, reply, status, { error_code: status, message });
+  const refuse = (reply: FastifyReply, refusal: Refusal): FastifyReply =>
+    sendError(reply, refusal, chooseResponseType(reply.request.headers.accept) ?? undefined);
+  refuseUnrouted(app, (reply, { status, message }) => {
+    const { method, originalUrl } = reply.request;
+    return refuse(reply, { status, message: `${message}: ${method} ${originalUrl}` });
   });
-  app.setErrorHandler<Error & { readonly statusCode?: number }, Url>((error, request, reply) => {
-    if (error instanceof RegistryError) {
-      const { errorCode, status, message } = error;
-      return refuse(request, reply, status, { error_code: errorCode, message });
-    }
+  app.setErrorHandler<Error & { readonly statusCode?: number }>((error, _request, reply) => {
+    if (error instanceof RegistryError) return refuse(reply, error);
     // Fastify's own errors describe what is wrong with the request, so their messages are passed on.
-    const { statusCode = 500, message, stack } = error;
-    if (statusCode >= 500) logger.error('the schema registry failed', { stack });
-    const told = statusCode >= 500 ? 'Internal Server Error' : message;
-    return refuse(request, reply, statusCode, { error_code: statusCode, message: told });
+    const { statusCode: status = 500, message, stack } = error;
+    if (status >= 500) logger.error('the schema registry failed', { stack });
+    return refuse(reply, { status, message: status >= 500 ? 'Internal Server Error' : message });
   });
 }

@@ -5,13 +5,12 @@ import { serviceUrl } from '../../http/lazy-server.ts';
 import {
   callerAccess,
   chooseClientListener,
-  clientOptionsOf,
-  findPlaintextListener,
   hasAuthorizer,
 } from '../../services/client-listener.ts';
 import {
   type EmbeddedOptions,
   type Endpoint,
+  ownConnection,
   startEmbeddedService,
 } from '../../services/embedded-service.ts';
 import type { RegistryBehavior, RegistrySettings } from './registry-service.ts';
@@ -31,13 +30,8 @@ export async function startEmbeddedRegistry(
 ): Promise<SchemaRegistry & { unref(): void }> {
   const { broker, logger } = options;
   const { config } = broker;
-  const clientListener = chooseClientListener(config, options.host);
-  const authenticates = clientListener?.authenticates ?? false;
-  const storeListener =
-    clientListener === null || (authenticates && login === null)
-      ? findPlaintextListener(config)
-      : clientListener.via;
-  if (storeListener === undefined) {
+  const store = ownConnection(broker, chooseClientListener(config, options.host), login);
+  if (store === null) {
     throw new UserError(
       "the schema registry in the broker's process needs --user or a plaintext listener to reach _schemas: " +
         'otherwise run odradek schema-registry --command-config FILE',
@@ -51,18 +45,13 @@ export async function startEmbeddedRegistry(
   } else if (authorizes && !hasAuthorizer(config)) {
     logger.warn(`${ACLS_CONFIG} has no effect without authorizer.class.name`);
   }
-  const settings = async (endpoint: Endpoint): Promise<RegistrySettings> => {
-    const { optionsOfUser } = await import('../../client/broker-password-verifier.ts');
-    const store = await clientOptionsOf(broker, storeListener);
+  const settings = async ({ clientListener, ...endpoint }: Endpoint): Promise<RegistrySettings> => {
     return {
       ...behavior,
-      client: authenticates && login ? optionsOfUser(store, login.name, login.password) : store,
-      callers: await callerAccess(broker, endpoint.clientListener, 'odradek-schema-registry'),
+      ...endpoint,
+      client: await store.clientOptions(),
+      callers: await callerAccess(broker, clientListener, 'odradek-schema-registry'),
       authorizes,
-      host: endpoint.host,
-      port: endpoint.port,
-      advertisedHost: endpoint.advertisedHost,
-      certificate: endpoint.certificate ?? undefined,
       ca: options.certificate?.ca,
       joinsElectionAtStartup: false,
     };
@@ -71,9 +60,5 @@ export async function startEmbeddedRegistry(
     { name: 'schema-registry', title: 'schema registry', limits: REGISTRY_LIMITS, settings },
     options,
   );
-  return {
-    url: serviceUrl(host, port, Boolean(options.certificate)),
-    unref,
-    close,
-  };
+  return { url: serviceUrl(host, port, Boolean(options.certificate)), unref, close };
 }

@@ -1,42 +1,36 @@
 /**
  * Assembles a schema registry from two parts: the registry node, which reads and writes the schemas, and the HTTP app.
  */
+
 import type { FastifyInstance } from 'fastify';
 import type { BrokerLogger } from '../../base/logger.ts';
 import { BrokerPasswordVerifier } from '../../client/broker-password-verifier.ts';
 import type { CallerAccess } from '../../client/caller-authorization.ts';
 import type { ClientOptions } from '../../client/client.ts';
-import type { CorsSettings } from '../../http/cors.ts';
-import type { ServerCertificate } from '../../http/fastify.ts';
+import type { ApiSettings } from '../../http/service-server.ts';
 import { isAnyHost } from '../../protocol/config/endpoints.ts';
 import { authorizeChange } from '../http/authorization.ts';
 import { newRegistryApp } from '../http/registry-app.ts';
 import { RegistryNode, type StoreSettings } from '../registry-node.ts';
 
 /** The registry options that Confluent's settings control, for both a standalone and an embedded registry. */
-export type RegistryBehavior = StoreSettings & { readonly cors?: CorsSettings | undefined };
+export type RegistryBehavior = StoreSettings & Pick<ApiSettings, 'cors'>;
 
-export type RegistryOptions = RegistryBehavior & {
-  /** The options of the Kafka client with which the registry reads and writes the `_schemas` topic. */
-  readonly client: ClientOptions;
-  /**
-   * The Kafka listener that verifies the credentials of HTTP callers. Default: the listener of `client`, if it uses
-   * SASL.
-   */
-  readonly callers?: CallerAccess | undefined;
-  /** Whether changing a subject requires ACLs on the subject's topic. Default: false. */
-  readonly authorizes?: boolean | undefined;
-  readonly host: string;
-  /** The host by which other registries reach this one. Default: `host`. */
-  readonly advertisedHost?: string | undefined;
-  readonly logger: BrokerLogger;
-  /** The server certificate. If it is set, the registry uses HTTPS. */
-  readonly certificate?: ServerCertificate | undefined;
-  /** The CA to trust, in PEM format, when a write is forwarded to the leader. */
-  readonly ca?: string | undefined;
-  /** Whether the registry joins the leader election at startup, instead of at its first write. */
-  readonly joinsElectionAtStartup: boolean;
-};
+export type RegistryOptions = StoreSettings &
+  ApiSettings & {
+    /** The options of the Kafka client with which the registry reads and writes the `_schemas` topic. */
+    readonly client: ClientOptions;
+    /**
+     * The Kafka listener that verifies the credentials of HTTP callers. Default: the listener of `client`, if it uses
+     * SASL.
+     */
+    readonly callers?: CallerAccess | undefined;
+    /** Whether changing a subject requires ACLs on the subject's topic. Default: false. */
+    readonly authorizes?: boolean | undefined;
+    readonly logger: BrokerLogger;
+    /** Whether the registry joins the leader election at startup, instead of at its first write. */
+    readonly joinsElectionAtStartup: boolean;
+  };
 
 export type RegistrySettings = Omit<RegistryOptions, 'logger'> & { readonly port: number };
 
@@ -55,7 +49,7 @@ export async function openRegistryApp(
 ): Promise<FastifyInstance> {
   const { client, host, advertisedHost, certificate } = options;
   const address = {
-    scheme: certificate === undefined ? ('http' as const) : ('https' as const),
+    scheme: certificate ? ('https' as const) : ('http' as const),
     host: advertisedHost ?? (isAnyHost(host) ? 'localhost' : host),
     port,
   };
@@ -65,7 +59,7 @@ export async function openRegistryApp(
   const node = new RegistryNode({ ...options, address });
   const app = newRegistryApp(node, {
     ...options,
-    checkPassword: passwords === null ? undefined : (...login) => passwords.check(...login),
+    passwords,
     authorizeChange: authorizes
       ? (request) => authorizeChange(callers, node.view, request)
       : undefined,

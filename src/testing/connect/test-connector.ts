@@ -1,7 +1,7 @@
 /** The helpers of `kafka.connector(name)`, which use Connect's REST API. */
 
 import type { EmbeddedConnect } from '../../connect/start/embedded-connect.ts';
-import { sendHttpRequest } from '../../http/http-request.ts';
+import { sendJsonRequest } from '../../http/service-client.ts';
 import { checkOptions } from '../../start/option-validation.ts';
 import {
   SEED_TIMEOUT_MS,
@@ -84,18 +84,12 @@ export async function deleteConnectors(connect: ConnectAddress, ending: string):
 
 /** Returns the response's JSON, or null if it has none or the connector does not exist. */
 async function request<Body>(
-  { url, login, ca }: ConnectAddress,
+  connect: ConnectAddress,
   method: string,
   path: string,
   json?: object,
 ): Promise<Body | null> {
-  const credentials = login && Buffer.from(`${login.name}:${login.password}`).toString('base64');
-  const headers = {
-    'content-type': 'application/json',
-    ...(credentials && { authorization: `Basic ${credentials}` }),
-  };
-  const body = json === undefined ? null : Buffer.from(JSON.stringify(json));
-  const response = await sendHttpRequest(new URL(`${url}${path}`), { method, headers, body, ca });
+  const response = await sendJsonRequest(connect, method, path, json);
   if (response.status === NOT_FOUND || response.body.length === 0) return null;
   const parsed = JSON.parse(response.body.toString());
   if (response.status >= 400) throw new Error(`${method} ${path} failed: ${parsed.message}`);

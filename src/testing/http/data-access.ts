@@ -3,9 +3,8 @@ import type { FastifyReply, FastifyRequest } from 'fastify';
 import type { KafkaConfig } from '../../broker/core/config/kafka-config.ts';
 import { BrokerPasswordVerifier } from '../../client/broker-password-verifier.ts';
 import {
-  asCaller,
   type CallerAccess,
-  isAuthorizedOnCluster,
+  isCallerAuthorized,
   type Login,
 } from '../../client/caller-authorization.ts';
 import type { ConsoleRoutes } from '../../console/console-routes.ts';
@@ -57,10 +56,8 @@ export class DataAccess {
   async authorizeSnapshots(request: FastifyRequest, reply: FastifyReply): Promise<void> {
     const login = await this.authenticate(request, reply);
     if (!hasAuthorizer(this.config)) return;
-    const isAllowed = await asCaller(await this.findAccess(), login, (client) =>
-      isAuthorizedOnCluster(client, AclOperation.CLUSTER_ACTION),
-    );
-    if (isAllowed) return;
+    const access = await this.findAccess();
+    if (await isCallerAuthorized(access, login, AclOperation.CLUSTER_ACTION, null)) return;
     throw new ForbiddenError(
       'snapshots require the Describe and ClusterAction ACLs on the cluster',
     );
