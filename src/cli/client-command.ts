@@ -85,3 +85,10 @@ export function clientCommand(
   const command = parent.command(nameAndArguments).description(description);
   return connectionOptions(command).addOption(commandConfigOption()).option('--json', 'print JSON');
 }
+
+/** Returns the option of `odradek start` that runs a service in the broker's process. */
+export function embeddedOption(flag: string, title: string, defaultPort: number): Option {
+  return new Option(`${flag} [port]`, `also run a ${title} (default port: ${defaultPort})`)
+    .preset(String(defaultPort))
+    .argParser(wholeNumber(0, 65535));
+}

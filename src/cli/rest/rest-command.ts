@@ -1,14 +1,7 @@
-/** Defines `odradek rest`, and the option of `odradek start` that runs a REST proxy in the broker's process. */
-import { type Command, Option } from 'commander';
+/** Defines `odradek rest`. */
+import type { Command } from 'commander';
 import { commandConfigOption, connectionOptions, wholeNumber } from '../client-command.ts';
 import { DEFAULT_REST_PORT } from '../service-ports.ts';
-
-/** Returns the `--rest` option of `odradek start`. */
-export function restOption(): Option {
-  return new Option('--rest [port]', `also run a REST proxy (default port: ${DEFAULT_REST_PORT})`)
-    .preset(String(DEFAULT_REST_PORT))
-    .argParser(wholeNumber(0, 65535));
-}
 
 export function addRest(program: Command): void {
   const command = program

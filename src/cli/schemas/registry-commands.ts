@@ -9,16 +9,6 @@ import {
 } from '../client-command.ts';
 import { DEFAULT_REGISTRY_PORT } from '../service-ports.ts';
 
-/** Returns the `--schema-registry` option of `odradek start`. */
-export function registryOption(): Option {
-  return new Option(
-    '--schema-registry [port]',
-    `also run a schema registry (default port: ${DEFAULT_REGISTRY_PORT})`,
-  )
-    .preset(String(DEFAULT_REGISTRY_PORT))
-    .argParser(wholeNumber(0, 65535));
-}
-
 export function addSchemaRegistry(program: Command): void {
   const command = program
     .command('schema-registry')

@@ -37,10 +37,9 @@ export function connectService(options: ConnectStartOptions): ServiceStarter {
     cors: readCors(properties),
     advertisedHost: properties.text('rest.advertised.host.name'),
   };
-  return async ({ listeners, clusterServers }, config, logger) => {
+  return async ({ broker, logger }) => {
     for (const warning of properties.embeddedWarnings(true)) logger.warn(warning);
     const user = secured?.connection.user;
-    const broker = { config, listeners, clusterServers };
     const connect = await startEmbeddedConnect(
       { broker, logger, host: listener?.host, port, certificate: secured?.certificate },
       user === undefined ? null : parseUser(user, process.env),

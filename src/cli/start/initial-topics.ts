@@ -15,14 +15,14 @@ const TIMEOUT_MS = 60_000;
 /** Returns a startup step that creates the missing topics with the broker's defaults, and waits for their leaders. */
 export function initialTopics(names: readonly string[]): ServiceStarter {
   const topics = Object.fromEntries(names.map((name) => [name, {}]));
-  return async ({ listeners, clusterServers }, config) => {
-    const listener = findPlaintextListener(config);
+  return async ({ broker }) => {
+    const listener = findPlaintextListener(broker.config);
     if (listener === undefined) {
       throw new UserError(
         '--topic requires a PLAINTEXT listener: run odradek topics create instead',
       );
     }
-    const options = await clientOptionsOf({ config, listeners, clusterServers }, listener);
+    const options = await clientOptionsOf(broker, listener);
     const client = new Client({ ...options, clientId: CLIENT_ID });
     try {
       await withinTimeout('the topics of --topic', TIMEOUT_MS, (deadline) =>

@@ -12,9 +12,7 @@ export function registryService(options: ServiceStartOptions): ServiceStarter {
   const { port, host, secured, environment = process.env } = options;
   const properties = registryProperties({ environment });
   const behavior = readRegistryBehavior(properties);
-  return async (running, config, logger) => {
-    const broker = { config, listeners: running.listeners, clusterServers: running.clusterServers };
-    const epoch = (): number => running.restoreCount ?? 0;
+  return async ({ broker, logger }, _others, epoch) => {
     const user = secured?.connection.user;
     for (const warning of properties.embeddedWarnings(host !== undefined)) logger.warn(warning);
     const { url, close } = await startEmbeddedRegistry(

@@ -8,16 +8,10 @@ export function restService(options: ServiceStartOptions): ServiceStarter {
   const { port, host, secured, environment = process.env } = options;
   const properties = restProperties({ environment });
   const behavior = readRestBehavior(properties);
-  return async ({ listeners, clusterServers }, config, logger, others) => {
+  return async ({ broker, logger }, others) => {
     for (const warning of properties.embeddedWarnings(host !== undefined)) logger.warn(warning);
     const { url, close } = await startEmbeddedRest(
-      {
-        broker: { config, listeners, clusterServers },
-        logger,
-        host,
-        port,
-        certificate: secured?.certificate,
-      },
+      { broker, logger, host, port, certificate: secured?.certificate },
       others.schemaRegistryUrl,
       behavior,
     );

@@ -8,6 +8,7 @@ import type { RunningBroker } from '../../broker/runtime/broker-process.ts';
 import type { EmbeddedConnect } from '../../connect/start/embedded-connect.ts';
 import type { Environment } from '../../platform/config/config-sources.ts';
 import type { ListeningBroker } from '../../services/client-listener.ts';
+import type { Embedding } from '../../services/embedded-service.ts';
 import type { RegistryAddress } from '../../testing/topics/registry-records.ts';
 import type { ServiceUrls } from './announce.ts';
 import type { SecuredStart } from './start-security.ts';
@@ -36,11 +37,11 @@ export type RunningService = {
 };
 
 export type ServiceStarter = (
-  broker: ServedBroker,
-  config: KafkaConfig,
-  logger: BrokerLogger,
+  embedding: Embedding,
   /** The URLs of the services that are already running. */
   others: ServiceUrls,
+  /** Returns how many snapshots the broker has restored. */
+  restoreCount: () => number,
 ) => Promise<RunningService>;
 
 /** A broker and its embedded services, which shut down together. */
@@ -75,7 +76,9 @@ export class ServiceGroup {
   ): Promise<string[]> {
     try {
       for (const start of starts) {
-        this.services.push(await start(this.broker, config, logger, this.urls));
+        const { listeners, clusterServers } = this.broker;
+        const embedding = { broker: { config, listeners, clusterServers }, logger };
+        this.services.push(await start(embedding, this.urls, () => this.broker.restoreCount ?? 0));
       }
     } catch (error) {
       await this.stop();

@@ -1,11 +1,11 @@
 /** Defines `odradek start` and its options, and selects what it runs: a broker, a cluster or a container's entry point. */
+
 import { type Command, Option, type OptionValues } from 'commander';
 import { UserError } from '../../base/user-error.ts';
 import { BROKERS_MAX } from '../../start/cluster-size.ts';
 import type { NodeOptions } from '../../start/node-properties.ts';
-import { collect, logLevelOption, wholeNumber } from '../client-command.ts';
-import { restOption } from '../rest/rest-command.ts';
-import { registryOption } from '../schemas/registry-commands.ts';
+import { collect, embeddedOption, logLevelOption, wholeNumber } from '../client-command.ts';
+import { DEFAULT_REGISTRY_PORT, DEFAULT_REST_PORT } from '../service-ports.ts';
 import type { LoadedSnapshot } from './from-snapshot.ts';
 import type { ServiceStarter } from './service-group.ts';
 import type { StartOptions } from './start.ts';
@@ -22,8 +22,8 @@ export function addStart(program: Command): void {
     .option('--admin-port <port>', 'serve the HTTP admin API (health, metrics) on 127.0.0.1', PORT)
     .option('--console', 'serve the web console on the admin port (default: 9644)')
     .option('--registry <url>', 'with --console: URL of an external schema registry')
-    .addOption(registryOption())
-    .addOption(restOption())
+    .addOption(embeddedOption('--schema-registry', 'schema registry', DEFAULT_REGISTRY_PORT))
+    .addOption(embeddedOption('--rest', 'REST proxy', DEFAULT_REST_PORT))
     .option('--connect [files...]', 'also run Kafka Connect, with the connectors of these files')
     .option('--connect-port <port>', "port of Connect's REST API (default: 8083)", PORT)
     .option('--connect-worker <file>', "Connect's worker properties")

@@ -28,7 +28,7 @@ import { WORKER_ROUTES } from './worker-routes.ts';
 
 export type ConnectAppOptions = Omit<HerderOptions, 'url'> & ConnectApi;
 
-type ConnectApi = Pick<ApiSettings, 'cors' | 'ca'> & {
+export type ConnectApi = Pick<ApiSettings, 'cors' | 'ca'> & {
   /** The address at which clients and other workers reach this worker. */
   readonly address: {
     readonly scheme: 'http' | 'https';

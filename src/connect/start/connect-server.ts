@@ -11,6 +11,7 @@ import { errorBody, listenAsService, type ServerSettings } from '../../http/serv
 import { SerialQueue } from '../../platform/serial-queue.ts';
 import { TIMER_MAX_MS } from '../../platform/timers.ts';
 import { hostAndPortText, isAnyHost } from '../../protocol/config/endpoints.ts';
+import type { ConnectApi } from '../http/connect-app.ts';
 import type { Properties, WorkerSettings } from '../worker/settings/worker-settings.ts';
 
 export type ConnectServerOptions = ServerSettings & {
@@ -28,13 +29,8 @@ export type ConnectServerOptions = ServerSettings & {
 };
 
 /** What the worker's thread receives. */
-export type ConnectSettings = Pick<ConnectServerOptions, 'worker' | 'callers' | 'cors' | 'ca'> & {
-  readonly address: {
-    readonly scheme: 'http' | 'https';
-    readonly host: string;
-    readonly port: number;
-  };
-  readonly listenHost: string;
+export type ConnectSettings = Omit<ConnectApi, 'connectors'> & {
+  readonly worker: WorkerSettings;
   readonly initTimeoutMs: number;
 };
 
