@@ -1,11 +1,11 @@
 /** Tests `odradek acls`, `quotas`, `users`, `tokens` and `features` against a broker that requires authentication. */
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { type Broker, startBroker } from '../../src/index.ts';
 import { runCommand } from './run-command.ts';
 
 let broker: Broker;
 
-beforeAll(async () => {
+beforeEach(async () => {
   broker = await startBroker({
     port: 0,
     users: { admin: 'admin-secret' },
@@ -16,7 +16,7 @@ beforeAll(async () => {
     },
   });
 });
-afterAll(() => broker.stop());
+afterEach(() => broker.stop());
 
 async function runAs(user: string, line: string, input: string = ''): Promise<string> {
   const words = [...line.split(' '), '-b', broker.bootstrapServers, '--user', user];
@@ -32,8 +32,7 @@ async function runJson(line: string): Promise<unknown> {
   return JSON.parse(await run(`${line} --json`));
 }
 
-// Each test depends on the state that the earlier tests leave.
-describe('administration', { shuffle: false }, () => {
+describe('administration', () => {
   it('sets, lists and deletes users, who can then authenticate', async () => {
     expect(await run('users list')).toBe('no users\n');
     expect(await run('users set alice:alice-secret')).toBe(
@@ -63,6 +62,7 @@ describe('administration', { shuffle: false }, () => {
 
   it('adds, lists and removes ACLs, which the broker enforces', async () => {
     const alice = 'alice:alice-secret';
+    await run(`users set ${alice}`);
     await run('topics create orders');
     expect(await runAs(alice, 'topics list')).toBe('no topics\n');
     const role = '--allow-principal User:alice --consumer --topic orders --group billing';
@@ -102,6 +102,7 @@ describe('administration', { shuffle: false }, () => {
   });
 
   it('creates, describes, renews and expires delegation tokens', async () => {
+    await run('users set alice:alice-secret');
     expect(await run('tokens describe')).toBe('no tokens\n');
     const create = 'tokens create --renewer-principal User:alice --max-life-time-period 3600000';
     const [created] = JSON.parse(await run(`${create} --json`));

@@ -2,14 +2,14 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { type Broker, startBroker } from '../../src/index.ts';
 import { runCommand } from './run-command.ts';
 
 let dataDir: string;
 let broker: Broker;
 
-beforeAll(async () => {
+beforeEach(async () => {
   dataDir = mkdtempSync(join(tmpdir(), 'odradek-commands-'));
   broker = await startBroker({
     port: 0,
@@ -18,7 +18,7 @@ beforeAll(async () => {
   });
 });
 
-afterAll(async () => {
+afterEach(async () => {
   await broker.stop();
   rmSync(dataDir, { recursive: true });
 });
@@ -36,8 +36,7 @@ async function runJson(...words: string[]): Promise<unknown> {
   return JSON.parse(await run(...words, '--json'));
 }
 
-// Each test depends on the state that the earlier tests leave.
-describe('commands against one broker', { shuffle: false }, () => {
+describe('commands against one broker', () => {
   describe('topics', () => {
     it('creates, lists, describes, alters and deletes topics', async () => {
       expect(await run('topics', 'list')).toBe('no topics\n');
@@ -293,6 +292,7 @@ describe('commands against one broker', { shuffle: false }, () => {
     });
 
     it('rejects invalid configs immediately', async () => {
+      await run('topics', 'create', 'configured');
       await expect(
         run('configs', 'alter', '--topic', 'configured', '--set', 'retention.ms=-5'),
       ).rejects.toThrow('Value must be at least -1');

@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { parseOffsetsFile } from '../../src/cli/groups/group-reset.ts';
 import { newProgram } from '../../src/cli/program.ts';
 import { parseDatetime, parseDuration } from '../../src/cli/times.ts';
@@ -19,7 +19,7 @@ let directory: string;
 let broker: Broker;
 let client: Client;
 
-beforeAll(async () => {
+beforeEach(async () => {
   directory = mkdtempSync(join(tmpdir(), 'odradek-groups-'));
   const config = {
     'offsets.topic.num.partitions': '3',
@@ -43,9 +43,11 @@ beforeAll(async () => {
   }
   await run('produce', 'orders', 'e', 'f', '-p', '1');
   await run('produce', 'bills', 'x');
+  const { memberEpoch } = await beat('modern', 'member-1', { instanceId: 'one' });
+  await beat('modern', 'member-1', { memberEpoch, instanceId: 'one' });
 });
 
-afterAll(async () => {
+afterEach(async () => {
   await client.close();
   await broker.stop();
   rmSync(directory, { recursive: true });
@@ -114,12 +116,9 @@ async function beat(
   });
 }
 
-// Each test depends on the state that the earlier tests leave.
-describe('the groups commands against one broker', { shuffle: false }, () => {
+describe('the groups commands against one broker', () => {
   describe('groups describe', () => {
     it('shows a consumer group: epochs, members, assignments and offsets', async () => {
-      const { memberEpoch } = await beat('modern', 'member-1', { instanceId: 'one' });
-      await beat('modern', 'member-1', { memberEpoch, instanceId: 'one' });
       const [group] = (await runJson('groups', 'describe', 'modern')) as [Record<string, unknown>];
       expect(group).toMatchObject({
         group: 'modern',
@@ -194,6 +193,7 @@ describe('the groups commands against one broker', { shuffle: false }, () => {
 
   describe('groups list', () => {
     it('filters by state and type', async () => {
+      await reset('simple', '--topic', 'bills', '--to-earliest', '--execute');
       const names = async (...words: string[]): Promise<string[]> =>
         ((await runJson('groups', 'list', ...words)) as { group: string }[]).map(
           ({ group }) => group,
@@ -392,6 +392,7 @@ describe('the groups commands against one broker', { shuffle: false }, () => {
 
   describe('groups delete', () => {
     it('deletes groups without members', async () => {
+      await reset('d', 'fixed', '--topic', 'bills', '--to-earliest', '--execute');
       expect(await run('groups', 'delete', 'd', 'fixed')).toBe('deleted d\ndeleted fixed\n');
       await expect(run('groups', 'delete', 'd')).rejects.toThrow('group d does not exist');
       await expect(run('groups', 'delete', 'modern')).rejects.toThrow('still has members');

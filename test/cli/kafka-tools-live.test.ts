@@ -179,7 +179,8 @@ describe('the smaller tools', () => {
   });
 
   it('accepts the script names of the tools, and rejects unsupported tools', async () => {
-    expect(await run('kafka-topics.sh --list')).toContain('stored\n');
+    await run('kafka-topics --create --topic listed');
+    expect(await run('kafka-topics.sh --list')).toContain('listed\n');
     await expect(run('kafka-mirror-maker --list')).rejects.toThrow(
       'kafka-mirror-maker is not supported',
     );

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { runTool } from '../../src/cli/kafka-tools/kafka-tool.ts';
 import { loadKafkaTool } from '../../src/cli/kafka-tools/tools.ts';
-import { type Broker, startBroker } from '../../src/index.ts';
+import { startBroker } from '../../src/index.ts';
 import { runCommand } from './run-command.ts';
 
 const folder = new URL('../fixtures/kafka-tools/', import.meta.url);
@@ -75,21 +75,20 @@ function withoutOrder(text: string): string {
 }
 
 for (const file of readdirSync(folder).filter((name) => name.endsWith('.txt'))) {
-  describe(file, { shuffle: false }, () => {
-    let broker: Broker;
+  describe(file, () => {
+    const steps = readSteps(file);
+    const printed: string[] = [];
+    // The commands of a transcript build on each other, so they all run before the tests compare their output.
     beforeAll(async () => {
       // A command without `--bootstrap-server` must not get an address from the environment.
       for (const name of ['ODRADEK', 'KAFKA']) vi.stubEnv(`${name}_BOOTSTRAP_SERVERS`, '');
-      broker = await startBroker({ port: 0, memory: true, config: CONFIG });
+      await using broker = await startBroker({ port: 0, memory: true, config: CONFIG });
+      for (const step of steps) printed.push(await replay(step, broker.bootstrapServers));
     });
-    afterAll(async () => {
-      vi.unstubAllEnvs();
-      await broker.stop();
-    });
-    for (const step of readSteps(file)) {
-      it(step.command, async () => {
-        const printed = await replay(step, broker.bootstrapServers);
-        expect(withoutOrder(printed)).toBe(withoutOrder(step.expected));
+    afterAll(() => void vi.unstubAllEnvs());
+    for (const [index, step] of steps.entries()) {
+      it(step.command, () => {
+        expect(withoutOrder(printed[index]!)).toBe(withoutOrder(step.expected));
       });
     }
   });

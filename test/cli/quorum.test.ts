@@ -2,23 +2,26 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { parseProperties } from '../../src/base/text/properties.ts';
 import { newProgram } from '../../src/cli/program.ts';
 import { type Broker, startBroker } from '../../src/index.ts';
 import { findFreePorts } from '../../src/platform/net/free-ports.ts';
 
 const CLUSTER_ID = 'MkU3OEVBNTcwNTJENDM2Qg';
-const directory: string = mkdtempSync(join(tmpdir(), 'odradek-quorum-'));
+let directory: string;
 const brokers: Broker[] = [];
 let ports: number[];
 
-beforeAll(async () => {
+beforeEach(async () => {
   ports = await findFreePorts('127.0.0.1', 4);
+  directory = mkdtempSync(join(tmpdir(), 'odradek-quorum-'));
+  writeConfig(1);
+  writeConfig(2);
 });
 
-afterAll(async () => {
-  await Promise.all(brokers.map((broker) => broker.stop()));
+afterEach(async () => {
+  await Promise.all(brokers.splice(0).map((broker) => broker.stop()));
   rmSync(directory, { recursive: true });
 });
 
@@ -82,17 +85,26 @@ async function findObserver(): Promise<Replica> {
   throw new Error('node 2 does not follow the quorum');
 }
 
-// The tests run in order: the quorum must grow before it can shrink.
-describe('a quorum that grows and shrinks', { shuffle: false }, () => {
+async function startStandalone(): Promise<void> {
+  await run('format', '-t', CLUSTER_ID, '-c', configFileOf(1), '--standalone');
+  await start(1);
+}
+
+/** Starts node 1 as the only voter, and node 2 as an observer, which it returns. */
+async function startWithObserver(): Promise<Replica> {
+  await startStandalone();
+  await run('format', '-t', CLUSTER_ID, '-c', configFileOf(2), '--no-initial-controllers');
+  await start(2);
+  return findObserver();
+}
+
+describe('a quorum that grows and shrinks', () => {
   it('does not start on unformatted directories', async () => {
-    writeConfig(1);
-    writeConfig(2);
     await expect(start(1)).rejects.toThrow('Run format first (odradek format --help)');
   });
 
   it('starts with a controller that was formatted with --standalone', async () => {
-    await run('format', '-t', CLUSTER_ID, '-c', configFileOf(1), '--standalone');
-    await start(1);
+    await startStandalone();
     const text = await run('quorum', 'describe', '--status', '-b', brokerOf(1));
     const lines = text.trimEnd().split('\n');
     expect(lines[0]).toBe(`ClusterId:              ${CLUSTER_ID}`);
@@ -108,9 +120,7 @@ describe('a quorum that grows and shrinks', { shuffle: false }, () => {
   });
 
   it('shows a controller formatted with --no-initial-controllers as an observer', async () => {
-    await run('format', '-t', CLUSTER_ID, '-c', configFileOf(2), '--no-initial-controllers');
-    await start(2);
-    await findObserver();
+    await startWithObserver();
     const text = await run('quorum', 'describe', '--replication', '-C', controllerOf(1));
     const [head, ...rows] = text.trimEnd().split('\n');
     const columns = 'NodeId DirectoryId LogEndOffset Lag LastFetchTimestamp LastCaughtUpTimestamp';
@@ -128,7 +138,7 @@ describe('a quorum that grows and shrinks', { shuffle: false }, () => {
   });
 
   it('adds the observer as a voter', async () => {
-    const { replicaDirectoryId } = await findObserver();
+    const { replicaDirectoryId } = await startWithObserver();
     const what = `controller 2 with directory id ${replicaDirectoryId} and endpoints: CONTROLLER://${controllerOf(2)}\n`;
     const add = ['quorum', 'add-voter', '-c', configFileOf(2)];
     expect(await run(...add, '-b', brokerOf(1), '--dry-run')).toBe(`DRY RUN of adding ${what}`);
@@ -141,6 +151,8 @@ describe('a quorum that grows and shrinks', { shuffle: false }, () => {
   });
 
   it('removes the added voter', async () => {
+    await startWithObserver();
+    await run('quorum', 'add-voter', '-c', configFileOf(2), '-b', brokerOf(1));
     const { partition } = await describeJson('-b', brokerOf(1));
     const { replicaDirectoryId } = partition.currentVoters.find((it) => it.replicaId === 2)!;
     const who = ['-i', '2', '-d', replicaDirectoryId];

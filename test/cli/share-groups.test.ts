@@ -1,5 +1,5 @@
 // Tests `odradek groups` with share groups: their lag, members and start offsets.
-import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { newProgram } from '../../src/cli/program.ts';
 import { Client } from '../../src/client/client.ts';
 import { Connection } from '../../src/client/connection.ts';
@@ -11,7 +11,7 @@ let broker: Broker;
 let client: Client;
 let consumer: ShareConsumer;
 
-beforeAll(async () => {
+beforeEach(async () => {
   broker = await startBroker({ port: 0, memory: true });
   client = new Client(broker);
   await run('topics', 'create', 'jobs', '-p', '2');
@@ -21,7 +21,8 @@ beforeAll(async () => {
   await consumer.join();
   while ((await consumer.poll(2)).length === 0);
 });
-afterAll(async () => {
+afterEach(async () => {
+  await consumer.close();
   await client.close();
   await broker.stop();
 });

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
 import { TcpClient } from '../support/tcp-client.ts';
+import { IS_FULL_TIER } from '../support/tier.ts';
 import { accepts, buildProgram, killAll, Program } from './program-process.ts';
 
 let directory = '';
@@ -142,16 +143,18 @@ describe('a dynamic config that would lock out all clients', () => {
   });
 });
 
-describe('a cluster whose parent was killed', () => {
-  it('a cluster whose parent was killed shuts down, even if its directory is removed meanwhile', async () => {
-    const program = new Program([...ONE, '--brokers', '3', '--data-dir', directory]);
-    const addresses = await program.serving();
-    await program.stop('SIGKILL');
-    removeWhileUsed(directory);
-    const findAccepting = (): Promise<boolean[]> => Promise.all(addresses.map(accepts));
-    await expect.poll(findAccepting, { timeout: 60_000 }).not.toContain(true);
+if (IS_FULL_TIER) {
+  describe('a cluster whose parent was killed', () => {
+    it('a cluster whose parent was killed shuts down, even if its directory is removed meanwhile', async () => {
+      const program = new Program([...ONE, '--brokers', '3', '--data-dir', directory]);
+      const addresses = await program.serving();
+      await program.stop('SIGKILL');
+      removeWhileUsed(directory);
+      const findAccepting = (): Promise<boolean[]> => Promise.all(addresses.map(accepts));
+      await expect.poll(findAccepting, { timeout: 60_000 }).not.toContain(true);
+    });
   });
-});
+}
 
 it.each([
   ['a consumer', []],

@@ -1,5 +1,5 @@
 // Tests `odradek groups` and `odradek kafka-streams-groups` with a word-count topology.
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { runCommandLine } from '../../src/cli/command-line.ts';
 import { Client } from '../../src/client/client.ts';
 import { type Broker, startBroker } from '../../src/index.ts';
@@ -20,13 +20,13 @@ const CONFIG = {
   'group.streams.assignment.interval.ms': '0',
 };
 
-beforeAll(async () => {
+beforeEach(async () => {
   broker = await startBroker({ port: 0, memory: true, config: CONFIG });
   client = new Client(broker);
   await run('topics create lines --partitions 2');
   await run('produce lines a b c --partition 0');
 });
-afterAll(async () => {
+afterEach(async () => {
   await client.close();
   await broker.stop();
   process.exitCode = undefined;
@@ -131,8 +131,7 @@ function columns(text: string): string[] {
     .map((line) => line.trim().replace(/ +/g, ' '));
 }
 
-// Each test depends on the state that the earlier tests leave.
-describe('a streams group', { shuffle: false }, () => {
+describe('a streams group', () => {
   it('rejects a topology whose repartition topic is never written', async () => {
     const topology = { epoch: 0, subtopologies: TOPOLOGY.subtopologies.slice(1) };
     expect(await beat({ ...JOIN, topology })).toMatchObject({
@@ -171,6 +170,7 @@ describe('a streams group', { shuffle: false }, () => {
   });
 
   it('describes a streams group in the format of kafka-streams-groups', async () => {
+    await join();
     const describe = 'kafka-streams-groups --describe --group words';
     expect(await run('kafka-streams-groups --list')).toBe('words\n');
     expect(columns(await run('kafka-streams-groups --list --state stable'))).toEqual([
@@ -197,6 +197,7 @@ describe('a streams group', { shuffle: false }, () => {
   });
 
   it('neither resets nor deletes a streams group while it has members', async () => {
+    await join();
     const reset = '--reset-offsets --group words --input-topic lines --to-latest --execute';
     expect(await run(`kafka-streams-groups ${reset}`)).toContain('but the current state is Stable');
     await expect(
@@ -212,6 +213,7 @@ describe('a streams group', { shuffle: false }, () => {
   });
 
   it('resets the offsets of a streams group', async () => {
+    await join();
     await beat({ memberEpoch: -1 });
     expect(await run('groups reset-offsets words --topic lines --to-latest --execute')).toMatch(
       /words +lines +0 +- +3/,
@@ -235,6 +237,9 @@ describe('a streams group', { shuffle: false }, () => {
   });
 
   it('deletes the input topic offsets of a streams group', async () => {
+    await join();
+    await beat({ memberEpoch: -1 });
+    await run('groups reset-offsets words --topic lines --to-latest --execute');
     expect(
       await run('kafka-streams-groups --delete-offsets --group words --input-topic lines:1'),
     ).toContain('Request succeeded for deleting offsets from group words.');
@@ -244,12 +249,14 @@ describe('a streams group', { shuffle: false }, () => {
   });
 
   it('deletes a streams group with the topics of the application', async () => {
+    await join();
+    await beat({ memberEpoch: -1 });
+    await run('topics delete words-counts-changelog');
     expect(
       (await run('kafka-streams-groups --delete --group words --delete-all-internal-topics')).split(
         '\n',
       ),
     ).toEqual([
-      // This topic was already deleted by the offset reset.
       'Failed to delete internal topic: words-counts-changelog',
       "Deletion of requested streams groups ('words') was successful.",
       'Deletion of some associated internal topics failed:',

@@ -2,7 +2,7 @@
  * Tests `odradek transactions` against an in-process broker. The hanging transaction is the kind that an old client
  * leaves on a broker with transaction verification disabled (see KIP-890).
  */
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { newProgram } from '../../src/cli/program.ts';
 import { type Broker, startBroker } from '../../src/index.ts';
 import { batchOf, produceRequest } from '../simulator/topics.ts';
@@ -18,7 +18,7 @@ type Producer = { transactionalId: string; producerId: number; producerEpoch: nu
 let broker: Broker;
 let client: TcpClient;
 
-beforeAll(async () => {
+beforeEach(async () => {
   broker = await startBroker({
     port: 0,
     memory: true,
@@ -31,7 +31,7 @@ beforeAll(async () => {
   await run('topics', 'create', 't', '-p', '2');
 });
 
-afterAll(async () => {
+afterEach(async () => {
   await client.close();
   await broker.stop();
 });
@@ -103,8 +103,7 @@ function consume(partition: number): Promise<string> {
   return run('consume', 't', '-x', '-p', String(partition), '--read-committed', '-f', '%s,');
 }
 
-// Each test depends on the state that the earlier tests leave.
-describe('transactions of one broker', { shuffle: false }, () => {
+describe('transactions of one broker', () => {
   describe('transactions list and describe', () => {
     it('lists transactions, filtered by state, producer, duration and pattern', async () => {
       expect(await transactions('list')).toBe('no transactions\n');

@@ -1,5 +1,5 @@
 /** Partitions without a leader, while consumers read the others. */
-import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { newProgram } from '../../src/cli/program.ts';
 import { Client } from '../../src/client/client.ts';
 import { GroupMember } from '../../src/client/group/group-member.ts';
@@ -7,6 +7,7 @@ import { partitionOfKey } from '../../src/client/producer/partitioner.ts';
 import { Consumer } from '../../src/rest/v2/consumer.ts';
 import { startTestCluster, type TestCluster } from '../../src/testing/index.ts';
 import { runCommand } from '../cli/run-command.ts';
+import { IS_FULL_TIER } from '../support/tier.ts';
 
 const PLACES = [0, 1, 2].map((partition) => ({ topic: 'orders', partition }));
 
@@ -16,7 +17,7 @@ let client: Client;
 let last: TestCluster['brokers'][number];
 let lost: number;
 
-beforeAll(async () => {
+beforeEach(async () => {
   kafka = await startTestCluster({
     config: { 'default.replication.factor': 1 },
     topics: { orders: { partitions: 3 }, written: { partitions: 3 }, grouped: { partitions: 3 } },
@@ -27,7 +28,7 @@ beforeAll(async () => {
   const [topic] = await client.getTopics(['orders']);
   lost = topic!.partitions.findIndex(({ leaderId }) => leaderId === last.nodeId);
 });
-afterAll(async () => {
+afterEach(async () => {
   await client.close();
   await kafka.stop();
 });
@@ -123,27 +124,31 @@ it('reads leaderless partitions as soon as they have a leader, whether it was mi
   await Promise.all([assigned.close(), subscribed.close()]);
 });
 
-it('reports leaderless partitions once, however many responses arrive for the other partitions', async () => {
-  const { stderr } = await runCommand([], [], async () => {
-    const following = consume('patient', '-n', '13');
-    const seen = ['0=a', '0=b', '1=a', '1=b', '2=a', '2=b'];
-    await waitForPrinted(['patient'], seen);
-    await last.kill();
-    for (const value of ['c', 'd', 'e']) {
-      await produce(value, others());
-      seen.push(...others().map((partition) => `${partition}=${value}`));
-      await waitForPrinted(['patient'], seen.toSorted());
-    }
-    await last.restart();
-    await produce('c', [lost]);
-    await following;
+if (IS_FULL_TIER) {
+  it('reports leaderless partitions once, however many responses arrive for the other partitions', async () => {
+    const { stderr } = await runCommand([], [], async () => {
+      for (const value of ['a', 'b']) await produce(value, [0, 1, 2]);
+      const following = consume('patient', '-n', '13');
+      const seen = ['0=a', '0=b', '1=a', '1=b', '2=a', '2=b'];
+      await waitForPrinted(['patient'], seen);
+      await last.kill();
+      for (const value of ['c', 'd', 'e']) {
+        await produce(value, others());
+        seen.push(...others().map((partition) => `${partition}=${value}`));
+        await waitForPrinted(['patient'], seen.toSorted());
+      }
+      await last.restart();
+      await produce('c', [lost]);
+      await following;
+    });
+    const notes = stderr.split('\n').filter((line) => line.endsWith(': waiting'));
+    expect(notes.length).toBeGreaterThan(0);
+    expect(new Set(notes).size).toBe(notes.length);
   });
-  const notes = stderr.split('\n').filter((line) => line.endsWith(': waiting'));
-  expect(notes.length).toBeGreaterThan(0);
-  expect(new Set(notes).size).toBe(notes.length);
-});
+}
 
 it('waits for leaderless partitions when there is nothing else to read', async () => {
+  await kafka.produce('orders', { partition: lost, value: 'a' });
   const { lookUpTopics } = Client.prototype;
   // Simulate an election that has finished by the next metadata lookup.
   const first = vi.spyOn(Client.prototype, 'lookUpTopics').mockImplementationOnce(async function (
@@ -196,33 +201,35 @@ it('leaderless partitions get no keyless records while the metadata still lists 
   }, 60_000);
 });
 
-it('leaderless partitions do not make a member leave its group', async () => {
-  const names = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h'];
-  const coordinators = await Promise.all(names.map((name) => client.findGroupCoordinator(name)));
-  const groupId = names[coordinators.findIndex((nodeId) => nodeId !== last.nodeId)]!;
-  const joins = vi.spyOn(GroupMember.prototype, 'join');
-  const { stderr } = await runCommand([], [], async () => {
-    const words = ['consume', 'grouped', '-g', groupId, '--from-beginning', '-n', '7'];
-    const format = ['-f', '<staying %p=%s>', '-b', kafka.bootstrapServers];
-    const records = [0, 1, 2].map((partition) => ({ partition, value: 'a' }));
-    await kafka.produce('grouped', records);
-    const consuming = newProgram().parseAsync([...words, ...format], { from: 'user' });
-    const seen = ['0=a', '1=a', '2=a'];
-    await waitForPrinted(['staying'], seen);
-    const [topic] = await client.getTopics(['grouped']);
-    const led = topic!.partitions.findIndex(({ leaderId }) => leaderId !== last.nodeId);
-    await last.kill();
-    for (const value of ['b', 'c', 'd']) {
-      await kafka.produce('grouped', { partition: led, value });
-      seen.push(`${led}=${value}`);
-      await waitForPrinted(['staying'], seen.toSorted());
-    }
-    await last.restart();
-    const away = topic!.partitions.findIndex(({ leaderId }) => leaderId === last.nodeId);
-    await kafka.produce('grouped', { partition: away, value: 'b' });
-    await consuming;
+if (IS_FULL_TIER) {
+  it('leaderless partitions do not make a member leave its group', async () => {
+    const names = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h'];
+    const coordinators = await Promise.all(names.map((name) => client.findGroupCoordinator(name)));
+    const groupId = names[coordinators.findIndex((nodeId) => nodeId !== last.nodeId)]!;
+    const joins = vi.spyOn(GroupMember.prototype, 'join');
+    const { stderr } = await runCommand([], [], async () => {
+      const words = ['consume', 'grouped', '-g', groupId, '--from-beginning', '-n', '7'];
+      const format = ['-f', '<staying %p=%s>', '-b', kafka.bootstrapServers];
+      const records = [0, 1, 2].map((partition) => ({ partition, value: 'a' }));
+      await kafka.produce('grouped', records);
+      const consuming = newProgram().parseAsync([...words, ...format], { from: 'user' });
+      const seen = ['0=a', '1=a', '2=a'];
+      await waitForPrinted(['staying'], seen);
+      const [topic] = await client.getTopics(['grouped']);
+      const led = topic!.partitions.findIndex(({ leaderId }) => leaderId !== last.nodeId);
+      await last.kill();
+      for (const value of ['b', 'c', 'd']) {
+        await kafka.produce('grouped', { partition: led, value });
+        seen.push(`${led}=${value}`);
+        await waitForPrinted(['staying'], seen.toSorted());
+      }
+      await last.restart();
+      const away = topic!.partitions.findIndex(({ leaderId }) => leaderId === last.nodeId);
+      await kafka.produce('grouped', { partition: away, value: 'b' });
+      await consuming;
+    });
+    expect(stderr).toContain(': waiting');
+    expect(joins).toHaveBeenCalledTimes(1);
+    joins.mockRestore();
   });
-  expect(stderr).toContain(': waiting');
-  expect(joins).toHaveBeenCalledTimes(1);
-  joins.mockRestore();
-});
+}

@@ -106,7 +106,7 @@ describe('records', () => {
         { name: 'orders', partitionResponses: [0, 2].map((index) => ({ ...answer, index })) },
       ],
     };
-    const connection = { serves: () => false, request: async () => response };
+    const connection = { supportsApi: () => false, request: async () => response };
     const partitions = [1, -1, 2].map((leaderId, partitionIndex) => ({ partitionIndex, leaderId }));
     const fake = {
       isOpen: true,

@@ -64,7 +64,9 @@ async function recordsOf(topic: string, query: Record<string, string> = {}): Pro
 }
 
 it('decodes records to JSON with the schemas that they refer to', async () => {
-  const avro = await register('sales-value', 'AVRO', ORDER);
+  // A record shows one subject of its schema, so no other test may register this schema.
+  const sale = ORDER.replace('Order', 'Sale');
+  const avro = await register('sales-value', 'AVRO', sale);
   const money = 'syntax = "proto3"; message Money { int64 cents = 1; }';
   await register('money', 'PROTOBUF', money);
   const bill = 'syntax = "proto3"; import "money.proto"; message Bill { Money sum = 1; }';
@@ -74,7 +76,7 @@ it('decodes records to JSON with the schemas that they refer to', async () => {
 
   const key = withSchemaId(json, Buffer.from('{"customer": 3}'));
   const orderOf = (text: string): Buffer =>
-    withSchemaId(avro, openDataCodec('AVRO', ORDER, []).encode(text));
+    withSchemaId(avro, openDataCodec('AVRO', sale, []).encode(text));
   await produce('sales', key, orderOf('{"id":17,"total":49.5}'));
   await produce('sales', key, orderOf('{"id":9007199254740993,"total":5}'));
   const sum = openDataCodec('PROTOBUF', bill, [{ name: 'money.proto', text: money }]);

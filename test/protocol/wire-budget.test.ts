@@ -160,7 +160,7 @@ describe('a hostile frame', () => {
   it('a hostile frame is charged for all its allocations, so that the budget bounds them', () => {
     const tooMuch: string[] = [];
     // Each measurement costs two full garbage collections, so the short tier samples the messages.
-    for (const message of strangers.filter((_, index) => index % byTier(8, 1) === 0)) {
+    for (const message of strangers.filter((_, index) => index % byTier(16, 1) === 0)) {
       const { firstVersion, lastVersion } = message.versions;
       for (const version of new Set([firstVersion, lastVersion])) {
         const frames = framesOf(message, version);

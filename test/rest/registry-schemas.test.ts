@@ -6,6 +6,7 @@ import { runInNewContext } from 'node:vm';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import type { SchemaReference } from '../../src/rest/schema-port.ts';
 import { RegistrySchemas } from '../../src/rest/schemas/registry-schemas.ts';
+import { IS_FULL_TIER } from '../support/tier.ts';
 
 setFlagsFromString('--expose-gc');
 const collectGarbage = runInNewContext('gc') as () => void;
@@ -60,13 +61,15 @@ it.each([
   expect(count('/schemas/ids/1')).toBe(loads);
 });
 
-it('looks up a schema once, and again after more than a thousand other lookups', async () => {
-  const { schemas, count } = await openSchemas();
-  const find = (topic: string) => schemas.find(reference(topic, '"string"'));
-  await Promise.all([find('first'), find('first')]);
-  await find('first');
-  expect(count('/subjects/first-value')).toBe(1);
-  for (let i = 0; i < 1100; i++) await find(`other-${i}`);
-  await find('first');
-  expect(count('/subjects/first-value')).toBe(2);
-});
+if (IS_FULL_TIER) {
+  it('looks up a schema once, and again after more than a thousand other lookups', async () => {
+    const { schemas, count } = await openSchemas();
+    const find = (topic: string) => schemas.find(reference(topic, '"string"'));
+    await Promise.all([find('first'), find('first')]);
+    await find('first');
+    expect(count('/subjects/first-value')).toBe(1);
+    for (let i = 0; i < 1100; i++) await find(`other-${i}`);
+    await find('first');
+    expect(count('/subjects/first-value')).toBe(2);
+  });
+}

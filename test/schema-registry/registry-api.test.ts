@@ -1,5 +1,5 @@
 /** Tests the schema registry's HTTP API against a broker: every resource, and the errors for invalid requests. */
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { type Broker, startBroker } from '../../src/index.ts';
 import type { SchemaRegistry } from '../../src/schema-registry/start/standalone-registry.ts';
 import { JSON_TYPE, type RegistryResponse, sendRequest, startRegistry } from './registry-client.ts';
@@ -11,12 +11,12 @@ const BROKEN = ORDER.replace('}]}', '},{"name":"note","type":"string"}]}');
 let broker: Broker;
 let registry: SchemaRegistry;
 
-beforeAll(async () => {
+beforeEach(async () => {
   broker = await startBroker({ port: 0 });
   registry = await startRegistry(broker.bootstrapServers);
 });
 
-afterAll(async () => {
+afterEach(async () => {
   await registry.close();
   await broker.stop();
 });

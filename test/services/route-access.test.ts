@@ -17,6 +17,7 @@ import { newRegistryApp } from '../../src/schema-registry/http/registry-app.ts';
 import type { RegistryPort } from '../../src/schema-registry/http/registry-port.ts';
 import { callApi, tokenOf } from '../console/api-client.ts';
 import { silentLogger } from '../schema-registry/registry-client.ts';
+import { byTier } from '../support/tier.ts';
 import { type AllServices, type Sent, send, startAllServices } from './all-services.ts';
 import { PARAMS, ROUTE_TABLE, type Row, SCHEMA } from './route-table.ts';
 
@@ -209,7 +210,7 @@ async function violationsOf(
   return wrong;
 }
 
-it.each(Object.entries(TWO_LISTENERS))(
+it.each(Object.entries({ 'users from --user': FROM_USER_OPTION, ...byTier({}, TWO_LISTENERS) }))(
   'enforces the route access table with %s',
   async (_name, setup) => {
     await using services = await setup.start();
@@ -220,10 +221,9 @@ it.each(Object.entries(TWO_LISTENERS))(
 // These tests share a broker, because each worker thread costs most of a second of CPU. Only `dave` is granted ACLs.
 describe('with one SASL listener from --user', () => {
   let services: AllServices;
-  let cluster: string;
   beforeAll(async () => {
     services = await FROM_USER_OPTION.start();
-    cluster = await seed(services, FROM_USER_OPTION);
+    await seed(services, FROM_USER_OPTION);
   });
   afterAll(() => services[Symbol.asyncDispose]());
 
@@ -270,11 +270,6 @@ describe('with one SASL listener from --user', () => {
     const pages = await pagesOf('dave');
     expect(pages).toEqual([denied, denied]);
     expect(pages.join()).not.toContain('orders-value');
-  });
-
-  // This test must be the last one that uses the broker.
-  it('enforces the route access table for users from --user', async () => {
-    expect(await violationsOf(services, FROM_USER_OPTION, cluster)).toEqual([]);
   });
 });
 

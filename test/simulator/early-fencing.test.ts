@@ -1,9 +1,10 @@
 // The controller fences a dead process long before its session expires, and never a live broker that merely reconnects.
 import { expect, it } from 'vitest';
 import { ControllerHarness } from '../broker/core/controller/controller-harness.ts';
+import { byTier } from '../support/tier.ts';
 import { SimCluster } from './sim-cluster.ts';
 
-const SEEDS = [1, 2, 3, 4];
+const SEEDS = byTier([1], [1, 2, 3, 4]);
 
 function fencedIds(cluster: SimCluster): number[] {
   const brokers = cluster.findController()?.sim.broker.image.brokers.values() ?? [];

@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest';
 import { byTier } from '../support/tier.ts';
 import { QUORUM_SCENARIOS, runScenario } from './quorum-scenarios.ts';
 
-const SEEDS = Number(process.env['SEEDS'] ?? byTier(10, 100));
+const SEEDS = Number(process.env['SEEDS'] ?? byTier(4, 100));
 const ONLY_SEED = process.env['SEED'];
 
 describe('a simulated metadata quorum', () => {

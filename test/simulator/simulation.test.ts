@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { byTier } from '../support/tier.ts';
 import { Simulation } from './simulation.ts';
 
-const SEEDS = Number(process.env['SEEDS'] ?? byTier(10, 100));
+const SEEDS = Number(process.env['SEEDS'] ?? byTier(5, 100));
 const STEPS = Number(process.env['STEPS'] ?? 500);
 const ONLY_SEED = process.env['SEED'];
 
@@ -20,7 +20,7 @@ describe('a simulated broker with its clients', () => {
     expect(results.some(({ restarts }) => restarts > 0)).toBe(true);
   });
 
-  it.each([1, 2, 3])('a simulated broker is deterministic, seed %i', (seed) => {
+  it.each(byTier([1], [1, 2, 3]))('a simulated broker is deterministic, seed %i', (seed) => {
     const first = new Simulation(seed).run(STEPS);
     const second = new Simulation(seed).run(STEPS);
     expect(second).toEqual(first);

@@ -4,7 +4,7 @@ import { byTier } from '../support/tier.ts';
 import { TRANSACTION_MUTATIONS } from './transaction-mutations.ts';
 import { type TransactionCounts, TransactionSimulation } from './transaction-simulation.ts';
 
-const SEEDS = Number(process.env['SEEDS'] ?? byTier(20, 200));
+const SEEDS = Number(process.env['SEEDS'] ?? byTier(10, 200));
 const ONLY_SEED = process.env['SEED'];
 const SEEDS_PER_TEST = 50;
 /** Some bugs appear only when the process crashes at a particular moment. */
@@ -47,7 +47,7 @@ function expectVariety(total: Partial<TransactionCounts>, seeds: number): void {
 }
 
 describe('a deliberate bug', () => {
-  it.each(TRANSACTION_MUTATIONS)(
+  it.each(byTier(TRANSACTION_MUTATIONS.slice(0, 3), TRANSACTION_MUTATIONS))(
     'the transaction simulation detects a deliberate bug: $bug',
     ({ bug, apply }) => {
       const undo = apply();

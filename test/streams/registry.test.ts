@@ -3,6 +3,7 @@ import { RegistryClient } from '../../src/schema/registry-client.ts';
 import type { InternalCodec } from '../../src/streams/core/codec.ts';
 import { bytes, json, schemaRegistry, streams, text, topic } from '../../src/streams/index.ts';
 import { startTestBroker } from '../../src/testing/index.ts';
+import { IS_FULL_TIER } from '../support/tier.ts';
 
 const id = { name: 'id', type: 'long' };
 const note = { name: 'note', type: ['null', 'string'], default: null };
@@ -82,16 +83,18 @@ it('loads a schema that was registered after startup, and treats an unknown one 
   expect(test.skipped[0]?.message).toMatch(/schema 100 cannot be used/);
 });
 
-it('decodes records of more than 10,000 valid schema ids', async () => {
-  const { registry } = await startRegistry();
-  const codec = (await registry.codec('a', avro(id))) as InternalCodec;
-  const load = vi.spyOn(RegistryClient.prototype, 'load');
-  onTestFinished(() => load.mockRestore());
-  load.mockResolvedValue({ stored: avro(id), references: [] } as never);
-  const record = Buffer.from(codec.encode({ id: 7 }));
-  for (let schemaId = 2; schemaId <= 10_002; schemaId++) {
-    record.writeInt32BE(schemaId, 1);
-    await codec.prepare!(record);
-  }
-  expect(codec.decode(record)).toEqual({ id: 7 });
-});
+if (IS_FULL_TIER) {
+  it('decodes records of more than 10,000 valid schema ids', async () => {
+    const { registry } = await startRegistry();
+    const codec = (await registry.codec('a', avro(id))) as InternalCodec;
+    const load = vi.spyOn(RegistryClient.prototype, 'load');
+    onTestFinished(() => load.mockRestore());
+    load.mockResolvedValue({ stored: avro(id), references: [] } as never);
+    const record = Buffer.from(codec.encode({ id: 7 }));
+    for (let schemaId = 2; schemaId <= 10_002; schemaId++) {
+      record.writeInt32BE(schemaId, 1);
+      await codec.prepare!(record);
+    }
+    expect(codec.decode(record)).toEqual({ id: 7 });
+  });
+}

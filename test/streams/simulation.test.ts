@@ -24,24 +24,31 @@ const MODES: readonly Mode[] = [true, false].flatMap((exactlyOnce) => [
   { exactlyOnce, groupProtocol: 'streams' as const },
 ]);
 
-describe.each(MODES)('a $groupProtocol group with exactlyOnce: $exactlyOnce', (mode) => {
-  it.each(seeds)(
-    'keeps its processing guarantee while instances and brokers fail, seed %i',
-    async (seed) => {
-      const simulation = new StreamsSimulation(seed, mode);
-      if (ONLY_SEED !== undefined) onTestFinished(() => console.log(simulation.trace.join('\n')));
-      await simulation.run();
-      expect(simulation.trace.filter((line) => line.includes('fault:')).length).toBeGreaterThan(2);
-    },
-  );
-});
+describe.each(byTier(MODES.slice(0, 1), MODES))(
+  'a $groupProtocol group with exactlyOnce: $exactlyOnce',
+  (mode) => {
+    it.each(seeds)(
+      'keeps its processing guarantee while instances and brokers fail, seed %i',
+      async (seed) => {
+        const simulation = new StreamsSimulation(seed, mode);
+        if (ONLY_SEED !== undefined) onTestFinished(() => console.log(simulation.trace.join('\n')));
+        await simulation.run();
+        expect(simulation.trace.filter((line) => line.includes('fault:')).length).toBeGreaterThan(
+          2,
+        );
+      },
+    );
+  },
+);
 
-it('repeats a run exactly for the same seed', async () => {
-  const [first, second] = [1, 2].map(() => new StreamsSimulation(4, MODES[0]!));
-  await first!.run();
-  await second!.run();
-  expect(second!.trace).toEqual(first!.trace);
-});
+if (IS_FULL_TIER) {
+  it('repeats a run exactly for the same seed', async () => {
+    const [first, second] = [1, 2].map(() => new StreamsSimulation(4, MODES[0]!));
+    await first!.run();
+    await second!.run();
+    expect(second!.trace).toEqual(first!.trace);
+  });
+}
 
 if (IS_FULL_TIER) {
   it.each(STREAMS_MUTATIONS)(

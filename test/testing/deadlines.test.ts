@@ -1,16 +1,17 @@
 /** Every helper ends at its timeout, however long the Kafka client would go on retrying. */
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, it } from 'vitest';
 import { startTestCluster, type TestCluster, WaitError } from '../../src/testing/index.ts';
 import { waitFor } from '../../src/testing/wait.ts';
+import { byTier } from '../support/tier.ts';
 
 let kafka: TestCluster;
 
-beforeAll(async () => {
+beforeEach(async () => {
   const config = { 'offsets.topic.num.partitions': 1 };
   kafka = await startTestCluster({ topics: { orders: {} }, config, timeoutMs: 60_000 });
 });
 
-afterAll(() => kafka.stop());
+afterEach(() => kafka.stop());
 
 it('times out a wait whose poll never returns, and reports the last state that it saw', async () => {
   const states = [Promise.resolve({ instead: 'it is empty' })];
@@ -19,16 +20,20 @@ it('times out a wait whose poll never returns, and reports the last state that i
   );
 });
 
-it.each([1, 2, 3])('moves a leader right after broker %i is killed', async (nodeId) => {
-  // One of the three is the active controller.
-  const next = (nodeId % 3) + 1;
-  await kafka.moveLeader('orders', 0, nodeId);
-  await kafka.brokers[nodeId - 1]!.kill();
-  await kafka.moveLeader('orders', 0, next);
-  await kafka.brokers[nodeId - 1]!.restart();
-});
+it.each(byTier([1], [1, 2, 3]))(
+  'moves a leader right after broker %i is killed',
+  async (nodeId) => {
+    // One of the three is the active controller.
+    const next = (nodeId % 3) + 1;
+    await kafka.moveLeader('orders', 0, nodeId);
+    await kafka.brokers[nodeId - 1]!.kill();
+    await kafka.moveLeader('orders', 0, next);
+    await kafka.brokers[nodeId - 1]!.restart();
+  },
+);
 
 it('times out without a majority, and does not write the records later', async () => {
+  await kafka.moveLeader('orders', 0, 1);
   const snapshot = await kafka.snapshot();
   const killed = kafka.brokers.slice(1);
   await Promise.all(killed.map((broker) => broker.kill()));

@@ -163,9 +163,10 @@ it('waits for the second round of a cooperative rebalance', async () => {
 });
 
 it('lists the existing groups when a group does not exist', async () => {
-  const listed =
-    'there is no such group (existing groups: eager, first, idle, rounds, second, workers)';
-  const group = kafka.group('eagre');
+  await using own = await startTestBroker({ topics: { orders: {} }, timeoutMs: 60_000 });
+  for (const name of ['idle', 'eager']) await own.group(name).reset({ topics: ['orders'] });
+  const listed = 'there is no such group (existing groups: eager, idle)';
+  const group = own.group('eagre');
   await expect(group.ready({ timeoutMs: 0 })).rejects.toThrow(listed);
   await expect(group.caughtUp({ timeoutMs: 0 })).rejects.toThrow(listed);
   await expect(group.reset()).rejects.toThrow(listed);

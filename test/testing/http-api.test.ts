@@ -16,6 +16,7 @@ import { startTestBroker } from '../../src/testing/index.ts';
 import { runCommand } from '../cli/run-command.ts';
 import { batchOf, PRODUCE_BY_NAME, produceRequest } from '../simulator/topics.ts';
 import { TcpClient } from '../support/tcp-client.ts';
+import { IS_FULL_TIER } from '../support/tier.ts';
 
 let broker: BrokerProcess;
 let client: TcpClient;
@@ -246,18 +247,20 @@ describe('topics, records, groups, time and snapshots', () => {
     }
   });
 
-  it('returns at most 16 MiB of records, and serves a smaller count from a larger topic', async () => {
-    const value = 'x'.repeat(900_000);
-    await ask('POST', '/testing/topics', { name: 'large', partitions: 1 });
-    for (let round = 0; round < 2; round++) {
-      const records = Array.from({ length: 10 }, () => ({ value }));
-      expect((await ask('POST', '/testing/records/large', records)).status).toBe(201);
-    }
-    const all = await ask('GET', '/testing/records/large');
-    expect(all.status).toBe(400);
-    expect(all.body.error).toMatch(/^large has more than 16 MiB/);
-    expect((await ask('GET', '/testing/records/large?count=2')).body.items).toHaveLength(2);
-  });
+  if (IS_FULL_TIER) {
+    it('returns at most 16 MiB of records, and serves a smaller count from a larger topic', async () => {
+      const value = 'x'.repeat(900_000);
+      await ask('POST', '/testing/topics', { name: 'large', partitions: 1 });
+      for (let round = 0; round < 2; round++) {
+        const records = Array.from({ length: 10 }, () => ({ value }));
+        expect((await ask('POST', '/testing/records/large', records)).status).toBe(201);
+      }
+      const all = await ask('GET', '/testing/records/large');
+      expect(all.status).toBe(400);
+      expect(all.body.error).toMatch(/^large has more than 16 MiB/);
+      expect((await ask('GET', '/testing/records/large?count=2')).body.items).toHaveLength(2);
+    });
+  }
 
   it('reports the required content type', async () => {
     const url = `${broker.adminUrl}/testing/faults`;

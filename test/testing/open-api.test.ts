@@ -4,13 +4,23 @@
  */
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { Kafka, logLevel } from 'kafkajs';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import {
+  afterAll,
+  afterEach,
+  beforeAll,
+  beforeEach,
+  describe,
+  expect,
+  it,
+  type RunnerTask,
+} from 'vitest';
 import type { Broker } from '../../src/start/broker-options.ts';
 import {
   startTestingCluster,
   type TestingCluster,
 } from '../../src/testing/http/testing-cluster.ts';
 import { startSharedBroker } from '../../src/testing/shared-broker.ts';
+import { IS_FULL_TIER } from '../support/tier.ts';
 
 type Content = { readonly content?: Record<string, { readonly schema: object }> };
 type Operation = {
@@ -41,6 +51,10 @@ beforeAll(async () => {
 });
 
 afterAll(() => broker.stop());
+
+beforeEach(() => {
+  adminUrl = broker.adminUrl!;
+});
 
 function check(content: Content, json: string): void {
   const validate = ajv.compile({ ...content.content!['application/json']!.schema, components });
@@ -153,8 +167,9 @@ describe('records', () => {
     expect(await refusal(`POST records/avro?${WAIT}`, { value: { id: 'x' } })).toMatch(
       /^400 the value does not match the schema of avro-value: id/,
     );
-    expect(await refusal(`POST records/bytes?schema=true&${WAIT}`, { value: {} })).toBe(
-      '400 the schema registry has no subject bytes-value or bytes-key',
+    await ok('POST topics', { name: 'plain' });
+    expect(await refusal(`POST records/plain?schema=true&${WAIT}`, { value: {} })).toBe(
+      '400 the schema registry has no subject plain-value or plain-key',
     );
   });
 });
@@ -222,66 +237,90 @@ describe('a broker with Connect', () => {
   });
 });
 
-describe('a cluster', () => {
-  let cluster: TestingCluster;
-  beforeAll(async () => {
-    const properties = new Map([['offsets.topic.num.partitions', '1']]);
-    cluster = await startTestingCluster({
-      properties,
-      firstPort: 0,
-      findRegistry: () => null,
-      findConnect: () => null,
+if (IS_FULL_TIER) {
+  describe('a cluster', () => {
+    let cluster: TestingCluster;
+    beforeEach(async () => {
+      const properties = new Map([['offsets.topic.num.partitions', '1']]);
+      cluster = await startTestingCluster({
+        properties,
+        firstPort: 0,
+        findRegistry: () => null,
+        findConnect: () => null,
+      });
+      adminUrl = cluster.adminUrl;
     });
-    adminUrl = cluster.adminUrl;
-  });
-  afterAll(() => cluster.stop());
+    afterEach(() => cluster.stop());
 
-  const running = async () => (await ok('GET brokers')).items.map((it) => it['isRunning']);
-  const values = async () =>
-    (await ok(`GET records/orders?${WAIT}`)).items.map((it) => it['value']);
-  const lead = (nodeId: number) =>
-    ok(`POST move-leader?${WAIT}`, { topic: 'orders', partition: 0, nodeId });
+    const running = async () => (await ok('GET brokers')).items.map((it) => it['isRunning']);
+    const values = async () =>
+      (await ok(`GET records/orders?${WAIT}`)).items.map((it) => it['value']);
+    const lead = (nodeId: number) =>
+      ok(`POST move-leader?${WAIT}`, { topic: 'orders', partition: 0, nodeId });
+    const snapshotOfOrders = async () => {
+      await ok('POST topics', { name: 'orders', records: [{ value: 'a' }] });
+      return (await ok('POST snapshots')).id;
+    };
 
-  it('fails over after a kill and after a network partition, and restores a snapshot', async () => {
-    await ok('POST topics', { name: 'orders', records: [{ value: 'a' }] });
-    const { id } = await ok('POST snapshots');
-    await lead(1);
-    await ok('POST brokers/1/kill');
-    expect(await running()).toEqual([false, true, true]);
-    await lead(2);
-    await ok(`POST records/orders?${WAIT}`, { value: 'b' });
-    await ok('POST brokers/1/restart');
-    await ok('POST partition', { sides: [[2], [1, 3]] });
-    await lead(3);
-    await ok('POST heal');
-    expect(await values()).toEqual(['a', 'b']);
-    await ok(`POST snapshots/${id}`);
-    expect(await values()).toEqual(['a']);
-  });
+    it('fails over after a kill and after a network partition, and restores a snapshot', async () => {
+      const id = await snapshotOfOrders();
+      await lead(1);
+      await ok('POST brokers/1/kill');
+      expect(await running()).toEqual([false, true, true]);
+      await lead(2);
+      await ok(`POST records/orders?${WAIT}`, { value: 'b' });
+      await ok('POST brokers/1/restart');
+      await ok('POST partition', { sides: [[2], [1, 3]] });
+      await lead(3);
+      await ok('POST heal');
+      expect(await values()).toEqual(['a', 'b']);
+      await ok(`POST snapshots/${id}`);
+      expect(await values()).toEqual(['a']);
+    });
 
-  it('keeps its admin server without brokers, and restarts them one by one', async () => {
-    await ok('POST brokers/3/stop');
-    await ok('POST brokers/2/kill');
-    expect(await refusal('POST snapshots/1')).toMatch(/^400 cannot restore .* without a majority/);
-    await ok('POST brokers/1/kill');
-    expect(await refusal('GET records/orders?timeoutMs=0')).toMatch(/^408 waited 0 ms/);
-    for (const nodeId of [1, 2, 3]) await ok(`POST brokers/${nodeId}/restart`);
-    expect(await values()).toEqual(['a']);
-  });
+    it('keeps its admin server without brokers, and restarts them one by one', async () => {
+      const id = await snapshotOfOrders();
+      await ok('POST brokers/3/stop');
+      await ok('POST brokers/2/kill');
+      expect(await refusal(`POST snapshots/${id}`)).toMatch(
+        /^400 cannot restore .* without a majority/,
+      );
+      await ok('POST brokers/1/kill');
+      expect(await refusal('GET records/orders?timeoutMs=0')).toMatch(/^408 waited 0 ms/);
+      for (const nodeId of [1, 2, 3]) await ok(`POST brokers/${nodeId}/restart`);
+      expect(await values()).toEqual(['a']);
+    });
 
-  it.each([
-    ['brokers/4/kill', undefined, '404 there is no broker 4'],
-    ['partition', { sides: [1, 2] }, '400 sides must be an array of arrays'],
-    ['partition', { sides: [[9]] }, '400 there is no broker 9'],
-    ['move-leader', { topic: 'orders' }, '400 topic (a string), partition and nodeId'],
-    ['power-cut', undefined, '400 a power cut requires a single broker'],
-    ['topics', { name: 'a', valueSchema: { schema: '"int"' } }, '400 schemas require the built-in'],
-  ])('refuses %s with %j', async (path, body, message) => {
-    expect(await refusal(`POST ${path}`, body)).toContain(message);
+    it.each([
+      ['brokers/4/kill', undefined, '404 there is no broker 4'],
+      ['partition', { sides: [1, 2] }, '400 sides must be an array of arrays'],
+      ['partition', { sides: [[9]] }, '400 there is no broker 9'],
+      ['move-leader', { topic: 'orders' }, '400 topic (a string), partition and nodeId'],
+      ['power-cut', undefined, '400 a power cut requires a single broker'],
+      [
+        'topics',
+        { name: 'a', valueSchema: { schema: '"int"' } },
+        '400 schemas require the built-in',
+      ],
+    ])('refuses %s with %j', async (path, body, message) => {
+      expect(await refusal(`POST ${path}`, body)).toContain(message);
+    });
   });
+}
+
+const operationIds = (): string[] =>
+  Object.values(paths).flatMap((it) => Object.values(it).map((op) => op.operationId));
+
+it('each OpenAPI operation has a unique id', () => {
+  expect([...new Set(operationIds())]).toEqual(operationIds());
 });
 
-it('the tests call every OpenAPI operation, and each has a unique id', () => {
-  const ids = Object.values(paths).flatMap((it) => Object.values(it).map((op) => op.operationId));
-  expect([...succeeded].sort()).toEqual(ids.sort());
+const isSelected = (task: RunnerTask): boolean =>
+  task.type === 'suite' ? task.tasks.every(isSelected) : task.mode === 'run';
+
+// Together the tests of the full tier must call every operation. A run that selects tests by name cannot check that.
+// biome-ignore lint/correctness/noEmptyPattern: vitest requires a destructured first parameter.
+afterAll(({}, file) => {
+  if (IS_FULL_TIER && file.tasks.every(isSelected))
+    expect([...succeeded].sort()).toEqual(operationIds().sort());
 });

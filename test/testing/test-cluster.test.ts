@@ -4,10 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, it } from 'vitest';
 import { Client } from '../../src/client/client.ts';
 import { GroupMember } from '../../src/client/group/group-member.ts';
 import { startTestCluster, type TestCluster } from '../../src/testing/index.ts';
+import { IS_FULL_TIER } from '../support/tier.ts';
 
 setFlagsFromString('--expose-gc');
 const collectGarbage = runInNewContext('gc') as () => void;
@@ -16,13 +17,13 @@ const MEGABYTE_BYTES = 1e6;
 let kafka: TestCluster;
 let client: Client;
 
-beforeAll(async () => {
+beforeEach(async () => {
   const records = [{ value: 'a' }];
   kafka = await startTestCluster({ topics: { orders: { records } }, timeoutMs: 60_000 });
   client = new Client(kafka);
 });
 
-afterAll(async () => {
+afterEach(async () => {
   await client.close();
   await kafka.stop();
 });
@@ -70,17 +71,19 @@ it('fails over when the leader is isolated, and returns it to the ISR after heal
   expect(await values(2)).toEqual(['a', 'b']);
 });
 
-it('produces to the new leader when the first bootstrap broker is isolated', async () => {
-  await kafka.moveLeader('orders', 0, 1);
-  expect(() => kafka.partition(1 as never, 2 as never)).toThrow('partition([1], [2, 3]), not 1');
-  kafka.partition([1]);
-  try {
-    await kafka.produce('orders', { value: 'c' });
-  } finally {
-    kafka.heal();
-  }
-  expect((await kafka.records('orders')).at(-1)!.value).toBe('c');
-});
+if (IS_FULL_TIER) {
+  it('produces to the new leader when the first bootstrap broker is isolated', async () => {
+    await kafka.moveLeader('orders', 0, 1);
+    expect(() => kafka.partition(1 as never, 2 as never)).toThrow('partition([1], [2, 3]), not 1');
+    kafka.partition([1]);
+    try {
+      await kafka.produce('orders', { value: 'c' });
+    } finally {
+      kafka.heal();
+    }
+    expect((await kafka.records('orders')).at(-1)!.value).toBe('c');
+  });
+}
 
 it('loses no records or offsets when a broker is killed', async () => {
   await kafka.moveLeader('orders', 0, 2);
@@ -92,12 +95,13 @@ it('loses no records or offsets when a broker is killed', async () => {
   expect(await group.offsets()).toMatchObject([{ topic: 'orders', offset: 0 }]);
   await expect.poll(() => leaderOf('orders'), { timeout: 60_000, interval: 100 }).not.toBe(2);
   await kafka.produce('orders', { value: 'd' });
-  expect(await values(4)).toEqual(['a', 'b', 'c', 'd']);
+  expect(await values(2)).toEqual(['a', 'd']);
   await kafka.brokers[1]!.restart();
 });
 
 it('applies faults and the request log to clients only, not to inter-broker traffic', async () => {
   await kafka.produce('copied-to-all', { value: 'a' });
+  await client.fetchMetadata(['copied-to-all']);
   const fault = kafka.faults.add({ connection: 'close' });
   await kafka.produce('copied-to-all', { value: 'b' });
   await expect(client.fetchMetadata(['copied-to-all'])).rejects.toThrow();
@@ -109,30 +113,32 @@ it('applies faults and the request log to clients only, not to inter-broker traf
   expect([...clientIds]).toEqual(['odradek-cli']);
 });
 
-it('restores a snapshot on all brokers, and clients keep working', async () => {
-  await kafka.produce('kept', [{ value: 'a' }, { value: 'b' }]);
-  const member = new GroupMember(client, 'billing', ['kept']);
-  await member.join();
-  await member.commit([{ topic: 'kept', partition: 0, nextOffset: 1 }]);
-  const before = await kafka.snapshot();
-  for (const value of ['c', 'd']) {
-    await kafka.produce('kept', { value });
-    await kafka.produce('dropped', { value });
-    await member.commit([{ topic: 'kept', partition: 0, nextOffset: 3 }]);
-    await kafka.restore(before);
-    expect((await kafka.records('kept')).map((record) => record.value)).toEqual(['a', 'b']);
-    expect(await kafka.records('dropped')).toEqual([]);
-    const group = kafka.group('billing');
-    expect((await group.offsets()).map(({ offset }) => offset)).toEqual([1]);
-    expect(await member.commit([{ topic: 'kept', partition: 0, nextOffset: 2 }])).toBe(false);
+if (IS_FULL_TIER) {
+  it('restores a snapshot on all brokers, and clients keep working', async () => {
+    await kafka.produce('kept', [{ value: 'a' }, { value: 'b' }]);
+    const member = new GroupMember(client, 'billing', ['kept']);
     await member.join();
-    expect(await group.ready({ members: 1 })).toHaveLength(1);
-  }
-  await member.leave();
-  await expect(kafka.restore({} as typeof before)).rejects.toThrow(
-    'expected a snapshot of a test cluster',
-  );
-});
+    await member.commit([{ topic: 'kept', partition: 0, nextOffset: 1 }]);
+    const before = await kafka.snapshot();
+    for (const value of ['c', 'd']) {
+      await kafka.produce('kept', { value });
+      await kafka.produce('dropped', { value });
+      await member.commit([{ topic: 'kept', partition: 0, nextOffset: 3 }]);
+      await kafka.restore(before);
+      expect((await kafka.records('kept')).map((record) => record.value)).toEqual(['a', 'b']);
+      expect(await kafka.records('dropped')).toEqual([]);
+      const group = kafka.group('billing');
+      expect((await group.offsets()).map(({ offset }) => offset)).toEqual([1]);
+      expect(await member.commit([{ topic: 'kept', partition: 0, nextOffset: 2 }])).toBe(false);
+      await member.join();
+      expect(await group.ready({ members: 1 })).toHaveLength(1);
+    }
+    await member.leave();
+    await expect(kafka.restore({} as typeof before)).rejects.toThrow(
+      'expected a snapshot of a test cluster',
+    );
+  });
+}
 
 it('waits for a restarting broker before it restores a snapshot', async () => {
   await kafka.produce('early', { value: 'a' });
@@ -145,37 +151,43 @@ it('waits for a restarting broker before it restores a snapshot', async () => {
   expect((await kafka.records('early')).map(({ value }) => value)).toEqual(['a']);
 });
 
-it('starts copies from a snapshot, in memory or saved', async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'odradek-cluster-'));
-  const saved = join(directory, 'saved');
-  await kafka.produce('copied', { value: 'a' });
-  const before = await kafka.snapshot();
-  await before.save(saved);
-  await kafka.produce('copied', { value: 'b' });
-  for (const options of [{ from: before }, { from: saved }, { dataDir: saved }]) {
-    await using copy = await startTestCluster({ ...options, timeoutMs: 60_000 });
-    await copy.produce('copied', { value: 'c' });
-    const seen = (await copy.records('copied')).map(({ value }) => value);
-    expect(seen).toEqual(['a', 'c']);
-    if (options.dataDir === undefined) continue;
-    await expect(copy.snapshot()).rejects.toThrow('require an in-memory broker');
-  }
-  await expect(startTestCluster({ from: saved, brokers: 1 })).rejects.toThrow('contains 3 brokers');
-  rmSync(directory, { recursive: true });
-});
+if (IS_FULL_TIER) {
+  it('starts copies from a snapshot, in memory or saved', async () => {
+    const directory = mkdtempSync(join(tmpdir(), 'odradek-cluster-'));
+    const saved = join(directory, 'saved');
+    await kafka.produce('copied', { value: 'a' });
+    const before = await kafka.snapshot();
+    await before.save(saved);
+    await kafka.produce('copied', { value: 'b' });
+    for (const options of [{ from: before }, { from: saved }, { dataDir: saved }]) {
+      await using copy = await startTestCluster({ ...options, timeoutMs: 60_000 });
+      await copy.produce('copied', { value: 'c' });
+      const seen = (await copy.records('copied')).map(({ value }) => value);
+      expect(seen).toEqual(['a', 'c']);
+      if (options.dataDir === undefined) continue;
+      await expect(copy.snapshot()).rejects.toThrow('require an in-memory broker');
+    }
+    await expect(startTestCluster({ from: saved, brokers: 1 })).rejects.toThrow(
+      'contains 3 brokers',
+    );
+    rmSync(directory, { recursive: true });
+  });
+}
 
-it('a copy that is restored while a broker is down does not advertise the broker of the original', async () => {
-  // The cluster has no partitions, so that the restore has no replicas to wait for.
-  await using original = await startTestCluster();
-  const before = await original.snapshot();
-  await using copy = await startTestCluster({ from: before });
-  const [dead, second] = copy.brokers;
-  await dead!.kill();
-  await copy.restore(before);
-  const asking = new Client(second!);
-  const nodeIds = await asking.fetchNodeIds().finally(() => asking.close());
-  expect(nodeIds.sort()).toEqual([2, 3]);
-});
+if (IS_FULL_TIER) {
+  it('a copy that is restored while a broker is down does not advertise the broker of the original', async () => {
+    // The cluster has no partitions, so that the restore has no replicas to wait for.
+    await using original = await startTestCluster();
+    const before = await original.snapshot();
+    await using copy = await startTestCluster({ from: before });
+    const [dead, second] = copy.brokers;
+    await dead!.kill();
+    await copy.restore(before);
+    const asking = new Client(second!);
+    const nodeIds = await asking.fetchNodeIds().finally(() => asking.close());
+    expect(nodeIds.sort()).toEqual([2, 3]);
+  });
+}
 
 it('shares one clock among all brokers', async () => {
   await kafka.produce('week', { value: 'old' });
@@ -190,23 +202,25 @@ it('shares one clock among all brokers', async () => {
   expect((await kafka.records('week')).map(({ value }) => value)).toEqual(['new']);
 });
 
-it('releases its data at shutdown even if the test keeps a reference', async () => {
-  const heldBytes = (): number => {
-    collectGarbage();
-    return process.memoryUsage().arrayBuffers;
-  };
-  const before = heldBytes();
-  const cluster = await startTestCluster({ brokers: 1 });
-  const value = 'x'.repeat(0.9 * MEGABYTE_BYTES);
-  for (let i = 0; i < 64; i++) await cluster.produce('orders', { value });
-  expect(heldBytes()).toBeGreaterThan(before + 32 * MEGABYTE_BYTES);
-  await cluster.stop();
-  await expect.poll(heldBytes).toBeLessThan(before + 8 * MEGABYTE_BYTES);
-  const stopped = 'the cluster has stopped';
-  await expect(cluster.snapshot()).rejects.toThrow(stopped);
-  await expect(cluster.brokers[0]!.restart()).rejects.toThrow(stopped);
-  await expect(cluster.time.advance('1d')).rejects.toThrow(stopped);
-  expect(() => cluster.partition([1])).toThrow(stopped);
-  await expect(cluster.records('orders')).rejects.toThrow(stopped);
-  expect(() => cluster.faults.add({ delayMs: 1 })).toThrow(stopped);
-});
+if (IS_FULL_TIER) {
+  it('releases its data at shutdown even if the test keeps a reference', async () => {
+    const heldBytes = (): number => {
+      collectGarbage();
+      return process.memoryUsage().arrayBuffers;
+    };
+    const before = heldBytes();
+    const cluster = await startTestCluster({ brokers: 1 });
+    const value = 'x'.repeat(0.9 * MEGABYTE_BYTES);
+    for (let i = 0; i < 64; i++) await cluster.produce('orders', { value });
+    expect(heldBytes()).toBeGreaterThan(before + 32 * MEGABYTE_BYTES);
+    await cluster.stop();
+    await expect.poll(heldBytes).toBeLessThan(before + 8 * MEGABYTE_BYTES);
+    const stopped = 'the cluster has stopped';
+    await expect(cluster.snapshot()).rejects.toThrow(stopped);
+    await expect(cluster.brokers[0]!.restart()).rejects.toThrow(stopped);
+    await expect(cluster.time.advance('1d')).rejects.toThrow(stopped);
+    expect(() => cluster.partition([1])).toThrow(stopped);
+    await expect(cluster.records('orders')).rejects.toThrow(stopped);
+    expect(() => cluster.faults.add({ delayMs: 1 })).toThrow(stopped);
+  });
+}

@@ -29,13 +29,14 @@ function* sequences(length: number): Generator<readonly OperationName[]> {
   }
 }
 
-/** Explores single operations in every mode, and each longer sequence in one mode. */
+/** Explores each sequence in one mode. The full tier explores single operations in every mode. */
 function exploreAll(explorer: Explorer, lengthMax: number): void {
   let count = 0;
   for (let length = 1; length <= lengthMax; length++) {
     for (const setup of SETUP_NAMES) {
       for (const names of sequences(length)) {
-        const modes: readonly Mode[] = length === 1 ? MODES : [MODES[count++ % MODES.length]!];
+        const modes: readonly Mode[] =
+          length === 1 && IS_FULL_TIER ? MODES : [MODES[count++ % MODES.length]!];
         for (const mode of modes) explorer.explore(setup, mode, names);
         if (explorer.isDone) return;
       }
@@ -51,6 +52,10 @@ function exploreTruncations(explorer: Explorer): void {
     while (explorer.exploreTruncationWhileCleaning(before, steps, batchIndex)) steps++;
   }
 }
+
+/** The other bugs take the explorer seconds to reach. */
+const isInTier = ({ name }: { name: string }): boolean =>
+  IS_FULL_TIER || name === 'acknowledge before the write';
 
 describe('crash explorer', () => {
   afterEach(() => {
@@ -68,7 +73,7 @@ describe('crash explorer', () => {
         `${explorer.violations.length} violations, ${Math.round((user - before) / 1e6)} s of CPU\n`,
     );
     expect(explorer.violations).toEqual([]);
-    expect(explorer.distinct.size).toBeGreaterThan(byTier(2000, 50_000));
+    expect(explorer.distinct.size).toBeGreaterThan(byTier(500, 50_000));
   });
 
   it('the crash explorer finds no violation under Windows file restrictions, with few descriptors', () => {
@@ -98,7 +103,7 @@ describe('crash explorer', () => {
     });
   }
 
-  for (const { name, newDisk, patch } of MUTATIONS) {
+  for (const { name, newDisk, patch } of MUTATIONS.filter(isInTier)) {
     it(`the crash explorer finds the bug: ${name}`, () => {
       patch?.();
       const explorer = new Explorer({ violationsMax: 1, ...(newDisk && { newDisk }) });

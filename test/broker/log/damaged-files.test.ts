@@ -16,6 +16,7 @@ import {
   batchSizeBytes,
   lastOffset,
 } from '../../../src/protocol/records/record-batch.ts';
+import { byTier } from '../../support/tier.ts';
 import {
   batchOf,
   newManager,
@@ -29,7 +30,7 @@ import {
 } from './store.ts';
 
 const config = smallConfig({ segmentBytes: 1200, indexIntervalBytes: 100, retentionMs: -1 });
-const SEEDS = 300;
+const SEEDS = byTier(40, 300);
 /** Position of the last offset delta in a batch header. */
 const LAST_OFFSET_DELTA = 23;
 const MARKER_FILE = `${ROOT}/.kafka_cleanshutdown`;

@@ -16,6 +16,7 @@ import { runCommand } from '../../cli/run-command.ts';
 import { batchOf, PRODUCE_BY_NAME, produceRequest } from '../../simulator/topics.ts';
 import { authenticateClient } from '../../support/authenticate.ts';
 import { TcpClient } from '../../support/tcp-client.ts';
+import { IS_FULL_TIER } from '../../support/tier.ts';
 
 const hashPassword = promisify(pbkdf2);
 
@@ -159,41 +160,43 @@ describe('a replay matches the recording', () => {
     expectSame(record);
   });
 
-  it('a replay matches a recording of each broker of a cluster, without the passwords of its metadata', async () => {
-    const record = join(directory, 'cluster');
-    const cluster = await startTestCluster({ record, topics, timeoutMs: 60_000 });
-    const saltedPassword = randomBytes(32);
-    const salt = Buffer.from('salt');
-    const mechanism = findScramMechanism('SCRAM-SHA-256')!;
-    const { storedKey, serverKey } = scramCredential(mechanism, salt, 4096, saltedPassword);
-    const addUsers = async (address: string, names: readonly string[]): Promise<void> => {
-      const client = await TcpClient.open(Number(address.split(':').at(-1)));
-      const credential = { mechanism: 1, iterations: 4096, salt, saltedPassword };
-      const upsertions = names.map((name) => ({ name, ...credential }));
-      const { results } = await client.request('AlterUserScramCredentials', 0, { upsertions });
-      expect(results.filter(({ errorCode }) => errorCode !== 0)).toEqual([]);
-      client.socket.destroy();
-    };
-    const addresses = cluster.bootstrapServers.split(',');
-    for (const [at, address] of addresses.entries()) await addUsers(address, [`user${at}`]);
-    await cluster.moveLeader('orders', 0, 2);
-    await cluster.brokers[1]!.stop();
-    // The restarted broker fetches all these credentials in one large response.
-    const many = Array.from({ length: 600 }, (_, at) => `late${at}`);
-    await addUsers(addresses[0]!, many);
-    await cluster.brokers[1]!.restart();
-    await cluster.produce('orders', { value: 'c' });
-    await cluster.stop();
-    for (const life of ['1.1', '2.1', '2.2', '3.1']) {
-      expectSame(`${record}.${life}`);
-      const recorded = readFileSync(`${record}.${life}`);
-      expect(recorded.includes('user2')).toBe(true);
-      for (const secret of [saltedPassword, storedKey, serverKey]) {
-        expect(recorded.includes(secret)).toBe(false);
+  if (IS_FULL_TIER) {
+    it('a replay matches a recording of each broker of a cluster, without the passwords of its metadata', async () => {
+      const record = join(directory, 'cluster');
+      const cluster = await startTestCluster({ record, topics, timeoutMs: 60_000 });
+      const saltedPassword = randomBytes(32);
+      const salt = Buffer.from('salt');
+      const mechanism = findScramMechanism('SCRAM-SHA-256')!;
+      const { storedKey, serverKey } = scramCredential(mechanism, salt, 4096, saltedPassword);
+      const addUsers = async (address: string, names: readonly string[]): Promise<void> => {
+        const client = await TcpClient.open(Number(address.split(':').at(-1)));
+        const credential = { mechanism: 1, iterations: 4096, salt, saltedPassword };
+        const upsertions = names.map((name) => ({ name, ...credential }));
+        const { results } = await client.request('AlterUserScramCredentials', 0, { upsertions });
+        expect(results.filter(({ errorCode }) => errorCode !== 0)).toEqual([]);
+        client.socket.destroy();
+      };
+      const addresses = cluster.bootstrapServers.split(',');
+      for (const [at, address] of addresses.entries()) await addUsers(address, [`user${at}`]);
+      await cluster.moveLeader('orders', 0, 2);
+      await cluster.brokers[1]!.stop();
+      // The restarted broker fetches all these credentials in one large response.
+      const many = Array.from({ length: 600 }, (_, at) => `late${at}`);
+      await addUsers(addresses[0]!, many);
+      await cluster.brokers[1]!.restart();
+      await cluster.produce('orders', { value: 'c' });
+      await cluster.stop();
+      for (const life of ['1.1', '2.1', '2.2', '3.1']) {
+        expectSame(`${record}.${life}`);
+        const recorded = readFileSync(`${record}.${life}`);
+        expect(recorded.includes('user2')).toBe(true);
+        for (const secret of [saltedPassword, storedKey, serverKey]) {
+          expect(recorded.includes(secret)).toBe(false);
+        }
       }
-    }
-    expect(existsSync(`${record}.1.2`)).toBe(false);
-  });
+      expect(existsSync(`${record}.1.2`)).toBe(false);
+    });
+  }
 });
 
 it('a recording that cannot be written fails startup', async () => {

@@ -16,6 +16,7 @@ import { nodeProperties } from '../../../src/start/node-properties.ts';
 import { openRecording, startTestBroker } from '../../../src/testing/index.ts';
 import { batchOf, PRODUCE_BY_NAME, produceRequest } from '../../simulator/topics.ts';
 import { TcpClient } from '../../support/tcp-client.ts';
+import { IS_FULL_TIER } from '../../support/tier.ts';
 
 const MEGABYTE_BYTES = 1e6;
 const RECORDS = 60;
@@ -30,44 +31,48 @@ afterAll(() => {
   rmSync(directory, { recursive: true });
 });
 
-it.each([true, false])(
-  'clients keep working when a new part begins (in memory: %s)',
-  async (memory) => {
-    const record = join(directory, `parts-${memory}`);
-    const users = { alice: 'no-secret-at-all' };
-    const options = { users, topics: { orders: {} }, recordMegabytes: 1, record };
-    const dataDir = join(directory, 'data');
-    const kafka = await startTestBroker(memory ? options : { ...options, dataDir });
-    const properties = new Map(Object.entries(kafka.clientSettings().java));
-    const client = new Client({ bootstrapServers: kafka.bootstrapServers, properties });
-    const member = new GroupMember(client, 'billing', ['orders']);
-    expect(await member.join()).toHaveLength(1);
-    const value = 'x'.repeat(40_000);
-    for (let i = 0; i < RECORDS; i++) await kafka.produce('orders', [{ value: `${i} ${value}` }]);
-    const records = await kafka.records('orders', { count: RECORDS });
-    expect(records.map((it) => Number.parseInt(String(it.value), 10))).toEqual([...records.keys()]);
-    await member.leave();
-    await client.close();
-    await kafka.stop();
+if (IS_FULL_TIER) {
+  it.each([true, false])(
+    'clients keep working when a new part begins (in memory: %s)',
+    async (memory) => {
+      const record = join(directory, `parts-${memory}`);
+      const users = { alice: 'no-secret-at-all' };
+      const options = { users, topics: { orders: {} }, recordMegabytes: 1, record };
+      const dataDir = join(directory, 'data');
+      const kafka = await startTestBroker(memory ? options : { ...options, dataDir });
+      const properties = new Map(Object.entries(kafka.clientSettings().java));
+      const client = new Client({ bootstrapServers: kafka.bootstrapServers, properties });
+      const member = new GroupMember(client, 'billing', ['orders']);
+      expect(await member.join()).toHaveLength(1);
+      const value = 'x'.repeat(40_000);
+      for (let i = 0; i < RECORDS; i++) await kafka.produce('orders', [{ value: `${i} ${value}` }]);
+      const records = await kafka.records('orders', { count: RECORDS });
+      expect(records.map((it) => Number.parseInt(String(it.value), 10))).toEqual([
+        ...records.keys(),
+      ]);
+      await member.leave();
+      await client.close();
+      await kafka.stop();
 
-    for (const path of [record, `${record}.before`]) {
-      // The records alone take two and a half megabytes, and are also read back.
-      expect(statSync(path).size).toBeLessThan(2 * MEGABYTE_BYTES);
-      const recording = openRecording(path);
-      expect(recording.run()).toEqual({ kind: 'end' });
-    }
-    expect(openRecording(record).run({ until: 1 })).toBeNull();
-    // The count includes requests that were handed over from the previous broker instance.
-    let handledCount = 0;
-    const replay = new Replay(record, {
-      onRequest: () => {
-        handledCount++;
-      },
-    });
-    while (replay.step());
-    expect([...recordedRequests(record, 0)]).toHaveLength(handledCount);
-  },
-);
+      for (const path of [record, `${record}.before`]) {
+        // The records alone take two and a half megabytes, and are also read back.
+        expect(statSync(path).size).toBeLessThan(2 * MEGABYTE_BYTES);
+        const recording = openRecording(path);
+        expect(recording.run()).toEqual({ kind: 'end' });
+      }
+      expect(openRecording(record).run({ until: 1 })).toBeNull();
+      // The count includes requests that were handed over from the previous broker instance.
+      let handledCount = 0;
+      const replay = new Replay(record, {
+        onRequest: () => {
+          handledCount++;
+        },
+      });
+      while (replay.step());
+      expect([...recordedRequests(record, 0)]).toHaveLength(handledCount);
+    },
+  );
+}
 
 it('a connection that a fault has silenced stays silent when a new part begins', async () => {
   const record = join(directory, 'silent');

@@ -2,11 +2,11 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { ConfigState } from '../../../src/connect/core/config-state.ts';
 import { LocalTasks } from '../../../src/connect/core/local-tasks.ts';
 import { WorkerCore } from '../../../src/connect/core/worker-core.ts';
-import { byTier } from '../../support/tier.ts';
+import { IS_FULL_TIER } from '../../support/tier.ts';
 import { ConnectSimulation } from './connect-simulation.ts';
 
 const STEPS = 3000;
-const { SEED, SEEDS = byTier(15, 60) } = process.env;
+const { SEED, SEEDS = '60' } = process.env;
 
 function runSeeds(seeds: number[]): ConnectSimulation['counts'][] {
   return seeds.map((seed) => {
@@ -31,26 +31,28 @@ it('runs every task exactly once while workers are killed, frozen and added', ()
   }
 });
 
-describe('the simulation detects a faulty worker', () => {
-  it.each([
-    [
-      'starts tasks before their predecessors have stopped',
-      () => vi.spyOn(LocalTasks.prototype, 'isStopping', 'get').mockReturnValue(false),
-      /two members|old and new member tasks/,
-    ],
-    [
-      'does not fence',
-      () => vi.spyOn(ConfigState.prototype, 'taskCountToFence').mockReturnValue(0),
-      /unfenced tasks/,
-    ],
-    [
-      'keeps its tasks after it was removed from the group',
-      () => vi.spyOn(WorkerCore.prototype, 'onMembershipLost').mockReturnValue(),
-      /two members|old and new member tasks/,
-    ],
-  ])('%s', (_name, mutate, symptom) => {
-    const spy = mutate();
-    onTestFinished(() => spy.mockRestore());
-    expect(() => runSeeds(range(400))).toThrow(symptom);
+if (IS_FULL_TIER) {
+  describe('the simulation detects a faulty worker', () => {
+    it.each([
+      [
+        'starts tasks before their predecessors have stopped',
+        () => vi.spyOn(LocalTasks.prototype, 'isStopping', 'get').mockReturnValue(false),
+        /two members|old and new member tasks/,
+      ],
+      [
+        'does not fence',
+        () => vi.spyOn(ConfigState.prototype, 'taskCountToFence').mockReturnValue(0),
+        /unfenced tasks/,
+      ],
+      [
+        'keeps its tasks after it was removed from the group',
+        () => vi.spyOn(WorkerCore.prototype, 'onMembershipLost').mockReturnValue(),
+        /two members|old and new member tasks/,
+      ],
+    ])('%s', (_name, mutate, symptom) => {
+      const spy = mutate();
+      onTestFinished(() => spy.mockRestore());
+      expect(() => runSeeds(range(400))).toThrow(symptom);
+    });
   });
-});
+}

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
 import { FrameBuffers } from '../../../src/platform/net/frame-buffers.ts';
 import { FrameSplitter, FrameTooLargeError } from '../../../src/platform/net/frame-splitter.ts';
+import { byTier } from '../../support/tier.ts';
 
 function framed(body: Buffer): Buffer {
   const prefix = Buffer.alloc(4);
@@ -11,7 +12,7 @@ function framed(body: Buffer): Buffer {
 
 describe('FrameSplitter', () => {
   it('FrameSplitter finds the same frames however the stream is cut', () => {
-    for (let seed = 1; seed <= 200; seed++) {
+    for (let seed = 1; seed <= byTier(20, 200); seed++) {
       const prng = new Prng(seed);
       const sent = Array.from({ length: 8 }, () => {
         const size = prng.chance(0.2)
@@ -36,7 +37,7 @@ describe('FrameSplitter', () => {
 
   it('FrameSplitter finds the same frames when reading directly into its target buffers', () => {
     const buffers = new FrameBuffers();
-    for (let seed = 1; seed <= 200; seed++) {
+    for (let seed = 1; seed <= byTier(20, 200); seed++) {
       const prng = new Prng(seed);
       const sent = Array.from({ length: 8 }, () =>
         prng.bytes(prng.below([100, 20_000, 100_000, 1_500_000][prng.below(4)]!)),

@@ -97,8 +97,14 @@ describe('a SASL session', () => {
     session.onHandshake('PLAIN', 1);
     expect(session.takesRawToken).toBe(false);
     for (const apiKey of [Metadata, ApiVersions, SaslHandshake]) {
-      expect(session.admit(apiKey, true, 0)).toMatchObject({ isAnswered: true, isDelayed: true });
-      expect(session.admit(apiKey, false, 0)).toMatchObject({ isAnswered: false, isDelayed: true });
+      expect(session.admit(apiKey, true, 0)).toMatchObject({
+        sendsResponse: true,
+        isDelayed: true,
+      });
+      expect(session.admit(apiKey, false, 0)).toMatchObject({
+        sendsResponse: false,
+        isDelayed: true,
+      });
     }
   });
 
@@ -134,7 +140,7 @@ describe('a SASL session with a lifetime', () => {
     expect(session.admit(Metadata, true, 6000)).toBeNull();
     expect(session.admit(Metadata, true, 6001)).toEqual({
       reason: 'the SASL session has expired',
-      isAnswered: false,
+      sendsResponse: false,
       isDelayed: false,
     });
   });
@@ -172,7 +178,7 @@ describe('a SASL session with a lifetime', () => {
     expect(session.onHandshake('OTHER', 1).response.errorCode).toBe(ErrorCode.NONE);
     expect(session.admit(SaslAuthenticate, true, 3000)).toEqual({
       reason: 'the SASL mechanism changed during re-authentication',
-      isAnswered: false,
+      sendsResponse: false,
       isDelayed: true,
     });
   });

@@ -3,9 +3,10 @@ import { newMetadataDelta } from '../../../../src/broker/core/metadata/delta.ts'
 import { newMetadataImage } from '../../../../src/broker/core/metadata/image.ts';
 import { replay } from '../../../../src/broker/core/metadata/replay.ts';
 import { snapshotRecords } from '../../../../src/broker/core/metadata/snapshot-records.ts';
+import { byTier } from '../../../support/tier.ts';
 import { FakeCluster } from './fake-brokers.ts';
 
-const SEEDS = 100;
+const SEEDS = byTier(20, 100);
 const STEPS = 400;
 
 describe('a controller with crashing brokers', () => {

@@ -7,7 +7,7 @@ import { readFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { connect as connectSecurely } from 'node:tls';
 import { fileURLToPath } from 'node:url';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, it } from 'vitest';
 import type { BrokerLogger } from '../../../../src/base/logger.ts';
 import { KafkaConfig } from '../../../../src/broker/core/config/kafka-config.ts';
 import {
@@ -39,7 +39,7 @@ let broker: RunningBroker;
 const warnings: { readonly message: string; readonly fields: object }[] = [];
 const sockets: Socket[] = [];
 
-beforeAll(async () => {
+beforeEach(async () => {
   const note = (message: string, fields: object = {}): void => {
     warnings.push({ message, fields });
   };
@@ -49,9 +49,10 @@ beforeAll(async () => {
   broker = await startBrokerProcess({ config, logger, startAdmin });
 });
 
-afterAll(async () => {
+afterEach(async () => {
   for (const socket of sockets) socket.destroy();
   await broker.stop();
+  warnings.length = 0;
 });
 
 function pathOf(name: string): string {

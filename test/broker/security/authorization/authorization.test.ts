@@ -13,6 +13,7 @@ import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import type { ApiName } from '../../../simulator/messages.ts';
 import { SimBroker } from '../../../simulator/sim-broker.ts';
 import type { SimConnection } from '../../../simulator/sim-net.ts';
+import { IS_FULL_TIER } from '../../../support/tier.ts';
 import { type AuthRow, GROUP, TOPIC } from './auth-row.ts';
 import { clusterRows, controllerRows, resourceRows, TRANSACTIONAL_ID } from './auth-table.ts';
 
@@ -220,13 +221,15 @@ describe('responses to an unauthorized principal', () => {
     });
   });
 
-  it('responds to DescribeTopicPartitions for 200,000 unauthorized topics', () => {
-    bench.grant([]);
-    const topics = Array.from({ length: 200_000 }, (_, i) => ({ name: `t${i}` }));
-    const request = { topics, responsePartitionLimit: 10 };
-    const response = bench.ask({ apiKey: ApiKey.DescribeTopicPartitions, request });
-    expect(response['topics']).toHaveLength(topics.length);
-  });
+  if (IS_FULL_TIER) {
+    it('responds to DescribeTopicPartitions for 200,000 unauthorized topics', () => {
+      bench.grant([]);
+      const topics = Array.from({ length: 200_000 }, (_, i) => ({ name: `t${i}` }));
+      const request = { topics, responsePartitionLimit: 10 };
+      const response = bench.ask({ apiKey: ApiKey.DescribeTopicPartitions, request });
+      expect(response['topics']).toHaveLength(topics.length);
+    });
+  }
 
   it('hides the names of unauthorized topics that are requested by id', () => {
     const [topic] = bench.asAdmin(ApiKey.Metadata, 12, { topics: [{ name: TOPIC }] })['topics']!;
