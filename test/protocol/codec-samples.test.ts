@@ -1,12 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
-import {
-  type CodecSample,
-  parseSamples,
-  SampleChecker,
-} from '../../src/protocol/generator/codec-samples.ts';
-import { parseJsonExactly } from '../../src/protocol/generator/message-json.ts';
+import { type CodecSample, parseSamples, SampleChecker } from './codec-samples.ts';
+import { parseJsonExactly } from './message-json.ts';
 
 const fixture = new URL('../fixtures/codec-samples.jsonl.gz', import.meta.url);
 const samples = parseSamples(gunzipSync(readFileSync(fixture)).toString('utf8'));

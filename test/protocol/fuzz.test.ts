@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { describeFailure, runFuzz } from '../../src/protocol/generator/fuzz-run.ts';
 import { byTier } from '../support/tier.ts';
+import { describeFailure, runFuzz } from './fuzz-run.ts';
 
 const CASES = byTier(5000, 100_000);
 

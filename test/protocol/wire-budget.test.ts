@@ -8,13 +8,13 @@ import { runInNewContext } from 'node:vm';
 import { describe, expect, it } from 'vitest';
 import { messageRegistry } from '../../src/protocol/generated/message-registry.ts';
 import { readSchemas } from '../../src/protocol/generator/generate.ts';
-import { defaultOf, type JsonObject } from '../../src/protocol/generator/message-json.ts';
 import type { Field, Message } from '../../src/protocol/generator/parse-schema.ts';
 import { includes } from '../../src/protocol/generator/versions.ts';
 import { ProtocolError } from '../../src/protocol/protocol-error.ts';
 import { allocationBudgetBytes, WireReader } from '../../src/protocol/wire-reader.ts';
 import { WireWriter } from '../../src/protocol/wire-writer.ts';
 import { byTier } from '../support/tier.ts';
+import { defaultOf, type JsonObject } from './message-json.ts';
 
 setFlagsFromString('--expose-gc');
 const collectGarbage = runInNewContext('gc') as () => void;

@@ -3,10 +3,10 @@ import { describe, expect, it } from 'vitest';
 import { messageRegistry } from '../../src/protocol/generated/message-registry.ts';
 import { readMetadataResponse } from '../../src/protocol/generated/metadata.ts';
 import { readSchemas } from '../../src/protocol/generator/generate.ts';
-import { type JsonObject, messageFromJson } from '../../src/protocol/generator/message-json.ts';
 import { ProtocolError } from '../../src/protocol/protocol-error.ts';
 import { allocationBudgetBytes, WireReader } from '../../src/protocol/wire-reader.ts';
 import { WireWriter } from '../../src/protocol/wire-writer.ts';
+import { type JsonObject, messageFromJson } from './message-json.ts';
 
 const schemas = new Map([...readSchemas().values()].flat().map((each) => [each.name, each]));
 

@@ -4,8 +4,8 @@
  */
 import { crc32c } from '../../src/base/crc32c.ts';
 import type { Prng } from '../../src/base/prng.ts';
-import { randomMessage } from '../../src/protocol/generator/fuzz-messages.ts';
 import { CRC_START, setBaseTimestamp, setCrc } from '../../src/protocol/records/record-batch.ts';
+import { randomMessage } from '../protocol/fuzz-messages.ts';
 import { schemaOf } from './messages.ts';
 import { batchOf } from './topics.ts';
 

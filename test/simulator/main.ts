@@ -1,7 +1,6 @@
 /**
- * Runs the simulation manually: `node test/simulator/main.ts --seed N` (first seed), `--seeds M` (number of seeds),
- * `--steps S`. Requires a Node that runs TypeScript (22.18 or newer). On older versions, use `SEED=N npm test --
- * simulation`.
+ * Runs the simulation manually: `node --import ./test/support/typescript.js test/simulator/main.ts`, with `--seed N`
+ * (first seed), `--seeds M` (number of seeds) and `--steps S`.
  */
 import { parseArgs } from 'node:util';
 import { Simulation } from './simulation.ts';

@@ -7,11 +7,11 @@ import { responseHeaderVersion } from '../../src/protocol/api-keys.ts';
 import * as everyApi from '../../src/protocol/generated/every-api.ts';
 import { readResponseHeader } from '../../src/protocol/generated/headers.ts';
 import { readSchemas } from '../../src/protocol/generator/generate.ts';
-import { defaultOf, type JsonObject } from '../../src/protocol/generator/message-json.ts';
 import type { Field, Message } from '../../src/protocol/generator/parse-schema.ts';
 import { writeRequest } from '../../src/protocol/request-frame.ts';
 import { WireReader } from '../../src/protocol/wire-reader.ts';
 import { WireWriter } from '../../src/protocol/wire-writer.ts';
+import { defaultOf, type JsonObject } from '../protocol/message-json.ts';
 
 type EveryApi = typeof everyApi;
 

@@ -17,7 +17,7 @@ import { ENVIRONMENT, javaArguments, usualLauncher } from '../broker.js';
 import { cpuSeconds, peakMegabytes } from '../machine.js';
 import { POLL_MS, WireClient } from '../wire.js';
 
-register('../typescript-hooks.js', import.meta.url);
+register('../../support/typescript-hooks.js', import.meta.url);
 const { installDebezium } = await import('../../connect/suite/debezium/java-capture.ts');
 const { startPostgres } = await import('../../connect/suite/servers/postgres.ts');
 

@@ -1,4 +1,4 @@
-// Module hooks that let a benchmark import the TypeScript helpers of the test suites. Node 20 cannot strip types.
+// The module hooks that typescript.js registers. Node 20 cannot strip types.
 import { readFileSync } from 'node:fs';
 import { transformSync } from 'rolldown/utils';
 

@@ -3,12 +3,15 @@
  * JSON must encode to the bytes.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { type MessageCodec, messageRegistry } from '../generated/message-registry.ts';
-import { ExactWireReader } from '../wire-reader.ts';
-import { WireWriter } from '../wire-writer.ts';
-import { readSchemas } from './generate.ts';
+import {
+  type MessageCodec,
+  messageRegistry,
+} from '../../src/protocol/generated/message-registry.ts';
+import { readSchemas } from '../../src/protocol/generator/generate.ts';
+import type { Field, Message } from '../../src/protocol/generator/parse-schema.ts';
+import { ExactWireReader } from '../../src/protocol/wire-reader.ts';
+import { WireWriter } from '../../src/protocol/wire-writer.ts';
 import { type JsonObject, messageFromJson, parseJsonExactly } from './message-json.ts';
-import type { Field, Message } from './parse-schema.ts';
 
 type JsonValues = Record<string, unknown>;
 

@@ -1,9 +1,9 @@
 /** Random valid messages, made from the schema of a message at one version. */
-import type { Prng } from '../../base/prng.ts';
-import { ZERO_UUID } from '../../base/uuid.ts';
+import type { Prng } from '../../src/base/prng.ts';
+import { ZERO_UUID } from '../../src/base/uuid.ts';
+import type { Field, Message } from '../../src/protocol/generator/parse-schema.ts';
+import { includes } from '../../src/protocol/generator/versions.ts';
 import { defaultOf, type JsonObject } from './message-json.ts';
-import type { Field, Message } from './parse-schema.ts';
-import { includes } from './versions.ts';
 
 const TEXTS = ['', 'a', 'topic-1', 'orders.v2', 'é', '漢字', '𝄞', '__consumer_offsets', '\u0000'];
 const ASCII = 'abcdefghijklmnopqrstuvwxyz0123456789-_.';

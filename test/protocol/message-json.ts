@@ -3,10 +3,10 @@
  * base64url, and a tagged field with its default value is omitted. A 64-bit integer that a double cannot hold becomes a
  * bigint, as `ExactWireReader` reads it.
  */
-import { parsePlainJson } from '../../base/json/plain-json.ts';
-import { ZERO_UUID } from '../../base/uuid.ts';
-import type { Field, Message } from './parse-schema.ts';
-import { includes } from './versions.ts';
+import { parsePlainJson } from '../../src/base/json/plain-json.ts';
+import { ZERO_UUID } from '../../src/base/uuid.ts';
+import type { Field, Message } from '../../src/protocol/generator/parse-schema.ts';
+import { includes } from '../../src/protocol/generator/versions.ts';
 
 export type JsonObject = { readonly [name: string]: unknown };
 

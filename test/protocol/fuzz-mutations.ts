@@ -2,8 +2,8 @@
  * Mutates a valid message as a hostile or broken peer might. A tracing reader locates the lengths, counts and tags, so
  * that most mutations target those.
  */
-import type { Prng } from '../../base/prng.ts';
-import { WireReader } from '../wire-reader.ts';
+import type { Prng } from '../../src/base/prng.ts';
+import { WireReader } from '../../src/protocol/wire-reader.ts';
 
 type Mark = {
   readonly position: number;

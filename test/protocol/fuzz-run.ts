@@ -5,16 +5,19 @@
  * a time limit.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { Prng } from '../../base/prng.ts';
-import { type MessageCodec, messageRegistry } from '../generated/message-registry.ts';
-import { ProtocolError } from '../protocol-error.ts';
-import { WireReader } from '../wire-reader.ts';
-import { WireWriter } from '../wire-writer.ts';
+import { Prng } from '../../src/base/prng.ts';
+import {
+  type MessageCodec,
+  messageRegistry,
+} from '../../src/protocol/generated/message-registry.ts';
+import { readSchemas } from '../../src/protocol/generator/generate.ts';
+import type { Message } from '../../src/protocol/generator/parse-schema.ts';
+import { ProtocolError } from '../../src/protocol/protocol-error.ts';
+import { WireReader } from '../../src/protocol/wire-reader.ts';
+import { WireWriter } from '../../src/protocol/wire-writer.ts';
 import { randomMessage } from './fuzz-messages.ts';
 import { type Mutated, mutate } from './fuzz-mutations.ts';
-import { readSchemas } from './generate.ts';
 import type { JsonObject } from './message-json.ts';
-import type { Message } from './parse-schema.ts';
 
 export type FuzzFailure = {
   readonly seed: number;
