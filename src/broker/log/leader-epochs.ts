@@ -6,6 +6,7 @@
  * when `isDirty`. If the file is stale after a power loss, recovery repairs it from the epochs of the batches past the
  * recovery point.
  */
+import { partitionPoint } from '../../base/collections/binary-search.ts';
 import type { EpochEntry } from './checkpoints.ts';
 
 const UNDEFINED_EPOCH = -1;
@@ -91,14 +92,12 @@ export class LeaderEpochs {
 
   /** Returns the leader epoch of the record at this offset, or -1 if it is unknown. */
   epochForOffset(offset: number): number {
-    let low = 0;
-    let high = this.entries.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (this.entries[middle]!.startOffset <= offset) low = middle + 1;
-      else high = middle;
-    }
-    return low === 0 ? UNDEFINED_EPOCH : this.entries[low - 1]!.leaderEpoch;
+    const index = partitionPoint(
+      0,
+      this.entries.length,
+      (i) => this.entries[i]!.startOffset <= offset,
+    );
+    return index === 0 ? UNDEFINED_EPOCH : this.entries[index - 1]!.leaderEpoch;
   }
 
   /**

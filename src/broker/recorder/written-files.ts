@@ -4,6 +4,8 @@
  *
  * Only appends are tracked, which covers log segments. All other reads are recorded.
  */
+import { partitionPoint } from '../../base/collections/binary-search.ts';
+
 type Piece = { readonly startBytes: number; readonly sizeBytes: number; readonly storedAt: number };
 
 export type WrittenFile = {
@@ -136,14 +138,7 @@ function disown(file: WrittenFile): void {
 
 /** Returns the index of the last stored write that starts at or before `positionBytes`, or -1 if there is none. */
 function indexOfPiece(pieces: readonly Piece[], positionBytes: number): number {
-  let low = 0;
-  let high = pieces.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (pieces[middle]!.startBytes <= positionBytes) low = middle + 1;
-    else high = middle;
-  }
-  return low - 1;
+  return partitionPoint(0, pieces.length, (i) => pieces[i]!.startBytes <= positionBytes) - 1;
 }
 
 function splitPath(path: string): readonly [string, string] {

@@ -4,6 +4,7 @@
  * Such entries can also occur in the middle, because the slab of a large append, or a slab with a pending write, may
  * outlive the slabs of its neighbors.
  */
+import { partitionPoint } from '../../../base/collections/binary-search.ts';
 import { batchSizeBytes, lastOffset } from '../../../protocol/records/record-batch.ts';
 import type { TailEntry } from './tail.ts';
 
@@ -131,16 +132,14 @@ export class LogTail {
   /** Returns the index of the entry that contains `offset`, or -1 if it is not in the tail. */
   private find(offset: number): number {
     this.dropEvicted();
-    let low = this.head;
-    let high = this.entries.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (this.entries[middle]!.nextOffset <= offset) low = middle + 1;
-      else high = middle;
-    }
-    if (low === this.entries.length || isEvicted(this.entries[low]!)) return -1;
+    const index = partitionPoint(
+      this.head,
+      this.entries.length,
+      (i) => this.entries[i]!.nextOffset <= offset,
+    );
+    if (index === this.entries.length || isEvicted(this.entries[index]!)) return -1;
     // If the offset falls in a gap, return the next entry. Before the first entry return -1: the batch may be on disk.
-    return this.entries[low]!.baseOffset <= offset || low > this.head ? low : -1;
+    return this.entries[index]!.baseOffset <= offset || index > this.head ? index : -1;
   }
 }
 

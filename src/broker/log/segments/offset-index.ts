@@ -2,6 +2,7 @@
  * Maps offsets to file positions (Kafka's OffsetIndex). Each 8-byte entry holds the last offset of a batch, relative to
  * the segment's base offset, and the position of that batch. All batches before that position have lower offsets.
  */
+import { partitionPoint } from '../../../base/collections/binary-search.ts';
 import { IndexEntries } from './index-entries.ts';
 
 export const OFFSET_ENTRY_BYTES = 8;
@@ -44,14 +45,7 @@ export class OffsetIndex {
 
   /** Returns the index of the last entry whose offset is at most `offset`, or -1 if there is none. */
   floorEntry(offset: number): number {
-    let low = 0;
-    let high = this.count;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (this.offsetAt(middle) <= offset) low = middle + 1;
-      else high = middle;
-    }
-    return low - 1;
+    return partitionPoint(0, this.count, (i) => this.offsetAt(i) <= offset) - 1;
   }
 
   /** Returns the file position from which to scan for `offset`. */
@@ -66,15 +60,9 @@ export class OffsetIndex {
    */
   startOfWindow(endBytes: number, windowBytes: number): number {
     if (endBytes <= windowBytes) return 0;
-    let low = 0;
-    let high = this.count;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (this.positionAt(middle) < endBytes - windowBytes) low = middle + 1;
-      else high = middle;
-    }
-    if (low < this.count && this.positionAt(low) < endBytes) return this.positionAt(low);
-    return low === 0 ? 0 : this.positionAt(low - 1);
+    const index = partitionPoint(0, this.count, (i) => this.positionAt(i) < endBytes - windowBytes);
+    if (index < this.count && this.positionAt(index) < endBytes) return this.positionAt(index);
+    return index === 0 ? 0 : this.positionAt(index - 1);
   }
 
   /** Removes the index entries at or above `offset`. */

@@ -1,5 +1,7 @@
 /** The segments of one log by base offset; the last one is active. Kafka's LogSegments. */
+
 import { assert } from '../../../base/assert.ts';
+import { partitionPoint } from '../../../base/collections/binary-search.ts';
 import type { Segment } from './segment.ts';
 
 export class Segments {
@@ -44,14 +46,7 @@ export class Segments {
 
   /** Returns the index of the last segment whose base offset is at most `offset`, or -1 if there is none. */
   floorIndex(offset: number): number {
-    let low = 0;
-    let high = this.list.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (this.list[middle]!.baseOffset <= offset) low = middle + 1;
-      else high = middle;
-    }
-    return low - 1;
+    return partitionPoint(0, this.list.length, (i) => this.list[i]!.baseOffset <= offset) - 1;
   }
 
   at(index: number): Segment | undefined {

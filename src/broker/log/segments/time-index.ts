@@ -5,6 +5,7 @@
  * When a segment becomes inactive, its largest timestamp is appended as the last entry, so that retention and lookups
  * by time need not read the log.
  */
+import { partitionPoint } from '../../../base/collections/binary-search.ts';
 import { readInt64, writeInt64 } from '../../../protocol/records/int64.ts';
 import { IndexEntries } from './index-entries.ts';
 
@@ -50,14 +51,8 @@ export class TimeIndex {
 
   /** Returns the offset from which to scan for the first record at or after `timestamp`. */
   lookUp(timestamp: number): number {
-    let low = 0;
-    let high = this.count;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (this.timestampAt(middle) <= timestamp) low = middle + 1;
-      else high = middle;
-    }
-    return low === 0 ? this.baseOffset : this.offsetAt(low - 1);
+    const index = partitionPoint(0, this.count, (i) => this.timestampAt(i) <= timestamp);
+    return index === 0 ? this.baseOffset : this.offsetAt(index - 1);
   }
 
   /** Keeps the entries whose offset is below `offset`. */

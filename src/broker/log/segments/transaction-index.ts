@@ -4,6 +4,7 @@
  *
  * A read_committed consumer skips these producers' records between the first and last offset of each entry.
  */
+import { partitionPoint } from '../../../base/collections/binary-search.ts';
 import { readInt64, writeInt64 } from '../../../protocol/records/int64.ts';
 import { IndexEntries } from './index-entries.ts';
 
@@ -55,14 +56,7 @@ export class TransactionIndex {
 
   /** Returns the index of the first entry whose marker is at or after `offset`, or `count` if there is none. */
   ceilingEntry(offset: number): number {
-    let low = 0;
-    let high = this.count;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (this.entryAt(middle).lastOffset < offset) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return partitionPoint(0, this.count, (i) => this.entryAt(i).lastOffset < offset);
   }
 
   /**

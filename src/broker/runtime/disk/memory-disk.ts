@@ -3,6 +3,7 @@
  * `takeCompletions` delivers the completions.
  */
 
+import { partitionPoint } from '../../../base/collections/binary-search.ts';
 import { setTimeout } from '../../../platform/real-time.ts';
 import type { Disk, DiskCompletion, FileHandle, FileInfo } from '../../log/disk.ts';
 import { nameOf, notFound, parentOf } from './disk-paths.ts';
@@ -145,14 +146,12 @@ class MemoryFile {
   }
 
   private chunkAt(positionBytes: number): number {
-    let low = 0;
-    let high = this.chunks.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (this.startOfChunk[middle]! <= positionBytes) low = middle + 1;
-      else high = middle;
-    }
-    return Math.max(0, low - 1);
+    const index = partitionPoint(
+      0,
+      this.chunks.length,
+      (i) => this.startOfChunk[i]! <= positionBytes,
+    );
+    return Math.max(0, index - 1);
   }
 }
 

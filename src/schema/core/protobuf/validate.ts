@@ -3,6 +3,7 @@
  * Style rules, such as the naming conventions of edition 2024, are not checked.
  * Only new schemas are validated: a stored schema must always load.
  */
+import { partitionPoint } from '../../../base/collections/binary-search.ts';
 import {
   type Element,
   elementsOf,
@@ -238,11 +239,6 @@ function byStart(a: Range, b: Range): number {
  * overlap.
  */
 function contains(ranges: readonly Range[], number: number): boolean {
-  let [low, high] = [0, ranges.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (ranges[middle]!.end < number) low = middle + 1;
-    else high = middle;
-  }
-  return low < ranges.length && ranges[low]!.start <= number;
+  const index = partitionPoint(0, ranges.length, (i) => ranges[i]!.end < number);
+  return index < ranges.length && ranges[index]!.start <= number;
 }
