@@ -184,6 +184,7 @@ function widthOf(code: number | undefined): number {
   return code !== undefined && code > 0xffff ? 2 : 1;
 }
 
+/** The search is written out, not `partitionPoint`, because it runs for each character. */
 function contains(set: CodePoints, code: number): boolean {
   let low = 0;
   let high = set.length;

@@ -85,6 +85,8 @@ export class SortedMap<Value extends NonNullable<unknown> | null> implements Rea
   }
 }
 
+// The searches are written out, not `partitionPoint`, because they run for each key.
+
 /** Returns the index of the first chunk whose last key is not below `key`. */
 function findChunk(chunks: readonly ByteString[][], key: ByteString): number {
   let low = 0;
