@@ -21,6 +21,7 @@ import {
 
 export type SchemaRegistryArguments = ServiceArguments & {
   readonly advertisedHost?: string | undefined;
+  readonly acls?: boolean | undefined;
   readonly logLevel: LogLevel;
 };
 
@@ -43,6 +44,7 @@ export async function runSchemaRegistry(
       ...endpoints,
       ...behavior,
       advertisedHost: args.advertisedHost ?? endpoints.advertisedHost,
+      authorizes: args.acls,
       logger,
       ca: args.tlsCa === undefined ? undefined : readUserText(args.tlsCa),
       joinsElectionAtStartup: true,
