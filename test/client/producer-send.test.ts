@@ -19,6 +19,7 @@ beforeAll(async () => {
       lost: {},
       growing: { partitions: 1 },
       small: { config: { 'max.message.bytes': 1000 } },
+      tiny: { config: { 'max.message.bytes': 1000 } },
       keyed: { config: { 'cleanup.policy': 'compact' } },
     },
   });
@@ -144,11 +145,10 @@ describe('records', () => {
   });
 
   it('tiny records are also sent in smaller batches', async () => {
-    const { length } = await valuesIn('small');
     const sent = await Promise.all(
-      Array.from({ length: 500 }, (_, i) => send('small', `${i % 10}`)),
+      Array.from({ length: 500 }, (_, i) => send('tiny', `${i % 10}`)),
     );
-    expect(sent.map(({ offset }) => offset)).toEqual(sent.map((_, i) => length + i));
+    expect(sent.map(({ offset }) => offset)).toEqual(sent.map((_, i) => i));
   });
 
   it('rejected records do not fail the other records of their batch', async () => {

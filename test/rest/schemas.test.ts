@@ -29,10 +29,10 @@ function produce(topic: string, format: SchemaFormat, body: object): Promise<Res
 }
 
 describe.each(['avro', 'jsonschema', 'protobuf'] as const)('%s', (format) => {
-  const topic = `${format}test`;
   const records = [{ value: { name: 'testUser' } }];
 
   it('produces through API v2, first with the schema, then with its id', async () => {
+    const topic = `${format}-v2`;
     const first = await produce(topic, format, { value_schema: SCHEMAS[format], records });
     expect(first).toMatchObject({ status: 200, body: { key_schema_id: null } });
     const id = first.body.value_schema_id;
@@ -42,6 +42,11 @@ describe.each(['avro', 'jsonschema', 'protobuf'] as const)('%s', (format) => {
   });
 
   it('consumes the records that were produced with a schema', async () => {
+    const topic = `${format}-consumed`;
+    await produce(topic, format, {
+      value_schema: SCHEMAS[format],
+      records: [...records, ...records],
+    });
     const { body } = await proxy.request('POST', `/consumers/${format}`, {
       format,
       'auto.offset.reset': 'earliest',
@@ -62,6 +67,8 @@ describe.each(['avro', 'jsonschema', 'protobuf'] as const)('%s', (format) => {
   });
 
   it('produces through API v3 with a schema, an id, a version, or the latest version', async () => {
+    const topic = `${format}-v3`;
+    await proxy.request('POST', root, { topic_name: topic });
     const data = { name: 'testUser' };
     const type = format.toUpperCase();
     const subject = `${topic}-value`;
