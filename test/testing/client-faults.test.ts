@@ -1,5 +1,5 @@
 /** Tests `kafka.faults` and `kafka.requests` with a separate Kafka client. */
-import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, it } from 'vitest';
 import { startTestBroker, type TestBroker } from '../../src/testing/index.ts';
 import { batchOf, PRODUCE_BY_NAME, produceRequest } from '../simulator/topics.ts';
 import { TcpClient } from '../support/tcp-client.ts';
@@ -7,14 +7,12 @@ import { TcpClient } from '../support/tcp-client.ts';
 let kafka: TestBroker;
 let client: TcpClient;
 
-beforeAll(async () => {
+beforeEach(async () => {
   kafka = await startTestBroker({ topics: { orders: { records: [{ value: 'before' }] } } });
   client = await TcpClient.open(kafka.listeners[0]!.port);
 });
 
-afterEach(() => kafka.faults.clear());
-
-afterAll(async () => {
+afterEach(async () => {
   await client.close();
   await kafka.stop();
 });
