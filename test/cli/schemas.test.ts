@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeEach, expect, it } from 'vitest';
 import { type Broker, startBroker } from '../../src/index.ts';
 import type { SchemaRegistry } from '../../src/schema-registry/start/standalone-registry.ts';
 import { startRegistry } from '../schema-registry/registry-client.ts';
@@ -17,16 +17,17 @@ const order = { type: 'record', name: 'Order', fields: [{ name: 'id', type: 'lon
 let broker: Broker;
 let registry: SchemaRegistry;
 
-beforeAll(async () => {
+beforeEach(async () => {
   broker = await startBroker({ port: 0 });
   registry = await startRegistry(broker.bootstrapServers);
 });
 
-afterAll(async () => {
+afterEach(async () => {
   await registry.close();
   await broker.stop();
-  rmSync(directory, { recursive: true });
 });
+
+afterAll(() => rmSync(directory, { recursive: true }));
 
 async function run(...words: readonly string[]): Promise<string> {
   const { stdout } = await runCommand(['schemas', ...words, '--registry', registry.url]);

@@ -1,5 +1,5 @@
 /** Offset commits that the coordinator rejects for some partitions. */
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, it } from 'vitest';
 import { Client } from '../../src/client/client.ts';
 import { commitOffsets } from '../../src/client/commit-offsets.ts';
 import { fetchCommittedOffsets } from '../../src/client/committed-offsets.ts';
@@ -8,11 +8,11 @@ import { startTestBroker, type TestBroker } from '../../src/testing/index.ts';
 let kafka: TestBroker;
 let client: Client;
 
-beforeAll(async () => {
+beforeEach(async () => {
   kafka = await startTestBroker({ topics: { orders: {}, parcels: {} } });
   client = new Client(kafka);
 });
-afterAll(async () => {
+afterEach(async () => {
   await client.close();
   await kafka.stop();
 });

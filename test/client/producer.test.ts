@@ -1,5 +1,15 @@
 /** Each record is written once and in order, even if responses are lost. */
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
+import {
+  afterAll,
+  afterEach,
+  beforeAll,
+  beforeEach,
+  describe,
+  expect,
+  it,
+  onTestFinished,
+  vi,
+} from 'vitest';
 import { Client } from '../../src/client/client.ts';
 import { Producer } from '../../src/client/producer/producer.ts';
 import type { ProducerOptions } from '../../src/client/producer/producer-types.ts';
@@ -222,7 +232,6 @@ it('sends smaller batches to a topic with a small max.message.bytes', async () =
   expect(producer.deliveries('small').get(0)).toEqual(delivery);
 });
 
-// This test must be last, because it does not restart the broker.
 it('does not hold keyless records for a partition without a leader', async () => {
   const name = 'half-there';
   const assignments = [[2], [1]].map((brokerIds, at) => ({ partitionIndex: at, brokerIds }));
@@ -230,6 +239,10 @@ it('does not hold keyless records for a partition without a leader', async () =>
   const request = { topics: [created], timeoutMs: PATIENCE_MS, validateOnly: false };
   expect((await client.request(createTopics, request)).topics).toMatchObject([{ errorCode: 0 }]);
   await kafka.brokers[1]!.stop();
+  onTestFinished(async () => {
+    await kafka.brokers[1]!.restart();
+    await kafka.moveLeader(name, 0, 2);
+  });
   await vi.waitFor(
     async () => {
       const { partitions } = await client.openTopic(name);

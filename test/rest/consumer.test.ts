@@ -1,5 +1,5 @@
 /** Tests a REST consumer instance when a fetch fails or its group rebalances between two reads. */
-import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { Client } from '../../src/client/client.ts';
 import type { FetchedRecord } from '../../src/client/consumer/fetched-batch.ts';
 import { Fetcher } from '../../src/client/consumer/fetcher.ts';
@@ -9,14 +9,14 @@ import { startTestBroker, type TestBroker } from '../../src/testing/index.ts';
 let kafka: TestBroker;
 const consumers: Consumer[] = [];
 
-beforeAll(async () => {
+beforeEach(async () => {
   kafka = await startTestBroker({ topics: { orders: {}, parcels: {}, letters: {}, notes: {} } });
   for (const topic of ['parcels', 'letters', 'notes']) {
     await kafka.produce(topic, [{ value: 'a' }, { value: 'b' }]);
   }
 });
-afterAll(async () => {
-  for (const consumer of consumers) await consumer.close();
+afterEach(async () => {
+  for (const consumer of consumers.splice(0)) await consumer.close();
   await kafka.stop();
 });
 

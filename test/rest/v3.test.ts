@@ -315,12 +315,13 @@ describe('records', () => {
   };
 
   it('produces records, and returns their partition and offset', async () => {
-    const { status, body } = await post('/topics/topic-1/records', record);
+    await proxy.createTopic('produced', 2);
+    const { status, body } = await post('/topics/produced/records', record);
     expect(status).toBe(200);
     expect(body).toEqual({
       error_code: 200,
       cluster_id: root.split('/').at(-1),
-      topic_name: 'topic-1',
+      topic_name: 'produced',
       partition_id: 1,
       offset: 0,
       timestamp: '2021-02-05T19:14:42Z',

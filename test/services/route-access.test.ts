@@ -67,7 +67,7 @@ const FROM_USER_OPTION: Setup = {
   start: () =>
     startAllServices(
       ACLS,
-      ['root', 'bob', 'dave'].map((it) => `${it}:${it}-secret`),
+      ['root', 'bob', 'dave', 'erin'].map((it) => `${it}:${it}-secret`),
     ),
   superUser: ROOT,
   authenticates: true,
@@ -218,7 +218,7 @@ it.each(Object.entries({ 'users from --user': FROM_USER_OPTION, ...byTier({}, TW
   },
 );
 
-// These tests share a broker, because each worker thread costs most of a second of CPU. Only `dave` is granted ACLs.
+// These tests share a broker, because each worker thread costs most of a second of CPU. Each has its own user.
 describe('with one SASL listener from --user', () => {
   let services: AllServices;
   beforeAll(async () => {
@@ -257,8 +257,8 @@ describe('with one SASL listener from --user', () => {
     await producer.connect();
     await producer.send({ topic: 'orders', messages: [{ value: Buffer.from([0, 0, 0, 0, 1]) }] });
     await producer.disconnect();
-    const describeOnly = allow('User:dave', 'TOPIC', '_schemas', AclOperationTypes.DESCRIBE);
-    await admin.createAcls({ acl: [describeOnly, allow('User:dave', 'TOPIC', 'orders')] });
+    const describeOnly = allow('User:erin', 'TOPIC', '_schemas', AclOperationTypes.DESCRIBE);
+    await admin.createAcls({ acl: [describeOnly, allow('User:erin', 'TOPIC', 'orders')] });
     await admin.disconnect();
     const pagesOf = async (caller: string): Promise<string[]> => {
       const { console: headers } = await headersOf(services, caller);
@@ -267,7 +267,7 @@ describe('with one SASL listener from --user', () => {
     };
     expect(await pagesOf('root')).toEqual(Array(2).fill(expect.stringContaining('orders-value')));
     const denied = expect.stringContaining('TOPIC_AUTHORIZATION_FAILED');
-    const pages = await pagesOf('dave');
+    const pages = await pagesOf('erin');
     expect(pages).toEqual([denied, denied]);
     expect(pages.join()).not.toContain('orders-value');
   });

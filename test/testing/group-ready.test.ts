@@ -29,6 +29,8 @@ beforeAll(async () => {
     'share.coordinator.state.topic.num.partitions': 1,
   };
   kafka = await startTestBroker({ topics, config, timeoutMs: 60_000 });
+  // Load the group coordinator, because a raw JoinGroup request is not retried.
+  await kafka.group('loaded').reset({ topics: ['idle'] });
 });
 
 afterAll(async () => {

@@ -11,7 +11,7 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
 import { byTier, IS_FULL_TIER } from '../../support/tier.ts';
-import { Explorer, MODES, type Mode, SETUP_NAMES } from './crash/explorer.ts';
+import { Explorer, MODES, type Mode, SETUP_NAMES, type SetupName } from './crash/explorer.ts';
 import { MUTATIONS } from './crash/mutations.ts';
 import { OPERATION_NAMES, type OperationName } from './crash/workload.ts';
 
@@ -29,11 +29,11 @@ function* sequences(length: number): Generator<readonly OperationName[]> {
   }
 }
 
-/** Explores each sequence in one mode. The full tier explores single operations in every mode. */
+/** Explores each sequence in one mode. The full tier adds the other setups, and every mode for single operations. */
 function exploreAll(explorer: Explorer, lengthMax: number): void {
   let count = 0;
   for (let length = 1; length <= lengthMax; length++) {
-    for (const setup of SETUP_NAMES) {
+    for (const setup of byTier<readonly SetupName[]>(['filled'], SETUP_NAMES)) {
       for (const names of sequences(length)) {
         const modes: readonly Mode[] =
           length === 1 && IS_FULL_TIER ? MODES : [MODES[count++ % MODES.length]!];
