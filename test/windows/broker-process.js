@@ -6,9 +6,9 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join, resolve } from 'node:path';
-import { setTimeout } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import kafkajs from 'kafkajs';
+import { until } from '../support/until.js';
 
 const LAUNCHER = resolve('node_modules/odradek/bin/odradek.js');
 const POLL_INTERVAL_MS = 100;
@@ -36,13 +36,13 @@ export async function odradek(...args) {
  * Polls while a broker of the scenario runs. This file is copied into a project of its own, where it cannot import
  * test/support/until.js.
  */
-export async function until(condition) {
-  const deadlineMs = performance.now() + WAIT_TIMEOUT_MS;
-  while (!(await condition())) {
-    assert.notEqual(running.size, 0, 'the broker has exited');
-    assert.ok(performance.now() < deadlineMs, `timed out waiting for ${condition}`);
-    await setTimeout(POLL_INTERVAL_MS);
-  }
+export function untilWhileRunning(condition) {
+  const check = async () => {
+    const value = await condition();
+    assert.ok(value || running.size > 0, 'the broker has exited');
+    return value;
+  };
+  return until(String(condition), WAIT_TIMEOUT_MS, check, POLL_INTERVAL_MS);
 }
 
 export function killBrokers() {
@@ -74,7 +74,13 @@ export class BrokerProcess {
   }
 
   constructor(args, readsLog) {
-    const nodeArgs = ['--require', resolve('signal-bridge.cjs'), LAUNCHER, 'start', ...args];
+    const nodeArgs = [
+      '--require',
+      resolve('windows/signal-bridge.cjs'),
+      LAUNCHER,
+      'start',
+      ...args,
+    ];
     this.child = spawn(process.execPath, nodeArgs, { stdio: ['ignore', 'pipe', 'pipe', 'ipc'] });
     if (readsLog) {
       this.child.stderr.on('data', (chunk) => {
@@ -110,7 +116,7 @@ export class BrokerProcess {
     const messages = [];
     await consumer.subscribe({ topic, fromBeginning: true });
     await consumer.run({ eachMessage: async ({ message }) => void messages.push(message) });
-    await until(() => Number(messages.at(-1)?.offset) >= end - 1);
+    await untilWhileRunning(() => Number(messages.at(-1)?.offset) >= end - 1);
     await consumer.disconnect();
     return messages.map(({ value }) => String(value));
   }

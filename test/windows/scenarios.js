@@ -7,7 +7,7 @@ import { setTimeout } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
 import { startBroker } from 'odradek';
 import { parseOptions, runSuite, selectByPattern } from '../support/suite.js';
-import { BrokerProcess, killBrokers, odradek, until } from './broker-process.js';
+import { BrokerProcess, killBrokers, odradek, untilWhileRunning } from './broker-process.js';
 import { serveFromExecutable } from './executable.js';
 
 const SCENARIO_TIMEOUT_MS = 120_000;
@@ -45,7 +45,7 @@ const scenarios = {
     const writes = VALUES.map((value) => broker.produce('orders', [value.repeat(50_000)]));
     const settled = Promise.allSettled(writes);
     await broker.admin.deleteTopics({ topics: ['orders'] });
-    await until(() => !readdirSync(dataDir).some((name) => name.startsWith('orders-')));
+    await untilWhileRunning(() => !readdirSync(dataDir).some((name) => name.startsWith('orders-')));
     await settled;
     await broker.createTopic('orders');
     await broker.produce('orders', ['new']);
@@ -54,8 +54,8 @@ const scenarios = {
 
   async 'retention deletes segments'(dataDir) {
     const broker = await brokerWithOrders(dataDir, { 'retention.ms': '1' });
-    await until(async () => (await broker.offsets('orders')).start === VALUES.length);
-    await until(
+    await untilWhileRunning(async () => (await broker.offsets('orders')).start === VALUES.length);
+    await untilWhileRunning(
       () => !readdirSync(join(dataDir, 'orders-0')).some((name) => name.startsWith('0'.repeat(20))),
     );
     await broker.shutDown();
@@ -70,7 +70,7 @@ const scenarios = {
     });
     await broker.produce('prices', VALUES, 'key');
     // A later record closes the segment, so that the cleaner may take it.
-    await until(async () => {
+    await untilWhileRunning(async () => {
       await broker.produce('prices', ['later'], 'other key');
       return !(await broker.consume('prices')).includes('one');
     });
@@ -104,15 +104,15 @@ const scenarios = {
     const path = join(dataDir, 'replication-offset-checkpoint');
     const hasOffset = (offset) =>
       existsSync(path) && readFileSync(path, 'utf8').includes(`orders 0 ${offset}`);
-    await until(() => hasOffset(3));
+    await untilWhileRunning(() => hasOffset(3));
     const file = openSync(path);
     await broker.produce('orders', ['four']);
     // The broker lists a refused rename in this file.
-    await until(() => existsSync(join(dataDir, '.pending-changes')));
+    await untilWhileRunning(() => existsSync(join(dataDir, '.pending-changes')));
     await broker.produce('orders', ['five']);
     assert.ok(!hasOffset(5));
     closeSync(file);
-    await until(() => hasOffset(5));
+    await untilWhileRunning(() => hasOffset(5));
     await broker.shutDown();
   },
 
@@ -125,7 +125,7 @@ const scenarios = {
       {},
       { args: ['--config', 'unknown.properties'], readsLog: false },
     );
-    await until(() => broker.child.stderr.readableLength > 0);
+    await untilWhileRunning(() => broker.child.stderr.readableLength > 0);
     assert.deepEqual(await broker.consume('orders'), VALUES);
     // The shutdown is clean, but only termination ends the blocked write.
     await broker.shutDown({ exitCode: 1 });
