@@ -226,10 +226,11 @@ export class TopicLog {
   /** The read loop. It has its own retries, because it survives every error and runs until `close`. */
   private async consume(first: Consumer): Promise<void> {
     let consumer: Consumer | null = first;
-    let lastProblem = '';
+    let lastProblem: string | null = null;
     while (this.client.isOpen) {
       try {
         consumer ??= await this.newConsumer();
+        lastProblem = null;
         this.endWaits();
         for (const record of await consumer.pollRecords()) this.deliver(record);
         for (const { partition, offset } of consumer.offsets())
@@ -241,7 +242,7 @@ export class TopicLog {
         if (!this.client.isOpen) return;
         const { message } = error as Error;
         // Warn once for an outage, and once for a topic that fails validation, which only an operator can fix.
-        if (consumer !== null || (!(error instanceof KafkaError) && message !== lastProblem))
+        if (lastProblem === null || (!(error instanceof KafkaError) && message !== lastProblem))
           this.options.logger.warn(`cannot read ${this.name}, retrying: ${message}`);
         lastProblem = message;
         consumer = null;
