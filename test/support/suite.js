@@ -39,10 +39,11 @@ const OPTIONS = {
 
 /** Parses the command line: the options of every suite, and the suite's own. Exits with code 2 if it is invalid. */
 export function parseOptions(own = {}) {
+  const options = { ...OPTIONS, ...own };
   try {
-    return parseArgs({ options: { ...OPTIONS, ...own } }).values;
+    return parseArgs({ options }).values;
   } catch (error) {
-    return exitWithUsageError(error.message);
+    return exitWithUsageError(`${error.message}\noptions: --${Object.keys(options).join(', --')}`);
   }
 }
 
