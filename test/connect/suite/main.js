@@ -17,7 +17,7 @@ const options = parseOptions({
   suite: { type: 'string', multiple: true },
   full: { type: 'boolean', default: false },
 });
-const env = { CONNECT_TEST_FULL: String(options.full || options.all) };
+const env = { PIPELINE_FULL: String(options.full || options.all) };
 const filter = options.case === undefined ? [] : ['-t', options.case];
 
 const suites = readdirSync(import.meta.dirname)

@@ -10,7 +10,7 @@ import { Example, PARTITIONS } from './example.ts';
 
 /** `backlog` limits how far the orders run ahead of the JDBC sink, so that every kill happens while rows flow. */
 const SIZE =
-  process.env['CONNECT_TEST_FULL'] === 'true'
+  process.env['PIPELINE_FULL'] === 'true'
     ? { rows: 1_000_000, transaction: 1000, backlog: 40_000 }
     : { rows: 5000, transaction: 50, backlog: 2000 };
 export const TIMEOUT_MS = 3_600_000;

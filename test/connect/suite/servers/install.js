@@ -1,7 +1,7 @@
 /**
  * Installs the servers of the suites from Debian or conda-forge.
  *
- *   CONNECT_TEST_CACHE   where conda-forge's packages are kept. Default: ~/.cache/odradek-connect, and for root
+ *   SERVERS_CACHE   where conda-forge's packages are kept. Default: ~/.cache/odradek-connect, and for root
  *                        /var/cache/odradek-connect, because some servers must run as another user.
  */
 import { spawnSync } from 'node:child_process';
@@ -16,7 +16,7 @@ export const isRoot = process.getuid?.() === 0;
 
 /** The directory for downloads that outlive a run. */
 export const cacheDirectory = resolve(
-  process.env['CONNECT_TEST_CACHE'] ??
+  process.env['SERVERS_CACHE'] ??
     join(isRoot ? '/var/cache' : join(homedir(), '.cache'), 'odradek-connect'),
 );
 
