@@ -123,6 +123,7 @@ describe('odradek connect', () => {
         'typos.properties: connector source is valid',
         '  warning: errors.tolerence is not a known setting: did you mean errors.tolerance?',
         '  warning: transforms.m.type has no effect, because transforms does not list m',
+        '  warning: java.tuning is not a known setting, and has no effect',
         'swap.properties: connector swap is valid',
         '  warning: fiel is not a known setting: did you mean file?',
         '',

@@ -2,13 +2,16 @@
 
 import { JavaRegex } from '../../base/text/java-regex/java-regex.ts';
 import {
+  type ConfigDefinition,
   formatSetting,
   type RawConfig,
   type Setting,
   type SettingValue,
   setting,
   validateSetting,
+  withPrefix,
 } from '../data/config.ts';
+import { findRefusedSettings, settingStatus } from '../data/setting-support.ts';
 import { checkRegex } from '../data/transforms/define-transform.ts';
 import type { Settings } from './framework-config.ts';
 
@@ -27,6 +30,8 @@ export class ConfigReport {
   /** The config, with its variables resolved. */
   readonly raw: RawConfig;
   private readonly settingByName: Map<string, ReportedSetting> = new Map();
+  /** The given names that a plug-in declares without a type. */
+  private readonly otherNames: Set<string> = new Set();
 
   constructor(raw: RawConfig) {
     this.raw = raw;
@@ -67,6 +72,21 @@ export class ConfigReport {
       isValid &&= errors.length === 0;
     }
     return isValid;
+  }
+
+  /** Checks the settings that a plug-in declares without a type. Returns whether none of them is refused. */
+  addOthers(definition: ConfigDefinition, prefix: string = ''): boolean {
+    const raw = withPrefix(this.raw, prefix);
+    for (const name of Object.keys(raw)) {
+      if (settingStatus(definition, name).status !== 'unknown') this.otherNames.add(prefix + name);
+    }
+    const refused = findRefusedSettings(definition, raw);
+    for (const { key, message } of refused) this.addError(prefix + key, message);
+    return refused.length === 0;
+  }
+
+  isKnown(name: string): boolean {
+    return this.settingByName.has(name) || this.otherNames.has(name);
   }
 
   addError(name: string, message: string): void {

@@ -13,6 +13,8 @@ import {
   setting,
   tuning,
 } from '../data/config.ts';
+import type { Plugin } from '../data/plugin.ts';
+import { type SettingStatus, settingStatus } from '../data/setting-support.ts';
 import { checkRegex } from '../data/transforms/define-transform.ts';
 
 export type Settings = Readonly<Record<string, Setting>>;
@@ -123,6 +125,7 @@ const COMMON_SETTINGS: Settings = {
       ),
       default: 'restart',
     }),
+    'The values of the built-in config providers do not expire.',
   ),
   'errors.retry.timeout': setting.long({
     ...errors(
@@ -278,11 +281,26 @@ const SINK_SETTINGS: Settings = {
   }),
 };
 
-/** Returns the worker's settings for a connector plug-in. */
-export function frameworkSettings(plugin: {
-  readonly kind: 'source' | 'sink';
-  readonly version: string;
-}): Settings {
+const CLIENT_OVERRIDES = ['producer.override.*', 'consumer.override.*', 'admin.override.*'];
+const TOPIC_CREATION = ['topic.creation.*.*'];
+
+type ConnectorKind = { readonly kind: 'source' | 'sink'; readonly version: string };
+
+/** Returns the worker's settings for a connector plug-in, including those with a free prefix. */
+export function frameworkConfig(plugin: ConnectorKind): ConfigDefinition {
+  const implemented = [...CLIENT_OVERRIDES, ...(plugin.kind === 'source' ? TOPIC_CREATION : [])];
+  return defineConfig(frameworkSettings(plugin), { implemented });
+}
+
+/** Returns the status of a setting in a config of the plug-in. For a connector, the worker's own settings count too. */
+export function pluginSettingStatus(plugin: Plugin, name: string): SettingStatus {
+  const own = settingStatus(plugin.config, name);
+  if (own.status !== 'unknown' || (plugin.kind !== 'source' && plugin.kind !== 'sink')) return own;
+  return settingStatus(frameworkConfig(plugin), name);
+}
+
+/** Returns the worker's typed settings for a connector plug-in. */
+export function frameworkSettings(plugin: ConnectorKind): Settings {
   const settings = plugin.kind === 'source' ? SOURCE_SETTINGS : SINK_SETTINGS;
   const version = { ...settings['connector.plugin.version']!, default: plugin.version };
   return { ...settings, 'connector.plugin.version': version };

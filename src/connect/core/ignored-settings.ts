@@ -1,28 +1,36 @@
 /**
- * Finds settings that have no effect because of a likely mistake. They are warnings, not errors: Apache Kafka accepts any
- * unknown setting, and existing files have many that only tune a Java connector.
+ * Finds the settings that neither the worker nor a plug-in declares. They are warnings, not errors, because Apache Kafka
+ * accepts any unknown setting.
  */
 import { nearestWord } from '../../base/text/nearest-word.ts';
 import type { ConfigReport } from './config-report.ts';
 
 const STAGE_TYPE = /^(transforms|predicates)\.(.+)\.type$/;
+const CONVERTER_SETTING = /^((?:key|value|header)\.converter)\./;
 const TYPO_CHANGES_MAX = 2;
 
-/** Returns a warning for each misspelled name, and for each transform or predicate that is defined but not listed. */
+/** Returns a warning for each unknown name, and for each converter, transform or predicate that is not in use. */
 export function findIgnoredSettings(report: ConfigReport): string[] {
   const isGiven = (name: string): boolean => Object.hasOwn(report.raw, name);
   const unset = [...report.settings.keys()].filter((name) => !isGiven(name));
   const listed = ['transforms', 'predicates'].flatMap((list) =>
     report.list(list).map((alias) => `${list}.${alias}.`),
   );
-  return Object.keys(report.raw).flatMap((name) => {
-    if (report.settings.has(name)) return [];
+  const isListed = (name: string): boolean => listed.some((prefix) => name.startsWith(prefix));
+  const unknown = Object.keys(report.raw).filter((name) => !report.isKnown(name));
+  const unlisted = unknown
+    .filter((name) => STAGE_TYPE.test(name) && !isListed(name))
+    .map((name) => name.slice(0, -'type'.length));
+  return unknown.flatMap((name) => {
     const [, list, alias] = STAGE_TYPE.exec(name) ?? [];
-    if (list !== undefined && !listed.some((prefix) => name.startsWith(prefix))) {
+    if (list !== undefined && !isListed(name))
       return [`${name} has no effect, because ${list} does not list ${alias}`];
-    }
+    if (unlisted.some((prefix) => name.startsWith(prefix))) return [];
+    const [, converter] = CONVERTER_SETTING.exec(name) ?? [];
+    if (converter !== undefined && !isGiven(converter))
+      return [`${name} has no effect, because the connector does not set ${converter}`];
     const nearest = nearestWord(name, unset, TYPO_CHANGES_MAX);
-    if (nearest === null) return [];
+    if (nearest === null) return [`${name} is not a known setting, and has no effect`];
     return [`${name} is not a known setting: did you mean ${nearest}?`];
   });
 }

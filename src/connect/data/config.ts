@@ -7,8 +7,12 @@
  *   'batch.size': setting.int({ default: 2000, check: atLeast(1) }),        // number
  *   file: setting.string({ default: null }),                                // string | null
  *   mode: setting.choice(['insert', 'upsert'], { default: 'insert' }),      // 'insert' | 'upsert'
- *   'buffer.bytes': tuning(setting.int({ default: 1024 })),                 // accepted, has no effect
- *   'ssl.keystore': unsupported(setting.string({ default: null })),         // any other value is an error
+ *   'pool.size': tuning(setting.int({ default: 5 }), 'A task has one connection.'),  // parsed, has no effect
+ *   'ssl.keystore': unsupported(setting.string({ default: null }), 'Use ssl.key.'),  // any other value is an error
+ * }, {
+ *   implemented: ['header.*'],                                              // read from `originals`
+ *   tuning: { 'pool.*': 'A task has one connection.' },
+ *   unsupported: { 'kerberos.*': 'Use a password.' },                       // any value is an error
  * });
  * type Config = ConfigOf<typeof config>;
  */
@@ -24,6 +28,7 @@ import {
 import { javaNumberText } from '../../base/text/java-number.ts';
 import { javaTrim } from '../../base/text/java-trim.ts';
 import { ConnectConfigError } from './errors.ts';
+import { findRefusedSettings, type OtherSettings, refusalText } from './setting-support.ts';
 
 export { invalidValue, rangeReason };
 
@@ -67,6 +72,8 @@ export type Setting<T = SettingValue> = SettingMetadata & {
   readonly spellings?: readonly string[];
   /** Absent for an implemented setting: see `tuning` and `unsupported`. */
   readonly support?: 'tuning' | 'unsupported';
+  /** Why a tuning setting cannot affect data, security or failures, or what to use instead of an unsupported one. */
+  readonly reason?: string;
 };
 
 type Options<T> = SettingMetadata & { readonly check?: Check<T> };
@@ -136,9 +143,13 @@ export const setting: {
   choice,
 };
 
-/** Marks a setting that only tunes the Java implementation. It is parsed and accepted, and has no effect. */
-export function tuning<T>(base: Setting<T>): Setting<T> {
-  return { ...base, support: 'tuning' };
+/**
+ * Marks a setting that only tunes the Java implementation. It is parsed and accepted, and has no effect.
+ *
+ * @param reason Why ignoring the setting cannot affect data, security or failures.
+ */
+export function tuning<T>(base: Setting<T>, reason: string = ''): Setting<T> {
+  return { doc: `Has no effect. ${reason}`.trim(), ...base, support: 'tuning', reason };
 }
 
 /** Marks a setting that changes the data and is not implemented. Any value but its default fails validation. */
@@ -149,9 +160,9 @@ export function unsupported<T extends SettingValue>(base: Setting<T>, advice?: s
       return undefined;
     const remedy =
       advice ?? (fallback === '' ? 'Remove it.' : `Remove it, or set it to ${fallback}.`);
-    return `Odradek does not implement this setting. ${remedy}`;
+    return refusalText(remedy);
   };
-  return { ...base, support: 'unsupported', check };
+  return { ...base, support: 'unsupported', reason: advice ?? '', check };
 }
 
 /** Checks that a number is in a range. Both ends are included. */
@@ -175,6 +186,8 @@ export type Problem = { readonly key: string; readonly message: string };
 export type ConfigDefinition<Config = unknown> = {
   /** The settings by name, in the order in which the REST API lists them. */
   readonly settings: Readonly<Record<string, Setting>>;
+  /** The settings that are declared by name or pattern alone. The REST API does not list them. */
+  readonly others?: OtherSettings;
   /** Parses a config and ignores undefined keys. Throws `ConnectConfigError` for the first invalid setting. */
   parse(raw: RawConfig): Config;
 };
@@ -187,13 +200,17 @@ export type ParsedConfig<Settings> = {
 export type ConfigOf<Definition> =
   Definition extends ConfigDefinition<infer Config> ? Config : never;
 
-/** Defines a plug-in's settings. The type of the parsed config is inferred from them. */
+/** Defines a plug-in's settings, from which the parsed config's type is inferred. Any other name causes a warning. */
 export function defineConfig<Settings extends Readonly<Record<string, Setting>>>(
   settings: Settings,
+  others: OtherSettings = {},
 ): ConfigDefinition<ParsedConfig<Settings>> {
   return {
     settings,
+    others,
     parse(raw) {
+      const [refused] = findRefusedSettings({ settings, others }, raw);
+      if (refused !== undefined) throw new ConnectConfigError(refused.message, refused.key);
       const config: Record<string, unknown> = { originals: raw };
       for (const [name, definition] of Object.entries(settings)) {
         const { value, errors } = validateSetting(name, definition, raw);

@@ -66,7 +66,8 @@ async function validateStage(
   if (plugin === null) return;
   checkVersion(report, plugin, `${prefix}type`, `${prefix}plugin.version`);
   const own = { ...plugin.config.settings, ...(kind === 'transformation' && CONDITION_SETTINGS) };
-  const isParsed = report.add(embed(own, group), prefix);
+  const isSupported = report.addOthers(plugin.config, prefix);
+  const isParsed = report.add(embed(own, group), prefix) && isSupported;
   if (kind === 'transformation') checkCondition(report, prefix);
   try {
     if (isParsed) plugin.create(plugin.config.parse(withPrefix(report.raw, prefix)));
@@ -126,8 +127,10 @@ export async function validateConverters(
     } else if (Object.hasOwn(report.raw, name)) {
       // As in Apache Kafka, a connector's converter settings count only if it also names the converter.
       const raw = { ...withPrefix(report.raw, `${name}.`), 'converter.type': role };
+      const isSupported = report.addOthers(plugin.config, `${name}.`);
       try {
-        if (report.add(plugin.config.settings, `${name}.`, raw)) createConverter(plugin, raw, role);
+        if (report.add(plugin.config.settings, `${name}.`, raw) && isSupported)
+          createConverter(plugin, raw, role);
       } catch (error) {
         addFailure(report, error, `${name}.`, name);
       }

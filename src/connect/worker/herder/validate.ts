@@ -9,7 +9,7 @@ import {
   checkTopicCreation,
   type SettingError,
 } from '../../core/config-report.ts';
-import { frameworkSettings } from '../../core/framework-config.ts';
+import { frameworkConfig } from '../../core/framework-config.ts';
 import { findIgnoredSettings } from '../../core/ignored-settings.ts';
 import { invalidValue } from '../../data/config.ts';
 import type { ConnectorPlugin, SourcePlugin } from '../../data/plugin.ts';
@@ -50,12 +50,15 @@ export async function validateConnector(
   const plugin = await findConnector(config, context.plugins);
   const { resolved, problems } = resolveAll(config, context.resolveVariables);
   const report = new ConfigReport(resolved);
-  report.add(frameworkSettings(plugin));
+  const framework = frameworkConfig(plugin);
+  report.add(framework.settings);
+  report.addOthers(framework);
   checkVersion(report, plugin, 'connector.class', 'connector.plugin.version');
   if (plugin.kind === 'sink') checkSinkTopics(report);
   else checkTopicCreation(report);
   await validateStages(report, context.plugins);
-  const isParsed = report.add(plugin.config.settings) && problems.length === 0;
+  const isSupported = report.addOthers(plugin.config);
+  const isParsed = report.add(plugin.config.settings) && isSupported && problems.length === 0;
   await validateConverters(report, context);
   for (const { key, message } of checkClientOverrides(
     new Map(Object.entries(resolved)),
@@ -65,7 +68,7 @@ export async function validateConnector(
   }
   for (const { name, message } of problems) report.addError(name, message);
   if (isParsed) await validateWithPlugin(report, plugin);
-  if (plugin.kind === 'source') checkExactlyOnce(report, plugin, context.settings);
+  if (plugin.kind === 'source') checkExactlyOnce(report, plugin, context.settings, isParsed);
   const errors = report.errors.map(({ name, message }) => {
     return {
       name,
@@ -169,6 +172,7 @@ function checkExactlyOnce(
   report: ConfigReport,
   plugin: SourcePlugin,
   { mode }: WorkerSettings,
+  isParsed: boolean,
 ): void {
   if (report.text('transaction.boundary') === 'connector') {
     report.addError(
@@ -183,10 +187,7 @@ function checkExactlyOnce(
     report.addError(name, 'This worker does not have exactly-once source support enabled.');
     return;
   }
-  const isParsable = Object.keys(plugin.config.settings).every(
-    (key) => report.settings.get(key)?.errors.length === 0,
-  );
-  if (isParsable && plugin.exactlyOnce?.(plugin.config.parse(report.raw)) !== true) {
+  if (isParsed && plugin.exactlyOnce?.(plugin.config.parse(report.raw)) !== true) {
     report.addError(
       name,
       'The connector does not support exactly-once semantics with the provided configuration.',

@@ -1,0 +1,83 @@
+/**
+ * The status of a setting. A plug-in that replaces a Java class declares every setting of that class as implemented,
+ * unsupported or tuning, so that none is ignored unnoticed. The worker warns about all other names.
+ */
+
+/**
+ * Settings that are declared without a type. In a name, `*` stands for any text. A typed setting takes precedence over
+ * these, and a longer pattern over a shorter one.
+ */
+export type OtherSettings = {
+  /** The plug-in reads these from `originals`. */
+  readonly implemented?: readonly string[];
+  /** Accepted without effect. The value says why the setting cannot affect data, security or failures. */
+  readonly tuning?: Readonly<Record<string, string>>;
+  /** Any non-empty value fails validation. The value says why, or what to use instead. */
+  readonly unsupported?: Readonly<Record<string, string>>;
+};
+
+export type SettingStatus =
+  | { readonly status: 'implemented' | 'unknown' }
+  | { readonly status: 'tuning' | 'unsupported'; readonly reason: string };
+
+/** The part of a `ConfigDefinition` that determines the statuses. */
+type Declarations = {
+  readonly settings: Readonly<
+    Record<string, { readonly support?: 'tuning' | 'unsupported'; readonly reason?: string }>
+  >;
+  readonly others?: OtherSettings;
+};
+
+export function settingStatus(
+  { settings, others = {} }: Declarations,
+  name: string,
+): SettingStatus {
+  if (Object.hasOwn(settings, name)) {
+    const { support, reason = '' } = settings[name]!;
+    return support === undefined ? { status: 'implemented' } : { status: support, reason };
+  }
+  let found: SettingStatus = { status: 'unknown' };
+  let foundLength = -1;
+  const consider = (pattern: string, status: SettingStatus): void => {
+    const length = pattern === name ? Infinity : pattern.length;
+    if (length > foundLength && matches(pattern, name)) [found, foundLength] = [status, length];
+  };
+  for (const status of ['unsupported', 'tuning'] as const) {
+    for (const [pattern, reason] of Object.entries(others[status] ?? {}))
+      consider(pattern, { status, reason });
+  }
+  for (const pattern of others.implemented ?? []) consider(pattern, { status: 'implemented' });
+  return found;
+}
+
+/** Returns an error for each of the `others.unsupported` that has a value. The value may be a secret, and is omitted. */
+export function findRefusedSettings(
+  declarations: Declarations,
+  raw: Readonly<Record<string, string | null>>,
+): { readonly key: string; readonly message: string }[] {
+  if (declarations.others?.unsupported === undefined) return [];
+  return Object.entries(raw).flatMap(([key, value]) => {
+    if (Object.hasOwn(declarations.settings, key) || !value?.trim()) return [];
+    const found = settingStatus(declarations, key);
+    if (found.status !== 'unsupported') return [];
+    return [{ key, message: `Invalid configuration ${key}: ${refusalText(found.reason)}` }];
+  });
+}
+
+export function refusalText(reason: string): string {
+  return `Odradek does not implement this setting. ${reason}`;
+}
+
+function matches(pattern: string, name: string): boolean {
+  const [first = '', ...rest] = pattern.split('*');
+  const last = rest.pop();
+  if (last === undefined) return name === first;
+  if (!name.startsWith(first)) return false;
+  let at = first.length;
+  for (const part of rest) {
+    const index = name.indexOf(part, at);
+    if (index < 0) return false;
+    at = index + part.length;
+  }
+  return name.length - at >= last.length && name.endsWith(last);
+}
