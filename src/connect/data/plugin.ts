@@ -71,8 +71,16 @@ export type SourcePlugin<Config = unknown> = ConnectorBase<'source', Config> & {
 export type SinkContext = TaskContext & {
   /** Makes the worker continue a partition at this offset. It may be called from `assigned` and `put`. */
   seek(next: TopicPartitionOffset): void;
-  /** Reports a record that the sink cannot write. Rejects unless `errors.tolerance` is `all`. */
+  /**
+   * Reports a record that the target refuses. It resolves, and the record is skipped, only if `errors.tolerance` is `all`
+   * and the connector has a dead letter queue or `errors.log.enable=true`. Otherwise it rejects, and the task fails.
+   */
   reject(record: SinkRecord, error: Error): Promise<void>;
+  /**
+   * Reports a record that the sink omits because a setting of its own says so. The worker logs and counts the record,
+   * and writes it to the dead letter queue if there is one. `errors.tolerance` does not apply.
+   */
+  skip(record: SinkRecord, error: Error): Promise<void>;
 };
 
 /** The worker never calls two methods of a sink task concurrently. */

@@ -130,7 +130,7 @@ function newConnectApp(worker: Worker, options: ConnectAppOptions): FastifyInsta
       method: route.method,
       url: route.path,
       handler: async (request, reply) => {
-        checkHeaders(request, reply);
+        if (route.path !== '/metrics') checkHeaders(request, reply);
         if (callers?.authenticates && !route.isPublic)
           await authorize(callers, options.settings, request);
         return send(worker, reply, await dispatch(route, worker, request, ca));
@@ -160,6 +160,8 @@ function send({ scheme, herder }: Worker, reply: Reply, response: Response): Rep
     reply.header('location', `${scheme}://${host}/connectors/${segment}`);
   }
   reply.code(status);
+  if (response.metricsText !== undefined)
+    return reply.type('text/plain; version=0.0.4; charset=utf-8').send(response.metricsText);
   // Fastify would add a charset to the content type of a string.
   return jsonText === undefined
     ? reply.send()

@@ -47,8 +47,7 @@ export class ElasticsearchTask implements SinkTask {
     }
     if (batch.length > 0) await this.#send(batch, skipped);
     // Skipped records are reported last, so that a repeated `put` does not report them twice.
-    if (this.#config.originals['errors.tolerance']?.trim().toLowerCase() !== 'all') return;
-    for (const [record, error] of skipped) await this.#context.reject(record, error);
+    for (const [record, error] of skipped) await this.#context.skip(record, error);
   }
 
   async close(): Promise<void> {}

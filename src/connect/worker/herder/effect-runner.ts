@@ -11,7 +11,7 @@ import type { Effect } from '../../core/worker-view.ts';
 import { ConnectError } from '../../data/errors.ts';
 import type { WorkerSettings } from '../settings/worker-settings.ts';
 import { errorTrace } from '../tasks/error-trace.ts';
-import type { TaskHandle, TaskListener, TaskRuntime } from '../tasks/task-runtime.ts';
+import type { TaskHandle, TaskListener, TaskMetrics, TaskRuntime } from '../tasks/task-runtime.ts';
 import type { LoggerLevels } from './logger-levels.ts';
 import type { Store } from './stores.ts';
 import { computeTaskConfigs, type ResolveVariables, resolveConfig } from './task-configs.ts';
@@ -67,6 +67,10 @@ export class EffectRunner {
         void this.writeStatuses(effect.records);
         break;
     }
+  }
+
+  taskMetrics(): [TaskId, TaskMetrics][] {
+    return Array.from(this.handleById, ([id, { metrics }]) => [id, metrics]);
   }
 
   /** Makes the connector's tasks report their topics again. */

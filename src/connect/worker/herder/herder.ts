@@ -18,7 +18,7 @@ import { StatusState } from '../../core/status-state.ts';
 import type { TaskId } from '../../core/task-id.ts';
 import { WorkerCore } from '../../core/worker-core.ts';
 import type { WorkerSettings } from '../settings/worker-settings.ts';
-import type { TaskRuntime } from '../tasks/task-runtime.ts';
+import type { TaskMetrics, TaskRuntime } from '../tasks/task-runtime.ts';
 import { WrongWorkerError } from './api-error.ts';
 import { type EffectPorts, EffectRunner } from './effect-runner.ts';
 import { LoggerLevels, parseLevel } from './logger-levels.ts';
@@ -122,6 +122,11 @@ export class Herder implements EffectPorts {
     clearTimeout(this.retryTimer);
     await Promise.all([this.group.leave(), this.configStore.close(), this.statusStore.close()]);
     this.reconcile();
+  }
+
+  /** Returns the counters of this worker's tasks. */
+  taskMetrics(): [TaskId, TaskMetrics][] {
+    return this.effects.taskMetrics();
   }
 
   findLeader(): Destination {

@@ -3,11 +3,13 @@ import { inspect } from 'node:util';
 import { backoffMs } from '../../../base/backoff.ts';
 import { messageOf } from '../../../base/error-message.ts';
 import type { FetchedRecord } from '../../../client/consumer/fetched-batch.ts';
+import { KafkaError } from '../../../client/kafka-error.ts';
 import { nowMs } from '../../../platform/real-time.ts';
 import { ConnectError, RetriableError } from '../../data/errors.ts';
 import type { ConnectRecord, TopicPartitionOffset } from '../../data/record.ts';
 import type { ErrorSettings } from '../settings/task-settings.ts';
 import type { DeadLetterQueue } from './dead-letter-queue.ts';
+import { errorClassName } from './error-trace.ts';
 import type { Pipeline, Stage } from './pipeline.ts';
 import type { TaskControl } from './task-control.ts';
 
@@ -54,36 +56,71 @@ export class ErrorPolicy {
         error = nextError;
       }
     }
-    await this.report(error, pipeline.stage, culprit);
+    if (!this.settings.isTolerant) await this.fail(error, pipeline.stage, culprit);
+    await this.skip(error, pipeline.stage, culprit);
     return null;
   }
 
-  /** Logs the record and writes it to the dead letter queue. Throws unless `errors.tolerance` is `all`. */
-  async report(error: unknown, stage: Stage, culprit: FailedRecord): Promise<void> {
-    this.log(error, stage, culprit);
-    if ('fetched' in culprit && culprit.fetched !== null)
-      await this.deadLetters?.add(culprit.fetched, stage, error);
-    if (this.settings.isTolerant) return;
-    const context = new ConnectError(
-      `${stageText(stage)} failed${recordLocationText(culprit)}: ${messageOf(error)}`,
-      {
-        cause: error,
-      },
-    );
+  /**
+   * Handles a record that a sink's target refuses. As in Java, which gives a task no `ErrantRecordReporter` otherwise,
+   * skipping it needs a dead letter queue or `errors.log.enable` besides the tolerance.
+   */
+  reject(error: unknown, stage: Stage, culprit: FailedRecord): Promise<void> {
+    const { isTolerant, logsErrors } = this.settings;
+    if (!isTolerant) return this.fail(error, stage, culprit);
+    if (this.deadLetters !== null || logsErrors) return this.skip(error, stage, culprit);
+    const message =
+      `${failureText(stage, culprit)}: ${messageOf(error)}. errors.tolerance=all skips a record that the target ` +
+      'refuses only with errors.deadletterqueue.topic.name or errors.log.enable=true';
+    return Promise.reject(new ConnectError(message, { cause: error }));
+  }
+
+  /** Logs and counts a skipped record, and writes it to the dead letter queue. */
+  async skip(error: unknown, stage: Stage, culprit: FailedRecord): Promise<void> {
+    await this.addDeadLetter(error, stage, culprit);
+    this.noteSkipped(error, stage, culprit);
+  }
+
+  /** Logs and counts a skipped record. A plug-in's message may quote the record, so it needs `errors.log.enable`. */
+  noteSkipped(error: unknown, stage: Stage, culprit: FailedRecord): void {
+    const { control, settings, deadLetters } = this;
+    control.metrics.skippedRecords++;
+    const outcome =
+      deadLetters === null ? 'skipped a record' : 'sent a record to the dead letter queue';
+    const summary = `${outcome}: ${failureText(stage, culprit)}`;
+    if (settings.logsErrors) this.logDetails(summary, error, culprit);
+    else if (error instanceof KafkaError) control.log.warn(`${summary}: ${error.message}`);
+    else
+      control.log.warn(
+        `${summary}: ${errorClassName(error)} (errors.log.enable=true logs the message)`,
+      );
+  }
+
+  private async fail(error: unknown, stage: Stage, culprit: FailedRecord): Promise<never> {
+    const summary = failureText(stage, culprit);
+    if (this.settings.logsErrors) this.logDetails(summary, error, culprit);
+    await this.addDeadLetter(error, stage, culprit);
+    const context = new ConnectError(`${summary}: ${messageOf(error)}`, { cause: error });
     throw new ConnectError('Tolerance exceeded in error handler', { cause: context });
   }
 
-  /** Logs a failed record if `errors.log.enable` is set. The record's contents may be sensitive, and are opt-in. */
-  log(error: unknown, stage: Stage, culprit: FailedRecord): void {
-    const { logsErrors, logsRecords } = this.settings;
-    if (!logsErrors) return;
-    const message = `${stageText(stage)} failed${recordLocationText(culprit)}: ${messageOf(error)}`;
-    this.control.log.error(message, logsRecords ? contentsOf(culprit) : undefined);
+  private async addDeadLetter(error: unknown, stage: Stage, culprit: FailedRecord): Promise<void> {
+    if (this.deadLetters === null || !('fetched' in culprit)) return;
+    if (culprit.fetched === null) {
+      const message = `cannot write a dead letter${recordLocationText(culprit)}: a plug-in has replaced the record's origin`;
+      throw new ConnectError(message, { cause: error });
+    }
+    await this.deadLetters.add(culprit.fetched, stage, error);
+  }
+
+  private logDetails(summary: string, error: unknown, culprit: FailedRecord): void {
+    const contents = this.settings.logsRecords ? contentsOf(culprit) : undefined;
+    this.control.log.error(`${summary}: ${messageOf(error)}`, contents);
   }
 }
 
-function stageText({ name, className }: Stage): string {
-  return `${name} (${className})`;
+function failureText({ name, className }: Stage, culprit: FailedRecord): string {
+  return `${name} (${className}) failed${recordLocationText(culprit)}`;
 }
 
 function recordLocationText(culprit: FailedRecord): string {

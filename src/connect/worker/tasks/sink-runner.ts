@@ -16,11 +16,11 @@ import { clearTimeout, nowMs, setTimeout } from '../../../platform/real-time.ts'
 import { yieldToEventLoop } from '../../../platform/timers.ts';
 import { RetriableError } from '../../data/errors.ts';
 import type { SinkContext, SinkPlugin, SinkTask } from '../../data/plugin.ts';
-import type { TopicPartition, TopicPartitionOffset } from '../../data/record.ts';
+import type { SinkRecord, TopicPartition, TopicPartitionOffset } from '../../data/record.ts';
 import { removeStaleMembers } from '../remove-stale-members.ts';
 import type { SinkConsumerOptions } from '../settings/client-settings.ts';
 import { DeadLetterQueue } from './dead-letter-queue.ts';
-import { ErrorPolicy } from './error-policy.ts';
+import { ErrorPolicy, type FailedRecord } from './error-policy.ts';
 import { isMissingTopic } from './record-writer.ts';
 import { fetchedRecordOf, SinkBacklog } from './sink-backlog.ts';
 import { SinkProgress } from './sink-progress.ts';
@@ -99,14 +99,21 @@ export class SinkRunner {
       name: 'TASK_PUT',
       className: this.parts.plugin.taskClassName ?? this.parts.plugin.className,
     };
+    const culpritOf = (record: SinkRecord): FailedRecord => ({
+      origin: record.origin,
+      fetched: fetchedRecordOf(record),
+    });
     return {
       ...this.control.pluginContext(this.pluginAbort.signal),
       seek: (next) => void this.seeks.set(topicPartitionKey(next), next),
       reject: (record, error) =>
-        this.errors.report(error, stage, {
-          origin: record.origin,
-          fetched: fetchedRecordOf(record),
+        this.errors.reject(error, stage, culpritOf(record)).catch((failure: unknown) => {
+          // The task fails even if the plug-in catches the error, because the record's offset must not be committed.
+          this.isPluginIntact = false;
+          this.control.fail(failure);
+          throw failure;
         }),
+      skip: (record, error) => this.errors.skip(error, stage, culpritOf(record)),
     };
   }
 

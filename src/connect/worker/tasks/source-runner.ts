@@ -1,5 +1,4 @@
 /** Runs a source task: polls the plug-in, passes its records through the pipeline, produces them, and stores offsets. */
-import { messageOf } from '../../../base/error-message.ts';
 import { nowMs, wallMs } from '../../../platform/real-time.ts';
 import { waitAtMost, yieldToEventLoop } from '../../../platform/timers.ts';
 import type { SourcePlugin, SourceTask } from '../../data/plugin.ts';
@@ -164,10 +163,9 @@ export class SourceRunner {
   }
 
   private sendOrSkip(record: OutgoingRecord, source: SourceRecord): void {
-    this.delivery.writer.sendOrSkip(record.topic, record, (error) => {
-      this.control.log.warn(`skipped a record of ${record.topic}: ${messageOf(error)}`);
-      this.errors.log(error, PRODUCE_STAGE, { source });
-    });
+    this.delivery.writer.sendOrSkip(record.topic, record, (error) =>
+      this.errors.noteSkipped(error, PRODUCE_STAGE, { source }),
+    );
   }
 }
 

@@ -43,7 +43,14 @@ export type TaskListener = {
   onReconfigure(): void;
 };
 
+/** The counters of a task since it started. */
+export type TaskMetrics = {
+  /** The records that were skipped after an error, including those in the dead letter queue. */
+  readonly skippedRecords: number;
+};
+
 export type TaskHandle = {
+  readonly metrics: TaskMetrics;
   pause(): void;
   resume(): void;
   /** Makes the task report each of its topics again, after the set of active topics was reset. */

@@ -83,6 +83,7 @@ export async function startSink(
   const task = await plugin.create(plugin.config.parse(config), {
     ...contextOf(new AbortController(), []),
     seek() {},
+    skip: async (record, error) => void rejected.push([record.origin.offset, error.message]),
     async reject(record, error) {
       if (!tolerates) throw error;
       rejected.push([record.origin.offset, error.message]);

@@ -140,6 +140,7 @@ export function testContext(): TestContext {
     log: { debug() {}, info() {}, warn() {}, error() {} },
     reconfigure() {},
     seek: (next) => void context.seeks.push(next),
+    skip: (record, error) => context.reject(record, error),
     reject: async ({ origin }, error) =>
       void context.rejected.push(`${origin.offset}: ${error.message}`),
   };

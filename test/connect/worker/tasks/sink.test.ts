@@ -198,6 +198,58 @@ describe('a sink task', () => {
   });
 });
 
+describe('a record that the target refuses', () => {
+  const refusing = (report: 'reject' | 'skip') =>
+    listSink((context) => ({
+      async put(batch) {
+        for (const it of batch) {
+          // Catching the error must not let the plug-in lose the record.
+          if (it.value.value === 'b')
+            await context[report](it, new DataError('too long')).catch(() => {});
+        }
+      },
+    })).plugin;
+
+  it('fails the task and keeps its offset with errors.tolerance=all alone', async () => {
+    const host = await worker(await withRecords(['b', 'c']), [refusing('reject')]);
+    const task = host.start({ ...SINK, 'errors.tolerance': 'all' });
+    expect(await task.trace()).toMatch(
+      /in-0 at offset 0: too long.* errors.deadletterqueue.topic.name/,
+    );
+    expect([await committed(host), task.metrics.skippedRecords]).toEqual([[], 0]);
+  });
+
+  it.each([
+    [
+      'reject',
+      { 'errors.tolerance': 'all', 'errors.log.enable': 'true' },
+      /skipped a record.*too long/,
+    ],
+    [
+      'reject',
+      { 'errors.tolerance': 'all', ...DEAD_LETTERS },
+      /sent a record to the dead letter queue/,
+    ],
+    ['skip', {}, /skipped a record.*DataException/],
+  ] as const)('is logged and counted after %s with %o', async (report, config, line) => {
+    const host = await worker(await withRecords(['a', 'b', 'c']), [refusing(report)]);
+    const task = host.start({ ...SINK, ...config });
+    await expect.poll(() => committed(host), POLL_OPTIONS).toEqual([3]);
+    expect([host.log, task.metrics.skippedRecords]).toEqual([[expect.stringMatching(line)], 1]);
+    expect(host.log[0]).toContain('in-0 at offset 1');
+  });
+});
+
+it('a record that a converter refuses is logged without its contents, and counted', async () => {
+  const host = await worker(await withRecords(['secret', '1']), [listSink().plugin]);
+  const task = host.start({ ...JSON_SINK, 'errors.tolerance': 'all' });
+  await expect.poll(() => committed(host), POLL_OPTIONS).toEqual([2]);
+  expect(host.log).toEqual([
+    expect.stringMatching(/skipped a record: VALUE_CONVERTER .* in-0 at offset 0/),
+  ]);
+  expect([host.log[0]!.includes('secret'), task.metrics.skippedRecords]).toEqual([false, 1]);
+});
+
 describe('the dead letter queue', () => {
   it("the dead letter queue receives the original bytes with Java's ten headers, from a converter and from the plug-in", async () => {
     const records = [

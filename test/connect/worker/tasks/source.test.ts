@@ -108,7 +108,7 @@ describe('a source task', () => {
     await expect.poll(() => source.committed, POLL_OPTIONS).toEqual([4]);
     expect(await valuesIn(kafka, 'out')).toEqual(['a', 'd']);
     expect(log.join('\n')).toMatch(
-      /TRANSFORMATION.*a bad record\n.*skipped a record of out.*\n.*KAFKA_PRODUCE/,
+      /TRANSFORMATION.*a bad record\n.*skipped a record: KAFKA_PRODUCE.* of out/,
     );
   });
 
