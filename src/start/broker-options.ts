@@ -54,6 +54,11 @@ export type StartBrokerOptions = {
    */
   readonly config?: ConfigOptions;
   /**
+   * Strict mode: clients see Apache Kafka's behaviour and defaults where Odradek is otherwise faster or more lenient,
+   * such as topic auto-creation and the initial rebalance delay. Default: false.
+   */
+  readonly strict?: boolean;
+  /**
    * Passwords by user name. If set, clients must authenticate with SASL PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512. Cannot
    * be combined with `listeners` in `config`. Default: no authentication.
    *

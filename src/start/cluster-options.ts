@@ -4,9 +4,14 @@ import type { ConfigOptions } from './node-properties.ts';
 
 /** The options of `startCluster`. An unknown option is a `TypeError`. */
 export type StartClusterOptions = {
-  /** The number of brokers, from 1 to 100. It is also the default replication factor, up to 3. Default: 3. */
+  /**
+   * The number of brokers, from 1 to 100. Except in strict mode, it is also the default replication factor, up to 3.
+   * Default: the length of `ports`, or else 3.
+   */
   readonly brokers?: number;
-  /** The address that the brokers bind to. Their ports are always chosen automatically. Default: 127.0.0.1. */
+  /** The client port of each broker, where 0 selects a free port. Default: free ports. */
+  readonly ports?: readonly number[];
+  /** The address that the brokers bind to. Default: 127.0.0.1. */
   readonly host?: string;
   /**
    * The directory for the data, with one subdirectory per broker (`broker-1`, …). Default: none, so all data stays in
@@ -23,6 +28,11 @@ export type StartClusterOptions = {
    * directories.
    */
   readonly config?: ConfigOptions;
+  /**
+   * Strict mode: clients see Apache Kafka's behaviour and defaults where Odradek is otherwise faster or more lenient,
+   * such as topic auto-creation and the initial rebalance delay. Default: false.
+   */
+  readonly strict?: boolean;
   /** The lowest level of log messages that are written to standard error. Default: `'silent'`. */
   readonly logLevel?: LogLevel;
   /**

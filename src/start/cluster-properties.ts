@@ -4,12 +4,17 @@
  */
 import { UserError } from '../base/user-error.ts';
 import { ANONYMOUS_PRINCIPAL } from '../broker/connections/request-context.ts';
-import { findFreePorts } from '../platform/net/free-ports.ts';
+import { checkPortFree, findFreePorts } from '../platform/net/free-ports.ts';
 import { ConfigError } from '../protocol/config/config-value.ts';
 import { hostAndPortText, isAnyHost, parseAdminListener } from '../protocol/config/endpoints.ts';
 import { controllerCountOf } from './cluster-size.ts';
+import {
+  isStrict,
+  NO_REBALANCE_DELAY,
+  SHORT_CLUSTER_TIMEOUTS,
+  shortHeartbeatConfigs,
+} from './development-defaults.ts';
 import { WILDCARD_ADVERTISED_HOST } from './node-properties.ts';
-import { shortHeartbeatConfigs } from './short-heartbeats.ts';
 
 export type ClusterLayout = {
   readonly host: string;
@@ -24,19 +29,35 @@ export type ClusterMember = {
   readonly controllerPort: number | null;
 };
 
-/** Returns the ports for `layOut`: consecutive ones from `firstPort`, or free ones if that is 0. */
+/**
+ * Returns the ports for `layOut`. `wanted` is the first of consecutive ports, or a list with the client port of each
+ * broker. Port 0 stands for any free port, which is also what the controllers get if `wanted` is a list.
+ */
 export async function clusterPorts(
   host: string,
-  firstPort: number,
+  wanted: number | readonly number[],
   brokers: number,
 ): Promise<number[]> {
   const count = brokers + controllerCountOf(brokers);
-  if (firstPort === 0) return findFreePorts(host, count);
+  if (typeof wanted !== 'number') return withFreePorts(host, wanted, count);
+  if (wanted === 0) return findFreePorts(host, count);
+  const firstPort = wanted;
   const lastPort = firstPort + count - 1;
   if (lastPort <= 65_535) return Array.from({ length: count }, (_, at) => firstPort + at);
   throw new UserError(
     `the cluster needs ports ${firstPort} to ${lastPort}, but the highest port is 65535`,
   );
+}
+
+async function withFreePorts(
+  host: string,
+  ports: readonly number[],
+  count: number,
+): Promise<number[]> {
+  for (const port of ports) await checkPortFree('listeners', host, port, 'PLAINTEXT://');
+  const found = await findFreePorts(host, count + ports.length);
+  const free = found.filter((port) => !ports.includes(port));
+  return Array.from({ length: count }, (_, at) => ports[at] || free[at]!);
 }
 
 /** Assigns node ids and ports. `ports` has one port per broker, followed by one per controller. */
@@ -71,15 +92,6 @@ const LAYOUT_CONFIGS: readonly string[] = [
   'log.dirs',
 ];
 
-/** Shorter timeouts than Kafka's. Nodes on one host have no network delays, so failures can be detected quickly. */
-const SHORT_TIMEOUTS: readonly (readonly [string, string])[] = [
-  ['controller.quorum.election.timeout.ms', '300'],
-  ['controller.quorum.election.backoff.max.ms', '300'],
-  ['controller.quorum.fetch.timeout.ms', '1000'],
-  ['broker.heartbeat.interval.ms', '500'],
-  ['broker.session.timeout.ms', '3000'],
-];
-
 /**
  * Returns the broker configs of one node of a local cluster. The user's `overrides` take precedence over defaults.
  * Throws a `ConfigError` if they set a config that the cluster must set itself (`LAYOUT_CONFIGS`).
@@ -108,6 +120,13 @@ export function memberProperties(
   };
   const replicas = String(Math.min(3, members.length));
   const minIsr = members.length >= 3 ? '2' : '1';
+  const developmentDefaults: (readonly [string, string])[] = [
+    ['default.replication.factor', replicas],
+    ['min.insync.replicas', minIsr],
+    ...NO_REBALANCE_DELAY,
+    ...SHORT_CLUSTER_TIMEOUTS,
+    ...shortHeartbeatConfigs(overrides),
+  ];
   return new Map([
     ['process.roles', controllerPort === null ? 'broker' : 'broker,controller'],
     ['node.id', String(nodeId)],
@@ -119,17 +138,12 @@ export function memberProperties(
       'controller.quorum.voters',
       voters.map((it) => `${it.nodeId}@${hostAndPortText(reached, it.controllerPort!)}`).join(','),
     ],
-    ['default.replication.factor', replicas],
-    ['min.insync.replicas', minIsr],
     ['offsets.topic.replication.factor', replicas],
     ['transaction.state.log.replication.factor', replicas],
     ['transaction.state.log.min.isr', minIsr],
     ['share.coordinator.state.topic.replication.factor', replicas],
     ['share.coordinator.state.topic.min.isr', minIsr],
-    ['group.initial.rebalance.delay.ms', '0'],
-    ['group.streams.initial.rebalance.delay.ms', '0'],
-    ...SHORT_TIMEOUTS,
-    ...shortHeartbeatConfigs(overrides),
+    ...(isStrict(overrides) ? [] : developmentDefaults),
     ...overrides,
     ...adminProperties(overrides, nodeId - 1),
   ]);

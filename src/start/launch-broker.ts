@@ -34,6 +34,7 @@ export const BROKER_OPTION_TYPES: OptionTypes<StartBrokerOptions> = {
   // `schemaRegistry` is a boolean or a number. `openRegistry` validates it.
   schemaRegistry: 'any',
   config: 'object',
+  strict: 'boolean',
   users: 'object',
   tls: 'boolean',
   logLevel: LOG_LEVELS,
@@ -67,6 +68,7 @@ export async function launchBroker<Running extends RunningBroker>(
     memory: options.memory ?? options.dataDir === undefined,
     adminPort: options.adminPort,
     console: options.console,
+    strict: options.strict,
     security,
     overrides,
   });

@@ -20,17 +20,20 @@ import {
 } from './cluster-directories.ts';
 import type { Cluster, ClusterBroker, StartClusterOptions } from './cluster-options.ts';
 import { clusterPorts, layOut, memberProperties } from './cluster-properties.ts';
-import { BROKERS_MAX } from './cluster-size.ts';
+import { BROKERS_MAX, findPortsError } from './cluster-size.ts';
 import { overridesFrom, userProperties } from './node-properties.ts';
 import { type OptionTypes, warnOfConfigs } from './option-validation.ts';
 
 /** The option types of `startCluster`. */
 export const CLUSTER_OPTION_TYPES: OptionTypes<StartClusterOptions> = {
   brokers: 'number',
+  // `launchCluster` validates `ports`.
+  ports: 'any',
   host: 'string',
   dataDir: 'string',
   adminPort: 'number',
   config: 'object',
+  strict: 'boolean',
   logLevel: LOG_LEVELS,
   unref: 'boolean',
   record: 'string',
@@ -44,21 +47,19 @@ const PORT_ATTEMPTS = 5;
 
 /**
  * Starts a local cluster, and resolves when all brokers are running. On failure, no broker is left running. Throws a
- * `RangeError` for an invalid number of brokers. The ports are consecutive from `firstPort`, or free ones if that is 0.
+ * `RangeError` for an invalid number of brokers. Without `options.ports`, the ports are consecutive from `firstPort`, or
+ * free ones if that is 0.
  */
 export async function launchCluster(
   options: StartClusterOptions,
   newProcess: NewProcess,
   firstPort: number = 0,
 ): Promise<Cluster> {
-  const { brokers = 3, dataDir } = options;
-  if (!Number.isInteger(brokers) || brokers < 1 || brokers > BROKERS_MAX) {
-    const valid = `a whole number from 1 to ${BROKERS_MAX}`;
-    throw new RangeError(`brokers must be ${valid}, got ${inspect(brokers)}`);
-  }
+  const { dataDir, host = DEFAULT_HOST } = options;
+  const brokers = brokerCountOf(options);
   const directories = dataDir === undefined ? null : findClusterDirectories(dataDir, brokers);
   for (let attempt = 1; ; attempt++) {
-    const ports = await clusterPorts(options.host ?? DEFAULT_HOST, firstPort, brokers);
+    const ports = await clusterPorts(host, options.ports ?? firstPort, brokers);
     const members = layOutMembers(options, brokers, ports, directories, newProcess);
     try {
       await Promise.all(members.map((member) => member.restart()));
@@ -68,6 +69,19 @@ export async function launchCluster(
       if (!isListenerPortInUse(error) || firstPort !== 0 || attempt === PORT_ATTEMPTS) throw error;
     }
   }
+}
+
+function brokerCountOf({ ports, brokers = ports?.length ?? 3 }: StartClusterOptions): number {
+  if (ports !== undefined && !Array.isArray(ports)) {
+    throw new TypeError(`ports must be an array of numbers, got ${inspect(ports)}`);
+  }
+  if (!Number.isInteger(brokers) || brokers < 1 || brokers > BROKERS_MAX) {
+    const valid = `a whole number from 1 to ${BROKERS_MAX}`;
+    throw new RangeError(`brokers must be ${valid}, got ${inspect(brokers)}`);
+  }
+  const error = ports === undefined ? null : findPortsError(ports, brokers);
+  if (error !== null) throw new RangeError(`ports ${error}`);
+  return brokers;
 }
 
 function layOutMembers(
@@ -82,10 +96,11 @@ function layOutMembers(
     config = {},
     logLevel = 'silent',
     adminPort,
+    strict,
     unref = false,
     record,
   } = options;
-  const given = userProperties({ adminPort, overrides: overridesFrom(config) });
+  const given = userProperties({ adminPort, strict, overrides: overridesFrom(config) });
   const clusterId = directories?.clusterId ?? newUuid();
   const layout = layOut(host, clusterId, brokers, ports);
   const configs = layout.members.map((member, at) => {

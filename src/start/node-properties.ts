@@ -16,14 +16,21 @@ import {
   isAnyHost,
   type SecurityProtocolName,
 } from '../protocol/config/endpoints.ts';
+import {
+  isStrict,
+  NO_REBALANCE_DELAY,
+  STRICT_CONFIG,
+  shortHeartbeatConfigs,
+} from './development-defaults.ts';
 import { jaasFileProperties } from './jaas-file.ts';
-import { shortHeartbeatConfigs } from './short-heartbeats.ts';
 
 export type NodeOptions = ConfigSources & {
   readonly host?: string | undefined;
   readonly port?: number | undefined;
   readonly dataDir?: string | undefined;
   readonly memory?: boolean | undefined;
+  /** Sets `odradek.strict`. */
+  readonly strict?: boolean | undefined;
   /** The port of the admin server, on 127.0.0.1. */
   readonly adminPort?: number | undefined;
   /** Whether the admin server serves the web console. */
@@ -62,8 +69,6 @@ const SINGLE_NODE: readonly (readonly [string, string])[] = [
   ['transaction.state.log.min.isr', '1'],
   ['share.coordinator.state.topic.replication.factor', '1'],
   ['share.coordinator.state.topic.min.isr', '1'],
-  ['group.initial.rebalance.delay.ms', '0'],
-  ['group.streams.initial.rebalance.delay.ms', '0'],
 ];
 
 /**
@@ -83,9 +88,10 @@ export function nodeProperties(options: NodeOptions): Map<string, string> {
       if (key.startsWith('zookeeper.') && key !== 'zookeeper.connect') given.delete(key);
     }
   }
-  // Shorten group heartbeat intervals only without a properties file, which must behave as it does on Apache Kafka.
-  if (!isComplete && options.configFile === undefined) {
-    for (const [key, value] of shortHeartbeatConfigs(given)) properties.set(key, value);
+  if (!isComplete && !isStrict(given)) {
+    // Shorten group heartbeat intervals only without a properties file, which must behave as it does on Apache Kafka.
+    const heartbeats = options.configFile === undefined ? shortHeartbeatConfigs(given) : [];
+    for (const [key, value] of [...NO_REBALANCE_DELAY, ...heartbeats]) properties.set(key, value);
   }
   for (const [key, value] of options.security?.properties ?? []) properties.set(key, value);
   for (const [key, value] of given) properties.set(key, value);
@@ -121,6 +127,7 @@ export function userProperties(options: NodeOptions): Map<string, string> {
   const inFile = configFile === undefined ? '' : readUserText(configFile);
   const said = [parseProperties(inFile), propertiesFromEnvironment(environment), overrides];
   const given = resolveProviders(new Map(said.flatMap((source) => [...source])), options);
+  if (options.strict !== undefined) given.set(STRICT_CONFIG, String(options.strict));
   const key = 'odradek.admin.listener';
   if (options.adminPort !== undefined) given.set(key, `${DEFAULT_HOST}:${options.adminPort}`);
   if (options.console !== undefined) given.set('odradek.console', String(options.console));

@@ -72,7 +72,7 @@ async function layOutMembers(
 ): Promise<Map<string, string>[]> {
   try {
     const { host = DEFAULT_HOST, port = DEFAULT_PORT } = options;
-    const ports = await clusterPorts(host, port, brokers);
+    const ports = await clusterPorts(host, options.ports ?? port, brokers);
     const given = userProperties(options);
     const directories = dataDir === null ? null : findClusterDirectories(dataDir, brokers);
     const layout = layOut(host, directories?.clusterId ?? newUuid(), brokers, ports);

@@ -2,7 +2,7 @@
 
 import { type Command, Option, type OptionValues } from 'commander';
 import { UserError } from '../../base/user-error.ts';
-import { BROKERS_MAX } from '../../start/cluster-size.ts';
+import { BROKERS_MAX, findPortsError } from '../../start/cluster-size.ts';
 import type { NodeOptions } from '../../start/node-properties.ts';
 import { collect, embeddedOption, logLevelOption, wholeNumber } from '../client-command.ts';
 import { DEFAULT_REGISTRY_PORT, DEFAULT_REST_PORT } from '../service-ports.ts';
@@ -18,6 +18,11 @@ export function addStart(program: Command): void {
     .command('start')
     .description('Start a broker. Without --config, it runs as a single-node cluster.')
     .option('-p, --port <port>', 'client port; 0 picks a free port (default: 9092)', PORT)
+    .addOption(
+      new Option('--ports <ports>', 'client port of each broker, such as 9092,9093,0')
+        .argParser((text) => text.split(',').map((port) => PORT(port.trim())))
+        .conflicts('port'),
+    )
     .option('--host <host>', 'address to listen on (default: 127.0.0.1)')
     .option('--admin-port <port>', 'serve the HTTP admin API (health, metrics) on 127.0.0.1', PORT)
     .option('--console', 'serve the web console on the admin port (default: 9644)')
@@ -56,6 +61,7 @@ export function addStart(program: Command): void {
         .hideHelp(),
     )
     .option('-o, --override <key=value>', 'set a broker config; may be repeated', collect, [])
+    .option('--strict', "use Apache Kafka's behaviour and defaults where Odradek is more lenient")
     .addOption(logLevelOption())
     .option('--testing', 'enable the HTTP API for fault injection and request inspection')
     .option('--with-parent', 'shut down when the parent process exits')
@@ -80,7 +86,10 @@ async function runStart(settings: string[], options: OptionValues): Promise<void
     import('../key-values.ts'),
   ]);
   const snapshot = await findSnapshot(options);
-  const brokers: number | undefined = snapshot?.cluster?.brokerCount ?? options['brokers'];
+  const brokers = clusterSizeOf(
+    snapshot?.cluster?.brokerCount ?? options['brokers'],
+    options['ports'],
+  );
   const given = startOptionsOf(options, (options['override'] as string[]).map(splitKeyValue));
   const secured = await secure(given, { user: options['user'], tls: options['tls'], brokers });
   const services = await servicesOf(options, secured);
@@ -101,8 +110,25 @@ async function runStart(settings: string[], options: OptionValues): Promise<void
   }
 }
 
+/** Returns the number of brokers of a cluster, or undefined for a single broker. Several `--ports` imply a cluster. */
+function clusterSizeOf(
+  brokers: number | undefined,
+  ports: readonly number[] | undefined,
+): number | undefined {
+  if (ports === undefined) return brokers;
+  const error = findPortsError(ports, brokers ?? Math.min(ports.length, BROKERS_MAX));
+  if (error !== null) throw new UserError(`--ports ${error}`);
+  return ports.length > 1 ? ports.length : brokers;
+}
+
 async function findSnapshot(options: OptionValues): Promise<LoadedSnapshot | null> {
-  const { from, brokers, dataDir, container } = options;
+  const {
+    from,
+    ports,
+    brokers = ports?.length > 1 ? ports.length : undefined,
+    dataDir,
+    container,
+  } = options;
   if (from === undefined) return null;
   if (dataDir !== undefined || container === true) {
     const other = container === true ? '--container' : '--data-dir';
@@ -190,7 +216,9 @@ function startOptionsOf(
 ): StartOptions {
   return {
     host: options['host'],
-    port: options['port'],
+    port: options['port'] ?? options['ports']?.[0],
+    ports: options['ports'],
+    strict: options['strict'],
     dataDir: options['dataDir'],
     memory: options['from'] === undefined ? options['memory'] : true,
     adminPort: options['adminPort'],

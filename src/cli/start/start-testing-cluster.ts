@@ -68,7 +68,7 @@ type Layout = {
 };
 
 async function launch(options: StartOptions, layout: Layout): Promise<TestingCluster> {
-  const { host, port: firstPort = DEFAULT_PORT, logLevel, record } = options;
+  const { host, port = DEFAULT_PORT, ports, logLevel, record } = options;
   const { dataDir, from, ...rest } = layout;
   try {
     return await startTestingCluster({
@@ -78,7 +78,8 @@ async function launch(options: StartOptions, layout: Layout): Promise<TestingClu
       ...(from !== undefined && { from }),
       ...(record !== undefined && { record }),
       logLevel,
-      firstPort,
+      ...(ports !== undefined && { ports }),
+      firstPort: ports === undefined ? port : 0,
       properties: userProperties(options),
     });
   } catch (error) {

@@ -35,6 +35,8 @@ export type StartOptions = NodeOptions &
   Ownership &
   Partial<Pick<SecuredStart, 'certificate' | 'connection'>> & {
     readonly logLevel: LogLevel;
+    /** The client port of each broker of a cluster. It takes precedence over `port`. */
+    readonly ports?: readonly number[] | undefined;
     /** Returns an example client command, which is printed after the broker's address. */
     readonly invitation?: (bootstrapServers: string) => string;
     /** Set for a broker of a local cluster. The parent process reads its log and tells it when to shut down. */

@@ -13,11 +13,13 @@ import {
   MAGIC_V2,
   magic,
 } from './record-batch.ts';
-import { fail, type ValidationResult } from './validation-result.ts';
+import { fail, ValidationResult } from './validation-result.ts';
 
 /** Minimum record size in any message format (Kafka's `LegacyRecord`). */
 const RECORD_SIZE_BYTES_MIN = 14;
 const ZSTD_API_VERSION_MIN = 7;
+/** The result that each call of `findFramingError` overwrites. */
+const framing: ValidationResult = new ValidationResult();
 
 /**
  * Checks the records of a Produce request of `apiVersion` (3 or later). An incomplete batch after the first one is
@@ -53,6 +55,11 @@ export function checkRequestBatch(
   return second === 0
     ? ErrorCode.NONE
     : fail(ErrorCode.INVALID_RECORD, 'more than one batch', result);
+}
+
+/** Returns why the bytes cannot be the beginning of a record batch, or null if they can. */
+export function findFramingError(records: Buffer): string | null {
+  return findBatch(records, 0, records.length, framing) < 0 ? framing.errorMessage : null;
 }
 
 /**

@@ -2,6 +2,7 @@ package odradektest
 
 import (
 	"strconv"
+	"strings"
 	"time"
 )
 
@@ -13,7 +14,9 @@ const DefaultTimeout = 10 * time.Second
 type Option func(*settings)
 
 type settings struct {
-	args    []string
+	args []string
+	// ports is the argument that selects the client ports.
+	ports   string
 	topics  []Topic
 	timeout time.Duration
 }
@@ -26,6 +29,21 @@ func WithTopics(topics ...Topic) Option {
 // WithBrokers starts a cluster. Its brokers have the node ids 1 to count, and topics get up to three replicas.
 func WithBrokers(count int) Option {
 	return withArgs("--brokers=" + strconv.Itoa(count))
+}
+
+// WithPorts sets the client port of each broker, where 0 selects a free port. Several ports start a cluster.
+func WithPorts(ports ...int) Option {
+	texts := make([]string, len(ports))
+	for at, port := range ports {
+		texts[at] = strconv.Itoa(port)
+	}
+	return func(s *settings) { s.ports = "--ports=" + strings.Join(texts, ",") }
+}
+
+// WithStrict enables strict mode: clients see Apache Kafka's behaviour and defaults where Odradek is otherwise faster
+// or more lenient, such as topic auto-creation and the initial rebalance delay.
+func WithStrict() Option {
+	return withArgs("--strict")
 }
 
 // WithSchemaRegistry also starts a schema registry with Confluent's API, at [Server.SchemaRegistryURL].

@@ -49,7 +49,7 @@ type Server struct {
 // NewServer starts a broker that belongs to no test, for example in TestMain. Tests use it through [Server.For]. It
 // runs until [Server.Close] is called or this process ends.
 func NewServer(options ...Option) (*Server, error) {
-	given := settings{timeout: DefaultTimeout}
+	given := settings{ports: "--port=0", timeout: DefaultTimeout}
 	for _, apply := range options {
 		apply(&given)
 	}
@@ -57,7 +57,7 @@ func NewServer(options ...Option) (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
-	args := []string{"start", "--testing", "--memory", "--port=0", "--json", "--with-stdin", "--log-level=warn"}
+	args := []string{"start", "--testing", "--memory", given.ports, "--json", "--with-stdin", "--log-level=warn"}
 	server := &Server{
 		timeout: given.timeout,
 		// A transport of its own ignores proxy variables, and any mock of http.DefaultTransport.

@@ -235,6 +235,7 @@ function groupConfig(config: KafkaConfig): GroupConfig {
     offsetsRetentionCheckIntervalMs: config.long('offsets.retention.check.interval.ms'),
     writeTimeoutMs: config.int('offsets.commit.timeout.ms'),
     evictOnDisconnect: config.boolean('odradek.group.evict.on.disconnect'),
+    isStrict: config.isStrict,
     consumer: consumerGroupConfig(config),
     share: {
       maxSize: config.int('group.share.max.size'),

@@ -89,6 +89,11 @@ export class InternalTopic {
     this.create(nowMs);
   }
 
+  /** Requests the topic's creation without waiting for it. */
+  createIfMissing(): void {
+    if (this.partitionCount === 0) this.create(this.node.nowMs);
+  }
+
   notePlaces(note: NotePlace): void {
     for (const { ticket, deadlineMs } of this.waiters) {
       note(ticket, { kind: 'internalTopic', topic: this.name, deadlineMs });

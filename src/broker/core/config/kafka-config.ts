@@ -56,6 +56,8 @@ export class KafkaConfig {
   readonly isController: boolean;
   /** True for a single-node quorum without a controller listener. */
   readonly isStandalone: boolean;
+  /** `odradek.strict`: the node gives up the departures from Apache Kafka that make a client's work easier. */
+  readonly isStrict: boolean;
   readonly logDirs: readonly string[];
   readonly metadataLogDir: string;
   /** All listeners to open, including the controller listeners. */
@@ -105,6 +107,7 @@ export class KafkaConfig {
     }
 
     this.nodeId = this.int('node.id');
+    this.isStrict = this.boolean('odradek.strict');
     const roles = this.list('process.roles');
     this.isBroker = roles.includes('broker');
     this.isController = roles.includes('controller');

@@ -34,6 +34,8 @@ export type GroupConfig = {
   readonly writeTimeoutMs: number;
   /** Removes a dynamic member when the connection it joined on closes (not in Apache Kafka). */
   readonly evictOnDisconnect: boolean;
+  /** `odradek.strict`: heartbeat intervals are never shortened, and a full streams group rejects every join. */
+  readonly isStrict: boolean;
   readonly consumer: ConsumerGroupConfig;
   readonly share: ShareGroupConfig;
   readonly streams: StreamsGroupConfig;

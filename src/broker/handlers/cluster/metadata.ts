@@ -2,7 +2,8 @@
  * Metadata returns brokers, topics and leaders, and creates missing topics automatically.
  *
  * A topic is auto-created before the response is sent, so the client gets leaders with its first request. Apache Kafka
- * instead returns UNKNOWN_TOPIC_OR_PARTITION and lets the client retry. Source: KafkaApis.handleTopicMetadataRequest.
+ * instead returns UNKNOWN_TOPIC_OR_PARTITION and lets the client retry, and so does strict mode.
+ * Source: KafkaApis.handleTopicMetadataRequest.
  */
 
 import { CLUSTER_METADATA_TOPIC_NAME, isInternalTopic } from '../../../base/internal-topics.ts';
@@ -25,6 +26,7 @@ import { isCaseCollision } from '../../core/controller/topics/case-collisions.ts
 import { topicNameError } from '../../core/controller/topics/topic-names.ts';
 import type { TopicView } from '../../core/metadata/image.ts';
 import { reachableBrokers, viewPartition } from '../../node/metadata-view.ts';
+import { NO_TICKET } from '../../node/response-queue.ts';
 import type { ClusterFollowUp, ClusterPorts } from './cluster-ports.ts';
 
 /** The longest time that a Metadata request waits for automatic topic creation. */
@@ -62,8 +64,10 @@ export function handleMetadata(
   const brokerCount = brokers.filter(({ fenced }) => !fenced).length;
   const topics = missing.map((name) => autoTopic(name, broker.config, brokerCount));
   const creation = { topics, timeoutMs: 0, validateOnly: false };
-  const ticket = broker.tickets.open(context.ticket, followUp);
+  const { isStrict } = broker.config;
+  const ticket = isStrict ? NO_TICKET : broker.tickets.open(context.ticket, followUp);
   broker.channel.sendFor(context, ticket, createTopics, creation, CREATE_TIMEOUT_MS);
+  if (isStrict) respondToMetadata(broker, followUp);
 }
 
 function requestError(context: RequestContext, request: MetadataRequest): number {

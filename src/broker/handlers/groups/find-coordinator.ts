@@ -1,7 +1,7 @@
 /**
  * FindCoordinator returns the broker that coordinates a group, a transactional id, or a share group's state for a
  * partition. The first request triggers the creation of the internal topic. Kafka returns COORDINATOR_NOT_AVAILABLE in
- * the meantime and lets the client retry; here the response waits until the topic exists.
+ * the meantime and lets the client retry; here the response waits until the topic exists, except in strict mode.
  */
 import { AclOperation } from '../../../protocol/acl.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
@@ -12,6 +12,7 @@ import type {
   FindCoordinatorResponseCoordinator,
 } from '../../../protocol/generated/find-coordinator.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
+import type { InternalTopic } from '../../coordinators/shards/internal-topic.ts';
 import type { FollowUpOf } from '../../node/internal-tickets.ts';
 import { findReachable } from '../../node/metadata-view.ts';
 import type { GroupFollowUp, GroupPorts } from './group-ports.ts';
@@ -33,16 +34,30 @@ export function handleFindCoordinator(
   const hasAllowed = keysOf(context, request).some(
     (key) => authorizationError(broker, context, request.keyType, key) === ErrorCode.NONE,
   );
-  if (!hasAllowed) {
-    respondToFindCoordinator(broker, followUp);
-  } else if (request.keyType === CoordinatorType.GROUP) {
-    broker.groups.topic.await(broker.tickets.open(context.ticket, followUp));
-  } else if (request.keyType === CoordinatorType.TRANSACTION) {
-    broker.transactions.topic.await(broker.tickets.open(context.ticket, followUp));
-  } else if (request.keyType === CoordinatorType.SHARE && isShareRequest(context, request)) {
-    broker.shareState.topic.await(broker.tickets.open(context.ticket, followUp));
-  } else {
-    respondToFindCoordinator(broker, followUp);
+  const topic = hasAllowed ? findInternalTopic(broker, context, request) : null;
+  if (topic !== null && !broker.config.isStrict) {
+    topic.await(broker.tickets.open(context.ticket, followUp));
+    return;
+  }
+  topic?.createIfMissing();
+  respondToFindCoordinator(broker, followUp);
+}
+
+/** Returns the topic whose leaders are the requested coordinators, or null if the request is invalid. */
+function findInternalTopic(
+  broker: GroupPorts,
+  context: RequestContext,
+  request: FindCoordinatorRequest,
+): InternalTopic | null {
+  switch (request.keyType) {
+    case CoordinatorType.GROUP:
+      return broker.groups.topic;
+    case CoordinatorType.TRANSACTION:
+      return broker.transactions.topic;
+    case CoordinatorType.SHARE:
+      return isShareRequest(context, request) ? broker.shareState.topic : null;
+    default:
+      return null;
   }
 }
 

@@ -10,6 +10,7 @@ import type {
   ProduceResponse,
   ProduceResponsePartitionProduceResponse,
 } from '../../../protocol/generated/produce.ts';
+import { findFramingError } from '../../../protocol/records/request-batch.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
 import {
   type VerificationErrors,
@@ -49,8 +50,36 @@ export function handleProduce(
     broker.connections.block(context.requester.connectionId, context.ticket);
   }
   request.topicData = withoutDuplicates(request.topicData);
+  if (broker.config.isStrict && rejectIfMalformed(broker, context, request)) return;
   if (broker.schemas.isEnabled && deferUntilSchemasLoaded(broker, context, request)) return;
   produceInTransaction(broker, context, request);
+}
+
+/**
+ * Fails all partitions if the records of one do not begin with a record batch, as Apache Kafka does: it throws while it
+ * looks for transactional batches. Returns whether it has failed the request.
+ */
+function rejectIfMalformed(
+  broker: RecordPorts,
+  context: RequestContext,
+  request: ProduceRequest,
+): boolean {
+  const errorMessage = request.topicData
+    .flatMap(({ partitionData }) => partitionData)
+    .map(({ records }) => (records === null ? null : findFramingError(records)))
+    .find((message) => message !== null);
+  if (errorMessage === undefined) return false;
+  const errorCode = ErrorCode.CORRUPT_MESSAGE;
+  const responses = request.topicData.map(({ name, topicId, partitionData }) => ({
+    name,
+    topicId,
+    partitionResponses: partitionData.map(({ index }) => {
+      return { ...newPartitionResponse(index), errorCode, errorMessage };
+    }),
+  }));
+  if (request.acks === 0) broker.answers.refuse(context.ticket);
+  else broker.reply(context.ticket, { responses, throttleTimeMs: 0, nodeEndpoints: [] });
+  return true;
 }
 
 /** Resumes a request that waited for `_schemas` to be read. */

@@ -22,7 +22,9 @@ def start(
     *,
     topics: Mapping[str, Topic] | Sequence[str] = (),
     brokers: int | None = None,
+    ports: Sequence[int] | None = None,
     config: Config | None = None,
+    strict: bool = False,
     schema_registry: bool = False,
     connect: bool | Mapping[str, Config] = False,
     snapshot: str | os.PathLike[str] | None = None,
@@ -34,8 +36,10 @@ def start(
     ...     producer = Producer({"bootstrap.servers": kafka.bootstrap_servers})
 
     :param topics: The topics to create: names, or a `Topic` by name.
-    :param brokers: The number of brokers. The default is one, or as many as `snapshot` has.
+    :param brokers: The number of brokers. The default is one, or as many as `ports` or `snapshot` has.
+    :param ports: The client port of each broker, where 0 selects a free port. The default is free ports.
     :param config: Broker configs, such as ``{"num.partitions": 3}``.
+    :param strict: Whether clients see Apache Kafka's behaviour and defaults where Odradek is faster or more lenient.
     :param schema_registry: Whether to start the schema registry.
     :param connect: Whether to start Kafka Connect, or the configs of the connectors to create in it, by name.
     :param snapshot: A directory that `Snapshot.save` has written.
@@ -46,11 +50,15 @@ def start(
     if isinstance(topics, str):
         raise TypeError(f"topics must be a list or a dict: write topics=[{topics!r}]")
     options = [f"--override={key}={text(value)}" for key, value in (config or {}).items()]
-    if "listeners" not in (config or {}):
+    if ports is not None:
+        options.append(f"--ports={','.join(map(str, ports))}")
+    elif "listeners" not in (config or {}):
         options.append("--port=0")
+    if strict:
+        options.append("--strict")
     if not isinstance(topics, Mapping):
         options += [f"--topic={name}" for name in topics]
-    if brokers is not None and brokers != 1:
+    if brokers is not None and (brokers != 1 or len(ports or ()) > 1):
         options.append(f"--brokers={brokers}")
     if schema_registry:
         options.append("--schema-registry=0")

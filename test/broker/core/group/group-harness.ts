@@ -41,6 +41,7 @@ export const defaultGroupConfig: GroupConfig = {
   offsetsRetentionCheckIntervalMs: 600_000,
   writeTimeoutMs: 5000,
   evictOnDisconnect: false,
+  isStrict: false,
   consumer: {
     maxSize: 2147483647,
     sessionTimeoutMs: 45_000,

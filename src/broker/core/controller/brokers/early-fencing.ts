@@ -1,5 +1,6 @@
 /**
- * Detects a dead broker process before its session expires. Apache Kafka has no such mechanism.
+ * Detects a dead broker process before its session expires. Apache Kafka has no such mechanism, so it is off
+ * in strict mode unless its timeout is set.
  *
  * The operating system closes the connections of a process that dies. A closed connection alone proves nothing, but a
  * live broker, also one of Apache Kafka, reconnects at once and fetches the metadata log at least twice a second. A broker
@@ -8,6 +9,7 @@
  */
 import type { ControllerContext } from '../controller-context.ts';
 
+const TIMEOUT_CONFIG = 'odradek.broker.disconnect.timeout.ms';
 /** The part of the timeout in which a fetch is no sign of life, because it may have been sent before the disconnect. */
 const IN_TRANSIT_FRACTION = 1 / 3;
 
@@ -17,7 +19,8 @@ export function decideBrokerDisconnected(context: ControllerContext, brokerId: n
   const broker = image.brokers.get(brokerId);
   if (broker === undefined || broker.fenced || byBroker.has(brokerId)) return;
   if (fencedEpochs.get(brokerId) === broker.brokerEpoch) return;
-  const timeoutMs = config.int('odradek.broker.disconnect.timeout.ms');
+  if (config.isStrict && !config.isSet(TIMEOUT_CONFIG)) return;
+  const timeoutMs = config.int(TIMEOUT_CONFIG);
   byBroker.set(brokerId, {
     countsFromMs: nowMs + IN_TRANSIT_FRACTION * timeoutMs,
     endMs: nowMs + timeoutMs,

@@ -5,6 +5,7 @@
  * Departure from Apache Kafka, which does not create internal topics until there are three brokers: unless their
  * replication factor is configured, it is capped at the number of brokers, and replicas are added as brokers join. So a
  * single node works without configuration, and an early client cannot leave a cluster with one replica permanently.
+ * Strict mode has no such cap.
  */
 import {
   GROUP_METADATA_TOPIC_NAME,
@@ -37,7 +38,7 @@ export function missingReplicas(
   brokerIds: readonly number[],
 ): Reassignment | null {
   const key = REPLICATION_FACTORS.get(topic.name);
-  if (key === undefined || config.isSet(key)) return null;
+  if (key === undefined || isExact(config, key)) return null;
   const factor = Math.min(config.int(key), brokerIds.length);
   const partitions = topic.partitions.flatMap(({ replicas }, partitionIndex) => {
     if (replicas.length >= factor) return [];
@@ -130,5 +131,10 @@ function minIsr(config: KafkaConfig, prefix: string): string {
 
 function atMostBrokers(config: KafkaConfig, name: string, brokerCount: number): number {
   const value = config.int(name);
-  return config.isSet(name) ? value : Math.max(1, Math.min(value, brokerCount));
+  return isExact(config, name) ? value : Math.max(1, Math.min(value, brokerCount));
+}
+
+/** Returns whether a replication factor applies as it is, however few brokers there are. */
+function isExact(config: KafkaConfig, name: string): boolean {
+  return config.isStrict || config.isSet(name);
 }

@@ -11,6 +11,15 @@ export type GroupTimeouts = {
   readonly assignmentIntervalMs: number;
 };
 
+/** Returns the heartbeat interval for a member that should return within `soonMs`. Apache Kafka never shortens it. */
+export function shortenedIntervalMs(
+  d: Pick<Decision, 'soft'>,
+  intervalMs: number,
+  soonMs: number,
+): number {
+  return d.soft.config.isStrict ? intervalMs : Math.min(intervalMs, soonMs);
+}
+
 export function groupTimeouts(
   d: Pick<Decision, 'soft'>,
   groupId: string,

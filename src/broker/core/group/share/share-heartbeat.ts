@@ -8,7 +8,11 @@ import type { ShareGroupHeartbeatResponse } from '../../../../protocol/generated
 import { hasGroup } from '../group-kinds.ts';
 import type { Decision } from '../group-state.ts';
 import { isSameList, isSameTarget, wirePartitions } from '../modern/assignment.ts';
-import { groupTimeouts, SHORT_HEARTBEAT_INTERVAL_MS } from '../modern/group-timeouts.ts';
+import {
+  groupTimeouts,
+  SHORT_HEARTBEAT_INTERVAL_MS,
+  shortenedIntervalMs,
+} from '../modern/group-timeouts.ts';
 import {
   cancelMemberTimers,
   confirmTimeout,
@@ -113,7 +117,7 @@ function joinOrHeartbeat(d: Decision, command: ShareHeartbeatCommand): Heartbeat
     memberId,
     memberEpoch: member.memberEpoch,
     heartbeatIntervalMs: isAssignmentPending(work, new Set(member.subscribedTopicNames))
-      ? Math.min(heartbeatIntervalMs, SHORT_HEARTBEAT_INTERVAL_MS)
+      ? shortenedIntervalMs(d, heartbeatIntervalMs, SHORT_HEARTBEAT_INTERVAL_MS)
       : heartbeatIntervalMs,
     assignment: includesAssignment ? { topicPartitions: wirePartitions(member.assigned) } : null,
   };

@@ -9,7 +9,11 @@ import type { StreamsGroupHeartbeatResponse } from '../../../../protocol/generat
 import { StreamsStatus } from '../../../../protocol/streams-status.ts';
 import { dropClassicGroup } from '../consumer/consumer-migration.ts';
 import type { Decision } from '../group-state.ts';
-import { groupTimeouts, SHORT_HEARTBEAT_INTERVAL_MS } from '../modern/group-timeouts.ts';
+import {
+  groupTimeouts,
+  SHORT_HEARTBEAT_INTERVAL_MS,
+  shortenedIntervalMs,
+} from '../modern/group-timeouts.ts';
 import { scheduleMember, updateRebalanceTimeout } from '../modern/member-timers.ts';
 import { JOIN_GROUP_EPOCH, LEAVE_GROUP_EPOCH } from '../modern/modern-hard.ts';
 import {
@@ -157,14 +161,16 @@ function joinOrHeartbeat(
   const statuses = [staleStatus(group, member), update.status, configured.status];
   const response = respond(d, command, group, before, member, statuses);
   const intervalMsMax = isWaiting(member, configured) ? SHORT_HEARTBEAT_INTERVAL_MS : Infinity;
-  const missingTopicsIntervalMs = Math.max(heartbeatIntervalMs, MISSING_TOPICS_INTERVAL_MS);
+  const missingTopicsIntervalMs = d.soft.config.isStrict
+    ? heartbeatIntervalMs
+    : Math.max(heartbeatIntervalMs, MISSING_TOPICS_INTERVAL_MS);
   return {
     response: {
       ...response,
       heartbeatIntervalMs:
         configured.status?.statusCode === StreamsStatus.MISSING_SOURCE_TOPICS
           ? missingTopicsIntervalMs
-          : Math.min(heartbeatIntervalMs, update.delayMs ?? intervalMsMax),
+          : shortenedIntervalMs(d, heartbeatIntervalMs, update.delayMs ?? intervalMsMax),
     },
     topicsToCreate: configured.internalTopicsToCreate,
     missingTopicsIntervalMs,

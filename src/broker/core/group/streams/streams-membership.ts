@@ -35,8 +35,11 @@ export function findMembershipError(d: Decision, command: StreamsHeartbeatComman
     return groupNotFound(d, 'streams', groupId, 'Streams group');
   }
   const member = group.memberById.get(memberId);
-  if (member !== undefined) return isJoining ? null : findFenced(member, command);
-  if (!isJoining) return unknownMember(groupId, memberId);
+  if (!isJoining) {
+    return member === undefined ? unknownMember(groupId, memberId) : findFenced(member, command);
+  }
+  // A member that rejoins already counts towards the limit, but Apache Kafka rejects it too.
+  if (member !== undefined && !d.soft.config.isStrict) return null;
   const { maxSize } = d.soft.config.streams;
   return group.memberById.size < maxSize ? null : groupFull('streams', maxSize);
 }

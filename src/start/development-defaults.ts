@@ -1,0 +1,43 @@
+/** The defaults that make a local broker react sooner than Apache Kafka's do. Strict mode uses none of them. */
+
+export const STRICT_CONFIG = 'odradek.strict';
+
+export function isStrict(given: ReadonlyMap<string, string>): boolean {
+  return given.get(STRICT_CONFIG)?.trim().toLowerCase() === 'true';
+}
+
+/** A new group rebalances at once, instead of waiting 3 s for more members. */
+export const NO_REBALANCE_DELAY: readonly (readonly [string, string])[] = [
+  ['group.initial.rebalance.delay.ms', '0'],
+  ['group.streams.initial.rebalance.delay.ms', '0'],
+];
+
+/** Nodes on one host have no network delays, so they can detect failures quickly. */
+export const SHORT_CLUSTER_TIMEOUTS: readonly (readonly [string, string])[] = [
+  ['controller.quorum.election.timeout.ms', '300'],
+  ['controller.quorum.election.backoff.max.ms', '300'],
+  ['controller.quorum.fetch.timeout.ms', '1000'],
+  ['broker.heartbeat.interval.ms', '500'],
+  ['broker.session.timeout.ms', '3000'],
+];
+
+const GROUP_TYPES = ['consumer', 'share', 'streams'];
+const HEARTBEAT_INTERVAL_MS = '300';
+
+/**
+ * Returns a short heartbeat interval for each of the newer group protocols for which the user has set none. Members
+ * learn of a rebalance only at the next heartbeat, so with Kafka's default of 5 s a second consumer would wait up to
+ * 10 s for its partitions.
+ */
+export function shortHeartbeatConfigs(given: ReadonlyMap<string, string>): [string, string][] {
+  return GROUP_TYPES.flatMap((type): [string, string][] => {
+    const interval = `group.${type}.heartbeat.interval.ms`;
+    const min = `group.${type}.min.heartbeat.interval.ms`;
+    const max = `group.${type}.max.heartbeat.interval.ms`;
+    if ([interval, min, max].some((key) => given.has(key))) return [];
+    return [
+      [interval, HEARTBEAT_INTERVAL_MS],
+      [min, HEARTBEAT_INTERVAL_MS],
+    ];
+  });
+}

@@ -1,0 +1,95 @@
+/** Each difference from Apache Kafka that `odradek.strict` removes, with the behaviour of both modes. */
+import { describe, expect, it } from 'vitest';
+import { ErrorCode } from '../../src/protocol/error-codes.ts';
+import { SimBroker } from '../simulator/sim-broker.ts';
+import { SimCluster } from '../simulator/sim-cluster.ts';
+import { batchOf, PRODUCE_BY_NAME } from '../simulator/topics.ts';
+import { createSimTopic } from '../support/create-topic.ts';
+
+const { NONE } = ErrorCode;
+
+describe.each([true, false])('with odradek.strict=%s', (isStrict) => {
+  const mode = { 'odradek.strict': String(isStrict) };
+  const findCoordinator = (sim: SimBroker, keyType = 0) =>
+    sim.requestOnce('FindCoordinator', 6, { keyType, coordinatorKeys: ['g'] }).coordinators[0]!
+      .errorCode;
+
+  /** Returns a broker with the topic `t` and a loaded group coordinator. */
+  function started(properties = {}): SimBroker {
+    const sim = new SimBroker({ properties: { ...mode, ...properties } });
+    createSimTopic(sim, sim.connect(), 't', 2);
+    findCoordinator(sim);
+    sim.runFor(100);
+    return sim;
+  }
+
+  it('only strict mode reports an auto-created topic as unknown at first', () => {
+    const sim = new SimBroker({ properties: mode });
+    const request = { topics: [{ name: 'new' }], allowAutoTopicCreation: true };
+    const ask = () => sim.requestOnce('Metadata', 12, request).topics[0]!.errorCode;
+    expect(ask()).toBe(isStrict ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : NONE);
+    sim.runFor(100);
+    expect(ask()).toBe(NONE);
+  });
+
+  it('only strict mode fails the first FindCoordinator request', () => {
+    const sim = new SimBroker({ properties: mode });
+    expect(findCoordinator(sim)).toBe(isStrict ? ErrorCode.COORDINATOR_NOT_AVAILABLE : NONE);
+    sim.runFor(100);
+    expect(findCoordinator(sim)).toBe(NONE);
+  });
+
+  it('only strict mode needs three brokers for an internal topic with the default replication factor', () => {
+    const sim = new SimBroker({ properties: mode });
+    findCoordinator(sim, 1);
+    sim.runFor(2000);
+    expect(findCoordinator(sim, 1)).toBe(isStrict ? ErrorCode.COORDINATOR_NOT_AVAILABLE : NONE);
+  });
+
+  it('only strict mode rejects all partitions if one has no record batch', () => {
+    const partitionData = [
+      { index: 0, records: batchOf(['valid']) },
+      { index: 1, records: Buffer.alloc(100) },
+    ];
+    const request = { acks: -1, timeoutMs: 1000, topicData: [{ name: 't', partitionData }] };
+    const { responses } = started().requestOnce('Produce', PRODUCE_BY_NAME, request);
+    expect(responses[0]!.partitionResponses.map(({ errorCode }) => errorCode)).toEqual([
+      isStrict ? ErrorCode.CORRUPT_MESSAGE : NONE,
+      ErrorCode.CORRUPT_MESSAGE,
+    ]);
+  });
+
+  it('only strict mode lets a new share group wait a whole heartbeat interval', () => {
+    const request = { groupId: 'g', memberId: 'a', memberEpoch: 0, subscribedTopicNames: ['t'] };
+    const { heartbeatIntervalMs } = started().requestOnce('ShareGroupHeartbeat', 1, request);
+    expect(heartbeatIntervalMs).toBe(isStrict ? 5000 : 250);
+  });
+
+  it('only strict mode keeps the interval of a waiting streams member, and rejects its rejoin to a full group', () => {
+    const sim = started({ 'group.streams.max.size': '1' });
+    const join = () =>
+      sim.requestOnce('StreamsGroupHeartbeat', 0, {
+        groupId: 'g',
+        memberId: 'a',
+        processId: 'a',
+        rebalanceTimeoutMs: 60_000,
+        topology: { epoch: 0, subtopologies: [{ subtopologyId: '0', sourceTopics: ['t'] }] },
+        activeTasks: [],
+        standbyTasks: [],
+        warmupTasks: [],
+      });
+    expect(join()).toMatchObject({ errorCode: NONE, heartbeatIntervalMs: isStrict ? 5000 : 3000 });
+    expect(join().errorCode).toBe(isStrict ? ErrorCode.GROUP_MAX_SIZE_REACHED : NONE);
+  });
+
+  it('only strict mode waits for the session of a killed broker', () => {
+    const cluster = new SimCluster({ seed: 1, properties: mode }).start();
+    const controller = cluster.findController()!;
+    const killedId = 1 + (controller.nodeId % 3);
+    const isFenced = () => controller.sim.broker.image.brokers.get(killedId)!.fenced;
+    cluster.kill(killedId);
+    cluster.runFor(2000);
+    expect(isFenced()).toBe(!isStrict);
+    cluster.runUntil(isFenced, 'the end of the session');
+  });
+});

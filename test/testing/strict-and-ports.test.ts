@@ -1,0 +1,69 @@
+/** The `strict` and `ports` options of the test library and of `odradek start`. */
+import { afterEach, beforeAll, expect, it } from 'vitest';
+import { findFreePorts } from '../../src/platform/net/free-ports.ts';
+import { ErrorCode } from '../../src/protocol/error-codes.ts';
+import { layOut, memberProperties } from '../../src/start/cluster-properties.ts';
+import { nodeProperties } from '../../src/start/node-properties.ts';
+import { startTestBroker, startTestCluster } from '../../src/testing/index.ts';
+import { buildProgram, killAll, Program } from '../cli/program-process.ts';
+import { TcpClient } from '../support/tcp-client.ts';
+
+const HOST = '127.0.0.1';
+
+beforeAll(buildProgram);
+afterEach(killAll);
+
+async function autoCreate(address: string): Promise<number> {
+  const client = await TcpClient.open(Number(address.split(':')[1]));
+  const request = { topics: [{ name: 'new' }], allowAutoTopicCreation: true };
+  const { topics } = await client.request('Metadata', 12, request);
+  client.socket.destroy();
+  return topics[0]!.errorCode;
+}
+
+it('strict mode leaves timeouts and replication at the defaults of Apache Kafka, unless they are set', () => {
+  const given = new Map([
+    ['odradek.strict', ' TRUE'],
+    ['broker.session.timeout.ms', '7000'],
+  ]);
+  const layout = layOut(HOST, 'MkU3OEVBNTcwNTJENDM2Qg', 3, [1, 2, 3, 4, 5, 6]);
+  const member = memberProperties(layout, layout.members[0]!, given);
+  for (const properties of [nodeProperties({ overrides: given }), member]) {
+    const tuned = [...properties.keys()].filter((key) => /\.ms$|^default\.|^min\./.test(key));
+    expect(tuned).toEqual(['broker.session.timeout.ms']);
+  }
+});
+
+it('the helpers of a strict test broker work', async () => {
+  await using kafka = await startTestBroker({ strict: true, timeoutMs: 30_000 });
+  expect(await autoCreate(kafka.bootstrapServers)).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+  await kafka.produce('other', { value: 'a' });
+  expect(await kafka.records('other')).toMatchObject([{ value: 'a' }]);
+});
+
+it('a test cluster listens on its ports, where 0 is a free port', async () => {
+  const [first, third] = await findFreePorts(HOST, 2);
+  await using kafka = await startTestCluster({ ports: [first!, 0, third!], strict: true });
+  expect(kafka.bootstrapServers).toMatch(
+    new RegExp(`^${HOST}:${first},${HOST}:[1-9]\\d+,${HOST}:${third}$`),
+  );
+  expect(await autoCreate(`${HOST}:${third}`)).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+  await expect(startTestCluster({ ports: [0, first!] })).rejects.toThrow(`${first}`);
+});
+
+it.each([
+  [{ brokers: 3, ports: [0] }, 'ports must have one port for each broker: expected 3, got 1'],
+  [{ ports: [20_000, 20_000] }, 'ports has 20000 twice'],
+  [{ ports: [70_000] }, 'ports must have whole numbers from 0 to 65535, got 70000'],
+  [{ ports: 9092 as never }, 'ports must be an array of numbers, got 9092'],
+])('a test cluster rejects %j', async (options, message) => {
+  await expect(startTestCluster(options)).rejects.toThrow(message);
+});
+
+it('odradek start --testing takes --ports and --strict', async () => {
+  const ports = await findFreePorts(HOST, 3);
+  const args = ['start', '--testing', '--memory', '--strict', `--ports=${ports}`];
+  const addresses = await new Program(args).serving();
+  expect(addresses).toEqual(ports.map((port) => `${HOST}:${port}`));
+  expect(await autoCreate(addresses[1]!)).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+});
