@@ -11,7 +11,7 @@ import {
   validateSetting,
   withPrefix,
 } from '../data/config.ts';
-import { findRefusedSettings, settingStatus } from '../data/setting-support.ts';
+import { FOREIGN_SETTING, findRefusedSettings, settingStatus } from '../data/setting-support.ts';
 import { checkRegex } from '../data/transforms/define-transform.ts';
 import type { Settings } from './framework-config.ts';
 
@@ -78,7 +78,11 @@ export class ConfigReport {
   addOthers(definition: ConfigDefinition, prefix: string = ''): boolean {
     const raw = withPrefix(this.raw, prefix);
     for (const name of Object.keys(raw)) {
-      if (settingStatus(definition, name).status !== 'unknown') this.otherNames.add(prefix + name);
+      {
+        const found = settingStatus(definition, name);
+        if (found.status !== 'unknown' && found !== FOREIGN_SETTING)
+          this.otherNames.add(prefix + name);
+      }
     }
     const refused = findRefusedSettings(definition, raw);
     for (const { key, message } of refused) this.addError(prefix + key, message);

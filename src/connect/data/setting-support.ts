@@ -12,6 +12,8 @@ export type OtherSettings = {
   readonly implemented?: readonly string[];
   /** Accepted without effect. The value says why the setting cannot affect data, security or failures. */
   readonly tuning?: Readonly<Record<string, string>>;
+  /** Names that people's files often have, but that the Java class ignores too. They count as tuning, with a warning. */
+  readonly foreign?: readonly string[];
   /** Any non-empty value fails validation. The value says why, or what to use instead. */
   readonly unsupported?: Readonly<Record<string, string>>;
 };
@@ -26,6 +28,11 @@ type Declarations = {
     Record<string, { readonly support?: 'tuning' | 'unsupported'; readonly reason?: string }>
   >;
   readonly others?: OtherSettings;
+};
+
+export const FOREIGN_SETTING: SettingStatus = {
+  status: 'tuning',
+  reason: 'The Java class has no such setting, and ignores it too.',
 };
 
 export function settingStatus(
@@ -47,6 +54,7 @@ export function settingStatus(
       consider(pattern, { status, reason });
   }
   for (const pattern of others.implemented ?? []) consider(pattern, { status: 'implemented' });
+  for (const pattern of others.foreign ?? []) consider(pattern, FOREIGN_SETTING);
   return found;
 }
 
