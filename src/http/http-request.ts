@@ -1,6 +1,7 @@
 /** Sends one request to another HTTP server and buffers the whole response. */
 import type * as Http from 'node:http';
 import { loadPackage } from '../base/load-package.ts';
+import { clearTimeout, setTimeout } from '../platform/real-time.ts';
 
 export type HttpRequestOptions = {
   readonly method: string;
@@ -8,6 +9,10 @@ export type HttpRequestOptions = {
   readonly body: Buffer | null;
   /** The CA to trust for HTTPS, in PEM format. Default: Node's root certificates. */
   readonly ca?: string | undefined;
+  /** An agent with TLS options of its own. Default: Node's global agent. */
+  readonly agent?: Http.Agent | undefined;
+  /** The request fails if no byte is sent or received for this long. */
+  readonly idleTimeoutMs?: number | undefined;
   /** Cancels the request. */
   readonly signal?: AbortSignal | undefined;
 };
@@ -26,14 +31,14 @@ const BODY_BYTES_MAX = 64 * 1024 * 1024;
 /** Sends a request. Rejects with the cause if no complete response arrives. */
 export function sendHttpRequest(
   url: URL,
-  { method, headers, body, ca, signal: cancellation }: HttpRequestOptions,
+  { method, headers, body, ca, agent, idleTimeoutMs, signal: cancellation }: HttpRequestOptions,
   timeoutMs: number = TIMEOUT_MS,
 ): Promise<BufferedResponse> {
-  const signal = AbortSignal.timeout(timeoutMs);
   const options = {
     method,
     headers: { ...headers, ...(body !== null && { 'content-length': body.length }) },
-    signal,
+    agent,
+    timeout: idleTimeoutMs,
     // As for Kafka connections, every given certificate is a trust anchor, even if it is not a root.
     ...(ca !== undefined && { ca, allowPartialTrustChain: true }),
   };
@@ -41,11 +46,6 @@ export function sendHttpRequest(
   const builtin = url.protocol === 'https:' ? 'node:https' : 'node:http';
   const { request } = loadPackage(builtin) as typeof Http;
   return new Promise((resolve, reject) => {
-    const fail = (error: Error): void => {
-      reject(
-        signal.aborted ? new Error(`no complete response within ${timeoutMs / 1000} s`) : error,
-      );
-    };
     const asked = request(url, options, (answer) => {
       const chunks: Buffer[] = [];
       let sizeBytes = 0;
@@ -54,7 +54,7 @@ export function sendHttpRequest(
         if (sizeBytes > BODY_BYTES_MAX) answer.destroy(new Error('the response is too large'));
         else chunks.push(chunk);
       });
-      answer.on('error', fail);
+      answer.on('error', reject);
       answer.on('end', () => {
         const type = answer.headers['content-type'] ?? 'application/octet-stream';
         resolve({
@@ -65,11 +65,26 @@ export function sendHttpRequest(
         });
       });
     });
-    asked.on('error', fail);
-    const cancel = (): void => void asked.destroy(new Error('the request was cancelled'));
+    asked.on('error', reject);
+    const fail = (message: string): void => {
+      const error = new Error(message);
+      reject(error);
+      asked.destroy(error);
+    };
+    const timer = setTimeout(
+      fail,
+      timeoutMs,
+      `no complete response within ${timeoutMs / 1000} s`,
+    ).unref();
+    if (idleTimeoutMs !== undefined)
+      asked.on('timeout', () => fail(`the connection was silent for ${idleTimeoutMs / 1000} s`));
+    const cancel = (): void => fail('the request was cancelled');
     if (cancellation?.aborted) cancel();
     cancellation?.addEventListener('abort', cancel);
-    asked.on('close', () => cancellation?.removeEventListener('abort', cancel));
+    asked.on('close', () => {
+      clearTimeout(timer);
+      cancellation?.removeEventListener('abort', cancel);
+    });
     asked.end(body ?? undefined);
   });
 }

@@ -7,8 +7,9 @@ import {
 } from '../../http/http-request.ts';
 import { ConnectError, RetriableError } from '../data/errors.ts';
 
-/** Large enough for a part of 25 MiB on a slow link. */
-const TIMEOUT_MS = 300_000;
+/** A silent server is noticed by the idle timeout. This one leaves a slow link the time for a large part. */
+const TIMEOUT_MS = 3_600_000;
+const IDLE_TIMEOUT_MS = 30_000;
 const CERTIFICATE_ERROR = /CERT|^UNABLE_TO_VERIFY/;
 
 /** The advice for a truststore setting. */
@@ -25,7 +26,8 @@ export async function sendRequest(
   url: URL,
   question: HttpRequestOptions,
 ): Promise<BufferedResponse> {
-  const answer = await sendHttpRequest(url, question, TIMEOUT_MS).catch(
+  const options = { idleTimeoutMs: IDLE_TIMEOUT_MS, ...question };
+  const answer = await sendHttpRequest(url, options, TIMEOUT_MS).catch(
     (cause: NodeJS.ErrnoException) => {
       const message = `no response from ${server} at ${url.origin}: ${cause.message || cause.code}`;
       const isPermanent =

@@ -1,4 +1,8 @@
 /** Sample data and a task context for the tests of sinks and registry converters. */
+import { once } from 'node:events';
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { onTestFinished } from 'vitest';
 import type { RawConfig } from '../../../../src/connect/data/config.ts';
 import {
   type Data,
@@ -125,7 +129,11 @@ export function sinkRecord(
   };
 }
 
-export type TestContext = SinkContext & { rejected: string[]; seeks: TopicPartitionOffset[] };
+export type TestContext = SinkContext & {
+  rejected: string[];
+  warnings: string[];
+  seeks: TopicPartitionOffset[];
+};
 
 /** `rejected` has `offset: message` for each record that the task reports. */
 export function testContext(): TestContext {
@@ -135,9 +143,15 @@ export function testContext(): TestContext {
       taskId: 0,
       signal: new AbortController().signal,
       rejected: [],
+      warnings: [],
       seeks: [],
     },
-    log: { debug() {}, info() {}, warn() {}, error() {} },
+    log: {
+      debug() {},
+      info() {},
+      warn: (message) => void context.warnings.push(message),
+      error() {},
+    },
     reconfigure() {},
     seek: (next) => void context.seeks.push(next),
     skip: (record, error) => context.reject(record, error),
@@ -156,8 +170,21 @@ export async function openSink(
 ): Promise<SinkTask> {
   const plugin = plugins[0] as SinkPlugin;
   const task = await plugin.create(plugin.config.parse(config), context);
+  onTestFinished(() => task.close());
   await task.assigned?.([{ topic, partition: 0 }]);
   return task;
+}
+
+/** Serves HTTP on 127.0.0.1 until the test ends, and returns the URL. */
+export async function mockServer(
+  respond: (request: IncomingMessage, response: ServerResponse, body: Buffer) => unknown,
+): Promise<string> {
+  const server = createServer(async (request, response) =>
+    respond(request, response, Buffer.concat(await request.toArray())),
+  ).listen(0, '127.0.0.1');
+  onTestFinished(() => server.close().closeAllConnections());
+  await once(server, 'listening');
+  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
 /** Returns the validation errors of a config, as `key: message`. */
