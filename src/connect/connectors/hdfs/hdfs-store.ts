@@ -11,7 +11,8 @@
 import { randomUUID } from 'node:crypto';
 import { posix } from 'node:path';
 import { ConnectError, RetriableError } from '../../data/errors.ts';
-import type { PendingFile, Rotation } from '../storage/partition-writer.ts';
+import type { Rotation } from '../storage/partition-writer.ts';
+import type { PendingFile } from '../storage/pending-file.ts';
 import type { PartitionStore } from '../storage/storage-task.ts';
 import { NotFoundError, type WebHdfsClient } from './webhdfs-client.ts';
 

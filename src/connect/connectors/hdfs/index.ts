@@ -11,7 +11,7 @@ import { type FileFormat, jsonLinesFormat } from '../storage/file-format.ts';
 import { parquetFormat } from '../storage/parquet-file.ts';
 import type { RotationRules } from '../storage/partition-writer.ts';
 import { partitionerOf } from '../storage/partitioner.ts';
-import { STORAGE_SETTINGS } from '../storage/storage-settings.ts';
+import { STORAGE_SETTINGS, STORAGE_TUNING } from '../storage/storage-settings.ts';
 import { fileNameOf, problemsOf, StorageTask, scheduleOf } from '../storage/storage-task.ts';
 import { type HdfsLayout, HdfsStore } from './hdfs-store.ts';
 import { WebHdfsClient } from './webhdfs-client.ts';
@@ -20,11 +20,13 @@ const PACKAGES = ['io.confluent.connect.hdfs', 'io.confluent.connect.hdfs3'];
 const FORMATS = PACKAGES.flatMap((name) =>
   ['avro.AvroFormat', 'json.JsonFormat', 'parquet.ParquetFormat'].map((it) => `${name}.${it}`),
 );
+const STORAGE_CLASSES = PACKAGES.map((name) => `${name}.storage.HdfsStorage`);
 const PART_BYTES = 16 << 20;
 /** The default of the NameNode's `dfs.namenode.fs-limits.max-component-length`. */
 const SEGMENT_BYTES_MAX = 255;
 const TOPIC = `\${topic}`;
-const OFF = unsupported(setting.boolean({ default: false }));
+const OFF = setting.boolean({ default: false });
+const NO_KERBEROS = 'It applies only with hdfs.authentication.kerberos, which is refused.';
 
 function httpUrlOf(url: string): string {
   return url.replace(/^webhdfs:/, 'http:').replace(/^swebhdfs:/, 'https:');
@@ -35,38 +37,73 @@ function checkUrl(url: string): string | undefined {
   return "Odradek uses WebHDFS, not Hadoop's RPC protocol. Give the NameNode's HTTP address, such as webhdfs://namenode:9870";
 }
 
-const config = defineConfig({
-  'store.url': setting.string({
-    default: null,
-    importance: 'HIGH',
-    check: checkUrl,
-    doc: 'The NameNode, as webhdfs://host:9870.',
-  }),
-  'hdfs.url': setting.string({
-    default: null,
-    doc: 'The older name of store.url, which overrides it.',
-  }),
-  'format.class': setting.choice(FORMATS, {
-    default: FORMATS[0]!,
-    importance: 'HIGH',
-    doc: 'The format of the files.',
-  }),
-  ...STORAGE_SETTINGS,
-  'logs.dir': setting.string({
-    default: 'logs',
-    importance: 'HIGH',
-    doc: 'The directory of the commit manifests.',
-  }),
-  'schema.compatibility': unsupported(
-    setting.choice(['NONE', 'BACKWARD', 'FORWARD', 'FULL'], { default: 'NONE', ignoreCase: true }),
-  ),
-  'hive.integration': OFF,
-  'hdfs.authentication.kerberos': OFF,
-  'topic.capture.groups.regex': unsupported(setting.string({ default: null })),
-  'hadoop.conf.dir': tuning(setting.string({ default: '' })),
-  'hadoop.home': tuning(setting.string({ default: '' })),
-  'shutdown.timeout.ms': tuning(setting.long({ default: 3000 })),
-});
+const config = defineConfig(
+  {
+    'store.url': setting.string({
+      default: null,
+      importance: 'HIGH',
+      check: checkUrl,
+      doc: 'The NameNode, as webhdfs://host:9870.',
+    }),
+    'hdfs.url': setting.string({
+      default: null,
+      doc: 'The older name of store.url, which overrides it.',
+    }),
+    'format.class': setting.choice(FORMATS, {
+      default: FORMATS[0]!,
+      importance: 'HIGH',
+      doc: 'The format of the files.',
+    }),
+    ...STORAGE_SETTINGS,
+    'logs.dir': setting.string({
+      default: 'logs',
+      importance: 'HIGH',
+      doc: 'The directory of the commit manifests.',
+    }),
+    'storage.class': setting.choice(STORAGE_CLASSES, {
+      default: STORAGE_CLASSES[0]!,
+      doc: 'The only storage class.',
+    }),
+    'schema.compatibility': unsupported(
+      setting.choice(['NONE', 'BACKWARD', 'FORWARD', 'FULL'], {
+        default: 'NONE',
+        ignoreCase: true,
+      }),
+      'With NONE, a new schema starts a new file.',
+    ),
+    'hive.integration': unsupported(
+      OFF,
+      'Create an external table over the directory of the topic.',
+    ),
+    'hdfs.authentication.kerberos': unsupported(OFF, 'The sink uses simple authentication.'),
+    'topic.capture.groups.regex': unsupported(
+      setting.string({ default: null }),
+      'Use a connector for each directory.',
+    ),
+    'hadoop.conf.dir': tuning(
+      setting.string({ default: '' }),
+      'With WebHDFS, the NameNode applies its own configuration.',
+    ),
+    'hadoop.home': tuning(
+      setting.string({ default: '' }),
+      "The sink does not use Hadoop's libraries.",
+    ),
+    'shutdown.timeout.ms': tuning(
+      setting.long({ default: 3000 }),
+      'It limits the wait for Hive, whose integration is refused.',
+    ),
+  },
+  {
+    tuning: {
+      ...STORAGE_TUNING,
+      'hive.*': 'It applies only with hive.integration, which is refused.',
+      'connect.hdfs.principal': NO_KERBEROS,
+      'connect.hdfs.keytab': NO_KERBEROS,
+      'hdfs.namenode.principal': NO_KERBEROS,
+      'kerberos.ticket.renew.period.ms': NO_KERBEROS,
+    },
+  },
+);
 type Config = ConfigOf<typeof config>;
 
 function urlOf(settings: Config): URL {
@@ -96,7 +133,7 @@ function rulesOf(settings: Config): RotationRules {
     intervalMs: settings['rotate.interval.ms'] > 0 ? settings['rotate.interval.ms'] : Infinity,
     rotatesWhenIdle:
       partitioner.timestampOf === null || settings['timestamp.extractor'] === 'Wallclock',
-    rotatesOnNewDirectory: false,
+    openFilesMax: Infinity,
     nextScheduled: scheduleOf(settings),
     checkDirectory(directory) {
       const isValid = (name: string): boolean =>
@@ -162,7 +199,7 @@ function hdfsSink(className: string): SinkPlugin<Config> {
         return HdfsStore.open(client, layoutOf(settings, rules.format.extension, partition));
       };
       return new StorageTask(
-        { rules, partBytes: PART_BYTES, ignoresTombstones: true, openPartition },
+        { rules, partBytes: PART_BYTES, onTombstone: 'skip', openPartition },
         context,
       );
     },

@@ -44,17 +44,14 @@ export class WebHdfsClient {
   }
 
   async makeDirectories(path: string): Promise<void> {
-    await this.#send('PUT', path, { op: 'MKDIRS' });
+    if (!isSuccess(await this.#send('PUT', path, { op: 'MKDIRS' }))) throw refusal('MKDIRS', path);
   }
 
   /** Creates or replaces a file. Throws `NotFoundError` if its directory does not exist. */
   async write(path: string, bytes: Buffer): Promise<void> {
-    await this.#send(
-      'PUT',
-      path,
-      { op: 'CREATE', overwrite: 'true', createparent: 'false' },
-      bytes,
-    );
+    const parameters = { op: 'CREATE', overwrite: 'true', createparent: 'false' };
+    const answer = await this.#send('PUT', path, parameters, bytes);
+    if (answer.status !== 201) throw unexpected(`that ${path} is created`, answer);
   }
 
   /** Returns null if the file does not exist. */
@@ -63,7 +60,10 @@ export class WebHdfsClient {
   }
 
   async exists(path: string): Promise<boolean> {
-    return (await orNull(this.#send('GET', path, { op: 'GETFILESTATUS' }))) !== null;
+    const answer = await orNull(this.#send('GET', path, { op: 'GETFILESTATUS' }));
+    if (answer === null) return false;
+    if (answer.body.includes('"FileStatus"')) return true;
+    throw unexpected(`the status of ${path}`, answer);
   }
 
   /** Lists a directory page by page. A missing directory is empty. */
@@ -77,7 +77,11 @@ export class WebHdfsClient {
         this.#send('GET', path, { op: 'LISTSTATUS_BATCH', ...after }),
       );
       if (answer === null) return;
-      const page: Page = jsonOf<{ DirectoryListing: Page }>('HDFS', answer).DirectoryListing;
+      const page: Page | undefined = jsonOf<{ DirectoryListing?: Page }>(
+        'HDFS',
+        answer,
+      ).DirectoryListing;
+      if (page === undefined) throw unexpected(`a listing of ${path}`, answer);
       const entries = page.partialListing.FileStatuses.FileStatus;
       const last = entries.at(-1)?.pathSuffix;
       if (last !== undefined && last === after['startafter'])
@@ -91,16 +95,23 @@ export class WebHdfsClient {
 
   /** Renames a file atomically, and replaces the target. Throws `NotFoundError` if the source does not exist. */
   async rename(source: string, destination: string): Promise<void> {
-    await this.#send('PUT', source, { op: 'RENAME', destination, renameoptions: 'OVERWRITE' });
+    const parameters = { op: 'RENAME', destination, renameoptions: 'OVERWRITE' };
+    if (isSuccess(await this.#send('PUT', source, parameters))) return;
+    if (!(await this.exists(source)))
+      throw new NotFoundError(`RENAME ${source} failed: it does not exist`);
+    throw refusal('RENAME', `${source} to ${destination}`);
   }
 
   /** Moves the content of the sources to the end of the target, atomically. All must be in one directory. */
   async concat(target: string, sources: readonly string[]): Promise<void> {
-    await this.#send('POST', target, { op: 'CONCAT', sources: sources.join(',') });
+    const answer = await this.#send('POST', target, { op: 'CONCAT', sources: sources.join(',') });
+    if (!isSuccess(answer)) throw refusal('CONCAT', target);
   }
 
+  /** Removes a file or directory, if it exists. */
   async remove(path: string): Promise<void> {
-    await this.#send('DELETE', path, { op: 'DELETE', recursive: 'true' });
+    const answer = await this.#send('DELETE', path, { op: 'DELETE', recursive: 'true' });
+    if (!isSuccess(answer) && (await this.exists(path))) throw refusal('DELETE', path);
   }
 
   /** The NameNode redirects a request for a file's content to a DataNode, which alone receives the body. */
@@ -121,10 +132,12 @@ export class WebHdfsClient {
     };
     let answer = await sendRequest('HDFS', url, { ...request, body: null });
     const { location } = answer.headers;
-    if (answer.status === 307 && location !== undefined)
-      answer = await sendRequest('an HDFS DataNode', new URL(location, url), { ...request, body });
-    else if (body !== null && answer.status < 300)
-      throw new ConnectError(`expected a redirect, but ${describeResponse('HDFS', answer)}`);
+    if (answer.status === 307 && location !== undefined) {
+      const dataNode = new URL(location, url);
+      if (url.protocol === 'https:' && dataNode.protocol !== 'https:')
+        throw new ConnectError(`HDFS redirected to ${dataNode.origin}, which does not use TLS`);
+      answer = await sendRequest('an HDFS DataNode', dataNode, { ...request, body });
+    } else if (body !== null && answer.status < 300) throw unexpected('a redirect', answer);
     if (answer.status < 300) return answer;
     const message = `${parameters['op']} ${path} failed: ${describeResponse('HDFS', answer)}`;
     if (answer.body.includes('FileNotFoundException')) throw new NotFoundError(message);
@@ -132,6 +145,22 @@ export class WebHdfsClient {
       ? new RetriableError(message)
       : new ConnectError(message);
   }
+}
+
+/** Some operations report a failure as `{"boolean":false}` with status 200. Others have no body when they succeed. */
+function isSuccess(answer: BufferedResponse): boolean {
+  return (
+    answer.body.length === 0 ||
+    jsonOf<{ boolean?: unknown } | null>('HDFS', answer)?.boolean === true
+  );
+}
+
+function refusal(operation: string, subject: string): ConnectError {
+  return new ConnectError(`${operation} ${subject} failed: HDFS returned false, without a reason`);
+}
+
+function unexpected(expectation: string, answer: BufferedResponse): ConnectError {
+  return new ConnectError(`expected ${expectation}, but ${describeResponse('HDFS', answer)}`);
 }
 
 function orNull(request: Promise<BufferedResponse>): Promise<BufferedResponse | null> {

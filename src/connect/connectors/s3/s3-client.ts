@@ -6,18 +6,15 @@ import { loadOptionalPackage } from '../../../platform/optional-package.ts';
 import { wallMs } from '../../../platform/real-time.ts';
 import { ConnectError, RetriableError } from '../../data/errors.ts';
 import { describeResponse, encodePath, sendRequest } from '../http-request.ts';
-
-export type S3Credentials = {
-  readonly accessKeyId: string;
-  readonly secretAccessKey: string;
-  readonly sessionToken?: string;
-};
+import type { CredentialSource } from './s3-credentials.ts';
 
 export type S3Options = {
   /** The URL of the bucket, without a slash at the end. */
   readonly bucketUrl: string;
   readonly region: string;
-  readonly credentials: S3Credentials;
+  readonly credentials: CredentialSource;
+  /** Whether a request with a body has a `Content-MD5` header. */
+  readonly sendsDigest: boolean;
   /** The headers of each new object, such as its encryption and ACL. */
   readonly objectHeaders: Readonly<Record<string, string>>;
 };
@@ -33,6 +30,8 @@ type Request = {
 };
 
 const ABORT_TIMEOUT_MS = 2000;
+/** The errors with status 400 or 409 for which S3 asks the client to try again. */
+const TEMPORARY_CODE = /<Code>(RequestTimeout|OperationAborted|IncompleteBody)</;
 
 export class S3Client {
   readonly #options: S3Options;
@@ -53,7 +52,7 @@ export class S3Client {
   }
 
   async putObject(key: string, body: Buffer): Promise<void> {
-    await this.#expect({ method: 'PUT', key, body, headers: this.#options.objectHeaders });
+    await this.#put({ key, body, headers: this.#options.objectHeaders });
   }
 
   /** Starts a multipart upload and returns its id. */
@@ -73,7 +72,7 @@ export class S3Client {
   /** Uploads a part, which is numbered from 1, and returns its ETag. */
   async uploadPart(key: string, uploadId: string, number: number, body: Buffer): Promise<string> {
     const query = `partNumber=${number}&uploadId=${encodeURIComponent(uploadId)}`;
-    return (await this.#expect({ method: 'PUT', key, query, body })).headers.etag ?? '';
+    return this.#put({ key, query, body });
   }
 
   async completeUpload(key: string, uploadId: string, etags: readonly string[]): Promise<void> {
@@ -91,6 +90,11 @@ export class S3Client {
     });
     // S3 sends the status before it assembles the object, so a failure can arrive with status 200.
     if (answer.body.includes('<Error>')) throw new RetriableError(describeResponse('S3', answer));
+    // A response that ends after the status does not say whether the object exists.
+    if (!answer.body.includes('<CompleteMultipartUploadResult'))
+      throw new RetriableError(
+        `expected the result of the upload, but ${describeResponse('S3', answer)}`,
+      );
   }
 
   async abortUpload(key: string, uploadId: string): Promise<void> {
@@ -103,11 +107,20 @@ export class S3Client {
     });
   }
 
+  /** Returns the ETag. Its absence shows a server that is not S3, such as a web console that answers 200 to any request. */
+  async #put(request: Omit<Request, 'method'>): Promise<string> {
+    const answer = await this.#expect({ method: 'PUT', ...request });
+    if (answer.headers.etag !== undefined) return answer.headers.etag;
+    throw new ConnectError(
+      `cannot write ${request.key}: expected an ETag, but ${describeResponse('S3', answer)}`,
+    );
+  }
+
   async #expect(request: Request): Promise<BufferedResponse> {
     const answer = await this.#send(request);
     if (answer.status < 300) return answer;
     const message = `cannot write ${request.key}: ${describeResponse('S3', answer)}`;
-    throw answer.body.includes('<Code>RequestTimeout<')
+    throw TEMPORARY_CODE.test(answer.body.toString())
       ? new RetriableError(message)
       : new ConnectError(message);
   }
@@ -120,15 +133,20 @@ export class S3Client {
     body = Buffer.alloc(0),
     signal,
   }: Request): Promise<BufferedResponse> {
-    const { bucketUrl, region, credentials } = this.#options;
+    const { bucketUrl, region, sendsDigest } = this.#options;
+    const { accessKeyId, secretAccessKey, sessionToken } = await this.#options.credentials();
     const signer = new this.#aws.AwsV4Signer({
-      ...credentials,
+      accessKeyId,
+      secretAccessKey,
+      ...(sessionToken !== undefined && { sessionToken }),
       method,
       region,
       service: 's3',
       url: `${bucketUrl}/${encodePath(key)}${query === undefined ? '' : `?${query}`}`,
       headers: {
         ...headers,
+        ...(sendsDigest &&
+          body.length > 0 && { 'content-md5': createHash('md5').update(body).digest('base64') }),
         'x-amz-content-sha256': createHash('sha256').update(body).digest('hex'),
       },
       datetime: new Date(wallMs()).toISOString().replace(/[:-]|\.\d{3}/g, ''),

@@ -1,5 +1,5 @@
 /** Stores the files of a Kafka partition as S3 objects. An object is visible as soon as it is complete. */
-import type { PendingFile } from '../storage/partition-writer.ts';
+import type { PendingFile } from '../storage/pending-file.ts';
 import type { PartitionStore } from '../storage/storage-task.ts';
 import type { S3Client } from './s3-client.ts';
 

@@ -41,29 +41,27 @@ export function avroFileFormat(config: StorageConfig): FileFormat {
   const parseCached = cachedBySchema<Schema, AvroSchema>(parse);
   return {
     extension: '.avro',
-    open(schema, emit) {
+    open(schema) {
       const { avro, canonicalText } = schema === null ? parse(null) : parseCached(schema);
-      // The marker is derived, not random, so that a file that is written again has the same bytes.
-      const marker = createHash('sha256').update(canonicalText).digest().subarray(0, 16);
-      emit(headerOf(canonicalText, config['avro.codec'], marker));
-      let records: Buffer[] = [];
-      let sizeBytes = 0;
-      const end = (): void => {
-        if (records.length === 0) return;
-        const block = new ByteWriter();
-        block.zigzag(records.length);
-        block.sized(compress(Buffer.concat(records)));
-        emit(Buffer.concat([block.toBuffer(), marker]));
-        [records, sizeBytes] = [[], 0];
-      };
+      let marker: Buffer | null = null;
       return {
-        end,
-        write(data) {
+        blockBytes: BLOCK_BYTES,
+        record(data) {
           const out = new ByteWriter();
           values.write(avro, data.schema, data.value, out);
-          records.push(out.toBuffer());
-          sizeBytes += records.at(-1)!.length + 1;
-          if (sizeBytes >= BLOCK_BYTES) end();
+          return out.toBuffer();
+        },
+        block(records, count) {
+          const out = new ByteWriter();
+          if (marker === null) {
+            // The marker is derived, not random, so that a file that is written again has the same bytes.
+            marker = createHash('sha256').update(canonicalText).digest().subarray(0, 16);
+            out.bytes(headerOf(canonicalText, config['avro.codec'], marker));
+          }
+          out.zigzag(count);
+          out.sized(compress(records));
+          out.bytes(marker);
+          return out.toBuffer();
         },
       };
     },

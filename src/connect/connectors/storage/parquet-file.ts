@@ -2,28 +2,19 @@
 import type * as Parquet from 'hyparquet-writer';
 import { gzip } from '../../../base/zlib.ts';
 import { loadOptionalPackage } from '../../../platform/optional-package.ts';
-import {
-  isList,
-  isMap,
-  LogicalName,
-  type Schema,
-  Struct,
-  type StructSchema,
-  type Value,
-  validateValue,
-} from '../../data/data.ts';
-import { Decimal } from '../../data/decimal.ts';
+import { LogicalName, type Schema, type StructSchema } from '../../data/data.ts';
 import { DataError } from '../../data/errors.ts';
 import { AvroMarker, DEFAULT_PRECISION } from '../../data/formats/avro-constants.ts';
-import { scaleOf, toPhysical } from '../../data/schemas.ts';
+import { cachedBySchema, scaleOf } from '../../data/schemas.ts';
 import type { FileFormat } from './file-format.ts';
+import { packRow, unpackColumns } from './parquet-rows.ts';
 import type { StorageConfig } from './storage-settings.ts';
 
 type Element = Parquet.SchemaElement;
 
-/** A row group ends when its values have about this size, which bounds the rows that are held in memory. */
+/** A row group ends when its packed rows have this size. */
 const ROW_GROUP_BYTES = 8 << 20;
-const VALUE_OVERHEAD_BYTES = 8;
+const WRITER_BYTES = 1024;
 const LEVELS_MAX = 100;
 const CODECS = {
   none: 'UNCOMPRESSED',
@@ -46,96 +37,45 @@ const PRIMITIVES = {
 export function parquetFormat(config: StorageConfig): FileFormat {
   const library = loadOptionalPackage<typeof Parquet>('hyparquet-writer', 'ParquetFormat');
   const compressors = { GZIP: (input: Uint8Array) => gzip(Buffer.from(input), 6) };
+  const codec = CODECS[config['parquet.codec']];
+  const fileElementsOf = cachedBySchema<StructSchema, Element[]>((schema) => {
+    const [root, ...rest] = elementsOf(schema.name ?? 'record', { ...schema, optional: false }, 0);
+    return [{ name: root!.name, num_children: schema.fields.length }, ...rest];
+  });
   return {
-    extension: `${{ UNCOMPRESSED: '', SNAPPY: '.snappy', GZIP: '.gz' }[CODECS[config['parquet.codec']]]}.parquet`,
-    open(schema, emit) {
+    extension: `${{ UNCOMPRESSED: '', SNAPPY: '.snappy', GZIP: '.gz' }[codec]}.parquet`,
+    open(schema) {
       if (schema?.type !== 'struct')
         throw new DataError('ParquetFormat needs values that are structs with a schema');
-      const [root, ...elements] = elementsOf(
-        schema.name ?? 'record',
-        { ...schema, optional: false },
-        0,
-      );
-      const bytes = new library.ByteWriter();
-      const codec = CODECS[config['parquet.codec']];
-      const writer = new library.ParquetWriter({
-        writer: bytes,
-        codec,
-        compressors,
-        schema: [{ name: root!.name, num_children: schema.fields.length }, ...elements],
-      });
-      let rows = new RowGroup(schema);
-      const drain = (): void => {
-        emit(new Uint8Array(bytes.getBuffer()));
-        // The writer keeps counting the file offset, and reuses its buffer from the start.
-        bytes.index = 0;
-      };
-      const writeRows = (): void => {
-        writer.write({ columnData: rows.columns, rowGroupSize: Number.MAX_SAFE_INTEGER });
-        rows = new RowGroup(schema);
-      };
+      const elements = fileElementsOf(schema);
+      let writer: Parquet.ParquetWriter | null = null;
       return {
-        write({ value }) {
-          rows.add(value);
-          if (rows.sizeBytes < ROW_GROUP_BYTES) return;
-          writeRows();
-          drain();
+        blockBytes: ROW_GROUP_BYTES,
+        record: ({ value }) => packRow(schema, value),
+        block(rows) {
+          const options = { codec, compressors, schema: elements };
+          writer ??= new library.ParquetWriter({ writer: new library.ByteWriter(), ...options });
+          const columnData = unpackColumns(schema, rows);
+          writer.write({ columnData, rowGroupSize: Number.MAX_SAFE_INTEGER });
+          return takeBytes(writer);
         },
-        end() {
-          writeRows();
-          writer.finish();
-          drain();
+        footer() {
+          writer!.finish();
+          return takeBytes(writer!);
         },
       };
     },
   };
 }
 
-class RowGroup {
-  readonly columns: { readonly name: string; readonly data: unknown[] }[];
-  sizeBytes = 0;
-  readonly #schema: StructSchema;
-
-  constructor(schema: StructSchema) {
-    this.#schema = schema;
-    this.columns = schema.fields.map(({ name }) => ({ name, data: [] }));
-  }
-
-  add(value: Value): void {
-    // The library would notice an invalid value only at the end of the row group.
-    validateValue(this.#schema, value);
-    const row = this.#schema.fields.map(({ schema }, index) =>
-      this.#cell(schema, (value as Struct).at(index)),
-    );
-    for (const [index, cell] of row.entries()) this.columns[index]!.data.push(cell);
-  }
-
-  #cell(schema: Schema, value: Value): unknown {
-    this.sizeBytes +=
-      VALUE_OVERHEAD_BYTES +
-      (typeof value === 'string' || value instanceof Uint8Array ? value.length : 0);
-    if (value instanceof Struct) {
-      return Object.fromEntries(
-        value.schema.fields.map((field, index) => [
-          field.name,
-          this.#cell(field.schema, value.at(index)),
-        ]),
-      );
-    }
-    if (schema.type === 'array' && isList(value))
-      return value.map((item) => this.#cell(schema.values, item));
-    if (schema.type === 'map' && isMap(value)) {
-      if (value.has(null))
-        throw new DataError('Parquet cannot represent a null as the key of a map');
-      return [...value].map(([key, item]) => ({
-        key: this.#cell(schema.keys, key),
-        value: this.#cell(schema.values, item),
-      }));
-    }
-    const physical = toPhysical(schema, value);
-    if (value instanceof Decimal) return value.unscaled;
-    return physical instanceof Uint8Array ? new Uint8Array(physical) : physical;
-  }
+/** Empties the writer's buffer, which has grown to the size of a row group. The writer keeps counting the file offset. */
+function takeBytes({ writer }: Parquet.ParquetWriter): Uint8Array {
+  const output = writer as Parquet.ByteWriter;
+  const bytes = new Uint8Array(output.buffer, 0, output.index);
+  output.buffer = new ArrayBuffer(WRITER_BYTES);
+  output.view = new DataView(output.buffer);
+  output.index = 0;
+  return bytes;
 }
 
 /** Returns the schema elements of a field, depth first. */

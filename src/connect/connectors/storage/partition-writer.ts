@@ -3,12 +3,14 @@
  * of a rotation hold a contiguous range of offsets. Unless a rule reads the wall clock, the files depend only on the
  * records: a task that resumes at the start of a rotation writes the same files again.
  */
-import type { Data, Schema } from '../../data/data.ts';
+import type { Data } from '../../data/data.ts';
 import { DataError } from '../../data/errors.ts';
 import type { SinkRecord } from '../../data/record.ts';
-import type { FileEncoder, FileFormat } from './file-format.ts';
+import type { FileFormat } from './file-format.ts';
 import type { Partitioner } from './partitioner.ts';
+import { PendingFile } from './pending-file.ts';
 import { type Compatibility, needsNewFile, project } from './schema-compatibility.ts';
+import type { SpillArea } from './spill-buffer.ts';
 
 export type RotationRules = {
   readonly format: FileFormat;
@@ -19,39 +21,15 @@ export type RotationRules = {
   readonly intervalMs: number;
   /** Whether the interval also elapses without records. */
   readonly rotatesWhenIdle: boolean;
-  /** Whether a record for another directory rotates the open files. */
-  readonly rotatesOnNewDirectory: boolean;
+  /** A record for a new directory rotates the open files if there are this many. */
+  readonly openFilesMax: number;
   /** Returns the time of the next scheduled rotation, or `Infinity`. */
   nextScheduled(wallMs: number): number;
   /** Throws `DataError` for a directory that the store cannot hold. */
   checkDirectory(directory: string): void;
 };
 
-/** A file that is being written, or waits for its upload. */
-export class PendingFile {
-  /** The directory below `topics.dir`. */
-  readonly directory: string;
-  readonly schema: Schema | null;
-  readonly firstOffset: number;
-  lastOffset: number;
-  /** The encoded bytes that have not been uploaded. */
-  chunks: Uint8Array[] = [];
-  sizeBytes = 0;
-  readonly encoder: FileEncoder;
-
-  constructor(directory: string, schema: Schema | null, offset: number, format: FileFormat) {
-    this.directory = directory;
-    this.schema = schema;
-    this.firstOffset = offset;
-    this.lastOffset = offset;
-    this.encoder = format.open(schema, (bytes) => {
-      this.chunks.push(bytes);
-      this.sizeBytes += bytes.length;
-    });
-  }
-}
-
-/** Complete files that must be committed together. */
+/** Files that take no more records, and must be committed together. */
 export type Rotation = {
   readonly files: readonly PendingFile[];
   readonly firstOffset: number;
@@ -62,6 +40,7 @@ export class PartitionWriter {
   /** The rotations that wait for their commit, oldest first. The caller removes each after it. */
   readonly rotations: Rotation[] = [];
   readonly #rules: RotationRules;
+  readonly #area: SpillArea;
   readonly #open = new Map<string, PendingFile>();
   #recordCount = 0;
   #firstOffset = 0;
@@ -69,8 +48,9 @@ export class PartitionWriter {
   #firstTimestamp = 0;
   #scheduledAtMs = Infinity;
 
-  constructor(rules: RotationRules) {
+  constructor(rules: RotationRules, area: SpillArea) {
     this.#rules = rules;
+    this.#area = area;
   }
 
   /** The offset of the first record that is in no committed file, or null if there is none. */
@@ -93,7 +73,7 @@ export class PartitionWriter {
       timestamp - this.#firstTimestamp >= rules.intervalMs ||
       wallMs >= this.#scheduledAtMs ||
       (file === undefined
-        ? rules.rotatesOnNewDirectory
+        ? this.#open.size >= rules.openFilesMax
         : needsNewFile(rules.compatibility, file.schema, record.value.schema));
     if (file === undefined || isDue) {
       // The file is started before the rotation, so that a rejected record does not change where files end.
@@ -101,7 +81,7 @@ export class PartitionWriter {
       if (isDue) this.#rotate();
       this.#open.set(directory, file);
     } else {
-      file.encoder.write(project(record.value, file.schema));
+      file.write(project(record.value, file.schema));
     }
     file.lastOffset = record.origin.offset;
     this.#nextOffset = record.origin.offset + 1;
@@ -127,15 +107,15 @@ export class PartitionWriter {
       throw new DataError(`${JSON.stringify(directory)} is not a valid directory`);
     }
     this.#rules.checkDirectory(directory);
-    const file = new PendingFile(directory, data.schema, offset, this.#rules.format);
-    file.encoder.write(data);
+    const encoder = this.#rules.format.open(data.schema);
+    const file = new PendingFile(directory, data.schema, offset, encoder, this.#area);
+    file.write(data);
     return file;
   }
 
   #rotate(): void {
     if (this.#recordCount === 0) return;
     const files = [...this.#open.values()];
-    for (const file of files) file.encoder.end();
     this.rotations.push({ files, firstOffset: this.#firstOffset, nextOffset: this.#nextOffset });
     this.#open.clear();
     this.#recordCount = 0;

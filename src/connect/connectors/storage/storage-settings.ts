@@ -42,6 +42,19 @@ type StorageValues = {
 type StorageSettings = { readonly [Name in keyof StorageValues]: Setting<StorageValues[Name]> };
 export type StorageConfig = ParsedConfig<StorageSettings>;
 
+export const RETRIES_WITHOUT_LIMIT =
+  "The task retries without a limit, as Confluent's does after these attempts.";
+const CACHE = 'It is the size of a cache.';
+
+/** The settings without effect that both sinks have, and those of their earlier releases. */
+export const STORAGE_TUNING: Readonly<Record<string, string>> = {
+  'schema.cache.size': CACHE,
+  'schema.generator.class':
+    "It applies only to Hive tables, and Confluent's connector has ignored it since release 4.0.",
+  'confluent.license': 'Odradek needs no license.',
+  'confluent.topic*': 'Odradek needs no license topic.',
+};
+
 export const STORAGE_SETTINGS: StorageSettings = {
   'flush.size': setting.int({
     importance: 'HIGH',
@@ -62,7 +75,10 @@ export const STORAGE_SETTINGS: StorageSettings = {
     importance: 'HIGH',
     doc: 'The top-level directory.',
   }),
-  'directory.delim': unsupported(setting.string({ default: '/' })),
+  'directory.delim': unsupported(
+    setting.string({ default: '/' }),
+    'Directories are separated by a slash.',
+  ),
   'file.delim': setting.string({
     default: '+',
     check: (text) => (text.includes('/') ? 'The delimiter must not contain a slash' : undefined),
@@ -120,7 +136,13 @@ export const STORAGE_SETTINGS: StorageSettings = {
     default: true,
     doc: 'Whether Avro files keep enums.',
   }),
-  'allow.optional.map.keys': unsupported(setting.boolean({ default: false })),
-  'retry.backoff.ms': tuning(setting.long({ default: 5000 })),
-  'schemas.cache.config': tuning(setting.int({ default: 1000 })),
+  'allow.optional.map.keys': unsupported(
+    setting.boolean({ default: false }),
+    'Give the map required keys.',
+  ),
+  'retry.backoff.ms': tuning(
+    setting.long({ default: 5000 }),
+    'The task retries without a limit, after 0.1 to 5 seconds.',
+  ),
+  'schemas.cache.config': tuning(setting.int({ default: 1000 }), CACHE),
 };

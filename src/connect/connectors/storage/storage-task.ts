@@ -1,8 +1,9 @@
 /**
  * The task of a sink that writes files. It uploads before it accepts the next record, so an outage of the store stops
- * the consumer, and memory holds at most one part of each open file.
+ * the consumer. It holds at most one part and one block of each open file, in memory or in a `SpillArea`.
  */
 
+import { getHeapStatistics } from 'node:v8';
 import { topicPartitionKey } from '../../../client/partition-offsets.ts';
 import { MissingPackageError } from '../../../platform/optional-package.ts';
 import { wallMs } from '../../../platform/real-time.ts';
@@ -10,13 +11,10 @@ import type { Problem } from '../../data/config.ts';
 import { ConnectConfigError, ConnectError, DataError } from '../../data/errors.ts';
 import type { SinkContext, SinkTask } from '../../data/plugin.ts';
 import type { SinkRecord, TopicPartition, TopicPartitionOffset } from '../../data/record.ts';
-import {
-  PartitionWriter,
-  type PendingFile,
-  type Rotation,
-  type RotationRules,
-} from './partition-writer.ts';
+import { PartitionWriter, type Rotation, type RotationRules } from './partition-writer.ts';
 import { timeZoneOf } from './partitioner.ts';
+import type { PendingFile } from './pending-file.ts';
+import { type MemoryBudget, SpillArea } from './spill-buffer.ts';
 import type { StorageConfig } from './storage-settings.ts';
 
 /** The files of one Kafka partition in a store. After a `RetriableError`, a method is called again with the same arguments. */
@@ -35,28 +33,37 @@ export type StorageOptions = {
   readonly rules: RotationRules;
   /** An open file is uploaded in parts of at least this size. */
   readonly partBytes: number;
-  readonly ignoresTombstones: boolean;
+  /** The method of the context to which a tombstone is reported, or `ignore`. */
+  readonly onTombstone: 'reject' | 'skip' | 'ignore';
+  /** Default: the budget that all tasks of the process share. */
+  readonly budget?: MemoryBudget;
   openPartition(partition: TopicPartition): Promise<PartitionStore>;
 };
 
 type Assigned = {
   readonly writer: PartitionWriter;
   readonly store: PartitionStore;
-  /** An open file that has enough bytes for a part. */
+  /** An open file that has enough records for a block. */
   fullFile: PendingFile | null;
   /** The last offset that the current `put` has taken. The worker repeats a failed `put` with all its records. */
   takenOffset: number;
 };
 
+/** An open file takes about 1 KB of heap besides its bytes. A task may fill an eighth of the heap with them. */
+const OPEN_FILES_MAX = Math.floor(getHeapStatistics().heap_size_limit / 8192);
+
 export class StorageTask implements SinkTask {
   readonly #options: StorageOptions;
   readonly #context: SinkContext;
   readonly #partitions = new Map<string, Assigned>();
-  readonly #uploaded = new WeakSet<PendingFile>();
+  /** The files whose last part has not been uploaded. */
+  readonly #incomplete = new Set<PendingFile>();
+  readonly #area: SpillArea;
 
   constructor(options: StorageOptions, context: SinkContext) {
     this.#options = options;
     this.#context = context;
+    this.#area = new SpillArea(options.budget);
   }
 
   async assigned(partitions: readonly TopicPartition[]): Promise<void> {
@@ -66,7 +73,7 @@ export class StorageTask implements SinkTask {
       const store = await this.#options.openPartition({ topic, partition });
       this.#partitions.set(key, {
         store,
-        writer: new PartitionWriter(this.#options.rules),
+        writer: new PartitionWriter(this.#options.rules, this.#area),
         fullFile: null,
         takenOffset: -1,
       });
@@ -79,8 +86,9 @@ export class StorageTask implements SinkTask {
     const nowMs = wallMs();
     for (const assigned of this.#partitions.values()) {
       assigned.writer.tick(nowMs);
-      await this.#upload(assigned);
+      if (needsUpload(assigned)) await this.#upload(assigned);
     }
+    if (this.#area.isOverBudget) await this.#area.spill();
     for (const record of records) {
       const assigned = this.#partitions.get(topicPartitionKey(record.origin));
       if (assigned === undefined)
@@ -88,15 +96,14 @@ export class StorageTask implements SinkTask {
           `received a record of ${topicPartitionKey(record.origin)}, which is not assigned`,
         );
       if (record.origin.offset <= assigned.takenOffset) continue;
-      try {
-        this.#add(assigned, record, nowMs);
-      } catch (error) {
-        if (!(error instanceof DataError)) throw error;
-        await this.#context.reject(record, error);
+      if (record.value.value === null) await this.#reportTombstone(record);
+      else {
+        const error = this.#add(assigned, record, nowMs);
+        if (error !== null) await this.#context.reject(record, error);
       }
       assigned.takenOffset = record.origin.offset;
-      if (assigned.fullFile !== null || assigned.writer.rotations.length > 0)
-        await this.#upload(assigned);
+      if (needsUpload(assigned)) await this.#upload(assigned);
+      if (this.#area.isOverBudget) await this.#area.spill();
     }
     for (const assigned of this.#partitions.values()) assigned.takenOffset = -1;
   }
@@ -115,44 +122,58 @@ export class StorageTask implements SinkTask {
     return this.#discard(partitions.map(topicPartitionKey));
   }
 
-  close(): Promise<void> {
-    return this.#discard([...this.#partitions.keys()]);
+  async close(): Promise<void> {
+    await this.#discard([...this.#partitions.keys()]);
+    await this.#area.close();
   }
 
-  #add(assigned: Assigned, record: SinkRecord, nowMs: number): void {
-    if (record.value.value === null) {
-      if (this.#options.ignoresTombstones) return;
-      throw new DataError(
-        'Null valued records are not writeable with current behavior.on.null.values settings.',
-      );
+  async #reportTombstone(record: SinkRecord): Promise<void> {
+    const { onTombstone } = this.#options;
+    if (onTombstone === 'ignore') return;
+    const message =
+      onTombstone === 'skip'
+        ? 'Skipping null value record.'
+        : 'Null valued records are not writeable with current behavior.on.null.values settings.';
+    await this.#context[onTombstone](record, new DataError(message));
+  }
+
+  /** Returns the reason why the record cannot be written, or null. */
+  #add(assigned: Assigned, record: SinkRecord, nowMs: number): DataError | null {
+    let file: PendingFile;
+    try {
+      file = assigned.writer.add(record, nowMs);
+    } catch (error) {
+      if (error instanceof DataError) return error;
+      throw error;
     }
-    const file = assigned.writer.add(record, nowMs);
-    if (
-      file.sizeBytes >= this.#options.partBytes &&
-      assigned.writer.rotations.at(-1)?.files.includes(file) !== true
-    ) {
-      assigned.fullFile = file;
-    }
+    if (file.hasFullBlock) assigned.fullFile = file;
+    if (this.#incomplete.add(file).size <= OPEN_FILES_MAX) return null;
+    throw new ConnectError(
+      `The task has more than ${OPEN_FILES_MAX} open files, which is the limit for this heap size. ` +
+        'Lower flush.size, or partition by a field with fewer values',
+    );
   }
 
   async #upload(assigned: Assigned): Promise<void> {
-    const { writer, store } = assigned;
+    const { writer, store, fullFile } = assigned;
     const send = async (file: PendingFile, isLast: boolean): Promise<void> => {
-      await store.upload(file, Buffer.concat(file.chunks), isLast);
-      [file.chunks, file.sizeBytes] = [[], 0];
-      if (isLast) this.#uploaded.add(file);
+      await store.upload(file, await file.output.read(), isLast);
+      file.output.clear();
     };
-    for (
-      let rotation = writer.rotations[0];
-      rotation !== undefined;
-      rotation = writer.rotations[0]
-    ) {
-      for (const file of rotation.files) if (!this.#uploaded.has(file)) await send(file, true);
+    for (const rotation of [...writer.rotations]) {
+      for (const file of rotation.files) {
+        if (!this.#incomplete.has(file)) continue;
+        await file.end();
+        await send(file, true);
+        this.#incomplete.delete(file);
+      }
       await store.commit(rotation);
       writer.rotations.shift();
     }
-    if (assigned.fullFile !== null && !this.#uploaded.has(assigned.fullFile))
-      await send(assigned.fullFile, false);
+    if (fullFile !== null && this.#incomplete.has(fullFile)) {
+      await fullFile.endBlock();
+      if (fullFile.output.sizeBytes >= this.#options.partBytes) await send(fullFile, false);
+    }
     assigned.fullFile = null;
   }
 
@@ -160,11 +181,19 @@ export class StorageTask implements SinkTask {
     for (const key of keys) {
       const assigned = this.#partitions.get(key);
       this.#partitions.delete(key);
+      for (const file of assigned?.writer.files ?? []) {
+        file.discard();
+        this.#incomplete.delete(file);
+      }
       await assigned?.store.discard(assigned.writer.files).catch((error: Error) => {
         this.#context.log.warn(`cannot remove the incomplete files of ${key}: ${error.message}`);
       });
     }
   }
+}
+
+function needsUpload({ fullFile, writer }: Assigned): boolean {
+  return fullFile !== null || writer.rotations.length > 0;
 }
 
 /** Returns `RotationRules.nextScheduled`. Throws `ConnectConfigError` if the schedule has no time zone. */

@@ -4,13 +4,19 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Prng } from '../../../../src/base/prng.ts';
 import hdfs from '../../../../src/connect/connectors/hdfs/index.ts';
 import s3 from '../../../../src/connect/connectors/s3/index.ts';
+import { avroFileFormat } from '../../../../src/connect/connectors/storage/avro-file.ts';
 import { jsonLinesFormat } from '../../../../src/connect/connectors/storage/file-format.ts';
+import { parquetFormat } from '../../../../src/connect/connectors/storage/parquet-file.ts';
 import {
   PartitionWriter,
-  type PendingFile,
   type RotationRules,
 } from '../../../../src/connect/connectors/storage/partition-writer.ts';
 import { partitionerOf } from '../../../../src/connect/connectors/storage/partitioner.ts';
+import type { PendingFile } from '../../../../src/connect/connectors/storage/pending-file.ts';
+import {
+  MemoryBudget,
+  SpillArea,
+} from '../../../../src/connect/connectors/storage/spill-buffer.ts';
 import { STORAGE_SETTINGS } from '../../../../src/connect/connectors/storage/storage-settings.ts';
 import { StorageTask } from '../../../../src/connect/connectors/storage/storage-task.ts';
 import { TimeZone } from '../../../../src/connect/connectors/time-zone.ts';
@@ -51,7 +57,7 @@ function rulesOf(changes: Partial<RotationRules>): RotationRules {
     ...{
       intervalMs: Infinity,
       rotatesWhenIdle: false,
-      rotatesOnNewDirectory: false,
+      openFilesMax: Infinity,
       nextScheduled: () => Infinity,
       checkDirectory() {},
     },
@@ -67,7 +73,7 @@ function rangesOf({ rotations }: PartitionWriter): string[] {
 }
 
 function written(changes: Partial<RotationRules>, records: SinkRecord[]): PartitionWriter {
-  const writer = new PartitionWriter(rulesOf(changes));
+  const writer = new PartitionWriter(rulesOf(changes), new SpillArea(new MemoryBudget(Infinity)));
   for (const record of records) writer.add(record, 0);
   return writer;
 }
@@ -148,6 +154,11 @@ describe('rotation', () => {
     expect([rangesOf(writer), writer.firstUncommittedOffset]).toEqual([['0-2,1-1'], 0]);
   });
 
+  it('partitioner.max.open.files rotates before a file too many is opened', () => {
+    const writer = written({ openFilesMax: 2, partitioner: byNote }, noted('a', 'b', 'a', 'c'));
+    expect(rangesOf(writer)).toEqual(['0-2,1-1']);
+  });
+
   it('rotate.interval.ms follows the timestamps of the records', () => {
     const records = [0, 999, 1000, 500, 2000].map((timestamp, offset) =>
       sinkRecord(offset, order(), { timestamp }),
@@ -178,7 +189,7 @@ describe('rotation', () => {
     ['NONE', ['0-0', '1-1'], '{"a":1}\n'],
     ['BACKWARD', ['0-0'], '{"a":2,"b":"set"}\n{"a":1,"b":"unset"}\n'],
     ['FORWARD', [], '{"a":1}\n{"a":2}\n{"a":1}\n'],
-  ] as const)('schema.compatibility=%s', (compatibility, ranges, lastFile) => {
+  ] as const)('schema.compatibility=%s', async (compatibility, ranges, lastFile) => {
     const v1 = structSchema([['a', { type: 'int32' }]], { version: 1 });
     const v2 = structSchema(
       [
@@ -193,8 +204,8 @@ describe('rotation', () => {
       values.map((value, offset) => sinkRecord(offset, { schema: value.schema, value })),
     );
     const last = writer.files.at(-1)!;
-    last.encoder.end();
-    expect([rangesOf(writer), Buffer.concat(last.chunks).toString()]).toEqual([ranges, lastFile]);
+    await last.end();
+    expect([rangesOf(writer), String(await last.output.read())]).toEqual([ranges, lastFile]);
   });
 });
 
@@ -215,9 +226,16 @@ describe('the task', () => {
     const context = testContext();
     const rules = rulesOf({ flushSize, format: jsonLinesFormat('BASE64', 1) });
     const task = new StorageTask(
-      { rules, partBytes, ignoresTombstones: false, openPartition: async () => store },
+      {
+        rules,
+        partBytes,
+        onTombstone: 'reject',
+        budget: new MemoryBudget(20),
+        openPartition: async () => store,
+      },
       context,
     );
+    onTestFinished(() => task.close());
     await task.assigned([{ topic: 'orders', partition: 0 }]);
     return { task, context, parts };
   }
@@ -279,6 +297,71 @@ describe('the task', () => {
   });
 });
 
+describe('memory', () => {
+  const settings = defineConfig(STORAGE_SETTINGS).parse({
+    'flush.size': '1',
+    'avro.codec': 'deflate',
+  });
+  const FORMATS = {
+    JSON: () => jsonLinesFormat('BASE64', null),
+    Avro: () => avroFileFormat(settings),
+    Parquet: () => parquetFormat(settings),
+  };
+
+  /** Writes two files of 20 records for each of five partitions, and returns them with the most memory in use. */
+  async function writeWithin(budget: MemoryBudget, format: RotationRules['format']) {
+    const files = new Map<string, string>();
+    const openPartition = async ({ partition }: { partition: number }) => ({
+      nextOffset: null,
+      upload: async (file: PendingFile, bytes: Buffer) =>
+        void files.set(`${partition}/${file.firstOffset}`, bytes.toString('base64')),
+      commit: async () => {},
+      discard: async () => {},
+    });
+    const rules = rulesOf({ format, flushSize: 20 });
+    const task = new StorageTask(
+      { rules, budget, partBytes: Infinity, onTombstone: 'reject', openPartition },
+      testContext(),
+    );
+    await task.assigned([0, 1, 2, 3, 4].map((partition) => ({ topic: 'orders', partition })));
+    let peakBytes = 0;
+    try {
+      for (let n = 0; n < 205; n++) {
+        const origin = { topic: 'orders', partition: n % 5, offset: Math.floor(n / 5) };
+        await task.put([sinkRecord(0, order({ note: `${n},`.repeat(n * 40) }), { origin })]);
+        peakBytes = Math.max(peakBytes, budget.usedBytes);
+      }
+    } finally {
+      await task.close();
+    }
+    return { files, peakBytes };
+  }
+
+  it.each(Object.entries(FORMATS))(
+    '%s files have the same bytes whether or not they are spilled',
+    async (_name, format) => {
+      const budget = new MemoryBudget(50_000);
+      const [spilled, resident] = [
+        await writeWithin(budget, format()),
+        await writeWithin(new MemoryBudget(Infinity), format()),
+      ];
+      expect(spilled.files.size).toBe(10);
+      expect(spilled.files).toEqual(resident.files);
+      expect(spilled.peakBytes).toBeLessThanOrEqual(50_000);
+      expect(resident.peakBytes).toBeGreaterThan(100_000);
+      expect([budget.usedBytes, budget.taskCount]).toEqual([0, 0]);
+    },
+  );
+
+  it('a task that cannot spill fails with the cause', async () => {
+    onTestFinished(() => void vi.unstubAllEnvs());
+    vi.stubEnv('TMPDIR', '/no/such/directory');
+    await expect(writeWithin(new MemoryBudget(1000), FORMATS.JSON())).rejects.toThrow(
+      /ENOENT.*Set TMPDIR/,
+    );
+  });
+});
+
 describe('validation', () => {
   const S3 = {
     ...{
@@ -295,7 +378,7 @@ describe('validation', () => {
     [{ 'rotate.schedule.interval.ms': '1000' }, 'timezone: '],
     [{ 'topics.dir': '../other-bucket' }, 'topics.dir: '],
     [
-      { 's3.credentials.provider.class': 'com.amazonaws.auth.InstanceProfileCredentialsProvider' },
+      { 's3.credentials.provider.class': 'com.example.OwnProvider' },
       's3.credentials.provider.class: ',
     ],
     [
@@ -304,18 +387,6 @@ describe('validation', () => {
     ],
   ])('S3 rejects %j', async (changes, problem) => {
     expect(await problemsOf(s3, { ...S3, ...changes })).toEqual([expect.stringMatching(problem)]);
-  });
-
-  it('S3 takes credentials from the config or the environment only', async () => {
-    onTestFinished(() => void vi.unstubAllEnvs());
-    const { 'aws.access.key.id': _id, 'aws.secret.access.key': _secret, ...anonymous } = S3;
-    vi.stubEnv('AWS_ACCESS_KEY_ID', '').stubEnv('AWS_SECRET_ACCESS_KEY', '');
-    expect(await problemsOf(s3, S3)).toEqual([]);
-    expect(await problemsOf(s3, anonymous)).toEqual([
-      expect.stringContaining('has no credentials'),
-    ]);
-    vi.stubEnv('AWS_ACCESS_KEY_ID', 'id').stubEnv('AWS_SECRET_ACCESS_KEY', 'secret');
-    expect(await problemsOf(s3, anonymous)).toEqual([]);
   });
 
   it('HDFS explains that it needs the HTTP address', async () => {
