@@ -1,6 +1,7 @@
 /** The requests of the Elasticsearch sink. The suite `elasticsearch` sends them to OpenSearch. */
 import { once } from 'node:events';
-import { createServer } from 'node:http';
+import { readFileSync } from 'node:fs';
+import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { BulkActions } from '../../../../src/connect/connectors/elasticsearch/bulk-actions.ts';
@@ -10,6 +11,7 @@ import { type Data, NULL_DATA } from '../../../../src/connect/data/data.ts';
 import { RetriableError } from '../../../../src/connect/data/errors.ts';
 import type { SinkRecord } from '../../../../src/connect/data/record.ts';
 import {
+  mockServer,
   openSink,
   order,
   problemsOf,
@@ -45,9 +47,36 @@ describe('bulk actions', () => {
       { 'write.method': 'upsert' },
       [{ update: { ...target, retry_on_conflict: 5 } }, { doc: { a: 1 }, doc_as_upsert: true }],
     ],
+    [
+      { 'topic.index.map': 'a:b, _Orders:sales' },
+      [{ index: { ...target, _index: 'sales', version: 5, version_type: 'external' } }, { a: 1 }],
+    ],
+    [
+      {
+        'external.resource.usage': 'alias_datastream',
+        'topic.to.external.resource.mapping': '_Orders:sales',
+      },
+      [{ create: { ...target, _index: 'sales' } }, { a: 1, '@timestamp': 9 }],
+    ],
     [STREAM, [{ create: { ...target, _index: 'logs-shop-_orders' } }, { a: 1, '@timestamp': 9 }]],
   ])('%j', (settings, expected) => {
     expect(linesOf(settings, document)).toEqual(expected);
+  });
+
+  it('topics that a transform routes to one index keep their ids apart', () => {
+    const idOf = (topics: string) =>
+      linesOf({ 'key.ignore': 'true', topics }, document, {
+        origin: { topic: 'eu', partition: 0, offset: 5 },
+      })![0].index._id;
+    expect([idOf('eu,us'), idOf('eu')]).toEqual(['eu+0+5', '_Orders+0+5']);
+  });
+
+  it('fails if the names of two topics give one index', () => {
+    const actions = new BulkActions(ELASTICSEARCH_CONFIG.parse(URL_SETTING));
+    const convert = (topic: string) =>
+      actions.of(sinkRecord(0, document, { topic, key: key('k') }));
+    convert('orders');
+    expect(() => convert('Orders')).toThrow('orders and Orders both have the index orders');
   });
 
   it('a tombstone fails, is ignored or deletes', () => {
@@ -81,42 +110,182 @@ describe('bulk actions', () => {
   });
 });
 
-it('retries an item that the server throttles, on the next node after a failure, and reports a malformed one once', async () => {
-  const malformed = {
-    index: { status: 400, error: { type: 'mapper_parsing_exception', reason: 'bad' } },
-  };
-  const throttled = {
-    index: { status: 429, error: { type: 'rejected_execution_exception', reason: 'full' } },
-  };
-  const responses = [null, [malformed, throttled], [malformed, { index: { status: 201 } }]];
-  const nodes: string[] = [];
-  const server = createServer((request, response) => {
-    nodes.push(request.url!.split('/')[1]!);
-    const items = responses.shift();
-    response.writeHead(items ? 200 : 503, { connection: 'close' }).end(JSON.stringify({ items }));
-  }).listen(0, '127.0.0.1');
-  onTestFinished(() => void server.close());
-  await once(server, 'listening');
-  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const settings = {
-    'key.ignore': 'true',
-    'schema.ignore': 'true',
-    'behavior.on.malformed.documents': 'warn',
-    'errors.tolerance': 'all',
-  };
-  const context = testContext();
-  const task = await openSink(
-    plugins,
-    { ...settings, 'connection.url': `${url}/a,${url}/b` },
-    'orders',
-    context,
-  );
-  const records = [0, 1].map((offset) => sinkRecord(offset, schemaless({})));
-  await expect(task.put(records)).rejects.toThrow(RetriableError);
-  await expect(task.put(records)).rejects.toThrow(RetriableError);
-  await task.put(records);
-  expect(nodes).toEqual(['a', 'b', 'b']);
-  expect(context.rejected).toEqual([expect.stringMatching(/^0: .*mapper_parsing_exception/)]);
+describe('the task', () => {
+  const failure = (status: number, type: string) => ({ status, error: { type, reason: 'why' } });
+  const CREATED = { status: 201 };
+  const THROTTLED = failure(429, 'rejected_execution_exception');
+  const LOOSE = { 'schema.ignore': 'true', 'retry.backoff.ms': '0' };
+  const numbered = (...keys: string[]) =>
+    keys.map((id, n) => sinkRecord(n, schemaless({ n: BigInt(n) }), { key: key(id) }));
+
+  /** `respond` gets the `n` of a request's documents, and returns their results or the status of the whole request. */
+  async function open(
+    settings: Record<string, string>,
+    respond: (numbers: number[], count: number) => object[] | number,
+  ) {
+    const requests: number[][] = [];
+    const nodes: string[] = [];
+    const url = await mockServer((request, response, body) => {
+      const numbers = [...String(body).matchAll(/"n":(\d+)/g)].map(([, n]) => Number(n));
+      nodes.push(request.url!.split('/')[1]!);
+      const results = respond(numbers, requests.push(numbers));
+      if (typeof results === 'number') response.writeHead(results).end();
+      else response.end(JSON.stringify({ items: results.map((index) => ({ index })) }));
+    });
+    const context = testContext();
+    const config = { ...LOOSE, 'connection.url': `${url}/a,${url}/b`, ...settings };
+    return { task: await openSink(plugins, config, 'orders', context), context, requests, nodes };
+  }
+
+  it('repeats only a throttled item, on the next node after a failure, and reports a malformed one once', async () => {
+    const settings = {
+      'use.autogenerated.ids': 'true',
+      'behavior.on.malformed.documents': 'warn',
+      'batch.size': '3',
+    };
+    const { task, context, requests, nodes } = await open(settings, (numbers, count) =>
+      count === 1
+        ? 503
+        : numbers.map((n) =>
+            n === 0
+              ? failure(400, 'mapper_parsing_exception')
+              : n === 4 && count < 5
+                ? THROTTLED
+                : CREATED,
+          ),
+    );
+    const records = numbered(...'abcdefg');
+    for (let attempt = 0; attempt < 3; attempt++)
+      await expect(task.put(records)).rejects.toThrow(RetriableError);
+    await task.put(records);
+    expect(requests).toEqual([[0, 1, 2], [0, 1, 2], [3, 4, 5], [4, 6], [4]]);
+    expect(nodes.join('')).toBe('abbbb');
+    expect(context.rejected).toEqual([expect.stringMatching(/^0: .*mapper_parsing_exception/)]);
+  });
+
+  it('repeats the later upserts of a document after a throttled one', async () => {
+    const { task, requests } = await open({ 'write.method': 'upsert' }, (numbers, count) =>
+      numbers.map((n) => (n === 1 && count === 1 ? THROTTLED : CREATED)),
+    );
+    const records = numbered(...'aaba');
+    await expect(task.put(records)).rejects.toThrow(RetriableError);
+    await task.put(records);
+    expect(requests[1]).toEqual([1, 3]);
+  });
+
+  it('splits a request that is too large, and reports only the document that is', async () => {
+    const stored: number[] = [];
+    const { task, context } = await open(
+      { 'behavior.on.malformed.documents': 'ignore' },
+      (numbers) => {
+        if (numbers.length > 2 || numbers.includes(3)) return 413;
+        stored.push(...numbers);
+        return numbers.map(() => CREATED);
+      },
+    );
+    await task.put(numbered(...'abcdef'));
+    expect([stored, context.rejected]).toEqual([
+      [0, 1, 2, 4, 5],
+      [expect.stringMatching(/^3: .*size limit/)],
+    ]);
+  });
+
+  it.each([
+    [STREAM, 'the data stream has a document with the same id'],
+    [{}, 'higher version'],
+  ])('logs a version conflict with %j', async (settings, cause) => {
+    const { task, context } = await open(settings, () => [
+      CREATED,
+      failure(409, 'version_conflict_engine_exception'),
+    ]);
+    await task.put(numbered(...'aa'));
+    expect(context.warnings).toEqual([expect.stringMatching(`${cause}.*orders-0@1$`)]);
+  });
+
+  it('reports an ignored tombstone, and fails on a status that has no error', async () => {
+    const { task, context } = await open({ 'behavior.on.null.values': 'ignore' }, () => [
+      { status: 403 },
+    ]);
+    await task.put([sinkRecord(0, NULL_DATA)]);
+    expect(context.rejected).toEqual(['0: Cannot write null valued record.']);
+    await expect(task.put(numbered('a'))).rejects.toThrow('status 403');
+  });
+
+  it.each([
+    [{ 'max.retries': '2' }, 3, 'max.retries=2 is exhausted'],
+    [{ 'flush.timeout.ms': '0' }, 1, 'flush.timeout.ms=0 has elapsed'],
+  ])('with %j it fails after %i attempts', async (settings, attempts, message) => {
+    const { task } = await open(settings, () => 503);
+    const records = numbered('a');
+    for (let attempt = 1; attempt < attempts; attempt++)
+      await expect(task.put(records)).rejects.toThrow(RetriableError);
+    const error = await task.put(records).catch((it) => it);
+    expect([error instanceof RetriableError, error.message]).toEqual([
+      false,
+      expect.stringContaining(message),
+    ]);
+  });
+
+  it('sends nothing before retry.backoff.ms has elapsed', async () => {
+    const { task, requests } = await open(
+      { 'retry.backoff.ms': '3600000', 'max.retries': '1' },
+      () => 503,
+    );
+    for (let attempt = 0; attempt < 3; attempt++)
+      await expect(task.put(numbered('a'))).rejects.toThrow(RetriableError);
+    expect(requests).toHaveLength(1);
+  });
+
+  it('retries a request to a silent server after read.timeout.ms', async () => {
+    const config = {
+      ...LOOSE,
+      'connection.url': await mockServer(() => {}),
+      'read.timeout.ms': '20',
+    };
+    const error = await (await openSink(plugins, config)).put(numbered('a')).catch((it) => it);
+    expect([error instanceof RetriableError, error.message]).toEqual([
+      true,
+      expect.stringContaining('silent for 0.02 s'),
+    ]);
+  });
+
+  it('fails if an external resource does not exist, or a topic has none', async () => {
+    const settings = {
+      'external.resource.usage': 'index',
+      'topic.to.external.resource.mapping': 'orders:sales',
+    };
+    const { task } = await open(settings, () => 404);
+    await expect(task.put(numbered('a'))).rejects.toThrow('sales does not exist');
+    await expect(task.put([sinkRecord(0, schemaless({}), { topic: 'other' })])).rejects.toThrow(
+      'The topic other is not in',
+    );
+  });
+
+  it('trusts the CA of elastic.https.ssl.truststore, and presents the key store', async () => {
+    const pathOf = (name: string) => `test/fixtures/keystores/${name}`;
+    const [ca, pfx] = [readFileSync(pathOf('ca.pem')), readFileSync(pathOf('broker.p12'))];
+    const server = createServer(
+      { ca, pfx, passphrase: 'store-secret', requestCert: true },
+      (_request, response) => response.end(JSON.stringify({ items: [{ index: CREATED }] })),
+    ).listen(0, '127.0.0.1');
+    onTestFinished(() => server.close().closeAllConnections());
+    await once(server, 'listening');
+    const put = async (ssl: Record<string, string>) => {
+      const entries = Object.entries(ssl).map(([name, value]) => [
+        `elastic.https.ssl.${name}`,
+        value,
+      ]);
+      const url = `https://127.0.0.1:${(server.address() as AddressInfo).port}`;
+      await (
+        await openSink(plugins, { ...LOOSE, 'connection.url': url, ...Object.fromEntries(entries) })
+      ).put(numbered('a'));
+    };
+    const keys = { 'keystore.location': pathOf('client.p12'), 'keystore.password': 'store-secret' };
+    const trust = { 'truststore.location': pathOf('ca.pem'), 'truststore.type': 'PEM' };
+    await put({ ...keys, ...trust });
+    await expect(put(keys)).rejects.toThrow(/certificate/);
+    await expect(put(trust)).rejects.toThrow('no response');
+  });
 });
 
 it('validation rejects settings that contradict each other', async () => {
@@ -126,9 +295,11 @@ it('validation rejects settings that contradict each other', async () => {
     ...STREAM,
     'write.method': 'upsert',
     'connection.username': 'u',
+    'elastic.security.protocol': 'SSL',
   });
   expect(problems.map((problem) => problem.split(':')[0])).toEqual([
     'connection.username',
     'write.method',
+    'connection.url',
   ]);
 });
