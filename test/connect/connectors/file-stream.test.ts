@@ -1,4 +1,17 @@
-import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import {
+  appendFileSync,
+  closeSync,
+  constants,
+  mkdtempSync,
+  openSync,
+  readFileSync,
+  readSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import { stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -97,11 +110,73 @@ describe('the FileStream connectors', () => {
     start(source);
     expect(await valuesIn(kafka, 'lines', 2)).toEqual(['grün', 'unfinished']);
     await kafka.produce('lines', { value: null });
-    writeFileSync(output, 'before\n');
+    writeFileSync(output, 'before');
     start({ 'connector.class': 'FileStreamSinkConnector', file: output, topics: 'lines' });
     await expect
       .poll(() => readFileSync(output, 'utf8'), POLL_OPTIONS)
       .toBe('before\ngrün\nunfinished\nnull\n');
+  });
+
+  it('the FileStream source reads a file from the start after it was truncated or replaced', async () => {
+    const kafka = await broker();
+    const file = join(temporaryDirectory(), 'in');
+    const { start, log } = await worker(kafka);
+    const source = { 'connector.class': 'FileStreamSource', file, topic: 'lines' };
+    writeFileSync(file, 'a long line\n');
+    const first = start(source);
+    await kafka.records('lines', { count: 1 });
+    await first.stop();
+    writeFileSync(file, 'b\nunended');
+    start(source);
+    await kafka.records('lines', { count: 2 });
+    renameSync(file, `${file}.1`);
+    writeFileSync(file, 'another long line\n');
+    expect(await valuesIn(kafka, 'lines', 4)).toEqual([
+      'a long line',
+      'b',
+      'unended',
+      'another long line',
+    ]);
+    expect(log).toEqual([
+      expect.stringContaining('shorter than the offset 12'),
+      expect.stringContaining('was replaced'),
+    ]);
+  });
+
+  it('tasks on named pipes without a peer block no thread, and continue when one appears', async () => {
+    const kafka = await broker({ topics: { out: { partitions: 1 } } });
+    const [input, output] = ['in', 'out'].map((name) => join(temporaryDirectory(), name)) as [
+      string,
+      string,
+    ];
+    execFileSync('mkfifo', [input, output]);
+    const { start, log } = await worker(kafka);
+    // A line is larger than the pipe's buffer, so it is written in pieces.
+    const line = 'abcdefg'.repeat(20_000);
+    await kafka.produce('out', { value: line });
+    for (let n = 0; n < 5; n++)
+      start({ name: `sink${n}`, 'connector.class': 'FileStreamSink', file: output, topics: 'out' });
+    const source = start({ 'connector.class': 'FileStreamSource', file: input, topic: 'in' });
+    await expect
+      .poll(() => log.filter((it) => it.includes('has no reader')), POLL_OPTIONS)
+      .toHaveLength(5);
+    await expect.poll(() => source.states, POLL_OPTIONS).toEqual(['RUNNING']);
+    expect((await stat(output)).isFIFO()).toBe(true);
+
+    const reader = openSync(output, constants.O_RDWR | constants.O_NONBLOCK);
+    const writer = openSync(input, constants.O_RDWR);
+    for (const fd of [reader, writer]) onTestFinished(() => closeSync(fd));
+    writeFileSync(writer, 'one\ntwo\n');
+    expect(await valuesIn(kafka, 'in', 2)).toEqual(['one', 'two']);
+    const received = Buffer.alloc(5 * (line.length + 1));
+    let size = 0;
+    await expect
+      .poll(
+        () => (size += readSync(reader, received, size, received.length - size, null)),
+        POLL_OPTIONS,
+      )
+      .toBe(received.length);
+    expect(String(received) === `${line}\n`.repeat(5)).toBe(true);
   });
 
   it('FileStream tasks fail if their file cannot be opened', async () => {

@@ -45,7 +45,8 @@ const plugin: SourcePlugin<Config> = {
   async create(config, context) {
     const partition = { filename: config.file || null };
     const offset = config.file ? await context.offset(partition) : null;
-    checkPosition({ partition, offset });
+    // The offset of a named pipe has no position.
+    if (offset?.['position'] !== null) checkPosition({ partition, offset });
     const input = config.file ? new FileInput(config.file, context.log) : new StandardInput();
     return new FileSourceTask(config, input, partition, Number(offset?.['position'] ?? 0));
   },
@@ -86,11 +87,11 @@ class FileSourceTask implements SourceTask {
 
   async poll(): Promise<SourceRecord[]> {
     this.lines ??= await this.newSplitter();
-    if (this.lines === null) return [];
+    if (this.lines === null) return this.atEnd();
     let records = this.takeLines(this.lines);
     while (records.length === 0) {
       const chunk = await this.input.read(this.readPosition, CHUNK_BYTES);
-      if (chunk.length === 0) break;
+      if (chunk.length === 0) return this.atEnd();
       this.readPosition += chunk.length;
       this.lines.push(chunk);
       records = this.takeLines(this.lines);
@@ -102,14 +103,24 @@ class FileSourceTask implements SourceTask {
     return this.input.close();
   }
 
+  private async atEnd(): Promise<SourceRecord[]> {
+    if (!(await this.input.startsOver(this.readPosition))) return [];
+    // The content that has ended cannot complete its last line any more.
+    const records = this.lines?.end() ? this.takeLines(this.lines) : [];
+    [this.lines, this.readPosition] = [null, 0];
+    const position = { partition: this.partition, offset: { position: 0 } };
+    return records.map((record) => ({ ...record, position }));
+  }
+
   private async newSplitter(): Promise<LineSplitter | null> {
     const head = await this.input.read(0, 2);
+    if (!this.input.isSeekable) this.readPosition = 0;
     const mayBeginMark = head.length === 0 || (head.length === 1 && head[0]! >= 0xfe);
     return mayBeginMark ? null : new LineSplitter(detectEncoding(head), this.readPosition);
   }
 
   private takeLines(lines: LineSplitter): SourceRecord[] {
-    const { topic, file, 'batch.size': batchSize } = this.config;
+    const { topic, 'batch.size': batchSize } = this.config;
     const records: SourceRecord[] = [];
     while (records.length < batchSize) {
       const line = lines.next();
@@ -123,7 +134,7 @@ class FileSourceTask implements SourceTask {
         headers: NO_HEADERS,
         position: {
           partition: this.partition,
-          offset: { position: file ? line.endPosition : null },
+          offset: { position: this.input.isSeekable ? line.endPosition : null },
         },
       });
     }

@@ -87,6 +87,15 @@ export class LineSplitter {
     this.nextLf = this.nextCr = -1;
   }
 
+  /** Ends an unfinished line with a line feed, and returns whether there was one. Call it only after `next` has returned null. */
+  end(): boolean {
+    if (this.start === this.bytes.length && this.partsBytes === 0) return false;
+    const lineFeed = Buffer.alloc(this.encoding.unitBytes);
+    lineFeed[this.encoding.asciiByte] = LF;
+    this.push(lineFeed);
+    return true;
+  }
+
   /** Returns the next complete line, or null. */
   next(): Line | null {
     const { bytes, start, encoding } = this;
