@@ -1,11 +1,18 @@
+import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
 import { compileGenerator } from '../../../src/connect/connectors/datagen/generator.ts';
 import plugins from '../../../src/connect/connectors/datagen/index.ts';
 import { QUICKSTARTS } from '../../../src/connect/connectors/datagen/quickstarts.ts';
-import { type Struct, type Value, validateValue } from '../../../src/connect/data/data.ts';
+import {
+  type Schema,
+  type Struct,
+  type Value,
+  validateValue,
+} from '../../../src/connect/data/data.ts';
 import type { SourcePlugin } from '../../../src/connect/data/plugin.ts';
 import { broker, valuesIn, worker } from '../worker/tasks/task-fixture.ts';
+import { testContext } from './sinks/sink-harness.ts';
 
 const datagen = plugins[0] as SourcePlugin;
 const recordOf = (type: unknown) =>
@@ -27,7 +34,49 @@ function sample(type: unknown, count = 200): Value[] {
   });
 }
 
+/** The key, record names, fields and types of each schema that Confluent's connector 0.7 publishes. */
+const PUBLISHED = readFileSync('test/fixtures/connect/datagen-quickstarts.tsv', 'utf8')
+  .trimEnd()
+  .split('\n')
+  .slice(1)
+  .map((line) => line.split('\t'));
+const AVRO_NAMES: Record<string, string> = {
+  int32: 'int',
+  int64: 'long',
+  float64: 'double',
+  Timestamp: 'timestamp-millis',
+  Date: 'date',
+  Decimal: 'decimal',
+};
+
+function shapeOf(schema: Schema): string {
+  if (schema.type === 'struct')
+    return `${schema.name}{${schema.fields.map((it) => `${it.name}:${shapeOf(it.schema)}`).join(' ')}}`;
+  if (schema.type === 'array' || schema.type === 'map')
+    return `${schema.type}<${shapeOf(schema.values)}>`;
+  return AVRO_NAMES[schema.name?.split('.').at(-1) ?? schema.type] ?? schema.type;
+}
+
 describe('the generator', () => {
+  it('the quickstarts have the keys, fields and types of the published ones', () => {
+    const ours = Object.entries(QUICKSTARTS).map(([name, { keyField, schema }]) => [
+      name,
+      keyField,
+      shapeOf(compileGenerator(JSON.stringify(schema)).schema),
+    ]);
+    expect(ours.sort()).toEqual(PUBLISHED.sort());
+  });
+
+  it('generates decimals within their range, from a schema with comments', () => {
+    const type = annotated(
+      'bytes',
+      { range: { min: 0.1, max: 0.13 } },
+      { logicalType: 'decimal', precision: 4, scale: 2 },
+    );
+    expect(new Set(sample(type).map(String))).toEqual(new Set(['0.10', '0.11', '0.12']));
+    expect(compileGenerator(`// a comment\n${recordOf(type)}`).schema.type).toBe('struct');
+  });
+
   it.each(Object.keys(QUICKSTARTS))('datagen generates valid %s', (name) => {
     expect(sample(QUICKSTARTS[name]!.schema, 20)).toHaveLength(20);
   });
@@ -84,7 +133,20 @@ describe('the generator', () => {
 describe('the connector', () => {
   it.each([
     [{}, 'Set exactly one of'],
-    [{ quickstart: 'shoes' }, 'no quickstart shoes. Use one of orders'],
+    [{ quickstart: 'hats' }, 'no quickstart hats. Use one of orders'],
+    [{ 'schema.filename': 'test' }, 'not a regular file'],
+    [
+      {
+        'schema.string': recordOf(
+          annotated(
+            'array',
+            { length: 100_000 },
+            { items: annotated('string', { length: 100_000 }) },
+          ),
+        ),
+      },
+      'larger than 32 MiB',
+    ],
     [{ quickstart: 'users', 'schema.keyfield': 'x' }, 'has no field x'],
     [{ 'schema.filename': 'no-such-file.avsc' }, 'ENOENT'],
     [{ 'schema.string': '"int"' }, 'must be a record'],
@@ -110,6 +172,19 @@ describe('the connector', () => {
     expect(problems).toEqual([
       { key: expect.any(String), message: expect.stringContaining(message) },
     ]);
+  });
+
+  it('bounds a poll of wide records in bytes', async () => {
+    const config = {
+      'kafka.topic': 't',
+      'max.interval': '0',
+      'schema.string': recordOf(annotated('bytes', { length: 100_000 })),
+    };
+    const task = await datagen.create(datagen.config.parse(config), {
+      ...testContext(),
+      offset: async () => null,
+    });
+    expect(await task.poll()).toHaveLength(42);
   });
 
   it('continues a seeded sequence after a restart, and stops after its iterations', async () => {

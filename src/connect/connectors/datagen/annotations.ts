@@ -4,6 +4,8 @@ import type { Prng } from '../../../base/prng.ts';
 
 /** `iteration` is the number of records that the task has generated before this one. */
 export type ValueGenerator<Result> = (random: Prng, iteration: number) => Result;
+/** `lengthMax` is the greatest length that the generator can give. */
+export type Bounded<Result> = ValueGenerator<Result> & { readonly lengthMax: number };
 export type Annotations = Readonly<Record<string, unknown>>;
 export type NumberType = 'int' | 'long' | 'float' | 'double';
 
@@ -14,6 +16,7 @@ const LENGTH_MAX = 100_000;
 const DEFAULT_LENGTH: Bounds = { min: 8, max: 16 };
 /** How often `*` and `+` repeat at most. */
 const OPEN_REPETITIONS = 16;
+const COUNTER_DIGITS = 17;
 const LIMITS: { readonly [type in NumberType]: Bounds } = {
   int: { min: -(2 ** 31), max: 2 ** 31 },
   long: { min: Number.MIN_SAFE_INTEGER, max: Number.MAX_SAFE_INTEGER },
@@ -42,28 +45,50 @@ export function booleans({ odds = 0.5 }: Annotations): ValueGenerator<boolean> {
   return (random) => random.chance(odds);
 }
 
-export function strings(annotations: Annotations): ValueGenerator<string> {
+export function strings(annotations: Annotations): Bounded<string> {
   const { regex, iteration, prefix = '', suffix = '' } = annotations;
   if (regex !== undefined && annotations['length'] !== undefined) {
     throw new RangeError('regex cannot be combined with length: put the length in the pattern');
   }
   const core =
     iteration !== undefined
-      ? counter(iteration, 'long')
+      ? bounded(COUNTER_DIGITS, counter(iteration, 'long'))
       : regex !== undefined
         ? matches(regex)
         : letters(annotations);
-  return (random, at) => `${prefix}${core(random, at)}${suffix}`;
+  const lengthMax = `${prefix}${suffix}`.length + core.lengthMax;
+  return bounded(lengthMax, (random, at) => `${prefix}${core(random, at)}${suffix}`);
 }
 
 /** Generates the length of a string, array or map. */
-export function lengths({ length = DEFAULT_LENGTH }: Annotations): ValueGenerator<number> {
+export function lengths({ length = DEFAULT_LENGTH }: Annotations): Bounded<number> {
   const given = typeof length === 'number' ? { min: length, max: length + 1 } : length;
   const { min, max } = boundsOf('length', given, { min: 0, max: DEFAULT_LENGTH.max });
   if (!Number.isInteger(min) || min < 0 || max > LENGTH_MAX + 1) {
     throw new RangeError(`length must be an integer from 0 to ${LENGTH_MAX}`);
   }
-  return (random) => min + random.below(max - min);
+  return bounded(max - 1, (random) => min + random.below(max - min));
+}
+
+/** Generates the unscaled values of a decimal. */
+export function decimals(
+  { range }: Annotations,
+  precision: number,
+  scale: number,
+): ValueGenerator<bigint> {
+  const limit = Math.min(10 ** precision, Number.MAX_SAFE_INTEGER);
+  const unit = 10 ** scale;
+  const bounds = boundsOf('range', range ?? {}, { min: (1 - limit) / unit, max: limit / unit });
+  const [min, max] = [Math.round(bounds.min * unit), Math.round(bounds.max * unit)];
+  if (!(min > -limit && min < max && max <= limit))
+    throw new RangeError(
+      `range does not fit a decimal with precision ${precision} and scale ${scale}`,
+    );
+  return (random) => BigInt(Math.min(Math.floor(min + fraction(random) * (max - min)), max - 1));
+}
+
+function bounded<Result>(lengthMax: number, generate: ValueGenerator<Result>): Bounded<Result> {
+  return Object.assign(generate, { lengthMax });
 }
 
 /** Returns a number from 0 up to, but not including, 1. */
@@ -86,26 +111,27 @@ function counter(iteration: unknown, type: NumberType): ValueGenerator<number> {
   return (_random, at) => start + ((initial! - start + at * step) % span);
 }
 
-function letters(annotations: Annotations): ValueGenerator<string> {
+function letters(annotations: Annotations): Bounded<string> {
   const length = lengths(annotations);
-  return (random, at) => {
-    return Array.from({ length: length(random, at) }, () =>
-      String.fromCharCode(0x61 + random.below(26)),
-    ).join('');
-  };
+  return bounded(length.lengthMax, (random, at) => {
+    const codes = Buffer.allocUnsafe(length(random, at));
+    for (let index = 0; index < codes.length; index++) codes[index] = 0x61 + random.below(26);
+    return codes.toString('latin1');
+  });
 }
 
-function matches(regex: unknown): ValueGenerator<string> {
+function matches(regex: unknown): Bounded<string> {
   if (typeof regex !== 'string') throw new RangeError('regex must be a string');
   const generator = new RandExp(regex);
   generator.max = OPEN_REPETITIONS;
-  if (longestMatch((generator as unknown as { tokens: Token }).tokens) > LENGTH_MAX) {
+  const lengthMax = longestMatch((generator as unknown as { tokens: Token }).tokens);
+  if (lengthMax > LENGTH_MAX) {
     throw new RangeError(`regex can match more than ${LENGTH_MAX} characters`);
   }
-  return (random) => {
+  return bounded(lengthMax, (random) => {
     generator.randInt = (from, to) => from + random.below(to - from + 1);
     return generator.gen();
-  };
+  });
 }
 
 /** A node of a pattern, as `randexp` parses it. */

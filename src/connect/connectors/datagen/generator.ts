@@ -1,10 +1,14 @@
 /** Compiles an Avro schema with `arg.properties` into a Connect schema and a function that generates its values. */
 
+import { parseJson, printJson } from '../../../base/json/lossless-json.ts';
 import { parseAvroSchema } from '../../../schema/core/avro/avro-schema.ts';
 import { type Schema, Struct, type Value, validateValue } from '../../data/data.ts';
+import { Decimal } from '../../data/decimal.ts';
+import { AvroMarker } from '../../data/formats/avro-constants.ts';
 import {
   arraySchema,
   dateSchema,
+  decimalSchema,
   fromPhysical,
   mapSchema,
   primitiveSchema,
@@ -15,13 +19,19 @@ import {
 import {
   type Annotations,
   booleans,
+  decimals,
   lengths,
   numbers,
   strings,
   type ValueGenerator,
 } from './annotations.ts';
 
-export type Generator = { readonly schema: Schema; readonly generate: ValueGenerator<Value> };
+export type Generator = {
+  readonly schema: Schema;
+  readonly generate: ValueGenerator<Value>;
+  /** An upper estimate of the memory of one value. */
+  readonly bytesMax: number;
+};
 
 /** An Avro type in its JSON form. The Avro parser has checked its shape. */
 type AvroJson = string | readonly AvroJson[] | AvroObject;
@@ -30,6 +40,8 @@ type AvroObject = {
   readonly name?: string;
   readonly namespace?: string;
   readonly logicalType?: string;
+  readonly precision?: number;
+  readonly scale?: number;
   readonly fields?: readonly { readonly name: string; readonly type: AvroJson }[];
   readonly symbols?: readonly string[];
   readonly items?: AvroJson;
@@ -37,6 +49,9 @@ type AvroObject = {
   readonly 'arg.properties'?: Annotations;
 };
 
+/** The memory of a value besides its characters or items. */
+const VALUE_BYTES = 32;
+const RECORD_BYTES_MAX = 32 << 20;
 const NUMBER_TYPES = { int: 'int32', long: 'int64', float: 'float32', double: 'float64' } as const;
 const LOGICAL_SCHEMAS: Readonly<Record<string, Schema>> = {
   'int date': dateSchema(),
@@ -57,7 +72,13 @@ const ANNOTATIONS: Readonly<Record<string, readonly string[]>> = {
 /** Throws an error that names the field, if the schema is invalid or uses something that is not supported. */
 export function compileGenerator(schemaText: string): Generator {
   parseAvroSchema(schemaText, [], true);
-  return new Compiler().compile(JSON.parse(schemaText) as AvroJson, '', 'the schema');
+  // The schema may have comments, which `JSON.parse` refuses.
+  const avro = JSON.parse(printJson(parseJson(schemaText))) as AvroJson;
+  const generator = new Compiler().compile(avro, '', 'the schema');
+  if (generator.bytesMax <= RECORD_BYTES_MAX) return generator;
+  throw new RangeError(
+    'a record can be larger than 32 MiB: lower the lengths of its strings and collections',
+  );
 }
 
 class FieldError extends Error {}
@@ -69,6 +90,8 @@ class Compiler {
     try {
       if (Array.isArray(avro)) return this.compileUnion(avro, namespace, path);
       const object = (typeof avro === 'string' ? { type: avro } : avro) as AvroObject;
+      if (object.type === 'bytes' && object.logicalType === 'decimal')
+        return decimalGenerator(object);
       const annotations = checkAnnotations(object);
       const plain = this.compileType(object, annotations, namespace, path);
       return withLogicalType(
@@ -99,17 +122,29 @@ class Compiler {
         return {
           schema: primitiveSchema(NUMBER_TYPES[type]),
           generate: (random, at) => convert(next(random, at)),
+          bytesMax: VALUE_BYTES,
         };
       }
       case 'boolean':
-        return { schema: primitiveSchema('boolean'), generate: booleans(annotations) };
-      case 'string':
-        return { schema: primitiveSchema('string'), generate: strings(annotations) };
+        return {
+          schema: primitiveSchema('boolean'),
+          generate: booleans(annotations),
+          bytesMax: VALUE_BYTES,
+        };
+      case 'string': {
+        const generate = strings(annotations);
+        return {
+          schema: primitiveSchema('string'),
+          generate,
+          bytesMax: VALUE_BYTES + generate.lengthMax,
+        };
+      }
       case 'bytes': {
         const length = lengths(annotations);
         return {
           schema: primitiveSchema('bytes'),
           generate: (random, at) => random.bytes(length(random, at)),
+          bytesMax: VALUE_BYTES + length.lengthMax,
         };
       }
       case 'array':
@@ -152,6 +187,7 @@ class Compiler {
     );
     return {
       schema,
+      bytesMax: parts.reduce((sum, part) => sum + part.bytesMax, VALUE_BYTES),
       generate: (random, at) =>
         new Struct(
           schema,
@@ -166,8 +202,8 @@ class Compiler {
     );
     if (others.length !== 1)
       throw new RangeError('a union must have exactly one type besides null');
-    const { schema, generate } = this.compile(others[0]!, namespace, path);
-    if (branches.length === 1) return { schema, generate };
+    const { schema, generate, bytesMax } = this.compile(others[0]!, namespace, path);
+    if (branches.length === 1) return { schema, generate, bytesMax };
     const optional = { ...schema, optional: true };
     const retype = (value: Value): Value =>
       value instanceof Struct && optional.type === 'struct'
@@ -175,6 +211,7 @@ class Compiler {
         : value;
     return {
       schema: optional,
+      bytesMax,
       generate: (random, at) => (random.chance(0.5) ? null : retype(generate(random, at))),
     };
   }
@@ -194,7 +231,13 @@ function collection(type: 'array' | 'map', item: Generator, annotations: Annotat
   const times = <Item>(make: ValueGenerator<Item>): ValueGenerator<Item[]> => {
     return (random, at) => Array.from({ length: length(random, at) }, () => make(random, at));
   };
-  if (type === 'array') return { schema: arraySchema(item.schema), generate: times(item.generate) };
+  const bytesOf = (itemBytes: number): number => VALUE_BYTES + length.lengthMax * itemBytes;
+  if (type === 'array')
+    return {
+      schema: arraySchema(item.schema),
+      generate: times(item.generate),
+      bytesMax: bytesOf(item.bytesMax),
+    };
   const key = new Compiler().compile(
     { type: 'string', 'arg.properties': (annotations['keys'] ?? {}) as Annotations },
     '',
@@ -206,6 +249,24 @@ function collection(type: 'array' | 'map', item: Generator, annotations: Annotat
   return {
     schema: mapSchema(key.schema, item.schema),
     generate: (random, at) => new Map(entries(random, at)),
+    bytesMax: bytesOf(key.bytesMax + item.bytesMax),
+  };
+}
+
+function decimalGenerator({
+  precision = 0,
+  scale = 0,
+  'arg.properties': annotations = {},
+}: AvroObject): Generator {
+  const other = Object.keys(annotations).find((name) => name !== 'range');
+  if (other !== undefined)
+    throw new RangeError(`arg.properties.${other} is not supported for a decimal: expected range`);
+  if (!(precision > 0)) throw new RangeError('a decimal needs a precision');
+  const next = decimals(annotations, precision, scale);
+  return {
+    schema: decimalSchema(scale, { parameters: { [AvroMarker.precision]: String(precision) } }),
+    generate: (random, at) => new Decimal(next(random, at), scale),
+    bytesMax: VALUE_BYTES,
   };
 }
 
@@ -220,6 +281,7 @@ function enumGenerator(name: string, symbols: readonly string[]): Generator {
   return {
     schema: primitiveSchema('string', { name, parameters }),
     generate: (random) => symbols[random.below(symbols.length)]!,
+    bytesMax: symbols.reduce((max, it) => Math.max(max, it.length), VALUE_BYTES),
   };
 }
 
@@ -234,7 +296,12 @@ function withOptions(
     validateValue(schema, value);
     return typeof value === 'string' ? `${prefix}${value}${suffix}` : value;
   });
-  return { schema, generate: (random) => values[random.below(values.length)]! };
+  const lengthMax = options.reduce<number>(
+    (max, it) => Math.max(max, JSON.stringify(it).length),
+    0,
+  );
+  const bytesMax = VALUE_BYTES + `${prefix}${suffix}`.length + lengthMax;
+  return { schema, generate: (random) => values[random.below(values.length)]!, bytesMax };
 }
 
 /** Converts an option from JSON. A value of another type is returned unchanged, and then fails validation. */
@@ -260,10 +327,13 @@ function withLogicalType(
   { type, logicalType, 'arg.properties': annotations }: AvroObject,
   plain: Generator,
 ): Generator {
-  if (logicalType === 'decimal') throw new RangeError('the logical type decimal is not supported');
   const schema = LOGICAL_SCHEMAS[`${type} ${logicalType}`];
   if (schema === undefined) return plain;
   if (annotations === undefined)
     throw new RangeError(`${logicalType} needs a range, an iteration or options`);
-  return { schema, generate: (random, at) => fromPhysical(schema, plain.generate(random, at)) };
+  return {
+    schema,
+    generate: (random, at) => fromPhysical(schema, plain.generate(random, at)),
+    bytesMax: VALUE_BYTES,
+  };
 }

@@ -1,6 +1,6 @@
 /** A source of random records, with the class name and settings of Confluent's Datagen connector. */
 import { randomInt } from 'node:crypto';
-import { readFile } from 'node:fs/promises';
+import { readFile, stat } from 'node:fs/promises';
 import { Prng } from '../../../base/prng.ts';
 import { decodeText } from '../../../base/text/decode-text.ts';
 import { VERSION } from '../../../base/version.ts';
@@ -14,33 +14,36 @@ import { primitiveSchema } from '../../data/schemas.ts';
 import { compileGenerator, type Generator } from './generator.ts';
 import { QUICKSTARTS } from './quickstarts.ts';
 
-const definition = defineConfig({
-  'kafka.topic': setting.string({
-    check: nonEmpty,
-    importance: 'HIGH',
-    doc: 'The topic to write to.',
-  }),
-  'max.interval': setting.long({
-    default: 500,
-    doc: 'The longest random pause before a record, in ms. 0: no pause.',
-  }),
-  iterations: setting.int({
-    default: -1,
-    doc: 'The number of records that each task writes. Below 1: no limit.',
-  }),
-  'schema.string': setting.string({ default: '', doc: 'An Avro schema with arg.properties.' }),
-  'schema.filename': setting.string({
-    default: '',
-    doc: 'A file with an Avro schema with arg.properties.',
-  }),
-  'schema.keyfield': setting.string({ default: '', doc: 'The field that becomes the key.' }),
-  quickstart: setting.string({
-    default: '',
-    doc: 'A built-in schema.',
-    recommended: Object.keys(QUICKSTARTS),
-  }),
-  'random.seed': setting.long({ default: null, doc: 'Makes the records the same in every run.' }),
-});
+const definition = defineConfig(
+  {
+    'kafka.topic': setting.string({
+      check: nonEmpty,
+      importance: 'HIGH',
+      doc: 'The topic to write to.',
+    }),
+    'max.interval': setting.long({
+      default: 500,
+      doc: 'The longest random pause before a record, in ms. 0: no pause.',
+    }),
+    iterations: setting.int({
+      default: -1,
+      doc: 'The number of records that each task writes. Below 1: no limit.',
+    }),
+    'schema.string': setting.string({ default: '', doc: 'An Avro schema with arg.properties.' }),
+    'schema.filename': setting.string({
+      default: '',
+      doc: 'A file with an Avro schema with arg.properties.',
+    }),
+    'schema.keyfield': setting.string({ default: '', doc: 'The field that becomes the key.' }),
+    quickstart: setting.string({
+      default: '',
+      doc: 'A built-in schema.',
+      recommended: Object.keys(QUICKSTARTS),
+    }),
+    'random.seed': setting.long({ default: null, doc: 'Makes the records the same in every run.' }),
+  },
+  { foreign: ['format', 'maxInterval', 'topics', 'task.class', 'producer.interceptor.classes'] },
+);
 type Config = ConfigOf<typeof definition>;
 
 type RecordGenerator = Generator & { readonly keyOf: (value: Struct) => Data };
@@ -48,8 +51,10 @@ type RecordGenerator = Generator & { readonly keyOf: (value: Struct) => Data };
 const SCHEMA_SETTINGS = ['quickstart', 'schema.string', 'schema.filename'] as const;
 const NO_KEY: Data = { schema: primitiveSchema('string', { optional: true }), value: null };
 const INT64 = primitiveSchema('int64');
-/** The records of one poll if there is no pause between records. */
+/** The limits of one poll if there is no pause between records. */
 const BATCH_RECORDS = 500;
+const BATCH_BYTES = 4 << 20;
+const SCHEMA_BYTES_MAX = 16 << 20;
 
 const datagen: SourcePlugin<Config> = {
   kind: 'source',
@@ -99,7 +104,7 @@ async function openGenerator(config: Config): Promise<RecordGenerator> {
   }
   let generator: Generator;
   try {
-    const text = key === 'schema.filename' ? decodeText(await readFile(config[key])) : config[key];
+    const text = key === 'schema.filename' ? await readSchemaFile(config[key]) : config[key];
     generator = compileGenerator(
       quickstart === undefined ? text : JSON.stringify(quickstart.schema),
     );
@@ -118,6 +123,14 @@ async function openGenerator(config: Config): Promise<RecordGenerator> {
     ...generator,
     keyOf: (value) => ({ schema: schema.fields[index]!.schema, value: value.at(index) }),
   };
+}
+
+/** A named pipe would block a thread of libuv's pool, and a device may never end. */
+async function readSchemaFile(path: string): Promise<string> {
+  const stats = await stat(path);
+  if (!stats.isFile() || stats.size > SCHEMA_BYTES_MAX)
+    throw new Error(`${path} is not a regular file of at most 16 MiB`);
+  return decodeText(await readFile(path));
 }
 
 /** Each record's offset holds the seed of the next record, so a restarted task continues the same sequence. */
@@ -153,8 +166,14 @@ class DatagenTask implements SourceTask {
     const { iterations, 'max.interval': intervalMs } = this.config;
     const left = iterations > 0 ? iterations - this.iteration : Infinity;
     if (left <= 0) return [];
-    if (intervalMs <= 0)
-      return Array.from({ length: Math.min(left, BATCH_RECORDS) }, () => this.next());
+    if (intervalMs <= 0) {
+      const length = Math.min(
+        left,
+        BATCH_RECORDS,
+        Math.ceil(BATCH_BYTES / this.generator.bytesMax),
+      );
+      return Array.from({ length }, () => this.next());
+    }
     await sleep(Math.random() * intervalMs, this.context.signal);
     this.context.signal.throwIfAborted();
     return [this.next()];
