@@ -25,6 +25,7 @@ import { LastFetches } from './replication/last-fetches.ts';
 import { PartitionTable } from './replication/partition-table.ts';
 import { ProduceCounters } from './replication/produce-counters.ts';
 import { ProduceFetchPurgatory } from './replication/produce-fetch-purgatory.ts';
+import { Redeliveries } from './replication/redeliveries.ts';
 import { ReplicaManager } from './replication/replica-manager.ts';
 import { Replication } from './replication/replication.ts';
 import { RegisteredSchemas } from './schemas/registered-schemas.ts';
@@ -48,6 +49,7 @@ export class Parts extends NodeParts implements RequestPorts {
   readonly deletions: DeleteRecordsPurgatory;
   readonly fetchSessions: FetchSessions;
   readonly lastFetches: LastFetches;
+  readonly redeliveries: Redeliveries;
   readonly produceWatch: ProduceCounters;
   readonly groups: GroupHost;
   readonly streamsTopics: StreamsTopics;
@@ -89,6 +91,7 @@ export class Parts extends NodeParts implements RequestPorts {
     const slotsMax = config.int('max.incremental.fetch.session.cache.slots');
     this.fetchSessions = new FetchSessions(slotsMax, FETCH_SESSION_EVICTION_MS, prng.split());
     this.lastFetches = new LastFetches();
+    this.redeliveries = new Redeliveries();
     this.produceWatch = new ProduceCounters();
 
     this.groups = new GroupHost(this, access, partitions, channel, answers, prng.split());

@@ -3,6 +3,8 @@ import { UserError } from '../base/user-error.ts';
 
 export type AdminResponse = { readonly status: number; readonly text: string };
 
+export class AdminUnreachableError extends UserError {}
+
 /** Sends a GET request to the admin server at the URL `admin`. Throws a `UserError` if the server is unreachable. */
 export async function getFromAdmin(admin: string, path: string): Promise<AdminResponse> {
   const answer = await fetchFromAdmin(admin, path, {});
@@ -24,7 +26,7 @@ export async function fetchFromAdmin(
   }
   return fetch(url, request).catch((error: Error) => {
     const { message } = (error.cause ?? error) as Error;
-    throw new UserError(`cannot reach the admin server at ${admin}: ${message}`);
+    throw new AdminUnreachableError(`cannot reach the admin server at ${admin}: ${message}`);
   });
 }
 

@@ -32,6 +32,9 @@ import type { SecureConnections } from './secure-connections.ts';
 const GROUP_KEY_TYPE = 0;
 const TRANSACTION_KEY_TYPE = 1;
 
+/** The first DescribeCluster version that can list fenced brokers (KIP-1073). */
+const FIRST_WITH_FENCED_BROKERS = 2;
+
 /** The kind of node that DescribeCluster lists (EndpointType of Apache Kafka). */
 export const EndpointType = { BROKER: 1, CONTROLLER: 2 } as const;
 
@@ -146,12 +149,14 @@ export class Client {
   /** Lists the brokers, or the controllers if the bootstrap servers are controllers. */
   async describeCluster(
     includeClusterAuthorizedOperations: boolean = false,
+    includeFencedBrokers: boolean = false,
   ): Promise<DescribeClusterResponse> {
     const connection = await this.connectionToAny();
     return connection.request(describeCluster, {
       includeClusterAuthorizedOperations,
       endpointType: this.endpointType,
-      includeFencedBrokers: false,
+      includeFencedBrokers:
+        includeFencedBrokers && connection.versionOf(describeCluster) >= FIRST_WITH_FENCED_BROKERS,
     });
   }
 

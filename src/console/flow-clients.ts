@@ -2,9 +2,11 @@
  * Lists which clients produce to and consume from which topics. No Kafka API reports that, so this code reads the
  * broker's state in the broker's thread.
  */
+
+import { isObserver } from '../broker/core/why/console-client.ts';
 import type { Parts } from '../broker/parts.ts';
 import { compressionNames } from '../protocol/compression/compression.ts';
-import { CONSOLE_CLIENT_ID, type FlowClient } from './api-types.ts';
+import type { FlowClient } from './api-types.ts';
 
 /** The maximum number of clients in the flow diagram. A diagram with more is unreadable. */
 const CLIENTS_MAX = 100;
@@ -57,7 +59,7 @@ export function flowClients(broker: Parts, nowMs: number): FlowClient[] {
     clientOf(clientId, host).writes.push({ topic, records, bytes: sizeBytes, codecs: names });
   }
   return [...byKey.values()]
-    .filter(({ clientId }) => clientId !== CONSOLE_CLIENT_ID)
+    .filter(({ clientId }) => !isObserver(clientId))
     .slice(0, CLIENTS_MAX)
     .map((it) => ({ ...it, reads: [...it.reads].sort() }));
 }

@@ -9,6 +9,7 @@ it.each([
   ['odradek-1-replica-range', false],
   ['odradek-testing', false],
   ['odradek-console', false],
+  ['odradek-diagnostics', false],
 ])('faults apply to the client id %s: %s', (clientId, isClient) => {
   expect(isClientRequest(clientId)).toBe(isClient);
 });

@@ -14,7 +14,7 @@ import { inspectConnections } from './inspect-connections.ts';
 import { inspectPartitions } from './inspect-partitions.ts';
 import { inspectDeliveries, inspectSharePartitions } from './inspect-share-partitions.ts';
 import { inspectTicket, inspectTickets } from './inspect-tickets.ts';
-import { inspectWhy } from './inspect-why.ts';
+import { type AskOtherBrokers, inspectWhy } from './inspect-why.ts';
 import { sendErrorsAsJson } from './json-errors.ts';
 import { metricsReply } from './metrics.ts';
 
@@ -32,7 +32,12 @@ const PATHS: readonly string[] = [
   '/inspect/why',
 ];
 
-type Inspect = (broker: Parts, request: Request, nowMs: number) => object | Promise<object>;
+type Inspect = (
+  broker: Parts,
+  request: Request,
+  nowMs: number,
+  reply: Reply,
+) => object | Promise<object>;
 
 /** Additional routes on the admin server, such as those of the console. */
 export type ExtraRoutes = {
@@ -43,6 +48,7 @@ export type ExtraRoutes = {
 /** Builds the admin app. It does not listen itself: a server that already listens routes requests to it. */
 export async function newAdminApp(
   view: ProcessView,
+  askOthers: AskOtherBrokers,
   more: readonly ExtraRoutes[] = [],
 ): Promise<FastifyInstance> {
   const app = newApp();
@@ -72,7 +78,10 @@ export async function newAdminApp(
     ['/inspect/partitions', inspectPartitions],
     ['/inspect/share-partitions', inspectSharePartitions],
     ['/inspect/share-partitions/deliveries', inspectDeliveries],
-    ['/inspect/why', (broker, request) => inspectWhy(view, broker, request)],
+    [
+      '/inspect/why',
+      (broker, request, _nowMs, reply) => inspectWhy(view, broker, askOthers, request, reply),
+    ],
   ];
   for (const [path, inspect] of inspections) {
     app.get<Url>(path, guard, (request, reply) => respond(view, inspect, request, reply));
@@ -90,5 +99,5 @@ async function respond(
 ): Promise<Reply> {
   const { broker } = view;
   if (broker === null) return reply.code(503).send({ error: 'the broker is starting' });
-  return reply.send(await inspect(broker, request, view.nowMs()));
+  return reply.send(await inspect(broker, request, view.nowMs(), reply));
 }

@@ -3,7 +3,10 @@
  * count.
  */
 
-import { deliveryView, sharePartitionView } from '../../broker/inspect/share-deliveries.ts';
+import {
+  deliveryView,
+  sharePartitionView,
+} from '../../broker/coordinators/share-partitions/share-deliveries.ts';
 import type { Parts } from '../../broker/parts.ts';
 import type { Request } from '../../http/fastify.ts';
 import {

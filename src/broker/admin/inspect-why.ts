@@ -1,22 +1,21 @@
 /** `/inspect/why`: explains why a client, group or transaction is not making progress. */
 import type { ProcessView } from '../../broker/inspect/process-view.ts';
 import {
+  type ClusterFacts,
+  currentFindings,
   type Explanation,
   explanationsAbout,
+  localFacts,
+  type NodeFacts,
   relatedSubjects,
   type Subject,
+  unaskedBroker,
   whySubjects,
 } from '../../broker/inspect/why.ts';
 import type { Parts } from '../../broker/parts.ts';
-import type { Request } from '../../http/fastify.ts';
-import {
-  BadRequestError,
-  booleanParam,
-  NotFoundError,
-  pageOf,
-  paginate,
-  stringParam,
-} from '../../http/query.ts';
+import { type Credentials, parseCredentials } from '../../http/basic-authentication.ts';
+import type { Reply, Request } from '../../http/fastify.ts';
+import { BadRequestError, booleanParam, pageOf, paginate, stringParam } from '../../http/query.ts';
 
 /**
  * The time for which explanations are computed before yielding to the event loop, so that the broker keeps serving
@@ -28,16 +27,21 @@ const SLICE_MS = 3;
  * thousand topics.
  */
 const NAMES_MAX = 100;
-const KINDS: readonly string[] = ['group', 'client', 'transaction', 'topic'];
+const KINDS: readonly string[] = ['group', 'client', 'transaction', 'topic', 'broker'];
+
+/** Asks the other brokers for their facts, with the rights of the HTTP caller, who may have sent credentials. */
+export type AskOtherBrokers = (login: Credentials | null) => Promise<ClusterFacts>;
 
 /**
- * Lists explanations. `?name=billing` selects a group, client, topic or transaction and those related to it.
- * `?stuck=true` omits healthy ones, and `?kind=group` omits all but groups.
+ * Lists explanations for the whole cluster. `?name=billing` selects a group, client, topic or transaction and those related to it.
+ * `?stuck=true` lists only current problems, and `?kind=group` omits all but groups.
  */
 export async function inspectWhy(
   view: ProcessView,
   broker: Parts,
+  askOthers: AskOtherBrokers,
   request: Request,
+  reply: Reply,
 ): Promise<object> {
   const name = stringParam('name', request.query['name']);
   const isStuckOnly = booleanParam('stuck', request.query['stuck']);
@@ -48,22 +52,48 @@ export async function inspectWhy(
       `kind must be one of ${KINDS.join(', ')}, not ${JSON.stringify(kind)}`,
     );
   }
-  const all = whySubjects(broker, view.nowMs(), view.wallMs());
+  const facts = await gatherFacts(view, broker, () =>
+    askOthers(parseCredentials(request.headers.authorization)),
+  );
+  const unasked = facts.missing.map(unaskedBroker);
+  const all = whySubjects(facts);
   const subjects = kind === undefined ? all : all.filter((it) => it.kind === kind);
   if (name === undefined && !isStuckOnly) {
     const { items, ...rest } = paginate(subjects, page);
-    return { ...rest, explanations: (await explainAll(view, items)).map(summarize) };
+    return { ...rest, explanations: (await explainAll(view, items)).map(summarize), unasked };
   }
   const chosen =
     name === undefined
       ? await explainAll(view, subjects)
       : await explainAround(view, subjects, name);
   if (name !== undefined && chosen.length === 0) {
-    throw new NotFoundError(`this broker has no group, client, topic or transaction named ${name}`);
+    reply.code(404);
+    return {
+      error: `this broker has no group, client, topic or transaction named ${name}`,
+      unasked,
+    };
   }
-  const shown = isStuckOnly ? chosen.filter(({ reasons }) => reasons.length > 0) : chosen;
-  const { items, ...rest } = paginate(shown, page);
-  return { ...rest, explanations: items.map(summarize) };
+  const { items, ...rest } = paginate(isStuckOnly ? currentFindings(chosen) : chosen, page);
+  return { ...rest, explanations: items.map(summarize), unasked };
+}
+
+async function gatherFacts(
+  view: ProcessView,
+  broker: Parts,
+  askOthers: () => Promise<ClusterFacts>,
+): Promise<ClusterFacts> {
+  const isAlone = [...broker.image.brokers.keys()].every((it) => it === broker.nodeId);
+  const readOwn = async (): Promise<NodeFacts[]> => {
+    const pages: NodeFacts[] = [];
+    for (const page of localFacts(broker, view)) {
+      pages.push(page);
+      await view.nextTurn();
+    }
+    return pages;
+  };
+  // The brokers are asked at the same time, so that offsets and durations from different brokers are comparable.
+  const [own, others] = await Promise.all([readOwn(), isAlone ? null : askOthers()]);
+  return { nodes: [...own, ...(others?.nodes ?? [])], missing: others?.missing ?? [] };
 }
 
 async function explainAround(
@@ -91,8 +121,7 @@ async function explainAll(view: ProcessView, subjects: readonly Subject[]): Prom
       await view.nextTurn();
       sliceEndMs = view.nowMs() + SLICE_MS;
     }
-    const explanation = subject.explain();
-    if (explanation !== null) explanations.push(explanation);
+    explanations.push(subject.explain());
   }
   return explanations;
 }

@@ -4,6 +4,10 @@
  */
 
 import { ApiKey } from '../../protocol/api-keys.ts';
+import {
+  DIAGNOSTICS_CLIENT_ID,
+  describeDiagnosticsApi,
+} from '../../protocol/describe-diagnostics.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type {
   ApiVersionsRequest,
@@ -50,6 +54,10 @@ export function handleApiVersions(
   response.apiKeys = broker.apis
     .advertised(context.requester.isController)
     .filter(({ apiKey }) => asksForMetrics || !TELEMETRY_APIS.includes(apiKey));
+  if (context.clientId === DIAGNOSTICS_CLIENT_ID && !context.requester.isController) {
+    const { key: apiKey, minVersion, maxVersion } = describeDiagnosticsApi;
+    response.apiKeys.push({ apiKey, minVersion, maxVersion });
+  }
   response.supportedFeatures = SUPPORTED_FEATURES.filter(
     (it) => context.apiVersion >= FIRST_VERSION_WITH_ZERO_RANGES || it.minSupportedVersion > 0,
   ).map((it) => ({

@@ -19,6 +19,7 @@ import type { ServedApi } from '../handlers/served-api.ts';
 import { admitFrame } from './admit-frame.ts';
 import { unsupportedApiVersions } from './api-versions.ts';
 import { deliver } from './deliver-responses.ts';
+import { isDiagnosticsRequest, serveDiagnostics } from './diagnostics/describe-diagnostics.ts';
 import { forwardRequest } from './forwarder.ts';
 import { handleGuarded } from './guarded-handler.ts';
 import type { RequestPorts } from './request-ports.ts';
@@ -37,7 +38,7 @@ export function dispatchFrame(broker: RequestPorts, connection: Connection, fram
   const apiVersion = frame.readInt16BE(2);
   const correlationId = frame.readInt32BE(4);
   const api = broker.apis.findAt(apiKey, apiVersion, connection.requester.isController);
-  if (api === undefined) {
+  if (api === undefined && !isDiagnosticsRequest(apiKey, apiVersion, connection.requester)) {
     if (apiKey === ApiKey.ApiVersions) {
       // The body of an unknown version must not be parsed. The response uses version 0.
       const { nowMs } = broker;
@@ -53,13 +54,14 @@ export function dispatchFrame(broker: RequestPorts, connection: Connection, fram
     return;
   }
   try {
-    handleFrame(broker, connection, api, frame);
+    if (api === undefined) serveDiagnostics(broker, connection, frame);
+    else handleFrame(broker, connection, api, frame);
   } catch (error) {
     if (!(error instanceof ProtocolError)) throw error;
     refuse(
       broker,
       connection,
-      `malformed ${apiName(apiKey)} version ${apiVersion}: ${error.message}`,
+      `malformed ${apiName(apiKey) ?? `API ${apiKey}`} version ${apiVersion}: ${error.message}`,
     );
   }
 }

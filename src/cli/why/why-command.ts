@@ -1,18 +1,22 @@
 /** Defines `odradek why` and its options. */
 import type { Command } from 'commander';
+import { clientCommand } from '../client-command.ts';
 import { adminOption } from '../testing/testing-commands.ts';
 
 export function addWhy(program: Command): void {
-  program
-    .command('why [name]')
-    .description(
-      'Explain why a group, client, topic or transaction is stuck. Without a name, list all that are stuck.',
+  clientCommand(
+    program,
+    'why [name]',
+    'Explain why a group, client, topic or transaction is stuck. Without a name, list all that are stuck.',
+  )
+    .addOption(adminOption('comma-separated URLs of admin servers, which are asked instead of -b'))
+    .addHelpText(
+      'after',
+      '\nAny broker or admin server of a cluster answers for all of its brokers.',
     )
-    .addOption(adminOption('comma-separated URLs of the admin servers of the brokers'))
-    .option('--json', 'print JSON')
-    .addHelpText('after', '\nThe broker needs an admin server: odradek start --admin-port 9644')
-    .action(async (name, options) => {
+    .action(async (name, options, command: Command) => {
       const { printWhy } = await import('./why.ts');
-      await printWhy(name, options);
+      const isAdminGiven = command.getOptionValueSource('admin') !== 'default';
+      await printWhy(name, { ...options, isAdminGiven });
     });
 }

@@ -1,38 +1,62 @@
-/**
- * Implements `odradek why`: queries the admin server of each broker and prints the explanations. Each broker explains
- * only the groups and transactions that it coordinates, its own clients, and the partitions that it leads.
- */
+/** Implements `odradek why`: asks the brokers, directly or through admin servers, and prints the explanations. */
 import { UserError } from '../../base/user-error.ts';
+import type { Explanation, Reason } from '../../broker/core/why/explanation.ts';
+import { withoutRepeats } from '../../broker/core/why/findings.ts';
 import { formatCount } from '../../broker/core/why/formatting.ts';
-import type { Explanation } from '../../broker/inspect/why.ts';
-import { adminErrorOf, getFromAdmin } from '../admin-http.ts';
-import { printJson, printLine } from '../output.ts';
+import { UnavailableError } from '../../client/kafka-error.ts';
+import { type ConnectionOptions, findBootstrapServers } from '../client-options.ts';
+import { printJson, printLine, printNote } from '../output.ts';
+import { askAdminServers, askBrokers, NoAdminServerError, type WhyAnswer } from './why-sources.ts';
 
-type WhyOptions = { readonly admin: string; readonly json?: boolean };
-type WhyResponse = { readonly count: number; readonly explanations: readonly Explanation[] };
+type WhyOptions = ConnectionOptions & {
+  readonly admin: string;
+  /** Whether `admin` comes from the command line or the environment, and is not the default. */
+  readonly isAdminGiven: boolean;
+  readonly json?: boolean;
+};
 
-/**
- * The maximum number of follow-up queries for a group. `odradek why` sends one for each of the group's topics and
- * clients, because other brokers may know why those are stuck.
- */
-const RELATED_MAX = 20;
+const ADVICE =
+  'Pass a broker with -b HOST:PORT, or start one with --admin-port 9644 and pass its URL with --admin';
 
 export async function printWhy(name: string | undefined, options: WhyOptions): Promise<void> {
-  const admins = options.admin.split(',').map((it) => it.trim());
-  const { count, explanations } = await queryBrokers(admins, name);
-  if (count === 0 && name !== undefined) {
-    throw new UserError(`the broker knows no group, client, topic or transaction named ${name}`);
+  const { explanations, omittedCount, unasked } = await ask(name, options);
+  if (name !== undefined && explanations.length === 0) {
+    const unknown = `the cluster has no group, client, topic or transaction named ${name}`;
+    const partial = `the brokers that were asked know no group, client, topic or transaction named ${name}`;
+    throw new UserError([unasked.length === 0 ? unknown : partial, ...unasked].join('\n'));
   }
-  const related = admins.length > 1 ? await queryRelated(admins, name, explanations) : [];
-  const found = [...explanations, ...related];
   if (options.json === true) {
-    printJson(found);
+    printJson(explanations);
+    for (const sentence of unasked) printNote(`odradek: ${sentence}`);
     return;
   }
-  for (const line of new Set(linesOf(found, name))) printLine(line);
-  const omittedCount = count - explanations.length;
-  if (omittedCount > 0)
+  const lines = linesOf(withoutRepeats(explanations), name);
+  if (lines.length === 0) {
+    lines.push(
+      unasked.length === 0 ? 'nothing is stuck' : 'nothing is stuck on the brokers that were asked',
+    );
+  }
+  for (const line of new Set([...lines, ...unasked])) printLine(line);
+  if (omittedCount > 0) {
     printLine(`and ${formatCount(omittedCount, 'other')}: specify a group, client or topic`);
+  }
+}
+
+/** Chooses whom to ask. Without any option, it tries the default admin server, and then the default broker. */
+async function ask(name: string | undefined, options: WhyOptions): Promise<WhyAnswer> {
+  const { isAdminGiven, bootstrapServer, commandConfig } = options;
+  if ((bootstrapServer ?? commandConfig) !== undefined) return askBrokers(name, options);
+  try {
+    return await askAdminServers(name, options.admin, options.user);
+  } catch (error) {
+    if (!(error instanceof NoAdminServerError)) throw error;
+    if (isAdminGiven) throw new UserError(`${error.message}\n${ADVICE}`);
+    return askBrokers(name, options).catch((other: Error) => {
+      const isDefault = findBootstrapServers(process.env) === undefined;
+      if (!(other instanceof UnavailableError && isDefault)) throw other;
+      throw new UserError(`${error.message}\n${other.message}\n${ADVICE}`);
+    });
+  }
 }
 
 /**
@@ -40,46 +64,16 @@ export async function printWhy(name: string | undefined, options: WhyOptions): P
  * or transaction called `name` is not stuck, a line gives its current status.
  */
 function linesOf(found: readonly Explanation[], name: string | undefined): string[] {
-  if (found.length === 0) return ['nothing is stuck'];
   const isKnown = found.some((it) => it.name === name);
   const lines = found.flatMap((it) => {
-    if (it.reasons.length > 0) return it.reasons.map(({ sentence }) => sentence);
+    if (it.reasons.length > 0) return it.reasons.map(lineOf);
     return it.name === name ? [it.sentence] : [];
   });
   return lines.length > 0 || isKnown ? lines : found.map(({ sentence }) => sentence);
 }
 
-/** Returns the reasons that any broker reports for the topics and clients of the requested group. */
-async function queryRelated(
-  admins: readonly string[],
-  name: string | undefined,
-  explanations: readonly Explanation[],
-): Promise<Explanation[]> {
-  const groups = explanations.filter((it) => it.kind === 'group' && it.name === name);
-  const names = new Set(groups.flatMap(({ about }) => about));
-  const known = new Set(explanations.map(({ sentence }) => sentence));
-  const found: Explanation[] = [];
-  for (const other of [...names].slice(0, RELATED_MAX)) {
-    const answer = await queryBrokers(admins, other);
-    found.push(...answer.explanations.filter((it) => it.name === other && it.reasons.length > 0));
-  }
-  return found.filter(({ sentence }) => !known.has(sentence));
-}
-
-/** Queries all brokers and merges their responses. A broker that does not know the name contributes nothing. */
-async function queryBrokers(
-  admins: readonly string[],
-  name: string | undefined,
-): Promise<WhyResponse> {
-  const query = name === undefined ? 'stuck=true' : `name=${encodeURIComponent(name)}`;
-  const answers = await Promise.all(admins.map((it) => getFromAdmin(it, `/inspect/why?${query}`)));
-  const known = answers.flatMap((answer, i): WhyResponse[] => {
-    if (answer.status === 200) return [JSON.parse(answer.text)];
-    if (answer.status === 404 && !answer.text.includes('there is nothing at')) return [];
-    throw new UserError(`${admins[i]}: ${adminErrorOf(answer)}`);
-  });
-  return {
-    count: known.reduce((sum, it) => sum + it.count, 0),
-    explanations: known.flatMap((it) => it.explanations),
-  };
+function lineOf({ sentence, record }: Reason): string {
+  if (record === undefined) return sentence;
+  const { topic, partition, offset } = record;
+  return `${sentence}\n  show the record: odradek consume ${topic} -p ${partition} -o ${offset} -n 1`;
 }

@@ -22,6 +22,8 @@ const UPGRADE_TYPES = { upgrade: 1, 'safe-downgrade': 2, 'unsafe-downgrade': 3 }
 
 export type LogDir = DescribeLogDirsResponse['results'][number];
 
+export type RegisteredBroker = MetadataResponseBroker & { readonly isFenced: boolean };
+
 export type Feature = {
   readonly name: string;
   readonly minVersion: number;
@@ -45,6 +47,14 @@ export class ClusterAdmin {
   /** Returns the unfenced brokers. */
   async brokers(): Promise<MetadataResponseBroker[]> {
     return (await this.client.fetchMetadata([])).brokers;
+  }
+
+  /** Returns all brokers, sorted by id. Brokers before Kafka 4.0 omit the fenced ones. */
+  async registeredBrokers(): Promise<RegisteredBroker[]> {
+    const { errorCode, errorMessage, brokers } = await this.client.describeCluster(false, true);
+    checkResponse('the cluster', errorCode, errorMessage);
+    const found = brokers.map(({ brokerId, ...broker }) => ({ nodeId: brokerId, ...broker }));
+    return found.sort((a, b) => a.nodeId - b.nodeId);
   }
 
   /** Returns the ids of the brokers, or of the controllers if the client is connected to controllers (KIP-919). */

@@ -1,6 +1,11 @@
 /** Asks the brokers why a group is stuck. The explanation is appended to the timeout error of a group helper. */
 import type { ProcessView } from '../../broker/inspect/process-view.ts';
-import { type Explanation, explanationsAbout, whySubjects } from '../../broker/inspect/why.ts';
+import {
+  type Explanation,
+  explainAll,
+  explanationsAbout,
+  localFacts,
+} from '../../broker/inspect/why.ts';
 import { CLIENT_ID } from '../client-id.ts';
 
 /** Returns the explanations for a group and for its related clients, topics and transactions. */
@@ -14,14 +19,10 @@ const { fetch } = globalThis;
 /** Returns a function that asks the brokers in this process why a group is stuck. */
 export function localGroupExplainer(processes: () => Iterable<ProcessView>): ExplainGroup {
   return async (groupId) => {
-    return [...processes()].flatMap((process) => {
-      if (process.broker === null) return [];
-      const subjects = whySubjects(process.broker, process.nowMs(), process.wallMs());
-      return explanationsAbout(
-        subjects.flatMap((it) => it.explain() ?? []),
-        groupId,
-      );
-    });
+    const nodes = [...processes()].flatMap((it) =>
+      it.broker === null ? [] : [...localFacts(it.broker, it)],
+    );
+    return explanationsAbout(explainAll({ nodes, missing: [] }), groupId);
   };
 }
 

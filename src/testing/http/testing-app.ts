@@ -8,7 +8,7 @@ import { BadRequestError, ForbiddenError, stringParam } from '../../http/query.t
 import { addRelayRoute } from '../../http/relay-route.ts';
 import { guardRequest } from '../../http/request-guard.ts';
 import { adminCallerAccess, adminService } from '../../services/admin-service.ts';
-import { routesOfConsole } from '../../start/admin.ts';
+import { otherBrokersOf, routesOfConsole } from '../../start/admin.ts';
 import { CLIENT_ID } from '../client-id.ts';
 import { reportOf } from '../failure-report.ts';
 import { localGroupInspector } from '../groups/group-inspector.ts';
@@ -32,7 +32,10 @@ export async function newTestingApp(target: TestTarget, host: string): Promise<F
   const add = (app: FastifyInstance): void => {
     app.register(async (scope) => addRoutes(scope, target, host, consoles[0]));
   };
-  return newAdminApp(target.view, [{ paths: [...paths, OPEN_API_PATH], add }, ...consoles]);
+  return newAdminApp(target.view, otherBrokersOf(target.view, host), [
+    { paths: [...paths, OPEN_API_PATH], add },
+    ...consoles,
+  ]);
 }
 
 function addRoutes(

@@ -49,6 +49,11 @@ it('/inspect/why explains each client and topic, with reasons for those that are
   ]);
 });
 
+it('odradek why asks a broker directly, without its admin server', async () => {
+  const { stdout } = await runCommand(['why', 'orders', '-b', broker.bootstrapServers]);
+  expect(stdout.toString()).toBe('orders is not blocked: 1 partition with a leader\n');
+});
+
 it('/inspect/why rejects unknown names and invalid parameters', async () => {
   const { status, body } = await get('?name=nobody');
   expect(status).toBe(404);

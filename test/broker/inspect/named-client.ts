@@ -2,8 +2,9 @@
 import { expect } from 'vitest';
 import {
   type Explanation,
+  explainAll,
   explanationsAbout,
-  whySubjects,
+  localFacts,
 } from '../../../src/broker/inspect/why.ts';
 import type { ApiName, PartialRequest, ResponseOf } from '../../simulator/messages.ts';
 import { SimBroker, type SimBrokerOptions } from '../../simulator/sim-broker.ts';
@@ -65,9 +66,13 @@ export function start(options: SimBrokerOptions = {}): SimBroker {
   });
 }
 
-export function explanationsFor({ broker, clock }: SimBroker, name: string): Explanation[] {
-  const explanations = whySubjects(broker, clock.nowMs, clock.wallMs).map((it) => it.explain()!);
-  return explanationsAbout(explanations, name);
+export function allExplanations({ broker, clock }: SimBroker): Explanation[] {
+  const nodes = [...localFacts(broker, { nowMs: () => clock.nowMs, wallMs: () => clock.wallMs })];
+  return explainAll({ nodes, missing: [] });
+}
+
+export function explanationsFor(sim: SimBroker, name: string): Explanation[] {
+  return explanationsAbout(allExplanations(sim), name);
 }
 
 /** Returns the explanation of the subject `name`, and the cause of its first reason. */

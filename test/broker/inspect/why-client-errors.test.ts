@@ -1,7 +1,7 @@
 /** The errors that a client received, and how long they count as the reason why it is stuck. */
 import { expect, it } from 'vitest';
 import type { ReplySlot } from '../../../src/broker/connections/connection.ts';
-import { type Explanation, whySubjects } from '../../../src/broker/inspect/why.ts';
+import { type Explanation, explainAll, localFacts } from '../../../src/broker/inspect/why.ts';
 import { createTopicsRequest } from '../../simulator/topics.ts';
 import { createSimTopic } from '../../support/create-topic.ts';
 import { NamedClient, start, why } from './named-client.ts';
@@ -46,10 +46,11 @@ it('an error is forgotten after ten minutes', () => {
   createSimTopic(sim, sim.connect(), 'orders', 1, { 'max.message.bytes': '1000' });
   const writer = new NamedClient(sim, 'writer');
   writer.produce('orders', 0, ['x'.repeat(2000)]);
-  const inTime = (ms: number): Explanation | null | undefined =>
-    whySubjects(sim.broker, sim.clock.nowMs + ms, sim.clock.wallMs)
-      .find(({ name }) => name === 'writer')
-      ?.explain();
+  const inTime = (ms: number): Explanation | undefined => {
+    const clock = { nowMs: () => sim.clock.nowMs + ms, wallMs: () => sim.clock.wallMs };
+    const nodes = [...localFacts(sim.broker, clock)];
+    return explainAll({ nodes, missing: [] }).find(({ name }) => name === 'writer');
+  };
   expect(inTime(9 * 60_000)!.reasons.length).toBe(1);
   expect(inTime(11 * 60_000)!.reasons).toEqual([]);
 });

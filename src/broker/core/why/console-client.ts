@@ -1,5 +1,12 @@
-/**
- * The client id of the web console. The console shows its own errors on the page that caused them, so it is not among
- * the clients that are explained.
- */
+import { DIAGNOSTICS_CLIENT_ID } from '../../../protocol/describe-diagnostics.ts';
+
+/** The client id of the web console. */
 export const CONSOLE_CLIENT_ID = 'odradek-console';
+
+/**
+ * Returns whether a client belongs to the console or to `odradek why`. These show their own errors, so they are not
+ * among the clients that are explained.
+ */
+export function isObserver(clientId: string): boolean {
+  return clientId === CONSOLE_CLIENT_ID || clientId === DIAGNOSTICS_CLIENT_ID;
+}

@@ -105,7 +105,7 @@ export function errorCodeReason(
   const sentence =
     `${who} received an error from ${api}${topicPartitionText(topic, partition)} ${times}${formatAgo(agoMs)}: ` +
     `${found.why} [${errorName(errorCode)}]`;
-  return { cause: found.cause, sentence };
+  return { cause: found.cause, sentence, agoMs };
 }
 
 function topicPartitionText(topic: string | null, partition: number | null): string {

@@ -14,6 +14,7 @@ export type Cause =
   | 'offsetOutOfRange'
   | 'openTransaction'
   | 'notAskedFor'
+  | 'stuckRecord'
   | 'recordsHeld'
   /** Causes that concern a partition. */
   | 'noLeader'
@@ -27,11 +28,23 @@ export type Cause =
   | 'refused'
   | 'fenced'
   /** Causes that concern a transaction. */
-  | 'markersUnderWay';
+  | 'markersUnderWay'
+  /** Causes that concern a broker. */
+  | 'brokerDown'
+  | 'brokerUnreachable';
 
-export type Reason = { readonly cause: Cause; readonly sentence: string };
+export type Reason = {
+  readonly cause: Cause;
+  readonly sentence: string;
+  /** The record at which a consumer is stuck. */
+  readonly record?: { readonly topic: string; readonly partition: number; readonly offset: number };
+  /** The time since the last occurrence, if the reason is an event such as a rejected request. */
+  readonly agoMs?: number;
+  /** How long the condition has lasted, if it is normal for a short time, such as an open transaction. */
+  readonly lastedMs?: number;
+};
 
-export type ExplanationKind = 'group' | 'client' | 'transaction' | 'topic';
+export type ExplanationKind = 'group' | 'client' | 'transaction' | 'topic' | 'broker';
 
 export type Explanation = {
   readonly kind: ExplanationKind;

@@ -23,7 +23,7 @@ export function fetchActivityOf(clients: readonly ClientFacts[]): FetchActivity 
       for (const it of partitions) {
         const key = fetchedPartitionKey(it);
         const offset = fetchByPartition.has(key) ? null : it.offset;
-        fetchByPartition.set(key, { ...it, offset, isReadCommitted, agoMs });
+        fetchByPartition.set(key, { ...it, offset, isReadCommitted, agoMs, isWaiting });
       }
       for (const it of leftOut) {
         const key = fetchedPartitionKey(it);

@@ -105,12 +105,13 @@ export function replicationReason(facts: PartitionFacts): Reason | null {
   if (led === null) return null;
   const slow = led.followers.filter((it) => it.isInSync && it.endOffset < led.endOffset);
   if (slow.length === 0 || led.highWatermark === led.endOffset) return null;
+  const lastedMs = Math.max(...slow.map(({ behindMs }) => behindMs));
   const who = brokers(slow.map(({ brokerId }) => brokerId));
   const records = formatCount(led.endOffset - led.highWatermark, 'record');
   const sentence =
     `${name} is waiting for ${who} to replicate ${records}, lagging for ` +
-    `${durationText(Math.max(...slow.map(({ behindMs }) => behindMs)))}; a follower leaves the ISR after replica.lag.time.max.ms`;
-  return { cause: 'replicasBehind', sentence };
+    `${durationText(lastedMs)}; a follower leaves the ISR after replica.lag.time.max.ms`;
+  return { cause: 'replicasBehind', sentence, lastedMs };
 }
 
 /**
@@ -124,14 +125,18 @@ export function transactionReason(view: WhyView, facts: PartitionFacts): Reason 
   const sentence =
     `${formatPartition(topic, partition)} is readable with read_committed up to offset ${numberText(led.lastStableOffset)}: ` +
     `${records} ${records.startsWith('1 ') ? 'is' : 'are'} blocked by ${transactionNamed(open)}`;
-  return { cause: 'openTransaction', sentence };
+  return {
+    cause: 'openTransaction',
+    sentence,
+    ...(open?.openMs != null && { lastedMs: open.openMs }),
+  };
 }
 
 function transactionNamed(open: ReturnType<WhyView['findOpenTransaction']>): string {
   if (open === null) return 'a transaction';
   const { producerId, transactionalId, openMs, endsInMs } = open;
   return transactionalId === null
-    ? `a transaction of producer ${producerId}, which this broker does not coordinate`
+    ? `a transaction of producer ${producerId}, whose coordinator has not reported it`
     : `the transaction of ${formatName(transactionalId)}${transactionTimesText(openMs, endsInMs)}`;
 }
 

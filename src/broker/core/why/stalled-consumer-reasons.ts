@@ -22,28 +22,37 @@ export function quotaReason({ clientId, throttledMs, quotas }: ClientFacts): Rea
   return { cause: 'quota', sentence };
 }
 
-/** Returns the lag between `offset` and the high watermark, or 0 if this broker does not lead the partition. */
+/** Returns the lag between `offset` and the high watermark, or 0 if the partition's leader has not reported it. */
 export function lagOf(view: WhyView, { topic, partition }: TopicPartition, offset: number): number {
   const led = view.findPartition(topic, partition)?.led ?? null;
   return led === null ? 0 : Math.max(0, led.highWatermark - Math.max(offset, led.startOffset));
 }
 
-/** Returns a reason if a consumer has lag on these partitions but has stopped fetching altogether. */
+/**
+ * Returns a reason if a consumer has lag on these partitions but has stopped fetching them. It may still fetch from
+ * other brokers, because some clients run a fetch loop for each.
+ */
 export function busyReason(
   view: WhyView,
   who: string,
   { silentMs, fetchByPartition }: FetchActivity,
   places: Iterable<TopicPartition>,
 ): Reason | null {
-  if (silentMs === null || silentMs < STALL_THRESHOLD_MS) return null;
-  let unread = 0;
+  const names: string[] = [];
+  let [unread, idleMs] = [0, Infinity];
   for (const place of places) {
-    const offset = fetchByPartition.get(fetchedPartitionKey(place))?.offset ?? null;
-    if (offset !== null) unread += lagOf(view, place, offset);
+    const fetch = fetchByPartition.get(fetchedPartitionKey(place));
+    if (fetch?.offset == null || fetch.isWaiting || fetch.agoMs < STALL_THRESHOLD_MS) continue;
+    const lag = lagOf(view, place, fetch.offset);
+    if (lag === 0) continue;
+    unread += lag;
+    idleMs = Math.min(idleMs, fetch.agoMs);
+    names.push(formatPartition(place.topic, place.partition));
   }
   if (unread === 0) return null;
+  const what = silentMs! >= STALL_THRESHOLD_MS ? '' : ` ${formatList(names)}`;
   const sentence =
-    `${who} has not fetched for ${durationText(silentMs)}, with ${formatCount(unread, 'unread record')}: ` +
+    `${who} has not fetched${what} for ${durationText(idleMs)}, with ${formatCount(unread, 'unread record')}: ` +
     'the application is still processing earlier records, or has paused its partitions';
   return { cause: 'notAskedFor', sentence };
 }

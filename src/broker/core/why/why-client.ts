@@ -8,6 +8,7 @@ import { fetchActivityOf } from './fetch-activity.ts';
 import { durationText, formatAgo, formatCount, formatName } from './formatting.ts';
 import { offlineReason, readReason, replicationReason } from './partition-reasons.ts';
 import { busyReason, quotaReason } from './stalled-consumer-reasons.ts';
+import { retriedRecord } from './stuck-record-reasons.ts';
 import type {
   ClientFacts,
   ClosedConnectionFacts,
@@ -26,18 +27,23 @@ export function whyClient(view: WhyView, client: ClientFacts): Explanation {
   const { fetches, produces, refusals, denials, closings } = client;
   const who = formatName(clientName(client));
   const reader = fetchActivityOf([client]);
+  const retried = view
+    .redeliveredTo(client.clientId)
+    .flatMap((place) => retriedRecord(view, who, client.clientId, reader, place)?.reason ?? []);
   const reasons = [
+    ...retried,
     ...closings.map((closing) => closedReason(who, client, closing)),
     ...denials.map((denial) => deniedReason(who, client, denial)),
     ...fetches.flatMap((fetch) => fetchReasons(view, who, fetch)),
     ...produces.flatMap((produce) => produceReasons(view, who, produce)),
     client.throttledMs > 0 ? quotaReason(client) : null,
-    busyReason(view, who, reader, reader.fetchByPartition.values()),
+    retried.length > 0 ? null : busyReason(view, who, reader, reader.fetchByPartition.values()),
     ...refusals.map((refusal) => (refusal.isOver ? null : errorCodeReason(view, who, refusal))),
   ];
   const about = [
     ...fetches.flatMap(({ partitions }) => partitions.map(({ topic }) => topic)),
     ...produces.flatMap(({ partitions }) => partitions.map(({ topic }) => topic)),
+    ...retried.map(({ record }) => record!.topic),
     ...refusals.flatMap(({ topic }) => topic ?? []),
     ...denials.map(({ resourceName }) => resourceName),
   ].filter((name) => name !== '');
@@ -80,7 +86,7 @@ function closedReason(who: string, { host }: ClientFacts, closing: ClosedConnect
   const times = count === 1 ? '' : `${formatCount(count, 'time')}, last `;
   const from = who === host ? '' : ` from ${host}`;
   const sentence = `${who}${from} was rejected by listener ${listener} ${times}${formatAgo(agoMs)}: ${reason}`;
-  return { cause: 'turnedAway', sentence };
+  return { cause: 'turnedAway', sentence, agoMs };
 }
 
 function deniedReason(who: string, { principal }: ClientFacts, denial: DenialFacts): Reason {
@@ -88,7 +94,7 @@ function deniedReason(who: string, { principal }: ClientFacts, denial: DenialFac
   const what = `${operation} ${resourceType.toLowerCase().replaceAll('_', ' ')} ${formatName(resourceName)}`;
   const why = isByAcl ? 'an ACL denies it' : 'no ACL allows it';
   const sentence = `${who}, as ${formatName(principal)}, is not authorized to ${what}: ${why} (requested ${formatAgo(agoMs)})`;
-  return { cause: 'denied', sentence };
+  return { cause: 'denied', sentence, agoMs };
 }
 
 function fetchReasons(view: WhyView, who: string, fetch: FetchFacts): (Reason | null)[] {
@@ -106,6 +112,6 @@ function produceReasons(view: WhyView, who: string, produce: ProduceFacts): Reas
     const why = facts === undefined ? null : (offlineReason(facts) ?? replicationReason(facts));
     if (why === null) return [];
     const waited = `${who} has waited ${durationText(produce.waitingMs)} for a Produce response`;
-    return [{ cause: why.cause, sentence: `${waited}: ${why.sentence}` }];
+    return [{ ...why, sentence: `${waited}: ${why.sentence}` }];
   });
 }

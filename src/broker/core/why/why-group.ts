@@ -29,7 +29,11 @@ import {
   quotaReason,
   STALL_THRESHOLD_MS,
 } from './stalled-consumer-reasons.ts';
-import type { TopicPartition, WhyView } from './why-view.ts';
+import { retriedRecord, type StuckRecord, uncommittedRecord } from './stuck-record-reasons.ts';
+import type { RedeliveryFacts, TopicPartition, WhyView } from './why-view.ts';
+
+/** The tolerance when a group's last leave is compared with a fetch, which another broker has timed. */
+const LEAVE_MS = 1000;
 
 export function whyGroup(view: WhyView, group: GroupStatus): Explanation {
   const { groupId, offsets } = group;
@@ -46,16 +50,20 @@ export function whyGroup(view: WhyView, group: GroupStatus): Explanation {
   const subscribed = new Set(members.flatMap(({ subscribedTopics }) => subscribedTopics));
   let partitionCount = 0;
   for (const topic of subscribed) partitionCount += view.partitionCountOf(topic) ?? 0;
+  const stuck = stuckRecordReasons(view, group, members, committed);
   const reasons: Reason[] = [
-    ...abandonedReasons(view, group, progress),
+    ...stuck.map(({ reason }) => reason),
+    ...(stuck.length > 0 ? [] : abandonedReasons(view, group, progress)),
     ...rebalanceReasons(group, members),
     ...unresponsiveReasons(group, members),
     ...topicReasons(view, group, subscribed),
-    ...members.flatMap((member) => stalledConsumerReasons(view, group, member, committed)),
+    ...members
+      .filter(({ clientId }) => !stuck.some((it) => it.clientId === clientId))
+      .flatMap((member) => stalledConsumerReasons(view, group, member, committed)),
     ...deliveryReasons(view, group),
     ...idleMemberReasons(group, members, partitionCount),
   ];
-  const about = [...topics, ...members.map(({ clientId }) => clientId)];
+  const about = [...topics, ...[...members, ...stuck].map(({ clientId }) => clientId)];
   return explanation('group', groupId, reasons, statusText(group, progress), about);
 }
 
@@ -64,8 +72,8 @@ type Progress = {
   /** The partition with the largest lag, or null if there is no lag. */
   readonly most: (TopicPartition & { readonly offset: number; readonly unread: number }) | null;
   /**
-   * The number of partitions led by this broker in which the group's position is unknown. Partitions that this broker
-   * does not lead are counted in `elsewhereCount` instead.
+   * The number of partitions in which the group's position is unknown. Partitions whose leader could not be asked are
+   * counted in `elsewhereCount` instead.
    */
   readonly unknownCount: number;
   readonly elsewhereCount: number;
@@ -100,6 +108,29 @@ function progressOf(
     }
   }
   return { unread: sum, most, unknownCount, elsewhereCount };
+}
+
+/** Returns the records at which the group is stuck: its committed offsets, or a member's position if it has none. */
+function stuckRecordReasons(
+  view: WhyView,
+  { groupId, offsets, stateMs }: GroupStatus,
+  members: readonly Member[],
+  committed: ReadonlyMap<string, number>,
+): StuckRecord[] {
+  const who = formatName(groupId);
+  const clientIds = new Set(members.map(({ clientId }) => clientId));
+  // A consumer that restarts after each failure leaves the group empty for a moment.
+  const mayBeMember = ({ clientId, isRetry, agoMs }: RedeliveryFacts): boolean =>
+    members.length > 0 ? clientIds.has(clientId) : isRetry && (stateMs ?? 0) <= agoMs + LEAVE_MS;
+  const atPositions = members.flatMap((member) =>
+    partitionsOf(member)
+      .filter((place) => !committed.has(fetchedPartitionKey(place)))
+      .flatMap((place) => retriedRecord(view, who, member.clientId, member.reader, place) ?? []),
+  );
+  return [
+    ...offsets.flatMap((it) => uncommittedRecord(view, who, it, mayBeMember) ?? []),
+    ...atPositions,
+  ];
 }
 
 /** Returns a reason if the group has lag but no members. */

@@ -27,7 +27,7 @@ function transactionReason(view: WhyView, transaction: TransactionFacts): Reason
     const sentence =
       `${who} has a transaction${where}${transactionTimesText(openMs, endsInMs)}: ` +
       'consumers with read_committed wait until its producer commits or aborts it';
-    return { cause: 'openTransaction', sentence };
+    return { cause: 'openTransaction', sentence, lastedMs: openMs ?? 0 };
   }
   if (!state.startsWith('Prepare')) return null;
   const outcome = state === 'PrepareCommit' ? 'is committing' : 'is aborting';
@@ -39,5 +39,5 @@ function transactionReason(view: WhyView, transaction: TransactionFacts): Reason
   const sentence =
     `the transaction of ${who} ${outcome} and is waiting for markers to be written to ` +
     `${formatCount(names.length, 'partition')}${why}`;
-  return { cause: 'markersUnderWay', sentence };
+  return { cause: 'markersUnderWay', sentence, lastedMs: openMs ?? 0 };
 }

@@ -1,6 +1,6 @@
 /**
- * One broker's state as plain data, from which explanations are derived. Times are durations, so this module needs no
- * clock. For a partition that another broker leads, the view has the leader but no offsets.
+ * The brokers' state as plain data, from which explanations are derived. Times are durations, so this module needs no
+ * clock, and the clocks of the brokers need not agree.
  */
 import type { ErrorCode } from '../../../protocol/error-codes.ts';
 
@@ -18,12 +18,28 @@ export type FollowerFacts = {
 export type OpenTransactionFacts = {
   readonly producerId: number;
   /**
-   * The transactional id. It is null, as are `openMs` and `endsInMs`, if another broker coordinates the transaction.
+   * The transactional id. It is null, as are `openMs` and `endsInMs`, if the transaction's coordinator has not reported it.
    */
   readonly transactionalId: string | null;
   readonly openMs: number | null;
   /** The time until the coordinator aborts the transaction. Null if it has no timeout. */
   readonly endsInMs: number | null;
+};
+
+/** An offset that one consumer has received again and again. */
+export type RedeliveryFacts = {
+  readonly clientId: string;
+  readonly host: string;
+  readonly principal: string;
+  readonly offset: number;
+  /** The number of deliveries, and the time from the first repetition to the last. */
+  readonly count: number;
+  readonly spanMs: number;
+  readonly agoMs: number;
+  /** Whether one connection has fetched the offset twice, which separate runs of a command do not. */
+  readonly isRetry: boolean;
+  /** Whether the consumer has received no later offset since. */
+  readonly isLatest: boolean;
 };
 
 export type PartitionFacts = TopicPartition & {
@@ -50,6 +66,9 @@ export type PartitionFacts = TopicPartition & {
     readonly followers: readonly FollowerFacts[];
     /** Whether consumers may have been redirected to a follower (KIP-392). */
     readonly isReadElsewhere: boolean;
+    /** The producer of the oldest open transaction, or null if there is none. */
+    readonly blockingProducerId: number | null;
+    readonly redeliveries: readonly RedeliveryFacts[];
   } | null;
 };
 
@@ -148,10 +167,7 @@ export type TransactionFacts = {
 
 /** The delivery state of one partition in a share group. */
 export type DeliveryFacts = TopicPartition & {
-  /** The first offset that has not been delivered to any member, or null if the broker does not know it yet. */
-  readonly nextOffset: number | null;
-  /** The number of records that are available for redelivery. */
-  readonly availableRecords: number;
+  readonly groupId: string;
   readonly members: readonly {
     readonly memberId: string;
     readonly records: number;
@@ -167,6 +183,7 @@ export type PartitionFetch = TopicPartition & {
   readonly offset: number | null;
   readonly isReadCommitted: boolean;
   readonly agoMs: number;
+  readonly isWaiting: boolean;
 };
 
 /**
@@ -188,8 +205,9 @@ export type FetchActivity = {
 export interface WhyView {
   /** Returns the number of partitions, or null if the topic does not exist. */
   partitionCountOf(topic: string): number | null;
+  /** Returns undefined if the partition does not exist, or is healthy and its leader could not be asked. */
   findPartition(topic: string, partition: number): PartitionFacts | undefined;
-  /** Returns the oldest open transaction of a partition that this broker leads, or null if there is none. */
+  /** Returns the oldest open transaction of a partition, or null if there is none. */
   findOpenTransaction(topic: string, partition: number): OpenTransactionFacts | null;
   /**
    * Returns the fetch activity of the clients that could be a member. A group knows only each member's client id and
@@ -197,4 +215,6 @@ export interface WhyView {
    */
   fetchActivityOf(clientId: string, clientHost: string): FetchActivity;
   deliveriesOf(groupId: string): readonly DeliveryFacts[];
+  /** Returns the partitions that have redeliveries to a client id. */
+  redeliveredTo(clientId: string): readonly TopicPartition[];
 }

@@ -75,10 +75,28 @@ export function respondToFetch(
   if (response.errorCode === ErrorCode.NONE) {
     noteInSession(broker, plan, answers, response);
     count(broker, plan, read);
+    if (plan.replicaId < 0 && read.sizeBytes > 0) noteDelivered(broker, ticket, plan, answers);
     if (plan.replicaId >= 0 && broker.quotas.asLeader.isEnabled)
       noteReplicated(broker, plan, answers);
   }
   broker.reply(ticket, response);
+}
+
+function noteDelivered(
+  { connections, redeliveries, nowMs }: RecordPorts,
+  ticket: number,
+  { items }: FetchPlan,
+  answers: PartitionResponses,
+): void {
+  const slot = connections.findSlot(ticket);
+  const requester = slot && connections.find(slot.connectionId)?.requester;
+  if (requester === undefined) return;
+  for (let i = 0; i < answers.length; i++) {
+    const { partition, fetchOffset } = items[i]!;
+    const records = answers[i]?.records ?? NO_RECORDS;
+    if (partition === null || records === NO_RECORDS) continue;
+    redeliveries.note(partition, fetchOffset, requester, nowMs);
+  }
 }
 
 function noteReplicated(

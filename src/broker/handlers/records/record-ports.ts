@@ -16,6 +16,7 @@ import type { LastFetches } from '../../replication/last-fetches.ts';
 import type { PartitionTable } from '../../replication/partition-table.ts';
 import type { ProduceCounters } from '../../replication/produce-counters.ts';
 import type { ProduceFetchPurgatory } from '../../replication/produce-fetch-purgatory.ts';
+import type { Redeliveries } from '../../replication/redeliveries.ts';
 import type { Replication } from '../../replication/replication.ts';
 import type { RegisteredSchemas } from '../../schemas/registered-schemas.ts';
 import type { HandlerPorts } from '../handler-ports.ts';
@@ -33,6 +34,7 @@ export interface RecordPorts extends HandlerPorts {
   readonly deletions: DeleteRecordsPurgatory;
   readonly fetchSessions: FetchSessions;
   readonly lastFetches: LastFetches;
+  readonly redeliveries: Redeliveries;
   readonly produceWatch: ProduceCounters;
   /** The transaction coordinator. Produce uses it to verify that a partition belongs to a producer's transaction. */
   readonly transactions: TransactionHost;

@@ -19,6 +19,7 @@ const PAGES: { readonly [kind in ExplanationKind]: string } = {
   topic: 'topics',
   client: 'why',
   transaction: 'why',
+  broker: 'why',
 };
 
 export function WhyPage({ name }: { readonly name: string | null }): JSX.Element {

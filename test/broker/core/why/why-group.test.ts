@@ -21,6 +21,7 @@ const ELSEWHERE: WhyView = {
   findOpenTransaction: () => null,
   fetchActivityOf: () => fetchActivityOf([]),
   deliveriesOf: () => [],
+  redeliveredTo: () => [],
 };
 
 const EMPTY: GroupStatus = {

@@ -3,15 +3,17 @@
  * for how long, and their delivery counts. The views are built on demand.
  */
 
-import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
-import type { SharePartitionEntry } from '../coordinators/share-partitions/share-partition-entry.ts';
+import { ErrorCode, errorName } from '../../../protocol/error-codes.ts';
 import {
   countOf,
   DeliveryState,
   type InFlightRange,
   isAcquirable,
-} from '../core/share-partition/deliveries.ts';
-import type { Parts } from '../parts.ts';
+} from '../../core/share-partition/deliveries.ts';
+import type { SharePartitionEntry } from './share-partition-entry.ts';
+import type { SharePartitions } from './share-partitions.ts';
+
+type Broker = { readonly sharePartitions: SharePartitions };
 
 /** A range of consecutive records in the same delivery state. */
 export type DeliveryView = {
@@ -39,7 +41,7 @@ const STATE_NAMES: ReadonlyMap<DeliveryState, DeliveryView['state']> = new Map([
 ]);
 
 export function deliveryView(
-  broker: Parts,
+  broker: Broker,
   { groupId }: SharePartitionEntry,
   run: InFlightRange,
   nowMs: number,
@@ -90,7 +92,7 @@ type MemberView = {
 };
 
 export function sharePartitionView(
-  broker: Parts,
+  broker: Broker,
   entry: SharePartitionEntry,
   nowMs: number,
 ): SharePartitionView {

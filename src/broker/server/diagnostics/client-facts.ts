@@ -1,21 +1,20 @@
 /** Collects what this broker knows about its clients: their connections, current requests and recent errors. */
-import { javaAddress } from '../../base/text/java-address.ts';
-import { operationName, resourceTypeName } from '../../protocol/acl.ts';
-import { apiName } from '../../protocol/api-keys.ts';
-import type { Connection } from '../connections/connection.ts';
-import { ANONYMOUS_PRINCIPAL } from '../connections/request-context.ts';
+import { operationName, resourceTypeName } from '../../../protocol/acl.ts';
+import { apiName } from '../../../protocol/api-keys.ts';
+import type { Connection } from '../../connections/connection.ts';
+import { ANONYMOUS_PRINCIPAL } from '../../connections/request-context.ts';
 import {
   type ClientQuotaKind,
   type ClientQuotaLimits,
   clientQuotaLimits,
   limitOf,
   quotaMetricTags,
-} from '../core/quota/client-quota-limits.ts';
-import { formatList } from '../core/why/formatting.ts';
-import type { ClientFacts, FetchFacts, ProduceFacts } from '../core/why/why-view.ts';
-import type { Parts } from '../parts.ts';
-import { CLIENT_ERROR_RETENTION_MS } from '../server/recent-client-errors.ts';
-import { openRequests } from './open-requests.ts';
+} from '../../core/quota/client-quota-limits.ts';
+import { formatList } from '../../core/why/formatting.ts';
+import { disconnectedClient } from '../../core/why/merge-clients.ts';
+import type { ClientFacts, FetchFacts, ProduceFacts } from '../../core/why/why-view.ts';
+import { CLIENT_ERROR_RETENTION_MS } from '../recent-client-errors.ts';
+import type { RequestPorts } from '../request-ports.ts';
 
 const QUOTA_KINDS: readonly ClientQuotaKind[] = [
   'producer_byte_rate',
@@ -30,21 +29,11 @@ type MutableClient = {
     : ClientFacts[Field];
 };
 
-export function memberKey(clientId: string, clientHost: string): string {
+function memberKey(clientId: string, clientHost: string): string {
   return `${clientHost} ${clientId}`;
 }
 
-/**
- * Returns what this broker knows about each client. `clientsByMember` indexes the clients by `memberKey`, with the host
- * in the format of a group member's `clientHost`.
- */
-export function findClients(
-  broker: Parts,
-  nowMs: number,
-): {
-  readonly clients: readonly ClientFacts[];
-  readonly clientsByMember: ReadonlyMap<string, readonly ClientFacts[]>;
-} {
+export function findClients(broker: RequestPorts, nowMs: number): ClientFacts[] {
   const found = new FoundClients();
   const servedAtMs = addConnected(broker, nowMs, found);
   for (const refusal of broker.clientRefusals.values()) {
@@ -78,56 +67,31 @@ export function findClients(
       agoMs,
     });
   }
-  return found;
+  return [...found.byKey.values()];
 }
 
 class FoundClients {
-  readonly clients: MutableClient[] = [];
-  readonly clientsByMember: Map<string, MutableClient[]> = new Map();
-  private readonly memberHosts: Map<string, string> = new Map();
+  readonly byKey: Map<string, MutableClient> = new Map();
 
   /** Returns the entry for the client with this client id, host and principal, creating it if needed. */
   find(clientId: string, host: string, principal: string): MutableClient {
-    let memberHost = this.memberHosts.get(host);
-    if (memberHost === undefined) {
-      memberHost = javaAddress(host);
-      this.memberHosts.set(host, memberHost);
-    }
-    const key = memberKey(clientId, memberHost);
-    const alike = this.clientsByMember.get(key);
-    const known = alike?.find((it) => it.principal === principal);
-    if (known !== undefined) return known;
-    const client = newClient(clientId, host, principal);
-    this.clients.push(client);
-    if (alike === undefined) this.clientsByMember.set(key, [client]);
-    else alike.push(client);
+    const key = JSON.stringify([clientId, host, principal]);
+    const client =
+      this.byKey.get(key) ?? (disconnectedClient(clientId, host, principal) as MutableClient);
+    this.byKey.set(key, client);
     return client;
   }
-}
-
-function newClient(clientId: string, host: string, principal: string): MutableClient {
-  return {
-    clientId,
-    host,
-    principal,
-    connectionCount: 0,
-    connectedMs: 0,
-    sentTo: null,
-    throttledMs: 0,
-    quotas: [],
-    fetches: [],
-    produces: [],
-    refusals: [],
-    closings: [],
-    denials: [],
-  };
 }
 
 /**
  * Adds every connected client to `found`. Returns, for each client that got as far as a Metadata request, when it
  * opened its newest connection. The key is `memberKey` of the client id and `Requester.host`.
  */
-function addConnected(broker: Parts, nowMs: number, found: FoundClients): Map<string, number> {
+function addConnected(
+  broker: RequestPorts,
+  nowMs: number,
+  found: FoundClients,
+): Map<string, number> {
   const servedAtMs = new Map<string, number>();
   const produces = waitingProduces(broker, nowMs);
   const bootstrapped = new Set<MutableClient>();
@@ -158,7 +122,7 @@ function addConnected(broker: Parts, nowMs: number, found: FoundClients): Map<st
 }
 
 /** Returns the broker addresses that are advertised on the connection's listener. */
-function advertisedTo({ image }: Parts, { requester }: Connection): string | null {
+function advertisedTo({ image }: RequestPorts, { requester }: Connection): string | null {
   const places = [...image.brokers.values()].flatMap(({ endPoints }) => {
     const endPoint = endPoints.find(({ name }) => name === requester.listenerName);
     return endPoint === undefined ? [] : [`${endPoint.host}:${endPoint.port}`];
@@ -173,7 +137,7 @@ function throttledFor({ throttledUntilMs }: Connection, nowMs: number): number {
 
 type Limits = readonly (readonly [kind: ClientQuotaKind, limits: ClientQuotaLimits])[];
 
-function limitsOf({ image }: Parts): Limits {
+function limitsOf({ image }: RequestPorts): Limits {
   const quotas = [...image.clientQuotas.values()];
   return QUOTA_KINDS.map((kind) => [kind, clientQuotaLimits(quotas, kind)]);
 }
@@ -186,7 +150,7 @@ function quotasOf({ principal, clientId }: MutableClient, allLimits: Limits): st
   });
 }
 
-function fetchFacts(broker: Parts, connectionId: number, nowMs: number): FetchFacts | null {
+function fetchFacts(broker: RequestPorts, connectionId: number, nowMs: number): FetchFacts | null {
   const last = broker.lastFetches.find(connectionId);
   if (last === undefined) return null;
   const { plan, ticket, atMs, before } = last;
@@ -209,15 +173,16 @@ function fetchFacts(broker: Parts, connectionId: number, nowMs: number): FetchFa
   };
 }
 
-function waitingProduces(broker: Parts, nowMs: number): Map<number, ProduceFacts[]> {
+function waitingProduces(broker: RequestPorts, nowMs: number): Map<number, ProduceFacts[]> {
   const byConnection = new Map<number, ProduceFacts[]>();
   if (broker.waiting.produceCount === 0) return byConnection;
-  for (const { place, connectionId, takenAtMs } of openRequests(broker)) {
-    if (place.kind !== 'parkedProduce') continue;
-    const facts = { waitingMs: nowMs - takenAtMs, partitions: place.partitions };
-    const known = byConnection.get(connectionId);
-    if (known === undefined) byConnection.set(connectionId, [facts]);
+  broker.waiting.notePlaces((ticket, place) => {
+    const slot = broker.connections.findSlot(ticket);
+    if (place.kind !== 'parkedProduce' || slot === undefined) return;
+    const facts = { waitingMs: nowMs - slot.takenAtMs, partitions: place.partitions };
+    const known = byConnection.get(slot.connectionId);
+    if (known === undefined) byConnection.set(slot.connectionId, [facts]);
     else known.push(facts);
-  }
+  });
   return byConnection;
 }

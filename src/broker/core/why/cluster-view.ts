@@ -1,0 +1,126 @@
+/**
+ * Combines the facts of several brokers. A group's coordinator knows its members, the leaders of its partitions know
+ * what these members fetch, and a third broker may coordinate the transaction that blocks them.
+ */
+import { javaAddress } from '../../../base/text/java-address.ts';
+import type { GroupStatus } from '../group/group-status.ts';
+import { fetchActivityOf, fetchedPartitionKey } from './fetch-activity.ts';
+import { disconnectedClient, mergeClients } from './merge-clients.ts';
+import type { NodeFacts } from './node-facts.ts';
+import type {
+  ClientFacts,
+  DeliveryFacts,
+  FetchActivity,
+  OpenTransactionFacts,
+  PartitionFacts,
+  TopicPartition,
+  TransactionFacts,
+  WhyView,
+} from './why-view.ts';
+
+export class ClusterView implements WhyView {
+  readonly groups: readonly GroupStatus[];
+  readonly clients: readonly ClientFacts[];
+  readonly transactions: readonly TransactionFacts[];
+  private readonly partitionCountByTopic: Map<string, number> = new Map();
+  private readonly partitionByKey: Map<string, PartitionFacts> = new Map();
+  private readonly transactionByProducer: ReadonlyMap<number, TransactionFacts>;
+  private readonly deliveriesByGroup: Map<string, DeliveryFacts[]> = new Map();
+  private readonly redeliveredByClient: Map<string, TopicPartition[]> = new Map();
+  /** The clients by client id and host, which is what a group knows about its members. */
+  private readonly clientsByMember: Map<string, ClientFacts[]> = new Map();
+  private readonly readerByMember: Map<string, FetchActivity> = new Map();
+
+  constructor(nodes: readonly NodeFacts[]) {
+    // While a coordinator moves, two brokers may report the same group or transaction.
+    const groups = new Map(nodes.flatMap((it) => it.groups).map((it) => [it.groupId, it]));
+    this.groups = [...groups.values()].sort((a, b) => (a.groupId < b.groupId ? -1 : 1));
+    this.transactionByProducer = new Map(
+      nodes.flatMap((it) => it.transactions).map((it) => [it.producerId, it]),
+    );
+    this.transactions = [...this.transactionByProducer.values()];
+    for (const { name, partitionCount, partitions } of nodes.flatMap((it) => it.topics)) {
+      const known = this.partitionCountByTopic.get(name) ?? 0;
+      this.partitionCountByTopic.set(name, Math.max(known, partitionCount));
+      for (const partition of partitions) this.addPartition(partition);
+    }
+    for (const it of nodes.flatMap(({ deliveries }) => deliveries)) {
+      append(this.deliveriesByGroup, it.groupId, it);
+    }
+    this.clients = this.withRetryingClients(mergeClients(nodes));
+    for (const client of this.clients) {
+      append(this.clientsByMember, `${javaAddress(client.host)} ${client.clientId}`, client);
+    }
+  }
+
+  topicNames(): string[] {
+    return [...this.partitionCountByTopic.keys()].sort();
+  }
+
+  partitionCountOf(topic: string): number | null {
+    return this.partitionCountByTopic.get(topic) ?? null;
+  }
+
+  findPartition(topic: string, partition: number): PartitionFacts | undefined {
+    return this.partitionByKey.get(fetchedPartitionKey({ topic, partition }));
+  }
+
+  findOpenTransaction(topic: string, partition: number): OpenTransactionFacts | null {
+    const producerId = this.findPartition(topic, partition)?.led?.blockingProducerId ?? null;
+    if (producerId === null) return null;
+    const known = this.transactionByProducer.get(producerId);
+    return {
+      producerId,
+      transactionalId: known?.transactionalId ?? null,
+      openMs: known?.openMs ?? null,
+      endsInMs: known?.endsInMs ?? null,
+    };
+  }
+
+  fetchActivityOf(clientId: string, clientHost: string): FetchActivity {
+    const key = `${clientHost} ${clientId}`;
+    let reader = this.readerByMember.get(key);
+    if (reader === undefined) {
+      reader = fetchActivityOf(this.clientsByMember.get(key) ?? []);
+      this.readerByMember.set(key, reader);
+    }
+    return reader;
+  }
+
+  deliveriesOf(groupId: string): readonly DeliveryFacts[] {
+    return this.deliveriesByGroup.get(groupId) ?? [];
+  }
+
+  redeliveredTo(clientId: string): readonly TopicPartition[] {
+    return this.redeliveredByClient.get(clientId) ?? [];
+  }
+
+  /** Keeps the most informative report of a partition: the leader's, or else one that knows why it is offline. */
+  private addPartition(facts: PartitionFacts): void {
+    const rankOf = ({ led, directoryError, leaderId }: PartitionFacts): number =>
+      led !== null ? 2 : Number(directoryError !== null && leaderId < 0);
+    const key = fetchedPartitionKey(facts);
+    const known = this.partitionByKey.get(key);
+    if (known === undefined || rankOf(facts) > rankOf(known)) this.partitionByKey.set(key, facts);
+  }
+
+  /** Adds the consumers that retry a record and have no connection at the moment, because they are restarting. */
+  private withRetryingClients(clients: ClientFacts[]): ClientFacts[] {
+    const known = new Set(clients.map(({ clientId }) => clientId));
+    for (const { topic, partition, led } of this.partitionByKey.values()) {
+      for (const { clientId, host, principal, isRetry } of led?.redeliveries ?? []) {
+        append(this.redeliveredByClient, clientId, { topic, partition });
+        if (!isRetry || known.has(clientId)) continue;
+        known.add(clientId);
+        clients.push(disconnectedClient(clientId, host, principal));
+      }
+    }
+    return clients;
+  }
+}
+
+function append<Item>(lists: Map<string, Item[]>, key: string, item: Item): void {
+  const list = lists.get(key);
+  if (list === undefined) lists.set(key, [item]);
+  else list.push(item);
+}

@@ -1,0 +1,46 @@
+/** Reduces explanations to findings: what is wrong now, with each problem stated once. */
+import type { Cause, Explanation, Reason } from './explanation.ts';
+import { STALL_THRESHOLD_MS } from './stalled-consumer-reasons.ts';
+
+/** An error that has not recurred for this long is no longer a finding. A query by name still reports it. */
+const CURRENT_MS = 60_000;
+/** The causes that describe the same consumer, once as a group's member and once as a client. */
+const CONSUMER_CAUSES: readonly Cause[] = ['notAskedFor', 'memberSilent', 'stuckRecord'];
+
+/** Returns the explanations that have a current reason, without repetitions. */
+export function currentFindings(all: readonly Explanation[]): Explanation[] {
+  // A transaction blocks consumers from its first record, but only a long one is a problem.
+  const isCurrent = ({ agoMs = 0, lastedMs = Infinity }: Reason): boolean =>
+    agoMs <= CURRENT_MS && lastedMs >= STALL_THRESHOLD_MS;
+  const current = all.flatMap((it) => withReasons(it, it.reasons.filter(isCurrent)));
+  return withoutRepeats(current);
+}
+
+/**
+ * Removes each reason that an earlier explanation has already given: in the same words, or about a client as the
+ * member of its group. An explanation that loses all its reasons is omitted.
+ */
+export function withoutRepeats(all: readonly Explanation[]): Explanation[] {
+  const sentences = new Set<string>();
+  const causesByMember = new Set<string>();
+  const keyOf = (name: string, { cause }: Reason): string =>
+    `${CONSUMER_CAUSES.includes(cause) ? 'consumer' : cause} ${name}`;
+  return all.flatMap((it) => {
+    if (it.reasons.length === 0) return [it];
+    const isNew = (reason: Reason): boolean =>
+      !sentences.has(reason.sentence) &&
+      !(it.kind === 'client' && causesByMember.has(keyOf(it.name, reason)));
+    // Every blocked group stays listed, even if several are blocked for the same reason.
+    const reasons = it.kind === 'group' ? it.reasons : it.reasons.filter(isNew);
+    for (const reason of reasons) {
+      sentences.add(reason.sentence);
+      if (it.kind === 'group') for (const name of it.about) causesByMember.add(keyOf(name, reason));
+    }
+    return withReasons(it, reasons);
+  });
+}
+
+function withReasons(explanation: Explanation, reasons: readonly Reason[]): Explanation[] {
+  const [first] = reasons;
+  return first === undefined ? [] : [{ ...explanation, sentence: first.sentence, reasons }];
+}

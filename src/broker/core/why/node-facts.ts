@@ -1,0 +1,46 @@
+/** What one broker reports about itself. `ClusterView` combines the reports of all brokers. */
+import type { DiagnosticsRequest } from '../../../protocol/describe-diagnostics.ts';
+import type { GroupStatus } from '../group/group-status.ts';
+import type { ClientFacts, DeliveryFacts, PartitionFacts, TransactionFacts } from './why-view.ts';
+
+export type TopicFacts = {
+  readonly name: string;
+  readonly partitionCount: number;
+  /** The partitions that the broker leads, and those that it knows to be offline or under-replicated. */
+  readonly partitions: readonly PartitionFacts[];
+};
+
+export type NodeFacts = {
+  readonly nodeId: number;
+  /** The path and the error of each failed log directory. */
+  readonly directoryErrors: readonly string[];
+  readonly clients: readonly ClientFacts[];
+  readonly deliveries: readonly DeliveryFacts[];
+  readonly groups: readonly GroupStatus[];
+  readonly transactions: readonly TransactionFacts[];
+  readonly topics: readonly TopicFacts[];
+};
+
+/** A part of a broker's facts, small enough for one tick. `next` requests the next page, and is null on the last. */
+export type FactsPage = NodeFacts & { readonly next: DiagnosticsRequest | null };
+
+export const FIRST_PAGE: DiagnosticsRequest = { section: 0, from: '' };
+
+/** A broker that has reported nothing. */
+export type MissingBroker = {
+  readonly nodeId: number;
+  readonly address: string;
+  /**
+   * `down`: the controller has fenced it. `unreachable`: it is registered as live, but has not responded. `refused`: the
+   * caller may not ask it, or it is not an Odradek broker.
+   */
+  readonly state: 'down' | 'unreachable' | 'refused';
+  /** The error of the request. Empty for a broker that is down. */
+  readonly error: string;
+};
+
+export type ClusterFacts = {
+  /** The pages of all brokers that have responded. */
+  readonly nodes: readonly NodeFacts[];
+  readonly missing: readonly MissingBroker[];
+};

@@ -1,0 +1,78 @@
+/** Lists the subjects that `odradek why` can explain, and selects those that concern a name. */
+import { ClusterView } from './cluster-view.ts';
+import { isObserver } from './console-client.ts';
+import type { Explanation, ExplanationKind } from './explanation.ts';
+import type { ClusterFacts } from './node-facts.ts';
+import { whyBrokers } from './why-broker.ts';
+import { clientName, whyClient } from './why-client.ts';
+import { whyGroup } from './why-group.ts';
+import { whyTopic } from './why-topic.ts';
+import { whyTransaction } from './why-transaction.ts';
+
+export type Subject = {
+  readonly kind: ExplanationKind;
+  readonly name: string;
+  explain(): Explanation;
+};
+
+/**
+ * Lists the brokers that have a problem, then the groups, clients, transactions and topics. Explanations are computed
+ * lazily.
+ */
+export function whySubjects(facts: ClusterFacts): Subject[] {
+  const view = new ClusterView(facts.nodes);
+  const subjects: Subject[] = [];
+  const add = (kind: ExplanationKind, name: string, explain: Subject['explain']): void => {
+    subjects.push({ kind, name, explain });
+  };
+  for (const broker of whyBrokers(facts)) add('broker', broker.name, () => broker);
+  for (const group of view.groups) add('group', group.groupId, () => whyGroup(view, group));
+  for (const client of view.clients) {
+    if (!isObserver(client.clientId))
+      add('client', clientName(client), () => whyClient(view, client));
+  }
+  for (const transaction of view.transactions) {
+    add('transaction', transaction.transactionalId, () => whyTransaction(view, transaction));
+  }
+  for (const topic of view.topicNames()) add('topic', topic, () => whyTopic(view, topic));
+  return subjects;
+}
+
+export function explainAll(facts: ClusterFacts): Explanation[] {
+  return whySubjects(facts).map((it) => it.explain());
+}
+
+/**
+ * Returns the subjects that may be related to the subject called `name`, and so must be explained as well. `own` holds
+ * the explanations of `name` itself. If `name` is a group, the result has only the clients, and the topics and
+ * transactions that the group's explanation mentions. Otherwise it has all other subjects.
+ */
+export function relatedSubjects(
+  subjects: readonly Subject[],
+  own: readonly Explanation[],
+  name: string,
+): Subject[] {
+  const isGroup = own.length > 0 && own.every(({ kind }) => kind === 'group');
+  const named = new Set(own.flatMap(({ about }) => about));
+  return subjects.filter((it) => {
+    if (it.name === name) return false;
+    if (!isGroup || it.kind === 'client') return true;
+    return it.kind !== 'group' && named.has(it.name);
+  });
+}
+
+/**
+ * Returns the explanations for `name`: its own first, then related subjects that report a problem, then the other
+ * related ones.
+ */
+export function explanationsAbout(all: readonly Explanation[], name: string): Explanation[] {
+  const own = all.filter((it) => it.name === name);
+  const named = new Set(own.flatMap(({ kind, about }) => (kind === 'group' ? about : [])));
+  const others = all.filter((it) => {
+    if (it.name === name) return false;
+    if (it.about.includes(name)) return true;
+    return named.has(it.name) && (it.kind === 'client' || it.reasons.length > 0);
+  });
+  const isStuck = ({ reasons }: Explanation): boolean => reasons.length > 0;
+  return [...own, ...others.filter(isStuck), ...others.filter((it) => !isStuck(it))];
+}

@@ -1,0 +1,147 @@
+/** The two sources of `odradek why`: the brokers themselves, and their admin servers. */
+import { UserError } from '../../base/user-error.ts';
+import { type Explanation, explanation } from '../../broker/core/why/explanation.ts';
+import { currentFindings } from '../../broker/core/why/findings.ts';
+import { explainAll, explanationsAbout } from '../../broker/core/why/subjects.ts';
+import { type UnaskedBroker, unaskedBroker } from '../../broker/core/why/why-broker.ts';
+import { Admin } from '../../client/admin/admin.ts';
+import { Client } from '../../client/client.ts';
+import { DIAGNOSTICS_CLIENT_ID } from '../../protocol/describe-diagnostics.ts';
+import { gatherFacts, NOT_ODRADEK } from '../../services/cluster-facts.ts';
+import { parseUser } from '../access/user-argument.ts';
+import { AdminUnreachableError, adminErrorOf, fetchFromAdmin } from '../admin-http.ts';
+import { type ConnectionOptions, clientOptions } from '../client-options.ts';
+
+export type WhyAnswer = {
+  readonly explanations: readonly Explanation[];
+  /** The number of further explanations that were not returned. */
+  readonly omittedCount: number;
+  /** A sentence for each broker or admin server that could not be asked. */
+  readonly unasked: readonly string[];
+};
+
+/** The response of `/inspect/why`. If the name is unknown, it has no explanations. */
+type WhyResponse = {
+  readonly count?: number;
+  readonly explanations?: readonly Explanation[];
+  readonly unasked?: readonly UnaskedBroker[];
+};
+
+/** None of the admin servers is reachable. */
+export class NoAdminServerError extends UserError {}
+
+const EXPLANATIONS_MAX = 100;
+/** The time limit for an admin server, which itself waits up to 5 s for each response of another broker. */
+const ADMIN_TIMEOUT_MS = 20_000;
+
+export async function askBrokers(
+  name: string | undefined,
+  options: ConnectionOptions,
+): Promise<WhyAnswer> {
+  const client = new Client({
+    ...clientOptions(options, process.env),
+    clientId: DIAGNOSTICS_CLIENT_ID,
+  });
+  try {
+    const facts = await gatherFacts(client, await new Admin(client).cluster.registeredBrokers());
+    const unasked = facts.missing.map((it) => unaskedBroker(it).sentence);
+    if (facts.nodes.length === 0) {
+      const isForeign = facts.missing.some(({ error }) => error === NOT_ODRADEK);
+      const advice = isForeign
+        ? ['For any Kafka cluster, odradek console finds lag that does not move']
+        : [];
+      throw new UserError([...unasked, ...advice].join('\n'));
+    }
+    const all = explainAll(facts);
+    const found = name === undefined ? currentFindings(all) : explanationsAbout(all, name);
+    const explanations = found.slice(0, EXPLANATIONS_MAX);
+    return { explanations, omittedCount: found.length - explanations.length, unasked };
+  } finally {
+    await client.close();
+  }
+}
+
+/** Asks the admin servers at the comma-separated `urls`. One that is unreachable becomes a finding. */
+export async function askAdminServers(
+  name: string | undefined,
+  urls: string,
+  user: string | undefined,
+): Promise<WhyAnswer> {
+  const admins = urls.split(',').map((it) => it.trim());
+  const results = await Promise.all(admins.map((it) => askAdminServer(it, name, user)));
+  const responses = results.filter((it) => typeof it !== 'string');
+  const failures = results.filter((it) => typeof it === 'string');
+  if (responses.length === 0) throw new NoAdminServerError(failures.join('\n'));
+  const dead = results.flatMap((it, i) => {
+    if (typeof it !== 'string' || name !== undefined) return [];
+    return explanation(
+      'broker',
+      admins[i]!,
+      [{ cause: 'brokerUnreachable', sentence: it }],
+      '',
+      [],
+    );
+  });
+  // A broker counts as asked if any admin server has reached it, or is its own.
+  const isUnasked = ({ nodeId }: UnaskedBroker): boolean =>
+    responses.every((it) => it.unasked?.some((other) => other.nodeId === nodeId));
+  const unasked = (responses[0]!.unasked ?? []).filter(isUnasked).map((it) => it.sentence);
+  return {
+    explanations: [...dead, ...merge(responses)],
+    omittedCount: Math.max(
+      ...responses.map((it) => (it.count ?? 0) - (it.explanations?.length ?? 0)),
+    ),
+    unasked: [...failures, ...unasked],
+  };
+}
+
+/** Takes each subject from the first response that knows a reason for it. Complete responses come first. */
+function merge(responses: readonly WhyResponse[]): Explanation[] {
+  const bySubject = new Map<string, Explanation[]>();
+  const gapsOf = ({ unasked = [] }: WhyResponse): number => unasked.length;
+  for (const { explanations = [] } of responses.toSorted((a, b) => gapsOf(a) - gapsOf(b))) {
+    // One response can explain several clients with the same client id.
+    const own = new Map<string, Explanation[]>();
+    for (const it of explanations) {
+      const key = `${it.kind} ${it.name}`;
+      own.set(key, [...(own.get(key) ?? []), it]);
+    }
+    for (const [key, found] of own) {
+      const isStuck = (list: readonly Explanation[]): boolean =>
+        list.some((it) => it.reasons.length > 0);
+      const known = bySubject.get(key);
+      if (known === undefined || (!isStuck(known) && isStuck(found))) bySubject.set(key, found);
+    }
+  }
+  return [...bySubject.values()].flat();
+}
+
+/** Returns the response of one admin server, or the reason why it cannot be reached. */
+async function askAdminServer(
+  admin: string,
+  name: string | undefined,
+  user: string | undefined,
+): Promise<WhyResponse | string> {
+  const query = name === undefined ? 'stuck=true' : `name=${encodeURIComponent(name)}`;
+  const login = user === undefined ? null : parseUser(user, process.env);
+  const headers =
+    login === null
+      ? {}
+      : {
+          authorization: `Basic ${Buffer.from(`${login.name}:${login.password}`).toString('base64')}`,
+        };
+  try {
+    const signal = AbortSignal.timeout(ADMIN_TIMEOUT_MS);
+    const response = await fetchFromAdmin(admin, `/inspect/why?${query}`, { headers, signal });
+    const { status } = response;
+    const text = await response.text();
+    const isUnknownName = status === 404 && text.includes('or transaction named');
+    if (status === 200 || isUnknownName) return JSON.parse(text);
+    const error = `${admin}: ${adminErrorOf({ status, text })}`;
+    if (status === 503) return error;
+    throw new UserError(error);
+  } catch (error) {
+    if (error instanceof AdminUnreachableError) return error.message;
+    throw error;
+  }
+}

@@ -1,0 +1,111 @@
+/** Asks every broker of a cluster for its facts, as a Kafka client. Each broker applies its ACLs to that client. */
+import { UserError } from '../base/user-error.ts';
+import {
+  type ClusterFacts,
+  type FactsPage,
+  FIRST_PAGE,
+  type MissingBroker,
+  type NodeFacts,
+} from '../broker/core/why/node-facts.ts';
+import type { ReachableProcess } from '../broker/inspect/process-view.ts';
+import { otherBrokers } from '../broker/inspect/why.ts';
+import { Admin } from '../client/admin/admin.ts';
+import type { RegisteredBroker } from '../client/admin/cluster.ts';
+import { asCaller, type Login } from '../client/caller-authorization.ts';
+import type { Client } from '../client/client.ts';
+import { checkResponse, UnavailableError } from '../client/kafka-error.ts';
+import { BadRequestError } from '../http/query.ts';
+import { waitAtMost } from '../platform/timers.ts';
+import { hostAndPortText } from '../protocol/config/endpoints.ts';
+import {
+  DIAGNOSTICS_CLIENT_ID,
+  type DiagnosticsRequest,
+  describeDiagnostics,
+} from '../protocol/describe-diagnostics.ts';
+import { ErrorCode } from '../protocol/error-codes.ts';
+import { adminCallerAccess, isMoreExposed } from './admin-service.ts';
+
+/** The time limit for each response. It is short, because a frozen broker must not delay the findings of the others. */
+const RESPONSE_TIMEOUT_MS = 5000;
+
+export const NOT_ODRADEK = 'it has no diagnostics API, which only Odradek brokers have';
+
+/** Returns the result of `work`. Rejects with an `UnavailableError` if it takes longer than a healthy broker would. */
+export async function inTime<Result>(work: Promise<Result>): Promise<Result> {
+  if (await waitAtMost(work, RESPONSE_TIMEOUT_MS)) return work;
+  throw new UnavailableError(`no response within ${RESPONSE_TIMEOUT_MS / 1000} s`);
+}
+
+/** Asks `brokers` for their facts. The client id of `client` must be `DIAGNOSTICS_CLIENT_ID`. */
+export async function gatherFacts(
+  client: Client,
+  brokers: readonly RegisteredBroker[],
+): Promise<ClusterFacts> {
+  const results = await Promise.all(
+    brokers.map(async ({ nodeId, host, port, isFenced }): Promise<NodeFacts[] | MissingBroker> => {
+      const address = hostAndPortText(host, port);
+      if (isFenced) return { nodeId, address, state: 'down', error: '' };
+      return pagesOf(client, nodeId).catch((error) => ({ nodeId, address, ...failureOf(error) }));
+    }),
+  );
+  return {
+    nodes: results.flatMap((it) => (Array.isArray(it) ? it : [])),
+    missing: results.flatMap((it) => (Array.isArray(it) ? [] : [it])),
+  };
+}
+
+/**
+ * Returns the facts of the brokers other than this one, for a caller of the admin server. The request carries the
+ * caller's credentials and never this node's, so the caller learns only what it could ask those brokers itself.
+ */
+export async function askOtherBrokers(
+  view: ReachableProcess,
+  adminHost: string,
+  login: Login | null,
+): Promise<ClusterFacts> {
+  const broker = view.broker!;
+  try {
+    if (isMoreExposed(view, adminHost)) {
+      throw new UserError('this admin server is reachable from other machines, but no listener is');
+    }
+    const access = await adminCallerAccess(view, adminHost, DIAGNOSTICS_CLIENT_ID)();
+    if (access.authenticates && login === null) {
+      throw new UserError(
+        'it requires authentication: pass --user, or use HTTP Basic authentication',
+      );
+    }
+    return await asCaller(access, login, async (client) => {
+      const brokers = await inTime(new Admin(client).cluster.registeredBrokers());
+      return gatherFacts(
+        client,
+        brokers.filter(({ nodeId }) => nodeId !== broker.nodeId),
+      );
+    });
+  } catch (error) {
+    // The failure is on this side, so it says nothing about the health of the other brokers.
+    return { nodes: [], missing: otherBrokers(broker, { ...failureOf(error), state: 'refused' }) };
+  }
+}
+
+async function pagesOf(client: Client, nodeId: number): Promise<NodeFacts[]> {
+  const connection = await inTime(client.connectionTo(nodeId));
+  if (!connection.supportsApi(describeDiagnostics)) throw new UserError(NOT_ODRADEK);
+  const pages: FactsPage[] = [];
+  for (let next: DiagnosticsRequest | null = FIRST_PAGE; next !== null; next = pages.at(-1)!.next) {
+    const { errorCode, page } = await inTime(connection.request(describeDiagnostics, next));
+    if (errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED) {
+      throw new UserError('that requires the Describe permission on the cluster');
+    }
+    checkResponse('its diagnostics', errorCode);
+    pages.push(JSON.parse(page.toString()));
+  }
+  return pages;
+}
+
+function failureOf(error: unknown): Pick<MissingBroker, 'state' | 'error'> {
+  if (!(error instanceof UserError || error instanceof BadRequestError)) throw error;
+  return {
+    state: error instanceof UnavailableError ? 'unreachable' : 'refused',
+    error: error.message,
+  };
+}
