@@ -30,6 +30,8 @@ export type ApplicationOptions<N extends Naming> = {
   readonly names?: N;
   /** What happens to a record that fails. Default: `'fail'`. */
   readonly onError?: OnError;
+  /** What happens to a record that arrives after its window has closed. Default: `'skip'`, which logs a warning. */
+  readonly onLate?: OnError;
   /**
    * The codecs for keys and values whose type a step has changed, like Java's `default.key.serde` and
    * `default.value.serde`. Default: JSON.
@@ -126,14 +128,24 @@ export function streams<N extends Naming = 'required'>(
   return new ApplicationDsl(id, options) as unknown as Application<N>;
 }
 
-const SOURCE_OPTIONS: readonly string[] = [...STEP_OPTIONS, 'timestamp', 'offsetReset'];
+const SOURCE_OPTIONS: readonly string[] = [
+  ...STEP_OPTIONS,
+  'timestamp',
+  'maxFuture',
+  'offsetReset',
+];
 
 class ApplicationDsl {
   readonly id: string;
   private readonly graph: Graph;
 
   constructor(id: string, settings: unknown) {
-    const options = new Options('streams()', settings, ['names', 'onError', 'defaultCodecs']);
+    const options = new Options('streams()', settings, [
+      'names',
+      'onError',
+      'onLate',
+      'defaultCodecs',
+    ]);
     const codecs = new Options('the option "defaultCodecs"', options.raw('defaultCodecs'), [
       'key',
       'value',
@@ -146,6 +158,7 @@ class ApplicationDsl {
       defaultValueCodec: codecs.codec('value') ?? DEFAULT_VALUE_CODEC,
       countCodec: requireCodec('int64', int64),
       onError: options.onError() ?? 'fail',
+      onLate: options.onError('onLate') ?? 'skip',
     });
   }
 

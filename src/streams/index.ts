@@ -34,11 +34,15 @@ export {
   windowStore,
 } from './api/processor.ts';
 export type {
+  ClientConfig,
   ConnectionOptions,
+  InstanceState,
   InstanceStatus,
   Logger,
+  RestoreProgress,
   RunningApplication,
   StartOptions,
+  StateChange,
   StoreQueries,
   TaskStatus,
 } from './api/running-application.ts';
@@ -63,5 +67,5 @@ export { type Application, type ApplicationOptions, streams } from './applicatio
 export type { Codec, Windowed } from './core/codec.ts';
 export { RecordError, StreamsError, TopologyError } from './core/errors.ts';
 export type { Header } from './core/message.ts';
-export type { OnError } from './core/plan/graph.ts';
+export type { ErrorAction, FailedRecord, OnError } from './core/plan/graph.ts';
 export type { InternalTopic } from './core/plan/topology.ts';

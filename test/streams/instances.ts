@@ -17,7 +17,7 @@ export const output: Topic<string, string> = topic('output', { key: text, value:
 export const WAIT_OPTIONS = { timeout: 120_000, interval: 20 };
 
 export async function startKafka(
-  topics: Record<string, { partitions?: number }> = {},
+  topics: Record<string, { partitions?: number; config?: Record<string, string> }> = {},
 ): Promise<TestBroker> {
   const kafka = await startTestBroker({
     timeoutMs: WAIT_OPTIONS.timeout,

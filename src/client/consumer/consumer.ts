@@ -207,6 +207,15 @@ export class Consumer {
     return this.fetcher.positionOf(partition)?.nextOffset ?? null;
   }
 
+  /** Returns the `nowMs` of the partition's last successful fetch, or null before the first one. */
+  fetchedAtMs(partition: TopicPartition): number | null {
+    return this.fetcher.fetchedAtMs(partition) ?? null;
+  }
+
+  isPaused(partition: TopicPartition): boolean {
+    return this.fetcher.paused.has(topicPartitionKey(partition));
+  }
+
   /** Returns the partition's offsets as of the last fetch, or null before the first one. */
   watermarks(partition: TopicPartition): Watermarks | null {
     return this.fetcher.watermarksOf(partition) ?? null;

@@ -6,7 +6,7 @@
  * the request. That discards data that arrives after a seek, a pause or a rebalance, and duplicate data from an old and
  * a new leader.
  */
-import { clearTimeout, setTimeout } from '../../platform/real-time.ts';
+import { clearTimeout, nowMs, setTimeout } from '../../platform/real-time.ts';
 import { sleep } from '../../platform/timers.ts';
 import { ErrorCode, isRetriable } from '../../protocol/error-codes.ts';
 import type {
@@ -81,6 +81,7 @@ export class Fetcher {
   /** The fetch positions by `topicPartitionKey`. The partition that least recently returned records comes first. */
   private readonly positionByName: Map<string, Position> = new Map();
   private readonly watermarksByName: Map<string, Watermarks> = new Map();
+  private readonly fetchedAtMsByName: Map<string, number> = new Map();
   private readonly sessionByLeader: Map<number, FetchSession> = new Map();
   /** The leaders with a request in flight, or with a reply that no poll has taken yet. */
   private readonly busyLeaders: Set<number> = new Set();
@@ -104,6 +105,11 @@ export class Fetcher {
 
   watermarksOf(partition: TopicPartition): Watermarks | undefined {
     return this.watermarksByName.get(topicPartitionKey(partition));
+  }
+
+  /** Returns the `nowMs` of the last response in which the partition had no error, or undefined before the first. */
+  fetchedAtMs(partition: TopicPartition): number | undefined {
+    return this.fetchedAtMsByName.get(topicPartitionKey(partition));
   }
 
   topicOf(name: string): MetadataResponseTopic | undefined {
@@ -144,6 +150,7 @@ export class Fetcher {
   removePosition(partition: TopicPartition): void {
     this.positionByName.delete(topicPartitionKey(partition));
     this.watermarksByName.delete(topicPartitionKey(partition));
+    this.fetchedAtMsByName.delete(topicPartitionKey(partition));
   }
 
   /** Returns the batches of one leader's response, in offset order for each partition. There may be none. */
@@ -302,6 +309,7 @@ export class Fetcher {
     const nameById = new Map<string, string>();
     for (const { topicId, topic } of requested.values()) nameById.set(topicId, topic);
     const batches: FetchedBatch[] = [];
+    const failed = new Set<string>();
     for (const { topic, topicId, partitions } of response.responses) {
       for (const data of partitions) {
         const partition = data.partitionIndex;
@@ -309,11 +317,17 @@ export class Fetcher {
           topic: topic || (nameById.get(topicId) ?? ''),
           partition,
         });
+        if (data.errorCode !== ErrorCode.NONE) failed.add(name);
         const asked = requested.get(name);
         if (asked === undefined || asked.position !== this.positionByName.get(name)) continue;
         if (asked.position.nextOffset !== asked.fetchOffset || this.paused.has(name)) continue;
         this.takePartition(name, asked, data, batches);
       }
+    }
+    // An incremental response omits idle partitions, so every requested partition counts unless it has an error.
+    const now = nowMs();
+    for (const name of requested.keys()) {
+      if (!failed.has(name) && this.positionByName.has(name)) this.fetchedAtMsByName.set(name, now);
     }
     return batches;
   }

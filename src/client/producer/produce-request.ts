@@ -1,10 +1,12 @@
 /** Builds a Produce request from batches, and records in each batch what the response says about it. */
+
 import { ErrorCode, isRetriable } from '../../protocol/error-codes.ts';
 import type {
   ProduceRequestTopicProduceData,
   ProduceResponse,
   ProduceResponsePartitionProduceResponse,
 } from '../../protocol/generated/produce.ts';
+import { decodeBatch } from '../../protocol/records/decode-batch.ts';
 import { errorText } from '../error-text.ts';
 import { KafkaError, UnavailableError } from '../kafka-error.ts';
 import { topicPartitionKey } from '../partition-offsets.ts';
@@ -70,8 +72,14 @@ function applyResult(
         .filter(({ batchIndex }) => batchIndex >= 0 && batchIndex < batch.recordCount)
         .map((it) => [it.batchIndex, it.batchIndexErrorMessage ?? errorMessage]),
     );
+    const named = batch.recordCount === 1 ? new Map([[0, message]]) : recordErrors;
+    const records = named.size === 0 ? [] : decodeBatch(batch.bytes).records;
+    const refused = [...named].map(([index, brokerMessage]) => {
+      const { key, value, timestamp } = records[index]!;
+      return { topic: queue.topic, key, value, timestamp, brokerMessage };
+    });
     batch.failure = {
-      error: new RefusedRecordsError(queue.name, errorCode, message),
+      error: new RefusedRecordsError(queue.name, errorCode, message, refused),
       recordErrors,
     };
   }

@@ -1,6 +1,8 @@
 /** What a `Producer` takes, returns and throws. */
+
 import type { CompressionType } from '../../protocol/compression/compression.ts';
 import { errorName } from '../../protocol/error-codes.ts';
+import type { DecodedRecord } from '../../protocol/records/decode-batch.ts';
 import type { RecordHeader } from '../../protocol/records/record-cursor.ts';
 import { errorText } from '../error-text.ts';
 import { KafkaError, RefusedError } from '../kafka-error.ts';
@@ -65,17 +67,31 @@ export type SentRecord = {
  */
 export type Delivery = { count: number; firstOffset: number; lastOffset: number };
 
+/** A record that caused the leader to reject its batch. */
+export type RefusedRecord = Pick<DecodedRecord, 'key' | 'value' | 'timestamp'> & {
+  readonly topic: string;
+  readonly brokerMessage: string | null;
+};
+
 /** The leader rejected records with an error that a retry would not fix. */
 export class RefusedRecordsError extends RefusedError {
   /** `topic-partition`. */
   readonly partitionName: string;
   readonly brokerMessage: string | null;
+  /** The records that the leader named as invalid, or the only record of the batch. Empty if the cause is unknown. */
+  readonly records: readonly RefusedRecord[];
 
-  constructor(partitionName: string, code: number, brokerMessage: string | null) {
+  constructor(
+    partitionName: string,
+    code: number,
+    brokerMessage: string | null,
+    records: readonly RefusedRecord[] = [],
+  ) {
     const why = brokerMessage === null ? errorText(code) : `${errorName(code)}: ${brokerMessage}`;
     super(`producing to ${partitionName} failed: ${why}`, code);
     this.partitionName = partitionName;
     this.brokerMessage = brokerMessage;
+    this.records = records;
   }
 }
 

@@ -57,7 +57,7 @@ export interface KStream<K, V, N extends Naming = 'required'> {
   /** Replaces each value. The key stays, so no repartition follows. */
   mapValues<R>(mapper: Fn<K, V, R>, options?: StepOptions): KStream<K, R, N>;
   /** Replaces each value with any number of values. */
-  flatMapValues<R>(mapper: Fn<K, V, Iterable<R>>, options?: StepOptions): KStream<K, R, N>;
+  flatMapValues<R>(mapper: Fn<K, V, Iterable<R> & object>, options?: StepOptions): KStream<K, R, N>;
   /** Replaces each key. A later join or aggregation repartitions the stream. */
   selectKey<K2>(selector: Fn<K, V, K2>, options?: StepOptions): KStream<K2, V, N>;
   /**
@@ -110,6 +110,14 @@ export interface KStream<K, V, N extends Naming = 'required'> {
   ): KStream<K, V, N>;
   /** Writes the records to a topic. A null value is written as a tombstone. */
   to(topic: OutputTopic<K, V>, options?: StepOptions & PartitionerOption<K, V>): void;
+  /**
+   * Writes each record to the topic that `select` returns for it. A record for a topic that does not exist, and that the
+   * broker does not create, follows `onError`.
+   *
+   * @example
+   * orders.to((order) => topic(`orders-${order.region}`, { key: text, value: json() }));
+   */
+  to(select: Fn<K, V, OutputTopic<K, V>>, options?: StepOptions): void;
   /** Treats each record as the update of a row. A null value deletes the row. */
   toTable(...options: Named<N, TableOptions<K, V>>): KTable<Some<K>, Some<V>, N>;
   /** Groups by the current key. `name` names the repartition topic, if one is needed. */

@@ -77,6 +77,8 @@ export type OptionalStore<K, V> = TableOptions<K, V> & StepOptions & JavaNames;
 export type WindowOptions<K, V> = Codecs<K, V> & {
   /** How long windows can be queried. Default: until they close. */
   readonly retention?: Duration;
+  /** Overrides the application's `onLate` for this step. */
+  readonly onLate?: OnError;
 };
 
 /** The options of `stream()`, `table()` and `globalTable()`. */
@@ -87,6 +89,11 @@ export type SourceOptions<K, V> = StepOptions & {
     key: K,
     record: { readonly timestamp: number; readonly headers: readonly Header[] },
   ) => number;
+  /**
+   * How far a record's time may be ahead of the wall clock. A later record follows `onError`, and does not advance
+   * stream time. Default: no limit.
+   */
+  readonly maxFuture?: Duration;
   /** Where to start in a partition without a valid committed offset. Default: `'earliest'`. */
   readonly offsetReset?: 'earliest' | 'latest';
 };
@@ -106,6 +113,8 @@ export type StreamJoinOptions<K, Left, Right> = {
   readonly within: Duration | { readonly before: Duration; readonly after: Duration };
   /** How long a window accepts out-of-order records after its end. Default: 0. */
   readonly grace?: Duration;
+  /** Overrides the application's `onLate` for records that are too old to be stored for later matches. */
+  readonly onLate?: OnError;
   readonly key?: CodecFor<K>;
   readonly leftValue?: CodecFor<Left>;
   readonly rightValue?: CodecFor<Right>;

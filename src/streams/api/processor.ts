@@ -73,7 +73,7 @@ export interface ProcessorContext<K, V> {
 }
 
 /**
- * Initializes a processor for one task, and returns its record handler. Both are synchronous.
+ * Initializes a processor for one task, and returns its record handler, or `{ process, close }`. All are synchronous.
  *
  * @example
  * const dropRepeats: Processor<string, string, string, string> = (context) => {
@@ -84,9 +84,13 @@ export interface ProcessorContext<K, V> {
  *   };
  * };
  */
-export type Processor<KIn, VIn, KOut, VOut> = (
-  context: ProcessorContext<KOut, VOut>,
-) => (record: ProcessorRecord<KIn, VIn>) => void;
+export type Processor<KIn, VIn, KOut, VOut> = (context: ProcessorContext<KOut, VOut>) =>
+  | ((record: ProcessorRecord<KIn, VIn>) => void)
+  | {
+      process(record: ProcessorRecord<KIn, VIn>): void;
+      /** Releases resources when the task moves, rolls back or shuts down. It cannot write to stores or forward. */
+      close?(): void;
+    };
 
 /** The options of `process()` and `processValues()`. */
 export type ProcessOptions = StepOptions & {

@@ -73,6 +73,65 @@ export type StartOptions = ConnectionOptions & {
    * The logger for the instance's messages. By default, warnings go to `console.warn` and other messages are dropped.
    */
   readonly logger?: Logger;
+  /** Tunes the producer and the consumers. */
+  readonly clientConfig?: ClientConfig;
+  /** Called when the instance's state changes. An error that it throws is logged. */
+  readonly onStateChange?: (change: StateChange) => void;
+  /** Called when the restore of an active task or of the global tables begins, progresses and ends. */
+  readonly onRestore?: (progress: RestoreProgress) => void;
+};
+
+/** The configs of Java's clients that an instance accepts. Any other config throws a `TopologyError`. */
+export type ClientConfig = {
+  /** Default: 20. */
+  readonly 'linger.ms'?: number;
+  /** Default: 256 KiB. */
+  readonly 'batch.size'?: number;
+  /** Default: 16 MiB. */
+  readonly 'buffer.memory'?: number;
+  /** How long a batch is retried before the instance rolls back. Default: 30,000. */
+  readonly 'delivery.timeout.ms'?: number;
+  /** At most 2,000. Default: 50. */
+  readonly 'fetch.max.wait.ms'?: number;
+  /** Default: 2 MiB. */
+  readonly 'fetch.max.bytes'?: number;
+  /** Default: 1 MiB. */
+  readonly 'max.partition.fetch.bytes'?: number;
+};
+
+/**
+ * What an instance is doing. `recovering` means that the cluster has not responded for five seconds, or that processing
+ * restarts from the last commit. `waiting` means that the group cannot give the instance any task, for example because
+ * its leader runs another topology.
+ */
+export type InstanceState =
+  | 'rebalancing'
+  | 'waiting'
+  | 'restoring'
+  | 'running'
+  | 'paused'
+  | 'recovering'
+  | 'closed'
+  | 'failed';
+
+/** The argument of `onStateChange`. */
+export type StateChange = {
+  readonly state: InstanceState;
+  /** The state before, or null in the first call. */
+  readonly previous: InstanceState | null;
+  /** The cause of `waiting`, `recovering` or `failed`. */
+  readonly error: string | null;
+};
+
+/** The argument of `onRestore`. */
+export type RestoreProgress = {
+  /** The task id, or `global`. */
+  readonly task: string;
+  /** The number of records that were restored so far. */
+  readonly restored: number;
+  /** The changelog offsets that remain to be read. */
+  readonly remaining: number;
+  readonly isDone: boolean;
 };
 
 /**
@@ -103,7 +162,7 @@ export type TaskStatus = {
   readonly streamTime: number | null;
   /** The changelog offsets that remain to be read, or null while that is unknown. */
   readonly restoreLag: number | null;
-  /** The offset and lag of each input partition. `lag` is null until the first fetch. */
+  /** The offset and lag of each input partition. `lag` is null until the first fetch, and during an outage. */
   readonly inputs: readonly {
     topic: string;
     partition: number;
@@ -114,13 +173,10 @@ export type TaskStatus = {
   readonly notes: readonly string[];
 };
 
+/** The result of `status()`. */
 export type InstanceStatus = {
-  /**
-   * The state of the instance. `recovering` means that a broker is unavailable or the instance was fenced, and that
-   * processing restarts from the last commit.
-   */
-  readonly state: 'rebalancing' | 'restoring' | 'running' | 'recovering' | 'closed' | 'failed';
-  /** The cause of `recovering` or `failed`. */
+  readonly state: InstanceState;
+  /** The cause of `waiting`, `recovering` or `failed`. */
   readonly error: string | null;
   readonly tasks: readonly TaskStatus[];
 };
@@ -139,8 +195,17 @@ export interface RunningApplication extends AsyncDisposable {
    * rejection, Node ends the process.
    */
   readonly closed: Promise<void>;
+  /**
+   * Like `close()`, but gives up the final commit after `timeout`, and then returns false. The next owners of the tasks
+   * repeat the uncommitted work.
+   */
+  close(options: { readonly timeout: Duration }): Promise<boolean>;
   /** Finishes open async calls, commits, and leaves the group. It never rejects: `closed` has the outcome. */
   close(): Promise<void>;
+  /** Stops processing and punctuations until `resume`. The instance keeps its tasks, restores, and answers queries. */
+  pause(): void;
+  /** Continues after `pause`. */
+  resume(): void;
   /**
    * Returns a reader of a store. `timeout` limits how long a read waits for a rebalance or a restore; the
    * default is 30 s.

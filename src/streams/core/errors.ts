@@ -25,9 +25,19 @@ export class TopologyError extends StreamsError {
   override name = 'TopologyError';
 }
 
+/** Thrown in a step whose output or changelog record the broker would refuse. The step's `onError` handles it. */
+export class RefusedRecordError extends Error {
+  override name = 'RefusedRecordError';
+}
+
+/** The cause that `onLate` receives for a record whose window has closed. */
+export class LateRecordError extends Error {
+  override name = 'LateRecordError';
+}
+
 /**
- * A record could not be decoded or processed, and `onError` is `'fail'`. The record's offset is not
- * committed. `cause` is the error that the codec or the callback threw.
+ * A record could not be decoded, processed or produced, and `onError` is `'fail'`. The record's offset is not
+ * committed. `cause` is the error that the codec or the callback threw, or the reason of the broker's refusal.
  *
  * @example
  * running.closed.catch((error) => {
@@ -36,6 +46,8 @@ export class TopologyError extends StreamsError {
  */
 export class RecordError extends StreamsError {
   override name = 'RecordError';
+  /** What failed. `'produce'` means that the broker refuses a resulting record, and `'late'` that its window has closed. */
+  readonly kind: 'decode' | 'process' | 'produce' | 'late';
   /** The name of the step that failed, as `describe()` prints it. */
   readonly step: string;
   /** The topic of the input record. It is empty if a punctuation failed. */
@@ -55,6 +67,8 @@ export class RecordError extends StreamsError {
         ? 'a punctuation'
         : `the record at offset ${offset} of topic "${topic}", partition ${partition}`;
     super(`step ${step} cannot ${action} ${subject}: ${messageOf(cause)}`, { cause });
+    if (cause instanceof RefusedRecordError) this.kind = 'produce';
+    else this.kind = cause instanceof LateRecordError ? 'late' : action;
     this.step = step;
     this.topic = topic;
     this.partition = partition;

@@ -85,6 +85,29 @@ export type OutputRecord = {
   readonly headers: readonly Header[];
 };
 
+/** Where the output and changelog records of a task go. The runtime implements it. */
+export type OutputPort = {
+  /**
+   * Throws a `RefusedRecordError` if the broker would refuse the record. Steps call it before they change any state.
+   * A string holds bytes, as in stores. With `key` and `value` undefined, it checks only the timestamp.
+   */
+  check(
+    topic: string,
+    timestamp: number,
+    key?: Buffer | string | null,
+    value?: Buffer | string | null,
+    headers?: readonly Header[],
+  ): void;
+  /** Empties the outbox if it can, so that one callback with millions of results does not fill the heap. */
+  drain(): void;
+};
+
+/** Copies headers, whose values are views that would keep a whole fetch response in memory. */
+export function copyHeaders(headers: readonly Header[]): readonly Header[] {
+  if (headers.length === 0) return headers;
+  return headers.map(({ key, value }) => ({ key, value: value && Buffer.from(value) }));
+}
+
 /**
  * Copies arrays, plain objects, maps, sets and dates deeply, so that a callback that modifies its
  * argument does not affect another use of the same value. Instances of other classes are shared.

@@ -1,8 +1,9 @@
 /** Validates what applications pass to the API. An unknown option is an error, never ignored. */
+import { messageOf } from '../../base/error-message.ts';
 import { tryParseShortDuration } from '../../base/text/short-duration.ts';
 import type { InternalCodec } from '../core/codec.ts';
-import { TopologyError } from '../core/errors.ts';
-import type { OnError } from '../core/plan/graph.ts';
+import { StreamsError, TopologyError } from '../core/errors.ts';
+import type { ErrorAction, OnError } from '../core/plan/graph.ts';
 
 /**
  * The longest accepted duration, about 3,000 years. The sum of a timestamp and a few such durations is still a safe
@@ -131,14 +132,30 @@ export class Options {
     return this.read(name, (what, value) => syncCallback(what, value as Fn));
   }
 
-  onError(): OnError | undefined {
-    return this.read('onError', (what, value) => {
-      if (value === 'fail' || value === 'skip') return value;
-      if (typeof value !== 'object') throw invalid(what, "'fail', 'skip' or { deadLetter }", value);
-      const policy = new Options(what, value, ['deadLetter']);
-      return { deadLetter: policy.required('deadLetter', policy.name('deadLetter')) };
+  onError(name = 'onError'): OnError | undefined {
+    return this.read(name, (what, value): OnError => {
+      if (typeof value !== 'function') return errorAction(what, value);
+      syncCallback(what, value);
+      return (error, record) => {
+        try {
+          return errorAction(`the result of ${what}`, value(error, record));
+        } catch (cause) {
+          // A `StreamsError` stops the instance. Any other error would reach the handler again, in the step upstream.
+          throw new StreamsError(
+            `${what} failed: ${messageOf(cause)}. It was called because ${error.message}`,
+            { cause },
+          );
+        }
+      };
     });
   }
+}
+
+function errorAction(what: string, value: unknown): ErrorAction {
+  if (value === 'fail' || value === 'skip') return value;
+  if (typeof value !== 'object') throw invalid(what, "'fail', 'skip' or { deadLetter }", value);
+  const action = new Options(what, value, ['deadLetter']);
+  return { deadLetter: action.required('deadLetter', action.name('deadLetter')) };
 }
 
 export function requireInteger(what: string, value: unknown, min: number, max: number): number {

@@ -31,7 +31,12 @@ export function processOperator(
 ): Operator {
   return (task, { next }, step) => {
     const context = new Context(task, next, step, mayUse);
-    const handle = syncCallback(`the processor of step ${step}`, processor(context));
+    const created = processor(context);
+    const methods =
+      typeof created === 'object' && created !== null ? created : { process: created };
+    const handle = syncCallback(`the processor of step ${step}`, methods.process).bind(methods);
+    if (methods.close !== undefined)
+      task.onClose(syncCallback(`close() of step ${step}`, methods.close).bind(methods));
     return (message) => {
       const { key, value, timestamp, headers } = message;
       context.run(message, () => handle({ key, value, timestamp, headers }));
@@ -137,6 +142,8 @@ class Context implements ProcessorContext<unknown, unknown> {
       const store = this.#task.store(plan) as WindowStore;
       const { key: inner, start } = requireWindow(plan, key);
       const keyBytes = encodeKey(plan, inner);
+      if (start < store.firstLiveMs)
+        this.#task.dropLate(this.#step, update, this.#task.streamTimeMs, false);
       store.put(keyBytes, start, store.get(keyBytes, start), update, null);
       store.expire();
     } else {

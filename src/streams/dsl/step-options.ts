@@ -13,7 +13,13 @@ export const NAME_OPTIONS: readonly string[] = [
   'materialized',
 ];
 export const TABLE_OPTIONS: readonly string[] = [...NAME_OPTIONS, 'key', 'value', 'history'];
-export const WINDOW_OPTIONS: readonly string[] = [...NAME_OPTIONS, 'key', 'value', 'retention'];
+export const WINDOW_OPTIONS: readonly string[] = [
+  ...NAME_OPTIONS,
+  'key',
+  'value',
+  'retention',
+  'onLate',
+];
 export const ASYNC_OPTIONS: readonly string[] = [
   ...STEP_OPTIONS,
   'concurrency',
@@ -41,6 +47,7 @@ export function stateOptions(options: Options, named: 'store' | 'step' | 'both')
     value: options.codec('value'),
     historyMs: options.duration('history'),
     retentionMs: options.duration('retention'),
+    onLate: options.onError('onLate'),
     onError: options.onError(),
   };
 }
@@ -104,6 +111,7 @@ export function sourceTopic(options: Options, topic: unknown, isTable: boolean):
     isTable,
     acceptsNullValues: isTable || codecs.valueCodec.isNullable === true,
     extractTimestamp: options.callback<SourceTopic['extractTimestamp']>('timestamp'),
+    maxFutureMs: options.duration('maxFuture'),
     offsetReset: options.oneOf('offsetReset', ['earliest', 'latest']),
   };
 }

@@ -2,6 +2,7 @@
  * Implements `KStream`, `KTable` and `GlobalKTable`. These classes validate arguments and call the plan;
  * the types and the documentation are in `api/dsl.ts`.
  */
+import { messageOf } from '../../base/error-message.ts';
 import { TopologyError } from '../core/errors.ts';
 import type { Callback, Combiner, Operator } from '../core/operators/operator.ts';
 import * as stateless from '../core/operators/stateless.ts';
@@ -15,6 +16,7 @@ import {
   addStreamTableJoin,
 } from '../core/plan/stream-join-steps.ts';
 import {
+  addDynamicSink,
   addMerge,
   addSink,
   addSplit,
@@ -45,6 +47,7 @@ import {
   stateOptions,
   stepOptions,
   TABLE_OPTIONS,
+  type TopicCodecs,
 } from './step-options.ts';
 
 const JOIN_METHODS: Readonly<Record<JoinType, string>> = {
@@ -185,6 +188,12 @@ export class StreamDsl {
   }
 
   to(topic: unknown, settings: unknown): void {
+    if (typeof topic === 'function') {
+      const select = syncCallback('to()', topic as Callback);
+      const options = stepOptions(new Options('to() with a function', settings, STEP_OPTIONS));
+      addDynamicSink(this.plan, (value, key) => selectedTopic(select(value, key)), options);
+      return;
+    }
     const options = new Options('to()', settings, [...STEP_OPTIONS, 'partitioner']);
     const partitioner = options.callback<stateless.Partitioner>('partitioner');
     addSink(this.plan, { ...requireTopic('to()', topic), partitioner }, stepOptions(options));
@@ -283,6 +292,15 @@ export class StreamDsl {
   }
 }
 
+/** Validates the topic that a callback has chosen for a record. An invalid one fails only that record. */
+function selectedTopic(topic: unknown): TopicCodecs {
+  try {
+    return requireTopic('to()', topic);
+  } catch (error) {
+    throw new TypeError(messageOf(error));
+  }
+}
+
 function group(stream: StreamPlan, options: Options): GroupedStreamDsl {
   const keyCodec = options.codec('key') ?? stream.keyCodec;
   const valueCodec = options.codec('value') ?? stream.valueCodec;
@@ -300,7 +318,7 @@ function joinStream(
   syncCallback(subject, joiner);
   if (other instanceof StreamDsl) {
     requireSameGraph(subject, stream.graph, other.plan.graph);
-    const known = [...NAME_OPTIONS, 'within', 'grace', 'key', 'leftValue', 'rightValue'];
+    const known = [...NAME_OPTIONS, 'within', 'grace', 'onLate', 'key', 'leftValue', 'rightValue'];
     const options = new Options(`${subject} with a stream`, settings, known);
     return addStreamJoin(stream, other.plan, type, joiner, {
       ...stateOptions(options, 'both'),

@@ -38,6 +38,7 @@ export class ClassicMembership implements Membership {
   readonly member: GroupMember;
   endpoint: Endpoint | null = null;
   owners: readonly Owner[] = [];
+  idleReason: string | null = null;
   private readonly groupId: string;
   private readonly layout: Layout;
   private readonly settings: Settings;
@@ -112,10 +113,11 @@ export class ClassicMembership implements Membership {
     const assignment = parse<Assignment>(this.userData);
     const isCompatible = assignment?.fingerprint === this.fingerprint;
     this.owners = isCompatible ? assignment.owners : [];
+    this.idleReason = isCompatible
+      ? null
+      : "the group's leader runs another topology: this instance is idle until that one stops";
     if (isCompatible) return assignment;
-    this.settings.logger.warn(
-      "the group's leader runs another topology: this instance is idle until that one stops",
-    );
+    this.settings.logger.warn(this.idleReason!);
     // A restarted static member can inherit an assignment for the old topology. Rejoin to report the new one.
     if (assignment?.active.length) this.member.requestRejoin();
     return { active: [], standby: [], warmup: [] };

@@ -5,21 +5,28 @@
  * moves has no uncommitted work. After any recoverable failure, the instance discards all uncommitted work and its
  * producer, and continues from the last commit.
  */
+
 import { messageOf } from '../../base/error-message.ts';
 import { Admin } from '../../client/admin/admin.ts';
 import { Client } from '../../client/client.ts';
 import { KafkaError } from '../../client/kafka-error.ts';
+import { withRetries } from '../../client/retries.ts';
 import { nowMs, wallMs } from '../../platform/real-time.ts';
 import { sleep, yieldToEventLoop } from '../../platform/timers.ts';
+import { maxTimestamp } from '../../protocol/records/record-batch.ts';
+import { StreamsError } from '../core/errors.ts';
 import type { Layout } from '../core/plan/partition-counts.ts';
 import type { Topology } from '../core/plan/topology.ts';
 import type { Engine } from '../core/stores/engine.ts';
 import { CacheLimit } from './cache-limit.ts';
 import { ChangelogReader } from './changelog-reader.ts';
 import { ClassicMembership } from './classic-membership.ts';
-import { Committer, isRecoverable, transactionalIdOf } from './committer.ts';
+import { Health, type Phase } from './health/health.ts';
+import type { FetchProgress } from './health/outage-detector.ts';
 import { InputReader } from './input-reader.ts';
 import type { Membership } from './membership.ts';
+import { Committer, isRecoverable, transactionalIdOf } from './output/committer.ts';
+import { TopicLimits } from './output/topic-limits.ts';
 import type { Settings } from './settings.ts';
 import { Signal, SLICE_MS } from './signal.ts';
 import { StreamsMembership } from './streams-membership.ts';
@@ -28,7 +35,7 @@ import { TopicMonitor } from './topic-monitor.ts';
 import { RateLimitedWarnings } from './warnings.ts';
 
 export type Counters = Record<
-  'processed' | 'produced' | 'commits' | 'commitMs' | 'rebalances' | 'recoveries',
+  'processed' | 'produced' | 'commits' | 'commitMs' | 'latencyMs' | 'rebalances' | 'recoveries',
   number
 > & { readonly droppedByReason: Map<string, number> };
 
@@ -60,12 +67,18 @@ export class Instance {
   readonly changelogs: ChangelogReader;
   readonly counters: Counters = {
     ...{ processed: 0, produced: 0, commits: 0, commitMs: 0, rebalances: 0, recoveries: 0 },
+    latencyMs: 0,
     droppedByReason: new Map(),
   };
-  phase: 'rebalancing' | 'processing' | 'recovering' | 'closed' | 'failed' = 'rebalancing';
+  readonly health: Health;
+  phase: Phase = 'rebalancing';
   lastError: string | null = null;
+  isPaused = false;
+  /** When the last commit ended, including one that had nothing to commit. */
+  committedAtMs: number = nowMs();
   private readonly settings: Settings;
   private readonly inputs: InputReader;
+  private readonly limits: TopicLimits;
   private readonly cacheLimit: CacheLimit;
   /**
    * Separate clients for processing, group membership and restore. A broker responds in order on each connection, so a
@@ -79,8 +92,16 @@ export class Instance {
   private failure: { readonly error: unknown } | null = null;
   private interrupt: (reason: unknown) => void = () => {};
   private isClosing = false;
+  private isAbandoned = false;
   private isOpeningTasks = false;
-  private readonly dueMs = { commit: 0, checkpoint: 0, monitor: 0, opening: 0, warmup: 0 };
+  private readonly dueMs = {
+    commit: 0,
+    checkpoint: 0,
+    monitor: 0,
+    opening: 0,
+    warmup: 0,
+    probe: 0,
+  };
 
   constructor(
     client: Client,
@@ -94,6 +115,10 @@ export class Instance {
     this.settings = settings;
     this.cacheLimit = new CacheLimit(settings.asyncStepsMs);
     this.warnings = new RateLimitedWarnings(settings.logger);
+    this.health = new Health(this, settings);
+    const written = [...topology.outputTopics, ...topology.internalTopics.map((it) => it.name)];
+    const limits = new TopicLimits(admin, written, settings.compressionType);
+    this.limits = limits;
     this.clients = {
       main: client,
       group: new Client(settings.client),
@@ -104,24 +129,22 @@ export class Instance {
       onFailure: (error: unknown) => this.fail(error),
       warn: this.warnings.add,
     };
-    const inputs = new InputReader(client, events);
-    const changelogs = new ChangelogReader(this.clients.restore, events);
+    const inputs = new InputReader(client, settings.consumer, events);
+    const changelogs = new ChangelogReader(this.clients.restore, settings.consumer, events);
     this.inputs = inputs;
     this.changelogs = changelogs;
     this.monitor = new TopicMonitor(admin, topology, layout, {
       warn: events.warn,
       onOutputGrown: (topic) => this.committer?.producer.setTopic(topic),
     });
-    inputs.inspect = (batch) => this.monitor.checkPartitioner(batch);
+    inputs.inspect = (batch) => {
+      this.monitor.checkPartitioner(batch);
+      limits.noteInputTime(maxTimestamp(batch.bytes, 0));
+    };
     this.tasks = new TaskSet({
-      topology,
-      layout,
-      settings,
-      admin,
-      engine,
-      inputs,
-      changelogs,
-      events,
+      ...{ topology, layout, settings, admin, engine, inputs, changelogs, events },
+      check: limits.check,
+      drain: (running) => this.committer!.drain(running),
     });
     const groupEvents = {
       localTasks: () => this.tasks.localTasks(),
@@ -132,13 +155,16 @@ export class Instance {
         ? new StreamsMembership(this.clients.group, topology, layout, settings, groupEvents)
         : new ClassicMembership(this.clients.group, groupId, layout, settings, groupEvents);
     const ids = { groupId, transactionalId: transactionalIdOf(groupId, settings) };
-    this.newCommitter = () => new Committer(client, ids, settings, layout.partitionCounts);
+    const { partitionCounts } = layout;
+    this.newCommitter = () =>
+      new Committer({ client, settings, partitionCounts, limits, counters: this.counters, ...ids });
   }
 
   /** Runs until `close` or a fatal error. `onJoined` is called after each rebalance. */
   async run(onJoined: () => void): Promise<void> {
     this.inputs.start();
     this.changelogs.start();
+    this.health.start();
     this.dueMs.monitor = nowMs() + MONITOR_INTERVAL_MS;
     try {
       while (!this.isClosing) {
@@ -149,11 +175,16 @@ export class Instance {
       await this.commitAtShutdown();
       this.phase = 'closed';
     } catch (error) {
+      if (this.isAbandoned) {
+        this.phase = 'closed';
+        return;
+      }
       this.phase = 'failed';
       this.lastError = messageOf(error);
       throw error;
     } finally {
       await this.release();
+      this.health.report();
     }
   }
 
@@ -161,6 +192,32 @@ export class Instance {
     this.isClosing = true;
     this.interrupt(new KafkaError('the instance is closing', { retriable: true }));
     this.signal.raise();
+  }
+
+  /** Ends a shutdown that takes too long, without waiting for async calls or the cluster. */
+  abandon(): void {
+    this.isAbandoned = true;
+    this.settings.logger.warn(
+      'the shutdown timed out: the next owners of the tasks repeat the uncommitted work',
+    );
+    this.fail(new StreamsError('the shutdown timed out'));
+    for (const client of Object.values(this.clients)) void client.close().catch(() => {});
+  }
+
+  setPaused(isPaused: boolean): void {
+    this.isPaused = isPaused;
+    this.health.report();
+    this.signal.raise();
+  }
+
+  /** Resolves when a broker responds. */
+  probe(): Promise<unknown> {
+    const { main } = this.clients;
+    return withRetries(main, () => main.fetchMetadata([]), Infinity);
+  }
+
+  fetchProgress(): FetchProgress[] {
+    return [this.inputs.progress(), this.changelogs.progress()];
   }
 
   /** Stops the instance without a commit. */
@@ -174,7 +231,7 @@ export class Instance {
     const { member } = this.membership;
     if (this.committer === null) {
       const committer = this.newCommitter();
-      await this.unlessInterrupted(committer.init());
+      await this.unlessInterrupted(this.health.outages.watch('the producer', committer.init()));
       this.committer = committer;
     }
     if (member.mustRejoin) {
@@ -183,9 +240,10 @@ export class Instance {
     }
     this.phase = 'processing';
     this.tasks.runRestored();
+    this.health.report();
     this.runBackgroundWork();
     const running = this.tasks.running;
-    const hasMore = this.process(running);
+    const hasMore = !this.isPaused && this.process(running);
     const isOverBudget = bufferedBytes(running) > this.settings.bufferBytes;
     if (
       isOverBudget ||
@@ -195,11 +253,16 @@ export class Instance {
     ) {
       await this.commit(isOverBudget || nowMs() >= this.dueMs.checkpoint);
     }
-    if (this.committer.producer.isFull) await this.committer.producer.waitForBufferSpace();
+    const { committer, health } = this;
+    if (committer.isBlocked(running))
+      await health.outages.watch('a topic lookup', committer.sendAll(running));
+    if (committer.producer.isFull)
+      await health.outages.watch('the producer', committer.producer.waitForBufferSpace());
     await (hasMore ? yieldToEventLoop() : this.signal.wait(this.idleMs(running)));
   }
 
   private idleMs(running: readonly RunningTask[]): number {
+    if (this.isPaused) return IDLE_MS;
     const punctuationMs = Math.min(...running.map(({ task }) => task.wallDeadlineMs)) - wallMs();
     return Math.max(1, Math.min(IDLE_MS, this.dueMs.commit - nowMs(), punctuationMs));
   }
@@ -236,7 +299,9 @@ export class Instance {
   private collect(running: RunningTask): void {
     const { task, calls } = running;
     const { counters } = this;
-    counters.produced += this.committer!.send(running);
+    this.committer!.send(running);
+    counters.latencyMs += task.latency.totalMs;
+    task.latency.totalMs = 0;
     calls.startNew();
     if (task.dropCounts.size === 0) return;
     for (const error of task.skipped.splice(0))
@@ -245,6 +310,8 @@ export class Instance {
       counters.droppedByReason.set(reason, (counters.droppedByReason.get(reason) ?? 0) + count);
     }
     task.dropCounts.clear();
+    for (const [step, late] of task.lateByStep) this.health.late.add(step, late);
+    task.lateByStep.clear();
   }
 
   /** Flushes the tasks' caches, and waits for their async calls. */
@@ -256,7 +323,7 @@ export class Instance {
     for (let waiting = running; waiting.length > 0; ) {
       if (this.failure !== null) throw this.failure.error;
       waiting = waiting.filter((it) => {
-        const isFlushed = it.task.flush(startWallMs);
+        const isFlushed = it.task.flush(this.isPaused ? it.task.wallMs : startWallMs);
         this.collect(it);
         return !isFlushed;
       });
@@ -269,10 +336,16 @@ export class Instance {
     const running = this.tasks.running;
     const startMs = nowMs();
     await this.flush(running);
-    if (await this.committer!.commit(running, this.membership.member)) {
+    if (
+      await this.health.outages.watch(
+        'a commit',
+        this.committer!.commit(running, this.membership.member),
+      )
+    ) {
       this.counters.commits++;
       this.counters.commitMs += nowMs() - startMs;
     }
+    this.committedAtMs = nowMs();
     if (checkpoints) {
       for (const it of running) this.committer!.checkpoint(it);
       // Delete unused task state after ten minutes on disk (Java's `state.cleanup.delay.ms`), or one minute in memory.
@@ -286,6 +359,7 @@ export class Instance {
 
   private async rebalance(): Promise<void> {
     this.phase = 'rebalancing';
+    this.health.report();
     await this.commit(true);
     const assignment = await this.unlessInterrupted(this.membership.join());
     this.tasks.reassign(assignment);
@@ -306,8 +380,8 @@ export class Instance {
     const starting = tasks.starting;
     if (starting.length > 0 && !this.isOpeningTasks && nowMs() >= dueMs.opening) {
       this.isOpeningTasks = true;
-      void tasks
-        .open(starting, member)
+      void this.health.outages
+        .watch('an offset lookup', tasks.open(starting, member))
         .catch(warnIfRetriable)
         .finally(() => {
           this.isOpeningTasks = false;
@@ -317,20 +391,23 @@ export class Instance {
     if (nowMs() >= dueMs.warmup && tasks.hasFinishedWarmup) member.requestRejoin();
     if (nowMs() >= dueMs.monitor) {
       dueMs.monitor = nowMs() + MONITOR_INTERVAL_MS;
-      this.monitor.run(tasks.running).catch((error: unknown) => {
-        if (error instanceof KafkaError) this.warnings.add(error.message);
-        else this.fail(error);
-      });
+      Promise.all([this.monitor.run(tasks.running), this.limits.refresh()]).catch(
+        (error: unknown) => {
+          if (error instanceof KafkaError) this.warnings.add(error.message);
+          else this.fail(error);
+        },
+      );
     }
   }
 
   private async recover(error: unknown): Promise<void> {
-    if (!isRecoverable(error)) throw error;
+    if (!isRecoverable(error) && !this.limits.learn(error)) throw error;
     this.tasks.rollBack(false);
     if (this.isClosing) return;
     this.phase = 'recovering';
     this.lastError = messageOf(error);
     this.counters.recoveries++;
+    this.health.report();
     this.warnings.add(`continuing from the last commit: ${this.lastError}`);
     // Close without aborting: the next producer's `initTransactions` aborts the open transaction.
     await this.committer?.producer.close();
@@ -348,7 +425,7 @@ export class Instance {
       await this.commit(true);
       await this.monitor.run(this.tasks.running).catch(() => {});
     } catch (error) {
-      if (!isRecoverable(error)) throw error;
+      if (!isRecoverable(error) && !this.limits.learn(error)) throw error;
       this.settings.logger.warn(`the final commit failed: ${messageOf(error)}`);
     }
   }
@@ -366,10 +443,11 @@ export class Instance {
   }
 
   private async release(): Promise<void> {
-    this.warnings.close();
     try {
       this.tasks.closeAll();
     } finally {
+      this.warnings.close();
+      this.health.close();
       await Promise.allSettled([
         this.committer?.close(),
         this.inputs.close(),

@@ -30,6 +30,8 @@ export interface Membership {
   endpoint: Endpoint | null;
   /** The latest known owners of the group's tasks. A task that is moving has none. */
   readonly owners: readonly Owner[];
+  /** Why the group cannot give this instance any task, or null. */
+  readonly idleReason: string | null;
   /** Takes part in a rebalance, and returns this instance's tasks. The running tasks must have committed. */
   join(): Promise<InstanceAssignment>;
 }

@@ -1,15 +1,18 @@
 /** A consumer that is polled in the background until it is closed. */
+
 import { messageOf } from '../../base/error-message.ts';
 import type { Client } from '../../client/client.ts';
 import { Consumer } from '../../client/consumer/consumer.ts';
 import { OutOfRangeError } from '../../client/consumer/consumer-errors.ts';
 import type { FetchedBatch } from '../../client/consumer/fetched-batch.ts';
+import type { FetchOptions } from '../../client/consumer/fetcher.ts';
 import { KafkaError } from '../../client/kafka-error.ts';
 import { RETRY_BACKOFF_MS } from '../../client/retries.ts';
 import { sleep } from '../../platform/timers.ts';
 import { ProtocolError } from '../../protocol/protocol-error.ts';
 import type { SourceTopic } from '../core/plan/graph.ts';
 import { recordsOf } from './batch-records.ts';
+import type { FetchProgress } from './health/outage-detector.ts';
 import { prepareCodecs } from './prepare-codecs.ts';
 import { Signal } from './signal.ts';
 
@@ -21,12 +24,6 @@ export type LoopEvents = {
   readonly warn: (message: string) => void;
 };
 
-/**
- * `fetch.max.wait.ms`. It is short, because a resumed or added partition is not fetched until the fetch in flight
- * returns.
- */
-const FETCH_WAIT_MS = 50;
-const FETCH_BYTES_MAX = 2 * 1024 * 1024;
 const IDLE_MS = 1000;
 
 export abstract class PollLoop {
@@ -34,13 +31,10 @@ export abstract class PollLoop {
   protected readonly events: LoopEvents;
   protected readonly signal: Signal = new Signal();
   private isClosed = false;
+  private lastError: string | null = null;
 
-  constructor(client: Client, events: LoopEvents) {
-    this.consumer = new Consumer(client, {
-      isCommittedOnly: true,
-      maxWaitMs: FETCH_WAIT_MS,
-      maxBytes: FETCH_BYTES_MAX,
-    });
+  constructor(client: Client, options: FetchOptions, events: LoopEvents) {
+    this.consumer = new Consumer(client, options);
     this.events = events;
   }
 
@@ -48,6 +42,13 @@ export abstract class PollLoop {
   protected abstract prepare(): boolean;
   protected abstract take(batches: readonly FetchedBatch[]): void | Promise<void>;
   protected abstract handleOutOfRange(error: OutOfRangeError): void | Promise<void>;
+
+  progress(): FetchProgress {
+    const { consumer } = this;
+    const wanted = consumer.assignment.filter((it) => !consumer.isPaused(it));
+    const partitions = wanted.map((it) => ({ ...it, fetchedAtMs: consumer.fetchedAtMs(it) }));
+    return { partitions, error: this.lastError };
+  }
 
   start(): void {
     this.run().catch((error: unknown) => {
@@ -71,6 +72,7 @@ export abstract class PollLoop {
         return await prepareCodecs(source, recordsOf(batch));
       } catch (error) {
         if (error instanceof ProtocolError) throw error;
+        this.lastError = `a schema cannot be loaded: ${messageOf(error)}`;
         this.events.warn(
           `loading a schema for topic "${source.topic}" failed, and is retried: ${messageOf(error)}`,
         );
@@ -86,6 +88,7 @@ export abstract class PollLoop {
         else await this.signal.wait(IDLE_MS);
       } catch (error) {
         if (!(error instanceof KafkaError && error.retriable) || this.isClosed) throw error;
+        this.lastError = error.message;
         this.events.warn(`fetching failed, and is retried: ${error.message}`);
         await sleep(RETRY_BACKOFF_MS);
       }
@@ -96,6 +99,7 @@ export abstract class PollLoop {
     try {
       const batches = await this.consumer.poll();
       if (!this.isClosed) await this.take(batches);
+      if (batches.length > 0) this.lastError = null;
     } catch (error) {
       if (!(error instanceof OutOfRangeError)) throw error;
       await this.handleOutOfRange(error);

@@ -1,7 +1,10 @@
 /** Validates the options of `start()` and applies their defaults. */
+
 import type { ClientOptions } from '../../client/client.ts';
+import type { FetchOptions } from '../../client/consumer/fetcher.ts';
+import type { ProducerOptions } from '../../client/producer/producer-types.ts';
 import { CompressionType } from '../../protocol/compression/compression.ts';
-import type { Logger } from '../api/running-application.ts';
+import type { Logger, StartOptions } from '../api/running-application.ts';
 import { TopologyError } from '../core/errors.ts';
 import type { Topology } from '../core/plan/topology.ts';
 import { invalid, Options } from '../dsl/check-options.ts';
@@ -16,6 +19,8 @@ export type QuerySettings = {
 
 export type Settings = {
   readonly client: ClientOptions;
+  readonly consumer: FetchOptions;
+  readonly producer: ProducerOptions;
   readonly groupProtocol: 'classic' | 'streams';
   readonly isExactlyOnce: boolean;
   readonly commitIntervalMs: number;
@@ -35,6 +40,8 @@ export type Settings = {
   readonly ignoresUnusedChangelogs: boolean;
   readonly queries: QuerySettings | undefined;
   readonly logger: Logger;
+  readonly onStateChange: StartOptions['onStateChange'];
+  readonly onRestore: StartOptions['onRestore'];
 };
 
 export const CONNECTION_OPTIONS: readonly string[] = ['bootstrapServers', 'security', 'clientId'];
@@ -44,6 +51,7 @@ const START_OPTIONS: readonly string[] = [
   ...['exactlyOnce', 'commitInterval', 'cache', 'bufferBytes', 'stateDir', 'standbyReplicas'],
   ...['replicationFactor', 'compression', 'maxTaskIdle', 'sessionTimeout', 'transactionTimeout'],
   ...['instanceId', 'ignoreUnusedChangelogs', 'queries', 'logger', 'groupProtocol'],
+  ...['clientConfig', 'onStateChange', 'onRestore'],
 ];
 
 /** The options that have no effect in a streams group, each with what to do instead. */
@@ -104,6 +112,7 @@ export function readSettings(topology: Topology, given: unknown): Settings {
   const compressions = Object.keys(COMPRESSION_TYPES) as (keyof typeof COMPRESSION_TYPES)[];
   return {
     client: clientOptions(options, topology.applicationId),
+    ...readClientConfig(options),
     groupProtocol: readGroupProtocol(options),
     isExactlyOnce,
     commitIntervalMs,
@@ -122,7 +131,38 @@ export function readSettings(topology: Topology, given: unknown): Settings {
     ignoresUnusedChangelogs: options.flag('ignoreUnusedChangelogs') ?? false,
     queries: options.read('queries', querySettings),
     logger: options.read('logger', requireLogger) ?? defaultLogger(topology.applicationId),
+    onStateChange: options.read('onStateChange', requireFunction),
+    onRestore: options.read('onRestore', requireFunction),
   };
+}
+
+function readClientConfig(options: Options): Pick<Settings, 'consumer' | 'producer'> {
+  const config = new Options('the option "clientConfig"', options.raw('clientConfig'), [
+    ...['linger.ms', 'batch.size', 'buffer.memory', 'delivery.timeout.ms'],
+    ...['fetch.max.wait.ms', 'fetch.max.bytes', 'max.partition.fetch.bytes'],
+  ]);
+  const int32 = (name: string, min: number): number | undefined =>
+    config.integer(name, min, TIMEOUT_MAX_MS);
+  return {
+    producer: {
+      lingerMs: int32('linger.ms', 0) ?? 20,
+      batchBytes: int32('batch.size', 0) ?? 256 * 1024,
+      bufferBytes: int32('buffer.memory', 0) ?? 16 * 1024 * 1024,
+      retryMs: int32('delivery.timeout.ms', 0) ?? 30_000,
+    },
+    consumer: {
+      isCommittedOnly: true,
+      // The wait is short, because a resumed or added partition is not fetched until the fetch in flight returns.
+      maxWaitMs: config.integer('fetch.max.wait.ms', 1, 2000) ?? 50,
+      maxBytes: int32('fetch.max.bytes', 1) ?? 2 * 1024 * 1024,
+      partitionMaxBytes: int32('max.partition.fetch.bytes', 1),
+    },
+  };
+}
+
+function requireFunction(what: string, value: unknown): (event: unknown) => void {
+  if (typeof value === 'function') return value as (event: unknown) => void;
+  throw invalid(what, 'a function', value);
 }
 
 function readGroupProtocol(options: Options): Settings['groupProtocol'] {

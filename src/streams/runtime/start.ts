@@ -11,13 +11,13 @@ import {
   type DirectoryLocks,
   lockDirectories,
 } from '../../platform/files/directory-lock.ts';
-import { TIMER_MAX_MS } from '../../platform/timers.ts';
+import { TIMER_MAX_MS, waitAtMost } from '../../platform/timers.ts';
 import type { RunningApplication } from '../api/running-application.ts';
 import { StreamsError } from '../core/errors.ts';
 import type { Topology } from '../core/plan/topology.ts';
 import type { Engine } from '../core/stores/engine.ts';
 import { MemoryEngine } from '../core/stores/memory-engine.ts';
-import { Options } from '../dsl/check-options.ts';
+import { Options, toMs } from '../dsl/check-options.ts';
 import { requireStore } from '../dsl/queryable-store.ts';
 import { QueryRouter, queryLocally } from '../queries/query-router.ts';
 import { QueryTransport } from '../queries/query-transport.ts';
@@ -89,14 +89,27 @@ async function assemble(
     ended.catch(reject);
   });
   const router = new QueryRouter(instance, topology, layout, transport);
-  const close = (): Promise<void> => {
+  // `close` is often passed as a signal listener, so any argument without `timeout` is ignored.
+  const close = (given?: { readonly timeout?: unknown }): Promise<boolean | undefined> => {
+    const timeoutMs =
+      given?.timeout === undefined ? null : toMs('the option "timeout" of close()', given.timeout);
+    const done = ended.then(
+      () => undefined,
+      () => undefined,
+    );
     instance.close();
-    return ended.catch(() => {});
+    if (timeoutMs === null) return done;
+    return waitAtMost(done, timeoutMs).then((isDone) => {
+      if (!isDone) instance.abandon();
+      return done.then(() => isDone);
+    });
   };
   return {
     closed: ended.catch((error: unknown) => Promise.reject(publicError(error))),
-    close,
-    [Symbol.asyncDispose]: close,
+    close: close as RunningApplication['close'],
+    [Symbol.asyncDispose]: async () => void (await close()),
+    pause: () => instance.setPaused(true),
+    resume: () => instance.setPaused(false),
     query: (table, given) => {
       const timeoutMs = new Options('query()', given, ['timeout']).duration('timeout') ?? 30_000;
       return router.reader(

@@ -1,7 +1,9 @@
 /** An instance's status with its explanations, and its metrics. */
+
 import { type Labels, MetricsText } from '../../base/text/metrics-text.ts';
+import { topicPartitionKey } from '../../client/partition-offsets.ts';
 import { nowMs } from '../../platform/real-time.ts';
-import type { InstanceStatus, TaskStatus } from '../api/running-application.ts';
+import type { InstanceState, InstanceStatus, TaskStatus } from '../api/running-application.ts';
 import { isRestored, lagOf, type Replica } from './changelog-reader.ts';
 import type { Instance } from './instance.ts';
 import type { HostedTask, RunningTask } from './task-set.ts';
@@ -9,17 +11,23 @@ import type { HostedTask, RunningTask } from './task-set.ts';
 /** After this long without a record, a task's status notes that its stream time is not advancing. */
 const QUIET_MS = 1000;
 
-export function statusOf(instance: Instance): InstanceStatus {
-  const { phase, lastError, monitor } = instance;
-  const tasks = [...instance.tasks.hostedById.values()].map((it) =>
-    taskStatus(it, monitor.partitionerWarnings),
-  );
-  const isRestoring = tasks.some(
-    ({ role, state }) => (role === 'active' || role === 'global') && state !== 'running',
+const STATES: readonly InstanceState[] = [
+  'rebalancing',
+  'waiting',
+  'restoring',
+  'running',
+  'paused',
+  'recovering',
+  'closed',
+  'failed',
+];
+
+export function statusOf({ health, monitor, tasks: hosted }: Instance): InstanceStatus {
+  const tasks = [...hosted.hostedById.values()].map((it) =>
+    taskStatus(it, monitor.partitionerWarnings, health.outages.silentPartitions),
   );
   return {
-    state: phase === 'processing' ? (isRestoring ? 'restoring' : 'running') : phase,
-    error: phase === 'recovering' || phase === 'failed' ? lastError : null,
+    ...health.current,
     tasks: tasks.sort((a, b) => a.id.localeCompare(b.id, 'en', { numeric: true })),
   };
 }
@@ -27,6 +35,7 @@ export function statusOf(instance: Instance): InstanceStatus {
 function taskStatus(
   { id, role, replica, running }: HostedTask,
   warnings: ReadonlyMap<string, string>,
+  silentPartitions: ReadonlySet<string>,
 ): TaskStatus {
   const idle = { id, role, streamTime: null, inputs: [] };
   if (replica === null) {
@@ -50,12 +59,9 @@ function taskStatus(
   }
   const { partition, streamTimeMs, queueByTopic } = running.task;
   const inputs = [...queueByTopic].map(([topic, { position: offset, endOffset }]) => {
-    return {
-      topic,
-      partition,
-      offset,
-      lag: endOffset === Infinity ? null : Math.max(0, endOffset - offset),
-    };
+    const isKnown =
+      endOffset < Infinity && !silentPartitions.has(topicPartitionKey({ topic, partition }));
+    return { topic, partition, offset, lag: isKnown ? Math.max(0, endOffset - offset) : null };
   });
   const notes = [
     ...runningNotes(running),
@@ -152,5 +158,45 @@ export function metricsOf(instance: Instance, application: string): string {
   add('restore_lag_records', 'Changelog offsets that remain to be read.', restoreLags);
   add('stream_time_seconds', 'The stream time of a task.', times);
   add('open_async_calls', 'Async calls that are running or wait for a retry.', openCalls);
+  addHealthMetrics(instance, add);
   return text.take();
+}
+
+function addHealthMetrics(
+  { health, counters, committedAtMs, tasks }: Instance,
+  add: (suffix: string, help: string, samples: number | readonly Sample[]) => void,
+): void {
+  const { state: current } = health.current;
+  const secondsSince = (ms: number): number => Math.round(nowMs() - ms) / 1000;
+  const latencies = tasks.running.map(
+    ({ task: { taskId, latency } }): Sample => [
+      { task: taskId },
+      latency.lastMs >= 0 ? latency.lastMs / 1000 : null,
+    ],
+  );
+  add(
+    'state',
+    'The state of the instance: 1 for the current one.',
+    STATES.map((state) => [{ state }, Number(state === current)]),
+  );
+  add(
+    'last_commit_age_seconds',
+    'Time since all processed records were last committed.',
+    secondsSince(committedAtMs),
+  );
+  add(
+    'last_fetch_age_seconds',
+    'The longest time that a partition has waited for a fetch.',
+    secondsSince(health.outages.fetchedAtMs),
+  );
+  add(
+    'end_to_end_latency_seconds',
+    "Time from the timestamp of a task's last record until its processing.",
+    latencies,
+  );
+  add(
+    'record_age_seconds_total',
+    'The sum of the end-to-end latencies of all processed records.',
+    counters.latencyMs / 1000,
+  );
 }

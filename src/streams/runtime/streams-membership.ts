@@ -69,6 +69,13 @@ export class StreamsMembership implements Membership {
     });
   }
 
+  get idleReason(): string | null {
+    const [status] = this.statuses;
+    return status === undefined || this.member.tasks.active.length > 0
+      ? null
+      : this.describe(status);
+  }
+
   async join(): Promise<InstanceAssignment> {
     try {
       await this.member.join();

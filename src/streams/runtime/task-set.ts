@@ -5,6 +5,7 @@
  * Standby tasks and global tables keep reading their changelogs. To change between active and standby, a task is
  * closed, and a new one starts from the state and checkpoints in the storage engine.
  */
+import { messageOf } from '../../base/error-message.ts';
 import type { Admin } from '../../client/admin/admin.ts';
 import type { Member } from '../../client/group/member.ts';
 import { type TopicPartition, topicPartitionKey } from '../../client/partition-offsets.ts';
@@ -12,7 +13,7 @@ import { nowMs, wallMs } from '../../platform/real-time.ts';
 import type { TaskStatus } from '../api/running-application.ts';
 import type { InstanceAssignment } from '../core/assignment/task-assignor.ts';
 import { StreamsError } from '../core/errors.ts';
-import type { InputRecord } from '../core/message.ts';
+import type { InputRecord, OutputPort } from '../core/message.ts';
 import type { Layout, TaskSpec } from '../core/plan/partition-counts.ts';
 import { changelogsOf, type Topology } from '../core/plan/topology.ts';
 import type { Engine } from '../core/stores/engine.ts';
@@ -58,6 +59,8 @@ export type TaskSetDependencies = {
   readonly inputs: InputReader;
   readonly changelogs: ChangelogReader;
   readonly events: LoopEvents;
+  readonly check: OutputPort['check'];
+  readonly drain: (running: RunningTask) => void;
 };
 
 /** Java's `acceptable.recovery.lag`: a copy with less lag than this counts as caught up. */
@@ -80,6 +83,15 @@ export class TaskSet {
 
   get starting(): HostedTask[] {
     return [...this.hostedById.values()].filter((hosted) => hosted.replica === null);
+  }
+
+  /** Whether an active task or the global tables are not ready to process. */
+  get isRestoring(): boolean {
+    return [...this.hostedById.values()].some(({ role, replica, running }) =>
+      role === 'global'
+        ? replica === null || !isRestored(replica)
+        : role === 'active' && running === null,
+    );
   }
 
   get hasFinishedWarmup(): boolean {
@@ -166,7 +178,7 @@ export class TaskSet {
       replica.state.commit();
       const taskSettings = {
         ...settings,
-        onError: topology.graph.options.onError,
+        ...topology.graph.options,
         partitionCounts: layout.partitionCounts,
         globalStores: globals?.state.storeByPlan ?? new Map(),
       };
@@ -217,6 +229,13 @@ export class TaskSet {
     if (running !== null) {
       running.calls.abort();
       this.parts.inputs.remove(running.task);
+      for (const hook of running.task.closeHooks) {
+        try {
+          hook();
+        } catch (error) {
+          this.parts.events.warn(`closing a processor of task ${id} failed: ${messageOf(error)}`);
+        }
+      }
     } else if (replica !== null) {
       this.parts.changelogs.release(replica);
       replica.state.commit();
@@ -259,8 +278,15 @@ export class TaskSet {
       );
       engine.delete(id);
     }
+    const { check, drain } = this.parts;
+    const output = { check, drain: () => drain(hosted.running!) };
     const state = spec
-      ? new TaskState(engine.open(id), changelogsOf(topology, spec.subtopology), spec.partition)
+      ? new TaskState(
+          engine.open(id),
+          changelogsOf(topology, spec.subtopology),
+          spec.partition,
+          output,
+        )
       : openGlobalState(topology, engine.open(id));
     const changelogs = partitions.map((partition) => {
       const { topicId, start, stableEnd, end } = ranges.get(topicPartitionKey(partition))!;

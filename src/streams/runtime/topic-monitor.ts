@@ -74,7 +74,9 @@ export class TopicMonitor {
    */
   async run(tasks: readonly RunningTask[]): Promise<void> {
     const { repartitionByTopic } = this.topology.graph;
-    const { inputTopics, outputTopics } = this.topology;
+    const { inputTopics, internalTopics } = this.topology;
+    const isInternal = (topic: string): boolean => internalTopics.some((it) => it.name === topic);
+    const outputTopics = [...this.layout.partitionCounts.keys()].filter((it) => !isInternal(it));
     const targets = tasks.flatMap(({ task: { partition }, committed }) =>
       [...committed]
         .filter(([topic]) => repartitionByTopic.has(topic))

@@ -34,6 +34,9 @@ export async function prepareTopics(
   const own = [...inputTopics, ...outputTopics].map((name) => [name, counts.get(name)!] as const);
   const layout = planLayout(topology, new Map(own));
 
+  for (const { text } of topology.graph.keyMismatches)
+    settings.logger.warn(`${text} The join works only with one partition.`);
+
   const missing = internalTopics.filter(({ name }) => !counts.get(name));
   const create = async (): Promise<void> => {
     const results = await admin.topics.create(

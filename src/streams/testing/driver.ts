@@ -53,7 +53,17 @@ export class Driver {
     this.layout = planLayout(topology, partitionCounts(topology, options));
     this.hasCache = options.flag('cache') ?? false;
     this.wallTime = options.integer('wallTime', 0) ?? wallMs();
-    this.topics = new MemoryTopics(this.layout.partitionCounts);
+    const { nodeByName, options: defaults } = topology.graph;
+    const choosesTopics = [{ isDynamicSink: false, ...defaults }, ...nodeByName.values()].some(
+      (it) =>
+        it.isDynamicSink || typeof it.onError === 'function' || typeof it.onLate === 'function',
+    );
+    const given = options.raw('partitions');
+    const newPartitions = typeof given === 'number' ? given : 1;
+    this.topics = new MemoryTopics(
+      this.layout.partitionCounts,
+      choosesTopics ? newPartitions : null,
+    );
     this.restore();
   }
 
@@ -171,7 +181,7 @@ export class Driver {
 
   private host(spec: TaskSpec, state: TaskState): HostedTask {
     const settings = {
-      onError: this.topology.graph.options.onError,
+      ...this.topology.graph.options,
       partitionCounts: this.layout.partitionCounts,
       globalStores: this.globals.storeByPlan,
       hasCache: this.hasCache,

@@ -1,16 +1,19 @@
 /** The topics of a test, in memory. */
 import { TopologyError } from '../core/errors.ts';
 import type { InputRecord, OutputRecord } from '../core/message.ts';
-import { partitionOf } from '../runtime/partitioning.ts';
+import { partitionOf } from '../runtime/output/partitioning.ts';
 
 export type StoredRecord = InputRecord & { readonly partition: number };
 
 type Log = { readonly records: StoredRecord[]; readonly endOffsets: number[] };
 
 export class MemoryTopics {
-  private readonly logByTopic: ReadonlyMap<string, Log>;
+  private readonly logByTopic: Map<string, Log>;
+  private readonly newPartitions: number | null;
 
-  constructor(partitionCounts: ReadonlyMap<string, number>) {
+  /** @param newPartitions The partition count of other topics, if callbacks choose topics. Null rejects other topics. */
+  constructor(partitionCounts: ReadonlyMap<string, number>, newPartitions: number | null) {
+    this.newPartitions = newPartitions;
     this.logByTopic = new Map(
       [...partitionCounts].map(([topic, count]) => [
         topic,
@@ -39,6 +42,9 @@ export class MemoryTopics {
   }
 
   private log(topic: string): Log {
+    if (this.newPartitions !== null && !this.logByTopic.has(topic)) {
+      this.logByTopic.set(topic, { records: [], endOffsets: Array(this.newPartitions).fill(0) });
+    }
     const log = this.logByTopic.get(topic);
     if (log !== undefined) return log;
     const known = [...this.logByTopic.keys()].join(', ');

@@ -1,4 +1,6 @@
 /** The records that a simulation has produced and read, and the checks of the processing guarantees. */
+import { flawOf } from './topology.ts';
+
 export type Guarantee = {
   readonly isExactlyOnce: boolean;
   /**
@@ -15,6 +17,8 @@ export class History {
   private readonly seenCounts = new Map<number, number>();
   /** The orders that have been part of any aggregate. */
   private readonly aggregated = new Set<number>();
+  /** The orders that have a receipt or a dead letter. */
+  private readonly settled = new Set<number>();
   private readonly latestByAccount = new Map<string, readonly number[]>();
   private readonly guarantee: Guarantee;
 
@@ -23,13 +27,23 @@ export class History {
   }
 
   get isComplete(): boolean {
-    return [this.seenCounts, this.aggregated].every((it) => it.size === this.accounts.length);
+    return [this.seenCounts, this.aggregated, this.settled].every(
+      (it) => it.size === this.accounts.length,
+    );
   }
 
   onSeen(id: number): void {
     const count = (this.seenCounts.get(id) ?? 0) + 1;
     this.seenCounts.set(id, count);
     if (this.guarantee.isExactlyOnce && count > 1) throw new Error(`order ${id} was output twice`);
+  }
+
+  onReceipt(id: number, isRefused: boolean): void {
+    if (isRefused !== (flawOf(id) !== undefined))
+      throw new Error(`order ${id} has a ${isRefused ? 'dead letter' : 'receipt'} by mistake`);
+    if (this.guarantee.isExactlyOnce && this.settled.has(id))
+      throw new Error(`order ${id} was settled twice`);
+    this.settled.add(id);
   }
 
   /** With exactly-once, every update of an account must add new orders to the previous one. */

@@ -4,7 +4,8 @@
  *
  * The topology has an async step, a repartition, a table join and an aggregation. `History` checks its committed
  * output. After the faults, all orders must arrive, every task must run on exactly one instance, and the state must be
- * complete, both on those instances and on a new one that restores it from the changelogs.
+ * complete, both on those instances and on a new one that restores it from the changelogs. The broker refuses
+ * some outputs, which must reach the dead letter topic. Every instance must report an outage of the whole cluster.
  */
 import { Admin } from '../../../src/client/admin/admin.ts';
 import { Client } from '../../../src/client/client.ts';
@@ -21,16 +22,19 @@ import { readSettings } from '../../../src/streams/runtime/settings.ts';
 import { prepareTopics } from '../../../src/streams/runtime/topics.ts';
 import { SimCluster } from '../../simulator/sim-cluster.ts';
 import { History } from './history.ts';
-import { ordersTopology } from './topology.ts';
+import { ordersTopology, RECEIPT_LIMITS } from './topology.ts';
 import { SimProcess, World } from './world.ts';
 
 export type Mode = { readonly exactlyOnce: boolean; readonly groupProtocol: 'classic' | 'streams' };
 
 const PARTITIONS = 3;
 const ACCOUNTS = Array.from({ length: 8 }, (_, at) => `account-${at}`);
+const OUTPUTS = ['seen', 'totals', 'receipts', 'refused'];
 const TASK_COUNT = 2 * PARTITIONS;
 const FAULT_COUNT = 8;
 const SESSION_TIMEOUT_MS = 1500;
+/** An instance without tasks probes every two seconds, and an outage is reported after five more. */
+const OUTAGE_NOTICED_MS = 8000;
 const RETRY_MS = 120_000;
 
 const PROPERTIES = {
@@ -121,6 +125,7 @@ export class StreamsSimulation {
     await this.until('the faults to end', () => this.hosts.every((it) => !it.isDisturbed));
     isProducing = false;
     await this.checkOutcome();
+    await this.checkOutage();
 
     for (const host of this.hosts) this.shutDown(host);
     await this.until('the shutdown', () => this.hosts.every((it) => it.hasExited));
@@ -143,6 +148,28 @@ export class StreamsSimulation {
     });
     await this.until('the output of the last orders', () => this.history.isComplete);
     this.history.checkState();
+  }
+
+  /** Stops all brokers, or cuts the instances off without any error, while the instances have nothing to do. */
+  private async checkOutage(): Promise<void> {
+    const { cluster, hosts } = this;
+    const states = (): string[] =>
+      hosts.map((it) => it.instance?.health.current.state ?? 'starting');
+    const areRunning = (): boolean => states().every((it) => it === 'running');
+    await this.until('every instance to run', areRunning);
+    const isSilent = this.hasZombies && cluster.prng.chance(0.5);
+    this.note(`outage: ${isSilent ? 'no packets arrive' : 'all brokers crash'}`);
+    const ends = isSilent
+      ? hosts.map((it) => it.process.isolate())
+      : cluster.nodes.map(({ nodeId }) => {
+          cluster.kill(nodeId);
+          return () => cluster.restart(nodeId);
+        });
+    await this.world.runFor(OUTAGE_NOTICED_MS);
+    if (states().some((it) => it !== 'recovering'))
+      throw new Error(`the states in an outage are ${states()}`);
+    for (const end of ends) end();
+    await this.until('every instance to run after the outage', areRunning);
   }
 
   private until(what: string, condition: () => boolean): Promise<void> {
@@ -256,9 +283,13 @@ export class StreamsSimulation {
 
   private async createTopics(): Promise<void> {
     const client = new Client(this.options);
-    const names = ['orders', 'accounts', 'seen', 'totals'];
+    const names = ['orders', 'accounts', ...OUTPUTS];
     const results = await new Admin(client).topics.create(
-      names.map((name) => ({ name, partitions: PARTITIONS })),
+      names.map((name) => ({
+        name,
+        partitions: PARTITIONS,
+        configs: Object.entries(name === 'receipts' ? RECEIPT_LIMITS : {}),
+      })),
     );
     if (results.some((it) => it.errorCode !== 0)) throw new KafkaError(JSON.stringify(results));
     await sleep(200);
@@ -288,7 +319,7 @@ export class StreamsSimulation {
     const client = new Client(this.options);
     const consumer = new Consumer(client, { isCommittedOnly: true });
     consumer.assign(
-      ['seen', 'totals'].flatMap((topic) =>
+      OUTPUTS.flatMap((topic) =>
         Array.from({ length: PARTITIONS }, (_, partition) => ({ topic, partition, nextOffset: 0 })),
       ),
     );
@@ -299,9 +330,10 @@ export class StreamsSimulation {
         RETRY_MS,
       )) {
         const parsed = JSON.parse(String(value));
-        this.note(`output: ${topic} ${key} ${topic === 'seen' ? parsed : parsed.length}`);
+        this.note(`output: ${topic} ${key} ${topic === 'totals' ? parsed.length : ''}`);
         if (topic === 'seen') this.history.onSeen(parsed);
-        else this.history.onAggregate(String(key), parsed);
+        else if (topic === 'totals') this.history.onAggregate(String(key), parsed);
+        else this.history.onReceipt(Number(key), topic === 'refused');
       }
     }
   }

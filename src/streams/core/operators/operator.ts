@@ -40,8 +40,18 @@ export interface TaskContext {
   beforeCommit(run: () => void): void;
   requestCommit(): void;
   partitionCount(topic: string): number;
+  /** Emits a record, or throws a `RefusedRecordError` if the broker would refuse it. */
   send(record: OutputRecord): void;
   drop(reason: DropReason): void;
+  /**
+   * Reports that a step ignores a record because of its time, and applies `onLate`.
+   *
+   * @param timeMs The step's stream time.
+   * @param isLost False if some of the record's windows are still open. `onLate` does not apply then.
+   */
+  dropLate(step: string, message: Message, timeMs: number, isLost?: boolean): void;
+  /** Registers work that runs when the task is closed. */
+  onClose(run: () => void): void;
 }
 
 /**
@@ -78,6 +88,16 @@ export function dropIfNullKeyOrValue(task: TaskContext, { key, value }: Message)
   if (key !== null && value !== null) return false;
   task.drop(key === null ? 'null-key' : 'null-value');
   return true;
+}
+
+/** Reports a record as late if its store ignores writes of that age. */
+export function reportIfExpired(
+  task: TaskContext,
+  step: string,
+  store: Store,
+  message: Message,
+): void {
+  if (message.timestamp < store.firstLiveMs) task.dropLate(step, message, task.streamTimeMs);
 }
 
 /**

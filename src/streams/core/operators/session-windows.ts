@@ -19,11 +19,12 @@ export function aggregateSessions(spec: WindowedAggregation<SessionStore>): Oper
       const { key, value, timestamp } = message;
       if (key === null) return task.drop('null-key');
       const keyBytes = encodeBytes(store.keyCodec, key);
+      store.checkTimestamp(timestamp);
       const closeMs = advanceStreamTime(observed, message) - graceMs - gapMs;
       const sessions = store.overlapping(keyBytes, timestamp - gapMs, timestamp + gapMs);
       const start = Math.min(timestamp, sessions[0]?.start ?? timestamp);
       const end = Math.max(timestamp, sessions.at(-1)?.end ?? timestamp);
-      if (end < closeMs) return task.drop('late');
+      if (end < closeMs) return task.dropLate(step, message, observed.ms);
 
       // The callbacks run before the first write, so a record that fails changes nothing.
       let result = initial();
@@ -31,7 +32,7 @@ export function aggregateSessions(spec: WindowedAggregation<SessionStore>): Oper
         result = merge!(result, store.decodeValue(session.value), key);
       result = add(result, value, key);
       const update = newMessage({ key, start, end }, result, end, NO_HEADERS);
-      if (update.value !== null && sessions.length > 0) encodeBytes(store.valueCodec, update.value);
+      if (update.value !== null && sessions.length > 0) store.check(keyBytes, update, timestamp);
 
       for (const session of start === end ? [] : sessions) {
         const window = { key, start: session.start, end: session.end };

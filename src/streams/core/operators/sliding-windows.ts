@@ -27,8 +27,9 @@ export function aggregateSlidingWindows(spec: WindowedAggregation<WindowStore>):
     );
     return (message) => {
       if (dropIfNullKeyOrValue(task, message)) return;
+      store.checkTimestamp(message.timestamp);
       const closeMs = advanceStreamTime(observed, message) - graceMs;
-      if (message.timestamp + sizeMs < closeMs) return task.drop('late');
+      if (message.timestamp + sizeMs < closeMs) return task.dropLate(step, message, observed.ms);
       const insertion = new Insertion(task, spec, store, downstream, message, closeMs);
       if (message.timestamp < sizeMs) return insertion.insertEarly();
       insertion.insert();

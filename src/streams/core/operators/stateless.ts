@@ -38,10 +38,19 @@ export function mapValues(mapper: Callback): Operator {
 export function flatMapValues(mapper: Callback<Iterable<unknown>>): Operator {
   return (_task, { next }, step) =>
     (message) => {
-      for (const value of requireSync(mapper(message.value, message.key), step)) {
+      for (const value of requireList(requireSync(mapper(message.value, message.key), step))) {
         next(withValue(message, value));
       }
     };
+}
+
+/** Throws for a string or a `Buffer`, which are iterable but would be split into characters or bytes. */
+function requireList(values: Iterable<unknown>): Iterable<unknown> {
+  if (typeof values !== 'string' && !Buffer.isBuffer(values)) return values;
+  const kind = typeof values === 'string' ? 'string' : 'Buffer';
+  throw new TypeError(
+    `the callback returned a ${kind} instead of a list: return [value], or [...value] to split it`,
+  );
 }
 
 export function selectKey(selector: Callback): Operator {
@@ -140,4 +149,10 @@ export function sink(options: SinkOptions): Operator {
         headers,
       });
     };
+}
+
+/** Returns a sink that writes each record to the topic that `select` returns for it. */
+export function dynamicSink(select: Callback<SinkOptions>): Operator {
+  return (task, children, step) => (message) =>
+    sink(select(message.value, message.key))(task, children, step)(message);
 }

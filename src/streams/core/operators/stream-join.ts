@@ -1,5 +1,5 @@
 /** The windowed join of two streams. Each side stores its records and looks up those of the other. */
-import { encodeBytes } from '../codec.ts';
+import { encodeBytes, encodeNullable } from '../codec.ts';
 import { type Message, newMessage, type Receiver, withValue } from '../message.ts';
 import type { StorePlan } from '../stores/store-plan.ts';
 import type { UnmatchedStore } from '../stores/unmatched-store.ts';
@@ -9,6 +9,7 @@ import {
   type Combiner,
   dropIfNullKeyOrValue,
   type Operator,
+  reportIfExpired,
 } from './operator.ts';
 import { valueForCallback } from './table.ts';
 
@@ -37,12 +38,17 @@ type NextScan = { timestamp: number };
  * only once.
  */
 export function storeJoinSide(plan: StorePlan<WindowStore>): Operator {
-  return (task, { next }) => {
+  return (task, { next }, step) => {
     const store = task.store(plan);
     return (message) => {
       const { key, value } = message;
-      next(withValue(message, valueForCallback(value, key === null)));
-      if (key !== null) store.append(encodeBytes(store.keyCodec, key), message);
+      if (key === null) return next(withValue(message, value));
+      const keyBytes = encodeBytes(store.keyCodec, key);
+      const bytes = encodeNullable(store.valueCodec, value);
+      store.checkAppend(keyBytes, bytes, message);
+      reportIfExpired(task, step, store, message);
+      next(withValue(message, value));
+      store.append(keyBytes, bytes, message);
     };
   };
 }

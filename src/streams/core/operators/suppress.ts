@@ -29,15 +29,19 @@ export function suppress(spec: Suppression): Operator {
       const oldValue = encodeNullable(buffer.valueCodec, message.oldValue);
       const waiting = buffer.get(key);
       const timeMs = spec.isUntilWindowCloses ? (message.key as Windowed<unknown>).end : timestamp;
-      buffer.put(key, {
-        timestamp,
-        origin: task.origin,
-        headers,
-        priorValue: waiting === undefined ? oldValue : waiting.priorValue,
-        oldValue,
-        newValue: encodeNullable(buffer.valueCodec, message.value),
-        bufferTimeMs: waiting?.bufferTimeMs ?? timeMs,
-      });
+      buffer.put(
+        key,
+        {
+          timestamp,
+          origin: task.origin,
+          headers,
+          priorValue: waiting === undefined ? oldValue : waiting.priorValue,
+          oldValue,
+          newValue: encodeNullable(buffer.valueCodec, message.value),
+          bufferTimeMs: waiting?.bufferTimeMs ?? timeMs,
+        },
+        task.wallMs,
+      );
       const dueMs = advanceStreamTime(observed, message) - spec.waitMs;
       for (;;) {
         const due = buffer.takeFirst(buffer.size > spec.maxRecords ? Infinity : dueMs);

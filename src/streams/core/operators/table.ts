@@ -6,7 +6,14 @@ import type { SessionStore } from '../stores/session-store.ts';
 import type { Row, Store } from '../stores/store.ts';
 import type { StorePlan } from '../stores/store-plan.ts';
 import type { WindowStore } from '../stores/window-store.ts';
-import type { Callback, OldValues, Operator, TableView, TaskContext } from './operator.ts';
+import {
+  type Callback,
+  type OldValues,
+  type Operator,
+  reportIfExpired,
+  type TableView,
+  type TaskContext,
+} from './operator.ts';
 
 /**
  * Whether a table is materialized: its store, or null without one. The store is mutable, because a join that is added
@@ -41,9 +48,14 @@ function writer(
  * is materialized. It drops records with a null key.
  */
 export function tableSource(table: Materialization): Operator {
-  return (task, { next }) => {
+  return (task, { next }, step) => {
+    const store = table.store && task.store(table.store);
     const write = table.store ? writer(task, table.store, table.oldValues.isEnabled, next) : next;
-    return (message) => (message.key === null ? task.drop('null-key') : write(message));
+    return (message) => {
+      if (message.key === null) return task.drop('null-key');
+      if (store !== null) reportIfExpired(task, step, store, message);
+      write(message);
+    };
   };
 }
 

@@ -73,11 +73,12 @@ export function aggregateTimeWindows(spec: WindowedAggregation<WindowStore>): Op
       const { key, value, timestamp, headers } = message;
       if (key === null) return task.drop('null-key');
       const keyBytes = encodeBytes(store.keyCodec, key);
+      store.checkTimestamp(timestamp);
       const closeMs = advanceStreamTime(observed, message) - graceMs;
       for (let start = firstStart(timestamp); start <= timestamp; start += advanceMs) {
         const end = start + sizeMs;
         if (end <= closeMs) {
-          task.drop('late');
+          task.dropLate(step, message, observed.ms, start + advanceMs > timestamp);
           continue;
         }
         const old = store.get(keyBytes, start);

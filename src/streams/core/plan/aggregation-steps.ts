@@ -158,7 +158,7 @@ function addAggregator(
   name: string,
   aggregate: Aggregate,
   aggregation: Aggregation,
-  { onError }: StateOptions,
+  { onError, onLate }: StateOptions,
 ): Node {
   return input.graph.add({
     name,
@@ -167,6 +167,7 @@ function addAggregator(
     stores: () => [aggregate.store],
     waitsForStreamTime: aggregate.graceMs !== undefined,
     onError,
+    onLate,
   });
 }
 

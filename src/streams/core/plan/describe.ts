@@ -38,6 +38,7 @@ function describeNode(node: Node, shorten: (topic: string) => string): string[] 
     const topics = sources.map((source) => shorten(source.topic)).join(', ');
     return [`    Source: ${name} (topics: [${topics}])`, children];
   }
+  if (node.isDynamicSink) return [`    Sink: ${name} (extractor class: function)`, parents];
   if (sinkTopic !== undefined) return [`    Sink: ${name} (topic: ${shorten(sinkTopic)})`, parents];
   return [`    Processor: ${name} (stores: [${list(storesOfNode(node))}])`, children, parents];
 }

@@ -5,20 +5,29 @@
  * the internal topics of an application with `names: 'java'` the same in both languages.
  */
 import type { InternalCodec } from '../codec.ts';
-import { TopologyError } from '../errors.ts';
-import type { Header } from '../message.ts';
+import { type RecordError, TopologyError } from '../errors.ts';
+import type { Header, InputRecord } from '../message.ts';
 import type { Operator } from '../operators/operator.ts';
 import type { StorePlan } from '../stores/store-plan.ts';
 
 /**
- * What happens to a record that cannot be decoded, or for which a callback throws: `'fail'` stops the
- * application with a `RecordError`, `'skip'` logs a warning and continues, and `{ deadLetter }` writes
- * the input record to that topic and continues.
+ * What happens to a record that fails: `'fail'` stops the application with a `RecordError`, `'skip'` logs a warning and
+ * continues, and `{ deadLetter }` writes the input record to that topic and continues.
+ */
+export type ErrorAction = 'fail' | 'skip' | { readonly deadLetter: string };
+
+/** The bytes of a record that has failed. Its position is in the `RecordError`. */
+export type FailedRecord = Omit<InputRecord, 'offset'>;
+
+/**
+ * The action for a record that cannot be decoded, for which a callback throws, or whose result the broker refuses. A
+ * function chooses the action for each record.
  *
  * @example
  * streams('shop', { onError: { deadLetter: 'shop-failed' } });
+ * streams('shop', { onError: (error) => (error.kind === 'decode' ? 'skip' : 'fail') });
  */
-export type OnError = 'fail' | 'skip' | { readonly deadLetter: string };
+export type OnError = ErrorAction | ((error: RecordError, record: FailedRecord) => ErrorAction);
 
 export type TimestampExtractor = (
   value: unknown,
@@ -37,6 +46,8 @@ export type SourceTopic = {
    */
   readonly isTable: boolean;
   readonly extractTimestamp?: TimestampExtractor | undefined;
+  /** How far a record's time may be ahead of the wall clock. A later record cannot be decoded. */
+  readonly maxFutureMs?: number | undefined;
   /** Where to start if the group has no committed offset. */
   readonly offsetReset?: 'earliest' | 'latest' | undefined;
 };
@@ -61,7 +72,10 @@ export type NodeSpec = {
   readonly stores?: () => readonly StorePlan[];
   readonly sources?: readonly SourceTopic[];
   readonly sinkTopic?: string;
+  /** True for a sink that chooses the topic of each record. */
+  readonly isDynamicSink?: boolean;
   readonly asyncStep?: AsyncStep;
+  readonly onLate?: OnError | undefined;
   readonly onError?: OnError | undefined;
   /** True for left and outer joins. Repartition topics upstream of such a node keep records with a null key. */
   readonly usesNullKeys?: boolean;
@@ -106,6 +120,7 @@ export type GraphOptions = {
   readonly defaultValueCodec: InternalCodec;
   readonly countCodec: InternalCodec;
   readonly onError: OnError;
+  readonly onLate: OnError;
 };
 
 export class Graph {
@@ -115,6 +130,8 @@ export class Graph {
   readonly globalTables: GlobalTablePlan[] = [];
   /** Sets of topics that must have the same number of partitions. */
   readonly copartitioned: (readonly string[])[] = [];
+  /** The joins whose sides encode equal keys differently, each with a description for messages. */
+  readonly keyMismatches: { readonly topics: readonly string[]; readonly text: string }[] = [];
   /** True after `start()` or `test()`. Running tasks share the graph, so no more steps can be added. */
   isFrozen = false;
   private counter = 0;
@@ -195,6 +212,7 @@ export type StateOptions = {
   readonly value?: InternalCodec | undefined;
   readonly historyMs?: number | undefined;
   readonly retentionMs?: number | undefined;
+  readonly onLate?: OnError | undefined;
   readonly onError?: OnError | undefined;
 };
 

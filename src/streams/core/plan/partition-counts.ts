@@ -26,7 +26,7 @@ export type Layout = {
  * Returns the tasks of a topology and the partition count of each of its topics.
  *
  * @param knownCounts The partition counts of the application's input and output topics.
- * @throws {TopologyError} If joined topics have different partition counts.
+ * @throws {TopologyError} If joined topics have different partition counts, or partition their keys differently.
  */
 export function planLayout(topology: Topology, knownCounts: ReadonlyMap<string, number>): Layout {
   const counts = new Map(knownCounts);
@@ -43,6 +43,10 @@ export function planLayout(topology: Topology, knownCounts: ReadonlyMap<string, 
   for (const groups of groupByShared(graph.copartitioned, (topics) => topics)) {
     copartition(topology, [...new Set(groups.flat())], counts);
   }
+  const mismatch = graph.keyMismatches.find(({ topics }) =>
+    topics.some((it) => counts.get(it)! > 1),
+  );
+  if (mismatch !== undefined) throw new TopologyError(mismatch.text);
   const tasks = subtopologies.flatMap((subtopology) => {
     const topics = subtopology.sources.map((source) => source.topic);
     const taskCount = Math.max(...topics.map((topic) => counts.get(topic)!));

@@ -1,5 +1,6 @@
 /** The joins of a stream with a stream, a table or a global table. */
-import { type InternalCodec, isSameCodec } from '../codec.ts';
+import { fromByteString } from '../byte-string.ts';
+import { decodeBytes, encodeBytes, type InternalCodec, isSameCodec } from '../codec.ts';
 import { TopologyError } from '../errors.ts';
 import { type LookupJoin, lookupJoin } from '../operators/lookup-join.ts';
 import type { Callback, Combiner } from '../operators/operator.ts';
@@ -29,17 +30,48 @@ import type { TablePlan } from './table-steps.ts';
 
 /**
  * Throws if one side of a join has an explicit key codec and the other has the default codec. Equal keys would then be
- * encoded differently and be in different partitions, so the join would silently miss them.
+ * encoded differently and be in different partitions, so the join would silently miss them. Two explicit codecs that
+ * differ are noted in the graph instead, because such a join works with a single partition.
  */
 export function requireSameKeyEncoding(left: BasePlan, right: BasePlan): void {
   const { defaultKeyCodec } = left.graph.options;
   const [a, b] = [keyCodecOf(left), keyCodecOf(right)];
-  if (isSameCodec(a, b) || (a !== defaultKeyCodec && b !== defaultKeyCodec)) return;
-  if (left.graph.options.hasJavaNames) return;
+  if (isSameCodec(a, b)) return;
+  if ((a !== defaultKeyCodec && b !== defaultKeyCodec) || left.graph.options.hasJavaNames) {
+    noteKeyMismatch(left, right);
+    return;
+  }
   throw new TopologyError(
     `cannot join ${left.node.name} with ${right.node.name}: only one side has a key codec. ` +
       'Pass the option "key" to the step that changed the key of the other side.',
   );
+}
+
+/** Keys with which two codecs are compared. */
+const SAMPLE_KEYS: readonly unknown[] = [1, 'a', 1n];
+
+function noteKeyMismatch(left: BasePlan, right: BasePlan): void {
+  for (const key of SAMPLE_KEYS) {
+    const [a, b] = [left, right].map((side) => sampleHex(keyCodecOf(side), key));
+    if (a === null || b === null || a === b) continue;
+    const [leftTopics, rightTopics] = [left, right].map((it) => `"${it.topics.join('", "')}"`);
+    const text =
+      `${leftTopics} and ${rightTopics} are joined, but their key codecs partition equal keys differently: ` +
+      `the key ${key} is 0x${a} in one and 0x${b} in the other. Add repartition({ key }) to one side, with the ` +
+      'codec of the other.';
+    left.graph.keyMismatches.push({ topics: left.topics, text });
+    return;
+  }
+}
+
+/** Returns the bytes of a key in hexadecimal, or null if the codec is not for keys of that type. */
+function sampleHex(codec: InternalCodec, key: unknown): string | null {
+  try {
+    const bytes = encodeBytes(codec, key);
+    return decodeBytes(codec, bytes) === key ? fromByteString(bytes).toString('hex') : null;
+  } catch {
+    return null;
+  }
 }
 
 export type StreamJoinOptions = StateOptions &
@@ -55,7 +87,7 @@ export function addStreamJoin(
   options: StreamJoinOptions,
 ): StreamPlan {
   const { graph } = stream;
-  const { stepName, onError } = options;
+  const { stepName, onError, onLate } = options;
   graph.requireName(options.storeName, 'a join of two streams');
   // The side that is not repartitioned determines the key codec of the join.
   const [fixed, moved] = other.needsRepartition ? [stream, other] : [other, stream];
@@ -85,6 +117,7 @@ export function addStreamJoin(
       operator: storeJoinSide(own),
       stores: () => [own],
       usesNullKeys: type !== 'inner',
+      onLate,
       onError,
     });
     return graph.add({

@@ -2,7 +2,13 @@
 import { type InternalCodec, isSameCodec } from '../codec.ts';
 import { TopologyError } from '../errors.ts';
 import type { Callback, Operator } from '../operators/operator.ts';
-import { branch, passThrough, type SinkOptions, sink } from '../operators/stateless.ts';
+import {
+  branch,
+  dynamicSink,
+  passThrough,
+  type SinkOptions,
+  sink,
+} from '../operators/stateless.ts';
 import type { Graph, Node, NodeSpec, SourceTopic, StepOptions, StreamPlan } from './graph.ts';
 
 /** Adds the node that reads the topics. Streams of the same topics share one node. */
@@ -87,6 +93,16 @@ export function addSink(stream: StreamPlan, spec: SinkOptions, options: StepOpti
   const name = graph.nameOr(options.name, '', 'KSTREAM-SINK-');
   const { onError } = options;
   graph.add({ name, parents: [node], operator: sink(spec), sinkTopic: spec.topic, onError });
+}
+
+export function addDynamicSink(
+  stream: StreamPlan,
+  select: Callback<SinkOptions>,
+  { name, onError }: StepOptions,
+): void {
+  const { graph, node } = stream;
+  const spec = { parents: [node], operator: dynamicSink(select), isDynamicSink: true, onError };
+  graph.add({ name: graph.nameOr(name, '', 'KSTREAM-SINK-'), ...spec });
 }
 
 export function addMerge(stream: StreamPlan, other: StreamPlan, name?: string): StreamPlan {

@@ -105,7 +105,7 @@ export function buildTopology(graph: Graph): Topology {
     ...subtopologies.flatMap((it) => it.sources),
     ...globalTables.map((it) => it.source),
   ];
-  const policies = [graph.options.onError, ...nodes.map((node) => node.onError)];
+  const policies = [graph.options, ...nodes].flatMap(({ onError, onLate }) => [onError, onLate]);
   return {
     ...{ graph, applicationId, subtopologies, globalTables, internalTopics },
     inputTopics: own(sources.map((source) => source.topic)),

@@ -32,7 +32,9 @@ export class GraceBuffer extends Store {
   add(key: ByteString, record: BufferedRecord, wallMs: number): void {
     const sequence = int32Bytes(this.sequence.nextSequence());
     const changelogKey = `\0${int64Bytes(record.timestamp)}${key}${sequence}`;
-    this.write(changelogKey, encodeBufferedRecord(record), wallMs);
+    const value = encodeBufferedRecord(record);
+    this.host.check(wallMs, changelogKey, value);
+    this.write(changelogKey, value, wallMs);
   }
 
   /** Removes and returns the oldest record if its timestamp is at most `maxMs`. */

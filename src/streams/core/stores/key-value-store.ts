@@ -46,14 +46,16 @@ export class KeyValueStore extends Store implements TableStore {
     deletionMs: number = update.timestamp,
   ): void {
     const value = encodeNullable(this.valueCodec, update.value);
-    this.restore(key, value, update.timestamp);
     const logTimeMs = value === null ? deletionMs : update.timestamp;
+    this.host.check(logTimeMs, key, value);
+    this.restore(key, value, update.timestamp);
     this.publish(key, old?.value ?? null, value, logTimeMs, update, downstream);
   }
 
   /** Stores a value, bypassing the record cache, and writes it to the changelog with the record's headers. */
   putWithHeaders(key: ByteString, { value, timestamp, headers }: Message): void {
     const bytes = encodeNullable(this.valueCodec, value);
+    this.host.check(timestamp, key, bytes, headers);
     this.restore(key, bytes, timestamp);
     this.host.log(key, bytes, timestamp, headers);
   }

@@ -36,7 +36,7 @@ export class SessionStore extends Store {
     this.latestEndMs = new StoredNumber(host, 'observed', NO_TIME);
   }
 
-  private get firstLiveMs(): number {
+  override get firstLiveMs(): number {
     return this.latestEndMs.value - this.retentionMs + 1;
   }
 
@@ -54,11 +54,20 @@ export class SessionStore extends Store {
     return rows;
   }
 
+  /** Throws if `put` would, because the value cannot be encoded or the changelog refuses it. */
+  check(key: ByteString, update: Message, logTimeMs: number): void {
+    this.host.check(
+      logTimeMs,
+      key + suffixOf(update),
+      encodeNullable(this.valueCodec, update.value),
+    );
+  }
+
   /** Stores the session in `update`, or deletes it if the value is null. */
   put(key: ByteString, update: Message, logTimeMs: number, downstream: Downstream | null): void {
-    const { start, end } = update.key as Windowed<unknown>;
-    const suffix = int64Bytes(end) + int64Bytes(start);
+    const suffix = suffixOf(update);
     const value = encodeNullable(this.valueCodec, update.value);
+    this.host.check(logTimeMs, key + suffix, value);
     const oldValue = this.sessions.get(terminatedKey(key) + suffix) ?? null;
     this.write(key, suffix, value);
     this.publish(key + suffix, oldValue, value, logTimeMs, update, downstream);
@@ -103,6 +112,11 @@ export class SessionStore extends Store {
     this.sessions.put(terminatedKey(key) + suffix, value);
     this.byEnd.put(suffix + key, value === null ? null : '');
   }
+}
+
+function suffixOf({ key }: Message): ByteString {
+  const { start, end } = key as Windowed<unknown>;
+  return int64Bytes(end) + int64Bytes(start);
 }
 
 function localKeyOf(indexKey: ByteString): ByteString {

@@ -7,9 +7,16 @@
  */
 import { messageOf } from '../../../base/error-message.ts';
 import { type ByteString, fromByteString, int64At, int64Bytes } from '../byte-string.ts';
-import { decodeBytes, type InternalCodec } from '../codec.ts';
+import { decodeBytes, type InternalCodec, type Windowed } from '../codec.ts';
 import { StreamsError } from '../errors.ts';
-import { type Header, type Message, newMessage, type Origin, type Receiver } from '../message.ts';
+import {
+  copyHeaders,
+  type Header,
+  type Message,
+  newMessage,
+  type Origin,
+  type Receiver,
+} from '../message.ts';
 import { type BufferedTable, ENTRY_OVERHEAD_BYTES } from './buffered-table.ts';
 
 /** What a task provides to one of its stores. */
@@ -18,6 +25,13 @@ export type StoreHost = {
   readonly keyCodec: InternalCodec;
   readonly valueCodec: InternalCodec;
   table(name: string): BufferedTable;
+  /** Throws if the broker would refuse this changelog record. A store calls it before it changes anything. */
+  check(
+    timeMs: number,
+    key?: ByteString,
+    value?: ByteString | null,
+    headers?: readonly Header[],
+  ): void;
   log(key: ByteString, value: ByteString | null, timeMs: number, headers?: readonly Header[]): void;
 };
 
@@ -79,6 +93,19 @@ export abstract class Store {
     this.valueCodec = host.valueCodec;
   }
 
+  /** The oldest time that the store keeps. It ignores older writes. */
+  get firstLiveMs(): number {
+    return -Infinity;
+  }
+
+  /**
+   * Throws if the changelog does not accept the timestamp. Operators call it before they advance their stream time, so
+   * that a refused record closes no windows.
+   */
+  checkTimestamp(timestamp: number): void {
+    this.host.check(timestamp);
+  }
+
   /** Applies a record of the changelog. */
   abstract restore(key: ByteString, value: ByteString | null, timestamp: number): void;
 
@@ -132,12 +159,14 @@ export abstract class Store {
       downstream?.next(update);
       return;
     }
-    const { key, timestamp, headers } = update;
+    const { timestamp } = update;
+    const headers = copyHeaders(update.headers);
+    if (headers.length > 0) context.cachedBytes += headerBytes(headers);
     const { topic, offset } = context.origin;
     let cached = this.cache.get(changelogKey);
     if (cached === undefined) {
       cached = {
-        key,
+        key: copyKey(update.key),
         oldBytes,
         downstream,
         newBytes,
@@ -152,6 +181,7 @@ export abstract class Store {
       context.cachedBytes += 2 * ENTRY_OVERHEAD_BYTES;
     } else {
       context.cachedBytes += (newBytes?.length ?? 0) - (cached.newBytes?.length ?? 0);
+      if (cached.headers.length > 0) context.cachedBytes -= headerBytes(cached.headers);
       cached.newBytes = newBytes;
       cached.logTimeMs = logTimeMs;
       cached.timestamp = timestamp;
@@ -182,6 +212,23 @@ export abstract class Store {
       downstream.next(newMessage(key, this.decodeValue(newBytes), timestamp, headers, oldValue));
     }
   }
+}
+
+/** Copies a key of the `bytes` codec, which is a view that would keep a whole fetch response in memory. */
+function copyKey(key: unknown): unknown {
+  if (typeof key !== 'object') return key;
+  if (Buffer.isBuffer(key)) return Buffer.from(key);
+  const window = key as Windowed<unknown>;
+  return Buffer.isBuffer(window.key) && 'start' in window
+    ? { ...window, key: Buffer.from(window.key) }
+    : key;
+}
+
+function headerBytes(headers: readonly Header[]): number {
+  let bytes = 0;
+  for (const { key, value } of headers)
+    bytes += key.length + (value?.length ?? 0) + ENTRY_OVERHEAD_BYTES;
+  return bytes;
 }
 
 /** A number that is committed with a store's data, such as the highest time that the store has seen. */

@@ -36,8 +36,10 @@ export class SuppressBuffer extends Store {
     return stored === undefined ? undefined : decodeBufferedRecord(stored);
   }
 
-  put(key: ByteString, record: BufferedRecord): void {
-    this.restore(key, encodeBufferedRecord(record));
+  put(key: ByteString, record: BufferedRecord, wallMs: number): void {
+    const value = encodeBufferedRecord(record);
+    this.host.check(wallMs, key, value, FORMAT_HEADERS);
+    this.restore(key, value);
     this.dirtyKeys.add(key);
   }
 

@@ -54,6 +54,7 @@ export class UnmatchedStore extends Store {
     const id = idOf(timestamp, isLeft, key);
     const elements = [...parseList(this.records.get(id)), sideByte(isLeft) + value];
     const list = VARIABLE_SIZE + int32Bytes(elements.length) + elements.map(sized).join('');
+    this.host.check(timestamp, id, list);
     this.records.put(id, list);
     this.host.log(id, list, timestamp);
   }

@@ -36,13 +36,13 @@ export class VersionedStore extends Store implements TableStore {
     this.observedMs = new StoredNumber(host, 'observed', NO_TIME);
   }
 
-  private get historyStartMs(): number {
+  override get firstLiveMs(): number {
     return this.observedMs.value - this.historyMs;
   }
 
   get(key: ByteString, asOfMs: number = Infinity): Row | undefined {
     // For a time before the history retention, only the key's latest version can be returned.
-    const entry = this.find(key, asOfMs < this.historyStartMs ? Infinity : asOfMs);
+    const entry = this.find(key, asOfMs < this.firstLiveMs ? Infinity : asOfMs);
     if (entry === undefined || entry[1] === DELETED || timeOf(entry) > asOfMs) return undefined;
     return { key, value: entry[1].slice(1), timestamp: timeOf(entry), start: 0, end: 0 };
   }
@@ -50,16 +50,17 @@ export class VersionedStore extends Store implements TableStore {
   put(key: ByteString, _old: unknown, update: Message, downstream: Downstream | null): void {
     const { timestamp } = update;
     const value = encodeNullable(this.valueCodec, update.value);
+    this.host.check(timestamp, key, value);
     // As in Java, even a write older than the history retention goes to the changelog. `restore` ignores it.
     this.host.log(key, value, timestamp);
-    if (timestamp < this.historyStartMs) return;
+    if (timestamp < this.firstLiveMs) return;
     const latest = this.find(key, Infinity);
     this.restore(key, value, timestamp);
     downstream?.next({ ...update, isLatest: latest === undefined || timeOf(latest) <= timestamp });
   }
 
   restore(key: ByteString, value: ByteString | null, timestamp: number): void {
-    if (timestamp < Math.max(0, this.historyStartMs)) return;
+    if (timestamp < Math.max(0, this.firstLiveMs)) return;
     const time = int64Bytes(timestamp);
     const stored = value === null ? this.deletion(key, timestamp) : `\x01${value}`;
     this.versions.put(terminatedKey(key) + time, stored);
@@ -103,7 +104,7 @@ export class VersionedStore extends Store implements TableStore {
    */
   private expire(): void {
     for (;;) {
-      const [indexKey] = this.byTime.first(this.historyStartMs - 1) ?? [];
+      const [indexKey] = this.byTime.first(this.firstLiveMs - 1) ?? [];
       if (indexKey === undefined) return;
       this.byTime.put(indexKey, null);
       const prefix = terminatedKey(indexKey.slice(8));

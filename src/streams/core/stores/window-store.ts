@@ -8,7 +8,7 @@
  * operator can still emit a window that the same record both closes and expires.
  */
 import { type ByteString, int32At, int32Bytes, int64At, int64Bytes } from '../byte-string.ts';
-import { encodeBytes, encodeNullable } from '../codec.ts';
+import { encodeNullable } from '../codec.ts';
 import { type Message, NO_TIME } from '../message.ts';
 import type { BufferedTable } from './buffered-table.ts';
 import { scan } from './engine.ts';
@@ -46,7 +46,7 @@ export class WindowStore extends Store {
     this.sequence = new StoredNumber(host, 'sequence', 0);
   }
 
-  private get firstLiveMs(): number {
+  override get firstLiveMs(): number {
     return this.latestStartMs.value - this.retentionMs + 1;
   }
 
@@ -69,13 +69,18 @@ export class WindowStore extends Store {
   ): void {
     const value = encodeNullable(this.valueCodec, update.value);
     const suffix = int64Bytes(start) + NO_SEQUENCE;
+    this.host.check(update.timestamp, key + suffix, value);
     this.write(key, suffix, value, update.timestamp, old !== undefined);
     this.publish(key + suffix, old?.value ?? null, value, update.timestamp, update, downstream);
   }
 
+  /** Throws if the changelog would refuse what `append` writes. */
+  checkAppend(key: ByteString, bytes: ByteString | null, { timestamp, headers }: Message): void {
+    this.host.check(timestamp, key + int64Bytes(timestamp) + NO_SEQUENCE, bytes, headers);
+  }
+
   /** Adds a record of a stream join. Records with the same key and timestamp are all kept. */
-  append(key: ByteString, { value, timestamp, headers }: Message): void {
-    const bytes = value === null ? null : encodeBytes(this.valueCodec, value);
+  append(key: ByteString, bytes: ByteString | null, { timestamp, headers }: Message): void {
     const suffix = int64Bytes(timestamp) + int32Bytes(this.sequence.nextSequence());
     this.write(key, suffix, bytes, timestamp, false);
     this.host.log(key + suffix, bytes, timestamp, headers);

@@ -41,7 +41,8 @@ export function applyGlobalRecord(
     if (cause instanceof StreamsError) throw cause;
     const origin = { topic: source.topic, partition, offset: record.offset };
     const error = new RecordError('decode', table.sourceName, origin, cause);
-    if ((table.onError ?? topology.graph.options.onError) === 'fail') throw error;
+    const policy = table.onError ?? topology.graph.options.onError;
+    if ((typeof policy === 'function' ? policy(error, record) : policy) === 'fail') throw error;
     return error;
   }
 }

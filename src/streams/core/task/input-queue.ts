@@ -30,14 +30,19 @@ export class InputQueue {
   /** The wall time at which the queue became empty with nothing left to fetch. Null while it has records or lag. */
   idleSinceMs: number | null = null;
   bufferedBytes = 0;
-  private readonly partition: number;
+  private readonly task: { readonly partition: number; readonly wallMs: number };
   private readonly fail: DecodeFailure;
   private readonly chunks: RingQueue<InputChunk> = new RingQueue();
   private head: DecodedInput | null = null;
 
-  constructor(source: SourceTopic, partition: number, position: number, fail: DecodeFailure) {
+  constructor(
+    source: SourceTopic,
+    task: InputQueue['task'],
+    position: number,
+    fail: DecodeFailure,
+  ) {
     this.source = source;
-    this.partition = partition;
+    this.task = task;
     this.position = position;
     this.fail = fail;
   }
@@ -76,9 +81,15 @@ export class InputQueue {
 
   private decode(record: InputRecord): DecodedInput | null {
     const { offset, key, value } = record;
-    const origin = { topic: this.source.topic, partition: this.partition, offset, key, value };
+    const origin = { topic: this.source.topic, partition: this.task.partition, offset, key, value };
     try {
-      return { message: decodeRecord(this.source, record), origin };
+      const message = decodeRecord(this.source, record);
+      const { maxFutureMs = Infinity } = this.source;
+      const aheadMs = message.timestamp - this.task.wallMs;
+      if (aheadMs <= maxFutureMs) return { message, origin };
+      throw new RangeError(
+        `its time ${message.timestamp} is ${aheadMs} ms in the future, and "maxFuture" allows ${maxFutureMs} ms`,
+      );
     } catch (error) {
       this.fail(origin, record, error);
       return null;

@@ -5,11 +5,23 @@
  * therefore rolls the stores back. A standby task has a `TaskState` but no `Task`.
  */
 import { fromByteString, toByteString } from '../byte-string.ts';
-import { BY_KEY, type InputRecord, NO_HEADERS, type OutputRecord } from '../message.ts';
+import {
+  BY_KEY,
+  type InputRecord,
+  NO_HEADERS,
+  type OutputPort,
+  type OutputRecord,
+} from '../message.ts';
 import { BufferedTable } from '../stores/buffered-table.ts';
 import type { Checkpoint, TaskStorage } from '../stores/engine.ts';
 import type { Store } from '../stores/store.ts';
 import type { StorePlan } from '../stores/store-plan.ts';
+
+/** The number of records in the outbox at which it is drained, also in the middle of a callback. */
+const DRAIN_RECORDS = 4096;
+
+/** The port of a host whose topics accept every record, and which empties the outbox between records. */
+export const UNLIMITED_OUTPUT: OutputPort = { check: () => {}, drain: () => {} };
 
 export class TaskState {
   /**
@@ -22,6 +34,7 @@ export class TaskState {
    * runtime advances it.
    */
   readonly checkpoints: Map<string, Checkpoint>;
+  readonly output: OutputPort;
   private readonly storage: TaskStorage;
   private readonly tableByName: Map<string, BufferedTable> = new Map();
   private readonly usage = { bytes: 0 };
@@ -31,8 +44,10 @@ export class TaskState {
     storage: TaskStorage,
     changelogByStore: ReadonlyMap<StorePlan, string>,
     partition: number = BY_KEY,
+    output: OutputPort = UNLIMITED_OUTPUT,
   ) {
     this.storage = storage;
+    this.output = output;
     this.checkpoints = new Map(storage.checkpoints);
     this.storeByPlan = new Map(
       [...changelogByStore].map(([plan, topic]) => [plan, this.open(plan, topic, partition)]),
@@ -42,6 +57,10 @@ export class TaskState {
   /** An estimate of the memory that uncommitted writes take. */
   get uncommittedBytes(): number {
     return this.usage.bytes;
+  }
+
+  emit(record: OutputRecord): void {
+    if (this.outbox.push(record) % DRAIN_RECORDS === 0) this.output.drain();
   }
 
   /** Applies a record of a store's changelog. */
@@ -63,8 +82,9 @@ export class TaskState {
     return plan.open({
       ...{ name, keyCodec, valueCodec },
       table: (suffix) => this.table(`${name}/${suffix}`),
+      check: (timeMs, key, value, headers) => this.output.check(topic, timeMs, key, value, headers),
       log: (key, value, timestamp, headers = NO_HEADERS) => {
-        this.outbox.push({
+        this.emit({
           topic,
           partition,
           windowBytes: 0,

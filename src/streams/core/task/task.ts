@@ -7,9 +7,16 @@
  * to Kafka, and then commits the task's state. After an error the task and its state must be discarded.
  */
 import { utf8Bytes } from '../byte-string.ts';
-import { RecordError, StreamsError, TopologyError } from '../errors.ts';
+import {
+  LateRecordError,
+  RecordError,
+  RefusedRecordError,
+  StreamsError,
+  TopologyError,
+} from '../errors.ts';
 import {
   type Header,
+  type Message,
   NO_HEADERS,
   NO_TIME,
   type Origin,
@@ -24,7 +31,7 @@ import type { Store } from '../stores/store.ts';
 import type { StorePlan } from '../stores/store-plan.ts';
 import { type AsyncCall, AsyncStages, type CallOutcome } from './async-stages.ts';
 import { connect } from './dataflow.ts';
-import { deadLetter } from './dead-letter.ts';
+import { deadLetters } from './dead-letter.ts';
 import { InputQueue } from './input-queue.ts';
 import { decodeOffsetMetadata, encodeOffsetMetadata } from './offset-metadata.ts';
 import { Punctuations } from './punctuations.ts';
@@ -34,11 +41,21 @@ export type CommittedOffset = { readonly offset: number; readonly metadata: stri
 
 export type TaskSettings = {
   readonly onError: OnError;
+  readonly onLate: OnError;
   readonly partitionCounts: ReadonlyMap<string, number>;
   readonly globalStores: ReadonlyMap<StorePlan, Store>;
   readonly hasCache: boolean;
   /** Java's `max.task.idle.ms`. -1 never waits for an input that has no buffered records. */
   readonly maxIdleMs: number;
+};
+
+/** The records that one step has dropped as late, and the last of them. */
+export type LateRecords = {
+  readonly count: number;
+  readonly origin: Pick<Origin, 'topic' | 'partition' | 'offset'>;
+  readonly timestamp: number;
+  /** The step's stream time. */
+  readonly timeMs: number;
 };
 
 type Input = { readonly queue: InputQueue; readonly receive: Receiver };
@@ -52,6 +69,12 @@ export class Task implements TaskContext {
   /** The errors of records that were skipped or sent to a dead letter topic. The runtime removes and logs them. */
   readonly skipped: RecordError[] = [];
   readonly dropCounts: Map<DropReason, number> = new Map();
+  /** The late records by step. The runtime removes and logs them. */
+  readonly lateByStep: Map<string, LateRecords> = new Map();
+  /** The time from the timestamp of an input record until its processing: for the last record, and for all. */
+  readonly latency: { lastMs: number; totalMs: number } = { lastMs: NaN, totalMs: 0 };
+  /** What the host must run when it closes the task. */
+  readonly closeHooks: (() => void)[] = [];
   wallMs: number;
   streamTimeMs: number = NO_TIME;
   origin: Origin;
@@ -142,6 +165,8 @@ export class Task implements TaskContext {
       if (input === undefined) break;
       const { message, origin } = input.queue.take();
       if (message.timestamp > this.streamTimeMs) this.streamTimeMs = message.timestamp;
+      this.latency.lastMs = Math.max(0, wallMs - message.timestamp);
+      this.latency.totalMs += this.latency.lastMs;
       this.origin = origin;
       input.receive(message);
     }
@@ -222,6 +247,10 @@ export class Task implements TaskContext {
     this.commitHooks.push(run);
   }
 
+  onClose(run: () => void): void {
+    this.closeHooks.push(run);
+  }
+
   requestCommit(): void {
     this.isCommitRequested = true;
   }
@@ -231,18 +260,39 @@ export class Task implements TaskContext {
   }
 
   send(record: OutputRecord): void {
-    this.state.outbox.push(record);
+    const { topic, timestamp, key, value, headers } = record;
+    this.state.output.check(topic, timestamp, key, value, headers);
+    this.state.emit(record);
   }
 
   drop(reason: DropReason): void {
     this.dropCounts.set(reason, (this.dropCounts.get(reason) ?? 0) + 1);
   }
 
+  dropLate(step: string, message: Message, timeMs: number, isLost = true): void {
+    const { origin } = this;
+    const { timestamp } = message;
+    const count = 1 + (this.lateByStep.get(step)?.count ?? 0);
+    const { topic, partition, offset } = origin;
+    this.lateByStep.set(step, { count, origin: { topic, partition, offset }, timestamp, timeMs });
+    this.drop('late');
+    const policy = this.nodeOf(step).onLate ?? this.settings.onLate;
+    if (!isLost || policy === 'skip') return;
+    const cause = new LateRecordError(
+      `its time ${timestamp} is too far behind the stream time ${timeMs}`,
+    );
+    this.apply(policy, new RecordError('process', step, origin, cause), origin, message);
+  }
+
+  private nodeOf(step: string): Node {
+    return this.spec.subtopology.nodes.find(({ name }) => name === step)!;
+  }
+
   private openInputs(node: Node, committed: ReadonlyMap<string, CommittedOffset>): void {
     for (const source of node.sources ?? []) {
       if (!this.spec.inputTopics.includes(source.topic)) continue;
       const { offset = -1, metadata = '' } = committed.get(source.topic) ?? {};
-      const queue = new InputQueue(source, this.partition, offset, (origin, record, error) =>
+      const queue = new InputQueue(source, this, offset, (origin, record, error) =>
         this.fail('decode', node, origin, record, error),
       );
       const { partitionTimeMs, timeByName } = decodeOffsetMetadata(metadata);
@@ -301,7 +351,7 @@ export class Task implements TaskContext {
       try {
         due.run(timestamp);
       } catch (error) {
-        const node = this.spec.subtopology.nodes.find(({ name }) => name === due.step)!;
+        const node = this.nodeOf(due.step);
         this.fail('process', node, this.origin, { timestamp, headers: NO_HEADERS }, error);
       }
     }
@@ -325,15 +375,32 @@ export class Task implements TaskContext {
   ): void {
     if (cause instanceof StreamsError) throw cause;
     const error = new RecordError(action, node.name, origin, cause);
-    const policy = node.onError ?? this.settings.onError;
-    if (policy === 'fail') throw error;
-    if (policy !== 'skip') {
-      const timestamp = record.timestamp < 0 ? this.wallMs : record.timestamp;
-      this.send(
-        deadLetter(policy.deadLetter, origin, { timestamp, headers: record.headers }, cause),
-      );
-    }
+    this.apply(node.onError ?? this.settings.onError, error, origin, record);
     this.drop('error');
     this.skipped.push(error);
+  }
+
+  private apply(
+    policy: OnError,
+    error: RecordError,
+    origin: Origin,
+    { timestamp, headers }: Pick<Message, 'timestamp' | 'headers'>,
+  ): void {
+    const record = { key: origin.key, value: origin.value, timestamp, headers };
+    const action = typeof policy === 'function' ? policy(error, record) : policy;
+    if (action === 'fail') throw error;
+    if (action === 'skip') return;
+    let refusal = '';
+    for (const letter of deadLetters(action.deadLetter, origin, record, error.cause, this.wallMs)) {
+      try {
+        this.send(letter);
+        return;
+      } catch (cause) {
+        if (!(cause instanceof RefusedRecordError)) throw cause;
+        refusal ||= cause.message;
+      }
+    }
+    error.message += `. Its dead letter cannot be written either: ${refusal}`;
+    throw error;
   }
 }

@@ -1,5 +1,5 @@
-import { partitionOfKey } from '../../client/producer/partitioner.ts';
-import { BY_KEY, type OutputRecord } from '../core/message.ts';
+import { partitionOfKey } from '../../../client/producer/partitioner.ts';
+import { BY_KEY, type OutputRecord } from '../../core/message.ts';
 
 /**
  * Returns the partition of an output record: the explicit one, or murmur2 of the key. A record without a key uses its

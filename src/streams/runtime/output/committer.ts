@@ -1,20 +1,22 @@
 /** Produces the tasks' records and commits their offsets, with or without transactions. */
-import type { Client } from '../../client/client.ts';
-import type { NewOffset } from '../../client/commit-offsets.ts';
-import type { Member } from '../../client/group/member.ts';
-import { KafkaError, UnavailableError } from '../../client/kafka-error.ts';
-import { topicPartitionKey } from '../../client/partition-offsets.ts';
-import { Producer } from '../../client/producer/producer.ts';
+
+import type { Client } from '../../../client/client.ts';
+import type { NewOffset } from '../../../client/commit-offsets.ts';
+import type { Member } from '../../../client/group/member.ts';
+import { KafkaError, RefusedError, UnavailableError } from '../../../client/kafka-error.ts';
+import { topicPartitionKey } from '../../../client/partition-offsets.ts';
+import { Producer } from '../../../client/producer/producer.ts';
 import {
   AbortableTransactionError,
   ProducerFencedError,
-} from '../../client/producer/producer-types.ts';
-import { withRetries } from '../../client/retries.ts';
-import { newUuid } from '../../platform/new-uuid.ts';
-import { ErrorCode } from '../../protocol/error-codes.ts';
+} from '../../../client/producer/producer-types.ts';
+import { withRetries } from '../../../client/retries.ts';
+import { newUuid } from '../../../platform/new-uuid.ts';
+import { ErrorCode } from '../../../protocol/error-codes.ts';
+import type { Settings } from '../settings.ts';
+import type { RunningTask } from '../task-set.ts';
 import { partitionOf } from './partitioning.ts';
-import type { Settings } from './settings.ts';
-import type { RunningTask } from './task-set.ts';
+import { type TopicLimits, UnusableTopicError } from './topic-limits.ts';
 
 /**
  * The error codes which mean that the instance's producer or group membership was fenced. The instance recovers by
@@ -34,7 +36,7 @@ const FENCING_CODES: readonly number[] = [
 
 /**
  * Returns whether the instance can recover from an error by rolling back to the last commit: true for retriable and
- * fencing errors. Other errors, such as a record that is too large, would occur again.
+ * fencing errors. Other errors, such as a missing permission, would occur again.
  */
 export function isRecoverable(error: unknown): boolean {
   if (error instanceof AbortableTransactionError) return isRecoverable(error.cause);
@@ -54,33 +56,44 @@ export function transactionalIdOf(applicationId: string, { instanceId }: Setting
   return `${applicationId}-${instanceId ?? newUuid()}`;
 }
 
-const LINGER_MS = 20;
-const BATCH_BYTES = 256 * 1024;
+export type CommitterDependencies = {
+  readonly client: Client;
+  readonly groupId: string;
+  readonly transactionalId: string;
+  readonly settings: Settings;
+  /** The committer adds the topics that callbacks choose. */
+  readonly partitionCounts: Map<string, number>;
+  readonly limits: TopicLimits;
+  readonly counters: { produced: number };
+};
 
 export class Committer {
   readonly producer: Producer;
   private readonly client: Client;
   private readonly groupId: string;
   private readonly isExactlyOnce: boolean;
-  private readonly partitionCounts: ReadonlyMap<string, number>;
+  private readonly parts: CommitterDependencies;
+  /**
+   * Whether records stay in the outboxes until the commit. The transaction then begins after all async calls have
+   * ended, so that no number of calls can exceed its timeout.
+   */
+  private readonly holdsRecords: boolean;
   private isInTransaction = false;
+  /** An error of `drain`, which the next `send` throws. */
+  private failure: { readonly error: unknown } | null = null;
 
-  constructor(
-    client: Client,
-    ids: { readonly groupId: string; readonly transactionalId: string },
-    settings: Settings,
-    partitionCounts: ReadonlyMap<string, number>,
-  ) {
+  constructor(parts: CommitterDependencies) {
+    const { client, settings, transactionalId } = parts;
     const { isExactlyOnce, compressionType, transactionTimeoutMs } = settings;
+    this.parts = parts;
     this.client = client;
-    this.groupId = ids.groupId;
+    this.groupId = parts.groupId;
     this.isExactlyOnce = isExactlyOnce;
-    this.partitionCounts = partitionCounts;
+    this.holdsRecords = isExactlyOnce && settings.asyncStepsMs > 0;
     this.producer = new Producer(client, {
+      ...settings.producer,
       compressionType,
-      lingerMs: LINGER_MS,
-      batchBytes: BATCH_BYTES,
-      ...(isExactlyOnce ? { transactionalId: ids.transactionalId, transactionTimeoutMs } : {}),
+      ...(isExactlyOnce ? { transactionalId, transactionTimeoutMs } : {}),
     });
   }
 
@@ -90,36 +103,45 @@ export class Committer {
    */
   async init(): Promise<void> {
     if (this.isExactlyOnce) await this.producer.initTransactions();
+    await this.parts.limits.refresh();
   }
 
-  /**
-   * Passes the task's pending output and changelog records to the producer, and returns their number. With
-   * exactly-once, it first begins a transaction if none is open.
-   */
-  send(running: RunningTask): number {
-    const { outbox } = running.task.state;
-    const count = outbox.length;
-    if (count === 0) return 0;
-    this.begin();
-    running.hasProduced = true;
-    for (const record of outbox) {
-      const { topic, key, value, headers, timestamp: timestampMs } = record;
-      const partition = partitionOf(
-        record,
-        this.partitionCounts.get(topic)!,
-        running.task.partition,
-      );
-      this.producer.append(topic, { key, value, headers, timestampMs, partition });
+  /** Passes the task's output and changelog records to the producer, unless they must wait for the commit. */
+  send(running: RunningTask): void {
+    if (this.failure !== null) throw this.failure.error;
+    if (!this.holdsRecords) this.append(running);
+  }
+
+  /** Like `send`, for a call from within a step. An error would count as that step's, so it is deferred. */
+  drain(running: RunningTask): void {
+    try {
+      this.send(running);
+    } catch (error) {
+      this.failure = { error };
+      running.task.state.outbox.length = 0;
     }
-    outbox.length = 0;
-    return count;
+  }
+
+  /** Returns whether records wait in an outbox for the metadata of their topic. `sendAll` loads it. */
+  isBlocked(tasks: readonly RunningTask[]): boolean {
+    return !this.holdsRecords && tasks.some(({ task }) => task.state.outbox.length > 0);
+  }
+
+  /** Passes all records of the tasks to the producer. */
+  async sendAll(tasks: readonly RunningTask[]): Promise<void> {
+    for (const running of tasks) {
+      const { outbox } = running.task.state;
+      for (this.append(running); outbox.length > 0; this.append(running))
+        await this.loadTopic(outbox[0]!.topic);
+    }
   }
 
   /**
    * Flushes the producer and commits the tasks' offsets. Returns false if there was nothing to commit. The caller must
-   * first flush each task and pass it to `send`.
+   * first flush each task.
    */
   async commit(tasks: readonly RunningTask[], member: Member): Promise<boolean> {
+    await this.sendAll(tasks);
     const changes = tasks
       .map((running) => ({ running, offsets: [...running.task.offsets()] }))
       .filter(
@@ -164,6 +186,42 @@ export class Committer {
   async close(): Promise<void> {
     if (this.isInTransaction) await this.producer.abortTransaction().catch(() => {});
     await this.producer.close();
+  }
+
+  /**
+   * Moves records from the task's outbox to the producer, up to the first whose topic is not known yet. With
+   * exactly-once, it first begins a transaction if none is open.
+   */
+  private append(running: RunningTask): void {
+    const { outbox } = running.task.state;
+    if (outbox.length === 0) return;
+    this.begin();
+    running.hasProduced = true;
+    let count = 0;
+    for (const record of outbox) {
+      const { topic, key, value, headers, timestamp: timestampMs } = record;
+      const partitionCount = this.parts.partitionCounts.get(topic);
+      if (partitionCount === undefined) break;
+      const partition = partitionOf(record, partitionCount, running.task.partition);
+      this.producer.append(topic, { key, value, headers, timestampMs, partition });
+      count++;
+    }
+    this.parts.counters.produced += count;
+    if (count === outbox.length) outbox.length = 0;
+    else outbox.splice(0, count);
+  }
+
+  /** Looks up a topic that a callback has chosen. As in Java, the broker may create it. */
+  private async loadTopic(name: string): Promise<void> {
+    const topic = await this.client.getTopic(name, true).catch((error: unknown) => {
+      if (!(error instanceof KafkaError)) throw error;
+      const isFinal =
+        error instanceof RefusedError || error.code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+      throw isFinal ? new UnusableTopicError(name, error) : error;
+    });
+    this.producer.setTopic(topic);
+    this.parts.partitionCounts.set(name, topic.partitions.length);
+    this.parts.limits.add(name);
   }
 
   private begin(): void {
