@@ -13,7 +13,7 @@ const root = join(here, '..');
 /** Maps Docker platforms to Node architectures. */
 const ARCHITECTURES = { 'linux/amd64': 'x64', 'linux/arm64': 'arm64' };
 /** The peer dependencies that no connector needs. */
-const OTHER_PEERS = ['@duckdb/node-api', 'jest-environment-node', 'lmdb', 'vitest'];
+const OTHER_PEERS = ['@duckdb/node-api', 'jest-environment-node', 'vitest'];
 
 const args = process.argv.slice(2);
 const givenPackage = takeOption('--package');

@@ -3,7 +3,16 @@
 import { int64 } from './api/codecs.ts';
 import type { GlobalKTable, KStream, KTable } from './api/dsl.ts';
 import { DEFAULT_KEY_CODEC, DEFAULT_VALUE_CODEC } from './api/json.ts';
-import type { Duration, JavaNames, Naming, SourceOptions, StepOptions } from './api/options.ts';
+import type {
+  Duration,
+  JavaNames,
+  Naming,
+  SourceOptions,
+  StepOptions,
+  StoreOptions,
+  TopicConfigs,
+} from './api/options.ts';
+import type { ProcessorRecord, StoreDefinition, WritableStore } from './api/processor.ts';
 import type {
   ConnectionOptions,
   RunningApplication,
@@ -17,8 +26,17 @@ import { Graph, type OnError } from './core/plan/graph.ts';
 import { addStream } from './core/plan/stream-steps.ts';
 import { addGlobalTable, addTable } from './core/plan/table-steps.ts';
 import { buildTopology, type InternalTopic, type Topology } from './core/plan/topology.ts';
-import { Options, requireCodec, requireName } from './dsl/check-options.ts';
-import { STEP_OPTIONS, sourceTopic, stateOptions, stepOptions } from './dsl/step-options.ts';
+import { Options, requireCodec, requireName, syncCallback } from './dsl/check-options.ts';
+import { globalUpdate } from './dsl/process.ts';
+import { requireStore } from './dsl/queryable-store.ts';
+import {
+  STEP_OPTIONS,
+  STORE_OPTIONS,
+  sourceTopic,
+  stateOptions,
+  stepOptions,
+  topicConfig,
+} from './dsl/step-options.ts';
 import { GlobalTableDsl, StreamDsl, TableDsl } from './dsl/streams-and-tables.ts';
 import { Driver } from './testing/driver.ts';
 
@@ -32,6 +50,8 @@ export type ApplicationOptions<N extends Naming> = {
   readonly onError?: OnError;
   /** What happens to a record that arrives after its window has closed. Default: `'skip'`, which logs a warning. */
   readonly onLate?: OnError;
+  /** Configs for all internal topics when they are created, like Java's `topic.` prefix. Default: none. */
+  readonly topicConfig?: TopicConfigs;
   /**
    * The codecs for keys and values whose type a step has changed, like Java's `default.key.serde` and
    * `default.value.serde`. Default: JSON.
@@ -65,6 +85,7 @@ export interface Application<N extends Naming = 'required'> {
   table<K, V>(
     topic: Topic<K, V>,
     options?: SourceOptions<K, V | null> &
+      StoreOptions &
       Omit<JavaNames, 'materialized'> & { readonly history?: Duration },
   ): KTable<K & {}, V & {}, N>;
   /**
@@ -73,7 +94,29 @@ export interface Application<N extends Naming = 'required'> {
    * @example
    * orders.join(app.globalTable(products), addProduct, { foreignKey: (order) => order.productId });
    */
-  globalTable<K, V>(topic: Topic<K, V>, options?: StepOptions): GlobalKTable<K & {}, V & {}>;
+  globalTable<K, V>(
+    topic: Topic<K, V>,
+    options?: StepOptions & Pick<StoreOptions, 'storage'>,
+  ): GlobalKTable<K & {}, V & {}>;
+  /**
+   * Like `globalTable`, but `update` decides what each record writes to the store. It also runs for every restored
+   * record, so it must depend only on the record and the store.
+   *
+   * @throws {TopologyError} If the store is not from `keyValueStore()`.
+   * @example
+   * const byEmail = app.globalStore(users, keyValueStore<string, string>('by-email'), ({ key, value }, store) => {
+   *   if (value !== null) store.put(value.email, key);
+   * });
+   */
+  globalStore<K, V, StoreKey, StoreValue>(
+    topic: Topic<K, V>,
+    store: StoreDefinition<StoreKey, StoreValue>,
+    update: (
+      record: ProcessorRecord<K, V | null>,
+      store: WritableStore<StoreKey, StoreValue>,
+    ) => void,
+    options?: Pick<StepOptions, 'onError'>,
+  ): GlobalKTable<StoreKey, StoreValue>;
   /**
    * Returns the topology in the format of Java's `Topology.describe()`, or as a Mermaid flowchart.
    *
@@ -144,6 +187,7 @@ class ApplicationDsl {
       'names',
       'onError',
       'onLate',
+      'topicConfig',
       'defaultCodecs',
     ]);
     const codecs = new Options('the option "defaultCodecs"', options.raw('defaultCodecs'), [
@@ -158,6 +202,7 @@ class ApplicationDsl {
       defaultValueCodec: codecs.codec('value') ?? DEFAULT_VALUE_CODEC,
       countCodec: requireCodec('int64', int64),
       onError: options.onError() ?? 'fail',
+      topicConfig: options.read('topicConfig', topicConfig) ?? {},
       onLate: options.onError('onLate') ?? 'skip',
     });
   }
@@ -177,6 +222,7 @@ class ApplicationDsl {
       'stepName',
       'storeName',
       'history',
+      ...STORE_OPTIONS,
     ]);
     return new TableDsl(
       addTable(this.graph, sourceTopic(options, topic, true), stateOptions(options, 'store')),
@@ -184,11 +230,30 @@ class ApplicationDsl {
   }
 
   globalTable(topic: unknown, settings: unknown): GlobalTableDsl {
-    const options = new Options('globalTable()', settings, STEP_OPTIONS);
+    const options = new Options('globalTable()', settings, [...STEP_OPTIONS, 'storage']);
     const source = sourceTopic(options, topic, true);
     return new GlobalTableDsl(
       this.graph,
       addGlobalTable(this.graph, source, stateOptions(options, 'store')),
+    );
+  }
+
+  globalStore(
+    topic: unknown,
+    definition: unknown,
+    callback: Parameters<typeof globalUpdate>[1],
+    settings: unknown,
+  ): GlobalTableDsl {
+    const options = new Options('globalStore()', settings, ['onError']);
+    const store = requireStore('globalStore()', definition);
+    if (store.kind !== 'keyValue' || !('isWritable' in (definition as object))) {
+      throw new TopologyError('globalStore() needs a store from keyValueStore()');
+    }
+    const update = globalUpdate(store, syncCallback('globalStore()', callback));
+    const source = sourceTopic(options, topic, true);
+    return new GlobalTableDsl(
+      this.graph,
+      addGlobalTable(this.graph, source, stateOptions(options, 'store'), { store, update }),
     );
   }
 

@@ -14,6 +14,8 @@ export {
 export type {
   BranchedKStream,
   CogroupedKStream,
+  EmitOption,
+  FinalKTable,
   GlobalKTable,
   KGroupedStream,
   KGroupedTable,
@@ -23,12 +25,37 @@ export type {
   TimeWindowedKStream,
 } from './api/dsl.ts';
 export { json, type StandardSchema } from './api/json.ts';
-export type { AsyncCallContext, AsyncOptions, Duration, Naming } from './api/options.ts';
+export type {
+  AsyncCallContext,
+  AsyncOptions,
+  CodecFor,
+  Codecs,
+  Duration,
+  ForeignKeyOptions,
+  GlobalJoinOptions,
+  JavaNames,
+  Named,
+  NamedOptions,
+  Naming,
+  OptionalStore,
+  PartitionerOption,
+  SourceOptions,
+  StepOptions,
+  StoreOptions,
+  StreamJoinOptions,
+  SuppressOptions,
+  TableJoinOptions,
+  TableOptions,
+  TopicConfigs,
+  WindowOptions,
+} from './api/options.ts';
 export {
   keyValueStore,
+  type ProcessOptions,
   type Processor,
   type ProcessorContext,
   type ProcessorRecord,
+  type StoreCodecs,
   type StoreDefinition,
   type WritableStore,
   windowStore,
@@ -52,15 +79,24 @@ export {
   type SchemaRegistry,
   schemaRegistry,
 } from './api/schema-registry.ts';
-export type { Queryable, StoreEntry, StoreReader } from './api/stores.ts';
+export type {
+  KeyRange,
+  PlainKey,
+  Queryable,
+  StoreEntry,
+  StoreReader,
+  TimeRange,
+} from './api/stores.ts';
 export type { TestDriver, TestInput, TestOptions, TestOutput } from './api/test-driver.ts';
-export { type Topic, topic } from './api/topic.ts';
+export { type OutputTopic, type Topic, topic } from './api/topic.ts';
 export {
+  type GraceOption,
   hopping,
   type SessionWindows,
   session,
   sliding,
   type TimeWindows,
+  type TumblingOptions,
   tumbling,
 } from './api/windows.ts';
 export { type Application, type ApplicationOptions, streams } from './application.ts';

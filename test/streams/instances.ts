@@ -29,7 +29,7 @@ export async function startKafka(
 
 export async function start(
   app: Application,
-  kafka: TestBroker,
+  kafka: Pick<TestBroker, 'bootstrapServers'>,
   options: Partial<StartOptions> = {},
 ): Promise<RunningApplication> {
   const logger = { info: () => {}, warn: () => {} };

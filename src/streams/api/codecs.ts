@@ -158,7 +158,8 @@ export function nullable<T>(codec: Codec<T>): Codec<T | null> {
  */
 export function timeWindowed<K>(key: Codec<K>, size: Duration): Codec<Windowed<K>> {
   const inner = requireCodec('timeWindowed()', key);
-  return timeWindowedCodec(inner, toMs('the size of timeWindowed()', size)) as Codec<Windowed<K>>;
+  const sizeMs = toMs('the size of timeWindowed()', size);
+  return timeWindowedCodec(inner, (start) => start + sizeMs) as Codec<Windowed<K>>;
 }
 
 /**

@@ -34,7 +34,15 @@ type Joiner<K, Left, Right, Result> = (left: Left, right: Right, key: K) => Resu
 type Aggregator<K, V, A, Result = A> = (aggregate: A, value: V, key: K) => Result;
 /** `T` without null. It types the arguments of operators that drop records with a null key or value. */
 type Some<T> = NonNullable<T>;
-type EmitOption = {
+/** The members of the union `V` that a guard for `S` does not match. A guard for all of `V` may still return false. */
+type Remaining<V, S> = [V] extends [S] ? V : Exclude<V, S>;
+/** A table with which a stream with keys of type `K` can be joined. */
+type TableFor<K, TableKey, V, N extends Naming> = KTable<TableKey, V, N> &
+  ([Some<K>] extends [TableKey] ? unknown : never);
+type FinalResults = { readonly emit: 'close' };
+
+/** The options of `windowedBy()`. */
+export type EmitOption = {
   /** `'update'` (the default) emits every change. `'close'` emits each window once, when it closes. */
   readonly emit?: 'update' | 'close';
 };
@@ -147,8 +155,8 @@ export interface KStream<K, V, N extends Naming = 'required'> {
     joiner: Joiner<K, Some<V>, Some<V2>, R>,
     options: NamedOptions<N, StreamJoinOptions<K, V, V2>>,
   ): KStream<K, R, N>;
-  join<V2, R>(
-    table: KTable<Some<K>, V2, N>,
+  join<V2, R, TableKey = Some<K>>(
+    table: TableFor<K, TableKey, V2, N>,
     joiner: Joiner<K, Some<V>, V2, R>,
     options?: TableJoinOptions<V>,
   ): KStream<K, R, N>;
@@ -166,8 +174,8 @@ export interface KStream<K, V, N extends Naming = 'required'> {
     joiner: Joiner<K, Some<V>, V2 | null, R>,
     options: NamedOptions<N, StreamJoinOptions<K, V, V2>>,
   ): KStream<K, R, N>;
-  leftJoin<V2, R>(
-    table: KTable<Some<K>, V2, N>,
+  leftJoin<V2, R, TableKey = Some<K>>(
+    table: TableFor<K, TableKey, V2, N>,
     joiner: Joiner<K, Some<V>, V2 | null, R>,
     options?: TableJoinOptions<V>,
   ): KStream<K, R, N>;
@@ -203,7 +211,14 @@ export interface KStream<K, V, N extends Naming = 'required'> {
 
 /** The branches of `split()` so far. */
 export interface BranchedKStream<K, V, N extends Naming, Branches> {
-  /** Adds a branch for the records that match the predicate and no earlier one. */
+  /**
+   * Adds a branch for the records that match the predicate and no earlier one. A type guard narrows the branch's values,
+   * and removes them from a union in the later branches.
+   */
+  branch<Name extends string, S extends V>(
+    name: Name,
+    test: (value: V, key: K) => value is S,
+  ): BranchedKStream<K, Remaining<V, S>, N, Branches & Record<Name, KStream<K, S, N>>>;
   branch<Name extends string>(
     name: Name,
     test: Fn<K, V, unknown>,
@@ -222,7 +237,11 @@ export interface BranchedKStream<K, V, N extends Naming, Branches> {
  * app.table(users).filter((user) => user.isActive, { name: 'active-users' });
  */
 export interface KTable<K, V, N extends Naming = 'required'> extends Queryable<K, V> {
-  /** Keeps the rows for which the predicate is true. Every other row is emitted as a deletion. */
+  /** Keeps the rows for which the predicate is true, and emits the others as deletions. A type guard narrows the value. */
+  filter<S extends V>(
+    test: (value: V, key: K) => value is S,
+    options?: OptionalStore<K, S>,
+  ): KTable<K, S, N>;
   filter(test: Fn<K, V, unknown>, options?: OptionalStore<K, V>): KTable<K, V, N>;
   /** Deletes the rows for which the predicate is true. */
   filterNot(test: Fn<K, V, unknown>, options?: OptionalStore<K, V>): KTable<K, V, N>;
@@ -249,6 +268,11 @@ export interface KTable<K, V, N extends Naming = 'required'> extends Queryable<K
    * @example
    * clicksPerMinute.suppress({ name: 'final-clicks', until: 'windowCloses' });
    */
+  suppress(
+    options: SuppressOptions & { readonly until: 'windowCloses' } & (N extends 'java'
+        ? { readonly name?: string }
+        : { readonly name: string }),
+  ): FinalKTable<K, V, N>;
   suppress(
     options: SuppressOptions &
       (N extends 'java' ? { readonly name?: string } : { readonly name: string }),
@@ -290,6 +314,15 @@ export interface KTable<K, V, N extends Naming = 'required'> extends Queryable<K
   ): KTable<K, Some<R>, N>;
 }
 
+/** A table that emits one final result for each window, so the values of `toStream()` are never null. */
+export type FinalKTable<K, V, N extends Naming = 'required'> = {
+  toStream(options?: { readonly name?: string }): KStream<K, V, N>;
+} & KTable<K, V, N>;
+
+type WindowedTable<K, V, N extends Naming, Emit> = Emit extends 'close'
+  ? FinalKTable<Windowed<K>, V, N>
+  : KTable<Windowed<K>, V, N>;
+
 /**
  * A table of which every instance has all rows. A stream can join it by any key, without a repartition.
  *
@@ -321,6 +354,11 @@ export interface KGroupedStream<K, V, N extends Naming = 'required'> {
     ...options: Named<N, TableOptions<K, NoInfer<A>>>
   ): KTable<K, A, N>;
   /** Aggregates in windows. Records for windows that have closed are dropped. */
+  windowedBy(windows: TimeWindows, options: FinalResults): TimeWindowedKStream<K, V, N, 'close'>;
+  windowedBy(
+    windows: SessionWindows,
+    options: FinalResults,
+  ): SessionWindowedKStream<K, V, N, 'close'>;
   windowedBy(windows: TimeWindows, options?: EmitOption): TimeWindowedKStream<K, V, N>;
   windowedBy(windows: SessionWindows, options?: EmitOption): SessionWindowedKStream<K, V, N>;
   /**
@@ -333,32 +371,41 @@ export interface KGroupedStream<K, V, N extends Naming = 'required'> {
 }
 
 /** A grouped stream in tumbling, hopping or sliding windows. The aggregations are those of `KGroupedStream`. */
-export interface TimeWindowedKStream<K, V, N extends Naming = 'required'> {
+export interface TimeWindowedKStream<
+  K,
+  V,
+  N extends Naming = 'required',
+  Emit extends 'update' | 'close' = 'update',
+> {
   /** Counts the records of each key and window. */
-  count(...options: Named<N, WindowOptions<K, number>>): KTable<Windowed<K>, number, N>;
+  count(...options: Named<N, WindowOptions<K, number>>): WindowedTable<K, number, N, Emit>;
   /** Combines the values of each key and window, starting from the first. */
   reduce(
     reducer: Aggregator<K, V, Some<V>>,
     ...options: Named<N, WindowOptions<K, V>>
-  ): KTable<Windowed<K>, Some<V>, N>;
+  ): WindowedTable<K, Some<V>, N, Emit>;
   /** Combines the values of each key and window, starting from `initial()`. */
   aggregate<A>(
     initial: () => A,
     add: Aggregator<K, V, A, NoInfer<A>>,
     ...options: Named<N, WindowOptions<K, NoInfer<A>>>
-  ): KTable<Windowed<K>, A, N>;
+  ): WindowedTable<K, A, N, Emit>;
 }
 
 /** A grouped stream in sessions. When sessions merge, the old ones are emitted as deletions. */
-export interface SessionWindowedKStream<K, V, N extends Naming = 'required'>
-  extends Omit<TimeWindowedKStream<K, V, N>, 'aggregate'> {
+export interface SessionWindowedKStream<
+  K,
+  V,
+  N extends Naming = 'required',
+  Emit extends 'update' | 'close' = 'update',
+> extends Omit<TimeWindowedKStream<K, V, N, Emit>, 'aggregate'> {
   /** Combines the values of each session. `merge` combines the aggregates of two sessions. */
   aggregate<A>(
     initial: () => A,
     add: Aggregator<K, V, A, NoInfer<A>>,
     merge: Aggregator<K, A, A, NoInfer<A>>,
     ...options: Named<N, WindowOptions<K, NoInfer<A>>>
-  ): KTable<Windowed<K>, A, N>;
+  ): WindowedTable<K, A, N, Emit>;
 }
 
 /** Several grouped streams that are aggregated into one table with values of type `A`. */

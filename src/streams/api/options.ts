@@ -64,22 +64,40 @@ export type Codecs<K, V> = {
   readonly value?: CodecFor<V>;
 };
 
-/** The options of a table's store. */
-export type TableOptions<K, V> = Codecs<K, V> & {
-  /** Makes the store versioned (KIP-889), and keeps old versions for this long. Default: not versioned. */
-  readonly history?: Duration;
+/** Topic configs by name, such as `{ 'min.insync.replicas': 2 }`. */
+export type TopicConfigs = Readonly<Record<string, string | number | boolean>>;
+
+/** The options that every store has. */
+export type StoreOptions = {
+  /** Whether the store has a record cache. Default: the option `cache` of `start()`. */
+  readonly cache?: boolean;
+  /** Where the store is kept. `'disk'` needs `stateDir`. Default: on disk if `start()` has `stateDir`. */
+  readonly storage?: 'memory' | 'disk';
+  /**
+   * Configs for the changelog topic when it is created, or false for no changelog. Such a store starts empty on another
+   * instance, and the processing guarantees do not cover it. Default: true.
+   */
+  readonly changelog?: boolean | TopicConfigs;
 };
+
+/** The options of a table's store. */
+export type TableOptions<K, V> = Codecs<K, V> &
+  StoreOptions & {
+    /** Makes the store versioned (KIP-889), and keeps old versions for this long. Default: not versioned. */
+    readonly history?: Duration;
+  };
 
 /** The options of a table step that has a store only if it has a name. */
 export type OptionalStore<K, V> = TableOptions<K, V> & StepOptions & JavaNames;
 
 /** The options of a windowed aggregation's store. */
-export type WindowOptions<K, V> = Codecs<K, V> & {
-  /** How long windows can be queried. Default: until they close. */
-  readonly retention?: Duration;
-  /** Overrides the application's `onLate` for this step. */
-  readonly onLate?: OnError;
-};
+export type WindowOptions<K, V> = Codecs<K, V> &
+  StoreOptions & {
+    /** How long windows can be queried. Default: until they close. */
+    readonly retention?: Duration;
+    /** Overrides the application's `onLate` for this step. */
+    readonly onLate?: OnError;
+  };
 
 /** The options of `stream()`, `table()` and `globalTable()`. */
 export type SourceOptions<K, V> = StepOptions & {
@@ -105,7 +123,7 @@ export type PartitionerOption<K, V> = {
 };
 
 /** The options of a join of two streams. */
-export type StreamJoinOptions<K, Left, Right> = {
+export type StreamJoinOptions<K, Left, Right> = Omit<StoreOptions, 'cache'> & {
   /**
    * The join window: how far the right record's timestamp may be from the left record's. A single duration applies in
    * both directions; `{ before, after }` sets each direction separately.
@@ -144,17 +162,19 @@ export type ForeignKeyOptions<K, V, RightKey, Result> = TableOptions<K, Result> 
 };
 
 /** The options of `suppress()`. */
-export type SuppressOptions =
-  | {
-      /** Emits one final result for each window, when its grace period has passed. */
-      readonly until: 'windowCloses';
-    }
-  | {
-      /** Emits a key's latest update when this much stream time has passed since the key's first buffered update. */
-      readonly until: Duration;
-      /** Emits the oldest updates early while more keys than this are waiting. Default: no limit. */
-      readonly maxRecords?: number;
-    };
+export type SuppressOptions = Omit<StoreOptions, 'cache'> &
+  (
+    | {
+        /** Emits one final result for each window, when its grace period has passed. */
+        readonly until: 'windowCloses';
+      }
+    | {
+        /** Emits a key's latest update when this much stream time has passed since the key's first buffered update. */
+        readonly until: Duration;
+        /** Emits the oldest updates early while more keys than this are waiting. Default: no limit. */
+        readonly maxRecords?: number;
+      }
+  );
 
 /** The options of `mapValuesAsync()` and `foreachAsync()`. */
 export type AsyncOptions = StepOptions & {

@@ -1,12 +1,14 @@
 /** The Processor API: steps with their own state and timers. */
+
 import type { Codec, Windowed } from '../core/codec.ts';
 import { TopologyError } from '../core/errors.ts';
 import type { Header } from '../core/message.ts';
 import { keyValuePlan, type StoreIdentity, windowPlan } from '../core/stores/store-plan.ts';
 import { Options, requireName } from '../dsl/check-options.ts';
 import { QueryableStore } from '../dsl/queryable-store.ts';
+import { STORE_OPTIONS, storeSettings } from '../dsl/step-options.ts';
 import { DEFAULT_KEY_CODEC, DEFAULT_VALUE_CODEC } from './json.ts';
-import type { Duration, StepOptions } from './options.ts';
+import type { Duration, StepOptions, StoreOptions } from './options.ts';
 import type { Queryable, StoreReader } from './stores.ts';
 
 /** A record that a processor receives or forwards. */
@@ -98,7 +100,8 @@ export type ProcessOptions = StepOptions & {
   readonly stores?: readonly Queryable<unknown, unknown>[];
 };
 
-export type StoreCodecs<K, V> = {
+/** The options of `keyValueStore()`. */
+export type StoreCodecs<K, V> = StoreOptions & {
   /** The key codec. Default: JSON. */
   readonly key?: Codec<K>;
   /** The value codec. Default: JSON. */
@@ -110,6 +113,7 @@ function identityOf(options: Options, name: string): StoreIdentity {
     name: requireName(options.subject, name),
     keyCodec: options.codec('key') ?? DEFAULT_KEY_CODEC,
     valueCodec: options.codec('value') ?? DEFAULT_VALUE_CODEC,
+    settings: storeSettings(options),
   };
 }
 
@@ -124,7 +128,7 @@ export function keyValueStore<K, V>(
   name: string,
   codecs?: StoreCodecs<K, V>,
 ): StoreDefinition<K, V> {
-  const options = new Options('keyValueStore()', codecs, ['key', 'value']);
+  const options = new Options('keyValueStore()', codecs, [...STORE_OPTIONS, 'key', 'value']);
   return QueryableStore.writable(keyValuePlan(identityOf(options, name)));
 }
 
@@ -140,11 +144,19 @@ export function windowStore<K, V>(
   name: string,
   settings: StoreCodecs<K, V> & { readonly size: Duration; readonly retention?: Duration },
 ): StoreDefinition<Windowed<K>, V> {
-  const options = new Options('windowStore()', settings, ['key', 'value', 'size', 'retention']);
+  const options = new Options('windowStore()', settings, [
+    ...STORE_OPTIONS,
+    'key',
+    'value',
+    'size',
+    'retention',
+  ]);
   const sizeMs = options.required('size', options.duration('size', 1));
   const retentionMs = options.duration('retention') ?? sizeMs;
   if (retentionMs < sizeMs) {
     throw new TopologyError(`the retention of store "${name}" is shorter than its windows`);
   }
-  return QueryableStore.writable(windowPlan(identityOf(options, name), sizeMs, retentionMs));
+  return QueryableStore.writable(
+    windowPlan(identityOf(options, name), (start) => start + sizeMs, retentionMs),
+  );
 }

@@ -31,7 +31,7 @@ export type StartOptions = ConnectionOptions & {
   readonly cache?: boolean;
   /** The memory for uncommitted writes and caches. Exceeding it forces a commit. Default: 32 MiB. */
   readonly bufferBytes?: number;
-  /** Keeps state on disk in this directory, which needs the package `lmdb`. Default: state is in memory. */
+  /** Keeps state on disk in this directory. Default: state is in memory. */
   readonly stateDir?: string;
   /** The number of other instances that keep a copy of each task's state. Default: 0. */
   readonly standbyReplicas?: number;
@@ -150,6 +150,8 @@ export interface StoreQueries<K, V> {
   entries(range?: KeyRange<K>): Promise<StoreEntry<K, V>[]>;
   /** Returns the windows of a key in a time range. Rejects if there are more than 10,000. */
   windows(key: PlainKey<K>, range?: TimeRange): Promise<StoreEntry<K, V>[]>;
+  /** Returns the number of rows in all partitions. */
+  count(): Promise<number>;
 }
 
 /** One task on this instance. */

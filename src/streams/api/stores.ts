@@ -11,12 +11,20 @@ export type PlainKey<K> = K extends Windowed<infer Inner> ? Inner : K;
 export type KeyRange<K> = {
   readonly from?: PlainKey<K>;
   readonly to?: PlainKey<K>;
+  /** Selects the keys that begin with this string or these bytes. */
+  readonly prefix?: PlainKey<K> extends string ? string : PlainKey<K> & Buffer;
+  /** Returns the rows in descending order. Default: false. */
+  readonly reverse?: boolean;
   /** The highest number of rows to return. */
   readonly limit?: number;
 };
 
 /** A range of epoch milliseconds. Both bounds are inclusive. */
-export type TimeRange = { readonly from?: number; readonly to?: number };
+export type TimeRange = {
+  readonly from?: number;
+  readonly to?: number;
+  readonly reverse?: boolean;
+};
 
 /** Anything that has a store: a named table, a global table, or a store of the Processor API. */
 export interface Queryable<K, V> {
@@ -34,7 +42,10 @@ export interface Queryable<K, V> {
 export interface StoreReader<K, V> {
   /** Returns the value of a key, or of one window. Only a versioned table accepts `asOf`. */
   get(key: K, options?: { readonly asOf?: number }): V | undefined;
-  /** Returns the rows in the order of their keys' bytes, and then by window. Default: all rows. */
+  /**
+   * Returns the rows in the order of their keys' bytes, and then by window. Default: all rows. In a processor, a
+   * `for...of` loop reads a large result lazily, and does not see its own writes. Any other use loads all rows.
+   */
   entries(range?: KeyRange<K>): StoreEntry<K, V>[];
   /**
    * Returns the windows of a key that start in the range, or its sessions that overlap the range.
@@ -42,4 +53,6 @@ export interface StoreReader<K, V> {
    * @throws {StreamsError} If the store has no windows.
    */
   windows(key: PlainKey<K>, range?: TimeRange): StoreEntry<K, V>[];
+  /** Returns the number of rows. The first call on a partition reads all its keys. */
+  count(): number;
 }

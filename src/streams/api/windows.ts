@@ -1,6 +1,8 @@
 /** The window definitions that `windowedBy()` takes. */
+
 import { TopologyError } from '../core/errors.ts';
 import { Options, toMs } from '../dsl/check-options.ts';
+import { offsetAlignment, zoneAlignment } from '../dsl/window-alignment.ts';
 import type { Duration } from './options.ts';
 
 /** Windows of a fixed size, from `tumbling()`, `hopping()` or `sliding()`. */
@@ -14,9 +16,18 @@ export type TimeWindows = {
 /** Session windows, from `session()`. */
 export type SessionWindows = Omit<TimeWindows, 'kind'> & { readonly kind: 'session' };
 
+/** The options of `hopping()`, `sliding()` and `session()`. */
 export type GraceOption = {
   /** How long a window accepts out-of-order records after its end. Default: 0. */
   readonly grace?: Duration;
+};
+
+/** The options of `tumbling()`. */
+export type TumblingOptions = GraceOption & {
+  /** Shifts the windows by less than their size. Weeks begin on Monday with `'4d'`. Default: 0. */
+  readonly offset?: Duration;
+  /** Begins windows of whole days at midnight in this zone, such as `'Europe/Berlin'`. Default: UTC. */
+  readonly timeZone?: string;
 };
 
 /** The maximum number of hopping windows that one record may fall into. It bounds the processing time per record. */
@@ -27,15 +38,30 @@ function graceOf(step: string, options: GraceOption | undefined): number {
 }
 
 /**
- * Windows of one size that do not overlap, aligned to the epoch.
+ * Windows of one size that do not overlap, aligned to the epoch unless they have an offset or a time zone.
  *
- * @throws {TopologyError} If the size is not positive.
+ * @throws {TopologyError} If the size is not positive, or the offset or the time zone does not fit it.
  * @example
  * clicks.groupByKey().windowedBy(tumbling('1m', { grace: '5s' })).count({ name: 'per-minute' });
  */
-export function tumbling(size: Duration, options?: GraceOption): TimeWindows {
+export function tumbling(size: Duration, settings?: TumblingOptions): TimeWindows {
   const sizeMs = toMs('the size of tumbling()', size, 1);
-  return { kind: 'time', sizeMs, advanceMs: sizeMs, graceMs: graceOf('tumbling()', options) };
+  const options = new Options('tumbling()', settings, ['grace', 'offset', 'timeZone']);
+  const [offsetMs = 0, timeZone] = [options.duration('offset'), options.text('timeZone')];
+  if (offsetMs >= sizeMs)
+    throw new TopologyError('the offset of tumbling() must be less than its size');
+  const windows: TimeWindows = {
+    kind: 'time',
+    sizeMs,
+    advanceMs: sizeMs,
+    graceMs: options.duration('grace') ?? 0,
+  };
+  if (timeZone === undefined && offsetMs === 0) return windows;
+  const alignment =
+    timeZone === undefined
+      ? offsetAlignment(sizeMs, offsetMs)
+      : zoneAlignment(sizeMs, offsetMs, timeZone);
+  return Object.assign(windows, { alignment });
 }
 
 /**

@@ -86,13 +86,16 @@ export function byteStringCodec<T>(
 }
 
 /** Returns a codec in the format of Java's `TimeWindowedSerde`: the key, then the window start. */
-export function timeWindowedCodec(inner: InternalCodec, sizeMs: number): InternalCodec {
+export function timeWindowedCodec(
+  inner: InternalCodec,
+  endOf: (start: number) => number,
+): InternalCodec {
   const codec = byteStringCodec<Windowed<unknown>>(
     ({ key, start }) => encodeBytes(inner, key) + int64Bytes(start),
     (bytes) => {
       const key = decodeInnerKey(inner, bytes, 8);
       const start = int64At(bytes, bytes.length - 8);
-      return { key, start, end: start + sizeMs };
+      return { key, start, end: endOf(start) };
     },
   );
   return { windowBytes: 8, ...codec };

@@ -25,6 +25,9 @@ export class TopologyError extends StreamsError {
   override name = 'TopologyError';
 }
 
+/** The local files of a task are damaged. The instance deletes them, and restores the task from its changelogs. */
+export class DamagedStateError extends StreamsError {}
+
 /** Thrown in a step whose output or changelog record the broker would refuse. The step's `onError` handles it. */
 export class RefusedRecordError extends Error {
   override name = 'RefusedRecordError';

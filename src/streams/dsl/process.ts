@@ -6,32 +6,43 @@ import type {
   ProcessorRecord,
   WritableStore,
 } from '../api/processor.ts';
+import { encodeNullable } from '../core/codec.ts';
 import { StreamsError, TopologyError } from '../core/errors.ts';
 import { copyValue, type Message, NO_HEADERS, newMessage, type Receiver } from '../core/message.ts';
 import type { Clock, Operator, TaskContext } from '../core/operators/operator.ts';
 import { requireSync } from '../core/operators/stateless.ts';
 import type { KeyValueStore } from '../core/stores/key-value-store.ts';
+import type { Store } from '../core/stores/store.ts';
 import type { StorePlan } from '../core/stores/store-plan.ts';
 import type { WindowStore } from '../core/stores/window-store.ts';
 import { requireTimestamp } from '../core/task/input-queue.ts';
-import { encodeKey, localReader, requireWindow } from '../queries/store-reader.ts';
+import { LazyEntries } from '../queries/lazy-entries.ts';
+import {
+  encodeKey,
+  localReader,
+  queryStores,
+  readEntries,
+  requireWindow,
+  toEntry,
+} from '../queries/store-reader.ts';
 import { invalid, syncCallback, toMs } from './check-options.ts';
 import { requireStore } from './queryable-store.ts';
 
 export type AnyProcessor = Processor<unknown, unknown, unknown, unknown>;
 
-/**
- * Returns the operator that runs a processor of the Processor API.
- *
- * @param mayUse Returns whether the step is connected to a store.
- */
-export function processOperator(
-  processor: AnyProcessor,
-  mayUse: (plan: StorePlan) => boolean,
-): Operator {
+/** Tells how a step is connected to a store. */
+type AccessOf = (plan: StorePlan) => 'listed' | 'global' | 'unlisted';
+
+/** A scan with at most this many rows returns an ordinary array. */
+const EAGER_ROWS_MAX = 256;
+/** A processor's store has no steps downstream, so its cache can be flushed at any time to bound its memory. */
+const CACHED_KEYS_MAX = 100_000;
+
+/** Returns the operator that runs a processor of the Processor API. */
+export function processOperator(processor: AnyProcessor, accessOf: AccessOf): Operator {
   return (task, { next }, step) => {
-    const context = new Context(task, next, step, mayUse);
-    const created = processor(context);
+    const context = new Context(task, next, step, accessOf);
+    const created = context.scanning(() => processor(context));
     const methods =
       typeof created === 'object' && created !== null ? created : { process: created };
     const handle = syncCallback(`the processor of step ${step}`, methods.process).bind(methods);
@@ -50,20 +61,17 @@ class Context implements ProcessorContext<unknown, unknown> {
   readonly #task: TaskContext;
   readonly #next: Receiver;
   readonly #step: string;
-  readonly #mayUse: (plan: StorePlan) => boolean;
+  readonly #accessOf: AccessOf;
+  /** The large scans of the running callback, or null outside a callback. */
+  #scans: LazyEntries<unknown>[] | null = null;
   /** The record or punctuation that is being processed. */
   #current: Current | null = null;
 
-  constructor(
-    task: TaskContext,
-    next: Receiver,
-    step: string,
-    mayUse: (plan: StorePlan) => boolean,
-  ) {
+  constructor(task: TaskContext, next: Receiver, step: string, accessOf: AccessOf) {
     this.#task = task;
     this.#next = next;
     this.#step = step;
-    this.#mayUse = mayUse;
+    this.#accessOf = accessOf;
   }
 
   get taskId(): string {
@@ -86,25 +94,39 @@ class Context implements ProcessorContext<unknown, unknown> {
   run(current: Current, callback: () => unknown): void {
     this.#current = current;
     try {
-      requireSync(callback(), this.#step);
+      requireSync(this.scanning(callback), this.#step);
     } finally {
       this.#current = null;
+    }
+  }
+
+  /** Runs a callback of the processor, and then ends the snapshots of its scans. */
+  scanning<Result>(callback: () => Result): Result {
+    const scans: LazyEntries<unknown>[] = [];
+    this.#scans = scans;
+    try {
+      return callback();
+    } finally {
+      this.#scans = null;
+      for (const scan of scans) scan.close();
     }
   }
 
   // The methods below are arrow-function properties, so that a processor can destructure its context.
   readonly store = <Key, Value>(target: unknown): WritableStore<Key, Value> => {
     const plan = requireStore('store()', target);
-    if (!this.#mayUse(plan)) {
+    if (this.#accessOf(plan) === 'unlisted') {
       throw new TopologyError(
         `step ${this.#step} must list store "${plan.name}" in its option "stores"`,
       );
     }
-    const stores = [this.#task.store(plan)];
-    const reader = localReader(plan, () => stores);
+    const store = this.#task.store(plan);
+    const entries = (range: unknown): unknown[] => this.#entries(plan, store, range);
+    const reader = { ...localReader(plan, () => [store]), entries };
     const put = (key: unknown, value: unknown): void => this.#put(plan, key, value);
     const writer = { ...reader, put, delete: (key: unknown) => put(key, null) };
-    return ('isWritable' in (target as object) ? writer : reader) as WritableStore<Key, Value>;
+    const isWritable = 'isWritable' in (target as object) && this.#accessOf(plan) === 'listed';
+    return (isWritable ? writer : reader) as WritableStore<Key, Value>;
   };
 
   readonly forward = (record: Partial<ProcessorRecord<unknown, unknown>>): void => {
@@ -135,6 +157,24 @@ class Context implements ProcessorContext<unknown, unknown> {
 
   readonly commit = (): void => this.#task.requestCommit();
 
+  #entries(plan: StorePlan, store: Store, range: unknown): unknown[] {
+    const { query, limit, result } = readEntries(plan, range);
+    const scans = this.#scans;
+    const rows = queryStores(
+      [store],
+      query,
+      scans === null ? limit : Math.min(limit, EAGER_ROWS_MAX + 1),
+    );
+    if (scans === null || rows.length <= EAGER_ROWS_MAX) return result(rows);
+    const scan = new LazyEntries<unknown>(store.snapshot(), {
+      query,
+      limit,
+      decode: (row) => toEntry(plan, row),
+    });
+    scans.push(scan);
+    return scan.array;
+  }
+
   #put(plan: StorePlan, key: unknown, value: unknown): void {
     const { timestamp } = this.#requireCurrent('a write to a store');
     const update = newMessage(key, value, timestamp, NO_HEADERS);
@@ -151,6 +191,8 @@ class Context implements ProcessorContext<unknown, unknown> {
       const keyBytes = encodeKey(plan, key);
       store.put(keyBytes, store.get(keyBytes), update, null);
     }
+    const store = this.#task.store(plan);
+    if (store.cachedCount >= CACHED_KEYS_MAX) store.flush();
   }
 
   #requireCurrent(action: string): Current {
@@ -159,6 +201,30 @@ class Context implements ProcessorContext<unknown, unknown> {
       `${action} in step ${this.#step} is allowed only while it handles a record or a punctuation`,
     );
   }
+}
+
+/** Returns the function that applies a record to a global store. */
+export function globalUpdate(
+  plan: StorePlan,
+  update: (
+    record: ProcessorRecord<unknown, unknown>,
+    store: WritableStore<unknown, unknown>,
+  ) => unknown,
+): (store: Store, message: Message) => void {
+  return (store, { key, value, timestamp, headers }) => {
+    const put = (rowKey: unknown, rowValue: unknown): void =>
+      store.restore(
+        encodeKey(plan, rowKey),
+        encodeNullable(plan.valueCodec, rowValue ?? null),
+        timestamp,
+      );
+    const writer = {
+      ...localReader(plan, () => [store]),
+      put,
+      delete: (it: unknown) => put(it, null),
+    };
+    requireSync(update({ key, value, timestamp, headers }, writer), plan.name);
+  };
 }
 
 function isHeader({ key, value }: Message['headers'][number]): boolean {

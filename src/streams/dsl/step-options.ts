@@ -1,8 +1,10 @@
 /** Converts the public options of steps to those of the plan. */
+import { isObject } from '../../base/json/is-object.ts';
 import type { InternalCodec } from '../core/codec.ts';
 import { TopologyError } from '../core/errors.ts';
 import type { WindowSpec } from '../core/operators/time-windows.ts';
 import type { AsyncStep, SourceTopic, StateOptions, StepOptions } from '../core/plan/graph.ts';
+import type { StoreSettings, TopicConfig } from '../core/stores/store-plan.ts';
 import { invalid, Options, requireCodec, requireName, toMs } from './check-options.ts';
 
 export const STEP_OPTIONS: readonly string[] = ['name', 'onError'];
@@ -12,9 +14,19 @@ export const NAME_OPTIONS: readonly string[] = [
   'storeName',
   'materialized',
 ];
-export const TABLE_OPTIONS: readonly string[] = [...NAME_OPTIONS, 'key', 'value', 'history'];
+/** The options of a store that cannot have a record cache, and those of any other. */
+export const BUFFER_OPTIONS: readonly string[] = ['storage', 'changelog'];
+export const STORE_OPTIONS: readonly string[] = [...BUFFER_OPTIONS, 'cache'];
+export const TABLE_OPTIONS: readonly string[] = [
+  ...NAME_OPTIONS,
+  ...STORE_OPTIONS,
+  'key',
+  'value',
+  'history',
+];
 export const WINDOW_OPTIONS: readonly string[] = [
   ...NAME_OPTIONS,
+  ...STORE_OPTIONS,
   'key',
   'value',
   'retention',
@@ -45,11 +57,34 @@ export function stateOptions(options: Options, named: 'store' | 'step' | 'both')
     materialized: options.flag('materialized'),
     key: options.codec('key'),
     value: options.codec('value'),
+    settings: storeSettings(options),
     historyMs: options.duration('history'),
     retentionMs: options.duration('retention'),
     onLate: options.onError('onLate'),
     onError: options.onError(),
   };
+}
+
+/** Reads the options of a store. Returns undefined if none is given. */
+export function storeSettings(options: Options): StoreSettings | undefined {
+  if (STORE_OPTIONS.every((name) => options.raw(name) === undefined)) return undefined;
+  return {
+    cache: options.flag('cache'),
+    storage: options.oneOf('storage', ['memory', 'disk']),
+    changelog: options.read('changelog', (what, value) =>
+      typeof value === 'boolean' ? value && {} : topicConfig(what, value),
+    ),
+  };
+}
+
+/** Converts topic configs to strings. The broker validates their names and values. */
+export function topicConfig(what: string, value: unknown): TopicConfig {
+  if (!isObject(value)) throw invalid(what, 'an object of topic configs', value);
+  const entries = Object.entries(value).map(([name, it]) => {
+    if (['string', 'number', 'boolean'].includes(typeof it)) return [name, String(it)];
+    throw invalid(`"${name}" in ${what}`, 'a string, a number or a boolean', it);
+  });
+  return Object.fromEntries(entries);
 }
 
 export function asyncStep(options: Options, callback: AsyncStep['callback']): AsyncStep {

@@ -40,12 +40,14 @@ import { QueryableStore, requireStore } from './queryable-store.ts';
 import {
   ASYNC_OPTIONS,
   asyncStep,
+  BUFFER_OPTIONS,
   joinWindow,
   NAME_OPTIONS,
   requireTopic,
   STEP_OPTIONS,
   stateOptions,
   stepOptions,
+  storeSettings,
   TABLE_OPTIONS,
   type TopicCodecs,
 } from './step-options.ts';
@@ -283,10 +285,10 @@ export class StreamDsl {
       graph.copartition(this.plan.topics, table.plan.topics);
     }
     const stores = listed.map((it) => requireStore(subject, it)).filter((plan) => !isGlobal(plan));
-    const operator = processOperator(
-      syncCallback(subject, processor),
-      (plan) => stores.includes(plan) || isGlobal(plan),
-    );
+    const operator = processOperator(syncCallback(subject, processor), (plan) => {
+      if (isGlobal(plan)) return 'global';
+      return stores.includes(plan) ? 'listed' : 'unlisted';
+    });
     const spec = { operator, stores: () => stores };
     return new StreamDsl(addStreamStep(this.plan, kind, changes, spec, stepOptions(options)));
   }
@@ -318,7 +320,16 @@ function joinStream(
   syncCallback(subject, joiner);
   if (other instanceof StreamDsl) {
     requireSameGraph(subject, stream.graph, other.plan.graph);
-    const known = [...NAME_OPTIONS, 'within', 'grace', 'onLate', 'key', 'leftValue', 'rightValue'];
+    const known = [
+      ...NAME_OPTIONS,
+      ...BUFFER_OPTIONS,
+      'within',
+      'grace',
+      'onLate',
+      'key',
+      'leftValue',
+      'rightValue',
+    ];
     const options = new Options(`${subject} with a stream`, settings, known);
     return addStreamJoin(stream, other.plan, type, joiner, {
       ...stateOptions(options, 'both'),
@@ -398,12 +409,14 @@ export class TableDsl extends QueryableStore {
     const options = new Options('suppress()', settings, [
       'name',
       'until',
+      ...BUFFER_OPTIONS,
       ...(isFinal ? [] : ['maxRecords']),
     ]);
     return wrapTable(
       addSuppress(this.plan, {
         name: options.name(),
         timeLimitMs: isFinal ? undefined : options.required('until', options.duration('until')),
+        settings: storeSettings(options),
         maxRecords: options.integer('maxRecords', 0) ?? Infinity,
       }),
     );

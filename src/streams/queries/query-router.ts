@@ -21,6 +21,7 @@ import {
 import {
   mergeRows,
   queryStores,
+  READ_COUNT,
   readEntries,
   readValue,
   readWindows,
@@ -93,6 +94,7 @@ export class QueryRouter {
       get: async (key, options) => run(readValue(plan, key, options)),
       entries: async (range) => run(readEntries(plan, range)),
       windows: async (key, range) => run(readWindows(plan, key, range)),
+      count: () => run(READ_COUNT),
     };
   }
 
@@ -159,7 +161,7 @@ export class QueryRouter {
         Math.max(1, deadlineMs - nowMs()),
       );
     });
-    return mergeRows([local, ...(await Promise.all(others))], request.limit);
+    return mergeRows([local, ...(await Promise.all(others))], request.query, request.limit);
   }
 }
 

@@ -138,8 +138,13 @@ function parseRequest(body: string): QueryRequest {
   const options = new Options('a query', parsed, ['store', 'tasks', 'query', 'limit']);
   options.required('limit', options.integer('limit', 1, ROWS_MAX));
   const isValid = Object.entries(parsed.query).every(
-    ([name, value]) => typeof value === (name.endsWith('Ms') ? 'number' : 'string'),
+    ([name, value]) => typeof value === typeOfField(name),
   );
   if (isValid && Array.isArray(parsed.tasks)) return parsed;
   throw new StreamsError('the query is malformed');
+}
+
+function typeOfField(name: string): string {
+  if (name.startsWith('is')) return 'boolean';
+  return name.endsWith('Ms') ? 'number' : 'string';
 }

@@ -1,6 +1,7 @@
 /** Translates the typed reads of a store to queries on bytes, and their rows back. */
 
 import type { StoreEntry, StoreReader } from '../api/stores.ts';
+import { prefixEnd } from '../core/byte-string.ts';
 import { decodeBytes, encodeBytes, type Windowed } from '../core/codec.ts';
 import { StreamsError } from '../core/errors.ts';
 import type { Row, Store, StoreQuery } from '../core/stores/store.ts';
@@ -20,15 +21,43 @@ export function hasWindows({ kind }: StorePlan): boolean {
   return kind === 'window' || kind === 'session';
 }
 
+export function toEntry(
+  plan: StorePlan,
+  { key: keyBytes, value, timestamp, start, end }: Row,
+): Entries[number] {
+  const key = decodeBytes(plan.keyCodec, keyBytes);
+  return {
+    key: hasWindows(plan) ? { key, start, end } : key,
+    value: decodeBytes(plan.valueCodec, value),
+    timestamp,
+  };
+}
+
 function toEntries(plan: StorePlan, rows: readonly Row[]): Entries {
-  return rows.map(({ key: keyBytes, value, timestamp, start, end }) => {
-    const key = decodeBytes(plan.keyCodec, keyBytes);
-    return {
-      key: hasWindows(plan) ? { key, start, end } : key,
-      value: decodeBytes(plan.valueCodec, value),
-      timestamp,
-    };
-  });
+  return rows.map((row) => toEntry(plan, row));
+}
+
+/**
+ * Returns the bytes with which all keys begin that begin with `prefix`. They can differ from the encoded prefix: JSON,
+ * for example, ends a string with a quote.
+ */
+function encodePrefix(plan: StorePlan, prefix: unknown): string {
+  const extend = (tail: string): string =>
+    encodeKey(
+      plan,
+      Buffer.isBuffer(prefix) ? Buffer.concat([prefix, Buffer.from(tail)]) : `${prefix}${tail}`,
+    );
+  if (typeof prefix === 'string' || Buffer.isBuffer(prefix)) {
+    const [a, b] = [extend('a'), extend('b')];
+    const shared = a.slice(
+      0,
+      [...a].findIndex((byte, at) => byte !== b[at]),
+    );
+    if (extend('ab').startsWith(`${shared}a`)) return shared;
+  }
+  throw new StreamsError(
+    `the option "prefix" needs keys that are strings or bytes without a length in front, unlike those of store "${plan.name}"`,
+  );
 }
 
 export function encodeKey(plan: StorePlan, key: unknown): string {
@@ -65,27 +94,41 @@ export function readValue(plan: StorePlan, key: unknown, settings: unknown): Sto
   };
 }
 
-export function readEntries(
-  plan: StorePlan,
-  range: unknown,
-  limitMax: number = Infinity,
-): StoreRead<Entries> {
-  const options = new Options('entries()', range, ['from', 'to', 'limit']);
+export function readEntries(plan: StorePlan, range: unknown): StoreRead<Entries> {
+  const options = new Options('entries()', range, ['from', 'to', 'prefix', 'reverse', 'limit']);
   const bound = (name: string): string | undefined =>
     options.read(name, (_, key) => encodeKey(plan, key));
+  const prefix = options.read('prefix', (_, it) => encodePrefix(plan, it));
   return {
-    query: { fromKey: bound('from'), toKey: bound('to') },
-    limit: options.integer('limit', 1) ?? limitMax,
+    query: {
+      fromKey: [bound('from') ?? '', prefix ?? ''].sort()[1],
+      toKey: bound('to'),
+      beforeKey: (prefix && prefixEnd(prefix)) || undefined,
+      // An instance that does not know `beforeKey` would ignore it, but rejects a query with a boolean.
+      isReverse: options.flag('reverse') || (prefix === undefined ? undefined : false),
+    },
+    limit: options.integer('limit', 1) ?? Infinity,
     result: (rows) => toEntries(plan, rows),
   };
 }
 
+export const READ_COUNT: StoreRead<number> = {
+  query: { isCount: true },
+  limit: Infinity,
+  result: (rows) => rows.reduce((sum, it) => sum + it.timestamp, 0),
+};
+
 export function readWindows(plan: StorePlan, key: unknown, range: unknown): StoreRead<Entries> {
   if (!hasWindows(plan)) throw new StreamsError(`store "${plan.name}" has no windows`);
-  const options = new Options('windows()', range, ['from', 'to']);
+  const options = new Options('windows()', range, ['from', 'to', 'reverse']);
   const time = (name: string): number | undefined => options.integer(name, Number.MIN_SAFE_INTEGER);
   return {
-    query: { key: encodeKey(plan, key), fromMs: time('from'), toMs: time('to') },
+    query: {
+      key: encodeKey(plan, key),
+      fromMs: time('from'),
+      toMs: time('to'),
+      isReverse: options.flag('reverse') || undefined,
+    },
     limit: Infinity,
     result: (rows) => toEntries(plan, rows),
   };
@@ -94,18 +137,24 @@ export function readWindows(plan: StorePlan, key: unknown, range: unknown): Stor
 /** Runs a query against each store, and returns the first `limit` rows of the merged result. */
 export function queryStores(stores: readonly Store[], query: StoreQuery, limit: number): Row[] {
   const lists = stores.map((store) => {
+    if (query.isCount) return [{ key: '', value: '', timestamp: store.count(), start: 0, end: 0 }];
     const rows: Row[] = [];
     for (const row of store.rows(query)) if (rows.push(row) >= limit) break;
     return rows;
   });
-  return mergeRows(lists, limit);
+  return mergeRows(lists, query, limit);
 }
 
-export function mergeRows(lists: readonly Row[][], limit: number): Row[] {
+export function mergeRows(
+  lists: readonly Row[][],
+  { isReverse }: StoreQuery,
+  limit: number,
+): Row[] {
   if (lists.length === 1) return lists[0]!;
   const byKey = (a: Row, b: Row): number =>
     a.key === b.key ? a.start - b.start : a.key < b.key ? -1 : 1;
-  return lists.flat().sort(byKey).slice(0, limit);
+  const rows = lists.flat().sort(byKey);
+  return (isReverse ? rows.reverse() : rows).slice(0, limit);
 }
 
 /**
@@ -123,5 +172,6 @@ export function localReader(
     get: (key, options) => run(readValue(plan, key, options)),
     entries: (range) => run(readEntries(plan, range)),
     windows: (key, range) => run(readWindows(plan, key, range)),
+    count: () => run(READ_COUNT),
   };
 }

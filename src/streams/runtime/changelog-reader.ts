@@ -1,9 +1,11 @@
 /** Reads changelogs into the state of restoring tasks, standby tasks and global tables. */
+
 import type { OutOfRangeError } from '../../client/consumer/consumer-errors.ts';
 import type { FetchedBatch } from '../../client/consumer/fetched-batch.ts';
 import { type TopicPartition, topicPartitionKey } from '../../client/partition-offsets.ts';
 import { nowMs } from '../../platform/real-time.ts';
 import { yieldToEventLoop } from '../../platform/timers.ts';
+import { DamagedStateError } from '../core/errors.ts';
 import type { InputRecord } from '../core/message.ts';
 import type { SourceTopic } from '../core/plan/graph.ts';
 import type { TaskState } from '../core/task/task-state.ts';
@@ -111,10 +113,16 @@ export class ChangelogReader extends PollLoop {
 
   private apply(followed: FollowedChangelog, batch: FetchedBatch): void {
     const { replica, changelog } = followed;
-    for (const record of recordsOf(batch)) {
-      changelog.apply(record);
-      replica.restoredCount++;
-      this.restoredCount++;
+    try {
+      for (const record of recordsOf(batch)) {
+        changelog.apply(record);
+        replica.restoredCount++;
+        this.restoredCount++;
+      }
+    } catch (error) {
+      if (!(error instanceof DamagedStateError)) throw error;
+      replica.onInvalid(error.message);
+      return;
     }
     advance(followed, batch.nextOffset);
     if (replica.state.uncommittedBytes > UNCOMMITTED_BYTES_MAX) replica.state.commit();

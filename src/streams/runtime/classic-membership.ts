@@ -2,6 +2,7 @@
  * An instance's membership in its classic group. The protocol type is `consumer`, so that lag tools work,
  * and the protocol name is Odradek's own, so that the coordinator refuses to mix it with Java instances.
  */
+
 import { md5 } from '../../base/hash.ts';
 import type { Client } from '../../client/client.ts';
 import type { GroupAssignment, MemberSubscription } from '../../client/group/assignor.ts';
@@ -12,6 +13,7 @@ import { ErrorCode } from '../../protocol/error-codes.ts';
 import { assignTasks, type InstanceAssignment } from '../core/assignment/task-assignor.ts';
 import { StreamsError } from '../core/errors.ts';
 import type { Layout } from '../core/plan/partition-counts.ts';
+import { hasChangelog } from '../core/plan/topology.ts';
 import {
   type Endpoint,
   inputPartitions,
@@ -151,7 +153,7 @@ export class ClassicMembership implements Membership {
       .map(({ id, subtopology }) => ({
         id,
         subtopologyId: subtopology.id,
-        isStateful: subtopology.stores.length > 0,
+        isStateful: subtopology.stores.some(hasChangelog),
       }));
     const assigned = assignTasks(tasks, compatible, this.settings.standbyReplicas);
     const owners = compatible.map(({ id, endpoint }) => ({

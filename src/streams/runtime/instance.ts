@@ -16,7 +16,7 @@ import { sleep, yieldToEventLoop } from '../../platform/timers.ts';
 import { maxTimestamp } from '../../protocol/records/record-batch.ts';
 import { StreamsError } from '../core/errors.ts';
 import type { Layout } from '../core/plan/partition-counts.ts';
-import type { Topology } from '../core/plan/topology.ts';
+import { hasChangelog, type Topology } from '../core/plan/topology.ts';
 import type { Engine } from '../core/stores/engine.ts';
 import { CacheLimit } from './cache-limit.ts';
 import { ChangelogReader } from './changelog-reader.ts';
@@ -100,7 +100,6 @@ export class Instance {
     monitor: 0,
     opening: 0,
     warmup: 0,
-    probe: 0,
   };
 
   constructor(
@@ -239,6 +238,7 @@ export class Instance {
       return onJoined();
     }
     this.phase = 'processing';
+    this.tasks.replaceDamaged();
     this.tasks.runRestored();
     this.health.report();
     this.runBackgroundWork();
@@ -346,8 +346,12 @@ export class Instance {
       this.counters.commitMs += nowMs() - startMs;
     }
     this.committedAtMs = nowMs();
+    for (const it of running) {
+      // A rollback cannot restore a store without a changelog, so its writes are saved with every commit.
+      if (checkpoints || !it.task.spec.subtopology.stores.every(hasChangelog))
+        this.committer!.checkpoint(it);
+    }
     if (checkpoints) {
-      for (const it of running) this.committer!.checkpoint(it);
       // Delete unused task state after ten minutes on disk (Java's `state.cleanup.delay.ms`), or one minute in memory.
       this.tasks.maintain(this.settings.stateDir === undefined ? 60_000 : 600_000);
       this.dueMs.checkpoint = nowMs() + CHECKPOINT_INTERVAL_MS;

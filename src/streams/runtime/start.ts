@@ -13,17 +13,19 @@ import {
 } from '../../platform/files/directory-lock.ts';
 import { TIMER_MAX_MS, waitAtMost } from '../../platform/timers.ts';
 import type { RunningApplication } from '../api/running-application.ts';
-import { StreamsError } from '../core/errors.ts';
-import type { Topology } from '../core/plan/topology.ts';
+import { StreamsError, TopologyError } from '../core/errors.ts';
+import { allStores, changelogTopic, type Topology } from '../core/plan/topology.ts';
+import { LsmEngine } from '../core/storage/lsm-engine.ts';
+import { MemoryEngine } from '../core/storage/memory-engine.ts';
+import { SplitEngine } from '../core/storage/split-engine.ts';
 import type { Engine } from '../core/stores/engine.ts';
-import { MemoryEngine } from '../core/stores/memory-engine.ts';
 import { Options, toMs } from '../dsl/check-options.ts';
 import { requireStore } from '../dsl/queryable-store.ts';
 import { QueryRouter, queryLocally } from '../queries/query-router.ts';
 import { QueryTransport } from '../queries/query-transport.ts';
 import { Instance } from './instance.ts';
-import { LmdbEngine } from './lmdb-engine.ts';
-import { CONNECTION_OPTIONS, clientOptions, readSettings } from './settings.ts';
+import { CONNECTION_OPTIONS, clientOptions, readSettings, type Settings } from './settings.ts';
+import { StateDirectory } from './state-directory.ts';
 import { metricsOf, statusOf } from './status.ts';
 import { prepareTopics, resetApplication } from './topics.ts';
 
@@ -63,17 +65,12 @@ async function assemble(
   const disk =
     stateDir === undefined
       ? null
-      : await openOnDisk(join(stateDir, topology.applicationId), cleanups);
+      : await openOnDisk(join(stateDir, topology.applicationId), settings, cleanups);
+  const engine = engineFor(topology, disk?.engine);
   const client = new Client(settings.client);
   cleanups.push(() => client.close());
   const layout = await prepareTopics(client, new Admin(client), topology, settings);
-  const instance = new Instance(
-    client,
-    topology,
-    layout,
-    settings,
-    disk?.engine ?? new MemoryEngine(),
-  );
+  const instance = new Instance(client, topology, layout, settings, engine);
   disk?.locks.keep(() =>
     instance.fail(new StreamsError(`another process has taken over ${stateDir}`)),
   );
@@ -122,12 +119,44 @@ async function assemble(
   };
 }
 
+/** Returns the engine that keeps each store where its option `storage` says. */
+function engineFor(topology: Topology, disk: Engine | undefined): Engine {
+  const storesIn = (storage: string) =>
+    allStores(topology).filter((it) => it.settings?.storage === storage);
+  const [onDisk] = storesIn('disk');
+  if (disk === undefined && onDisk !== undefined) {
+    throw new TopologyError(
+      `store "${onDisk.name}" is kept on disk, so start() needs the option "stateDir"`,
+    );
+  }
+  const inMemory = storesIn('memory');
+  if (disk === undefined || inMemory.length === 0) return disk ?? new MemoryEngine();
+  const topics = inMemory.map(
+    (store) =>
+      topology.globalTables.find((it) => it.store === store)?.source.topic ??
+      changelogTopic(topology.applicationId, store),
+  );
+  const shared = topology.globalTables.find(
+    (it) => topics.includes(it.source.topic) && !inMemory.includes(it.store),
+  );
+  if (shared !== undefined) {
+    throw new TopologyError(
+      `all global tables of topic "${shared.source.topic}" need the same option "storage"`,
+    );
+  }
+  return new SplitEngine(new MemoryEngine(), disk, {
+    isTableInMemory: (table) => inMemory.some(({ name }) => table.startsWith(`${name}/`)),
+    isCheckpointInMemory: (partition) => topics.includes(partition.replace(/-\d+$/, '')),
+  });
+}
+
 /**
  * Opens the on-disk state engine. Two instances in one directory would overwrite each other's state, so the directory
  * is locked.
  */
 async function openOnDisk(
   directory: string,
+  { logger }: Settings,
   cleanups: Cleanup[],
 ): Promise<{ engine: Engine; locks: DirectoryLocks }> {
   const locks = await lockDirectories([directory]).catch((cause: unknown) => {
@@ -138,9 +167,13 @@ async function openOnDisk(
     });
   });
   cleanups.push(() => locks.release());
-  const engine = new LmdbEngine(directory);
-  cleanups.push(() => engine.close());
-  return { engine, locks };
+  const files = new StateDirectory(directory);
+  cleanups.push(() => files.close());
+  if (files.removeLmdbFiles())
+    logger.warn(
+      `removed the LMDB files in ${directory}: the state is restored from the changelogs`,
+    );
+  return { engine: new LsmEngine(files), locks };
 }
 
 export async function reset(

@@ -167,6 +167,8 @@ function addHealthMetrics(
   add: (suffix: string, help: string, samples: number | readonly Sample[]) => void,
 ): void {
   const { state: current } = health.current;
+  const sizes = health.storeSizes().map(({ bytes, ...labels }): Sample => [labels, bytes]);
+  add('store_bytes', 'The size of a store, as of the last checkpoint.', sizes);
   const secondsSince = (ms: number): number => Math.round(nowMs() - ms) / 1000;
   const latencies = tasks.running.map(
     ({ task: { taskId, latency } }): Sample => [

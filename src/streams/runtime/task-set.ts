@@ -12,10 +12,10 @@ import { type TopicPartition, topicPartitionKey } from '../../client/partition-o
 import { nowMs, wallMs } from '../../platform/real-time.ts';
 import type { TaskStatus } from '../api/running-application.ts';
 import type { InstanceAssignment } from '../core/assignment/task-assignor.ts';
-import { StreamsError } from '../core/errors.ts';
+import { DamagedStateError, StreamsError } from '../core/errors.ts';
 import type { InputRecord, OutputPort } from '../core/message.ts';
 import type { Layout, TaskSpec } from '../core/plan/partition-counts.ts';
-import { changelogsOf, type Topology } from '../core/plan/topology.ts';
+import { changelogByStore, changelogsOf, type Topology } from '../core/plan/topology.ts';
 import type { Engine } from '../core/stores/engine.ts';
 import { applyGlobalRecord, GLOBAL_TASK_ID, openGlobalState } from '../core/task/global-tables.ts';
 import { type CommittedOffset, Task } from '../core/task/task.ts';
@@ -130,6 +130,16 @@ export class TaskSet {
     for (const hosted of [...this.hostedById.values()].filter((it) => it.role === 'active')) {
       this.close(hosted);
       if (!areLost) this.add(hosted.id, 'active');
+    }
+  }
+
+  /** Restarts the tasks whose files have turned out to be damaged. For a running task it throws, to cause a rollback. */
+  replaceDamaged(): void {
+    for (const hosted of this.hostedById.values()) {
+      const damage = hosted.replica?.state.damage ?? null;
+      if (damage === null) continue;
+      if (hosted.running !== null) throw new DamagedStateError(damage);
+      this.restart(hosted, damage);
     }
   }
 
@@ -272,10 +282,10 @@ export class TaskSet {
         checkpoint.topicId === topicId && checkpoint.offset >= start && checkpoint.offset <= end
       );
     });
-    if (!isValid) {
-      events.warn(
-        `the local state of task ${id} does not match its changelogs, and is restored from the start`,
-      );
+    const { damage } = engine.open(id);
+    if (!isValid || damage !== null) {
+      const problem = damage === null ? 'does not match its changelogs' : `is damaged (${damage})`;
+      events.warn(`the local state of task ${id} ${problem}, and is restored from the start`);
       engine.delete(id);
     }
     const { check, drain } = this.parts;
@@ -283,7 +293,7 @@ export class TaskSet {
     const state = spec
       ? new TaskState(
           engine.open(id),
-          changelogsOf(topology, spec.subtopology),
+          changelogByStore(topology, spec.subtopology),
           spec.partition,
           output,
         )

@@ -1,12 +1,14 @@
 /** Checks an application's topics at startup, creates its internal topics, and deletes them for a reset. */
+
 import type { Admin } from '../../client/admin/admin.ts';
 import type { Client } from '../../client/client.ts';
 import { checkResponse, KafkaError } from '../../client/kafka-error.ts';
 import { withRetries } from '../../client/retries.ts';
+import { ConfigResourceType } from '../../protocol/config/resource-type.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { StreamsError, TopologyError } from '../core/errors.ts';
 import { type Layout, planLayout } from '../core/plan/partition-counts.ts';
-import type { Topology } from '../core/plan/topology.ts';
+import { allStores, type InternalTopic, type Topology } from '../core/plan/topology.ts';
 import type { Settings } from './settings.ts';
 
 const quoted = (names: readonly string[]): string => names.map((name) => `"${name}"`).join(', ');
@@ -53,6 +55,12 @@ export async function prepareTopics(
     }
   };
   if (missing.length > 0) await withRetries(client, create);
+  await warnOfOtherConfigs(
+    admin,
+    topology,
+    internalTopics.filter((it) => !missing.includes(it)),
+    settings,
+  );
   for (const { name } of internalTopics) {
     const actual = counts.get(name) || (await awaitCreated(client, name));
     const wanted = layout.partitionCounts.get(name);
@@ -63,6 +71,33 @@ export async function prepareTopics(
     );
   }
   return layout;
+}
+
+/** Warns if an existing internal topic lacks a config that the application sets, because configs apply only on creation. */
+async function warnOfOtherConfigs(
+  admin: Admin,
+  topology: Topology,
+  existing: readonly InternalTopic[],
+  { logger }: Settings,
+): Promise<void> {
+  const configs = [
+    topology.graph.options.topicConfig,
+    ...allStores(topology).map((it) => it.settings?.changelog || {}),
+  ];
+  const keys = configs.flatMap(Object.keys);
+  if (keys.length === 0) return;
+  const resources = existing.map(({ name }) => ({ type: ConfigResourceType.TOPIC, name }));
+  for (const { resourceName, configs: actual } of await admin.configs.describe(resources, {
+    keys,
+  })) {
+    const { config } = existing.find((it) => it.name === resourceName)!;
+    for (const { name, value } of actual) {
+      if ((config[name] ?? value) === value) continue;
+      logger.warn(
+        `topic "${resourceName}" exists with ${name}=${value} instead of ${config[name]}: alter the topic`,
+      );
+    }
+  }
 }
 
 const isUnknownTopic = (error: unknown): boolean =>

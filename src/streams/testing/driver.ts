@@ -10,8 +10,8 @@ import type { TestInput, TestOutput } from '../api/test-driver.ts';
 import { type RecordError, StreamsError, TopologyError } from '../core/errors.ts';
 import { BY_KEY, NO_HEADERS, type OutputRecord } from '../core/message.ts';
 import { type Layout, planLayout, type TaskSpec } from '../core/plan/partition-counts.ts';
-import { changelogsOf, type Topology } from '../core/plan/topology.ts';
-import { MemoryEngine } from '../core/stores/memory-engine.ts';
+import { changelogByStore, changelogsOf, type Topology } from '../core/plan/topology.ts';
+import { MemoryEngine } from '../core/storage/memory-engine.ts';
 import { applyGlobalRecord, GLOBAL_TASK_ID, openGlobalState } from '../core/task/global-tables.ts';
 import { type CommittedOffset, Task } from '../core/task/task.ts';
 import { TaskState } from '../core/task/task-state.ts';
@@ -168,7 +168,11 @@ export class Driver {
     }
     this.hosted = this.layout.tasks.map((spec) => {
       const changelogs = changelogsOf(topology, spec.subtopology);
-      const state = new TaskState(engine.open(spec.id), changelogs, spec.partition);
+      const state = new TaskState(
+        engine.open(spec.id),
+        changelogByStore(topology, spec.subtopology),
+        spec.partition,
+      );
       for (const [plan, topic] of changelogs) {
         for (const record of this.topics.records(topic)) {
           if (record.partition === spec.partition) state.restore(plan, record);

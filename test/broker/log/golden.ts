@@ -17,7 +17,8 @@ export function goldenDumps(): Map<string, Buffer> {
   return archivedFiles('dump-log.tar.gz', 'dump/');
 }
 
-function archivedFiles(archive: string, directory: string): Map<string, Buffer> {
+/** Returns the name and content of every file below `directory` in one of the archives. */
+export function archivedFiles(archive: string, directory: string): Map<string, Buffer> {
   const files = new Map<string, Buffer>();
   const tar = gunzipSync(readFileSync(new URL(archive, FIXTURES)));
   for (const [path, content] of readTar(tar)) {

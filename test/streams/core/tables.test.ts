@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
 import { int64At, int64Bytes } from '../../../src/streams/core/byte-string.ts';
+import { MemoryEngine } from '../../../src/streams/core/storage/memory-engine.ts';
 import { BufferedTable } from '../../../src/streams/core/stores/buffered-table.ts';
 import { scan } from '../../../src/streams/core/stores/engine.ts';
-import { MemoryEngine } from '../../../src/streams/core/stores/memory-engine.ts';
 import { recordKeyOf, terminatedKey } from '../../../src/streams/core/stores/ordered-key.ts';
 import {
   decodeOffsetMetadata,
@@ -17,7 +17,7 @@ describe('a table with uncommitted writes', () => {
   it.each([1, 2, 3])('a table with uncommitted writes reads like a sorted map, seed %i', (seed) => {
     const prng = new Prng(seed);
     const storage = new MemoryEngine().open('0_0');
-    const table = new BufferedTable(storage.table('t'), { bytes: 0 });
+    const table = new BufferedTable(storage.table('t'));
     const model = new Map<string, string>();
     for (let step = 0; step < 6000; step++) {
       const key = randomKey(prng);
@@ -28,7 +28,10 @@ describe('a table with uncommitted writes', () => {
         table.put(key, String(step));
         model.set(key, String(step));
       }
-      if (prng.chance(0.002)) storage.commit(new Map([['t', table.takeWrites()]]), new Map());
+      if (prng.chance(0.004)) {
+        storage.commit(new Map([['t', table.writes]]), new Map());
+        table.rebase(storage.table('t'));
+      }
       if (step % 50 !== 0) continue;
       const [from, to, isReverse] = [
         randomKey(prng),
@@ -39,6 +42,7 @@ describe('a table with uncommitted writes', () => {
       wanted.sort(([a], [b]) => (a < b !== isReverse ? -1 : 1));
       expect([...scan(table, from, to, isReverse)]).toEqual(wanted);
       expect(table.page(from, to, 1, isReverse)).toEqual(wanted.slice(0, 1));
+      expect(table.count).toBe(model.size);
       expect(table.get(from)).toBe(model.get(from));
     }
   });

@@ -15,7 +15,7 @@ import { Producer } from '../../../src/client/producer/producer.ts';
 import { withRetries } from '../../../src/client/retries.ts';
 import { sleep } from '../../../src/platform/timers.ts';
 import type { Topology } from '../../../src/streams/core/plan/topology.ts';
-import { MemoryEngine } from '../../../src/streams/core/stores/memory-engine.ts';
+import { MemoryEngine } from '../../../src/streams/core/storage/memory-engine.ts';
 import type { StartOptions } from '../../../src/streams/index.ts';
 import { Instance } from '../../../src/streams/runtime/instance.ts';
 import { readSettings } from '../../../src/streams/runtime/settings.ts';

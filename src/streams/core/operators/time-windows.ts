@@ -8,13 +8,26 @@ import type { Aggregation } from './aggregate.ts';
 import { advanceStreamTime, type OldValues, type Operator, type TaskContext } from './operator.ts';
 import { valueForCallback } from './table.ts';
 
+/** The bounds of tumbling windows that are not aligned to the epoch. In a time zone, their size varies. */
+export type WindowAlignment = {
+  /** Returns the start of the window that contains the time. */
+  readonly startOf: (timeMs: number) => number;
+  readonly endOf: (start: number) => number;
+  readonly sizeMaxMs: number;
+};
+
 export type WindowSpec = {
   readonly kind: 'time' | 'sliding' | 'session';
   /** The window's size, or the inactivity gap of sessions. */
   readonly sizeMs: number;
   readonly advanceMs: number;
   readonly graceMs: number;
+  readonly alignment?: WindowAlignment | undefined;
 };
+
+export function endOfWindow({ sizeMs, alignment }: WindowSpec): (start: number) => number {
+  return alignment?.endOf ?? ((start) => start + sizeMs);
+}
 
 export type WindowedAggregation<Instance extends Store> = {
   readonly store: StorePlan<Instance>;
@@ -57,17 +70,20 @@ export function finalResults(
 }
 
 export function aggregateTimeWindows(spec: WindowedAggregation<WindowStore>): Operator {
-  const { sizeMs, advanceMs, graceMs } = spec.windows;
+  const { sizeMs, advanceMs, graceMs, alignment } = spec.windows;
+  const endOf = endOfWindow(spec.windows);
+  const nextStart = alignment?.endOf ?? ((start: number): number => start + advanceMs);
   const { initial, add } = spec.aggregation;
   /** Returns the start of the first window that contains the time. */
   const firstStart = (timeMs: number): number =>
+    alignment?.startOf(timeMs) ??
     Math.floor(Math.max(0, timeMs - sizeMs + advanceMs) / advanceMs) * advanceMs;
   return (task, { next }, step) => {
     const store = task.store(spec.store);
     const observed = task.observedTime(step);
     const downstream = updatesOf(spec, next);
     const emitClosed = finalResults(task, spec, next, (afterMs, closeMs) =>
-      store.startingBetween(firstStart(afterMs), closeMs - sizeMs),
+      store.startingBetween(firstStart(afterMs), firstStart(closeMs) - 1),
     );
     return (message) => {
       const { key, value, timestamp, headers } = message;
@@ -75,14 +91,15 @@ export function aggregateTimeWindows(spec: WindowedAggregation<WindowStore>): Op
       const keyBytes = encodeBytes(store.keyCodec, key);
       store.checkTimestamp(timestamp);
       const closeMs = advanceStreamTime(observed, message) - graceMs;
-      for (let start = firstStart(timestamp); start <= timestamp; start += advanceMs) {
-        const end = start + sizeMs;
+      for (let start = firstStart(timestamp); start <= timestamp; start = nextStart(start)) {
+        const end = endOf(start);
+        const isLast = nextStart(start) > timestamp;
         if (end <= closeMs) {
-          task.dropLate(step, message, observed.ms, start + advanceMs > timestamp);
+          task.dropLate(step, message, observed.ms, isLast);
           continue;
         }
         const old = store.get(keyBytes, start);
-        const input = valueForCallback(value, start + advanceMs > timestamp);
+        const input = valueForCallback(value, isLast);
         const result = add(store.decodeValue(old?.value) ?? initial(), input, key);
         const oldValue = downstream?.sendsOldValues
           ? (store.decodeValue(old?.value) ?? initial())

@@ -13,7 +13,7 @@ import { aggregateSessions } from '../operators/session-windows.ts';
 import { aggregateSlidingWindows } from '../operators/sliding-windows.ts';
 import { type Pair, passThrough } from '../operators/stateless.ts';
 import { storeView } from '../operators/table.ts';
-import { aggregateTimeWindows, type WindowSpec } from '../operators/time-windows.ts';
+import { aggregateTimeWindows, endOfWindow, type WindowSpec } from '../operators/time-windows.ts';
 import {
   type StoreIdentity,
   type StorePlan,
@@ -52,18 +52,20 @@ type Aggregate = {
 };
 
 function planAggregate(
-  identity: StoreIdentity,
+  named: StoreIdentity,
   windowing: Windowing | null,
   options: StateOptions,
 ): Aggregate {
+  const identity = { ...named, settings: options.settings };
   const oldValues = { isEnabled: false };
   if (windowing === null) {
     const store = tablePlan(identity, options.historyMs);
     const operator = (it: Aggregation): Operator => aggregateStream(store, it, oldValues);
     return { store, keyCodec: identity.keyCodec, graceMs: undefined, oldValues, operator };
   }
-  const { kind, sizeMs, graceMs } = windowing.windows;
-  const retentionMinMs = graceMs + (kind === 'sliding' ? 2 * sizeMs : sizeMs);
+  const { kind, sizeMs, graceMs, alignment } = windowing.windows;
+  const retentionMinMs =
+    graceMs + (kind === 'sliding' ? 2 * sizeMs : (alignment?.sizeMaxMs ?? sizeMs));
   const { retentionMs = retentionMinMs } = options;
   if (retentionMs < retentionMinMs) {
     throw new TopologyError(
@@ -78,10 +80,11 @@ function planAggregate(
       operator: (aggregation) => aggregateSessions({ ...windowing, store, aggregation, oldValues }),
     };
   }
-  const store = windowPlan(identity, sizeMs, retentionMs);
+  const endOf = endOfWindow(windowing.windows);
+  const store = windowPlan(identity, endOf, retentionMs);
   const aggregateWindows = kind === 'sliding' ? aggregateSlidingWindows : aggregateTimeWindows;
   return {
-    ...{ store, oldValues, graceMs, keyCodec: timeWindowedCodec(identity.keyCodec, sizeMs) },
+    ...{ store, oldValues, graceMs, keyCodec: timeWindowedCodec(identity.keyCodec, endOf) },
     operator: (aggregation) => aggregateWindows({ ...windowing, store, aggregation, oldValues }),
   };
 }
@@ -258,7 +261,7 @@ export function addTableAggregation(
     keyCodec: options.key ?? keyCodec,
     valueCodec: resultCodec(grouped, kind, options),
   };
-  const store = storeOf({ graph, ...codecs }, storeName, options.historyMs);
+  const store = storeOf({ graph, ...codecs }, storeName, options);
   const oldValues = { isEnabled: false };
   const node = graph.add({
     name,

@@ -6,9 +6,10 @@
  */
 import type { InternalCodec } from '../codec.ts';
 import { type RecordError, TopologyError } from '../errors.ts';
-import type { Header, InputRecord } from '../message.ts';
+import type { Header, InputRecord, Message } from '../message.ts';
 import type { Operator } from '../operators/operator.ts';
-import type { StorePlan } from '../stores/store-plan.ts';
+import type { Store } from '../stores/store.ts';
+import type { StorePlan, StoreSettings, TopicConfig } from '../stores/store-plan.ts';
 
 /**
  * What happens to a record that fails: `'fail'` stops the application with a `RecordError`, `'skip'` logs a warning and
@@ -95,6 +96,8 @@ export type Node = NodeSpec & {
 export type GlobalTablePlan = {
   readonly source: SourceTopic;
   readonly store: StorePlan;
+  /** Applies a record to the store. Without it, each record is the row of its key. */
+  readonly update?: (store: Store, message: Message) => void;
   /** The number of nodes that were added to the graph before this table. */
   readonly position: number;
   readonly sourceName: string;
@@ -118,6 +121,8 @@ export type GraphOptions = {
   readonly hasJavaNames: boolean;
   readonly defaultKeyCodec: InternalCodec;
   readonly defaultValueCodec: InternalCodec;
+  /** Further configs of all internal topics. */
+  readonly topicConfig: TopicConfig;
   readonly countCodec: InternalCodec;
   readonly onError: OnError;
   readonly onLate: OnError;
@@ -210,6 +215,7 @@ export type StateOptions = {
   readonly materialized?: boolean | undefined;
   readonly key?: InternalCodec | undefined;
   readonly value?: InternalCodec | undefined;
+  readonly settings?: StoreSettings | undefined;
   readonly historyMs?: number | undefined;
   readonly retentionMs?: number | undefined;
   readonly onLate?: OnError | undefined;

@@ -1,6 +1,12 @@
 /** Derives the number of tasks and the partition counts of internal topics from the input topics. */
 import { TopologyError } from '../errors.ts';
-import { changelogTopic, groupByShared, type Subtopology, type Topology } from './topology.ts';
+import {
+  changelogTopic,
+  groupByShared,
+  hasChangelog,
+  type Subtopology,
+  type Topology,
+} from './topology.ts';
 
 export type TaskSpec = {
   /** The task id, `<sub-topology>_<partition>` as in Java, for example `0_2`. */
@@ -50,7 +56,7 @@ export function planLayout(topology: Topology, knownCounts: ReadonlyMap<string, 
   const tasks = subtopologies.flatMap((subtopology) => {
     const topics = subtopology.sources.map((source) => source.topic);
     const taskCount = Math.max(...topics.map((topic) => counts.get(topic)!));
-    for (const store of subtopology.stores) {
+    for (const store of subtopology.stores.filter(hasChangelog)) {
       counts.set(changelogTopic(topology.applicationId, store), taskCount);
     }
     return Array.from({ length: taskCount }, (_, partition) => ({

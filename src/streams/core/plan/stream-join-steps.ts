@@ -159,16 +159,22 @@ function streamJoinNames({ graph }: BasePlan, type: JoinType, options: StateOpti
 function planStreamJoin(
   left: BasePlan,
   right: BasePlan,
-  spec: Omit<StreamJoin, 'left' | 'right' | 'unmatched'>,
+  spec: Omit<StreamJoin, 'left' | 'right' | 'unmatched'> & Pick<StateOptions, 'settings'>,
   names: JoinNames,
 ): StreamJoin {
   const sizeMs = spec.beforeMs + spec.afterMs;
+  const { settings } = spec;
   const keyCodec = keyCodecOf(left);
   const [leftCodec, rightCodec] = [valueCodecOf(left), valueCodecOf(right)];
   const side = (name: string, valueCodec: InternalCodec): StreamJoin['left'] =>
-    windowPlan({ name, keyCodec, valueCodec }, sizeMs, sizeMs + spec.graceMs, true);
+    windowPlan(
+      { name, keyCodec, valueCodec, settings },
+      (start) => start + sizeMs,
+      sizeMs + spec.graceMs,
+      true,
+    );
   const unmatched = bufferPlan(
-    { name: names.unmatched, keyCodec, valueCodec: leftCodec },
+    { name: names.unmatched, keyCodec, valueCodec: leftCodec, settings },
     (host) => new UnmatchedStore(host, rightCodec),
   );
   return {

@@ -18,7 +18,13 @@ import { keyValuePlan, type StorePlan } from '../stores/store-plan.ts';
 import { keyCodecOf, type Node, type StateOptions, valueCodecOf } from './graph.ts';
 import { addInternalTopic } from './repartition.ts';
 import { requireSameKeyEncoding } from './stream-join-steps.ts';
-import { addTableSource, storeOf, storesOf, type TablePlan } from './table-steps.ts';
+import {
+  addTableSource,
+  rejectStoreSettings,
+  storeOf,
+  storesOf,
+  type TablePlan,
+} from './table-steps.ts';
 
 /**
  * Returns a table's view for a table join, and disables the record cache of its stores. The join reads one side while
@@ -43,12 +49,13 @@ export function addTableJoin(
   requireSameKeyEncoding(left, right);
   const isStored =
     options.storeName !== undefined || options.materialized || historyMs !== undefined;
+  if (!isStored) rejectStoreSettings(options);
   if (isStored) graph.requireName(options.storeName, 'a stored join');
   const codecs = { keyCodec: options.key ?? left.keyCodec, valueCodec: options.value };
   const storeName = isStored
     ? (options.storeName ?? graph.generateStoreName('KTABLE-MERGE-'))
     : null;
-  const store = storeName === null ? null : storeOf({ graph, ...codecs }, storeName, historyMs);
+  const store = storeName === null ? null : storeOf({ graph, ...codecs }, storeName, options);
   const mergeName = graph.nameOr(stepName, '', 'KTABLE-MERGE-');
   const topics = graph.copartition(left.topics, right.topics);
   if (type !== 'inner') left.enableOldValues(true);
@@ -97,7 +104,12 @@ export function addForeignKeyJoin(
   const names = foreignKeyNames(left, options.stepName);
   const [leftKeyCodec, rightKeyCodec] = [keyCodecOf(left), keyCodecOf(right)];
   const valueCodec = subscriptionCodec(leftKeyCodec);
-  const subscriptions = keyValuePlan({ name: names.store, keyCodec: rightKeyCodec, valueCodec });
+  const subscriptions = keyValuePlan({
+    name: names.store,
+    keyCodec: rightKeyCodec,
+    valueCodec,
+    settings: options.settings,
+  });
   const join: ForeignKeyJoin = {
     ...{ ...spec, leftKeyCodec, rightKeyCodec, subscriptions },
     left: left.view(),

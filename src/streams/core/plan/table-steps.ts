@@ -54,9 +54,20 @@ export type TablePlan = BasePlan & {
 export function storeOf(
   flow: Pick<BasePlan, 'graph' | 'keyCodec' | 'valueCodec'>,
   name: string,
-  historyMs: number | undefined,
+  { historyMs, settings }: StateOptions,
 ): StorePlan<TableStore> {
-  return tablePlan({ name, keyCodec: keyCodecOf(flow), valueCodec: valueCodecOf(flow) }, historyMs);
+  return tablePlan(
+    { name, keyCodec: keyCodecOf(flow), valueCodec: valueCodecOf(flow), settings },
+    historyMs,
+  );
+}
+
+/** Throws if a step without a store has options for one. */
+export function rejectStoreSettings({ settings }: StateOptions): void {
+  if (settings === undefined) return;
+  throw new TopologyError(
+    'the options "cache", "storage" and "changelog" need a store: add the option "name"',
+  );
 }
 
 export function storesOf(table: Materialization): () => StorePlan[] {
@@ -75,7 +86,7 @@ export function addTableSource(
     keyCodec: options.key ?? input.keyCodec,
     valueCodec: options.value ?? input.valueCodec,
   };
-  const store = storeOf({ graph, ...codecs }, storeName, options.historyMs);
+  const store = storeOf({ graph, ...codecs }, storeName, options);
   const isVersioned = options.historyMs !== undefined;
   const table: Materialization = {
     store: options.storeName !== undefined || isVersioned ? store : null,
@@ -126,12 +137,14 @@ export function addGlobalTable(
   graph: Graph,
   source: SourceTopic,
   options: StateOptions,
+  custom?: Required<Pick<GlobalTablePlan, 'store' | 'update'>>,
 ): GlobalTablePlan {
   const { keyCodec, valueCodec } = source;
-  const name = sourceStoreName(graph, source.topic, options);
+  const name = custom?.store.name ?? sourceStoreName(graph, source.topic, options);
   const table = {
     source,
-    store: keyValuePlan({ name, keyCodec, valueCodec }),
+    store: keyValuePlan({ name, keyCodec, valueCodec, settings: options.settings }),
+    ...custom,
     position: graph.nodeByName.size,
     sourceName: graph.generateName('KSTREAM-SOURCE-'),
     name: graph.generateName('KTABLE-SOURCE-'),
@@ -192,13 +205,13 @@ function addRowMapping(
   if (historyMs !== undefined && storeName === undefined) {
     throw new TopologyError('a table with the option "history" needs the option "name"');
   }
+  if (storeName === undefined) rejectStoreSettings(options);
   if (options.materialized && storeName === undefined) graph.generateStoreName('');
   const codecs = {
     keyCodec: options.key ?? parent.keyCodec,
     valueCodec: options.value ?? parent.valueCodec,
   };
-  const store =
-    storeName === undefined ? null : storeOf({ graph, ...codecs }, storeName, historyMs);
+  const store = storeName === undefined ? null : storeOf({ graph, ...codecs }, storeName, options);
   const isFilter = kind === 'FILTER';
   const oldValues = { isEnabled: isFilter && parent.enableOldValues(false) };
   const table = { store, oldValues };
@@ -229,6 +242,7 @@ export type SuppressOptions = {
   /** How long an update is suppressed, in ms. If undefined, the update is suppressed until its window closes. */
   readonly timeLimitMs: number | undefined;
   readonly maxRecords: number;
+  readonly settings: StateOptions['settings'];
 };
 
 export function addSuppress(parent: TablePlan, options: SuppressOptions): TablePlan {
@@ -247,6 +261,7 @@ export function addSuppress(parent: TablePlan, options: SuppressOptions): TableP
         options.name === undefined ? graph.generateStoreName('KTABLE-SUPPRESS-') : `${name}-store`,
       keyCodec: keyCodecOf(parent),
       valueCodec: valueCodecOf(parent),
+      settings: options.settings,
     },
     (host) => new SuppressBuffer(host),
   );

@@ -57,8 +57,33 @@ export function changelogTopic(applicationId: string, store: StorePlan): string 
   return `${applicationId}-${store.name}-changelog`;
 }
 
-export function changelogsOf(topology: Topology, { stores }: Subtopology): Map<StorePlan, string> {
-  return new Map(stores.map((store) => [store, changelogTopic(topology.applicationId, store)]));
+export function hasChangelog(store: StorePlan): boolean {
+  return store.settings?.changelog !== false;
+}
+
+/** Returns each store of a sub-topology with its changelog topic, or with null if it has none. */
+export function changelogByStore(
+  { applicationId }: Topology,
+  { stores }: Subtopology,
+): Map<StorePlan, string | null> {
+  return new Map(
+    stores.map((it) => [it, hasChangelog(it) ? changelogTopic(applicationId, it) : null]),
+  );
+}
+
+export function changelogsOf(
+  { applicationId }: Topology,
+  { stores }: Subtopology,
+): Map<StorePlan, string> {
+  return new Map(stores.filter(hasChangelog).map((it) => [it, changelogTopic(applicationId, it)]));
+}
+
+/** Returns all stores of a topology, including those of global tables. */
+export function allStores({
+  subtopologies,
+  globalTables,
+}: Pick<Topology, 'subtopologies' | 'globalTables'>): StorePlan[] {
+  return [...subtopologies.flatMap((it) => it.stores), ...globalTables.map((it) => it.store)];
 }
 
 export function storesOfNode(node: Node): readonly StorePlan[] {
@@ -66,7 +91,7 @@ export function storesOfNode(node: Node): readonly StorePlan[] {
 }
 
 export function buildTopology(graph: Graph): Topology {
-  const { applicationId } = graph.options;
+  const { applicationId, topicConfig } = graph.options;
   const { globalTables, repartitionByTopic } = graph;
   const nodes = [...graph.nodeByName.values()];
   const subtopologies = connectedGroups(nodes).map((members, at) => ({
@@ -78,17 +103,17 @@ export function buildTopology(graph: Graph): Topology {
     stageByNode: assignStages(members),
   }));
   const stores = subtopologies.flatMap((it) => it.stores);
-  requireUniqueNames([...stores, ...globalTables.map((table) => table.store)]);
+  requireUniqueNames(allStores({ subtopologies, globalTables }));
   const internalTopics: InternalTopic[] = [
     ...[...repartitionByTopic.keys()].map((name) => ({
       name,
       kind: 'repartition' as const,
-      config: REPARTITION_CONFIG,
+      config: { ...REPARTITION_CONFIG, ...topicConfig },
     })),
-    ...stores.map((store) => ({
+    ...stores.filter(hasChangelog).map((store) => ({
       name: changelogTopic(applicationId, store),
       kind: 'changelog' as const,
-      config: store.changelogConfig,
+      config: { ...store.changelogConfig, ...topicConfig, ...store.settings?.changelog },
     })),
   ];
   const tooLong = internalTopics.find(({ name }) => name.length > TOPIC_NAME_LENGTH_MAX);

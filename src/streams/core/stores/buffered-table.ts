@@ -3,22 +3,42 @@
  * commit.
  */
 import { type ByteString, successor } from '../byte-string.ts';
-import type { Entry, ReadableTable } from './engine.ts';
+import { type Entry, type ReadableTable, scan } from './engine.ts';
 import { SortedMap } from './sorted-map.ts';
 
 /** An estimate of the heap that a map entry with two strings takes beyond their contents. */
 export const ENTRY_OVERHEAD_BYTES = 96;
 
-export class BufferedTable implements ReadableTable {
-  private readonly committed: ReadableTable;
-  /** The uncommitted writes. A null value marks a deleted key. */
-  private readonly pending: SortedMap<ByteString | null> = new SortedMap();
-  private readonly usage: { bytes: number };
+/** Receives the change in the memory of uncommitted writes, after each write. */
+export type UsageCounter = { addUsage(bytes: number): void };
 
-  /** @param usage Counts the memory of uncommitted writes. All tables of a task share it. */
-  constructor(committed: ReadableTable, usage: { bytes: number }) {
+const UNCOUNTED: UsageCounter = { addUsage: () => {} };
+
+export class BufferedTable implements ReadableTable {
+  private committed: ReadableTable;
+  /** The uncommitted writes. A null value marks a deleted key. */
+  private pending: SortedMap<ByteString | null> = new SortedMap();
+  /** The snapshots that read through `pending`. Before a key changes there, each gets the key's old value. */
+  private snapshots: BufferedTable[] = [];
+  /** The number of keys. It is null until `count` is first read, because keeping it costs a lookup for each write. */
+  private keyCount: number | null = null;
+  private readonly usage: UsageCounter;
+
+  constructor(committed: ReadableTable, usage: UsageCounter = UNCOUNTED) {
     this.committed = committed;
     this.usage = usage;
+  }
+
+  get count(): number {
+    if (this.keyCount !== null) return this.keyCount;
+    let count = 0;
+    for (const _ of scan(this, '', null)) count++;
+    this.keyCount = count;
+    return count;
+  }
+
+  get writes(): ReadonlyMap<ByteString, ByteString | null> {
+    return this.pending.entries;
   }
 
   get(key: ByteString): ByteString | undefined {
@@ -28,15 +48,40 @@ export class BufferedTable implements ReadableTable {
 
   /** Buffers a write until the next commit. A null value deletes the key. */
   put(key: ByteString, value: ByteString | null): void {
+    if (this.keyCount !== null || this.snapshots.length > 0) this.noteChange(key, value);
     const before = this.pending.get(key);
-    this.usage.bytes +=
-      (value?.length ?? 0) +
-      (before === undefined ? key.length + ENTRY_OVERHEAD_BYTES : -(before?.length ?? 0));
     this.pending.set(key, value);
+    this.usage.addUsage(
+      (value?.length ?? 0) +
+        (before === undefined ? key.length + ENTRY_OVERHEAD_BYTES : -(before?.length ?? 0)),
+    );
   }
 
-  takeWrites(): Iterable<Entry<ByteString | null>> {
-    return this.pending.takeAll();
+  /** Continues on a table of the engine that includes `writes`. */
+  rebase(committed: ReadableTable): void {
+    this.committed = committed;
+    this.pending = new SortedMap();
+    this.snapshots = [];
+  }
+
+  /** Returns a table that later writes do not change. It can be read until `release` or the next commit. */
+  snapshot(): BufferedTable {
+    const base = new BufferedTable(this.committed);
+    base.pending = this.pending;
+    const snapshot = new BufferedTable(base);
+    this.snapshots.push(snapshot);
+    return snapshot;
+  }
+
+  release(snapshot: BufferedTable): void {
+    this.snapshots = this.snapshots.filter((it) => it !== snapshot);
+  }
+
+  private noteChange(key: ByteString, value: ByteString | null): void {
+    const old = this.get(key) ?? null;
+    if (this.keyCount !== null) this.keyCount += Number(value !== null) - Number(old !== null);
+    for (const { pending } of this.snapshots)
+      if (pending.get(key) === undefined) pending.set(key, old);
   }
 
   page(from: ByteString, to: ByteString | null, limit: number, isReverse: boolean): Entry[] {

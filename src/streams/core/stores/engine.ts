@@ -1,5 +1,5 @@
 /**
- * The interface of storage engines for state stores (in memory, or LMDB). An engine holds only committed state,
+ * The interface of the storage engine for state stores. An engine holds only committed state,
  * together with the changelog offsets that the state corresponds to. After a crash, a task therefore restores only the
  * tail of each changelog.
  */
@@ -14,6 +14,12 @@ export interface ReadableTable<Value = ByteString> {
   page(from: ByteString, to: ByteString | null, limit: number, isReverse: boolean): Entry<Value>[];
 }
 
+/** A table as of one moment. It does not change, and can be read until the next commit. */
+export interface StoredTable extends ReadableTable {
+  /** The size of the table's files, including obsolete entries that no merge has removed yet. */
+  readonly sizeBytes: number;
+}
+
 /** The position in a changelog partition up to which a store is complete. */
 export type Checkpoint = {
   /** The offset of the next record to restore. */
@@ -23,14 +29,21 @@ export type Checkpoint = {
 };
 
 /** The writes to each table. A null value deletes its key. */
-export type Writes = ReadonlyMap<string, Iterable<Entry<ByteString | null>>>;
+export type Writes = ReadonlyMap<string, ReadonlyMap<ByteString, ByteString | null>>;
 
 /** The committed state of one task. */
 export interface TaskStorage {
   /** The checkpoint of each changelog partition that the state includes. */
   readonly checkpoints: ReadonlyMap<string, Checkpoint>;
-  table(name: string): ReadableTable;
-  /** Applies the writes and replaces the checkpoints in one atomic step. */
+  /** Why the state must be deleted and restored, or null. A damaged storage ignores commits. */
+  readonly damage: string | null;
+  /** Returns a table with the committed and the staged writes. */
+  table(name: string): StoredTable;
+  /** Takes uncommitted writes that are too many for the heap. */
+  stage(writes: Writes): void;
+  /** Discards the staged writes. */
+  rollBack(): void;
+  /** Applies the staged writes and `writes`, and replaces the checkpoints in one atomic step. */
   commit(writes: Writes, checkpoints: ReadonlyMap<string, Checkpoint>): void;
 }
 

@@ -1,10 +1,17 @@
 /** The latest value of each key. Local layout: key -> timestamp, value. */
-import { type ByteString, int64At, int64Bytes, successor } from '../byte-string.ts';
+import { type ByteString, int64At, int64Bytes } from '../byte-string.ts';
 import { encodeNullable } from '../codec.ts';
 import type { Message } from '../message.ts';
 import type { BufferedTable } from './buffered-table.ts';
 import { scan } from './engine.ts';
-import { type Downstream, type Row, Store, type StoreHost, type StoreQuery } from './store.ts';
+import {
+  type Downstream,
+  keyBounds,
+  type Row,
+  Store,
+  type StoreHost,
+  type StoreQuery,
+} from './store.ts';
 
 /** The store of a table without windows. */
 export interface TableStore extends Store {
@@ -64,16 +71,20 @@ export class KeyValueStore extends Store implements TableStore {
     this.table.put(key, value === null ? null : int64Bytes(timestamp) + value);
   }
 
-  override rows({ key, fromKey = key ?? '', toKey = key }: StoreQuery): Iterable<Row> {
-    if (key === undefined)
-      return this.range(fromKey, toKey === undefined ? null : successor(toKey));
+  override count(): number {
+    return this.table.count;
+  }
+
+  override rows(query: StoreQuery): Iterable<Row> {
+    const { key, isReverse } = query;
+    if (key === undefined) return this.range(...keyBounds(query), isReverse);
     const row = this.get(key);
     return row === undefined ? [] : [row];
   }
 
   /** Iterates over the rows with `from <= key < to`. */
-  *range(from: ByteString, to: ByteString | null): Generator<Row> {
-    for (const [key, stored] of scan(this.table, from, to)) yield toRow(key, stored);
+  *range(from: ByteString, to: ByteString | null, isReverse = false): Generator<Row> {
+    for (const [key, stored] of scan(this.table, from, to, isReverse)) yield toRow(key, stored);
   }
 }
 

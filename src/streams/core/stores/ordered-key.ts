@@ -4,7 +4,7 @@
  * encoding preserves the order of keys.
  */
 import type { ByteString } from '../byte-string.ts';
-import type { StoreQuery } from './store.ts';
+import { keyBounds, type StoreQuery } from './store.ts';
 
 export function terminatedKey(key: ByteString): ByteString {
   return `${key.includes('\0') ? key.replaceAll('\0', '\0\x01') : key}\0\0`;
@@ -16,10 +16,7 @@ export function recordKeyOf(localKey: ByteString, suffixBytes: number): ByteStri
 }
 
 /** Returns the bounds of the local keys that belong to the key range of a query. */
-export function localBounds({ fromKey, toKey }: StoreQuery): [ByteString, ByteString | null] {
-  return [
-    fromKey === undefined ? '' : terminatedKey(fromKey),
-    // 0xff sorts after every time suffix, because times are never negative.
-    toKey === undefined ? null : `${terminatedKey(toKey)}\xff`,
-  ];
+export function localBounds(query: StoreQuery): [ByteString, ByteString | null] {
+  const [from, to] = keyBounds(query);
+  return [terminatedKey(from), to === null ? null : terminatedKey(to)];
 }

@@ -99,9 +99,12 @@ export class SessionStore extends Store {
   }
 
   override *rows(query: StoreQuery): Generator<Row> {
-    const { key, fromMs = 0, toMs = Infinity } = query;
-    if (key !== undefined) return yield* this.overlapping(key, fromMs, toMs);
-    for (const entry of scan(this.sessions, ...localBounds(query))) {
+    const { key, fromMs = 0, toMs = Infinity, isReverse = false } = query;
+    if (key !== undefined) {
+      const rows = this.overlapping(key, fromMs, toMs);
+      return yield* isReverse ? rows.reverse() : rows;
+    }
+    for (const entry of scan(this.sessions, ...localBounds(query), isReverse)) {
       const row = toRow(entry);
       if (row.end >= this.firstLiveMs) yield row;
     }

@@ -9,7 +9,7 @@ import type { Entry, ReadableTable } from './engine.ts';
 const CHUNK_KEYS_MAX = 256;
 
 export class SortedMap<Value extends NonNullable<unknown> | null> implements ReadableTable<Value> {
-  private valueByKey: Map<ByteString, Value> = new Map();
+  private readonly valueByKey: Map<ByteString, Value> = new Map();
   /** The index: all keys in ascending order, split into non-empty chunks. Null until a range query needs it. */
   private chunks: ByteString[][] | null = null;
 
@@ -36,21 +36,9 @@ export class SortedMap<Value extends NonNullable<unknown> | null> implements Rea
     if (chunk.length > CHUNK_KEYS_MAX) chunks.splice(at + 1, 0, chunk.splice(CHUNK_KEYS_MAX / 2));
   }
 
-  delete(key: ByteString): void {
-    const { chunks } = this;
-    if (!this.valueByKey.delete(key) || chunks === null) return;
-    const at = findChunk(chunks, key);
-    const chunk = chunks[at]!;
-    if (chunk.length === 1) chunks.splice(at, 1);
-    else chunk.splice(findKey(chunk, key), 1);
-  }
-
-  /** Empties the map, and returns its entries in no particular order. */
-  takeAll(): Iterable<Entry<Value>> {
-    const entries = this.valueByKey;
-    this.valueByKey = new Map();
-    this.chunks = null;
-    return entries;
+  /** The entries, in no particular order. */
+  get entries(): ReadonlyMap<ByteString, Value> {
+    return this.valueByKey;
   }
 
   page(from: ByteString, to: ByteString | null, limit: number, isReverse: boolean): Entry<Value>[] {
@@ -101,7 +89,7 @@ function findChunk(chunks: readonly ByteString[][], key: ByteString): number {
 }
 
 /** Returns the index of the first key that is not below `key`. */
-function findKey(keys: readonly ByteString[], key: ByteString): number {
+export function findKey(keys: readonly ByteString[], key: ByteString): number {
   let low = 0;
   let high = keys.length;
   while (low < high) {

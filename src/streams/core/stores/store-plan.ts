@@ -8,7 +8,16 @@ import { WindowStore } from './window-store.ts';
 
 export type TopicConfig = Readonly<Record<string, string>>;
 
+/** What an application has chosen for one store. */
+export type StoreSettings = {
+  readonly cache?: boolean | undefined;
+  readonly storage?: 'memory' | 'disk' | undefined;
+  /** Further configs of the changelog topic, or false for a store without one. */
+  readonly changelog?: TopicConfig | false | undefined;
+};
+
 export type StoreIdentity = {
+  readonly settings?: StoreSettings | undefined;
   readonly name: string;
   /** The codec of the record key. In a window or session store, it does not encode the window's bounds. */
   readonly keyCodec: InternalCodec;
@@ -56,7 +65,7 @@ export function tablePlan(identity: StoreIdentity, historyMs?: number): StorePla
 
 export function windowPlan(
   identity: StoreIdentity,
-  sizeMs: number,
+  endOf: (start: number) => number,
   retentionMs: number,
   hasDuplicates = false,
 ): StorePlan<WindowStore> {
@@ -66,7 +75,7 @@ export function windowPlan(
     // A join's changelog keys are unique because of their sequence number, so compaction would remove nothing.
     changelogConfig: expiring(hasDuplicates ? 'delete' : 'compact,delete', retentionMs),
     isCached: !hasDuplicates,
-    open: (host) => new WindowStore(host, sizeMs, retentionMs),
+    open: (host) => new WindowStore(host, endOf, retentionMs),
   };
 }
 

@@ -6,7 +6,7 @@
  * consult the cache, and the cache holds bytes, which no callback can modify.
  */
 import { messageOf } from '../../../base/error-message.ts';
-import { type ByteString, fromByteString, int64At, int64Bytes } from '../byte-string.ts';
+import { type ByteString, fromByteString, int64At, int64Bytes, successor } from '../byte-string.ts';
 import { decodeBytes, type InternalCodec, type Windowed } from '../codec.ts';
 import { StreamsError } from '../errors.ts';
 import {
@@ -25,6 +25,8 @@ export type StoreHost = {
   readonly keyCodec: InternalCodec;
   readonly valueCodec: InternalCodec;
   table(name: string): BufferedTable;
+  /** Returns a copy of the store that later writes do not change. It can be read until `release` or the next commit. */
+  snapshot(): StoreSnapshot;
   /** Throws if the broker would refuse this changelog record. A store calls it before it changes anything. */
   check(
     timeMs: number,
@@ -35,20 +37,36 @@ export type StoreHost = {
   log(key: ByteString, value: ByteString | null, timeMs: number, headers?: readonly Header[]): void;
 };
 
+export type StoreSnapshot = { readonly store: Store; release(): void };
+
 /** The operator that receives the updates of a table. */
 export type Downstream = { readonly next: Receiver; readonly sendsOldValues: boolean };
 
-/** An interactive query. Keys are encoded; bounds are inclusive. */
+/** An interactive query. Keys are encoded; bounds are inclusive, except `beforeKey`. */
 export type StoreQuery = {
   readonly key?: ByteString | undefined;
   readonly fromKey?: ByteString | undefined;
   readonly toKey?: ByteString | undefined;
+  readonly beforeKey?: ByteString | undefined;
+  readonly isReverse?: boolean | undefined;
+  /** Asks for one row from each partition, whose `timestamp` is the number of its rows. */
+  readonly isCount?: boolean | undefined;
   /** The time range for a query by `key`: windows must start in it, and sessions must overlap it. */
   readonly fromMs?: number | undefined;
   readonly toMs?: number | undefined;
   /** For a query by `key` on a versioned store: the time at which the returned version was valid. */
   readonly asOfMs?: number | undefined;
 };
+
+/** Returns the key range of a query as `from <= key < to`. If `to` is null, there is no upper bound. */
+export function keyBounds({
+  fromKey = '',
+  toKey,
+  beforeKey,
+}: StoreQuery): [from: ByteString, to: ByteString | null] {
+  const ends = [toKey === undefined ? [] : successor(toKey), beforeKey ?? []].flat().sort();
+  return [fromKey, ends[0] ?? null];
+}
 
 /** A row of any store. `start` and `end` are 0 in stores without windows. */
 export type Row = {
@@ -114,6 +132,17 @@ export abstract class Store {
     return [];
   }
 
+  /** Returns the number of rows. */
+  count(): number {
+    let count = 0;
+    for (const _ of this.rows({})) count++;
+    return count;
+  }
+
+  snapshot(): StoreSnapshot {
+    return this.host.snapshot();
+  }
+
   decodeKey(bytes: ByteString): unknown {
     return this.decode(this.keyCodec, bytes);
   }
@@ -135,6 +164,10 @@ export abstract class Store {
         { cause },
       );
     }
+  }
+
+  get cachedCount(): number {
+    return this.cache.size;
   }
 
   enableCache(context: CacheContext): void {

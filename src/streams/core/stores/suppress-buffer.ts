@@ -17,18 +17,18 @@ export class SuppressBuffer extends Store {
   private readonly records: BufferedTable;
   /** An index of the records by buffer time. Its key is the buffer time, then the record key. */
   private readonly byTime: TimeIndex;
-  private readonly count: StoredNumber;
+  private readonly recordCount: StoredNumber;
   private readonly dirtyKeys: Set<ByteString> = new Set();
 
   constructor(host: StoreHost) {
     super(host);
     this.records = host.table('records');
     this.byTime = new TimeIndex(host.table('time'));
-    this.count = new StoredNumber(host, 'count', 0);
+    this.recordCount = new StoredNumber(host, 'count', 0);
   }
 
   get size(): number {
-    return this.count.value;
+    return this.recordCount.value;
   }
 
   get(key: ByteString): BufferedRecord | undefined {
@@ -58,7 +58,7 @@ export class SuppressBuffer extends Store {
     if (before !== undefined) this.byTime.put(indexKey(key, before), null);
     if (value !== null) this.byTime.put(indexKey(key, value), '');
     this.records.put(key, value);
-    this.count.set(this.size + Number(value !== null) - Number(before !== undefined));
+    this.recordCount.set(this.size + Number(value !== null) - Number(before !== undefined));
   }
 
   /** Writes the records that changed since the last call to the changelog. */

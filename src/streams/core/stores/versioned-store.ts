@@ -70,14 +70,15 @@ export class VersionedStore extends Store implements TableStore {
   }
 
   override *rows(query: StoreQuery): Generator<Row> {
-    const { key, asOfMs } = query;
+    const { key, asOfMs, isReverse = false } = query;
     let [from, to] = localBounds(key === undefined ? query : { fromKey: key, toKey: key });
     for (;;) {
-      const [entry] = this.versions.page(from, to, 1, false);
+      const [entry] = this.versions.page(from, to, 1, isReverse);
       if (entry === undefined) return;
       const row = this.get(recordKeyOf(entry[0], 8), asOfMs);
       if (row !== undefined) yield row;
-      from = `${entry[0].slice(0, -8)}\xff`;
+      if (isReverse) to = entry[0].slice(0, -8);
+      else from = `${entry[0].slice(0, -8)}\xff`;
     }
   }
 

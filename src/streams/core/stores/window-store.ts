@@ -28,7 +28,7 @@ const NO_SEQUENCE = int32Bytes(0);
 const SUFFIX_BYTES = 12;
 
 export class WindowStore extends Store {
-  private readonly sizeMs: number;
+  private readonly endOf: (start: number) => number;
   private readonly retentionMs: number;
   private readonly windows: BufferedTable;
   /** An index of the windows by start time. Its key is the start, the record key, then the sequence number. */
@@ -36,9 +36,9 @@ export class WindowStore extends Store {
   private readonly latestStartMs: StoredNumber;
   private readonly sequence: StoredNumber;
 
-  constructor(host: StoreHost, sizeMs: number, retentionMs: number) {
+  constructor(host: StoreHost, endOf: (start: number) => number, retentionMs: number) {
     super(host);
-    this.sizeMs = sizeMs;
+    this.endOf = endOf;
     this.retentionMs = retentionMs;
     this.windows = host.table('windows');
     this.byStart = new TimeIndex(host.table('time'));
@@ -129,10 +129,14 @@ export class WindowStore extends Store {
     }
   }
 
+  override count(): number {
+    return this.windows.count;
+  }
+
   override *rows(query: StoreQuery): Generator<Row> {
-    const { key, fromMs = 0, toMs = Infinity } = query;
-    if (key !== undefined) return yield* this.iterate(key, fromMs, toMs, false);
-    for (const [localKey, stored] of scan(this.windows, ...localBounds(query))) {
+    const { key, fromMs = 0, toMs = Infinity, isReverse = false } = query;
+    if (key !== undefined) return yield* this.iterate(key, fromMs, toMs, isReverse);
+    for (const [localKey, stored] of scan(this.windows, ...localBounds(query), isReverse)) {
       const start = int64At(localKey, localKey.length - SUFFIX_BYTES);
       if (start < this.firstLiveMs) continue;
       yield this.toRow(recordKeyOf(localKey, SUFFIX_BYTES), start, stored);
@@ -156,7 +160,7 @@ export class WindowStore extends Store {
   }
 
   private toRow(key: ByteString, start: number, stored: ByteString): Row {
-    const end = start + this.sizeMs;
+    const end = this.endOf(start);
     return { key, value: stored.slice(8), timestamp: int64At(stored, 0), start, end };
   }
 }

@@ -11,7 +11,7 @@ import { TaskState } from './task-state.ts';
 export const GLOBAL_TASK_ID = 'global';
 
 export function openGlobalState({ globalTables }: Topology, storage: TaskStorage): TaskState {
-  return new TaskState(storage, new Map(globalTables.map((it) => [it.store, it.source.topic])));
+  return new TaskState(storage, new Map(globalTables.map((it) => [it.store, null])));
 }
 
 /**
@@ -27,8 +27,15 @@ export function applyGlobalRecord(
   record: InputRecord,
 ): RecordError | null {
   const { source } = table;
+  let action: 'decode' | 'process' = 'decode';
   try {
-    const { key, value, timestamp } = decodeRecord(source, record);
+    const message = decodeRecord(source, record);
+    const { key, value, timestamp } = message;
+    if (table.update !== undefined) {
+      action = 'process';
+      table.update(state.storeByPlan.get(table.store)!, message);
+      return null;
+    }
     if (key === null) return null;
     // Re-encode the key with the codec that lookups use, because the producer's bytes may differ slightly.
     const [keyBytes, bytes] = [
@@ -40,7 +47,7 @@ export function applyGlobalRecord(
   } catch (cause) {
     if (cause instanceof StreamsError) throw cause;
     const origin = { topic: source.topic, partition, offset: record.offset };
-    const error = new RecordError('decode', table.sourceName, origin, cause);
+    const error = new RecordError(action, table.sourceName, origin, cause);
     const policy = table.onError ?? topology.graph.options.onError;
     if ((typeof policy === 'function' ? policy(error, record) : policy) === 'fail') throw error;
     return error;

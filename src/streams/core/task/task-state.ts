@@ -1,7 +1,7 @@
 /**
  * The stores of one task, on top of the task's committed storage.
  *
- * Writes stay in memory until `commit`, which the runtime calls after Kafka has committed them. Dropping this object
+ * Writes stay uncommitted until `commit`, which the runtime calls after Kafka has committed them. Dropping this object
  * therefore rolls the stores back. A standby task has a `TaskState` but no `Task`.
  */
 import { fromByteString, toByteString } from '../byte-string.ts';
@@ -12,18 +12,21 @@ import {
   type OutputPort,
   type OutputRecord,
 } from '../message.ts';
-import { BufferedTable } from '../stores/buffered-table.ts';
-import type { Checkpoint, TaskStorage } from '../stores/engine.ts';
-import type { Store } from '../stores/store.ts';
+import { BufferedTable, type UsageCounter } from '../stores/buffered-table.ts';
+import type { Checkpoint, TaskStorage, Writes } from '../stores/engine.ts';
+import type { Store, StoreHost, StoreSnapshot } from '../stores/store.ts';
 import type { StorePlan } from '../stores/store-plan.ts';
 
 /** The number of records in the outbox at which it is drained, also in the middle of a callback. */
 const DRAIN_RECORDS = 4096;
 
-/** The port of a host whose topics accept every record, and which empties the outbox between records. */
-export const UNLIMITED_OUTPUT: OutputPort = { check: () => {}, drain: () => {} };
+/** Uncommitted writes beyond this size are staged in the engine, so that one callback may change millions of rows. */
+const STAGE_BYTES = 32 * 1024 * 1024;
 
-export class TaskState {
+/** The port of a host whose topics accept every record, and which empties the outbox between records. */
+const UNLIMITED_OUTPUT: OutputPort = { check: () => {}, drain: () => {} };
+
+export class TaskState implements UsageCounter {
   /**
    * The output and changelog records that are waiting to be produced, in order. The runtime removes and produces them.
    */
@@ -37,15 +40,17 @@ export class TaskState {
   readonly output: OutputPort;
   private readonly storage: TaskStorage;
   private readonly tableByName: Map<string, BufferedTable> = new Map();
-  private readonly usage = { bytes: 0 };
+  private bufferedBytes = 0;
+  private stagedBytes = 0;
 
-  /** @param changelogByStore The topic to which each store logs its writes. */
+  /** @param changelogByStore The topic to which each store logs its writes, or null. */
   constructor(
     storage: TaskStorage,
-    changelogByStore: ReadonlyMap<StorePlan, string>,
+    changelogByStore: ReadonlyMap<StorePlan, string | null>,
     partition: number = BY_KEY,
     output: OutputPort = UNLIMITED_OUTPUT,
   ) {
+    storage.rollBack();
     this.storage = storage;
     this.output = output;
     this.checkpoints = new Map(storage.checkpoints);
@@ -56,7 +61,24 @@ export class TaskState {
 
   /** An estimate of the memory that uncommitted writes take. */
   get uncommittedBytes(): number {
-    return this.usage.bytes;
+    return this.bufferedBytes + this.stagedBytes;
+  }
+
+  get damage(): string | null {
+    return this.storage.damage;
+  }
+
+  /** Returns the size of a store in the engine, without its uncommitted writes. */
+  sizeBytesOf({ name }: StorePlan): number {
+    const tables = [...this.tableByName.keys()].filter((it) => it.startsWith(`${name}/`));
+    return tables.reduce((sum, it) => sum + this.storage.table(it).sizeBytes, 0);
+  }
+
+  addUsage(bytes: number): void {
+    this.bufferedBytes += bytes;
+    if (this.bufferedBytes < STAGE_BYTES) return;
+    this.stagedBytes += this.bufferedBytes;
+    this.handOver((writes) => this.storage.stage(writes));
   }
 
   emit(record: OutputRecord): void {
@@ -70,20 +92,29 @@ export class TaskState {
   }
 
   commit(): void {
-    const writes = new Map(
-      [...this.tableByName].map(([name, table]) => [name, table.takeWrites()]),
-    );
-    this.storage.commit(writes, this.checkpoints);
-    this.usage.bytes = 0;
+    this.handOver((writes) => this.storage.commit(writes, this.checkpoints));
+    this.stagedBytes = 0;
   }
 
-  private open(plan: StorePlan, topic: string, partition: number): Store {
+  private handOver(take: (writes: Writes) => void): void {
+    take(new Map([...this.tableByName].map(([name, table]) => [name, table.writes])));
+    // The engine has ignored the writes if it is damaged, so they stay readable until the task is replaced.
+    if (this.damage !== null) return;
+    for (const [name, table] of this.tableByName) table.rebase(this.storage.table(name));
+    this.bufferedBytes = 0;
+  }
+
+  private open(plan: StorePlan, topic: string | null, partition: number): Store {
     const { name, keyCodec, valueCodec } = plan;
-    return plan.open({
+    const host: StoreHost = {
       ...{ name, keyCodec, valueCodec },
       table: (suffix) => this.table(`${name}/${suffix}`),
-      check: (timeMs, key, value, headers) => this.output.check(topic, timeMs, key, value, headers),
+      snapshot: () => openSnapshot(plan, host),
+      check: (timeMs, key, value, headers) => {
+        if (topic !== null) this.output.check(topic, timeMs, key, value, headers);
+      },
       log: (key, value, timestamp, headers = NO_HEADERS) => {
+        if (topic === null) return;
         this.emit({
           topic,
           partition,
@@ -94,13 +125,28 @@ export class TaskState {
           headers,
         });
       },
-    });
+    };
+    return plan.open(host);
   }
 
   private table(name: string): BufferedTable {
-    const table =
-      this.tableByName.get(name) ?? new BufferedTable(this.storage.table(name), this.usage);
+    const table = this.tableByName.get(name) ?? new BufferedTable(this.storage.table(name), this);
     this.tableByName.set(name, table);
     return table;
   }
+}
+
+/** Opens a second instance of a store, on snapshots of its tables. */
+function openSnapshot(plan: StorePlan, host: StoreHost): StoreSnapshot {
+  const releases: (() => void)[] = [];
+  const table = (suffix: string): BufferedTable => {
+    const live = host.table(suffix);
+    const snapshot = live.snapshot();
+    releases.push(() => live.release(snapshot));
+    return snapshot;
+  };
+  const release = (): void => {
+    for (const it of releases) it();
+  };
+  return { store: plan.open({ ...host, table }), release };
 }

@@ -116,7 +116,7 @@ export class Task implements TaskContext {
     this.origin = this.punctuationOrigin();
     for (const node of spec.subtopology.nodes) this.openInputs(node, committed);
     for (const [plan, store] of state.storeByPlan) {
-      if (settings.hasCache && plan.isCached) store.enableCache(this);
+      if (plan.isCached && (plan.settings?.cache ?? settings.hasCache)) store.enableCache(this);
     }
     const receiverByNode = connect(spec.subtopology, this, this.stages, (node, message, error) =>
       this.fail('process', node, this.origin, message, error),

@@ -1,11 +1,13 @@
 /** Derives the state of an instance, and tells its logger and its listeners what changes. */
+
 import { messageOf } from '../../../base/error-message.ts';
-import { clearInterval, setInterval } from '../../../platform/real-time.ts';
+import { clearInterval, nowMs, setInterval } from '../../../platform/real-time.ts';
 import type { InstanceState, InstanceStatus } from '../../api/running-application.ts';
 import { isRestored, lagOf, type Replica } from '../changelog-reader.ts';
 import type { Settings } from '../settings.ts';
 import type { TaskSet } from '../task-set.ts';
 import { LateWarnings } from './late-warnings.ts';
+import { measureMemory, memoryWarning } from './memory-warning.ts';
 import { type FetchProgress, OutageDetector } from './outage-detector.ts';
 
 /** What the main loop is doing. */
@@ -25,6 +27,15 @@ export type Observed = {
 /** How often an instance that fetches nothing checks that the cluster responds. */
 const PROBE_INTERVAL_MS = 2000;
 const CHECK_INTERVAL_MS = 500;
+const MEMORY_CHECK_INTERVAL_MS = 2000;
+const MEMORY_WARNING_INTERVAL_MS = 60_000;
+
+export type StoreSize = {
+  readonly task: string;
+  readonly store: string;
+  readonly storage: 'memory' | 'disk';
+  readonly bytes: number;
+};
 
 export class Health {
   readonly outages: OutageDetector = new OutageDetector();
@@ -33,6 +44,7 @@ export class Health {
   private readonly settings: Settings;
   private timer: NodeJS.Timeout | null = null;
   private probeDueMs = 0;
+  private memoryDueMs = 0;
   private reportedState: InstanceState | null = null;
   /** The count of restored records that the listener has been told, or Infinity once the restore has ended. */
   private readonly reportedByReplica: WeakMap<Replica, number> = new WeakMap();
@@ -53,6 +65,16 @@ export class Health {
     if (membership.idleReason !== null) return { state: 'waiting', error: membership.idleReason };
     if (tasks.isRestoring) return { state: 'restoring', error: null };
     return { state: isPaused ? 'paused' : 'running', error: null };
+  }
+
+  storeSizes(): StoreSize[] {
+    const byDefault = this.settings.stateDir === undefined ? 'memory' : 'disk';
+    return [...this.instance.tasks.hostedById.values()].flatMap(({ id: task, replica }) =>
+      [...(replica?.state.storeByPlan.keys() ?? [])].map((plan) => {
+        const storage = plan.settings?.storage ?? byDefault;
+        return { task, store: plan.name, storage, bytes: replica!.state.sizeBytesOf(plan) };
+      }),
+    );
   }
 
   /** Starts the periodic check, which also runs while the main loop waits for the cluster. */
@@ -95,7 +117,19 @@ export class Health {
     if (outages.outage !== null && !hadOutage) settings.logger.warn(outages.outage);
     if (outages.outage === null && hadOutage) settings.logger.info('the cluster responds again');
     this.late.flush();
+    if (nowMs() >= this.memoryDueMs) this.checkMemory();
     this.report();
+  }
+
+  private checkMemory(): void {
+    const inMemory = this.storeSizes().filter((it) => it.storage === 'memory');
+    const warning = memoryWarning(
+      measureMemory(),
+      inMemory.reduce((sum, it) => sum + it.bytes, 0),
+    );
+    this.memoryDueMs =
+      nowMs() + (warning === null ? MEMORY_CHECK_INTERVAL_MS : MEMORY_WARNING_INTERVAL_MS);
+    if (warning !== null) this.settings.logger.warn(warning);
   }
 
   private reportRestores(listener: NonNullable<Settings['onRestore']>): void {

@@ -13,6 +13,7 @@ import {
 import { withRetries } from '../../../client/retries.ts';
 import { newUuid } from '../../../platform/new-uuid.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
+import { DamagedStateError } from '../../core/errors.ts';
 import type { Settings } from '../settings.ts';
 import type { RunningTask } from '../task-set.ts';
 import { partitionOf } from './partitioning.ts';
@@ -36,11 +37,11 @@ const FENCING_CODES: readonly number[] = [
 
 /**
  * Returns whether the instance can recover from an error by rolling back to the last commit: true for retriable and
- * fencing errors. Other errors, such as a missing permission, would occur again.
+ * fencing errors, and for damaged local state. Other errors, such as a missing permission, would occur again.
  */
 export function isRecoverable(error: unknown): boolean {
   if (error instanceof AbortableTransactionError) return isRecoverable(error.cause);
-  if (!(error instanceof KafkaError)) return false;
+  if (!(error instanceof KafkaError)) return error instanceof DamagedStateError;
   return (
     error.retriable ||
     error instanceof ProducerFencedError ||

@@ -1,0 +1,109 @@
+/** Chooses sorted runs to merge, and merges them in steps, so that no merge blocks the event loop for long. */
+import type { DamagedStateError } from '../errors.ts';
+import { Cursor, leadingCursor, movePast } from './cursor.ts';
+import type { Run } from './run.ts';
+import type { RunWriter } from './run-writer.ts';
+
+export type MergePolicy = {
+  /** The number of runs of similar size that are merged. More runs mean fewer writes, but slower reads. */
+  readonly fanIn: number;
+  /** Above this total size, all runs are merged whenever half of their content may be obsolete. */
+  readonly reclaimAboveBytes: number;
+};
+
+/** All runs below this size count as similar. */
+const SMALL_RUN_BYTES = 64 * 1024;
+
+/**
+ * Returns adjacent runs to merge (size-tiered compaction), or null.
+ *
+ * @param runs All runs, oldest first.
+ * @param busy The runs that other merges are reading.
+ */
+export function chooseRuns(
+  runs: readonly Run[],
+  busy: ReadonlySet<Run>,
+  policy: MergePolicy,
+): Run[] | null {
+  const [oldest, ...newer] = runs;
+  if (oldest === undefined || newer.length === 0) return null;
+  const isHalfObsolete = [sizeOf, countOf].some(
+    (measure) => sum(newer, measure) >= measure(oldest),
+  );
+  if (busy.size === 0 && isHalfObsolete && sum(runs, sizeOf) > policy.reclaimAboveBytes)
+    return [...runs];
+  for (let end = runs.length; end >= policy.fanIn; end--) {
+    let start = end;
+    let largestBytes = Math.max(SMALL_RUN_BYTES, sizeOf(runs[end - 1]!));
+    for (
+      ;
+      start > 0 && !busy.has(runs[start - 1]!) && sizeOf(runs[start - 1]!) < 2 * largestBytes;
+      start--
+    ) {
+      largestBytes = Math.max(largestBytes, sizeOf(runs[start - 1]!));
+    }
+    if (end - start >= policy.fanIn) return runs.slice(start, end);
+  }
+  return null;
+}
+
+const sizeOf = (run: Run): number => run.info.footerPosition;
+const countOf = (run: Run): number => sum(run.sections, (it) => it.count);
+
+function sum<Item>(items: readonly Item[], measure: (item: Item) => number): number {
+  return items.reduce((total, item) => total + measure(item), 0);
+}
+
+export class Merge {
+  /** The runs to merge, oldest first. */
+  readonly inputs: readonly Run[];
+  readonly writer: RunWriter;
+  private readonly keepsTombstones: boolean;
+  private readonly onDamage: (error: DamagedStateError) => void;
+  private readonly remainingTables: string[];
+  private cursors: Cursor[] = [];
+
+  /** @param keepsTombstones Whether an older run exists, whose entries the tombstones must still hide. */
+  constructor(
+    inputs: readonly Run[],
+    writer: RunWriter,
+    keepsTombstones: boolean,
+    onDamage: Merge['onDamage'],
+  ) {
+    this.inputs = inputs;
+    this.writer = writer;
+    this.keepsTombstones = keepsTombstones;
+    this.onDamage = onDamage;
+    this.remainingTables = [
+      ...new Set(inputs.flatMap((run) => run.sections.map((it) => it.table))),
+    ];
+  }
+
+  /** Merges about `budgetBytes` of entries. Returns true when the writer has all entries. */
+  advance(budgetBytes: number): boolean {
+    for (let leftBytes = budgetBytes; leftBytes > 0; ) {
+      const leader = leadingCursor(this.cursors, false);
+      if (leader === undefined) {
+        if (this.remainingTables.length === 0) return true;
+        this.beginTable(this.remainingTables.pop()!);
+        continue;
+      }
+      const key = leader.key!;
+      const { value } = leader;
+      if (value !== null || this.keepsTombstones) this.writer.add(key, value);
+      leftBytes -= 3 + key.length + (value?.length ?? 0);
+      movePast(this.cursors, key, false);
+    }
+    return false;
+  }
+
+  private beginTable(table: string): void {
+    const sections = this.inputs.flatMap((run) => run.sections.filter((it) => it.table === table));
+    this.cursors = sections.reverse().map((it) => new Cursor(it, this.onDamage));
+    for (const cursor of this.cursors) cursor.seek('');
+    this.writer.beginTable(
+      table,
+      sum(sections, (it) => it.count),
+    );
+  }
+}

@@ -1,0 +1,169 @@
+/** The files of the storage engine on disk: `tasks/TASK/manifest` and `tasks/TASK/ID.run`. */
+import {
+  closeSync,
+  existsSync,
+  fdatasyncSync,
+  fstatSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  readSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+  writeSync,
+} from 'node:fs';
+import { join } from 'node:path';
+import { messageOf } from '../../base/error-message.ts';
+import { makeDirectories } from '../../platform/files/make-directories.ts';
+import { StreamsError } from '../core/errors.ts';
+import type { Folder, Medium, StoredFile } from '../core/storage/medium.ts';
+
+const MANIFEST = 'manifest';
+const LMDB_FILES: readonly string[] = ['data.mdb', 'lock.mdb'];
+
+export class StateDirectory implements Medium {
+  readonly isDurable = true;
+  private readonly path: string;
+  private readonly folderByTask: Map<string, TaskFolder> = new Map();
+
+  constructor(path: string) {
+    this.path = path;
+    guarded(() => makeDirectories(join(path, 'tasks')));
+  }
+
+  /** Removes state in LMDB's format, which the changelogs replace. Returns whether there was any. */
+  removeLmdbFiles(): boolean {
+    const paths = LMDB_FILES.map((name) => join(this.path, name)).filter((it) => existsSync(it));
+    for (const path of paths) guarded(() => rmSync(path));
+    return paths.length > 0;
+  }
+
+  taskIds(): string[] {
+    return guarded(() => readdirSync(join(this.path, 'tasks')));
+  }
+
+  open(taskId: string): TaskFolder {
+    const folder =
+      this.folderByTask.get(taskId) ?? new TaskFolder(join(this.path, 'tasks', taskId));
+    this.folderByTask.set(taskId, folder);
+    return folder;
+  }
+
+  delete(taskId: string): void {
+    const folder = this.open(taskId);
+    this.folderByTask.delete(taskId);
+    folder.close();
+    // Without the manifest, the files that a crash leaves behind count as unused.
+    for (const path of [join(folder.path, MANIFEST), folder.path])
+      guarded(() => rmSync(path, { recursive: true, force: true }));
+  }
+
+  close(): void {
+    for (const folder of this.folderByTask.values()) folder.close();
+  }
+}
+
+class TaskFolder implements Folder {
+  readonly path: string;
+  private readonly openFiles: Set<DiskFile> = new Set();
+
+  constructor(path: string) {
+    this.path = path;
+  }
+
+  readManifest(): string | null {
+    const path = join(this.path, MANIFEST);
+    return existsSync(path) ? guarded(() => readFileSync(path, 'utf8')) : null;
+  }
+
+  writeManifest(text: string): void {
+    const path = join(this.path, MANIFEST);
+    guarded(() => {
+      makeDirectories(this.path);
+      writeFileSync(`${path}.new`, text, { flush: true });
+      renameSync(`${path}.new`, path);
+    });
+  }
+
+  create(id: number): StoredFile {
+    return guarded(() => {
+      makeDirectories(this.path);
+      return new DiskFile(join(this.path, `${id}.run`), 'w+', this.openFiles);
+    });
+  }
+
+  openOnly(ids: readonly number[]): Map<number, StoredFile> {
+    const files = new Map<number, StoredFile>();
+    guarded(() => {
+      const names = existsSync(this.path) ? readdirSync(this.path) : [];
+      for (const name of names.filter((it) => /^\d+\.run$/.test(it))) {
+        const [id, path] = [Number.parseInt(name, 10), join(this.path, name)];
+        if (ids.includes(id)) files.set(id, new DiskFile(path, 'r', this.openFiles));
+        else rmSync(path);
+      }
+    });
+    return files;
+  }
+
+  close(): void {
+    for (const file of this.openFiles) file.close();
+  }
+}
+
+class DiskFile implements StoredFile {
+  sizeBytes: number;
+  private readonly path: string;
+  private readonly openFiles: Set<DiskFile>;
+  /** The file descriptor, or -1 after `close`, so that a late read fails instead of reading another file. */
+  private descriptor: number;
+
+  constructor(path: string, flags: 'r' | 'w+', openFiles: Set<DiskFile>) {
+    this.path = path;
+    this.descriptor = openSync(path, flags);
+    this.sizeBytes = fstatSync(this.descriptor).size;
+    this.openFiles = openFiles.add(this);
+  }
+
+  append(bytes: Buffer): void {
+    for (let at = 0; at < bytes.length; ) {
+      at += guarded(() =>
+        writeSync(this.descriptor, bytes, at, bytes.length - at, this.sizeBytes + at),
+      );
+    }
+    this.sizeBytes += bytes.length;
+  }
+
+  read(position: number, length: number, room?: Buffer): Buffer {
+    const bytes = room !== undefined && length <= room.length ? room : Buffer.allocUnsafe(length);
+    const count = guarded(() => readSync(this.descriptor, bytes, 0, length, position));
+    // If the file has been truncated, the caller finds that the checksum does not match.
+    return count === length ? bytes : bytes.fill(0, count, length);
+  }
+
+  sync(): void {
+    guarded(() => fdatasyncSync(this.descriptor));
+  }
+
+  remove(): void {
+    this.close();
+    guarded(() => rmSync(this.path, { force: true }));
+  }
+
+  close(): void {
+    if (this.openFiles.delete(this)) closeSync(this.descriptor);
+    this.descriptor = -1;
+  }
+}
+
+/**
+ * Runs `action`, and wraps its error in a `StreamsError`. The current record did not cause a disk failure, so `onError`
+ * must not skip the record.
+ */
+function guarded<Result>(action: () => Result): Result {
+  try {
+    return action();
+  } catch (cause) {
+    throw new StreamsError(`cannot use the state directory: ${messageOf(cause)}`, { cause });
+  }
+}
