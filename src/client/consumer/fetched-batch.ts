@@ -69,26 +69,39 @@ export class FetchedBatch {
    * @throws {ProtocolError} If the records are malformed.
    */
   records(): FetchedRecord[] {
+    const read = this.reader();
+    const records: FetchedRecord[] = [];
+    for (let record = read(); record !== null; record = read()) records.push(record);
+    return records;
+  }
+
+  /**
+   * Decompresses the batch, and returns a function that decodes the next record, or returns null at the end.
+   *
+   * @throws {ProtocolError} If the records are malformed, or exceed `decompressedBytesMax`.
+   */
+  reader(decompressedBytesMax?: number): () => FetchedRecord | null {
     const { topic, partition, firstOffset } = this;
     const timestampType = header.timestampType(this.bytes, 0);
     const cursor = new RecordCursor();
-    cursor.reset(this.bytes, 0);
-    const records: FetchedRecord[] = [];
-    while (cursor.next()) {
-      if (cursor.offset < firstOffset) continue;
-      records.push({
-        topic,
-        partition,
-        offset: cursor.offset,
-        timestamp: cursor.timestamp,
-        timestampType,
-        key: cursor.key(),
-        value: cursor.value(),
-        headers: cursor.headerCount === 0 ? NO_HEADERS : cursor.headers(),
-        batch: this,
-      });
-    }
-    return records;
+    cursor.reset(this.bytes, 0, decompressedBytesMax);
+    return () => {
+      while (cursor.next()) {
+        if (cursor.offset < firstOffset) continue;
+        return {
+          topic,
+          partition,
+          offset: cursor.offset,
+          timestamp: cursor.timestamp,
+          timestampType,
+          key: cursor.key(),
+          value: cursor.value(),
+          headers: cursor.headerCount === 0 ? NO_HEADERS : cursor.headers(),
+          batch: this,
+        };
+      }
+      return null;
+    };
   }
 }
 

@@ -1,9 +1,11 @@
 /**
  * The records that a sink task has fetched and its plug-in has not accepted yet. They stay in their encoded batches
- * until they are needed, so memory is bounded by one fetch response and the records of one `put`.
+ * until they are needed, so memory is bounded by one fetch response, one decompressed batch and the records of one `put`.
  */
+import { messageOf } from '../../../base/error-message.ts';
 import type { FetchedBatch, FetchedRecord } from '../../../client/consumer/fetched-batch.ts';
 import { topicPartitionKey } from '../../../client/partition-offsets.ts';
+import { ConnectError } from '../../data/errors.ts';
 import type { SinkRecord, TopicPartition, TopicPartitionOffset } from '../../data/record.ts';
 import type { ErrorPolicy } from './error-policy.ts';
 import type { Pipeline } from './pipeline.ts';
@@ -14,10 +16,17 @@ type Span = TopicPartition & { readonly firstOffset: number; readonly nextOffset
 /** The records of one call of `put`. */
 export type Chunk = { readonly records: readonly SinkRecord[]; readonly spans: readonly Span[] };
 
+/** A `put` ends with the record that reaches this size, uncompressed. `max.poll.records` alone would allow gigabytes. */
+const PUT_BYTES_MAX = 4 * 1024 * 1024;
+/** Far above what any producer writes. A few kilobytes of a compressed batch can expand to gigabytes. */
+const DECOMPRESSED_BYTES_MAX = 128 * 1024 * 1024;
+/** What a header costs in memory besides its name and value. */
+const HEADER_OVERHEAD_BYTES = 64;
+
 type OpenBatch = {
   readonly batch: FetchedBatch;
-  readonly records: readonly FetchedRecord[];
-  at: number;
+  readonly read: () => FetchedRecord | null;
+  next: FetchedRecord | null;
 };
 
 /** The origin of a record in a task with a dead letter queue. It keeps the original bytes, hidden from the plug-in. */
@@ -95,13 +104,22 @@ export class SinkBacklog {
   private async decodeChunk(countMax: number): Promise<Chunk> {
     const records: SinkRecord[] = [];
     const spans: Span[] = [];
-    for (let left = countMax; left > 0 && (this.open !== null || this.batches.length > 0); ) {
+    let bytesLeft = PUT_BYTES_MAX;
+    for (
+      let left = countMax;
+      left > 0 && bytesLeft > 0 && (this.open !== null || this.batches.length > 0);
+    ) {
       this.open ??= openBatch(this.batches.pop()!);
-      const { batch, records: all, at } = this.open;
-      const slice = all.slice(at, at + left);
+      const { open } = this;
+      const { batch } = open;
+      const slice: FetchedRecord[] = [];
+      for (; open.next !== null && slice.length < left && bytesLeft > 0; open.next = open.read()) {
+        slice.push(open.next);
+        bytesLeft -= sizeOf(open.next);
+      }
       await this.decode(slice, records);
       const { topic, partition } = batch;
-      const nextOffset = all[at + slice.length]?.offset ?? batch.nextOffset;
+      const nextOffset = open.next?.offset ?? batch.nextOffset;
       spans.push({
         topic,
         partition,
@@ -109,8 +127,7 @@ export class SinkBacklog {
         nextOffset,
       });
       left -= slice.length;
-      this.open.at += slice.length;
-      if (this.open.at === all.length) this.open = null;
+      if (open.next === null) this.open = null;
     }
     return { records, spans };
   }
@@ -136,6 +153,19 @@ export class SinkBacklog {
   }
 }
 
+function sizeOf({ key, value, headers }: FetchedRecord): number {
+  let sizeBytes = (key?.length ?? 0) + (value?.length ?? 0);
+  for (const header of headers)
+    sizeBytes += HEADER_OVERHEAD_BYTES + header.key.length + (header.value?.length ?? 0);
+  return sizeBytes;
+}
+
 function openBatch(batch: FetchedBatch): OpenBatch {
-  return { batch, records: batch.records(), at: 0 };
+  try {
+    const read = batch.reader(DECOMPRESSED_BYTES_MAX);
+    return { batch, read, next: read() };
+  } catch (cause) {
+    const place = `${topicPartitionKey(batch)} at offset ${batch.firstOffset}`;
+    throw new ConnectError(`Cannot read the batch of ${place}: ${messageOf(cause)}`, { cause });
+  }
 }

@@ -3,6 +3,7 @@
 import { type Backoff, backoffMs } from '../../../base/backoff.ts';
 import { messageOf } from '../../../base/error-message.ts';
 import type { BrokerLogger } from '../../../base/logger.ts';
+import { excerpt } from '../../../base/text/excerpt.ts';
 import { Client, type ClientOptions } from '../../../client/client.ts';
 import { KafkaError } from '../../../client/kafka-error.ts';
 import { clearTimeout, setImmediate, setTimeout } from '../../../platform/real-time.ts';
@@ -13,6 +14,8 @@ import type { TaskContext } from '../../data/plugin.ts';
 import { errorTrace } from './error-trace.ts';
 import type { TaskHandle, TaskListener, TaskSpec, TaskState } from './task-runtime.ts';
 
+/** An error's message may quote a whole record. */
+const LOG_LINE_LENGTH_MAX = 8192;
 const BACKOFF: Backoff = { initialMs: 100, maxMs: 5000 };
 
 export class TaskControl implements TaskHandle {
@@ -234,7 +237,7 @@ function isFenced(error: unknown): boolean {
 
 function prefixedLogger(logger: BrokerLogger, prefix: string): BrokerLogger {
   const at = (level: 'debug' | 'info' | 'warn' | 'error') => (message: string, fields?: object) => {
-    logger[level](`${prefix} ${message}`, fields);
+    logger[level](`${prefix} ${excerpt(message, LOG_LINE_LENGTH_MAX)}`, fields);
   };
   return { debug: at('debug'), info: at('info'), warn: at('warn'), error: at('error') };
 }

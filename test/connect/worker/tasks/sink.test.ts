@@ -108,6 +108,18 @@ describe('a sink task', () => {
     expect(host.log).toEqual(['[test|task-0] writing to the sink failed, retrying: refusal 1']);
   });
 
+  it('receives a few megabytes at a time, however well the records compress', async () => {
+    const kafka = await broker({ topics: { in: { config: { 'compression.type': 'gzip' } } } });
+    for (const it of numbered(12)) await kafka.produce('in', { value: it.padEnd(900_000) });
+    const sizes: number[] = [];
+    const sink = listSink(() => ({ put: async ({ length }) => void sizes.push(length) }));
+    const host = await worker(kafka, [sink.plugin]);
+    host.start(SINK);
+    await expect.poll(() => committed(host), POLL_OPTIONS).toEqual([12]);
+    expect(Math.max(...sizes)).toBe(5);
+    expect(sink.values.map((it) => String(it).trim())).toEqual(numbered(12));
+  });
+
   it('commits only what flush returns, and never beyond what it has received', async () => {
     const kafka = await withRecords(numbered(10), 2);
     const sink = listSink(() => ({
