@@ -142,7 +142,9 @@ describe('odradek connect', () => {
     expect(output).toMatch(
       /MaskField is incomplete. Use one of: \S+MaskField\$Key, \S+MaskField\$Value\n/,
     );
-    expect(output).toMatch(/com.example.Upper.*Load a JavaScript plug-in with --plugin/);
+    expect(output).toMatch(
+      /com.example.Upper.*connect-distributed.sh.*Load a JavaScript plug-in with --plugin/,
+    );
     expect(await outputOf(run('connect check --plugin upper.mjs a.properties'))).toEqual([
       1,
       expect.stringContaining('export a function that receives the API'),

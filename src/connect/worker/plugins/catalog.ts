@@ -80,8 +80,10 @@ export class PluginCatalog {
     const nearest = nearestWord(name, [...known, ...known.flatMap(aliasesOf)], 3);
     throw new UnknownPluginError(
       `Failed to find any ${kind} class that matches ${name}. ${nearest === null ? '' : `Did you mean ${nearest}? `}` +
-        "Odradek cannot load Java plug-ins: run them in Apache Kafka's Connect worker, which works with Odradek's " +
-        `broker. Load a JavaScript plug-in with --plugin, or with --connect-plugin of odradek start. ` +
+        "Odradek cannot load Java plug-ins. To run one, start Apache Kafka's worker against Odradek's broker: " +
+        "bin/connect-distributed.sh worker.properties, with bootstrap.servers set to the broker's address, plugin.path " +
+        "to the plug-in's directory, and a group.id and config, offset and status topics of its own. " +
+        `Load a JavaScript plug-in with --plugin, or with --connect-plugin of odradek start. ` +
         `The available classes are: ${known.join(', ')}`,
     );
   }

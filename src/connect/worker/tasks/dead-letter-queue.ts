@@ -5,7 +5,7 @@ import { wallMs } from '../../../platform/real-time.ts';
 import type { RecordHeader } from '../../../protocol/records/record-cursor.ts';
 import type { ClientSettings } from '../settings/client-settings.ts';
 import type { DeadLetterSettings } from '../settings/task-settings.ts';
-import { errorClassName, errorTrace } from './error-trace.ts';
+import { errorClassName, javaErrorTrace } from './error-trace.ts';
 import type { Stage } from './pipeline.ts';
 import { RecordWriter } from './record-writer.ts';
 import type { TaskControl } from './task-control.ts';
@@ -75,7 +75,7 @@ export class DeadLetterQueue {
       'class.name': stage.className,
       'exception.class.name': errorClassName(error),
       'exception.message': messageOf(error),
-      'exception.stacktrace': errorTrace(error),
+      'exception.stacktrace': javaErrorTrace(error),
     }).map(([name, value]) => ({
       key: `__connect.errors.${name}`,
       value: Buffer.from(String(value).slice(0, HEADER_CHARS_MAX)),

@@ -10,8 +10,18 @@ export function errorClassName(error: unknown): string {
   return error instanceof Error ? error.name : 'Error';
 }
 
-/** Returns the error and its causes, each with its stack frames, in the layout of a Java stack trace. */
+/** Returns the trace of a status. The root cause comes first, because tools often show only the first line. */
 export function errorTrace(error: unknown): string {
+  return describeChain(error).reverse().join('Wrapped by: ');
+}
+
+/** Returns the trace of a dead letter, in the order of a Java stack trace. */
+export function javaErrorTrace(error: unknown): string {
+  return describeChain(error).join('Caused by: ');
+}
+
+/** Describes the error and then its causes, each with its stack frames. */
+function describeChain(error: unknown): string[] {
   const parts: string[] = [];
   for (let at = error; parts.length === 0 || (at != null && parts.length < CAUSES_MAX); ) {
     const stack = at instanceof Error ? (at.stack ?? '') : '';
@@ -21,5 +31,5 @@ export function errorTrace(error: unknown): string {
     );
     at = at instanceof Error ? at.cause : undefined;
   }
-  return parts.join('Caused by: ');
+  return parts;
 }

@@ -94,7 +94,7 @@ describe('a source task', () => {
     const { start } = await worker(kafka, [source.plugin, rejectBad]);
     const trace = await start(REJECT_BAD).trace();
     expect(trace).toMatch(
-      /^org.apache.kafka.connect.errors.ConnectException: Tolerance exceeded in error handler\n/,
+      /^\S+: a bad record\n.*Wrapped by: org.apache.kafka.connect.errors.ConnectException: Tolerance exceeded in error handler\n/s,
     );
     expect(trace).toContain('TRANSFORMATION (RejectBad) failed for a record of out: a bad record');
     expect([source.committed, source.closed]).toEqual([[1], 1]);
