@@ -1,4 +1,4 @@
-// The entry file of a service's worker thread when the broker runs from its sources, as under vitest. Vitest transforms only
+// The entry file of a service's thread or process when the broker runs from its sources, as under vitest. Vitest transforms only
 // the modules of its own threads, and Node 20 cannot load TypeScript. So the worker's sources are bundled once per change.
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -20,7 +20,7 @@ const cache = join(root, 'node_modules', '.cache', 'service-worker');
 /** A bundle of outdated sources is deleted after this time, when no test run can still be using it. */
 const KEPT_MS = 3600_000;
 
-if (isMainThread) {
+if (isMainThread && process.argv[2] !== undefined) {
   await bundle(process.argv[2]);
 } else {
   const directory = join(cache, fingerprint());

@@ -12,10 +12,14 @@ const { dirname, isAbsolute, join, resolve } = require('node:path');
 const { getAsset, getRawAsset } = require('node:sea');
 
 const [id = '', ...files] = getAsset('index.txt', 'utf8').trimEnd().split('\n');
-const launcher = join(unpack(), 'app', 'bin', 'odradek.js');
-// The parent of a cluster starts each broker as `process.execPath LAUNCHER start …`, as it would with plain Node.
-process.argv.splice(1, process.argv[2] === launcher ? 2 : 1, launcher);
-createRequire(launcher)(launcher);
+const app = join(unpack(), 'app');
+const launcher = join(app, 'bin', 'odradek.js');
+// The brokers of a cluster and Connect are child processes, started as `process.execPath SCRIPT …`, as with plain Node.
+const script = [launcher, join(app, 'dist', 'bundle', 'service-worker.js')].find(
+  (path) => process.argv[2] === path || process.argv[2] === fs.realpathSync(path),
+);
+process.argv.splice(1, script === undefined ? 1 : 2, script ?? launcher);
+createRequire(launcher)(script ?? launcher);
 
 /** Writes the files that are missing from the cache, and returns their directory. */
 function unpack() {

@@ -83,6 +83,12 @@ export const executableCases = {
     });
   },
 
+  'a child process runs Connect'(workspace) {
+    return withBroker(workspace, ['--connect-port', '0'], /Connect on (\S+)/, async (url) => {
+      assert.deepEqual(await (await fetch(`${url}/connectors`)).json(), []);
+    });
+  },
+
   'a worker thread serves the schema registry'(workspace) {
     return withBroker(
       workspace,

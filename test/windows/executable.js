@@ -1,4 +1,4 @@
-// The single executable on Windows: unpacking, native codecs, a worker thread, and shutdown when stdin closes.
+// The single executable on Windows: unpacking, native codecs, a worker thread, Connect's process, and shutdown when stdin closes.
 import assert from 'node:assert/strict';
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -16,6 +16,8 @@ const START = [
   '0',
   '--json',
   '--with-stdin',
+  '--connect-port',
+  '0',
   '--log-level',
   'error',
 ];
@@ -32,7 +34,7 @@ export async function serveFromExecutable(cacheDirectory) {
       odradek('--version'),
       odradek('--version'),
     ]);
-    const { bootstrapServers, adminUrl } = JSON.parse(line);
+    const { bootstrapServers, adminUrl, connectUrl } = JSON.parse(line);
     const codecs = ['snappy', 'lz4', 'zstd'];
     for (const codec of codecs)
       await odradek('produce', 'codecs', '-z', codec, codec, '-b', bootstrapServers);
@@ -46,6 +48,8 @@ export async function serveFromExecutable(cacheDirectory) {
       items.map(({ value }) => value),
       codecs,
     );
+    const [health] = await once(get(`${connectUrl}/health`, { agent: false }), 'response');
+    assert.equal((await json(health)).status, 'healthy');
   } finally {
     broker.stdin.end();
   }

@@ -1,6 +1,6 @@
 /**
- * Starts a Connect worker in a thread of its own, beside a broker or in `odradek connect`. The calling thread keeps the
- * REST API's socket and loads none of Connect's code. If a plug-in crashes the thread, the worker is restarted.
+ * Starts a Connect worker in a child process, beside a broker or in `odradek connect`. The calling process keeps the REST
+ * API's socket and what must survive a crash, and loads none of Connect's code. A worker that crashes is restarted.
  */
 
 import { hostname } from 'node:os';
@@ -8,11 +8,14 @@ import type { BrokerLogger } from '../../base/logger.ts';
 import type { CallerAccess } from '../../client/caller-authorization.ts';
 import type { HttpApp } from '../../http/lazy-server.ts';
 import { errorBody, listenAsService, type ServerSettings } from '../../http/service-server.ts';
+import { nowMs } from '../../platform/real-time.ts';
 import { SerialQueue } from '../../platform/serial-queue.ts';
 import { TIMER_MAX_MS } from '../../platform/timers.ts';
 import { hostAndPortText, isAnyHost } from '../../protocol/config/endpoints.ts';
 import type { ConnectApi } from '../http/connect-app.ts';
+import type { WorkerMemory } from '../worker/herder/worker-memory.ts';
 import type { Properties, WorkerSettings } from '../worker/settings/worker-settings.ts';
+import { CrashHistory } from './crash-history.ts';
 
 export type ConnectServerOptions = ServerSettings & {
   readonly worker: WorkerSettings;
@@ -28,13 +31,23 @@ export type ConnectServerOptions = ServerSettings & {
   readonly logger: BrokerLogger;
 };
 
-/** What the worker's thread receives. */
+/** What the worker's process receives. */
 export type ConnectSettings = Omit<ConnectApi, 'connectors'> & {
   readonly worker: WorkerSettings;
   readonly initTimeoutMs: number;
 };
 
-export type ConnectHost = { initialConnectors(): Promise<readonly Properties[]> };
+/** What a process needs to know about its predecessors. */
+export type ConnectStartState = Pick<WorkerMemory, 'quarantined' | 'configEntries'> & {
+  /** The connectors to create or update. */
+  readonly connectors: readonly Properties[];
+  /** How long the process must report which connector is running. */
+  readonly traceMs: number;
+};
+
+export type ConnectHost = Pick<WorkerMemory, 'saveConfigEntries' | 'release'> & {
+  startState(): Promise<ConnectStartState>;
+};
 
 export type ConnectServer = {
   readonly url: string;
@@ -58,15 +71,22 @@ const CLOSE_MARGIN_MS = 10_000;
  */
 export async function startConnectServer(options: ConnectServerOptions): Promise<ConnectServer> {
   const { ServiceWorker } = await import('../../services/worker/service-worker.ts');
+  const { startServiceProcess } = await import('../../services/worker/service-process.ts');
   const server = await listenAsService('Connect REST API', options, LIMITS, async () => app);
   let hasStarted = false;
-  // A distributed worker has stored its connectors. Storing them again would undo changes made through the API.
-  const initialConnectors = async (): Promise<readonly Properties[]> =>
-    hasStarted && options.worker.mode.kind === 'distributed' ? [] : options.connectors;
-  const thread = new ServiceWorker({
+  const crashes = new CrashHistory();
+  const service = new ServiceWorker({
     name: 'connect',
     settings: settingsOf(options, server.port),
-    host: { initialConnectors } satisfies ConnectHost,
+    host: newHost(crashes, () => (hasStarted ? [] : options.connectors)),
+    startRunner: startServiceProcess,
+    onCrash(failure) {
+      const connector = crashes.add(failure, nowMs());
+      if (connector !== null)
+        options.logger.error(
+          `the connector ${connector} keeps crashing Connect, and is now FAILED`,
+        );
+    },
     heapMegabytes: options.heapMegabytes,
     closeTimeoutMs: Math.min(options.worker.taskShutdownTimeoutMs + CLOSE_MARGIN_MS, TIMER_MAX_MS),
     logger: options.logger,
@@ -76,15 +96,15 @@ export async function startConnectServer(options: ConnectServerOptions): Promise
   const turns = new SerialQueue();
   let isClosed = false;
   const app: HttpApp = {
-    routing: (request, response) => void turns.run(async () => thread.routing(request, response)),
+    routing: (request, response) => void turns.run(async () => service.routing(request, response)),
     close() {
       isClosed = true;
-      return turns.run(() => thread.close());
+      return turns.run(() => service.close());
     },
   };
   try {
     await server.load();
-    await thread.start();
+    await service.start();
   } catch (error) {
     await server.close();
     throw error;
@@ -94,11 +114,35 @@ export async function startConnectServer(options: ConnectServerOptions): Promise
     url: server.url,
     whileStopped: (change) =>
       turns.run(async () => {
-        await thread.stop();
-        return change().finally(() => (isClosed ? undefined : thread.start()));
+        await service.stop();
+        return change().finally(() => (isClosed ? undefined : service.start()));
       }),
     unref: () => server.unref(),
     close: () => server.close(),
+  };
+}
+
+/** Only the first process gets the initial connectors, because storing them again would undo changes made through the API. */
+function newHost(
+  crashes: CrashHistory,
+  initialConnectors: () => readonly Properties[],
+): ConnectHost {
+  const valueByKey = new Map<string, string>();
+  return {
+    startState: async () => ({
+      connectors: initialConnectors(),
+      traceMs: crashes.traceMs(nowMs()),
+      quarantined: crashes.quarantined,
+      configEntries: Array.from(valueByKey, ([key, value]) => ({ key, value })),
+    }),
+    async saveConfigEntries(entries) {
+      // Like a compacted topic, the map keeps the last entry of each key, in the order of these entries.
+      for (const { key, value } of entries) {
+        valueByKey.delete(key);
+        if (value !== null) valueByKey.set(key, value);
+      }
+    },
+    release: async (connector) => void crashes.quarantined.delete(connector),
   };
 }
 

@@ -1,4 +1,4 @@
-/** What runs in Connect's thread: the worker, or the checks of `odradek connect check`. */
+/** What runs in Connect's process: the worker, or the checks of `odradek connect check`. */
 
 import type { BrokerLogger } from '../../base/logger.ts';
 import { UserError } from '../../base/user-error.ts';
@@ -7,6 +7,7 @@ import { withRetries } from '../../client/retries.ts';
 import { openConnectApp } from '../../connect/http/connect-app.ts';
 import type { HttpApp } from '../../http/lazy-server.ts';
 import { variableResolver } from '../../platform/config/config-providers.ts';
+import { traceActivities } from '../../platform/process/activity-trace.ts';
 import { findIgnoredSettings } from '../core/ignored-settings.ts';
 import { validateConnector } from '../worker/herder/validate.ts';
 import { PluginCatalog } from '../worker/plugins/catalog.ts';
@@ -22,6 +23,8 @@ export async function openConnectService(
   logger: BrokerLogger,
   host: ConnectHost,
 ): Promise<HttpApp> {
+  const { connectors, traceMs, ...remembered } = await host.startState();
+  if (traceMs > 0) traceActivities(traceMs);
   const resolveVariables = variableResolver(worker.configProviders);
   const runtime = await openTaskRuntime(worker, logger, await loadPlugins(worker));
   try {
@@ -31,7 +34,8 @@ export async function openConnectService(
       settings: worker,
       runtime,
       logger,
-      connectors: await host.initialConnectors(),
+      connectors,
+      memory: { ...remembered, saveConfigEntries: host.saveConfigEntries, release: host.release },
       resolveVariables,
     });
     return {

@@ -1,4 +1,4 @@
-/** A Connect worker in the broker's process. By default it is distributed, so its state is part of the broker's data. */
+/** A Connect worker that the broker's process starts. By default it is distributed, so its state is part of the broker's data. */
 import { UserError } from '../../base/user-error.ts';
 import type { Login } from '../../client/caller-authorization.ts';
 import type { CorsSettings } from '../../http/cors.ts';

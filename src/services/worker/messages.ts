@@ -39,6 +39,8 @@ export type ToWorker =
   | { readonly kind: 'open' }
   /** Tells the worker to close the service's HTTP app. The next request opens a new one. */
   | { readonly kind: 'reopen' }
+  /** Checks that the worker's event loop is running. It responds with `pong`. */
+  | { readonly kind: 'ping' }
   | { readonly kind: 'close' };
 
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error';
@@ -69,6 +71,20 @@ export type FromWorker =
       readonly message: string;
       readonly fields: object | undefined;
     }
+  | { readonly kind: 'pong' }
   | { readonly kind: 'closed' };
+
+/** Why the thread or the process of a service has ended. */
+export type RunnerFailure = {
+  readonly cause: string;
+  readonly stack?: string | undefined;
+  /** The activity that was running, if the service's process traced them (`platform/process/activity-trace.ts`). */
+  readonly activity?: string | null;
+};
+
+/** What the main thread of a service's process sends to its parent. The first message to it has its `RunnerOptions`. */
+export type FromSupervisor =
+  | FromWorker
+  | { readonly kind: 'failed'; readonly failure: RunnerFailure };
 
 export type Post<Message> = (message: Message, transfer?: ArrayBuffer[]) => void;

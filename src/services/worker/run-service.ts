@@ -70,6 +70,8 @@ class ServiceThread {
     } else if (message.kind === 'reopen') {
       const closing = this.app.close();
       this.app = new LazyApp(() => closing.then(this.open));
+    } else if (message.kind === 'ping') {
+      this.post({ kind: 'pong' });
     } else if (message.kind === 'close') {
       void this.app.close().then(() => this.post({ kind: 'closed' }));
     } else {

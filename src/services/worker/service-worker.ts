@@ -3,19 +3,22 @@
  * loop nor exhaust its heap. The broker's thread keeps the listening socket and relays each request over a message port.
  *
  * The thread starts at the first request. If it fails, its open requests get 503, and the next request starts a new one.
- * A service with background work is started with `start` instead, and is restarted without waiting for a request.
+ * A service with background work is started with `start` instead, and is restarted without waiting for a request. Its
+ * thread may be in a child process (`service-process.ts`).
  */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { TLSSocket } from 'node:tls';
 import { fileURLToPath } from 'node:url';
-import { Worker } from 'node:worker_threads';
 import { type Backoff, backoffMs } from '../../base/backoff.ts';
 import type { BrokerLogger } from '../../base/logger.ts';
 import { UserError } from '../../base/user-error.ts';
 import type { HttpApp } from '../../http/lazy-server.ts';
 import { clearTimeout, nowMs, setTimeout } from '../../platform/real-time.ts';
-import type { FromWorker, Post, ServiceName, ToWorker, WorkerData } from './messages.ts';
+import type { FromWorker, Post, RunnerFailure, ServiceName, ToWorker } from './messages.ts';
 import { deliver, type Exchange, PortReader, PortWriter } from './port-streams.ts';
+import { type Runner, startServiceThread } from './service-thread.ts';
+
+export { HEAP_CONFIG } from './service-thread.ts';
 
 export type ServiceWorkerOptions<Settings> = {
   readonly name: ServiceName;
@@ -30,6 +33,10 @@ export type ServiceWorkerOptions<Settings> = {
   readonly epoch?: (() => number) | undefined;
   /** The limit of the thread's heap. Default: Node's limit for a process. */
   readonly heapMegabytes?: number | undefined;
+  /** Starts what the service runs in. Default: a thread of this process. */
+  readonly startRunner?: typeof startServiceThread;
+  /** Called when the service has failed, before it is restarted. */
+  readonly onCrash?: (failure: RunnerFailure) => void;
   /** How long the service may take to shut down before its thread is terminated. Default: 10 s. */
   readonly closeTimeoutMs?: number;
   readonly logger: BrokerLogger;
@@ -37,7 +44,6 @@ export type ServiceWorkerOptions<Settings> = {
   readonly errorBody: (status: number, message: string) => object;
 };
 
-export const HEAP_CONFIG = 'odradek.service.heap.megabytes';
 const CLOSE_TIMEOUT_MS = 10_000;
 /** The delay before a service that keeps failing is restarted. */
 const RESTART_BACKOFF: Backoff = { initialMs: 250, maxMs: 30_000 };
@@ -72,7 +78,18 @@ export class ServiceWorker<Settings> implements HttpApp {
    * @throws {UserError} If the service cannot be opened.
    */
   async start(): Promise<void> {
-    await this.runningThread().open();
+    // The service's background work can crash it before it has opened. `onCrash` prevents an endless repetition.
+    for (let attempts = 1; ; attempts++) {
+      const thread = this.runningThread();
+      try {
+        await thread.open();
+        break;
+      } catch (error) {
+        const { failure } = thread;
+        const isRetried = failure !== null && (attempts === 1 || Boolean(failure.activity));
+        if (!isRetried || this.options.onCrash === undefined || this.isClosed) throw error;
+      }
+    }
     this.keepsRunning = true;
   }
 
@@ -126,8 +143,9 @@ type RelayedExchange = Exchange & { readonly response: ServerResponse };
 /** One worker thread, from its start until it is closed or fails. */
 class WorkerThread {
   hasEnded: boolean;
+  failure: RunnerFailure | null = null;
   private readonly options: ServiceWorkerOptions<unknown>;
-  private readonly worker: Worker;
+  private readonly runner: Runner;
   private readonly post: Post<ToWorker>;
   private readonly exchanges: Map<number, RelayedExchange>;
   private lastId: number;
@@ -138,35 +156,30 @@ class WorkerThread {
 
   /** `onFailure` is called if the thread fails, and returns whether a restart is scheduled. */
   constructor(options: ServiceWorkerOptions<unknown>, onFailure: () => boolean) {
-    const { name, settings, heapMegabytes } = options;
+    const { name, settings, heapMegabytes, startRunner = startServiceThread } = options;
     this.onFailure = onFailure;
     this.hasEnded = false;
     this.options = options;
-    this.worker = new Worker(entryPath(), {
-      workerData: { name, settings } satisfies WorkerData,
-      resourceLimits: heapMegabytes === undefined ? {} : { maxOldGenerationSizeMb: heapMegabytes },
-      // Do not inherit Node options, such as `--input-type`, that are meant for the embedding program's entry file.
-      execArgv: [],
-    });
-    this.post = (message, transfer = []) => this.worker.postMessage(message, transfer);
+    this.runner = startRunner(
+      { entry: entryPath(), name, settings, heapMegabytes },
+      { onMessage: (message) => this.onMessage(message), onFailure: (it) => this.fail(it) },
+    );
+    this.post = this.runner.post;
     this.exchanges = new Map();
     this.lastId = 0;
     this.epoch = options.epoch?.();
     this.onEnded = () => {};
-    this.worker.on('message', (message: FromWorker) => this.onMessage(message));
-    this.worker.on('error', (error: Error) => this.fail(error));
-    this.worker.on('exit', (code) => this.fail(new Error(`its thread exited with code ${code}`)));
-    // The worker thread must not keep the process alive. Only the HTTP server does that.
-    this.worker.unref();
+    // The service must not keep the process alive. Only the HTTP server does that.
+    this.runner.setReferenced(false);
   }
 
   async open(): Promise<void> {
-    this.worker.ref();
+    this.runner.setReferenced(true);
     const failure = await new Promise<string | null>((resolve) => {
       this.onOpened = resolve;
       this.post({ kind: 'open' });
     });
-    this.worker.unref();
+    this.runner.setReferenced(false);
     if (failure !== null) throw new UserError(failure);
   }
 
@@ -198,13 +211,13 @@ class WorkerThread {
         this.onEnded = resolve;
       });
       const { closeTimeoutMs = CLOSE_TIMEOUT_MS } = this.options;
-      const late = new Error(`it did not shut down within ${closeTimeoutMs} ms`);
+      const late = { cause: `it did not shut down within ${closeTimeoutMs} ms` };
       const timer = setTimeout(() => this.fail(late), closeTimeoutMs);
       this.post({ kind: 'close' });
       await ended;
       clearTimeout(timer);
     }
-    await this.worker.terminate();
+    await this.runner.terminate();
   }
 
   private onMessage(message: FromWorker): void {
@@ -221,7 +234,7 @@ class WorkerThread {
     } else if (message.kind === 'unopened') {
       this.options.logger.warn(`the ${this.options.name} service cannot start: ${message.message}`);
       this.refuse(this.exchanges.get(message.id), 500, message.message);
-    } else {
+    } else if (message.kind !== 'pong') {
       deliver(message, this.exchanges.get(message.id));
     }
   }
@@ -252,15 +265,15 @@ class WorkerThread {
     }
   }
 
-  private fail(error: Error & { readonly code?: string }): void {
+  private fail(failure: RunnerFailure): void {
     if (this.hasEnded) return;
-    const isOutOfMemory = error?.code === 'ERR_WORKER_OUT_OF_MEMORY';
-    // `error` may be null or not an Error, because a thread can throw any value.
-    const cause = isOutOfMemory ? `out of memory (${HEAP_CONFIG})` : (error?.message ?? error);
+    const { cause, stack } = failure;
+    this.failure = failure;
     const when = this.onFailure() ? 'now' : 'at the next request';
     const message = `the ${this.options.name} service failed and restarts ${when}: ${cause}`;
     this.onOpened(`the ${this.options.name} service failed during startup: ${cause}`);
-    this.options.logger.error(message, isOutOfMemory ? {} : { stack: error?.stack });
+    this.options.logger.error(message, stack === undefined ? {} : { stack });
+    this.options.onCrash?.(failure);
     this.end(message);
   }
 

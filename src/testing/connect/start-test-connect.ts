@@ -31,7 +31,7 @@ export async function startTestConnect(
   if (!Array.isArray(connectors)) throw new TypeError('connect: connectors must be an array');
   if (!Array.isArray(plugins) || !plugins.every((path) => typeof path === 'string')) {
     throw new TypeError(
-      'connect: plugins must be an array of paths, because plug-ins run in a thread of their own',
+      'connect: plugins must be an array of paths, because plug-ins run in a child process',
     );
   }
   const given = new Map(Object.entries(worker).map(([name, value]) => [name, String(value)]));

@@ -1,5 +1,6 @@
 /** Carries out the effects of `WorkerCore`, and reports their outcomes to it. */
 import type { BrokerLogger } from '../../../base/logger.ts';
+import { runAsActivity } from '../../../platform/process/activity-trace.ts';
 import { nowMs, wallMs } from '../../../platform/real-time.ts';
 import { sleep } from '../../../platform/timers.ts';
 import { encodeConfigRecord, type Properties } from '../../core/config-records.ts';
@@ -15,6 +16,7 @@ import type { TaskHandle, TaskListener, TaskMetrics, TaskRuntime } from '../task
 import type { LoggerLevels } from './logger-levels.ts';
 import type { Store } from './stores.ts';
 import { computeTaskConfigs, type ResolveVariables, resolveConfig } from './task-configs.ts';
+import type { WorkerMemory } from './worker-memory.ts';
 
 export type EffectPorts = {
   readonly core: WorkerCore;
@@ -38,15 +40,19 @@ const STATUS_RETRY_BACKOFF_MS = 1000;
 export class EffectRunner {
   private readonly ports: EffectPorts;
   private readonly handleById: Map<TaskId, TaskHandle> = new Map();
+  private readonly memory: WorkerMemory;
+  private readonly quarantined: Map<string, string>;
 
-  constructor(ports: EffectPorts) {
+  constructor(ports: EffectPorts, memory: WorkerMemory) {
     this.ports = ports;
+    this.memory = memory;
+    this.quarantined = new Map(memory.quarantined);
   }
 
   run(effect: Effect): void {
     switch (effect.type) {
       case 'start-task':
-        this.startTask(effect);
+        runAsActivity(parseTaskId(effect.id).connector, () => this.startTask(effect));
         break;
       case 'pause-task':
         this.handleById.get(effect.id)?.pause();
@@ -58,15 +64,20 @@ export class EffectRunner {
         void this.stopTask(effect.id);
         break;
       case 'configure':
-        void this.runJob(effect.connector, this.configure(effect));
+        void this.runJob(effect.connector, () => this.configure(effect));
         break;
       case 'fence':
-        void this.runJob(effect.connector, this.fence(effect));
+        void this.runJob(effect.connector, () => this.fence(effect));
         break;
       case 'write-statuses':
         void this.writeStatuses(effect.records);
         break;
     }
+  }
+
+  /** Lets a connector that has crashed the worker run again, the next time that it is started. */
+  endQuarantine(connector: string): void {
+    if (this.quarantined.delete(connector)) void this.memory.release(connector);
   }
 
   taskMetrics(): [TaskId, TaskMetrics][] {
@@ -84,6 +95,11 @@ export class EffectRunner {
     const { id, connectorConfig, taskConfig, tasksOffset, isPaused } = effect;
     const { connector: name, task } = parseTaskId(id);
     const listener = this.newListener(id);
+    const crashTrace = this.quarantined.get(name);
+    if (crashTrace !== undefined) {
+      listener.onState({ state: 'FAILED', trace: crashTrace });
+      return;
+    }
     try {
       const spec = {
         connector: { name, config: this.resolve(connectorConfig) },
@@ -168,10 +184,10 @@ export class EffectRunner {
     await this.ports.submit({ type: 'record-fencing', connector, tasksOffset });
   }
 
-  private async runJob(connector: string, job: Promise<void>): Promise<void> {
-    let trace: string | null = null;
+  private async runJob(connector: string, job: () => Promise<void>): Promise<void> {
+    let trace = this.quarantined.get(connector) ?? null;
     try {
-      await job;
+      await (trace === null ? runAsActivity(connector, job) : undefined);
     } catch (error) {
       this.warn(`the connector ${connector} failed, retrying`, error);
       trace = errorTrace(error);

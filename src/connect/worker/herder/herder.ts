@@ -15,7 +15,7 @@ import { type Command, decide } from '../../core/decide.ts';
 import type { LogEntry } from '../../core/log-entry.ts';
 import { decodeStatusRecord } from '../../core/status-records.ts';
 import { StatusState } from '../../core/status-state.ts';
-import type { TaskId } from '../../core/task-id.ts';
+import { parseTaskId, type TaskId } from '../../core/task-id.ts';
 import { WorkerCore } from '../../core/worker-core.ts';
 import type { WorkerSettings } from '../settings/worker-settings.ts';
 import type { TaskMetrics, TaskRuntime } from '../tasks/task-runtime.ts';
@@ -37,6 +37,7 @@ import {
   SingleWorkerGroup,
   type WorkerGroup,
 } from './worker-group.ts';
+import { NO_MEMORY, type WorkerMemory } from './worker-memory.ts';
 
 export type HerderOptions = {
   readonly settings: WorkerSettings;
@@ -45,6 +46,7 @@ export type HerderOptions = {
   /** The URL at which other workers reach this worker's REST API. */
   readonly url: string;
   readonly logger: BrokerLogger;
+  readonly memory?: WorkerMemory;
 };
 
 /** The worker that must handle a request: this one, another one at a URL, or none until a rebalance has ended. */
@@ -78,7 +80,14 @@ export class Herder implements EffectPorts {
   private isReconcileScheduled = false;
   private retryTimer: NodeJS.Timeout | undefined;
 
-  constructor({ settings, runtime, resolveVariables, url, logger }: HerderOptions) {
+  constructor({
+    settings,
+    runtime,
+    resolveVariables,
+    url,
+    logger,
+    memory = NO_MEMORY,
+  }: HerderOptions) {
     const { mode, client } = settings;
     const hasExactlyOnceSources = mode.kind === 'distributed' && mode.exactlyOnce === 'enabled';
     this.core = new WorkerCore({ url, hasExactlyOnceSources });
@@ -87,9 +96,9 @@ export class Herder implements EffectPorts {
     this.resolveVariables = resolveVariables;
     this.loggers = new LoggerLevels(logger);
     this.logger = this.loggers.logger('org.apache.kafka.connect.runtime');
-    this.effects = new EffectRunner(this);
+    this.effects = new EffectRunner(this, memory);
     if (mode.kind === 'standalone') {
-      this.configStore = new MemoryStore(this.newConfigReader());
+      this.configStore = new MemoryStore(this.newConfigReader(), memory);
       this.statusStore = new MemoryStore(this.newStatusReader());
       this.group = new SingleWorkerGroup(this.newParticipant());
     } else {
@@ -162,6 +171,7 @@ export class Herder implements EffectPorts {
   /** Restarts a task of this worker. It resolves when the task has stopped. */
   async restartTask(id: TaskId): Promise<void> {
     if (this.findOwner(id) !== 'self') throw new WrongWorkerError();
+    this.effects.endQuarantine(parseTaskId(id).connector);
     for (const effect of this.core.tasks.requestRestart(id)) this.effects.run(effect);
     await this.until(() => !this.core.tasks.isStopping);
   }
@@ -306,6 +316,8 @@ export class Herder implements EffectPorts {
     if (record === 'malformed')
       this.logger.warn(`skipped the malformed config record ${entry.key} at offset ${offset}`);
     if (typeof record === 'string') return;
+    if (this.isLoaded && (record.type === 'connector' || record.type === 'restart'))
+      this.effects.endQuarantine(record.connector);
     this.core.config.replay(record, offset);
     this.scheduleReconcile();
     if (record.type === 'connector' && record.config !== null) {

@@ -12,6 +12,7 @@ import {
   STORAGE_LOG_OPTIONS,
   type StorageTopic,
 } from '../settings/worker-settings.ts';
+import { NO_MEMORY, type WorkerMemory } from './worker-memory.ts';
 
 export type StoreReader = {
   onEntry(entry: LogEntry, offset: number): void;
@@ -39,16 +40,24 @@ export type ConfigStore = Store & {
 export class MemoryStore implements ConfigStore {
   position = 0;
   private readonly reader: StoreReader;
+  private readonly memory: WorkerMemory;
 
-  constructor(reader: StoreReader) {
+  /** `memory` is given for the config store, which must survive a crash of the worker. */
+  constructor(reader: StoreReader, memory: WorkerMemory = NO_MEMORY) {
     this.reader = reader;
+    this.memory = memory;
   }
 
-  async open(): Promise<void> {}
+  async open(): Promise<void> {
+    for (const entry of this.memory.configEntries) this.reader.onEntry(entry, this.position++);
+  }
 
   async readToEnd(): Promise<void> {}
 
   async write(entries: readonly LogEntry[]): Promise<void> {
+    if (entries.length === 0) return;
+    // The entries are saved first, because the connector that they start may crash the worker at once.
+    await this.memory.saveConfigEntries(entries);
     for (const entry of entries) this.reader.onEntry(entry, this.position++);
   }
 

@@ -1,4 +1,4 @@
-/** Loads the user's plug-in modules. Only the worker thread may import this file: a CommonJS bundle cannot import ESM. */
+/** Loads the user's plug-in modules. Only Connect's own process may import this file: a CommonJS bundle cannot import ESM. */
 import { existsSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { UserError } from '../../../base/user-error.ts';

@@ -1,5 +1,5 @@
 /**
- * The settings of a Connect worker, as plain data that can be passed to a worker thread.
+ * The settings of a Connect worker, as plain data that can be passed to its process.
  * `connect/start/worker-properties.ts` reads them from Java's worker properties.
  */
 import type { ClientOptions } from '../../../client/client.ts';

@@ -22,6 +22,7 @@ export default [{
   exactlyOnce: () => true,
   taskConfigs: async (_config, step) => Array.from({ length: step }, (_, first) => ({ first, step })),
   async create({ first, step }, context) {
+    context.log.warn('running in process ' + process.pid);
     const counts = new Map();
     for (let counter = first; counter < ${COUNTERS}; counter += step) {
       counts.set(counter, (await context.offset({ counter }))?.count ?? 0);
@@ -42,7 +43,7 @@ export default [{
 }];
 `;
 
-type Worker = RestClient & { readonly program: Program };
+type Worker = RestClient & { readonly program: Program; workerPid(): number };
 
 beforeAll(buildProgram);
 
@@ -97,11 +98,12 @@ it('loses and repeats no record when the leader is killed, and a frozen worker r
   await untilWorking([second, third], [3, 3]);
 
   // Windows cannot freeze a process.
-  third.program.signal(process.platform === 'win32' ? 'SIGKILL' : 'SIGSTOP');
+  if (process.platform === 'win32') third.program.signal('SIGKILL');
+  else process.kill(third.workerPid(), 'SIGSTOP');
   await untilWorking([second], [6]);
   expect((await second.send('PATCH', '/connectors/c/config', { 'tasks.max': 2 })).status).toBe(200);
   await untilWorking([second], [2]);
-  third.program.signal('SIGCONT');
+  if (process.platform !== 'win32') process.kill(third.workerPid(), 'SIGCONT');
   await untilWorking([second, process.platform === 'win32' ? await startWorker() : third], [1, 1]);
 
   for (const counts of await readCounts())
@@ -138,7 +140,8 @@ function workerStarter(directory: string, bootstrapServers: string): () => Promi
     ]);
     const announced = /Connect on http:\/\/(\S+),/;
     await vi.waitFor(() => expect(program.output).toMatch(announced), POLL_OPTIONS);
-    return { ...restClient(announced.exec(program.output)![1]!), program };
+    const workerPid = () => Number(/running in process (\d+)/.exec(program.output)![1]);
+    return { ...restClient(announced.exec(program.output)![1]!), program, workerPid };
   };
 }
 

@@ -1,0 +1,84 @@
+/**
+ * Tells a parent process which activity, such as a connector, is running in its child, so that the parent can attribute a
+ * crash of any kind. An activity comprises every callback that its code has caused. At each change, the child writes the
+ * activity's name to a pipe, before the code runs. That costs a system call, so a child traces only after a crash.
+ */
+import { createHook, executionAsyncResource } from 'node:async_hooks';
+import { writeSync } from 'node:fs';
+import { setImmediate, setTimeout } from '../real-time.ts';
+
+export const ACTIVITY_FD = 4;
+
+const ACTIVITY: unique symbol = Symbol('activity');
+type Resource = { [ACTIVITY]?: string | null };
+
+let isTracing = false;
+let current: string | null = null;
+let isResetScheduled = false;
+
+/** Runs `work` as an activity. Without tracing, it only calls `work`. */
+export function runAsActivity<Result>(name: string, work: () => Result): Result {
+  if (!isTracing) return work();
+  const outer = current;
+  enter(name);
+  try {
+    return work();
+  } finally {
+    enter(outer);
+  }
+}
+
+/** Traces the activities that start from now on. */
+export function traceActivities(durationMs: number): void {
+  const hook = createHook({
+    init(_id, _type, _trigger, resource: Resource) {
+      resource[ACTIVITY] = current;
+    },
+    before: () => enter((executionAsyncResource() as Resource)[ACTIVITY] ?? null),
+  }).enable();
+  isTracing = true;
+  setTimeout(() => {
+    hook.disable();
+    enter(null);
+    isTracing = false;
+  }, durationMs).unref();
+}
+
+function enter(name: string | null): void {
+  if (name === current) return;
+  if (name !== null && !isResetScheduled) {
+    // A callback without an activity follows, so that a process that is killed while it is idle names none.
+    current = null;
+    isResetScheduled = true;
+    setImmediate(() => {
+      isResetScheduled = false;
+    });
+  }
+  current = name;
+  try {
+    writeSync(ACTIVITY_FD, `${JSON.stringify(name)}\n`);
+  } catch {
+    // The parent has gone, or is not reading. A crash is then not attributed.
+  }
+}
+
+/** The parent's side of the pipe. */
+export class ActivityReader {
+  /** The last complete line, and the beginning of the next one. */
+  private tail: Buffer = Buffer.alloc(0);
+
+  /** The activity that is running, or that was running when the child ended. */
+  get last(): string | null {
+    try {
+      return JSON.parse(this.tail.toString().split('\n')[0]!) as string | null;
+    } catch {
+      return null;
+    }
+  }
+
+  read(chunk: Buffer): void {
+    const bytes = Buffer.concat([this.tail, chunk]);
+    const end = bytes.lastIndexOf('\n');
+    this.tail = bytes.subarray(end < 1 ? 0 : bytes.lastIndexOf('\n', end - 1) + 1);
+  }
+}

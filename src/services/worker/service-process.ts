@@ -1,0 +1,95 @@
+/**
+ * Starts a service in a child process. A thread does not protect the broker from all of a service's faults: V8 aborts the
+ * whole process on one huge allocation, buffers count towards no heap limit, and all threads share libuv's pool.
+ * `supervise-service.ts` is the child's side.
+ */
+import { type ChildProcess, fork } from 'node:child_process';
+import type { Socket } from 'node:net';
+import { ACTIVITY_FD, ActivityReader } from '../../platform/process/activity-trace.ts';
+import { waitAtMost } from '../../platform/timers.ts';
+import type { FromSupervisor, RunnerFailure } from './messages.ts';
+import {
+  HEAP_CONFIG,
+  type Runner,
+  type RunnerEvents,
+  type RunnerOptions,
+} from './service-thread.ts';
+
+/** The Node options that apply to a whole process, and so would also apply to a thread. */
+const INHERITED_OPTION =
+  /^--(?:(?:max[-_]old[-_]space[-_]size|dns-result-order|tls-cipher-list)=|use-\w+-ca$|tls-m(?:in|ax)-|no-warnings$)/;
+/** Leaves room for other work when writes to a stalled file system or pipe occupy threads. Node's default is 4. */
+const THREAD_POOL_SIZE = '16';
+const STDERR_TAIL_BYTES = 16 * 1024;
+/** How long the pipes of an ended process are read. A process that a plug-in has started can keep them open. */
+const DRAIN_TIMEOUT_MS = 1000;
+
+export function startServiceProcess(options: RunnerOptions, events: RunnerEvents): Runner {
+  const child = fork(options.entry, [], {
+    execArgv: process.execArgv.filter((option) => INHERITED_OPTION.test(option)),
+    env: { UV_THREADPOOL_SIZE: THREAD_POOL_SIZE, ...process.env },
+    serialization: 'advanced',
+    // The output is piped, because a child switches an inherited pipe to blocking mode, also for its parent.
+    stdio: ['inherit', 'pipe', 'pipe', 'ipc', 'pipe'],
+  });
+  // A failure to send means that the process has ended, which `ended` reports.
+  const post = (message: object): void => void child.send?.(message, () => {});
+  const ended = watch(child, events);
+  post({ ...options, heapMegabytes: fitHeap(options.heapMegabytes) } satisfies RunnerOptions);
+  const setReferenced = (isReferenced: boolean): void => {
+    for (const handle of [child, child.channel, ...((child.stdio ?? []) as unknown as Socket[])])
+      handle?.[isReferenced ? 'ref' : 'unref']?.();
+  };
+  return {
+    post,
+    setReferenced,
+    terminate() {
+      setReferenced(true);
+      child.kill('SIGKILL');
+      return ended.finally(() => setReferenced(false));
+    },
+  };
+}
+
+/** Relays the child's messages and output, and resolves when it has ended and its failure is reported. */
+async function watch(child: ChildProcess, { onMessage, onFailure }: RunnerEvents): Promise<void> {
+  const activity = new ActivityReader();
+  let reported: RunnerFailure | null = null;
+  let stderrTail = '';
+  child.on('message', (message: FromSupervisor) => {
+    if (message.kind === 'failed') reported = message.failure;
+    else onMessage(message);
+  });
+  child.stdout?.pipe(process.stdout, { end: false });
+  child.stderr?.on('data', (chunk: Buffer) => {
+    stderrTail = (stderrTail + chunk.toString()).slice(-STDERR_TAIL_BYTES);
+    // A stalled reader of the log must not stall the service, so its output is then dropped.
+    if (!process.stderr.writableNeedDrain) process.stderr.write(chunk);
+  });
+  child.stdio?.[ACTIVITY_FD]
+    ?.on('data', (chunk: Buffer) => activity.read(chunk))
+    .on('error', () => {});
+  const closed = new Promise((resolve) => child.once('close', resolve));
+  const ending = await new Promise<string>((resolve) => {
+    child.on('error', ({ message }) => resolve(`its process cannot be started: ${message}`));
+    child.once('exit', (code, signal) => resolve(exitText(code, signal)));
+  });
+  await waitAtMost(closed, DRAIN_TIMEOUT_MS);
+  const isOutOfHeap = /^FATAL ERROR: .*out of memory/m.test(stderrTail);
+  const cause = isOutOfHeap ? `out of memory (${HEAP_CONFIG})` : ending;
+  onFailure({ ...(reported ?? { cause }), activity: activity.last });
+}
+
+function exitText(code: number | null, signal: NodeJS.Signals | null): string {
+  if (signal === null) return `its process exited with code ${code}`;
+  const hint =
+    signal === 'SIGKILL' ? ', as happens when the machine or container is out of memory' : '';
+  return `its process was ended by ${signal}${hint}`;
+}
+
+/** Limits the heap to half of a container's memory, so that the service fails before the container is killed. */
+function fitHeap(heapMegabytes: number | undefined): number | undefined {
+  const limitBytes = process.constrainedMemory?.() || Infinity;
+  if (heapMegabytes === undefined) return undefined;
+  return Math.min(heapMegabytes, Math.floor(limitBytes / 2 ** 21));
+}

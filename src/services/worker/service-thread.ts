@@ -1,0 +1,53 @@
+/** Starts the worker thread of a service. */
+import { Worker } from 'node:worker_threads';
+import type { FromWorker, Post, RunnerFailure, ToWorker, WorkerData } from './messages.ts';
+
+export const HEAP_CONFIG = 'odradek.service.heap.megabytes';
+
+export type RunnerOptions = WorkerData & {
+  /** The path of the entry file, `src/service-worker.ts`. */
+  readonly entry: string;
+  /** The limit of the service's heap. Default: Node's limit for a process. */
+  readonly heapMegabytes?: number | undefined;
+};
+
+export type RunnerEvents = {
+  onMessage(message: FromWorker): void;
+  /** The runner has ended. It may be called several times, and also after `terminate`. */
+  onFailure(failure: RunnerFailure): void;
+};
+
+/** The thread or the process in which a service runs. */
+export type Runner = {
+  readonly post: Post<ToWorker>;
+  /** Sets whether the runner keeps this process alive. */
+  setReferenced(isReferenced: boolean): void;
+  terminate(): Promise<unknown>;
+};
+
+export function startServiceThread(
+  { entry, name, settings, heapMegabytes }: RunnerOptions,
+  { onMessage, onFailure }: RunnerEvents,
+): Runner {
+  const worker = new Worker(entry, {
+    workerData: { name, settings } satisfies WorkerData,
+    resourceLimits: heapMegabytes === undefined ? {} : { maxOldGenerationSizeMb: heapMegabytes },
+    // Do not inherit Node options, such as `--input-type`, that are meant for the embedding program's entry file.
+    execArgv: [],
+  });
+  worker.on('message', onMessage);
+  worker.on('error', (error: NodeJS.ErrnoException) => onFailure(failureOf(error)));
+  worker.on('exit', (code) => onFailure({ cause: `its thread exited with code ${code}` }));
+  return {
+    post: (message, transfer = []) => worker.postMessage(message, transfer),
+    setReferenced: (isReferenced) => (isReferenced ? worker.ref() : worker.unref()),
+    terminate: () => worker.terminate(),
+  };
+}
+
+/** `error` may be null or not an Error, because a thread can throw any value. */
+function failureOf(error: NodeJS.ErrnoException | null): RunnerFailure {
+  if (error?.code === 'ERR_WORKER_OUT_OF_MEMORY')
+    return { cause: `out of memory (${HEAP_CONFIG})` };
+  return { cause: String(error?.message ?? error), stack: error?.stack };
+}

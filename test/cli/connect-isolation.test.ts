@@ -1,0 +1,135 @@
+/** Connect's child process: what a connector does to it does not reach the broker or the other connectors. */
+import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { CompressionTypes, Kafka, logLevel } from 'kafkajs';
+import { afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
+import { POLL_OPTIONS, restClient } from '../connect/worker/herder/test-worker.ts';
+import { IS_FULL_TIER } from '../support/tier.ts';
+import { accepts, buildProgram, killAll, Program } from './program-process.ts';
+
+/** A source that misbehaves while the file `armed` exists. Its task listens on a port, which shows that it is alive. */
+const PLUGIN = `
+import { existsSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:net';
+const kept = [];
+const FAULTS = {
+  kill: () => process.kill(process.pid, 'SIGKILL'),
+  throw: () => setTimeout(() => { throw new Error('from a timer'); }),
+  reject: () => void Promise.reject(new Error('unhandled')),
+  leak: () => { for (;;) kept.push(new Array(10_000).fill(kept.length)); },
+  allocate: () => kept.push(JSON.parse('[' + '{},'.repeat(30_000_000) + '1]')),
+  spin: () => { writeFileSync('spinning', ''); for (;;); },
+};
+export default ({ defineSource, defineConfig, setting }) => defineSource({
+  className: 'Faulty',
+  config: defineConfig({ fault: setting.string() }),
+  async create({ fault }) {
+    const server = createServer().listen(0, '127.0.0.1', () => writeFileSync('port', String(server.address().port)));
+    return { poll: async () => (existsSync('armed') && FAULTS[fault](), []), close: async () => void server.close() };
+  },
+});`;
+const SOURCE = { 'connector.class': 'FileStreamSource', file: 'in.txt', topic: 'lines' };
+const SINK = { 'connector.class': 'FileStreamSink', file: 'out.txt', topics: 'lines' };
+
+let cwd: string;
+beforeAll(buildProgram);
+beforeEach(() => {
+  cwd = mkdtempSync(join(tmpdir(), 'odradek-isolation-'));
+});
+afterEach(async () => {
+  await killAll();
+  rmSync(cwd, { recursive: true });
+});
+
+const write = (name: string, text: string = '') => writeFileSync(join(cwd, name), text);
+const read = (name: string) =>
+  existsSync(join(cwd, name)) ? readFileSync(join(cwd, name), 'utf8') : '';
+
+async function start(workerSetting: string = 'offset.storage.partitions=1') {
+  write('faulty.mjs', PLUGIN);
+  write('worker.properties', `value.converter=StringConverter\n${workerSetting}`);
+  const connect = '--connect-port 0 --connect-plugin faulty.mjs --connect-worker worker.properties';
+  const line = `start --memory -p 0 --override odradek.service.heap.megabytes=128 ${connect}`;
+  const program = new Program(line.split(' '), { cwd });
+  const [servers] = await program.serving();
+  const announced = /Connect on http:\/\/(\S+)/;
+  await expect.poll(() => program.output, POLL_OPTIONS).toMatch(announced);
+  const api = restClient(announced.exec(program.output)![1]!);
+  const put = async (name: string, config: object) =>
+    expect((await api.send('PUT', `/connectors/${name}/config`, config)).status).toBe(201);
+  return { program, servers: servers!, api, put };
+}
+
+const STANDALONE = 'offset.storage.file.filename=offsets.json';
+const CRASHES = [
+  ['kill', /SIGKILL|exited with code 1/, STANDALONE],
+  ['throw', /from a timer/, undefined],
+  ['reject', /unhandled/, STANDALONE],
+  ['leak', /out of memory/, STANDALONE],
+  ['allocate', /out of memory/, undefined],
+] as const;
+
+it.each(CRASHES.slice(0, IS_FULL_TIER ? undefined : 1))(
+  'a connector that keeps crashing Connect (%s) is FAILED until it is restarted, and the others continue',
+  async (fault, cause, workerSetting) => {
+    const { program, api, put } = await start(workerSetting);
+    await put('source', SOURCE);
+    await put('sink', SINK);
+    await put('faulty', { 'connector.class': 'Faulty', fault });
+    await api.waitForStates('faulty', 'RUNNING', 'RUNNING');
+    write('armed');
+    await api.waitForStates('faulty', 'FAILED', 'FAILED');
+    const { tasks } = await api.get('/connectors/faulty/status');
+    expect(tasks[0].trace.split('\n')[0]).toMatch(cause);
+    expect(program.output.match(/the connector \S+ keeps crashing/g)).toEqual([
+      'the connector faulty keeps crashing',
+    ]);
+    write('in.txt', 'a\n');
+    await expect.poll(() => read('out.txt'), POLL_OPTIONS).toBe('a\n');
+    rmSync(join(cwd, 'armed'));
+    await api.send('POST', '/connectors/faulty/restart?includeTasks=true&onlyFailed=true');
+    await api.waitForStates('faulty', 'RUNNING', 'RUNNING');
+    expect(await program.stop()).toBe(0);
+  },
+);
+
+it('ends when the broker is killed, even while a plug-in blocks its event loop', async () => {
+  const { program, put } = await start(STANDALONE);
+  await put('faulty', { 'connector.class': 'Faulty', fault: 'spin' });
+  await expect.poll(() => read('port'), POLL_OPTIONS).not.toBe('');
+  write('armed');
+  await expect.poll(() => existsSync(join(cwd, 'spinning')), POLL_OPTIONS).toBe(true);
+  const isAlive = () => accepts(`127.0.0.1:${read('port')}`);
+  expect(await isAlive()).toBe(true);
+  await program.stop('SIGKILL');
+  await expect.poll(isAlive, POLL_OPTIONS).toBe(false);
+});
+
+if (IS_FULL_TIER) {
+  it('is restarted after a plug-in has blocked its event loop for a minute', async () => {
+    const { program, api, put } = await start();
+    await put('faulty', { 'connector.class': 'Faulty', fault: 'spin' });
+    write('armed');
+    await expect.poll(() => existsSync(join(cwd, 'spinning')), POLL_OPTIONS).toBe(true);
+    rmSync(join(cwd, 'armed'));
+    await expect
+      .poll(() => program.output, { timeout: 180_000 })
+      .toContain('its event loop was blocked');
+    await api.waitForStates('faulty', 'RUNNING', 'RUNNING');
+  }, 300_000);
+
+  it('writes 1,000 gzip records of 900 kB with a heap of 128 MB', async () => {
+    const { program, servers, put } = await start();
+    const producer = new Kafka({ brokers: [servers], logLevel: logLevel.NOTHING }).producer();
+    await producer.connect();
+    const messages = Array.from({ length: 10 }, () => ({ value: Buffer.alloc(899_999, 'x') }));
+    for (let count = 0; count < 100; count++)
+      await producer.send({ topic: 'lines', compression: CompressionTypes.GZIP, messages });
+    await producer.disconnect();
+    await put('sink', SINK);
+    const size = () => statSync(join(cwd, 'out.txt'), { throwIfNoEntry: false })?.size;
+    await expect.poll(size, { timeout: 240_000 }).toBe(900_000_000);
+    expect(program.output).not.toContain('failed');
+  }, 600_000);
+}
