@@ -97,6 +97,9 @@ export async function clientOptionsOf(
   };
 }
 
-function requiresCertificate(config: KafkaConfig, { name, securityProtocol }: Listener): boolean {
+export function requiresCertificate(
+  config: KafkaConfig,
+  { name, securityProtocol }: Listener,
+): boolean {
   return securityProtocol.endsWith('SSL') && readTlsConfig(config, name).clientAuth === 'required';
 }

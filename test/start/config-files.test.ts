@@ -183,6 +183,7 @@ describe('config.providers', () => {
     const inFile = `f:${directory}/allowed:partitions`;
     expect(read(configFile(directory, 'e:PARTITIONS'), environment).int('num.partitions')).toBe(5);
     expect(read(configFile(directory, inFile), environment).int('num.partitions')).toBe(8);
+    expect(read(configFile(`${directory}/`, inFile), environment).int('num.partitions')).toBe(8);
     expect(() => read(configFile(directory, 'e:SECRET'), environment)).toThrow(
       `server.properties:7: num.partitions: no value was found for \${e:SECRET}`,
     );

@@ -1,6 +1,7 @@
 /** Turns the arguments of `odradek connect`, the worker properties and the environment into a worker's options. */
 
 import type { ConnectServerOptions } from '../../connect/start/connect-server.ts';
+import { findClusterExposure } from '../../connect/start/exposure.ts';
 import {
   connectProperties,
   type ModeKind,
@@ -60,12 +61,14 @@ export function readWorkerArguments(
     groupId: args.groupId,
     pluginFiles: args.plugin,
   });
+  const worker = { ...behavior, client };
   const authenticates = client.properties?.get('security.protocol')?.startsWith('SASL_') === true;
   const logLevel = readLogLevel(properties, args.logLevel);
   return {
     server: {
       ...endpoints,
-      worker: { ...behavior, client },
+      worker,
+      exposure: findClusterExposure(worker),
       advertisedHost: properties.text('rest.advertised.host.name'),
       advertisedPort: properties.integer('rest.advertised.port', 1, 65_535),
       ca: args.tlsCa === undefined ? undefined : readUserText(args.tlsCa),

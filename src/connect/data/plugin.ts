@@ -35,9 +35,21 @@ export type TaskContext = {
   reconfigure(): void;
 };
 
+/** A local file that the setting `key` names. `isSecret` marks a key, a certificate or a password file. */
+export type NamedFile = {
+  readonly key: string;
+  readonly path: string;
+  readonly isSecret?: boolean;
+};
+
 type ConnectorBase<Kind, Config> = PluginBase<Kind, Config> & {
   /** The `task.class` of the task configs, which a Java worker needs to take over. */
   readonly taskClassName?: string;
+  /**
+   * Returns the local files that the connector opens with this config, so that the worker can refuse those that its
+   * operator has not allowed. The worker itself finds the settings that end in `keystore.location` or `truststore.location`.
+   */
+  files?(config: Config): readonly NamedFile[];
   /** Checks what single settings cannot: combinations, libraries, connectivity. Called if every setting parses. */
   validate?(config: Config): Promise<readonly Problem[]>;
   /**

@@ -4,7 +4,6 @@ import type { FastifyInstance } from 'fastify';
 import type { BrokerLogger } from '../../base/logger.ts';
 import { UserError } from '../../base/user-error.ts';
 import { BrokerPasswordVerifier } from '../../client/broker-password-verifier.ts';
-import type { CallerAccess } from '../../client/caller-authorization.ts';
 import { Client } from '../../client/client.ts';
 import { newApp, type Reply, type Request, type Url } from '../../http/fastify.ts';
 import { isSameOrigin } from '../../http/request-guard.ts';
@@ -19,7 +18,7 @@ import { ConnectorAdmin } from '../worker/herder/connector-admin.ts';
 import { Herder, type HerderOptions } from '../worker/herder/herder.ts';
 import { checkConnector } from '../worker/herder/validate.ts';
 import { InvalidOffsetsError } from '../worker/offsets/positions.ts';
-import { authorize } from './authorization.ts';
+import { type AuthorizerOptions, newAuthorizer } from './authorization.ts';
 import { CONNECTOR_ROUTES } from './connector-routes.ts';
 import { dispatch } from './dispatch.ts';
 import { PLUGIN_ROUTES } from './plugin-routes.ts';
@@ -28,23 +27,19 @@ import { WORKER_ROUTES } from './worker-routes.ts';
 
 export type ConnectAppOptions = Omit<HerderOptions, 'url'> & ConnectApi;
 
-export type ConnectApi = Pick<ApiSettings, 'cors' | 'ca'> & {
-  /** The address at which clients and other workers reach this worker. */
-  readonly address: {
-    readonly scheme: 'http' | 'https';
-    readonly host: string;
-    readonly port: number;
+export type ConnectApi = Pick<ApiSettings, 'cors' | 'ca'> &
+  Omit<AuthorizerOptions, 'settings'> & {
+    /** The address at which clients and other workers reach this worker. */
+    readonly address: {
+      readonly scheme: 'http' | 'https';
+      readonly host: string;
+      readonly port: number;
+    };
+    /** The address that the server listens on. */
+    readonly listenHost: string;
+    /** The configs of connectors to create or update at startup. Each has a `name`. */
+    readonly connectors: readonly Properties[];
   };
-  /** The address that the server listens on. */
-  readonly listenHost: string;
-  /** The configs of connectors to create or update at startup. Each has a `name`. */
-  readonly connectors: readonly Properties[];
-  /**
-   * The Kafka listener that authenticates and authorizes callers, if it uses SASL. Otherwise all callers are admitted,
-   * and a Host check prevents DNS rebinding.
-   */
-  readonly callers?: CallerAccess | undefined;
-};
 
 const ROUTES: readonly Route[] = [...WORKER_ROUTES, ...PLUGIN_ROUTES, ...CONNECTOR_ROUTES];
 
@@ -86,11 +81,11 @@ export async function openConnectApp(options: ConnectAppOptions): Promise<Fastif
 }
 
 async function checkInitial(
-  { settings, runtime, resolveVariables, logger }: Herder,
+  { settings, runtime, logger }: Herder,
   config: Properties,
 ): Promise<void> {
   try {
-    const context = { settings, plugins: runtime.plugins, resolveVariables };
+    const context = { settings, plugins: runtime.plugins, files: runtime.files };
     const { warnings } = await checkConnector(config, context);
     for (const warning of warnings) logger.warn(`[${config.get('name')}] ${warning}`);
   } catch (error) {
@@ -124,6 +119,7 @@ function newConnectApp(worker: Worker, options: ConnectAppOptions): FastifyInsta
   // Routes parse the body themselves, because Strimzi sends a JSON content type with requests that have no body.
   app.removeAllContentTypeParsers();
   app.addContentTypeParser('*', { parseAs: 'buffer' }, (_request, body, done) => done(null, body));
+  const authorize = newAuthorizer(options);
   handleErrors(app, worker.herder.logger);
   for (const route of ROUTES) {
     app.route<Url>({
@@ -131,8 +127,7 @@ function newConnectApp(worker: Worker, options: ConnectAppOptions): FastifyInsta
       url: route.path,
       handler: async (request, reply) => {
         if (route.path !== '/metrics') checkHeaders(request, reply);
-        if (callers?.authenticates && !route.isPublic)
-          await authorize(callers, options.settings, request);
+        if (!route.isPublic) await authorize(request);
         return send(worker, reply, await dispatch(route, worker, request, ca));
       },
     });

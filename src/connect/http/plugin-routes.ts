@@ -74,7 +74,7 @@ async function describePlugin({ herder }: Worker, request: Request): Promise<Res
 }
 
 async function validate({ herder }: Worker, request: Request): Promise<Response> {
-  const { settings, runtime, resolveVariables } = herder;
+  const { settings, runtime } = herder;
   const config = configOf(bodyOf(request));
   const className = config.get('connector.class') ?? '';
   const pathName = request.params['plugin']!;
@@ -90,7 +90,7 @@ async function validate({ herder }: Worker, request: Request): Promise<Response>
   const { report, errors } = await validateConnector(config, {
     settings,
     plugins: runtime.plugins,
-    resolveVariables,
+    files: runtime.files,
   });
   const plugins = await pluginsJson(runtime.plugins);
   const configs = [...report.settings].map(([name, reported]) => {

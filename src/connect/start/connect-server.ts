@@ -4,6 +4,7 @@
  */
 
 import { hostname } from 'node:os';
+import { resolve } from 'node:path';
 import type { BrokerLogger } from '../../base/logger.ts';
 import type { CallerAccess } from '../../client/caller-authorization.ts';
 import type { HttpApp } from '../../http/lazy-server.ts';
@@ -16,6 +17,7 @@ import type { ConnectApi } from '../http/connect-app.ts';
 import type { WorkerMemory } from '../worker/herder/worker-memory.ts';
 import type { Properties, WorkerSettings } from '../worker/settings/worker-settings.ts';
 import { CrashHistory } from './crash-history.ts';
+import { findApiExposure } from './exposure.ts';
 
 export type ConnectServerOptions = ServerSettings & {
   readonly worker: WorkerSettings;
@@ -25,6 +27,11 @@ export type ConnectServerOptions = ServerSettings & {
   readonly advertisedPort?: number | undefined;
   /** The Kafka listener that verifies the passwords of API callers. */
   readonly callers: CallerAccess;
+  /** Set if the brokers have an authorizer and `callers` does not authenticate. */
+  readonly anonymousAcls?: ConnectApi['anonymousAcls'];
+  /** Why clients on other hosts can write to the config topic without authenticating, or null if they cannot. */
+  readonly exposure: string | null;
+  readonly dataDirectories?: readonly string[];
   /** How long startup waits for an unavailable cluster. Default: it fails at once. */
   readonly initTimeoutMs?: number;
   readonly heapMegabytes?: number;
@@ -35,6 +42,8 @@ export type ConnectServerOptions = ServerSettings & {
 export type ConnectSettings = Omit<ConnectApi, 'connectors'> & {
   readonly worker: WorkerSettings;
   readonly initTimeoutMs: number;
+  /** The operator's own connectors, whose files are allowed. */
+  readonly ownConnectors: readonly Properties[];
 };
 
 /** What a process needs to know about its predecessors. */
@@ -158,9 +167,19 @@ function settingsOf(options: ConnectServerOptions, boundPort: number): ConnectSe
     clientId: `connect-${hostAndPortText(address.host, address.port)}`,
     ...worker.client,
   };
+  const files = {
+    ...worker.files,
+    confinedBecause:
+      worker.files.confinedBecause ??
+      options.exposure ??
+      findApiExposure(host, callers.authenticates),
+    deniedPaths: (options.dataDirectories ?? []).map((it) => resolve(it)),
+  };
   return {
-    worker: { ...worker, client },
+    worker: { ...worker, client, files },
+    ownConnectors: options.connectors,
     callers,
+    anonymousAcls: options.anonymousAcls,
     cors,
     ca,
     address,

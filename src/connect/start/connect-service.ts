@@ -6,28 +6,30 @@ import { Client } from '../../client/client.ts';
 import { withRetries } from '../../client/retries.ts';
 import { openConnectApp } from '../../connect/http/connect-app.ts';
 import type { HttpApp } from '../../http/lazy-server.ts';
-import { variableResolver } from '../../platform/config/config-providers.ts';
 import { traceActivities } from '../../platform/process/activity-trace.ts';
+import { classNameOf } from '../core/config-records.ts';
 import { findIgnoredSettings } from '../core/ignored-settings.ts';
 import { validateConnector } from '../worker/herder/validate.ts';
 import { PluginCatalog } from '../worker/plugins/catalog.ts';
 import { loadPluginFiles } from '../worker/plugins/plugin-files.ts';
 import { removeStaleMembers } from '../worker/remove-stale-members.ts';
 import { checkClientSettings } from '../worker/settings/client-settings.ts';
+import { FileAccess } from '../worker/settings/file-access.ts';
 import type { Properties, WorkerSettings } from '../worker/settings/worker-settings.ts';
 import { checkWorkerConverters, openTaskRuntime } from '../worker/tasks/open-runtime.ts';
+import type { TaskRuntime } from '../worker/tasks/task-runtime.ts';
 import type { ConnectHost, ConnectSettings } from './connect-server.ts';
 
 export async function openConnectService(
-  { worker, initTimeoutMs, ...options }: ConnectSettings,
+  { worker, initTimeoutMs, ownConnectors, ...options }: ConnectSettings,
   logger: BrokerLogger,
   host: ConnectHost,
 ): Promise<HttpApp> {
   const { connectors, traceMs, ...remembered } = await host.startState();
   if (traceMs > 0) traceActivities(traceMs);
-  const resolveVariables = variableResolver(worker.configProviders);
   const runtime = await openTaskRuntime(worker, logger, await loadPlugins(worker));
   try {
+    await allowFiles(ownConnectors, runtime);
     await reachCluster(worker, initTimeoutMs, logger);
     const app = await openConnectApp({
       ...options,
@@ -36,7 +38,6 @@ export async function openConnectService(
       logger,
       connectors,
       memory: { ...remembered, saveConfigEntries: host.saveConfigEntries, release: host.release },
-      resolveVariables,
     });
     return {
       routing: (request, response) => app.routing(request, response),
@@ -70,8 +71,9 @@ export async function openConnectCheck(
   const context = {
     settings: worker,
     plugins,
-    resolveVariables: variableResolver(worker.configProviders),
+    files: new FileAccess(worker),
   };
+  await allowFiles(connectors, context);
   const check = (config: Properties): Promise<CheckResult> =>
     validateConnector(config, context).then(
       ({ errors, report }) => ({
@@ -82,6 +84,17 @@ export async function openConnectCheck(
     );
   await host.report(await Promise.all(connectors.map(check)));
   return { routing: (_request, response) => response.destroy(), close: async () => {} };
+}
+
+async function allowFiles(
+  connectors: readonly Properties[],
+  { plugins, files }: Pick<TaskRuntime, 'plugins' | 'files'>,
+): Promise<void> {
+  for (const config of connectors) {
+    // Validation reports an unknown class.
+    const plugin = await plugins.find('connector', classNameOf(config)).catch(() => null);
+    if (plugin !== null) files.allowFilesOf(plugin, config);
+  }
 }
 
 async function loadPlugins(worker: WorkerSettings): Promise<PluginCatalog> {

@@ -6,13 +6,21 @@ import { DEFAULT_HOST } from '../../protocol/config/endpoints.ts';
 import {
   callerAccess,
   chooseClientListener,
+  clientOptionsOf,
+  hasAuthorizer,
   isLoopback,
+  type ListeningBroker,
   NO_CLIENT_LISTENER,
 } from '../../services/client-listener.ts';
 import { type EmbeddedOptions, ownConnection } from '../../services/embedded-service.ts';
 import { announceService } from '../../services/local-services.ts';
 import type { Properties } from '../worker/settings/worker-settings.ts';
-import { type ConnectServer, startConnectServer } from './connect-server.ts';
+import {
+  type ConnectServer,
+  type ConnectServerOptions,
+  startConnectServer,
+} from './connect-server.ts';
+import { findBrokerExposure } from './exposure.ts';
 import type { WorkerBehavior } from './worker-properties.ts';
 
 /** A running worker, with the credentials and the CA that a client of its API needs. */
@@ -65,10 +73,32 @@ export async function startEmbeddedConnect(
     certificate: local === null ? undefined : { key: local.key, cert: local.certificate },
     ca: local?.ca,
     callers: await callerAccess(broker, clientListener, 'odradek-connect'),
+    anonymousAcls: clientListener.authenticates ? undefined : await anonymousAclsOf(broker),
+    exposure: findBrokerExposure(broker),
+    dataDirectories: dataDirectoriesOf(broker),
     initTimeoutMs: INIT_TIMEOUT_MS,
     heapMegabytes: config.int(HEAP_CONFIG),
     logger,
   });
   announceService(config, 'connect', { url: server.url, ca: local?.ca });
   return { ...server, login, ca: local?.ca };
+}
+
+async function anonymousAclsOf(
+  broker: ListeningBroker,
+): Promise<ConnectServerOptions['anonymousAcls']> {
+  if (!hasAuthorizer(broker.config)) return undefined;
+  const sasl = broker.config.brokerListeners.find(({ securityProtocol }) =>
+    securityProtocol.startsWith('SASL_'),
+  );
+  return { passwordListener: sasl === undefined ? null : await clientOptionsOf(broker, sasl) };
+}
+
+/** The brokers of a test cluster have the directories `broker-1`, `broker-2` and so on, side by side. */
+function dataDirectoriesOf({ config, clusterServers }: ListeningBroker): string[] {
+  const own = [...config.logDirs, config.metadataLogDir];
+  const others = (clusterServers?.split(',') ?? []).flatMap((_, at) =>
+    own.map((it) => it.replace(/\d+$/, `${at + 1}`)),
+  );
+  return [...new Set([...own, ...others])];
 }

@@ -11,6 +11,7 @@ import {
   DEFAULT_MODE,
   type DistributedMode,
   defaultWorkerSettings,
+  type FileRules,
   type OverridePolicy,
   type StandaloneMode,
   type StorageTopic,
@@ -95,6 +96,16 @@ export function readWorkerBehavior(
       ...(properties.list('odradek.plugins') ?? []),
       ...(defaults.pluginFiles ?? []),
     ].map((it) => resolve(it)),
+    files: readFileRules(properties),
+  };
+}
+
+function readFileRules(properties: ServiceProperties): FileRules {
+  const paths = properties.list('odradek.allowed.paths');
+  return {
+    confinedBecause: paths === undefined ? null : 'odradek.allowed.paths is set',
+    allowedPaths: (paths ?? []).map((it) => resolve(it)),
+    deniedPaths: [],
   };
 }
 

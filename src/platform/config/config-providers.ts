@@ -3,22 +3,26 @@
  * Kafka. Unlike in Kafka, an unresolved variable is an error instead of being used literally as a path or a password.
  */
 import { existsSync } from 'node:fs';
-import { basename, isAbsolute, join, normalize, sep } from 'node:path';
+import { basename, isAbsolute, join, normalize } from 'node:path';
 import { JavaRegex, JavaRegexError } from '../../base/text/java-regex/java-regex.ts';
 import { parseProperties } from '../../base/text/properties.ts';
 import { UserError } from '../../base/user-error.ts';
 import { findBrokerDefinition } from '../../protocol/config/config-definitions.ts';
+import { isWithin } from '../files/path-containment.ts';
 import { readUserText } from '../files/user-file.ts';
 import { type ConfigSources, configErrorMessage, type Environment } from './config-sources.ts';
 
 /** Looks up a value. Returns undefined if the key does not exist or may not be read. */
 type Provider = (path: string, key: string) => string | undefined;
 
+/** Throws if a provider must not read the file. `isListed`: the provider's own `allowed.paths` covers it. */
+export type FileGuard = (path: string, isListed: boolean) => void;
+
 type ProviderClass = {
   /** The provider's only parameter, which restricts what it may read. */
   readonly parameter: string;
   /** Creates the provider. Throws a `RangeError` if the parameter is invalid. */
-  configure(limit: string | undefined, environment: Environment): Provider;
+  configure(limit: string | undefined, environment: Environment, guard: FileGuard): Provider;
 };
 
 const PACKAGE = 'org.apache.kafka.common.config.provider.';
@@ -34,18 +38,16 @@ const PROVIDER_CLASSES: { readonly [className: string]: ProviderClass } = {
   },
   [`${PACKAGE}FileConfigProvider`]: {
     parameter: 'allowed.paths',
-    configure: (paths) => {
-      const isAllowed = pathMatcher(paths);
-      return (path, key) =>
-        isAllowed(path) ? parseProperties(readUserText(path)).get(key) : undefined;
+    configure: (paths, _environment, guard) => {
+      const read = fileReader(paths, guard);
+      return (path, key) => parseProperties(read(path) ?? '').get(key);
     },
   },
   [`${PACKAGE}DirectoryConfigProvider`]: {
     parameter: 'allowed.paths',
-    configure: (paths) => {
-      const isAllowed = pathMatcher(paths);
-      return (path, key) =>
-        isAllowed(path) && key === basename(key) ? readUserText(join(path, key)) : undefined;
+    configure: (paths, _environment, guard) => {
+      const read = fileReader(paths, guard);
+      return (path, key) => (key === basename(key) ? read(join(path, key)) : undefined);
     },
   },
 };
@@ -55,15 +57,24 @@ function variableMatcher(pattern: string): (name: string) => boolean {
   return (name) => whole.test(name);
 }
 
-/** Returns a check for `allowed.paths`, like Apache Kafka's AllowedPaths. */
-function pathMatcher(paths: string | undefined): (path: string) => boolean {
-  if (paths === undefined || paths === '') return () => true;
-  const allowed = paths.split(',').map((path) => {
+/** Returns a function that reads a file, unless it lies outside `allowed.paths` (Apache Kafka's AllowedPaths). */
+function fileReader(
+  paths: string | undefined,
+  guard: FileGuard,
+): (path: string) => string | undefined {
+  const allowed = paths ? paths.split(',').map((path) => path.trim()) : [];
+  for (const path of allowed) {
     if (!isAbsolute(path)) throw new RangeError(`${path} is not absolute`);
     if (!existsSync(path)) throw new RangeError(`${path} does not exist`);
-    return `${normalize(path)}${sep}`;
-  });
-  return (path) => allowed.some((one) => `${normalize(path)}${sep}`.startsWith(one));
+  }
+  return (given) => {
+    // The normalized path is the one that is read, so that `link/..` cannot leave the directory.
+    const path = normalize(given);
+    const isListed = isAbsolute(path) && allowed.some((directory) => isWithin(directory, path));
+    if (allowed.length > 0 && !isListed) return undefined;
+    guard(path, isListed);
+    return readUserText(path);
+  };
 }
 
 /** Reads a client properties file and resolves its config provider variables. */
@@ -102,8 +113,9 @@ export function resolveProviders(
  */
 export function variableResolver(
   properties: ReadonlyMap<string, string>,
+  guard?: FileGuard,
 ): (text: string) => string {
-  const providers = findProviders(properties, {});
+  const providers = findProviders(properties, {}, guard);
   return (text) =>
     text.replace(VARIABLE, (variable, name: string, path: string = '', key) => {
       const provider = providers.get(name);
@@ -116,12 +128,13 @@ export function variableResolver(
 function findProviders(
   properties: ReadonlyMap<string, string>,
   sources: ConfigSources,
+  guard: FileGuard = () => {},
 ): Map<string, Provider> {
   const names = (properties.get('config.providers') ?? '').split(',').map((name) => name.trim());
   return new Map(
     names
       .filter((name) => name !== '')
-      .map((name) => [name, findProvider(name, properties, sources)]),
+      .map((name) => [name, findProvider(name, properties, sources, guard)]),
   );
 }
 
@@ -129,6 +142,7 @@ function findProvider(
   name: string,
   properties: ReadonlyMap<string, string>,
   sources: ConfigSources,
+  guard: FileGuard,
 ): Provider {
   const refuse = (key: string, why: string): UserError =>
     new UserError(configErrorMessage(key, why, sources));
@@ -151,6 +165,7 @@ function findProvider(
     return providerClass.configure(
       properties.get(parameterKey),
       sources.environment ?? process.env,
+      guard,
     );
   } catch (error) {
     if (error instanceof RangeError || error instanceof JavaRegexError)

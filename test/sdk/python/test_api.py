@@ -154,6 +154,15 @@ def test_a_cluster_recovers_from_a_network_partition_and_a_restart(kafka):
     assert first_message(kafka, "orders").value() == b"one"
 
 
+def test_connect_ignores_the_variables_of_the_application_and_does_not_stall_on_its_output(monkeypatch):
+    monkeypatch.setenv("CONNECT_OFFSET_FLUSH_INTERVAL_MS", "not a number")
+    config = {"connector.class": "FileStreamSink", "topics": "lines", "value.converter": "StringConverter"}
+    with odradek.start(connect={"printer": config}, topics=["lines"], timeout=60) as kafka:
+        for _ in range(8):
+            kafka.produce("lines", "x" * 500_000)
+        kafka.group("connect-printer").caught_up()
+
+
 def test_a_connector_copies_a_file(tmp_path):
     file = tmp_path / "lines.txt"
     file.write_text("one\n")

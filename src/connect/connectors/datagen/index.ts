@@ -62,6 +62,7 @@ const datagen: SourcePlugin<Config> = {
   taskClassName: 'io.confluent.kafka.connect.datagen.DatagenTask',
   version: VERSION,
   config: definition,
+  files: ({ 'schema.filename': path }) => (path ? [{ key: 'schema.filename', path }] : []),
   exactlyOnce: () => true,
   validate: (config) =>
     openGenerator(config).then(

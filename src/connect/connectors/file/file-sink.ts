@@ -24,6 +24,7 @@ const plugin: SinkPlugin<ConfigOf<typeof definition>> = {
   taskClassName: 'org.apache.kafka.connect.file.FileStreamSinkTask',
   version: CONNECT_VERSION,
   config: definition,
+  files: ({ file }) => (file ? [{ key: 'file', path: file }] : []),
   // The connector keeps no offsets of its own, so every change is valid.
   alterOffsets: async () => {},
   create: async ({ file }, context) =>

@@ -34,6 +34,7 @@ const plugin: SourcePlugin<Config> = {
   taskClassName: 'org.apache.kafka.connect.file.FileStreamSourceTask',
   version: CONNECT_VERSION,
   config: definition,
+  files: ({ file }) => (file ? [{ key: 'file', path: file }] : []),
   exactlyOnce: ({ file }) => Boolean(file),
   async alterOffsets({ file }, positions) {
     if (!file)

@@ -1,5 +1,6 @@
 /** Parses the `jdbc:` URLs of the PostgreSQL, MySQL and SQLite drivers. Errors never repeat the URL: it may hold a password. */
 import { ConnectConfigError } from '../../data/errors.ts';
+import type { NamedFile } from '../../data/plugin.ts';
 import { type PostgresAddress, SSL_MODES } from '../sql/postgres-connection.ts';
 
 export type MysqlAddress = {
@@ -160,6 +161,17 @@ function mysqlAddress(server: Server, parameters: Parameters): DatabaseAddress {
     tinyInt1isBit: parameters.flag('tinyInt1isBit') ?? true,
     isZeroDateNull: zeroDates !== null && zeroDates !== 'exception',
   };
+}
+
+/** Returns the local files that a connection opens. Throws like `parseJdbcUrl`. */
+export function filesOfJdbcUrl(url: string, login: JdbcCredentials): NamedFile[] {
+  const key = 'connection.url';
+  const address = parseJdbcUrl(url, login);
+  if (address.kind === 'sqlite')
+    return address.path === ':memory:' ? [] : [{ key, path: address.path }];
+  const paths =
+    address.kind === 'postgres' ? [address.sslRootCert, address.sslCert, address.sslKey] : [];
+  return paths.flatMap((path) => (path ? [{ key, path, isSecret: true }] : []));
 }
 
 function invalid(reason: string): ConnectConfigError {

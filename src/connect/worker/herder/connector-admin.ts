@@ -147,7 +147,7 @@ export class ConnectorAdmin {
     submitted: SubmittedConfig,
     initialState?: TargetState,
   ): Promise<PutResult> {
-    const { settings, runtime, resolveVariables, core } = this.herder;
+    const { settings, runtime, core } = this.herder;
     const givenName = submitted.get('name');
     if (typeof givenName === 'string' && givenName !== name) {
       throw new ApiError(
@@ -155,7 +155,7 @@ export class ConnectorAdmin {
         `Connector name configuration (${givenName}) doesn't match connector name in the URL (${name})`,
       );
     }
-    const context = { settings, plugins: runtime.plugins, resolveVariables };
+    const context = { settings, plugins: runtime.plugins, files: runtime.files };
     const { config, plugin, warnings } = await checkConnector(
       new Map(submitted).set('name', name),
       context,
@@ -178,7 +178,7 @@ export class ConnectorAdmin {
   }
 
   private specOf({ name, config }: StoredConnector): ConnectorSpec {
-    return { name, config: resolveConfig(config, this.herder.resolveVariables) };
+    return { name, config: resolveConfig(config, this.herder.runtime.files) };
   }
 
   private async exclusively<Result>(

@@ -15,14 +15,13 @@ import { errorTrace } from '../tasks/error-trace.ts';
 import type { TaskHandle, TaskListener, TaskMetrics, TaskRuntime } from '../tasks/task-runtime.ts';
 import type { LoggerLevels } from './logger-levels.ts';
 import type { Store } from './stores.ts';
-import { computeTaskConfigs, type ResolveVariables, resolveConfig } from './task-configs.ts';
+import { computeTaskConfigs, resolveConfig } from './task-configs.ts';
 import type { WorkerMemory } from './worker-memory.ts';
 
 export type EffectPorts = {
   readonly core: WorkerCore;
   readonly settings: WorkerSettings;
   readonly runtime: TaskRuntime;
-  readonly resolveVariables: ResolveVariables;
   readonly configStore: Store;
   readonly statusStore: Store;
   readonly loggers: LoggerLevels;
@@ -162,10 +161,7 @@ export class EffectRunner {
 
   private async configure(job: EffectOf<'configure'>): Promise<void> {
     const { connector, config, configOffset, isStopped } = job;
-    const { runtime, resolveVariables } = this.ports;
-    const tasks = isStopped
-      ? []
-      : await computeTaskConfigs(config, runtime.plugins, resolveVariables);
+    const tasks = isStopped ? [] : await computeTaskConfigs(config, this.ports.runtime);
     await this.ports.submit({ type: 'put-tasks', connector, configOffset, tasks });
   }
 
@@ -209,7 +205,7 @@ export class EffectRunner {
   }
 
   private resolve(config: Properties): Properties {
-    return resolveConfig(config, this.ports.resolveVariables);
+    return resolveConfig(config, this.ports.runtime.files);
   }
 
   private warn(message: string, error: unknown): void {

@@ -30,7 +30,6 @@ import {
   type StoreReader,
   TopicStore,
 } from './stores.ts';
-import type { ResolveVariables } from './task-configs.ts';
 import {
   type GroupParticipant,
   KafkaWorkerGroup,
@@ -42,7 +41,6 @@ import { NO_MEMORY, type WorkerMemory } from './worker-memory.ts';
 export type HerderOptions = {
   readonly settings: WorkerSettings;
   readonly runtime: TaskRuntime;
-  readonly resolveVariables: ResolveVariables;
   /** The URL at which other workers reach this worker's REST API. */
   readonly url: string;
   readonly logger: BrokerLogger;
@@ -60,7 +58,6 @@ export class Herder implements EffectPorts {
   readonly core: WorkerCore;
   readonly settings: WorkerSettings;
   readonly runtime: TaskRuntime;
-  readonly resolveVariables: ResolveVariables;
   readonly configStore: ConfigStore;
   readonly statusStore: Store;
   readonly loggers: LoggerLevels;
@@ -83,7 +80,7 @@ export class Herder implements EffectPorts {
   constructor({
     settings,
     runtime,
-    resolveVariables,
+
     url,
     logger,
     memory = NO_MEMORY,
@@ -93,7 +90,6 @@ export class Herder implements EffectPorts {
     this.core = new WorkerCore({ url, hasExactlyOnceSources });
     this.settings = settings;
     this.runtime = runtime;
-    this.resolveVariables = resolveVariables;
     this.loggers = new LoggerLevels(logger);
     this.logger = this.loggers.logger('org.apache.kafka.connect.runtime');
     this.effects = new EffectRunner(this, memory);

@@ -5,26 +5,25 @@ import { classNameOf, type Properties } from '../../core/config-records.ts';
 import { TASK_LIMIT_CONFIG } from '../../core/framework-config.ts';
 import { ConnectError } from '../../data/errors.ts';
 import type { Flat } from '../../data/record.ts';
-import type { PluginCatalog } from '../plugins/catalog.ts';
-
-/** Replaces the `${provider:path:key}` variables in a value. Throws if a configured provider has no value for one. */
-export type ResolveVariables = (text: string) => string;
+import type { FileAccess } from '../settings/file-access.ts';
+import type { TaskRuntime } from '../tasks/task-runtime.ts';
 
 /** The time limit for a plug-in's `validate` and `taskConfigs`, which may connect to an external system. */
 const PLUGIN_TIMEOUT_MS = 60_000;
 
-export function resolveConfig(config: Properties, resolve: ResolveVariables): Properties {
-  return new Map([...config].map(([name, value]) => [name, resolve(value)]));
+export function resolveConfig(config: Properties, files: FileAccess): Properties {
+  return new Map([...config].map(([name, value]) => [name, files.resolveVariables(value)]));
 }
 
 /** Returns a complete config for each task. Variables stay unresolved, so that no secret reaches the config topic. */
 export async function computeTaskConfigs(
   config: Properties,
-  plugins: PluginCatalog,
-  resolve: ResolveVariables,
+  { plugins, files }: Pick<TaskRuntime, 'plugins' | 'files'>,
 ): Promise<Properties[]> {
   const plugin = await plugins.find('connector', classNameOf(config));
-  const resolved = Object.fromEntries(resolveConfig(config, resolve));
+  const properties = resolveConfig(config, files);
+  files.check(plugin, properties);
+  const resolved = Object.fromEntries(properties);
   const { 'tasks.max': maxTasks, 'tasks.max.enforce': isEnforced } =
     TASK_LIMIT_CONFIG.parse(resolved);
   const parsed = plugin.config.parse(resolved);

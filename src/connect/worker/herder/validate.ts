@@ -15,9 +15,10 @@ import { invalidValue } from '../../data/config.ts';
 import type { ConnectorPlugin, SourcePlugin } from '../../data/plugin.ts';
 import { type PluginCatalog, UnknownPluginError } from '../plugins/catalog.ts';
 import { checkClientOverrides } from '../settings/client-settings.ts';
+import type { FileAccess } from '../settings/file-access.ts';
 import type { WorkerSettings } from '../settings/worker-settings.ts';
 import { ApiError } from './api-error.ts';
-import { type ResolveVariables, withPluginTimeout } from './task-configs.ts';
+import { withPluginTimeout } from './task-configs.ts';
 import {
   addFailure,
   checkVersion,
@@ -31,7 +32,7 @@ export type SubmittedConfig = ReadonlyMap<string, string | null>;
 export type ValidationContext = {
   readonly settings: WorkerSettings;
   readonly plugins: PluginCatalog;
-  readonly resolveVariables: ResolveVariables;
+  readonly files: FileAccess;
 };
 
 export type Validation = {
@@ -48,7 +49,7 @@ export async function validateConnector(
   context: ValidationContext,
 ): Promise<Validation> {
   const plugin = await findConnector(config, context.plugins);
-  const { resolved, problems } = resolveAll(config, context.resolveVariables);
+  const { resolved, problems } = resolveAll(config, plugin, context.files);
   const report = new ConfigReport(resolved);
   const framework = frameworkConfig(plugin);
   report.add(framework.settings);
@@ -118,7 +119,8 @@ async function findConnector(
 
 function resolveAll(
   config: SubmittedConfig,
-  resolve: ResolveVariables,
+  plugin: ConnectorPlugin,
+  files: FileAccess,
 ): {
   readonly resolved: Readonly<Record<string, string>>;
   readonly problems: readonly SettingError[];
@@ -132,11 +134,16 @@ function resolveAll(
           name,
           message: 'Null value can not be supplied as the configuration value.',
         });
-      else resolved.set(name, resolve(value));
+      else resolved.set(name, files.resolveVariables(value));
     } catch (error) {
       resolved.set(name, value!);
       problems.push({ name, message: `Cannot resolve ${name}: ${(error as Error).message}` });
     }
+  }
+  for (const { key, message } of files.findProblems(plugin, resolved)) {
+    problems.push({ name: key, message });
+    // A converter reads its key files when it is validated.
+    if (/^(?:key|value|header)\.converter\./.test(key)) resolved.delete(key);
   }
   return { resolved: Object.fromEntries(resolved), problems };
 }

@@ -75,6 +75,17 @@ export type WorkerSettings = {
   readonly allowsTopicReset: boolean;
   /** The absolute paths of the modules that `--plugin` names. */
   readonly pluginFiles: readonly string[];
+  readonly files: FileRules;
+};
+
+/** Which local files connectors may name. `file-access.ts` applies the rules. */
+export type FileRules = {
+  /** Why connectors may use only `allowedPaths`, or null if they may use every file outside `deniedPaths`. */
+  readonly confinedBecause: string | null;
+  /** `odradek.allowed.paths`. */
+  readonly allowedPaths: readonly string[];
+  /** The data directories of the broker that has started the worker. */
+  readonly deniedPaths: readonly string[];
 };
 
 /** `all`, or the only client settings that a connector may override. */
@@ -118,6 +129,7 @@ export function defaultWorkerSettings(client: ClientOptions): WorkerSettings {
     tracksTopics: true,
     allowsTopicReset: true,
     pluginFiles: [],
+    files: { confinedBecause: null, allowedPaths: [], deniedPaths: [] },
   };
 }
 

@@ -2,6 +2,7 @@
 import { messageOf } from '../../../base/error-message.ts';
 import type { BrokerLogger } from '../../../base/logger.ts';
 import { UserError } from '../../../base/user-error.ts';
+import { classNameOf } from '../../core/config-records.ts';
 import { FileOffsetStore } from '../offsets/file-offset-store.ts';
 import { OffsetAdmin } from '../offsets/offset-admin.ts';
 import type { OffsetStore } from '../offsets/offset-store.ts';
@@ -9,6 +10,7 @@ import { SourceOffsets } from '../offsets/source-offsets.ts';
 import { TopicOffsetStore } from '../offsets/topic-offset-store.ts';
 import { PluginCatalog } from '../plugins/catalog.ts';
 import { ClientSettings } from '../settings/client-settings.ts';
+import { FileAccess } from '../settings/file-access.ts';
 import { parseTaskSettings } from '../settings/task-settings.ts';
 import type { WorkerSettings } from '../settings/worker-settings.ts';
 import { openConverter, Pipeline } from './pipeline.ts';
@@ -16,11 +18,12 @@ import { SinkRunner } from './sink-runner.ts';
 import { transactionalId } from './source-delivery.ts';
 import { SourceRunner } from './source-runner.ts';
 import { TaskControl } from './task-control.ts';
-import type { TaskRuntime, TaskSpec } from './task-runtime.ts';
+import type { ConnectorSpec, TaskRuntime, TaskSpec } from './task-runtime.ts';
 
 type Shared = {
   readonly worker: WorkerSettings;
   readonly plugins: PluginCatalog;
+  readonly files: FileAccess;
   readonly store: OffsetStore;
 };
 
@@ -34,6 +37,7 @@ export async function openTaskRuntime(
   logger: BrokerLogger,
   plugins: PluginCatalog = new PluginCatalog(),
 ): Promise<TaskRuntime> {
+  const files = new FileAccess(worker);
   await checkWorkerConverters(worker, plugins);
   const { mode, client } = worker;
   const store =
@@ -41,18 +45,24 @@ export async function openTaskRuntime(
       ? await FileOffsetStore.open(mode.offsetFile)
       : new TopicOffsetStore(client, mode.offsetTopic, logger);
   const offsets = new OffsetAdmin(worker, plugins, store, logger);
+  const checked = async (connector: ConnectorSpec): Promise<ConnectorSpec> => {
+    files.check(await plugins.find('connector', classNameOf(connector.config)), connector.config);
+    return connector;
+  };
   return {
     plugins,
+    files,
     startTask(spec, listener) {
       const control = new TaskControl(spec, listener, logger, worker.taskShutdownTimeoutMs);
-      void control.run(() => runTask(spec, control, { worker, plugins, store }));
+      void control.run(() => runTask(spec, control, { worker, plugins, files, store }));
       return control;
     },
-    readOffsets: (connector) => offsets.read(connector),
-    alterOffsets: (connector, positions) => offsets.alter(connector, positions),
-    resetOffsets: (connector) => offsets.reset(connector),
-    fenceProducers: (connector, taskCount) =>
-      offsets.withAdmin(connector, async ({ transactions }) => {
+    readOffsets: async (connector) => offsets.read(await checked(connector)),
+    alterOffsets: async (connector, positions) =>
+      offsets.alter(await checked(connector), positions),
+    resetOffsets: async (connector) => offsets.reset(await checked(connector)),
+    fenceProducers: async (connector, taskCount) =>
+      offsets.withAdmin(await checked(connector), async ({ transactions }) => {
         const ids = Array.from({ length: taskCount }, (_, task) =>
           transactionalId(worker, connector.name, task),
         );
@@ -79,10 +89,11 @@ export async function checkWorkerConverters(
 async function runTask(
   spec: TaskSpec,
   control: TaskControl,
-  { worker, plugins, store }: Shared,
+  { worker, plugins, files, store }: Shared,
 ): Promise<void> {
   const { config } = spec.connector;
-  const plugin = await plugins.find('connector', config.get('connector.class') ?? '');
+  const plugin = await plugins.find('connector', classNameOf(config));
+  for (const it of [config, spec.taskConfig]) files.check(plugin, it);
   const parts = {
     spec,
     control,

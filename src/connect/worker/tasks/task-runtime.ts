@@ -5,6 +5,7 @@
 import type { BrokerLogger } from '../../../base/logger.ts';
 import type { Position } from '../../data/record.ts';
 import type { PluginCatalog } from '../plugins/catalog.ts';
+import type { FileAccess } from '../settings/file-access.ts';
 import type { Properties } from '../settings/worker-settings.ts';
 
 export type ConnectorSpec = { readonly name: string; readonly config: Properties };
@@ -71,6 +72,8 @@ export type OffsetChange = { readonly isCheckedByConnector: boolean };
  */
 export type TaskRuntime = {
   readonly plugins: PluginCatalog;
+  /** Every method below checks the files of the configs that it receives. */
+  readonly files: FileAccess;
   /** Starts a task in the background. It never throws: a failure to start is reported as FAILED. */
   startTask(spec: TaskSpec, listener: TaskListener): TaskHandle;
   readOffsets(connector: ConnectorSpec): Promise<Position[]>;

@@ -1,4 +1,7 @@
 /** Who may use the REST API when the brokers authenticate their clients. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import {
   AclOperationTypes,
   AclPermissionTypes,
@@ -7,13 +10,14 @@ import {
   logLevel,
   ResourcePatternTypes,
 } from 'kafkajs';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { optionsOfUser } from '../../../../src/client/broker-password-verifier.ts';
 import { CONNECTOR_ROUTES } from '../../../../src/connect/http/connector-routes.ts';
 import { PLUGIN_ROUTES } from '../../../../src/connect/http/plugin-routes.ts';
 import { WORKER_ROUTES } from '../../../../src/connect/http/worker-routes.ts';
 import { startBroker } from '../../../../src/index.ts';
-import { startWorker, type TestWorker } from './test-worker.ts';
+import { startTestBroker } from '../../../../src/testing/index.ts';
+import { restClient, startWorker, type TestWorker } from './test-worker.ts';
 
 const PUBLIC = ['/', '/health', '/connector-plugins', '/connector-plugins/:plugin/config'];
 
@@ -72,6 +76,42 @@ it('requires the ACLs of the config topic on every route, also when a follower f
   } finally {
     await Promise.all(workers.map((worker) => worker.close()));
   }
+});
+
+it('applies the ACLs to a caller without a password, if the broker also has a plaintext listener', async () => {
+  const directory = mkdtempSync(join(tmpdir(), 'odradek-acls-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const login =
+    'user_root="root-secret" user_other="other-secret" username="root" password="root-secret"';
+  await using kafka = await startTestBroker({
+    timeoutMs: 120_000,
+    config: {
+      listeners: 'SASL_PLAINTEXT://127.0.0.1:0,PLAINTEXT://127.0.0.1:0',
+      'inter.broker.listener.name': 'SASL_PLAINTEXT',
+      'sasl.enabled.mechanisms': 'PLAIN',
+      'sasl.mechanism.inter.broker.protocol': 'PLAIN',
+      'listener.name.sasl_plaintext.plain.sasl.jaas.config': `org.apache.kafka.common.security.plain.PlainLoginModule required ${login};`,
+      'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+      'super.users': 'User:root',
+    },
+    connect: { worker: { 'offset.storage.file.filename': join(directory, 'offsets.json') } },
+  });
+  const api = restClient(new URL(kafka.connectUrl!).host);
+  const connector = {
+    name: 's',
+    config: { 'connector.class': 'FileStreamSink', topics: 't' },
+    initial_state: 'STOPPED',
+  };
+  const statuses = [];
+  for (const user of [null, 'root:wrong', 'other:other-secret', 'root:root-secret']) {
+    const headers = user === null ? {} : { authorization: `Basic ${btoa(user)}` };
+    statuses.push((await api.send('POST', '/connectors', connector, headers)).status);
+  }
+  expect(statuses).toEqual([403, 401, 403, 201]);
+  expect([
+    (await api.send('GET', '/connectors')).status,
+    (await api.send('GET', '/health')).status,
+  ]).toEqual([403, 200]);
 });
 
 async function allowReader(bootstrapServers: string): Promise<void> {

@@ -5,6 +5,7 @@ import { tuning, unsupported } from '../../../../src/connect/data/config.ts';
 import { defineConfig, defineSink, setting } from '../../../../src/connect/index.ts';
 import { validateConnector } from '../../../../src/connect/worker/herder/validate.ts';
 import { PluginCatalog } from '../../../../src/connect/worker/plugins/catalog.ts';
+import { FileAccess } from '../../../../src/connect/worker/settings/file-access.ts';
 import { defaultWorkerSettings } from '../../../../src/connect/worker/settings/worker-settings.ts';
 
 const plugin = defineSink({
@@ -26,10 +27,11 @@ const plugin = defineSink({
 
 function validate(config: Record<string, string>) {
   const all = { name: 'a', 'connector.class': 'Declaring', topics: 't', ...config };
+  const settings = defaultWorkerSettings({ bootstrapServers: '127.0.0.1:1' });
   return validateConnector(new Map(Object.entries(all)), {
-    settings: defaultWorkerSettings({ bootstrapServers: '127.0.0.1:1' }),
+    settings,
     plugins: new PluginCatalog([plugin]),
-    resolveVariables: (text) => text,
+    files: new FileAccess(settings),
   });
 }
 

@@ -17,7 +17,6 @@ import {
 } from '../../../../src/connect/worker/settings/worker-settings.ts';
 import { openTaskRuntime } from '../../../../src/connect/worker/tasks/open-runtime.ts';
 import { listenLazily } from '../../../../src/http/lazy-server.ts';
-import { variableResolver } from '../../../../src/platform/config/config-providers.ts';
 
 export type TestWorkerOptions = Partial<
   Pick<ConnectAppOptions, 'connectors' | 'callers' | 'cors'>
@@ -82,7 +81,6 @@ export async function startWorker(
     logger,
     address: { scheme: 'http', host: '127.0.0.1', port: server.port },
     listenHost: '127.0.0.1',
-    resolveVariables: variableResolver(settings.configProviders),
   });
   await opening.catch(async (error) => {
     await close();

@@ -120,6 +120,14 @@ describe('a sink task', () => {
     expect(sink.values.map((it) => String(it).trim())).toEqual(numbered(12));
   });
 
+  it('does not start if only its task config names a forbidden file', async () => {
+    const files = { confinedBecause: 'it is a test', allowedPaths: [], deniedPaths: [] };
+    const host = await worker(await broker(), [], { files });
+    const config = { 'connector.class': 'FileStreamSink', topics: 'in' };
+    const task = host.start(config, { taskConfig: new Map([['file', import.meta.dirname]]) });
+    expect(await task.trace()).toContain('is not allowed');
+  });
+
   it('commits only what flush returns, and never beyond what it has received', async () => {
     const kafka = await withRecords(numbered(10), 2);
     const sink = listSink(() => ({

@@ -15,12 +15,15 @@ import {
 import { PostgresTask } from './postgres-task.ts';
 
 const VALIDATION_TIMEOUT_MS = 30_000;
+const KEY_FILES = ['database.sslrootcert', 'database.sslcert', 'database.sslkey'] as const;
 
 const plugin: SourcePlugin<PostgresConfig> = {
   kind: 'source',
   className: 'io.debezium.connector.postgresql.PostgresConnector',
   taskClassName: 'io.debezium.connector.postgresql.PostgresConnectorTask',
   version: DEBEZIUM_VERSION,
+  files: (config) =>
+    KEY_FILES.flatMap((key) => (config[key] ? [{ key, path: config[key], isSecret: true }] : [])),
   config: postgresConfig,
   exactlyOnce: () => true,
   async validate(config) {

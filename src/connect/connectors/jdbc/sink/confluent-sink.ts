@@ -12,7 +12,7 @@ import type { SinkPlugin } from '../../../data/plugin.ts';
 import { TimeZone } from '../../time-zone.ts';
 import { CONFLUENT_SETTINGS, CONFLUENT_VERSION, credentialsOf } from '../confluent-settings.ts';
 import { checkConnectionUrl } from '../databases/connection.ts';
-import { parseJdbcUrl } from '../jdbc-url.ts';
+import { filesOfJdbcUrl, parseJdbcUrl } from '../jdbc-url.ts';
 import {
   checkKeyOptions,
   INSERT_MODES,
@@ -100,6 +100,7 @@ const plugin: SinkPlugin<Config> = {
   className: 'io.confluent.connect.jdbc.JdbcSinkConnector',
   taskClassName: 'io.confluent.connect.jdbc.sink.JdbcSinkTask',
   version: CONFLUENT_VERSION,
+  files: (config) => filesOfJdbcUrl(config['connection.url'], credentialsOf(config)),
   config: definition,
   validate: async (config) => [
     ...checkConnectionUrl(config['connection.url'], credentialsOf(config)),

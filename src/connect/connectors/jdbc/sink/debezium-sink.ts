@@ -11,7 +11,7 @@ import {
 import type { SinkPlugin } from '../../../data/plugin.ts';
 import { checkTimeZone, TimeZone } from '../../time-zone.ts';
 import { checkConnectionUrl } from '../databases/connection.ts';
-import { type JdbcCredentials, parseJdbcUrl } from '../jdbc-url.ts';
+import { filesOfJdbcUrl, type JdbcCredentials, parseJdbcUrl } from '../jdbc-url.ts';
 import {
   checkKeyOptions,
   INSERT_MODES,
@@ -162,6 +162,7 @@ const plugin: SinkPlugin<Config> = {
   className: 'io.debezium.connector.jdbc.JdbcSinkConnector',
   taskClassName: 'io.debezium.connector.jdbc.JdbcSinkConnectorTask',
   version: '3.6.0.Final',
+  files: (config) => filesOfJdbcUrl(config['connection.url'], credentialsOf(config)),
   config: definition,
   validate: async (config) => [
     ...checkConnectionUrl(config['connection.url'], credentialsOf(config)),

@@ -1,7 +1,7 @@
 import type { SourcePlugin } from '../../../data/plugin.ts';
 import { CONFLUENT_VERSION, credentialsOf } from '../confluent-settings.ts';
 import { Connection, checkConnectionUrl } from '../databases/connection.ts';
-import { parseJdbcUrl } from '../jdbc-url.ts';
+import { filesOfJdbcUrl, parseJdbcUrl } from '../jdbc-url.ts';
 import { checkOffset } from './incremental-query.ts';
 import { checkSourceConfig, type SourceConfig, sourceConfig } from './source-config.ts';
 import { JdbcSourceTask } from './source-task.ts';
@@ -11,6 +11,7 @@ const plugin: SourcePlugin<SourceConfig> = {
   className: 'io.confluent.connect.jdbc.JdbcSourceConnector',
   taskClassName: 'io.confluent.connect.jdbc.source.JdbcSourceTask',
   version: CONFLUENT_VERSION,
+  files: (config) => filesOfJdbcUrl(config['connection.url'], credentialsOf(config)),
   config: sourceConfig,
   // Only these modes give every row an offset of its own.
   exactlyOnce: ({ mode }) => mode.includes('incrementing'),
