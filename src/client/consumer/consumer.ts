@@ -136,17 +136,17 @@ export class Consumer {
   /**
    * Returns the batches of one leader's fetch response, or none after about `maxWaitMs`, and advances the positions
    * past them. Control batches are omitted. With `isCommittedOnly`, batches of aborted transactions are omitted as
-   * well.
+   * well. The argument overrides the option for the fetches that this call sends.
    *
    * @throws {OutOfRangeError} If `offsetReset` is `none` and a position is out of range. After a log truncation, the
    * error is the subclass `LogTruncationError`.
    */
-  async poll(): Promise<FetchedBatch[]> {
+  async poll(maxWaitMs?: number): Promise<FetchedBatch[]> {
     if (this.isPolling) throw new KafkaError('another poll is in progress');
     this.isPolling = true;
     try {
       await this.update();
-      return this.isClosed ? [] : await this.fetcher.poll();
+      return this.isClosed ? [] : await this.fetcher.poll(maxWaitMs);
     } catch (error) {
       const { offsetReset = 'none' } = this.options;
       if (!(error instanceof OutOfRangeError) || offsetReset === 'none') throw error;

@@ -154,10 +154,10 @@ export class Fetcher {
   }
 
   /** Returns the batches of one leader's response, in offset order for each partition. There may be none. */
-  async poll(): Promise<FetchedBatch[]> {
+  async poll(maxWaitMs: number = this.options.maxWaitMs ?? MAX_WAIT_MS): Promise<FetchedBatch[]> {
     this.throwDeferred();
     if (this.staleTopics.size > 0) await this.refreshStaleTopics();
-    this.requestFromIdleLeaders();
+    this.requestFromIdleLeaders(maxWaitMs);
     if (this.replies.length === 0) await this.waitForReply();
     const reply = this.replies.shift();
     if (reply === undefined) return [];
@@ -237,7 +237,7 @@ export class Fetcher {
     if (timer !== null) clearTimeout(timer);
   }
 
-  private requestFromIdleLeaders(): void {
+  private requestFromIdleLeaders(maxWaitMs: number): void {
     const requestedByLeader = new Map<number, Map<string, Requested>>();
     for (const [name, position] of this.positionByName) {
       const topic = this.topicByName.get(position.topic);
@@ -259,11 +259,16 @@ export class Fetcher {
         lastFetchedEpoch: leaderEpoch <= led.leaderEpoch ? leaderEpoch : NO_EPOCH,
       });
     }
-    for (const [leaderId, requested] of requestedByLeader) void this.request(leaderId, requested);
+    for (const [leaderId, requested] of requestedByLeader)
+      void this.request(leaderId, requested, maxWaitMs);
   }
 
-  private async request(leaderId: number, requested: Reply['requested']): Promise<void> {
-    const { maxWaitMs = MAX_WAIT_MS, usesFetchSessions = true, partitionMaxBytes } = this.options;
+  private async request(
+    leaderId: number,
+    requested: Reply['requested'],
+    maxWaitMs: number,
+  ): Promise<void> {
+    const { usesFetchSessions = true, partitionMaxBytes } = this.options;
     const session =
       this.sessionByLeader.get(leaderId) ?? new FetchSession(usesFetchSessions, partitionMaxBytes);
     this.sessionByLeader.set(leaderId, session);

@@ -34,6 +34,8 @@ export class ConfigState {
   position = 0;
   /** The offset of the last record that changed the set of tasks or their configs. */
   taskChangeOffset: number = NO_OFFSET;
+  /** The connectors that have had a record since `WorkerCore` last emptied this set. */
+  readonly changed: Set<string> = new Set();
   private readonly connectorByName: Map<string, StoredConnector> = new Map();
   /** Kept apart from the connectors, because an initial state is written before the connector's config. */
   private readonly targetStateByName: Map<string, TargetState> = new Map();
@@ -68,6 +70,7 @@ export class ConfigState {
     this.position = offset + 1;
     if (record.type === 'logger') return;
     const name = record.connector;
+    this.changed.add(name);
     const stored = this.connectorByName.get(name);
     switch (record.type) {
       case 'connector':

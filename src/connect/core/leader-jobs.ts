@@ -46,7 +46,8 @@ export class LeaderJobs {
   /** When `reconcile` must be called again to retry a failed job, or Infinity. */
   get nextRetryAtMs(): number {
     let earliest = Infinity;
-    for (const [name, { failure }] of this.stateByName) {
+    for (const name of this.view.unsettled.connectors) {
+      const failure = this.stateByName.get(name)?.failure;
       if (failure && !this.jobByName.has(name)) earliest = Math.min(earliest, failure.retryAtMs);
     }
     return earliest;
@@ -61,6 +62,17 @@ export class LeaderJobs {
     }
     const target = this.view.config.targetState(stored.name);
     return { state: target === 'STARTED' ? 'RUNNING' : target, trace: null };
+  }
+
+  /** Returns whether only an event can give the leader work for the connector. Valid after `reconcile`. */
+  isSettled(name: string): boolean {
+    const { config } = this.view;
+    const [led, stored] = [this.stateByName.get(name), config.connectors.get(name)];
+    if (this.jobByName.has(name)) return false;
+    if (led === undefined || stored === undefined) return true;
+    return (
+      led.failure === null && led.tasksOffset === stored.tasksOffset && this.isPastBarrier(stored)
+    );
   }
 
   /** Reports the end of a `configure` or `fence` effect. `trace` is null if it succeeded. */
@@ -80,14 +92,17 @@ export class LeaderJobs {
     led.isRestarting = false;
   }
 
-  reconcile(nowMs: number): Effect[] {
+  reconcile(names: readonly string[], nowMs: number): Effect[] {
     const { config, membership } = this.view;
     const isLeader = membership?.isLeader === true;
-    for (const name of this.stateByName.keys()) {
-      if (!isLeader || !config.connectors.has(name)) this.stateByName.delete(name);
-    }
+    if (!isLeader) this.stateByName.clear();
     const jobs: Job[] = [];
-    for (const stored of isLeader ? config.connectors.values() : []) {
+    for (const name of isLeader ? names : []) {
+      const stored = config.connectors.get(name);
+      if (stored === undefined) {
+        this.stateByName.delete(name);
+        continue;
+      }
       const led = this.refresh(stored);
       if (this.jobByName.has(stored.name) || nowMs < (led.failure?.retryAtMs ?? nowMs)) continue;
       const job = this.nextJob(stored, led);

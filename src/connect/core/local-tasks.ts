@@ -16,7 +16,6 @@ type LocalTask = {
   /** Whether the task replaces one that was fenced. If it is fenced too, the cause persists, so it stays FAILED. */
   readonly replacesFenced: boolean;
   isPaused: boolean;
-  isStopping: boolean;
   own: LocalInstanceState;
 };
 
@@ -30,6 +29,9 @@ export class LocalTasks {
   private readonly restarting: Set<TaskId> = new Set();
   /** The restarting tasks that were fenced. */
   private readonly fenced: Set<TaskId> = new Set();
+  private readonly stopping: Set<TaskId> = new Set();
+  /** The tasks that have failed because they were fenced, and are not stopping yet. */
+  private readonly awaitingRebalance: Set<TaskId> = new Set();
 
   constructor(view: WorkerView) {
     this.view = view;
@@ -37,7 +39,7 @@ export class LocalTasks {
 
   /** Whether a task has been told to stop and may still be running. */
   get isStopping(): boolean {
-    return [...this.taskById.values()].some(({ isStopping }) => isStopping);
+    return this.stopping.size > 0;
   }
 
   /**
@@ -45,13 +47,17 @@ export class LocalTasks {
    * has fenced its rightful successor. Only the group knows which, so the task restarts if it is assigned here again.
    */
   get hasFencedTask(): boolean {
-    return [...this.taskById.values()].some(
-      (it) => !it.isStopping && it.fencedGeneration < Infinity,
-    );
+    return this.awaitingRebalance.size > 0;
   }
 
   has(id: TaskId): boolean {
     return this.taskById.has(id);
+  }
+
+  /** Returns whether only an event can give the task work. Valid after `reconcile`. */
+  isSettled(id: TaskId): boolean {
+    if (this.stopping.has(id) || this.awaitingRebalance.has(id)) return false;
+    return this.taskById.has(id) === (this.view.membership?.tasks.has(id) ?? false);
   }
 
   /** Returns the state of a task that is assigned to this worker. */
@@ -64,43 +70,55 @@ export class LocalTasks {
     { state, trace, isFenced }: LocalInstanceState & { readonly isFenced?: boolean },
   ): void {
     const task = this.taskById.get(id);
-    if (task === undefined || task.isStopping) return;
+    if (task === undefined || this.stopping.has(id)) return;
+    this.view.unsettled.addTask(id);
     this.restarting.delete(id);
     task.own = { state, trace: trace && truncateTrace(trace) };
     if (state === 'FAILED') task.failurePosition = this.view.config.position;
-    if (isFenced && !task.replacesFenced)
-      task.fencedGeneration = this.view.membership?.generation ?? -1;
+    if (!isFenced || task.replacesFenced) return;
+    task.fencedGeneration = this.view.membership?.generation ?? -1;
+    this.awaitingRebalance.add(id);
   }
 
   onStopped(id: TaskId): void {
     this.taskById.delete(id);
+    this.stopping.delete(id);
   }
 
   /** Stops a task. `reconcile` starts it again once it has stopped. */
   requestRestart(id: TaskId): Effect[] {
     const task = this.taskById.get(id);
-    if (task === undefined || task.isStopping) return [];
+    if (task === undefined || this.stopping.has(id)) return [];
     this.restarting.add(id);
-    return [stop(id, task)];
+    return [this.stop(id, task)];
   }
 
-  reconcile(): Effect[] {
-    const effects: Effect[] = [];
-    const assigned = this.view.membership?.tasks ?? new Set<TaskId>();
-    for (const [id, task] of this.taskById) {
-      if (!task.isStopping) effects.push(...this.update(id, task, assigned.has(id)));
+  reconcile(ids: readonly TaskId[]): Effect[] {
+    const changes: Effect[] = [];
+    const starts: Effect[] = [];
+    for (const id of ids) {
+      const task = this.taskById.get(id);
+      const isAssigned = this.view.membership?.tasks.has(id) ?? false;
+      if (task !== undefined && !this.stopping.has(id))
+        changes.push(...this.update(id, task, isAssigned));
+      if (task === undefined && isAssigned) starts.push(...this.start(id));
+      if (!isAssigned) for (const set of [this.restarting, this.fenced]) set.delete(id);
     }
-    for (const ids of [this.restarting, this.fenced]) {
-      for (const id of ids) if (!assigned.has(id)) ids.delete(id);
-    }
-    for (const id of assigned) if (!this.taskById.has(id)) effects.push(...this.start(id));
-    return effects;
+    return [...changes, ...starts];
+  }
+
+  private stop(id: TaskId, task: LocalTask): Effect {
+    this.stopping.add(id);
+    this.awaitingRebalance.delete(id);
+    this.view.unsettled.addTask(id);
+    task.own = UNASSIGNED;
+    return { type: 'stop-task', id };
   }
 
   private update(id: TaskId, task: LocalTask, isAssigned: boolean): Effect[] {
     const { config } = this.view;
     const stored = config.connectors.get(parseTaskId(id).connector);
-    if (!isAssigned || stored?.tasksOffset !== task.tasksOffset) return [stop(id, task)];
+    if (!isAssigned || stored?.tasksOffset !== task.tasksOffset) return [this.stop(id, task)];
     const { all, failed } = stored.taskRestarts;
     if (all >= task.startPosition || failed >= task.failurePosition) return this.requestRestart(id);
     if (this.view.membership!.generation > task.fencedGeneration) {
@@ -128,7 +146,6 @@ export class LocalTasks {
       fencedGeneration: Infinity,
       replacesFenced: this.fenced.delete(id),
       isPaused,
-      isStopping: false,
       own: UNASSIGNED,
     });
     const connectorConfig = stored.config;
@@ -143,10 +160,4 @@ export class LocalTasks {
     if (this.view.classOf(stored.config) === undefined) return false;
     return !this.view.isExactlyOnce(stored.config) || !config.needsFencing(stored);
   }
-}
-
-function stop(id: TaskId, task: LocalTask): Effect {
-  task.isStopping = true;
-  task.own = UNASSIGNED;
-  return { type: 'stop-task', id };
 }

@@ -13,6 +13,7 @@ import { LocalTasks } from './local-tasks.ts';
 import type { InstanceRecord, Status, StatusRecord, TopicUse } from './status-records.ts';
 import { StatusState } from './status-state.ts';
 import { parseTaskId, type TaskId } from './task-id.ts';
+import { Unsettled } from './unsettled.ts';
 import type { ConnectorClass, Effect, Membership, WorkerView } from './worker-view.ts';
 
 export type WorkerCoreOptions = {
@@ -25,11 +26,10 @@ export type WorkerCoreOptions = {
 type InstanceType = InstanceRecord['type'];
 type TopicRecord = Extract<StatusRecord, { type: 'topic' }>;
 
-const INSTANCE_TYPES: readonly InstanceType[] = ['connector', 'task'];
-
 export class WorkerCore implements WorkerView {
   config: ConfigState = new ConfigState();
   statuses: StatusState = new StatusState();
+  readonly unsettled: Unsettled = new Unsettled();
   membership: Membership | null = null;
   readonly tasks: LocalTasks = new LocalTasks(this);
   readonly connectors: LeaderJobs = new LeaderJobs(this);
@@ -80,6 +80,10 @@ export class WorkerCore implements WorkerView {
     const { leaderId, workers, ...shared } = assignment;
     const tasks = new Set(workers.find((worker) => worker.memberId === memberId)?.tasks);
     const isLeader = leaderId === memberId;
+    const before = this.membership;
+    if (isLeader !== before?.isLeader || shared.barrier < before.barrier) this.unsettleAll();
+    for (const id of tasks) if (!before?.tasks.has(id)) this.unsettled.addTask(id);
+    for (const id of before?.tasks ?? []) if (!tasks.has(id)) this.unsettled.addTask(id);
     this.membership = { generation, isLeader, tasks, ...shared };
     this.generation = generation;
     this.isSuperseded = false;
@@ -88,15 +92,36 @@ export class WorkerCore implements WorkerView {
   /** Gives up all tasks and the leadership, because the session has expired or the worker is shutting down. */
   onMembershipLost(): void {
     this.membership = null;
+    this.unsettleAll();
+  }
+
+  /** Forgets the contents of a topic that was recreated or restored, and is read again. */
+  onTopicReset(topic: 'config' | 'status'): void {
+    this.unsettleAll();
+    if (topic === 'config') this.config = new ConfigState();
+    else this.statuses = new StatusState();
+  }
+
+  /** Makes the next `reconcile` examine every connector. */
+  unsettleAll(): void {
+    const { config, statuses } = this;
+    this.unsettled.addAll([
+      ...config.connectors.keys(),
+      ...statuses.of('connector').keys(),
+      ...statuses.topics.keys(),
+    ]);
   }
 
   /** Reports the plug-in that a `connector.class` names, or null if this worker does not have it. */
   onClassLoaded(name: string, found: ConnectorClass | null): void {
+    if (this.classes.get(name) !== found) this.unsettleAll();
     this.classes.set(name, found);
   }
 
   onStatusRecord(record: StatusRecord): void {
     this.statuses.replay(record);
+    if (record.type === 'task') this.unsettled.addTask(record.id);
+    else this.unsettled.add(record.type === 'topic' ? record.connector : record.id);
     if (record.type === 'topic' || record.status === null) return;
     if (record.status.generation > this.generation) this.isSuperseded = true;
   }
@@ -115,12 +140,39 @@ export class WorkerCore implements WorkerView {
   }
 
   reconcile(nowMs: number): Effect[] {
-    const effects = [...this.tasks.reconcile(), ...this.connectors.reconcile(nowMs)];
+    const { config, unsettled } = this;
+    for (const name of config.changed) unsettled.add(name);
+    config.changed.clear();
+    const names = [...unsettled.connectors];
+    const ids = names.flatMap((name) => unsettled.tasksOf(name));
+    const effects = [...this.tasks.reconcile(ids), ...this.connectors.reconcile(names, nowMs)];
     if (this.isWritingStatuses) return effects;
-    const records = [...this.changedStatuses(), ...this.changedTopics()];
-    if (records.length === 0) return effects;
+    const records = [
+      ...this.changedStatuses('connector', names),
+      ...this.changedStatuses('task', ids),
+      ...this.changedTopics(names),
+    ];
+    if (records.length === 0) {
+      if (!this.isSuperseded) for (const name of names) this.trySettle(name);
+      return effects;
+    }
     this.isWritingStatuses = true;
     return [...effects, { type: 'write-statuses', records }];
+  }
+
+  /** Settles a connector whose statuses are written, unless time, a config position or a generation can give it work. */
+  private trySettle(name: string): void {
+    const { unsettled, tasks, statuses } = this;
+    const mayBecomeStale = (type: InstanceType, id: string): boolean => {
+      const status = statuses.of(type).get(id);
+      return (
+        status !== undefined && this.isClaimed(status) && this.ownStatus(type, id) === undefined
+      );
+    };
+    if (!this.connectors.isSettled(name) || mayBecomeStale('connector', name)) return;
+    if (unsettled.tasksOf(name).some((id) => !tasks.isSettled(id) || mayBecomeStale('task', id)))
+      return;
+    unsettled.settle(name, (id) => tasks.has(id) || statuses.of('task').has(id));
   }
 
   /** Returns the status of a connector or task that exists and that this worker is responsible for. */
@@ -144,38 +196,39 @@ export class WorkerCore implements WorkerView {
    * Returns the records that make the status topic agree with this worker. The owner of a status writes it again if
    * another worker overwrites it. A superseded worker writes nothing, so two workers never take turns.
    */
-  private changedStatuses(): InstanceRecord[] {
+  private changedStatuses(type: InstanceType, ids: readonly string[]): InstanceRecord[] {
     const { membership, generation } = this;
     const records: InstanceRecord[] = [];
-    if (this.isSuperseded) return records;
-    for (const type of INSTANCE_TYPES) {
-      const written = this.statuses.of(type);
-      const candidates = type === 'task' ? membership?.tasks : this.config.connectors.keys();
-      for (const id of new Set([...(candidates ?? []), ...written.keys()])) {
-        const own = this.ownStatus(type, id);
-        const status = written.get(id);
-        if (own !== undefined) {
-          if (!isSameStatus(own, status)) records.push({ type, id, status: own });
-        } else if (status !== undefined && !this.exists(type, id)) {
-          if (membership?.isLeader) records.push({ type, id, status: null });
-        } else if (status !== undefined && this.isStaleStatus(status)) {
-          const released = { ...status, state: 'UNASSIGNED', trace: null, generation } as const;
-          records.push({ type, id, status: released });
-        }
+    for (const id of this.isSuperseded ? [] : ids) {
+      const own = this.ownStatus(type, id);
+      const status = this.statuses.of(type).get(id);
+      if (own !== undefined) {
+        if (!isSameStatus(own, status)) records.push({ type, id, status: own });
+      } else if (status !== undefined && !this.exists(type, id)) {
+        if (membership?.isLeader) records.push({ type, id, status: null });
+      } else if (status !== undefined && this.isStaleStatus(status)) {
+        const released = { ...status, state: 'UNASSIGNED', trace: null, generation } as const;
+        records.push({ type, id, status: released });
       }
     }
     return records;
   }
 
+  /** Returns whether the status says that this worker runs the instance. */
+  private isClaimed({ workerId, state }: Status): boolean {
+    return workerId === this.workerId && state !== 'UNASSIGNED';
+  }
+
   /** Returns whether the status says that this worker runs an instance that it has given up. */
-  private isStaleStatus({ workerId, state, generation }: Status): boolean {
-    if (workerId !== this.workerId || state === 'UNASSIGNED') return false;
+  private isStaleStatus(status: Status): boolean {
     // A status of the current generation is from another worker that advertises the same address.
-    return this.membership === null || generation !== this.generation;
+    return (
+      this.isClaimed(status) && (this.membership === null || status.generation !== this.generation)
+    );
   }
 
   /** Returns the topics that are new, and on the leader the tombstones for the topics of deleted connectors. */
-  private changedTopics(): TopicRecord[] {
+  private changedTopics(names: readonly string[]): TopicRecord[] {
     const { topics } = this.statuses;
     const records = this.unwrittenTopics.filter(({ connector, topic }) => {
       return this.config.connectors.has(connector) && !topics.get(connector)?.has(topic);
@@ -183,7 +236,7 @@ export class WorkerCore implements WorkerView {
     // A topic stays in the list until its record has been read back, so a failed write is repeated.
     this.unwrittenTopics = [...records];
     if (!this.membership?.isLeader || this.isSuperseded) return records;
-    for (const connector of topics.keys()) {
+    for (const connector of names) {
       if (!this.config.connectors.has(connector)) records.push(...this.topicTombstones(connector));
     }
     return records;

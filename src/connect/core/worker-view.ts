@@ -4,6 +4,7 @@ import type { Properties } from './config-records.ts';
 import type { ConfigState } from './config-state.ts';
 import type { InstanceState, StatusRecord } from './status-records.ts';
 import type { TaskId } from './task-id.ts';
+import type { Unsettled } from './unsettled.ts';
 
 /** This worker's part of the group's current assignment. */
 export type Membership = Omit<GroupAssignment, 'leaderId' | 'workers'> & {
@@ -16,6 +17,7 @@ export type ConnectorClass = { readonly kind: 'source' | 'sink'; readonly versio
 
 export type WorkerView = {
   readonly config: ConfigState;
+  readonly unsettled: Unsettled;
   /** Null before the first rebalance, after the session was lost, and during shutdown. */
   readonly membership: Membership | null;
   /** Returns the connector's plug-in: null if this worker does not have it, and undefined while it is loading. */

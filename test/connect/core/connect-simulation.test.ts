@@ -40,6 +40,11 @@ if (IS_FULL_TIER) {
         /two members|old and new member tasks/,
       ],
       [
+        'settles a connector whose task is waiting to start',
+        () => vi.spyOn(LocalTasks.prototype, 'isSettled').mockReturnValue(true),
+        /a settled connector had work/,
+      ],
+      [
         'does not fence',
         () => vi.spyOn(ConfigState.prototype, 'taskCountToFence').mockReturnValue(0),
         /unfenced tasks/,

@@ -224,7 +224,14 @@ export class ConnectSimulation {
   }
 
   private reconcile(worker: SimWorker): void {
-    for (const effect of worker.core.reconcile(this.nowMs)) this.runEffect(worker, effect);
+    const { core } = worker;
+    const effects = core.reconcile(this.nowMs);
+    if (effects.length === 0 && this.prng.chance(0.2)) {
+      core.unsettleAll();
+      const missed = core.reconcile(this.nowMs);
+      if (missed.length > 0) throw new Error(`a settled connector had work: ${missed[0]!.type}`);
+    }
+    for (const effect of effects) this.runEffect(worker, effect);
   }
 
   private stepMembership(worker: SimWorker): void {

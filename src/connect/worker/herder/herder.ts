@@ -10,11 +10,9 @@ import { SerialQueue } from '../../../platform/serial-queue.ts';
 import { sleep } from '../../../platform/timers.ts';
 import { assignTasks, type GroupAssignment } from '../../core/assignment.ts';
 import { classNameOf, decodeConfigRecord, encodeConfigRecord } from '../../core/config-records.ts';
-import { ConfigState } from '../../core/config-state.ts';
 import { type Command, decide } from '../../core/decide.ts';
 import type { LogEntry } from '../../core/log-entry.ts';
 import { decodeStatusRecord } from '../../core/status-records.ts';
-import { StatusState } from '../../core/status-state.ts';
 import { parseTaskId, type TaskId } from '../../core/task-id.ts';
 import { WorkerCore } from '../../core/worker-core.ts';
 import type { WorkerSettings } from '../settings/worker-settings.ts';
@@ -301,7 +299,7 @@ export class Herder implements EffectPorts {
       onEntry: (entry, offset) => this.onConfigEntry(entry, offset),
       onReset: () => {
         this.loseMembership();
-        this.core.config = new ConfigState();
+        this.core.onTopicReset('config');
         this.group.reset();
       },
     };
@@ -345,9 +343,7 @@ export class Herder implements EffectPorts {
           this.effects.forgetTopics(record.connector);
         this.scheduleReconcile();
       },
-      onReset: () => {
-        this.core.statuses = new StatusState();
-      },
+      onReset: () => this.core.onTopicReset('status'),
     };
   }
 }

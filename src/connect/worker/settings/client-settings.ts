@@ -71,10 +71,10 @@ const consumerDefinition = defineConfig({
   'max.poll.records': setting.int({ default: 500, check: atLeast(1) }),
   'max.poll.interval.ms': setting.int({ default: 300_000, check: atLeast(1) }),
   'session.timeout.ms': setting.int({ default: 10_000, check: atLeast(1) }),
-  'heartbeat.interval.ms': setting.int({ default: 1000, check: atLeast(1) }),
+  'heartbeat.interval.ms': setting.int({ default: null, check: atLeast(1) }),
   'fetch.max.bytes': setting.int({ default: 4 * MIB, check: atLeast(0) }),
   'fetch.max.wait.ms': setting.int({ default: 500, check: atLeast(0) }),
-  'metadata.max.age.ms': setting.long({ default: 5000, check: atLeast(0) }),
+  'metadata.max.age.ms': setting.long({ default: null, check: atLeast(0) }),
   'enable.auto.commit': unsupported(setting.boolean({ default: false })),
   'interceptor.classes': JAVA_CLASS,
   'key.deserializer': byteArrayClass('Deserializer'),
@@ -140,6 +140,13 @@ export class ClientSettings {
     const isCooperative = config['partition.assignment.strategy'][0]?.endsWith(
       '.CooperativeStickyAssignor',
     );
+    // Frequent heartbeats shorten the rebalances of several tasks, and frequent metadata finds a pattern's new topics.
+    const isAlone = (this.connectorConfig.get('tasks.max')?.trim() ?? '1') === '1';
+    const hasPattern = Boolean(this.connectorConfig.get('topics.regex')?.trim());
+    const heartbeatMs = Math.min(
+      isAlone ? 3000 : 1000,
+      Math.ceil(config['session.timeout.ms'] / 3),
+    );
     return {
       groupId: config['group.id'] ?? `connect-${connector}`,
       groupProtocol: config['group.protocol'],
@@ -149,10 +156,10 @@ export class ClientSettings {
       recordsPerPut: config['max.poll.records'],
       rebalanceTimeoutMs: config['max.poll.interval.ms'],
       sessionTimeoutMs: config['session.timeout.ms'],
-      heartbeatIntervalMs: config['heartbeat.interval.ms'],
+      heartbeatIntervalMs: config['heartbeat.interval.ms'] ?? heartbeatMs,
       maxBytes: config['fetch.max.bytes'],
       maxWaitMs: config['fetch.max.wait.ms'],
-      metadataMaxAgeMs: config['metadata.max.age.ms'],
+      metadataMaxAgeMs: config['metadata.max.age.ms'] ?? (hasPattern ? 5000 : 30_000),
       ...(groupInstanceId !== null && { groupInstanceId }),
       ...(isCooperative && { assignor: cooperativeStickyAssignor }),
     };

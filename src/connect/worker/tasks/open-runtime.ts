@@ -13,6 +13,7 @@ import { ClientSettings } from '../settings/client-settings.ts';
 import { FileAccess } from '../settings/file-access.ts';
 import { parseTaskSettings } from '../settings/task-settings.ts';
 import type { WorkerSettings } from '../settings/worker-settings.ts';
+import { IdlePace } from './idle-pace.ts';
 import { openConverter, Pipeline } from './pipeline.ts';
 import { SinkRunner } from './sink-runner.ts';
 import { transactionalId } from './source-delivery.ts';
@@ -25,6 +26,7 @@ type Shared = {
   readonly plugins: PluginCatalog;
   readonly files: FileAccess;
   readonly store: OffsetStore;
+  readonly pace: IdlePace;
 };
 
 /**
@@ -45,6 +47,7 @@ export async function openTaskRuntime(
       ? await FileOffsetStore.open(mode.offsetFile)
       : new TopicOffsetStore(client, mode.offsetTopic, logger);
   const offsets = new OffsetAdmin(worker, plugins, store, logger);
+  const shared = { worker, plugins, files, store, pace: new IdlePace() };
   const checked = async (connector: ConnectorSpec): Promise<ConnectorSpec> => {
     files.check(await plugins.find('connector', classNameOf(connector.config)), connector.config);
     return connector;
@@ -54,7 +57,9 @@ export async function openTaskRuntime(
     files,
     startTask(spec, listener) {
       const control = new TaskControl(spec, listener, logger, worker.taskShutdownTimeoutMs);
-      void control.run(() => runTask(spec, control, { worker, plugins, files, store }));
+      shared.pace.taskCount++;
+      control.stopSignal.addEventListener('abort', () => void shared.pace.taskCount--);
+      void control.run(() => runTask(spec, control, shared));
       return control;
     },
     readOffsets: async (connector) => offsets.read(await checked(connector)),
@@ -89,7 +94,7 @@ export async function checkWorkerConverters(
 async function runTask(
   spec: TaskSpec,
   control: TaskControl,
-  { worker, plugins, files, store }: Shared,
+  { worker, plugins, files, store, pace }: Shared,
 ): Promise<void> {
   const { config } = spec.connector;
   const plugin = await plugins.find('connector', classNameOf(config));
@@ -98,6 +103,7 @@ async function runTask(
     spec,
     control,
     worker,
+    pace,
     pluginConfig: plugin.config.parse(Object.fromEntries(spec.taskConfig)),
     pipeline: await Pipeline.open(plugins, config, worker.converters, control.log),
     settings: parseTaskSettings(config, worker),

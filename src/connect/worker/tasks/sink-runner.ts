@@ -29,6 +29,8 @@ import type { TaskDependencies } from './task-dependencies.ts';
 
 /** How often an idle task calls `put` without records, and a paused task checks for a rebalance. */
 const IDLE_MS = 1000;
+/** An idle task's fetch spans several of its waits. The broker responds as soon as it has a record. */
+const WAITS_PER_FETCH = 3;
 
 export class SinkRunner {
   private readonly parts: TaskDependencies<SinkPlugin>;
@@ -49,6 +51,8 @@ export class SinkRunner {
   private isPluginIntact = true;
   private commitDueAtMs = 0;
   private idlePutDueAtMs = 0;
+  /** When the task last had records or a rebalance. */
+  private busyAtMs = nowMs();
 
   constructor(parts: TaskDependencies<SinkPlugin>) {
     const { control, clients, spec, settings } = parts;
@@ -160,12 +164,13 @@ export class SinkRunner {
     if (nowMs() >= this.commitDueAtMs) await this.commit();
     if (consumer.mayRebalance) await consumer.update();
     if (control.isStopping) return;
-    if (control.isPaused) return control.sleep(IDLE_MS);
+    if (control.isPaused) return control.sleep(this.parts.pace.delayMs(this.busyAtMs, IDLE_MS));
     if (backlog.isEmpty) {
       for (const it of consumer.assignment) this.progress.catchUp(it, consumer.position(it));
       const batches = await this.fetch();
       for (const { topic } of batches) control.recordActiveTopic(topic);
       backlog.fill(batches);
+      if (!backlog.isEmpty) this.busyAtMs = nowMs();
       if (!backlog.isEmpty || nowMs() < this.idlePutDueAtMs || control.isPaused) return;
     }
     await this.put();
@@ -174,10 +179,15 @@ export class SinkRunner {
 
   /** Polls, but returns in time for the next commit. */
   private async fetch(): ReturnType<Consumer['poll']> {
-    const waitMs = Math.max(0, Math.min(this.commitDueAtMs - nowMs(), IDLE_MS));
+    const { pace } = this.parts;
+    const waitMs = pace.delayMs(
+      this.busyAtMs,
+      Math.max(0, Math.min(this.commitDueAtMs - nowMs(), IDLE_MS)),
+    );
+    const fetchWaitMs = Math.ceil(WAITS_PER_FETCH * pace.delayMs(this.busyAtMs, 0));
     const timer = setTimeout(() => this.consumer.wakeup(), waitMs);
     try {
-      return await this.consumer.poll();
+      return await this.consumer.poll(Math.max(fetchWaitMs, this.options.maxWaitMs ?? 0));
     } finally {
       clearTimeout(timer);
     }
@@ -218,6 +228,7 @@ export class SinkRunner {
 
   private async onAssigned(partitions: readonly TopicPartition[]): Promise<void> {
     const { control, task } = this;
+    this.busyAtMs = nowMs();
     if (partitions.length > 0) {
       await control.retry('opening partitions', () =>
         this.callPlugin(async () => task.assigned?.(partitions)),

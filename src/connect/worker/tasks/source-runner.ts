@@ -38,6 +38,8 @@ export class SourceRunner {
   /** Whether a record that the broker rejects is skipped (KIP-779). A transaction cannot skip one. */
   private readonly skipsRejected: boolean;
   private lastPoll: Promise<unknown> = Promise.resolve();
+  /** When the task last had records. */
+  private busyAtMs = nowMs();
 
   constructor(parts: TaskDependencies<SourcePlugin>, offsets: SourceOffsets) {
     const { control, worker, settings, spec } = parts;
@@ -80,8 +82,11 @@ export class SourceRunner {
       await control.untilResumed();
       if (control.isStopping) return;
       if (records.length === 0) {
-        await control.sleep(Math.max(0, IDLE_MS - (nowMs() - startedAtMs)));
+        await control.sleep(
+          nowMs() - startedAtMs < IDLE_MS ? this.parts.pace.delayMs(this.busyAtMs, IDLE_MS) : 0,
+        );
       } else {
+        this.busyAtMs = nowMs();
         await delivery.write(records, (onWritten) => this.writeBatch(records, onWritten));
         await (delivery.commitIntervalMs === null ? this.commit(task) : yieldToEventLoop());
       }
@@ -108,7 +113,8 @@ export class SourceRunner {
     if (commitIntervalMs === null) return;
     let dueAtMs = nowMs() + commitIntervalMs;
     while (!control.isStopping) {
-      await control.sleep(Math.max(0, Math.min(dueAtMs - nowMs(), HEALTH_INTERVAL_MS)));
+      const waitMs = Math.max(0, Math.min(dueAtMs - nowMs(), HEALTH_INTERVAL_MS));
+      await control.sleep(this.parts.pace.delayMs(this.busyAtMs, waitMs));
       if (writer.producer.isFull) await writer.waitForBufferSpace();
       if (control.isStopping || nowMs() < dueAtMs) continue;
       await this.commit(task);

@@ -189,7 +189,7 @@ describe('a sink task', () => {
     const kafka = await withRecords(numbered(4), 2);
     const sink = listSink();
     const host = await worker(kafka, [sink.plugin], { offsetFlushIntervalMs: 1e9 });
-    const first = host.start(SINK);
+    const first = host.start({ ...SINK, 'tasks.max': '2' });
     await expect.poll(() => sink.values.length, POLL_OPTIONS).toBe(4);
     first.pause();
     const second = host.start(SINK, { task: 1 });
