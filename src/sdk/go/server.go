@@ -109,9 +109,9 @@ func findExecutable() (string, error) {
 
 // launch starts the process and waits for the line with its addresses. After an error, no process is running.
 func (s *Server) launch() error {
-	// An application's own KAFKA_* variables would be read as broker configs.
+	// An application's own KAFKA_* and CONNECT_* variables would configure the broker and its worker.
 	s.command.Env = slices.DeleteFunc(os.Environ(), func(entry string) bool {
-		return strings.HasPrefix(entry, "KAFKA_")
+		return strings.HasPrefix(entry, "KAFKA_") || strings.HasPrefix(entry, "CONNECT_")
 	})
 	s.command.Stderr = &s.log
 	s.command.WaitDelay = time.Second
@@ -130,6 +130,8 @@ func (s *Server) launch() error {
 		// A failed startup ends the output without a line, and the exit status describes that better than EOF.
 		line, _ := bufio.NewReader(stdout).ReadBytes('\n')
 		lines <- line
+		// A connector may write to standard output, and would stall when the pipe is full.
+		_, _ = io.Copy(io.Discard, stdout)
 		_ = s.command.Wait()
 		close(s.exited)
 	}()

@@ -14,6 +14,7 @@ from ._errors import OdradekError
 
 _STARTUP_SECONDS_MAX = 120
 _LOG_LINES_MAX = 50
+_SETTING_PREFIXES = ("KAFKA_", "CONNECT_")
 # The operating system closes the broker's standard input when this process ends, even after SIGKILL. A forked child
 # of this process would keep that pipe open, so the broker also watches its parent.
 _OPTIONS = ["--testing", "--memory", "--json", "--with-stdin", "--with-parent", "--log-level=warn"]
@@ -23,6 +24,13 @@ def bundled_command() -> list[str]:
     runtime = Path(__file__).with_name("_runtime")
     node = runtime / ("node.exe" if sys.platform == "win32" else "node")
     return [str(node), str(runtime / "app" / "bin" / "odradek.js")]
+
+
+def _discard(descriptor: int) -> None:
+    """Reads a pipe to its end. A buffered file would hold a lock that its close and the interpreter's exit need."""
+    while os.read(descriptor, 65536):
+        pass
+    os.close(descriptor)
 
 
 class BrokerProcess:
@@ -37,8 +45,8 @@ class BrokerProcess:
                 stdin=subprocess.PIPE,
                 stdout=subprocess.PIPE,
                 stderr=self._log,
-                # KAFKA_* variables are meant for the application under test, but would also configure the broker.
-                env={name: value for name, value in os.environ.items() if not name.startswith("KAFKA_")},
+                # These variables are meant for the application under test, but would also configure the broker.
+                env={name: value for name, value in os.environ.items() if not name.startswith(_SETTING_PREFIXES)},
                 # Ctrl-C in a debugger must not stop the broker.
                 start_new_session=True,
             )
@@ -50,6 +58,10 @@ class BrokerProcess:
         except BaseException:
             self.stop()
             raise
+        # A connector may write to standard output, and would stall when the pipe is full.
+        assert self._child.stdout is not None
+        output = os.dup(self._child.stdout.fileno())
+        threading.Thread(target=_discard, args=[output], name="odradek-output", daemon=True).start()
 
     def log(self) -> str:
         """Returns the last warnings and errors that the broker has logged."""

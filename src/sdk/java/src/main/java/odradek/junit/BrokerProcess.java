@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.gson.JsonElement;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -32,8 +33,8 @@ final class BrokerProcess {
         command.addAll(START);
         command.addAll(options);
         ProcessBuilder builder = new ProcessBuilder(command);
-        // KAFKA_* variables are meant for the application under test, but would also configure the broker.
-        builder.environment().keySet().removeIf(name -> name.startsWith("KAFKA_"));
+        // These variables are meant for the application under test, but would also configure the broker.
+        builder.environment().keySet().removeIf(name -> name.startsWith("KAFKA_") || name.startsWith("CONNECT_"));
         try {
             child = builder.start();
         } catch (IOException error) {
@@ -48,6 +49,9 @@ final class BrokerProcess {
             stop();
             throw error;
         }
+        Thread outputReader = new Thread(this::discardOutput, "odradek-output");
+        outputReader.setDaemon(true);
+        outputReader.start();
     }
 
     /** Returns the line that {@code odradek start --json} has printed. */
@@ -65,6 +69,15 @@ final class BrokerProcess {
     /** Kills the broker. All data is in memory, so a graceful shutdown would only take longer. */
     void stop() {
         child.destroyForcibly().onExit().join();
+    }
+
+    /** A connector may write to standard output, and would stall when the pipe is full. */
+    private void discardOutput() {
+        try {
+            child.getInputStream().transferTo(OutputStream.nullOutputStream());
+        } catch (IOException ignored) {
+            // The broker has been stopped.
+        }
     }
 
     private JsonElement readAddresses(Thread logReader) {
