@@ -14,7 +14,7 @@ import { Program } from '../../clients/program.js';
 import { freePort } from '../../support/free-port.js';
 import { until } from '../../support/until.js';
 import { ENVIRONMENT, javaArguments, usualLauncher } from '../broker.js';
-import { cpuSeconds, peakMegabytes } from '../machine.js';
+import { childrenOf, cpuSeconds, peakMegabytes } from '../machine.js';
 import { POLL_MS, WireClient } from '../wire.js';
 
 register('../../support/typescript-hooks.js', import.meta.url);
@@ -154,6 +154,11 @@ function commandOf(kind, files) {
   return ['java', [...JVM_OPTIONS, ...args]];
 }
 
+/** Odradek's worker is a child of the process that the command starts. */
+function sumOver(pid, figureOf) {
+  return childrenOf(pid).reduce((sum, child) => sum + figureOf(child), figureOf(pid));
+}
+
 async function measure(kind, report, broker, workload) {
   const { label, topic, count } = workload;
   const add = (name, unit, value, ratioMax) =>
@@ -168,7 +173,7 @@ async function measure(kind, report, broker, workload) {
   const deliver = async (first) => {
     await workload.add(first);
     await waitFor('the records', () => workload.isDelivered(first + count, client), 20);
-    return cpuSeconds(worker.child.pid);
+    return sumOver(worker.child.pid, cpuSeconds);
   };
   try {
     await waitFor('the first record', async () => (await endOffset(client, topic)) > 0, 10);
@@ -176,7 +181,7 @@ async function measure(kind, report, broker, workload) {
     const warmSeconds = await deliver(1);
     const seconds = (await deliver(1 + count)) - warmSeconds;
     add('CPU per million records, warm', 's', (seconds * 1e6) / count, 1);
-    add('peak memory', 'MB', peakMegabytes(worker.child.pid), 0.3);
+    add('peak memory', 'MB', sumOver(worker.child.pid, peakMegabytes), 0.3);
   } finally {
     client.close();
     await worker.kill();
