@@ -70,7 +70,7 @@ const consumerDefinition = defineConfig({
   'partition.assignment.strategy': setting.list({ default: [] }),
   'max.poll.records': setting.int({ default: 500, check: atLeast(1) }),
   'max.poll.interval.ms': setting.int({ default: 300_000, check: atLeast(1) }),
-  'session.timeout.ms': setting.int({ default: 10_000, check: atLeast(1) }),
+  'session.timeout.ms': setting.int({ default: null, check: atLeast(1) }),
   'heartbeat.interval.ms': setting.int({ default: null, check: atLeast(1) }),
   'fetch.max.bytes': setting.int({ default: 4 * MIB, check: atLeast(0) }),
   'fetch.max.wait.ms': setting.int({ default: 500, check: atLeast(0) }),
@@ -140,13 +140,14 @@ export class ClientSettings {
     const isCooperative = config['partition.assignment.strategy'][0]?.endsWith(
       '.CooperativeStickyAssignor',
     );
-    // Frequent heartbeats shorten the rebalances of several tasks, and frequent metadata finds a pattern's new topics.
-    const isAlone = (this.connectorConfig.get('tasks.max')?.trim() ?? '1') === '1';
+    // A group's only task has no rebalances to notice, and its successor removes it by its client id after a crash.
+    const isAlone =
+      (this.connectorConfig.get('tasks.max')?.trim() ?? '1') === '1' &&
+      config['group.id'] === null &&
+      config['client.id'] === null;
     const hasPattern = Boolean(this.connectorConfig.get('topics.regex')?.trim());
-    const heartbeatMs = Math.min(
-      isAlone ? 3000 : 1000,
-      Math.ceil(config['session.timeout.ms'] / 3),
-    );
+    const sessionTimeoutMs = config['session.timeout.ms'] ?? (isAlone ? 45_000 : 10_000);
+    const heartbeatMs = Math.min(isAlone ? 15_000 : 1000, Math.ceil(sessionTimeoutMs / 3));
     return {
       groupId: config['group.id'] ?? `connect-${connector}`,
       groupProtocol: config['group.protocol'],
@@ -155,7 +156,7 @@ export class ClientSettings {
       allowAutoTopicCreation: config['allow.auto.create.topics'],
       recordsPerPut: config['max.poll.records'],
       rebalanceTimeoutMs: config['max.poll.interval.ms'],
-      sessionTimeoutMs: config['session.timeout.ms'],
+      sessionTimeoutMs,
       heartbeatIntervalMs: config['heartbeat.interval.ms'] ?? heartbeatMs,
       maxBytes: config['fetch.max.bytes'],
       maxWaitMs: config['fetch.max.wait.ms'],

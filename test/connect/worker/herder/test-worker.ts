@@ -115,6 +115,9 @@ async function sendTo(id: string, method: string, path: string, body: unknown, g
   const request = httpRequest(`http://${id}${path}`, options).end(text);
   const [response] = (await once(request, 'response')) as [IncomingMessage];
   const answer = Buffer.concat(await response.toArray()).toString();
-  const json = answer === '' ? undefined : JSON.parse(answer);
+  const json =
+    answer !== '' && response.headers['content-type']?.includes('json')
+      ? JSON.parse(answer)
+      : undefined;
   return { status: response.statusCode!, headers: response.headers, text: answer, json };
 }
