@@ -3,10 +3,14 @@ package checks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.List;
+import java.util.Map;
 import odradek.junit.ActiveFault;
 import odradek.junit.EmbeddedOdradek;
 import odradek.junit.Fault;
 import odradek.junit.TestBroker;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -25,6 +29,12 @@ class LifecycleTest {
         assertThat(fault.hits()).isZero();
     }
 
+    @Test
+    void portsMustMatchTheBrokers() {
+        assertThatThrownBy(TestBroker.options().brokers(3).ports(9092)::start)
+            .hasMessage("invalid ports [9092]: expected one for each of the 3 brokers");
+    }
+
     @AfterAll
     static void onlyTheNestedBrokerHasStopped() {
         assertThat(inner.report()).contains("does not respond");
@@ -41,12 +51,22 @@ class LifecycleTest {
     }
 
     @Nested
-    @EmbeddedOdradek
+    @EmbeddedOdradek(strict = true)
     class WithAnnotation {
         @Test
         void hasItsOwnBroker(TestBroker kafka) {
             inner = kafka;
             assertThat(kafka.bootstrapServers()).isNotEqualTo(outer.bootstrapServers());
+        }
+
+        @Test
+        void isStrictAndKeepsItsPort(TestBroker kafka) throws Exception {
+            try (Admin admin = Admin.create(Map.of("bootstrap.servers", "127.0.0.1:" + kafka.ports()[0]))) {
+                var broker = new ConfigResource(ConfigResource.Type.BROKER, "1");
+                var config = admin.describeConfigs(List.of(broker)).all().get().get(broker);
+                assertThat(config.get("group.initial.rebalance.delay.ms").value()).isEqualTo("3000");
+            }
+            assertThatThrownBy(TestBroker.options().ports(kafka.ports())::start).hasMessageContaining("in use");
         }
     }
 }

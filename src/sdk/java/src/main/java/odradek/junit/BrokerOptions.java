@@ -3,10 +3,13 @@ package odradek.junit;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /** The options of a broker that a test starts itself, as returned by {@link TestBroker#options()}. */
 public final class BrokerOptions {
@@ -18,6 +21,9 @@ public final class BrokerOptions {
     private final Map<String, Object> config = new LinkedHashMap<>();
     private final List<Topic> topics = new ArrayList<>();
     private Duration timeout = Duration.ofSeconds(DEFAULT_TIMEOUT_SECONDS);
+    private int count = 1;
+    private int[] ports = {};
+    private Consumer<String> logListener = line -> { };
 
     BrokerOptions() {
     }
@@ -26,6 +32,7 @@ public final class BrokerOptions {
     static BrokerOptions of(EmbeddedOdradek annotation, UnaryOperator<String> resolve) {
         BrokerOptions options = new BrokerOptions()
             .brokers(annotation.count())
+            .ports(annotation.ports())
             .config("num.partitions", annotation.partitions())
             .timeout(Duration.ofSeconds(annotation.timeoutSeconds()));
         for (String property : annotation.brokerProperties()) {
@@ -41,6 +48,9 @@ public final class BrokerOptions {
         if (!annotation.snapshot().isEmpty()) {
             options.snapshot(Path.of(resolve.apply(annotation.snapshot())));
         }
+        if (annotation.strict()) {
+            options.strict();
+        }
         if (annotation.connect()) {
             options.connect();
         }
@@ -49,9 +59,19 @@ public final class BrokerOptions {
 
     /** Starts a cluster if {@code count} is above one. */
     public BrokerOptions brokers(int count) {
-        if (count != 1) {
-            arguments.add("--brokers=" + count);
-        }
+        this.count = count;
+        return this;
+    }
+
+    /** Sets the client port of each broker. 0 picks a free port, which is the default. */
+    public BrokerOptions ports(int... ports) {
+        this.ports = ports.clone();
+        return this;
+    }
+
+    /** Turns on strict mode: the broker behaves as Apache Kafka does wherever a client can see a difference. */
+    public BrokerOptions strict() {
+        arguments.add("--strict");
         return this;
     }
 
@@ -91,18 +111,23 @@ public final class BrokerOptions {
         return this;
     }
 
+    /** Passes each warning and error that the broker logs to {@code listener}, on another thread. */
+    public BrokerOptions onLog(Consumer<String> listener) {
+        logListener = listener;
+        return this;
+    }
+
     /**
-     * Starts an in-memory broker on free ports. It runs until it is closed or the JVM ends.
+     * Starts an in-memory broker. It runs until it is closed or the JVM ends.
      *
-     * @throws OdradekException if a config or a topic is invalid
+     * @throws OdradekException if a config or a topic is invalid, or a port is in use
+     * @throws IllegalArgumentException if the number of ports differs from the number of brokers
      */
     public TestBroker start() {
         List<String> all = new ArrayList<>(arguments);
         config.forEach((key, value) -> all.add("--override=" + key + "=" + value));
-        if (!config.containsKey("listeners")) {
-            all.add("--port=0");
-        }
-        BrokerProcess process = new BrokerProcess(all);
+        all.addAll(layoutArguments());
+        BrokerProcess process = new BrokerProcess(all, logListener);
         String testingUrl = Json.string(process.addresses(), "adminUrl") + "/testing";
         TestBroker broker = new TestBroker(new Api(process, testingUrl, timeout), null);
         try {
@@ -112,5 +137,21 @@ public final class BrokerOptions {
             throw error;
         }
         return broker;
+    }
+
+    private List<String> layoutArguments() {
+        boolean hasFixedPort = Arrays.stream(ports).anyMatch(port -> port != 0);
+        if (hasFixedPort && ports.length != count) {
+            throw new IllegalArgumentException(
+                "invalid ports " + Arrays.toString(ports) + ": expected one for each of the " + count + " brokers");
+        }
+        String list = Arrays.stream(ports).mapToObj(String::valueOf).collect(Collectors.joining(","));
+        if (count != 1) {
+            return List.of("--brokers=" + count, hasFixedPort ? "--ports=" + list : "--port=0");
+        }
+        if (hasFixedPort) {
+            return List.of("--port=" + list);
+        }
+        return config.containsKey("listeners") ? List.of() : List.of("--port=0");
     }
 }

@@ -12,6 +12,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * Runs {@code odradek start} as a child process that cannot outlive the JVM: the operating system closes the broker's
@@ -26,9 +27,11 @@ final class BrokerProcess {
 
     private final Process child;
     private final Deque<String> log = new ArrayDeque<>();
+    private final Consumer<String> logListener;
     private final JsonElement addresses;
 
-    BrokerProcess(List<String> options) {
+    BrokerProcess(List<String> options, Consumer<String> logListener) {
+        this.logListener = logListener;
         List<String> command = new ArrayList<>(BundledRuntime.command());
         command.addAll(START);
         command.addAll(options);
@@ -105,6 +108,7 @@ final class BrokerProcess {
     private void readLog() {
         try (BufferedReader reader = child.errorReader(UTF_8)) {
             for (String line = reader.readLine(); line != null; line = reader.readLine()) {
+                logListener.accept(line);
                 synchronized (log) {
                     log.addLast(line);
                     if (log.size() > LOG_LINES_MAX) {

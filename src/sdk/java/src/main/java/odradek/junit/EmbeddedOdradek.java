@@ -25,7 +25,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
  *
  * <p>In a Spring test, this annotation replaces {@code @EmbeddedKafka}. The broker is then a bean that lives as long as
  * the application context, so test classes that share a cached context also share the broker. Otherwise the broker
- * stops after the last test of the class.
+ * stops after the last test of the class. If spring-kafka-test is on the class path, a Spring test also gets an
+ * {@code EmbeddedKafkaBroker} bean.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
@@ -41,6 +42,12 @@ public @interface EmbeddedOdradek {
 
     /** The number of brokers. */
     int count() default 1;
+
+    /** The client port of each broker. 0 picks a free port, which is the default. */
+    int[] ports() default {};
+
+    /** Turns on strict mode: the broker behaves as Apache Kafka does wherever a client can see a difference. */
+    boolean strict() default false;
 
     /** Broker configs in the form {@code key=value}. In a Spring test, they may contain placeholders. */
     String[] brokerProperties() default {};

@@ -37,6 +37,14 @@ public final class TestBroker implements AutoCloseable {
         return Json.string(api.process().addresses(), "bootstrapServers");
     }
 
+    /** Returns the client port of each broker. */
+    public int[] ports() {
+        return Json.list(api.process().addresses(), "brokers", broker -> Json.string(broker, "bootstrapServers"))
+            .stream()
+            .mapToInt(servers -> Integer.parseInt(servers.split(",")[0].replaceFirst(".*:", "")))
+            .toArray();
+    }
+
     /** Returns the URL of the admin server, which serves the HTTP testing API and metrics. */
     public String adminUrl() {
         return Json.string(api.process().addresses(), "adminUrl");
