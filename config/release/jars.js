@@ -1,5 +1,6 @@
 // Builds the jars of src/sdk/java. Maven compiles the library once. The jar of a platform is that library together with
-// Node and the npm package, so that a project needs one dependency.
+// Node and the npm package, so that a project needs one dependency. The Spring jar is separate, because its presence on
+// the class path is what switches `@EmbeddedKafka` to Odradek.
 import { copyFileSync, cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { below, indexOf, readTree, root, run, version, writeZip } from './files.js';
@@ -8,9 +9,11 @@ import { below, indexOf, readTree, root, run, version, writeZip } from './files.
 /** @import { Runtime } from './runtime.js' */
 
 const NAME = `odradek-junit-${version}`;
+const SPRING_JAR = `odradek-spring-${version}.jar`;
 
 /**
- * Writes the library's jar and its sources jar to `out`. Resolves to their names and to the content of the library.
+ * Writes the library's jar, its sources jar and the Spring jar to `out`. Resolves to their names and to the content of the
+ * library.
  * @param {string} out
  * @param {string} work
  */
@@ -28,10 +31,15 @@ export async function buildLibrary(out, work) {
   const jar = join(project, 'target', `${NAME}.jar`);
   copyFileSync(jar, join(out, `${NAME}.jar`));
   await writeZip(join(out, `${NAME}-sources.jar`), readTree(join(project, 'src/main/java')));
+  await writeJar(join(out, SPRING_JAR), [
+    ...readTree(join(project, 'src/spring')),
+    { path: 'META-INF/LICENSE', content: readFileSync(join(root, 'LICENSE')) },
+    ...below('odradek/spring', readTree(join(project, 'target/classes/odradek/spring'))),
+  ]);
   const classes = join(work, 'classes');
   mkdirSync(classes);
   await run('jar', ['xf', jar], classes);
-  return { files: [`${NAME}.jar`, `${NAME}-sources.jar`], entries: readTree(classes) };
+  return { files: [`${NAME}.jar`, `${NAME}-sources.jar`, SPRING_JAR], entries: readTree(classes) };
 }
 
 /**
@@ -46,10 +54,20 @@ export async function buildPlatformJar({ platform, node, app, licenses }, librar
     ...library,
     ...below(`odradek/runtime/${platform.name}`, [indexOf(runtime), ...runtime]),
   ];
-  // `JarInputStream` finds the manifest only at the beginning of a jar.
-  const isManifest = (/** @type {Entry} */ { path }) => Number(path === 'META-INF/MANIFEST.MF');
-  entries.sort((a, b) => isManifest(b) - isManifest(a));
   const file = `${NAME}-${platform.name}.jar`;
-  await writeZip(join(out, file), entries);
+  await writeJar(join(out, file), entries);
   return file;
+}
+
+/**
+ * Writes the manifest first, because `JarInputStream` finds it only at the beginning of a jar.
+ * @param {string} file
+ * @param {readonly Entry[]} entries
+ */
+function writeJar(file, entries) {
+  const isManifest = (/** @type {Entry} */ { path }) => Number(path === 'META-INF/MANIFEST.MF');
+  return writeZip(
+    file,
+    [...entries].sort((a, b) => isManifest(b) - isManifest(a)),
+  );
 }

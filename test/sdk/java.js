@@ -1,28 +1,15 @@
-// The jars: their sources' lint, the JUnit extension, and the Spring Boot example.
+// The jars: their sources' lint, the JUnit extension, and the examples.
 import assert from 'node:assert/strict';
-import { randomUUID } from 'node:crypto';
-import { cpSync, readdirSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
-import { homedir } from 'node:os';
+import { cpSync, readdirSync, truncateSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { root } from '../../config/release/files.js';
 import { temporaryDirectory } from '../support/run.js';
+import { installJar, maven, passedTests, platformJar } from './maven.js';
 import { samplesOf, untilStopped } from './workspace.js';
 
 const FOLDERS = ['docs/examples/spring-boot', 'test/sdk/java'];
-/** Short-lived JVMs use less CPU without the optimizing compiler. */
-const QUICK_JVM = { JAVA_TOOL_OPTIONS: '-XX:TieredStopAtLevel=1 -XX:+UseSerialGC' };
+const QUARKUS = 'docs/examples/quarkus';
 let compiled;
-
-function maven(workspace, args, options) {
-  return workspace.run('mvn', ['--batch-mode', '--no-transfer-progress', ...args], {
-    ...options,
-    env: QUICK_JVM,
-  });
-}
-
-function platformJar({ release, version, platform }) {
-  return join(release, `odradek-junit-${version}-${platform.name}.jar`);
-}
 
 /** Installs the jar as the manual says and compiles the tests, once. Resolves to the project and its Maven. */
 function project(workspace) {
@@ -31,24 +18,8 @@ function project(workspace) {
     for (const code of samplesOf('docs/testing/java.md', 'java')) {
       writeFileSync(join(cwd, 'src/test/java', `${/^class (\w+)/m.exec(code)[1]}.java`), code);
     }
-    // A unique version leaves a jar that the developer has installed untouched.
-    const version = `0-test-${randomUUID()}`;
-    const installed = join(homedir(), '.m2/repository/odradek/odradek-junit', version);
-    process.once('exit', () => rmSync(installed, { recursive: true, force: true }));
-    const coordinates = [
-      '-DgroupId=odradek',
-      '-DartifactId=odradek-junit',
-      `-Dversion=${version}`,
-      '-Dpackaging=jar',
-    ];
-    await maven(workspace, [
-      'install:install-file',
-      `-Dfile=${platformJar(workspace)}`,
-      ...coordinates,
-      '-DgeneratePom',
-    ]);
-    const mvn = (args, exitCode) =>
-      maven(workspace, [`-Dodradek.version=${version}`, ...args], { cwd, exitCode });
+    await installJar(workspace, 'odradek-junit', platformJar(workspace));
+    const mvn = (args, exitCode) => maven(workspace, args, { cwd, exitCode });
     await mvn(['test-compile']);
     return { classes: join(cwd, 'target/test-classes'), mvn };
   })();
@@ -66,8 +37,7 @@ async function runKilledProgram(workspace, jar, options) {
 
 export const javaCases = {
   async "the manual's examples, with Spring Boot, and the API"(workspace) {
-    const output = await (await project(workspace)).mvn(['surefire:test']);
-    return Number(/Tests run: (\d+), Failures: 0, Errors: 0, Skipped: 0$/m.exec(output)[1]);
+    return passedTests(await (await project(workspace)).mvn(['surefire:test']));
   },
 
   async "a failed test prints the broker's report"(workspace) {
@@ -107,10 +77,17 @@ export const javaCases = {
     await untilStopped((await runKilledProgram(workspace, jar, options)).trim());
   },
 
-  async 'Checkstyle on the library, its tests and the example'(workspace) {
+  async 'Checkstyle on the library, its tests and the examples'(workspace) {
     const cwd = workspace.copy('src/sdk/java');
-    for (const folder of FOLDERS)
+    for (const folder of [...FOLDERS, QUARKUS, 'test/sdk/spring'])
       cpSync(join(root, folder, 'src'), join(cwd, 'src'), { recursive: true });
     await maven(workspace, ['checkstyle:check'], { cwd });
+  },
+};
+
+export const longJavaCases = {
+  async 'the Quarkus example'(workspace) {
+    await installJar(workspace, 'odradek-junit', platformJar(workspace));
+    return passedTests(await maven(workspace, ['test'], { cwd: workspace.copy(QUARKUS) }));
   },
 };

@@ -5,12 +5,21 @@ import { releaseDirectory } from '../support/release.js';
 import { parseOptions, runSuite, selectByPattern } from '../support/suite.js';
 import { executableCases } from './executable.js';
 import { goCases } from './go.js';
-import { javaCases } from './java.js';
+import { javaCases, longJavaCases } from './java.js';
 import { pythonCases } from './python.js';
+import { longSpringCases, springCases } from './spring.js';
 import { Workspace } from './workspace.js';
 
 /** The cases by package. A case takes the `Workspace`, and resolves to its number of tests if it runs several. */
-const CASES = { java: javaCases, python: pythonCases, executable: executableCases, go: goCases };
+const CASES = {
+  java: javaCases,
+  spring: springCases,
+  python: pythonCases,
+  executable: executableCases,
+  go: goCases,
+};
+/** The cases that run only with `--all`. */
+const LONG_CASES = { java: longJavaCases, spring: longSpringCases };
 
 const options = parseOptions({ release: { type: 'string' } });
 let workspace;
@@ -18,16 +27,19 @@ let workspace;
 /** The cases of one package share a project, so each waits for the one before it. */
 function casesOf(packageName, cases) {
   let previous = Promise.resolve();
-  return Object.entries(cases).map(([name, runCase], position) => ({
-    name: `${packageName}: ${name}`,
-    position,
-    async run(totals) {
-      const result = previous.then(() => runCase(workspace));
-      previous = result.catch(() => {});
-      const count = await result;
-      if (typeof count === 'number') totals.passed += count;
-    },
-  }));
+  return Object.entries({ ...cases, ...LONG_CASES[packageName] }).map(
+    ([name, runCase], position) => ({
+      name: `${packageName}: ${name}`,
+      position,
+      isLong: !(name in cases),
+      async run(totals) {
+        const result = previous.then(() => runCase(workspace));
+        previous = result.catch(() => {});
+        const count = await result;
+        if (typeof count === 'number') totals.passed += count;
+      },
+    }),
+  );
 }
 
 // The packages take turns, so that the two jobs rarely wait for each other.

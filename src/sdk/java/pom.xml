@@ -19,23 +19,30 @@
     <project.build.outputTimestamp>2020-01-01T00:00:00Z</project.build.outputTimestamp>
   </properties>
 
+  <!-- JUnit and Spring have the oldest supported versions, so that the compiler rejects the use of newer APIs. -->
   <dependencies>
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+      <version>1.8.1</version>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>
-      <version>5.12.2</version>
+      <version>5.8.1</version>
       <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-test</artifactId>
-      <version>6.2.19</version>
+      <version>5.3.39</version>
       <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-context</artifactId>
-      <version>6.2.19</version>
+      <version>5.3.39</version>
       <scope>provided</scope>
     </dependency>
     <!-- Lets javac read the annotations in Spring's class files without warnings. -->
@@ -79,6 +86,10 @@
         <artifactId>maven-jar-plugin</artifactId>
         <version>3.4.2</version>
         <configuration>
+          <!-- `npm run release` packs these classes and src/spring as odradek-spring. -->
+          <excludes>
+            <exclude>odradek/spring/**</exclude>
+          </excludes>
           <archive>
             <manifestEntries>
               <Automatic-Module-Name>odradek.junit</Automatic-Module-Name>
