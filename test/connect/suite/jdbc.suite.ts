@@ -2,8 +2,10 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { confluentJdbcSink } from '../../../src/connect/connectors/jdbc/sink/confluent-sink.ts';
 import { jdbcSource } from '../../../src/connect/connectors/jdbc/source/source-plugin.ts';
 import { RetriableError } from '../../../src/connect/data/errors.ts';
-import { describeJdbc, idOf, item, type TestDatabase } from '../connectors/databases/jdbc-cases.ts';
 import { jsonText, startSink, startSource } from '../connectors/databases/tasks.ts';
+import { describeJdbc } from './jdbc/common-cases.ts';
+import { idOf, item, type TestDatabase, useDatabase } from './jdbc/fixture.ts';
+import { readsMysql, readsPostgres, writesMysql, writesPostgres } from './jdbc/server-cases.ts';
 import type { DatabaseServer } from './servers/database-server.ts';
 import { startMysql } from './servers/mysql.ts';
 import { startPostgres } from './servers/postgres.ts';
@@ -30,6 +32,8 @@ const OWN_TYPES = {
   },
 };
 
+const OWN_CASES = { postgres: [readsPostgres, writesPostgres], mysql: [readsMysql, writesMysql] };
+
 describe.each([
   ['PostgreSQL', 'postgres', startPostgres],
   ['MySQL', 'mysql', startMysql],
@@ -52,6 +56,11 @@ describe.each([
 
   describeJdbc(name, database);
 
+  describe('its own features', () => {
+    useDatabase(database);
+    for (const define of OWN_CASES[kind]) define();
+  });
+
   it('maps the types that only this database has', async () => {
     const config = { ...(await database.create()), mode: 'bulk', 'numeric.mapping': 'best_fit' };
     await database.sql(OWN_TYPES[kind].sql);
@@ -68,7 +77,24 @@ describe.each([
     );
   });
 
+  survivesOutages(database, () => server);
+});
+
+function survivesOutages(database: TestDatabase, serverOf: () => DatabaseServer): void {
+  it('gives up on a silent query after socketTimeout and query.retry.attempts', async () => {
+    const reader = await startSource(jdbcSource, {
+      ...(await database.create()),
+      ...{ mode: 'bulk', 'query.retry.attempts': '1' },
+      query: database.kind === 'postgres' ? 'select pg_sleep(600)::text' : 'select sleep(600)',
+      'connection.socketTimeout': database.kind === 'postgres' ? '1' : '1000',
+    });
+    await expect(reader.take(1)).rejects.toThrow(
+      /did not respond within 1000 ms \(query\.retry\.attempts/,
+    );
+  });
+
   it('loses nothing when the server dies during a query and between puts', async () => {
+    const server = serverOf();
     const connection = await database.create();
     const config = {
       ...connection,
@@ -92,6 +118,18 @@ describe.each([
     await expect(writer.put(item(total, 'last'))).rejects.toThrow(RetriableError);
     const lateWriter = await startSink(confluentJdbcSink, config);
     await expect(lateWriter.put(item(total, 'last'))).rejects.toThrow(RetriableError);
+    const limited = await startSink(confluentJdbcSink, {
+      ...config,
+      'max.retries': '1',
+      'retry.backoff.ms': '0',
+    });
+    await expect(limited.put(item(total, 'last'))).rejects.toThrow(RetriableError);
+    await expect(limited.put(item(total, 'last'))).rejects.toThrow(
+      'max.retries allows no further attempt',
+    );
+    await expect(
+      startSink(confluentJdbcSink, { ...config, 'connection.attempts': '1' }),
+    ).rejects.toThrow('connection.attempts allows no further attempt');
     await server.start();
     await writer.put(item(total, 'last'));
 
@@ -99,4 +137,4 @@ describe.each([
     expect(ids).toEqual(Array.from({ length: total + 1 }, (_, id) => id));
     expect(reader.warnings).not.toEqual([]);
   });
-});
+}

@@ -9,7 +9,7 @@ import { runVitest } from '../../support/run.js';
 import { parseOptions, runSuite, selectByName } from '../../support/suite.js';
 import { mysqlProgram, postgresPrograms } from './servers/install.js';
 
-/** The short form: change capture, and the JDBC connectors on every database. */
+/** The short form: change capture, and the JDBC connectors on PostgreSQL and MySQL. */
 const SHORT = ['debezium', 'debezium-pipeline', 'file-stream', 'jdbc'];
 const ENDING = '.suite.ts';
 

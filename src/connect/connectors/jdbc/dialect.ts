@@ -8,7 +8,7 @@ import {
   toMillis,
 } from '../sql/temporal.ts';
 import type { TimeZone } from '../time-zone.ts';
-import type { DatabaseAddress } from './jdbc-url.ts';
+import type { DatabaseAddress } from './url/jdbc-url.ts';
 
 /** A value that is bound to a statement, or read from a row. */
 export type Cell = string | number | bigint | Uint8Array | null;

@@ -88,6 +88,14 @@ export function formatTime({ seconds, micros }: SecondsAndMicros, minDigits: num
   return fraction === '' ? clock : `${clock}.${fraction}`;
 }
 
+/** Formats a time since midnight that may be negative or longer than a day: `-30:15:00.000000`. */
+export function formatDuration(duration: SecondsAndMicros): string {
+  const total = toMicros(duration);
+  const length = fromMicros(total < 0n ? -total : total);
+  const hours = pad(Math.floor(length.seconds / 3600));
+  return `${total < 0n ? '-' : ''}${hours}${formatTime(length, 6).slice(2)}`;
+}
+
 function pad(value: number, length: number = 2): string {
   return String(value).padStart(length, '0');
 }

@@ -1,10 +1,11 @@
+import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { postgresSource } from '../../../../src/connect/connectors/debezium/postgres/postgres-plugin.ts';
 import { credentialsOf } from '../../../../src/connect/connectors/jdbc/confluent-settings.ts';
-import { parseJdbcUrl } from '../../../../src/connect/connectors/jdbc/jdbc-url.ts';
 import { confluentJdbcSink } from '../../../../src/connect/connectors/jdbc/sink/confluent-sink.ts';
 import { sourceConfig } from '../../../../src/connect/connectors/jdbc/source/source-config.ts';
 import { jdbcSource } from '../../../../src/connect/connectors/jdbc/source/source-plugin.ts';
+import { parseJdbcUrl } from '../../../../src/connect/connectors/jdbc/url/jdbc-url.ts';
 import {
   formatDate,
   parseDateTime,
@@ -12,6 +13,11 @@ import {
 } from '../../../../src/connect/connectors/sql/temporal.ts';
 import { TimeZone } from '../../../../src/connect/connectors/time-zone.ts';
 import type { ConnectorPlugin } from '../../../../src/connect/data/plugin.ts';
+
+/** The names of the properties of pgJDBC 42.7.13, Connector/J 9.6.0 and sqlite-jdbc 3.50.3, by URL. */
+const DRIVER_PARAMETERS: Record<string, string> = JSON.parse(
+  readFileSync(new URL('../../../fixtures/connect/jdbc-parameters.json', import.meta.url), 'utf8'),
+);
 
 const login = { user: 'config', password: 'from-config' };
 
@@ -37,6 +43,19 @@ describe('JDBC URLs', () => {
       'jdbc:mysql://u:p@db/shop?useSSL=false&allowPublicKeyRetrieval=true&serverTimezone=UTC&rewriteBatchedStatements=true',
       { kind: 'mysql', port: 3306, user: 'u', sslMode: 'disabled', allowPublicKeyRetrieval: true },
     ],
+    ['jdbc:mariadb://db/shop?useSsl=true', { sslMode: 'verify_identity' }],
+    [
+      'jdbc:postgresql://db/shop?useSSL=false&useUnicode=true&targetServerType=any&reWriteBatchedInserts=true',
+      { sslMode: 'prefer', unknownParameters: ['useSSL', 'useUnicode'] },
+    ],
+    [
+      'jdbc:postgresql://db/shop?ssl=true&sslfactory=org.postgresql.ssl.NonValidatingFactory',
+      { sslMode: 'require' },
+    ],
+    [
+      'jdbc:sqlite:a.db?journal_mode=WAL&foreign_keys=off',
+      { pragmas: ['foreign_keys = 0', 'journal_mode = wal'] },
+    ],
     ['jdbc:sqlite:data/shop.db', { kind: 'sqlite', path: 'data/shop.db' }],
   ])('parses %s', (url, expected) => {
     expect(parseJdbcUrl(url, login)).toMatchObject(expected);
@@ -48,13 +67,31 @@ describe('JDBC URLs', () => {
     ['jdbc:postgresql://db:port/shop?password=secret', 'expected one host'],
     ['jdbc:postgresql://db/shop?sslmode=secret', 'sslmode must be one of'],
     [
-      'jdbc:mysql://db/shop?sessionVariables=secret',
-      'does not implement the parameter sessionVariables',
+      'jdbc:mysql://db/shop?socksProxyHost=secret',
+      'does not implement the parameter socksProxyHost',
     ],
+    ['jdbc:mysql://db/shop?yearIsDateType=false&password=secret', 'would change values'],
+    ['jdbc:postgresql://db/shop?channelBinding=require&password=secret', 'channelBinding'],
+    ['jdbc:postgresql://db/shop?useSSL=secret', 'has no parameter useSSL'],
+    ['jdbc:sqlite:a.db?password=secret', 'no encryption'],
   ])('rejects the JDBC URL %s without echoing it', (url, reason) => {
     expect(() => parseJdbcUrl(url, login)).toThrow(reason);
     expect(() => parseJdbcUrl(url, login)).not.toThrow('secret');
   });
+
+  it.each(Object.entries(DRIVER_PARAMETERS))(
+    'every parameter of the Java driver for %s is implemented, refused or tuning',
+    (url, names) => {
+      const isUnknown = (name: string): boolean => {
+        try {
+          return parseJdbcUrl(`${url}?${name}=1`, login).unknownParameters.length > 0;
+        } catch (error) {
+          return (error as Error).message.includes('has no parameter');
+        }
+      };
+      expect([...names.split(' '), 'misspelled'].filter(isUnknown)).toEqual(['misspelled']);
+    },
+  );
 
   it('takes other connection.* settings as parameters that the URL overrides', () => {
     const url = 'jdbc:postgresql://db/shop?currentSchema=url';
@@ -73,7 +110,7 @@ describe('JDBC URLs', () => {
 });
 
 describe('validation', () => {
-  const jdbc = { 'connection.url': 'jdbc:sqlite::memory:' };
+  const jdbc = { 'connection.url': 'jdbc:postgresql://db/shop' };
   const debezium = {
     'database.hostname': '127.0.0.1',
     'database.user': 'u',
@@ -100,10 +137,11 @@ describe('validation', () => {
     [jdbcSource, { ...jdbc, mode: 'bulk', 'db.timezone': 'Mars' }, 'Expected a time zone'],
     [confluentJdbcSink, { ...jdbc, 'insert.mode': 'UPSERT' }, 'requires a primary key'],
     [confluentJdbcSink, { ...jdbc, 'delete.enabled': 'true' }, 'requires pk.mode=record_key'],
+    [confluentJdbcSink, { ...jdbc, 'connection.readOnly': 'true' }, 'cannot write with readOnly'],
     [
-      confluentJdbcSink,
-      { ...jdbc, 'connection.foreign_keys': 'true' },
-      'the parameter foreign_keys',
+      postgresSource,
+      { ...debezium, 'database.requireAuth': 'scram-sha-256' },
+      'does not implement',
     ],
     [postgresSource, { ...debezium, 'driver.sslmode': 'verify-full' }, 'use database.sslmode'],
     [

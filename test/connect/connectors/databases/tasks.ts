@@ -6,6 +6,7 @@ import { RetriableError } from '../../../../src/connect/data/errors.ts';
 import {
   createConverter,
   type SinkPlugin,
+  type SinkTask,
   type SourcePlugin,
   type SourceTask,
   type TaskContext,
@@ -23,6 +24,8 @@ export type RunningSource = {
 };
 
 export type RunningSink = {
+  readonly task: SinkTask;
+  readonly warnings: readonly string[];
   put(...records: readonly Partial<SinkRecord>[]): Promise<void>;
   /** The offsets and error messages of the rejected records. */
   readonly rejected: readonly (readonly [number, string])[];
@@ -42,11 +45,13 @@ export async function startSource(
   plugin: SourcePlugin,
   config: Config,
   offset: (partition: Flat) => Flat | null = () => null,
+  taskId: number = 0,
 ): Promise<RunningSource> {
   const controller = new AbortController();
   const warnings: string[] = [];
   const context = {
     ...contextOf(controller, warnings),
+    taskId,
     offset: async (partition: Flat) => offset(partition),
   };
   const task = await plugin.create(plugin.config.parse(config), context);
@@ -80,8 +85,9 @@ export async function startSink(
   tolerates: boolean = false,
 ): Promise<RunningSink> {
   const rejected: [number, string][] = [];
+  const warnings: string[] = [];
   const task = await plugin.create(plugin.config.parse(config), {
-    ...contextOf(new AbortController(), []),
+    ...contextOf(new AbortController(), warnings),
     seek() {},
     skip: async (record, error) => void rejected.push([record.origin.offset, error.message]),
     async reject(record, error) {
@@ -105,7 +111,7 @@ export async function startSink(
       ...record,
     };
   };
-  return { rejected, put: (...records) => task.put(records.map(complete)) };
+  return { task, warnings, rejected, put: (...records) => task.put(records.map(complete)) };
 }
 
 const converter = createConverter(

@@ -4,3 +4,4 @@ export function installFromCondaForge(...packages: readonly string[]): string;
 export function installFromDebian(...packages: readonly string[]): boolean;
 export function postgresPrograms(): string;
 export function mysqlProgram(): string;
+export function sqliteDriverProject(): string;

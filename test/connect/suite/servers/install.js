@@ -5,7 +5,7 @@
  *                        /var/cache/odradek-connect, because some servers must run as another user.
  */
 import { spawnSync } from 'node:child_process';
-import { existsSync, readdirSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { findProgram, root } from '../../../support/run.js';
@@ -59,6 +59,25 @@ export function mysqlProgram() {
   return findMysql() ?? join(installFromCondaForge('mysql-server=9.6'), 'bin', 'mysqld');
 }
 
+/**
+ * Returns a project that has better-sqlite3, and installs it if necessary. It is no dependency of the repository,
+ * because npm compiles it wherever its prebuilt binary cannot be downloaded.
+ */
+export function sqliteDriverProject() {
+  const project = join(cacheDirectory, `better-sqlite3-12-abi-${process.versions.modules}`);
+  const complete = join(project, '.complete');
+  if (existsSync(complete)) return project;
+  mkdirSync(project, { recursive: true });
+  writeFileSync(join(project, 'package.json'), '{}');
+  const env = { ...process.env, CFLAGS: '-O0', CXXFLAGS: '-O0' };
+  run('npm', ['install', '--no-audit', '--no-fund', 'better-sqlite3@12.11.1'], {
+    cwd: project,
+    env,
+  });
+  writeFileSync(complete, '');
+  return project;
+}
+
 /** Returns the directory of an installed server's programs. Debian does not put them on the PATH. */
 function findPostgres() {
   const onPath = findProgram('initdb');
@@ -89,8 +108,8 @@ function findMysql() {
   return /Ver (8|9|\d\d)\./.test(version) && !version.includes('MariaDB') ? path : undefined;
 }
 
-function run(command, args) {
-  const { error, status, stderr } = spawnSync(command, args, { encoding: 'utf8' });
+function run(command, args, options = {}) {
+  const { error, status, stderr } = spawnSync(command, args, { ...options, encoding: 'utf8' });
   if (error !== undefined) throw error;
   if (status !== 0) throw new Error(`${command} ${args.join(' ')} failed: ${stderr.trim()}`);
 }

@@ -74,6 +74,14 @@ describe('a confined worker', () => {
     ],
     ['a SQLite database', jdbc(`jdbc:sqlite:${secret}`)],
     ['a path that the driver trims', jdbc(`jdbc:sqlite: ${secret}`)],
+    [
+      'a trust store of MySQL',
+      jdbc(`jdbc:mysql://db/d?trustCertificateKeyStoreUrl=file:${secret}`),
+    ],
+    [
+      'a key store of MySQL',
+      jdbc(`jdbc:mysql://db/d?clientCertificateKeyStoreUrl=file://${secret}`),
+    ],
     ['a SQLite URI', jdbc(`jdbc:sqlite:file:${secret}`)],
     ['a key in a JDBC URL', jdbc(`jdbc:postgresql://127.0.0.1:1/db?sslkey=${secret}`)],
     [

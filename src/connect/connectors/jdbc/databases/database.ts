@@ -26,7 +26,7 @@ export type ResultColumn = {
   /** Null for a type that the source connector skips. */
   readonly type: ColumnType | null;
   readonly isNullable: boolean;
-  /** The digits of an exact number, and those after its point. Both are 0 if they are not declared. */
+  /** The digits of an exact number, and those after its point. The precision is 0 if it is not declared. */
   readonly precision: number;
   readonly scale: number;
 };
@@ -36,8 +36,8 @@ export type Row = readonly Cell[];
 /** The rows of a query. The connection runs nothing else until all of them are read. */
 export type Cursor = {
   readonly columns: readonly ResultColumn[];
-  /** Returns the next rows, and fewer than `count` only at the end. */
-  read(count: number): Promise<readonly Row[]>;
+  /** Returns the next rows, which are bounded in bytes. It returns none only at the end. */
+  read(): Promise<readonly Row[]>;
 };
 
 export type ListedTable = TableName & {
@@ -45,11 +45,19 @@ export type ListedTable = TableName & {
 };
 
 export type Database = {
-  execute(statement: Statement): Promise<void>;
+  /** Returns the number of rows that the statement matched. */
+  execute(statement: Statement): Promise<number>;
   query(statement: Statement): Promise<Cursor>;
-  /** Lists the tables and views of users. */
+  /** Lists the tables and views of users. In MySQL, these include those of other databases. */
   tables(): Promise<readonly ListedTable[]>;
   /** Returns the names of a table's columns, and none if the table does not exist. */
   columnNames(table: TableName): Promise<readonly string[]>;
+  /** Returns the first column whose values the database counts up, or null. */
+  autoIncrementColumn(table: TableName): Promise<string | null>;
+  /**
+   * Called at the start of a transaction. Returns a function that throws if the commit would violate a deferred
+   * constraint. That function must run in a savepoint, which is then rolled back.
+   */
+  deferredCheck(): Promise<() => Promise<void>>;
   close(): void;
 };

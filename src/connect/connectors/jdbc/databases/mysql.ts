@@ -1,16 +1,20 @@
 import { once } from 'node:events';
-import type { Readable } from 'node:stream';
 import type mysql from 'mysql2';
 import { loadOptionalPackage } from '../../../../platform/optional-package.ts';
 import { ConnectError, DataError, RetriableError } from '../../../data/errors.ts';
-import type { Cell, Statement } from '../dialect.ts';
-import type { MysqlAddress } from '../jdbc-url.ts';
+import { awaitResponse, ConflictError } from '../../sql/failures.ts';
+import { RowQueue } from '../../sql/row-queue.ts';
+import type { Cell, Statement, TableName } from '../dialect.ts';
+import type { MysqlAddress } from '../url/jdbc-url.ts';
 import type { ColumnType, Cursor, Database, ListedTable, ResultColumn, Row } from './database.ts';
+import { tlsOptions, verifyIdentity } from './mysql-tls.ts';
 
 /** Error numbers: too many connections, shutdown, lock timeout, deadlock, read-only after a failover, killed, idle. */
 const RETRIABLE = new Set([1040, 1053, 1205, 1213, 1290, 1317, 1836, 1927, 4031]);
 /** Error numbers that the data causes, although their SQLSTATE does not say so. */
-const CAUSED_BY_DATA = new Set([1054, 1146, 1265, 1364, 1366, 3819]);
+const CAUSED_BY_DATA = new Set([1054, 1118, 1146, 1265, 1364, 1366, 1369, 1526, 3105, 3819]);
+/** Error numbers: duplicate key, foreign key violations, and a trigger's SIGNAL. */
+const CONFLICTS = new Set([1062, 1216, 1217, 1451, 1452, 1644]);
 const CONNECTION_LOST =
   /^(PROTOCOL_CONNECTION_LOST|E(CONN|PIPE|TIMEDOUT|HOST|NET|NOTFOUND|AI_|ADDR))/;
 
@@ -39,12 +43,20 @@ const BINARY_CHARSET = 63;
 
 const LIST_TABLES = `
   SELECT table_schema, table_name, IF(table_type = 'VIEW', 'VIEW', 'TABLE') FROM information_schema.tables
-  WHERE table_schema = DATABASE()
-    OR DATABASE() IS NULL AND table_schema NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')
+  WHERE table_schema = DATABASE() OR table_schema NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')
   ORDER BY 1, 2`;
 
 const LIST_COLUMNS =
   'SELECT column_name FROM information_schema.columns WHERE table_schema = COALESCE(?, DATABASE()) AND table_name = ?';
+
+/**
+ * Without a strict mode, the server cuts a value that does not fit, and only warns. It must also wait for a cursor's
+ * reader, which stops while Kafka is slow.
+ */
+const PREPARE_SESSION = `SET sql_mode = CONCAT_WS(',', NULLIF(@@sql_mode, ''), 'STRICT_ALL_TABLES'), net_write_timeout = 3600`;
+const CONNECT_TIMEOUT_MS = 30_000;
+/** An upper bound for the type and the length that precede a parameter's bytes. */
+const PARAMETER_HEADER_BYTES = 12;
 
 export function loadMysqlDriver(): typeof mysql {
   return loadOptionalPackage<typeof mysql>('mysql2', 'a connector for MySQL');
@@ -52,15 +64,16 @@ export function loadMysqlDriver(): typeof mysql {
 
 export async function openMysql(address: MysqlAddress, signal: AbortSignal): Promise<Database> {
   const driver = loadMysqlDriver();
-  const attempt = (useTls: boolean): Promise<Database> => {
-    const connection = driver.createConnection(connectionOptions(address, useTls));
+  const attempt = (ssl: mysql.SslOptions | null): Promise<Database> => {
+    signal.throwIfAborted();
+    const connection = driver.createConnection(connectionOptions(address, ssl));
     return new MysqlDatabase(connection, address, signal).connect();
   };
   try {
-    signal.throwIfAborted();
-    return await attempt(address.sslMode !== 'disabled').catch((error) => {
+    const ssl = address.sslMode === 'disabled' ? null : await tlsOptions(address);
+    return await attempt(ssl).catch((error) => {
       if (address.sslMode === 'preferred' && error.code === 'HANDSHAKE_NO_SSL_SUPPORT')
-        return attempt(false);
+        return attempt(null);
       throw error;
     });
   } catch (error) {
@@ -68,23 +81,18 @@ export async function openMysql(address: MysqlAddress, signal: AbortSignal): Pro
   }
 }
 
-function connectionOptions(address: MysqlAddress, useTls: boolean): mysql.ConnectionOptions {
-  const { host, port, database, user, password, sslMode, allowPublicKeyRetrieval } = address;
-  const ssl = {
-    rejectUnauthorized: sslMode.startsWith('verify'),
-    verifyIdentity: sslMode === 'verify_identity',
-  };
+function connectionOptions(
+  address: MysqlAddress,
+  ssl: mysql.SslOptions | null,
+): mysql.ConnectionOptions {
+  const { host, port, database, user, password, allowPublicKeyRetrieval } = address;
   return {
-    ...{
-      host,
-      port,
-      database,
-      user,
-      password,
-      allowPublicKeyRetrieval,
-      ...(useTls ? { ssl } : {}),
-    },
+    ...{ host, port, database, user, password, allowPublicKeyRetrieval },
     ...{ rowsAsArray: true, dateStrings: true, jsonStrings: true, supportBigNumbers: true },
+    ...(ssl === null ? {} : { ssl }),
+    // The driver's own timeout ends with the server's first byte, so `connect` has one for the whole handshake.
+    connectTimeout: 0,
+    keepAliveInitialDelay: 30_000,
     // Each number of rows in a batch is a statement of its own, and the server limits their total.
     maxPreparedStatements: 64,
     charset: 'utf8mb4',
@@ -99,6 +107,7 @@ class MysqlDatabase implements Database {
   /** Fails the running operation. The driver does not when the connection is lost under a stream, or is destroyed. */
   private interrupt: ((error: Error) => void) | null = null;
   private failure: Error | null = null;
+  private packetBytesMax = Infinity;
 
   constructor(connection: mysql.Connection, address: MysqlAddress, signal: AbortSignal) {
     this.connection = connection;
@@ -109,88 +118,120 @@ class MysqlDatabase implements Database {
   }
 
   async connect(): Promise<Database> {
+    const timeoutMs = this.address.connectTimeoutMs || CONNECT_TIMEOUT_MS;
     try {
-      await this.watch(once(this.connection, 'connect'));
-      // The server must wait for a cursor's reader, which stops while Kafka is slow.
-      await this.execute({ sql: 'SET net_write_timeout = 3600', values: [] });
+      await awaitResponse(this.prepareSession(), timeoutMs, this.close);
       return this;
     } catch (error) {
       this.close();
-      throw (error as Error).cause;
+      throw (error as Error).cause ?? error;
     }
   }
 
-  async execute(statement: Statement): Promise<void> {
-    await this.rows(statement);
+  async execute(statement: Statement): Promise<number> {
+    // The server would close the connection, which looks like an outage, and the statement would be retried for ever.
+    if (parameterBytes(statement.values) >= this.packetBytesMax) {
+      throw new DataError(
+        `MySQL: the row exceeds the server's max_allowed_packet of ${this.packetBytesMax} bytes`,
+      );
+    }
+    return (await this.run<mysql.ResultSetHeader>(statement)).affectedRows;
   }
 
   async query({ sql, values }: Statement): Promise<Cursor> {
     if (this.failure !== null) throw mysqlError(this.failure);
-    const stream: Readable = this.connection
-      .execute(sql, values as mysql.ExecuteValues)
-      .stream({ highWaterMark: 1000 });
-    stream.on('error', (error) => this.fail(error));
-    const [fields] = (await this.watch(once(stream, 'fields'))) as [
-      mysql.FieldPacket[] | undefined,
-    ];
+    const queue = new RowQueue<Cell[]>(this.connection);
+    const query = this.connection.execute(sql, values as mysql.ExecuteValues);
+    query.on('error', (error) => this.fail(error));
+    query.on('result', (row) => Array.isArray(row) && queue.push(row as unknown as Cell[]));
+    query.on('end', () => queue.end());
+    const [fields] = (await this.watch(once(query, 'fields'))) as [mysql.FieldPacket[] | undefined];
     if (fields === undefined) throw new ConnectError('MySQL: the statement is not a query');
     const columns = fields.map((field) => describe(field, this.address));
     const repairs = fields.flatMap((field, index) => {
       const repair = cellConverterOf(field, columns[index]!, this.address);
       return repair === null ? [] : [{ index, repair }];
     });
-    const iterator = stream[Symbol.asyncIterator]();
-    const read = async (count: number): Promise<Row[]> => {
-      const rows: Cell[][] = [];
-      while (rows.length < count) {
-        const row: Cell[] | undefined = stream.read() ?? (await iterator.next()).value;
-        if (row === undefined) break;
-        for (const { index, repair } of repairs)
-          row[index] = row[index] === null ? null : repair(row[index]!);
-        rows.push(row);
-      }
+    const read = async (): Promise<Row[]> => {
+      const rows = await this.watch(queue.take());
+      for (const { index, repair } of repairs)
+        for (const row of rows) if (row[index] !== null) row[index] = repair(row[index]!);
       return rows;
     };
-    return { columns, read: (count) => this.watch(read(count)) };
+    return { columns, read };
   }
 
   async tables(): Promise<ListedTable[]> {
-    const rows = await this.rows({ sql: LIST_TABLES, values: [] });
+    const rows = await this.run<Row[]>({ sql: LIST_TABLES, values: [] });
     return rows.map(([schema, name, type]) => ({ schema, name, type }) as ListedTable);
   }
 
-  async columnNames({ schema, name }: Pick<ListedTable, 'schema' | 'name'>): Promise<string[]> {
-    return (await this.rows({ sql: LIST_COLUMNS, values: [schema, name] })).map(([it]) =>
-      String(it),
-    );
+  async columnNames({ schema, name }: TableName): Promise<string[]> {
+    const rows = await this.run<Row[]>({ sql: LIST_COLUMNS, values: [schema, name] });
+    return rows.map(([it]) => String(it));
+  }
+
+  async autoIncrementColumn({ schema, name }: TableName): Promise<string | null> {
+    const sql = `${LIST_COLUMNS} AND extra LIKE '%auto_increment%'`;
+    const [row] = await this.run<Row[]>({ sql, values: [schema, name] });
+    return row === undefined ? null : String(row[0]);
+  }
+
+  /** MySQL has no deferred constraints. */
+  async deferredCheck(): Promise<() => Promise<void>> {
+    return async () => {};
   }
 
   readonly close = (): void => {
     this.signal.removeEventListener('abort', this.close);
     this.fail(new Error('the connection is closed'));
     this.connection.destroy();
+    // The driver only half-closes its socket, which stays open while it is paused or the server is silent.
+    (this.connection as unknown as { stream: { destroy(): void } }).stream.destroy();
   };
 
-  private async rows({ sql, values }: Statement): Promise<Row[]> {
+  private async prepareSession(): Promise<void> {
+    const { sslMode, host, sessionVariables } = this.address;
+    const assertVerified =
+      sslMode === 'verify_identity' ? verifyIdentity(this.connection, host) : null;
+    await this.watch(once(this.connection, 'connect'));
+    assertVerified?.();
+    if (sessionVariables) await this.run({ sql: `SET ${sessionVariables}`, values: [] });
+    await this.run({ sql: PREPARE_SESSION, values: [] });
+    const [row] = await this.run<Row[]>({ sql: 'SELECT @@max_allowed_packet', values: [] });
+    this.packetBytesMax = Number(row![0]);
+  }
+
+  private async run<Result>({ sql, values }: Statement): Promise<Result> {
     const api = this.connection.promise();
     // Statements such as BEGIN cannot be prepared.
     const result =
       values.length === 0 ? api.query(sql) : api.execute(sql, values as mysql.ExecuteValues);
-    return (await this.watch(result))[0] as unknown as Row[];
+    return (await this.watch(result))[0] as Result;
   }
 
   private watch<T>(operation: Promise<T>): Promise<T> {
-    return new Promise((resolve, reject) => {
+    const response = new Promise<T>((resolve, reject) => {
       this.interrupt = (error) => reject(mysqlError(this.failure ?? error));
       operation.then(resolve, this.interrupt);
       if (this.failure !== null) this.interrupt(this.failure);
     });
+    return awaitResponse(response, this.address.responseTimeoutMs, this.close);
   }
 
   private fail(error: Error): void {
     this.failure ??= error;
     this.interrupt?.(error);
   }
+}
+
+function parameterBytes(values: readonly Cell[]): number {
+  let bytes = PARAMETER_HEADER_BYTES;
+  for (const cell of values) {
+    const isSized = typeof cell === 'string' || cell instanceof Uint8Array;
+    bytes += PARAMETER_HEADER_BYTES + (isSized ? Buffer.byteLength(cell) : PARAMETER_HEADER_BYTES);
+  }
+  return bytes;
 }
 
 function describe(field: mysql.FieldPacket, { tinyInt1isBit }: MysqlAddress): ResultColumn {
@@ -224,11 +265,13 @@ function cellConverterOf(
 }
 
 function mysqlError(cause: unknown, subject: string = 'MySQL'): ConnectError {
+  if (cause instanceof RetriableError) return cause;
   const { code = '', errno = 0, sqlState = '', message } = cause as mysql.QueryError;
   const text = `${subject}: ${message || code}`;
   if (RETRIABLE.has(errno) || CONNECTION_LOST.test(code) || /closed state/.test(message)) {
     return new RetriableError(text, { cause });
   }
+  if (CONFLICTS.has(errno) || sqlState.startsWith('45')) return new ConflictError(text, { cause });
   return new (CAUSED_BY_DATA.has(errno) || /^2[123]/.test(sqlState) ? DataError : ConnectError)(
     text,
     { cause },

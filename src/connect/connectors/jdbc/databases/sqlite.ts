@@ -1,9 +1,34 @@
-/** SQLite in WebAssembly, which needs no compiler and runs on Node 20. Its calls block, so the connectors keep them short. */
-import type sqlite from 'node-sqlite3-wasm';
-import { loadOptionalPackage } from '../../../../platform/optional-package.ts';
+/**
+ * SQLite through better-sqlite3, which takes the file locks that other SQLite programs take, and rolls back the journal
+ * of a killed process. `node:sqlite` is absent from Node 20, and libsql cuts text at a NUL character. The driver's calls
+ * block, so the connectors keep them short.
+ */
+import { loadOptionalPackage, MissingPackageError } from '../../../../platform/optional-package.ts';
 import { ConnectError, DataError, RetriableError } from '../../../data/errors.ts';
-import { type Cell, DIALECTS, type Statement, type TableName } from '../dialect.ts';
+import { ConflictError } from '../../sql/failures.ts';
+import { BATCH_BYTES, rowBytes } from '../../sql/row-queue.ts';
+import type { Cell, Statement, TableName } from '../dialect.ts';
+import { replacePlaceholders } from '../placeholders.ts';
+import type { SqliteAddress } from '../url/jdbc-url.ts';
 import type { ColumnType, Cursor, Database, ListedTable, ResultColumn, Row } from './database.ts';
+
+/** The part of better-sqlite3 that this file uses. */
+type Driver = new (path: string, options: { fileMustExist: boolean; timeout: number }) => Handle;
+type Handle = { prepare(sql: string): Prepared; pragma(text: string): unknown; close(): void };
+type Prepared = {
+  run(values: readonly Cell[]): { readonly changes: number };
+  raw(): Prepared;
+  safeIntegers(): Prepared;
+  all(values: readonly Cell[]): Row[];
+  iterate(values: readonly Cell[]): Iterator<Row>;
+  columns(): Origin[];
+};
+/** A result column. The type of an expression is null. */
+type Origin = { readonly name: string; readonly type: string | null };
+
+/** How long a call blocks for another program's lock. After that, the worker retries. */
+const BUSY_TIMEOUT_MS = 100;
+const BATCH_ROWS = 1000;
 
 /** The first pattern that matches a column's declared type decides. An INTEGER holds 64 bits. */
 const TYPES: readonly (readonly [RegExp, ColumnType])[] = [
@@ -21,115 +46,133 @@ const TYPES: readonly (readonly [RegExp, ColumnType])[] = [
   [/BLOB|BINARY/, 'bytes'],
 ];
 
-const LIST_TABLES = `SELECT name, upper(type) AS type FROM sqlite_schema
+const LIST_TABLES = `SELECT name, upper(type) FROM sqlite_schema
   WHERE type IN ('table', 'view') AND name NOT GLOB 'sqlite_*' ORDER BY name`;
+/** A primary key of one INTEGER column is the row ID, which SQLite assigns. */
+const FIND_ROW_ID = `SELECT max(name) FROM pragma_table_info(?) WHERE pk
+  HAVING count(*) = 1 AND upper(max(type)) = 'INTEGER'`;
+const COUNT_VIOLATIONS = `SELECT count(*) FROM sqlite_schema s, pragma_foreign_key_check(s.name)
+  WHERE s.type = 'table' AND s.sql LIKE '%DEFERRED%' AND (SELECT foreign_keys FROM pragma_foreign_keys)`;
 
-export function loadSqliteDriver(): typeof sqlite {
-  return loadOptionalPackage<typeof sqlite>('node-sqlite3-wasm', 'a connector for SQLite');
+export function loadSqliteDriver(): Driver {
+  const subject = 'a connector for SQLite';
+  const { version } = loadOptionalPackage<{ version: string }>(
+    'better-sqlite3/package.json',
+    subject,
+  );
+  // The binary of a later version crashes the process.
+  if (Number.parseInt(version, 10) > 12 && Number.parseInt(process.versions.node, 10) < 22) {
+    throw new MissingPackageError(
+      `on Node 20, ${subject} needs version 12 of its driver: run "npm install better-sqlite3@12"`,
+    );
+  }
+  return loadOptionalPackage<Driver>('better-sqlite3', subject);
 }
 
-export function openSqlite(path: string, fileMustExist: boolean): Database {
-  const driver = loadSqliteDriver();
-  return new SqliteDatabase(
-    guarded(path, () => new driver.Database(path, { fileMustExist })),
-    path,
-  );
+export function openSqlite({ path, pragmas }: SqliteAddress, fileMustExist: boolean): Database {
+  const Driver = loadSqliteDriver();
+  const handle = guarded(path, () => new Driver(path, { fileMustExist, timeout: BUSY_TIMEOUT_MS }));
+  try {
+    for (const pragma of pragmas) guarded(path, () => handle.pragma(pragma));
+  } catch (error) {
+    handle.close();
+    throw error;
+  }
+  return new SqliteDatabase(handle, path);
 }
 
 class SqliteDatabase implements Database {
-  private readonly database: sqlite.Database;
+  private readonly handle: Handle;
   private readonly path: string;
-  private reading: sqlite.Statement | null = null;
+  private reading: Iterator<Row> | null = null;
 
-  constructor(database: sqlite.Database, path: string) {
-    this.database = database;
+  constructor(handle: Handle, path: string) {
+    this.handle = handle;
     this.path = path;
   }
 
-  async execute({ sql, values }: Statement): Promise<void> {
-    this.all(sql, values);
+  async execute({ sql, values }: Statement): Promise<number> {
+    return guarded(this.path, () => this.handle.prepare(sql).run(values).changes);
   }
 
   async query({ sql, values }: Statement): Promise<Cursor> {
-    const columns = this.describe(sql);
-    const statement = guarded(this.path, () => this.database.prepare(sql));
-    this.reading = statement;
-    const iterator = statement.iterate(values as sqlite.BindValues);
-    const read = (count: number): Row[] => {
+    const statement = guarded(this.path, () => this.handle.prepare(sql).raw().safeIntegers());
+    const columns = this.describe(statement.columns(), sql);
+    const iterator = guarded(this.path, () => statement.iterate(values));
+    this.reading = iterator;
+    const read = (): Row[] => {
       const rows: Row[] = [];
-      while (rows.length < count) {
+      for (let bytes = 0; rows.length < BATCH_ROWS && bytes < BATCH_BYTES; ) {
         const { done, value } = iterator.next();
         if (done) break;
-        rows.push(columns.map(({ name }) => value[name] as Cell));
+        rows.push(value);
+        bytes += rowBytes(value);
       }
-      if (rows.length < count) this.endReading();
       return rows;
     };
-    return { columns, read: async (count) => guarded(this.path, () => read(count)) };
+    return { columns, read: async () => guarded(this.path, read) };
   }
 
   async tables(): Promise<ListedTable[]> {
-    return this.all(LIST_TABLES).map((row) => ({ schema: null, ...row }) as ListedTable);
+    return this.all(LIST_TABLES).map(
+      ([name, type]) => ({ schema: null, name, type }) as ListedTable,
+    );
   }
 
   async columnNames({ schema, name }: TableName): Promise<string[]> {
-    const rows = this.all('SELECT name FROM pragma_table_info(?, ?)', [name, schema ?? 'main']);
-    return rows.map((row) => String(row['name']));
+    return this.all('SELECT name FROM pragma_table_info(?, ?)', [name, schema ?? 'main']).map(
+      ([it]) => String(it),
+    );
+  }
+
+  async autoIncrementColumn({ name }: TableName): Promise<string | null> {
+    return (this.all(FIND_ROW_ID, [name])[0]?.[0] as string | undefined) ?? null;
+  }
+
+  /** SQLite reports a deferred foreign key only at the commit, so this compares the number of violations. */
+  async deferredCheck(): Promise<() => Promise<void>> {
+    const count = (): number => Number(this.all(COUNT_VIOLATIONS)[0]![0]);
+    const before = count();
+    return async () => {
+      if (count() > before)
+        throw new ConflictError(`SQLite (${this.path}): FOREIGN KEY constraint failed`);
+    };
   }
 
   close(): void {
-    this.endReading();
-    if (this.database.isOpen) this.database.close();
+    this.reading?.return?.();
+    this.handle.close();
   }
 
-  /** The driver does not describe a result, but SQLite describes a view. A view takes no parameters. */
-  private describe(sql: string): ResultColumn[] {
-    const withoutParameters = sql.replace(/'[^']*'|"[^"]*"|\?/g, (token) =>
-      token === '?' ? 'NULL' : token,
-    );
-    this.all(`CREATE TEMP VIEW result AS ${withoutParameters}`);
-    const declared = this.all("SELECT name, type FROM pragma_table_info('result', 'temp')");
-    this.all('DROP VIEW temp.result');
-    const required = this.requiredColumns(sql);
-    return declared.map((row) => {
-      const name = String(row['name']);
-      const type = String(row['type']).toUpperCase();
+  private describe(origins: readonly Origin[], sql: string): ResultColumn[] {
+    // An outer join can make any column null, so NOT NULL counts only for a query that reads one whole table.
+    const table = /^SELECT \* FROM "((?:[^"]|"")+)"(?:$|\sWHERE )/.exec(sql)?.[1] ?? '';
+    const required = this.all('SELECT name FROM pragma_table_info(?) WHERE "notnull" OR pk', [
+      table.replaceAll('""', '"'),
+    ]).flat();
+    const castTypes = origins.some(({ type }) => type === null) ? this.viewTypes(sql) : [];
+    return origins.map(({ name, type: declared }, index) => {
+      const type = String(declared ?? castTypes[index]).toUpperCase();
       const [precision = 0, scale = 0] = /\(.*/.exec(type)?.[0].match(/\d+/g)?.map(Number) ?? [];
       const match = TYPES.find(([pattern]) => pattern.test(type));
-      return {
-        name,
-        type: match?.[1] ?? 'string',
-        isNullable: !required.has(name),
-        precision,
-        scale,
-      };
+      const isNullable = !required.includes(name);
+      return { name, type: match?.[1] ?? 'string', isNullable, precision, scale };
     });
   }
 
-  /** A view loses NOT NULL, so it is known only for a query that reads one whole table. */
-  private requiredColumns(sql: string): ReadonlySet<unknown> {
-    const table = this.all(LIST_TABLES).find(({ name }) => {
-      const select = `SELECT * FROM ${DIALECTS.sqlite.quote(String(name))}`;
-      return sql === select || sql.startsWith(`${select} WHERE `);
-    });
-    if (table === undefined) return new Set();
-    const rows = this.all('SELECT name FROM pragma_table_info(?) WHERE "notnull" OR pk', [
-      String(table['name']),
-    ]);
-    return new Set(rows.map((row) => row['name']));
+  /** A statement has no type for an expression, but a view has the type of a CAST. A view takes no parameters. */
+  private viewTypes(sql: string): Cell[] {
+    const withoutParameters = replacePlaceholders(sql, 'sqlite', () => 'NULL');
+    const run = (text: string): unknown =>
+      guarded(this.path, () => this.handle.prepare(text).run([]));
+    run(`CREATE TEMP VIEW odradek_result AS ${withoutParameters}`);
+    const types = this.all("SELECT type FROM pragma_table_info('odradek_result', 'temp')");
+    run('DROP VIEW temp.odradek_result');
+    return types.flat();
   }
 
-  private all(sql: string, values: readonly Cell[] = []): sqlite.QueryResult[] {
-    return guarded(this.path, () => this.database.all(sql, values as sqlite.BindValues));
-  }
-
-  private endReading(): void {
-    try {
-      this.reading?.finalize();
-    } catch {
-      // `finalize` repeats the error of the statement's last step, which `read` has thrown.
-    }
-    this.reading = null;
+  private all(sql: string, values: readonly Cell[] = []): Row[] {
+    return guarded(this.path, () => this.handle.prepare(sql).raw().all(values));
   }
 }
 
@@ -137,14 +180,14 @@ function guarded<T>(path: string, action: () => T): T {
   try {
     return action();
   } catch (cause) {
-    const { message } = cause as Error;
+    const { message, code = '' } = cause as Error & { code?: string };
     const text = `SQLite (${path}): ${message}`;
-    if (/is locked/.test(message)) {
-      throw new RetriableError(`${text}. If no program uses it, remove ${path}.lock`, { cause });
-    }
-    if (/disk is full/.test(message)) throw new RetriableError(text, { cause });
+    if (/^SQLITE_(BUSY|LOCKED|FULL)/.test(code)) throw new RetriableError(text, { cause });
+    if (/^SQLITE_CONSTRAINT_(FOREIGNKEY|PRIMARYKEY|TRIGGER|UNIQUE)/.test(code))
+      throw new ConflictError(text, { cause });
     const isData =
-      /constraint failed|mismatch|cannot store|no such (table|column)|has no column/.test(message);
+      /^SQLITE_(CONSTRAINT|MISMATCH|TOOBIG)/.test(code) ||
+      /no such (table|column)|has no column/.test(message);
     throw new (isData ? DataError : ConnectError)(text, { cause });
   }
 }

@@ -11,11 +11,18 @@ import {
 import { DataError } from '../../../data/errors.ts';
 import type { SinkRecord } from '../../../data/record.ts';
 import { primitiveSchema, structSchema } from '../../../data/schemas.ts';
-import type { Cell, Dialect, TableName } from '../dialect.ts';
+import { isPlaceholder, placeholderOf } from '../../sql/unavailable-value.ts';
+import { type Cell, type Dialect, type TableName, tableText } from '../dialect.ts';
 import { type ColumnMapping, mapColumn } from './column-types.ts';
-import { type SinkOptions, TOPIC_PLACEHOLDER } from './sink-options.ts';
+import type { SinkOptions } from './sink-options.ts';
+import type { TableNames } from './table-names.ts';
 
-export type SinkColumn = ColumnMapping & Field & { readonly isKey: boolean };
+export type SinkColumn = ColumnMapping &
+  Field & {
+    readonly isKey: boolean;
+    /** The value that means that the column is unchanged, or null. */
+    readonly placeholder: Value;
+  };
 
 /** The table and columns that records of one topic and schema write. Key columns come first. */
 export type TableShape = { readonly table: TableName; readonly columns: readonly SinkColumn[] };
@@ -25,6 +32,8 @@ export type Change = {
   readonly shape: TableShape;
   /** One cell for each column of the shape. */
   readonly cells: readonly Cell[];
+  /** The indexes of the cells that hold their column's placeholder, or null if there is none. */
+  readonly unavailable: readonly number[] | null;
   readonly record: SinkRecord;
 };
 
@@ -45,12 +54,18 @@ const PLANS_PER_TABLE_MAX = 16;
 export class ChangeMapper {
   private readonly options: SinkOptions;
   private readonly dialect: Dialect;
+  private readonly names: TableNames;
+  private readonly stringRow: Struct['schema'] | null;
   private readonly kafkaKey: Struct['schema'];
   private readonly plans = new Map<string, Plan[]>();
 
-  constructor(options: SinkOptions, dialect: Dialect) {
+  constructor(options: SinkOptions, dialect: Dialect, tableNames: TableNames) {
     this.options = options;
     this.dialect = dialect;
+    this.names = tableNames;
+    const text = primitiveSchema('string', { optional: true });
+    this.stringRow =
+      options.stringColumn === null ? null : structSchema([[options.stringColumn, text]]);
     const names =
       options.keyMode === 'kafka' && options.keyFields.length === 3
         ? options.keyFields
@@ -63,13 +78,7 @@ export class ChangeMapper {
   /** Returns null for a record that the settings skip. Throws `DataError` for one that cannot be written. */
   map(record: SinkRecord): Change | null {
     const { options } = this;
-    const { value } = record.value;
-    if (value !== null && !(value instanceof Struct)) {
-      throw new DataError(
-        'The JDBC sink needs a struct value with a schema. Use the Avro, Protobuf or JSON Schema converter, ' +
-          'or JsonConverter with schemas.enable=true.',
-      );
-    }
+    const value = this.structOf(record.value);
     const envelope =
       options.flavor === 'debezium' && value?.schema.name?.endsWith('.Envelope') ? value : null;
     const row = envelope === null ? value : (envelope.get('after') as Struct | null);
@@ -79,7 +88,7 @@ export class ChangeMapper {
       if (options.flavor === 'debezium') return null;
       throw new DataError('The record is a tombstone. Set delete.enabled=true to delete its row.');
     }
-    const table = this.tableOf(record.topic, envelope);
+    const table = this.names.tableOf(record, envelope);
     if (table === null && value === null) return null;
     if (table === null)
       throw new DataError('The table name needs the source block of a change event');
@@ -90,25 +99,31 @@ export class ChangeMapper {
       key?.schema ?? null,
       row?.schema ?? null,
     );
-    const cells = origins.map(({ column, isInKey, index }): Cell => {
+    let unavailable: number[] | null = null;
+    const cells = origins.map(({ column, isInKey, index }, position): Cell => {
       const holder = isInKey ? key!.value : row;
       const field =
         holder instanceof Struct ? holder.at(index, options.replacesNullWithDefault) : holder;
-      return field === null ? null : column.bind(field);
+      if (field === null) return null;
+      if (column.placeholder !== null && isPlaceholder(field, column.placeholder))
+        unavailable = [...(unavailable ?? []), position];
+      return column.bind(field);
     });
-    return { kind, shape, cells, record };
+    return { kind, shape, cells, unavailable, record };
   }
 
-  /** Returns null if the name needs a missing source block. A tombstone has none, but follows a delete event. */
-  private tableOf(topic: string, envelope: Struct | null): string | null {
-    const { tableFormat, flavor } = this.options;
-    const name = flavor === 'debezium' ? topic.replaceAll('.', '_') : topic;
-    const table = tableFormat.replaceAll(TOPIC_PLACEHOLDER, () => name);
-    if (flavor !== 'debezium' || !table.includes('${source.')) return table;
-    const source = envelope?.get('source') as Struct | undefined;
-    return source === undefined
-      ? null
-      : table.replace(/\$\{source\.(\w+)\}/g, (_, field) => String(source.get(field)));
+  private structOf({ schema, value }: Data): Struct | null {
+    if (value === null || value instanceof Struct) return value;
+    if (
+      schema?.type === 'string' &&
+      this.stringRow !== null &&
+      this.options.keyMode !== 'record_value'
+    )
+      return new Struct(this.stringRow, [value]);
+    throw new DataError(
+      'The JDBC sink needs a struct value with a schema. Use the Avro, Protobuf or JSON Schema converter, ' +
+        'or JsonConverter with schemas.enable=true.',
+    );
   }
 
   private keyOf({ key, origin, headers }: SinkRecord): Data | null {
@@ -137,21 +152,20 @@ export class ChangeMapper {
 
   private planOf(
     topic: string,
-    table: string,
+    table: TableName,
     key: Schema | null,
     row: Struct['schema'] | null,
   ): Plan {
-    const id = `${topic} ${table}`;
+    const id = `${topic} ${tableText(table)}`;
     const plans = this.plans.get(id) ?? [];
     let plan = plans.find((it) => schemasEqual(it.row, row) && schemasEqual(it.key, key));
     if (plan === undefined) {
       const origins = this.originsOf(topic, key, row);
-      const [name, schema = null] = this.fold(table).split('.').reverse();
       plan = {
         key,
         row,
         origins,
-        shape: { table: { schema, name: name! }, columns: origins.map((it) => it.column) },
+        shape: { table, columns: origins.map((it) => it.column) },
       };
       this.plans.set(id, [plan, ...plans].slice(0, PLANS_PER_TABLE_MAX));
     }
@@ -196,8 +210,11 @@ export class ChangeMapper {
   }
 
   private columnOf({ name, schema }: Field, isKey: boolean): SinkColumn {
+    // An inserted row has no earlier value that could be kept.
+    const keepsValues = !isKey && this.options.insertMode !== 'insert';
     try {
       return {
+        placeholder: keepsValues ? placeholderOf(schema, this.options.placeholder) : null,
         ...mapColumn(schema, isKey, this.dialect, this.options),
         name: this.fold(name),
         schema,

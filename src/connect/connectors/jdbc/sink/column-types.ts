@@ -1,4 +1,5 @@
 /** Maps a Connect schema to a column: its type in CREATE TABLE, and the form in which its values are bound. */
+import { shortestFloat } from '../../../../base/text/shortest-float.ts';
 import {
   LogicalName,
   type PrimitiveType,
@@ -11,6 +12,7 @@ import { DataError } from '../../../data/errors.ts';
 import { scaleOf } from '../../../data/schemas.ts';
 import {
   DAY_SECONDS,
+  formatDuration,
   fromMicros,
   fromMillis,
   parseDateTime,
@@ -26,6 +28,13 @@ export type ColumnMapping = { readonly type: string; bind(value: NonNullable<Val
 type TypeNames = readonly [postgres: string, mysql: string, sqlite: string];
 
 const UTC = new TimeZone('UTC');
+const FLOAT32_MAX = 2 ** 128 - 2 ** 104;
+/** Debezium writes an infinite date or timestamp as a number near the limit of its type. No real value comes close. */
+const INFINITE_INT32 = 2_146_000_000;
+const INFINITE_INT64 = 9_223_372_036_000_000_000n;
+/** The ends of the range of MySQL's types, which stand in for infinity outside of PostgreSQL. */
+const EARLIEST = parseDateTime('1000-01-01 00:00:00');
+const LATEST = parseDateTime('9999-12-31 23:59:59');
 
 const PRIMITIVE_TYPES: Readonly<Record<PrimitiveType, TypeNames>> = {
   int8: ['SMALLINT', 'TINYINT', 'INTEGER'],
@@ -92,6 +101,10 @@ export function mapColumn(
   const special = isDebezium ? mapDebeziumType(schema, dialect, options.zone) : null;
   if (special !== null) return special;
   const temporal = CONNECT_TEMPORALS.get(schema.name);
+  if (schema.name === LogicalName.date && dialect.kind !== 'sqlite') {
+    const toDay = (date: Date): SecondsAndMicros => options.dateZone.toLocal(ofDate(date));
+    return mapTemporal(['date', toDay], 0, dialect, UTC);
+  }
   if (temporal !== undefined)
     return mapTemporal(temporal, isDebezium ? 6 : 3, dialect, options.zone);
   if (schema.name === LogicalName.decimal) return mapDecimal(schema, isDebezium, dialect);
@@ -109,10 +122,27 @@ export function mapColumn(
     if (schema.type === 'string') type = isKey ? 'VARCHAR(256)' : isDebezium ? 'LONGTEXT' : type;
     else if (schema.type === 'bytes' && isDebezium && !isKey) type = 'LONGBLOB';
   }
-  if (schema.type === 'boolean') {
-    return { type, bind: dialect.kind === 'postgres' ? String : Number };
-  }
-  return { type, bind: schema.type === 'bytes' ? toBuffer : (value) => value as Cell };
+  return { type, bind: binderOf(schema.type, dialect) };
+}
+
+function binderOf(type: PrimitiveType, dialect: Dialect): ColumnMapping['bind'] {
+  if (type === 'bytes') return toBuffer;
+  if (type === 'float32' || type === 'float64') return floatBinder(type, dialect);
+  // SQLite's driver binds a number as a float, which a text column would store as `1.0`.
+  if (dialect.kind === 'sqlite' && type !== 'string') return (value) => BigInt(value as number);
+  if (type === 'boolean') return dialect.kind === 'postgres' ? String : Number;
+  return (value) => value as Cell;
+}
+
+function floatBinder(type: 'float32' | 'float64', { kind }: Dialect): ColumnMapping['bind'] {
+  return (value) => {
+    const float = value as number;
+    // SQLite would store NaN as NULL.
+    if (kind === 'mysql' ? !Number.isFinite(float) : kind === 'sqlite' && Number.isNaN(float))
+      throw new DataError(`The database cannot store the float ${float}`);
+    // The digits that a float32 gains as a float64 would show in a wider column. The largest would round out of range.
+    return type === 'float32' && Math.abs(float) < FLOAT32_MAX ? shortestFloat(float) : float;
+  };
 }
 
 function pick([postgres, mysql, sqlite]: TypeNames, { kind }: Dialect): string {
@@ -166,20 +196,72 @@ function mapArray(element: ColumnMapping): ColumnMapping {
   };
 }
 
-function mapDebeziumType({ name }: Schema, dialect: Dialect, zone: TimeZone): ColumnMapping | null {
+/** Returns 1 or -1 for Debezium's forms of infinity, and 0 for any other value. */
+function infinitySign(value: Value): number {
+  if (typeof value === 'string') return value === 'infinity' ? 1 : value === '-infinity' ? -1 : 0;
+  const number = value as number | bigint;
+  const limit = typeof value === 'bigint' ? INFINITE_INT64 : INFINITE_INT32;
+  return number >= limit ? 1 : number <= -limit ? -1 : 0;
+}
+
+function withInfinities(
+  { type, bind }: ColumnMapping,
+  kind: 'date' | 'timestamp',
+  dialect: Dialect,
+): ColumnMapping {
+  return {
+    type,
+    bind(value) {
+      const sign = infinitySign(value);
+      if (sign === 0) return bind(value);
+      if (dialect.kind === 'postgres') return sign > 0 ? 'infinity' : '-infinity';
+      return dialect[kind](sign > 0 ? LATEST : EARLIEST, UTC);
+    },
+  };
+}
+
+function mapDebeziumTemporal(temporal: Temporal, dialect: Dialect): ColumnMapping {
+  const [kind, toMoment] = temporal;
+  const mapping = mapTemporal(temporal, 6, dialect, UTC);
+  if (kind !== 'time') return withInfinities(mapping, kind, dialect);
+  // PostgreSQL has the time 24:00:00, and MySQL's TIME is a duration. Neither may wrap around at midnight.
+  const bind = (value: NonNullable<Value>): Cell => {
+    const moment = toMoment(value as never);
+    const isWithinDay = moment.seconds >= 0 && moment.seconds < DAY_SECONDS;
+    return isWithinDay || dialect.kind === 'sqlite' ? mapping.bind(value) : formatDuration(moment);
+  };
+  return { type: mapping.type, bind };
+}
+
+/** Debezium's bits are little-endian, without trailing zero bytes. A varying length is the largest int32. */
+function mapBits({ parameters }: Schema, { kind }: Dialect): ColumnMapping | null {
+  const length = Number(parameters?.['length']);
+  const bigEndian = (value: Value): Buffer => Buffer.from(value as Uint8Array).reverse();
+  if (kind === 'mysql' && length <= 64) return { type: `BIT(${length})`, bind: bigEndian };
+  if (kind !== 'postgres') return null;
+  const isFixed = length < 2 ** 31 - 1;
+  const bind = (value: Value): string =>
+    BigInt(`0x0${bigEndian(value).toString('hex')}`)
+      .toString(2)
+      .padStart(isFixed ? length : 0, '0');
+  return { type: isFixed ? `BIT(${length})` : 'BIT VARYING', bind };
+}
+
+function mapDebeziumType(schema: Schema, dialect: Dialect, zone: TimeZone): ColumnMapping | null {
+  const { name } = schema;
   const temporal = DEBEZIUM_TEMPORALS.get(name);
-  if (temporal !== undefined) return mapTemporal(temporal, 6, dialect, UTC);
+  if (temporal !== undefined) return mapDebeziumTemporal(temporal, dialect);
   const stringType = STRING_TYPES.get(name);
   if (stringType !== undefined) return { type: pick(stringType, dialect), bind: String };
   switch (name) {
-    case 'io.debezium.time.ZonedTimestamp':
-      return {
-        type: pick(['TIMESTAMPTZ', 'DATETIME(6)', 'NUMERIC'], dialect),
-        bind: (text) =>
-          String(text).endsWith('infinity')
-            ? String(text)
-            : dialect.timestamp(UTC.toInstant(parseDateTime(String(text))), zone),
-      };
+    case 'io.debezium.data.Bits':
+      return mapBits(schema, dialect);
+    case 'io.debezium.time.ZonedTimestamp': {
+      const type = pick(['TIMESTAMPTZ', 'DATETIME(6)', 'NUMERIC'], dialect);
+      const bind = (text: Value): Cell =>
+        dialect.timestamp(UTC.toInstant(parseDateTime(String(text))), zone);
+      return withInfinities({ type, bind }, 'timestamp', dialect);
+    }
     case 'io.debezium.time.ZonedTime':
       return {
         type: pick(['TIMETZ', 'TIME(6)', 'NUMERIC'], dialect),

@@ -9,19 +9,27 @@ import {
   unsupported,
 } from '../../../data/config.ts';
 import type { SinkPlugin } from '../../../data/plugin.ts';
+import { PLACEHOLDER_SETTING } from '../../sql/unavailable-value.ts';
 import { TimeZone } from '../../time-zone.ts';
-import { CONFLUENT_SETTINGS, CONFLUENT_VERSION, credentialsOf } from '../confluent-settings.ts';
+import {
+  CONFLUENT_OTHERS,
+  CONFLUENT_SETTINGS,
+  CONFLUENT_VERSION,
+  connectRetriesOf,
+  credentialsOf,
+} from '../confluent-settings.ts';
 import { checkConnectionUrl } from '../databases/connection.ts';
-import { filesOfJdbcUrl, parseJdbcUrl } from '../jdbc-url.ts';
+import { filesOfJdbcUrl, parseJdbcUrl } from '../url/jdbc-url.ts';
 import {
   checkKeyOptions,
+  commonOptions,
   INSERT_MODES,
   type SinkOptions,
   TOPIC_PLACEHOLDER,
 } from './sink-options.ts';
 import { openSinkTask } from './sink-task.ts';
 
-const definition = defineConfig({
+const SETTINGS = {
   ...CONFLUENT_SETTINGS,
   'insert.mode': setting.choice(INSERT_MODES, {
     default: 'insert',
@@ -63,21 +71,70 @@ const definition = defineConfig({
     check: atLeast(0),
     doc: 'The most rows in one statement.',
   }),
-  'table.types': tuning(setting.list({ default: ['TABLE'] })),
-  'max.retries': tuning(setting.int({ default: 10 })),
-  'retry.backoff.ms': tuning(setting.int({ default: 3000 })),
-  'trim.sensitive.log': tuning(setting.boolean({ default: false })),
-  'date.timezone': unsupported(setting.string({ default: 'DB_TIMEZONE' })),
+  'max.retries': setting.int({
+    default: 10,
+    check: atLeast(0),
+    doc: 'How often a row that conflicts with others is retried. If it is set, it also limits an outage.',
+  }),
+  'retry.backoff.ms': setting.int({
+    default: 3000,
+    check: atLeast(0),
+    doc: 'The least pause before a retry.',
+  }),
+  'trim.sensitive.log': setting.boolean({
+    default: false,
+    doc: "Whether errors omit the database's message, which can quote values.",
+  }),
+  'date.timezone': setting.choice(['UTC', 'DB_TIMEZONE'], {
+    default: 'UTC',
+    ignoreCase: true,
+    doc: 'With DB_TIMEZONE, a date is the day that db.timezone has at its midnight in UTC.',
+  }),
+  'string.output.value.column.name': setting.string({
+    default: 'record_value',
+    check: nonEmpty,
+    doc: 'The column of a value that is a string.',
+  }),
+  'unavailable.value.placeholder': PLACEHOLDER_SETTING,
+  'table.types': tuning(
+    setting.list({ default: ['TABLE'] }),
+    'The sink writes to the table or view that has the name.',
+  ),
   'timestamp.fields.list': unsupported(
     setting.list({ default: [] }),
     'Use the TimestampConverter transform.',
   ),
+};
+
+const definition = defineConfig(SETTINGS, {
+  ...CONFLUENT_OTHERS,
+  tuning: {
+    ...CONFLUENT_OTHERS.tuning,
+    'mssql.use.merge.holdlock': 'It applies only to SQL Server.',
+    'timestamp.precision.mode': 'It applies only to timestamp.fields.list, which is refused.',
+  },
+  foreign: [
+    'connection.ds.pool.size',
+    'database.hostname',
+    'include.key',
+    'insert.mode.databaselevel',
+    'plugin.name',
+    'slot.name',
+    'table.include.list',
+    'tombstones.on.delete',
+    'topic.prefix',
+  ],
 });
 type Config = ConfigOf<typeof definition>;
 
 function optionsOf(config: Config): SinkOptions {
   const whitelist = config['fields.whitelist'];
   return {
+    ...commonOptions(config.originals, {
+      setting: 'max.retries',
+      retries: config['max.retries'],
+      delayMs: config['retry.backoff.ms'],
+    }),
     flavor: 'confluent',
     insertMode: config['insert.mode'],
     keyMode: config['pk.mode'],
@@ -91,6 +148,11 @@ function optionsOf(config: Config): SinkOptions {
     replacesNullWithDefault: config['replace.null.with.default'],
     batchSize: config['batch.size'],
     zone: new TimeZone(config['db.timezone']),
+    dateZone: new TimeZone(config['date.timezone'] === 'UTC' ? 'UTC' : config['db.timezone']),
+    stringColumn: config['string.output.value.column.name'],
+    placeholder: config['unavailable.value.placeholder'],
+    hidesMessages: config['trim.sensitive.log'],
+    connectRetries: connectRetriesOf(config),
     includesField: (_topic, field) => whitelist.length === 0 || whitelist.includes(field),
   };
 }
@@ -103,7 +165,7 @@ const plugin: SinkPlugin<Config> = {
   files: (config) => filesOfJdbcUrl(config['connection.url'], credentialsOf(config)),
   config: definition,
   validate: async (config) => [
-    ...checkConnectionUrl(config['connection.url'], credentialsOf(config)),
+    ...checkConnectionUrl(config['connection.url'], credentialsOf(config), 'sink'),
     ...checkKeyOptions(optionsOf(config), 'pk.mode', 'pk.fields'),
   ],
   create: async (config, context) =>

@@ -9,18 +9,25 @@ import {
   unsupported,
 } from '../../../data/config.ts';
 import type { SinkPlugin } from '../../../data/plugin.ts';
+import { UNLIMITED_RETRIES } from '../../sql/failures.ts';
+import { sameReason } from '../../sql/same-reason.ts';
+import { PLACEHOLDER_SETTING } from '../../sql/unavailable-value.ts';
 import { checkTimeZone, TimeZone } from '../../time-zone.ts';
 import { checkConnectionUrl } from '../databases/connection.ts';
-import { filesOfJdbcUrl, type JdbcCredentials, parseJdbcUrl } from '../jdbc-url.ts';
+import { filesOfJdbcUrl, type JdbcCredentials, parseJdbcUrl } from '../url/jdbc-url.ts';
 import {
   checkKeyOptions,
+  commonOptions,
   INSERT_MODES,
   type SinkOptions,
   TOPIC_PLACEHOLDER,
 } from './sink-options.ts';
 import { openSinkTask } from './sink-task.ts';
 
-const definition = defineConfig({
+const ONE_CONNECTION = 'A task has one connection.';
+const USE_TRANSFORM = 'Rename topics and fields with a transform.';
+
+const SETTINGS = {
   'connection.url': setting.string({
     importance: 'HIGH',
     doc: 'A JDBC URL of PostgreSQL, MySQL or SQLite.',
@@ -104,25 +111,67 @@ const definition = defineConfig({
     check: atLeast(1),
     doc: 'The most rows in one statement.',
   }),
-  'use.reduction.buffer': tuning(setting.boolean({ default: false })),
-  'flush.max.retries': tuning(setting.int({ default: 5 })),
-  'flush.retry.delay.ms': tuning(setting.long({ default: 1000 })),
-  'connection.pool.min_size': tuning(setting.int({ default: 5 })),
-  'connection.pool.max_size': tuning(setting.int({ default: 32 })),
-  'connection.restart.on.errors': tuning(setting.boolean({ default: false })),
+  'flush.max.retries': setting.int({
+    default: 5,
+    check: atLeast(0),
+    doc: 'How often a row that conflicts with others is retried. If it is set, it also limits an outage.',
+  }),
+  'flush.retry.delay.ms': setting.long({
+    default: 1000,
+    check: atLeast(0),
+    doc: 'The least pause before a retry.',
+  }),
+  'unavailable.value.placeholder': PLACEHOLDER_SETTING,
+  'use.reduction.buffer': tuning(
+    setting.boolean({ default: false }),
+    'Applying every change of a key ends in the same row as applying the last.',
+  ),
+  'connection.pool.min_size': tuning(setting.int({ default: 5 }), ONE_CONNECTION),
+  'connection.pool.max_size': tuning(setting.int({ default: 32 }), ONE_CONNECTION),
+  'connection.restart.on.errors': tuning(
+    setting.boolean({ default: false }),
+    'The task always reconnects, and repeats the whole transaction. flush.max.retries limits that.',
+  ),
   'collection.naming.strategy': unsupported(
     setting.className({ default: 'io.debezium.sink.naming.DefaultCollectionNamingStrategy' }),
+    USE_TRANSFORM,
   ),
   'table.naming.strategy': unsupported(
     setting.className({ default: 'io.debezium.connector.jdbc.naming.DefaultTableNamingStrategy' }),
+    USE_TRANSFORM,
   ),
   'column.naming.strategy': unsupported(
     setting.className({ default: 'io.debezium.connector.jdbc.naming.DefaultColumnNamingStrategy' }),
+    USE_TRANSFORM,
   ),
   'collection.table.format': unsupported(
     setting.string({ default: null }),
     'Use collection.name.format.',
   ),
+};
+
+const definition = defineConfig(SETTINGS, {
+  tuning: {
+    '_*': 'The name marks a comment.',
+    ...sameReason(
+      ONE_CONNECTION,
+      'connection.pool.* connection.provider hibernate.agroal.* hibernate.c3p0.*',
+    ),
+    ...sameReason('The URL determines the dialect.', 'dialect.name hibernate.dialect'),
+    ...sameReason("It concerns Hibernate's log.", 'hibernate.show_sql hibernate.format_sql'),
+    'dialect.sqlserver.*': 'It applies only to SQL Server.',
+    'dialect.postgres.postgis.schema': 'It applies only to geometries, which the sink refuses.',
+    'dialect.postgres.unnest.insert.enabled': 'The sink always writes many rows in one statement.',
+    'cloud.events.schema.name.pattern': 'It applies only to CloudEvents, which the sink refuses.',
+  },
+  foreign: [
+    'auto.create',
+    'auto.evolve',
+    'max.retries',
+    'quote.sql.identifiers',
+    'retry.backoff.ms',
+  ],
+  unsupported: { 'hibernate.*': 'Use the parameters of connection.url.' },
 });
 type Config = ConfigOf<typeof definition>;
 
@@ -137,6 +186,11 @@ function optionsOf(config: Config): SinkOptions {
   const appliesTo = (topic: string): boolean =>
     included.some((it) => !it.includes(':') || it.startsWith(`${topic}:`));
   return {
+    ...commonOptions(config.originals, {
+      setting: 'flush.max.retries',
+      retries: config['flush.max.retries'],
+      delayMs: config['flush.retry.delay.ms'],
+    }),
     flavor: 'debezium',
     insertMode: config['insert.mode'],
     keyMode: config['primary.key.mode'],
@@ -151,6 +205,11 @@ function optionsOf(config: Config): SinkOptions {
     replacesNullWithDefault: false,
     batchSize: config['batch.size'],
     zone: new TimeZone(config['use.time.zone'] ?? config['database.time_zone']),
+    dateZone: new TimeZone('UTC'),
+    stringColumn: null,
+    placeholder: config['unavailable.value.placeholder'],
+    hidesMessages: false,
+    connectRetries: UNLIMITED_RETRIES,
     includesField: (topic, field) =>
       (!appliesTo(topic) || lists(included, topic, field)) &&
       !lists(config['field.exclude.list'], topic, field),
@@ -165,7 +224,7 @@ const plugin: SinkPlugin<Config> = {
   files: (config) => filesOfJdbcUrl(config['connection.url'], credentialsOf(config)),
   config: definition,
   validate: async (config) => [
-    ...checkConnectionUrl(config['connection.url'], credentialsOf(config)),
+    ...checkConnectionUrl(config['connection.url'], credentialsOf(config), 'sink'),
     ...checkKeyOptions(optionsOf(config), 'primary.key.mode', 'primary.key.fields'),
   ],
   create: async (config, context) =>

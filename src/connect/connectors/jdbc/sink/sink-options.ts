@@ -1,5 +1,7 @@
 /** What Confluent's and Debezium's JDBC sinks have in common, after their settings are parsed. */
-import type { Problem } from '../../../data/config.ts';
+import { parseList } from '../../../../base/text/config-def.ts';
+import type { Problem, RawConfig } from '../../../data/config.ts';
+import { type RetrySettings, UNLIMITED_RETRIES } from '../../sql/failures.ts';
 import type { TimeZone } from '../../time-zone.ts';
 
 export const INSERT_MODES = ['insert', 'upsert', 'update'] as const;
@@ -23,8 +25,39 @@ export type SinkOptions = {
   readonly replacesNullWithDefault: boolean;
   readonly batchSize: number;
   readonly zone: TimeZone;
+  /** The zone in which a `Date` value, which is midnight UTC, is read. */
+  readonly dateZone: TimeZone;
+  /** The column of a value that is a string, or null if such a value is an error. */
+  readonly stringColumn: string | null;
+  /** The value of `unavailable.value.placeholder`. */
+  readonly placeholder: string;
+  /** Whether the messages of the database, which can quote values, are kept out of logs and dead letters. */
+  readonly hidesMessages: boolean;
+  readonly connectRetries: RetrySettings;
+  /** For a row that conflicts with other rows. */
+  readonly conflictRetries: RetrySettings;
+  /** For a database that is down, overloaded or locked. */
+  readonly outageRetries: RetrySettings;
+  /** The topics that the connector lists. */
+  readonly topics: readonly string[];
+  /** False if a pattern selects the topics, and other tasks may have some that this one never sees. */
+  readonly knowsAllTopics: boolean;
   includesField(topic: string, field: string): boolean;
 };
+
+/** Returns the options that both sinks derive in the same way. The default of `retries` does not limit an outage. */
+export function commonOptions(
+  originals: RawConfig,
+  retries: RetrySettings,
+): Pick<SinkOptions, 'conflictRetries' | 'outageRetries' | 'topics' | 'knowsAllTopics'> {
+  const topics = parseList(originals['topics'] ?? '');
+  return {
+    conflictRetries: retries,
+    outageRetries: originals[retries.setting] ? retries : UNLIMITED_RETRIES,
+    topics,
+    knowsAllTopics: topics.length > 0 || Number(originals['tasks.max'] ?? 1) === 1,
+  };
+}
 
 /** Checks the combination of the key settings, whose names differ between the two sinks. */
 export function checkKeyOptions(

@@ -1,23 +1,34 @@
 /** Writes the records of each `put` in one transaction. Nothing is buffered, so whatever `put` accepted may be committed. */
-import { DataError } from '../../../data/errors.ts';
+import { DataError, RetriableError } from '../../../data/errors.ts';
 import type { SinkContext, SinkTask } from '../../../data/plugin.ts';
-import type { SinkRecord } from '../../../data/record.ts';
-import { Connection } from '../databases/connection.ts';
+import type { SinkRecord, TopicPartition } from '../../../data/record.ts';
+import { ConflictError, RetryLimit } from '../../sql/failures.ts';
+import { Connection, redacted } from '../databases/connection.ts';
 import type { Database } from '../databases/database.ts';
-import type { DatabaseAddress } from '../jdbc-url.ts';
+import { tableText } from '../dialect.ts';
+import type { DatabaseAddress } from '../url/jdbc-url.ts';
 import { type Change, ChangeMapper, type TableShape } from './changes.ts';
 import type { SinkOptions } from './sink-options.ts';
-import { type Batch, batchChanges, batchStatement } from './statements.ts';
+import { batchChanges, batchStatement, groupByTable, updateStatement } from './statements.ts';
 import { TableManager } from './table-manager.ts';
+import { TableNames } from './table-names.ts';
+import { Transaction, type Writer } from './transaction.ts';
 
 type Rejection = readonly [SinkRecord, DataError];
+
+/** The changes whose tables are ready, and the records that cannot be written. */
+type Prepared = {
+  readonly changes: readonly Change[];
+  readonly rejections: readonly Rejection[];
+  readonly writer: Writer;
+};
 
 export async function openSinkTask(
   address: DatabaseAddress,
   options: SinkOptions,
   context: SinkContext,
 ): Promise<SinkTask> {
-  const connection = new Connection(address, 'sink', context);
+  const connection = new Connection(address, 'sink', options.connectRetries, context);
   await connection.tryOpen();
   return new JdbcSinkTask(connection, options, context);
 }
@@ -26,46 +37,93 @@ class JdbcSinkTask implements SinkTask {
   private readonly connection: Connection;
   private readonly options: SinkOptions;
   private readonly context: SinkContext;
+  private readonly names: TableNames;
   private readonly mapper: ChangeMapper;
   private readonly tables: TableManager;
+  private readonly conflicts: RetryLimit;
+  private readonly outages: RetryLimit;
 
   constructor(connection: Connection, options: SinkOptions, context: SinkContext) {
     this.connection = connection;
     this.options = options;
     this.context = context;
-    this.mapper = new ChangeMapper(options, connection.dialect);
+    this.names = new TableNames(options, connection.dialect, connection.address);
+    this.mapper = new ChangeMapper(options, connection.dialect, this.names);
     this.tables = new TableManager(options, connection.dialect);
+    this.conflicts = new RetryLimit(options.conflictRetries, context.signal);
+    this.outages = new RetryLimit(options.outageRetries, context.signal);
+  }
+
+  async assigned(partitions: readonly TopicPartition[]): Promise<void> {
+    for (const { topic } of partitions) this.names.addConsumedTopic(topic);
   }
 
   async put(records: readonly SinkRecord[]): Promise<void> {
     if (records.length === 0) return;
-    try {
-      await this.connection.use((database) => this.write(database, records, false));
-    } catch (error) {
-      this.tables.reset();
-      if (!(error instanceof DataError)) throw error;
-      // The transaction was rolled back. The second attempt finds the records at fault.
-      await this.connection.use((database) => this.write(database, records, true));
-    }
+    const conflict = await this.write(records).catch((error) => {
+      if (error instanceof RetriableError) return this.outages.retry(this.shown(error));
+      throw this.shown(error);
+    });
+    this.outages.reset();
+    if (conflict !== null) return this.conflicts.retry(this.shown(conflict));
+    this.conflicts.reset();
   }
 
   async close(): Promise<void> {
     this.connection.close();
   }
 
-  /** With `isolates`, a `DataError` rejects only the records that cause it. Without, it fails the whole write. */
-  private async write(
+  /** Returns null, or a conflict that is worth another attempt. In that case nothing was written. */
+  private async write(records: readonly SinkRecord[]): Promise<ConflictError | null> {
+    try {
+      await this.connection.use((database) => this.writeAll(database, records));
+      return null;
+    } catch (error) {
+      this.tables.reset();
+      if (!(error instanceof DataError)) throw error;
+      // The transaction was rolled back. The second attempt finds the records at fault.
+      return this.connection.use((database) => this.writeAccepted(database, records));
+    }
+  }
+
+  private async writeAll(database: Database, records: readonly SinkRecord[]): Promise<void> {
+    const { changes, rejections, writer } = await this.prepare(database, records);
+    if (rejections[0] !== undefined) throw rejections[0][1];
+    const transaction = new Transaction(database, writer);
+    await transaction.run('BEGIN');
+    await writer.apply(groupByTable(changes));
+    await transaction.run('COMMIT');
+  }
+
+  private async writeAccepted(
     database: Database,
     records: readonly SinkRecord[],
-    isolates: boolean,
-  ): Promise<void> {
-    const rejections: Rejection[] = [];
-    const reject = (record: SinkRecord, error: unknown): void => {
-      if (!isolates || !(error instanceof DataError)) throw error;
-      rejections.push([record, error]);
-    };
-    // DDL comes first, because MySQL would commit the transaction before it.
+  ): Promise<ConflictError | null> {
+    const { changes, rejections, writer } = await this.prepare(database, records);
+    const transaction = new Transaction(database, writer);
+    const refusals = await transaction.beginWithAccepted(changes);
+    const conflict = refusals.find(([, error]) => error instanceof ConflictError);
+    if (conflict !== undefined && !this.conflicts.isUsedUp) {
+      await transaction.run('ROLLBACK');
+      return conflict[1];
+    }
+    const errors = new Map([
+      ...rejections,
+      ...refusals.map(([it, error]) => [it.record, error] as const),
+    ]);
+    // If errors are not tolerated, `reject` throws, and no record of this put is written.
+    for (const record of records) {
+      const error = errors.get(record);
+      if (error !== undefined) await this.context.reject(record, this.shown(error));
+    }
+    await transaction.run('COMMIT');
+    return null;
+  }
+
+  /** Runs the DDL ahead of the transaction, because MySQL would commit the transaction before it. */
+  private async prepare(database: Database, records: readonly SinkRecord[]): Promise<Prepared> {
     const changes: Change[] = [];
+    const rejections: Rejection[] = [];
     const namesByShape = new Map<TableShape, readonly string[]>();
     for (const record of records) {
       try {
@@ -78,40 +136,40 @@ class JdbcSinkTask implements SinkTask {
         namesByShape.set(shape, names);
         changes.push(change);
       } catch (error) {
-        reject(record, error);
+        if (!(error instanceof DataError)) throw error;
+        rejections.push([record, error]);
       }
     }
+    return { changes, rejections, writer: this.writerOf(database, namesByShape) };
+  }
 
-    const run = (sql: string): Promise<void> => database.execute({ sql, values: [] });
-    const apply = async (batch: Batch): Promise<void> => {
-      const names = namesByShape.get(batch[0].shape)!;
-      const statement = batchStatement(
-        batch,
-        names,
-        this.connection.dialect,
-        this.options.insertMode,
-      );
-      if (statement !== null) await database.execute(statement);
+  private writerOf(database: Database, namesByShape: Map<TableShape, readonly string[]>): Writer {
+    const { options, connection } = this;
+    const batches: Writer['batches'] = (changes) => batchChanges(changes, options);
+    const apply = async (changes: readonly Change[]): Promise<void> => {
+      for (const batch of batches(changes)) {
+        const [first] = batch;
+        const names = namesByShape.get(first.shape)!;
+        if (
+          first.kind === 'write' &&
+          (options.insertMode === 'update' || first.unavailable !== null)
+        ) {
+          const matched = await database.execute(updateStatement(first, names, connection.dialect));
+          if (matched > 0 || options.insertMode === 'update') continue;
+          this.context.log.warn(
+            `a new row of ${tableText(first.shape.table)} has Debezium's placeholder instead of a TOAST value; ` +
+              'give the source table REPLICA IDENTITY FULL',
+          );
+        }
+        await database.execute(
+          batchStatement(batch, names, connection.dialect, options.insertMode),
+        );
+      }
     };
-    // Halving a failed batch finds a few bad records among many with few statements.
-    const applyIsolated = async (batch: Batch): Promise<void> => {
-      await run('SAVEPOINT batch');
-      const failure = await apply(batch).catch((error: Error) => error);
-      if (failure !== undefined && !(failure instanceof DataError)) throw failure;
-      if (failure !== undefined) await run('ROLLBACK TO SAVEPOINT batch');
-      await run('RELEASE SAVEPOINT batch');
-      if (failure === undefined) return;
-      if (batch.length === 1) return reject(batch[0].record, failure);
-      const middle = batch.length >> 1;
-      for (const half of [batch.slice(0, middle), batch.slice(middle)])
-        await applyIsolated(half as unknown as Batch);
-    };
+    return { batches, apply };
+  }
 
-    await run('BEGIN');
-    for (const batch of batchChanges(changes, this.options))
-      await (isolates ? applyIsolated : apply)(batch);
-    // If errors are not tolerated, `reject` throws, and no record behind the bad one has been written.
-    for (const [record, error] of rejections) await this.context.reject(record, error);
-    await run('COMMIT');
+  private shown<E extends Error>(error: E): E {
+    return this.options.hidesMessages ? redacted(error, 'trim.sensitive.log') : error;
   }
 }

@@ -1,4 +1,5 @@
 /** Builds the SQL of the JDBC sink. Names are always quoted, and the values of records are always parameters. */
+import { BATCH_BYTES, rowBytes } from '../../sql/row-queue.ts';
 import { type Cell, type Dialect, quoteTable, type Statement, tableText } from '../dialect.ts';
 import type { Change, SinkColumn, TableShape } from './changes.ts';
 import type { SinkOptions } from './sink-options.ts';
@@ -6,47 +7,50 @@ import type { SinkOptions } from './sink-options.ts';
 /** SQLite's limit, which is the lowest of the three. */
 const PARAMETERS_MAX = 32_766;
 const ROWS_MAX = 1000;
-/** Well below MySQL's default `max_allowed_packet`. */
-const STATEMENT_BYTES_MAX = 4 * 1024 * 1024;
 
 /** Changes of one kind and shape that one statement applies. */
 export type Batch = readonly [Change, ...Change[]];
 
-/**
- * Groups changes by table, and within a table into batches of consecutive changes. The changes of a table keep their
- * order. An upsert contains a key only once, because PostgreSQL refuses to update a row twice in one statement.
- */
-export function batchChanges(changes: readonly Change[], options: SinkOptions): Batch[] {
-  type Open = { readonly batch: [Change, ...Change[]]; readonly keys: Set<unknown>; bytes: number };
-  const byTable = new Map<string, Open[]>();
+/** Reorders changes so that those of a table are consecutive, and keep their order. */
+export function groupByTable(changes: readonly Change[]): Change[] {
+  const byTable = new Map<string, Change[]>();
   for (const change of changes) {
-    const { kind, shape, cells } = change;
-    const table = tableText(shape.table);
-    const batches = byTable.get(table) ?? byTable.set(table, []).get(table)!;
-    const key = kind === 'write' && options.insertMode === 'upsert' ? keyOf(change) : undefined;
-    let open = batches.at(-1);
-    if (
-      open?.batch[0].shape === shape &&
-      open.batch[0].kind === kind &&
-      hasRoom(open.batch, options) &&
-      open.bytes < STATEMENT_BYTES_MAX &&
-      !open.keys.has(key)
-    ) {
-      open.batch.push(change);
-    } else {
-      open = { batch: [change], keys: new Set(), bytes: 0 };
-      batches.push(open);
-    }
-    if (key !== undefined) open.keys.add(key);
-    for (const cell of cells)
-      open.bytes += typeof cell === 'string' || cell instanceof Uint8Array ? cell.length : 8;
+    const table = tableText(change.shape.table);
+    (byTable.get(table) ?? byTable.set(table, []).get(table)!).push(change);
   }
-  return [...byTable.values()].flatMap((batches) => batches.map(({ batch }) => batch));
+  return [...byTable.values()].flat();
 }
 
-function hasRoom(batch: Batch, { insertMode, batchSize }: SinkOptions): boolean {
-  const [{ kind, cells }] = batch;
-  if (kind === 'write' && insertMode === 'update') return false;
+/**
+ * Groups consecutive changes into batches. An upsert contains a key only once, because PostgreSQL refuses to update a
+ * row twice in one statement.
+ */
+export function batchChanges(changes: readonly Change[], options: SinkOptions): Batch[] {
+  const batches: [Change, ...Change[]][] = [];
+  const keys = new Set<unknown>();
+  let bytes = 0;
+  for (const change of changes) {
+    const { kind, cells } = change;
+    const key = kind === 'write' && options.insertMode === 'upsert' ? keyOf(change) : undefined;
+    const open = batches.at(-1);
+    bytes += rowBytes(cells);
+    if (open && bytes <= BATCH_BYTES && !keys.has(key) && canJoin(open, change, options)) {
+      open.push(change);
+    } else {
+      batches.push([change]);
+      keys.clear();
+      bytes = rowBytes(cells);
+    }
+    if (key !== undefined) keys.add(key);
+  }
+  return batches;
+}
+
+function canJoin(batch: Batch, change: Change, { insertMode, batchSize }: SinkOptions): boolean {
+  const [{ kind, shape, cells, unavailable }] = batch;
+  if (change.shape !== shape || change.kind !== kind) return false;
+  if (kind === 'write' && (insertMode === 'update' || unavailable || change.unavailable))
+    return false;
   return batch.length < Math.min(batchSize, ROWS_MAX, Math.floor(PARAMETERS_MAX / cells.length));
 }
 
@@ -55,14 +59,14 @@ function keyOf({ shape, cells }: Change): unknown {
   return isSimple ? cells[0] : cells.filter((_, index) => shape.columns[index]!.isKey).join('\0');
 }
 
-/** `names` are the table's names for the columns of the batch's shape. Returns null if there is nothing to change. */
+/** `names` are the table's names for the columns of the batch's shape. `mode` is not `update`. */
 export function batchStatement(
   batch: Batch,
   names: readonly string[],
   dialect: Dialect,
   mode: SinkOptions['insertMode'],
-): Statement | null {
-  const [{ kind, shape, cells }] = batch;
+): Statement {
+  const [{ kind, shape }] = batch;
   const table = quoteTable(dialect, shape.table);
   const columns = names.map(dialect.quote);
   const keys = columns.filter((_, index) => shape.columns[index]!.isKey);
@@ -76,20 +80,31 @@ export function batchStatement(
   if (kind === 'truncate') return { sql: `DELETE FROM ${table}`, values };
   if (kind === 'delete')
     return { sql: `DELETE FROM ${table} WHERE (${keys.join(', ')}) IN (${rows()})`, values };
-  if (mode === 'update') {
-    if (others.length === 0) return null;
-    const assignments = others.map(
-      (name, index) => `${name} = ${bind(cells[keys.length + index]!)}`,
-    );
-    const conditions = keys.map((name, index) => `${name} = ${bind(cells[index]!)}`);
-    return {
-      sql: `UPDATE ${table} SET ${assignments.join(', ')} WHERE ${conditions.join(' AND ')}`,
-      values,
-    };
-  }
   const insert = `INSERT INTO ${table} (${columns.join(', ')}) VALUES ${rows()}`;
   return {
     sql: mode === 'upsert' ? `${insert} ${dialect.onConflict(keys, others)}` : insert,
+    values,
+  };
+}
+
+/** Updates the row with the change's key. The columns whose values are unavailable keep what they have. */
+export function updateStatement(
+  { shape, cells, unavailable }: Change,
+  names: readonly string[],
+  dialect: Dialect,
+): Statement {
+  const values: Cell[] = [];
+  const equation = (index: number): string =>
+    `${dialect.quote(names[index]!)} = ${dialect.placeholder(values.push(cells[index]!))}`;
+  const indexes = [...names.keys()];
+  const keys = indexes.filter((index) => shape.columns[index]!.isKey);
+  const changed = indexes.slice(keys.length).filter((index) => !unavailable?.includes(index));
+  // A statement that changes nothing still tells whether the row exists.
+  const last = dialect.quote(names.at(-1)!);
+  const assignments = changed.map(equation).join(', ') || `${last} = ${last}`;
+  const conditions = keys.map(equation).join(' AND ');
+  return {
+    sql: `UPDATE ${quoteTable(dialect, shape.table)} SET ${assignments} WHERE ${conditions}`,
     values,
   };
 }

@@ -77,7 +77,10 @@ export class TableManager {
     sql: string,
     column: SinkColumn,
   ): Promise<readonly string[]> {
-    const failure = await database.execute({ sql, values: [] }).catch((error: Error) => error);
+    const failure = await database.execute({ sql, values: [] }).then(
+      () => null,
+      (error: Error) => error,
+    );
     if (failure instanceof RetriableError) throw failure;
     const existing = await database.columnNames(table);
     if (nameIn(existing, column) !== undefined) return existing;

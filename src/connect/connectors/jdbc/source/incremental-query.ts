@@ -1,12 +1,14 @@
 /** The incrementing and timestamp modes: the query for new rows, and the offset of each row. */
 import { ConnectError, DataError } from '../../../data/errors.ts';
 import type { Flat } from '../../../data/record.ts';
+import { matchesAny } from '../../sql/name-patterns.ts';
 import { fromMillis, type SecondsAndMicros, toMillis } from '../../sql/temporal.ts';
 import type { TimeZone } from '../../time-zone.ts';
-import type { ResultColumn, Row } from '../databases/database.ts';
+import type { Database, ResultColumn, Row } from '../databases/database.ts';
 import type { Cell, Dialect, Statement } from '../dialect.ts';
+import { countOwnPlaceholders, replacePlaceholders } from '../placeholders.ts';
 import { readInstant, readInt64 } from './row-mapping.ts';
-import type { SourceConfig } from './source-config.ts';
+import { MAPPING_ENTRY, type SourceConfig } from './source-config.ts';
 import type { QuerySource } from './tables.ts';
 
 /** Throws unless a stored offset has the shape that the connector writes. */
@@ -33,64 +35,122 @@ function instantOf(offset: Flat | null): SecondsAndMicros {
   return nanos == null ? instant : { ...instant, micros: Math.floor(Number(nanos) / 1000) };
 }
 
+/** The columns by which a table or the query is read. */
+export type OffsetColumns = { readonly id: string | null; readonly times: readonly string[] };
+
+export async function findOffsetColumns(
+  feed: QuerySource,
+  config: SourceConfig,
+  database: Database,
+  dialect: Dialect,
+): Promise<OffsetColumns> {
+  const resolve = (name: string): string =>
+    config['quote.sql.identifiers'] === 'never' ? dialect.fold(name) : name;
+  const times = config.mode.includes('timestamp')
+    ? (mappedColumns(feed, config, 'timestamp.columns.mapping') ?? config['timestamp.column.name'])
+    : [];
+  if (!config.mode.includes('incrementing')) return { id: null, times: times.map(resolve) };
+  const named =
+    mappedColumns(feed, config, 'incrementing.column.mapping')?.[0] ??
+    config['incrementing.column.name'];
+  const id = named === '' ? await database.autoIncrementColumn(feed.table!) : resolve(named);
+  if (id !== null) return { id, times: times.map(resolve) };
+  throw new ConnectError(
+    `The table ${feed.table!.name} has no auto-increment column: set incrementing.column.name`,
+  );
+}
+
+/** Returns null if the mapping is empty, or if there is a query. */
+function mappedColumns(
+  { table, names }: QuerySource,
+  config: SourceConfig,
+  setting: 'incrementing.column.mapping' | 'timestamp.columns.mapping',
+): string[] | null {
+  if (table === undefined || config[setting].length === 0) return null;
+  const matches = config[setting]
+    .map((entry) => MAPPING_ENTRY.exec(entry)!)
+    .filter(([, pattern]) => names.some(matchesAny(pattern!)));
+  if (matches.length === 1) return matches[0]![2]!.split('|').map((it) => it.trim());
+  throw new ConnectError(
+    `The table ${names[0]} must match one entry of ${setting}, but it matches ${matches.length}`,
+  );
+}
+
 export class IncrementalQuery {
-  readonly usesTimestamps: boolean;
+  private readonly feed: QuerySource;
   private readonly idColumn: string | null;
   private readonly timeColumns: readonly string[];
   private readonly config: SourceConfig;
   private readonly dialect: Dialect;
   private readonly zone: TimeZone;
 
-  constructor(config: SourceConfig, dialect: Dialect, zone: TimeZone) {
-    const resolve = (name: string): string =>
-      config['quote.sql.identifiers'] === 'never' ? dialect.fold(name) : name;
-    this.usesTimestamps = config.mode.includes('timestamp');
-    this.idColumn = config.mode.includes('incrementing')
-      ? resolve(config['incrementing.column.name'])
-      : null;
-    this.timeColumns = this.usesTimestamps ? config['timestamp.column.name'].map(resolve) : [];
+  constructor(
+    feed: QuerySource,
+    columns: OffsetColumns,
+    config: SourceConfig,
+    dialect: Dialect,
+    zone: TimeZone,
+  ) {
+    this.feed = feed;
+    this.idColumn = columns.id;
+    this.timeColumns = columns.times;
     this.config = config;
     this.dialect = dialect;
     this.zone = zone;
   }
 
   /** Returns the query for the rows after `offset`. In the timestamp modes, the rows are older than `end`. */
-  statement(feed: QuerySource, offset: Flat | null, end: SecondsAndMicros): Statement {
+  statement(offset: Flat | null, end: SecondsAndMicros): Statement {
+    const { dialect, feed } = this;
+    const [criteria, values] = this.criteria(offset, end);
+    const ownCount = values.length === 0 ? 0 : countOwnPlaceholders(feed.select, dialect.kind);
+    if (ownCount > 0 && ownCount !== values.length) {
+      throw new ConnectError(
+        `The query ends in a comment and has ${ownCount} placeholders, ` +
+          `but mode=${this.config.mode} binds ${values.length} values`,
+      );
+    }
+    let number = 0;
+    const next = (): string => dialect.placeholder(++number);
+    // Unless the query binds the values itself, its `?` is an operator of PostgreSQL.
+    const select = replacePlaceholders(feed.select, dialect.kind, ownCount > 0 ? next : () => '?');
+    const where = ownCount > 0 ? '' : replacePlaceholders(criteria, dialect.kind, next);
+    // A line break ends a comment.
+    return { sql: `${select}\n${where} ${this.config['query.suffix']}`.trim(), values };
+  }
+
+  /** The values have the order of the Java connector's, on which a query with placeholders of its own relies. */
+  private criteria(offset: Flat | null, end: SecondsAndMicros): [sql: string, values: Cell[]] {
     const { dialect, zone } = this;
-    const values: Cell[] = [];
-    const bind = (value: Cell): string => dialect.placeholder(values.push(value));
     // A column may be qualified, as in `o.id`, when a custom query joins tables.
     const quote = (name: string): string => name.split('.').map(dialect.quote).join('.');
     const id = this.idColumn === null ? null : quote(this.idColumn);
     const lastId = BigInt(offset?.['incrementing'] ?? -1);
     const times = this.timeColumns.map(quote);
-    let criteria = '';
-    if (this.usesTimestamps) {
-      const time = dialect.comparable(
-        times.length === 1 ? times[0]! : `COALESCE(${times.join(', ')})`,
-      );
-      const start = dialect.timestamp(instantOf(offset), zone);
-      const isOld = `${time} < ${bind(dialect.timestamp(end, zone))}`;
-      criteria =
-        id === null
-          ? ` WHERE ${isOld} AND ${time} > ${bind(start)} ORDER BY ${time}`
-          : ` WHERE ${isOld} AND (${time} > ${bind(start)} OR ${time} = ${bind(start)} AND ${id} > ${bind(lastId)})` +
-            ` ORDER BY ${time}, ${id}`;
-    } else if (id !== null) {
-      criteria = ` WHERE ${id} > ${bind(lastId)} ORDER BY ${id}`;
-    }
-    return { sql: `${feed.select}${criteria} ${this.config['query.suffix']}`.trim(), values };
+    if (times.length === 0)
+      return id === null ? ['', []] : [`WHERE ${id} > ? ORDER BY ${id}`, [lastId]];
+    const time = dialect.comparable(
+      times.length === 1 ? times[0]! : `COALESCE(${times.join(', ')})`,
+    );
+    const [after, before] = [
+      dialect.timestamp(instantOf(offset), zone),
+      dialect.timestamp(end, zone),
+    ];
+    if (id === null) return [`WHERE ${time} > ? AND ${time} < ? ORDER BY ${time}`, [after, before]];
+    return [
+      `WHERE ${time} < ? AND (${time} = ? AND ${id} > ? OR ${time} > ?) ORDER BY ${time}, ${id}`,
+      [before, after, lastId, after],
+    ];
   }
 
   /** Checks the columns of a result, and returns the function that gives a row's offset: null in bulk mode. */
-  offsetReader(feed: QuerySource, columns: readonly ResultColumn[]): (row: Row) => Flat | null {
+  offsetReader(columns: readonly ResultColumn[]): (row: Row) => Flat | null {
     const ids = this.locate(
-      feed,
       columns,
       this.idColumn === null ? [] : [this.idColumn],
       /^(int|numeric|decimal)/,
     );
-    const times = this.locate(feed, columns, this.timeColumns, /^timestamp/);
+    const times = this.locate(columns, this.timeColumns, /^timestamp/);
     const firstOf = (row: Row, indexes: readonly number[]): NonNullable<Cell> => {
       for (const index of indexes) if (row[index] !== null) return row[index]!;
       throw new DataError(
@@ -104,12 +164,12 @@ export class IncrementalQuery {
   }
 
   private locate(
-    feed: QuerySource,
     columns: readonly ResultColumn[],
     names: readonly string[],
     types: RegExp,
   ): number[] {
-    const subject = feed.table === undefined ? 'the query' : `the table ${feed.table}`;
+    const { feed } = this;
+    const subject = feed.table === undefined ? 'the query' : `the table ${feed.table.name}`;
     const indexes = names.map((qualified) => {
       const name = qualified.split('.').at(-1)!;
       const exact = columns.findIndex((column) => column.name === name);

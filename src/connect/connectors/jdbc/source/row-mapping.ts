@@ -1,4 +1,5 @@
 /** Converts the rows of a query to structs, with the schemas of Confluent's JDBC source. */
+import { floorMod } from '../../../../base/text/java-date/calendar.ts';
 import { type Schema, Struct, type StructSchema, type Value } from '../../../data/data.ts';
 import { Decimal } from '../../../data/decimal.ts';
 import { DataError } from '../../../data/errors.ts';
@@ -29,6 +30,8 @@ import type { SourceConfig } from './source-config.ts';
 
 type Present = NonNullable<Cell>;
 type Mapping = readonly [schema: Schema, read: (cell: Present) => Value];
+
+const TRUE_CELLS: readonly Cell[] = ['t', 'true', '1', 1, 1n];
 
 export type RowMapping = {
   readonly columns: readonly ResultColumn[];
@@ -104,7 +107,7 @@ function mapColumn(
 ): Mapping {
   switch (type) {
     case 'boolean':
-      return [primitiveSchema(type), (cell) => cell === 't' || cell === 'true' || cell === 1];
+      return [primitiveSchema(type), (cell) => TRUE_CELLS.includes(cell)];
     case 'int8':
     case 'int16':
     case 'int32':
@@ -131,10 +134,7 @@ function mapColumn(
     case 'date':
       return [dateSchema(), (cell) => dateOf(Math.floor(readLocalMs(cell) / DAY_MS) * DAY_MS)];
     case 'time':
-      return [
-        timeSchema(),
-        (cell) => dateOf(((readTimeMs(cell, zone) % DAY_MS) + DAY_MS) % DAY_MS),
-      ];
+      return [timeSchema(), (cell) => dateOf(readTimeMs(cell, zone))];
     case 'timestamp':
       return mapTimestamp(config['timestamp.granularity'], zone);
   }
@@ -165,7 +165,12 @@ function readLocalMs(cell: Present): number {
 }
 
 function readTimeMs(cell: Present, zone: TimeZone): number {
-  return typeof cell === 'string' ? toMillis(zone.toInstant(parseTime(cell))) : Number(cell);
+  if (typeof cell !== 'string') return floorMod(Number(cell), DAY_MS);
+  const local = parseTime(cell);
+  if (toMillis(local) > DAY_MS) throw new DataError(`"${cell}" is not a valid time of day`);
+  const ms = toMillis(zone.toInstant(local));
+  // PostgreSQL and Connect both have the time 24:00:00.
+  return ms === DAY_MS && toMillis(local) === DAY_MS ? ms : floorMod(ms, DAY_MS);
 }
 
 function mapDecimal({ precision, scale }: ResultColumn): Mapping {

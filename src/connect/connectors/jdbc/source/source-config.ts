@@ -5,11 +5,14 @@ import {
   defineConfig,
   type Problem,
   setting,
-  tuning,
   unsupported,
 } from '../../../data/config.ts';
-import { patternsSetting } from '../../sql/name-patterns.ts';
-import { CONFLUENT_SETTINGS, type ConfluentConfig } from '../confluent-settings.ts';
+import { checkPatterns, patternsSetting } from '../../sql/name-patterns.ts';
+import {
+  CONFLUENT_OTHERS,
+  CONFLUENT_SETTINGS,
+  type ConfluentConfig,
+} from '../confluent-settings.ts';
 
 const MODES = ['bulk', 'incrementing', 'timestamp', 'timestamp+incrementing'] as const;
 const NUMERIC_MAPPINGS = ['none', 'precision_only', 'best_fit', 'best_fit_eager_double'] as const;
@@ -34,6 +37,10 @@ export type SourceConfig = ConfluentConfig & {
   readonly 'schema.pattern': string | null;
   readonly 'catalog.pattern': string | null;
   readonly query: string;
+  readonly 'query.masked': string | null;
+  readonly 'query.retry.attempts': number;
+  readonly 'incrementing.column.mapping': readonly string[];
+  readonly 'timestamp.columns.mapping': readonly string[];
   readonly 'query.suffix': string;
   readonly 'incrementing.column.name': string;
   readonly 'timestamp.column.name': readonly string[];
@@ -48,7 +55,19 @@ export type SourceConfig = ConfluentConfig & {
   readonly 'batch.max.rows': number;
 };
 
-export const sourceConfig: ConfigDefinition<SourceConfig> = defineConfig({
+/** An entry of a column mapping: a pattern of qualified table names, a colon, and one column or `[a|b]`. */
+export const MAPPING_ENTRY: RegExp = /^([^:]+?)\s*:\s*\[?([^[\]]+)\]?$/;
+
+function checkMapping(entries: readonly string[]): string | undefined {
+  for (const entry of entries) {
+    const pattern = MAPPING_ENTRY.exec(entry)?.[1];
+    const reason = pattern ? checkPatterns(pattern) : 'Expected pattern:column or pattern:[a|b]';
+    if (reason !== undefined) return reason;
+  }
+  return undefined;
+}
+
+const SETTINGS = {
   ...CONFLUENT_SETTINGS,
   mode: setting.choice(MODES, {
     importance: 'HIGH',
@@ -73,13 +92,17 @@ export const sourceConfig: ConfigDefinition<SourceConfig> = defineConfig({
   }),
   'catalog.pattern': setting.string({ default: null, doc: "A LIKE pattern of MySQL's databases." }),
   query: setting.string({ default: '', doc: 'A query to run instead of reading tables.' }),
+  'query.masked': setting.password({
+    default: null,
+    doc: 'A query whose text is kept out of logs and errors.',
+  }),
   'query.suffix': setting.string({
     default: '',
     doc: 'SQL to append to every query, such as a LIMIT.',
   }),
   'incrementing.column.name': setting.string({
     default: '',
-    doc: 'A strictly increasing integer column.',
+    doc: "A strictly increasing integer column. Default: a table's auto-increment column.",
   }),
   'timestamp.column.name': setting.list({
     default: [],
@@ -127,30 +150,66 @@ export const sourceConfig: ConfigDefinition<SourceConfig> = defineConfig({
     check: atLeast(1),
     doc: 'The most rows in one poll.',
   }),
-  'query.retry.attempts': tuning(setting.int({ default: -1 })),
-  'transaction.isolation.mode': unsupported(setting.string({ default: 'DEFAULT' })),
-  'timestamp.columns.mapping': unsupported(
-    setting.list({ default: [] }),
-    'Use timestamp.column.name.',
+  'query.retry.attempts': setting.int({
+    default: -1,
+    doc: 'The consecutive temporary failures after which the task fails. Below 1, there is no limit.',
+  }),
+  'timestamp.columns.mapping': setting.list({
+    default: [],
+    check: checkMapping,
+    doc: 'The timestamp columns of each table, as pattern:[a|b].',
+  }),
+  'incrementing.column.mapping': setting.list({
+    default: [],
+    check: checkMapping,
+    doc: 'The incrementing column of each table, as pattern:column.',
+  }),
+  'transaction.isolation.mode': unsupported(
+    setting.string({ default: 'DEFAULT' }),
+    'Each query is one transaction, and reads committed rows.',
   ),
-  'incrementing.column.mapping': unsupported(
-    setting.list({ default: [] }),
-    'Use incrementing.column.name.',
-  ),
+};
+
+export const sourceConfig: ConfigDefinition<SourceConfig> = defineConfig(SETTINGS, {
+  // The task configs have the last three.
+  implemented: [...CONFLUENT_OTHERS.implemented, 'tables', 'tables.fetched', 'task.count'],
+  tuning: {
+    ...CONFLUENT_OTHERS.tuning,
+    'max.buffer.size': 'The rows that are read ahead are bounded in bytes.',
+    'poll.linger.ms': 'Rows are passed on as soon as they arrive.',
+    'table.monitoring.startup.polling.limit.ms': 'Each task lists the tables itself.',
+    'engine.shutdown.timeout': 'The task has no threads to wait for.',
+  },
+  foreign: ['batch.size', 'buffer.memory', 'compression.type', 'linger.ms'],
+  unsupported: {
+    ...CONFLUENT_OTHERS.unsupported,
+    'table.include': 'Ignoring it would publish every table. Use table.include.list.',
+  },
 });
+
+/** Returns the custom query, or an empty string. */
+export function queryOf(config: SourceConfig): string {
+  return config['query.masked'] || config.query;
+}
 
 export function checkSourceConfig(config: SourceConfig): Problem[] {
   const problems: Problem[] = [];
   const require = (isMet: boolean, key: string, message: string): void => {
     if (!isMet) problems.push({ key, message });
   };
-  const { mode, query } = config;
-  for (const [part, key] of [
-    ['incrementing', 'incrementing.column.name'],
-    ['timestamp', 'timestamp.column.name'],
-  ] as const) {
-    require(!mode.includes(part) || config[key].length > 0, key, `mode=${mode} requires ${key}`);
-  }
+  const { mode } = config;
+  const query = queryOf(config);
+  const hasTimes = config['timestamp.column.name'].length > 0;
+  const mapsTimes = !query && config['timestamp.columns.mapping'].length > 0;
+  require(!mode.includes('timestamp') ||
+    hasTimes ||
+    mapsTimes, 'timestamp.column.name', `mode=${mode} requires timestamp.column.name`);
+  require(!mode.includes('incrementing') ||
+    !query ||
+    config['incrementing.column.name'] !==
+      '', 'incrementing.column.name', `With a query, mode=${mode} requires incrementing.column.name`);
+  require(!config.query ||
+    !config['query.masked'], 'query.masked', 'query and query.masked are mutually exclusive');
   const [whitelist, blacklist] = [
     config['table.whitelist'].length > 0,
     config['table.blacklist'].length > 0,

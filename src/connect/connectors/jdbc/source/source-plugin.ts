@@ -1,10 +1,11 @@
 import type { SourcePlugin } from '../../../data/plugin.ts';
-import { CONFLUENT_VERSION, credentialsOf } from '../confluent-settings.ts';
+import { CONFLUENT_VERSION, connectRetriesOf, credentialsOf } from '../confluent-settings.ts';
 import { Connection, checkConnectionUrl } from '../databases/connection.ts';
-import { filesOfJdbcUrl, parseJdbcUrl } from '../jdbc-url.ts';
+import { filesOfJdbcUrl, parseJdbcUrl } from '../url/jdbc-url.ts';
 import { checkOffset } from './incremental-query.ts';
 import { checkSourceConfig, type SourceConfig, sourceConfig } from './source-config.ts';
 import { JdbcSourceTask } from './source-task.ts';
+import { taskConfigsOf } from './tables.ts';
 
 const plugin: SourcePlugin<SourceConfig> = {
   kind: 'source',
@@ -17,10 +18,11 @@ const plugin: SourcePlugin<SourceConfig> = {
   exactlyOnce: ({ mode }) => mode.includes('incrementing'),
   async validate(config) {
     return [
-      ...checkConnectionUrl(config['connection.url'], credentialsOf(config)),
+      ...checkConnectionUrl(config['connection.url'], credentialsOf(config), 'source'),
       ...checkSourceConfig(config),
     ];
   },
+  taskConfigs: async (config, maxTasks) => taskConfigsOf(config, maxTasks),
   async alterOffsets(_config, positions) {
     for (const { offset } of positions) if (offset !== null) checkOffset(offset);
   },
@@ -28,6 +30,7 @@ const plugin: SourcePlugin<SourceConfig> = {
     const connection = new Connection(
       parseJdbcUrl(config['connection.url'], credentialsOf(config)),
       'source',
+      connectRetriesOf(config),
       context,
     );
     await connection.tryOpen();

@@ -3,24 +3,29 @@ import { isDeepStrictEqual } from 'node:util';
 import { nowMs } from '../../../../platform/real-time.ts';
 import { sleep } from '../../../../platform/timers.ts';
 import { NULL_DATA } from '../../../data/data.ts';
-import { DataError } from '../../../data/errors.ts';
+import { ConnectError, DataError, RetriableError } from '../../../data/errors.ts';
 import type { SourceContext, SourceTask } from '../../../data/plugin.ts';
 import type { Flat, Header, SourceRecord } from '../../../data/record.ts';
+import { RetryLimit, UNLIMITED_RETRIES } from '../../sql/failures.ts';
 import { fromMicros, fromMillis, type SecondsAndMicros, toMicros } from '../../sql/temporal.ts';
 import { TimeZone } from '../../time-zone.ts';
-import type { Connection } from '../databases/connection.ts';
+import { type Connection, redacted } from '../databases/connection.ts';
 import type { Cursor, Database, Row } from '../databases/database.ts';
-import { checkOffset, IncrementalQuery, timestampOffset } from './incremental-query.ts';
+import {
+  checkOffset,
+  findOffsetColumns,
+  IncrementalQuery,
+  timestampOffset,
+} from './incremental-query.ts';
 import { mapRows, type RowMapping, readInstant } from './row-mapping.ts';
-import type { SourceConfig } from './source-config.ts';
-import { customQuerySource, type QuerySource, tableSources } from './tables.ts';
+import { queryOf, type SourceConfig } from './source-config.ts';
+import { customQuerySource, type QuerySource, TableSelection } from './tables.ts';
 
 const NO_HEADERS: readonly Header[] = [];
-/** The fewest rows that are fetched in one round trip. */
-const FETCH_ROWS_MIN = 1000;
 
 type QuerySourceState = {
   readonly feed: QuerySource;
+  readonly query: IncrementalQuery;
   /** The offset of the last record that was read. The next query continues after it. */
   offset: Flat | null;
   dueMs: number;
@@ -40,7 +45,8 @@ export class JdbcSourceTask implements SourceTask {
   private readonly connection: Connection;
   private readonly context: SourceContext;
   private readonly zone: TimeZone;
-  private readonly progress: IncrementalQuery;
+  private readonly usesTimestamps: boolean;
+  private readonly retries: RetryLimit;
   private states = new Map<string, QuerySourceState>();
   private discoveryDueMs = 0;
   private scan: Scan | null = null;
@@ -51,7 +57,10 @@ export class JdbcSourceTask implements SourceTask {
     this.connection = connection;
     this.context = context;
     this.zone = new TimeZone(config['db.timezone']);
-    this.progress = new IncrementalQuery(config, connection.dialect, this.zone);
+    this.usesTimestamps = config.mode.includes('timestamp');
+    const attempts = config['query.retry.attempts'];
+    const limit = { setting: 'query.retry.attempts', retries: attempts - 1, delayMs: 0 };
+    this.retries = new RetryLimit(attempts > 0 ? limit : UNLIMITED_RETRIES, context.signal);
   }
 
   async poll(): Promise<SourceRecord[]> {
@@ -60,11 +69,14 @@ export class JdbcSourceTask implements SourceTask {
       if (this.ready.length === 0) {
         if (this.scan === null) await sleep(this.nextDueMs() - nowMs(), signal);
         this.ready = await this.connection.use((database) => this.fetch(database));
+        this.retries.reset();
       }
     } catch (error) {
       this.scan = null;
       if (signal.aborted) return [];
-      if (!(error instanceof DataError && (await this.forgetDroppedTables()))) throw error;
+      const shown = this.config['query.masked'] ? redacted(error as Error, 'query.masked') : error;
+      if (shown instanceof RetriableError) return this.retries.retry(shown);
+      if (!(shown instanceof DataError && (await this.forgetDroppedTables()))) throw shown;
     }
     return this.ready.splice(0, this.config['batch.max.rows']);
   }
@@ -92,28 +104,53 @@ export class JdbcSourceTask implements SourceTask {
     for (let left = this.states.size; left > 0; left--) {
       this.scan ??= await this.startScan(database);
       if (this.scan === null) break;
-      const records = await this.continueScan(this.scan);
-      if (records.length > 0) return records;
+      while (this.scan !== null) {
+        const records = await this.continueScan(this.scan);
+        if (records.length > 0) return records;
+      }
     }
     return [];
   }
 
   private async discover(database: Database): Promise<void> {
     const { config, connection } = this;
-    const feeds = config.query
-      ? [customQuerySource(config)]
-      : tableSources(await database.tables(), config, connection.address, connection.dialect);
-    if (feeds.length === 0) this.context.log.warn("no table matches the connector's settings");
+    const { dialect } = connection;
+    const feeds = queryOf(config) ? [customQuerySource(config)] : await this.findTables(database);
     const states = new Map<string, QuerySourceState>();
     for (const feed of feeds) {
-      const state = this.states.get(feed.select);
-      states.set(
-        feed.select,
-        state ?? { feed, offset: await this.firstOffset(database, feed), dueMs: 0, mapping: null },
-      );
+      let state = this.states.get(feed.select);
+      if (state === undefined) {
+        const columns = await findOffsetColumns(feed, config, database, dialect);
+        const query = new IncrementalQuery(feed, columns, config, dialect, this.zone);
+        const offset = await this.firstOffset(database, feed);
+        state = { feed, query, offset, dueMs: 0, mapping: null };
+      }
+      states.set(feed.select, state);
     }
     this.states = states;
     this.discoveryDueMs = nowMs() + config['table.poll.interval.ms'];
+  }
+
+  private async findTables(database: Database): Promise<QuerySource[]> {
+    const { taskId, log } = this.context;
+    const selection = new TableSelection(this.config, this.connection.address);
+    const tables = selection.choose(await database.tables());
+    const isFirst = this.discoveryDueMs === 0;
+    if (tables.length === 0) {
+      const message = "No table matches the connector's settings";
+      if (isFirst)
+        throw new ConnectError(
+          `${message}. Check its table lists, table.types and the user's privileges.`,
+        );
+      log.warn(message);
+    }
+    if (isFirst && taskId === 0) {
+      for (const name of selection.unmatched(tables))
+        log.warn(`table.whitelist has ${name}, which matches no table yet`);
+    }
+    return tables
+      .filter((it) => selection.isOfTask(it, taskId))
+      .map((it) => selection.sourceOf(it));
   }
 
   private async firstOffset(database: Database, feed: QuerySource): Promise<Flat | null> {
@@ -125,7 +162,7 @@ export class JdbcSourceTask implements SourceTask {
       return offset;
     }
     const initial = this.config['timestamp.initial'];
-    if (initial === null || !this.progress.usesTimestamps) return null;
+    if (initial === null || !this.usesTimestamps) return null;
     return timestampOffset(
       initial === -1 ? await this.databaseTime(database) : fromMillis(initial),
     );
@@ -133,7 +170,9 @@ export class JdbcSourceTask implements SourceTask {
 
   private async databaseTime(database: Database): Promise<SecondsAndMicros> {
     const cursor = await database.query({ sql: this.connection.dialect.now, values: [] });
-    const [row] = await cursor.read(2);
+    const [row] = await cursor.read();
+    // The connection is free only at the end of the result.
+    await cursor.read();
     return readInstant(row![0]!, this.zone);
   }
 
@@ -144,33 +183,32 @@ export class JdbcSourceTask implements SourceTask {
       if (each.dueMs <= (state?.dueMs ?? nowMs())) state = each;
     if (state === undefined) return null;
     const { feed } = state;
-    const now = this.progress.usesTimestamps ? await this.databaseTime(database) : fromMillis(0);
+    const now = this.usesTimestamps ? await this.databaseTime(database) : fromMillis(0);
     const end = fromMicros(
       toMicros(now) - BigInt(this.config['timestamp.delay.interval.ms']) * 1000n,
     );
-    const cursor = await database.query(this.progress.statement(feed, state.offset, end));
+    const cursor = await database.query(state.query.statement(state.offset, end));
 
     // Converters cache by the schema's identity, so unchanged columns keep their mapping.
     if (!isDeepStrictEqual(cursor.columns, state.mapping?.columns)) {
       this.warnOfSkippedColumns(feed, cursor);
-      state.mapping = mapRows(cursor.columns, feed.table, this.config, this.zone);
+      state.mapping = mapRows(cursor.columns, feed.table?.name, this.config, this.zone);
     }
-    return { state, cursor, offsetOf: this.progress.offsetReader(feed, cursor.columns), held: [] };
+    return { state, cursor, offsetOf: state.query.offsetReader(cursor.columns), held: [] };
   }
 
   private warnOfSkippedColumns(feed: QuerySource, { columns }: Cursor): void {
     const names = columns.filter(({ type }) => type === null).map(({ name }) => name);
     if (names.length === 0) return;
     this.context.log.warn(
-      `skipping columns of unsupported types in ${feed.table ?? 'the query'}: ${names.join(', ')}`,
+      `skipping columns of unsupported types in ${feed.table?.name ?? 'the query'}: ${names.join(', ')}`,
     );
   }
 
   private async continueScan(scan: Scan): Promise<SourceRecord[]> {
     const { state, cursor } = scan;
-    const count = Math.max(this.config['batch.max.rows'], FETCH_ROWS_MIN);
-    const fetched = await cursor.read(count);
-    const isLast = fetched.length < count;
+    const fetched = await cursor.read();
+    const isLast = fetched.length === 0;
     const rows = [...scan.held, ...fetched];
     const offsets = rows.map(scan.offsetOf);
     scan.held = isLast ? [] : rows.splice(-1);

@@ -1,91 +1,45 @@
 /** The tests that the JDBC connectors must pass on every database. */
-import { beforeEach, describe, expect, it } from 'vitest';
-import { confluentJdbcSink } from '../../../../src/connect/connectors/jdbc/sink/confluent-sink.ts';
-import { debeziumJdbcSink } from '../../../../src/connect/connectors/jdbc/sink/debezium-sink.ts';
-import { jdbcSource } from '../../../../src/connect/connectors/jdbc/source/source-plugin.ts';
-import { type Data, type Schema, Struct, type Value } from '../../../../src/connect/data/data.ts';
+import { describe, expect, it } from 'vitest';
+import type { Struct, Value } from '../../../../src/connect/data/data.ts';
 import { Decimal } from '../../../../src/connect/data/decimal.ts';
-import type { Flat, SourceRecord } from '../../../../src/connect/data/record.ts';
 import {
   dateSchema,
   decimalSchema,
   primitiveSchema,
-  structSchema,
   timeSchema,
   timestampSchema,
 } from '../../../../src/connect/data/schemas.ts';
-import { startSink, startSource } from './tasks.ts';
-
-export type TestDatabase = {
-  readonly kind: 'postgres' | 'mysql' | 'sqlite';
-  /** The connection settings of a new, empty database. */
-  create(): Promise<Record<string, string>>;
-  /** Runs statements in that database, and returns the last one's rows as text. */
-  sql(text: string): Promise<Record<string, string | null>[]>;
-};
-
-const INT = primitiveSchema('int32');
-const TEXT = primitiveSchema('string', { optional: true });
-const ITEM = structSchema([
-  ['id', INT],
-  ['name', TEXT],
-]);
-
-function struct(fields: Record<string, readonly [Schema, Value]>, name?: string): Data {
-  const schema = structSchema(
-    Object.entries(fields).map(([field, [it]]) => [field, it]),
-    { name },
-  );
-  return {
-    schema,
-    value: new Struct(
-      schema,
-      Object.values(fields).map(([, value]) => value),
-    ),
-  };
-}
-
-export function item(id: number, name?: string | null): { key: Data; value: Data } {
-  const value = name === undefined ? null : new Struct(ITEM, [id, name]);
-  return { key: { schema: INT, value: id }, value: { schema: value && ITEM, value } };
-}
-
-export const idOf = (record: SourceRecord): number =>
-  Number((record.value.value as Struct).get('id'));
-
-let database: TestDatabase;
-let connection: Record<string, string>;
-
-const sql = (text: string) => database.sql(text);
-const items = async () =>
-  (await sql('select id, name from items order by id')).map((it) => `${it['id']} ${it['name']}`);
-const sink = (config: object, tolerates = false) =>
-  startSink(confluentJdbcSink, { ...connection, ...config }, tolerates);
-const source = (config: object, offset?: (partition: Flat) => Flat | null) =>
-  startSource(
-    jdbcSource,
-    { ...connection, 'poll.interval.ms': '10', 'topic.prefix': 'db.', ...config },
-    offset,
-  );
-const timestampType = () => (database.kind === 'mysql' ? 'datetime(6)' : 'timestamp');
-const BY_KEY = {
-  'insert.mode': 'upsert',
-  'pk.mode': 'record_key',
-  'pk.fields': 'id',
-  'auto.create': 'true',
-};
-const BY_ID = { mode: 'incrementing', 'incrementing.column.name': 'id' };
+import {
+  BY_ID,
+  BY_KEY,
+  current,
+  debeziumSink,
+  INT,
+  idOf,
+  item,
+  items,
+  sink,
+  source,
+  sql,
+  struct,
+  TEXT,
+  type TestDatabase,
+  timestampType,
+  useDatabase,
+} from './fixture.ts';
+import { isolatesRefusals, keepsValues, namesTables, resolvesConflicts } from './sink-cases.ts';
+import { bindsPlaceholders, scales, selects } from './source-cases.ts';
 
 export function describeJdbc(name: string, target: TestDatabase): void {
   for (const [subject, tests] of Object.entries({
-    sink: [keepsTypes, writes, evolves, refuses, takesChangeEvents],
-    source: [reads, tracksTime],
+    sink: [
+      ...[keepsTypes, writes, evolves, refuses, takesChangeEvents],
+      ...[resolvesConflicts, isolatesRefusals, keepsValues, namesTables],
+    ],
+    source: [reads, tracksTime, selects, bindsPlaceholders, scales],
   })) {
     describe(`the JDBC ${subject} on ${name}`, () => {
-      beforeEach(async () => {
-        database = target;
-        connection = await target.create();
-      });
+      useDatabase(target);
       for (const define of tests) define();
     });
   }
@@ -111,8 +65,8 @@ function keepsTypes(): void {
       postgres: 'smallint real float8 boolean text text bytea numeric(9,2) date time timestamp',
       mysql: 'smallint float double boolean text text blob decimal(9,2) date time(3) datetime(3)',
       sqlite: 'smallint real double boolean text text blob decimal(9,2) date time timestamp',
-    }[database.kind].split(' ');
-    const quote = database.kind === 'mysql' ? '`' : '"';
+    }[current.kind].split(' ');
+    const quote = current.kind === 'mysql' ? '`' : '"';
     const columns = Object.keys(fields)
       .slice(1)
       .map((it, index) => `${quote}${it}${quote} ${types[index]}`);
@@ -126,7 +80,7 @@ function keepsTypes(): void {
       1,
     );
     const expected: Value[] = Object.values(fields).map(([, value]) => value);
-    if (database.kind === 'mysql') expected[4] = 1;
+    if (current.kind === 'mysql') expected[4] = 1;
     const values = (record!.value.value as Struct).values.map((it) =>
       it instanceof Uint8Array ? Uint8Array.from(it) : it,
     );
@@ -260,12 +214,7 @@ function takesChangeEvents(): void {
       const value = struct({ after, op: [TEXT, op] }, 'shop.items.Envelope');
       return { topic: 'shop.items', key: struct({ ID: [INT, id] }), value };
     };
-    const writer = await startSink(debeziumJdbcSink, {
-      ...connection,
-      'connection.username': connection['connection.user'] ?? '',
-      ...{ 'insert.mode': 'upsert', 'primary.key.mode': 'record_key', 'schema.evolution': 'basic' },
-      ...{ 'delete.enabled': 'true', 'truncate.enabled': 'true' },
-    });
+    const writer = await debeziumSink({ 'delete.enabled': 'true', 'truncate.enabled': 'true' });
     await writer.put(
       event('r', 1, 'a'),
       event('t', 0),
@@ -280,7 +229,7 @@ function takesChangeEvents(): void {
       sqlite: '1709210096789',
     };
     expect(await sql('select name, at from shop_items')).toEqual([
-      { name: 'd', at: at[database.kind] },
+      { name: 'd', at: at[current.kind] },
     ]);
   });
 }
@@ -305,7 +254,12 @@ function reads(): void {
     const first = await source(BY_ID);
     const { position } = (await first.take(2))[1]!;
     await first.stop();
-    const table = expect.stringMatching(database.kind === 'sqlite' ? /^items$/ : /^\w+\.items$/);
+    // These are the names under which Confluent's connector 10.9.7 stores its offsets.
+    const table = {
+      postgres: 'public.items',
+      mysql: `${current.name}.items`,
+      sqlite: 'items',
+    }[current.kind];
     expect(position).toEqual({ partition: { protocol: '1', table }, offset: { incrementing: 2n } });
     const second = await source(BY_ID, (partition) =>
       'protocol' in partition ? null : position.offset,
