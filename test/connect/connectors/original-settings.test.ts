@@ -2,9 +2,11 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import datagen from '../../../src/connect/connectors/datagen/index.ts';
+import { postgresSource } from '../../../src/connect/connectors/debezium/postgres/postgres-plugin.ts';
 import elasticsearch from '../../../src/connect/connectors/elasticsearch/index.ts';
 import file from '../../../src/connect/connectors/file/index.ts';
 import hdfs from '../../../src/connect/connectors/hdfs/index.ts';
+import jdbc from '../../../src/connect/connectors/jdbc/index.ts';
 import s3 from '../../../src/connect/connectors/s3/index.ts';
 import { pluginSettingStatus } from '../../../src/connect/core/framework-config.ts';
 
@@ -16,7 +18,7 @@ const ROWS = ['original-settings.tsv', 'usage.tsv']
   .flatMap((name) => readFileSync(`test/fixtures/connect/${name}`, 'utf8').split('\n'))
   .map((line) => line.split('\t'));
 
-it.each([...s3, ...hdfs, ...elasticsearch, ...file, ...datagen])(
+it.each([...s3, ...hdfs, ...elasticsearch, ...file, ...datagen, ...jdbc, postgresSource])(
   'each setting of $className is implemented, or refused or ignored with a reason',
   (plugin) => {
     const names = ROWS.filter(([className]) => className === plugin.className)

@@ -65,10 +65,12 @@ export async function untilUnlessFailed(
   });
 }
 
+/** Odradek's connector holds its slot during the snapshot, so the snapshot's transaction must have ended too. */
 export async function isStreaming(server: DatabaseServer, slot: string): Promise<boolean> {
   const rows =
     await server.sql(`select 1 from pg_replication_slots join pg_stat_replication on pid = active_pid
-    where slot_name = '${slot}' and state <> 'startup'`);
+    where slot_name = '${slot}' and state <> 'startup' and not exists (select 1 from pg_stat_activity
+      where datname = database and application_name = 'Odradek Connect' and backend_type = 'client backend' and xact_start is not null)`);
   return rows.length > 0;
 }
 

@@ -239,6 +239,14 @@ export const SCENARIOS: readonly Scenario[] = [
       'insert into computed values (1)',
     ],
   },
+  {
+    name: 'generated columns',
+    config: {},
+    setUp: `create table computed (id int primary key, twice int generated always as (id * 2) stored,
+        label text not null generated always as (lower(id::text)) stored);
+      insert into computed values (1)`,
+    changes: ['insert into computed values (2)'],
+  },
   items('several tables', {}, OTHER_TABLES),
   ...['avro', 'avro_unicode'].map((mode) => {
     const config = { 'schema.name.adjustment.mode': mode, 'field.name.adjustment.mode': mode };

@@ -9,11 +9,12 @@ import {
   type RawConfig,
   type Setting,
   setting,
-  tuning,
-  unsupported,
 } from '../../../data/config.ts';
 import { checkPatterns, patternsSetting } from '../../sql/name-patterns.ts';
-import { type PostgresAddress, SSL_MODES } from '../../sql/postgres-connection.ts';
+import type { PostgresAddress } from '../../sql/postgres-connection.ts';
+import { SSL_MODES } from '../../sql/postgres-tls.ts';
+import { PLACEHOLDER_SETTING } from '../../sql/unavailable-value.ts';
+import { OTHER_SETTINGS, UNIMPLEMENTED_SETTINGS } from './unimplemented-settings.ts';
 
 const SNAPSHOT_MODES = [
   'initial',
@@ -54,7 +55,14 @@ type Count =
   | 'max.queue.size'
   | 'heartbeat.interval.ms'
   | 'status.update.interval.ms'
-  | 'snapshot.delay.ms';
+  | 'snapshot.delay.ms'
+  | 'snapshot.lock.timeout.ms'
+  | 'streaming.delay.ms'
+  | 'max.queue.size.in.bytes'
+  | 'database.query.timeout.ms'
+  | 'errors.max.retries'
+  | 'retriable.restart.connector.wait.ms'
+  | `slot.${'max.retries' | 'retry.delay.ms'}`;
 type Flag =
   | 'tombstones.on.delete'
   | 'provide.transaction.metadata'
@@ -92,8 +100,8 @@ export type PostgresConfig = Readonly<
 const optional = (doc: string): Setting<string | null> => setting.string({ default: null, doc });
 const flag = (fallback: boolean, doc: string): Setting<boolean> =>
   setting.boolean({ default: fallback, doc });
-const absent = (advice?: string): Setting<string | null> =>
-  unsupported(setting.string({ default: null }), advice);
+const amount = (fallback: number, doc: string): Setting<number> =>
+  setting.long({ default: fallback, check: atLeast(0), doc });
 const matching = (pattern: RegExp, reason: string) => (text: string) =>
   pattern.test(text) ? undefined : reason;
 
@@ -107,7 +115,7 @@ const checkTopicPart = matching(
   'Only letters, digits, hyphens, dots and underscores are allowed',
 );
 
-export const postgresConfig: ConfigDefinition<PostgresConfig> = defineConfig({
+const SETTINGS = {
   'database.hostname': setting.string({
     check: nonEmpty,
     importance: 'HIGH',
@@ -141,7 +149,7 @@ export const postgresConfig: ConfigDefinition<PostgresConfig> = defineConfig({
   }),
   'database.sslrootcert': optional('A PEM file with the trusted certificates.'),
   'database.sslcert': optional("A PEM file with the client's certificate."),
-  'database.sslkey': optional("A PEM file with the client's key."),
+  'database.sslkey': optional("The client's key, as PEM, PKCS #8 or PKCS #12."),
   'database.sslpassword': setting.password({
     default: null,
     doc: "The password of the client's key.",
@@ -165,9 +173,6 @@ export const postgresConfig: ConfigDefinition<PostgresConfig> = defineConfig({
     check: checkTopicPart,
     doc: "The end of the transaction topic's name.",
   }),
-  'plugin.name': tuning(
-    mode(['decoderbufs', 'pgoutput'], 'Odradek uses pgoutput for both values.'),
-  ),
   'slot.name': setting.string({
     default: 'debezium',
     check: matching(
@@ -243,11 +248,12 @@ export const postgresConfig: ConfigDefinition<PostgresConfig> = defineConfig({
     default: [],
     doc: 'Tables whose snapshot has a query of its own.',
   }),
-  'snapshot.delay.ms': setting.long({
-    default: 0,
-    check: atLeast(0),
-    doc: 'A pause before the snapshot.',
-  }),
+  'snapshot.delay.ms': amount(0, 'A pause before the snapshot.'),
+  'snapshot.lock.timeout.ms': amount(
+    10_000,
+    'How long snapshot.locking.mode=shared waits for a lock.',
+  ),
+  'streaming.delay.ms': amount(0, 'A pause after the snapshot.'),
 
   'decimal.handling.mode': mode(
     ['precise', 'double', 'string'],
@@ -273,10 +279,7 @@ export const postgresConfig: ConfigDefinition<PostgresConfig> = defineConfig({
     ['warn', 'fail', 'skip'],
     'Unless it is fail, a value that cannot be converted becomes null.',
   ),
-  'unavailable.value.placeholder': setting.string({
-    default: '__debezium_unavailable_value',
-    doc: 'Stands for an unchanged TOAST value.',
-  }),
+  'unavailable.value.placeholder': PLACEHOLDER_SETTING,
   'schema.name.adjustment.mode': mode(ADJUSTMENTS, 'How schema names are made valid for Avro.'),
   'field.name.adjustment.mode': mode(ADJUSTMENTS, 'How field names are made valid for Avro.'),
 
@@ -315,52 +318,33 @@ export const postgresConfig: ConfigDefinition<PostgresConfig> = defineConfig({
     check: atLeast(1),
     doc: 'The number of buffered changes at which reading pauses.',
   }),
+  'max.queue.size.in.bytes': amount(
+    0,
+    'Lowers the 16 MiB of buffered changes at which reading pauses.',
+  ),
 
-  'poll.interval.ms': tuning(setting.long({ default: 500 })),
-  'snapshot.fetch.size': tuning(setting.int({ default: null })),
-  'snapshot.max.threads': tuning(setting.int({ default: 1 })),
-  'snapshot.isolation.mode': tuning(setting.string({ default: 'serializable' })),
-  'errors.max.retries': tuning(setting.int({ default: -1 })),
-  'slot.max.retries': tuning(setting.int({ default: 6 })),
+  'database.query.timeout.ms': amount(
+    600_000,
+    'How long the server may take to respond. 0 is no limit.',
+  ),
+  'errors.max.retries': setting.int({
+    default: -1,
+    check: atLeast(-1),
+    doc: 'How often the task reconnects in a row before it fails. -1 is no limit.',
+  }),
+  'retriable.restart.connector.wait.ms': amount(0, 'The least pause before the task reconnects.'),
+  'slot.max.retries': setting.int({
+    default: 6,
+    check: atLeast(0),
+    doc: 'The task fails if its slot is in use for this many times slot.retry.delay.ms.',
+  }),
+  'slot.retry.delay.ms': amount(10_000, 'See slot.max.retries.'),
+};
 
-  'signal.data.collection': absent('Signals and incremental snapshots need the Java connector.'),
-  'signal.enabled.channels': unsupported(setting.list({ default: ['source'] })),
-  'notification.enabled.channels': absent(),
-  converters: absent(),
-  'post.processors': absent(),
-  'column.propagate.source.type': absent(),
-  'datatype.propagate.source.type': absent(),
-  'replica.identity.autoset.values': absent('Run ALTER TABLE ... REPLICA IDENTITY instead.'),
-  'slot.stream.params': absent(),
-  'offset.mismatch.strategy': unsupported(setting.string({ default: 'no_validation' })),
-  'slot.seek.to.known.offset.on.start': unsupported(setting.boolean({ default: false })),
-  'slot.failover': unsupported(
-    setting.boolean({ default: false }),
-    'Create the slot with failover yourself.',
-  ),
-  'database.sslfactory': absent(),
-  'topic.heartbeat.name': absent(),
-  'include.schema.comments': unsupported(setting.boolean({ default: false })),
-  'xmin.fetch.interval.ms': unsupported(setting.long({ default: 0 })),
-  'snapshot.query.mode': unsupported(setting.string({ default: 'select_all' })),
-  'snapshot.tables.order.by.row.count': unsupported(setting.string({ default: 'disabled' })),
-  'event.processing.failure.handling.mode': unsupported(setting.string({ default: 'fail' })),
-  'guardrail.collections.limit.action': unsupported(setting.string({ default: 'warn' })),
-  'openlineage.integration.enabled': unsupported(setting.boolean({ default: false })),
-  'topic.naming.strategy': unsupported(
-    setting.className({ default: 'io.debezium.schema.SchemaTopicNamingStrategy' }),
-  ),
-  'transaction.metadata.factory': unsupported(
-    setting.className({
-      default: 'io.debezium.pipeline.txmetadata.DefaultTransactionMetadataFactory',
-    }),
-  ),
-  'sourceinfo.struct.maker': unsupported(
-    setting.className({
-      default: 'io.debezium.connector.postgresql.PostgresSourceInfoStructMaker',
-    }),
-  ),
-});
+export const postgresConfig: ConfigDefinition<PostgresConfig> = defineConfig(
+  { ...SETTINGS, ...UNIMPLEMENTED_SETTINGS },
+  OTHER_SETTINGS,
+);
 
 /** Checks the combinations of settings. */
 export function checkPostgresConfig(config: PostgresConfig): Problem[] {
@@ -369,21 +353,6 @@ export function checkPostgresConfig(config: PostgresConfig): Problem[] {
     const [include, key] = [`${kind}.include.list`, `${kind}.exclude.list`] as const;
     if (config[include] && config[key])
       problems.push({ key, message: `${include} and ${key} are mutually exclusive` });
-    for (const [former, current] of [
-      [`${kind}.whitelist`, include],
-      [`${kind}.blacklist`, key],
-    ] as const) {
-      if (config.originals[former])
-        problems.push({ key: current, message: `${former} was renamed to ${current}` });
-    }
-  }
-  // Debezium passes these properties to Java's driver. Ignoring them would weaken TLS without notice.
-  for (const name of Object.keys(config.originals)) {
-    if (/^(driver\.ssl|database\.ssl$)/.test(name))
-      problems.push({
-        key: 'database.sslmode',
-        message: `${name} is not implemented: use database.sslmode and the other database.ssl settings`,
-      });
   }
   const key = 'snapshot.select.statement.overrides';
   for (const table of config[key]) {
@@ -405,5 +374,6 @@ export function addressOf(config: PostgresConfig): PostgresAddress {
     sslCert: config['database.sslcert'],
     sslKey: config['database.sslkey'],
     sslPassword: config['database.sslpassword'],
+    responseTimeoutMs: config['database.query.timeout.ms'],
   };
 }

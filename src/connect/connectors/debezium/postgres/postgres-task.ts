@@ -1,17 +1,18 @@
 /** The task of Debezium's PostgreSQL source. After a retriable failure it reconnects, and resumes after its last record. */
 import { randomUUID } from 'node:crypto';
 import { type Backoff, backoffMs } from '../../../../base/backoff.ts';
-import { wallMs } from '../../../../platform/real-time.ts';
+import { nowMs, wallMs } from '../../../../platform/real-time.ts';
 import { sleep } from '../../../../platform/timers.ts';
-import { RetriableError } from '../../../data/errors.ts';
+import { ConnectError, RetriableError } from '../../../data/errors.ts';
 import type { SourceContext, SourceTask } from '../../../data/plugin.ts';
 import type { Flat, Position, SourceRecord } from '../../../data/record.ts';
+import { RetryLimit } from '../../sql/failures.ts';
 import { PostgresConnection } from '../../sql/postgres-connection.ts';
 import { ChangeEvents } from './events/change-events.ts';
 import { checkOffset, commitLsnOf } from './offsets.ts';
 import { addressOf, type PostgresConfig } from './postgres-config.ts';
 import { Session } from './replication/session.ts';
-import { dropSlot } from './replication/slot.ts';
+import { dropSlot, SlotInUseError } from './replication/slot.ts';
 
 const BACKOFF: Backoff = { initialMs: 100, maxMs: 5000 };
 const DROP_SLOT_TIMEOUT_MS = 10_000;
@@ -20,6 +21,9 @@ export class PostgresTask implements SourceTask {
   private readonly config: PostgresConfig;
   private readonly context: SourceContext;
   private readonly events: ChangeEvents;
+  private readonly retries: RetryLimit;
+  /** When the slot was first found in use, or null if the last attempt did not find that. */
+  private slotInUseSinceMs: number | null = null;
   private session: Session | null = null;
   private offset: Flat | null = null;
   private isFirst = true;
@@ -27,6 +31,15 @@ export class PostgresTask implements SourceTask {
   constructor(config: PostgresConfig, context: SourceContext) {
     this.config = config;
     this.context = context;
+    const retries = config['errors.max.retries'];
+    this.retries = new RetryLimit(
+      {
+        setting: 'errors.max.retries',
+        retries: retries < 0 ? Infinity : retries,
+        delayMs: config['retriable.restart.connector.wait.ms'],
+      },
+      context.signal,
+    );
     const warn = (message: string): void => context.log.warn(message);
     this.events = new ChangeEvents(config, {
       taskId: context.taskId,
@@ -42,7 +55,7 @@ export class PostgresTask implements SourceTask {
     if (this.offset !== null) checkOffset(this.offset);
     for (let failures = 1; this.session === null; failures++) {
       try {
-        this.session = await this.openSession();
+        this.session = await this.openSession().catch((error) => this.judge(error));
       } catch (error) {
         if (this.context.signal.aborted) return;
         if (!(error instanceof RetriableError)) throw error;
@@ -59,11 +72,12 @@ export class PostgresTask implements SourceTask {
       const records = await this.session.next();
       this.offset = records.at(-1)?.position.offset ?? this.offset;
       this.isFirst &&= records.length === 0;
+      this.retries.reset();
       return records;
     } catch (error) {
       this.closeSession();
       if (this.context.signal.aborted) return [];
-      throw error;
+      return this.judge(error);
     }
   }
 
@@ -77,6 +91,7 @@ export class PostgresTask implements SourceTask {
 
   async close(): Promise<void> {
     this.closeSession();
+    if (this.slotInUseSinceMs !== null) return;
     if (!this.config['slot.drop.on.stop'] || this.config['snapshot.mode'] === 'initial_only')
       return;
     const connection = await PostgresConnection.open(
@@ -92,11 +107,26 @@ export class PostgresTask implements SourceTask {
     const session = new Session({ config, context, events, offset, isFirst });
     try {
       await session.open();
+      this.slotInUseSinceMs = null;
       return session;
     } catch (error) {
       session.close();
       throw error;
     }
+  }
+
+  /** Throws the error, or one that fails the task if the settings allow no further attempt. */
+  private async judge(error: unknown): Promise<never> {
+    if (!(error instanceof RetriableError)) throw error;
+    if (!(error instanceof SlotInUseError)) {
+      this.slotInUseSinceMs = null;
+      return this.retries.retry(error);
+    }
+    // A stopped task releases its slot within milliseconds, so the attempts come sooner than in Debezium, for as long.
+    const { 'slot.max.retries': retries, 'slot.retry.delay.ms': delayMs } = this.config;
+    this.slotInUseSinceMs ??= nowMs();
+    if (nowMs() - this.slotInUseSinceMs < retries * delayMs) throw error;
+    throw new ConnectError(`${error.message} (slot.max.retries allows no further attempt)`);
   }
 
   private closeSession(): void {

@@ -1,5 +1,5 @@
-/** The values that stand in for a column's value: its default, and the placeholder of an unchanged TOAST value. */
-import { hasType, type Schema, type Value } from '../../../../data/data.ts';
+/** Translates the default of a column to the default of its schema. */
+import { hasType, type Value } from '../../../../data/data.ts';
 import type { ColumnDefinition } from './table-definition.ts';
 import type { TypeMapping } from './type-mapping.ts';
 
@@ -32,19 +32,4 @@ export function defaultOf({ type, defaultSql }: ColumnDefinition, mapping: TypeM
     // The literal has another type, which PostgreSQL casts. The schema then has no default.
     return null;
   }
-}
-
-/** Returns `unavailable.value.placeholder` in the form of a schema, or null if the schema cannot hold it. */
-export function placeholderOf(schema: Schema, setting: string): Value {
-  const isHex = setting.startsWith('hex:');
-  const bytes = isHex ? Buffer.from(setting.slice(4), 'hex') : Buffer.from(setting);
-  const text = bytes.toString();
-  if (schema.type === 'string') return text;
-  if (schema.type === 'bytes' && hasType(schema, bytes)) return bytes;
-  if (schema.type === 'map') return new Map([[text, text]]);
-  if (schema.type !== 'array') return null;
-  if (schema.values.type === 'int32' && !schema.values.name) return [...bytes];
-  if (schema.values.type === 'int64' && !schema.values.name) return [...bytes].map(BigInt);
-  const element = placeholderOf(schema.values, setting);
-  return element === null ? null : [element];
 }

@@ -10,9 +10,10 @@ import {
 import { DataError } from '../../../../data/errors.ts';
 import { structSchema } from '../../../../data/schemas.ts';
 import { compilePatterns, matchesAny, nameFilter } from '../../../sql/name-patterns.ts';
+import { placeholderOf } from '../../../sql/unavailable-value.ts';
 import type { PostgresConfig } from '../postgres-config.ts';
 import type { Tuple } from '../replication/pgoutput.ts';
-import { defaultOf, placeholderOf } from './column-defaults.ts';
+import { defaultOf } from './column-defaults.ts';
 import { maskOf } from './column-masks.ts';
 import { mapType, withSchema } from './column-types.ts';
 import { envelopeSchema } from './event-schemas.ts';

@@ -12,13 +12,13 @@ const TABLES = `
   WHERE relkind IN ('r', 'p') AND nspname !~ '^pg_' AND nspname <> 'information_schema' AND relname <> 'spatial_ref_sys'
   ORDER BY nspname COLLATE "C", relname COLLATE "C"`;
 
-/** pgoutput does not send generated columns, so snapshots omit them too. */
+/** A snapshot has the generated columns. The stream has them only if its relation messages do. */
 const COLUMNS = `
   SELECT attname, atttypid, atttypmod, attnotnull, pg_get_expr(adbin, adrelid),
     (SELECT array_position(indkey[:indnkeyatts - 1], attnum) FROM pg_index
      WHERE indrelid = attrelid AND (indisprimary OR indisreplident) ORDER BY indisprimary DESC LIMIT 1)
   FROM pg_attribute LEFT JOIN pg_attrdef ON adrelid = attrelid AND adnum = attnum
-  WHERE attrelid = $1 AND attnum > 0 AND NOT attisdropped AND attgenerated = '' ORDER BY attnum`;
+  WHERE attrelid = $1 AND attnum > 0 AND NOT attisdropped ORDER BY attnum`;
 
 /** Debezium treats an array of a domain as an unknown type, so its element is not reported. */
 const TYPE = `

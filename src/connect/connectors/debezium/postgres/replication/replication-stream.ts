@@ -29,11 +29,13 @@ const STATUS = { bytes: 39, writeLsnAt: 6, flushLsnAt: 14 } as const;
 export class ReplicationStream {
   private readonly connection: PostgresConnection;
   private readonly queueLengthMax: number;
+  private readonly queueBytesMax: number;
   private readonly statusTimer: NodeJS.Timeout;
   private readonly queue: LogEntry[] = [];
   private queueBytes = 0;
   /** The server has sent every transaction that committed before this LSN. */
   private sentLsn = 0n;
+  private isStarted = false;
   private failure: Error | null = null;
   private wake: (() => void) | null = null;
 
@@ -46,6 +48,11 @@ export class ReplicationStream {
   ) {
     this.connection = connection;
     this.queueLengthMax = config['max.queue.size'];
+    this.queueBytesMax = Math.min(config['max.queue.size.in.bytes'] || Infinity, QUEUE_BYTES_MAX);
+    connection.client.connection.once('replicationStart', () => {
+      this.isStarted = true;
+      this.notify();
+    });
     const publication = quoteText(quoteName(config['publication.name']));
     const options = `proto_version '1', publication_names ${publication}${hasMessages ? ", messages 'true'" : ''}`;
     const command = `START_REPLICATION SLOT ${quoteName(config['slot.name'])} LOGICAL ${formatLsn(fromLsn)} (${options})`;
@@ -67,13 +74,17 @@ export class ReplicationStream {
     return this.queue.length === 0 ? this.sentLsn : null;
   }
 
+  /** Resolves when this connection holds the slot. */
+  async started(): Promise<void> {
+    if (!this.isStarted && this.failure === null) await this.nextEvent();
+    if (!this.isStarted) throw this.failure;
+  }
+
   /** Returns up to `count` entries. It returns none if none arrives within `waitMs`. */
   async take(count: number, waitMs: number): Promise<LogEntry[]> {
     if (this.queue.length === 0 && this.failure === null) {
       const timer = setTimeout(() => this.wake?.(), waitMs);
-      await new Promise<void>((resolve) => {
-        this.wake = resolve;
-      });
+      await this.nextEvent();
       clearTimeout(timer);
     }
     // One turn of the event loop lets the socket deliver what it has, so that batches are large under load.
@@ -95,7 +106,7 @@ export class ReplicationStream {
   }
 
   private isFull(): boolean {
-    return this.queue.length >= this.queueLengthMax || this.queueBytes >= QUEUE_BYTES_MAX;
+    return this.queue.length >= this.queueLengthMax || this.queueBytes >= this.queueBytesMax;
   }
 
   private receive(chunk: Buffer): void {
@@ -120,6 +131,12 @@ export class ReplicationStream {
   private fail(error: Error): void {
     this.failure ??= error;
     this.notify();
+  }
+
+  private nextEvent(): Promise<void> {
+    return new Promise((resolve) => {
+      this.wake = resolve;
+    });
   }
 
   private notify(): void {

@@ -5,11 +5,12 @@ import { sleep } from '../../../../../platform/timers.ts';
 import { ConnectError } from '../../../../data/errors.ts';
 import type { TaskContext } from '../../../../data/plugin.ts';
 import type { Flat, SourceRecord } from '../../../../data/record.ts';
-import { PostgresConnection } from '../../../sql/postgres-connection.ts';
+import { PostgresConnection, sqlStateOf } from '../../../sql/postgres-connection.ts';
 import type { ChangeEvents } from '../events/change-events.ts';
 import { StreamEvents } from '../events/stream-events.ts';
 import {
   commitLsnOf,
+  formatLsn,
   isSlotAhead,
   isSnapshotIncomplete,
   type SnapshotPoint,
@@ -18,12 +19,23 @@ import {
 import { addressOf, type PostgresConfig } from '../postgres-config.ts';
 import { Catalog } from './catalog.ts';
 import { ReplicationStream } from './replication-stream.ts';
-import { createSlot, ensurePublication, findSlot, type Slot } from './slot.ts';
+import {
+  createSlot,
+  dropSlot,
+  ensurePublication,
+  type FoundSlot,
+  findLogEnd,
+  findSlot,
+  type Slot,
+  SlotInUseError,
+} from './slot.ts';
 import { Snapshot } from './snapshot.ts';
 
 const IDLE_POLL_MS = 1000;
 /** pgoutput sends logical decoding messages since PostgreSQL 14. */
 const MESSAGES_SINCE_VERSION = 140_000;
+/** SQLSTATEs: object_in_use, and duplicate_object if another connector has just created the slot. */
+const SLOT_TAKEN = ['55006', '42710'];
 
 export type SessionOptions = {
   readonly config: PostgresConfig;
@@ -39,13 +51,15 @@ export class Session {
   private readonly options: SessionOptions;
   private readonly connections: PostgresConnection[] = [];
   private stream: ReplicationStream | null = null;
+  /** The highest commit LSN that this session has resumed from or emitted. */
+  private reachedLsn = 0n;
   private batches: AsyncGenerator<SourceRecord[]> | null = null;
 
   constructor(options: SessionOptions) {
     this.options = options;
   }
 
-  /** When this resolves, the slot exists, so every later change will be captured. */
+  /** When this resolves, the session holds the slot, so every later change will be captured. */
   async open(): Promise<void> {
     const { config, events, offset, isFirst } = this.options;
     const mode = config['snapshot.mode'];
@@ -53,35 +67,45 @@ export class Session {
     if (config['database.initial.statements'])
       await sql.query(config['database.initial.statements']);
     const catalog = new Catalog(sql);
-    let isSnapshotDue =
-      offset === null || isSnapshotIncomplete(offset) || (mode === 'always' && isFirst);
-    let slot: Slot = { lsn: 0n, snapshotName: null };
-    let replication: PostgresConnection | null = null;
-    if (mode !== 'initial_only') {
-      replication = await this.connect(true);
-      const existing = await findSlot(sql, config['slot.name']);
-      isSnapshotDue ||= this.needsRecovery(existing, offset!);
-      await ensurePublication(
-        sql,
-        config,
-        (await catalog.tables()).filter((table) => events.captures(table)),
-      );
-      slot = existing ?? (await createSlot(replication, config['slot.name']));
-    }
     const snapshot = new Snapshot(sql, catalog, config, events);
-    const point =
-      isSnapshotDue && mode !== 'no_data' && mode !== 'never' ? await snapshot.begin(slot) : null;
-    this.batches = this.run({ sql, replication, catalog, slot, snapshot, point });
+    const startsAnew =
+      offset === null || isSnapshotIncomplete(offset) || (mode === 'always' && isFirst);
+    if (mode === 'initial_only') {
+      const point = startsAnew ? await snapshot.begin({ lsn: 0n, snapshotName: null }) : null;
+      this.batches = this.run({ sql, catalog, snapshot, point, changes: null });
+      return;
+    }
+    try {
+      const replication = await this.connect(true);
+      const { slot, hasGap } = await this.prepareSlot(sql, replication, catalog, startsAnew);
+      const isSnapshotDue = (startsAnew || hasGap) && mode !== 'no_data' && mode !== 'never';
+      const point = isSnapshotDue ? await snapshot.begin(slot) : null;
+      const isResuming = point === null && offset !== null && slot.snapshotName === null;
+      const start = isResuming
+        ? offset
+        : snapshotOffset(point ?? { lsn: slot.lsn, txId: 0n, timeMicros: 0n }, true);
+      // The stream starts ahead of the snapshot, so that no other connector can take the slot meanwhile.
+      await this.startStream(sql, replication, start);
+      const changes = new StreamEvents(events, config, start);
+      this.batches = this.run({ sql, catalog, snapshot, point, changes });
+    } catch (error) {
+      throw SLOT_TAKEN.includes(sqlStateOf(error)!)
+        ? new SlotInUseError(config['slot.name'])
+        : error;
+    }
   }
 
   async next(): Promise<SourceRecord[]> {
     const { done, value } = await this.batches!.next();
     if (done) await sleep(IDLE_POLL_MS, this.options.context.signal);
+    const offset = done ? null : value.at(-1)?.position.offset;
+    if (offset) this.reachedLsn = commitLsnOf(offset) ?? this.reachedLsn;
     return done ? [] : value;
   }
 
   confirm(lsn: bigint): void {
-    this.stream?.confirm(lsn);
+    // A higher LSN is that of an earlier session, perhaps on a server that has since been replaced.
+    if (lsn <= this.reachedLsn) this.stream?.confirm(lsn);
   }
 
   close(): void {
@@ -89,22 +113,74 @@ export class Session {
     for (const connection of this.connections.splice(0)) connection.close();
   }
 
+  /** `hasGap` means that a snapshot must replace changes which the slot cannot send. */
+  private async prepareSlot(
+    sql: PostgresConnection,
+    replication: PostgresConnection,
+    catalog: Catalog,
+    startsAnew: boolean,
+  ): Promise<{ readonly slot: Slot; readonly hasGap: boolean }> {
+    const { config, events } = this.options;
+    const name = config['slot.name'];
+    const found = await findSlot(sql, name);
+    const loss = this.findLoss(found, await findLogEnd(replication), startsAnew);
+    const recovers =
+      config['snapshot.mode'] === 'when_needed' || config['snapshot.mode'] === 'always';
+    if (loss !== null && !recovers) {
+      const reset = found?.isInvalidated ? 'drop the slot and reset' : 'reset';
+      throw new ConnectError(
+        `${loss}. To take a new snapshot, set snapshot.mode=when_needed, or ${reset} the connector's offsets.`,
+      );
+    }
+    const hasGap = loss !== null || (!startsAnew && this.isSlotPastOffset(found, recovers));
+    const captured = (await catalog.tables()).filter((table) => events.captures(table));
+    await ensurePublication(sql, config, captured);
+    if (found !== null && loss === null) return { slot: found, hasGap };
+    if (loss !== null) this.options.context.log.warn(`${loss}; taking a new snapshot`);
+    if (found !== null) await dropSlot(replication, name);
+    return { slot: await createSlot(replication, name), hasGap };
+  }
+
+  /** Returns why the stream cannot continue, or null. */
+  private findLoss(slot: FoundSlot | null, logEnd: bigint, startsAnew: boolean): string | null {
+    const { config, offset } = this.options;
+    const subject = `The replication slot ${config['slot.name']}`;
+    if (slot?.isInvalidated) return `${subject} has been invalidated, so changes are lost`;
+    if (startsAnew || (slot === null && config['slot.drop.on.stop'])) return null;
+    if (slot === null)
+      return `${subject} no longer exists, so the changes since the stored offset are lost`;
+    const lsn = commitLsnOf(offset!) ?? BigInt(offset!['lsn']!);
+    if (lsn <= logEnd) return null;
+    const [stored, end] = [lsn, logEnd].map(formatLsn);
+    return `The stored offset ${stored} is beyond the end of the server's log, ${end}, so the database was replaced`;
+  }
+
   /**
-   * Returns whether a snapshot must replace changes that the slot cannot send. A slot that is ahead of the offset counts,
-   * because a task may have stopped between replacing a lost slot and storing the first offset of its snapshot.
+   * Returns whether a snapshot is due because the slot starts after the offset. A task may have stopped between replacing
+   * a lost slot and storing the first offset of its snapshot.
    */
-  private needsRecovery(slot: Slot | null, offset: Flat): boolean {
-    const { config, context } = this.options;
-    if (slot !== null && !isSlotAhead(slot.lsn, offset)) return false;
-    if (config['snapshot.mode'] === 'when_needed' || config['snapshot.mode'] === 'always')
-      return true;
-    if (config['slot.drop.on.stop']) return false;
-    if (slot === null) throw lostSlotError(config);
+  private isSlotPastOffset(slot: Slot | null, recovers: boolean): boolean {
+    const { config, context, offset } = this.options;
+    if (slot !== null && !isSlotAhead(slot.lsn, offset!)) return false;
+    if (recovers || config['slot.drop.on.stop']) return recovers;
     // This is no failure, because Java's driver can advance a slot over log records of no interest.
     context.log.warn(
       `the replication slot ${config['slot.name']} is ahead of the stored offset; changes between the two are not captured`,
     );
     return false;
+  }
+
+  private async startStream(
+    sql: PostgresConnection,
+    replication: PostgresConnection,
+    start: Flat,
+  ): Promise<void> {
+    const [version] = await sql.rows('SHOW server_version_num');
+    const hasMessages = Number(version![0]) >= MESSAGES_SINCE_VERSION;
+    const fromLsn = commitLsnOf(start) ?? 0n;
+    this.reachedLsn = fromLsn;
+    this.stream = new ReplicationStream(replication, this.options.config, fromLsn, hasMessages);
+    await this.stream.started();
   }
 
   private async connect(isReplication: boolean): Promise<PostgresConnection> {
@@ -120,31 +196,19 @@ export class Session {
 
   private async *run({
     sql,
-    replication,
     catalog,
-    slot,
     snapshot,
     point,
+    changes,
   }: Opened): AsyncGenerator<SourceRecord[]> {
-    const { config, context, offset } = this.options;
+    const { config, context } = this.options;
     if (point !== null) {
       await sleep(config['snapshot.delay.ms'], context.signal);
       yield* snapshot.records(point);
+      if (changes !== null) await sleep(config['streaming.delay.ms'], context.signal);
     }
-    if (replication === null) return this.close();
-    const isResuming = point === null && offset !== null && slot.snapshotName === null;
-    const start = isResuming
-      ? offset
-      : snapshotOffset(point ?? { lsn: slot.lsn, txId: 0n, timeMicros: 0n }, true);
-    const [version] = await sql.rows('SHOW server_version_num');
-    const hasMessages = Number(version![0]) >= MESSAGES_SINCE_VERSION;
-    this.stream = new ReplicationStream(replication, config, commitLsnOf(start) ?? 0n, hasMessages);
-    yield* this.changes(
-      this.stream,
-      new StreamEvents(this.options.events, config, start),
-      sql,
-      catalog,
-    );
+    if (changes === null) return this.close();
+    yield* this.changes(this.stream!, changes, sql, catalog);
   }
 
   private async *changes(
@@ -182,18 +246,10 @@ export class Session {
 
 type Opened = {
   readonly sql: PostgresConnection;
-  /** Null if the connector only takes a snapshot. */
-  readonly replication: PostgresConnection | null;
   readonly catalog: Catalog;
-  readonly slot: Slot;
   readonly snapshot: Snapshot;
   /** Null if no snapshot is due. */
   readonly point: SnapshotPoint | null;
+  /** Null if the connector only takes a snapshot. */
+  readonly changes: StreamEvents | null;
 };
-
-function lostSlotError(config: PostgresConfig): ConnectError {
-  return new ConnectError(
-    `The replication slot ${config['slot.name']} no longer exists, so the changes since the stored offset are lost. ` +
-      "To take a new snapshot, reset the connector's offsets or set snapshot.mode=when_needed.",
-  );
-}

@@ -1,6 +1,6 @@
 /** Prepares the publication and the replication slot. */
 import { quoteName } from '../../../../../base/text/sql-quoting.ts';
-import { ConnectError } from '../../../../data/errors.ts';
+import { ConnectError, RetriableError } from '../../../../data/errors.ts';
 import { type PostgresConnection, sqlStateOf } from '../../../sql/postgres-connection.ts';
 import { parseLsn } from '../offsets.ts';
 import type { PostgresConfig } from '../postgres-config.ts';
@@ -8,6 +8,23 @@ import type { ListedTable } from './catalog.ts';
 
 /** `snapshotName` names the state of the database at `lsn`. Only a slot that was just created has one. */
 export type Slot = { readonly lsn: bigint; readonly snapshotName: string | null };
+
+/** `isInvalidated` means that the server has removed log or catalog rows which the slot needs. */
+export type FoundSlot = Slot & { readonly isInvalidated: boolean };
+
+/** Another connection reads the slot. It may be that of a stopped task, which the server has not noticed yet. */
+export class SlotInUseError extends RetriableError {
+  constructor(name: string) {
+    super(`The replication slot ${name} is in use. Each connector needs a slot.name of its own`);
+  }
+}
+
+/** The columns about invalidation depend on the server's version. */
+const FIND_SLOT = `
+  SELECT plugin, database = current_database(), confirmed_flush_lsn, active,
+    to_jsonb(s) @> '{"wal_status": "lost"}' OR to_jsonb(s) @> '{"conflicting": true}'
+      OR to_jsonb(s) ->> 'invalidation_reason' IS NOT NULL
+  FROM pg_replication_slots s WHERE slot_name = $1`;
 
 /** SQLSTATEs: duplicate_object and unique_violation. */
 const ALREADY_EXISTS = ['42710', '23505'];
@@ -55,13 +72,14 @@ export async function ensurePublication(
     });
 }
 
-export async function findSlot(connection: PostgresConnection, name: string): Promise<Slot | null> {
-  const [row] = await connection.rows(
-    'SELECT plugin, database = current_database(), confirmed_flush_lsn FROM pg_replication_slots WHERE slot_name = $1',
-    [name],
-  );
+/** Throws `SlotInUseError` for a slot that is being read. */
+export async function findSlot(
+  connection: PostgresConnection,
+  name: string,
+): Promise<FoundSlot | null> {
+  const [row] = await connection.rows(FIND_SLOT, [name]);
   if (row === undefined) return null;
-  const [plugin, isInDatabase, lsn] = row;
+  const [plugin, isInDatabase, lsn, isActive, isInvalidated] = row;
   if (isInDatabase !== 't')
     throw new ConnectError(
       `The replication slot ${name} belongs to another database: change slot.name`,
@@ -71,7 +89,14 @@ export async function findSlot(connection: PostgresConnection, name: string): Pr
       `The replication slot ${name} uses ${plugin}, but Odradek reads only pgoutput: change slot.name`,
     );
   }
-  return { lsn: parseLsn(lsn ?? '0/0'), snapshotName: null };
+  if (isActive === 't') throw new SlotInUseError(name);
+  return { lsn: parseLsn(lsn ?? '0/0'), snapshotName: null, isInvalidated: isInvalidated === 't' };
+}
+
+/** Returns the end of the server's log. */
+export async function findLogEnd(replication: PostgresConnection): Promise<bigint> {
+  const [row] = await replication.rows('IDENTIFY_SYSTEM');
+  return parseLsn(row![2]!);
 }
 
 /** The exported snapshot can be imported until the replication connection runs its next command. */

@@ -12,9 +12,6 @@ import type { Tuple } from './pgoutput.ts';
 import { quoteTable, type Slot } from './slot.ts';
 
 const OVERRIDES = 'snapshot.select.statement.overrides';
-const FIRST_FETCH_ROWS = 64;
-/** The size that a fetch aims at, so that wide rows do not fill the memory. */
-const FETCH_CHARS = 8 * 1024 * 1024;
 
 type PendingRow = { readonly table: TableMapping; readonly row: Tuple; marker: SnapshotMarker };
 
@@ -56,6 +53,9 @@ export class Snapshot {
   async *records(point: SnapshotPoint): AsyncGenerator<SourceRecord[]> {
     const tables = await this.chooseTables();
     if (this.config['snapshot.locking.mode'] === 'shared' && tables.length > 0) {
+      await this.connection.query(
+        `SET LOCAL lock_timeout = ${this.config['snapshot.lock.timeout.ms']}`,
+      );
       await this.connection.query(`LOCK ${tables.map(quoteTable).join(', ')} IN ACCESS SHARE MODE`);
     }
     // The latest row is held back until it is known whether it is the last one of its table, or of the snapshot.
@@ -103,18 +103,17 @@ export class Snapshot {
         ? `SELECT ${needed.join(', ')} FROM ${quoteTable(listed)}`
         : config.originals[`${OVERRIDES}.${name}`];
     await connection.query(`DECLARE snapshot NO SCROLL CURSOR FOR ${select}`);
-    for (let count = Math.min(FIRST_FETCH_ROWS, config['max.batch.size']); ; ) {
-      const { rows, fields } = await connection.query(`FETCH ${count} FROM snapshot`);
-      const positions = table.columnNames.map((column) =>
-        fields.findIndex((field) => field.name === column),
-      );
-      yield name === undefined
-        ? rows
-        : rows.map((row) => positions.map((position) => row[position] ?? null));
-      if (rows.length < count) break;
-      let chars = 1;
-      for (const row of rows) for (const text of row) chars += text?.length ?? 0;
-      count = Math.min(config['max.batch.size'], Math.ceil((count * FETCH_CHARS) / chars));
+    const { fields } = await connection.query('FETCH 0 FROM snapshot');
+    const positions = table.columnNames.map((column) =>
+      fields.findIndex((field) => field.name === column),
+    );
+    for await (const fetched of connection.fetchAll('snapshot')) {
+      while (fetched.length > 0) {
+        const rows = fetched.splice(0, config['max.batch.size']);
+        yield name === undefined
+          ? rows
+          : rows.map((row) => positions.map((position) => row[position] ?? null));
+      }
     }
     await connection.query('CLOSE snapshot');
   }
