@@ -7,7 +7,7 @@ import type { Socket } from 'node:net';
 import { ZERO_UUID } from '../base/uuid.ts';
 import { sleep, waitAtMost } from '../platform/timers.ts';
 import type { Api } from '../protocol/api.ts';
-import { DEFAULT_PORT } from '../protocol/config/endpoints.ts';
+import { DEFAULT_HOST, DEFAULT_PORT } from '../protocol/config/endpoints.ts';
 import { ErrorCode, isRetriable } from '../protocol/error-codes.ts';
 import type { DescribeClusterResponse } from '../protocol/generated/describe-cluster.ts';
 import { describeCluster } from '../protocol/generated/describe-cluster.ts';
@@ -462,12 +462,20 @@ function sortedByPartition(topic: MetadataResponseTopic): MetadataResponseTopic 
   return { ...topic, partitions };
 }
 
+/** `host`, `host:port` or `[IPv6]:port`. As in Java's client, a prefix such as `PLAINTEXT://` has no effect. */
+const BOOTSTRAP_SERVER =
+  /^(?:[\w%.-]*:\/\/)?(?:\[([0-9a-zA-Z:.%]+)\]|([^:/[\]\s]+))(?::([0-9]+))?$/;
+
+/** Parses a comma-separated list of addresses. A number alone is a port on this machine. */
 export function parseBootstrapServers(text: string): Address[] {
-  return text.split(',').map((entry) => {
-    const match = /^\s*(?:\[([0-9a-zA-Z:.%]+)\]|([^:[\]\s]+))(?::([0-9]+))?\s*$/.exec(entry);
+  return text.split(',').map((untrimmed) => {
+    const entry = untrimmed.trim();
+    const match = BOOTSTRAP_SERVER.exec(
+      /^[0-9]+$/.test(entry) ? `${DEFAULT_HOST}:${entry}` : entry,
+    );
     const port = Number(match?.[3] ?? DEFAULT_PORT);
     if (match === null || port < 1 || port > 65535) {
-      throw new KafkaError(`${entry.trim()} is not a valid broker address: expected host:port`);
+      throw new KafkaError(`${entry} is not a valid broker address: expected host:port`);
     }
     return { host: match[1] ?? match[2]!, port };
   });

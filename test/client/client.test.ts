@@ -21,13 +21,16 @@ describe('bootstrap servers', () => {
         { host: 'b', port: 1 },
       ],
     ],
+    ['PLAINTEXT://localhost:9093', [{ host: 'localhost', port: 9093 }]],
+    ['SASL_SSL://[::1]:9093', [{ host: '::1', port: 9093 }]],
+    ['24100', [{ host: '127.0.0.1', port: 24100 }]],
     ['[::1]:9093', [{ host: '::1', port: 9093 }]],
     ['[fe80::1%eth0]', [{ host: 'fe80::1%eth0', port: 9092 }]],
   ];
   for (const [text, expected] of cases) {
     it(text, () => expect(parseBootstrapServers(text)).toEqual(expected));
   }
-  for (const text of ['', 'a:b', 'a:0', 'a:70000', '::1:9092', 'http://a:1']) {
+  for (const text of ['', 'a:b', 'a:0', 'a:70000', '::1:9092', 'PLAINTEXT://:1', '70000']) {
     it(`rejects the bootstrap servers ${JSON.stringify(text)}`, () => {
       expect(() => parseBootstrapServers(text)).toThrow('is not a valid broker address');
     });
