@@ -5,7 +5,9 @@
 import { unreachable } from '../base/assert.ts';
 import type { SnapshotPeriod } from '../base/data-age.ts';
 import { isInternalTopic } from '../base/internal-topics.ts';
+import { type CreateTopicsRequest, createTopics } from '../protocol/generated/create-topics.ts';
 import type { StateSeenByClients } from './core/controller/bump-after-restore.ts';
+import { NO_TICKET } from './node/response-queue.ts';
 import type { Parts } from './parts.ts';
 
 export type Intervention =
@@ -29,6 +31,8 @@ export type Intervention =
   | { readonly kind: 'standStill'; readonly standstills: readonly SnapshotPeriod[] }
   /** Fires all group timers, such as session timeouts, that are due by `atMs`. */
   | { readonly kind: 'expireSessions'; readonly atMs: number; readonly wallMs: number }
+  /** Creates topics as this node itself, whatever its listeners require. The response goes to `ownTopicCreations`. */
+  | { readonly kind: 'createTopics'; readonly request: CreateTopicsRequest }
   /** Reports a jump of the wall clock. */
   | { readonly kind: 'followClock'; readonly wallMs: number };
 
@@ -71,6 +75,9 @@ export function intervene(broker: Parts, intervention: Intervention): void {
     case 'expireSessions':
       expireSessions(broker, intervention.atMs, intervention.wallMs);
       return;
+    case 'createTopics':
+      createOwnTopics(broker, intervention.request);
+      return;
     case 'followClock':
       logs.onClockSet(nowMs);
       groups.onClockSet(nowMs, intervention.wallMs);
@@ -90,6 +97,11 @@ function forgetProducers({ logs }: Parts): void {
   for (const log of logs.logs()) {
     if (!isInternalTopic(log.topic)) log.producers.removeExpired(Infinity);
   }
+}
+
+function createOwnTopics({ channel, tickets }: Parts, request: CreateTopicsRequest): void {
+  const ticket = tickets.open(NO_TICKET, { kind: 'ownTopicCreation' });
+  channel.send(ticket, createTopics, request, request.timeoutMs);
 }
 
 function expireSessions({ groups }: Parts, atMs: number, wallMs: number): void {

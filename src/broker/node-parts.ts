@@ -9,6 +9,7 @@ import type { BrokerLogger } from '../base/logger.ts';
 import type { Prng } from '../base/prng.ts';
 import { RateLimitedWarnings } from '../base/rate-limited-warnings.ts';
 import { randomUuid } from '../base/uuid.ts';
+import type { CreateTopicsResponse } from '../protocol/generated/create-topics.ts';
 import { Connections, queueLimits } from './connections/connections.ts';
 import type { Transport } from './connections/transport.ts';
 import { BrokerLifecycle } from './controller/broker-lifecycle.ts';
@@ -131,6 +132,8 @@ export class NodeParts implements NodeView {
   readonly controller: ControllerHost;
   /** Sends requests to the active controller, local or remote. */
   readonly channel: ControllerChannel;
+  /** The responses to `createTopics` interventions that their caller has not taken yet. Null stands for a timeout. */
+  readonly ownTopicCreations: (CreateTopicsResponse | null)[] = [];
   readonly lifecycle: BrokerLifecycle | null;
   readonly registrar: ControllerRegistrar | null;
 

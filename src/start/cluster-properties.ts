@@ -6,7 +6,12 @@ import { UserError } from '../base/user-error.ts';
 import { ANONYMOUS_PRINCIPAL } from '../broker/connections/request-context.ts';
 import { checkPortFree, findFreePorts } from '../platform/net/free-ports.ts';
 import { ConfigError } from '../protocol/config/config-value.ts';
-import { hostAndPortText, isAnyHost, parseAdminListener } from '../protocol/config/endpoints.ts';
+import {
+  DEFAULT_HOST,
+  hostAndPortText,
+  isAnyHost,
+  parseAdminListener,
+} from '../protocol/config/endpoints.ts';
 import { controllerCountOf } from './cluster-size.ts';
 import {
   isStrict,
@@ -14,10 +19,12 @@ import {
   SHORT_CLUSTER_TIMEOUTS,
   shortHeartbeatConfigs,
 } from './development-defaults.ts';
-import { WILDCARD_ADVERTISED_HOST } from './node-properties.ts';
+import { IPV6_LOOPBACK, WILDCARD_ADVERTISED_HOST } from './node-properties.ts';
+import type { ClusterSecurity } from './node-security.ts';
 
 export type ClusterLayout = {
-  readonly host: string;
+  /** The address that the nodes bind to. Undefined selects the loopback addresses. */
+  readonly host: string | undefined;
   readonly clusterId: string;
   readonly members: readonly ClusterMember[];
 };
@@ -54,7 +61,7 @@ async function withFreePorts(
   ports: readonly number[],
   count: number,
 ): Promise<number[]> {
-  for (const port of ports) await checkPortFree('listeners', host, port, 'PLAINTEXT://');
+  for (const port of ports) await checkPortFree('listeners', host, port);
   const found = await findFreePorts(host, count + ports.length);
   const free = found.filter((port) => !ports.includes(port));
   return Array.from({ length: count }, (_, at) => ports[at] || free[at]!);
@@ -62,7 +69,7 @@ async function withFreePorts(
 
 /** Assigns node ids and ports. `ports` has one port per broker, followed by one per controller. */
 export function layOut(
-  host: string,
+  host: string | undefined,
   clusterId: string,
   brokers: number,
   ports: readonly number[],
@@ -100,19 +107,21 @@ export function memberProperties(
   layout: ClusterLayout,
   member: ClusterMember,
   overrides: ReadonlyMap<string, string>,
+  security?: ClusterSecurity,
 ): Map<string, string> {
   const decided = LAYOUT_CONFIGS.find((key) => overrides.has(key));
   if (decided !== undefined) {
     const message = 'a local cluster sets this config itself for each broker';
     throw new ConfigError(decided, overrides.get(decided)!, message, 'not set');
   }
-  if (layout.members.length > 1) checkSuperUsers(overrides);
-  const { host, clusterId, members } = layout;
+  const nodePrincipal = security?.nodePrincipal ?? null;
+  if (layout.members.length > 1 && nodePrincipal === null) checkSuperUsers(overrides);
+  const { host = DEFAULT_HOST, clusterId, members } = layout;
   const reached = isAnyHost(host) ? WILDCARD_ADVERTISED_HOST : host;
   const { nodeId, port, controllerPort } = member;
   const voters = members.filter((it) => it.controllerPort !== null);
   const listenersAt = (at: string): string => {
-    const listeners = [`PLAINTEXT://${hostAndPortText(at, port)}`];
+    const listeners = [`${security?.protocol ?? 'PLAINTEXT'}://${hostAndPortText(at, port)}`];
     if (controllerPort !== null) {
       listeners.push(`CONTROLLER://${hostAndPortText(at, controllerPort)}`);
     }
@@ -144,7 +153,10 @@ export function memberProperties(
     ['share.coordinator.state.topic.replication.factor', replicas],
     ['share.coordinator.state.topic.min.isr', minIsr],
     ...(isStrict(overrides) ? [] : developmentDefaults),
+    [IPV6_LOOPBACK, String(layout.host === undefined)],
+    ...(security?.properties ?? []),
     ...overrides,
+    ...superUserProperties(overrides, nodePrincipal),
     ...adminProperties(overrides, nodeId - 1),
   ]);
 }
@@ -166,6 +178,16 @@ function checkSuperUsers(overrides: ReadonlyMap<string, string>): void {
     message,
     `a list that includes ${ANONYMOUS_PRINCIPAL}`,
   );
+}
+
+/** Adds the principal of authenticated nodes to the super users. */
+function superUserProperties(
+  overrides: ReadonlyMap<string, string>,
+  nodePrincipal: string | null,
+): [string, string][] {
+  if (nodePrincipal === null) return [];
+  const others = overrides.get('super.users')?.trim();
+  return [['super.users', others ? `${others};${nodePrincipal}` : nodePrincipal]];
 }
 
 /** Returns the admin listener of one node. The nodes use consecutive ports, starting at the configured one. */

@@ -22,6 +22,7 @@ import type { Cluster, ClusterBroker, StartClusterOptions } from './cluster-opti
 import { clusterPorts, layOut, memberProperties } from './cluster-properties.ts';
 import { BROKERS_MAX, findPortsError } from './cluster-size.ts';
 import { overridesFrom, userProperties } from './node-properties.ts';
+import type { ClusterSecurity } from './node-security.ts';
 import { type OptionTypes, warnOfConfigs } from './option-validation.ts';
 
 /** The option types of `startCluster`. */
@@ -42,27 +43,43 @@ export const CLUSTER_OPTION_TYPES: OptionTypes<StartClusterOptions> = {
 /** Creates a broker process. It is called for every startup and restart. */
 export type NewProcess = (options: BrokerProcessOptions) => BrokerProcess;
 
+/** The settings that only the command line has. */
+export type LaunchSettings = {
+  /** Without the `ports` option, the ports are consecutive from this one. Default: 0, which selects free ports. */
+  readonly firstPort?: number;
+  readonly security?: ClusterSecurity | undefined;
+  /** The log level until all brokers are running. Default: the `logLevel` option. */
+  readonly startupLogLevel?: LogLevel;
+};
+
 /** The maximum number of startup attempts. Another process can take a free port before the broker binds it. */
 const PORT_ATTEMPTS = 5;
 
 /**
  * Starts a local cluster, and resolves when all brokers are running. On failure, no broker is left running. Throws a
- * `RangeError` for an invalid number of brokers. Without `options.ports`, the ports are consecutive from `firstPort`, or
- * free ones if that is 0.
+ * `RangeError` for an invalid number of brokers.
  */
 export async function launchCluster(
   options: StartClusterOptions,
   newProcess: NewProcess,
-  firstPort: number = 0,
+  settings: LaunchSettings = {},
 ): Promise<Cluster> {
+  const { firstPort = 0 } = settings;
   const { dataDir, host = DEFAULT_HOST } = options;
   const brokers = brokerCountOf(options);
   const directories = dataDir === undefined ? null : findClusterDirectories(dataDir, brokers);
   for (let attempt = 1; ; attempt++) {
     const ports = await clusterPorts(host, options.ports ?? firstPort, brokers);
-    const members = layOutMembers(options, brokers, ports, directories, newProcess);
+    const members = layOutMembers(
+      { ...options, ...settings },
+      brokers,
+      ports,
+      directories,
+      newProcess,
+    );
     try {
       await Promise.all(members.map((member) => member.restart()));
+      for (const { logger } of members) logger.level = options.logLevel ?? 'silent';
       return clusterOf(members);
     } catch (error) {
       await Promise.all(members.map((member) => member.kill()));
@@ -85,16 +102,18 @@ function brokerCountOf({ ports, brokers = ports?.length ?? 3 }: StartClusterOpti
 }
 
 function layOutMembers(
-  options: StartClusterOptions,
+  options: StartClusterOptions & LaunchSettings,
   brokers: number,
   ports: readonly number[],
   directories: ClusterDirectories | null,
   newProcess: NewProcess,
 ): Member[] {
   const {
-    host = DEFAULT_HOST,
+    host,
     config = {},
     logLevel = 'silent',
+    startupLogLevel = logLevel,
+    security,
     adminPort,
     strict,
     unref = false,
@@ -104,7 +123,7 @@ function layOutMembers(
   const clusterId = directories?.clusterId ?? newUuid();
   const layout = layOut(host, clusterId, brokers, ports);
   const configs = layout.members.map((member, at) => {
-    const properties = memberProperties(layout, member, given);
+    const properties = memberProperties(layout, member, given, security);
     const directory = directories?.dataDirs[at];
     if (directory === undefined) properties.set('odradek.memory', 'true');
     properties.set('log.dirs', directory ?? `broker-${member.nodeId}`);
@@ -112,7 +131,7 @@ function layOutMembers(
   });
   warnOfConfigs(configs[0]!);
   if (directories !== null) makeClusterDirectories(directories);
-  return configs.map((it) => new Member(it, logLevel, unref, newProcess, record));
+  return configs.map((it) => new Member(it, startupLogLevel, unref, newProcess, record));
 }
 
 function clusterOf(members: readonly Member[]): Cluster {
@@ -132,7 +151,7 @@ class Member implements ClusterBroker {
   readonly nodeId: number;
   readonly bootstrapServers: string;
   private readonly config: KafkaConfig;
-  private readonly logger: LazyPinoLogger;
+  readonly logger: LazyPinoLogger;
   private readonly memoryDisk: MemoryDisk;
   private readonly unref: boolean;
   private readonly newProcess: NewProcess;

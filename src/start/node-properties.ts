@@ -56,6 +56,9 @@ const DEFAULT_ADMIN_PORT = 9644;
  */
 export const WILDCARD_ADVERTISED_HOST = 'localhost';
 
+/** Set for a broker without a configured host, because `localhost` resolves to `::1` first on many machines. */
+export const IPV6_LOOPBACK = 'odradek.ipv6.loopback';
+
 /**
  * The defaults of a single node: it is its own quorum, needs no controller listener, and its internal topics have one
  * replica. All other configs keep Kafka's defaults.
@@ -171,6 +174,7 @@ function setListeners(
   const listenPort = port ?? DEFAULT_PORT;
   const name = security?.protocol ?? 'PLAINTEXT';
   properties.set('listeners', `${name}://${hostAndPortText(listenHost, listenPort)}`);
+  if (host === undefined && !properties.has(IPV6_LOOPBACK)) properties.set(IPV6_LOOPBACK, 'true');
   if (isAnyHost(listenHost) && !properties.has('advertised.listeners')) {
     properties.set('advertised.listeners', `${name}://${WILDCARD_ADVERTISED_HOST}:${listenPort}`);
   }

@@ -2,6 +2,7 @@
 import type { FaultPort } from '../broker/server/fault-port.ts';
 import { Client } from '../client/client.ts';
 import { keepProcessAlive } from '../platform/process/keep-process-alive.ts';
+import { findPlaintextListener } from '../services/client-listener.ts';
 import type { Broker, StartBrokerOptions } from '../start/broker-options.ts';
 import { BROKER_OPTION_TYPES, type LaunchedBroker, launchBroker } from '../start/launch-broker.ts';
 import { checkOptions, type OptionTypes } from '../start/option-validation.ts';
@@ -19,9 +20,10 @@ import type { Snapshot } from './snapshot-type.ts';
 import { failureText, TestProcess } from './test-process.ts';
 import { testTime } from './time/time.ts';
 import type { TestTime } from './time/time-types.ts';
+import { createTopicsInProcess } from './topics/create-in-process.ts';
 import { topicAccess } from './topics/topic-access.ts';
-import { seed, type TopicContext, TopicState } from './topics/topic-helpers.ts';
-import type { TestTopics, TopicAccess, TopicValues } from './topics/topic-types.ts';
+import { checkTopic, seed, type TopicContext, TopicState } from './topics/topic-helpers.ts';
+import type { TestTopic, TestTopics, TopicAccess, TopicValues } from './topics/topic-types.ts';
 import { checkTimeout, WAIT_TIMEOUT_MS } from './wait.ts';
 
 /** The options of `startTestBroker`: all those of `startBroker`, and the following. */
@@ -176,7 +178,8 @@ export async function startTestBroker<Values extends TopicValues = TopicValues>(
   };
   try {
     // Produce the initial records without idempotence: no response is lost in-process, and any error fails startup.
-    await seed(context, topics, false);
+    if (canConnect(running(), options)) await seed(context, topics, false);
+    else await createEmpty(running(), topics);
     await connect.start(options, opened.embedding);
     if (options.unref === true) client.unref();
   } catch (error) {
@@ -235,6 +238,26 @@ function registryOf(broker: Broker, { users = {} }: StartBrokerOptions): TopicCo
   if (broker.schemaRegistryUrl === null) return null;
   const [login] = Object.entries(users).map(([name, password]) => ({ name, password }));
   return { url: broker.schemaRegistryUrl, login, ca: broker.tls?.ca };
+}
+
+/** Returns false if `config` has secured every listener, because the helpers then have no credentials. */
+function canConnect({ config }: TestProcess, { users, tls }: StartBrokerOptions): boolean {
+  return users !== undefined || tls === true || findPlaintextListener(config) !== undefined;
+}
+
+/** Creates the topics without a client. Throws for initial records and schemas, which need one. */
+async function createEmpty(
+  process: TestProcess,
+  topics: Readonly<Record<string, TestTopic>>,
+): Promise<void> {
+  for (const [name, topic] of Object.entries(topics)) {
+    checkTopic(name, topic);
+    if ((topic.records ?? []).length === 0 && !topic.keySchema && !topic.valueSchema) continue;
+    throw new TypeError(
+      `topic ${name}: records and schemas require a PLAINTEXT listener in config, or the options users and tls`,
+    );
+  }
+  await createTopicsInProcess(process, topics);
 }
 
 function newClient(

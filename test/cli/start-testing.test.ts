@@ -107,6 +107,7 @@ it('prints all addresses as one line of JSON, and shuts down when stdin closes',
     caFile: null,
     pid,
     brokers: [{ nodeId: 1, bootstrapServers }],
+    warnings: [],
   });
   expect(await accepts(bootstrapServers)).toBe(true);
 });
@@ -129,7 +130,7 @@ it('creates the topics of --topic unless they exist', async () => {
 
 it.each([
   [['--topic', 'a b'], 'creating topic a b'],
-  [['--topic', 'a', '--user', 'alice:secret'], '--topic requires a PLAINTEXT listener'],
+  [['--topic', 'a', '-o', 'default.replication.factor=3'], 'creating topic a'],
 ])('fails startup with %j', async (words, message) => {
   const all = [ODRADEK, ...ONE, '--log-level', 'error', ...words];
   await expect(promisify(execFile)(process.execPath, all)).rejects.toMatchObject({

@@ -244,7 +244,7 @@ if (IS_FULL_TIER) {
       const properties = new Map([['offsets.topic.num.partitions', '1']]);
       cluster = await startTestingCluster({
         properties,
-        firstPort: 0,
+        settings: {},
         findRegistry: () => null,
         findConnect: () => null,
       });

@@ -27,6 +27,7 @@ import type { Transport } from '../connections/transport.ts';
 import type { KafkaConfig } from '../core/config/kafka-config.ts';
 import type { EndPoint } from '../core/metadata/image.ts';
 import type { AdminServer, ProcessView, StartAdmin } from '../inspect/process-view.ts';
+import type { Intervention } from '../interventions.ts';
 import { openRecorder, type RecordingOptions } from '../recorder/open-recorder.ts';
 import type { Recorder } from '../recorder/recorder.ts';
 import { checkAccessConfig } from '../security/authentication/check-access-config.ts';
@@ -377,6 +378,12 @@ export class BrokerProcess implements RunningBroker, ProcessView {
     return deadlineMs;
   }
 
+  /** Applies an intervention to the serving broker, and runs the tick that acts on it. */
+  intervene(intervention: Intervention): void {
+    this.broker!.intervene(intervention);
+    this.loop!.wake();
+  }
+
   /** Rotates a full `--record` file. Each file must begin with a startup, so this restarts the broker instance. */
   private turnOver(): void {
     if (this.turn !== null || !this.isServing || this.isStopping) return;
@@ -453,7 +460,7 @@ export class BrokerProcess implements RunningBroker, ProcessView {
         await this.until(() => broker.hasShutDown, FLUSH_TIMEOUT_MS);
       }
       loop.stop();
-      if (loop.times.count > 0) this.tellTickTimes(loop);
+      if (loop.times.count > 0) this.logger.debug('the times of ticks', loop.summary());
       if (!isForgotten) broker.close();
     }
     this.client.closeAll();
@@ -466,18 +473,6 @@ export class BrokerProcess implements RunningBroker, ProcessView {
     await this.closeRecorderAndAdmin();
     this.locks?.release();
     this.resolveClosed();
-  }
-
-  private tellTickTimes({ times, busyTimes }: TickLoop): void {
-    const { count, longestMs, totalMs } = times;
-    this.logger.debug('the times of ticks', {
-      count,
-      longestMs: Math.round(longestMs),
-      meanMicros: Math.round((totalMs / count) * 1000),
-      above20Ms: times.countAbove(20),
-      longestBusyMs: Math.round(busyTimes.longestMs),
-      busyAbove20Ms: busyTimes.countAbove(20),
-    });
   }
 
   kill(): Promise<void> {

@@ -74,6 +74,19 @@ export class TickLoop {
     this.clock.close();
   }
 
+  /** Returns statistics of the tick durations, as fields of a log line. */
+  summary(): object {
+    const { times, busyTimes } = this;
+    return {
+      count: times.count,
+      longestMs: Math.round(times.longestMs),
+      meanMicros: Math.round((times.totalMs / times.count) * 1000),
+      above20Ms: times.countAbove(20),
+      longestBusyMs: Math.round(busyTimes.longestMs),
+      busyAbove20Ms: busyTimes.countAbove(20),
+    };
+  }
+
   private readonly run = (): void => {
     this.isScheduled = false;
     if (this.isStopped) return;

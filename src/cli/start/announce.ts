@@ -9,20 +9,29 @@ export type ServiceUrls = {
 };
 
 export type Announcement = ServiceUrls & {
+  readonly pid: number;
   readonly brokers: readonly { readonly nodeId: number; readonly bootstrapServers: string }[];
   /** The data directories, or null if the data is in memory. */
   readonly dataDirs: readonly string[] | null;
   readonly adminUrl: string | null;
+  /** The admin servers of a cluster that has one for each broker. The text names none of them. */
+  readonly memberAdminUrls?: readonly string[];
   readonly consoleUrl: string | null;
   /** The CA that clients must trust, with `--tls`. */
   readonly caFile?: string | undefined;
+  /** The warnings about the config. They have also been logged, so the text omits them. */
+  readonly warnings: readonly string[];
   /** Further lines for people, which the JSON form omits. */
   readonly lines: readonly string[];
 };
 
+export type Announcer = (announcement: Announcement) => void;
+
 /** Prints the addresses as text, or as one line of JSON. Scripts treat the first line as a successful startup. */
-export function announce(announcement: Announcement, isJson: boolean): void {
-  const text = isJson ? jsonLine(announcement) : textLines(announcement).join('\n');
+export function printAnnouncement(announcement: Announcement, isJson: boolean): void {
+  const text = isJson
+    ? JSON.stringify(addressesOf(announcement))
+    : textLines(announcement).join('\n');
   new NonBlockingOutput(1).write(`${text}\n`);
 }
 
@@ -36,27 +45,29 @@ function textLines({ brokers, dataDirs, adminUrl, consoleUrl, lines }: Announcem
   ];
 }
 
-function jsonLine(announcement: Announcement): string {
-  const { brokers, adminUrl, consoleUrl } = announcement;
+/** Returns the object that `--json` prints. */
+export function addressesOf(announcement: Announcement): object {
+  const { brokers, adminUrl, memberAdminUrls, consoleUrl, pid, warnings } = announcement;
   const {
     schemaRegistryUrl = null,
     restUrl = null,
     connectUrl = null,
     caFile = null,
   } = announcement;
-  return JSON.stringify({
+  return {
     bootstrapServers: bootstrapServersOf(brokers),
-    adminUrl,
+    adminUrl: adminUrl ?? memberAdminUrls?.[0] ?? null,
     schemaRegistryUrl,
     restUrl,
     connectUrl,
     consoleUrl,
     caFile,
-    pid: process.pid,
+    pid,
     brokers: brokers.map(({ nodeId, bootstrapServers }) => ({ nodeId, bootstrapServers })),
-  });
+    warnings,
+  };
 }
 
-function bootstrapServersOf(brokers: Announcement['brokers']): string {
+export function bootstrapServersOf(brokers: Announcement['brokers']): string {
   return brokers.map(({ bootstrapServers }) => bootstrapServers).join(',');
 }

@@ -45,7 +45,7 @@ const FILES: ContainerFiles = {
 export type ContainerArguments = {
   readonly container?: boolean;
   readonly printConfig?: boolean;
-  readonly brokers?: number;
+  readonly brokers?: number | undefined;
 };
 
 /**

@@ -1,6 +1,6 @@
 /** Reads a node's config for a command, and turns config and storage errors into messages for the user. */
 import { UserError } from '../../base/user-error.ts';
-import { unknownConfigText } from '../../broker/core/config/config-effects.ts';
+import { configWarnings, unknownConfigText } from '../../broker/core/config/config-effects.ts';
 import { KafkaConfig } from '../../broker/core/config/kafka-config.ts';
 import { StorageError } from '../../broker/storage/storage-format.ts';
 import {
@@ -24,6 +24,16 @@ export function readNodeConfig(
   } catch (error) {
     throw toUserError(error, options);
   }
+}
+
+/** Returns the warnings about a config that is valid, but probably not what the user meant. */
+export function startupWarnings(config: KafkaConfig, options: NodeOptions): string[] {
+  return [
+    ...config.unknownKeys.map((key) => unknownConfigWarning(key, options)),
+    ...configWarnings(config),
+    ...suspiciousValueWarnings(config, options),
+    ...unusedDataDirWarnings(options),
+  ];
 }
 
 /** Returns a warning that names the source of an unknown key: an application may have its own `KAFKA_*` variables. */

@@ -27,9 +27,15 @@ export function stopWithOwner(group: Stoppable, ownership: Ownership): void {
   onPackageManagerExit(() => stopWithin(STOP_MS_MAX, group, false));
 }
 
-/** Shuts down a broker of a local cluster when the parent sends a message or disconnects. */
-export function stopWithCluster(group: Stoppable): void {
-  process.on('message', () => stopWithin(STOP_MS_MAX, group));
+/** What the parent of a local cluster tells each broker: that all brokers are ready, or to shut down. */
+export type ClusterMessage = 'ready' | 'stop';
+
+/** Acts on the messages of the cluster's parent, and shuts the broker down if the parent disconnects. */
+export function followCluster(group: Stoppable, onClusterReady: () => void): void {
+  process.on('message', (message: ClusterMessage) => {
+    if (message === 'ready') onClusterReady();
+    else stopWithin(STOP_MS_MAX, group);
+  });
   process.on('disconnect', () => stopWithin(ORPHAN_STOP_MS_MAX, group));
 }
 

@@ -20,13 +20,20 @@ import {
   nodeProperties,
   userProperties,
 } from '../../start/node-properties.ts';
-import { certificateNames, nodeSecurity } from '../../start/node-security.ts';
+import {
+  type ClusterSecurity,
+  certificateNames,
+  clusterSecurity,
+  nodeSecurity,
+} from '../../start/node-security.ts';
 import { parseUser } from '../access/user-argument.ts';
 import type { ConnectionOptions } from '../client-options.ts';
 import { toUserError } from './node-config.ts';
 
 export type SecuredStart = {
   readonly security: NodeSecurity;
+  /** Set for a local cluster. */
+  readonly clusterSecurity: ClusterSecurity | undefined;
   /** The connection options for a client in this process. */
   readonly connection: ConnectionOptions;
   /** The broker's generated certificate. Null without `--tls`. */
@@ -38,6 +45,7 @@ export function secureStart(
   options: NodeOptions,
   users: readonly string[],
   isEncrypted: boolean,
+  isCluster: boolean = false,
 ): SecuredStart {
   const parsed = users.map((text) => parseUser(text, options.environment ?? {}));
   const passwords = new Map(parsed.map(({ name, password }) => [name, password]));
@@ -45,11 +53,12 @@ export function secureStart(
     throw new UserError('--user: a user name is specified more than once');
   try {
     const kept = isEncrypted ? loadOrCreateCertificate(options) : null;
-    const security = nodeSecurity(users.length === 0 ? null : passwords, kept?.certificate ?? null);
+    const secrets = [users.length === 0 ? null : passwords, kept?.certificate ?? null] as const;
     const trust = kept === null ? '' : ` --tls-ca ${kept.caFile}`;
     const login = parsed[0] === undefined ? '' : ` --user ${parsed[0].name}:PASSWORD`;
     return {
-      security,
+      security: nodeSecurity(...secrets),
+      clusterSecurity: isCluster ? clusterSecurity(...secrets) : undefined,
       connection: { user: users[0], tlsCa: kept?.caFile },
       certificate: kept?.certificate ?? null,
       invitation: (servers) => `odradek: try odradek topics list -b ${servers}${trust}${login}`,

@@ -7,11 +7,10 @@ import { DEFAULT_DATA_DIR, userProperties } from '../../start/node-properties.ts
 import type { ClusterSnapshot } from '../../testing/cluster/cluster-snapshot.ts';
 import type { FindConnect, FindRegistry } from '../../testing/http/test-target.ts';
 import { startTestingCluster, type TestingCluster } from '../../testing/http/testing-cluster.ts';
-import { announce } from './announce.ts';
-import { toUserError, unusedDataDirWarnings } from './node-config.ts';
+import { startupWarnings, toUserError, unusedDataDirWarnings } from './node-config.ts';
 import { ServiceGroup } from './service-group.ts';
 import { stopOnSignals, stopWithOwner } from './shutdown.ts';
-import type { StartOptions } from './start.ts';
+import { announceWith, clusterStartersOf, type StartOptions } from './start.ts';
 
 export async function runTestingCluster(
   options: StartOptions,
@@ -22,12 +21,12 @@ export async function runTestingCluster(
   for (const warning of unusedDataDirWarnings(options)) logger.warn(warning);
   const dataDir = options.memory === true ? undefined : (options.dataDir ?? DEFAULT_DATA_DIR);
   let group: ServiceGroup | null = null;
-  const findRegistry: FindRegistry = () => group?.findRegistry() ?? null;
+  const findRegistry: FindRegistry = () => group?.findRegistry(options.certificate?.ca) ?? null;
   const findConnect: FindConnect = () => group?.findConnect() ?? null;
   const starting = launch(options, { brokers, dataDir, from, findRegistry, findConnect }).then(
     async (cluster) => {
       group = new ServiceGroup(cluster);
-      const lines = await group.start(options.services ?? [], cluster.config, logger);
+      const lines = await group.start(await clusterStartersOf(options), cluster.config, logger);
       return { cluster, lines, services: group };
     },
   );
@@ -46,17 +45,15 @@ export async function runTestingCluster(
   stopOnSignals(owned, logger);
   const { cluster, lines, services } = await starting;
   const { adminUrl, config } = cluster;
-  announce(
-    {
-      ...services.urls,
-      brokers: cluster.brokers,
-      dataDirs: dataDir === undefined ? null : [resolve(dataDir)],
-      adminUrl,
-      consoleUrl: config.boolean('odradek.console') ? adminUrl : null,
-      lines,
-    },
-    options.json === true,
-  );
+  announceWith(options, {
+    ...services.urls,
+    brokers: cluster.brokers.map(({ nodeId, bootstrapServers }) => ({ nodeId, bootstrapServers })),
+    dataDirs: dataDir === undefined ? null : [resolve(dataDir)],
+    adminUrl,
+    consoleUrl: config.boolean('odradek.console') ? adminUrl : null,
+    warnings: startupWarnings(config, options),
+    lines,
+  });
 }
 
 type Layout = {
@@ -69,6 +66,7 @@ type Layout = {
 
 async function launch(options: StartOptions, layout: Layout): Promise<TestingCluster> {
   const { host, port = DEFAULT_PORT, ports, logLevel, record } = options;
+  const { clusterSecurity: security, startupLogLevel = logLevel } = options;
   const { dataDir, from, ...rest } = layout;
   try {
     return await startTestingCluster({
@@ -79,7 +77,7 @@ async function launch(options: StartOptions, layout: Layout): Promise<TestingClu
       ...(record !== undefined && { record }),
       logLevel,
       ...(ports !== undefined && { ports }),
-      firstPort: ports === undefined ? port : 0,
+      settings: { firstPort: ports === undefined ? port : 0, security, startupLogLevel },
       properties: userProperties(options),
     });
   } catch (error) {

@@ -4,7 +4,6 @@
  */
 import { resolve } from 'node:path';
 import { HaltError } from '../../base/halt.ts';
-import { configWarnings } from '../../broker/core/config/config-effects.ts';
 import type { KafkaConfig } from '../../broker/core/config/kafka-config.ts';
 import type { RecordingOptions } from '../../broker/recorder/open-recorder.ts';
 import { BrokerProcess, StoppedAtStartError } from '../../broker/runtime/broker-process.ts';
@@ -17,24 +16,27 @@ import { startAdmin } from '../../start/admin.ts';
 import { type NodeOptions, WILDCARD_ADVERTISED_HOST } from '../../start/node-properties.ts';
 import type { FindConnect, FindRegistry } from '../../testing/http/test-target.ts';
 import type { MemorySnapshot } from '../../testing/snapshot.ts';
-import { announce } from './announce.ts';
 import {
-  readNodeConfig,
-  suspiciousValueWarnings,
-  toUserError,
-  unknownConfigWarning,
-  unusedDataDirWarnings,
-} from './node-config.ts';
+  type Announcement,
+  type Announcer,
+  bootstrapServersOf,
+  printAnnouncement,
+} from './announce.ts';
+import type { InitialTopics } from './initial-topics.ts';
+import { readNodeConfig, startupWarnings, toUserError } from './node-config.ts';
 import type { Ownership } from './parent-exit.ts';
 import { ServiceGroup, type ServiceStarter } from './service-group.ts';
-import { stopOnSignals, stopWithCluster, stopWithOwner } from './shutdown.ts';
+import { followCluster, stopOnSignals, stopWithOwner } from './shutdown.ts';
 import type { SecuredStart } from './start-security.ts';
 
 export type StartOptions = NodeOptions &
   RecordingOptions &
   Ownership &
-  Partial<Pick<SecuredStart, 'certificate' | 'connection'>> & {
+  Partial<Pick<SecuredStart, 'certificate' | 'connection' | 'clusterSecurity'>> & {
     readonly logLevel: LogLevel;
+    /** The log level of a standalone broker or a local cluster until it is ready. Default: `logLevel`. */
+    readonly startupLogLevel?: LogLevel | undefined;
+    readonly topics?: InitialTopics | undefined;
     /** The client port of each broker of a cluster. It takes precedence over `port`. */
     readonly ports?: readonly number[] | undefined;
     /** Returns an example client command, which is printed after the broker's address. */
@@ -43,8 +45,8 @@ export type StartOptions = NodeOptions &
     readonly member?: { readonly isLogPretty: boolean } | undefined;
     /** Enables the testing API (fault injection and request inspection) on the admin port. */
     readonly testing?: boolean | undefined;
-    /** Prints the addresses as one line of JSON. */
-    readonly json?: boolean | undefined;
+    /** Receives the addresses when everything is ready. Default: prints them as text. */
+    readonly announce?: Announcer;
     /** The snapshot that a single broker starts from. */
     readonly from?: MemorySnapshot | undefined;
     /** The embedded services, such as the schema registry. They connect to the broker as clients. */
@@ -58,19 +60,17 @@ export type StartOptions = NodeOptions &
 export async function start(options: StartOptions): Promise<void> {
   const config = readStartConfig(options);
   const pretty = options.member?.isLogPretty ?? process.stderr.isTTY === true;
-  const logger = new LazyPinoLogger({ level: options.logLevel, fd: 2, pretty });
-  for (const key of config.unknownKeys) logger.warn(unknownConfigWarning(key, options));
-  const warnings = [
-    ...configWarnings(config),
-    ...suspiciousValueWarnings(config, options),
-    ...unusedDataDirWarnings(options),
-  ];
+  const { logLevel, startupLogLevel = logLevel, member } = options;
+  const level = config.isStandalone || member !== undefined ? startupLogLevel : logLevel;
+  const logger = new LazyPinoLogger({ level, fd: 2, pretty });
+  // The parent of a cluster prints the warnings once for all brokers.
+  const warnings = member === undefined ? startupWarnings(config, options) : [];
   for (const warning of warnings) logger.warn(warning);
   const findRegistry: FindRegistry = () => serviceGroup.findRegistry(options.certificate?.ca);
   const findConnect: FindConnect = () => serviceGroup.findConnect();
   const broker = await newBroker(config, logger, options, { findRegistry, findConnect });
   const serviceGroup: ServiceGroup = new ServiceGroup(broker);
-  if (options.member !== undefined) stopWithCluster(serviceGroup);
+  if (options.member !== undefined) followCluster(serviceGroup, () => (logger.level = logLevel));
   else stopWithOwner(serviceGroup, options);
   const forgetSignals = stopOnSignals(serviceGroup, logger);
   try {
@@ -83,22 +83,19 @@ export async function start(options: StartOptions): Promise<void> {
     if (error instanceof StoppedAtStartError) return;
     throw toUserError(error, options);
   }
-  const lines = await serviceGroup.start(options.services ?? [], config, logger);
-  const { adminUrl, bootstrapServers } = broker;
-  if (options.invitation !== undefined) lines.push(options.invitation(bootstrapServers));
+  const lines = await serviceGroup.start(await startersOf(options, broker), config, logger);
   if (options.onReady !== undefined) lines.push(...(await options.onReady(broker, config)));
-  announce(
-    {
-      ...serviceGroup.urls,
-      brokers: [{ nodeId: config.nodeId, bootstrapServers }],
-      dataDirs: config.boolean('odradek.memory') ? null : config.logDirs.map((it) => resolve(it)),
-      adminUrl,
-      consoleUrl: config.boolean('odradek.console') ? adminUrl : null,
-      caFile: options.connection?.tlsCa,
-      lines,
-    },
-    options.json === true,
-  );
+  const { adminUrl, bootstrapServers } = broker;
+  announceWith(options, {
+    ...serviceGroup.urls,
+    brokers: [{ nodeId: config.nodeId, bootstrapServers }],
+    dataDirs: config.boolean('odradek.memory') ? null : config.logDirs.map((it) => resolve(it)),
+    adminUrl,
+    consoleUrl: config.boolean('odradek.console') ? adminUrl : null,
+    warnings,
+    lines,
+  });
+  if (member === undefined && level !== logLevel) logger.level = logLevel;
   const advertisesLocalhost = config.advertisedListeners.every(
     ({ host }) => host === WILDCARD_ADVERTISED_HOST,
   );
@@ -122,7 +119,33 @@ export async function start(options: StartOptions): Promise<void> {
   }
 }
 
-async function checkServicePorts(config: KafkaConfig, options: StartOptions): Promise<void> {
+async function startersOf(
+  { topics, services = [] }: StartOptions,
+  broker: BrokerProcess,
+): Promise<readonly ServiceStarter[]> {
+  if (topics === undefined) return services;
+  return [(await import('./initial-topics.ts')).topicsOfBroker(topics, broker), ...services];
+}
+
+/** Returns the topics and services to start beside a local cluster. */
+export async function clusterStartersOf(options: StartOptions): Promise<readonly ServiceStarter[]> {
+  const { topics, clusterSecurity, services = [] } = options;
+  if (topics === undefined) return services;
+  return [
+    (await import('./initial-topics.ts')).topicsOfCluster(topics, clusterSecurity),
+    ...services,
+  ];
+}
+
+/** Completes the announcement with what `options` determines, and passes it on. */
+export function announceWith(options: StartOptions, own: Omit<Announcement, 'pid'>): void {
+  const { invitation, connection, announce = (it) => printAnnouncement(it, false) } = options;
+  const example = invitation === undefined ? [] : [invitation(bootstrapServersOf(own.brokers))];
+  const lines = [...own.lines, ...example];
+  announce({ ...own, lines, caFile: connection?.tlsCa, pid: process.pid });
+}
+
+export async function checkServicePorts(config: KafkaConfig, options: StartOptions): Promise<void> {
   const host = config.brokerListeners[0]?.host ?? '';
   for (const [name, port] of Object.entries(options.servicePorts ?? {})) {
     if (port !== undefined) await checkPortFree(name, host, port);

@@ -10,6 +10,8 @@ export type BindAddress = {
   /** The port to bind, or 0 for any free port. */
   readonly port: number;
   readonly backlog?: number;
+  /** Whether a server on `127.0.0.1` also gets the same port on `::1`, if that is available. */
+  readonly addsIpv6Loopback?: boolean;
 };
 
 /** Windows takes about two seconds to refuse a connection. */
@@ -17,14 +19,18 @@ const PROBE_TIMEOUT_MS = 3000;
 
 /** Resolves to the listening servers, which share one port. Rejects with the error of `listen`; no server stays open then. */
 export async function listenOn<Listening extends Server>(
-  address: BindAddress,
+  { addsIpv6Loopback = false, ...address }: BindAddress,
   newServer: () => Listening,
 ): Promise<[Listening, ...Listening[]]> {
-  if (address.host.toLowerCase() !== 'localhost') return [await listen(newServer(), address)];
+  const isOptional = addsIpv6Loopback && address.host === '127.0.0.1';
+  if (!isOptional && address.host.toLowerCase() !== 'localhost') {
+    return [await listen(newServer(), address)];
+  }
   const ipv4 = await listen(newServer(), { ...address, host: '127.0.0.1' });
   try {
     return [ipv4, await listen(newServer(), { ...address, host: '::1', port: portOf(ipv4) })];
   } catch (error) {
+    if (isOptional) return [ipv4];
     // Any error other than EADDRINUSE means that IPv6 is unavailable, so listen on IPv4 only.
     if ((error as NodeJS.ErrnoException).code !== 'EADDRINUSE') return [ipv4];
     // If no server has the port on `::1`, only a client socket, then clients are refused there and fall back to IPv4.

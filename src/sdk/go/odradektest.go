@@ -41,6 +41,9 @@ func Start(t testing.TB, options ...Option) *Kafka {
 	if err != nil {
 		t.Fatal(err)
 	}
+	for _, warning := range server.warnings {
+		t.Log("odradektest: " + warning)
+	}
 	t.Cleanup(func() {
 		if err := server.Close(); err != nil {
 			t.Error(err)

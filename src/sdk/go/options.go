@@ -23,7 +23,15 @@ type settings struct {
 
 // WithTopics creates topics and their initial records before the test begins.
 func WithTopics(topics ...Topic) Option {
-	return func(s *settings) { s.topics = append(s.topics, topics...) }
+	return func(s *settings) {
+		for _, topic := range topics {
+			if argument, isPlain := topic.argument(); isPlain {
+				s.args = append(s.args, argument)
+			} else {
+				s.topics = append(s.topics, topic)
+			}
+		}
+	}
 }
 
 // WithBrokers starts a cluster. Its brokers have the node ids 1 to count, and topics get up to three replicas.

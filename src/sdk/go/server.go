@@ -36,9 +36,11 @@ type Server struct {
 	// ConnectURL is the base URL of Connect's REST API. It is empty without [WithConnect].
 	ConnectURL string
 
-	timeout time.Duration
-	client  *http.Client
-	command *exec.Cmd
+	// warnings are the broker's warnings about its config.
+	warnings []string
+	timeout  time.Duration
+	client   *http.Client
+	command  *exec.Cmd
 	// stdin is the broker's lifeline: the broker shuts down when this pipe closes, however this process ends.
 	stdin io.Closer
 	log   tail
@@ -153,7 +155,10 @@ func (s *Server) readAddresses(line []byte) error {
 		<-s.exited
 		return errors.New(s.command.ProcessState.String())
 	}
-	var addresses struct{ BootstrapServers, AdminURL, SchemaRegistryURL, ConnectURL string }
+	var addresses struct {
+		BootstrapServers, AdminURL, SchemaRegistryURL, ConnectURL string
+		Warnings                                                  []string
+	}
 	if err := json.Unmarshal(line, &addresses); err != nil {
 		return fmt.Errorf("it printed %q instead of its addresses", line)
 	}
@@ -162,6 +167,7 @@ func (s *Server) readAddresses(line []byte) error {
 	s.AdminURL = addresses.AdminURL
 	s.SchemaRegistryURL = addresses.SchemaRegistryURL
 	s.ConnectURL = addresses.ConnectURL
+	s.warnings = addresses.Warnings
 	return nil
 }
 

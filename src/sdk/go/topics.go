@@ -21,6 +21,16 @@ type Topic struct {
 	ValueSchema *Schema `json:"valueSchema,omitempty"`
 }
 
+// argument returns the option with which the broker creates the topic itself, which is faster than the HTTP API and
+// needs no credentials. That option has only a name and a partition count.
+func (t Topic) argument() (argument string, isPlain bool) {
+	argument = "--topic=" + t.Name
+	if t.Partitions != 0 {
+		argument += ":" + strconv.Itoa(t.Partitions)
+	}
+	return argument, len(t.Config) == 0 && len(t.Records) == 0 && t.KeySchema == nil && t.ValueSchema == nil
+}
+
 // SchemaType is the language of a [Schema].
 type SchemaType string
 
@@ -66,7 +76,8 @@ func (k *Kafka) Produce(topic string, records ...Record) {
 	k.must(http.MethodPost, "records/"+url.PathEscape(topic), k.recordsQuery(), append([]Record{}, records...), nil)
 }
 
-// Records returns the committed records that a topic has now, with its partitions merged by timestamp.
+// Records returns the committed records that a topic has now, with its partitions merged by timestamp. A topic
+// that does not exist counts as empty, and is reported in the test's log.
 func (k *Kafka) Records(topic string) []StoredRecord {
 	k.t.Helper()
 	return k.read(topic, k.recordsQuery())
@@ -90,8 +101,14 @@ func (k *Kafka) UsingSchemas(enabled bool) *Kafka {
 
 func (k *Kafka) read(topic string, query url.Values) []StoredRecord {
 	k.t.Helper()
-	var response list[StoredRecord]
+	var response struct {
+		Items   []StoredRecord
+		Warning string
+	}
 	k.must(http.MethodGet, "records/"+url.PathEscape(topic), query, nil, &response)
+	if response.Warning != "" {
+		k.t.Log("odradektest: " + response.Warning)
+	}
 	return response.Items
 }
 

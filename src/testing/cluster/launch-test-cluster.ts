@@ -4,7 +4,7 @@ import { keepProcessAlive } from '../../platform/process/keep-process-alive.ts';
 import { LazyPinoLogger } from '../../platform/process/pino-logger.ts';
 import type { Embedding } from '../../services/embedded-service.ts';
 import type { StartClusterOptions } from '../../start/cluster-options.ts';
-import { launchCluster } from '../../start/local-cluster.ts';
+import { type LaunchSettings, launchCluster } from '../../start/local-cluster.ts';
 import { checkOptions } from '../../start/option-validation.ts';
 import { CLIENT_ID } from '../client-id.ts';
 import { OptionalConnect } from '../connect/optional-connect.ts';
@@ -29,10 +29,9 @@ export type LaunchedTestCluster<Values extends TopicValues = TopicValues> = {
   readonly faults: TestFaults;
 };
 
-/** Starts a test cluster on consecutive ports from `firstPort`, or on free ports if that is 0. */
 export async function launchTestCluster<Values extends TopicValues>(
   options: TestClusterOptions<Values>,
-  firstPort: number,
+  settings: LaunchSettings = {},
 ): Promise<LaunchedTestCluster<Values>> {
   const {
     topics = {},
@@ -48,10 +47,14 @@ export async function launchTestCluster<Values extends TopicValues>(
   const cluster = await launchCluster(
     optionsFor(snapshot, clusterOptions),
     (process) => members.newProcess(process),
-    firstPort,
+    settings,
   );
   const { bootstrapServers } = cluster;
-  const client = new Client({ bootstrapServers, clientId: CLIENT_ID });
+  const client = new Client({
+    bootstrapServers,
+    properties: settings.security?.nodeClient,
+    clientId: CLIENT_ID,
+  });
   const wallMs = (): number => members.clock.nowMs();
   const context = { client, state: new TopicState(), registry: null, wallMs };
   const connect = new OptionalConnect();

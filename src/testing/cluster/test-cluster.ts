@@ -32,5 +32,5 @@ export async function startTestCluster<Values extends TopicValues = TopicValues>
   options: TestClusterOptions<Values> = {},
 ): Promise<TestCluster<Values>> {
   checkOptions('startTestCluster', options, OPTION_TYPES);
-  return (await launchTestCluster(options, 0)).cluster;
+  return (await launchTestCluster(options)).cluster;
 }

@@ -125,7 +125,10 @@ const RECORD_SCHEMAS: Properties = {
     },
     { keySchemaId: WHOLE_NUMBER, valueSchemaId: WHOLE_NUMBER },
   ),
-  RecordList: listOf('Record'),
+  RecordList: objectOf(
+    { items: arrayOf(ref('Record')) },
+    { warning: described({ type: 'string' }, 'Present if the topic does not exist') },
+  ),
   RecordCount: objectOf({ count: WHOLE_NUMBER }),
   TopicSchema: objectOf(
     { schema: { type: ['string', 'object', 'array'] } },

@@ -118,10 +118,11 @@ function addTopicRoutes(app: FastifyInstance, withContext: WithContext): void {
       ...flagIn(query, 'schema'),
       timeoutMs: timeoutOf(query),
     };
-    const records = await withContext(request, (context) => {
+    const { records, warning } = await withContext(request, (context) => {
       return read(context, params['topic']!, options, RECORDS_BYTES_MAX);
     });
-    const json = `{"items":[${records.map(recordToJson).join(',')}]}`;
+    const more = warning === undefined ? '' : `,"warning":${JSON.stringify(warning)}`;
+    const json = `{"items":[${records.map(recordToJson).join(',')}]${more}}`;
     return reply.type('application/json; charset=utf-8').send(json);
   });
 }

@@ -15,6 +15,7 @@ import {
 } from '../../protocol/config/endpoints.ts';
 import type { ListeningBroker } from '../../services/client-listener.ts';
 import type { ClusterBroker } from '../../start/cluster-options.ts';
+import type { LaunchSettings } from '../../start/local-cluster.ts';
 import type { TestClusterOptions } from '../cluster/cluster-types.ts';
 import { type LaunchedTestCluster, launchTestCluster } from '../cluster/launch-test-cluster.ts';
 import type { FindConnect, FindRegistry, TestTarget } from './test-target.ts';
@@ -23,8 +24,7 @@ import { newTestingApp } from './testing-app.ts';
 export type TestingClusterOptions = Omit<TestClusterOptions, 'config'> & {
   /** The user's broker configs. Those of the admin server and the console apply to the cluster's single admin server. */
   readonly properties: ReadonlyMap<string, string>;
-  /** The client port of broker 1, which the other ports follow. Use 0 for any free ports. */
-  readonly firstPort: number;
+  readonly settings: LaunchSettings;
   readonly findRegistry: FindRegistry;
   readonly findConnect: FindConnect;
 };
@@ -37,14 +37,14 @@ const ADMIN_CONFIG = /^odradek\.(?:admin\.listener$|console(?:\.|$))/;
 
 export async function startTestingCluster({
   properties,
-  firstPort,
+  settings,
   findRegistry,
   findConnect,
   ...options
 }: TestingClusterOptions): Promise<TestingCluster> {
   const { host, port } = parseAdminListener(properties.get(ADMIN_LISTENER) ?? `${DEFAULT_HOST}:0`);
   const config = Object.fromEntries([...properties].filter(([key]) => !ADMIN_CONFIG.test(key)));
-  const launched = await launchTestCluster({ ...options, config }, firstPort);
+  const launched = await launchTestCluster({ ...options, config }, settings);
   const { cluster, members, faults } = launched;
   const view = clusterView(launched, properties);
   let restoreCount = 0;

@@ -1,5 +1,6 @@
 /** Reads a topic from its beginning, with `read_committed` isolation. */
 import { inspect } from 'node:util';
+import { nearestWord } from '../../base/text/nearest-word.ts';
 import type { Client } from '../../client/client.ts';
 import type { Consumer } from '../../client/consumer/consumer.ts';
 import { OutOfRangeError } from '../../client/consumer/consumer-errors.ts';
@@ -19,6 +20,12 @@ import { findTopic } from './topics.ts';
 /** The number of records that a timeout error shows. */
 const SHOWN_RECORDS_MAX = 10;
 
+export type ReadResult = {
+  readonly records: ReadRecord[];
+  /** Set if the topic does not exist. It counts as empty, so a misspelled name could let a test pass. */
+  readonly warning?: string;
+};
+
 /**
  * Waits for the wanted records, and returns them as `decode` converts them. Throws a `RangeError` if the keys and
  * values exceed `bytesMax`.
@@ -29,21 +36,32 @@ export async function readRecords(
   options: ReadOptions & { readonly timeoutMs: number },
   decode: (records: readonly FetchedRecord[]) => Promise<ReadRecord[]>,
   bytesMax: number,
-): Promise<ReadRecord[]> {
+): Promise<ReadResult> {
   const { count, partition, timeoutMs } = options;
   checkCount('count', count);
   const reader = new TopicReader(client, topic, partition, bytesMax);
   const place = partition === undefined ? topic : `${topic}-${partition}`;
-  const look = async (deadline: Deadline): Promise<PollResult<ReadRecord[]>> => {
+  const look = async (deadline: Deadline): Promise<PollResult<ReadResult>> => {
     await reader.readToEnd(deadline, count);
     const records = inOrder(reader.recordsByPartition);
-    if (records.length >= (count ?? 0)) return { found: await decode(records.slice(0, count)) };
-    if (!reader.exists) return { instead: 'there is no such topic' };
+    const isEnough = records.length >= (count ?? 0);
+    if (!reader.exists) {
+      if (!isEnough) return { instead: 'there is no such topic' };
+      return { found: { records: [], warning: await missingTopicWarning(client, topic) } };
+    }
+    if (isEnough) return { found: { records: await decode(records.slice(0, count)) } };
     const first = await decode(records.slice(0, SHOWN_RECORDS_MAX));
     return { instead: describe(await decodeRecords(first, options.decode), records.length) };
   };
   const wanted = count === undefined ? 'the records' : countOf(count);
   return waitFor(`${wanted} in ${place}`, timeoutMs, tolerateOutages(client, look));
+}
+
+async function missingTopicWarning(client: Client, topic: string): Promise<string> {
+  const names = (await client.fetchMetadata(null)).topics.map(({ name }) => name ?? '');
+  const nearest = nearestWord(topic, names);
+  const hint = nearest === null ? '' : `: did you mean ${nearest}?`;
+  return `topic ${topic} does not exist, so it has no records${hint}`;
 }
 
 function countOf(count: number): string {

@@ -37,7 +37,9 @@ export function topicAccess<Values extends TopicValues>(
       checkName('topic', topic);
       checkOptions('records', options, READ_OPTION_TYPES);
       const { timeoutMs = defaultTimeoutMs, decode } = options;
-      return decodeRecords(await read(context, topic, { ...options, timeoutMs }), decode);
+      const { records, warning } = await read(context, topic, { ...options, timeoutMs });
+      if (warning !== undefined) process.emitWarning(warning, 'OdradekWarning');
+      return decodeRecords(records, decode);
     },
     group: (groupId) => {
       checkName('group', groupId);

@@ -4,7 +4,7 @@ import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
 import { framedKey, framedValue } from '../../schema/core/schema-id.ts';
 import { checkOptions, type OptionTypes } from '../../start/option-validation.ts';
 import { SEED_TIMEOUT_MS, withinTimeout } from '../wait.ts';
-import { readRecords } from './read-records.ts';
+import { type ReadResult, readRecords } from './read-records.ts';
 import type { NewRecord, ReadOptions } from './record-types.ts';
 import { checkRecord, type ReadRecord } from './records.ts';
 import type { MessageNames, RegistryAddress, RegistryRecords } from './registry-records.ts';
@@ -100,7 +100,7 @@ export async function read(
   topic: string,
   options: ReadOptions & { readonly timeoutMs: number },
   bytesMax: number = Infinity,
-): Promise<ReadRecord[]> {
+): Promise<ReadResult> {
   const usesSchema = options.schema ?? context.state.withSchema.has(topic);
   const registry = usesSchema ? await openRegistry(context) : null;
   const decode = async (records: readonly FetchedRecord[]): Promise<ReadRecord[]> => {
@@ -154,7 +154,7 @@ async function openRegistry({ registry }: TopicContext): Promise<RegistryRecords
 }
 
 /** Validates a topic from JavaScript or JSON. Throws a `TypeError` for fields that would otherwise be ignored. */
-function checkTopic(name: string, topic: TestTopic): void {
+export function checkTopic(name: string, topic: TestTopic): void {
   if (typeof topic !== 'object' || topic === null) {
     throw new TypeError(
       `topic ${name} must be an object: use {} for an empty topic with the defaults`,

@@ -70,7 +70,8 @@ export type TopicAccess<Values extends TopicValues = TopicValues> = {
   ): Promise<void>;
   /**
    * Reads a topic from its beginning, with `read_committed` isolation. Partitions are merged by timestamp, and each
-   * keeps its order. With `count`, it waits for that many records. A topic that does not exist counts as empty.
+   * keeps its order. With `count`, it waits for that many records. A topic that does not exist counts as empty,
+   * and causes a process warning.
    *
    * @throws {WaitError} If fewer than `count` records exist at the timeout. The message shows the first ones.
    * @throws {RangeError} If `partition` does not exist.

@@ -3,8 +3,10 @@ import { type AddressInfo, createServer, type Server } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { afterEach, expect, it } from 'vitest';
 import { startBroker } from '../../../src/index.ts';
+import { findFreePorts } from '../../../src/platform/net/free-ports.ts';
 import { listenOn } from '../../../src/platform/net/listen.ts';
 import { accepts } from '../../cli/program-process.ts';
+import { TcpClient } from '../../support/tcp-client.ts';
 
 const hasIpv6 = Object.values(networkInterfaces())
   .flat()
@@ -44,3 +46,24 @@ it.each(LOOPBACKS)(
     expect(created.filter((server) => server.listening)).toEqual([]);
   },
 );
+
+it.runIf(hasIpv6)('a broker listens on ::1 too, unless its host is set', async () => {
+  await using byDefault = await startBroker({ port: 0 });
+  await using withHost = await startBroker({ port: 0, host: '127.0.0.1' });
+  const { port } = byDefault.listeners[0]!;
+  expect(byDefault.bootstrapServers).toBe(`127.0.0.1:${port}`);
+  const client = await TcpClient.open(port, '::1');
+  const { brokers } = await client.request('Metadata', 12, { topics: [] });
+  expect(brokers).toMatchObject([{ host: '127.0.0.1', port }]);
+  await client.close();
+  expect(await accepts(`::1:${withHost.listeners[0]!.port}`)).toBe(false);
+});
+
+it.runIf(hasIpv6)('a broker starts although another server has its port on ::1', async () => {
+  const [port] = await findFreePorts('127.0.0.1', 1);
+  const other = createServer().listen(port, '::1');
+  servers.push(other);
+  await once(other, 'listening');
+  await using broker = await startBroker({ port: port! });
+  expect(await accepts(broker.bootstrapServers)).toBe(true);
+});

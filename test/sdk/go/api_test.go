@@ -11,6 +11,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"odradek/odradektest"
 )
 
@@ -162,4 +165,30 @@ func TestFailsKilled(t *testing.T) {
 	fmt.Println("admin", odradektest.Start(t).AdminURL)
 	self, _ := os.FindProcess(os.Getpid())
 	t.Fatal(self.Kill())
+}
+
+// logRecorder keeps what the package logs.
+type logRecorder struct {
+	*testing.T
+	lines []string
+}
+
+func (r *logRecorder) Log(args ...any) { r.lines = append(r.lines, fmt.Sprint(args...)) }
+
+func TestStrictClusterWithPortsLogsMistakes(t *testing.T) {
+	recorder := &logRecorder{T: t}
+	kafka := odradektest.Start(recorder, patient, odradektest.WithStrict(), odradektest.WithPorts(0, 0),
+		odradektest.WithConfig("num.partitons", "3"), odradektest.WithTopics(odradektest.Topic{Name: "orders"}))
+	kafka.Records("oders")
+	equal(t, recorder.lines, []string{
+		"odradektest: unknown config num.partitons is ignored: did you mean num.partitions?",
+		"odradektest: topic oders does not exist, so it has no records: did you mean orders?",
+	})
+	equal(t, len(kafka.Addrs), 2)
+	metadata := kmsg.NewPtrMetadataRequest()
+	metadata.AllowAutoTopicCreation = true
+	metadata.Topics = []kmsg.MetadataRequestTopic{{Topic: kmsg.StringPtr("new")}}
+	response, err := metadata.RequestWith(t.Context(), connect(t, kafka))
+	equal(t, err, nil)
+	equal(t, response.Topics[0].ErrorCode, kerr.UnknownTopicOrPartition.Code)
 }

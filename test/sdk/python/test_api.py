@@ -174,3 +174,30 @@ def test_a_connector_copies_a_file(tmp_path):
         kafka.connector("my lines").delete()
         with pytest.raises(OdradekError, match="NoSuchConnector"):
             kafka.connector("other").apply({"connector.class": "NoSuchConnector"})
+
+
+def test_a_misspelled_config_and_a_missing_topic_cause_warnings():
+    with pytest.warns(odradek.OdradekWarning, match="num.partitons is ignored: did you mean num.partitions"):
+        kafka = odradek.start(config={"num.partitons": 3}, topics=["orders"], timeout=60)
+    with kafka, pytest.warns(odradek.OdradekWarning, match="oders does not exist.*did you mean orders"):
+        assert kafka.records("oders") == []
+
+
+def test_topics_are_created_with_only_a_sasl_listener():
+    module = "org.apache.kafka.common.security.plain.PlainLoginModule"
+    config = {
+        "listeners": "SASL_PLAINTEXT://127.0.0.1:0",
+        "security.inter.broker.protocol": "SASL_PLAINTEXT",
+        "sasl.enabled.mechanisms": "PLAIN",
+        "listener.name.sasl_plaintext.plain.sasl.jaas.config": f'{module} required user_alice="secret";',
+    }
+    login = {"sasl.mechanism": "PLAIN", "sasl.username": "alice", "sasl.password": "secret"}
+    with odradek.start(config=config, topics={"orders": Topic(partitions=3)}) as kafka:
+        client = Producer({"bootstrap.servers": kafka.bootstrap_servers, "security.protocol": "SASL_PLAINTEXT", **login})
+        assert len(client.list_topics(timeout=60).topics["orders"].partitions) == 3
+
+
+@pytest.mark.kafka(strict=True, ports=[0, 0], topics=["orders"])
+def test_a_strict_cluster_has_the_replication_factor_of_apache_kafka(kafka):
+    cluster = Producer({"bootstrap.servers": kafka.bootstrap_servers}).list_topics(timeout=60)
+    assert (len(kafka.brokers), len(cluster.topics["orders"].partitions[0].replicas)) == (2, 1)

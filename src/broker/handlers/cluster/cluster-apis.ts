@@ -60,4 +60,5 @@ export const clusterApis: readonly ServedApi<ClusterPorts>[] = [
 
 export const clusterFollowUps: FollowUps<ClusterPorts, ClusterFollowUp> = {
   metadata: respondToMetadata,
+  ownTopicCreation: (broker, _, response) => broker.ownTopicCreations.push(response),
 };

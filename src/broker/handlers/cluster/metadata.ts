@@ -27,7 +27,7 @@ import { topicNameError } from '../../core/controller/topics/topic-names.ts';
 import type { TopicView } from '../../core/metadata/image.ts';
 import { reachableBrokers, viewPartition } from '../../node/metadata-view.ts';
 import { NO_TICKET } from '../../node/response-queue.ts';
-import type { ClusterFollowUp, ClusterPorts } from './cluster-ports.ts';
+import type { ClusterPorts, MetadataFollowUp } from './cluster-ports.ts';
 
 /** The longest time that a Metadata request waits for automatic topic creation. */
 const CREATE_TIMEOUT_MS = 5000;
@@ -131,7 +131,7 @@ function mayCreateTopic(
 /** Responds to a Metadata request from the current image. */
 export function respondToMetadata(
   broker: ClusterPorts,
-  { context, request }: ClusterFollowUp,
+  { context, request }: MetadataFollowUp,
   creation: CreateTopicsResponse | null = null,
 ): void {
   const { image } = broker;

@@ -21,6 +21,7 @@ export function newServer(config: KafkaConfig, logger: BrokerLogger, unref: bool
     frameBytesMax: config.int('socket.request.max.bytes'),
     protectedListener: brokerListeners.length > 1 ? interBrokerListenerName : null,
     backlog: Math.max(LISTEN_BACKLOG, config.int('socket.listen.backlog.size')),
+    addsIpv6Loopback: config.boolean('odradek.ipv6.loopback'),
     unref,
     logger,
   });

@@ -40,6 +40,8 @@ export type TcpServerOptions = {
   /** The inter-broker listener if clients have a separate one, otherwise null. It is exempt from `max.connections`. */
   readonly protectedListener: string | null;
   readonly backlog: number;
+  /** Whether a client listener on `127.0.0.1` also listens on `::1`, if it can. */
+  readonly addsIpv6Loopback?: boolean;
   /** Whether listeners and connections are unref'd, so that they do not keep the process alive. */
   readonly unref: boolean;
   readonly logger: BrokerLogger;
@@ -245,7 +247,8 @@ export class TcpServer {
     if (this.stopped.has(listener)) return;
     const { name, host, port } = listener;
     const { backlog, unref, logger } = this.options;
-    const servers = await listenOn({ host, port, backlog }, () =>
+    const addsIpv6Loopback = this.options.addsIpv6Loopback === true && !listener.isController;
+    const servers = await listenOn({ host, port, backlog, addsIpv6Loopback }, () =>
       createServer({ noDelay: true, pauseOnConnect: true }, (socket) =>
         this.accept(socket, listener),
       ),

@@ -2,7 +2,7 @@
 
 from ._connect import Connector
 from ._controls import Broker, Clock, Snapshot
-from ._errors import OdradekError, WaitError
+from ._errors import OdradekError, OdradekWarning, WaitError
 from ._faults import Fault, Faults, Request
 from ._groups import Group, GroupMember, GroupOffset
 from ._kafka import Kafka, start
@@ -19,6 +19,7 @@ __all__ = [
     "GroupOffset",
     "Kafka",
     "OdradekError",
+    "OdradekWarning",
     "Record",
     "Request",
     "Schema",

@@ -4,3 +4,7 @@ class OdradekError(Exception):
 
 class WaitError(OdradekError, TimeoutError):
     """A wait timed out. The message says what the broker found instead."""
+
+
+class OdradekWarning(UserWarning):
+    """A config or a topic name is probably a mistake. The message names it."""

@@ -1,6 +1,7 @@
 from __future__ import annotations
 
 import os
+import warnings
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import ExitStack
 from datetime import datetime
@@ -8,7 +9,7 @@ from datetime import datetime
 from ._api import Api, check_timeout, segment, text
 from ._connect import Connector
 from ._controls import Broker, Clock, Snapshot
-from ._errors import OdradekError
+from ._errors import OdradekError, OdradekWarning
 from ._faults import Faults, Request, parse_request
 from ._groups import Group
 from ._process import BrokerProcess
@@ -56,8 +57,13 @@ def start(
         options.append("--port=0")
     if strict:
         options.append("--strict")
-    if not isinstance(topics, Mapping):
-        options += [f"--topic={name}" for name in topics]
+    by_name = topics if isinstance(topics, Mapping) else dict.fromkeys(topics, Topic())
+    # The broker creates plain topics itself, which is faster than the HTTP API and needs no credentials.
+    plain = {name: topic for name, topic in by_name.items() if _is_plain(topic)}
+    options += [
+        f"--topic={name}" if topic.partitions is None else f"--topic={name}:{topic.partitions}"
+        for name, topic in plain.items()
+    ]
     if brokers is not None and (brokers != 1 or len(ports or ()) > 1):
         options.append(f"--brokers={brokers}")
     if schema_registry:
@@ -67,15 +73,22 @@ def start(
     if snapshot is not None:
         options.append(f"--from={os.fspath(snapshot)}")
     with ExitStack() as on_failure:
-        kafka = on_failure.enter_context(Kafka(BrokerProcess(options), timeout))
-        if isinstance(topics, Mapping):
-            for name, topic in topics.items():
+        process = BrokerProcess(options)
+        kafka = on_failure.enter_context(Kafka(process, timeout))
+        for warning in process.addresses.get("warnings", ()):
+            warnings.warn(warning, OdradekWarning, stacklevel=2)
+        for name, topic in by_name.items():
+            if name not in plain:
                 kafka.create_topic(name, topic, timeout=_SEED_SECONDS_MAX)
         if isinstance(connect, Mapping):
             for name, connector_config in connect.items():
                 kafka.connector(name).apply(connector_config)
         on_failure.pop_all()
     return kafka
+
+
+def _is_plain(topic: object) -> bool:
+    return isinstance(topic, Topic) and topic == Topic(partitions=topic.partitions)
 
 
 class Kafka:
@@ -163,11 +176,15 @@ class Kafka:
     ) -> list[StoredRecord]:
         """Reads a topic from the beginning, as a ``read_committed`` consumer does.
 
+        A topic that does not exist counts as empty, and causes an `OdradekWarning`.
+
         :param count: Waits for this many records and returns them. The default returns the records that exist now.
         :param schema: Whether to decode with the schema registry. The default is true for a `Topic` that has a schema.
         """
         path = f"records/{segment(topic)}"
         found = self._api.wait("GET", path, timeout, count=count, partition=partition, schema=schema)
+        if "warning" in found:
+            warnings.warn(found["warning"], OdradekWarning, stacklevel=2)
         return [parse_record(item) for item in found["items"]]
 
     def group(self, group_id: str) -> Group:

@@ -1,0 +1,112 @@
+/** The options that describe a broker or a local cluster. `odradek start` and `odradek run` share them. */
+import { type Command, InvalidArgumentError, Option, type OptionValues } from 'commander';
+import { BROKERS_MAX } from '../../start/cluster-size.ts';
+import { collect, embeddedOption, logLevelOption, wholeNumber } from '../client-command.ts';
+import {
+  DEFAULT_CONNECT_PORT,
+  DEFAULT_REGISTRY_PORT,
+  DEFAULT_REST_PORT,
+} from '../service-ports.ts';
+import type { InitialTopics } from './initial-topics.ts';
+
+const PORT = wholeNumber(0, 65535);
+const PARTITIONS = wholeNumber(1, 2 ** 31 - 1);
+
+/** Adds the options. With `isTemporary`, their help describes a broker in memory whose servers use free ports. */
+export function addBrokerOptions(command: Command, isTemporary: boolean): Command {
+  const portOr = (usual: number): number => (isTemporary ? 0 : usual);
+  const dataDir = isTemporary ? 'none, so data stays in memory' : './odradek-data';
+  return command
+    .option(
+      '-p, --port <port>',
+      `client port; 0 picks a free port (default: ${portOr(9092)})`,
+      PORT,
+    )
+    .addOption(
+      new Option('--ports <ports>', 'client port of each broker, such as 9092,9093,0')
+        .argParser((text) => text.split(',').map((port) => PORT(port.trim())))
+        .conflicts('port'),
+    )
+    .option('--host <host>', 'address to listen on (default: 127.0.0.1 and ::1)')
+    .option('--admin-port <port>', 'serve the HTTP admin API (health, metrics) on 127.0.0.1', PORT)
+    .option('--console', `serve the web console on the admin port (default: ${portOr(9644)})`)
+    .option('--registry <url>', 'with --console: URL of an external schema registry')
+    .addOption(
+      embeddedOption('--schema-registry', 'schema registry', portOr(DEFAULT_REGISTRY_PORT)),
+    )
+    .addOption(embeddedOption('--rest', 'REST proxy', portOr(DEFAULT_REST_PORT)))
+    .option('--connect [files...]', 'also run Kafka Connect, with the connectors of these files')
+    .option(
+      '--connect-port <port>',
+      `port of Connect's REST API (default: ${portOr(DEFAULT_CONNECT_PORT)})`,
+      PORT,
+    )
+    .option('--connect-worker <file>', "Connect's worker properties")
+    .option(
+      '--connect-plugin <file>',
+      'load Connect plug-ins from this module; may be repeated',
+      collect,
+      [],
+    )
+    .option('-d, --data-dir <dir>', `data directory (default: ${dataDir})`)
+    .option('--memory', 'keep all data in memory and write nothing to disk')
+    .option('--from <dir>', 'load a saved snapshot into memory; the directory is not modified')
+    .option(
+      '--topic <name[:partitions]>',
+      'create this topic unless it exists; may be repeated',
+      collectTopic,
+    )
+    .option('-c, --config <file>', 'read configs from a server.properties file')
+    .option(
+      '-n, --brokers <count>',
+      'start a local cluster of this many brokers',
+      wholeNumber(1, BROKERS_MAX),
+    )
+    .option(
+      '-u, --user <name:password>',
+      'require SASL authentication and add this user; may be repeated',
+      collect,
+      [],
+    )
+    .option('--tls', 'require TLS, with a generated CA whose path is printed at startup')
+    .option('-o, --override <key=value>', 'set a broker config; may be repeated', collect, [])
+    .option('--strict', "use Apache Kafka's behaviour and defaults where Odradek is more lenient")
+    .addOption(logLevelOption().default(isTemporary ? 'warn' : 'info'))
+    .option('--testing', 'enable the HTTP API for fault injection and request inspection')
+    .option('--record <file>', 'record all input of the broker, for odradek replay')
+    .option(
+      '--record-megabytes <count>',
+      'with --record: keep only the last <count> MB, in <file> and <file>.before',
+      wholeNumber(1, 1e9),
+    );
+}
+
+/**
+ * Returns the parsed options with `startupLogLevel`. A local start logs only warnings until it is ready, so that its
+ * address comes first. A properties file, a container and an explicit `--log-level` keep the whole log.
+ */
+export function parsedOptionsOf(command: Command): OptionValues {
+  const options = command.opts();
+  const isLocal = options['config'] === undefined && options['container'] !== true;
+  const isQuiet = isLocal && command.getOptionValueSource('logLevel') === 'default';
+  return isQuiet ? { ...options, startupLogLevel: 'warn' } : options;
+}
+
+/** Each option of Connect implies `--connect`. */
+export function runsConnect({
+  connect,
+  connectPort,
+  connectWorker,
+  connectPlugin,
+}: OptionValues): boolean {
+  return [connect, connectPort, connectWorker, connectPlugin[0]].some((it) => it !== undefined);
+}
+
+function collectTopic(text: string, previous: InitialTopics | undefined): InitialTopics {
+  const [name = '', partitions, ...rest] = text.split(':');
+  if (rest.length > 0) throw new InvalidArgumentError('It must be NAME or NAME:PARTITIONS.');
+  return {
+    ...previous,
+    [name]: partitions === undefined ? {} : { partitions: PARTITIONS(partitions) },
+  };
+}

@@ -1,0 +1,65 @@
+/**
+ * Runs `odradek start` as a child process, for `--brokers`, `--detach` and `odradek run`. The options travel in the
+ * environment, because other users can read a command line and the options may contain passwords and keys.
+ */
+import type { ChildProcess, StdioOptions } from 'node:child_process';
+import type { OptionValues } from 'commander';
+import { loadPackage } from '../../base/load-package.ts';
+import type { Announcement } from './announce.ts';
+
+const OPTIONS_VARIABLE = 'ODRADEK_INHERITED_OPTIONS';
+
+export type ChildSettings = {
+  /** The parsed options of `odradek start`. */
+  readonly options: OptionValues;
+  /** Options that also appear on the command line, where they identify the process. */
+  readonly args?: readonly string[];
+  readonly env: NodeJS.ProcessEnv;
+  /** Standard input, output and error. The child also gets an IPC channel. */
+  readonly stdio: Exclude<StdioOptions, string>;
+};
+
+/** Spawns the child in its own process group, so that Ctrl-C reaches only this process, which decides what follows. */
+export function spawnStart({ options, args = [], env, stdio }: ChildSettings): ChildProcess {
+  // `node:child_process` is loaded lazily, because every startup loads this module and few spawn a process.
+  const { spawn } = loadPackage('node:child_process') as typeof import('node:child_process');
+  const [, launcher = ''] = process.argv;
+  return spawn(process.execPath, [...process.execArgv, launcher, 'start', ...args], {
+    detached: true,
+    windowsHide: true,
+    env: { ...env, [OPTIONS_VARIABLE]: JSON.stringify(options) },
+    stdio: [...stdio, 'ipc'],
+  });
+}
+
+/** Returns the options from `spawnStart`, or null in a process that a user started. It removes their variable. */
+export function takeInheritedOptions(): OptionValues | null {
+  const text = process.env[OPTIONS_VARIABLE];
+  delete process.env[OPTIONS_VARIABLE];
+  return text === undefined ? null : JSON.parse(text);
+}
+
+/** Returns the environment without the `KAFKA_*` variables, which a broker would read as configs. */
+export function withoutKafkaVariables(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
+  return Object.fromEntries(Object.entries(env).filter(([name]) => !name.startsWith('KAFKA_')));
+}
+
+/** Sends the announcement to the parent. If the parent has exited, the send fails and `onLost` is called. */
+export function announceToParent(announcement: Announcement, onLost: () => void = () => {}): void {
+  process.send!(announcement, (error: Error | null) => {
+    if (error !== null) onLost();
+  });
+}
+
+/** Resolves to the child's announcement, or to null if the child exits without one. */
+export function announcementOf(child: ChildProcess): Promise<Announcement | null> {
+  return new Promise((resolve, reject) => {
+    child.once('message', (message) => resolve(message as Announcement));
+    child.once('close', () => resolve(null));
+    child.on('error', reject);
+  });
+}
+
+export function exitText(code: number | null, signal: NodeJS.Signals | null): string {
+  return signal === null ? `exit code ${code}` : `signal ${signal}`;
+}

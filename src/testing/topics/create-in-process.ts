@@ -1,0 +1,38 @@
+/** Creates topics through a broker in this process. That needs no listener, and therefore no credentials. */
+import type { BrokerProcess } from '../../broker/runtime/broker-process.ts';
+import { checkResponse } from '../../client/kafka-error.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { overridesFrom } from '../../start/node-properties.ts';
+import { SEED_TIMEOUT_MS, waitFor } from '../wait.ts';
+import type { TopicOptions } from './topics.ts';
+
+/** Creates the topics that do not exist yet, and resolves when the broker knows the leaders of all. */
+export async function createTopicsInProcess(
+  process: BrokerProcess,
+  topics: Readonly<Record<string, TopicOptions>>,
+): Promise<void> {
+  const names = Object.keys(topics);
+  if (names.length === 0) return;
+  const wanted = `${names.length === 1 ? 'topic' : 'topics'} ${names.join(', ')} to be created`;
+  const creatable = Object.entries(topics).map(([name, { partitions = -1, config = {} }]) => {
+    const configs = [...overridesFrom(config)].map(([key, value]) => ({ name: key, value }));
+    return { name, numPartitions: partitions, replicationFactor: -1, assignments: [], configs };
+  });
+  const request = { topics: creatable, timeoutMs: SEED_TIMEOUT_MS, validateOnly: false };
+  process.intervene({ kind: 'createTopics', request });
+  const response = await waitFor(wanted, SEED_TIMEOUT_MS, async () => {
+    const found = process.broker!.ownTopicCreations.shift();
+    return found ? { found } : { instead: 'the controller did not respond' };
+  });
+  for (const { name, errorCode, errorMessage } of response.topics) {
+    if (errorCode === ErrorCode.TOPIC_ALREADY_EXISTS) continue;
+    checkResponse(`creating topic ${name}`, errorCode, errorMessage);
+  }
+  const isLed = (name: string): boolean =>
+    process.broker!.image.topicsByName.get(name)?.partitions.every(({ leader }) => leader >= 0) ??
+    false;
+  await waitFor(wanted, SEED_TIMEOUT_MS, async () => {
+    const missing = names.find((name) => !isLed(name));
+    return missing === undefined ? { found: undefined } : { instead: `${missing} has no leader` };
+  });
+}
