@@ -10,11 +10,13 @@ import { addQuorum } from './cluster/quorum-commands.ts';
 import { addCompletion } from './completion/completion-command.ts';
 import { addConnect } from './connect/connect-command.ts';
 import { addConnectors } from './connect/connectors-command.ts';
+import { addStatusAndStop } from './detached/detached-commands.ts';
 import { addGroups } from './groups/group-commands.ts';
 import { addPartitions } from './partitions/partition-commands.ts';
 import { addConsume, addProduce } from './records/record-commands.ts';
 import { addReplay } from './replay/replay-command.ts';
 import { addRest } from './rest/rest-command.ts';
+import { addRun } from './run/run-command.ts';
 import { addSchemaRegistry, addSchemas } from './schemas/registry-commands.ts';
 import { addSql } from './sql/sql-command.ts';
 import { addStart } from './start/start-command.ts';
@@ -40,6 +42,8 @@ export function newProgram(name?: string): Command {
   addStart(program);
   // Defining the hundred other commands takes as long as opening the data directory, so `start` skips them.
   if (name === 'start') return program;
+  addRun(program);
+  addStatusAndStop(program);
   addFormat(program);
   addTopics(program);
   addPartitions(program);

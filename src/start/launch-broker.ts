@@ -11,7 +11,7 @@ import type { Embedding } from '../services/embedded-service.ts';
 import { startAdmin } from './admin.ts';
 import type { Broker, StartBrokerOptions } from './broker-options.ts';
 import { TemporaryCa } from './broker-tls.ts';
-import { type ClientSettings, clientSettings, findCredentials } from './client-settings.ts';
+import { clientSettings, findCredentials } from './client-settings.ts';
 import { nodeProperties, overridesFrom } from './node-properties.ts';
 import { certificateNames, nodeSecurity } from './node-security.ts';
 import { OpenBroker } from './open-broker.ts';
@@ -84,9 +84,6 @@ export async function launchBroker<Running extends RunningBroker>(
   const tls = certificate === null ? null : new TemporaryCa(certificate.ca);
   const { bootstrapServers } = running;
   const protocol = security?.protocol ?? 'PLAINTEXT';
-  const settingsOf = (user?: string): ClientSettings => {
-    return clientSettings(bootstrapServers, protocol, tls, findCredentials(passwords, user));
-  };
   const open = new OpenBroker(running, tls);
   const embedding = { broker: { config, listeners: running.listeners }, logger, certificate };
   try {
@@ -110,7 +107,7 @@ export async function launchBroker<Running extends RunningBroker>(
       if (config.brokerListeners.some((it) => it.securityProtocol !== protocol)) {
         throw new Error('clientSettings() does not support listeners secured through config');
       }
-      return settingsOf(user);
+      return clientSettings(bootstrapServers, protocol, tls, findCredentials(passwords, user));
     },
     stop,
     [Symbol.asyncDispose]: stop,

@@ -27,6 +27,8 @@ import { jaasFileProperties } from './jaas-file.ts';
 export type NodeOptions = ConfigSources & {
   readonly host?: string | undefined;
   readonly port?: number | undefined;
+  /** The port if neither `port` nor `listeners` is set. Default: 9092. */
+  readonly defaultPort?: number | undefined;
   readonly dataDir?: string | undefined;
   readonly memory?: boolean | undefined;
   /** Sets `odradek.strict`. */
@@ -171,7 +173,7 @@ function setListeners(
   }
   if (isComplete && !isAsked) return;
   const listenHost = host ?? DEFAULT_HOST;
-  const listenPort = port ?? DEFAULT_PORT;
+  const listenPort = port ?? options.defaultPort ?? DEFAULT_PORT;
   const name = security?.protocol ?? 'PLAINTEXT';
   properties.set('listeners', `${name}://${hostAndPortText(listenHost, listenPort)}`);
   if (host === undefined && !properties.has(IPV6_LOOPBACK)) properties.set(IPV6_LOOPBACK, 'true');

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { examples, here, nodeOf, nodes, ownNode, run } from './project.js';
 
 const bin = (name, ...path) => join(here, 'node_modules', name, ...path);
+const ODRADEK = bin('odradek', 'bin', 'odradek.js');
 const jest = (directory) => [bin('jest', 'bin', 'jest.js'), '--rootDir', directory];
 const vitest = (pool) => [bin('vitest', 'vitest.mjs'), 'run', '--pool', pool];
 
@@ -15,6 +16,12 @@ const REPORTS = [
 const runners = [
   { name: 'node --test', example: 'node-test', args: ['--test'] },
   { name: 'a test that fails', example: '..', args: ['unstopped.test.js'], exitCode: 1 },
+  {
+    name: 'odradek run',
+    example: '..',
+    args: [ODRADEK, 'run', '--topic', 'orders', '--', 'node', ODRADEK, 'topics', 'list'],
+    prints: [/orders/],
+  },
   { name: 'mocha', example: 'mocha', args: [bin('mocha', 'bin', 'mocha.js'), '*.test.js'] },
   { name: 'vitest, forks', example: 'vitest', args: vitest('forks') },
   { name: 'vitest, threads', example: 'vitest', args: vitest('threads') },

@@ -13,6 +13,7 @@ import {
 import { join } from 'node:path';
 import { root } from '../../config/release/files.js';
 import { temporaryDirectory } from '../support/run.js';
+import { checkRun } from './workspace.js';
 
 export const executableCases = {
   async 'the PATH of these tests has no Node'(workspace) {
@@ -70,6 +71,24 @@ export const executableCases = {
       const values = await odradek('consume', 'codecs', '--from-beginning', '--exit');
       assert.equal(values, `${codecs.join('\n')}\n`);
     });
+  },
+
+  'odradek run'(workspace) {
+    return checkRun(workspace, (args, options) =>
+      workspace.run(workspace.executable, args, options),
+    );
+  },
+
+  async 'start --detach, status and stop'(workspace) {
+    const env = { TMPDIR: temporaryDirectory('t') };
+    const odradek = (args, exitCode) =>
+      workspace.run(workspace.executable, args, { env, exitCode });
+    const [, servers] = /serving on (\S+)/.exec(
+      await odradek(['start', '--detach', '--memory', '--port=0']),
+    );
+    const status = await odradek(['status']).finally(() => odradek(['stop']));
+    assert.ok(status.includes(servers), status);
+    await odradek(['status'], 1);
   },
 
   'an optional library is found in the working directory'(workspace) {

@@ -4,7 +4,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../../config/release/files.js';
 import { temporaryDirectory } from '../support/run.js';
-import { samplesOf, untilStopped } from './workspace.js';
+import { checkRun, samplesOf, untilStopped } from './workspace.js';
 
 const SOURCES = join(root, 'src/sdk/python');
 const FOLDERS = ['docs/examples/python', 'test/sdk/python'];
@@ -56,6 +56,11 @@ export const pythonCases = {
     const run = await python(workspace);
     assert.ok((await run('odradek', ['--version'])).includes(workspace.version));
     assert.match(await run('odradek', ['strat'], { exitCode: 1 }), /strat/);
+  },
+
+  async 'odradek run'(workspace) {
+    const run = await python(workspace);
+    await checkRun(workspace, (args, options) => run('odradek', args, options));
   },
 
   async "the manual's examples and the API, with pytest-xdist"(workspace) {

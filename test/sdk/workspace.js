@@ -1,4 +1,5 @@
 // A user's machine for the suites: the release files, a PATH without Node, and directories outside the checkout.
+import assert from 'node:assert/strict';
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { root, version } from '../../config/release/files.js';
@@ -60,6 +61,23 @@ export function samplesOf(page, language) {
   const samples = [...text.matchAll(new RegExp(`^\`{3}${language}\n(.*?)^\`{3}`, 'gms'))];
   if (samples.length === 0) throw new Error(`${page} has no ${language} samples`);
   return samples.map(([, code]) => code);
+}
+
+/**
+ * Checks `odradek run` of one installation: the command reaches the broker and sets the exit code, and the broker stops
+ * when `run` is killed. `odradek` runs that installation's command with the arguments and options of `Workspace.run`.
+ */
+export async function checkRun(workspace, odradek) {
+  const inShell = (script, exitCode) => {
+    const env = { CLIENT: workspace.executable };
+    return odradek(['run', '--admin-port=0', '--topic=orders', '--', 'sh', '-c', script], {
+      env,
+      exitCode,
+    });
+  };
+  assert.match(await inShell('"$CLIENT" topics list; exit 3', 3), /orders/);
+  const adminUrl = await inShell('echo $ODRADEK_ADMIN; kill -9 $PPID', 'SIGKILL');
+  await untilStopped(adminUrl.trim());
 }
 
 /** Resolves when nothing listens at the admin URL of a broker any more. */

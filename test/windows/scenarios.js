@@ -9,6 +9,7 @@ import { startBroker } from 'odradek';
 import { parseOptions, runSuite, selectByPattern } from '../support/suite.js';
 import { BrokerProcess, killBrokers, odradek, untilWhileRunning } from './broker-process.js';
 import { serveFromExecutable } from './executable.js';
+import { detachAndStop, killRunOfExecutable, runBatchFile } from './run.js';
 
 const SCENARIO_TIMEOUT_MS = 120_000;
 const VALUES = ['one', 'two', 'three'];
@@ -22,6 +23,9 @@ async function brokerWithOrders(dataDir, configs, options) {
 
 const scenarios = {
   'the single executable serves clients and the testing API': serveFromExecutable,
+  'odradek run finds a batch file, and exits with its code': runBatchFile,
+  'no broker outlives a killed odradek run of the executable': killRunOfExecutable,
+  'odradek stop shuts a detached broker down cleanly': detachAndStop,
 
   async 'produce and consume with each native codec'(dataDir) {
     const broker = await brokerWithOrders(dataDir);

@@ -90,7 +90,7 @@ async function layOutMembers(
   dataDir: string | null,
 ): Promise<KafkaConfig[]> {
   try {
-    const { host, port = DEFAULT_PORT, clusterSecurity } = options;
+    const { host, port = options.defaultPort ?? DEFAULT_PORT, clusterSecurity } = options;
     const ports = await clusterPorts(host ?? DEFAULT_HOST, options.ports ?? port, brokers);
     const given = userProperties(options);
     const directories = dataDir === null ? null : findClusterDirectories(dataDir, brokers);

@@ -22,6 +22,12 @@ export function addStart(program: Command): void {
         .choices(['pretty', 'json'])
         .hideHelp(),
     )
+    .addOption(
+      new Option(
+        '--detach',
+        'run in the background, and return when the broker is ready',
+      ).conflicts(['withParent', 'withStdin', 'printConfig']),
+    )
     .option('--with-parent', 'shut down when the parent process exits')
     .option('--with-stdin', 'shut down when standard input closes')
     .option('--json', 'print all addresses as one line of JSON')
@@ -32,11 +38,18 @@ export function addStart(program: Command): void {
     .action(async (settings: string[], _, command: Command) => {
       const inherited = takeInheritedOptions();
       const options = { ...parsedOptionsOf(command), ...inherited };
-      await runStart(settings, options, announcerOf(options, inherited !== null));
+      if (inherited === null && options['detach'] === true) {
+        await (await import('../detached/detach.ts')).startDetached(settings, options);
+      } else {
+        await runStart(settings, options, await announcerOf(options, inherited !== null));
+      }
     });
 }
 
-function announcerOf(options: OptionValues, isChild: boolean): Announcer {
+async function announcerOf(options: OptionValues, isChild: boolean): Promise<Announcer> {
+  if (options['detach'] === true) {
+    return (await import('../detached/detach.ts')).detachedAnnouncer(options['startupLog']);
+  }
   if (isChild) return announceToParent;
   return (announcement) => printAnnouncement(announcement, options['json'] === true);
 }
@@ -152,6 +165,7 @@ function startOptionsOf(
     host: options['host'],
     port: options['port'] ?? options['ports']?.[0],
     ports: options['ports'],
+    defaultPort: options['defaultPort'],
     strict: options['strict'],
     dataDir: options['dataDir'],
     memory: options['from'] === undefined ? options['memory'] : true,

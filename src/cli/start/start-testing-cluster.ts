@@ -65,7 +65,7 @@ type Layout = {
 };
 
 async function launch(options: StartOptions, layout: Layout): Promise<TestingCluster> {
-  const { host, port = DEFAULT_PORT, ports, logLevel, record } = options;
+  const { host, port = options.defaultPort ?? DEFAULT_PORT, ports, logLevel, record } = options;
   const { clusterSecurity: security, startupLogLevel = logLevel } = options;
   const { dataDir, from, ...rest } = layout;
   try {

@@ -42,6 +42,12 @@ export async function printWhy(name: string | undefined, options: WhyOptions): P
   }
 }
 
+/** Returns a line for each reason why something in the cluster is stuck. */
+export async function findStuck(options: ConnectionOptions): Promise<string[]> {
+  const { explanations } = await askBrokers(undefined, options);
+  return [...new Set(linesOf(withoutRepeats(explanations), undefined))];
+}
+
 /** Chooses whom to ask. Without any option, it tries the default admin server, and then the default broker. */
 async function ask(name: string | undefined, options: WhyOptions): Promise<WhyAnswer> {
   const { isAdminGiven, bootstrapServer, commandConfig } = options;

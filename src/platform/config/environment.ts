@@ -20,6 +20,8 @@ const NOT_CONFIGS: ReadonlySet<string> = new Set([
   'KAFKA_LOG4J_LOGGERS',
   'KAFKA_TOOLS_LOG4J_LOGLEVEL',
   'KAFKA_BOOTSTRAP_SERVERS',
+  'KAFKA_BROKERS',
+  'KAFKA_CONNECT_URL',
 ]);
 
 export function propertiesFromEnvironment(

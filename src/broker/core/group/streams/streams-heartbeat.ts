@@ -161,9 +161,8 @@ function joinOrHeartbeat(
   const statuses = [staleStatus(group, member), update.status, configured.status];
   const response = respond(d, command, group, before, member, statuses);
   const intervalMsMax = isWaiting(member, configured) ? SHORT_HEARTBEAT_INTERVAL_MS : Infinity;
-  const missingTopicsIntervalMs = d.soft.config.isStrict
-    ? heartbeatIntervalMs
-    : Math.max(heartbeatIntervalMs, MISSING_TOPICS_INTERVAL_MS);
+  const intervalMsMin = d.soft.config.isStrict ? 0 : MISSING_TOPICS_INTERVAL_MS;
+  const missingTopicsIntervalMs = Math.max(heartbeatIntervalMs, intervalMsMin);
   return {
     response: {
       ...response,

@@ -1,0 +1,44 @@
+/** Defines `odradek run` and its options. */
+import { type Command, InvalidArgumentError } from 'commander';
+import { addBrokerOptions, parsedOptionsOf } from '../start/broker-options.ts';
+import type { Variable } from './run-environment.ts';
+
+const HELP = `
+The command gets the address in KAFKA_BOOTSTRAP_SERVERS, KAFKA_BROKERS, BOOTSTRAP_SERVERS,
+SPRING_KAFKA_BOOTSTRAP_SERVERS and others. KAFKA_* variables do not configure this broker.
+
+Examples:
+  odradek run -- npm test
+  odradek run --port 9092 --topic orders:3 -- go test ./...
+  odradek run --env APP_BROKERS --env 'KAFKA_URL=kafka://{host}:{port}' -- pytest`;
+
+export function addRun(program: Command): void {
+  const run = program
+    .command('run')
+    .description('Run a command, such as a test suite, with a temporary broker.')
+    .usage('[options] -- <command...>')
+    .argument('<command...>', 'the command and its arguments')
+    .option(
+      '-e, --env <name[=text]>',
+      'also set this variable to the address, or to a text with {servers}, {host} or {port}; may be repeated',
+      collectVariable,
+    );
+  addBrokerOptions(run, true)
+    .addHelpText('after', HELP)
+    .action(async (command: string[]) => {
+      const { env: variables = [], ...options } = parsedOptionsOf(run);
+      const showsLog = run.getOptionValueSource('logLevel') !== 'default';
+      const { runWithBroker } = await import('./run.ts');
+      await runWithBroker(command, { options, variables, showsLog });
+    });
+}
+
+function collectVariable(text: string, previous: readonly Variable[] = []): Variable[] {
+  const [, name, template = '{servers}'] = /^([^=]+)(?:=(.*))?$/s.exec(text) ?? [];
+  if (name === undefined) throw new InvalidArgumentError('It must be NAME or NAME=TEXT.');
+  const unknown = template.match(/\{(?!(?:servers|host|port)\})\w+\}/)?.[0];
+  if (unknown !== undefined) {
+    throw new InvalidArgumentError(`It has ${unknown}: use {servers}, {host} or {port}.`);
+  }
+  return [...previous, [name, template]];
+}

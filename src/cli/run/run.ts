@@ -1,0 +1,68 @@
+/** `odradek run`: starts a broker, runs a command against it, stops the broker, and exits as the command did. */
+import type { OptionValues } from 'commander';
+import { messageOf } from '../../base/error-message.ts';
+import { UserError } from '../../base/user-error.ts';
+import { waitAtMost } from '../../platform/timers.ts';
+import { printNote } from '../output.ts';
+import { type Announcement, bootstrapServersOf } from '../start/announce.ts';
+import { exitLike, runInForeground, TERMINATION_SIGNALS } from './foreground-command.ts';
+import { brokerVariables, type Variable } from './run-environment.ts';
+import { TemporaryBroker } from './temporary-broker.ts';
+
+export type RunSettings = {
+  /** The parsed options that describe the broker. */
+  readonly options: OptionValues;
+  readonly variables: readonly Variable[];
+  /** Whether the broker logs to standard error. Otherwise its log appears only after a failure. */
+  readonly showsLog: boolean;
+};
+
+const DIAGNOSIS_TIMEOUT_MS = 15_000;
+
+export async function runWithBroker(
+  command: readonly string[],
+  { options, variables, showsLog }: RunSettings,
+): Promise<void> {
+  checkIsLast(command);
+  const broker = new TemporaryBroker(options, showsLog);
+  const announcement = await broker.ready();
+  if (!showsLog) for (const warning of announcement.warnings) printNote(`odradek: ${warning}`);
+  if (announcement.consoleUrl !== null) printNote(`odradek: console on ${announcement.consoleUrl}`);
+  const env = { ...process.env, ...brokerVariables(announcement, variables) };
+  const status = await runInForeground(command, env);
+  const hasFailed = status !== 0 && !TERMINATION_SIGNALS.includes(status);
+  const hasDied = !broker.isRunning;
+  if (hasDied) printNote(`odradek: the broker exited before the command (${await broker.ended})`);
+  else if (hasFailed) await printDiagnosis(announcement, options['user'][0]);
+  await broker.stop();
+  if ((hasFailed || hasDied) && broker.log !== '') {
+    printNote(`odradek: the broker's log ends with:\n${broker.log.trimEnd()}`);
+  }
+  exitLike(status);
+}
+
+/** Throws if an option followed the command's name without `--`: in `run pytest -n 2`, `-n` would start two brokers. */
+function checkIsLast(command: readonly string[]): void {
+  const last = process.argv.slice(-command.length);
+  if (command.every((word, at) => word === last[at])) return;
+  throw new UserError(`put -- before the command, as in: odradek run -- ${command[0]} …`);
+}
+
+/** Prints what `odradek why` finds. It never rejects, so that the command's own failure stays the result. */
+async function printDiagnosis(
+  { brokers, caFile }: Announcement,
+  user: string | undefined,
+): Promise<void> {
+  const print = async (): Promise<void> => {
+    const { findStuck } = await import('../why/why.ts');
+    const bootstrapServer = bootstrapServersOf(brokers);
+    const lines = await findStuck({ bootstrapServer, user, tlsCa: caFile });
+    if (lines.length > 0)
+      printNote(['odradek: the command failed, and the broker reports:', ...lines].join('\n  '));
+  };
+  try {
+    if (!(await waitAtMost(print(), DIAGNOSIS_TIMEOUT_MS))) throw new Error('it does not respond');
+  } catch (error) {
+    printNote(`odradek: cannot ask the broker why the command failed: ${messageOf(error)}`);
+  }
+}

@@ -1,0 +1,69 @@
+/**
+ * The broker of `odradek run`. It is a child process that shuts down when its standard input closes, which the operating
+ * system does however this process ends.
+ */
+import type { ChildProcess } from 'node:child_process';
+import type { OptionValues } from 'commander';
+import { UserError } from '../../base/user-error.ts';
+import type { Announcement } from '../start/announce.ts';
+import { runsConnect } from '../start/broker-options.ts';
+import {
+  announcementOf,
+  exitText,
+  spawnStart,
+  withoutKafkaVariables,
+} from '../start/spawn-start.ts';
+
+const LOG_CHARS_MAX = 8 * 1024;
+
+export class TemporaryBroker {
+  /** Resolves to how the process ended, once its log is complete. */
+  readonly ended: Promise<string>;
+  /** The last lines of the log. Empty if the log goes to standard error. */
+  log: string = '';
+  private readonly child: ChildProcess;
+
+  constructor(options: OptionValues, showsLog: boolean) {
+    this.child = spawnStart({
+      options: withTemporaryDefaults(options),
+      args: ['--with-stdin'],
+      // `KAFKA_*` variables belong to the application under test.
+      env: withoutKafkaVariables(process.env),
+      stdio: ['pipe', 'ignore', showsLog ? 'inherit' : 'pipe'],
+    });
+    this.child.stderr?.setEncoding('utf8').on('data', (text: string) => {
+      const all = this.log + text;
+      this.log = all.length <= LOG_CHARS_MAX ? all : all.slice(-LOG_CHARS_MAX).replace(/^.*\n/, '');
+    });
+    this.ended = new Promise((resolve) => {
+      this.child.once('close', (code, signal) => resolve(exitText(code, signal)));
+    });
+  }
+
+  get isRunning(): boolean {
+    return this.child.exitCode === null && this.child.signalCode === null;
+  }
+
+  /** Resolves when the broker accepts clients. */
+  async ready(): Promise<Announcement> {
+    const announcement = await announcementOf(this.child);
+    if (announcement !== null) return announcement;
+    throw new UserError(`the broker did not start (${await this.ended})\n${this.log}`.trimEnd());
+  }
+
+  async stop(): Promise<void> {
+    this.child.stdin!.destroy();
+    await this.ended;
+  }
+}
+
+/** Selects memory and free ports, so that runs neither leave files behind nor collide with each other. */
+function withTemporaryDefaults(options: OptionValues): OptionValues {
+  return {
+    defaultPort: 0,
+    ...(options['dataDir'] === undefined && { memory: true }),
+    ...(options['console'] === true && { adminPort: 0 }),
+    ...(runsConnect(options) && { connectPort: 0 }),
+    ...options,
+  };
+}
