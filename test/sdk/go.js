@@ -1,12 +1,12 @@
 // Tests the Go package: its format, and the example and `go/api_test.go` with the released module and executable.
 import assert from 'node:assert/strict';
-import { symlinkSync } from 'node:fs';
+import { readFileSync, symlinkSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { root } from '../../config/release/files.js';
 import { temporaryDirectory } from '../support/run.js';
-import { untilStopped } from './workspace.js';
+import { samplesOf, untilStopped } from './workspace.js';
 
-/** The user's project, which the second case creates and the later ones use. */
+/** The user's project, which the third case creates and the later ones use. */
 let cwd;
 
 function goTest(workspace, options, env, exitCode = 0) {
@@ -26,6 +26,15 @@ export const goCases = {
     const folders = ['src/sdk/go', 'docs/examples/go', 'test/sdk/go'];
     assert.equal(await workspace.run('gofmt', ['-d', ...folders], { cwd: root }), '');
     await workspace.run('go', ['vet'], { cwd: join(root, 'src/sdk/go') });
+  },
+
+  "the manual's recipes are those of the example"() {
+    const example = readFileSync(join(root, 'docs/examples/go/main_test.go'), 'utf8');
+    const recipes = samplesOf('docs/testing/go.md', 'go').slice(1);
+    assert.deepEqual(
+      recipes.map((code) => example.includes(code)),
+      [true, true],
+    );
   },
 
   async 'the tests pass with odradek on the PATH'(workspace) {
