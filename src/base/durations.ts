@@ -13,25 +13,32 @@ export class Durations implements DurationsView {
   count = 0;
   totalMs = 0;
   longestMs = 0;
-  private readonly counts: number[] = BOUNDS_MS.map(() => 0);
+  private readonly boundsMs: readonly number[];
+  private readonly counts: number[];
+
+  /** `boundsMs` are the upper bounds of the buckets, in ascending order. The last one must be `Infinity`. */
+  constructor(boundsMs: readonly number[] = BOUNDS_MS) {
+    this.boundsMs = boundsMs;
+    this.counts = boundsMs.map(() => 0);
+  }
 
   add(ms: number): void {
     this.count++;
     this.totalMs += ms;
     if (ms > this.longestMs) this.longestMs = ms;
     let i = 0;
-    while (ms > BOUNDS_MS[i]!) i++;
+    while (ms > this.boundsMs[i]!) i++;
     this.counts[i]!++;
   }
 
   get histogram(): { atMostMs: number; count: number }[] {
-    return BOUNDS_MS.map((atMostMs, i) => ({ atMostMs, count: this.counts[i]! }));
+    return this.boundsMs.map((atMostMs, i) => ({ atMostMs, count: this.counts[i]! }));
   }
 
   countAbove(boundMs: number): number {
     let count = 0;
-    for (let i = 0; i < BOUNDS_MS.length; i++) {
-      if (BOUNDS_MS[i]! > boundMs) count += this.counts[i]!;
+    for (let i = 0; i < this.boundsMs.length; i++) {
+      if (this.boundsMs[i]! > boundMs) count += this.counts[i]!;
     }
     return count;
   }

@@ -33,6 +33,12 @@ export type Intervention =
   | { readonly kind: 'expireSessions'; readonly atMs: number; readonly wallMs: number }
   /** Creates topics as this node itself, whatever its listeners require. The response goes to `ownTopicCreations`. */
   | { readonly kind: 'createTopics'; readonly request: CreateTopicsRequest }
+  /** Asks other brokers for the end offsets of topics, for the consumer lag metrics. */
+  | {
+      readonly kind: 'refreshEndOffsets';
+      readonly topics: readonly string[];
+      readonly nowMs: number;
+    }
   /** Reports a jump of the wall clock. */
   | { readonly kind: 'followClock'; readonly wallMs: number };
 
@@ -47,6 +53,9 @@ export function intervene(broker: Parts, intervention: Intervention): void {
       return;
     case 'removeCleanMarkers':
       logs.removeCleanMarkers();
+      return;
+    case 'refreshEndOffsets':
+      broker.leaderEndOffsets.refresh(intervention.topics, intervention.nowMs);
       return;
     case 'removeDeleted':
       logs.removeDeleted(nowMs);

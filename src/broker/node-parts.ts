@@ -41,6 +41,7 @@ import { QuotaHost } from './quotas/quota-host.ts';
 import type { Stopwatch } from './quotas/request-time.ts';
 import type { EndOffsetTag } from './replication/end-offsets.ts';
 import type { FollowerTag } from './replication/follower-requests.ts';
+import type { LeaderEndOffsetsTag } from './replication/leader-end-offsets.ts';
 import type { SchemasTag } from './schemas/fetch-schemas.ts';
 import { Authenticator } from './security/authentication/authenticator.ts';
 import type { SaslWorker } from './security/authentication/sasl-worker.ts';
@@ -82,6 +83,7 @@ export type PeerTag =
   | ControllerTag
   | FollowerTag
   | EndOffsetTag
+  | LeaderEndOffsetsTag
   | RaftTag
   | SchemasTag
   | ShareStateTag

@@ -22,6 +22,7 @@ import { EndOffsets } from './replication/end-offsets.ts';
 import { FetchSessions } from './replication/fetch-session.ts';
 import { FollowerFetcher } from './replication/follower-fetcher.ts';
 import { LastFetches } from './replication/last-fetches.ts';
+import { LeaderEndOffsets } from './replication/leader-end-offsets.ts';
 import { PartitionTable } from './replication/partition-table.ts';
 import { ProduceCounters } from './replication/produce-counters.ts';
 import { ProduceFetchPurgatory } from './replication/produce-fetch-purgatory.ts';
@@ -42,6 +43,7 @@ export class Parts extends NodeParts implements RequestPorts {
   readonly waiting: ProduceFetchPurgatory;
   readonly partitions: PartitionTable;
   readonly endOffsets: EndOffsets;
+  readonly leaderEndOffsets: LeaderEndOffsets;
   readonly replication: Replication;
   readonly follower: FollowerFetcher;
   readonly replicas: ReplicaManager;
@@ -72,6 +74,7 @@ export class Parts extends NodeParts implements RequestPorts {
     this.partitions = new PartitionTable(config);
     const { waiting, partitions } = this;
     this.endOffsets = new EndOffsets(this, partitions, peers, answers);
+    this.leaderEndOffsets = new LeaderEndOffsets(this, partitions, peers);
     this.replication = new Replication(this, partitions, channel, tickets, counters);
     const { asFollower } = quotas;
     this.follower = new FollowerFetcher(

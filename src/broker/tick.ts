@@ -130,6 +130,9 @@ function takeOutcomes(broker: Parts): void {
       case 'endOffset':
         broker.endOffsets.onOutcome(tag, outcome);
         break;
+      case 'leaderEndOffsets':
+        broker.leaderEndOffsets.onOutcome(tag, outcome);
+        break;
       case 'schemas':
         broker.schemas.onOutcome(outcome);
         break;

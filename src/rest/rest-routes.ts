@@ -4,6 +4,7 @@ import type { FastifyInstance } from 'fastify';
 import { BrokerPasswordVerifier } from '../client/broker-password-verifier.ts';
 import type { ClientOptions } from '../client/client.ts';
 import type { Url } from '../http/fastify.ts';
+import { serveMetrics } from '../http/metrics.ts';
 import { admitCallers, sendJson } from '../http/service-app.ts';
 import type { ApiSettings } from '../http/service-server.ts';
 import { Callers, withSaslProtocol } from './callers.ts';
@@ -60,6 +61,9 @@ export async function openRestApp(options: RestAppOptions): Promise<FastifyInsta
   const routes = [...v2Routes(consumers), ...v3Routes()];
   const stream = v3StreamRoute();
   app.addHook('onRequest', checkMediaType);
+  serveMetrics(app, 'rest', (text) => {
+    text.gauge('odradek_rest_consumer_instances', 'Open consumer instances.', consumers.count);
+  });
   app.get('/', () => ({}));
   app.get('/openapi.json', () => openApi([...routes, stream]));
   app.register(async (scope) => {

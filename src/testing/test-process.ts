@@ -195,7 +195,7 @@ export class TestProcess extends BrokerProcess implements ClockFollower, ClockTa
     } catch (error) {
       if (trial === null) throw error;
       trial.error = error;
-      this.onTick();
+      this.conditions.check();
       return Infinity;
     }
   }

@@ -108,6 +108,7 @@ const CONSOLE: readonly Row[] = [
 const MONITORING: readonly Row[] = [
   ['GET /health/live', 'open'],
   ['GET /health/ready', 'open'],
+  ['GET /health/in-sync', 'open'],
   ['GET /metrics', 'open'],
   ['GET /inspect/tickets', 'open'],
   ['GET /inspect/tickets/:ticket', 'open', MISSING],
@@ -158,7 +159,7 @@ const COMPATIBILITY = { compatibility: 'FULL' };
 const MODE = { mode: 'READWRITE' };
 const REGISTRY: readonly Row[] = [
   ...[
-    ...['/', '/openapi.json', '/subjects', '/subjects/:subject/versions', VERSION],
+    ...['/', '/metrics', '/openapi.json', '/subjects', '/subjects/:subject/versions', VERSION],
     ...[`${VERSION}/schema`, `${VERSION}/referencedby`, '/schemas', '/schemas/types'],
     ...['', '/schema', '/subjects', '/versions'].map((it) => `/schemas/ids/:id${it}`),
     ...['/config', '/mode', '/contexts', '/v1/metadata/id', '/v1/metadata/version'],
@@ -195,6 +196,7 @@ const INSTANCE = '/consumers/:group/instances/:instance';
 const REST_V2: readonly Row[] = [
   ['GET /', 'user'],
   ['GET /openapi.json', 'user'],
+  ['GET /metrics', 'user'],
   ['GET /brokers', 'user'],
   ['GET /topics', 'filtered'],
   ['GET /topics/:topic', 'acl'],

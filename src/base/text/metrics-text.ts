@@ -31,13 +31,19 @@ export class MetricsText {
     this.sample(name, value);
   }
 
+  /** Begins a counter if the name ends in `_total`, and otherwise a gauge. */
+  begin(name: string, help: string): void {
+    if (name.endsWith('_total')) this.beginCounter(name, help);
+    else this.beginGauge(name, help);
+  }
+
   beginGauge(name: string, help: string): void {
-    this.begin(name, 'gauge', help);
+    this.writeHeader(name, 'gauge', help);
   }
 
   beginCounter(name: string, help: string): void {
     const family = this.format === 'openmetrics' ? name.replace(/_total$/, '') : name;
-    this.begin(family, 'counter', help);
+    this.writeHeader(family, 'counter', help);
   }
 
   sample(name: string, value: number, labels: Labels = NO_LABELS): void {
@@ -45,15 +51,23 @@ export class MetricsText {
   }
 
   /** Writes a histogram of durations, converted from milliseconds to seconds. */
-  histogram(name: string, help: string, { histogram, count, totalMs }: DurationsView): void {
-    this.begin(name, 'histogram', help);
+  histogram(
+    name: string,
+    help: string,
+    { histogram, count, totalMs }: DurationsView,
+    labels: Labels = NO_LABELS,
+  ): void {
+    this.writeHeader(name, 'histogram', help);
     let atMost = 0;
     for (const bucket of histogram) {
       atMost += bucket.count;
-      this.sample(`${name}_bucket`, atMost, { le: this.boundText(bucket.atMostMs / 1000) });
+      this.sample(`${name}_bucket`, atMost, {
+        ...labels,
+        le: this.boundText(bucket.atMostMs / 1000),
+      });
     }
-    this.sample(`${name}_sum`, totalMs / 1000);
-    this.sample(`${name}_count`, count);
+    this.sample(`${name}_sum`, totalMs / 1000, labels);
+    this.sample(`${name}_count`, count, labels);
   }
 
   end(): void {
@@ -67,7 +81,7 @@ export class MetricsText {
     return text;
   }
 
-  private begin(family: string, type: string, help: string): void {
+  private writeHeader(family: string, type: string, help: string): void {
     const escaped = help.replaceAll('\\', '\\\\').replaceAll('\n', '\\n');
     const quoted = this.format === 'openmetrics' ? escaped.replaceAll('"', '\\"') : escaped;
     this.lines.push(`# HELP ${family} ${quoted}\n# TYPE ${family} ${type}\n`);

@@ -21,8 +21,11 @@ import { metricsReply } from './metrics.ts';
 const PATHS: readonly string[] = [
   '/health/live',
   '/health/ready',
+  '/health/in-sync',
   '/metrics',
   '/metrics?partitions=true',
+  '/metrics?topics=true',
+  '/metrics?lag=true',
   '/inspect/tickets',
   '/inspect/tickets/:ticket',
   '/inspect/connections',
@@ -62,10 +65,12 @@ export async function newAdminApp(
   sendErrorsAsJson(app, (stack) => view.broker?.logger.error('the admin server failed', { stack }));
   // The liveness check tests nothing: any response shows that the process is alive.
   app.get('/health/live', () => ({ status: 'live' }));
-  app.get('/health/ready', (_request, reply) => {
-    const report = health(view);
-    return reply.code(report.status === 'ready' ? 200 : 503).send(report);
-  });
+  for (const level of ['ready', 'in-sync'] as const) {
+    app.get(`/health/${level}`, (_request, reply) => {
+      const report = health(view, level);
+      return reply.code(report.status === 'ready' ? 200 : 503).send(report);
+    });
+  }
   const policy = adminPolicy('api', view);
   const guard = {
     onRequest: async ({ headers }: Pick<Request, 'headers'>) => guardRequest(headers, policy),

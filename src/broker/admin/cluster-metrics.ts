@@ -22,6 +22,15 @@ export function writeClusterMetrics(text: MetricsText, broker: Parts, view: Proc
   const states =
     'Broker state: 0 not running, 1 starting, 2 fenced, 3 running, 6 pending controlled shutdown, 7 shutting down.';
   text.gauge('kafka_server_kafkaserver_brokerstate', states, state);
+  if (broker.config.isController) {
+    const unclean =
+      'Leaders that this controller elected from outside the ISR and the ELR, which may lose records.';
+    text.counter(
+      'kafka_controller_controllerstats_uncleanleaderelections_total',
+      unclean,
+      broker.controller.uncleanElectionCount,
+    );
+  }
   const families = new Map<string, Metric[]>();
   for (const metric of metadataMetrics(broker, view.nowMs(), view.wallMs())) {
     const name = exportedName(metric);

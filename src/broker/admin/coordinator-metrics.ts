@@ -12,12 +12,27 @@ export function writeCoordinatorMetrics(text: MetricsText, { groups, transaction
   text.sample(count, sum(consumerByState), { protocol: 'consumer' });
   text.sample(count, sum(shareByState), { protocol: 'share' });
   text.sample(count, sum(streamsByState), { protocol: 'streams' });
-  writeByState(text, `${GROUPS}_classic_group_count`, 'Classic groups.', classicByState);
-  writeByState(text, `${GROUPS}_consumer_group_count`, 'Consumer groups.', consumerByState);
-  writeByState(text, `${GROUPS}_share_group_count`, 'Share groups.', shareByState);
-  writeByState(text, `${GROUPS}_streams_group_count`, 'Streams groups.', streamsByState);
+  writeByState(
+    text,
+    `${GROUPS}_classic_group_count`,
+    'Classic groups, by `state`.',
+    classicByState,
+  );
+  writeByState(
+    text,
+    `${GROUPS}_consumer_group_count`,
+    'Consumer groups, by `state`.',
+    consumerByState,
+  );
+  writeByState(text, `${GROUPS}_share_group_count`, 'Share groups, by `state`.', shareByState);
+  writeByState(
+    text,
+    `${GROUPS}_streams_group_count`,
+    'Streams groups, by `state`.',
+    streamsByState,
+  );
   text.gauge(`${GROUPS}_offset_count`, 'Committed offsets.', offsets);
-  const ids = 'Transactional ids, by the state of their last transaction.';
+  const ids = 'Transactional ids, by the `state` of their last transaction.';
   writeByState(text, 'odradek_transactional_ids', ids, transactions.countByState());
 }
 

@@ -22,13 +22,15 @@ export type HealthReport = {
 
 type Check = readonly [name: string, holds: boolean, missing: string];
 
-export function health(view: ProcessView): HealthReport {
+/** With `in-sync`, the broker must also be in the ISR of all its partitions, so that another broker may be restarted. */
+export function health(view: ProcessView, level: 'ready' | 'in-sync' = 'ready'): HealthReport {
   const { broker } = view;
   if (broker === null) {
     const missing = ['the broker is loading its log directories'];
     return { status: 'not ready', missing, checks: { started: false } };
   }
   const checks = [...checksOf(broker), ...servingChecks(view)];
+  if (level === 'in-sync') checks.push(inSyncCheck(broker));
   const missing = checks.filter(([, holds]) => !holds).map(([, , why]) => why);
   return {
     status: missing.length === 0 ? 'ready' : 'not ready',
@@ -67,6 +69,21 @@ function checksOf(broker: Parts): Check[] {
     ['partitions', broker.isReady, 'the partitions have not been opened'],
   );
   return checks;
+}
+
+function inSyncCheck({ image, nodeId }: Parts): Check {
+  let count = 0;
+  let example = '';
+  for (const { name, partitions } of image.topicsById.values()) {
+    for (const [index, { replicas, addingReplicas, isr }] of partitions.entries()) {
+      // A replica that a reassignment is adding has never been in the ISR, so no restart depends on it.
+      if (isr.includes(nodeId) || !replicas.includes(nodeId) || addingReplicas.includes(nodeId))
+        continue;
+      if (count++ === 0) example = `${name}-${index}`;
+    }
+  }
+  const others = count > 1 ? ` and ${count - 1} more` : '';
+  return ['inSync', count === 0, `the broker is not in the ISR of ${example}${others}`];
 }
 
 function servingChecks({ isServing, isStopping }: ProcessView): Check[] {

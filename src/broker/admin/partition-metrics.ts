@@ -3,20 +3,21 @@
 import type { MetricsText } from '../../base/text/metrics-text.ts';
 import type { Parts } from '../../broker/parts.ts';
 import type { Partition } from '../replication/partition.ts';
+import type { DetailedMetric, Sample } from './detailed-metrics.ts';
 
 type OpenLog = NonNullable<Partition['log']>;
 
-export type PartitionFamily = {
+type PartitionFamily = {
   readonly name: string;
   readonly help: string;
-  readonly read: (partition: Partition, log: OpenLog) => number;
+  readonly read: (partition: Partition, log: OpenLog, isLeader: boolean) => number;
 };
 
 const LOG = 'kafka_log_log';
 const PARTITION = 'kafka_cluster_partition';
 
 /** The per-partition metrics. Each has one sample for every replica with a log on this broker. */
-export const PARTITION_FAMILIES: readonly PartitionFamily[] = [
+const PARTITION_FAMILIES: readonly PartitionFamily[] = [
   { name: `${LOG}_size`, help: 'Size of the log in bytes.', read: (_, log) => log.sizeBytes },
   {
     name: `${LOG}_logstartoffset`,
@@ -43,7 +44,37 @@ export const PARTITION_FAMILIES: readonly PartitionFamily[] = [
     help: 'In-sync replicas of the partition.',
     read: ({ isrCount }) => isrCount,
   },
+  {
+    name: `${PARTITION}_underreplicated`,
+    help: 'Whether this broker leads the partition and its ISR is smaller than the replica set.',
+    read: ({ isrCount, replicaCount }, _, isLeader) => Number(isLeader && isrCount < replicaCount),
+  },
+  {
+    name: `${PARTITION}_underminisr`,
+    help: 'Whether this broker leads the partition and its ISR is smaller than min.insync.replicas.',
+    read: ({ isUnderMinIsr }, _, isLeader) => Number(isLeader && isUnderMinIsr),
+  },
+  {
+    name: `${PARTITION}_atminisr`,
+    help: 'Whether this broker leads the partition and its ISR has exactly min.insync.replicas members.',
+    read: ({ isAtMinIsr }, _, isLeader) => Number(isLeader && isAtMinIsr),
+  },
 ];
+
+export function partitionMetrics({ partitions, nodeId }: Parts): DetailedMetric[] {
+  function* samplesOf(read: PartitionFamily['read']): Generator<Sample> {
+    for (const partition of partitions.values()) {
+      const { topic, partitionIndex, log, leaderId } = partition;
+      if (log !== null)
+        yield [read(partition, log, leaderId === nodeId), { topic, partition: partitionIndex }];
+    }
+  }
+  return PARTITION_FAMILIES.map(({ name, help, read }) => ({
+    name,
+    help,
+    samples: samplesOf(read),
+  }));
+}
 
 const REPLICAS = 'kafka_server_replicamanager';
 
@@ -62,6 +93,11 @@ export function writePartitionTotals(text: MetricsText, broker: Parts): void {
       'underminisrpartitioncount',
       'Partitions led by this broker whose ISR is smaller than min.insync.replicas.',
       totals.underMinIsr,
+    ],
+    [
+      'atminisrpartitioncount',
+      'Partitions led by this broker whose ISR has exactly min.insync.replicas members.',
+      totals.atMinIsr,
     ],
   ];
   for (const [name, help, value] of all) text.gauge(`${REPLICAS}_${name}`, help, value);
@@ -95,6 +131,7 @@ function totalsOf({ partitions, nodeId }: Parts): {
   offline: number;
   underReplicated: number;
   underMinIsr: number;
+  atMinIsr: number;
   sizeBytes: number;
 } {
   const totals = {
@@ -103,6 +140,7 @@ function totalsOf({ partitions, nodeId }: Parts): {
     offline: 0,
     underReplicated: 0,
     underMinIsr: 0,
+    atMinIsr: 0,
     sizeBytes: 0,
   };
   for (const partition of partitions.values()) {
@@ -115,6 +153,7 @@ function totalsOf({ partitions, nodeId }: Parts): {
     totals.leaders++;
     if (isrCount < replicaCount) totals.underReplicated++;
     if (partition.isUnderMinIsr) totals.underMinIsr++;
+    if (partition.isAtMinIsr) totals.atMinIsr++;
   }
   return totals;
 }

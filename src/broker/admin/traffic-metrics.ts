@@ -1,11 +1,14 @@
 /** Metrics of connections, requests and throughput. */
 import type { MetricsText } from '../../base/text/metrics-text.ts';
 import type { Parts } from '../../broker/parts.ts';
+import type { Traffic } from '../node/broker-counters.ts';
+import type { DetailedMetric, Sample } from './detailed-metrics.ts';
 
-export function writeTrafficMetrics(text: MetricsText, broker: Parts): void {
+export function writeTrafficMetrics(text: MetricsText, broker: Parts, nowMs: number): void {
   writeConnections(text, broker);
   writeRequests(text, broker);
-  writeTopics(text, broker);
+  writeLatencies(text, broker, nowMs);
+  writeReplication(text, broker);
   writeWaiting(text, broker);
   writeFetchSessions(text, broker);
 }
@@ -47,29 +50,81 @@ function writeRequests(text: MetricsText, { counters }: Parts): void {
   }
 }
 
+const QUANTILES: readonly string[] = ['0.50', '0.75', '0.95', '0.98', '0.99', '0.999'];
+
+function writeLatencies(text: MetricsText, { counters }: Parts, nowMs: number): void {
+  const all = counters.latenciesByRequest();
+  const time = 'kafka_network_requestmetrics_totaltimems';
+  text.beginGauge(
+    time,
+    'Milliseconds from taking a request to queueing its response, over the last one to two minutes.',
+  );
+  for (const { request, latencies } of all) {
+    for (const quantile of QUANTILES) {
+      text.sample(time, latencies.percentileMs(Number(quantile), nowMs), { request, quantile });
+    }
+  }
+  text.beginGauge(`${time}_count`, 'Requests that were completed since startup.');
+  for (const { request, latencies } of all)
+    text.sample(`${time}_count`, latencies.count, { request });
+}
+
 const TOPICS = 'kafka_server_brokertopicmetrics';
 
-function writeTopics(text: MetricsText, { counters }: Parts): void {
-  const all: readonly (readonly [name: string, help: string, value: number])[] = [
-    ['messagesin', 'Records produced by clients.', counters.producedRecords],
-    ['bytesin', 'Bytes of record batches produced by clients.', counters.producedBytes],
-    ['bytesout', 'Bytes of record batches sent to consumers.', counters.fetchedBytes],
-    ['replicationbytesin', 'Bytes received as a follower.', counters.replicatedInBytes],
-    ['replicationbytesout', 'Bytes sent to followers.', counters.replicatedOutBytes],
-    ['totalproducerequests', 'Partitions in Produce requests.', counters.producedPartitions],
-    [
-      'failedproducerequests',
-      'Partitions in Produce requests that were rejected.',
-      counters.refusedPartitions,
-    ],
-    ['totalfetchrequests', 'Partitions in Fetch requests.', counters.fetchedPartitions],
-    [
-      'failedfetchrequests',
-      'Partitions in Fetch requests that returned an error.',
-      counters.unreadablePartitions,
-    ],
-  ];
-  for (const [name, help, value] of all) text.counter(`${TOPICS}_${name}_total`, help, value);
+const TOPIC_COUNTERS: readonly (readonly [name: string, help: string, field: keyof Traffic])[] = [
+  ['messagesin', 'Records produced by clients.', 'producedRecords'],
+  ['bytesin', 'Bytes of record batches produced by clients.', 'producedBytes'],
+  ['bytesout', 'Bytes of record batches sent to consumers.', 'fetchedBytes'],
+  ['totalproducerequests', 'Partitions in Produce requests.', 'producedPartitions'],
+  [
+    'failedproducerequests',
+    'Partitions in Produce requests that were rejected.',
+    'refusedPartitions',
+  ],
+  ['totalfetchrequests', 'Partitions in Fetch requests.', 'fetchedPartitions'],
+  [
+    'failedfetchrequests',
+    'Partitions in Fetch requests that returned an error.',
+    'unreadablePartitions',
+  ],
+];
+
+/** Returns the broker's totals and, `withTopics`, a sample for each topic that has had a request on this broker. */
+export function topicMetrics(
+  { counters, partitions }: Parts,
+  withTopics: boolean,
+): DetailedMetric[] {
+  function* samplesOf(field: keyof Traffic): Generator<Sample> {
+    yield [counters[field], {}];
+    if (!withTopics) return;
+    for (const topic of partitions.topicNames()) {
+      const traffic = partitions.find(topic, 0)?.traffic;
+      if (traffic !== undefined && hasTraffic(traffic)) yield [traffic[field], { topic }];
+    }
+  }
+  return TOPIC_COUNTERS.map(([name, help, field]) => ({
+    name: `${TOPICS}_${name}_total`,
+    help,
+    samples: samplesOf(field),
+  }));
+}
+
+function hasTraffic({ producedPartitions, fetchedPartitions, fetchedBytes }: Traffic): boolean {
+  return producedPartitions + fetchedPartitions + fetchedBytes > 0;
+}
+
+function writeReplication(text: MetricsText, { counters }: Parts): void {
+  const { replicatedInBytes, replicatedOutBytes } = counters;
+  text.counter(
+    `${TOPICS}_replicationbytesin_total`,
+    'Bytes received as a follower.',
+    replicatedInBytes,
+  );
+  text.counter(
+    `${TOPICS}_replicationbytesout_total`,
+    'Bytes sent to followers.',
+    replicatedOutBytes,
+  );
 }
 
 function writeWaiting(text: MetricsText, broker: Parts): void {

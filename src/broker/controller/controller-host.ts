@@ -24,7 +24,12 @@ import {
 import { nextDeadlineMs } from '../core/controller/periodic-tasks.ts';
 import { RECORDS_MAX } from '../core/controller/record-limits.ts';
 import { newMetadataDelta } from '../core/metadata/delta.ts';
-import { configsOf, type MetadataImage, type MetadataImageView } from '../core/metadata/image.ts';
+import {
+  configsOf,
+  LeaderRecoveryState,
+  type MetadataImage,
+  type MetadataImageView,
+} from '../core/metadata/image.ts';
 import type { MetadataRecord } from '../core/metadata/metadata-record.ts';
 import { replay } from '../core/metadata/replay.ts';
 import type { NodeView } from '../node/node-view.ts';
@@ -71,6 +76,8 @@ export class ControllerHost {
   /** This node's config with the dynamic configs of the working image. */
   private config: KafkaConfig;
   private appliedOffset: number;
+  /** The number of unclean elections that this node has decided as the active controller. */
+  uncleanElectionCount = 0;
   /** The connection on which each broker sent its last heartbeat, by broker id. */
   private readonly heartbeatConnections: Map<number, number> = new Map();
 
@@ -232,7 +239,10 @@ export class ControllerHost {
 
   private replayAll(working: MetadataImage, records: readonly MetadataRecord[]): void {
     const delta = newMetadataDelta();
-    for (const record of records) replay(working, record, delta);
+    for (const record of records) {
+      if (isUncleanElection(working, record)) this.uncleanElectionCount++;
+      replay(working, record, delta);
+    }
     const hasBrokerConfig = delta.changedConfigs.some(
       ({ resourceType }) => resourceType === ConfigResourceType.BROKER,
     );
@@ -258,4 +268,19 @@ export class ControllerHost {
     assert(this.working !== null, 'the controller is not active');
     return this.working;
   }
+}
+
+/**
+ * Whether the record elects a leader that may lack acknowledged records. Such a leader must recover its log, so the
+ * record says so, unless the partition is still recovering from an earlier unclean election.
+ */
+function isUncleanElection(image: MetadataImageView, record: MetadataRecord): boolean {
+  if (record.kind !== 'PartitionChangeRecord' || record.leader < 0) return false;
+  const { RECOVERING } = LeaderRecoveryState;
+  if (record.leaderRecoveryState === RECOVERING) return true;
+  const before = image.topicsById.get(record.topicId)?.partitions[record.partitionId];
+  return (
+    before?.leaderRecoveryState === RECOVERING &&
+    ![...before.isr, ...before.elr].includes(record.leader)
+  );
 }

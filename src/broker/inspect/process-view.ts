@@ -24,6 +24,8 @@ export type ProcessView = {
   wallMs(): number;
   /** Resolves after other pending work in the event loop has run. */
   nextTurn(): Promise<void>;
+  /** Resolves when `broker.leaderEndOffsets` has the current end offsets of the topics, as far as leaders respond. */
+  refreshEndOffsets(topics: readonly string[]): Promise<void>;
 };
 
 /** A `ProcessView` with the information that is needed to connect to the broker as a client. */

@@ -5,52 +5,42 @@
 import { apiName } from '../../protocol/api-keys.ts';
 import { errorName } from '../../protocol/error-codes.ts';
 import { errorPathsByApiKey } from '../../protocol/generated/error-paths.ts';
+import { RecentLatencies } from './recent-latencies.ts';
 
-export class BrokerCounters {
-  /** The number of requests, by API key. */
-  private readonly requests: number[];
-  /** Error counts by API key, then by error code. A response can have one error per partition. NONE is not counted. */
-  private readonly errors: Map<number, Map<number, number>>;
+/** The traffic of one topic, or of all topics, on this broker. */
+export class Traffic {
   /** The records and bytes that clients have appended, without duplicates. */
-  producedRecords: number;
-  producedBytes: number;
-  /** The uncompressed size of the batches that were decompressed for validation. */
-  decompressedBytes: number;
+  producedRecords = 0;
+  producedBytes = 0;
   /** The number of partitions in Produce requests, and how many of them were rejected. */
-  producedPartitions: number;
-  refusedPartitions: number;
+  producedPartitions = 0;
+  refusedPartitions = 0;
   /** The number of partitions in Fetch requests, and how many of them got an error. */
-  fetchedPartitions: number;
-  unreadablePartitions: number;
-  /** Bytes of record batches sent to consumers, sent to followers, and received from leaders. */
-  fetchedBytes: number;
-  replicatedOutBytes: number;
-  replicatedInBytes: number;
-  /** The highest number of rounds that the `settle` loop in `tick.ts` has needed to finish the work of one tick. */
-  settleRoundsMax: number;
-  isrExpansions: number;
-  isrShrinks: number;
-  /** The total number of errors in all responses. */
-  errorCount: number;
+  fetchedPartitions = 0;
+  unreadablePartitions = 0;
+  /** Bytes of record batches sent to consumers. */
+  fetchedBytes = 0;
+}
 
-  constructor() {
-    this.requests = [];
-    this.errors = new Map();
-    this.producedRecords = 0;
-    this.producedBytes = 0;
-    this.decompressedBytes = 0;
-    this.producedPartitions = 0;
-    this.refusedPartitions = 0;
-    this.fetchedPartitions = 0;
-    this.unreadablePartitions = 0;
-    this.fetchedBytes = 0;
-    this.replicatedOutBytes = 0;
-    this.replicatedInBytes = 0;
-    this.settleRoundsMax = 0;
-    this.isrExpansions = 0;
-    this.isrShrinks = 0;
-    this.errorCount = 0;
-  }
+export class BrokerCounters extends Traffic {
+  /** The number of requests, by API key. */
+  private readonly requests: number[] = [];
+  /** Error counts by API key, then by error code. A response can have one error per partition. NONE is not counted. */
+  private readonly errors: Map<number, Map<number, number>> = new Map();
+  private readonly latenciesByApiKey: RecentLatencies[] = [];
+  private readonly fetchConsumerLatencies: RecentLatencies = new RecentLatencies();
+  private readonly fetchFollowerLatencies: RecentLatencies = new RecentLatencies();
+  /** The uncompressed size of the batches that were decompressed for validation. */
+  decompressedBytes = 0;
+  /** Bytes of record batches sent to followers, and received from leaders. */
+  replicatedOutBytes = 0;
+  replicatedInBytes = 0;
+  /** The highest number of rounds that the `settle` loop in `tick.ts` has needed to finish the work of one tick. */
+  settleRoundsMax = 0;
+  isrExpansions = 0;
+  isrShrinks = 0;
+  /** The total number of errors in all responses. */
+  errorCount = 0;
 
   onRequest(apiKey: number): void {
     this.requests[apiKey] = (this.requests[apiKey] ?? 0) + 1;
@@ -66,6 +56,28 @@ export class BrokerCounters {
     const paths = errorPathsByApiKey.get(apiKey);
     if (paths === undefined) return;
     for (let i = 0; i < paths.length; i++) this.countErrors(apiKey, response, paths[i]!, 0);
+  }
+
+  onCompleted(apiKey: number, takenAtMs: number, nowMs: number): void {
+    this.latenciesByApiKey[apiKey] ??= new RecentLatencies();
+    this.latenciesByApiKey[apiKey].add(nowMs - takenAtMs, nowMs);
+  }
+
+  /** Also counts a Fetch as `FetchConsumer` or `FetchFollower`, as Apache Kafka does. */
+  onFetchCompleted(isFollower: boolean, takenAtMs: number, nowMs: number): void {
+    const latencies = isFollower ? this.fetchFollowerLatencies : this.fetchConsumerLatencies;
+    latencies.add(nowMs - takenAtMs, nowMs);
+  }
+
+  latenciesByRequest(): { request: string; latencies: RecentLatencies }[] {
+    return [
+      ...this.latenciesByApiKey.flatMap((latencies, apiKey) => ({
+        request: nameOf(apiKey),
+        latencies,
+      })),
+      { request: 'FetchConsumer', latencies: this.fetchConsumerLatencies },
+      { request: 'FetchFollower', latencies: this.fetchFollowerLatencies },
+    ];
   }
 
   requestsByApi(): { api: string; count: number }[] {

@@ -9,6 +9,7 @@ import { LATEST_TIMESTAMP } from '../../protocol/list-offsets-timestamps.ts';
 import { findPeer } from '../node/metadata-view.ts';
 import type { NodeView } from '../node/node-view.ts';
 import type { ResponseQueue } from '../node/response-queue.ts';
+import type { PeerRequest } from '../peers/peer-connection.ts';
 import type { PeerOutcome, PeerSender } from '../peers/peers.ts';
 import type { PartitionTable } from './partition-table.ts';
 
@@ -18,6 +19,33 @@ export type EndOffset = { readonly errorCode: number; readonly endOffset: number
 
 const LANE = 'end-offsets';
 const CONSUMER_REPLICA_ID = -1;
+
+/** Returns a ListOffsets request for the high watermarks of partitions. */
+export function latestOffsetsRequest<Tag>(
+  address: PeerRequest<Tag>['address'],
+  indexesByTopic: ReadonlyMap<string, readonly number[]>,
+  timeoutMs: number,
+  tag: Tag,
+): PeerRequest<Tag> {
+  const topics = [...indexesByTopic].map(([name, indexes]) => ({
+    name,
+    partitions: indexes.map((partitionIndex) => ({
+      partitionIndex,
+      currentLeaderEpoch: -1,
+      timestamp: LATEST_TIMESTAMP,
+    })),
+  }));
+  return {
+    address,
+    role: 'broker',
+    lane: LANE,
+    api: listOffsets,
+    request: { replicaId: CONSUMER_REPLICA_ID, isolationLevel: 0, topics, timeoutMs },
+    minVersion: FIRST_LIST_OFFSETS_WITH_LEADER_EPOCHS,
+    timeoutMs,
+    tag,
+  };
+}
 
 export class EndOffsets {
   private readonly node: NodeView;
@@ -74,25 +102,10 @@ export class EndOffsets {
       this.fail(ticket, ErrorCode.LEADER_NOT_AVAILABLE);
       return;
     }
-    const asked = { partitionIndex, currentLeaderEpoch: -1, timestamp: LATEST_TIMESTAMP };
+    const asked = new Map([[topic, [partitionIndex]]]);
     const timeoutMs = node.config.int('request.timeout.ms');
-    const request = {
-      replicaId: CONSUMER_REPLICA_ID,
-      isolationLevel: 0,
-      topics: [{ name: topic, partitions: [asked] }],
-      timeoutMs,
-    };
     this.peers.send(
-      {
-        address,
-        role: 'broker',
-        lane: LANE,
-        api: listOffsets,
-        request,
-        minVersion: FIRST_LIST_OFFSETS_WITH_LEADER_EPOCHS,
-        timeoutMs,
-        tag: { kind: 'endOffset', ticket },
-      },
+      latestOffsetsRequest(address, asked, timeoutMs, { kind: 'endOffset', ticket }),
       node.nowMs,
     );
   }

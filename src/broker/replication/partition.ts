@@ -11,6 +11,7 @@ import type { ValidationOptions } from '../../protocol/records/validation-result
 import type { TopicConfig } from '../core/config/topic-config.ts';
 import type { PartitionLeader } from '../core/replica/leader.ts';
 import type { Log } from '../log/log.ts';
+import type { Traffic } from '../node/broker-counters.ts';
 
 /** A Produce request that waits until its records may be acknowledged. */
 export type ParkedProduce = {
@@ -35,6 +36,8 @@ export class Partition {
   readonly topicId: Uuid;
   readonly partitionIndex: number;
   readonly isInternal: boolean;
+  /** The counters of the topic, which all of its partitions share. */
+  readonly traffic: Traffic;
   leaderId: number;
   leaderEpoch: number;
   isrCount: number;
@@ -83,7 +86,9 @@ export class Partition {
     isInternal: boolean,
     config: TopicConfig,
     nodeId: number,
+    traffic: Traffic,
   ) {
+    this.traffic = traffic;
     this.topic = topic;
     this.topicId = topicId;
     this.partitionIndex = partitionIndex;
@@ -135,6 +140,10 @@ export class Partition {
    */
   get isUnderMinIsr(): boolean {
     return this.isrCount < Math.min(this.config.minInsyncReplicas, this.replicaCount);
+  }
+
+  get isAtMinIsr(): boolean {
+    return this.isrCount === Math.min(this.config.minInsyncReplicas, this.replicaCount);
   }
 
   get highWatermark(): number {

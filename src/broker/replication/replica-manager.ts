@@ -21,6 +21,7 @@ import {
 } from '../core/metadata/image.ts';
 import type { LogManager } from '../log/manager/log-manager.ts';
 import type { SwappedLog } from '../log/manager/log-moves.ts';
+import { Traffic } from '../node/broker-counters.ts';
 import type { NodeView } from '../node/node-view.ts';
 import type { FollowerFetcher } from './follower-fetcher.ts';
 import { Partition } from './partition.ts';
@@ -231,6 +232,7 @@ export class ReplicaManager {
         isInternalTopic(topic.name),
         config,
         this.node.nodeId,
+        partitions[0]?.traffic ?? new Traffic(),
       );
       partitions[partitionIndex] = partition;
     }

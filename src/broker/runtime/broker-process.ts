@@ -12,7 +12,7 @@ import { type DirectoryLocks, lockDirectories } from '../../platform/files/direc
 import { checkListenersFree } from '../../platform/net/free-ports.ts';
 import { keepProcessAlive } from '../../platform/process/keep-process-alive.ts';
 import { LoopDelay } from '../../platform/process/loop-delay.ts';
-import { clearTimeout, nowMs, setImmediate, setTimeout, wallMs } from '../../platform/real-time.ts';
+import { nowMs, setImmediate, wallMs } from '../../platform/real-time.ts';
 import { SerialQueue } from '../../platform/serial-queue.ts';
 import { listenError } from '../../platform/start-errors.ts';
 import { ConfigError } from '../../protocol/config/config-value.ts';
@@ -46,6 +46,7 @@ import { ListenError, type TcpServer } from './net/tcp-server.ts';
 import { TcpTransport } from './net/tcp-transport.ts';
 import { ThreadSaslWorker } from './sasl-worker.ts';
 import { systemSecrets } from './secrets.ts';
+import { TickConditions } from './tick-conditions.ts';
 import { TickLoop } from './tick-loop.ts';
 import { NodeTls } from './tls/node-tls.ts';
 
@@ -142,8 +143,7 @@ export class BrokerProcess implements RunningBroker, ProcessView {
   private stopping: Promise<void> | null;
   private resolveClosed: () => void = () => {};
   private rejectClosed: (error: unknown) => void = () => {};
-  /** Called after every tick. `until` sets it to check its condition. */
-  protected onTick: () => void;
+  protected readonly conditions: TickConditions;
 
   constructor(options: BrokerProcessOptions) {
     checkAccessConfig(options.config);
@@ -184,13 +184,13 @@ export class BrokerProcess implements RunningBroker, ProcessView {
     this.serialQueue = new SerialQueue();
     this.locks = null;
     this.stopping = null;
-    this.onTick = () => {};
     this.closed = new Promise((resolveClosed, rejectClosed) => {
       this.resolveClosed = resolveClosed;
       this.rejectClosed = rejectClosed;
     });
     // Avoid an unhandled rejection. A caller that ignores `closed` still sees the failure in the log.
     this.closed.catch(() => {});
+    this.conditions = new TickConditions(this.closed);
   }
 
   get listeners(): BoundListener[] {
@@ -229,6 +229,13 @@ export class BrokerProcess implements RunningBroker, ProcessView {
 
   nextTurn(): Promise<void> {
     return new Promise((resolveTurn) => setImmediate(resolveTurn));
+  }
+
+  async refreshEndOffsets(topics: readonly string[]): Promise<void> {
+    const { broker } = this;
+    if (broker === null || !broker.hasOthers || !this.isServing) return;
+    broker.intervene({ kind: 'refreshEndOffsets', topics, nowMs: this.nowMs() });
+    await this.until(() => broker.leaderEndOffsets.isSettled || broker !== this.broker);
   }
 
   get adminUrl(): string | null {
@@ -373,7 +380,7 @@ export class BrokerProcess implements RunningBroker, ProcessView {
       broker.hasSetConfigs = false;
       this.tls.reconfigure(broker.config);
     }
-    this.onTick();
+    this.conditions.check();
     if (this.recorder?.isPartFull === true) this.turnOver();
     return deadlineMs;
   }
@@ -542,21 +549,7 @@ export class BrokerProcess implements RunningBroker, ProcessView {
   /** Waits until the condition holds after a tick. Returns without an error after `timeoutMs`, unless that is 0. */
   protected async until(condition: () => boolean, timeoutMs = 0): Promise<void> {
     this.loop?.wake();
-    // The timer is cleared below, or it would keep the process alive after a fatal error.
-    let timer: NodeJS.Timeout | null = null;
-    const done = new Promise<void>((resolveDone) => {
-      if (timeoutMs > 0) timer = setTimeout(resolveDone, timeoutMs);
-      this.onTick = () => {
-        if (!condition()) return;
-        this.onTick = () => {};
-        resolveDone();
-      };
-    });
-    try {
-      await Promise.race([this.closed, done]);
-    } finally {
-      if (timer !== null) clearTimeout(timer);
-    }
+    await this.conditions.wait(condition, timeoutMs);
   }
 
   /** Halts the broker after a fatal error. Nothing more is written, including the clean-shutdown marker. */

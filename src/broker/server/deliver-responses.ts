@@ -103,7 +103,8 @@ function deliverWithFault(
 }
 
 function reply(broker: RequestPorts, slot: ReplySlot, { kind, response }: QueuedResponse): void {
-  const { quotas, connections, apis } = broker;
+  const { quotas, connections, apis, counters, nowMs } = broker;
+  counters.onCompleted(slot.inner?.apiKey ?? slot.apiKey, slot.takenAtMs, nowMs);
   switch (kind) {
     case 'response':
       if (quotas.isEnabled) quotas.onReply(slot, response!);

@@ -6,6 +6,7 @@ import { UserError } from '../../base/user-error.ts';
 import { BrokerPasswordVerifier } from '../../client/broker-password-verifier.ts';
 import { Client } from '../../client/client.ts';
 import { newApp, type Reply, type Request, type Url } from '../../http/fastify.ts';
+import { serveMetrics } from '../../http/metrics.ts';
 import { isSameOrigin } from '../../http/request-guard.ts';
 import { admitCallers, refuseUnrouted, sendError } from '../../http/service-app.ts';
 import type { ApiSettings } from '../../http/service-server.ts';
@@ -21,6 +22,7 @@ import { InvalidOffsetsError } from '../worker/offsets/positions.ts';
 import { type AuthorizerOptions, newAuthorizer } from './authorization.ts';
 import { CONNECTOR_ROUTES } from './connector-routes.ts';
 import { dispatch } from './dispatch.ts';
+import { writeConnectMetrics } from './metrics.ts';
 import { PLUGIN_ROUTES } from './plugin-routes.ts';
 import type { Response, Route, Worker } from './routes.ts';
 import { WORKER_ROUTES } from './worker-routes.ts';
@@ -121,12 +123,16 @@ function newConnectApp(worker: Worker, options: ConnectAppOptions): FastifyInsta
   app.addContentTypeParser('*', { parseAs: 'buffer' }, (_request, body, done) => done(null, body));
   const authorize = newAuthorizer(options);
   handleErrors(app, worker.herder.logger);
+  serveMetrics(app, 'connect', async (text, request) => {
+    await authorize(request);
+    writeConnectMetrics(text, worker.herder);
+  });
   for (const route of ROUTES) {
     app.route<Url>({
       method: route.method,
       url: route.path,
       handler: async (request, reply) => {
-        if (route.path !== '/metrics') checkHeaders(request, reply);
+        checkHeaders(request, reply);
         if (!route.isPublic) await authorize(request);
         return send(worker, reply, await dispatch(route, worker, request, ca));
       },
@@ -155,8 +161,6 @@ function send({ scheme, herder }: Worker, reply: Reply, response: Response): Rep
     reply.header('location', `${scheme}://${host}/connectors/${segment}`);
   }
   reply.code(status);
-  if (response.metricsText !== undefined)
-    return reply.type('text/plain; version=0.0.4; charset=utf-8').send(response.metricsText);
   // Fastify would add a charset to the content type of a string.
   return jsonText === undefined
     ? reply.send()

@@ -18,8 +18,6 @@ export type Response = {
   /** The body, as a value or as JSON text. Default: none. */
   readonly json?: unknown;
   readonly jsonText?: string;
-  /** The body in Prometheus' text format. */
-  readonly metricsText?: string;
   /** The name of a connector that the request has created. */
   readonly createdName?: string;
 };

@@ -1,4 +1,4 @@
-/** The routes about the worker itself: its version, its health, its metrics and its log levels. */
+/** The routes about the worker itself: its version, its health and its log levels. */
 import { VERSION } from '../../base/version.ts';
 import type { Request } from '../../http/fastify.ts';
 import { queryValues } from '../../http/query.ts';
@@ -6,14 +6,12 @@ import { encodeConfigRecord } from '../core/config-records.ts';
 import { CONNECT_VERSION } from '../data/plugin.ts';
 import { ApiError } from '../worker/herder/api-error.ts';
 import { type LoggerLevel, parseLevel } from '../worker/herder/logger-levels.ts';
-import { getMetrics } from './metrics.ts';
 import { bodyOf, textOf } from './request-body.ts';
 import type { Response, Route, Worker } from './routes.ts';
 
 export const WORKER_ROUTES: readonly Route[] = [
   { method: 'GET', path: '/', isPublic: true, handle: getVersion },
   { method: 'GET', path: '/health', isPublic: true, handle: getHealth },
-  { method: 'GET', path: '/metrics', handle: getMetrics },
   { method: 'GET', path: '/admin/loggers', handle: listLoggers },
   { method: 'GET', path: '/admin/loggers/:logger', handle: getLogger },
   { method: 'PUT', path: '/admin/loggers/:logger', handle: setLogger },

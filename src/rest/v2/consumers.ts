@@ -30,6 +30,10 @@ export class Consumers {
     this.sweep = setInterval(() => this.look(), SWEEP_INTERVAL_MS).unref();
   }
 
+  get count(): number {
+    return this.instanceByKey.size;
+  }
+
   /** Creates an instance and returns its name, which is generated if `name` is not given. */
   create(
     caller: Caller,

@@ -2,7 +2,9 @@
 
 import type { FastifyInstance, FastifyReply } from 'fastify';
 import type { BrokerLogger } from '../../base/logger.ts';
+import type { MetricsText } from '../../base/text/metrics-text.ts';
 import { newApp, type Reply, type Request, type Url } from '../../http/fastify.ts';
+import { serveMetrics } from '../../http/metrics.ts';
 import {
   admitCallers,
   type PasswordVerifier,
@@ -83,7 +85,24 @@ export function newRegistryApp(
     });
   }
   app.get('/openapi.json', () => openApi(READS, WRITES));
+  serveMetrics(app, 'schema-registry', (text) => writeRegistryMetrics(text, registry));
   return app;
+}
+
+function writeRegistryMetrics(text: MetricsText, { view }: RegistryPort): void {
+  let subjectCount = 0;
+  let versionCount = 0;
+  for (const versions of view.versionsBySubject.values()) {
+    const before = versionCount;
+    for (const { isDeleted } of versions.values()) if (!isDeleted) versionCount++;
+    if (versionCount > before) subjectCount++;
+  }
+  text.gauge(
+    'odradek_registry_subjects',
+    'Subjects with a version that is not deleted.',
+    subjectCount,
+  );
+  text.gauge('odradek_registry_versions', 'Schema versions that are not deleted.', versionCount);
 }
 
 /**

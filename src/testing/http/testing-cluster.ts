@@ -119,5 +119,6 @@ function clusterView(
     nowMs: () => first.nowMs(),
     wallMs: () => first.wallMs(),
     nextTurn: () => first.nextTurn(),
+    refreshEndOffsets: (topics) => current().refreshEndOffsets(topics),
   };
 }

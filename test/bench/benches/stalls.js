@@ -3,6 +3,7 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { until } from '../../support/until.js';
 import { usualLauncher } from '../broker.js';
 import { peakMegabytes } from '../machine.js';
 import { startServer } from '../server.js';
@@ -73,8 +74,38 @@ async function createManyTopics(kafka) {
       validateOnly: false,
     });
     check('creating topics', created.topics[0]);
+    for (const { name, topicId } of created.topics) kafka.topicIdByName.set(name, topicId);
   }
   await kafka.waitForLeaders(null, 10_000);
+}
+
+async function produceAndCommitEverywhere(kafka) {
+  const names = Array.from({ length: 10_000 }, (_, i) => `t${i}`);
+  const batch = buildBatch(1, randomText(10));
+  for (const name of names) check('filling', (await kafka.produce(name, [[0, batch]]))[0]);
+  await kafka.request('FindCoordinator', { key: '', keyType: 0, coordinatorKeys: ['g'] });
+  const partitions = [
+    { partitionIndex: 0, committedOffset: 0, committedLeaderEpoch: -1, committedMetadata: '' },
+  ];
+  const group = {
+    groupId: 'g',
+    generationIdOrMemberEpoch: -1,
+    memberId: '',
+    groupInstanceId: null,
+    retentionTimeMs: -1,
+  };
+  for (let i = 0; i < names.length; i += 1000) {
+    const topics = names
+      .slice(i, i + 1000)
+      .map((name) => ({ name, topicId: kafka.topicIdByName.get(name), partitions }));
+    await until(
+      'the commit',
+      60_000,
+      async () =>
+        (await kafka.request('OffsetCommit', { ...group, topics })).topics[0].partitions[0]
+          .errorCode === 0,
+    );
+  }
 }
 
 /** Returns a function that sends a GET request as the console's page does. */
@@ -100,6 +131,18 @@ const CASES = {
     const get = await openConsole(admin);
     await createManyTopics(kafka);
     return () => get('topics');
+  },
+  'metrics: all details of 10,000 topics and a group that reads them': async ({ kafka, admin }) => {
+    await send('GET', `${admin}/metrics`);
+    await createManyTopics(kafka);
+    await produceAndCommitEverywhere(kafka);
+    return async () => {
+      const { sizeBytes } = await send(
+        'GET',
+        `${admin}/metrics?topics=true&partitions=true&lag=true`,
+      );
+      if (sizeBytes < 15e6) throw new Error(`the scrape has only ${sizeBytes} bytes`);
+    };
   },
   'registry: 450 checks of different 150 KB schemas': async ({ registry }) => {
     await send('POST', `${registry}/subjects/s/versions`, record('R', 1));

@@ -61,13 +61,14 @@ function checkHistogram(name: string, samples: ReadonlyMap<string, number>): voi
   let lastBound = -Infinity;
   let lastCount = 0;
   for (const [sample, count] of samples) {
-    const bound = /_bucket\{le="(.+)"\}$/.exec(sample)?.[1];
+    const bound = /_bucket\{.*le="(.+)"\}$/.exec(sample)?.[1];
     if (bound === undefined) continue;
     const value = Number(bound.replace('Inf', 'Infinity'));
     if (!(value > lastBound) || count < lastCount) throw new Error(sample);
     lastBound = value;
     lastCount = count;
   }
-  if (lastBound !== Infinity || samples.get(`${name}_count`) !== lastCount) throw new Error(name);
-  if (!samples.has(`${name}_sum`)) throw new Error(`${name} has no sum`);
+  const find = (suffix: string) => [...samples].find(([it]) => it.startsWith(name + suffix))?.[1];
+  if (lastBound !== Infinity || find('_count') !== lastCount) throw new Error(name);
+  if (find('_sum') === undefined) throw new Error(`${name} has no sum`);
 }

@@ -111,6 +111,8 @@ function append(
     const recordCount = info.lastOffset - info.firstOffset + 1;
     broker.counters.producedRecords += recordCount;
     broker.counters.producedBytes += info.sizeBytes;
+    partition.traffic.producedRecords += recordCount;
+    partition.traffic.producedBytes += info.sizeBytes;
     const { produceWatch, nowMs } = broker;
     if (produceWatch.isOn) produceWatch.note(context, partition.topic, records, recordCount, nowMs);
   }

@@ -74,7 +74,7 @@ export function respondToFetch(
   }
   if (response.errorCode === ErrorCode.NONE) {
     noteInSession(broker, plan, answers, response);
-    count(broker, plan, read);
+    count(broker, ticket, plan, read);
     if (plan.replicaId < 0 && read.sizeBytes > 0) noteDelivered(broker, ticket, plan, answers);
     if (plan.replicaId >= 0 && broker.quotas.asLeader.isEnabled)
       noteReplicated(broker, plan, answers);
@@ -120,14 +120,27 @@ function sizeOf(records: Buffer | readonly Buffer[]): number {
 }
 
 function count(
-  { counters }: RecordPorts,
+  { counters, connections, nowMs }: RecordPorts,
+  ticket: number,
   { items, replicaId }: FetchPlan,
-  { sizeBytes, failedCount }: PlanRead,
+  { partitions: answers, sizeBytes, failedCount }: PlanRead,
 ): void {
+  const isFollower = replicaId >= 0;
   counters.fetchedPartitions += items.length;
   counters.unreadablePartitions += failedCount;
-  if (replicaId >= 0) counters.replicatedOutBytes += sizeBytes;
+  if (isFollower) counters.replicatedOutBytes += sizeBytes;
   else counters.fetchedBytes += sizeBytes;
+  for (let i = 0; i < items.length; i++) {
+    const traffic = items[i]!.partition?.traffic;
+    if (traffic === undefined) continue;
+    traffic.fetchedPartitions++;
+    const answer = answers[i];
+    if (answer === null || answer === undefined) continue;
+    if (answer.errorCode !== ErrorCode.NONE) traffic.unreadablePartitions++;
+    else if (!isFollower && answer.records !== null) traffic.fetchedBytes += sizeOf(answer.records);
+  }
+  const slot = connections.findSlot(ticket);
+  if (slot !== undefined) counters.onFetchCompleted(isFollower, slot.takenAtMs, nowMs);
 }
 
 /** Responds with a session error: the fetch session does not exist or is at another epoch. */

@@ -194,6 +194,7 @@ function produce(
         broker.counters.refusedPartitions++;
         continue;
       }
+      partition.traffic.producedPartitions++;
       const { records } = data;
       const isGood =
         isOneBatch(context, records, answer) && !refuse(context, partition, refused, answer);
@@ -203,6 +204,7 @@ function produce(
       if (requiredOffset < 0) {
         hasFailed = true;
         broker.counters.refusedPartitions++;
+        partition.traffic.refusedPartitions++;
         addLeaderHint(broker, context, partition, answer, response);
         continue;
       }

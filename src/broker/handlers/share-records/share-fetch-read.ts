@@ -206,7 +206,10 @@ function acquireRecords(
   data.acquiredRecords = [...acquired];
   const records = batchesWith(batches, acquired);
   data.records = records;
-  for (const { length } of records) counters.fetchedBytes += length;
+  for (const { length } of records) {
+    counters.fetchedBytes += length;
+    entry.partition.traffic.fetchedBytes += length;
+  }
   return data;
 }
 

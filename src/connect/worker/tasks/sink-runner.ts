@@ -197,6 +197,7 @@ export class SinkRunner {
     const { records, spans } = await this.backlog.peek(this.options.recordsPerPut);
     await this.callPlugin(() => this.task.put(records));
     this.backlog.shift();
+    this.control.metrics.records += records.length;
     for (const span of spans) this.progress.accept(span, span.firstOffset, span.nextOffset);
     this.idlePutDueAtMs = nowMs() + IDLE_MS;
   }

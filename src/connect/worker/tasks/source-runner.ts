@@ -87,6 +87,7 @@ export class SourceRunner {
         );
       } else {
         this.busyAtMs = nowMs();
+        control.metrics.records += records.length;
         await delivery.write(records, (onWritten) => this.writeBatch(records, onWritten));
         await (delivery.commitIntervalMs === null ? this.commit(task) : yieldToEventLoop());
       }

@@ -20,7 +20,7 @@ const BACKOFF: Backoff = { initialMs: 100, maxMs: 5000 };
 
 export class TaskControl implements TaskHandle {
   readonly log: BrokerLogger;
-  readonly metrics: { skippedRecords: number } = { skippedRecords: 0 };
+  readonly metrics: { records: number; skippedRecords: number } = { records: 0, skippedRecords: 0 };
   isPaused: boolean;
   /** True from the call of `stop`, or from a failure, on. The task then commits what it can and closes. */
   isStopping = false;

@@ -46,6 +46,8 @@ export type TaskListener = {
 
 /** The counters of a task since it started. */
 export type TaskMetrics = {
+  /** The records that a source has polled, or that a sink has accepted. */
+  readonly records: number;
   /** The records that were skipped after an error, including those in the dead letter queue. */
   readonly skippedRecords: number;
 };

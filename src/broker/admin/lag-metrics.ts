@@ -1,0 +1,123 @@
+/**
+ * Consumer lag under the names of kafka_exporter. A broker reports the groups that it coordinates and the partitions that
+ * it leads, so that the scrapes of all brokers together count everything once.
+ */
+import type { ProcessView } from '../../broker/inspect/process-view.ts';
+import type { Parts } from '../../broker/parts.ts';
+import type { DetailedMetric, Sample } from './detailed-metrics.ts';
+
+type Group = NonNullable<ReturnType<Parts['groups']['statusOf']>>;
+type Commit = Group['offsets'][number];
+
+/** The number of groups, members and offsets that are read before the event loop runs again. */
+const ITEMS_PER_SLICE = 2000;
+const GROUP = 'kafka_consumergroup';
+
+/** Reads the committed offsets first and the end offsets afterwards, so that a fast consumer has no negative lag. */
+export async function readLagMetrics(view: ProcessView, broker: Parts): Promise<DetailedMetric[]> {
+  const { groups, topics } = await readGroups(view, broker);
+  await view.refreshEndOffsets([...topics]);
+  const lagOf = ({ topic, partition, offset }: Commit): number | undefined => {
+    const found = broker.partitions.find(topic, partition);
+    const endOffset = found && broker.leaderEndOffsets.find(found);
+    return endOffset === undefined ? undefined : Math.max(0, endOffset - offset);
+  };
+  const offsetOf = ({ offset }: Commit): number => offset;
+  return [
+    {
+      name: `${GROUP}_members`,
+      help: 'Members of the group.',
+      samples: groups.map(({ groupId, members }) => [members.length, { consumergroup: groupId }]),
+    },
+    {
+      name: `${GROUP}_current_offset`,
+      help: 'The committed offset of the group.',
+      samples: byPartition(groups, offsetOf),
+    },
+    {
+      name: `${GROUP}_current_offset_sum`,
+      help: "The sum of the group's committed offsets in the topic.",
+      samples: byTopic(groups, offsetOf),
+    },
+    {
+      name: `${GROUP}_lag`,
+      help: 'Offsets between the committed offset and the high watermark. Absent while the leader does not respond.',
+      samples: byPartition(groups, lagOf),
+    },
+    {
+      name: `${GROUP}_lag_sum`,
+      help: "The group's lag in the topic. Absent while the lag of one of its partitions is.",
+      samples: byTopic(groups, lagOf),
+    },
+    {
+      name: 'kafka_topic_partition_current_offset',
+      help: 'The high watermark of a partition that this broker leads.',
+      samples: ledOffsets(broker, 'highWatermark'),
+    },
+    {
+      name: 'kafka_topic_partition_oldest_offset',
+      help: 'The log start offset of a partition that this broker leads.',
+      samples: ledOffsets(broker, 'logStartOffset'),
+    },
+  ];
+}
+
+async function readGroups(
+  view: ProcessView,
+  broker: Parts,
+): Promise<{ groups: Group[]; topics: Set<string> }> {
+  const groups: Group[] = [];
+  const topics = new Set<string>();
+  let itemCount = 0;
+  for (const groupId of broker.groups.groupIds()) {
+    const group = broker.groups.statusOf(groupId, view.nowMs(), view.wallMs());
+    if (group === undefined || group.protocol === 'share') continue;
+    // A negative offset is how a client commits "no offset".
+    const offsets = group.offsets.filter(({ offset }) => offset >= 0);
+    groups.push({ ...group, offsets });
+    for (const { topic } of offsets) topics.add(topic);
+    itemCount += 1 + group.members.length + offsets.length;
+    if (itemCount < ITEMS_PER_SLICE) continue;
+    itemCount = 0;
+    await view.nextTurn();
+  }
+  return { groups, topics };
+}
+
+function* byPartition(
+  groups: readonly Group[],
+  read: (commit: Commit) => number | undefined,
+): Generator<Sample> {
+  for (const { groupId, offsets } of groups) {
+    for (const commit of offsets) {
+      const value = read(commit);
+      const { topic, partition } = commit;
+      if (value !== undefined) yield [value, { consumergroup: groupId, topic, partition }];
+    }
+  }
+}
+
+function* byTopic(
+  groups: readonly Group[],
+  read: (commit: Commit) => number | undefined,
+): Generator<Sample> {
+  for (const { groupId, offsets } of groups) {
+    const sums = new Map<string, number>();
+    for (const commit of offsets) {
+      sums.set(commit.topic, (sums.get(commit.topic) ?? 0) + (read(commit) ?? Number.NaN));
+    }
+    for (const [topic, sum] of sums) {
+      if (!Number.isNaN(sum)) yield [sum, { consumergroup: groupId, topic }];
+    }
+  }
+}
+
+function* ledOffsets(
+  { partitions, nodeId }: Parts,
+  offset: 'highWatermark' | 'logStartOffset',
+): Generator<Sample> {
+  for (const { topic, partitionIndex, leaderId, log } of partitions.values()) {
+    if (leaderId === nodeId && log !== null)
+      yield [log[offset], { topic, partition: partitionIndex }];
+  }
+}
