@@ -35,6 +35,7 @@ const STAGES = [
   suite('install', 'test/install/main.js', { needsRelease: true }),
   suite('streams', 'test/streams/suite/main.js'),
   suite('image', 'test/image/main.js', { needsRelease: true }),
+  suite('deploy', 'test/deploy/main.js'),
   suite('console', 'test/console/main.js'),
   suite('windows', 'test/windows/main.js', { needsRelease: true }),
 ];

@@ -1,0 +1,169 @@
+// The systemd unit, the Compose files, the Helm chart and the guide to backups.
+import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { root, run, temporaryDirectory } from '../support/run.js';
+import { until } from '../support/until.js';
+import { CHART, chartNodes, composeNodes, renderChart, systemdNodes, UNIT } from './deployments.js';
+import { clientOf, consumeDuring, produceDuring, withAdmin } from './load.js';
+import { pathWithOdradek, TIMEOUT_MS, withNodes } from './local-nodes.js';
+import { tools } from './tools.js';
+
+const THREE = ['--set', 'nodes=3'];
+
+export const lintCases = [
+  {
+    name: 'helm lint accepts the chart, and the chart refuses invalid values',
+    async run() {
+      for (const options of [[], [...THREE, '--set', 'podMonitor.enabled=true']]) {
+        await run(tools.helm(), ['lint', '--strict', CHART, ...options]);
+      }
+      await assert.rejects(renderChart('--set', 'nodes=2'), /nodes/);
+      await assert.rejects(renderChart('--set', 'replicas=3'), /replicas/);
+    },
+  },
+  {
+    name: "the chart's resources match the schemas of Kubernetes",
+    isLong: true,
+    async run() {
+      const file = join(temporaryDirectory('chart'), 'resources.yaml');
+      writeFileSync(file, await renderChart(...THREE, '--set', 'storage.className=fast'));
+      const report = await run(tools.kubernetesValidate(), ['--strict', file]);
+      assert.equal(report.match(/passed for resource/g).length, 4, report);
+    },
+  },
+  {
+    name: 'systemd-analyze accepts the unit',
+    async run() {
+      const file = join(temporaryDirectory('unit'), 'odradek.service');
+      // The command must exist.
+      writeFileSync(
+        file,
+        readFileSync(UNIT, 'utf8').replace('/usr/local/bin/odradek', process.execPath),
+      );
+      const report = await run('systemd-analyze', ['verify', '--man=no', file]);
+      assert.doesNotMatch(report, /odradek\.service/);
+    },
+  },
+];
+
+const DEPLOYMENTS = [
+  ['the chart with three nodes', false, () => chartNodes(...THREE)],
+  ['the chart with one node', true, () => chartNodes()],
+  ['Compose with three nodes', true, () => composeNodes('three-nodes.yaml')],
+  ['Compose with one node', false, () => composeNodes('one-node.yaml')],
+  ['systemd with three nodes', true, () => systemdNodes('three-nodes.properties', 3)],
+  ['systemd with one node', true, () => systemdNodes('one-node.properties', 1)],
+];
+
+export const serviceCases = [
+  ...DEPLOYMENTS.map(([title, isLong, describe]) => ({
+    name: `${title} keeps every record through a rolling restart`,
+    isLong,
+    run: async () => withNodes(await describe(), restartUnderLoad),
+  })),
+  {
+    name: "the chart's config values reach the broker unchanged",
+    isLong: true,
+    run: checkChartConfig,
+  },
+  {
+    name: 'the guide restores a single node from its backup',
+    run: () => withNodes(systemdNodes('one-node.properties', 1), backUpAndRestore),
+  },
+  {
+    name: 'the guide restores a cluster from its backups',
+    isLong: true,
+    run: () => withNodes(systemdNodes('three-nodes.properties', 3), backUpAndRestore),
+  },
+];
+
+async function restartUnderLoad(nodes) {
+  const kafka = clientOf(nodes);
+  await withAdmin(kafka, (admin) =>
+    admin.createTopics({ topics: [{ topic: 'orders', numPartitions: 6 }] }),
+  );
+  const acknowledged = await produceDuring(kafka, 'orders', async () => {
+    for (const node of nodes.toReversed()) {
+      await node.stop();
+      await node.start();
+      // Ask the restarted node, because the others may learn of the ISR's expansion a moment later.
+      const { topics } = await withAdmin(clientOf([node]), (admin) =>
+        admin.fetchTopicMetadata({ topics: ['orders'] }),
+      );
+      assert.deepEqual(
+        topics[0].partitions.map(({ isr }) => isr.length),
+        Array(6).fill(nodes.length),
+      );
+    }
+  });
+  await untilConsumed(kafka, 'check', acknowledged);
+}
+
+function untilConsumed(kafka, groupId, expected) {
+  return consumeDuring(kafka, groupId, 'orders', (values) =>
+    until('every acknowledged record', TIMEOUT_MS, () => expected.every((it) => values.has(it))),
+  );
+}
+
+async function checkChartConfig() {
+  const config = {
+    'log.retention.bytes': 10_737_418_240,
+    'broker.rack': 'a$(POD_NAME)',
+    'log.flush.interval.ms': '5',
+    'min.insync.replicas': 2,
+    'auto.create.topics.enable': false,
+  };
+  await withNodes(
+    await chartNodes('--set-json', `config=${JSON.stringify(config)}`),
+    async (nodes) => {
+      const resource = { type: 4, name: '0', configNames: Object.keys(config) };
+      const { resources } = await withAdmin(clientOf(nodes), (admin) =>
+        admin.describeConfigs({ resources: [resource] }),
+      );
+      const values = Object.fromEntries(
+        resources[0].configEntries.map((it) => [it.configName, it.configValue]),
+      );
+      for (const [name, value] of Object.entries(config)) assert.equal(values[name], String(value));
+    },
+  );
+}
+
+/** Runs the guide's two scripts on every node. This test stands in for `systemctl`. */
+async function backUpAndRestore(nodes) {
+  const guide = readFileSync(join(root, 'docs/operating/backup.md'), 'utf8');
+  const [backUp, restore] = [...guide.matchAll(/^```sh\n([\s\S]*?)^```/gm)].map(
+    ([, script]) => script,
+  );
+  const whileStopped = async (script) => {
+    await Promise.all(nodes.map((node) => node.stop()));
+    for (const { directory, volume } of nodes) {
+      await run('sh', ['-ec', script], {
+        cwd: directory,
+        env: { DATA: volume, PATH: pathWithOdradek() },
+      });
+    }
+    await Promise.all(nodes.map((node) => node.start()));
+  };
+  const kafka = clientOf(nodes);
+  const readState = () =>
+    withAdmin(kafka, async (admin) => ({
+      topics: (await admin.listTopics()).sort(),
+      endOffsets: await admin.fetchTopicOffsets('orders'),
+      committed: await admin.fetchOffsets({ groupId: 'billing' }),
+    }));
+  await withAdmin(kafka, (admin) => admin.createTopics({ topics: [{ topic: 'orders' }] }));
+  const saved = await produceDuring(kafka, 'orders', async () => {});
+  await untilConsumed(kafka, 'billing', saved);
+  const before = await readState();
+  assert.equal(before.committed[0].partitions[0].offset, String(saved.length));
+  await whileStopped(backUp);
+
+  await withAdmin(kafka, async (admin) => {
+    await admin.deleteTopics({ topics: ['orders'] });
+    await admin.createTopics({ topics: [{ topic: 'later' }] });
+  });
+  await whileStopped(restore);
+  assert.deepEqual(await readState(), before);
+  await untilConsumed(kafka, 'check', saved);
+}
