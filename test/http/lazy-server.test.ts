@@ -8,6 +8,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { newApp } from '../../src/http/fastify.ts';
 import { listenLazily } from '../../src/http/lazy-server.ts';
 import { portOf } from '../../src/platform/net/listen.ts';
+import { freePort } from '../support/free-port.js';
 
 it('a lazy server creates its app once, at the first request, and closes it', async () => {
   const calls: string[] = [];
@@ -93,11 +94,19 @@ const loadApp = async (): Promise<FastifyInstance> => {
   return app;
 };
 
-/** Opens a server and a connection to it, and returns the ports that the two hold. */
+/**
+ * Opens a server and a connection to it, and returns the ports that the two hold. The client's port is not an ephemeral one,
+ * because another process may hold that on the other loopback address.
+ */
 async function holdPorts(host: string): Promise<{ serverPort: number; clientPort: number }> {
   const server = createServer().listen(0, host);
   await once(server, 'listening');
-  const client = connect(portOf(server), host);
+  const client = connect({
+    port: portOf(server),
+    host,
+    localAddress: host,
+    localPort: await freePort(),
+  });
   await once(client, 'connect');
   onTestFinished(() => {
     client.destroy();
