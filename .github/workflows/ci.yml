@@ -44,7 +44,8 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [check, test, clients, sdk, connect, install, streams, image, deploy, console, windows]
+        stage:
+          [check, test, clients, sdk, connect, install, streams, image, deploy, console, windows]
     env:
       STAGE: ${{ matrix.stage }}
       TIER: ${{ contains(fromJSON('["schedule", "workflow_dispatch"]'), github.event_name) && '--all' || '' }}
