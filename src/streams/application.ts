@@ -19,7 +19,7 @@ import type {
   StartOptions,
 } from './api/running-application.ts';
 import type { TestDriver, TestOptions } from './api/test-driver.ts';
-import type { OutputTopic, Topic } from './api/topic.ts';
+import type { OutputTopic, Topic, TopicPattern } from './api/topic.ts';
 import { TopologyError } from './core/errors.ts';
 import { describeAsMermaid, describeAsText } from './core/plan/describe.ts';
 import { Graph, type OnError } from './core/plan/graph.ts';
@@ -64,14 +64,14 @@ export interface Application<N extends Naming = 'required'> {
   /** The application id: the group id, and the prefix of all internal topics. */
   readonly id: string;
   /**
-   * Reads one or more topics as a stream.
+   * Reads one or more topics, or those that match a pattern, as a stream.
    *
    * @throws {TopologyError} If the application already reads the topic in another way.
    * @example
    * app.stream(orders, { timestamp: (order) => order.placedAt });
    */
   stream<K, V>(
-    topic: Topic<K, V> | readonly Topic<K, V>[],
+    topic: Topic<K, V> | TopicPattern<K, V> | readonly Topic<K, V>[],
     options?: SourceOptions<K, V>,
   ): KStream<K, V, N>;
   /**
@@ -284,7 +284,7 @@ class ApplicationDsl {
 
   private freeze(): Topology {
     const topology = buildTopology(this.graph);
-    if (topology.inputTopics.length === 0)
+    if (topology.inputTopics.length + topology.patterns.length === 0)
       throw new TopologyError('the application reads no topic');
     this.graph.isFrozen = true;
     return topology;

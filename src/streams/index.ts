@@ -88,7 +88,13 @@ export type {
   TimeRange,
 } from './api/stores.ts';
 export type { TestDriver, TestInput, TestOptions, TestOutput } from './api/test-driver.ts';
-export { type OutputTopic, type Topic, topic } from './api/topic.ts';
+export {
+  type OutputTopic,
+  type Topic,
+  type TopicPattern,
+  topic,
+  topicPattern,
+} from './api/topic.ts';
 export {
   type GraceOption,
   hopping,

@@ -140,9 +140,14 @@ export function requireTopic(subject: string, topic: unknown): TopicCodecs {
 }
 
 export function sourceTopic(options: Options, topic: unknown, isTable: boolean): SourceTopic {
-  const codecs = requireTopic(options.subject, topic);
+  const { pattern } = (isTable || !isObject(topic) ? {} : topic) as { pattern?: RegExp };
+  const codecs = requireTopic(
+    options.subject,
+    pattern ? { ...(topic as object), name: 'pattern' } : topic,
+  );
   return {
     ...codecs,
+    ...(pattern && { topic: String(pattern), pattern }),
     isTable,
     acceptsNullValues: isTable || codecs.valueCodec.isNullable === true,
     extractTimestamp: options.callback<SourceTopic['extractTimestamp']>('timestamp'),

@@ -44,11 +44,8 @@ export class ClassicMembership implements Membership {
   private readonly groupId: string;
   private readonly layout: Layout;
   private readonly settings: Settings;
-  /**
-   * A hash of the task ids and their input topics. The group leader assigns no tasks to an instance with a different
-   * hash.
-   */
-  private readonly fingerprint: string;
+  /** The tasks whose topics the member has subscribed to. Topic patterns can replace those of the layout. */
+  private subscribedTasks: Layout['tasks'];
   private userData: Buffer | null = null;
 
   constructor(
@@ -61,46 +58,55 @@ export class ClassicMembership implements Membership {
     this.groupId = groupId;
     this.layout = layout;
     this.settings = settings;
-    this.fingerprint = md5(
-      layout.tasks.map((it) => `${it.id}:${it.inputTopics.toSorted()};`),
-    ).toString('hex');
+    this.subscribedTasks = layout.tasks;
     const report = (): SubscriptionInfo => ({
       ...events.localTasks(),
       fingerprint: this.fingerprint,
       endpoint: this.endpoint,
     });
     const { sessionTimeoutMs, rebalanceTimeoutMs, instanceId } = settings;
-    this.member = new GroupMember(
-      client,
-      groupId,
-      [...new Set(layout.tasks.flatMap((it) => it.inputTopics))],
-      {
-        ...(instanceId === undefined ? {} : { groupInstanceId: instanceId }),
-        sessionTimeoutMs,
-        rebalanceTimeoutMs,
-        // Processing pauses until every instance has noticed a rebalance, so heartbeats are frequent.
-        heartbeatIntervalMs: Math.min(500, sessionTimeoutMs / 4),
-        assignor: {
-          name: 'odradek-streams',
-          isCooperative: true,
-          userData: () => Buffer.from(JSON.stringify(report())),
-          assign: (members) => this.assign(members),
+    this.member = new GroupMember(client, groupId, this.topics, {
+      ...(instanceId === undefined ? {} : { groupInstanceId: instanceId }),
+      sessionTimeoutMs,
+      rebalanceTimeoutMs,
+      // Processing pauses until every instance has noticed a rebalance, so heartbeats are frequent.
+      heartbeatIntervalMs: Math.min(500, sessionTimeoutMs / 4),
+      assignor: {
+        name: 'odradek-streams',
+        isCooperative: true,
+        userData: () => Buffer.from(JSON.stringify(report())),
+        assign: (members) => this.assign(members),
+      },
+      listener: {
+        onAssigned: (_partitions, userData) => {
+          this.userData = userData;
         },
-        listener: {
-          onAssigned: (_partitions, userData) => {
-            this.userData = userData;
-          },
-          onRevoked: (_partitions, isLost) => {
-            if (!isLost) return;
-            this.owners = [];
-            events.onLost();
-          },
+        onRevoked: (_partitions, isLost) => {
+          if (!isLost) return;
+          this.owners = [];
+          events.onLost();
         },
       },
+    });
+  }
+
+  private get topics(): string[] {
+    return [...new Set(this.layout.tasks.flatMap((it) => it.inputTopics))];
+  }
+
+  /**
+   * A hash of the task ids and their input topics. The group leader assigns no tasks to an instance with a different
+   * hash.
+   */
+  private get fingerprint(): string {
+    return md5(this.layout.tasks.map((it) => `${it.id}:${it.inputTopics.toSorted()};`)).toString(
+      'hex',
     );
   }
 
   async join(): Promise<InstanceAssignment> {
+    if (this.subscribedTasks !== this.layout.tasks) this.member.subscribe(this.topics);
+    this.subscribedTasks = this.layout.tasks;
     try {
       await this.member.join();
     } catch (cause) {

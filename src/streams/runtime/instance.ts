@@ -32,6 +32,7 @@ import { Signal, SLICE_MS } from './signal.ts';
 import { StreamsMembership } from './streams-membership.ts';
 import { type RunningTask, TaskSet } from './task-set.ts';
 import { TopicMonitor } from './topic-monitor.ts';
+import { updateLayout } from './topics.ts';
 import { RateLimitedWarnings } from './warnings.ts';
 
 export type Counters = Record<
@@ -85,6 +86,7 @@ export class Instance {
    * waiting join or fetch would delay other requests.
    */
   private readonly clients: Record<'main' | 'group' | 'restore', Client>;
+  private readonly updateLayout: () => Promise<boolean>;
   private readonly newCommitter: () => Committer;
   private readonly warnings: RateLimitedWarnings;
   private readonly signal: Signal = new Signal();
@@ -126,6 +128,10 @@ export class Instance {
     const events = {
       onProgress: this.signal.raise,
       onFailure: (error: unknown) => this.fail(error),
+      onMissingTopic: (): boolean => {
+        if (topology.patterns.length > 0) this.membership.member.requestRejoin();
+        return topology.patterns.length > 0;
+      },
       warn: this.warnings.add,
     };
     const inputs = new InputReader(client, settings.consumer, events);
@@ -135,6 +141,7 @@ export class Instance {
     this.monitor = new TopicMonitor(admin, topology, layout, {
       warn: events.warn,
       onOutputGrown: (topic) => this.committer?.producer.setTopic(topic),
+      onMatchesChanged: () => this.membership.member.requestRejoin(),
     });
     inputs.inspect = (batch) => {
       this.monitor.checkPartitioner(batch);
@@ -155,6 +162,7 @@ export class Instance {
         : new ClassicMembership(this.clients.group, groupId, layout, settings, groupEvents);
     const ids = { groupId, transactionalId: transactionalIdOf(groupId, settings) };
     const { partitionCounts } = layout;
+    this.updateLayout = () => updateLayout(client, admin, topology, settings, layout);
     this.newCommitter = () =>
       new Committer({ client, settings, partitionCounts, limits, counters: this.counters, ...ids });
   }
@@ -365,6 +373,8 @@ export class Instance {
     this.phase = 'rebalancing';
     this.health.report();
     await this.commit(true);
+    // Every instance looks at the topics before it joins, so that all of them plan the same tasks.
+    if (await this.updateLayout()) this.tasks.rollBack(true);
     const assignment = await this.unlessInterrupted(this.membership.join());
     this.tasks.reassign(assignment);
     this.counters.rebalances++;

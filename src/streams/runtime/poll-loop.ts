@@ -9,6 +9,7 @@ import type { FetchOptions } from '../../client/consumer/fetcher.ts';
 import { KafkaError } from '../../client/kafka-error.ts';
 import { RETRY_BACKOFF_MS } from '../../client/retries.ts';
 import { sleep } from '../../platform/timers.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
 import { ProtocolError } from '../../protocol/protocol-error.ts';
 import type { SourceTopic } from '../core/plan/graph.ts';
 import { recordsOf } from './batch-records.ts';
@@ -21,6 +22,8 @@ export type LoopEvents = {
   /** Called when there may be new work for the instance's main loop. */
   readonly onProgress: () => void;
   readonly onFailure: (error: unknown) => void;
+  /** Called when a topic has been deleted. Returns true if a rebalance deals with it, because a pattern matched it. */
+  readonly onMissingTopic: () => boolean;
   readonly warn: (message: string) => void;
 };
 
@@ -87,7 +90,9 @@ export abstract class PollLoop {
         if (this.prepare()) await this.poll();
         else await this.signal.wait(IDLE_MS);
       } catch (error) {
-        if (!(error instanceof KafkaError && error.retriable) || this.isClosed) throw error;
+        if (!(error instanceof KafkaError) || this.isClosed) throw error;
+        const isMissing = error.code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+        if (!(isMissing && this.events.onMissingTopic()) && !error.retriable) throw error;
         this.lastError = error.message;
         this.events.warn(`fetching failed, and is retried: ${error.message}`);
         await sleep(RETRY_BACKOFF_MS);

@@ -109,6 +109,9 @@ export function readSettings(topology: Topology, given: unknown): Settings {
         'timeouts and retries of the async steps',
     );
   }
+  if (topology.patterns.length > 0 && options.raw('groupProtocol') === 'streams') {
+    throw new TopologyError('a topic pattern needs the classic group protocol');
+  }
   const compressions = Object.keys(COMPRESSION_TYPES) as (keyof typeof COMPRESSION_TYPES)[];
   return {
     client: clientOptions(options, topology.applicationId),

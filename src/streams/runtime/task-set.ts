@@ -365,14 +365,12 @@ function isCaughtUp({ role, replica }: HostedTask): boolean {
 }
 
 function startOffsets(
-  { subtopology, inputTopics, partition }: TaskSpec,
+  { subtopology, sourcesOf, partition }: TaskSpec,
   committed: ReadonlyMap<string, CommittedOffset>,
   ranges: ReadonlyMap<string, LogRange>,
 ): Map<string, CommittedOffset> {
   const offsets = new Map<string, CommittedOffset>();
-  for (const { topic, offsetReset } of subtopology.sources.filter((it) =>
-    inputTopics.includes(it.topic),
-  )) {
+  for (const { topic, offsetReset } of subtopology.nodes.flatMap(sourcesOf)) {
     const name = topicPartitionKey({ topic, partition });
     const offset = ranges.get(name)?.[offsetReset === 'latest' ? 'stableEnd' : 'start'];
     offsets.set(topic, committed.get(name) ?? { offset: offset!, metadata: '' });

@@ -1,4 +1,5 @@
 /** The background checks and cleanup of an instance's topics. */
+
 import type { Admin } from '../../client/admin/admin.ts';
 import type { FetchedBatch } from '../../client/consumer/fetched-batch.ts';
 import { checkResponse } from '../../client/kafka-error.ts';
@@ -7,6 +8,7 @@ import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { MetadataResponseTopic } from '../../protocol/generated/metadata.ts';
 import { StreamsError } from '../core/errors.ts';
 import type { Layout } from '../core/plan/partition-counts.ts';
+import { matchPatterns } from '../core/plan/topic-patterns.ts';
 import type { Topology } from '../core/plan/topology.ts';
 import { recordsOf } from './batch-records.ts';
 import type { RunningTask } from './task-set.ts';
@@ -21,6 +23,8 @@ type MonitorEvents = {
   readonly warn: (message: string) => void;
   /** Called when an output topic has gained partitions. The producer must know them before it gets records for them. */
   readonly onOutputGrown: (topic: MetadataResponseTopic) => void;
+  /** Called when the patterns match other topics than the layout has. */
+  readonly onMatchesChanged: () => void;
 };
 
 export class TopicMonitor {
@@ -74,7 +78,15 @@ export class TopicMonitor {
    */
   async run(tasks: readonly RunningTask[]): Promise<void> {
     const { repartitionByTopic } = this.topology.graph;
-    const { inputTopics, internalTopics } = this.topology;
+    const { internalTopics, patterns } = this.topology;
+    if (patterns.length > 0) {
+      const matched = [
+        ...matchPatterns(this.topology, await this.admin.topics.names()).values(),
+      ].flat();
+      if (String(matched) !== String(this.layout.matchedTopics))
+        return this.events.onMatchesChanged();
+    }
+    const inputTopics = [...this.topology.inputTopics, ...this.layout.matchedTopics];
     const isInternal = (topic: string): boolean => internalTopics.some((it) => it.name === topic);
     const outputTopics = [...this.layout.partitionCounts.keys()].filter((it) => !isInternal(it));
     const targets = tasks.flatMap(({ task: { partition }, committed }) =>

@@ -33,8 +33,7 @@ export async function prepareTopics(
   }
   if (!settings.ignoresUnusedChangelogs)
     await rejectUnusedChangelogs(admin, topology, [...counts.keys()]);
-  const own = [...inputTopics, ...outputTopics].map((name) => [name, counts.get(name)!] as const);
-  const layout = planLayout(topology, new Map(own));
+  const layout = planLayout(topology, new Map([...counts].filter(([, count]) => count > 0)));
 
   for (const { text } of topology.graph.keyMismatches)
     settings.logger.warn(`${text} The join works only with one partition.`);
@@ -181,4 +180,30 @@ export async function resetApplication(admin: Admin, topology: Topology): Promis
   for (const it of deleted)
     checkResponse(`deleting topic "${it.name}"`, it.errorCode, it.errorMessage);
   return deleted.map((it) => it.name).sort();
+}
+
+/** Plans the tasks again for the topics that the patterns match now. Returns true if it has changed `layout`. */
+export async function updateLayout(
+  client: Client,
+  admin: Admin,
+  topology: Topology,
+  settings: Settings,
+  layout: Layout,
+): Promise<boolean> {
+  if (topology.patterns.length === 0) return false;
+  const { tasks, matchedTopics, partitionCounts } = await prepareTopics(
+    client,
+    admin,
+    topology,
+    settings,
+  );
+  if (String(matchedTopics) === String(layout.matchedTopics)) return false;
+  for (const topic of layout.matchedTopics) layout.partitionCounts.delete(topic);
+  for (const [topic, count] of partitionCounts) {
+    // The monitor updates the counts of output topics, because it also tells the producer.
+    if (!layout.partitionCounts.has(topic)) layout.partitionCounts.set(topic, count);
+  }
+  Object.assign(layout, { tasks, matchedTopics });
+  settings.logger.info(`the topic patterns now match ${quoted(matchedTopics)}`);
+  return true;
 }

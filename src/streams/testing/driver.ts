@@ -69,17 +69,22 @@ export class Driver {
 
   async send(topic: unknown, records: readonly TestInput<unknown, unknown>[]): Promise<void> {
     const codecs = requireTopic('send()', topic);
-    if (!this.topology.inputTopics.includes(codecs.topic)) {
-      const known = this.topology.inputTopics.join(', ');
+    const inputTopics = [...this.topology.inputTopics, ...this.layout.matchedTopics];
+    if (!inputTopics.includes(codecs.topic)) {
+      const known = inputTopics.join(', ');
       throw new TopologyError(
         `the application does not read topic "${codecs.topic}"; it reads ${known}`,
       );
     }
     if (!Array.isArray(records)) throw invalid('the records of send()', 'an array', records);
     const encoded = records.map((record) => this.encode(codecs, record));
-    const { subtopologies, globalTables } = this.topology;
+    const { globalTables } = this.topology;
     const sources = [
-      ...subtopologies.flatMap((it) => it.sources),
+      ...new Set(
+        this.layout.tasks
+          .filter((it) => it.partition === 0)
+          .flatMap((it) => it.subtopology.nodes.flatMap(it.sourcesOf)),
+      ),
       ...globalTables.map((it) => it.source),
     ];
     return this.inOrder(async () => {
@@ -287,11 +292,15 @@ export class Driver {
 }
 
 function partitionCounts(
-  { inputTopics, outputTopics }: Topology,
+  { inputTopics, outputTopics, patterns }: Topology,
   options: Options,
 ): Map<string, number> {
-  const topics = [...inputTopics, ...outputTopics];
   const given = options.raw('partitions') ?? 1;
+  const topics = [
+    ...inputTopics,
+    ...outputTopics,
+    ...(patterns.length > 0 ? Object.keys(given) : []),
+  ];
   const byTopic =
     typeof given === 'object' ? new Options('the option "partitions"', given, topics) : null;
   const countOf = (topic: string): number =>

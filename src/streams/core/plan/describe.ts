@@ -36,7 +36,10 @@ function describeNode(node: Node, shorten: (topic: string) => string): string[] 
   const parents = `      <-- ${list(node.parents)}`;
   if (sources !== undefined) {
     const topics = sources.map((source) => shorten(source.topic)).join(', ');
-    return [`    Source: ${name} (topics: [${topics}])`, children];
+    return [
+      `    Source: ${name} (topics: ${sources[0]!.pattern?.source ?? `[${topics}]`})`,
+      children,
+    ];
   }
   if (node.isDynamicSink) return [`    Sink: ${name} (extractor class: function)`, parents];
   if (sinkTopic !== undefined) return [`    Sink: ${name} (topic: ${shorten(sinkTopic)})`, parents];
@@ -55,8 +58,8 @@ function describeGlobalTable(table: GlobalTablePlan, id: number): string {
 }
 
 /**
- * Returns the topology as a Mermaid flowchart. Names contain only letters, digits, `.`, `_` and `-`, so they need no
- * escaping.
+ * Returns the topology as a Mermaid flowchart. Names contain only letters, digits, `.`, `_` and `-`, so only topic
+ * patterns need escaping.
  */
 export function describeAsMermaid({ subtopologies, globalTables }: Topology): string {
   const shapes: string[] = [];
@@ -70,7 +73,8 @@ export function describeAsMermaid({ subtopologies, globalTables }: Topology): st
     return idByLabel.get(label)!;
   };
   const step = ({ name }: Node): string => shape(`("${name}")`);
-  const topic = (name: string): string => shape(`[/"${name}"/]`);
+  const topic = (name: string): string =>
+    shape(`[/"${name.replace(/[^\w.-]/g, (it) => `#${it.charCodeAt(0)};`)}"/]`);
   const store = ({ name }: { name: string }): string => shape(`[("${name}")]`);
   for (const { id, nodes } of subtopologies) {
     shapes.push(`  subgraph sub${id}["Sub-topology ${id}"]`);

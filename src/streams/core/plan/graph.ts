@@ -37,7 +37,10 @@ export type TimestampExtractor = (
 ) => number;
 
 export type SourceTopic = {
+  /** The topic's name, or the text of `pattern`. */
   readonly topic: string;
+  /** Stands for the topics whose whole name matches. The layout has a source for each of them. */
+  readonly pattern?: RegExp | undefined;
   readonly keyCodec: InternalCodec;
   readonly valueCodec: InternalCodec;
   readonly acceptsNullValues: boolean;

@@ -38,6 +38,8 @@ export type Topology = {
    */
   readonly inputTopics: readonly string[];
   readonly outputTopics: readonly string[];
+  /** The sources that stand for the topics that match a pattern. Those topics are not in `inputTopics`. */
+  readonly patterns: readonly SourceTopic[];
 };
 
 const TOPIC_NAME_LENGTH_MAX = 249;
@@ -133,7 +135,8 @@ export function buildTopology(graph: Graph): Topology {
   const policies = [graph.options, ...nodes].flatMap(({ onError, onLate }) => [onError, onLate]);
   return {
     ...{ graph, applicationId, subtopologies, globalTables, internalTopics },
-    inputTopics: own(sources.map((source) => source.topic)),
+    inputTopics: own(sources.filter((it) => !it.pattern).map((it) => it.topic)),
+    patterns: sources.filter((it) => it.pattern),
     outputTopics: own([...nodes.map((node) => node.sinkTopic), ...policies.map(deadLetterTopic)]),
   };
 }

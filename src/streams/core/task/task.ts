@@ -122,10 +122,8 @@ export class Task implements TaskContext {
       this.fail('process', node, this.origin, message, error),
     );
     for (const [node, receive] of receiverByNode) {
-      for (const { topic } of node.sources ?? []) {
-        const queue = this.queueByTopic.get(topic);
-        if (queue !== undefined) this.inputs.push({ queue, receive });
-      }
+      for (const { topic } of spec.sourcesOf(node))
+        this.inputs.push({ queue: this.queueByTopic.get(topic)!, receive });
     }
     this.inputs.reverse().sort((a, b) => +b.queue.source.isTable - +a.queue.source.isTable);
   }
@@ -289,8 +287,7 @@ export class Task implements TaskContext {
   }
 
   private openInputs(node: Node, committed: ReadonlyMap<string, CommittedOffset>): void {
-    for (const source of node.sources ?? []) {
-      if (!this.spec.inputTopics.includes(source.topic)) continue;
+    for (const source of this.spec.sourcesOf(node)) {
       const { offset = -1, metadata = '' } = committed.get(source.topic) ?? {};
       const queue = new InputQueue(source, this, offset, (origin, record, error) =>
         this.fail('decode', node, origin, record, error),
