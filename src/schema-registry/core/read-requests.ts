@@ -1,6 +1,6 @@
 /**
- * Parses the bodies of schema registry requests. A field that the registry does not support is rejected with HTTP 422,
- * because the client would otherwise assume that it took effect. Unknown fields in stored records are ignored instead.
+ * Parses the bodies of schema registry requests. As in Confluent Schema Registry, unknown fields are ignored.
+ * `findUnknownFields` lists them, so that they can be logged.
  */
 import { isObject } from '../../base/json/is-object.ts';
 import { nearestWord } from '../../base/text/nearest-word.ts';
@@ -36,6 +36,8 @@ import { checkRuleSet } from './schema-contents.ts';
  * null if the value is not checked for unknown fields.
  */
 type Shape = { readonly [name: string]: Shape | null };
+
+export type BodyKind = 'draft' | 'tags' | 'config' | 'mode';
 
 function shapeOf(names: string, nested: Shape = {}): Shape {
   return { ...Object.fromEntries(names.split(' ').map((name) => [name, null])), ...nested };
@@ -78,6 +80,7 @@ const CONFIG = shapeOf(
     overrideRuleSet: RULE_SET,
   },
 );
+const SHAPES = { draft: DRAFT, tags: TAG_REQUEST, config: CONFIG, mode: shapeOf('mode') };
 /**
  * The maximum number of tag additions or removals in one request. It bounds the work, since each edit searches the
  * schema.
@@ -86,7 +89,7 @@ const TAG_EDITS_MAX = 1000;
 
 /** Reads the schema of a registration, a lookup or a compatibility check. */
 export function readDraft(body: unknown): SchemaDraft {
-  const fields = readBody(body, DRAFT);
+  const fields = readFields('the body', body);
   return {
     schemaType: readSchemaType(fields),
     schema: readText(fields, 'schema') ?? '',
@@ -102,7 +105,7 @@ export function readDraft(body: unknown): SchemaDraft {
 }
 
 export function readTagRequest(body: unknown): TagRequest {
-  const fields = readBody(body, TAG_REQUEST);
+  const fields = readFields('the body', body);
   const request = {
     newVersion: readInt(fields, 'newVersion'),
     tagsToAdd: readEntityTags(fields, 'tagsToAdd'),
@@ -125,7 +128,7 @@ export function readTagRequest(body: unknown): TagRequest {
  * which `GET /config` returns.
  */
 export function readConfigUpdate(body: unknown): RegistryConfig {
-  const fields = readBody(body, CONFIG);
+  const fields = readFields('the body', body);
   const hasLevel = readText(fields, 'compatibility') !== null;
   const config = readConfig(fields, hasLevel ? 'compatibility' : 'compatibilityLevel');
   if (config.validateRules === true) {
@@ -142,35 +145,31 @@ export function readConfigUpdate(body: unknown): RegistryConfig {
 }
 
 export function readModeUpdate(body: unknown): Mode {
-  const text = readText(readBody(body, shapeOf('mode')), 'mode')?.toUpperCase();
+  const text = readText(readFields('the body', body), 'mode')?.toUpperCase();
   const mode = MODES.find((known) => known === text);
   if (mode === undefined) throw invalidMode();
   return mode;
 }
 
-function readBody(body: unknown, shape: Shape): Fields {
-  const fields = readFields('the body', body);
-  checkFieldNames(fields, shape, '');
-  return fields;
+/** Yields the quoted path of each unknown field of a request body, at any depth, with a hint if it may be a typo. */
+export function findUnknownFields(kind: BodyKind, body: unknown): Iterable<string> {
+  return unknownFields(body, SHAPES[kind], '');
 }
 
-/** Throws on an unknown field name, at any depth. Value types are checked later, when each field is read. */
-function checkFieldNames(object: unknown, shape: Shape, prefix: string): void {
+function* unknownFields(object: unknown, shape: Shape, prefix: string): Generator<string> {
   if (!isObject(object)) return;
   for (const [name, value] of Object.entries(object)) {
     // Generated clients send null for every field that is not set.
-    if (value === null) continue;
-    if (!Object.hasOwn(shape, name)) throw unknownField(prefix, name.slice(0, 100), shape);
-    const nested = shape[name]!;
-    if (nested === null) continue;
-    for (const item of [value].flat()) checkFieldNames(item, nested, `${prefix}${name}.`);
+    if (value === null || shape[name] === null) continue;
+    if (Object.hasOwn(shape, name)) {
+      for (const item of [value].flat())
+        yield* unknownFields(item, shape[name]!, `${prefix}${name}.`);
+      continue;
+    }
+    const shown = name.slice(0, 100);
+    const nearest = nearestWord(shown, Object.keys(shape));
+    yield `${JSON.stringify(prefix + shown)}${nearest ? `; did you mean ${nearest}?` : ''}`;
   }
-}
-
-function unknownField(prefix: string, name: string, shape: Shape): RegistryError {
-  const nearest = nearestWord(name, Object.keys(shape));
-  const hint = nearest ? `; did you mean ${nearest}?` : '';
-  return new RegistryError(422, `Unsupported field ${prefix}${name}${hint}`);
 }
 
 function readEntityTags(fields: Fields, name: string): EntityTags[] {

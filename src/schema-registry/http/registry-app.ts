@@ -24,6 +24,7 @@ import { RawBody, type ReadRoute, type RouteHandler, type WriteRoute } from './r
 import { schemaReadRoutes } from './schema-routes.ts';
 import { settingReadRoutes, settingWriteRoutes } from './setting-routes.ts';
 import { subjectReadRoutes, subjectWriteRoutes } from './subject-routes.ts';
+import { warnOfUnknownFields } from './unknown-fields.ts';
 
 export type RegistryAppOptions = ApiSettings & {
   readonly logger: BrokerLogger;
@@ -56,6 +57,7 @@ export function newRegistryApp(
   const app = newApp({ bodyBytesMax: BODY_BYTES_MAX, rewriteUrl: resolveContextPath });
   admitCallers(app, { ...options, realm: 'schema registry' }, Boolean(certificate));
   parseJsonBodies(app, registry);
+  warnOfUnknownFields(app, logger);
   handleErrors(app, logger);
   for (const { method, path, handle: answer } of READS) {
     app.route<Url>({

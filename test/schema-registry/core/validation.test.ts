@@ -1,7 +1,11 @@
 /** The config fields that decide which schemas are accepted, and lookups by resolved text. */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { testCompatibility } from '../../../src/schema-registry/core/compatibility.ts';
-import { readConfigUpdate, readDraft } from '../../../src/schema-registry/core/read-requests.ts';
+import {
+  findUnknownFields,
+  readConfigUpdate,
+  readDraft,
+} from '../../../src/schema-registry/core/read-requests.ts';
 import { lookUpSchema } from '../../../src/schema-registry/core/register.ts';
 import { captureError, draft, record, TestRegistry } from './test-registry.ts';
 
@@ -131,11 +135,6 @@ describe.each([
 
 describe('a request field without effect', () => {
   it.each([
-    [{ compatability: 'NONE' }, '422 Unsupported field compatability; did you mean compatibility?'],
-    [
-      { defaultRuleSet: { domainRules: [{ name: 'r', when: 1 }] } },
-      '422 Unsupported field defaultRuleSet.domainRules.when',
-    ],
     [{ validateRules: true }, '422 validateRules is not supported: clients evaluate the rules'],
     [
       { compatibilityPolicy: 'loose' },
@@ -145,11 +144,21 @@ describe('a request field without effect', () => {
     expect(captureError(() => readConfigUpdate(body))).toBe(expected);
   });
 
-  it('accepts a request field without effect if it is null, or was copied from a response', () => {
-    expect(captureError(() => readDraft({ schema: '"int"', type: 'JSON' }))).toBe(
-      '422 Unsupported field type',
-    );
+  it('ignores an unknown field, and reports it with the nearest known name', () => {
+    const body = {
+      compatability: 'NONE',
+      defaultRuleSet: { domainRules: [{ name: 'r', when: 1 }] },
+    };
+    expect(readConfigUpdate({ compatability: 'NONE' })).toEqual({});
+    expect([...findUnknownFields('config', body)]).toEqual([
+      '"compatability"; did you mean compatibility?',
+      '"defaultRuleSet.domainRules.when"',
+    ]);
+  });
+
+  it('does not report a field that is null, or was copied from a response', () => {
     const copied = { schema: '"int"', subject: 'a', guid: 'x', ts: 1, deleted: false, type: null };
+    expect([...findUnknownFields('draft', copied)]).toEqual([]);
     expect(readDraft(copied)).toMatchObject({ schema: '"int"' });
     expect(readConfigUpdate({ compatibilityLevel: 'full' })).toEqual({
       compatibilityLevel: 'FULL',
