@@ -35,7 +35,7 @@ export const LAYERS: Record<string, readonly string[]> = {
   client: [...PURE, 'platform'],
 
   'schema/core': ['base'],
-  schema: ['base', 'http', 'schema/core'],
+  schema: ['base', 'platform', 'http', 'schema/core'],
   'schema-registry/core': ['base', 'schema/core'],
 
   'broker/core': PURE,
@@ -46,7 +46,7 @@ export const LAYERS: Record<string, readonly string[]> = {
   'broker/admin': [...PURE, 'http', 'broker'],
   services: [...SHARED, 'broker/core', 'broker'],
 
-  'streams/core': ['base'],
+  'streams/core': ['base', 'schema/core'],
   streams: [...SHARED, ...SCHEMAS, 'streams/core'],
 
   'connect/data': ['base', 'schema/core'],

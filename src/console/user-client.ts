@@ -10,9 +10,9 @@ import {
 } from '../client/caller-authorization.ts';
 import type { Client } from '../client/client.ts';
 import { UnauthorizedError } from '../http/query.ts';
+import type { Serde } from '../schema/serde.ts';
 import type { RegistryView } from '../schema-registry/core/registry-state.ts';
 import type { ClusterSchemas } from './schemas/cluster-schemas.ts';
-import type { ExternalRegistry } from './schemas/external-registry.ts';
 import { RecordSchemas } from './schemas/record-schemas.ts';
 
 export class UserClient {
@@ -22,7 +22,7 @@ export class UserClient {
   /** The cache of the schemas stored in this cluster, which all console users share. */
   private readonly schemas: ClusterSchemas;
   /** The client for an external schema registry. Null if all schemas are stored in this cluster. */
-  private readonly other: ExternalRegistry | null;
+  private readonly other: Serde | null;
   private opened: Client | null;
 
   /** Creates the client for the user with the credentials `login`, which is null for an anonymous caller. */
@@ -30,7 +30,7 @@ export class UserClient {
     access: CallerAccess,
     login: Login | null,
     schemas: ClusterSchemas,
-    other: ExternalRegistry | null,
+    other: Serde | null,
   ) {
     this.access = access;
     this.login = login;

@@ -1,14 +1,15 @@
 /** The console's Kafka clients: one for each user who has logged in, and one for anonymous callers. */
 import type { CallerAccess, Login } from '../client/caller-authorization.ts';
+import type { Serde } from '../schema/serde.ts';
 import { ClusterSchemas } from './schemas/cluster-schemas.ts';
-import { ExternalRegistry } from './schemas/external-registry.ts';
+import { externalRegistry } from './schemas/external-registry.ts';
 import { SESSIONS_MAX } from './sessions.ts';
 import { UserClient } from './user-client.ts';
 
 export class UserClients {
   private readonly access: CallerAccess;
   private readonly schemas: ClusterSchemas;
-  private readonly other: ExternalRegistry | null;
+  private readonly other: Serde | null;
   /** The client of each user, keyed by the serialized credentials, from least to most recently used. */
   private readonly clientByLogin: Map<string, UserClient>;
 
@@ -18,7 +19,7 @@ export class UserClients {
   constructor(access: CallerAccess, registryUrl: string) {
     this.access = access;
     this.schemas = new ClusterSchemas();
-    this.other = registryUrl === '' ? null : new ExternalRegistry(registryUrl);
+    this.other = registryUrl === '' ? null : externalRegistry(registryUrl);
     this.clientByLogin = new Map();
   }
 

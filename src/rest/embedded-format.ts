@@ -5,6 +5,7 @@
 import { isUtf8 } from 'node:buffer';
 import { compactJson } from '../base/json/json-members.ts';
 import { excerpt } from '../base/text/excerpt.ts';
+import { framedPart, type RecordPart, type RecordParts } from '../schema/core/schema-id.ts';
 import { badRequest, KAFKA_ERROR, RestError } from './rest-error.ts';
 import type { SchemaFormat, SchemaPort } from './schema-port.ts';
 
@@ -45,13 +46,15 @@ export function decodeBase64(json: string): Buffer {
 /** Returns the JSON text for a record's key or value. */
 export async function decodeEmbedded(
   format: EmbeddedFormat,
-  bytes: Buffer | null,
+  record: RecordParts,
+  part: RecordPart,
   schemas: SchemaPort | null,
 ): Promise<string> {
+  const bytes = record[part];
   if (bytes === null) return 'null';
   if (format === 'binary') return `"${bytes.toString('base64')}"`;
   if (format === 'json') return jsonOf(bytes);
-  return schemasOf(schemas).decode(format, bytes);
+  return schemasOf(schemas).decode(format, framedPart(record, part));
 }
 
 export function schemasOf(schemas: SchemaPort | null): SchemaPort {

@@ -3,6 +3,7 @@
  * `startRestServer`. Without it, these formats are refused.
  */
 import type { Credentials } from '../http/basic-authentication.ts';
+import type { Framed } from '../schema/core/schema-id.ts';
 
 export type SchemaFormat = 'avro' | 'jsonschema' | 'protobuf';
 
@@ -22,7 +23,7 @@ export type SchemaReference = {
   readonly schema: string | null;
 };
 
-export type RegisteredSchema = {
+export type SelectedSchema = {
   readonly format: SchemaFormat;
   readonly subject: string;
   readonly schemaId: number;
@@ -31,11 +32,11 @@ export type RegisteredSchema = {
 
 /** The schema operations of the proxy. They should throw `RestError`s, whose messages are sent to the client. */
 export type SchemaPort = {
-  find(reference: SchemaReference): Promise<RegisteredSchema>;
+  find(reference: SchemaReference): Promise<SelectedSchema>;
   /** Serializes a value. `json` is its source text in the request. */
-  encode(schema: RegisteredSchema, json: string): Promise<Buffer>;
-  /** Deserializes a key or value to JSON text. */
-  decode(format: SchemaFormat, bytes: Buffer): Promise<string>;
+  encode(schema: SelectedSchema, json: string): Promise<Buffer>;
+  /** Deserializes a key or value to JSON text. `framed` is null if it has no schema id, which is an error. */
+  decode(format: SchemaFormat, framed: Framed | null): Promise<string>;
 };
 
 /**
@@ -53,6 +54,6 @@ export function lazySchemas(open: () => Promise<SchemaPort>): SchemaPort {
   return {
     find: async (reference) => (await port()).find(reference),
     encode: async (schema, json) => (await port()).encode(schema, json),
-    decode: async (format, bytes) => (await port()).decode(format, bytes),
+    decode: async (format, framed) => (await port()).decode(format, framed),
   };
 }

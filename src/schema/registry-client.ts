@@ -1,92 +1,110 @@
 /** An HTTP client for any schema registry that has Confluent's API. */
-import { UserError } from '../base/user-error.ts';
-import { ServiceClient, type ServiceClientOptions } from '../http/service-client.ts';
+import {
+  ServiceClient,
+  type ServiceClientOptions,
+  ServiceUnreachableError,
+} from '../http/service-client.ts';
+import type { StoredSchema } from './core/registered-schema.ts';
+import type { SchemaId } from './core/schema-id.ts';
+import {
+  RegistryResponseError,
+  type SchemaSource,
+  type SchemaVersion,
+  type SubjectVersion,
+} from './schema-source.ts';
 
-export type RegistryClientOptions = ServiceClientOptions;
-
-/** A schema as the registry's API returns it. */
-export type StoredSchema = {
-  readonly schema: string;
-  /** The schema type. Default: `AVRO`. */
-  readonly schemaType?: 'AVRO' | 'JSON' | 'PROTOBUF';
-  readonly references?: readonly {
-    readonly name: string;
-    readonly subject: string;
-    readonly version: number;
-  }[];
-  /** The schema id. It is absent from the response to a lookup by id. */
-  readonly id?: number;
+export type RegistryClientOptions = ServiceClientOptions & {
+  /** Other instances of the same registry. A request goes to the next one after a temporary failure. */
+  readonly fallbackUrls?: readonly string[];
 };
 
-export type LoadedSchema = {
-  readonly stored: StoredSchema;
-  /** All transitively referenced schemas, each listed after its own dependencies. */
-  readonly references: readonly NamedText[];
-};
+const SERVICE = { name: 'schema registry', mediaType: 'application/vnd.schemaregistry.v1+json' };
 
-type NamedText = { readonly name: string; readonly text: string };
-
-const MEDIA_TYPE = 'application/vnd.schemaregistry.v1+json';
-
-/** An error response of the registry, with the registry's own message. */
-export class RegistryResponseError extends UserError {
-  readonly status: number;
-  /** The `error_code` of the response, such as 40401. */
-  readonly code: number | undefined;
-
-  constructor(message: string, status: number, code: number | undefined) {
-    super(message);
-    this.status = status;
-    this.code = code;
-  }
+/** Returns whether a failed request may succeed if it is repeated. */
+export function isTemporaryFailure(error: unknown): boolean {
+  if (!(error instanceof RegistryResponseError)) return error instanceof ServiceUnreachableError;
+  return error.status >= 500 || error.status === 408 || error.status === 429;
 }
 
-export class RegistryClient {
-  private readonly service: ServiceClient;
+export class RegistryClient implements SchemaSource {
+  private readonly instances: readonly ServiceClient[];
 
   /**
    * Creates a client without connecting to the registry.
-   * @throws UserError If the URL is invalid.
+   * @throws UserError If a URL is invalid.
    */
-  constructor(options: RegistryClientOptions) {
-    this.service = new ServiceClient({ name: 'schema registry', mediaType: MEDIA_TYPE }, options);
+  constructor({ fallbackUrls = [], ...options }: RegistryClientOptions) {
+    const urls = [options.url, ...fallbackUrls];
+    this.instances = urls.map((url) => new ServiceClient(SERVICE, { ...options, url }));
   }
 
   /**
    * Sends a request to an API path and returns the parsed response.
    * @throws UserError On any failure. It is a `RegistryResponseError` if the registry sent an error response.
    */
-  async request(method: string, path: string, body: object | null = null): Promise<unknown> {
-    const { origin } = this.service;
-    const { status, json } = await this.service.send(method, path, body && JSON.stringify(body));
-    if (status < 300) return json;
-    const { message = `${origin} returned HTTP ${status}`, error_code: code } = (json ?? {}) as {
-      readonly message?: string;
-      readonly error_code?: number;
-    };
-    throw new RegistryResponseError(message, status, code);
-  }
-
-  /** Fetches a schema and its references, including soft-deleted ones. Throws like `request`. */
-  async load(path: string): Promise<LoadedSchema> {
-    const stored = (await this.request('GET', path)) as StoredSchema;
-    const references: NamedText[] = [];
-    await this.collect(stored, references, new Set());
-    return { stored, references };
-  }
-
-  private async collect(
-    { references = [] }: StoredSchema,
-    into: NamedText[],
-    visited: Set<string>,
-  ): Promise<void> {
-    for (const { name, subject, version } of references) {
-      if (visited.has(name)) continue;
-      visited.add(name);
-      const path = `/subjects/${encodeURIComponent(subject)}/versions/${version}?deleted=true`;
-      const found = (await this.request('GET', path)) as StoredSchema;
-      await this.collect(found, into, visited);
-      into.push({ name, text: found.schema });
+  async request<Response = unknown>(
+    method: string,
+    path: string,
+    body: object | null = null,
+  ): Promise<Response> {
+    for (const instance of this.instances.slice(0, -1)) {
+      try {
+        return (await send(instance, method, path, body)) as Response;
+      } catch (error) {
+        if (!isTemporaryFailure(error)) throw error;
+      }
     }
+    return (await send(this.instances.at(-1)!, method, path, body)) as Response;
   }
+
+  schemaOf(id: SchemaId): Promise<StoredSchema> {
+    return this.request('GET', `/schemas/${typeof id === 'number' ? 'ids' : 'guids'}/${id}`);
+  }
+
+  /** Returns the subjects and versions that have a schema. */
+  usesOf(id: number): Promise<SubjectVersion[]> {
+    return this.request('GET', `/schemas/ids/${id}/versions`);
+  }
+
+  versionOf(
+    subject: string,
+    version: number | 'latest',
+    includesDeleted = false,
+  ): Promise<SchemaVersion> {
+    const query = includesDeleted ? '?deleted=true' : '';
+    return this.request('GET', `${pathOf(subject)}/versions/${version}${query}`);
+  }
+
+  lookUp(subject: string, schema: StoredSchema, normalizes = false): Promise<SchemaVersion> {
+    return this.request('POST', pathOf(subject) + normalizeQuery(normalizes), schema);
+  }
+
+  async register(subject: string, schema: StoredSchema, normalizes = false): Promise<number> {
+    const path = `${pathOf(subject)}/versions${normalizeQuery(normalizes)}`;
+    return (await this.request<{ readonly id: number }>('POST', path, schema)).id;
+  }
+}
+
+async function send(
+  instance: ServiceClient,
+  method: string,
+  path: string,
+  body: object | null,
+): Promise<unknown> {
+  const { status, json } = await instance.send(method, path, body && JSON.stringify(body));
+  if (status < 300) return json;
+  const { message = `${instance.origin} returned HTTP ${status}`, error_code: code } = (json ??
+    {}) as {
+    readonly message?: string;
+    readonly error_code?: number;
+  };
+  throw new RegistryResponseError(message, status, code);
+}
+
+function pathOf(subject: string): string {
+  return `/subjects/${encodeURIComponent(subject)}`;
+}
+
+function normalizeQuery(normalizes: boolean): string {
+  return normalizes ? '?normalize=true' : '';
 }

@@ -1,6 +1,9 @@
-/** Caches what a service builds from schemas, such as codecs. The limit is in bytes, because schemas vary in size. */
+/** Caches what is loaded from a registry. The limit is in bytes, because schemas vary in size. */
 import { ByteBoundedCache } from '../base/byte-bounded-cache.ts';
-import type { LoadedSchema } from './registry-client.ts';
+import type { SchemaId } from './core/schema-id.ts';
+
+/** `textChars` is the length of the schema texts from which a value was built, or 0 if it keeps nothing of them. */
+type Cacheable = { readonly textChars: number };
 
 const CACHE_BYTES_MAX = 64 * 1024 * 1024;
 /**
@@ -10,33 +13,34 @@ const CACHE_BYTES_MAX = 64 * 1024 * 1024;
 const BYTES_PER_CHAR = 32;
 const ENTRY_BYTES = 4096;
 
-export class SchemaCache<Value> {
-  private readonly opened: ByteBoundedCache<string, Value> = new ByteBoundedCache(CACHE_BYTES_MAX);
-  /** The loads in flight, by key, so that concurrent callers share one request to the registry. */
-  private readonly opening: Map<string, Promise<Value>> = new Map();
+export class SchemaCache<Value extends Cacheable> {
+  private readonly bytesMax: number;
+  private readonly loaded: ByteBoundedCache<SchemaId, Value>;
+  /** The loads in flight, so that concurrent callers share one request to the registry. */
+  private readonly loading: Map<SchemaId, Promise<Value>> = new Map();
 
-  /**
-   * Returns the cached value for `key`. On a miss, it fetches the schema with `load` and builds the value with `open`.
-   * A failure is not cached.
-   */
-  async get(
-    key: string,
-    load: () => Promise<LoadedSchema>,
-    open: (schema: LoadedSchema) => Value,
-  ): Promise<Value> {
-    const known = this.opened.get(key) ?? this.opening.get(key);
+  constructor(bytesMax: number = CACHE_BYTES_MAX) {
+    this.bytesMax = bytesMax;
+    this.loaded = new ByteBoundedCache(bytesMax);
+  }
+
+  peek(key: SchemaId): Value | undefined {
+    return this.loaded.get(key);
+  }
+
+  /** Returns the cached value, or else a promise of the result of `load`. A failure is not cached. */
+  get(key: SchemaId, load: () => Promise<Value>): Value | Promise<Value> {
+    const known = this.loaded.get(key) ?? this.loading.get(key);
     if (known !== undefined) return known;
-    const opening = load().then((schema) => {
-      const value = open(schema);
-      const chars = schema.references.reduce(
-        (sum, { text }) => sum + text.length,
-        schema.stored.schema.length,
-      );
-      // The size is capped so that an oversized schema is still cached, instead of being fetched again for each record.
-      this.opened.set(key, value, Math.min(ENTRY_BYTES + chars * BYTES_PER_CHAR, CACHE_BYTES_MAX));
-      return value;
-    });
-    this.opening.set(key, opening);
-    return opening.finally(() => this.opening.delete(key));
+    const loading = load()
+      .then((value) => {
+        // The size is capped so that an oversized schema is still cached, instead of being fetched again for each record.
+        const bytes = Math.min(ENTRY_BYTES + value.textChars * BYTES_PER_CHAR, this.bytesMax);
+        this.loaded.set(key, value, bytes);
+        return value;
+      })
+      .finally(() => this.loading.delete(key));
+    this.loading.set(key, loading);
+    return loading;
   }
 }

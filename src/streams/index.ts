@@ -24,7 +24,7 @@ export type {
   SessionWindowedKStream,
   TimeWindowedKStream,
 } from './api/dsl.ts';
-export { json, type StandardSchema } from './api/json.ts';
+export { type JsonOptions, json, type StandardSchema } from './api/json.ts';
 export type {
   AsyncCallContext,
   AsyncOptions,

@@ -32,7 +32,6 @@ describe('records as text', () => {
 
   it('preserves arbitrary bytes', () => {
     const value = Buffer.from([0x63, 0xe9, 0x00, 0xff]);
-    expect(() => recordFormatter('%q', 'utf8')).toThrow('unknown token %q in --format');
     const format = withEscapes(toByteText('é\\xff%s'));
     const text = recordFormatter(format, 'utf8')({ ...record, value });
     expect(Buffer.from(text, 'latin1').toString('hex')).toBe('c3a9ff63e900ff');

@@ -194,15 +194,75 @@ it('applies Avro defaults, and prints logical types readably on request', async 
   );
 });
 
-it('warns once about Avro decimals in quotes', async () => {
+it('takes a quoted Avro decimal as a number or as bytes only if --view says so', async () => {
   const type = { type: 'bytes', logicalType: 'decimal', precision: 20, scale: 2 };
-  writeFileSync(file, JSON.stringify({ ...order, fields: [{ name: 'price', type }] }));
+  const fields = [{ name: 'price', type: ['null', type] }];
+  writeFileSync(file, JSON.stringify({ ...order, fields }));
   await run('register', 'quoted-value', file);
-  const values = ['{"price": "12.50"}', '{"price": "3"}'];
-  const { stderr } = await runCommand(['produce', 'quoted', ...values, ...bySchemas()]);
-  expect(stderr.match(/warning: .*/g)).toEqual([
-    expect.stringContaining('quoted-value: price: the string "12.50" holds the bytes'),
+  for (const text of ['12.50', '$3.00', 'n/a']) {
+    await expect(produce(['quoted', `{"price": "${text}"}`])).rejects.toThrow(
+      `price: expected a decimal with precision 20 and scale 2, found "${text}": omit the quotes`,
+    );
+  }
+  await produce(['quoted', '{"price": {"bytes": "\\u0007Ï"}}']);
+  await produce(['quoted', '{"price": "12"}', '--view', 'natural']);
+  await produce(['quoted', '{"price": {"bytes": "12"}}', '--view', 'encoded']);
+  const { stdout } = await runCommand([
+    'consume',
+    'quoted',
+    '-x',
+    '--view',
+    'natural',
+    ...bySchemas(),
   ]);
+  expect(stdout.toString()).toBe('{"price":19.99}\n{"price":12.00}\n{"price":125.94}\n');
+  const raw = await runCommand(['consume', 'quoted', '-x', '-b', broker.bootstrapServers]);
+  expect(raw.stderr).toMatch(/^odradek: hint: the values have a schema id: add --schema[^\n]*\n$/);
+});
+
+it("decodes keys and values with Kafka's serdes, and hints at them", async () => {
+  const odradek = (...words: string[]) => runCommand([...words, '-b', broker.bootstrapServers]);
+  await odradek(
+    'produce',
+    'counts',
+    '-e',
+    'hex',
+    '-k',
+    'ffffffff',
+    '0000000000000003',
+    '7fffffffffffffff',
+    '61',
+  );
+  expect((await odradek('consume', 'counts', '-x')).stderr).toContain('add --value-serde int64');
+  const { stdout, stderr } = await odradek(
+    'consume',
+    'counts',
+    '-x',
+    '-k',
+    '--key-serde',
+    'int32',
+    '--value-serde',
+    'int64',
+  );
+  expect(stdout.toString()).toBe('-1\t3\n-1\t9223372036854775807\n-1\ta\n');
+  expect(stderr).toMatch(
+    /offset 2 .* not int64, and are printed undecoded: expected 8 bytes, found 1/,
+  );
+});
+
+it('prints an unknown token of --format, with a warning', async () => {
+  await runCommand(['produce', 'plain', 'a', 'b', '-b', broker.bootstrapServers]);
+  const { stdout, stderr } = await runCommand([
+    'consume',
+    'plain',
+    '-x',
+    '-f',
+    '%s%q',
+    '-b',
+    broker.bootstrapServers,
+  ]);
+  expect(stdout.toString()).toBe('a%qb%q');
+  expect(stderr.match(/warning: unknown token %q in --format/g)).toHaveLength(1);
 });
 
 it('produces and consumes a built-in Protobuf type', async () => {

@@ -36,11 +36,11 @@ afterAll(async () => {
 
 it('prints a table, JSON and CSV', async () => {
   const query = 'select city, sum(total) from orders group by 1 order by 2';
-  expect(await sql(query)).toBe('city   sum(total)\n=Rome          10\nOslo         12.5\n');
+  expect(await sql(query)).toBe('city   sum(total)\n=Rome        10.0\nOslo         12.5\n');
   expect(await sql(query, '--json')).toBe(
-    '{"city":"=Rome","sum(total)":10}\n{"city":"Oslo","sum(total)":12.5}\n',
+    '{"city":"=Rome","sum(total)":10.0}\n{"city":"Oslo","sum(total)":12.5}\n',
   );
-  expect(await sql(query, '--csv')).toBe('"city","sum(total)"\n"\'=Rome",10\n"Oslo",12.5\n');
+  expect(await sql(query, '--csv')).toBe('"city","sum(total)"\n"\'=Rome",10.0\n"Oslo",12.5\n');
   expect(await sql('select city from orders where false')).toBe('city\n');
   expect((await sql('from range(5000)', '--csv')).split('\n')).toHaveLength(5002);
 });
@@ -64,7 +64,7 @@ it('finds the topics of joins, pivots and several statements, and joins local fi
   expect(await sql(`create table t as select 1; ${joined};`, '--json')).toBe('{"n":2,"r":25}\n');
   expect(
     await sql('pivot (select city, total from orders) on city using sum(total)', '--json'),
-  ).toBe('{"=Rome":10,"Oslo":12.5}\n');
+  ).toBe('{"=Rome":10.0,"Oslo":12.5}\n');
 });
 
 it('gives every field a type that all its values fit, whatever its name', async () => {
@@ -159,4 +159,25 @@ it.each([
   vi.unstubAllEnvs();
   expect(error).toMatchObject({ name: 'UserError', message: expect.stringContaining(message) });
   expect(readdirSync(temporary)).toEqual([]);
+});
+
+it.each([
+  [['0.1', '0.25', '3'], 'DECIMAL(38,2)', '3.00'],
+  [['12345678901234567.89'], 'DECIMAL(38,2)', '12345678901234567.89'],
+  [['9223372036854775807', '1'], 'BIGINT', '9223372036854775807'],
+  [['9223372036854775808'], 'HUGEINT', '9223372036854775808'],
+  [['0.30000000000000004', '1'], 'DOUBLE', '1.0'],
+  [['1e300'], 'DOUBLE', '1e+300'],
+  [['"2026-01-31"'], 'DATE', '2026-01-31'],
+  [['"2026-01-31"', '"2026-02-31"'], 'VARCHAR', '2026-02-31'],
+  [['"2026-01-31"', '"2026-01-31 13:05"'], 'TIMESTAMP', '2026-01-31 13:05:00'],
+  [['"2026-01-31T13:05:00.5+02:00"'], 'TIMESTAMP', '2026-01-31 11:05:00.5'],
+  [['"2026-01-31T13:05+02:00"'], 'VARCHAR', '2026-01-31T13:05+02:00'],
+  [['"2026-01-31T13:05:00.000000001Z"'], 'TIMESTAMP_NS', '2026-01-31 13:05:00.000000001'],
+  [['"2026-01-31T13:05:00Z"', '"2026-01-31T13:05:00"'], 'VARCHAR', '2026-01-31T13:05:00Z'],
+])('gives the JSON values %j the type %s, also in a list', async (values, type, largest) => {
+  const topic = `typed${Buffer.from(values.join()).toString('hex')}`;
+  await odradek('produce', topic, ...values.map((value) => `{"a":${value},"b":[${value}]}`));
+  const query = `select min(typeof(a)) as type, max(a)::varchar as a, bool_and(a = b[1]) as same from ${topic}`;
+  expect(JSON.parse(await sql(query, '--json'))).toEqual({ type, a: largest, same: true });
 });

@@ -213,16 +213,16 @@ it('reports the compatibility of two versions, and of a candidate schema', async
     expect((await ask(method, asked, draft)).status).toBe(400);
 });
 
-it('rejects an Avro decimal in quotes', async () => {
+it('rejects text that is not a number for an Avro decimal', async () => {
   const decimal = { type: 'bytes', logicalType: 'decimal', precision: 20, scale: 2 };
   await register('quoted-value', 'AVRO', JSON.stringify(decimal));
   await runCommand(['topics', 'create', 'quoted', '-b', broker.bootstrapServers]);
   const record = { topic: 'quoted', key: 'k', headers: [], valueSubject: 'quoted-value' };
   const { status, body } = await ask<{ error: string }>('POST', 'records', {
     ...record,
-    value: '"12.50"',
+    value: '"$12.50"',
   });
-  expect([status, body.error]).toEqual([400, expect.stringContaining('omit the quotes')]);
+  expect([status, body.error]).toEqual([400, expect.stringContaining('expected a decimal')]);
 });
 
 it('produces records with the latest schema of a subject', async () => {
@@ -238,7 +238,7 @@ it('produces records with the latest schema of a subject', async () => {
   });
   const refused = await ask<{ error: string }>('POST', 'records', {
     ...record,
-    value: '{"id":"x"}',
+    value: '{"id":"x","total":1}',
   });
   expect([refused.status, refused.body.error]).toEqual([
     400,

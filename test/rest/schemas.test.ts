@@ -4,6 +4,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { SchemaFormat } from '../../src/rest/schema-port.ts';
 import { RegistrySchemas } from '../../src/rest/schemas/registry-schemas.ts';
+import { unframe } from '../../src/schema/core/schema-id.ts';
 import { sendRequest } from '../schema-registry/registry-client.ts';
 import { RestProxy, type RestResponse } from './rest-proxy.ts';
 
@@ -100,7 +101,7 @@ it('decodes a record after its schema and the referenced schemas were deleted', 
   for (const subject of ['order', 'item']) {
     expect(await sendRequest(registry, `DELETE /subjects/${subject}`)).toMatchObject({ body: [1] });
   }
-  expect(await new RegistrySchemas(registry).decode('avro', bytes)).toBe(json);
+  expect(await new RegistrySchemas(registry).decode('avro', unframe(bytes))).toBe(json);
 });
 
 describe('an error', () => {

@@ -1,29 +1,23 @@
 import { expect, it, vi } from 'vitest';
 import { SchemaCache } from '../../src/schema/schema-cache.ts';
 
-const loaderOf = (chars: number) =>
-  vi.fn(async () => ({ stored: { schema: 'x'.repeat(chars) }, references: [] }));
+const loaderOf = (textChars: number) => vi.fn(async () => ({ textChars }));
 
 it('the schema cache loads a schema once for concurrent callers, and again after a failure', async () => {
-  const cache = new SchemaCache<string>();
+  const cache = new SchemaCache();
   const load = loaderOf(10).mockRejectedValueOnce(new Error('no registry'));
-  const get = () => cache.get('1', load, () => 'codec');
-  await expect(get()).rejects.toThrow('no registry');
-  expect([...(await Promise.all([get(), get()])), await get()]).toEqual([
-    'codec',
-    'codec',
-    'codec',
-  ]);
+  await expect(cache.get(1, load)).rejects.toThrow('no registry');
+  const [first, second] = await Promise.all([cache.get(1, load), cache.get(1, load)]);
+  expect(second).toBe(first);
+  expect(cache.get(1, load)).toBe(first);
   expect(load).toHaveBeenCalledTimes(2);
 });
 
 it('the schema cache keeps many small schemas, but only a few large ones', async () => {
-  const loadsOfFirst = async (chars: number): Promise<number> => {
-    const [cache, first] = [new SchemaCache<number>(), loaderOf(chars)];
-    await cache.get('first', first, () => 0);
-    for (let i = 0; i < 100; i++) await cache.get(`${i}`, loaderOf(chars), () => i);
-    await cache.get('first', first, () => 0);
-    return first.mock.calls.length;
+  const keepsFirst = async (chars: number): Promise<boolean> => {
+    const cache = new SchemaCache();
+    for (let id = 0; id <= 100; id++) await cache.get(id, loaderOf(chars));
+    return cache.peek(0) !== undefined;
   };
-  expect([await loadsOfFirst(1000), await loadsOfFirst(150_000)]).toEqual([1, 2]);
+  expect([await keepsFirst(1000), await keepsFirst(150_000)]).toEqual([true, false]);
 });

@@ -1,9 +1,17 @@
-import { expect, it, onTestFinished, vi } from 'vitest';
-import { RegistryClient } from '../../src/schema/registry-client.ts';
-import type { InternalCodec } from '../../src/streams/core/codec.ts';
-import { bytes, json, schemaRegistry, streams, text, topic } from '../../src/streams/index.ts';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import {
+  bytes,
+  type Codec,
+  json,
+  schemaRegistry,
+  streams,
+  text,
+  topic,
+} from '../../src/streams/index.ts';
 import { startTestBroker } from '../../src/testing/index.ts';
-import { IS_FULL_TIER } from '../support/tier.ts';
 
 const id = { name: 'id', type: 'long' };
 const note = { name: 'note', type: ['null', 'string'], default: null };
@@ -38,9 +46,9 @@ it("writes Confluent's wire format, and resolves other schema versions to its ow
     ),
   ).toEqual({ id: 7 });
   expect(() => avro1.encode({ id: 'seven' })).toThrow(/id/);
-  expect(() => avro1.decode(Buffer.from('00000000018280808080808020', 'hex'))).toThrow(
-    /cannot represent 9007199254740993/,
-  );
+  expect(avro1.decode(Buffer.from('00000000018280808080808020', 'hex'))).toEqual({
+    id: 9007199254740993n,
+  });
 
   const proto1 = await registry.codec('p', proto('int32 id = 1;'));
   const proto2 = await registry.codec('p', proto('int32 id = 1; string note = 2;'));
@@ -83,18 +91,63 @@ it('loads a schema that was registered after startup, and treats an unknown one 
   expect(test.skipped[0]?.message).toMatch(/schema 100 cannot be used/);
 });
 
-if (IS_FULL_TIER) {
-  it('decodes records of more than 10,000 valid schema ids', async () => {
-    const { registry } = await startRegistry();
-    const codec = (await registry.codec('a', avro(id))) as InternalCodec;
-    const load = vi.spyOn(RegistryClient.prototype, 'load');
-    onTestFinished(() => load.mockRestore());
-    load.mockResolvedValue({ stored: avro(id), references: [] } as never);
-    const record = Buffer.from(codec.encode({ id: 7 }));
-    for (let schemaId = 2; schemaId <= 10_002; schemaId++) {
-      record.writeInt32BE(schemaId, 1);
-      await codec.prepare!(record);
-    }
-    expect(codec.decode(record)).toEqual({ id: 7 });
-  });
-}
+it('reads a schema GUID from a header, and does not pass the header on', async () => {
+  const { kafka, registry } = await startRegistry();
+  const value = await registry.codec('orders-value', avro(id));
+  const response = await fetch(`${kafka.schemaRegistryUrl}/subjects/orders-value/versions/1`);
+  const { guid } = (await response.json()) as { guid: string };
+  const app = streams('app');
+  const out = topic('out', { value });
+  app.stream(topic('orders', { value })).to(out);
+  const test = app.test();
+  const trace = { key: 'trace', value: Buffer.from('t') };
+  const header = {
+    key: '__value_schema_id',
+    value: Buffer.from(`01${guid.replaceAll('-', '')}`, 'hex'),
+  };
+  await test.send(topic('orders', { value: bytes }), [
+    { value: Buffer.from([14]), headers: [header, trace] },
+  ]);
+  expect(test.read(out)).toMatchObject([{ value: { id: 7 }, headers: [trace] }]);
+});
+
+it.each(['its changelog', 'a directory'])(
+  'an old instance takes over state that a newer schema wrote, from %s',
+  async (source) => {
+    const { kafka, registry } = await startRegistry();
+    const stateDir = mkdtempSync(join(tmpdir(), 'odradek-'));
+    onTestFinished(() => rmSync(stateDir, { recursive: true }));
+    const warnings: string[] = [];
+    const run = async (value: Codec<{ id: number }>, count: number) => {
+      const app = streams('app');
+      app
+        .stream(topic('orders', { key: text, value: text }))
+        .groupByKey()
+        .aggregate(
+          () => ({ id: 0 }),
+          (sum) => ({ id: sum.id + 1 }),
+          { name: 'sums', value },
+        )
+        .toStream()
+        .to(topic('out', { key: text, value: json() }));
+      const running = await app.start({
+        bootstrapServers: kafka.bootstrapServers,
+        logger: { info: () => {}, warn: (message) => warnings.push(message) },
+        commitInterval: '10ms',
+        ...(source === 'a directory' && { stateDir }),
+      });
+      await kafka.produce('orders', { key: 'k', value: '' });
+      const records = await kafka.records('out', { count });
+      await running.close();
+      return records.map((record) => record.value);
+    };
+    const old = await registry.codec<{ id: number }>('sums', avro(id));
+    const newer = schemaRegistry({ url: kafka.schemaRegistryUrl! });
+    await run(await newer.codec('sums', avro(id, note)), 1);
+    expect(await run(old, 2)).toEqual([{ id: 1, note: null }, { id: 2 }]);
+    // A restore loads the schema ahead. State on disk is not read before its use, which then costs a rollback.
+    expect(warnings.some((it) => it.includes('schema 2 has not been loaded yet'))).toBe(
+      source === 'a directory',
+    );
+  },
+);

@@ -2,6 +2,8 @@
 import { UserError } from '../../base/user-error.ts';
 import type { Client } from '../../client/client.ts';
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
+import { NATURAL, type View } from '../../schema/core/data/view.ts';
+import type { SerdeName } from '../../schema/core/kafka-serdes.ts';
 import { parseWholeNumber } from '../key-values.ts';
 import type { RegistryOptions } from '../schemas/registry-client.ts';
 import { parseTopics } from '../topics/topic-selection.ts';
@@ -9,6 +11,7 @@ import { consume } from './consume-loop.ts';
 import { parseStart, type StartOptions } from './consume-start.ts';
 import { type PrintOptions, type RecordPrinter, recordPrinter } from './record-printer.ts';
 import { decodeText } from './record-text.ts';
+import { decodingHinter, serdeDecoder } from './serde-records.ts';
 
 export type ConsumeOptions = PrintOptions &
   RegistryOptions &
@@ -24,6 +27,9 @@ export type ConsumeOptions = PrintOptions &
     readonly reject?: boolean | undefined;
     readonly schema?: boolean | undefined;
     readonly logicalTypes?: boolean | undefined;
+    readonly view?: 'natural' | 'encoded' | undefined;
+    readonly keySerde?: SerdeName | undefined;
+    readonly valueSerde?: SerdeName | undefined;
   };
 
 export async function consumeRecords(
@@ -64,20 +70,44 @@ export type ConsumedPrinter = {
 export async function consumedPrinter(options: ConsumeOptions): Promise<ConsumedPrinter> {
   const showsKeys = options.key === true && options.json !== true;
   const show = showsKeys ? [...options.show, 'key'] : options.show;
-  const print = recordPrinter({ ...options, show });
-  if (options.schema !== true) {
-    if (options.registry !== undefined) throw new UserError('--registry requires --schema');
-    if (options.logicalTypes === true) throw new UserError('--logical-types requires --schema');
-    return { print };
-  }
-  if (options.encoding !== 'utf8')
-    throw new UserError('--encoding cannot be combined with --schema, which prints JSON');
-  const { SchemaRecords } = await import('./schema-records.ts');
-  const schemas = new SchemaRecords(options, options.logicalTypes ? 'readable' : 'encoded');
-  return {
-    prepare: (records) => schemas.load(records),
-    print: (record) => print(schemas.decode(record)),
+  checkDecodingOptions(options);
+  const { schema, keySerde, valueSerde, encoding } = options;
+  let print = recordPrinter({ ...options, show });
+  const decodeFirst = (decode: (record: FetchedRecord) => FetchedRecord): void => {
+    const printDecoded = print;
+    print = (record) => printDecoded(decode(record));
   };
+  if (keySerde !== undefined) decodeFirst(serdeDecoder('key', keySerde));
+  if (valueSerde !== undefined) decodeFirst(serdeDecoder('value', valueSerde));
+  else if (schema !== true && encoding === 'utf8') decodeFirst(decodingHinter());
+  if (schema !== true) return { print };
+  const { SchemaRecords } = await import('./schema-records.ts');
+  const parts = (['key', 'value'] as const).filter((part) => options[`${part}Serde`] === undefined);
+  const schemas = new SchemaRecords(options, viewOf(options), parts);
+  decodeFirst((record) => schemas.decode(record));
+  return { prepare: (records) => schemas.load(records), print };
+}
+
+function checkDecodingOptions(options: ConsumeOptions): void {
+  const { schema, registry, logicalTypes, view, keySerde, valueSerde, encoding } = options;
+  const ofSchema = Object.entries({ registry, 'logical-types': logicalTypes, view });
+  const [idle] = ofSchema.find(([, value]) => value !== undefined) ?? [];
+  if (schema !== true && idle !== undefined) throw new UserError(`--${idle} requires --schema`);
+  if (logicalTypes === true && view !== undefined)
+    throw new UserError('specify either --logical-types or --view, not both');
+  if (encoding === 'utf8') return;
+  if (schema === true)
+    throw new UserError('--encoding cannot be combined with --schema, which prints JSON');
+  if ((keySerde ?? valueSerde) !== undefined) {
+    throw new UserError(
+      '--encoding cannot be combined with --key-serde or --value-serde, which print text',
+    );
+  }
+}
+
+function viewOf({ view, logicalTypes }: ConsumeOptions): View {
+  if (view === 'natural') return NATURAL;
+  return logicalTypes === true ? { namesBranches: true } : 'encoded';
 }
 
 function parsePartitions(texts: readonly string[]): number[] {

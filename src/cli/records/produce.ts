@@ -87,16 +87,16 @@ async function appendRows(
     throw new UserError(`the topic is missing: use odradek produce TOPIC --csv ${topic}`);
   }
   const { produceCsv } = await import('./csv/produce-csv.ts');
-  const encode = await loadEncoder(topic, options);
+  const encoder = await loadEncoder(topic, { ...options, view: 'natural' });
   const common = recordOf(options);
   return produceCsv(options.file === undefined ? paths : [options.file], options, {
     topic,
     recordOf(key, value) {
       const timestampMs = options.timestamp ?? Date.now();
       const record = { ...common, key: key === undefined ? common.key : key, value, timestampMs };
-      return encode === null ? record : encode(record);
+      return encoder?.encode(record) ?? record;
     },
-    canRefuse: encode !== null,
+    types: encoder,
     openProducer: open,
   });
 }
@@ -109,12 +109,12 @@ async function appendValues(
 ): Promise<Producer> {
   const file = options.file === undefined ? null : readValue(options.file, options);
   warnOfFileName(values);
-  const encode = await loadEncoder(topicName, options);
-  const parse = encode === null ? lineParser(options) : encodingParser(options, encode);
+  const encoder = await loadEncoder(topicName, options);
+  const parse = encoder === null ? lineParser(options) : encodingParser(options, encoder);
   const producer = await open();
   if (file !== null) {
     const record = { ...recordOf(options), value: file };
-    producer.append(topicName, encode === null ? record : encode(record));
+    producer.append(topicName, encoder?.encode(record) ?? record);
   } else if (values.length > 0) {
     const records = values.map((value) => parse(Buffer.from(value), 0));
     for (const record of records) if (record !== null) producer.append(topicName, record);
@@ -168,7 +168,8 @@ function checkCsvOptions(options: ProduceOptions): void {
     if (idle !== undefined) throw new UserError(`--${idle} requires --csv`);
     return;
   }
-  const conflict = options.encoding === 'utf8' ? given('jsonInput', 'keySeparator') : 'encoding';
+  const conflict =
+    options.encoding === 'utf8' ? given('jsonInput', 'keySeparator', 'view') : 'encoding';
   if (conflict !== undefined) throw new UserError(`--csv cannot be combined with --${conflict}`);
   if (options.key !== undefined && options.keyColumn !== undefined) {
     throw new UserError('specify either --key or --key-column, not both');
@@ -191,6 +192,7 @@ function checkOptions(values: readonly string[], options: ProduceOptions): void 
   if (jsonInput === true && nullValue !== undefined)
     refuse('--json-input cannot be combined with --null-value: use "value": null');
   if (schema !== true && registry !== undefined) refuse('--registry requires --schema');
+  if (schema !== true && options.view !== undefined) refuse('--view requires --schema');
   if (schema !== true && (message ?? keyMessage) !== undefined) {
     refuse('--message and --key-message require --schema');
   }
@@ -217,7 +219,7 @@ async function loadEncoder(
 }
 
 /** Returns a parser that encodes each record with its schema. It skips blank lines, unless `--null-value` is empty. */
-function encodingParser(options: ProduceOptions, encode: RecordEncoder): LineParser {
+function encodingParser(options: ProduceOptions, { encode }: RecordEncoder): LineParser {
   const parse = lineParser(options);
   return (line, lineNumber) => {
     const isBlank = lineNumber > 0 && line.toString('latin1').trim() === '';

@@ -15,6 +15,20 @@ export function registryOption(): Option {
   );
 }
 
+function viewOption(fallback: string): Option {
+  return new Option(
+    '--view <view>',
+    `with --schema: Avro as people write it, or in its JSON encoding (default: ${fallback})`,
+  ).choices(['natural', 'encoded']);
+}
+
+function serdeOption(part: 'key' | 'value'): Option {
+  return new Option(
+    `--${part}-serde <name>`,
+    `decode ${part}s as this serde of Kafka does`,
+  ).choices(['string', 'boolean', 'int16', 'int32', 'int64', 'float', 'double', 'uuid']);
+}
+
 function csvOptions(command: Command): Command {
   return command
     .option(
@@ -80,6 +94,7 @@ export function addProduce(program: Command): void {
       '--schema',
       "read keys and values as JSON and encode them with the latest schemas of the topic's subjects",
     )
+    .addOption(viewOption('either'))
     .addOption(registryOption())
     .option(
       '--message <name>',
@@ -133,11 +148,11 @@ export function addConsume(program: Command): void {
       '--schema',
       'decode keys and values with their registered schemas and print them as JSON',
     )
-    .option(
-      '--logical-types',
-      'with --schema: print Avro decimals, dates, times and UUIDs readably',
-    )
+    .addOption(viewOption('encoded'))
+    .option('--logical-types', 'like --view natural, but a nullable value names its type')
     .addOption(registryOption())
+    .addOption(serdeOption('key'))
+    .addOption(serdeOption('value'))
     .option(
       '--show <what>',
       'also print: topic, partition, offset, timestamp, key, headers or all',

@@ -3,6 +3,7 @@
 import { UserError } from '../../base/user-error.ts';
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
 import type { RecordHeader } from '../../protocol/records/record-cursor.ts';
+import { printNote } from '../output.ts';
 
 export type Encoding = 'utf8' | 'base64' | 'hex';
 
@@ -100,9 +101,11 @@ function tokenText(token: string, encoding: Encoding): RecordText {
     case 'S':
       return ({ value }) => String(value?.length ?? -1);
     default:
-      throw new UserError(
-        `unknown token %${token} in --format: the tokens are %t %p %o %k %s %h %T %K %S, and %% for a percent sign`,
+      printNote(
+        `odradek: warning: unknown token %${token} in --format is printed as it is: ` +
+          'the tokens are %t %p %o %k %s %h %T %K %S, and %% for a percent sign',
       );
+      return () => `%${token}`;
   }
 }
 

@@ -1,53 +1,87 @@
 /** `odradek consume --schema`: decodes keys and values to JSON with the schemas that they reference. */
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
 import { topicPartitionKey } from '../../client/partition-offsets.ts';
-import type { DataCodec, JsonForm } from '../../schema/core/data/codec.ts';
-import { InvalidRecordError, InvalidSchemaError } from '../../schema/core/parsed-schema.ts';
-import { type FramedRecord, framedKey, framedValue } from '../../schema/core/schema-id.ts';
-import { RegistryResponseError } from '../../schema/registry-client.ts';
+import type { ValueType } from '../../schema/core/data/value-type.ts';
+import type { View } from '../../schema/core/data/view.ts';
+import { InvalidRecordError } from '../../schema/core/parsed-schema.ts';
+import {
+  type Framed,
+  framedPart,
+  type RecordPart,
+  type SchemaId,
+} from '../../schema/core/schema-id.ts';
+import { RegistryResponseError } from '../../schema/schema-source.ts';
+import { Serde, type WriterSchema } from '../../schema/serde.ts';
 import { printNote } from '../output.ts';
-import type { RegistryOptions } from '../schemas/registry-client.ts';
-import { openSchema } from '../schemas/registry-schemas.ts';
+import { type RegistryOptions, registryOf } from '../schemas/registry-client.ts';
 
 export class SchemaRecords {
-  private readonly options: RegistryOptions;
-  private readonly form: JsonForm;
-  /**
-   * The codec for each schema, keyed by the schema's path in the registry API, such as `/schemas/ids/1`. A string in
-   * place of a codec explains why the schema cannot be used.
-   */
-  private readonly codecs: Map<string, DataCodec | string> = new Map();
+  private readonly serde: Serde;
+  private readonly view: View;
+  private readonly parts: readonly RecordPart[];
+  /** The schemas of the records that were loaded last. They stay here even if the serde's cache evicts them. */
+  private readonly writers: Map<SchemaId, WriterSchema> = new Map();
+  /** The types of the values of those records, by schema id and Protobuf message. */
+  private readonly types: Map<string, ValueType> = new Map();
   private hasWarned = false;
 
-  constructor(options: RegistryOptions, form: JsonForm) {
-    this.options = options;
-    this.form = form;
+  /** @param parts The parts of a record that are decoded. */
+  constructor(
+    options: RegistryOptions,
+    view: View,
+    parts: readonly RecordPart[] = ['key', 'value'],
+  ) {
+    this.serde = new Serde(registryOf(options));
+    this.view = view;
+    this.parts = parts;
   }
 
-  /** Fetches the schemas of these records that are not cached yet. */
+  /** Finds the schemas of the records that are decoded next. */
   async load(records: readonly FetchedRecord[]): Promise<void> {
+    this.writers.clear();
+    this.types.clear();
     for (const record of records) {
-      for (const framed of [framedKey(record), framedValue(record)]) {
-        if (framed === null || this.codecs.has(framed.schemaPath)) continue;
-        this.codecs.set(framed.schemaPath, await this.loadCodec(framed.schemaPath));
+      for (const part of this.parts) {
+        const id = framedPart(record, part)?.schemaId;
+        if (id !== undefined && !this.writers.has(id))
+          this.writers.set(id, await this.writerOf(id));
       }
     }
   }
 
   /** Returns the record with its key and value decoded to JSON. A part that cannot be decoded is left unchanged. */
   decode<Fetched extends FetchedRecord>(record: Fetched): Fetched {
-    const key = this.read(record, framedKey(record)) ?? record.key;
-    const framed = framedValue(record);
-    if (framed === null && record.value !== null) this.warn(record, 'its value has no schema id');
-    return { ...record, key, value: this.read(record, framed) ?? record.value };
+    return {
+      ...record,
+      key: this.decodePart(record, 'key'),
+      value: this.decodePart(record, 'value'),
+    };
   }
 
-  private read(record: FetchedRecord, framed: FramedRecord | null): Buffer | null {
-    if (framed === null) return null;
-    const codec = this.codecs.get(framed.schemaPath) ?? 'its schema is not known';
+  /** Returns the type of a record's value, which `decode` must have decoded. */
+  valueTypeOf(record: FetchedRecord): ValueType | undefined {
+    const { schemaId, payload } = framedPart(record, 'value')!;
+    const writer = this.writers.get(schemaId)!;
+    if (typeof writer === 'string') return undefined;
+    const name = `${schemaId} ${writer.codec.messageNameOf(payload)}`;
+    if (!this.types.has(name)) this.types.set(name, writer.codec.valueType(payload));
+    return this.types.get(name);
+  }
+
+  private decodePart(record: FetchedRecord, part: RecordPart): Buffer | null {
+    const bytes = record[part];
+    if (bytes === null || !this.parts.includes(part)) return bytes;
+    const framed = framedPart(record, part);
+    if (framed !== null) return this.read(record, framed) ?? bytes;
+    if (part === 'value') this.warn(record, 'its value has no schema id');
+    return bytes;
+  }
+
+  private read(record: FetchedRecord, { schemaId, payload }: Framed): Buffer | null {
+    const writer = this.writers.get(schemaId)!;
     try {
-      if (typeof codec !== 'string') return Buffer.from(codec.decode(framed.payload, this.form));
-      this.warn(record, codec);
+      if (typeof writer !== 'string') return Buffer.from(writer.codec.decode(payload, this.view));
+      this.warn(record, writer);
     } catch (error) {
       if (!(error instanceof InvalidRecordError)) throw error;
       this.warn(record, error.message);
@@ -63,13 +97,12 @@ export class SchemaRecords {
     );
   }
 
-  private async loadCodec(path: string): Promise<DataCodec | string> {
+  private async writerOf(id: SchemaId): Promise<WriterSchema> {
     try {
-      return (await openSchema(this.options, path)).codec;
+      return await this.serde.writerOf(id);
     } catch (error) {
-      const isOfSchema =
-        error instanceof RegistryResponseError || error instanceof InvalidSchemaError;
-      if (isOfSchema) return error.message;
+      // The registry may refuse one schema and serve the others.
+      if (error instanceof RegistryResponseError) return error.message;
       throw error;
     }
   }

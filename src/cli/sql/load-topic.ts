@@ -1,10 +1,13 @@
 /** Reads a topic up to its present end into DuckDB, and creates the view that queries use. */
 import { isUtf8 } from 'node:buffer';
 import type { DuckDBAppender, DuckDBConnection } from '@duckdb/node-api';
+import { LONG_NUMBER, significantDigits } from '../../base/json/exact-json.ts';
+import { parsePlainJson } from '../../base/json/plain-json.ts';
 import type { Client } from '../../client/client.ts';
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
 import { partitionsWithLeaders } from '../../client/partition-offsets.ts';
-import { framedValue } from '../../schema/core/schema-id.ts';
+import type { ValueType } from '../../schema/core/data/value-type.ts';
+import { framedPart } from '../../schema/core/schema-id.ts';
 import { printableText, printNote } from '../output.ts';
 import { consume } from '../records/consume-loop.ts';
 import { findBounds, type Start } from '../records/consume-start.ts';
@@ -52,13 +55,17 @@ export async function loadTopic(
     key: null,
     prepare: async (records) => schemas?.load(records),
     print(record) {
-      rows.append(schemas === null ? record : schemas.decode(record));
+      const decoded = schemas?.decode(record) ?? record;
+      rows.append(
+        decoded,
+        decoded.value === record.value ? undefined : schemas?.valueTypeOf(record),
+      );
       return '';
     },
     progressText: (count) => `reading ${topic}: ${count} of about ${offsetCount} records`,
   });
   rows.close();
-  const { sql, renamed } = topicViewSql(topic, rows.shape, schemas !== null);
+  const { sql, renamed } = topicViewSql(topic, rows.shape);
   await connection.run(sql);
   const renames = Array.from(
     renamed,
@@ -83,19 +90,21 @@ class RowWriter {
     this.encoding = encoding;
   }
 
-  append(record: FetchedRecord): void {
+  /** `type` is the type of the value according to its schema. */
+  append(record: FetchedRecord, type: ValueType | undefined): void {
     const { appender } = this;
     const { key, value, headers, timestamp } = record;
     const text = this.textOf(value);
-    const isObject = text !== null && this.addObject(text);
+    const isObject = text !== null && this.addObject(text, type);
     if (isObject) this.objectCount++;
     else if (text !== null) {
       this.otherCount++;
-      this.hasSchemaIds ||= framedValue(record) !== null;
+      this.hasSchemaIds ||= framedPart(record, 'value') !== null;
     }
     this.appendText(this.textOf(key));
     this.appendText(text);
     appender.appendBoolean(isObject);
+    this.appendText(isObject ? withQuotedFractions(text) : null);
     // If several headers have the same name, the last one counts, as with `lastHeader` of Kafka's Java client.
     appender.appendVarchar(
       headers.length === 0
@@ -143,17 +152,35 @@ class RowWriter {
   }
 
   /** Adds the value to the shape and returns true if it is a JSON object that DuckDB can parse. */
-  private addObject(text: string): boolean {
+  private addObject(text: string, type: ValueType | undefined): boolean {
     if (!/^\s*\{/.test(text)) return false;
     // DuckDB rejects the escape of a lone surrogate, which JavaScript accepts.
     if (text.includes('\\u') && hasLoneSurrogate(text)) return false;
     try {
-      this.shape.add(JSON.parse(text));
+      this.shape.add(parseKeepingDigits(text), type);
       return true;
     } catch {
       return false;
     }
   }
+}
+
+/** Parses JSON. If a double may not hold one of its numbers, all numbers are `JsonNumber`s. */
+function parseKeepingDigits(json: string): unknown {
+  const value: unknown = JSON.parse(json);
+  return LONG_NUMBER.test(json) ? parsePlainJson(json, (number) => number) : value;
+}
+
+/** Returns the JSON with quotes around each fraction that has other digits than its double. Returns null if there is none. */
+function withQuotedFractions(json: string): string | null {
+  if (!LONG_NUMBER.test(json)) return null;
+  const quoted = json.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g, (token) => {
+    if (token.startsWith('"') || !/[.eE]/.test(token)) return token;
+    return significantDigits(token) === significantDigits(String(Number(token)))
+      ? token
+      : `"${token}"`;
+  });
+  return quoted.length === json.length ? null : quoted;
 }
 
 function hasLoneSurrogate(json: string): boolean {

@@ -13,6 +13,7 @@ import { UserError } from '../../base/user-error.ts';
 import { Admin } from '../../client/admin/admin.ts';
 import type { Client } from '../../client/client.ts';
 import { loadOptionalPackage } from '../../platform/optional-package.ts';
+import { NATURAL } from '../../schema/core/data/view.ts';
 import type { OutputOptions } from '../output.ts';
 import { Progress } from '../progress.ts';
 import { parseStart } from '../records/consume-start.ts';
@@ -120,7 +121,7 @@ async function loadOptionsOf(options: SqlOptions): Promise<LoadOptions> {
     encoding,
     schemas:
       schema === true
-        ? new (await import('../records/schema-records.ts')).SchemaRecords(options, 'readable')
+        ? new (await import('../records/schema-records.ts')).SchemaRecords(options, NATURAL)
         : null,
   };
 }

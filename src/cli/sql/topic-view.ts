@@ -13,22 +13,12 @@ const RECORD_COLUMNS: readonly (readonly [name: string, expression: string])[] =
   ['offset', 'r."offset"'],
   ['timestamp', 'epoch_ms(r.time_ms)'],
 ];
-/** Avro's JSON encoding writes the value of a nullable field as an object whose only key is one of these. */
-const AVRO_BRANCHES = [
-  'boolean',
-  'int',
-  'long',
-  'float',
-  'double',
-  'bytes',
-  'string',
-  'array',
-  'map',
-];
 
+/** `exact_value` is the value with quotes around the numbers that DuckDB's JSON parser would round, if it has any. */
 export function recordTableSql(topic: string): string {
   const columns =
-    'key VARCHAR, value VARCHAR, is_object BOOLEAN, headers VARCHAR, partition INTEGER, "offset" BIGINT, time_ms BIGINT';
+    'key VARCHAR, value VARCHAR, is_object BOOLEAN, exact_value VARCHAR, ' +
+    'headers VARCHAR, partition INTEGER, "offset" BIGINT, time_ms BIGINT';
   return `CREATE TABLE ${RECORDS_SCHEMA}.${quoteName(topic)} (${columns})`;
 }
 
@@ -39,18 +29,10 @@ export function recordTableSql(topic: string): string {
 export function topicViewSql(
   topic: string,
   shape: ValueShape,
-  unwrapsUnions: boolean,
 ): { readonly sql: string; readonly renamed: ReadonlyMap<string, string> } {
   const fields = [...shape.fields]
     .filter(([name]) => !name.includes('\0'))
-    .map(([name, field]) => {
-      const [branch = '', other] = field.fields.keys();
-      const isUnion = unwrapsUnions && other === undefined && AVRO_BRANCHES.includes(branch);
-      return [
-        name,
-        isUnion ? fieldSql([name, branch], field.fields.get(branch)!) : fieldSql([name], field),
-      ] as const;
-    });
+    .map(([name, field]) => [name, fieldSql(name, field)] as const);
   const taken = new Set(['']);
   const renamed = new Map<string, string>();
   const columns = [...fields, ...RECORD_COLUMNS].map(([wanted, expression]) => {
@@ -68,13 +50,11 @@ export function topicViewSql(
 }
 
 /** Each field is extracted by an expression of its own, so that a query pays only for the fields that it uses. */
-function fieldSql(path: readonly string[], { structure }: ValueShape): string {
-  const pointer = quoteText(
-    path.map((name) => `/${name.replaceAll('~', '~0').replaceAll('/', '~1')}`).join(''),
-  );
-  const json = 'CASE WHEN r.is_object THEN r.value END';
+function fieldSql(name: string, { structure, sqlType }: ValueShape): string {
+  const pointer = quoteText(`/${name.replaceAll('~', '~0').replaceAll('/', '~1')}`);
+  const json = 'CASE WHEN r.is_object THEN coalesce(r.exact_value, r.value) END';
   if (structure === 'JSON') return `nullif(json_extract(${json}, ${pointer}), 'null')`;
   if (typeof structure === 'string')
-    return `json_extract_string(${json}, ${pointer})::${structure}`;
-  return `json_transform(json_extract(${json}, ${pointer}), ${quoteText(JSON.stringify(structure))})`;
+    return `json_extract_string(${json}, ${pointer})::${structure}::${sqlType}`;
+  return `json_transform(json_extract(${json}, ${pointer}), ${quoteText(JSON.stringify(structure))})::${sqlType}`;
 }

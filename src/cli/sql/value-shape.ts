@@ -1,7 +1,12 @@
-/** Infers the SQL types of the fields of JSON values. It sees every value, so no record fails to fit its column. */
+/**
+ * Infers the SQL types of the fields of JSON values. It sees every value, so no record fails to fit its column. A value's
+ * schema, if it has one, says what its strings and numbers mean.
+ */
+import { JsonNumber } from '../../base/json/lossless-json.ts';
+import { quoteName } from '../../base/text/sql-quoting.ts';
+import type { ValueType } from '../../schema/core/data/value-type.ts';
+import { type Scalar, ScalarShape } from './scalar-shape.ts';
 
-/** The scalar types from narrow to wide. A field that has values of two of them gets the wider one. */
-const NUMBERS = ['BIGINT', 'HUGEINT', 'DOUBLE'];
 /** An object with more keys than this is probably a map. It stays JSON, which also bounds the memory of the inference. */
 const FIELDS_MAX = 1000;
 /** The most fields of all levels together, and the deepest level, that get a type of their own. */
@@ -14,8 +19,9 @@ export type Structure = string | readonly [Structure] | { readonly [field: strin
 /** What is known about the values at one place in a JSON document. */
 export class ValueShape {
   readonly fields: Map<string, ValueShape> = new Map();
-  /** A scalar SQL type, `STRUCT`, `LIST`, or `JSON` for a mix of them. It is null while all values are null. */
-  private type: string | null = null;
+  /** `JSON` is a mix of the other kinds. It is null while all values are null. */
+  private type: 'SCALAR' | 'STRUCT' | 'LIST' | 'JSON' | null = null;
+  private readonly scalars: ScalarShape = new ScalarShape();
   private element: ValueShape | null = null;
   private readonly depth: number;
   private readonly budget: { shapes: number };
@@ -31,27 +37,45 @@ export class ValueShape {
     return this.type === 'JSON';
   }
 
-  add(value: unknown): void {
+  add(value: unknown, declared?: ValueType): void {
     if (value === null || this.type === 'JSON') return;
-    const type = typeOf(value);
-    if (type !== this.type) this.type = widen(this.type, type);
-    if (this.type === 'LIST') {
+    const isScalar = typeof value !== 'object' || value instanceof JsonNumber;
+    const type = isScalar ? 'SCALAR' : Array.isArray(value) ? 'LIST' : 'STRUCT';
+    this.type = type === (this.type ?? type) ? type : 'JSON';
+    if (this.type === 'SCALAR') this.scalars.add(value as Scalar, declared);
+    else if (this.type === 'LIST') {
       this.element ??= new ValueShape(this);
-      for (const item of value as unknown[]) this.element.add(item);
-    } else if (this.type === 'STRUCT') this.addFields(value as Record<string, unknown>);
+      for (const item of value as unknown[]) this.element.add(item, memberType(declared, ''));
+    } else if (this.type === 'STRUCT') this.addFields(value as Record<string, unknown>, declared);
     if (this.type === 'JSON') this.fields.clear();
   }
 
+  /** The structure as which the values are extracted from JSON. */
   get structure(): Structure {
     if (this.type === 'LIST') return [this.element!.structure];
-    if (this.type !== 'STRUCT') return this.type ?? 'VARCHAR';
-    // A struct needs at least one field, and its field names must be non-empty and differ in more than case.
-    const folded = new Set(Array.from(this.fields.keys(), (name) => name.toLowerCase()));
-    if (folded.size === 0 || folded.size < this.fields.size || folded.has('')) return 'JSON';
+    if (!this.isStruct) return this.isScalar ? this.scalars.extractedType : 'JSON';
     return Object.fromEntries(Array.from(this.fields, ([name, shape]) => [name, shape.structure]));
   }
 
-  private addFields(object: Record<string, unknown>): void {
+  /** The SQL type to which the extracted values are cast. */
+  get sqlType(): string {
+    if (this.type === 'LIST') return `${this.element!.sqlType}[]`;
+    if (!this.isStruct) return this.isScalar ? this.scalars.sqlType : 'JSON';
+    return `STRUCT(${Array.from(this.fields, ([name, shape]) => `${quoteName(name)} ${shape.sqlType}`)})`;
+  }
+
+  private get isScalar(): boolean {
+    return this.type === null || this.type === 'SCALAR';
+  }
+
+  /** A struct needs at least one field, and its field names must be non-empty and differ in more than case. */
+  private get isStruct(): boolean {
+    const folded = new Set(Array.from(this.fields.keys(), (name) => name.toLowerCase()));
+    const areValid = [...folded].every((name) => name !== '' && !name.includes('\0'));
+    return folded.size > 0 && folded.size === this.fields.size && areValid;
+  }
+
+  private addFields(object: Record<string, unknown>, declared: ValueType | undefined): void {
     for (const name in object) {
       let shape = this.fields.get(name);
       if (shape === undefined) {
@@ -62,23 +86,23 @@ export class ValueShape {
         shape = new ValueShape(this);
         this.fields.set(name, shape);
       }
-      shape.add(object[name]);
+      shape.add(object[name], memberType(declared, name));
     }
   }
 }
 
-/** `JSON.parse` rounds large integers, but only their magnitude matters here: DuckDB reads the digits from the text. */
-function typeOf(value: unknown): string {
-  if (typeof value === 'string') return 'VARCHAR';
-  if (typeof value === 'boolean') return 'BOOLEAN';
-  if (typeof value !== 'number') return Array.isArray(value) ? 'LIST' : 'STRUCT';
-  if (!Number.isInteger(value) || Math.abs(value) >= 2 ** 127) return 'DOUBLE';
-  return Math.abs(value) < 2 ** 63 ? 'BIGINT' : 'HUGEINT';
-}
+/** The types of the members of each nested type. The items of a list or map have the empty name. */
+const membersByType: WeakMap<ValueType, ReadonlyMap<string | null, ValueType>> = new WeakMap();
 
-function widen(a: string | null, b: string): string {
-  if (a === null) return b;
-  if (NUMBERS.includes(a) && NUMBERS.includes(b))
-    return NUMBERS[Math.max(NUMBERS.indexOf(a), NUMBERS.indexOf(b))]!;
-  return [a, b].some((type) => type === 'STRUCT' || type === 'LIST') ? 'JSON' : 'VARCHAR';
+function memberType(type: ValueType | undefined, name: string): ValueType | undefined {
+  if (type === undefined) return undefined;
+  let members = membersByType.get(type);
+  if (members === undefined) {
+    const named = 'fields' in type ? type.fields() : 'branches' in type ? type.branches : [];
+    members = new Map(
+      'items' in type ? [['', type.items()]] : named.map((it) => [it.name, it.type]),
+    );
+    membersByType.set(type, members);
+  }
+  return members.get('items' in type ? '' : name);
 }

@@ -134,7 +134,12 @@ export type ConverterRole = 'key' | 'value' | 'header';
 /** A converter returns a promise only when it must wait, for example for a schema registry. */
 export type Converter = {
   encode(topic: string, data: Data): Uint8Array | null | Promise<Uint8Array | null>;
-  decode(topic: string, bytes: Uint8Array | null): Data | Promise<Data>;
+  /** `headers` are those of the record whose key or value is decoded. One of them can identify its schema. */
+  decode(
+    topic: string,
+    bytes: Uint8Array | null,
+    headers?: readonly { readonly key: string; readonly value: Buffer | null }[],
+  ): Data | Promise<Data>;
 };
 
 export type ConverterPlugin<Config = unknown> = PluginBase<'converter', Config> & {

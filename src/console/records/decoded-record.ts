@@ -1,6 +1,6 @@
 /** A record whose key and value are decoded lazily, at most once each: by a chosen decoder, or else by their schemas. */
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
-import { framedKey, framedValue } from '../../schema/core/schema-id.ts';
+import { framedPart } from '../../schema/core/schema-id.ts';
 import type { SchemaData, SchemaReader } from '../schemas/record-schemas.ts';
 import type { Decoders } from './decoders.ts';
 
@@ -23,19 +23,19 @@ export class DecodedRecord {
 
   /** The decoded key, or null if no decoder is chosen and the key carries no schema id. */
   get keyData(): SchemaData | null {
-    if (this.keyRead === undefined) this.keyRead = this.decode('key', framedKey);
+    if (this.keyRead === undefined) this.keyRead = this.decode('key');
     return this.keyRead;
   }
 
   get valueData(): SchemaData | null {
-    if (this.valueRead === undefined) this.valueRead = this.decode('value', framedValue);
+    if (this.valueRead === undefined) this.valueRead = this.decode('value');
     return this.valueRead;
   }
 
-  private decode(part: 'key' | 'value', frame: typeof framedKey): SchemaData | null {
+  private decode(part: 'key' | 'value'): SchemaData | null {
     const bytes = this.record[part];
     if (bytes === null) return null;
     const decoder = this.decoders[part];
-    return decoder === null ? this.schemas.read(frame(this.record)) : decoder(bytes);
+    return decoder === null ? this.schemas.read(framedPart(this.record, part)) : decoder(bytes);
   }
 }

@@ -1,6 +1,8 @@
 /** The decoders that a user can choose for keys and values, in place of the automatic detection. */
 
 import { BadRequestError } from '../../http/query.ts';
+import { NATURAL } from '../../schema/core/data/view.ts';
+import { KAFKA_SERDES } from '../../schema/core/kafka-serdes.ts';
 import { InvalidRecordError } from '../../schema/core/parsed-schema.ts';
 import { findVersion } from '../../schema-registry/core/lookup.ts';
 import type { RegistryView } from '../../schema-registry/core/registry-state.ts';
@@ -19,25 +21,14 @@ export type Decoders = { readonly key: Decoder | null; readonly value: Decoder |
 
 type Decode = (bytes: Buffer) => string;
 
-/** The largest number of significant digits that a 32-bit float needs. */
-const FLOAT_DIGITS_MAX = 9;
 /** The message index list that selects the first message type of a Protobuf schema. */
 const FIRST_MESSAGE = Buffer.from([0]);
 
-/** Numbers are big-endian, as Kafka's serializers write them. */
 const DECODE: { readonly [name in DecoderName]: Decode } = {
-  string: (bytes) => bytes.toString('utf8'),
+  ...KAFKA_SERDES,
   latin1: (bytes) => bytes.toString('latin1'),
   hex: (bytes) => bytes.toString('hex'),
   base64: (bytes) => bytes.toString('base64'),
-  int16: ofSize(2, (bytes) => String(bytes.readInt16BE())),
-  int32: ofSize(4, (bytes) => String(bytes.readInt32BE())),
-  int64: ofSize(8, (bytes) => String(bytes.readBigInt64BE())),
-  float: ofSize(4, (bytes) => floatText(bytes.readFloatBE())),
-  double: ofSize(8, (bytes) => String(bytes.readDoubleBE())),
-  uuid: ofSize(16, (bytes) =>
-    bytes.toString('hex').replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-'),
-  ),
 };
 
 /**
@@ -54,10 +45,10 @@ export async function openDecoder(
   if (name.startsWith(SUBJECT_DECODER)) {
     return subjectDecoder(await readSchemas(), name.slice(SUBJECT_DECODER.length));
   }
-  if (Object.hasOwn(DECODE, name)) {
+  if (Object.hasOwn(DECODER_NAMES, name)) {
     return decoderOf(DECODER_NAMES[name as DecoderName], DECODE[name as DecoderName]);
   }
-  const names = `${Object.keys(DECODE).join(', ')} or ${SUBJECT_DECODER}NAME`;
+  const names = `${Object.keys(DECODER_NAMES).join(', ')} or ${SUBJECT_DECODER}NAME`;
   throw new BadRequestError(`unknown decoder "${name}": expected ${names}`);
 }
 
@@ -69,7 +60,7 @@ function subjectDecoder(view: RegistryView, subject: string): Decoder {
   const isProtobuf = version.schemaType === 'PROTOBUF';
   return decoderOf(
     `${SCHEMA_TYPE_NAMES[version.schemaType]}, version ${version.version} of ${subject}`,
-    (bytes) => codec.decode(isProtobuf ? Buffer.concat([FIRST_MESSAGE, bytes]) : bytes, 'readable'),
+    (bytes) => codec.decode(isProtobuf ? Buffer.concat([FIRST_MESSAGE, bytes]) : bytes, NATURAL),
   );
 }
 
@@ -82,20 +73,4 @@ function decoderOf(note: string, decode: Decode): Decoder {
       return { json: null, note: `${note}: ${error.message}`, subject: null };
     }
   };
-}
-
-function ofSize(sizeBytes: number, decode: Decode): Decode {
-  return (bytes) => {
-    if (bytes.length === sizeBytes) return decode(bytes);
-    throw new InvalidRecordError(`expected ${sizeBytes} bytes, found ${bytes.length}`);
-  };
-}
-
-/** Returns the shortest text that parses to the same 32-bit float: `0.1`, not `0.10000000149011612`. */
-function floatText(value: number): string {
-  for (let digits = 1; digits <= FLOAT_DIGITS_MAX; digits++) {
-    const rounded = Number(value.toPrecision(digits));
-    if (Math.fround(rounded) === value) return String(rounded);
-  }
-  return String(value);
 }

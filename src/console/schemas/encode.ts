@@ -1,26 +1,17 @@
 /** Serializes JSON with a subject's latest schema, in the wire format of Confluent's serializers. */
 
 import { BadRequestError } from '../../http/query.ts';
-import { openDataCodec } from '../../schema/core/data/data-codec.ts';
+import { NATURAL } from '../../schema/core/data/view.ts';
 import { InvalidRecordError, InvalidSchemaError } from '../../schema/core/parsed-schema.ts';
-import { withSchemaId } from '../../schema/core/schema-id.ts';
 import { findVersion } from '../../schema-registry/core/lookup.ts';
-import { referencedSchemas } from '../../schema-registry/core/parsed-schemas.ts';
 import { RegistryError } from '../../schema-registry/core/registry-error.ts';
 import type { RegistryView } from '../../schema-registry/core/registry-state.ts';
+import { schemaOfVersion } from './record-schemas.ts';
 
 const REASONS = [InvalidRecordError, InvalidSchemaError, RegistryError];
 
 /**
- * Throws a warning from the schema encoder as an `InvalidRecordError`. The console displays and accepts only the
- * `readable` JSON form, so it rejects input that the encoder would accept only with a warning.
- */
-function reject(warning: string): never {
-  throw new InvalidRecordError(warning);
-}
-
-/**
- * Serializes `json`. `messageName` selects the Protobuf message type, as in `openDataCodec`.
+ * Serializes `json`, which is in the natural view. `messageName` selects the Protobuf message type.
  * @throws BadRequestError If the subject does not exist or the data does not match the schema.
  */
 export function encodeBySubject(
@@ -31,11 +22,8 @@ export function encodeBySubject(
 ): Buffer {
   const version = findVersion(view, subject, 'latest');
   if (version === null) throw new BadRequestError(`there is no subject ${subject}`);
-  const { id, schemaType, schema } = version;
   try {
-    const references = referencedSchemas(view, version);
-    const codec = openDataCodec(schemaType, schema, references, messageName);
-    return withSchemaId(id, codec.encode(json, 'readable', reject));
+    return schemaOfVersion(view, version).forMessage(messageName).serialize(json, NATURAL);
   } catch (error) {
     if (!REASONS.some((it) => error instanceof it)) throw error;
     throw new BadRequestError(

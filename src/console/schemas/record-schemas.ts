@@ -3,9 +3,11 @@ import { UserError } from '../../base/user-error.ts';
 import type { Client } from '../../client/client.ts';
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
 import type { DataCodec } from '../../schema/core/data/codec.ts';
-import { openDataCodec } from '../../schema/core/data/data-codec.ts';
+import { NATURAL } from '../../schema/core/data/view.ts';
 import { InvalidRecordError, InvalidSchemaError } from '../../schema/core/parsed-schema.ts';
-import { type FramedRecord, framedKey, framedValue } from '../../schema/core/schema-id.ts';
+import { RegisteredSchema } from '../../schema/core/registered-schema.ts';
+import { type Framed, framedPart, type SchemaId } from '../../schema/core/schema-id.ts';
+import type { Serde } from '../../schema/serde.ts';
 import type { SchemaVersion } from '../../schema-registry/core/entities.ts';
 import { findById, idsOfGuid, listContexts } from '../../schema-registry/core/lookup.ts';
 import { referencedSchemas } from '../../schema-registry/core/parsed-schemas.ts';
@@ -14,7 +16,6 @@ import type { RegistryView } from '../../schema-registry/core/registry-state.ts'
 import { contextPrefix } from '../../schema-registry/core/subject-name.ts';
 import { SCHEMA_TYPE_NAMES } from '../api-types.ts';
 import type { ClusterSchemas } from './cluster-schemas.ts';
-import type { ExternalRegistry } from './external-registry.ts';
 
 export type SchemaData = {
   /** The data as JSON, or as the text of a chosen decoder. Null if it could not be decoded. */
@@ -29,7 +30,7 @@ export type SchemaData = {
 
 export type SchemaReader = {
   /** Decodes a key or value. Returns null if it carries no schema id. */
-  read(framed: FramedRecord | null): SchemaData | null;
+  read(framed: Framed | null): SchemaData | null;
 };
 
 type OpenSchema = {
@@ -39,8 +40,8 @@ type OpenSchema = {
   readonly codec: DataCodec | string;
 };
 
-/** The path of schema id 0, which no schema has. Data that begins with five zero bytes is usually a plain number. */
-const NO_ID = '/schemas/ids/0';
+/** No schema has the id 0. Data that begins with five zero bytes is usually a plain number. */
+const NO_ID = 0;
 /**
  * The payload size that an 8-byte long, such as a timestamp, appears to have if its first five bytes are mistaken for
  * Confluent's magic byte and schema id.
@@ -53,14 +54,14 @@ const LONG_PAYLOAD_BYTES = 3;
 const UNKNOWN_IDS_MAX = 20;
 
 /** The number of schema ids after which a search forgets the unknown ones, for the same reason. */
-const KNOWN_PATHS_MAX = 10_000;
+const KNOWN_IDS_MAX = 10_000;
 
 /** The schemas that decode the records of one page, search or export. */
 export class RecordSchemas implements SchemaReader {
   private readonly schemas: ClusterSchemas;
-  private readonly other: ExternalRegistry | null;
+  private readonly other: Serde | null;
   private readonly client: Client;
-  private readonly openByPath: Map<string, OpenSchema | null>;
+  private readonly openById: Map<SchemaId, OpenSchema | null>;
   /** The schemas stored in this cluster. Null until they have been read, or if reading them failed. */
   private view: RegistryView | null;
   /** The error from reading the cluster's schemas, or null if there was none. */
@@ -71,11 +72,11 @@ export class RecordSchemas implements SchemaReader {
   /** The error that made the external registry unavailable, or null if there was none. */
   private silence: string | null;
 
-  constructor(schemas: ClusterSchemas, other: ExternalRegistry | null, client: Client) {
+  constructor(schemas: ClusterSchemas, other: Serde | null, client: Client) {
     this.schemas = schemas;
     this.other = other;
     this.client = client;
-    this.openByPath = new Map();
+    this.openById = new Map();
     this.view = null;
     this.problem = null;
     this.hasCaughtUp = false;
@@ -86,44 +87,43 @@ export class RecordSchemas implements SchemaReader {
   /** Loads the schemas that these records refer to, which may have been registered recently. Call it before `read`. */
   async load(records: readonly FetchedRecord[]): Promise<void> {
     /**
-     * Maps the registry API path of each referenced schema to whether every key or value that seems to refer to that
+     * Maps the id of each referenced schema to whether every key or value that seems to refer to that
      * schema could instead be a plain 8-byte long.
      */
-    const paths = new Map<string, boolean>();
+    const ids = new Map<SchemaId, boolean>();
     for (const record of records) {
-      for (const framed of [framedKey(record), framedValue(record)]) {
-        if (framed === null || framed.schemaPath === NO_ID) continue;
-        const { schemaPath } = framed;
-        paths.set(schemaPath, mayBeLong(framed) && paths.get(schemaPath) !== false);
+      for (const framed of [framedPart(record, 'key'), framedPart(record, 'value')]) {
+        if (framed === null || framed.schemaId === NO_ID) continue;
+        const { schemaId } = framed;
+        ids.set(schemaId, mayBeLong(framed) && ids.get(schemaId) !== false);
       }
     }
-    if (paths.size === 0) return;
+    if (ids.size === 0) return;
     await this.catchUp();
-    if (this.openByPath.size > KNOWN_PATHS_MAX) {
-      for (const [path, schema] of this.openByPath)
-        if (schema === null) this.openByPath.delete(path);
+    if (this.openById.size > KNOWN_IDS_MAX) {
+      for (const [id, schema] of this.openById) if (schema === null) this.openById.delete(id);
     }
-    for (const [path, areLongs] of paths) {
-      if (this.openByPath.has(path)) continue;
+    for (const [id, areLongs] of ids) {
+      if (this.openById.has(id)) continue;
       // A configured external registry takes precedence, because the records were probably written with it.
-      const elsewhere = areLongs ? null : await this.findElsewhere(path);
+      const elsewhere = areLongs ? null : await this.findElsewhere(id);
       const isFound = elsewhere !== null && typeof elsewhere.codec !== 'string';
-      this.openByPath.set(path, isFound ? elsewhere : (this.findInCluster(path) ?? elsewhere));
+      this.openById.set(id, isFound ? elsewhere : (this.findInCluster(id) ?? elsewhere));
     }
   }
 
-  read(framed: FramedRecord | null): SchemaData | null {
-    if (framed === null || framed.schemaPath === NO_ID) return null;
-    const schema = this.openByPath.get(framed.schemaPath) ?? null;
+  read(framed: Framed | null): SchemaData | null {
+    if (framed === null || framed.schemaId === NO_ID) return null;
+    const schema = this.openById.get(framed.schemaId) ?? null;
     if (schema === null) {
       if (mayBeLong(framed)) return null;
       const why = this.problem ?? 'not found in any schema registry of this cluster';
-      return { json: null, note: `schema ${nameOf(framed.schemaPath)}: ${why}`, subject: null };
+      return { json: null, note: `schema ${framed.schemaId}: ${why}`, subject: null };
     }
     const { name, subject, codec } = schema;
     if (typeof codec === 'string') return { json: null, note: `${name}: ${codec}`, subject };
     try {
-      const json = codec.decode(framed.payload, 'readable');
+      const json = codec.decode(framed.payload, NATURAL);
       const message = codec.messageNameOf(framed.payload);
       return { json, note: name, subject, ...(message !== null && { message }) };
     } catch (error) {
@@ -144,21 +144,21 @@ export class RecordSchemas implements SchemaReader {
     }
   }
 
-  private findInCluster(schemaPath: string): OpenSchema | null {
+  private findInCluster(schemaId: SchemaId): OpenSchema | null {
     const { view } = this;
     if (view === null) return null;
-    const version = findVersion(view, schemaPath);
+    const version = findVersion(view, schemaId);
     if (version === null) return null;
     const name = `${SCHEMA_TYPE_NAMES[version.schemaType]}, schema ${version.id}`;
     return { name, subject: version.subject, codec: codecOf(view, version) };
   }
 
-  private async findElsewhere(schemaPath: string): Promise<OpenSchema | null> {
+  private async findElsewhere(schemaId: SchemaId): Promise<OpenSchema | null> {
     if (this.other === null || this.unknownIdCount === UNKNOWN_IDS_MAX) return null;
-    const name = `schema ${nameOf(schemaPath)}`;
+    const name = `schema ${schemaId}`;
     if (this.silence !== null) return { name, subject: null, codec: this.silence };
     try {
-      const found = await this.other.find(schemaPath);
+      const found = await this.other.writerOf(schemaId);
       if (typeof found !== 'string') {
         return {
           name: `${SCHEMA_TYPE_NAMES[found.type]}, ${name}`,
@@ -180,11 +180,11 @@ export class RecordSchemas implements SchemaReader {
  * Returns the schema version for a schema id or GUID, or null. A record does not name the context of its schema id, so
  * the default context is searched first.
  */
-function findVersion(view: RegistryView, schemaPath: string): SchemaVersion | null {
-  const name = nameOf(schemaPath);
-  const ids = schemaPath.startsWith('/schemas/guids/')
-    ? idsOfGuid(view, name)
-    : listContexts(view).map((context) => ({ context, id: Number(name) }));
+function findVersion(view: RegistryView, schemaId: SchemaId): SchemaVersion | null {
+  const ids =
+    typeof schemaId === 'string'
+      ? idsOfGuid(view, schemaId)
+      : listContexts(view).map((context) => ({ context, id: schemaId }));
   for (const { context, id } of ids) {
     const found = findById(view, id, contextPrefix(context));
     if (found !== null) return found;
@@ -192,11 +192,15 @@ function findVersion(view: RegistryView, schemaPath: string): SchemaVersion | nu
   return null;
 }
 
+/** @throws RegistryError If a referenced schema is missing. */
+export function schemaOfVersion(view: RegistryView, version: SchemaVersion): RegisteredSchema {
+  return new RegisteredSchema(version.id, version, referencedSchemas(view, version));
+}
+
 /** Returns the codec for a schema version, or a string that explains why the schema cannot be used. */
 export function codecOf(view: RegistryView, version: SchemaVersion): DataCodec | string {
-  const { schemaType, schema } = version;
   try {
-    return openDataCodec(schemaType, schema, referencedSchemas(view, version));
+    return schemaOfVersion(view, version).codec;
   } catch (error) {
     const isOfSchema = error instanceof InvalidSchemaError || error instanceof RegistryError;
     if (!isOfSchema) throw error;
@@ -204,11 +208,6 @@ export function codecOf(view: RegistryView, version: SchemaVersion): DataCodec |
   }
 }
 
-function mayBeLong({ payload }: FramedRecord): boolean {
+function mayBeLong({ payload }: Framed): boolean {
   return payload.length === LONG_PAYLOAD_BYTES;
-}
-
-/** Returns the schema id or GUID in a registry API path, such as `/schemas/ids/1`. */
-function nameOf(schemaPath: string): string {
-  return schemaPath.slice(schemaPath.lastIndexOf('/') + 1);
 }

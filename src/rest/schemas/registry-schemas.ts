@@ -1,32 +1,22 @@
-/**
- * Serializes and deserializes records in Confluent's wire format: a zero byte, the schema id, and the data. The schema
- * of an id never changes, so it is fetched from the registry only once.
- */
-import { ByteBoundedCache } from '../../base/byte-bounded-cache.ts';
+/** The proxy's use of the serde: it selects schemas as a request says, and turns failures into the proxy's errors. */
 import { digest } from '../../base/hash.ts';
-import type { DataCodec } from '../../schema/core/data/codec.ts';
-import { openDataCodec } from '../../schema/core/data/data-codec.ts';
+import { UserError } from '../../base/user-error.ts';
 import {
   InvalidRecordError,
   InvalidSchemaError,
   type SchemaType,
 } from '../../schema/core/parsed-schema.ts';
-import { withSchemaId } from '../../schema/core/schema-id.ts';
-import type { LoadedSchema, StoredSchema } from '../../schema/registry-client.ts';
+import { RegisteredSchema } from '../../schema/core/registered-schema.ts';
+import type { Framed, SchemaId } from '../../schema/core/schema-id.ts';
+import { type SubjectStrategy, subjectByStrategy } from '../../schema/core/subject-strategy.ts';
+import { RegistryClient, type RegistryClientOptions } from '../../schema/registry-client.ts';
 import { SchemaCache } from '../../schema/schema-cache.ts';
-import { badRequest, KAFKA_ERROR, RestError } from '../rest-error.ts';
-import type {
-  RegisteredSchema,
-  SchemaFormat,
-  SchemaPort,
-  SchemaReference,
-} from '../schema-port.ts';
-import {
-  type RegistryOptions,
-  RegistryRequests,
-  type SchemaVersion,
-  SERIALIZATION_FAILED,
-} from './registry-requests.ts';
+import { RegistryResponseError, type SchemaVersion } from '../../schema/schema-source.ts';
+import { Serde } from '../../schema/serde.ts';
+import { badRequest, KAFKA_ERROR, RestError, UNAUTHORIZED } from '../rest-error.ts';
+import type { SchemaFormat, SchemaPort, SchemaReference, SelectedSchema } from '../schema-port.ts';
+
+export type RegistryOptions = Pick<RegistryClientOptions, 'url' | 'login' | 'ca'>;
 
 const TYPE_BY_FORMAT: { readonly [format in SchemaFormat]: SchemaType } = {
   avro: 'AVRO',
@@ -38,155 +28,162 @@ const FORMAT_BY_TYPE: { readonly [type in SchemaType]: SchemaFormat } = {
   JSON: 'jsonschema',
   PROTOBUF: 'protobuf',
 };
-const HEADER_BYTES = 5;
-const LOOKUPS_BYTES_MAX = 1024 * 1024;
-const ENTRY_BYTES = 1024;
+const STRATEGY_BY_NAME: { readonly [name: string]: SubjectStrategy } = {
+  TOPIC_NAME: 'TopicNameStrategy',
+  RECORD_NAME: 'RecordNameStrategy',
+  TOPIC_RECORD_NAME: 'TopicRecordNameStrategy',
+};
+const SELECTIONS_BYTES_MAX = 4 * 1024 * 1024;
+/** The `error_code` for a registry that is unreachable or has failed. A retry may succeed. */
+const LOOK_UP_FAILED = 40801;
 const CONVERSION_FAILED = 42203;
 const INVALID_SCHEMA = 42205;
-
-export type OpenSchema = { readonly stored: StoredSchema; readonly codec: DataCodec };
+/** The `error_code` for a request that the registry has rejected with a status in `REJECTIONS`. A retry will fail too. */
+const SERIALIZATION_FAILED = 42207;
+const REJECTIONS: readonly number[] = [400, 404, 409, 413, 422];
 
 export class RegistrySchemas implements SchemaPort {
-  private readonly registry: RegistryRequests;
-  private readonly openById: SchemaCache<OpenSchema>;
-  /**
-   * The registry's result for each `SchemaReference` that has a schema id or text, keyed by its hash (`shortNameOf`).
-   */
-  private readonly registered: ByteBoundedCache<string, Promise<RegisteredSchema>>;
+  private readonly serde: Serde;
+  /** The result for each `SchemaReference` that has a schema id or text, keyed by its hash. */
+  private readonly selections: SchemaCache<{
+    readonly textChars: 0;
+    readonly found: SelectedSchema;
+  }> = new SchemaCache(SELECTIONS_BYTES_MAX);
 
-  /**
-   * Creates the serializer for one caller. Callers with the same permission to read schemas may share the cache
-   * `openById`.
-   */
-  constructor(options: RegistryOptions, openById: SchemaCache<OpenSchema> = new SchemaCache()) {
-    this.registry = new RegistryRequests(options);
-    this.openById = openById;
-    this.registered = new ByteBoundedCache(LOOKUPS_BYTES_MAX);
+  /** Creates the serializer for one caller. Callers with the same permission to read schemas may share `cache`. */
+  constructor(options: RegistryOptions, cache?: SchemaCache<RegisteredSchema>) {
+    const loginHint =
+      'set schema.registry.basic.auth.user.info, or put user:password@ into its URL';
+    this.serde = new Serde(new RegistryClient({ ...options, loginHint }), cache);
   }
 
-  async find(reference: SchemaReference): Promise<RegisteredSchema> {
-    const { format, schema, schemaId, schemaVersion } = reference;
-    let found: RegisteredSchema;
-    if (schema !== null || schemaId !== null) {
-      // A lookup by schema text or id is cached: its result cannot change, and every record of a stream repeats it.
-      found = await cached(this.registered, shortNameOf(reference), () => {
-        if (schema !== null) return this.register(reference, schema);
-        return this.findById(reference, schemaId!);
-      });
-    } else {
-      const subject = this.subjectOf(reference, null);
-      const version = await this.registry.findVersion(subject, schemaVersion ?? 'latest');
-      found = registeredOf(version);
-    }
+  async find(reference: SchemaReference): Promise<SelectedSchema> {
+    const { format, schema, schemaId } = reference;
+    const select = async () => ({ textChars: 0 as const, found: await this.select(reference) });
+    // A lookup by schema text or id is cached: its result cannot change, and every record of a stream repeats it.
+    const { found } = await (schema === null && schemaId === null
+      ? select()
+      : this.selections.get(hashOf(reference), select));
     if (format === null || format === found.format) return found;
     throw badRequest(`schema ${found.schemaId} has the format ${found.format}, not ${format}`);
   }
 
-  async encode({ schemaId }: RegisteredSchema, json: string): Promise<Buffer> {
-    const { codec } = await this.open(schemaId);
-    const payload = withRestErrors(CONVERSION_FAILED, () => codec.encode(json));
-    return withSchemaId(schemaId, payload);
+  async encode({ schemaId }: SelectedSchema, json: string): Promise<Buffer> {
+    const schema = await this.open(schemaId);
+    return converting(CONVERSION_FAILED, () => schema.serialize(json, 'encoded'));
   }
 
-  async decode(format: SchemaFormat, bytes: Buffer): Promise<string> {
-    if (bytes.length < HEADER_BYTES || bytes[0] !== 0) {
-      throw new RestError(KAFKA_ERROR, 'Kafka error: a record does not begin with a schema id');
-    }
-    const schemaId = bytes.readInt32BE(1);
-    const { stored, codec } = await this.open(schemaId).catch((error: unknown) => {
+  async decode(format: SchemaFormat, framed: Framed | null): Promise<string> {
+    if (framed === null) throw recordError('a record does not begin with a schema id');
+    const { type, codec } = await this.open(framed.schemaId).catch((error: unknown) => {
       if (!(error instanceof RestError) || error.errorCode !== SERIALIZATION_FAILED) throw error;
       // An unknown schema id is reported as a Kafka error, because the record is at fault, not the consumer's request.
-      throw new RestError(
-        KAFKA_ERROR,
-        `Kafka error: a record refers to schema ${schemaId}, which the registry does not have`,
+      throw recordError(
+        `a record refers to schema ${framed.schemaId}, which the registry does not have`,
       );
     });
-    const found = formatOf(stored);
-    if (found !== format) {
-      const text = `Kafka error: a record has the format ${found}, not ${format}`;
-      throw new RestError(KAFKA_ERROR, text);
-    }
-    return withRestErrors(KAFKA_ERROR, () => codec.decode(bytes.subarray(HEADER_BYTES)));
+    const found = FORMAT_BY_TYPE[type];
+    if (found !== format) throw recordError(`a record has the format ${found}, not ${format}`);
+    return converting(KAFKA_ERROR, () => codec.decode(framed.payload, 'encoded'));
   }
 
-  private async register(reference: SchemaReference, text: string): Promise<RegisteredSchema> {
-    const format = reference.format;
+  private async select(reference: SchemaReference): Promise<SelectedSchema> {
+    const { schema: text, schemaId, schemaVersion } = reference;
+    const { source } = this.serde;
+    if (text !== null) return this.register(reference, text);
+    if (schemaId !== null) {
+      const schema = await this.open(schemaId);
+      const found = await this.lookUp(subjectOf(reference, schema), schema);
+      return { ...found, schemaId };
+    }
+    const [subject, version] = [subjectOf(reference, null), schemaVersion ?? 'latest'] as const;
+    return selectionOf(
+      await requesting(`version ${version} of ${subject}`, source.versionOf(subject, version)),
+    );
+  }
+
+  private async register(reference: SchemaReference, text: string): Promise<SelectedSchema> {
+    const { format } = reference;
     if (format === null) throw badRequest("'schema' needs a 'type'.");
-    const schema = { schemaType: TYPE_BY_FORMAT[format], schema: text };
-    const codec = withRestErrors(INVALID_SCHEMA, () => openDataCodec(schema.schemaType, text, []));
-    const subject = this.subjectOf(reference, codec);
+    const schema = new RegisteredSchema(
+      null,
+      { schemaType: TYPE_BY_FORMAT[format], schema: text },
+      [],
+    );
+    converting(INVALID_SCHEMA, () => schema.codec);
+    const subject = subjectOf(reference, schema);
     // Look the schema up first, so that a caller with read-only access can use a registered one.
-    const found = await this.registry.lookUp(subject, schema).catch(async () => {
-      await this.registry.register(subject, schema);
-      return this.registry.lookUp(subject, schema);
-    });
-    return { ...registeredOf(found), format };
-  }
-
-  private async findById(reference: SchemaReference, schemaId: number): Promise<RegisteredSchema> {
-    const { stored, codec } = await this.open(schemaId);
-    const subject = this.subjectOf(reference, codec);
-    const { version } = await this.registry.lookUp(subject, stored);
-    return { format: formatOf(stored), subject, schemaId, schemaVersion: version };
-  }
-
-  /** Returns the subject for a reference. `codec` is null if the schema is not known yet. */
-  private subjectOf(
-    { topic, isKey, subject, subjectNameStrategy }: SchemaReference,
-    codec: DataCodec | null,
-  ): string {
-    if (subject !== null) return subject;
-    const strategy = subjectNameStrategy ?? 'TOPIC_NAME';
-    if (strategy === 'TOPIC_NAME') return `${topic}-${isKey ? 'key' : 'value'}`;
-    if (codec === null) {
-      const text = `Cannot use schema_subject_strategy=${strategy} without schema_id or schema.`;
-      throw badRequest(text);
-    }
-    if (codec.recordName === null)
-      throw badRequest(`${strategy} requires a schema with a record name`);
-    return strategy === 'RECORD_NAME' ? codec.recordName : `${topic}-${codec.recordName}`;
-  }
-
-  private open(schemaId: number): Promise<OpenSchema> {
-    const load = (): Promise<LoadedSchema> => this.registry.load(schemaId);
-    return this.openById.get(`${schemaId}`, load, ({ stored, references }) => {
-      const { schemaType = 'AVRO', schema } = stored;
-      const codec = withRestErrors(INVALID_SCHEMA, () =>
-        openDataCodec(schemaType, schema, references),
+    return this.lookUp(subject, schema).catch(async () => {
+      await requesting(
+        `registering a schema in ${subject}`,
+        this.serde.source.register(subject, schema.stored),
       );
-      return { stored, codec };
+      return this.lookUp(subject, schema);
     });
+  }
+
+  private async lookUp(
+    subject: string,
+    { type, stored }: RegisteredSchema,
+  ): Promise<SelectedSchema> {
+    const found = await requesting(
+      `looking up a schema in ${subject}`,
+      this.serde.source.lookUp(subject, stored),
+    );
+    return selectionOf({ ...found, schemaType: type });
+  }
+
+  private async open(id: SchemaId): Promise<RegisteredSchema> {
+    const schema = await requesting(`schema ${id}`, this.serde.byId(id));
+    converting(INVALID_SCHEMA, () => schema.codec);
+    return schema;
   }
 }
 
-function registeredOf({ subject, id, version, ...stored }: SchemaVersion): RegisteredSchema {
-  return { format: formatOf(stored), subject, schemaId: id, schemaVersion: version };
+/** Returns the subject for a reference. `schema` is null if it is not known yet. */
+function subjectOf(reference: SchemaReference, schema: RegisteredSchema | null): string {
+  const { topic, isKey } = reference;
+  const name = reference.subjectNameStrategy ?? 'TOPIC_NAME';
+  const recordName = schema?.codec.recordName ?? null;
+  const subject =
+    reference.subject ??
+    subjectByStrategy(STRATEGY_BY_NAME[name]!, topic, isKey ? 'key' : 'value', recordName);
+  if (subject !== null) return subject;
+  throw badRequest(
+    schema === null
+      ? `Cannot use schema_subject_strategy=${name} without schema_id or schema.`
+      : `${name} requires a schema with a record name`,
+  );
 }
 
-function formatOf({ schemaType = 'AVRO' }: StoredSchema): SchemaFormat {
-  return FORMAT_BY_TYPE[schemaType];
+function selectionOf({ subject, id, version, schemaType = 'AVRO' }: SchemaVersion): SelectedSchema {
+  return { format: FORMAT_BY_TYPE[schemaType], subject, schemaId: id, schemaVersion: version };
 }
 
 /** Returns a hash of the reference as a cache key, because a schema's text can be a megabyte large. */
-function shortNameOf(reference: SchemaReference): string {
+function hashOf(reference: SchemaReference): string {
   return digest('sha256', Buffer.from(JSON.stringify(reference))).toString('base64');
 }
 
-/**
- * Returns the cached promise for `key`, or calls `load` and caches its promise, so that concurrent callers share one
- * request. A failure is not cached.
- */
-function cached<Key, Value>(
-  cache: ByteBoundedCache<Key, Promise<Value>>,
-  key: Key,
-  load: () => Promise<Value>,
-): Promise<Value> {
-  const known = cache.get(key);
-  if (known !== undefined) return known;
-  const loading = load();
-  cache.set(key, loading, ENTRY_BYTES);
-  loading.catch(() => cache.delete(key));
-  return loading;
+function recordError(problem: string): RestError {
+  return new RestError(KAFKA_ERROR, `Kafka error: ${problem}`);
+}
+
+async function requesting<Response>(
+  what: string,
+  request: Response | Promise<Response>,
+): Promise<Response> {
+  try {
+    return await request;
+  } catch (error) {
+    if (!(error instanceof UserError)) throw error;
+    const status = error instanceof RegistryResponseError ? error.status : null;
+    const message = `${what}: ${error.message}`;
+    if (status === 403) throw new RestError(UNAUTHORIZED, message);
+    if (status === null || !REJECTIONS.includes(status))
+      throw new RestError(LOOK_UP_FAILED, message);
+    throw new RestError(SERIALIZATION_FAILED, `Error serializing message. ${message}`);
+  }
 }
 
 const WORDS: { readonly [errorCode: number]: string } = {
@@ -195,7 +192,7 @@ const WORDS: { readonly [errorCode: number]: string } = {
   [KAFKA_ERROR]: 'Kafka error',
 };
 
-function withRestErrors<Result>(errorCode: number, convert: () => Result): Result {
+function converting<Result>(errorCode: number, convert: () => Result): Result {
   try {
     return convert();
   } catch (error) {

@@ -2,8 +2,8 @@
 import type { FastifyInstance } from 'fastify';
 import type { BrokerLogger } from '../../base/logger.ts';
 import { openRestApp, type RestAppOptions } from '../../rest/rest-routes.ts';
-import type { RegistryOptions } from '../../rest/schemas/registry-requests.ts';
-import type { OpenSchema } from '../../rest/schemas/registry-schemas.ts';
+import type { RegistryOptions } from '../../rest/schemas/registry-schemas.ts';
+import type { RegisteredSchema } from '../../schema/core/registered-schema.ts';
 import { SchemaCache } from '../../schema/schema-cache.ts';
 
 export type RestSettings = Omit<RestAppOptions, 'openSchemas' | 'onFailure'> & {
@@ -19,7 +19,7 @@ export function openRestService(
   logger: BrokerLogger,
 ): Promise<FastifyInstance> {
   // Every authenticated user may read every schema, so the callers share one cache.
-  const cache = new SchemaCache<OpenSchema>();
+  const cache = new SchemaCache<RegisteredSchema>();
   return openRestApp({
     ...options,
     openSchemas:

@@ -171,8 +171,8 @@ export class ConsumerRoutes {
     for (const record of records) {
       const { topic, partition, offset } = record;
       try {
-        const key = await decodeEmbedded(format, record.key, caller.schemas);
-        const value = await decodeEmbedded(format, record.value, caller.schemas);
+        const key = await decodeEmbedded(format, record, 'key', caller.schemas);
+        const value = await decodeEmbedded(format, record, 'value', caller.schemas);
         const place = `"partition":${partition},"offset":${offset}`;
         texts.push(`{"topic":${JSON.stringify(topic)},"key":${key},"value":${value},${place}}`);
       } catch (error) {

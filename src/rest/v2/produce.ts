@@ -20,7 +20,7 @@ import {
   UNAUTHORIZED,
   unprocessable,
 } from '../rest-error.ts';
-import type { RegisteredSchema, SchemaPort } from '../schema-port.ts';
+import type { SchemaPort, SelectedSchema } from '../schema-port.ts';
 
 const FIELDS = ['key_schema', 'key_schema_id', 'value_schema', 'value_schema_id', 'records'];
 const RECORD_FIELDS = ['key', 'value', 'partition'];
@@ -132,7 +132,7 @@ async function findSchemas(
     return { key: encode, value: encode, keySchemaId: null, valueSchemaId: null };
   }
   const schemas = schemasOf(port);
-  const find = async (side: 'key' | 'value'): Promise<RegisteredSchema | null> => {
+  const find = async (side: 'key' | 'value'): Promise<SelectedSchema | null> => {
     const schema = findText(fields, `${side}_schema`);
     const schemaId = findInteger(fields, `${side}_schema_id`);
     if (schema !== null || schemaId !== null) {
@@ -153,7 +153,7 @@ async function findSchemas(
   };
   const [key, value] = [await find('key'), await find('value')];
   const encodeBy =
-    (schema: RegisteredSchema | null): Encode =>
+    (schema: SelectedSchema | null): Encode =>
     async (json) =>
       schema === null || json === 'null' ? null : schemas.encode(schema, json);
   return {

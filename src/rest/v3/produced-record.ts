@@ -10,7 +10,7 @@ import {
 } from '../embedded-format.ts';
 import { type Fields, fieldsOf, findInteger, findItems, findText, getText } from '../json-body.ts';
 import { badRequest, partitionNotFound } from '../rest-error.ts';
-import type { RegisteredSchema, SchemaPort } from '../schema-port.ts';
+import type { SchemaPort, SelectedSchema } from '../schema-port.ts';
 
 export const RECORD_FIELDS: readonly string[] = [
   ...['partition_id', 'headers', 'key', 'value', 'timestamp'],
@@ -136,7 +136,7 @@ function readReference(fields: Fields): {
   return reference;
 }
 
-function reportOfSchema(schema: RegisteredSchema, bytes: Buffer | null): object {
+function reportOfSchema(schema: SelectedSchema, bytes: Buffer | null): object {
   return {
     type: schema.format.toUpperCase(),
     subject: schema.subject,

@@ -49,6 +49,8 @@ type Schema struct {
 	References []SchemaReference `json:"references,omitempty"`
 	// Message is the full name of the Protobuf message type to write. It defaults to the first one.
 	Message string `json:"message,omitempty"`
+	// View is "natural" to read a nullable Avro field as its plain value, and not as {"string": "x"}.
+	View string `json:"view,omitempty"`
 }
 
 // SchemaReference names a registered schema that another one imports.

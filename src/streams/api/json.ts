@@ -1,8 +1,16 @@
 /** JSON codecs. */
+import {
+  parseWithBigInts,
+  type Replacer,
+  stringifyExactly,
+  stringifyKeepingTypes,
+} from '../../base/json/exact-json.ts';
 import { isObject } from '../../base/json/is-object.ts';
 import { utf8Bytes, utf8Text } from '../core/byte-string.ts';
 import type { Codec, InternalCodec } from '../core/codec.ts';
 import { StreamsError, TopologyError } from '../core/errors.ts';
+import { Options } from '../dsl/check-options.ts';
+import { findNonJson, restoreObjects } from './json-objects.ts';
 
 type Issue = {
   readonly message: string;
@@ -20,36 +28,101 @@ export type StandardSchema<T> = {
   };
 };
 
+/** The options of `json()`. */
+export type JsonOptions = {
+  /**
+   * What an integer outside JavaScript's safe range is decoded as: an exact `bigint`, or the nearest `number`. Default:
+   * `'bigint'`.
+   */
+  readonly largeIntegers?: 'bigint' | 'round';
+};
+
+type Parse = (source: string) => unknown;
+
 /**
- * JSON in UTF-8. With a schema, every decoded value is validated and has the schema's output type; an
- * invalid record follows `onError`. Without one, `T` is not checked. Values are not validated on encoding.
+ * Ends the JSON that a codec with a schema writes to a store or an internal topic, if it is the whole value. Any JSON
+ * parser ignores it. Without it, the JSON may stand for objects that only the schema can restore, such as dates.
+ */
+const COMPLETE = ' ';
+
+/**
+ * JSON in UTF-8. With a schema, each record of an input topic is validated once, and has the schema's output type; an
+ * invalid record follows `onError`. Without one, `T` is not checked. Values are not validated on encoding. An integer
+ * outside the safe range is a `bigint`.
  *
- * @throws {TopologyError} If `schema` does not implement Standard Schema.
+ * @throws {TopologyError} If `schema` does not implement Standard Schema, or an option is invalid.
  * @example
  * const orders = topic('orders', { key: text, value: json(z.object({ total: z.number() })) });
  * const users = topic('users', { key: text, value: json<User>() });
  */
-export function json<T = unknown>(schema?: StandardSchema<T>): Codec<T> {
-  if (schema === undefined) return UNCHECKED as Codec<T>;
+export function json<T = unknown>(schema?: StandardSchema<T>, options?: JsonOptions): Codec<T> {
+  const largeIntegers = new Options('json()', options, ['largeIntegers']).oneOf('largeIntegers', [
+    'bigint',
+    'round',
+  ]);
+  if (schema === undefined) return (largeIntegers === 'round' ? ROUNDING : EXACT) as Codec<T>;
   if (typeof schema?.['~standard']?.validate !== 'function') {
     throw new TopologyError('json() expects a schema that implements Standard Schema');
   }
-  return jsonCodec(stringify, (value) => validate(schema, value)) as Codec<T>;
+  return validatingCodec(
+    schema,
+    largeIntegers === 'round' ? JSON.parse : parseWithBigInts,
+  ) as Codec<T>;
 }
 
-function jsonCodec(write: (value: unknown) => string, check = (it: unknown) => it): InternalCodec {
-  const parse = (source: string): unknown =>
-    check(JSON.parse(source.charCodeAt(0) === 0xfeff ? source.slice(1) : source));
+function jsonCodec(write: (value: unknown) => string, parse: Parse): InternalCodec {
+  const read = (source: string): unknown =>
+    parse(source.charCodeAt(0) === 0xfeff ? source.slice(1) : source);
   return {
     encode: (value) => Buffer.from(write(value)),
-    decode: (data) => parse(data.toString()),
+    decode: (data) => read(data.toString()),
     toByteString: (value) => utf8Bytes(write(value)),
-    fromByteString: (data) => parse(utf8Text(data)),
+    fromByteString: (data) => read(utf8Text(data)),
   };
 }
 
-function stringify(value: unknown, replacer?: (name: string, value: unknown) => unknown): string {
-  const source = JSON.stringify(value, replacer);
+function uncheckedCodec(parse: Parse): InternalCodec {
+  return {
+    ...jsonCodec(stringify, parse),
+    stored: jsonCodec((value) => defined(stringifyKeepingTypes(value), value), parse),
+  };
+}
+
+/**
+ * A schema describes input. Stores and internal topics hold its output, or aggregates of that, which it could refuse or
+ * transform a second time.
+ */
+function validatingCodec(schema: StandardSchema<unknown>, parse: Parse): InternalCodec {
+  const readStored: Parse = (source) => {
+    if (source.endsWith(COMPLETE)) return parse(source);
+    try {
+      return restoreObjects(parse(source), validate(schema, parse(source)));
+    } catch {
+      return parse(source);
+    }
+  };
+  const writeStored = (value: unknown): string => {
+    const source = defined(stringifyKeepingTypes(value), value);
+    const nonJson = findNonJson(value);
+    if (nonJson === null) return source + COMPLETE;
+    if (findNonJson(value, readStored(source)) === null) return source;
+    throw new TypeError(
+      `JSON cannot store ${nonJson}, and the schema does not restore it: pass a codec to this step`,
+    );
+  };
+  const { decode } = jsonCodec(stringify, (source) => validate(schema, parse(source)));
+  return {
+    ...jsonCodec(stringify, readStored),
+    decode,
+    stored: jsonCodec(writeStored, readStored),
+  };
+}
+
+function stringify(value: unknown, replacer?: Replacer): string {
+  return defined(stringifyExactly(value, replacer), value);
+}
+
+function defined(source: string | undefined, value: unknown): string {
   if (source === undefined) throw new TypeError(`JSON cannot represent a ${typeof value}`);
   return source;
 }
@@ -72,19 +145,10 @@ function validate<T>(schema: StandardSchema<T>, value: unknown): T {
  * `Set` into `{}`.
  */
 function requireLossless(value: unknown): unknown {
-  if (typeof value === 'number' && !Number.isFinite(value)) throw lossy(String(value));
-  if (typeof value !== 'object' || value === null) return value;
-  const prototype = Object.getPrototypeOf(value);
-  if (!Array.isArray(value) && prototype !== null && Object.getPrototypeOf(prototype) !== null) {
-    throw lossy(`a ${value.constructor.name}`);
-  }
-  for (const item of Array.isArray(value) ? value : Object.values(value)) requireLossless(item);
-  return value;
-}
-
-function lossy(what: string): TypeError {
-  return new TypeError(
-    `the default JSON codec cannot store ${what}: use plain data, or pass a codec to this step`,
+  const nonJson = findNonJson(value);
+  if (nonJson === null) return value;
+  throw new TypeError(
+    `the default JSON codec cannot store ${nonJson}: use plain data, or pass a codec to this step`,
   );
 }
 
@@ -93,13 +157,16 @@ function sortProperties(_name: string, value: unknown): unknown {
   return Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-const UNCHECKED = jsonCodec(stringify);
+const EXACT = uncheckedCodec(parseWithBigInts);
+const ROUNDING = uncheckedCodec(JSON.parse);
 
-export const DEFAULT_VALUE_CODEC: InternalCodec = jsonCodec((value) =>
-  stringify(requireLossless(value)),
+export const DEFAULT_VALUE_CODEC: InternalCodec = jsonCodec(
+  (value) => defined(stringifyKeepingTypes(requireLossless(value)), value),
+  parseWithBigInts,
 );
 
 /** The default key codec: JSON with sorted properties, because keys are compared and partitioned by their bytes. */
-export const DEFAULT_KEY_CODEC: InternalCodec = jsonCodec((key) =>
-  stringify(requireLossless(key), typeof key === 'object' ? sortProperties : undefined),
+export const DEFAULT_KEY_CODEC: InternalCodec = jsonCodec(
+  (key) => stringify(requireLossless(key), typeof key === 'object' ? sortProperties : undefined),
+  parseWithBigInts,
 );

@@ -1,10 +1,14 @@
 /** Codecs for a schema registry with Confluent's API and wire format. */
+import type { Serde } from '../../schema/serde.ts';
 import type { Codec } from '../core/codec.ts';
 import { Options } from '../dsl/check-options.ts';
 
 /** How to reach a schema registry. */
 export type RegistryOptions = {
-  /** `http://host:port`, or `https://user:password@host` for basic authentication. */
+  /**
+   * `http://host:port`, or `https://user:password@host` for basic authentication. For tests, `mock://NAME` is a
+   * registry in memory, which all `schemaRegistry()` calls with that URL share.
+   */
   readonly url: string;
   /** The certificate authority to trust, as PEM. Default: those that Node trusts. */
   readonly ca?: string;
@@ -16,18 +20,32 @@ export type RegistryCodecOptions = {
   readonly schema?: string;
   /** The type of `schema`. Default: `'AVRO'`. */
   readonly type?: 'AVRO' | 'PROTOBUF' | 'JSON';
+  /** The registered schemas that `schema` imports. */
+  readonly references?: readonly {
+    readonly name: string;
+    readonly subject: string;
+    readonly version: number;
+  }[];
   /** An existing version to use. */
   readonly version?: number;
   /** The name of the message type to use from a Protobuf schema. Default: the first one. */
   readonly message?: string;
+  /**
+   * How Avro's dates, times and timestamps are decoded: as Avro's counts of days or fractions of a second, or as ISO 8601
+   * text. Both forms are accepted for encoding. Default: `'number'`.
+   */
+  readonly times?: 'number' | 'text';
 };
 
 /** A schema registry. Create one with `schemaRegistry()`. */
 export interface SchemaRegistry {
   /**
-   * Loads the schemas of a subject, and returns a codec for Avro, Protobuf or JSON Schema. The codec encodes with the
+   * Loads a schema of a subject, and returns a codec for Avro, Protobuf or JSON Schema. The codec encodes with the
    * schema version that `options` selects. It decodes records of any version, and uses the selected version as the
    * reader schema. `T` is not checked against the schema.
+   *
+   * An Avro decimal is a string such as `'19.99'`, and a `long` outside the safe range is a `bigint`. A value that would
+   * have to be rounded is refused.
    *
    * @throws {StreamsError} If the registry is unreachable, the subject does not exist, or the schema is refused.
    * @example
@@ -46,10 +64,15 @@ export interface SchemaRegistry {
 export function schemaRegistry(settings: RegistryOptions): SchemaRegistry {
   const options = new Options('schemaRegistry()', settings, ['url', 'ca']);
   const address = { url: options.required('url', options.text('url')), ca: options.text('ca') };
+  let serde: Serde | undefined;
   return {
     async codec<T>(subject: string, given?: RegistryCodecOptions): Promise<Codec<T>> {
-      const { openRegistryCodec } = await import('../registry/registry-codec.ts');
-      return (await openRegistryCodec(address, subject, given)) as Codec<T>;
+      const { openRegistryCodec, openSerde } = await import('../registry/registry-codec.ts');
+      const shared = (): Serde => {
+        serde ??= openSerde(address);
+        return serde;
+      };
+      return (await openRegistryCodec(shared, subject, given)) as Codec<T>;
     },
   };
 }

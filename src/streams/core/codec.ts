@@ -38,9 +38,16 @@ export interface InternalCodec extends Codec<unknown> {
   readonly windowBytes?: number;
   /**
    * Loads what `decode` needs for these bytes, such as a schema. Returns a promise that the runtime awaits before
-   * decoding, or null if nothing has to be loaded.
+   * decoding, or null if nothing has to be loaded. Without it, `decode` may throw a `CodecNotReadyError`.
    */
-  readonly prepare?: (bytes: Buffer) => PromiseLike<void> | null;
+  readonly prepare?: (bytes: Buffer, header: Buffer | null) => PromiseLike<void> | null;
+  /** Decodes a key or value whose schema is named by the value of a record header, instead of by its own bytes. */
+  readonly decodeWithHeader?: (bytes: Buffer, header: Buffer) => unknown;
+  /**
+   * The codec for the values of stores and internal topics, if it differs. It trusts what the application itself has
+   * written, and reads this codec's bytes too.
+   */
+  readonly stored?: InternalCodec;
   /** Conversions that avoid a `Buffer` on the way to and from a store. */
   readonly toByteString?: (value: unknown) => ByteString;
   readonly fromByteString?: (bytes: ByteString) => unknown;
@@ -72,6 +79,11 @@ export function isSameCodec(a: InternalCodec | undefined, b: InternalCodec | und
   return (a?.unwrapped ?? a) === (b?.unwrapped ?? b);
 }
 
+/** Returns the codec for the keys of an internal topic. Their bytes select partitions, so only decoding may differ. */
+export function storedKeyCodec(codec: InternalCodec): InternalCodec {
+  return codec.stored === undefined ? codec : { ...codec, decode: codec.stored.decode };
+}
+
 /** Builds a codec from conversions to and from byte strings. */
 export function byteStringCodec<T>(
   encode: (value: T) => ByteString,
@@ -86,37 +98,55 @@ export function byteStringCodec<T>(
 }
 
 /** Returns a codec in the format of Java's `TimeWindowedSerde`: the key, then the window start. */
-export function timeWindowedCodec(
-  inner: InternalCodec,
-  endOf: (start: number) => number,
-): InternalCodec {
-  const codec = byteStringCodec<Windowed<unknown>>(
-    ({ key, start }) => encodeBytes(inner, key) + int64Bytes(start),
-    (bytes) => {
-      const key = decodeInnerKey(inner, bytes, 8);
-      const start = int64At(bytes, bytes.length - 8);
+export function timeWindowedCodec(inner: InternalCodec, endOf: (start: number) => number): InternalCodec {
+  return windowedCodec(
+    inner,
+    8,
+    ({ start }) => int64Bytes(start),
+    (key, window) => {
+      const start = int64At(window, 0);
       return { key, start, end: endOf(start) };
     },
   );
-  return { windowBytes: 8, ...codec };
 }
 
 /** Returns a codec in the format of Java's `SessionWindowedSerde`: the key, the window end, then the window start. */
 export function sessionWindowedCodec(inner: InternalCodec): InternalCodec {
-  const codec = byteStringCodec<Windowed<unknown>>(
-    ({ key, start, end }) => encodeBytes(inner, key) + int64Bytes(end) + int64Bytes(start),
-    (bytes) => ({
-      key: decodeInnerKey(inner, bytes, 16),
-      start: int64At(bytes, bytes.length - 8),
-      end: int64At(bytes, bytes.length - 16),
-    }),
+  return windowedCodec(
+    inner,
+    16,
+    ({ start, end }) => int64Bytes(end) + int64Bytes(start),
+    (key, window) => ({ key, start: int64At(window, 8), end: int64At(window, 0) }),
   );
-  return { windowBytes: 16, ...codec };
 }
 
-function decodeInnerKey(inner: InternalCodec, bytes: ByteString, windowBytes: number): unknown {
-  if (bytes.length < windowBytes) {
-    throw new RangeError(`a windowed key has at least ${windowBytes} bytes, not ${bytes.length}`);
-  }
-  return decodeBytes(inner, bytes.slice(0, -windowBytes));
+function windowedCodec(
+  inner: InternalCodec,
+  windowBytes: number,
+  encodeWindow: (key: Windowed<unknown>) => ByteString,
+  withWindow: (key: unknown, window: ByteString) => Windowed<unknown>,
+): InternalCodec {
+  const decode = (
+    bytes: ByteString,
+    decodeKey: (key: ByteString) => unknown,
+  ): Windowed<unknown> => {
+    if (bytes.length < windowBytes) {
+      throw new RangeError(`a windowed key has at least ${windowBytes} bytes, not ${bytes.length}`);
+    }
+    return withWindow(decodeKey(bytes.slice(0, -windowBytes)), bytes.slice(-windowBytes));
+  };
+  const stored = byteStringCodec<Windowed<unknown>>(
+    (windowed) => encodeBytes(inner, windowed.key) + encodeWindow(windowed),
+    (bytes) => decode(bytes, (key) => decodeBytes(inner, key)),
+  );
+  const { prepare } = inner;
+  return {
+    windowBytes,
+    ...stored,
+    ...(prepare && { prepare: (bytes) => prepare(bytes.subarray(0, -windowBytes), null) }),
+    ...(inner.stored && {
+      stored,
+      decode: (bytes) => decode(toByteString(bytes), (key) => inner.decode(fromByteString(key))),
+    }),
+  };
 }

@@ -78,3 +78,16 @@ export class RecordError extends StreamsError {
     this.offset = offset;
   }
 }
+
+/**
+ * A codec has met data whose schema it has not loaded, such as state that a newer instance wrote. Codecs are synchronous,
+ * so the runtime awaits `load` and repeats the work.
+ */
+export class CodecNotReadyError extends StreamsError {
+  readonly load: () => PromiseLike<unknown>;
+
+  constructor(message: string, load: () => PromiseLike<unknown>) {
+    super(message);
+    this.load = load;
+  }
+}

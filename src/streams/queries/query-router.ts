@@ -12,6 +12,7 @@ import type { StorePlan } from '../core/stores/store-plan.ts';
 import { GLOBAL_TASK_ID } from '../core/task/global-tables.ts';
 import { isRestored } from '../runtime/changelog-reader.ts';
 import type { Instance } from '../runtime/instance.ts';
+import { withSchemas } from '../runtime/prepare-codecs.ts';
 import {
   PartitionUnavailableError,
   type QueryRequest,
@@ -85,7 +86,8 @@ export class QueryRouter {
         limit: limit === Infinity ? UNLIMITED_ROWS_MAX + 1 : limit,
       };
       const rows = await this.retrying(request, nowMs() + timeoutMs);
-      if (limit !== Infinity || rows.length <= UNLIMITED_ROWS_MAX) return result(rows);
+      if (limit !== Infinity || rows.length <= UNLIMITED_ROWS_MAX)
+        return withSchemas(() => result(rows));
       throw new StreamsError(
         `the range has more than ${UNLIMITED_ROWS_MAX} rows: narrow it, or pass "limit"`,
       );

@@ -7,16 +7,16 @@ import { nowMs } from '../../platform/real-time.ts';
 import { yieldToEventLoop } from '../../platform/timers.ts';
 import { DamagedStateError } from '../core/errors.ts';
 import type { InputRecord } from '../core/message.ts';
-import type { SourceTopic } from '../core/plan/graph.ts';
 import type { TaskState } from '../core/task/task-state.ts';
 import { recordsOf } from './batch-records.ts';
 import { PollLoop } from './poll-loop.ts';
+import type { PreparedTopic } from './prepare-codecs.ts';
 import { SLICE_MS } from './signal.ts';
 
 export type Changelog = TopicPartition & {
   readonly topicId: string;
-  /** The global tables that read this topic and whose codecs must load schemas before a batch is decoded. */
-  readonly sources: readonly SourceTopic[];
+  /** The codecs that must load schemas before a batch is applied. */
+  readonly sources: readonly PreparedTopic[];
   readonly apply: (record: InputRecord) => void;
   /**
    * The changelog offset that the restore must reach. It is compared with the fetch position, not with record offsets,

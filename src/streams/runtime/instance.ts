@@ -14,7 +14,7 @@ import { withRetries } from '../../client/retries.ts';
 import { nowMs, wallMs } from '../../platform/real-time.ts';
 import { sleep, yieldToEventLoop } from '../../platform/timers.ts';
 import { maxTimestamp } from '../../protocol/records/record-batch.ts';
-import { StreamsError } from '../core/errors.ts';
+import { CodecNotReadyError, StreamsError } from '../core/errors.ts';
 import type { Layout } from '../core/plan/partition-counts.ts';
 import { hasChangelog, type Topology } from '../core/plan/topology.ts';
 import type { Engine } from '../core/stores/engine.ts';
@@ -415,9 +415,11 @@ export class Instance {
   }
 
   private async recover(error: unknown): Promise<void> {
-    if (!isRecoverable(error) && !this.limits.learn(error)) throw error;
+    const isNotReady = error instanceof CodecNotReadyError;
+    if (!isNotReady && !isRecoverable(error) && !this.limits.learn(error)) throw error;
     this.tasks.rollBack(false);
-    if (this.isClosing) return;
+    // A producer that has not failed is discarded even at shutdown, or the final commit would include its records.
+    if (this.isClosing && !isNotReady) return;
     this.phase = 'recovering';
     this.lastError = messageOf(error);
     this.counters.recoveries++;
@@ -426,7 +428,21 @@ export class Instance {
     // Close without aborting: the next producer's `initTransactions` aborts the open transaction.
     await this.committer?.producer.close();
     this.committer = null;
+    if (isNotReady) await this.loadSchema(error);
     await sleep(RECOVERY_BACKOFF_MS);
+  }
+
+  /** Waits for a schema that a codec needs. The registry may be down, so the load is retried until the instance stops. */
+  private async loadSchema({ load }: CodecNotReadyError): Promise<void> {
+    while (!this.isClosing && this.failure === null) {
+      try {
+        return void (await this.unlessInterrupted(Promise.resolve(load())));
+      } catch (error) {
+        if (!this.isClosing)
+          this.warnings.add(`loading a schema failed, and is retried: ${messageOf(error)}`);
+        await sleep(RECOVERY_BACKOFF_MS);
+      }
+    }
   }
 
   /**
@@ -439,7 +455,8 @@ export class Instance {
       await this.commit(true);
       await this.monitor.run(this.tasks.running).catch(() => {});
     } catch (error) {
-      if (!isRecoverable(error) && !this.limits.learn(error)) throw error;
+      const isNotReady = error instanceof CodecNotReadyError;
+      if (!isNotReady && !isRecoverable(error) && !this.limits.learn(error)) throw error;
       this.settings.logger.warn(`the final commit failed: ${messageOf(error)}`);
     }
   }

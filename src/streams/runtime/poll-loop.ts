@@ -11,10 +11,9 @@ import { RETRY_BACKOFF_MS } from '../../client/retries.ts';
 import { sleep } from '../../platform/timers.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { ProtocolError } from '../../protocol/protocol-error.ts';
-import type { SourceTopic } from '../core/plan/graph.ts';
 import { recordsOf } from './batch-records.ts';
 import type { FetchProgress } from './health/outage-detector.ts';
-import { prepareCodecs } from './prepare-codecs.ts';
+import { type PreparedTopic, prepareCodecs } from './prepare-codecs.ts';
 import { Signal } from './signal.ts';
 
 /** How a background loop reports to its instance. */
@@ -69,7 +68,7 @@ export abstract class PollLoop {
    * Loads the schemas that a batch needs. Retries until it succeeds or the loop closes, because the consumer will not
    * fetch the batch again.
    */
-  protected async prepareBatch(source: SourceTopic, batch: FetchedBatch): Promise<void> {
+  protected async prepareBatch(source: PreparedTopic, batch: FetchedBatch): Promise<void> {
     while (!this.isClosed) {
       try {
         return await prepareCodecs(source, recordsOf(batch));

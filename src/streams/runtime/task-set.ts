@@ -26,7 +26,7 @@ import type { InputReader } from './input-reader.ts';
 import { fetchLogRanges, type LogRange } from './log-ranges.ts';
 import { inputPartitions, type LocalTasks } from './membership.ts';
 import type { LoopEvents } from './poll-loop.ts';
-import { needsPreparation } from './prepare-codecs.ts';
+import { needsPreparation, preparedChangelogs } from './prepare-codecs.ts';
 import type { Settings } from './settings.ts';
 
 export type RunningTask = {
@@ -298,6 +298,9 @@ export class TaskSet {
           output,
         )
       : openGlobalState(topology, engine.open(id));
+    const prepared = spec
+      ? preparedChangelogs(changelogsOf(topology, spec.subtopology))
+      : topology.globalTables.map((it) => it.source);
     const changelogs = partitions.map((partition) => {
       const { topicId, start, stableEnd, end } = ranges.get(topicPartitionKey(partition))!;
       const nextOffset = state.checkpoints.get(topicPartitionKey(partition))?.offset ?? start;
@@ -305,9 +308,7 @@ export class TaskSet {
       // the LSO.
       const targetOffset = spec === null ? stableEnd : end;
       const apply = this.restorer(hosted, state, partition);
-      const sources = topology.globalTables
-        .map((it) => it.source)
-        .filter((it) => it.topic === partition.topic && needsPreparation(it));
+      const sources = prepared.filter((it) => it.topic === partition.topic && needsPreparation(it));
       return {
         ...partition,
         topicId,

@@ -21,6 +21,9 @@ const HEADERS: Schema = {
   description: 'An array stands for a header that occurs more than once',
 };
 
+export const VIEW =
+  'How a nullable Avro field is read: natural returns the plain value, and branches an object that names its type.';
+
 export function described(schema: Schema, description: string): Schema {
   return { ...schema, description };
 }
@@ -136,6 +139,7 @@ const RECORD_SCHEMAS: Properties = {
       type: { type: 'string', enum: ['AVRO', 'JSON', 'PROTOBUF'], default: 'AVRO' },
       references: arrayOf(objectOf({ name: TEXT, subject: TEXT, version: WHOLE_NUMBER })),
       message: described(TEXT, 'The Protobuf message type to write. Default: the first one.'),
+      view: described({ type: 'string', enum: ['natural', 'branches'], default: 'branches' }, VIEW),
     },
   ),
   NewTopic: objectOf(

@@ -4,6 +4,7 @@
  * broker's thread has verified.
  */
 import type { FastifyInstance } from 'fastify';
+import { JsonText } from '../../base/json/exact-json.ts';
 import type { BrokerLogger } from '../../base/logger.ts';
 import { sendErrorsAsJson } from '../../broker/admin/json-errors.ts';
 import { asCaller, type CallerAccess, callerClient } from '../../client/caller-authorization.ts';
@@ -15,7 +16,6 @@ import { nowMs } from '../../platform/real-time.ts';
 import { testGroup } from '../groups/group.ts';
 import type { GroupInspector } from '../groups/group-inspector.ts';
 import type { ResetOptions, TestGroup } from '../groups/group-types.ts';
-import { JsonText } from '../topics/json-numbers.ts';
 import type { RegistryAddress } from '../topics/registry-records.ts';
 import { produce, read, seed, type TopicContext, TopicState } from '../topics/topic-helpers.ts';
 import type { TestTopic } from '../topics/topic-types.ts';
@@ -116,6 +116,7 @@ function addTopicRoutes(app: FastifyInstance, withContext: WithContext): void {
       ...numberIn(query, 'count'),
       ...numberIn(query, 'partition'),
       ...flagIn(query, 'schema'),
+      ...viewIn(query),
       timeoutMs: timeoutOf(query),
     };
     const { records, warning } = await withContext(request, (context) => {
@@ -199,6 +200,12 @@ function flagIn<Name extends string>(
 ): Partial<Record<Name, boolean>> {
   if (query[name] === undefined) return {};
   return { [name]: booleanParam(name, query[name]) } as Record<Name, boolean>;
+}
+
+function viewIn({ view }: Request['query']): { readonly view?: 'natural' | 'branches' } {
+  if (view === undefined) return {};
+  if (view === 'natural' || view === 'branches') return { view };
+  throw new TypeError(`view must be natural or branches, not ${JSON.stringify(view)}`);
 }
 
 /** Returns an object with the numeric parameter `name`, or an empty object if the query does not have it. */

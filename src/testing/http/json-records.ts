@@ -3,10 +3,10 @@
  * directions, so that no digit changes.
  */
 import { inspect, isDeepStrictEqual } from 'node:util';
+import { JsonText, parseExactly } from '../../base/json/exact-json.ts';
 import { isObject } from '../../base/json/is-object.ts';
 import { compactJson, jsonMembers } from '../../base/json/json-members.ts';
 import { parseJson, printJson } from '../../base/json/lossless-json.ts';
-import { JsonText, parseExactly } from '../topics/json-numbers.ts';
 import type { NewRecord } from '../topics/record-types.ts';
 import { checkIsRecord, headersByName, type ReadRecord, textOf } from '../topics/records.ts';
 

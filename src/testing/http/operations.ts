@@ -11,7 +11,7 @@ import {
 } from '../../http/open-api.ts';
 import { REQUEST_FIELDS } from '../faults/fault-fields.ts';
 import { SEED_TIMEOUT_MS, WAIT_TIMEOUT_MS } from '../wait.ts';
-import { described, propertiesOf } from './api-schemas.ts';
+import { described, propertiesOf, VIEW } from './api-schemas.ts';
 import { WAIT_MS_MAX } from './waits.ts';
 
 export type Operation = {
@@ -91,7 +91,13 @@ export const DATA_OPERATIONS: Operations = {
   'GET /testing/records/:topic': {
     id: 'readRecords',
     summary: 'Read the records of a topic. With count, wait for that many.',
-    query: { count: WHOLE_NUMBER, partition: WHOLE_NUMBER, schema: USES_SCHEMA, ...timeout() },
+    query: {
+      count: WHOLE_NUMBER,
+      partition: WHOLE_NUMBER,
+      schema: USES_SCHEMA,
+      view: described({ type: 'string', enum: ['natural', 'branches'] }, VIEW),
+      ...timeout(),
+    },
     returns: ref('RecordList'),
   },
   'POST /testing/records/:topic': {

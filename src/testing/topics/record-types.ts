@@ -69,6 +69,8 @@ export type ReadOptions<Value = unknown> = WaitOptions & {
    * with a schema.
    */
   readonly schema?: boolean;
+  /** Overrides the `view` of the topic's schemas. With `'natural'`, a nullable Avro field is read as a plain value. */
+  readonly view?: 'natural' | 'branches';
   /**
    * Decodes each value that is not null, and may return a promise. Pass `String` to read all values as text.
    *

@@ -4,11 +4,11 @@
  */
 import { isUtf8 } from 'node:buffer';
 import { inspect, types } from 'node:util';
+import { JsonText, parseExactly, stringifyExactly } from '../../base/json/exact-json.ts';
 import { isObject } from '../../base/json/is-object.ts';
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
 import type { ProducerRecord } from '../../client/producer/producer-types.ts';
 import type { RecordHeader } from '../../protocol/records/record-cursor.ts';
-import { JsonText, parseExactly, stringifyExactly } from './json-numbers.ts';
 import type {
   HeaderValue,
   NewRecord,

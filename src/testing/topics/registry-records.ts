@@ -2,46 +2,47 @@
  * Encodes and decodes the records of tests with the built-in schema registry, in the wire format of Confluent's
  * serializers. Subjects follow TopicNameStrategy. The module is loaded on first use, because the codecs are large.
  */
+
+import { JsonText, stringifyExactly } from '../../base/json/exact-json.ts';
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
-import type { DataCodec } from '../../schema/core/data/codec.ts';
-import { openDataCodec } from '../../schema/core/data/data-codec.ts';
+import { NATURAL, type NaturalView } from '../../schema/core/data/view.ts';
 import { InvalidRecordError } from '../../schema/core/parsed-schema.ts';
-import { type FramedRecord, withSchemaId } from '../../schema/core/schema-id.ts';
-import {
-  RegistryClient,
-  type RegistryClientOptions,
-  RegistryResponseError,
-} from '../../schema/registry-client.ts';
-import { stringifyExactly } from './json-numbers.ts';
+import type { Framed, RecordPart } from '../../schema/core/schema-id.ts';
+import { topicSubject } from '../../schema/core/subject-strategy.ts';
+import { RegistryClient, type RegistryClientOptions } from '../../schema/registry-client.ts';
+import { isSubjectMissing, RegistryResponseError } from '../../schema/schema-source.ts';
+import { Serde } from '../../schema/serde.ts';
 import type { NewRecord } from './record-types.ts';
 import { checkIsRecord, type DecodedPart } from './records.ts';
 import type { TestSchema } from './topic-types.ts';
 
 export type RegistryAddress = Pick<RegistryClientOptions, 'url' | 'login' | 'ca'>;
 
-type RecordPart = 'key' | 'value';
+/** How a topic's keys or values are written and read. */
+export type PartSettings = Pick<TestSchema, 'message' | 'view'>;
 
-/** The Protobuf message types to write. Default: the first message of each schema. */
-export type MessageNames = { readonly [part in RecordPart]?: string | undefined };
+export type SchemaSettings = { readonly [part in RecordPart]?: PartSettings | undefined };
 
 type Encoder = (data: unknown) => Buffer;
 
-const SUBJECT_NOT_FOUND = 40401;
+/** The default view. It is the natural one, except that the value of a nullable Avro field is read with its branch. */
+const BRANCHES: NaturalView = { namesBranches: true, acceptsBinaryStrings: true };
 
 /** Serves one helper call. Schemas are not cached for longer, because restoring a snapshot can reassign their ids. */
 export class RegistryRecords {
-  private readonly registry: RegistryClient;
-  private readonly codecByPath: Map<string, DataCodec> = new Map();
+  private readonly serde: Serde;
 
   constructor(address: RegistryAddress) {
-    this.registry = new RegistryClient({ ...address, loginHint: 'start the broker with a user' });
+    this.serde = new Serde(
+      new RegistryClient({ ...address, loginHint: 'start the broker with a user' }),
+    );
   }
 
   async register(topic: string, part: RecordPart, given: TestSchema): Promise<void> {
     const { type: schemaType = 'AVRO', schema, references = [] } = given;
     const text = typeof schema === 'string' ? schema : stringifyExactly(schema);
     try {
-      await this.registry.request('POST', `${subjectPath(topic, part)}/versions`, {
+      await this.serde.source.register(topicSubject(topic, part), {
         schemaType,
         schema: text,
         references,
@@ -59,11 +60,11 @@ export class RegistryRecords {
   async encode(
     topic: string,
     records: readonly NewRecord[],
-    messages: MessageNames,
+    settings: SchemaSettings,
     isRequired: boolean,
   ): Promise<NewRecord[]> {
-    const encodeKey = await this.findEncoder(topic, 'key', messages.key);
-    const encodeValue = await this.findEncoder(topic, 'value', messages.value);
+    const encodeKey = await this.findEncoder(topic, 'key', settings.key);
+    const encodeValue = await this.findEncoder(topic, 'value', settings.value);
     if (isRequired && encodeKey === null && encodeValue === null) {
       throw new TypeError(`the schema registry has no subject ${topic}-value or ${topic}-key`);
     }
@@ -82,15 +83,12 @@ export class RegistryRecords {
   async decode(
     record: FetchedRecord,
     part: RecordPart,
-    framed: FramedRecord,
+    { schemaId, payload }: Framed,
+    view: TestSchema['view'],
   ): Promise<DecodedPart> {
-    const { schemaPath, payload } = framed;
     try {
-      const codec = this.codecByPath.get(schemaPath) ?? (await this.load(schemaPath)).codec;
-      this.codecByPath.set(schemaPath, codec);
-      const id = /\/ids\/(\d+)$/.exec(schemaPath)?.[1];
-      const schemaId = id === undefined ? undefined : Number(id);
-      return { json: codec.decode(payload, 'readable'), schemaId };
+      const { id, codec } = await this.serde.byId(schemaId);
+      return { json: codec.decode(payload, viewOf(view)), schemaId: id ?? undefined };
     } catch (error) {
       const { topic, partition, offset } = record;
       const place = `the ${part} at offset ${offset} of ${topic}-${partition}`;
@@ -102,39 +100,31 @@ export class RegistryRecords {
   private async findEncoder(
     topic: string,
     part: RecordPart,
-    message: string | undefined,
+    { message, view }: PartSettings = {},
   ): Promise<Encoder | null> {
-    const path = `${subjectPath(topic, part)}/versions/latest`;
-    const latest = await this.load(path, message).catch((error: unknown) => {
-      if (error instanceof RegistryResponseError && error.code === SUBJECT_NOT_FOUND) return null;
+    const subject = topicSubject(topic, part);
+    const latest = await this.serde.byVersion(subject, 'latest').catch((error: unknown) => {
+      if (isSubjectMissing(error)) return null;
       throw error;
     });
     if (latest === null) return null;
+    const schema = latest.forMessage(message ?? null);
     return (data) => {
       try {
-        return withSchemaId(latest.id!, latest.codec.encode(stringifyExactly(data), 'readable'));
+        if (data instanceof JsonText) return schema.serialize(data.text, viewOf(view));
+        return schema.serializeValue(data, viewOf(view));
       } catch (error) {
         if (!(error instanceof InvalidRecordError)) throw error;
-        const subject = `${topic}-${part}`;
         throw new TypeError(
           `the ${part} does not match the schema of ${subject}: ${error.message}`,
         );
       }
     };
   }
-
-  private async load(
-    path: string,
-    message: string | null = null,
-  ): Promise<{ readonly id: number | undefined; readonly codec: DataCodec }> {
-    const { stored, references } = await this.registry.load(path);
-    const { id, schemaType = 'AVRO', schema } = stored;
-    return { id, codec: openDataCodec(schemaType, schema, references, message) };
-  }
 }
 
-function subjectPath(topic: string, part: RecordPart): string {
-  return `/subjects/${encodeURIComponent(`${topic}-${part}`)}`;
+function viewOf(name: TestSchema['view']): NaturalView {
+  return name === 'natural' ? NATURAL : BRANCHES;
 }
 
 function isData(part: unknown): boolean {

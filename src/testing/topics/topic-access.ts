@@ -19,6 +19,7 @@ const READ_OPTION_TYPES: OptionTypes<ReadOptions> = {
   count: 'number',
   partition: 'number',
   decode: 'function',
+  view: ['natural', 'branches'],
 };
 
 export function topicAccess<Values extends TopicValues>(

@@ -1,13 +1,13 @@
 /** Creates topics, and writes and reads their records. The JavaScript API and the HTTP API share these operations. */
 import type { Client } from '../../client/client.ts';
 import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
-import { framedKey, framedValue } from '../../schema/core/schema-id.ts';
+import { framedPart } from '../../schema/core/schema-id.ts';
 import { checkOptions, type OptionTypes } from '../../start/option-validation.ts';
 import { SEED_TIMEOUT_MS, withinTimeout } from '../wait.ts';
 import { type ReadResult, readRecords } from './read-records.ts';
 import type { NewRecord, ReadOptions } from './record-types.ts';
 import { checkRecord, type ReadRecord } from './records.ts';
-import type { MessageNames, RegistryAddress, RegistryRecords } from './registry-records.ts';
+import type { RegistryAddress, RegistryRecords, SchemaSettings } from './registry-records.ts';
 import type { TestSchema, TestTopic } from './topic-types.ts';
 import { createTopics, produceInto, produceRecords, type RoundRobinState } from './topics.ts';
 
@@ -15,7 +15,7 @@ import { createTopics, produceInto, produceRecords, type RoundRobinState } from 
 export class TopicState {
   readonly turns: RoundRobinState = new Map();
   /** The topics that were created with a schema. Their records are encoded and decoded by default. */
-  readonly withSchema: Map<string, MessageNames> = new Map();
+  readonly withSchema: Map<string, SchemaSettings> = new Map();
 }
 
 export type TopicContext = {
@@ -39,6 +39,7 @@ const SCHEMA_TYPES: OptionTypes<TestSchema> = {
   schema: 'any',
   references: 'any',
   message: 'string',
+  view: ['natural', 'branches'],
 };
 
 /**
@@ -65,9 +66,9 @@ export async function seed(
     }
     for (const created of await createTopics(client, topics, deadline)) {
       const name = created.name!;
-      const messages = messageNamesOf(topics[name]!);
-      if (messages === null) state.withSchema.delete(name);
-      else state.withSchema.set(name, messages);
+      const settings = schemaSettingsOf(topics[name]!);
+      if (settings === null) state.withSchema.delete(name);
+      else state.withSchema.set(name, settings);
       const records = recordsByTopic.get(name)!;
       if (records.length === 0) continue;
       const writing = { turns: state.turns, wallMs: context.wallMs(), deadline };
@@ -86,9 +87,9 @@ export function produce(
 ): Promise<void> {
   const { client, state } = context;
   return withinTimeout('records to be acknowledged', timeoutMs, async (deadline) => {
-    const messages = state.withSchema.get(topic);
-    const registry = (schema ?? messages !== undefined) ? await openRegistry(context) : null;
-    const encoded = await registry?.encode(topic, records, messages ?? {}, schema === true);
+    const settings = state.withSchema.get(topic);
+    const registry = (schema ?? settings !== undefined) ? await openRegistry(context) : null;
+    const encoded = await registry?.encode(topic, records, settings ?? {}, schema === true);
     const writing = { turns: state.turns, wallMs: context.wallMs(), deadline };
     await produceRecords(client, topic, encoded ?? records, writing);
   });
@@ -101,18 +102,22 @@ export async function read(
   options: ReadOptions & { readonly timeoutMs: number },
   bytesMax: number = Infinity,
 ): Promise<ReadResult> {
-  const usesSchema = options.schema ?? context.state.withSchema.has(topic);
+  const settings = context.state.withSchema.get(topic);
+  const usesSchema = options.schema ?? settings !== undefined;
   const registry = usesSchema ? await openRegistry(context) : null;
   const decode = async (records: readonly FetchedRecord[]): Promise<ReadRecord[]> => {
     const decoded: ReadRecord[] = [];
     for (const stored of records) {
-      const key = registry && framedKey(stored);
+      const key = registry && framedPart(stored, 'key');
       // A `decode` function takes precedence over the value's schema.
-      const value = options.decode === undefined ? registry && framedValue(stored) : null;
+      const value = options.decode === undefined ? registry && framedPart(stored, 'value') : null;
       decoded.push({
         stored,
-        key: key && (await registry!.decode(stored, 'key', key)),
-        value: value && (await registry!.decode(stored, 'value', value)),
+        key:
+          key && (await registry!.decode(stored, 'key', key, options.view ?? settings?.key?.view)),
+        value:
+          value &&
+          (await registry!.decode(stored, 'value', value, options.view ?? settings?.value?.view)),
       });
     }
     return decoded;
@@ -126,21 +131,21 @@ async function prepareRecords(
   topic: TestTopic,
 ): Promise<readonly NewRecord[]> {
   let records = (topic.records ?? []) as readonly NewRecord[];
-  const messages = messageNamesOf(topic);
-  if (messages !== null) {
+  const settings = schemaSettingsOf(topic);
+  if (settings !== null) {
     const registry = await openRegistry(context);
     if (topic.keySchema !== undefined) await registry.register(name, 'key', topic.keySchema);
     if (topic.valueSchema !== undefined) await registry.register(name, 'value', topic.valueSchema);
-    records = await registry.encode(name, records, messages, true);
+    records = await registry.encode(name, records, settings, true);
   }
   for (const record of records) checkRecord(record);
   return records;
 }
 
 /** Returns null if the topic has no schema. */
-function messageNamesOf({ keySchema, valueSchema }: TestTopic): MessageNames | null {
+function schemaSettingsOf({ keySchema, valueSchema }: TestTopic): SchemaSettings | null {
   if (keySchema === undefined && valueSchema === undefined) return null;
-  return { key: keySchema?.message, value: valueSchema?.message };
+  return { key: keySchema, value: valueSchema };
 }
 
 async function openRegistry({ registry }: TopicContext): Promise<RegistryRecords> {

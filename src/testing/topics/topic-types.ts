@@ -26,6 +26,11 @@ export type TestSchema = {
   }[];
   /** The full name of the Protobuf message type to write. Default: the first message of the schema. */
   readonly message?: string;
+  /**
+   * How the value of a nullable Avro field is read: `'natural'` returns the plain value, and `'branches'` returns an
+   * object that names its type, as in `{ string: 'x' }`. Both forms can be written. Default: `'branches'`.
+   */
+  readonly view?: 'natural' | 'branches';
 };
 
 /** A topic that is created before a test starts. */

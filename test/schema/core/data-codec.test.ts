@@ -139,7 +139,7 @@ describe('Protobuf', () => {
       [],
     );
     const json = `{"an_id": 9007199254740993, "ids": [18446744073709551615], "byName": {"a": -9007199254740993},
-      "share": 100000000000000000000, "any": {"a": [9007199254740993]}, "more": {"ids": 9007199254740993},
+      "share": 100000000000000000000, "any": {"a": [9007199254740992]}, "more": {"ids": 9007199254740992},
       "within": {"anId": 9223372036854775807}}`;
     expect(JSON.parse(large.decode(large.encode(json)))).toMatchObject({
       anId: '9007199254740993',
@@ -150,6 +150,9 @@ describe('Protobuf', () => {
       more: { ids: 2 ** 53 },
       within: { anId: '9223372036854775807' },
     });
+    expect(() => large.encode('{"any": {"a": 9007199254740993}}')).toThrow(
+      'any.a: expected a number that a double can hold',
+    );
   });
 
   it('rejects Protobuf data that does not match the schema', () => {

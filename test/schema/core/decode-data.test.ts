@@ -1,7 +1,7 @@
 /** Records as serializers write them. The bytes are those of the specifications. */
 import { describe, expect, it } from 'vitest';
 import { openDataCodec } from '../../../src/schema/core/data/data-codec.ts';
-import { readSchemaId } from '../../../src/schema/core/schema-id.ts';
+import { unframe } from '../../../src/schema/core/schema-id.ts';
 
 const hex = (text: string): Buffer => Buffer.from(text.replaceAll(' ', ''), 'hex');
 
@@ -110,15 +110,19 @@ it('JSON is validated and printed on one line', () => {
 });
 
 it("reads the schema id from the record's prefix, or the GUID from a header", () => {
-  expect(readSchemaId(hex('00 00 00 01 02 61'), null)).toEqual({
-    schemaPath: '/schemas/ids/258',
+  expect(unframe(hex('00 00 00 01 02 61'), null)).toEqual({
+    schemaId: 258,
     payload: Buffer.from('a'),
   });
   const guid = hex('01 00112233445566778899aabbccddeeff');
-  expect(readSchemaId(Buffer.from('a'), guid)).toEqual({
-    schemaPath: '/schemas/guids/00112233-4455-6677-8899-aabbccddeeff',
+  expect(unframe(Buffer.from('a'), guid)).toEqual({
+    schemaId: '00112233-4455-6677-8899-aabbccddeeff',
     payload: Buffer.from('a'),
   });
-  expect(readSchemaId(Buffer.from('plain text'), null)).toBeNull();
-  expect(readSchemaId(hex('00 00'), null)).toBeNull();
+  // A Protobuf record has its message indexes in the header too.
+  expect(unframe(hex('0801'), Buffer.concat([guid, hex('02 02')]))?.payload).toEqual(
+    hex('0202 0801'),
+  );
+  expect(unframe(Buffer.from('plain text'), null)).toBeNull();
+  expect(unframe(hex('00 00'), null)).toBeNull();
 });

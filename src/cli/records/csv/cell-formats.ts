@@ -1,7 +1,8 @@
 /** The ways in which spreadsheets write numbers, booleans and dates, and their conversion to one spelling. */
 
 export type CellFormat = {
-  readonly type: 'number' | 'boolean' | 'date';
+  /** `json` is a format that a schema dictates. Its standard spelling is JSON text. */
+  readonly type: 'number' | 'boolean' | 'date' | 'json';
   /** The option that selects this format if a column also fits another format of the same type. */
   readonly option: string;
   /** Returns the cell's standard spelling: a JSON number, `true`, `false` or an ISO date. Null if the cell does not fit. */
@@ -23,6 +24,8 @@ function numberFormat(option: string, decimalMark: string, groupMark: string): C
       );
       if (found === null) return null;
       const [, sign, digits = '0', fraction, exponent = ''] = found;
+      // Programs write `1.2E3` or `1E+3`. Without a fraction or a sign, `12E3` is more likely a part number.
+      if (fraction === undefined && /^e\d/i.test(exponent)) return null;
       return `${sign ? '-' : ''}${digits.replace(/\D/g, '')}${fraction === undefined ? '' : `.${fraction}`}${exponent}`;
     },
   };
@@ -41,16 +44,23 @@ function dateFormat(option: string, ...patterns: readonly string[]): CellFormat 
       if (parts === undefined) return null;
       const { year, month = '', day = '', time = '' } = parts;
       const monthNumber = Number(month) || MONTHS.indexOf(month.toLowerCase()) + 1;
-      if (monthNumber < 1 || monthNumber > 12 || Number(day) < 1 || Number(day) > 31) return null;
-      return `${year}-${String(monthNumber).padStart(2, '0')}-${day.padStart(2, '0')}${isoTime(time)}`;
+      const monthDays = new Date(
+        Date.UTC(2000 + (Number(year) % 400), monthNumber, 0),
+      ).getUTCDate();
+      if (monthNumber < 1 || monthNumber > 12 || Number(day) < 1 || Number(day) > monthDays)
+        return null;
+      const clock = isoTime(time);
+      if (clock === null) return null;
+      return `${year}-${String(monthNumber).padStart(2, '0')}-${day.padStart(2, '0')}${clock}`;
     },
   };
 }
 
-/** Converts ` 1:05 PM` to ` 13:05`. The first character separates the time from the date. */
-function isoTime(time: string): string {
+/** Converts ` 1:05 PM` to ` 13:05`, or returns null for an invalid time. The first character separates it from the date. */
+export function isoTime(time: string): string | null {
   const [, separator, hourText, rest, half] = /^(.)(\d+)(:[\d:.]+) ?([AP]?)M?$/i.exec(time) ?? [];
   if (separator === undefined) return '';
+  if (Number(hourText) > (half ? 12 : 23) || /:[6-9]/.test(rest!)) return null;
   const hour = half
     ? (Number(hourText) % 12) + (half.toUpperCase() === 'P' ? 12 : 0)
     : Number(hourText);
@@ -62,6 +72,8 @@ const MONTH = '(?<month>\\d\\d?)';
 const DAY = '(?<day>\\d\\d?)';
 /** The dates whose day and month cannot be confused. */
 const PLAIN_DATES = [
+  // Only ISO dates can have any year, as the 9999-12-31 of databases does.
+  '(?<year>\\d{4})-(?<month>\\d\\d)-(?<day>\\d\\d)',
   `${YEAR}[-/]${MONTH}[-/]${DAY}`,
   `${DAY}\\.${MONTH}\\.${YEAR}`,
   `${DAY}[ -](?<month>[a-z]{3})[ -]${YEAR}`,

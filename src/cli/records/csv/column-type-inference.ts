@@ -1,14 +1,15 @@
 /**
  * Determines the type of a CSV column from all its cells. A column has one format throughout, so that a field has the
  * same JSON type in every record. Where two readings are possible and nothing in the file decides, it throws.
+ * With a schema, the type is given, and only the spelling of numbers and dates remains to be determined.
  */
 import { UserError } from '../../../base/user-error.ts';
 import type { CellFormat } from './cell-formats.ts';
 
 type Cell = { readonly line: number; readonly text: string };
 
-/** Matches codes that consist of digits but are not quantities, such as `007` and `+4930123456`. */
-const CODE = /^(?:0\d|\+\d)[\d ]*$/;
+/** Matches codes that consist of digits but are not quantities, such as `007`, `+4930123456` and `12E3`. */
+const CODE = /^(?:(?:0\d|\+\d)[\d ]*|\d+e\d+)$/i;
 
 /** Matches the days since 1900 that spreadsheets store for the dates of 1982 to 2064. */
 const DATE_SERIAL = /^[3-5]\d{4}(?:[.,]\d+)?$/;
@@ -32,10 +33,13 @@ export class ColumnTypeInference {
   private firstAmbiguous: Cell | null = null;
   private hasCodes = false;
   private hasOnlyDateSerials: boolean;
+  /** The name of the type that a schema gives the column, or null if there is no schema. */
+  private readonly declaredType: string | null;
 
-  constructor(name: string, formats: readonly CellFormat[]) {
+  constructor(name: string, formats: readonly CellFormat[], declaredType: string | null = null) {
     this.name = name;
-    this.hasOnlyDateSerials = DATE_NAME.test(name);
+    this.declaredType = declaredType;
+    this.hasOnlyDateSerials = declaredType === null && DATE_NAME.test(name);
     this.fits = formats.map((format) => ({
       format,
       count: 0,
@@ -51,16 +55,32 @@ export class ColumnTypeInference {
     let previous: string | null = null;
     for (const fit of this.fits) {
       // A format that has fit less than half of a thousand cells no longer affects the result.
-      if (this.cellCount > 1000 && 2 * fit.count < this.cellCount) continue;
+      if (fit.firstMisfit !== null && this.cellCount > 1000 && 2 * fit.count < this.cellCount)
+        continue;
       const value = fit.format.convert(text);
       if (value === null) fit.firstMisfit ??= { line, text };
       else {
         fit.count++;
-        if (value !== text) fit.firstChange ??= { line, text };
+        if (fit.firstChange === null && value !== text && value !== JSON.stringify(text))
+          fit.firstChange = { line, text };
         if (previous !== null && previous !== value) this.firstAmbiguous ??= { line, text };
         previous = value;
       }
     }
+    if (this.declaredType !== null && this.fits.every((it) => it.firstMisfit !== null)) {
+      const hint = this.fits.some((it) => it.format.convert(text) !== null)
+        ? ' in the format of the lines above'
+        : '';
+      throw new UserError(
+        `line ${line}: "${text.slice(0, 100)}" in column ${this.name} is not a valid ${this.declaredType}${hint}: ` +
+          'correct the cell, or name a missing value with --null-value',
+      );
+    }
+  }
+
+  /** The first cell that the formats of `formats` read differently, or null if there is no such choice. */
+  get ambiguous(): Cell | null {
+    return this.formats.length > 1 ? this.firstAmbiguous : null;
   }
 
   /** The formats that every cell fits. */
@@ -73,9 +93,9 @@ export class ColumnTypeInference {
   /**
    * Returns the column's format, or null for text.
    *
-   * @param likely The formats that the rest of the file suggests.
+   * @param likely The options of the formats that the rest of the file suggests.
    */
-  decide(likely: readonly CellFormat[]): CellFormat | null {
+  decide(likely: readonly string[]): CellFormat | null {
     const { formats, firstAmbiguous } = this;
     if (formats.length === 0) {
       this.checkNotMixed();
@@ -88,7 +108,7 @@ export class ColumnTypeInference {
       );
     }
     if (formats.length === 1 || firstAmbiguous === null) return formats[0]!;
-    const suggested = formats.filter((format) => likely.includes(format));
+    const suggested = formats.filter((format) => likely.includes(format.option));
     if (suggested.length === 1) return suggested[0]!;
     const { line, text } = firstAmbiguous;
     const readings = formats.map((format) => `${format.convert(text)} (${format.option})`);
@@ -97,10 +117,14 @@ export class ColumnTypeInference {
     );
   }
 
-  /** Returns an example of how `format` rewrites this column, or null if it keeps every cell as it is. */
-  changeText(format: CellFormat): string | null {
-    const change = this.fits.find((fit) => fit.format === format)!.firstChange;
-    return change && `"${change.text}" becomes ${format.convert(change.text)}`;
+  /** Describes the column's type, with an example of how `format` rewrites its cells or of a reading that was assumed. */
+  describe(format: CellFormat | null): string {
+    const type = this.declaredType ?? format?.type ?? 'text';
+    const { ambiguous } = this;
+    const example = ambiguous ?? this.fits.find((fit) => fit.format === format)?.firstChange;
+    if (format === null || !example) return `${this.name} (${type})`;
+    const change = `"${example.text}" becomes ${format.convert(example.text)}`;
+    return `${this.name} (${type}: ${change}${ambiguous === null ? '' : `, assuming ${format.option}`})`;
   }
 
   /** Throws if most cells are numbers. The others are then probably a units row, a totals row or `n/a`. */

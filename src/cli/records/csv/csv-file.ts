@@ -31,8 +31,11 @@ export async function openCsvFile(
   return { path, charset, delimiter: options.delimiter ?? (await detectDelimiter(path, charset)) };
 }
 
-/** Yields the rows that have content, with their cells trimmed. */
-export async function* readRows({ path, charset, delimiter }: CsvFile): AsyncGenerator<Row> {
+/** Yields the rows that have content, with their cells trimmed. `onRead` receives the number of bytes read so far. */
+export async function* readRows(
+  { path, charset, delimiter }: CsvFile,
+  onRead?: (bytes: number) => void,
+): AsyncGenerator<Row> {
   const { parse } = loadPackage('csv-parse') as { parse(options: Options): Parser };
   const parser = parse({
     delimiter,
@@ -42,7 +45,7 @@ export async function* readRows({ path, charset, delimiter }: CsvFile): AsyncGen
     relax_column_count: true,
     max_record_size: ROW_BYTES_MAX,
   });
-  const text = Readable.from(readText(path, charset));
+  const text = Readable.from(readText(path, charset, onRead));
   text.on('error', (error) => parser.destroy(error)).pipe(parser);
   let line = 1;
   try {
@@ -71,10 +74,17 @@ function isMarkup(cells: readonly string[], delimiter: string): boolean {
 }
 
 /** Yields the file's text with every line break as `\n`. */
-async function* readText(path: string, charset: string): AsyncGenerator<string> {
+async function* readText(
+  path: string,
+  charset: string,
+  onRead?: (bytes: number) => void,
+): AsyncGenerator<string> {
   const decoder = new TextDecoder(charset, { fatal: true });
   let held = '';
+  let readCount = 0;
   for await (const bytes of readBytes(path)) {
+    readCount += bytes.length;
+    onRead?.(readCount);
     const text = held + decode(decoder, bytes);
     // The line feed of a CRLF may be in the next chunk.
     held = text.endsWith('\r') ? '\r' : '';

@@ -2,11 +2,16 @@
  * Converts the rows of a CSV file to JSON objects. The file is read twice: once to validate it and determine the column
  * types, and once to convert it. An invalid file therefore yields no record at all.
  */
+import { statSync } from 'node:fs';
 import { UserError } from '../../../base/user-error.ts';
-import { CELL_FORMATS, type CellFormat, DECIMAL_POINT } from './cell-formats.ts';
+import type { FieldType, ValueType } from '../../../schema/core/data/value-type.ts';
+import { CELL_FORMATS, DECIMAL_POINT } from './cell-formats.ts';
 import { ColumnTypeInference } from './column-type-inference.ts';
+import { CsvColumn } from './csv-column.ts';
 import { type CsvFile, openCsvFile, type Row, readRows, sampleRows } from './csv-file.ts';
 import { checkWidth, columnNames, findHeader } from './csv-header.ts';
+import { fieldsOfColumns, type SchemaTypes } from './schema-columns.ts';
+import { formatsOf, TYPE_NAMES } from './schema-formats.ts';
 
 export type CsvOptions = {
   readonly keyColumn?: string | undefined;
@@ -26,30 +31,39 @@ type CsvRecord = { readonly line: number; readonly key: string | null; readonly 
 export type CsvTable = {
   /** What was assumed about the file, for the user to check. */
   readonly notes: readonly string[];
+  readonly rowCount: number;
   records(): AsyncGenerator<CsvRecord>;
 };
 
-type Column = { readonly at: number; readonly name: string; readonly format: CellFormat | null };
+/** What is learned about the column with the index `at`. The key column has a second survey if the key has a schema. */
+type Survey = { readonly at: number; readonly inference: ColumnTypeInference };
+
+type Sheet = { readonly file: CsvFile; readonly header: Row; readonly names: readonly string[] };
 
 const TOTAL_LABEL =
   /^(?:(?:grand |sub)?totals?|sum|summe|gesamt|totale?|totaal|合计|合計|итого):?$/i;
 
-export async function openCsvTable(path: string, options: CsvOptions): Promise<CsvTable> {
+/**
+ * @param types The types of the topic's schemas, which then decide the types of the columns.
+ * @param onProgress Receives the part of the file that has been checked, from 0 to 1.
+ */
+export async function openCsvTable(
+  path: string,
+  options: CsvOptions,
+  types: SchemaTypes | null = null,
+  onProgress: (fraction: number) => void = () => {},
+): Promise<CsvTable> {
   const file = await openCsvFile(path, options);
   const sample = await sampleRows(file);
   const header =
     options.headerLine === undefined ? findHeader(sample) : await rowAt(file, options.headerLine);
-  const names = columnNames(header);
-  const keyAt =
-    options.keyColumn === undefined ? null : indexOf(names, options.keyColumn, '--key-column');
-  const surveys = await survey(file, header, names, options);
-  // A column that fits only one format shows how the file writes numbers or dates.
-  const likely = surveys.flatMap(({ formats }) => (formats.length === 1 ? formats : []));
-  // Spreadsheets that write a decimal comma use semicolons as the delimiter.
-  if (file.delimiter !== ';' && !likely.some(({ type }) => type === 'number'))
-    likely.push(DECIMAL_POINT);
-  const all = surveys.map((it, at) => ({ at, name: it.name, format: it.decide(likely) }));
-  const columns = all.filter(({ at }) => header.cells[at] !== '' || surveys[at]!.cellCount > 0);
+  const sheet = { file, header, names: columnNames(header) };
+  const { columns, key, description, rowCount } = await readColumns(
+    sheet,
+    options,
+    types,
+    onProgress,
+  );
   const notes = [
     ...(file.charset === 'windows-1252' && options.charset === undefined
       ? ['the text is not UTF-8 and is read as Windows-1252; --charset selects another encoding']
@@ -57,35 +71,71 @@ export async function openCsvTable(path: string, options: CsvOptions): Promise<C
     ...(sample[0]!.line < header.line
       ? [`the header is line ${header.line}; the lines above it are skipped`]
       : []),
-    `columns: ${columns.map((column) => describe(column, surveys[column.at]!)).join(', ')}`,
+    `columns: ${description}`,
   ];
-  const standardText = ({ at, format }: Column, { cells }: Row): string | null => {
-    const cell = cells[at] ?? '';
-    if (cell === '' || cell === options.nullValue) return null;
-    return format?.convert(cell) ?? cell;
-  };
-  const labels = columns.map(({ name }) => `${JSON.stringify(name)}:`);
   async function* records(): AsyncGenerator<CsvRecord> {
     for await (const row of readRows(file)) {
       if (!isData(row, header)) continue;
-      const members = columns.map(
-        (column, i) => labels[i] + jsonOf(standardText(column, row), column.format),
-      );
-      const key = keyAt === null ? null : standardText(all[keyAt]!, row);
-      yield { line: row.line, key, json: `{${members.join()}}` };
+      const members = columns.map((column) => column.member(row)).filter((it) => it !== null);
+      const keyText = types?.keyType ? key?.json(row) : key?.text(row);
+      yield { line: row.line, key: keyText ?? null, json: `{${members.join()}}` };
     }
   }
-  return { notes, records };
+  return { notes, rowCount, records };
 }
 
-function jsonOf(text: string | null, format: CellFormat | null): string {
-  return text === null || format === null || format.type === 'date' ? JSON.stringify(text) : text;
+/** Reads the whole file to determine the format of each column. */
+async function readColumns(
+  sheet: Sheet,
+  options: CsvOptions,
+  types: SchemaTypes | null,
+  onProgress: (fraction: number) => void,
+): Promise<{ columns: CsvColumn[]; key: CsvColumn | null; description: string; rowCount: number }> {
+  const { file, header, names } = sheet;
+  const { keyColumn, nullValue } = options;
+  const keyAt = keyColumn === undefined ? null : indexOf(names, keyColumn, '--key-column');
+  const matches = types === null ? [] : fieldsOfColumns(names, types.valueType);
+  const fieldAt = (at: number): FieldType | null =>
+    typeof matches[at] === 'object' ? matches[at] : null;
+  const newSurvey = surveyFactory(names, options);
+  const surveys = names.map((_, at) => newSurvey(at, fieldAt(at)?.type));
+  const keySurvey = keyAt !== null && types?.keyType ? newSurvey(keyAt, types.keyType) : null;
+  const rowCount = await survey(
+    sheet,
+    [...surveys, ...(keySurvey ? [keySurvey] : [])],
+    nullValue,
+    onProgress,
+  );
+  const likely = likelyOptions(file, surveys);
+  const open = ({ at, inference }: Survey): CsvColumn =>
+    new CsvColumn(at, inference.name, inference.decide(likely), fieldAt(at), nullValue);
+  const used = surveys.filter(({ at, inference }) => {
+    if (header.cells[at] === '' && inference.cellCount === 0) return false;
+    if (matches[at] !== 'unknown') return true;
+    if (at === keyAt) return false;
+    throw new UserError(
+      `the schema has no field for column ${inference.name}: rename or remove the column`,
+    );
+  });
+  return {
+    columns: used.map(open),
+    key: keyAt === null ? null : open(keySurvey ?? surveys[keyAt]!),
+    description: used
+      .map(({ inference }) => inference.describe(inference.decide(likely)))
+      .join(', '),
+    rowCount,
+  };
 }
 
-function describe({ name, format }: Column, survey: ColumnTypeInference): string {
-  if (format === null) return `${name} (text)`;
-  const change = survey.changeText(format);
-  return `${name} (${format.type}${change === null ? '' : `: ${change}`})`;
+/** Returns the options that describe how the file probably writes numbers and dates. */
+function likelyOptions({ delimiter }: CsvFile, surveys: readonly Survey[]): string[] {
+  // A column that fits only one format shows how the file writes them.
+  const likely = surveys.flatMap(({ inference: { formats } }) =>
+    formats.length === 1 ? formats[0]!.option : [],
+  );
+  // Spreadsheets that write a decimal comma use semicolons as the delimiter.
+  const assumesPoint = delimiter !== ';' && !likely.some((it) => it.startsWith('--decimal'));
+  return assumesPoint ? [...likely, DECIMAL_POINT.option] : likely;
 }
 
 async function rowAt(file: CsvFile, line: number): Promise<Row> {
@@ -110,37 +160,55 @@ function isData({ line, cells }: Row, header: Row): boolean {
   );
 }
 
-async function survey(
-  file: CsvFile,
-  header: Row,
+/** Returns a function that starts the survey of a column, whose type is either given or to be inferred. */
+function surveyFactory(
   names: readonly string[],
-  { textColumn = [], decimal, dateOrder, nullValue }: CsvOptions,
-): Promise<ColumnTypeInference[]> {
-  const chosen = { number: decimal, date: dateOrder, boolean: undefined };
+  { textColumn = [], decimal, dateOrder }: CsvOptions,
+): (at: number, type: ValueType | undefined) => Survey {
+  const chosen = { number: decimal, date: dateOrder, boolean: undefined, json: undefined };
   const formats = CELL_FORMATS.filter(({ type, option }) => option.endsWith(chosen[type] ?? ''));
   const text = new Set(
     textColumn.flatMap((it) =>
       it === '*' ? [...names.keys()] : indexOf(names, it, '--text-column'),
     ),
   );
-  const surveys = names.map(
-    (name, at) => new ColumnTypeInference(name, text.has(at) ? [] : formats),
-  );
+  return (at, type) => {
+    const name = names[at]!;
+    if (text.has(at)) return { at, inference: new ColumnTypeInference(name, []) };
+    if (type === undefined) return { at, inference: new ColumnTypeInference(name, formats) };
+    return {
+      at,
+      inference: new ColumnTypeInference(name, formatsOf(type, formats), TYPE_NAMES[type.kind]),
+    };
+  };
+}
+
+/** Adds every cell to the surveys of its column, and returns the number of rows. */
+async function survey(
+  { file, header, names }: Sheet,
+  surveys: readonly Survey[],
+  nullValue: string | undefined,
+  onProgress: (fraction: number) => void,
+): Promise<number> {
+  const { size } = statSync(file.path);
   let last: Row | null = null;
-  for await (const row of readRows(file)) {
+  let rowCount = 0;
+  for await (const row of readRows(file, (bytes) => onProgress(bytes / size))) {
     if (!isData(row, header)) continue;
     checkWidth(row, header);
-    surveys.forEach((it, at) => {
+    for (const { at, inference } of surveys) {
       const cell = row.cells[at] ?? '';
-      if (cell !== '' && cell !== nullValue) it.add(cell, row.line);
-    });
+      if (cell !== '' && cell !== nullValue) inference.add(cell, row.line);
+    }
     last = row;
+    rowCount++;
   }
   if (last === null) throw new UserError(`there is no row below the header in line ${header.line}`);
-  if (await isTotalsRow(file, header, last, surveys)) {
+  const inferences = surveys.slice(0, names.length).map((it) => it.inference);
+  if (await isTotalsRow(file, header, last, inferences)) {
     throw new UserError(`line ${last.line} is a totals row, not a record: remove it`);
   }
-  return surveys;
+  return rowCount;
 }
 
 /** Returns true if `last` has a label such as `Total`, and a number that is the sum of the cells above it. */

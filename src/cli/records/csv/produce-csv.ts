@@ -10,13 +10,14 @@ import { Progress } from '../../progress.ts';
 import { withTemporaryDirectory } from '../../temporary-directory.ts';
 import { withEscapes } from '../record-text.ts';
 import { type CsvOptions, type CsvTable, openCsvTable } from './csv-table.ts';
+import type { SchemaTypes } from './schema-columns.ts';
 
 export type CsvTarget = {
   readonly topic: string;
   /** Returns the record for a row. `key` is undefined if no column is the key. Throws if the row cannot be encoded. */
   recordOf(key: Buffer | null | undefined, value: Buffer): ProducerRecord;
-  /** Whether `recordOf` can throw. If so, all rows are converted once before the first is produced. */
-  readonly canRefuse: boolean;
+  /** The types of the topic's schemas, or null if rows are produced as JSON. Only a schema can refuse a row. */
+  readonly types: SchemaTypes | null;
   openProducer(): Promise<Producer>;
 };
 
@@ -41,16 +42,27 @@ export function produceCsv(
       await use(record);
     }
   };
+  const progress = new Progress(false);
+  const check = async (path: string, name: string): Promise<CsvTable> => {
+    const table = await openCsvTable(path, reading, target.types, (fraction) =>
+      progress.update(() => `${name}: checking the rows: ${Math.floor(100 * fraction)} %`),
+    );
+    if (target.types !== null)
+      await forEachRecord(
+        table,
+        rowCounter(progress, `${name}: checking against the schema`, table.rowCount),
+      );
+    return table;
+  };
   return withTemporaryDirectory(async (directory) => {
     const tables: CsvTable[] = [];
     for (const path of paths.length === 0 ? ['-'] : paths) {
       const name = path === '-' ? 'standard input' : path;
       try {
-        const table = await openCsvTable(
+        const table = await check(
           await rereadable(path, join(directory, `${tables.length}.csv`)),
-          reading,
+          name,
         );
-        if (target.canRefuse) await forEachRecord(table, () => {});
         for (const note of options.quiet === true ? [] : table.notes)
           printNote(`${name}: ${printableText(note)}`);
         tables.push(table);
@@ -61,18 +73,28 @@ export function produceCsv(
       }
     }
     const producer = await target.openProducer();
-    const progress = new Progress(false);
-    let rowCount = 0;
+    const countRow = rowCounter(
+      progress,
+      'producing',
+      tables.reduce((sum, it) => sum + it.rowCount, 0),
+    );
     for (const table of tables) {
       await forEachRecord(table, (record) => {
         producer.append(target.topic, record);
-        if (++rowCount % 1000 === 0) progress.update(() => `${rowCount} rows`);
+        countRow();
         return producer.isFull ? producer.waitForBufferSpace() : undefined;
       });
     }
-    progress.clear();
     return producer;
-  });
+  }).finally(() => progress.clear());
+}
+
+/** Returns a function that counts one row, and shows the count. */
+function rowCounter(progress: Progress, action: string, total: number): () => void {
+  let count = 0;
+  return () => {
+    if (++count % 1000 === 0) progress.update(() => `${action}: ${count} of ${total} rows`);
+  };
 }
 
 function withErrorLocation<Result>(place: string, work: () => Result): Result {

@@ -84,7 +84,7 @@ export class Pipeline {
 
   /** Deserializes and transforms a sink's record. Returns null if a transform drops it. */
   decode(fetched: FetchedRecord, origin: TopicPartitionOffset): MaybePromise<SinkRecord | null> {
-    const key = this.enter('key').decode(fetched.topic, fetched.key);
+    const key = this.enter('key').decode(fetched.topic, fetched.key, fetched.headers);
     if (key instanceof Promise) return key.then((data) => this.decodeValue(fetched, origin, data));
     return this.decodeValue(fetched, origin, key);
   }
@@ -124,7 +124,7 @@ export class Pipeline {
     origin: TopicPartitionOffset,
     key: Data,
   ): MaybePromise<SinkRecord | null> {
-    const value = this.enter('value').decode(fetched.topic, fetched.value);
+    const value = this.enter('value').decode(fetched.topic, fetched.value, fetched.headers);
     if (value instanceof Promise || fetched.headers.length > 0)
       return this.decodeRest(fetched, origin, key, value);
     return this.transform(sinkRecord(fetched, origin, key, value, NO_HEADERS));

@@ -88,3 +88,13 @@ export function branchName(type: AvroType): string {
   const defined = definitionOf(type);
   return 'name' in defined ? defined.name.fullName : defined.kind;
 }
+
+/** Returns the only branch of a union that is not `null`. Returns null if it has several such branches, or none. */
+export function soleBranch({ branches }: AvroUnion): AvroType | null {
+  const others = branches.filter((branch) => branch.kind !== 'null');
+  return others.length === 1 ? others[0]! : null;
+}
+
+export function isNullable(type: AvroType): boolean {
+  return type.kind === 'null' || (type.kind === 'union' && type.branches.some(isNullable));
+}

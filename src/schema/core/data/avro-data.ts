@@ -5,17 +5,22 @@ import {
   type Json,
   JsonNumber,
   type JsonObject,
-  printJson,
 } from '../../../base/json/lossless-json.ts';
-import { excerpt } from '../../../base/text/excerpt.ts';
-import { type AvroDefinition, type AvroType, branchName, definitionOf } from '../avro/avro-type.ts';
+import {
+  type AvroDefinition,
+  type AvroType,
+  branchName,
+  definitionOf,
+  soleBranch,
+} from '../avro/avro-type.ts';
 import { InvalidRecordError } from '../parsed-schema.ts';
 import { logicalTypeOf } from './avro-logical-types.ts';
 import { ByteWriter } from './byte-writer.ts';
-import { type JsonForm, schemaMismatchError } from './codec.ts';
+import { schemaMismatchError } from './codec.ts';
 import { DataReader } from './data-reader.ts';
+import { fieldPath, unexpected, wellFormed } from './input-node.ts';
+import type { View } from './view.ts';
 
-const SHOWN_CHARS_MAX = 60;
 const INT_BITS = 32;
 const LONG_BITS = 64;
 /** A `float` has between 6 and 9 significant digits. */
@@ -33,21 +38,13 @@ export function encodeAvro(type: AvroType, json: Json): Buffer {
 }
 
 /** Decodes Avro binary data and returns it as JSON text. Numbers keep all their digits. */
-export function decodeAvro(type: AvroType, bytes: Buffer, form: JsonForm): string {
+export function decodeAvro(type: AvroType, bytes: Buffer, view: View): string {
   const defined = definitionOf(type);
-  if (defined.kind === 'bytes') return valueText(defined, bytes, form);
+  if (defined.kind === 'bytes') return valueText(defined, bytes, view);
   const from = new DataReader(bytes);
-  try {
-    const json = read(type, from, form);
-    from.end();
-    return json;
-  } catch (error) {
-    // Deeply nested data, such as a linked list of a million records, overflows the stack.
-    if (error instanceof RangeError) {
-      throw new InvalidRecordError('the value is nested too deeply');
-    }
-    throw error;
-  }
+  const json = read(type, from, view);
+  from.end();
+  return json;
 }
 
 function write(type: AvroType, json: Json, path: string, out: ByteWriter): void {
@@ -67,13 +64,13 @@ function write(type: AvroType, json: Json, path: string, out: ByteWriter): void 
       out.zigzag(integerOf(json, LONG_BITS, path));
       return;
     case 'float':
-      out.float(numberOf(json, path));
+      out.float(numberOf(json, Math.fround, path));
       return;
     case 'double':
-      out.double(numberOf(json, path));
+      out.double(numberOf(json, Number, path));
       return;
     case 'string':
-      out.sized(Buffer.from(textOf(json, path)));
+      out.sized(Buffer.from(wellFormed(textOf(json, path), path)));
       return;
     case 'bytes':
       out.sized(bytesOf(json, path));
@@ -114,7 +111,7 @@ function writeNested(type: Nested, json: Json, path: string, out: ByteWriter): v
       const members = objectOf(json, path);
       writeBlock(members.size, out, () => {
         for (const [name, value] of members) {
-          out.sized(Buffer.from(name));
+          out.sized(Buffer.from(wellFormed(name, path)));
           write(type.values, value, fieldPath(path, name), out);
         }
       });
@@ -160,14 +157,30 @@ function writeBranch(
   const [name, value] = isJsonObject(json) && json.size === 1 ? [...json][0]! : ['null', json];
   const index = branches.findIndex((branch) => branchName(branch) === name);
   if (index < 0 || (name === 'null' && json !== null)) {
-    const forms = branches.map(branchName).map((it) => (it === 'null' ? it : `{"${it}": …}`));
-    throw unexpected(forms.join(' or '), json, path);
+    throw unexpected(branchForms(branches), json, path);
   }
   out.zigzag(BigInt(index));
   write(branches[index]!, value, path, out);
 }
 
-function read(type: AvroType, from: DataReader, form: JsonForm): string {
+/** Lists the forms that the value of a union can have, for error messages. */
+export function branchForms(branches: readonly AvroType[]): string {
+  return branches
+    .map(branchName)
+    .map((it) => (it === 'null' ? it : `{"${it}": …}`))
+    .join(' or ');
+}
+
+/** Returns the error for a value whose kind does not fit its type, such as an array for an `int`. */
+export function kindMismatch(
+  type: AvroDefinition,
+  found: unknown,
+  path: string,
+): InvalidRecordError {
+  return unexpected(logicalTypeOf(type)?.expected ?? `the type ${branchName(type)}`, found, path);
+}
+
+function read(type: AvroType, from: DataReader, view: View): string {
   const defined = definitionOf(type);
   switch (defined.kind) {
     case 'null':
@@ -176,7 +189,7 @@ function read(type: AvroType, from: DataReader, form: JsonForm): string {
       return from.byte() === 0 ? 'false' : 'true';
     case 'int':
     case 'long':
-      return valueText(defined, from.zigzag(), form);
+      return valueText(defined, from.zigzag(), view);
     case 'float':
       return numberText(from.float(), true);
     case 'double':
@@ -184,30 +197,32 @@ function read(type: AvroType, from: DataReader, form: JsonForm): string {
     case 'string':
       return JSON.stringify(from.sized().toString('utf8'));
     case 'bytes':
-      return valueText(defined, from.sized(), form);
+      return valueText(defined, from.sized(), view);
     case 'fixed':
-      return valueText(defined, from.take(defined.sizeBytes), form);
+      return valueText(defined, from.take(defined.sizeBytes), view);
     case 'enum':
       return JSON.stringify(choose(defined.symbols, from, 'symbol'));
     case 'array':
-      return `[${readBlocks(from, () => read(defined.items, from, form))}]`;
+      return `[${readItems(from, () => read(defined.items, from, view))}]`;
     case 'map': {
       const readMember = (): string => {
         const name = JSON.stringify(from.sized().toString('utf8'));
-        return `${name}:${read(defined.values, from, form)}`;
+        return `${name}:${read(defined.values, from, view)}`;
       };
-      return `{${readBlocks(from, readMember)}}`;
+      return `{${readItems(from, readMember)}}`;
     }
     case 'union': {
       const branch = choose(defined.branches, from, 'branch of a union');
       const name = branchName(branch);
-      const value = read(branch, from, form);
-      return name === 'null' ? value : `{${JSON.stringify(name)}:${value}}`;
+      const value = read(branch, from, view);
+      const isPlain =
+        view !== 'encoded' && view.namesBranches !== true && soleBranch(defined) !== null;
+      return name === 'null' || isPlain ? value : `{${JSON.stringify(name)}:${value}}`;
     }
     case 'record': {
       let members = '';
       for (const { name, type: fieldType } of defined.fields) {
-        members += `${members === '' ? '' : ','}${JSON.stringify(name)}:${read(fieldType, from, form)}`;
+        members += `${members === '' ? '' : ','}${JSON.stringify(name)}:${read(fieldType, from, view)}`;
       }
       return `{${members}}`;
     }
@@ -215,34 +230,41 @@ function read(type: AvroType, from: DataReader, form: JsonForm): string {
 }
 
 /**
- * Returns the JSON text of a decoded `int`, `long`, `bytes` or `fixed` value. In the `readable` form, a value with a
+ * Returns the JSON text of a decoded `int`, `long`, `bytes` or `fixed` value. In the natural view, a value with a
  * logical type is printed as a date, a decimal and so on.
  */
-function valueText(type: AvroDefinition, value: number | bigint | Buffer, form: JsonForm): string {
-  const logical = form === 'readable' ? logicalTypeOf(type) : null;
-  const readable = logical?.format(typeof value === 'number' ? BigInt(value) : value) ?? null;
-  if (readable !== null) return readable;
+function valueText(type: AvroDefinition, value: number | bigint | Buffer, view: View): string {
+  const isEncoded =
+    view === 'encoded' || (view.hasNumericTimes === true && typeof value !== 'object');
+  const logical = isEncoded ? null : logicalTypeOf(type);
+  const natural = logical?.format(typeof value === 'number' ? BigInt(value) : value) ?? null;
+  if (natural !== null) return natural;
   return typeof value === 'object' ? JSON.stringify(value.toString('latin1')) : String(value);
 }
 
 /**
- * Reads the blocks of an Avro array or map up to the empty last block, and returns the items separated by commas. It
- * concatenates them, because `join` would copy each item once for every enclosing list.
+ * Returns the items of an array or map, separated by commas. It concatenates them, because `join` would copy each item
+ * once for every enclosing list.
  */
-function readBlocks(from: DataReader, readItem: () => string): string {
+function readItems(from: DataReader, readItem: () => string): string {
   let items = '';
+  readBlocks(from, () => {
+    items += `${items === '' ? '' : ','}${readItem()}`;
+  });
+  return items;
+}
+
+/** Reads the blocks of an array or map up to the empty last block. */
+export function readBlocks(from: DataReader, readItem: () => void): void {
   for (let count = Number(from.zigzag()); count !== 0; count = Number(from.zigzag())) {
     // A negative count is followed by the block's size in bytes.
     if (count < 0) from.zigzag();
     from.expectItems(Math.abs(count));
-    for (let left = Math.abs(count); left > 0; left--) {
-      items += `${items === '' ? '' : ','}${readItem()}`;
-    }
+    for (let left = Math.abs(count); left > 0; left--) readItem();
   }
-  return items;
 }
 
-function choose<Choice>(choices: readonly Choice[], from: DataReader, what: string): Choice {
+export function choose<Choice>(choices: readonly Choice[], from: DataReader, what: string): Choice {
   const choice = choices[from.length()];
   if (choice !== undefined) return choice;
   throw schemaMismatchError(`no such ${what}`);
@@ -270,10 +292,13 @@ function integerOf(json: Json, bits: number, path: string): bigint {
   throw unexpected(`a whole number of ${bits} bits`, json, path);
 }
 
-function numberOf(json: Json, path: string): number {
-  if (json instanceof JsonNumber) return json.value;
-  if (json === 'NaN' || json === 'Infinity' || json === '-Infinity') return Number(json);
-  throw unexpected('a number', json, path);
+/** `round` rounds a number to the precision of the type. A finite number must not become infinite by that. */
+function numberOf(json: Json, round: (value: number) => number, path: string): number {
+  const text = json instanceof JsonNumber ? json.text : json;
+  if (text === 'NaN' || text === 'Infinity' || text === '-Infinity') return Number(text);
+  if (!(json instanceof JsonNumber)) throw unexpected('a number', json, path);
+  if (Number.isFinite(round(json.value))) return json.value;
+  throw unexpected('a number in the range of the type', json, path);
 }
 
 function textOf(json: Json, path: string): string {
@@ -291,15 +316,4 @@ function bytesOf(json: Json, path: string): Buffer {
 function objectOf(json: Json, path: string): JsonObject {
   if (isJsonObject(json)) return json;
   throw unexpected('an object', json, path);
-}
-
-export function fieldPath(path: string, name: string): string {
-  return path === '' ? name : `${path}.${name}`;
-}
-
-export function unexpected(expected: string, found: Json, path: string): InvalidRecordError {
-  const text = printJson(found);
-  const shown = excerpt(text, SHOWN_CHARS_MAX);
-  const place = path === '' ? '' : `${path}: `;
-  return new InvalidRecordError(`${place}expected ${expected}, found ${shown}`);
 }

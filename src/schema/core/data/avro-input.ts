@@ -1,18 +1,34 @@
-/** Turns the JSON that a person writes into Avro's JSON encoding: applies field defaults and parses readable logical types. */
+/** Converts natural input to Avro's JSON encoding: applies field defaults, selects branches and parses logical types. */
 
-import { isJsonObject, type Json, type JsonObject } from '../../../base/json/lossless-json.ts';
+import type { Json } from '../../../base/json/lossless-json.ts';
+import { toBuffer } from '../../../base/to-buffer.ts';
 import { isValidDefault } from '../avro/avro-default.ts';
 import {
+  type AvroDefinition,
+  type AvroField,
   type AvroRecord,
   type AvroType,
   type AvroUnion,
   branchName,
   definitionOf,
+  isNullable,
+  soleBranch,
 } from '../avro/avro-type.ts';
 import { InvalidRecordError } from '../parsed-schema.ts';
-import { fieldPath, unexpected } from './avro-data.ts';
-import { logicalTypeOf } from './avro-logical-types.ts';
-import type { WarningListener } from './codec.ts';
+import { branchForms, encodeAvro, kindMismatch } from './avro-data.ts';
+import { type LogicalType, logicalTypeOf } from './avro-logical-types.ts';
+import {
+  checkExact,
+  errorAt,
+  fieldPath,
+  type InputNode,
+  type InputObject,
+  type InputScalar,
+  inputNode,
+  isInputObject,
+  unexpected,
+} from './input-node.ts';
+import { NATURAL, type NaturalView } from './view.ts';
 
 /**
  * Limits on the values that field defaults expand to. A default may omit fields that have defaults of their own, so a
@@ -20,52 +36,51 @@ import type { WarningListener } from './codec.ts';
  */
 const DEFAULT_VALUES_MAX = 1_000_000;
 const DEFAULT_DEPTH_MAX = 500;
+/** Matches a control character other than white space. No text that people write has one. */
+const BINARY = /[^\P{Cc}\t\n\r]/u;
 
 /**
- * Returns the Avro JSON encoding of user input, with field defaults filled in and readable logical types converted. A
- * value that does not fit its type is returned unchanged, for the encoder to report.
+ * Returns the Avro JSON encoding of parsed JSON or of a JavaScript value. The encoder checks the primitive values.
  * @throws InvalidRecordError
  */
-export function completeAvro(type: AvroType, json: Json, onWarning?: WarningListener): Json {
-  return new Completion(onWarning).value(type, json, '');
+export function fromNatural(type: AvroType, value: unknown, view: NaturalView): Json {
+  return new Conversion(view).value(type, value, '');
 }
 
-class Completion {
-  private readonly onWarning: WarningListener | undefined;
+/** Returns the Avro JSON encoding of a field's default, which must exist. */
+export function encodedDefault(field: AvroField): Json {
+  return new Conversion(NATURAL).default(field.type, field.default, field.name);
+}
+
+class Conversion {
+  private readonly view: NaturalView;
   private defaultValues = 0;
   /** The nesting depth of the current value within a field default; 0 while the value comes from the user's input. */
   private defaultDepth = 0;
 
-  constructor(onWarning: WarningListener | undefined) {
-    this.onWarning = onWarning;
+  constructor(view: NaturalView) {
+    this.view = view;
   }
 
-  value(type: AvroType, json: Json, path: string): Json {
+  value(type: AvroType, value: unknown, path: string): Json {
     const defined = definitionOf(type);
-    if (defined.kind === 'union') return this.union(defined, json, path);
-    if (defined.kind === 'array' && Array.isArray(json)) {
-      return json.map((item, index) => this.member(defined.items, item, `${path}[${index}]`));
+    const node = inputNode(value, path);
+    if (defined.kind === 'union') return this.union(defined, node, path);
+    if (Array.isArray(node)) {
+      if (defined.kind !== 'array') throw kindMismatch(defined, node, path);
+      return Array.from(node, (item, at) => this.member(defined.items, item, `${path}[${at}]`));
     }
-    if (defined.kind === 'map' && isJsonObject(json)) {
-      return new Map(
-        [...json].map(([key, it]) => [key, this.member(defined.values, it, fieldPath(path, key))]),
-      );
+    if (!isInputObject(node)) return this.scalar(defined, node as InputScalar, path);
+    if (defined.kind === 'record') return this.record(defined, node, path);
+    if (defined.kind !== 'map') return this.logical(defined, node, path);
+    const entries = new Map<string, Json>();
+    for (const [key, item] of node) {
+      entries.set(key, this.member(defined.values, item, fieldPath(path, key)));
     }
-    if (defined.kind === 'record' && isJsonObject(json)) return this.record(defined, json, path);
-    const logical = logicalTypeOf(defined);
-    if (logical === null) return json;
-    const parsed = logical.parse(json);
-    if (parsed === undefined) throw unexpected(logical.expected, json, path);
-    const warning = this.defaultDepth === 0 ? logical.warningFor?.(json) : null;
-    if (warning) this.onWarning?.(path === '' ? warning : `${path}: ${warning}`);
-    return parsed;
+    return entries;
   }
 
-  private member(type: AvroType, json: Json, path: string): Json {
-    return this.defaultDepth === 0 ? this.value(type, json, path) : this.default(type, json, path);
-  }
-
-  private default(type: AvroType, json: Json, path: string): Json {
+  default(type: AvroType, json: unknown, path: string): Json {
     if (++this.defaultValues > DEFAULT_VALUES_MAX || ++this.defaultDepth > DEFAULT_DEPTH_MAX) {
       throw new InvalidRecordError('the defaults of the omitted fields are recursive or too large');
     }
@@ -74,32 +89,120 @@ class Completion {
     return value;
   }
 
-  private record({ fields }: AvroRecord, json: JsonObject, path: string): Json {
-    const members = new Map(json);
-    for (const { name, type, default: fallback } of fields) {
-      const given = json.get(name);
+  private member(type: AvroType, value: unknown, path: string): Json {
+    return this.defaultDepth > 0 ? this.default(type, value, path) : this.value(type, value, path);
+  }
+
+  private scalar(type: AvroDefinition, node: InputScalar, path: string): Json {
+    const isBinary = type.kind === 'bytes' || type.kind === 'fixed';
+    if (ArrayBuffer.isView(node)) {
+      if (isBinary) return toBuffer(node).toString('latin1');
+      throw kindMismatch(type, node, path);
+    }
+    if (isBinary || type.kind === 'long') checkExact(node, path);
+    const logical = logicalTypeOf(type);
+    if (logical === null) return node;
+    const isBytes = isBinary && typeof node === 'string' && this.holdsBytes(logical, node, path);
+    return isBytes ? node : this.logical(type, node, path);
+  }
+
+  /** Returns whether a string is the bytes of a logical type, and not its text. */
+  private holdsBytes(logical: LogicalType, text: string, path: string): boolean {
+    // A schema states its defaults in Avro's JSON encoding.
+    if (this.defaultDepth > 0) return true;
+    if (this.view.acceptsBinaryStrings === true && BINARY.test(text)) return true;
+    if (this.view.refusesQuotedDecimals !== true || logical.type.kind !== 'decimal') return false;
+    const problem = unexpected(logical.expected, text, path).message;
+    throw new InvalidRecordError(`${problem}: omit the quotes, or say what they mean with --view`);
+  }
+
+  private logical(type: AvroDefinition, node: InputNode, path: string): Json {
+    const logical = logicalTypeOf(type);
+    if (logical === null) throw kindMismatch(type, node, path);
+    const parsed = logical.parse(node);
+    if (parsed === undefined) throw unexpected(logical.expected, node, path);
+    return parsed;
+  }
+
+  private record(record: AvroRecord, input: InputObject, path: string): Json {
+    const members = new Map<string, Json>();
+    let knownCount = 0;
+    for (const { name, type, default: fallback } of record.fields) {
+      const given = input.get(name);
       const place = fieldPath(path, name);
-      if (given !== undefined) members.set(name, this.member(type, given, place));
-      else if (fallback !== undefined) members.set(name, this.default(type, fallback, place));
+      const isPresent = given !== undefined || input.has(name);
+      if (isPresent) knownCount++;
+      // An explicit `undefined` is null if the field allows that, and is otherwise an omitted field.
+      if (given !== undefined || (isPresent && isNullable(type))) {
+        members.set(name, this.member(type, given, place));
+      } else if (fallback !== undefined) members.set(name, this.default(type, fallback, place));
+      else throw new InvalidRecordError(`${place} is missing`);
+    }
+    for (const [name, value] of knownCount < input.size ? input : []) {
+      if (members.has(name) || value === undefined) continue;
+      const place = fieldPath(path, name);
+      throw new InvalidRecordError(`${place} is not a field of ${record.name.fullName}`);
     }
     return members;
   }
 
-  /**
-   * Completes a value of a union type. User input names its branch, as in `{"int": 1}`. A field default does not, so it
-   * takes the first branch that it fits.
-   */
-  private union({ branches }: AvroUnion, json: Json, path: string): Json {
-    if (json === null) return json;
+  private union(union: AvroUnion, node: InputNode, path: string): Json {
+    if (node === null) return node;
+    const [branch, value] = this.selectBranch(union, node, path);
+    return new Map([[branchName(branch), this.member(branch, value, path)]]);
+  }
+
+  /** Returns the branch of a value that is not null, and the value without an object that names the branch. */
+  private selectBranch(union: AvroUnion, node: InputNode, path: string): [AvroType, unknown] {
+    const { branches } = union;
     if (this.defaultDepth > 0) {
-      const branch = branches.find((it) => isValidDefault(it, json));
-      return branch === undefined
-        ? json
-        : new Map([[branchName(branch), this.member(branch, json, path)]]);
+      const first = branches.find((it) => isValidDefault(it, node as Json));
+      if (first !== undefined) return [first, node];
+      throw unexpected(branchForms(branches), node, path);
     }
-    if (!isJsonObject(json) || json.size !== 1) return json;
-    const [name, value] = [...json][0]!;
-    const branch = branches.find((it) => branchName(it) === name);
-    return branch === undefined ? json : new Map([[name, this.value(branch, value, path)]]);
+    const sole = soleBranch(union);
+    if (isInputObject(node) && node.size === 1) {
+      const [name, value] = [...node][0]!;
+      const named = branches.find((it) => it.kind !== 'null' && branchName(it) === name);
+      if (named !== undefined && (sole === null || this.isWrapper(sole, name, value, path))) {
+        return [named, value];
+      }
+    }
+    if (sole !== null) return [sole, node];
+    const fitting = branches.filter((it) => this.fits(definitionOf(it), node));
+    if (fitting.length === 1) return [fitting[0]!, node];
+    if (fitting.length === 0) throw unexpected(branchForms(branches), node, path);
+    throw errorAt(path, `the value fits several branches: write ${branchForms(fitting)}`);
+  }
+
+  /**
+   * Returns whether `{name: value}` names the only branch of a nullable type. It could also be a plain map with that
+   * key, or a plain record with that field. If both readings are possible, the view's own form applies.
+   */
+  private isWrapper(branch: AvroType, name: string, value: unknown, path: string): boolean {
+    const defined = definitionOf(branch);
+    let inner: AvroType | undefined;
+    if (defined.kind === 'map') inner = defined.values;
+    if (defined.kind === 'record') inner = defined.fields.find((it) => it.name === name)?.type;
+    if (inner === undefined) return true;
+    if (!isInputObject(inputNode(value, path))) return false;
+    const holdsObjects = ['record', 'map', 'union', 'fixed'].includes(definitionOf(inner).kind);
+    return !holdsObjects || this.view.namesBranches === true;
+  }
+
+  /** Returns whether a plain value can belong to a branch. It does not look into arrays and objects. */
+  private fits(branch: AvroDefinition, node: InputNode): boolean {
+    if (Array.isArray(node)) return branch.kind === 'array';
+    if (isInputObject(node) && (branch.kind === 'record' || branch.kind === 'map')) return true;
+    // A string that was meant as text or as a number must not end up as bytes because no other branch took it.
+    const isPlainBytes = /^(?:bytes|fixed)$/.test(branch.kind) && logicalTypeOf(branch) === null;
+    if (isPlainBytes && !ArrayBuffer.isView(node)) return false;
+    try {
+      encodeAvro(branch, this.value(branch, node, ''));
+      return true;
+    } catch (error) {
+      if (error instanceof InvalidRecordError) return false;
+      throw error;
+    }
   }
 }

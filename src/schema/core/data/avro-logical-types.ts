@@ -1,31 +1,28 @@
 /**
- * Avro's logical types in the form that people read: https://avro.apache.org/docs/1.12.0/specification/#logical-types
+ * Avro's logical types in the natural view: https://avro.apache.org/docs/1.12.0/specification/#logical-types
  *
- * A readable value can always be told from an encoded one (a decimal is a number instead of a string, a date a string instead of
- * a number), so input may have either. A value without a readable form, such as a date after the year 9999, stays encoded.
+ * A value without a natural form, such as a date after the year 9999, stays in Avro's JSON encoding.
  */
 
 import { type Json, JsonNumber } from '../../../base/json/lossless-json.ts';
 import type { AvroDefinition } from '../avro/avro-type.ts';
+import { formatUuid, isUuid } from '../uuid-text.ts';
+import { ByteWriter } from './byte-writer.ts';
+import { DataReader } from './data-reader.ts';
+import { type InputNode, inputNode, isInputObject } from './input-node.ts';
+import { ANY, type ValueType } from './value-type.ts';
 
 export type LogicalType = {
-  /** A description of the readable form, such as "a UUID", for error messages. */
+  /** A description of the natural form, such as "a UUID", for error messages. */
   readonly expected: string;
-  /**
-   * Formats a decoded integer or byte value as readable JSON text, such as a date string. Returns null if the value has
-   * no readable form.
-   */
+  readonly type: ValueType;
+  /** Formats a decoded integer or byte value as JSON text, such as a date string. Returns null if it has no natural form. */
   format(value: bigint | Buffer): string | null;
   /**
-   * Converts a readable value, such as a date string, to Avro's JSON encoding. Returns an already encoded value
-   * unchanged, and undefined for an invalid readable value.
+   * Converts a natural value to Avro's JSON encoding. Returns undefined if the value is invalid or would have to be
+   * rounded. A date or time may also be a number, but a string is never taken as bytes.
    */
-  parse(json: Json): Json | undefined;
-  /**
-   * Returns a warning if the input counts as already encoded but was probably meant as a readable value, such as the
-   * string "12.50" for a decimal. Returns null otherwise.
-   */
-  warningFor?(json: Json): string | null;
+  parse(input: InputNode): Json | undefined;
 };
 
 /**
@@ -34,26 +31,76 @@ export type LogicalType = {
  */
 const DECIMAL_DIGITS_MAX = 1000;
 const DECIMAL_BYTES_MAX = 416;
-const PLAIN_NUMBER = /^-?(?:0|[1-9]\d*)(?:\.\d+)?$/;
+const DECIMAL = /^(-?)(\d+)(?:\.(\d+))?(?:e([+-]?\d+))?$/i;
 const UUID_BYTES = 16;
+const DURATION_BYTES = 12;
+const DURATION_UNITS = ['months', 'days', 'milliseconds'];
 const DAY_MS = 86_400_000n;
-/** The range of timestamps that have a readable form, in epoch milliseconds: the years 0000 to 9999. */
+/** The range of timestamps that have a natural form, in epoch milliseconds: the years 0000 to 9999. */
 const [FIRST_MS, END_MS] = [-62_167_219_200_000n, 253_402_300_800_000n];
 const DATE_TIME = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?(Z|[+-]\d\d:\d\d)?$/;
 
 const UUID: LogicalType = {
   expected: 'a UUID',
+  type: { kind: 'uuid' },
+  format: (bytes) => `"${formatUuid(bytes as Buffer)}"`,
+  parse: (input) =>
+    typeof input === 'string' && isUuid(input)
+      ? Buffer.from(input.replaceAll('-', ''), 'hex').toString('latin1')
+      : undefined,
+};
+
+/** Three unsigned 32-bit integers in little-endian order. */
+const DURATION: LogicalType = {
+  expected: 'a duration such as {"months": 0, "days": 1, "milliseconds": 0}',
+  type: ANY,
   format: (bytes) =>
-    `"${(bytes as Buffer).toString('hex').replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-')}"`,
-  parse(json) {
-    if (typeof json !== 'string' || json.length === UUID_BYTES) return json;
-    if (!/^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/i.test(json)) return undefined;
-    return Buffer.from(json.replaceAll('-', ''), 'hex').toString('latin1');
+    `{${DURATION_UNITS.map((unit, at) => `"${unit}":${(bytes as Buffer).readUInt32LE(4 * at)}`)}}`,
+  parse(input) {
+    if (!isInputObject(input) || input.size !== DURATION_UNITS.length) return undefined;
+    const bytes = Buffer.alloc(DURATION_BYTES);
+    for (const [at, unit] of DURATION_UNITS.entries()) {
+      const count = inputNode(input.get(unit), unit);
+      if (!(count instanceof JsonNumber) || count.value >>> 0 !== count.value) return undefined;
+      bytes.writeUInt32LE(count.value, 4 * at);
+    }
+    return bytes.toString('latin1');
   },
+};
+
+/** A decimal whose values have their own scales: the unscaled value as `bytes`, and then the scale as an `int`. */
+const BIG_DECIMAL: LogicalType = {
+  expected: `a decimal of up to ${DECIMAL_DIGITS_MAX} digits`,
+  type: { kind: 'decimal', scale: 0 },
+  format(value) {
+    const from = new DataReader(value as Buffer);
+    const unscaled = from.sized();
+    const scale = Number(from.zigzag());
+    return Math.abs(scale) > DECIMAL_DIGITS_MAX ? null : formatDecimal(unscaled, scale);
+  },
+  parse(input) {
+    const parts = decimalParts(input);
+    if (parts === undefined || Math.abs(parts.scale) > DECIMAL_DIGITS_MAX) return undefined;
+    const bytes = decimalBytes(parts, DECIMAL_DIGITS_MAX, parts.scale, null);
+    if (bytes === undefined) return undefined;
+    const out = new ByteWriter();
+    out.sized(bytes);
+    out.zigzag(parts.scale);
+    return out.toBuffer().toString('latin1');
+  },
+};
+
+/** The specification treats an invalid decimal type as plain bytes. Its user expects a decimal, so numbers are refused. */
+const INVALID_DECIMAL: LogicalType = {
+  expected: `bytes, because the decimal type needs a precision from its scale to ${DECIMAL_DIGITS_MAX}`,
+  type: ANY,
+  format: () => null,
+  parse: (input) => (typeof input === 'string' && !/\d[.,]\d/.test(input) ? input : undefined),
 };
 
 const DATE = temporal(
   'a date such as "2026-01-31"',
+  { kind: 'date' },
   (days) => formatDateTime(days * DAY_MS, 3)?.slice(0, 10),
   (text) => {
     const ms = parseDateTime(`${text}T00:00:00`, 3, false);
@@ -74,91 +121,107 @@ const TEMPORAL_TYPES: ReadonlyMap<string, LogicalType> = new Map([
   ['long local-timestamp-nanos', timestamp(9, false)],
 ]);
 
+const logicalTypes: WeakMap<AvroDefinition, LogicalType | null> = new WeakMap();
+
 /**
- * Returns the converter for a type's logical type. Returns null if the type has no logical type, or an unknown or
- * invalid one, which the specification says to ignore.
+ * Returns the converter for a type's logical type. Returns null if the type has no logical type, or an unknown one,
+ * which the specification says to ignore. A UUID that is a `string` needs no converter.
  */
 export function logicalTypeOf(type: AvroDefinition): LogicalType | null {
-  if (type.kind === 'union') return null;
+  if (type.kind === 'union' || type.properties.size === 0) return null;
+  let logical = logicalTypes.get(type);
+  if (logical === undefined) {
+    logical = findLogicalType(type);
+    logicalTypes.set(type, logical);
+  }
+  return logical;
+}
+
+function findLogicalType(type: Exclude<AvroDefinition, { kind: 'union' }>): LogicalType | null {
   const name = type.properties.get('logicalType');
   if (typeof name !== 'string') return null;
   const sizeBytes = type.kind === 'fixed' ? type.sizeBytes : null;
   if (name === 'uuid') return sizeBytes === UUID_BYTES ? UUID : null;
+  if (name === 'duration') return sizeBytes === DURATION_BYTES ? DURATION : null;
+  if (name === 'big-decimal') return type.kind === 'bytes' ? BIG_DECIMAL : null;
   if (name !== 'decimal') return TEMPORAL_TYPES.get(`${type.kind} ${name}`) ?? null;
+  if (type.kind !== 'bytes' && type.kind !== 'fixed') return null;
   const [precision, scale] = ['precision', 'scale'].map((key) => {
     const value = type.properties.get(key) ?? new JsonNumber('0');
     return value instanceof JsonNumber && Number.isInteger(value.value) ? value.value : -1;
   }) as [number, number];
   const isValid =
     precision > 0 && precision <= DECIMAL_DIGITS_MAX && scale >= 0 && scale <= precision;
-  const isBytes = type.kind === 'bytes' || (sizeBytes !== null && sizeBytes <= DECIMAL_BYTES_MAX);
-  return isValid && isBytes ? decimal(precision, scale, sizeBytes) : null;
-}
-
-/** Returns Avro's `decimal` logical type. The bytes are the unscaled value in big-endian two's complement. */
-function decimal(precision: number, scale: number, fixedBytes: number | null): LogicalType {
+  if (!isValid || (sizeBytes ?? 0) > DECIMAL_BYTES_MAX) return INVALID_DECIMAL;
   return {
     expected: `a decimal with precision ${precision} and scale ${scale}`,
-    format(value) {
-      const bytes = value as Buffer;
-      if (bytes.length === 0 || bytes.length > DECIMAL_BYTES_MAX) return null;
-      const unscaled = BigInt.asIntN(bytes.length * 8, BigInt(`0x${bytes.toString('hex')}`));
-      const digits = String(unscaled < 0n ? -unscaled : unscaled).padStart(scale + 1, '0');
-      const text = scale === 0 ? digits : `${digits.slice(0, -scale)}.${digits.slice(-scale)}`;
-      return unscaled < 0n ? `-${text}` : text;
-    },
-    parse(json) {
-      if (!(json instanceof JsonNumber)) return json;
-      const unscaled = unscaledOf(json.text, precision, scale);
-      if (unscaled === undefined) return undefined;
-      let size = 1;
-      while (BigInt.asIntN(size * 8, unscaled) !== unscaled) size++;
-      if (size > (fixedBytes ?? size)) return undefined;
-      size = fixedBytes ?? size;
-      const hex = BigInt.asUintN(size * 8, unscaled)
-        .toString(16)
-        .padStart(size * 2, '0');
-      return Buffer.from(hex, 'hex').toString('latin1');
-    },
-    // Warns about a quoted number such as "12.50". It is not an error, because any string is valid as a decimal's
-    // bytes.
-    warningFor(json) {
-      if (typeof json !== 'string' || !PLAIN_NUMBER.test(json)) return null;
-      const value = this.format(Buffer.from(json, 'latin1'));
-      if (value === null) return null;
-      return `the string "${json}" holds the bytes of the decimal ${value}; for the number ${json}, omit the quotes`;
+    type: { kind: 'decimal', scale },
+    format: (bytes) => formatDecimal(bytes as Buffer, scale),
+    parse(input) {
+      const parts = decimalParts(input);
+      return parts && decimalBytes(parts, precision, scale, sizeBytes)?.toString('latin1');
     },
   };
 }
 
-/**
- * Returns the unscaled value of a decimal number, or undefined if it would have to be rounded or has too many digits.
- */
-function unscaledOf(text: string, precision: number, scale: number): bigint | undefined {
-  const [, sign, whole, fraction = '', exponent = '0'] = /^(-?)(\d+)(?:\.(\d+))?(?:e(.+))?$/i.exec(
-    text,
-  )!;
+/** Formats a decimal from the bytes of its unscaled value, which are in big-endian two's complement. */
+function formatDecimal(bytes: Buffer, scale: number): string | null {
+  if (bytes.length === 0 || bytes.length > DECIMAL_BYTES_MAX) return null;
+  const unscaled = BigInt.asIntN(bytes.length * 8, BigInt(`0x${bytes.toString('hex')}`));
+  if (scale <= 0) return scale === 0 ? String(unscaled) : `${unscaled}e${-scale}`;
+  const digits = String(unscaled < 0n ? -unscaled : unscaled).padStart(scale + 1, '0');
+  return `${unscaled < 0n ? '-' : ''}${digits.slice(0, -scale)}.${digits.slice(-scale)}`;
+}
+
+/** A decimal as it is written. `digits` has no leading zeros, and `scale` of them follow the decimal point. */
+type DecimalParts = { readonly sign: string; readonly digits: string; readonly scale: number };
+
+function decimalParts(input: InputNode): DecimalParts | undefined {
+  const text = input instanceof JsonNumber ? input.text : input;
+  const found = typeof text === 'string' ? DECIMAL.exec(text) : null;
+  if (found === null) return undefined;
+  const [, sign = '', whole, fraction = '', exponent = '0'] = found;
   const digits = `${whole}${fraction}`.replace(/^0+/, '');
-  if (digits === '') return 0n;
-  const length = digits.length + scale + Number(exponent) - fraction.length;
+  return { sign, digits, scale: fraction.length - Number(exponent) };
+}
+
+/** Returns the bytes of the unscaled value, or undefined if it would have to be rounded or has too many digits. */
+function decimalBytes(
+  { sign, digits, scale: givenScale }: DecimalParts,
+  precision: number,
+  scale: number,
+  fixedBytes: number | null,
+): Buffer | undefined {
+  const length = digits === '' ? 1 : digits.length + scale - givenScale;
   if (length < 1 || length > precision || /[1-9]/.test(digits.slice(length))) return undefined;
-  return BigInt(`${sign}${digits.slice(0, length).padEnd(length, '0')}`);
+  const unscaled = BigInt(`${sign}${digits.slice(0, length).padEnd(length, '0')}`);
+  let size = fixedBytes ?? 1;
+  while (BigInt.asIntN(size * 8, unscaled) !== unscaled) size++;
+  if (size > (fixedBytes ?? size)) return undefined;
+  return Buffer.from(
+    BigInt.asUintN(size * 8, unscaled)
+      .toString(16)
+      .padStart(size * 2, '0'),
+    'hex',
+  );
 }
 
 function temporal(
   expected: string,
+  type: ValueType,
   format: (value: bigint) => string | undefined,
   parse: (text: string) => bigint | undefined,
 ): LogicalType {
   return {
     expected,
+    type,
     format(value) {
       const text = format(value as bigint);
       return text === undefined ? null : `"${text}"`;
     },
-    parse(json) {
-      if (typeof json !== 'string') return json;
-      const value = parse(json);
+    parse(input) {
+      if (input instanceof JsonNumber) return input;
+      const value = typeof input === 'string' ? parse(input) : undefined;
       return value === undefined ? undefined : new JsonNumber(String(value));
     },
   };
@@ -168,6 +231,7 @@ function timeOfDay(digits: number): LogicalType {
   const start = '1970-01-01T';
   return temporal(
     `a time such as "23:59:00.${'0'.repeat(digits)}"`,
+    { kind: 'time' },
     (value) => {
       const text = formatDateTime(value, digits);
       return text?.startsWith(start) ? text.slice(start.length) : undefined;
@@ -180,6 +244,7 @@ function timestamp(digits: number, hasZone: boolean): LogicalType {
   const zone = hasZone ? 'Z' : '';
   return temporal(
     `a timestamp such as "2026-01-31T23:59:00.${'0'.repeat(digits)}${zone}"`,
+    { kind: 'timestamp', epochDigits: digits },
     (value) => formatDateTime(value, digits)?.concat(zone),
     (text) => parseDateTime(text, digits, hasZone),
   );

@@ -1,36 +1,36 @@
-/** The interface between JSON and record data that all schema types share. */
+/** The interface between values and record data that all schema types share. */
 import { type Json, parseJson } from '../../../base/json/lossless-json.ts';
 import { InvalidRecordError } from '../parsed-schema.ts';
+import type { ValueType } from './value-type.ts';
+import type { NaturalView, View } from './view.ts';
 
 /**
- * The JSON representation of record data.
- * - `encoded` (the default): the JSON encoding that the schema type specifies.
- * - `readable`: Avro logical types appear as decimals, dates and so on, and input may omit fields that have defaults.
+ * Converts between a payload, the bytes that follow the schema id in a record, and either JSON text or a JavaScript
+ * value. No method changes a value silently: each throws `InvalidRecordError` for data that does not fit the schema.
  */
-export type JsonForm = 'encoded' | 'readable';
-
-/** Receives a description of input that is valid, but probably not what its author means. */
-export type WarningListener = (warning: string) => void;
-
 export type DataCodec = {
   /** The name that RecordNameStrategy uses for the subject, or null if the schema has none. */
   readonly recordName: string | null;
+  /** Encodes JSON text. The default view is `encoded`. */
+  encode(json: string, view?: View): Buffer;
+  /** Returns JSON on one line, in which numbers keep all their digits. The default view is `encoded`. */
+  decode(payload: Buffer, view?: View): string;
+  /** Encodes a JavaScript value, which may contain `bigint`s, `Date`s, `Map`s and `Uint8Array`s. */
+  encodeValue(value: unknown, view: NaturalView): Buffer;
   /**
-   * Encodes JSON text as the bytes that follow the schema id in a record.
-   * @throws InvalidRecordError if the JSON does not match the schema.
+   * Returns a JavaScript value that has the shape of this codec's schema. An integer outside the safe range is a
+   * `bigint`, and an Avro decimal is a string.
+   *
+   * @param writer The codec of the schema that the payload was written with. It must have the same schema type.
    */
-  encode(json: string, form?: JsonForm, onWarning?: WarningListener): Buffer;
+  decodeValue(payload: Buffer, view: NaturalView, writer: DataCodec): unknown;
   /**
-   * Decodes the bytes that follow the schema id, and returns JSON on one line. Numbers keep all their digits.
-   * @throws InvalidRecordError if the bytes were written with another schema.
+   * Returns the name of the Protobuf message type that the payload contains. Returns null if it is the type that
+   * `encode` writes, or if the schema is not Protobuf.
    */
-  decode(bytes: Buffer, form?: JsonForm): string;
-  /**
-   * Returns the name of the Protobuf message type that the bytes contain. Returns null if it is the type that `encode`
-   * writes, or if the schema is not Protobuf.
-   * @throws InvalidRecordError
-   */
-  messageNameOf(bytes: Buffer): string | null;
+  messageNameOf(payload: Buffer): string | null;
+  /** Describes what `encode` writes, or else the given payload. The two differ only in a Protobuf message's type. */
+  valueType(payload?: Buffer): ValueType;
 };
 
 export function schemaMismatchError(problem: string): InvalidRecordError {
@@ -46,5 +46,15 @@ export function parseData(json: string): Json {
     return parseJson(json);
   } catch (error) {
     throw new InvalidRecordError((error as Error).message);
+  }
+}
+
+/** Calls `convert`, and reports a stack overflow, which a cycle or a linked list of a million records causes. */
+export function withNestingLimit<Result>(convert: () => Result): Result {
+  try {
+    return convert();
+  } catch (error) {
+    if (error instanceof RangeError) throw new InvalidRecordError('the value is nested too deeply');
+    throw error;
   }
 }

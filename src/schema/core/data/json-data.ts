@@ -1,31 +1,38 @@
 /** The data of a JSON Schema is JSON text. It is stored as written, with every digit of its numbers. */
+import { parseWithBigInts, stringifyExactly } from '../../../base/json/exact-json.ts';
 import { compactJson } from '../../../base/json/json-members.ts';
 import { isJsonObject } from '../../../base/json/lossless-json.ts';
 import { compileJsonValidator, type JsonValidator } from '../json/validation/json-validator.ts';
 import { InvalidRecordError, type NamedSchema } from '../parsed-schema.ts';
 import { parseSchemaJson } from '../schema-json.ts';
 import type { DataCodec } from './codec.ts';
+import { errorAt } from './input-node.ts';
+import { describeJsonSchema } from './json-value-type.ts';
 
 export function openJsonCodec(text: string, references: readonly NamedSchema[]): DataCodec {
   const schema = parseSchemaJson(text);
   const title = isJsonObject(schema) ? schema.get('title') : undefined;
   // The validator is compiled lazily, because only encoding needs it.
   let validate: JsonValidator | null = null;
+  const encode = (json: string): Buffer => {
+    validate ??= compile(text, references);
+    const data = withoutBom(json);
+    const problem = validate(parse(data), data.length);
+    if (problem !== null) throw new InvalidRecordError(problem);
+    return Buffer.from(compactJson(data));
+  };
   return {
     recordName: typeof title === 'string' ? title : null,
-    encode(json) {
-      validate ??= compile(text, references);
-      const data = withoutBom(json);
-      const problem = validate(parse(data), data.length);
-      if (problem !== null) throw new InvalidRecordError(problem);
-      return Buffer.from(compactJson(data));
-    },
+    encode,
+    encodeValue: (value) => encode(stringify(value)),
+    decodeValue: (bytes) => parse(withoutBom(bytes.toString('utf8')), parseWithBigInts),
     decode(bytes) {
       const data = withoutBom(bytes.toString('utf8'));
       parse(data);
       return compactJson(data);
     },
     messageNameOf: () => null,
+    valueType: () => describeJsonSchema(schema, references),
   };
 }
 
@@ -47,9 +54,25 @@ function withoutBom(json: string): string {
   return json.startsWith('\ufeff') ? json.slice(1) : json;
 }
 
-function parse(json: string): unknown {
+/** Returns a value as JSON. It refuses what `JSON.stringify` would turn into `null` or `{}`. */
+function stringify(value: unknown): string {
+  const check = (name: string, member: unknown): unknown => {
+    const tag = Object.prototype.toString.call(member);
+    if (tag === '[object Map]') return Object.fromEntries(member as Map<string, unknown>);
+    if (tag === '[object Set]') throw errorAt(name, 'JSON cannot represent a Set');
+    if (typeof member !== 'number' || Number.isFinite(member)) return member;
+    throw errorAt(name, `JSON cannot represent ${member}`);
+  };
   try {
-    return JSON.parse(json);
+    return stringifyExactly(value, check) ?? 'null';
+  } catch (error) {
+    throw new InvalidRecordError((error as Error).message);
+  }
+}
+
+function parse(json: string, read: (json: string) => unknown = JSON.parse): unknown {
+  try {
+    return read(json);
   } catch (error) {
     throw new InvalidRecordError(`Invalid JSON: ${(error as Error).message}`);
   }

@@ -60,6 +60,8 @@ class Schema:
     """The full name of the Protobuf message. The default is the first message."""
     references: Sequence[Mapping[str, object]] | None = None
     """Each has a ``name``, ``subject`` and ``version``, as in the registry's REST API."""
+    view: Literal["natural", "branches"] | None = None
+    """With ``natural``, a nullable Avro field is read as its plain value, and not as ``{"string": "x"}``."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -128,7 +130,11 @@ def _schema_body(schema: Schema | None) -> dict[str, object] | None:
     if schema is None:
         return None
     return without_none(
-        schema=schema.definition, type=schema.type, message=schema.message, references=schema.references
+        schema=schema.definition,
+        type=schema.type,
+        message=schema.message,
+        references=schema.references,
+        view=schema.view,
     )
 
 

@@ -1,5 +1,5 @@
 /** Internal topics that move records to the task that owns their key. */
-import type { InternalCodec } from '../codec.ts';
+import { type InternalCodec, storedKeyCodec } from '../codec.ts';
 import { TopologyError } from '../errors.ts';
 import type { Operator } from '../operators/operator.ts';
 import { type Partitioner, passThrough, type SinkOptions, sink } from '../operators/stateless.ts';
@@ -25,14 +25,16 @@ export function addInternalTopic(
   parents: readonly Node[],
   spec: InternalTopicSpec,
 ): Node {
-  const { topic, keyCodec, valueCodec, partitions, onError } = spec;
+  const { topic, partitions, onError } = spec;
+  const keyCodec = storedKeyCodec(spec.keyCodec);
+  const valueCodec = spec.valueCodec.stored ?? spec.valueCodec;
   if (graph.repartitionByTopic.has(topic)) {
     throw new TopologyError(`two steps need the internal topic "${topic}": rename one of them`);
   }
   const writer = graph.add({
     name: spec.sinkName,
     parents,
-    operator: sink(spec),
+    operator: sink({ ...spec, valueCodec }),
     sinkTopic: topic,
     onError,
   });

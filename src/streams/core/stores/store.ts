@@ -8,7 +8,7 @@
 import { messageOf } from '../../../base/error-message.ts';
 import { type ByteString, fromByteString, int64At, int64Bytes, successor } from '../byte-string.ts';
 import { decodeBytes, type InternalCodec, type Windowed } from '../codec.ts';
-import { StreamsError } from '../errors.ts';
+import { CodecNotReadyError, StreamsError } from '../errors.ts';
 import {
   copyHeaders,
   type Header,
@@ -159,6 +159,7 @@ export abstract class Store {
     try {
       return decodeBytes(codec, bytes);
     } catch (cause) {
+      if (cause instanceof CodecNotReadyError) throw cause;
       throw new StreamsError(
         `store "${this.host.name}" holds data that its codec cannot decode: ${messageOf(cause)}`,
         { cause },

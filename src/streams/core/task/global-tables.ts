@@ -40,7 +40,7 @@ export function applyGlobalRecord(
     // Re-encode the key with the codec that lookups use, because the producer's bytes may differ slightly.
     const [keyBytes, bytes] = [
       encodeBytes(source.keyCodec, key),
-      encodeNullable(source.valueCodec, value),
+      encodeNullable(source.valueCodec.stored ?? source.valueCodec, value),
     ];
     state.storeByPlan.get(table.store)!.restore(keyBytes, bytes, timestamp);
     return null;

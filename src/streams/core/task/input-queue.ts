@@ -3,7 +3,20 @@
  * queue.
  */
 import { RingQueue } from '../../../base/collections/ring-queue.ts';
-import { type InputRecord, type Message, NO_TIME, newMessage, type Origin } from '../message.ts';
+import {
+  type RecordPart,
+  SCHEMA_ID_HEADERS,
+  schemaHeader,
+} from '../../../schema/core/schema-id.ts';
+import type { InternalCodec } from '../codec.ts';
+import {
+  type Header,
+  type InputRecord,
+  type Message,
+  NO_TIME,
+  newMessage,
+  type Origin,
+} from '../message.ts';
 import type { SourceTopic } from '../plan/graph.ts';
 
 /** The result of one fetch. */
@@ -98,14 +111,35 @@ export class InputQueue {
 }
 
 export function decodeRecord(source: SourceTopic, record: InputRecord): Message {
-  const key = record.key === null ? null : source.keyCodec.decode(record.key);
-  const value = record.value === null ? null : (source.valueCodec.decode(record.value) ?? null);
+  const key = decodePart(source.keyCodec, record, 'key');
+  const value = decodePart(source.valueCodec, record, 'value') ?? null;
   if (value === null && !source.acceptsNullValues) {
     throw new TypeError("the value is null, and the topic's value codec is not nullable()");
   }
   const { extractTimestamp } = source;
   const timestamp = extractTimestamp ? extractTimestamp(value, key, record) : record.timestamp;
-  return newMessage(key, value, requireTimestamp(timestamp), record.headers);
+  return newMessage(key, value, requireTimestamp(timestamp), headersToForward(source, record));
+}
+
+function decodePart(codec: InternalCodec, record: InputRecord, part: RecordPart): unknown {
+  const bytes = record[part];
+  if (bytes === null) return null;
+  const header = codec.decodeWithHeader && schemaHeader(record.headers, part);
+  return header ? codec.decodeWithHeader!(bytes, header) : codec.decode(bytes);
+}
+
+/** Drops the headers that named the schemas of the input. Readers of the output would decode it with those schemas. */
+function headersToForward(
+  { keyCodec, valueCodec }: SourceTopic,
+  { headers }: InputRecord,
+): readonly Header[] {
+  if (headers.length === 0 || !(keyCodec.decodeWithHeader ?? valueCodec.decodeWithHeader))
+    return headers;
+  return headers.filter(
+    ({ key }) =>
+      !(keyCodec.decodeWithHeader && key === SCHEMA_ID_HEADERS.key) &&
+      !(valueCodec.decodeWithHeader && key === SCHEMA_ID_HEADERS.value),
+  );
 }
 
 export function requireTimestamp(timestamp: number): number {

@@ -105,7 +105,8 @@ export class TaskState implements UsageCounter {
   }
 
   private open(plan: StorePlan, topic: string | null, partition: number): Store {
-    const { name, keyCodec, valueCodec } = plan;
+    const { name, keyCodec } = plan;
+    const valueCodec = plan.valueCodec.stored ?? plan.valueCodec;
     const host: StoreHost = {
       ...{ name, keyCodec, valueCodec },
       table: (suffix) => this.table(`${name}/${suffix}`),

@@ -36,8 +36,7 @@ async function roundTrip(
 }
 
 const textOf = ({ schema, value }: Data) => literalText(schema, value);
-const latest = async (subject: string) =>
-  (await registry.load(`/subjects/${subject}/versions/latest`)).stored.schema;
+const latest = async (subject: string) => (await registry.versionOf(subject, 'latest')).schema;
 
 describe.each(['Avro', 'Protobuf', 'JsonSchema'])('%sConverter', (name) => {
   it('reads every type that it writes, and can write what it has read', async () => {

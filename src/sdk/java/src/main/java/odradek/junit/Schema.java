@@ -33,6 +33,12 @@ public final class Schema {
         return this;
     }
 
+    /** Reads a nullable Avro field as its plain value, and not as a map that names its type. */
+    public Schema natural() {
+        body.addProperty("view", "natural");
+        return this;
+    }
+
     /** Adds a reference to a registered schema. */
     public Schema reference(String name, String subject, int version) {
         references.add(Json.GSON.toJsonTree(Map.of("name", name, "subject", subject, "version", version)));

@@ -1,6 +1,7 @@
 /** Avro data as people read and write it: logical types and field defaults. */
 import { describe, expect, it } from 'vitest';
 import { openDataCodec } from '../../../src/schema/core/data/data-codec.ts';
+import { NATURAL } from '../../../src/schema/core/data/view.ts';
 
 const record = (name: string, ...fields: object[]) => ({ type: 'record', name, fields });
 const open = (schema: object) => openDataCodec('AVRO', JSON.stringify(schema), []);
@@ -16,7 +17,7 @@ describe('logical types', () => {
     [PRICE, '"\\u0000"', '0.00'],
     [{ ...PRICE, type: 'fixed', name: 'F', size: 3 }, '"ÿÿÿ"', '-0.01'],
     [{ ...PRICE, precision: 38, scale: undefined }, '"AAAAAAAAA"', '1203740476025595838785'],
-    [['null', PRICE], '{"bytes":"09"}', '{"bytes":123.45}'],
+    [['null', PRICE], '{"bytes":"09"}', '123.45'],
     [{ type: 'map', values: { type: 'array', items: PRICE } }, '{"k":["09"]}', '{"k":[123.45]}'],
     [UUID, '"0123456789abcdef"', '"30313233-3435-3637-3839-616263646566"'],
     [logical('int', 'date'), '19782', '"2024-02-29"'],
@@ -27,24 +28,32 @@ describe('logical types', () => {
     [logical('long', 'timestamp-micros'), '-1', '"1969-12-31T23:59:59.999999Z"'],
     [logical('long', 'timestamp-nanos'), '9223372036854775807', '"2262-04-11T23:47:16.854775807Z"'],
     [logical('long', 'local-timestamp-millis'), '946728000000', '"2000-01-01T12:00:00.000"'],
-    // These have no readable form.
+    [logical('long', 'local-timestamp-micros'), '1', '"1970-01-01T00:00:00.000001"'],
+    [logical('long', 'local-timestamp-nanos'), '1', '"1970-01-01T00:00:00.000000001"'],
+    [logical('bytes', 'big-decimal'), '"\\u000409\\u0006"', '12.345'],
+    [
+      { type: 'fixed', name: 'D', size: 12, logicalType: 'duration' },
+      JSON.stringify('\x01\0\0\0\x02\0\0\0ÿÿÿÿ'),
+      '{"months":1,"days":2,"milliseconds":4294967295}',
+    ],
+    // These have no natural form.
     [logical('long', 'timestamp-millis'), '9223372036854775807', '9223372036854775807'],
     [logical('int', 'time-millis'), '86400000', '86400000'],
     [logical('long', 'date'), '1', '1'],
     [{ ...PRICE, scale: 6 }, '"09"', '"09"'],
-    [PRICE, '""', '""'],
-  ])('%j shows %s as %s, and accepts both', (type, encoded, readable) => {
+  ])('%j shows %s as %s, and reads that back', (type, encoded, readable) => {
     const codec = withField(type);
     const bytes = codec.encode(`{"a":${encoded}}`);
     expect(codec.decode(bytes)).toBe(`{"a":${encoded}}`);
-    expect(codec.decode(bytes, 'readable')).toBe(`{"a":${readable}}`);
-    expect(codec.encode(`{"a":${readable}}`, 'readable')).toEqual(bytes);
-    expect(codec.encode(`{"a":${encoded}}`, 'readable')).toEqual(bytes);
+    expect(codec.decode(bytes, NATURAL)).toBe(`{"a":${readable}}`);
+    expect(codec.encode(`{"a":${readable}}`, NATURAL)).toEqual(bytes);
   });
 
   it.each<[object, string, string]>([
     [PRICE, '1.2e2', '120.00'],
     [PRICE, '1.500', '1.50'],
+    [PRICE, '"19.99"', '19.99'],
+    [logical('int', 'date'), '1', '"1970-01-02"'],
     [
       logical('long', 'timestamp-millis'),
       '"2000-01-01T12:00:00+02:00"',
@@ -52,32 +61,60 @@ describe('logical types', () => {
     ],
   ])('%j as a whole schema accepts %s for %s', (type, given, shown) => {
     const codec = open(type);
-    expect(codec.decode(codec.encode(given, 'readable'), 'readable')).toBe(shown);
+    expect(codec.decode(codec.encode(given, NATURAL), NATURAL)).toBe(shown);
   });
 
   it.each<[object, string, string]>([
     [PRICE, '0.001', 'a decimal with precision 5 and scale 2'],
     [PRICE, '1000', 'a decimal'],
     [PRICE, '1e999999999', 'a decimal'],
+    [PRICE, '"$3.00"', 'a decimal'],
+    [PRICE, '"\\u0007Ï"', 'a decimal'],
+    [PRICE, '""', 'a decimal'],
+    [
+      { ...PRICE, precision: undefined },
+      '"19.99"',
+      'bytes, because the decimal type needs a precision',
+    ],
+    [{ type: 'float' }, '1e39', 'a number in the range of the type'],
+    [{ type: 'string' }, '"\\ud800"', 'a string without lone surrogates'],
+    [UUID, '"0123456789abcdef"', 'a UUID'],
     [UUID, '"abc"', 'a UUID'],
     [logical('int', 'date'), '"2026-02-30"', 'a date'],
     [logical('long', 'timestamp-millis'), '"2026-01-01T00:00:00"', 'a timestamp'],
     [logical('long', 'timestamp-millis'), '"2026-01-01T00:00:00.0001Z"', 'a timestamp'],
   ])('%j rejects %s', (type, json, expected) => {
-    expect(() => withField(type).encode(`{"a":${json}}`, 'readable')).toThrow(
+    expect(() => withField(type).encode(`{"a":${json}}`, NATURAL)).toThrow(
       `a: expected ${expected}`,
     );
   });
 
-  it('warns about a number in quotes, which is the encoding of another decimal', () => {
+  it("reads a default in Avro's JSON encoding, in which a string is bytes", () => {
     const codec = open(record('R', { name: 'a', type: PRICE, default: '0' }));
-    const warnings: string[] = [];
-    for (const json of ['{"a":"12.50"}', '{"a":12.50}', '{"a":"09"}', '{}']) {
-      codec.encode(json, 'readable', (warning) => warnings.push(warning));
-    }
-    expect(warnings).toEqual([
-      'a: the string "12.50" holds the bytes of the decimal 2112952865.76; for the number 12.50, omit the quotes',
-    ]);
+    expect(codec.decode(codec.encode('{}', NATURAL), NATURAL)).toBe('{"a":0.48}');
+  });
+});
+
+describe('unions', () => {
+  const nested = { type: 'map', values: { type: 'map', values: 'int' } };
+
+  it.each<[unknown, string, string]>([
+    [['null', 'string'], '"hot"', '{"string":"hot"}'],
+    [['null', 'string'], '{"string":"hot"}', '{"string":"hot"}'],
+    [['null', { type: 'map', values: 'int' }], '{"map":1}', '{"map":{"map":1}}'],
+    [['null', { type: 'map', values: 'int' }], '{"map":{"map":1}}', '{"map":{"map":1}}'],
+    [['null', nested], '{"map":{}}', '{"map":{"map":{}}}'],
+    [['int', 'string', 'bytes'], '"7"', '{"string":"7"}'],
+    [['int', 'long'], '4294967296', '{"long":4294967296}'],
+  ])('%j takes %s as %s', (type, given, encoded) => {
+    const codec = withField(type);
+    expect(codec.decode(codec.encode(`{"a":${given}}`, NATURAL))).toBe(`{"a":${encoded}}`);
+  });
+
+  it('does not guess between two branches that fit', () => {
+    expect(() => withField(['float', 'long']).encode('{"a":16777217}', NATURAL)).toThrow(
+      'a: the value fits several branches: write {"float": …} or {"long": …}',
+    );
   });
 });
 
@@ -91,7 +128,7 @@ describe('field defaults', () => {
       { name: 'to', type: { type: 'array', items: address }, default: [{}, { city: null }] },
     ),
   );
-  const written = (json: string): string => codec.decode(codec.encode(json, 'readable'));
+  const written = (json: string): string => codec.decode(codec.encode(json, NATURAL));
 
   it('Avro field defaults apply at every nesting level', () => {
     expect(written('{"id":1}')).toBe(
@@ -113,6 +150,6 @@ describe('field defaults', () => {
 
   it('rejects Avro field defaults that expand without end', () => {
     const endless = open(record('Node', { name: 'next', type: 'Node', default: {} }));
-    expect(() => endless.encode('{}', 'readable')).toThrow('recursive or too large');
+    expect(() => endless.encode('{}', NATURAL)).toThrow('recursive or too large');
   });
 });

@@ -1,0 +1,43 @@
+/** The operations of a schema registry that serialization needs. */
+import { UserError } from '../base/user-error.ts';
+import type { StoredSchema } from './core/registered-schema.ts';
+import type { SchemaId } from './core/schema-id.ts';
+
+export type SubjectVersion = { readonly subject: string; readonly version: number };
+
+export type SchemaVersion = StoredSchema & SubjectVersion & { readonly id: number };
+
+/** Each method rejects with a `UserError`, which is a `RegistryResponseError` if the registry refused the request. */
+export interface SchemaSource {
+  schemaOf(id: SchemaId): Promise<StoredSchema>;
+  /** Returns a version of a subject. With `includesDeleted`, it may be soft-deleted. */
+  versionOf(
+    subject: string,
+    version: number | 'latest',
+    includesDeleted?: boolean,
+  ): Promise<SchemaVersion>;
+  /** Returns the version under which a subject has this schema. */
+  lookUp(subject: string, schema: StoredSchema, normalizes?: boolean): Promise<SchemaVersion>;
+  /** Registers a schema unless the subject has it already, and returns its id. */
+  register(subject: string, schema: StoredSchema, normalizes?: boolean): Promise<number>;
+}
+
+/** The `error_code`s of Confluent's API for what does not exist. */
+export const NotFoundCode = { SUBJECT: 40401, VERSION: 40402, SCHEMA: 40403 } as const;
+
+/** An error response of the registry, with the registry's own message. */
+export class RegistryResponseError extends UserError {
+  readonly status: number;
+  /** The `error_code` of the response, such as 40401. */
+  readonly code: number | undefined;
+
+  constructor(message: string, status: number, code: number | undefined) {
+    super(message);
+    this.status = status;
+    this.code = code;
+  }
+}
+
+export function isSubjectMissing(error: unknown): boolean {
+  return error instanceof RegistryResponseError && error.code === NotFoundCode.SUBJECT;
+}

@@ -1,0 +1,108 @@
+/**
+ * The serde of all products: it finds the schemas with which records are written and read, in any registry.
+ *
+ * A `RegisteredSchema` converts data synchronously, so only finding one is asynchronous. A lookup by id returns a promise
+ * only while the schema is not cached, which keeps promises out of the loops that handle each record.
+ */
+import { ByteBoundedCache } from '../base/byte-bounded-cache.ts';
+import { nowMs } from '../platform/real-time.ts';
+import { InvalidSchemaError, type NamedSchema } from './core/parsed-schema.ts';
+import { RegisteredSchema, type StoredSchema } from './core/registered-schema.ts';
+import type { SchemaId } from './core/schema-id.ts';
+import { SchemaCache } from './schema-cache.ts';
+import { RegistryResponseError, type SchemaSource } from './schema-source.ts';
+
+/** The schema that a record names, or the reason why it cannot be used: the registry lacks it, or it is invalid. */
+export type WriterSchema = RegisteredSchema | string;
+
+type Missing = { readonly reason: string; readonly untilMs: number };
+
+/**
+ * Arbitrary bytes can look like any number of schema ids, so the ids that the registry lacks are cached too, apart from
+ * the schemas. They expire, because an instance of the registry may have been behind its leader.
+ */
+const MISSING_MS = 60_000;
+const MISSING_BYTES_MAX = 4 * 1024 * 1024;
+const MISSING_ENTRY_BYTES = 256;
+const ID_MAX = 2 ** 31 - 1;
+
+export class Serde<Source extends SchemaSource = SchemaSource> {
+  readonly source: Source;
+  private readonly schemas: SchemaCache<RegisteredSchema>;
+  private readonly missing: ByteBoundedCache<SchemaId, Missing> = new ByteBoundedCache(
+    MISSING_BYTES_MAX,
+  );
+
+  /** @param schemas Serdes may share a cache if they use the same registry, and may read the same schemas. */
+  constructor(source: Source, schemas: SchemaCache<RegisteredSchema> = new SchemaCache()) {
+    this.source = source;
+    this.schemas = schemas;
+  }
+
+  /** Returns the schema with this id. Rejects like the source, also if there is none. */
+  byId(id: SchemaId): RegisteredSchema | Promise<RegisteredSchema> {
+    return this.schemas.get(id, async () =>
+      this.resolve(typeof id === 'number' ? id : null, await this.source.schemaOf(id)),
+    );
+  }
+
+  /** Returns a version of a subject. The result is not cached, because a subject can change. */
+  async byVersion(subject: string, version: number | 'latest'): Promise<RegisteredSchema> {
+    const found = await this.source.versionOf(subject, version);
+    return this.schemas.get(found.id, () => this.resolve(found.id, found));
+  }
+
+  /** Registers a schema unless the subject has it already. */
+  async register(subject: string, schema: StoredSchema): Promise<RegisteredSchema> {
+    return this.byId(await this.source.register(subject, schema));
+  }
+
+  /** Returns the schema that a record names. Rejects only if the registry fails, which is not the record's fault. */
+  writerOf(id: SchemaId): WriterSchema | Promise<WriterSchema> {
+    const known = this.cachedWriterOf(id);
+    const hasExpired =
+      typeof known === 'string' && (this.missing.get(id)?.untilMs ?? Infinity) <= nowMs();
+    if (known !== undefined && !hasExpired) return known;
+    return Promise.resolve(this.byId(id)).then(usable, (error: unknown) => {
+      if (!(error instanceof RegistryResponseError && error.status === 404)) throw error;
+      const reason = error.message;
+      this.missing.set(
+        id,
+        { reason, untilMs: nowMs() + MISSING_MS },
+        MISSING_ENTRY_BYTES + reason.length,
+      );
+      return reason;
+    });
+  }
+
+  /** Returns what `writerOf` has found, or undefined if it has to ask the registry. */
+  cachedWriterOf(id: SchemaId): WriterSchema | undefined {
+    const schema = this.schemas.peek(id);
+    if (schema !== undefined) return usable(schema);
+    return typeof id === 'number' && id > ID_MAX
+      ? 'no schema has such an id'
+      : this.missing.get(id)?.reason;
+  }
+
+  /** Loads the schemas that a schema references, including soft-deleted ones. */
+  private async resolve(id: number | null, stored: StoredSchema): Promise<RegisteredSchema> {
+    const references: NamedSchema[] = [];
+    const visited = new Set<string>();
+    const collect = async (schema: StoredSchema): Promise<void> => {
+      for (const { name, subject, version } of schema.references ?? []) {
+        if (visited.has(name)) continue;
+        visited.add(name);
+        const found = await this.source.versionOf(subject, version, true);
+        await collect(found);
+        references.push({ name, text: found.schema });
+      }
+    };
+    await collect(stored);
+    return new RegisteredSchema(id, stored, references);
+  }
+}
+
+function usable(schema: RegisteredSchema): WriterSchema {
+  const compiled = schema.compile();
+  return compiled instanceof InvalidSchemaError ? compiled.message : schema;
+}
