@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Installs the suites' dependencies from package registries, into the cache directory and git-ignored folders here.
 #
-#   prepare.sh STEP...    steps: system java python node confluent-javascript go rust examples flink protoc shells
+#   prepare.sh STEP...    steps: system java python node confluent-javascript go rust examples flink avro protoc shells
 #
 # A step returns quickly if its result is already in place.
 set -euo pipefail
@@ -128,6 +128,15 @@ flink() {
   cat "$sources"/* | cmp -s - "$kept/compiled" && return
   retry mvn -B -q -f "$sources/pom.xml" dependency:copy-dependencies -DoutputDirectory="$kept" >&2
   javac -Xlint:all,-processing,-classfile,-path -cp "$kept/*:$CLIENTS_CACHE/kafka-4.3.1/*" -d "$kept" "$sources/FlinkAvro.java"
+  cat "$sources"/* >"$kept/compiled"
+}
+
+# Installs Apache Avro's Java library.
+avro() {
+  local kept=$CLIENTS_CACHE/avro sources=$here/java/avro
+  cat "$sources"/* | cmp -s - "$kept/compiled" && return
+  retry mvn -B -q -f "$sources/pom.xml" dependency:copy-dependencies -DoutputDirectory="$kept" >&2
+  javac -Xlint:all,-processing,-classfile,-path -cp "$kept/*" -d "$kept" "$sources/AvroValues.java"
   cat "$sources"/* >"$kept/compiled"
 }
 

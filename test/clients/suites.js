@@ -31,6 +31,7 @@ import { runShareHandoverSuite } from './share-handover.js';
 import { runStreamsSuite } from './streams.js';
 import { runStreamsGroupsSuite } from './streams-groups.js';
 import { runTestingSuite } from './testing.js';
+import { runValuesSuite } from './values.js';
 
 const cache = (...path) => join(process.env['CLIENTS_CACHE'], ...path);
 const python = () => cache('python', 'bin', 'python');
@@ -352,6 +353,20 @@ const all = [
     needs: ['protoc'],
     targets: ['odradek'],
     run: (context) => runProtocSuite(context, cache('protoc')),
+  },
+  {
+    name: 'values',
+    needs: ['avro', 'protoc'],
+    targets: ['odradek'],
+    run: (context) =>
+      runValuesSuite(
+        context,
+        [
+          'java',
+          ['-XX:TieredStopAtLevel=1', '-cp', `${cache('avro')}:${cache('avro')}/*`, 'AvroValues'],
+        ],
+        `${cache('protoc')}/bin/python`,
+      ),
   },
   {
     name: 'rest',
