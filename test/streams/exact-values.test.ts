@@ -176,7 +176,7 @@ describe('json()', () => {
     const table = app
       .stream(topic('in', { value }))
       .groupBy(() => 'k', { key: text })
-      .reduce(reduce, { name: 'sum' });
+      .reduce(reduce as never, { name: 'sum' });
     const test = app.test();
     for (const input of inputs) {
       await test.crash();

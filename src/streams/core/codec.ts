@@ -79,6 +79,11 @@ export function isSameCodec(a: InternalCodec | undefined, b: InternalCodec | und
   return (a?.unwrapped ?? a) === (b?.unwrapped ?? b);
 }
 
+/** Returns the codec for the values of a store or an internal topic. */
+export function storedValueCodec(codec: InternalCodec): InternalCodec {
+  return codec.stored ?? codec;
+}
+
 /** Returns the codec for the keys of an internal topic. Their bytes select partitions, so only decoding may differ. */
 export function storedKeyCodec(codec: InternalCodec): InternalCodec {
   return codec.stored === undefined ? codec : { ...codec, decode: codec.stored.decode };
@@ -98,7 +103,10 @@ export function byteStringCodec<T>(
 }
 
 /** Returns a codec in the format of Java's `TimeWindowedSerde`: the key, then the window start. */
-export function timeWindowedCodec(inner: InternalCodec, endOf: (start: number) => number): InternalCodec {
+export function timeWindowedCodec(
+  inner: InternalCodec,
+  endOf: (start: number) => number,
+): InternalCodec {
   return windowedCodec(
     inner,
     8,

@@ -1,5 +1,10 @@
 /** The steps that aggregate grouped streams, cogroups and regrouped tables. */
-import { type InternalCodec, sessionWindowedCodec, timeWindowedCodec } from '../codec.ts';
+import {
+  type InternalCodec,
+  sessionWindowedCodec,
+  storedValueCodec,
+  timeWindowedCodec,
+} from '../codec.ts';
 import { TopologyError } from '../errors.ts';
 import {
   type Aggregation,
@@ -255,7 +260,7 @@ export function addTableAggregation(
       ? existing.source
       : addInternalTopic(graph, [grouped.node], {
           ...{ topic, sinkName, sourceName, keyCodec },
-          valueCodec: regroupedCodec(valueCodecOf(grouped)),
+          valueCodec: regroupedCodec(storedValueCodec(valueCodecOf(grouped))),
         });
   const codecs = {
     keyCodec: options.key ?? keyCodec,

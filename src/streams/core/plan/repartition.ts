@@ -1,5 +1,5 @@
 /** Internal topics that move records to the task that owns their key. */
-import { type InternalCodec, storedKeyCodec } from '../codec.ts';
+import { type InternalCodec, storedKeyCodec, storedValueCodec } from '../codec.ts';
 import { TopologyError } from '../errors.ts';
 import type { Operator } from '../operators/operator.ts';
 import { type Partitioner, passThrough, type SinkOptions, sink } from '../operators/stateless.ts';
@@ -27,7 +27,7 @@ export function addInternalTopic(
 ): Node {
   const { topic, partitions, onError } = spec;
   const keyCodec = storedKeyCodec(spec.keyCodec);
-  const valueCodec = spec.valueCodec.stored ?? spec.valueCodec;
+  const valueCodec = storedValueCodec(spec.valueCodec);
   if (graph.repartitionByTopic.has(topic)) {
     throw new TopologyError(`two steps need the internal topic "${topic}": rename one of them`);
   }

@@ -1,6 +1,12 @@
 /** The joins of a stream with a stream, a table or a global table. */
 import { fromByteString } from '../byte-string.ts';
-import { decodeBytes, encodeBytes, type InternalCodec, isSameCodec } from '../codec.ts';
+import {
+  decodeBytes,
+  encodeBytes,
+  type InternalCodec,
+  isSameCodec,
+  storedValueCodec,
+} from '../codec.ts';
 import { TopologyError } from '../errors.ts';
 import { type LookupJoin, lookupJoin } from '../operators/lookup-join.ts';
 import type { Callback, Combiner } from '../operators/operator.ts';
@@ -165,7 +171,10 @@ function planStreamJoin(
   const sizeMs = spec.beforeMs + spec.afterMs;
   const { settings } = spec;
   const keyCodec = keyCodecOf(left);
-  const [leftCodec, rightCodec] = [valueCodecOf(left), valueCodecOf(right)];
+  const [leftCodec, rightCodec] = [
+    storedValueCodec(valueCodecOf(left)),
+    storedValueCodec(valueCodecOf(right)),
+  ];
   const side = (name: string, valueCodec: InternalCodec): StreamJoin['left'] =>
     windowPlan(
       { name, keyCodec, valueCodec, settings },

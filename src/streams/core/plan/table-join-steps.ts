@@ -1,4 +1,5 @@
 /** The joins of two tables, by primary key and by foreign key. */
+import { storedValueCodec } from '../codec.ts';
 import {
   type ForeignKeyJoin,
   notifySubscribers,
@@ -145,7 +146,7 @@ export function addForeignKeyJoin(
   const responded = addInternalTopic(graph, responders, {
     ...names.responses,
     keyCodec: leftKeyCodec,
-    valueCodec: responseCodec(valueCodecOf(right)),
+    valueCodec: responseCodec(storedValueCodec(valueCodecOf(right))),
     partitionOf: (response) => (response as Response).partition,
   });
   const topics = graph.copartition(left.topics, [names.responses.topic]);

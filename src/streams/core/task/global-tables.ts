@@ -1,5 +1,5 @@
 /** The global tables of an instance. Their input topics serve as their changelogs. */
-import { encodeBytes, encodeNullable } from '../codec.ts';
+import { encodeBytes, encodeNullable, storedValueCodec } from '../codec.ts';
 import { RecordError, StreamsError } from '../errors.ts';
 import type { InputRecord } from '../message.ts';
 import type { GlobalTablePlan } from '../plan/graph.ts';
@@ -40,7 +40,7 @@ export function applyGlobalRecord(
     // Re-encode the key with the codec that lookups use, because the producer's bytes may differ slightly.
     const [keyBytes, bytes] = [
       encodeBytes(source.keyCodec, key),
-      encodeNullable(source.valueCodec.stored ?? source.valueCodec, value),
+      encodeNullable(storedValueCodec(source.valueCodec), value),
     ];
     state.storeByPlan.get(table.store)!.restore(keyBytes, bytes, timestamp);
     return null;

@@ -4,7 +4,9 @@
  * Writes stay uncommitted until `commit`, which the runtime calls after Kafka has committed them. Dropping this object
  * therefore rolls the stores back. A standby task has a `TaskState` but no `Task`.
  */
+
 import { fromByteString, toByteString } from '../byte-string.ts';
+import { storedValueCodec } from '../codec.ts';
 import {
   BY_KEY,
   type InputRecord,
@@ -106,7 +108,7 @@ export class TaskState implements UsageCounter {
 
   private open(plan: StorePlan, topic: string | null, partition: number): Store {
     const { name, keyCodec } = plan;
-    const valueCodec = plan.valueCodec.stored ?? plan.valueCodec;
+    const valueCodec = storedValueCodec(plan.valueCodec);
     const host: StoreHost = {
       ...{ name, keyCodec, valueCodec },
       table: (suffix) => this.table(`${name}/${suffix}`),
