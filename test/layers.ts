@@ -71,7 +71,15 @@ export const LAYERS: Record<string, readonly string[]> = {
   testing: [...SHARED, ...SCHEMAS, ...BROKER, 'services', 'connect/start', 'console', 'start'],
   cli: [
     ...[...SHARED, ...SCHEMAS, ...BROKER, 'services', 'start', 'testing'],
-    ...['connect/core', 'connect', 'connect/start', 'schema-registry/start', 'rest', 'rest/start'],
+    ...[
+      'connect/core',
+      'connect',
+      'connect/start',
+      'schema-registry/start',
+      'rest',
+      'rest/start',
+      'console',
+    ],
   ],
   // The entry points at the top of src/.
   '': [

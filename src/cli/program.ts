@@ -11,6 +11,7 @@ import { addCompletion } from './completion/completion-command.ts';
 import { addConnect } from './connect/connect-command.ts';
 import { addConnectors } from './connect/connectors-command.ts';
 import { addStatusAndStop } from './detached/detached-commands.ts';
+import { addConsole } from './console/console-command.ts';
 import { addGroups } from './groups/group-commands.ts';
 import { addPartitions } from './partitions/partition-commands.ts';
 import { addConsume, addProduce } from './records/record-commands.ts';
@@ -61,6 +62,7 @@ export function newProgram(name?: string): Command {
   addVerify(program);
   addTesting(program);
   addWhy(program);
+  addConsole(program);
   addRest(program);
   addConnect(program);
   addConnectors(program);

@@ -4,6 +4,7 @@ import { hostname } from 'node:os';
 import type { BrokerLogger } from '../base/logger.ts';
 import { UserError } from '../base/user-error.ts';
 import type { ClientOptions } from '../client/client.ts';
+import type { ServerCertificate } from '../http/fastify.ts';
 import type { ServerSettings } from '../http/service-server.ts';
 import { readUserText } from '../platform/files/user-file.ts';
 import { LazyPinoLogger, type LogLevel } from '../platform/process/pino-logger.ts';
@@ -43,22 +44,25 @@ export function resolveEndpoints(
   clientPrefix: string,
   defaultPort: number,
 ): ServiceEndpoints {
-  const { certificate, key } = args;
-  if ((certificate === undefined) !== (key === undefined)) {
-    throw new UserError('--certificate and --key must be specified together');
-  }
-  const server = readServerProperties(properties, clientPrefix, certificate !== undefined);
+  const certificate = readCertificate(args);
+  const server = readServerProperties(properties, clientPrefix, certificate !== null);
   const bootstrapServer = args.bootstrapServer ?? server.client.get('bootstrap.servers');
   return {
     host: args.host ?? server.host ?? (args.container ? '0.0.0.0' : '127.0.0.1'),
     port: args.port ?? server.port ?? defaultPort,
     advertisedHost: server.advertisedHost,
-    certificate:
-      certificate === undefined || key === undefined
-        ? server.certificate
-        : { cert: readUserText(certificate), key: readUserText(key) },
+    certificate: certificate ?? server.certificate,
     client: clientOptions({ ...args, bootstrapServer }, process.env, server.client),
   };
+}
+
+/** Reads the files of `--certificate` and `--key`. Returns null if neither is given. */
+export function readCertificate({ certificate, key }: ServiceArguments): ServerCertificate | null {
+  if (certificate === undefined && key === undefined) return null;
+  if (certificate === undefined || key === undefined) {
+    throw new UserError('--certificate and --key must be specified together');
+  }
+  return { cert: readUserText(certificate), key: readUserText(key) };
 }
 
 /**

@@ -1,6 +1,7 @@
 /** How an HTTP service reaches the brokers on behalf of its callers, and what the brokers' ACLs allow a caller to do. */
 
 import type { AclOperation } from '../protocol/acl.ts';
+import { securityProtocolOf } from '../protocol/config/endpoints.ts';
 import type { MetadataResponseTopic } from '../protocol/generated/metadata.ts';
 import { Admin } from './admin/admin.ts';
 import { optionsOfUser } from './broker-password-verifier.ts';
@@ -91,4 +92,12 @@ export async function isAuthorizedOnCluster(
 ): Promise<boolean> {
   const { clusterAuthorizedOperations } = await client.describeCluster(true);
   return includes(clusterAuthorizedOperations, operation);
+}
+
+/** Returns client options with a SASL security protocol, to which each caller's credentials are added later. */
+export function withSaslProtocol(options: ClientOptions): ClientOptions {
+  const properties = new Map(options.properties);
+  const isEncrypted = /SSL\s*$/i.test(properties.get('security.protocol') ?? '');
+  properties.set('security.protocol', securityProtocolOf(true, isEncrypted));
+  return { ...options, properties };
 }

@@ -4,13 +4,14 @@
  */
 import type { SchemaType } from '../schema/core/parsed-schema.ts';
 
-export { CONSOLE_CLIENT_ID } from '../broker/core/why/console-client.ts';
-
 /**
  * The routes below `/console/api/`. Topic and group names go in the query, because a browser would normalize `..` in a
  * path.
  */
 export const CONSOLE_ROUTES = [
+  'GET health',
+  'GET overview',
+  'GET findings',
   'GET topics',
   'POST topics',
   'GET topic',
@@ -25,17 +26,25 @@ export const CONSOLE_ROUTES = [
   'PATCH broker',
   'GET groups',
   'GET group',
+  'GET group/in-flight',
   'DELETE group',
   'POST group/offsets',
   'GET flow',
   'GET schemas',
   'GET schema',
   'GET schema/comparison',
+  'GET schema/sample',
   'POST schema/check',
   'POST schema',
   'DELETE schema',
   'GET connectors',
   'GET connector',
+  'POST connector',
+  'PUT connector',
+  'DELETE connector',
+  'GET connector/config',
+  'GET connector/plugins',
+  'POST connector/validation',
   'POST connector/action',
   'GET sheet',
   'POST sheet',
@@ -54,8 +63,11 @@ export type TopicSummary = {
   readonly records: number | null;
   /** The sum of all end offsets. It only grows, unless the topic is recreated. Null if a partition is unavailable. */
   readonly written: number | null;
-  /** The total size of the leader replicas. */
-  readonly sizeBytes: number;
+  /** The total size of the leader replicas. Null if a partition is unavailable, or the user may not read sizes. */
+  readonly sizeBytes: number | null;
+  /** The number of partitions without a leader, and of those with a replica outside the ISR. */
+  readonly offlineCount: number;
+  readonly underReplicatedCount: number;
 };
 
 export type TopicList = {
@@ -260,8 +272,10 @@ export type TopicProgress = {
   readonly partitions: number;
   /** The sum of the committed offsets. */
   readonly done: number;
-  /** The total lag. Null if the topic was deleted or a partition is unavailable. */
+  /** The total lag. Null if the topic was deleted, a partition is unavailable, or nothing is committed. */
   readonly lag: number | null;
+  /** Set if the group's members are assigned the topic, but have committed no offset in it. */
+  readonly isUncommitted?: boolean;
 };
 
 export type GroupSummary = {
@@ -439,12 +453,17 @@ export type NewSchema = {
 /** The reasons why a schema cannot be registered as the next version. Empty if it can. */
 export type SchemaCheck = { readonly problems: readonly string[] };
 
+/** A value that matches a subject's latest schema, as JSON. */
+export type SchemaSample = { readonly json: string };
+
 /** The state of a connector or a task, such as `RUNNING` or `FAILED`. */
 export type RunState = {
   readonly state: string;
   readonly worker: string;
   /** The error with its stack trace, or null if there has been no failure. */
   readonly trace: string | null;
+  /** The exceptions of the trace without their frames, the root cause first. */
+  readonly causes: readonly string[];
 };
 
 export type ConnectorSummary = RunState & {

@@ -20,11 +20,13 @@ import type {
 } from './api-types.ts';
 import { CLUSTER_TABLES } from './cluster-tables.ts';
 import * as configs from './configs.ts';
-import * as connectors from './connectors.ts';
+import * as connectorConfigs from './connect/connector-configs.ts';
+import * as connectors from './connect/connectors.ts';
 import type { ConsoleContext } from './console-host.ts';
 import * as flow from './flow.ts';
 import * as groupList from './group-list.ts';
 import * as groups from './groups.ts';
+import * as monitor from './monitor/monitor-api.ts';
 import * as records from './records/record-api.ts';
 import { bodyOf, integerOf, nameOf, pageOf } from './request-fields.ts';
 import * as schemas from './schemas/schema-api.ts';
@@ -38,6 +40,9 @@ type RouteHandler = (
 ) => Promise<unknown>;
 
 export const routeHandlers: { readonly [route in ConsoleRoute]: RouteHandler } = {
+  'GET health': monitor.readHealth,
+  'GET overview': monitor.readOverview,
+  'GET findings': monitor.listFindings,
   'GET topics': listTopics,
   'POST topics': createTopic,
   'GET topic': describeTopic,
@@ -52,6 +57,7 @@ export const routeHandlers: { readonly [route in ConsoleRoute]: RouteHandler } =
   'PATCH broker': changeBroker,
   'GET groups': listGroups,
   'GET group': describeGroup,
+  'GET group/in-flight': monitor.listInFlight,
   'DELETE group': deleteGroup,
   'POST group/offsets': resetGroup,
   'GET flow': readFlow,
@@ -61,11 +67,18 @@ export const routeHandlers: { readonly [route in ConsoleRoute]: RouteHandler } =
   'GET schemas': schemas.listSchemas,
   'GET schema': schemas.describeSubject,
   'GET schema/comparison': schemas.compareVersions,
+  'GET schema/sample': schemas.sampleOfSubject,
   'POST schema/check': schemas.checkSchema,
   'POST schema': schemas.registerSchema,
   'DELETE schema': schemas.deleteSchema,
   'GET connectors': connectors.listConnectors,
   'GET connector': connectors.describeConnector,
+  'POST connector': connectorConfigs.createConnector,
+  'PUT connector': connectorConfigs.changeConnector,
+  'DELETE connector': connectorConfigs.deleteConnector,
+  'GET connector/config': connectorConfigs.readConfig,
+  'GET connector/plugins': connectorConfigs.listPlugins,
+  'POST connector/validation': connectorConfigs.validateConfig,
   'POST connector/action': connectors.controlConnector,
 };
 

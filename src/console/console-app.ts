@@ -1,11 +1,10 @@
 /**
- * The console's HTTP API, which runs in a worker thread. `console-routes.ts` has already checked the origin and the
- * CSRF token of each request.
+ * The console's HTTP API, which runs in a worker thread if it is beside a broker. `console-routes.ts` has already
+ * checked the origin and the CSRF token of each request.
  */
 import type { FastifyInstance } from 'fastify';
 import type { BrokerLogger } from '../base/logger.ts';
 import { sendErrorsAsJson, userErrorsAsBadRequests } from '../broker/admin/json-errors.ts';
-import type { CallerAccess } from '../client/caller-authorization.ts';
 import { newApp, type Url } from '../http/fastify.ts';
 import { stringParam } from '../http/query.ts';
 import { CONSOLE_ROUTES, DOWNLOAD_PATH } from './api-types.ts';
@@ -15,26 +14,22 @@ import { PAGE_HEADERS } from './page-files.ts';
 import { Downloads } from './records/downloads.ts';
 import { attachedLogin } from './sessions.ts';
 import { StreamedBody } from './streamed-body.ts';
-import { UserClients } from './user-clients.ts';
-
-export type ConsoleSettings = {
-  readonly access: CallerAccess;
-  /** The URL of an external schema registry, from `odradek.console.registry`. Empty if that config is not set. */
-  readonly registryUrl: string;
-};
+import { type ConsoleSettings, UserClients } from './user-clients.ts';
 
 /** The maximum size of a request body. The largest bodies are records to produce. */
 const BODY_BYTES_MAX = 2 * 1024 * 1024;
 
 export async function openConsoleApp(
-  { access, registryUrl }: ConsoleSettings,
+  settings: ConsoleSettings,
   logger: BrokerLogger,
   host: ConsoleHost,
 ): Promise<FastifyInstance> {
-  const clients = new UserClients(access, registryUrl);
+  const onFailure = (stack: string | undefined): void =>
+    logger.error('the console failed', { stack });
+  const clients = new UserClients(settings, host, ({ stack }) => onFailure(stack));
   const context = { host, downloads: new Downloads() };
   const app = newApp({ bodyBytesMax: BODY_BYTES_MAX });
-  sendErrorsAsJson(app, (stack) => logger.error('the console failed', { stack }));
+  sendErrorsAsJson(app, onFailure);
   app.addHook('onClose', () => clients.close());
   for (const route of CONSOLE_ROUTES) {
     const [method = '', path = ''] = route.split(' ');
@@ -60,5 +55,7 @@ export async function openConsoleApp(
     return {};
   });
   await app.ready();
+  // Without a login, the charts can begin before the first visit.
+  if (settings.isStandalone && !settings.access.authenticates) void clients.of(null).monitor.read();
   return app;
 }

@@ -1,20 +1,17 @@
 /**
- * The console's routes on the admin server. The broker's thread serves the page's files, checks origins and tokens, and keeps
- * the sessions. It relays the API to the console's worker thread (`console-app.ts`).
+ * The console's outer routes, which serve the page's files, check origins and tokens, and keep the sessions. They relay
+ * the API to `console-app.ts`. On an admin server they run in the broker's thread, and the API in a worker thread.
  */
 import type { IncomingHttpHeaders } from 'node:http';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import { adminPolicy } from '../broker/admin/admin-policy.ts';
 import type { ExtraRoutes } from '../broker/admin/admin-server.ts';
 import { userErrorsAsBadRequests } from '../broker/admin/json-errors.ts';
-import type { ProcessView } from '../broker/inspect/process-view.ts';
 import type { CallerAccess, Login } from '../client/caller-authorization.ts';
 import type { LazyApp } from '../http/lazy-server.ts';
 import { BadRequestError } from '../http/query.ts';
 import { addRelayRoute } from '../http/relay-route.ts';
-import { guardRequest } from '../http/request-guard.ts';
+import { type GuardPolicy, guardRequest } from '../http/request-guard.ts';
 import { CONSOLE_ROUTES, DOWNLOAD_PATH, type NewLogin } from './api-types.ts';
-import type { LocalService } from './console-host.ts';
 import { PAGE_HEADERS, type PageFileName, readPageFile } from './page-files.ts';
 import { PageToken, TOKEN_HEADER } from './page-token.ts';
 import { bodyOf } from './request-fields.ts';
@@ -25,16 +22,13 @@ const FILES: readonly (readonly [path: string, name: PageFileName])[] = [
   ['/console/console.js', 'console.js'],
   ['/console/console.css', 'console.css'],
 ];
-const SERVICES: readonly LocalService[] = ['schema-registry', 'connect'];
+/** What the page may offer: the two services, the `/testing` routes, and the broker in this process. */
+const FEATURES = ['schema-registry', 'connect', 'testing', 'broker'] as const;
 const LOGIN_PATH = '/console/api/login';
 
 export type ConsoleOptions = {
-  readonly view: ProcessView;
-  readonly adminHost: string;
-  /** Whether the `/testing` routes are enabled. If so, the console shows its Testing page. */
-  readonly isTested: boolean;
-  /** Returns whether a service runs in the broker's process. The page offers only what is available. */
-  readonly hasService: (name: LocalService) => boolean;
+  readonly policy: GuardPolicy;
+  readonly hasFeature: (name: (typeof FEATURES)[number]) => boolean;
   readonly access: () => Promise<CallerAccess>;
   readonly api: LazyApp;
 };
@@ -47,8 +41,7 @@ export type ConsoleRoutes = ExtraRoutes & {
 };
 
 export function consoleRoutes(options: ConsoleOptions): ConsoleRoutes {
-  const { view, adminHost, isTested, hasService, access, api } = options;
-  const policy = adminPolicy('local', view, adminHost);
+  const { policy, hasFeature, access, api } = options;
   const token = new PageToken();
   const sessions = new Sessions();
   const checkPage = async ({ headers }: FastifyRequest): Promise<void> => {
@@ -61,8 +54,7 @@ export function consoleRoutes(options: ConsoleOptions): ConsoleRoutes {
   };
   const filled = (page: Buffer): string => {
     const html = page.toString('utf8').replace('{{token}}', token.text);
-    const services = SERVICES.filter(hasService).join(' ');
-    return html.replace('{{isTested}}', String(isTested)).replace('{{services}}', services);
+    return html.replace('{{features}}', FEATURES.filter(hasFeature).join(' '));
   };
   const add = (app: FastifyInstance): void => {
     for (const [path, name] of FILES) {

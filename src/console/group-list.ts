@@ -4,16 +4,25 @@ import type { Admin } from '../client/admin/admin.ts';
 import type { ListedGroup } from '../client/admin/groups.ts';
 import type { PartitionOffset } from '../client/admin/offsets.ts';
 import type { ShareOffset } from '../client/admin/share-groups.ts';
-import { groupByTopic, topicPartitionKey } from '../client/partition-offsets.ts';
+import {
+  groupByTopic,
+  type TopicPartition,
+  topicPartitionKey,
+} from '../client/partition-offsets.ts';
 import { type Page, paginate } from '../http/query.ts';
-import type { GroupList, TopicProgress } from './api-types.ts';
+import type { GroupList, GroupSummary, TopicProgress } from './api-types.ts';
 
 /** A group's position in one partition. */
 type Position = PartitionOffset & {
   /** The lag that the coordinator reports. Set only for share groups. */
   readonly lag?: number;
 };
-type Positions = ReadonlyMap<string, readonly Position[]>;
+
+export type GroupPositions = ListedGroup & {
+  readonly positions: readonly Position[];
+  /** The partitions that are assigned to the group's members. */
+  readonly assigned: readonly TopicPartition[];
+};
 
 export const GROUPS_DEFAULT = 100;
 /** The maximum number of groups in one request, so that the coordinator can serve other clients between requests. */
@@ -24,21 +33,22 @@ export async function listGroups(admin: Admin, search: string, page: Page): Prom
   return groupList(admin, await findGroups(admin, search), page);
 }
 
-/** Lists the groups that have an offset in the topic. */
+/** Lists the groups that have an offset in the topic, or are assigned one of its partitions. */
 export async function listGroupsOfTopic(
   admin: Admin,
   topic: string,
   search: string,
   page: Page,
 ): Promise<GroupList> {
-  const all = await findGroups(admin, search);
-  const positions = new Map<string, readonly Position[]>();
-  for (const [groupId, ofGroup] of await positionsOf(admin, all)) {
-    const inTopic = ofGroup.filter((it) => it.topic === topic);
-    if (inTopic.length > 0) positions.set(groupId, inTopic);
-  }
-  const found = all.filter(({ groupId }) => positions.has(groupId));
-  return groupList(admin, found, page, positions);
+  const isInTopic = (it: TopicPartition): boolean => it.topic === topic;
+  const found = (await readPositions(admin, await findGroups(admin, search)))
+    .map((it) => ({
+      ...it,
+      positions: it.positions.filter(isInTopic),
+      assigned: it.assigned.filter(isInTopic),
+    }))
+    .filter(({ positions, assigned }) => positions.length + assigned.length > 0);
+  return { count: found.length, groups: await summarize(admin, paginate(found, page).items) };
 }
 
 /** Lists all groups, those with members first. */
@@ -57,25 +67,28 @@ async function groupList(
   admin: Admin,
   found: readonly ListedGroup[],
   page: Page,
-  known?: Positions,
 ): Promise<GroupList> {
-  const shown = paginate(found, page).items;
-  const positions = known ?? (await positionsOf(admin, shown));
-  const ofShown = shown.flatMap(({ groupId }) => positions.get(groupId) ?? []);
-  const ends = await admin.offsets.ends(ofShown);
-  return {
-    count: found.length,
-    groups: shown.map(({ groupId, groupType, groupState }) => ({
-      groupId,
-      protocol: groupType,
-      state: groupState,
-      topics: progressOf(positions.get(groupId) ?? [], ends),
-    })),
-  };
+  const shown = await readPositions(admin, paginate(found, page).items);
+  return { count: found.length, groups: await summarize(admin, shown) };
 }
 
-async function positionsOf(admin: Admin, groups: readonly ListedGroup[]): Promise<Positions> {
+async function summarize(admin: Admin, groups: readonly GroupPositions[]): Promise<GroupSummary[]> {
+  const ends = await admin.offsets.ends(groups.flatMap(({ positions }) => positions));
+  return groups.map((it) => ({
+    groupId: it.groupId,
+    protocol: it.groupType,
+    state: it.groupState,
+    topics: progressOf(it, ends),
+  }));
+}
+
+/** Adds the committed offsets and the assignment to each group. A group that the user may not describe has neither. */
+export async function readPositions(
+  admin: Admin,
+  groups: readonly ListedGroup[],
+): Promise<GroupPositions[]> {
   const positions = new Map<string, readonly Position[]>();
+  const assignments = new Map<string, readonly TopicPartition[]>();
   for (const coordinatorId of new Set(groups.map((it) => it.coordinatorId))) {
     const ofCoordinator = groups.filter((it) => it.coordinatorId === coordinatorId);
     for (let i = 0; i < ofCoordinator.length; i += GROUPS_PER_REQUEST) {
@@ -88,9 +101,17 @@ async function positionsOf(admin: Admin, groups: readonly ListedGroup[]): Promis
       for (const [id, offsets] of await admin.groups.offsetsOfMany(coordinatorId, otherIds)) {
         positions.set(id, offsets);
       }
+      const active = batch.filter((it) => it.groupState !== 'Empty');
+      for (const [id, assigned] of await admin.groups.assignmentsOfMany(coordinatorId, active)) {
+        assignments.set(id, assigned);
+      }
     }
   }
-  return positions;
+  return groups.map((it) => ({
+    ...it,
+    positions: positions.get(it.groupId) ?? [],
+    assigned: assignments.get(it.groupId) ?? [],
+  }));
 }
 
 function sharePosition({ topic, partition, startOffset, lag }: ShareOffset): Position[] {
@@ -99,11 +120,21 @@ function sharePosition({ topic, partition, startOffset, lag }: ShareOffset): Pos
     : [{ topic, partition, offset: startOffset, lag }];
 }
 
-function progressOf(
-  positions: readonly Position[],
+export function progressOf(
+  { positions, assigned }: GroupPositions,
   ends: ReadonlyMap<string, number>,
 ): TopicProgress[] {
-  return Array.from(groupByTopic(positions), ([topic, ofTopic]) => {
+  const committed = groupByTopic(positions);
+  const uncommitted = [...groupByTopic(assigned)]
+    .filter(([topic]) => !committed.has(topic))
+    .map(([topic, { length }]) => ({
+      topic,
+      partitions: length,
+      done: 0,
+      lag: null,
+      isUncommitted: true,
+    }));
+  const progress = Array.from(committed, ([topic, ofTopic]) => {
     let done = 0;
     let lag: number | null = 0;
     for (const position of ofTopic) {
@@ -115,4 +146,5 @@ function progressOf(
     }
     return { topic, partitions: ofTopic.length, done, lag };
   });
+  return [...progress, ...uncommitted];
 }

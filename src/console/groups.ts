@@ -37,13 +37,18 @@ export async function describeGroup(admin: Admin, groupId: string): Promise<Grou
         memberByPartition.set(topicPartitionKey({ topic, partition }), memberId);
     }
   }
+  // A partition without a leader has no end offset, and must not hide the others.
+  const ends = await admin.offsets.ends(
+    [...partitionsByTopic].flatMap(([topic, all]) =>
+      [...all].map((partition) => ({ topic, partition })),
+    ),
+  );
   const progress: GroupProgress[] = [];
   for (const [topic, partitions] of [...partitionsByTopic].sort(([a], [b]) => (a < b ? -1 : 1))) {
     const sorted = [...partitions].sort((a, b) => a - b);
-    const ends = await admin.offsets.endsOfTopic(topic, sorted);
     for (const partition of sorted) {
       const key = topicPartitionKey({ topic, partition });
-      const [offset = null, endOffset = null] = [offsetByPartition.get(key), ends.get(partition)];
+      const [offset = null, endOffset = null] = [offsetByPartition.get(key), ends.get(key)];
       const lag = offset === null || endOffset === null ? null : Math.max(0, endOffset - offset);
       const memberId = memberByPartition.get(key) ?? null;
       progress.push({ topic, partition, offset, endOffset, lag, memberId });

@@ -4,7 +4,7 @@ import type { Admin } from '../client/admin/admin.ts';
 import { topicResource } from '../client/admin/configs.ts';
 import type { OffsetRange } from '../client/admin/offsets.ts';
 import { ALL_RECORDS } from '../client/admin/offsets.ts';
-import { checkResponse } from '../client/kafka-error.ts';
+import { checkResponse, UnavailableError } from '../client/kafka-error.ts';
 import {
   groupByLeader,
   partitionsWithLeaders,
@@ -26,6 +26,28 @@ import { alterConfigs, describeConfigs } from './configs.ts';
 /** The number of topics whose offsets and sizes are requested together, so that no response stalls the broker. */
 const TOPICS_PER_REQUEST = 200;
 
+/**
+ * Matches the topics of the schema registry and of Confluent's other services, and the usual names of Connect's storage
+ * topics, such as `connect-configs`, `docker-connect-status` and `connect-cluster-offsets`. Kafka marks only its own.
+ */
+const SERVICE_TOPIC =
+  /^(?:__|_schemas$|_confluent)|(?:^|[-_.])connect[-_.](?:.+[-_.])?(?:configs?|offsets?|status(?:es)?)$/;
+
+export function isInternal({ name, isInternal }: MetadataResponseTopic): boolean {
+  return isInternal || SERVICE_TOPIC.test(name!);
+}
+
+export function partitionHealthOf(
+  topics: readonly MetadataResponseTopic[],
+): Pick<TopicSummary, 'offlineCount' | 'underReplicatedCount'> {
+  const all = topics.flatMap(({ partitions }) => partitions);
+  const online = all.filter(({ leaderId }) => leaderId >= 0);
+  return {
+    offlineCount: all.length - online.length,
+    underReplicatedCount: online.filter((it) => it.isrNodes.length < it.replicaNodes.length).length,
+  };
+}
+
 /** Lists the topics whose names contain `search`. Internal topics are listed last, and only with `withInternal`. */
 export async function listTopics(
   admin: Admin,
@@ -37,9 +59,9 @@ export async function listTopics(
   const regular: MetadataResponseTopic[] = [];
   const internal: MetadataResponseTopic[] = [];
   for await (const topic of admin.topics.iterate()) {
-    if (topic.isInternal && !withInternal) continue;
+    if (isInternal(topic) && !withInternal) continue;
     if (!topic.name!.toLowerCase().includes(wanted)) continue;
-    (topic.isInternal ? internal : regular).push(topic);
+    (isInternal(topic) ? internal : regular).push(topic);
   }
   const { count, items } = paginate([...regular, ...internal], page);
   const topics: TopicSummary[] = [];
@@ -63,12 +85,13 @@ function summaryOf(
   const sum = (numbers: readonly number[]): number => numbers.reduce((a, b) => a + b, 0);
   return {
     name: topic.name!,
-    isInternal: topic.isInternal,
+    isInternal: isInternal(topic),
     partitions: keys.length,
     replicas: topic.partitions[0]?.replicaNodes.length ?? 0,
     records: isComplete ? sum(known.map(({ start, end }) => end - start)) : null,
     written: isComplete ? sum(known.map(({ end }) => end)) : null,
-    sizeBytes: sum(keys.map((key) => sizes.get(key) ?? 0)),
+    sizeBytes: keys.every((key) => sizes.has(key)) ? sum(keys.map((key) => sizes.get(key)!)) : null,
+    ...partitionHealthOf([topic]),
   };
 }
 
@@ -85,7 +108,11 @@ async function leaderSizes(
     const wanted = Array.from(byTopic, ([topic, ofTopic]) => {
       return { topic, partitions: ofTopic.map(({ partition }) => partition) };
     });
-    const logDirs = await admin.cluster.logDirs(leaderId, wanted);
+    const logDirs = await admin.cluster.logDirs(leaderId, wanted).catch((error) => {
+      // A broker that has died stays the leader until the controller fences it.
+      if (error instanceof UnavailableError) return [];
+      throw error;
+    });
     for (const { name: topic, partitions } of logDirs.flatMap((it) => it.topics)) {
       for (const { partitionIndex: partition, partitionSize, isFutureKey } of partitions) {
         if (!isFutureKey) sizes.set(topicPartitionKey({ topic, partition }), partitionSize);
@@ -119,9 +146,8 @@ export async function describeTopic(admin: Admin, name: string): Promise<TopicVi
       nextOffset: range?.end ?? null,
     };
   });
-  const { topicId, isInternal } = topic;
   const configs = await describeConfigs(admin, topicResource(name));
-  return { name, topicId, isInternal, partitions, configs };
+  return { name, topicId: topic.topicId, isInternal: isInternal(topic), partitions, configs };
 }
 
 export async function createTopic(admin: Admin, topic: NewTopic): Promise<void> {

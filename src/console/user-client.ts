@@ -10,33 +10,59 @@ import {
 } from '../client/caller-authorization.ts';
 import type { Client } from '../client/client.ts';
 import { UnauthorizedError } from '../http/query.ts';
+import { DIAGNOSTICS_CLIENT_ID } from '../protocol/describe-diagnostics.ts';
 import type { Serde } from '../schema/serde.ts';
 import type { RegistryView } from '../schema-registry/core/registry-state.ts';
+import { listConnectors } from './connect/connectors.ts';
+import type { ServiceName } from './console-host.ts';
+import type { HttpServices, ServiceCall, ServiceUse } from './http-services.ts';
+import { ClusterMonitor } from './monitor/cluster-monitor.ts';
 import type { ClusterSchemas } from './schemas/cluster-schemas.ts';
 import { RecordSchemas } from './schemas/record-schemas.ts';
+import { RemoteSchemas, type SubjectsOf } from './schemas/remote-schemas.ts';
+
+export type SharedByUsers = {
+  readonly access: CallerAccess;
+  readonly isStandalone: boolean;
+  readonly services: HttpServices;
+  /** The cache of the schemas stored in this cluster. */
+  readonly schemas: ClusterSchemas;
+  /** The client for an external schema registry. Null if all schemas are stored in this cluster. */
+  readonly other: Serde | null;
+  readonly onFailure: (error: Error) => void;
+};
+
+/** How long the cluster is watched for a user after the last request. A standalone console without logins never stops. */
+const WATCH_MS = 24 * 3_600_000;
 
 export class UserClient {
-  private readonly access: CallerAccess;
   /** The user's credentials. Null for an anonymous caller. */
   readonly login: Login | null;
-  /** The cache of the schemas stored in this cluster, which all console users share. */
-  private readonly schemas: ClusterSchemas;
-  /** The client for an external schema registry. Null if all schemas are stored in this cluster. */
-  private readonly other: Serde | null;
-  private opened: Client | null;
+  readonly remoteSchemas: RemoteSchemas = new RemoteSchemas();
+  private readonly shared: SharedByUsers;
+  private readonly access: CallerAccess;
+  private opened: Client | null = null;
+  private watching: ClusterMonitor | null = null;
 
-  /** Creates the client for the user with the credentials `login`, which is null for an anonymous caller. */
-  constructor(
-    access: CallerAccess,
-    login: Login | null,
-    schemas: ClusterSchemas,
-    other: Serde | null,
-  ) {
-    this.access = access;
+  constructor(shared: SharedByUsers, login: Login | null) {
+    this.shared = shared;
+    this.access = shared.access;
     this.login = login;
-    this.schemas = schemas;
-    this.other = other;
-    this.opened = null;
+  }
+
+  get monitor(): ClusterMonitor {
+    const { access, login, shared } = this;
+    const client = { ...access.client, clientId: DIAGNOSTICS_CLIENT_ID };
+    this.watching ??= new ClusterMonitor({
+      newClient: () => callerClient({ ...access, client }, login),
+      listConnectors: async () =>
+        (await shared.services.locate('connect')) === null
+          ? []
+          : (await listConnectors(this)).connectors,
+      idleMsMax: shared.isStandalone && login === null ? Infinity : WATCH_MS,
+      onFailure: shared.onFailure,
+    });
+    return this.watching;
   }
 
   get client(): Client {
@@ -50,12 +76,17 @@ export class UserClient {
    */
   checkLogin(): void {
     if (this.access.authenticates && this.login === null) {
-      throw new UnauthorizedError('this broker requires authentication: log in');
+      throw new UnauthorizedError('this cluster requires authentication: log in');
     }
   }
 
   async close(): Promise<void> {
-    await this.opened?.close();
+    await Promise.all([this.opened?.close(), this.watching?.close()]);
+  }
+
+  /** Returns a function that sends requests to the schema registry or to Connect, with this user's rights. */
+  service(name: ServiceName, use: ServiceUse): Promise<ServiceCall> {
+    return this.shared.services.open(name, use, this);
   }
 
   /**
@@ -76,13 +107,19 @@ export class UserClient {
     }
   }
 
-  /** Returns the current schemas of the cluster. Rejects if this user may not read `_schemas`. */
-  readSchemas(): Promise<RegistryView> {
-    return this.read((reader) => this.schemas.read(reader));
+  /**
+   * Returns the schemas of the registry in another process, if there is one, and otherwise those in `_schemas`, which
+   * this user must be allowed to read. The compatibility levels are valid only for the subjects that `subjectsOf` selects.
+   */
+  async readSchemas(subjectsOf: SubjectsOf = () => []): Promise<RegistryView> {
+    if ((await this.shared.services.locate('schema-registry')) === 'remote') {
+      return this.remoteSchemas.read(await this.service('schema-registry', 'read'), subjectsOf);
+    }
+    return this.read((reader) => this.shared.schemas.read(reader));
   }
 
   /** Returns the decoder for the records that `reader` fetches. */
   schemasFor(reader: Client): RecordSchemas {
-    return new RecordSchemas(this.schemas, this.other, reader);
+    return new RecordSchemas(this.shared.schemas, this.shared.other, reader);
   }
 }

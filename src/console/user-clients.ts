@@ -1,32 +1,45 @@
 /** The console's Kafka clients: one for each user who has logged in, and one for anonymous callers. */
 import type { CallerAccess, Login } from '../client/caller-authorization.ts';
-import type { Serde } from '../schema/serde.ts';
+import type { ConsoleHost } from './console-host.ts';
+import { HttpServices, type ServiceUrls } from './http-services.ts';
 import { ClusterSchemas } from './schemas/cluster-schemas.ts';
 import { externalRegistry } from './schemas/external-registry.ts';
 import { SESSIONS_MAX } from './sessions.ts';
-import { UserClient } from './user-client.ts';
+import { type SharedByUsers, UserClient } from './user-client.ts';
+
+export type ConsoleSettings = {
+  readonly access: CallerAccess;
+  readonly services: ServiceUrls;
+  /** Whether the console has a process of its own, and not a thread beside a broker. */
+  readonly isStandalone: boolean;
+};
 
 export class UserClients {
-  private readonly access: CallerAccess;
-  private readonly schemas: ClusterSchemas;
-  private readonly other: Serde | null;
+  private readonly shared: SharedByUsers;
   /** The client of each user, keyed by the serialized credentials, from least to most recently used. */
   private readonly clientByLogin: Map<string, UserClient>;
 
-  /**
-   * Creates an empty set of clients. `registryUrl` names an external schema registry, and is empty if there is none.
-   */
-  constructor(access: CallerAccess, registryUrl: string) {
-    this.access = access;
-    this.schemas = new ClusterSchemas();
-    this.other = registryUrl === '' ? null : externalRegistry(registryUrl);
+  /** Creates an empty set of clients. `onFailure` receives the errors of background work that indicate a bug. */
+  constructor(
+    { access, services, isStandalone }: ConsoleSettings,
+    host: ConsoleHost,
+    onFailure: (error: Error) => void,
+  ) {
+    const registryUrl = services['schema-registry'];
+    this.shared = {
+      access,
+      isStandalone,
+      onFailure,
+      services: new HttpServices(host, services),
+      schemas: new ClusterSchemas(),
+      other: registryUrl === '' ? null : externalRegistry(registryUrl),
+    };
     this.clientByLogin = new Map();
   }
 
   of(login: Login | null): UserClient {
     const key = JSON.stringify(login);
-    const client =
-      this.clientByLogin.get(key) ?? new UserClient(this.access, login, this.schemas, this.other);
+    const client = this.clientByLogin.get(key) ?? new UserClient(this.shared, login);
     this.clientByLogin.delete(key);
     this.clientByLogin.set(key, client);
     if (this.clientByLogin.size > SESSIONS_MAX + 1) {

@@ -45,7 +45,7 @@ export class ServiceClient {
 
   /** @throws UserError If the URL is invalid. */
   constructor(service: Service, options: ServiceClientOptions) {
-    const address = parseAddress(service.name, options.url);
+    const address = parseServiceUrl(service.name, options.url);
     this.origin = address.origin;
     this.service = service;
     this.options = options;
@@ -83,7 +83,7 @@ export class ServiceClient {
   }
 }
 
-/** Sends a request to a service in this process. Unlike `ServiceClient`, it leaves every failure to the caller. */
+/** Sends one request to a service. Unlike `ServiceClient`, it leaves every failure to the caller. */
 export function sendJsonRequest(
   { url, login, ca, timeoutMs }: Omit<ServiceClientOptions, 'loginHint'>,
   method: string,
@@ -101,7 +101,8 @@ export function sendJsonRequest(
 
 type Address = { readonly origin: string; readonly base: string; readonly login: Credentials };
 
-function parseAddress(service: string, text: string): Address {
+/** @throws UserError If the URL is invalid. */
+export function parseServiceUrl(service: string, text: string): Address {
   try {
     const { protocol, origin, pathname, username, password } = new URL(text);
     if (/^https?:$/.test(protocol)) {

@@ -4,11 +4,10 @@
  * principal.
  */
 import { type CallerAccess, callerClient } from '../client/caller-authorization.ts';
-import type { Client, ClientOptions } from '../client/client.ts';
+import type { Client } from '../client/client.ts';
 import { Producer } from '../client/producer/producer.ts';
 import { type Credentials, parseCredentials } from '../http/basic-authentication.ts';
 import { clearInterval, nowMs, setInterval } from '../platform/real-time.ts';
-import { securityProtocolOf } from '../protocol/config/endpoints.ts';
 import { RestError } from './rest-error.ts';
 import { lazySchemas, type OpenSchemas, type SchemaPort } from './schema-port.ts';
 
@@ -117,12 +116,4 @@ export class Callers {
       void caller.client.close();
     }
   }
-}
-
-/** Returns client options with a SASL security protocol, to which each caller's credentials are added later. */
-export function withSaslProtocol(options: ClientOptions): ClientOptions {
-  const properties = new Map(options.properties);
-  const isEncrypted = /SSL\s*$/i.test(properties.get('security.protocol') ?? '');
-  properties.set('security.protocol', securityProtocolOf(true, isEncrypted));
-  return { ...options, properties };
 }

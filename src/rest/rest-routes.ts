@@ -2,12 +2,13 @@
 
 import type { FastifyInstance } from 'fastify';
 import { BrokerPasswordVerifier } from '../client/broker-password-verifier.ts';
+import { withSaslProtocol } from '../client/caller-authorization.ts';
 import type { ClientOptions } from '../client/client.ts';
 import type { Url } from '../http/fastify.ts';
 import { serveMetrics } from '../http/metrics.ts';
 import { admitCallers, sendJson } from '../http/service-app.ts';
 import type { ApiSettings } from '../http/service-server.ts';
-import { Callers, withSaslProtocol } from './callers.ts';
+import { Callers } from './callers.ts';
 import { JsonList } from './json-list.ts';
 import { openApi } from './open-api.ts';
 import { checkMediaType, limitBody, newRestApp, type Route } from './rest-app.ts';

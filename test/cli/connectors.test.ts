@@ -88,6 +88,7 @@ it('shows why a task has failed', async () => {
     /task 0 +FAILED.*\n\ntask 0 failed:\n {2}org.apache.kafka.connect.errors.ConnectException: /,
   );
   expect(status).not.toMatch(/\sat .*:\d+/);
+  expect(await run('list')).toMatch(/^out +sink +FAILED +1 failed /m);
   await run('delete', 'out');
 });
 

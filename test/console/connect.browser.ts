@@ -46,12 +46,11 @@ afterAll(async () => {
 });
 
 it('shows a failed task with its trace, and restarts it', async () => {
-  await ui.row(/^archive Task failed 0 of 1 sink FileStreamSink/).waitFor();
+  await ui.row(/^archive Task failed .*no such file.* 0 of 1 sink FileStreamSink/).waitFor();
   await ui.review('connectors');
   await ui.page.getByRole('link', { name: 'archive' }).click();
   const errors = ui.page.getByRole('list', { name: 'Errors' });
   await errors.getByText('Task 0 failed').waitFor();
-  await ui.show('connect');
   await errors.getByText('Stack trace').click();
   expect(await errors.locator('pre').textContent()).toContain(join(directory, 'archive'));
   await ui.review('connector');
@@ -84,4 +83,44 @@ it('restarts a connector with its tasks', async () => {
   mkdirSync(join(directory, 'copy'));
   await ui.click('Restart');
   await ui.row(/^0 Running/).waitFor();
+});
+
+it('creates a connector with validation, shows the root cause of its failure, edits and deletes it', async () => {
+  const field = (name: string) => ui.page.getByLabel(name, { exact: true });
+  await ui.open('connect');
+  await ui.page.getByRole('link', { name: 'New connector' }).click();
+  await field('Name').fill('export');
+  await ui.page.getByLabel('Plug-in').selectOption({ label: 'FileStreamSinkConnector (sink)' });
+  await field('tasks.max').fill('0');
+  await ui.page
+    .locator('.setting', { has: field('tasks.max') })
+    .getByText('must be at least 1')
+    .waitFor();
+  await ui.review('connector-form');
+  await ui.page.getByLabel('Edit as JSON').check();
+  const config = {
+    ...JSON.parse(await field('Config').inputValue()),
+    'tasks.max': 1,
+    topics: 'orders',
+    file: join(directory, 'export.txt'),
+    'key.converter': 'StringConverter',
+    'value.converter': 'org.apache.kafka.connect.converters.IntegerConverter',
+    'value.converter.basic.auth.user.info': 'alice:hunter2',
+  };
+  await field('Config').fill(JSON.stringify(config));
+  await ui.click('Create');
+  expect(await ui.page.locator('.why .root').textContent()).not.toContain('Tolerance exceeded');
+  await ui.page.getByText(/^Wrapped by: .*Tolerance exceeded in error handler/).waitFor();
+  await ui.show('connect');
+  await ui.open('');
+  await ui.page.getByText(/^task 0 of export has failed: (?!.*Tolerance)/).waitFor();
+  await ui.open('connect/export/edit');
+  expect(await field('value.converter.basic.auth.user.info').inputValue()).toBe('[hidden]');
+  await field('value.converter').fill('StringConverter');
+  await ui.click('Save');
+  await ui.row(/^0 Running/).waitFor();
+  await ui.click('Delete');
+  await ui.click('Delete the connector');
+  await ui.row(/^archive/).waitFor();
+  expect(await ui.row(/^export/).count()).toBe(0);
 });

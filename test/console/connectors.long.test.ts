@@ -1,6 +1,6 @@
 /** Tests the console's API for Connect, which forwards the user's credentials to the worker beside the broker. */
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { devNull, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import type { ConnectorView, Session } from '../../src/console/api-types.ts';
@@ -52,4 +52,34 @@ it('reports a failed task, restarts it, lists its offsets, and pauses it', async
   await act({ action: 'resume' });
   await becomes({ state: 'RUNNING', tasks: [{ state: 'RUNNING' }] });
   await act({ action: 'restart' });
+});
+
+it("keeps a connector's secrets on the server when its config is read and saved", async () => {
+  await using kafka = await startTestBroker({ console: true, timeoutMs: 90_000, connect: {} });
+  const secrets = {
+    'value.converter.basic.auth.user.info': 'a:hunter2',
+    'value.converter.schema.registry.url': 'http://a:hunter2@127.0.0.1',
+  };
+  const config = {
+    'connector.class': 'FileStreamSink',
+    topics: 'orders',
+    file: devNull,
+    ...secrets,
+  };
+  const token = { 'x-odradek-token': await tokenOf(kafka) };
+  expect(
+    await callApi(kafka, 'POST', 'connector', token, { config: { name: 'out', ...config } }),
+  ).toMatchObject({ status: 200 });
+  const shown = await callApi<{ config: object }>(kafka, 'GET', 'connector/config?name=out', token);
+  expect(shown.body.config).toMatchObject({ topics: 'orders' });
+  expect(JSON.stringify(shown)).not.toContain('hunter2');
+  const changed = { config: { ...shown.body.config, topics: 'refunds' } };
+  expect(await callApi(kafka, 'PUT', 'connector?name=out', token, changed)).toMatchObject({
+    status: 200,
+  });
+  const stored = await (await fetch(`${kafka.connectUrl}/connectors/out/config`)).json();
+  expect(stored).toMatchObject({ topics: 'refunds', ...secrets });
+  // Saving must not create a connector again that has been deleted meanwhile.
+  expect((await callApi(kafka, 'DELETE', 'connector?name=out', token)).status).toBe(200);
+  expect((await callApi(kafka, 'PUT', 'connector?name=out', token, changed)).status).toBe(404);
 });

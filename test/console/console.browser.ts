@@ -59,8 +59,7 @@ async function registerSchema(subject: string, schema: string): Promise<void> {
 it('lists, searches and creates topics', async () => {
   await ui.open('topics');
   // Rates appear after the second poll.
-  await ui.row('orders').locator('td').nth(2).filter({ hasNotText: '–' }).waitFor();
-  await ui.show('topics');
+  await ui.row('orders').locator('td').nth(3).filter({ hasNotText: '–' }).waitFor();
   expect(await page.getByRole('link', { name: 'Connect' }).count()).toBe(0);
   await page.getByRole('button', { name: 'New topic' }).click();
   await page.getByLabel('Name').fill('made-here');
@@ -150,11 +149,32 @@ it('shows schemas and the diff between versions, and checks a candidate for comp
   await page.getByText('The schema is not compatible:').waitFor();
 });
 
+it("produces a sample of the topic's schema, and hides the registry's topic", async () => {
+  await runCommand(['topics', 'create', 'invoices', '-b', broker.bootstrapServers]);
+  await registerSchema(
+    'invoices-value',
+    JSON.stringify({ type: 'record', name: 'Invoice', fields: [{ name: 'id', type: 'long' }] }),
+  );
+  await ui.open('topics');
+  await ui.row(/^invoices/).waitFor();
+  expect(await ui.row(/^_schemas/).count()).toBe(0);
+  await page.getByLabel('Internal topics').check();
+  await ui.row(/^_schemas/).waitFor();
+  await ui.open('topics/invoices');
+  await ui.click('Produce a record');
+  await ui.click('Insert a sample');
+  await expect
+    .poll(() => page.getByRole('textbox', { name: 'Value' }).inputValue(), { timeout: 60_000 })
+    .toContain('"id": 0');
+  await ui.review('sample');
+  await ui.click('Produce');
+  await page.getByRole('cell', { name: /^\{"id":0/ }).waitFor();
+});
+
 it('shows the lag of groups, and resets offsets', async () => {
   await ui.open('groups');
   await ui.row('billing').getByText('Stable').waitFor();
   await ui.row('billing').locator('td').nth(3).filter({ hasNotText: '–' }).waitFor();
-  await ui.show('groups');
   await page.getByRole('link', { name: 'archive' }).click();
   await page.getByRole('heading', { name: 'archive' }).waitFor();
   await page
@@ -189,7 +209,7 @@ it('explains why clients are stuck', async () => {
     /^import received an error from Produce for payments-0 .* exceeds the topic's max.message.bytes/,
   ];
   for (const reason of reasons) await page.getByText(reason).first().waitFor();
-  await ui.show('why');
+  await ui.review('why');
   await stuck.stop();
 });
 
@@ -239,7 +259,7 @@ it('escapes HTML in user-supplied text on every page', async () => {
   await page.locator('tr.record').first().click();
   await page.getByRole('link', { name: EVIL }).first().waitFor();
   const name = encodeURIComponent(EVIL);
-  const lists = ['groups', 'flow', 'schemas', 'cluster'];
+  const lists = ['overview', 'groups', 'flow', 'schemas', 'cluster'];
   const sheets = ['transactions', 'users', 'acls', 'quotas'].map((it) => `cluster/${it}`);
   const pages = ['groups', 'why', 'topics', 'schemas'].map((it) => `${it}/${name}`);
   for (const path of [...lists, ...sheets, ...pages]) {
@@ -263,7 +283,7 @@ it('works in a narrow window, in dark mode, and by keyboard', async () => {
     'cluster/quorum',
     'cluster/configs',
   ];
-  const pages = ['topics', 'groups', 'schemas', 'flow', 'why', 'cluster'];
+  const pages = ['overview', 'topics', 'groups', 'schemas', 'flow', 'why', 'cluster'];
   for (const path of [...pages, ...topic, ...others]) {
     await ui.open(path);
     await page.locator('main').locator('.table, .flow, .why, pre').first().waitFor();
@@ -293,9 +313,6 @@ it('asks for a login if the broker requires authentication', async () => {
   const theirs = await browser.newPage();
   await theirs.goto(`${closed.adminUrl}/#/groups`);
   await theirs.getByRole('heading', { name: 'Log in' }).waitFor();
-  await theirs.getByRole('link', { name: 'Why?' }).click();
-  await theirs.getByText('No problems found').waitFor();
-  await theirs.getByRole('link', { name: 'Groups' }).click();
   await theirs.getByLabel('User').fill(EVIL);
   await theirs.getByLabel('Password').fill('wrong');
   await theirs.getByRole('button', { name: 'Log in' }).click();

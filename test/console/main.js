@@ -1,6 +1,7 @@
 // Runs the console's browser tests. Installs Debian's Chromium if none is found. test/support/suite.js has the options.
 //
 //   npm run test:console -- --suite manage --case PATTERN   one file, and only the tests whose names match
+//   npm run test:console -- --all                           also against Apache Kafka, which needs Java and Maven
 //   SCREENSHOTS=1 npm run test:console                      also write the screenshots of docs/operating/console.md
 //   REVIEW=DIR npm run test:console                         also write screenshots of many pages: wide and narrow, light and dark
 import { existsSync, readdirSync } from 'node:fs';
@@ -16,7 +17,7 @@ const findChromium = () => process.env['CHROMIUM'] ?? PATHS.find((path) => exist
 
 const files = readdirSync(import.meta.dirname)
   .filter((file) => file.endsWith(ENDING))
-  .map((file) => ({ name: file.slice(0, -ENDING.length) }));
+  .map((file) => ({ name: file.slice(0, -ENDING.length), isLong: file.includes('.long.') }));
 const args = [
   ...selectByName(files, options.suite, options).map(({ name }) => `console/${name}${ENDING}`),
   ...(options.case === undefined ? [] : ['-t', options.case]),

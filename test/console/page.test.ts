@@ -5,7 +5,6 @@ import type { DisplayBytes, RecordView } from '../../src/console/api-types.ts';
 import { produceCommand } from '../../src/console/page/command.ts';
 import { isWritable } from '../../src/console/page/display-value.ts';
 import { formatTime } from '../../src/console/page/format.ts';
-import { CommitWatch } from '../../src/console/page/groups/group-health.ts';
 import {
   axisTop,
   LagHistory,
@@ -186,17 +185,9 @@ it('reports an unknown lag as unknown', () => {
   expect(lagOfGroup({ progress: [known, { ...uncommitted, endOffset: 0 }] })).toBe(3);
   expect(lagOfGroup({ progress: [] })).toBeNull();
   expect(lagOfTopics([])).toBeNull();
+  const assigned = { topic: 'a', partitions: 1, done: 0, lag: null, isUncommitted: true };
+  expect(lagOfTopics([assigned, { topic: 'b', partitions: 1, done: 0, lag: 3 }])).toBe(3);
   expect(lagOfTopics([{ topic: 't', partitions: 1, done: 0, lag: null }])).toBeNull();
-});
-
-it('detects a group that has lag and stops committing', () => {
-  const watch = new CommitWatch();
-  expect(watch.note('g', 10, true, 0)).toBeNull();
-  expect(watch.note('g', 11, true, 50_000)).toBeNull();
-  expect(watch.note('g', 11, true, 100_000)).toBeNull();
-  expect(watch.note('g', 11, true, 110_000)).toContain('no offsets for 1 min');
-  expect(watch.note('g', 11, false, 120_000)).toBeNull();
-  expect(watch.note('g', 11, true, 130_000)).toBeNull();
 });
 
 it('sorts unknown values last in both directions', () => {

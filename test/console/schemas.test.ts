@@ -305,8 +305,8 @@ it('does not offer the registry of another broker with the same config', async (
   await using second = await startBroker(options);
   const servicesOf = async ({ adminUrl }: Broker) => {
     const page = await (await fetch(adminUrl!)).text();
-    return /name="odradek-services" content="([^"]*)"/.exec(page)![1];
+    return /name="odradek-features" content="([^"]*)"/.exec(page)![1];
   };
   expect(await servicesOf(first)).toContain('registry');
-  expect(await servicesOf(second)).toBe('');
+  expect(await servicesOf(second)).toBe('broker');
 });

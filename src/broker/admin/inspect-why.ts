@@ -33,8 +33,8 @@ const KINDS: readonly string[] = ['group', 'client', 'transaction', 'topic', 'br
 export type AskOtherBrokers = (login: Credentials | null) => Promise<ClusterFacts>;
 
 /**
- * Lists explanations for the whole cluster. `?name=billing` selects a group, client, topic or transaction and those related to it.
- * `?stuck=true` lists only current problems, and `?kind=group` omits all but groups.
+ * Lists explanations for the whole cluster. `?name=billing` selects a group, client, topic or transaction and those
+ * related to it. `?stuck=true` lists only current problems, and `?kind=group` omits all but groups.
  */
 export async function inspectWhy(
   view: ProcessView,

@@ -1,5 +1,6 @@
 /** `odradek connectors`: manages the connectors of Odradek's workers or Apache Kafka's. */
 import { jsonMembers } from '../../base/json/json-members.ts';
+import { causesRootFirst } from '../../base/text/stack-trace.ts';
 import { UserError } from '../../base/user-error.ts';
 import { haveSameEntries } from '../../connect/core/config-records.ts';
 import type { StatusJson } from '../../connect/http/connector-json.ts';
@@ -45,7 +46,8 @@ export async function listConnectors(options: Options): Promise<void> {
     const rows = connectors.map((it) => [
       it.name,
       it.type,
-      it.connector.state,
+      // Connect reports a connector as RUNNING even if all its tasks have failed.
+      it.tasks.some(({ state }) => state === 'FAILED') ? 'FAILED' : it.connector.state,
       taskSummary(it),
       it.class,
     ]);
@@ -87,11 +89,9 @@ function instancesOf({
   ];
 }
 
-/** Returns a stack trace without its frames. */
+/** Returns a stack trace without its frames, the root cause first. */
 function causesOf(trace: string): string {
-  const lines = trace
-    .split(/\r?\n/)
-    .filter((line) => line !== '' && !/^\s+(at |\.\.\. )/.test(line));
+  const lines = causesRootFirst(trace).join('\nWrapped by: ').split('\n');
   return lines.map((line) => `  ${printableText(line)}`).join('\n');
 }
 

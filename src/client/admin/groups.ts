@@ -14,7 +14,7 @@ import { offsetFetch } from '../apis.ts';
 import type { Client } from '../client.ts';
 import { commitOffsets, type NewOffset } from '../commit-offsets.ts';
 import { type CommittedOffset, sendOffsetFetch } from '../committed-offsets.ts';
-import { checkResponse, LostBrokerError } from '../kafka-error.ts';
+import { checkResponse, LostBrokerError, RefusedError } from '../kafka-error.ts';
 import type { TopicPartition } from '../partition-offsets.ts';
 import { leaveGroupRequest, offsetFetchRequest } from '../request-builders.ts';
 import { retry } from '../retries.ts';
@@ -28,7 +28,7 @@ import {
 } from './group-description.ts';
 import type { Offsets, PartitionOffset } from './offsets.ts';
 import { offsetsByTopic } from './offsets.ts';
-import { isGroupMissing, withGroupCoordinator } from './requests.ts';
+import { isGroupHidden, isGroupMissing, withGroupCoordinator } from './requests.ts';
 import type { ShareGroupAdmin } from './share-groups.ts';
 import type { StreamsGroupAdmin } from './streams-groups.ts';
 
@@ -177,8 +177,7 @@ export class GroupAdmin {
     const { groups } = await this.client.requestFrom(coordinatorId, offsetFetch, request);
     return new Map(
       groups.map(({ groupId, errorCode, topics }) => {
-        // A group may have been deleted since it was listed.
-        if (errorCode !== ErrorCode.GROUP_ID_NOT_FOUND) {
+        if (!isGroupHidden(errorCode)) {
           checkResponse(`offsets of group ${groupId}`, errorCode, null);
         }
         const offsets = topics.flatMap(({ name: topic, partitions }) =>
@@ -189,6 +188,49 @@ export class GroupAdmin {
         return [groupId, offsets.filter(({ offset }) => offset >= 0)];
       }),
     );
+  }
+
+  /**
+   * Returns the partitions that are assigned to the members of many groups of one coordinator, by group id. Classic and
+   * consumer groups need one request for each type.
+   */
+  async assignmentsOfMany(
+    coordinatorId: number,
+    listed: readonly ListedGroup[],
+  ): Promise<Map<string, TopicPartition[]>> {
+    // Brokers before Kafka 3.8 report no type.
+    const idsOf = (...types: string[]): string[] =>
+      listed.filter((it) => types.includes(it.groupType.toLowerCase())).map((it) => it.groupId);
+    const [classicIds, groupIds] = [idsOf('classic', ''), idsOf('consumer')];
+    const described: DescribedGroup[] = [];
+    if (classicIds.length > 0) {
+      const request = { groups: classicIds, includeAuthorizedOperations: false };
+      const { groups } = await this.client.requestFrom(coordinatorId, describeGroups, request);
+      const consumers = groups.filter(({ protocolType }) => protocolType === 'consumer');
+      described.push(...consumers.map((it) => fromClassicGroup(it, coordinatorId)));
+    }
+    if (groupIds.length > 0) {
+      const request = { groupIds, includeAuthorizedOperations: false };
+      const { groups } = await this.client.requestFrom(
+        coordinatorId,
+        consumerGroupDescribe,
+        request,
+      );
+      described.push(...groups.map((it) => fromConsumerGroup(it, coordinatorId)));
+    }
+    for (const groupId of idsOf('share', 'streams')) {
+      await this.describe(groupId).then(
+        (it) => described.push(it),
+        (error) => {
+          if (!(error instanceof RefusedError)) throw error;
+        },
+      );
+    }
+    const partitionsOf = ({ members }: DescribedGroup): TopicPartition[] =>
+      members
+        .flatMap((it) => it.assignment)
+        .flatMap(({ topic, partitions }) => partitions.map((partition) => ({ topic, partition })));
+    return new Map(described.map((it) => [it.groupId, partitionsOf(it)]));
   }
 
   /** Commits offsets for a group that has no members. Throws if a partition fails. */

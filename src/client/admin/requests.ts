@@ -25,3 +25,13 @@ export function withGroupCoordinator<Response extends { readonly errorCode: numb
 export function isGroupMissing(errorCode: number): boolean {
   return errorCode === ErrorCode.GROUP_ID_NOT_FOUND || errorCode === ErrorCode.UNSUPPORTED_VERSION;
 }
+
+/**
+ * Returns true if a listed group cannot be described: it has been deleted since, or the principal may describe only the
+ * cluster, which is enough to list every group.
+ */
+export function isGroupHidden(errorCode: number): boolean {
+  return (
+    errorCode === ErrorCode.GROUP_ID_NOT_FOUND || errorCode === ErrorCode.GROUP_AUTHORIZATION_FAILED
+  );
+}

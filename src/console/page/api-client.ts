@@ -4,7 +4,7 @@ import { dispatchSessionEvent, findSession } from './session.ts';
 /** A failed request. Its message is meant to be shown to the user. */
 export class ApiError extends Error {}
 
-const UNREACHABLE = 'cannot reach the broker: check that it is still running';
+const UNREACHABLE = "cannot reach the console's server: check that it is still running";
 
 export async function callApi<Answer>(
   method: string,

@@ -1,13 +1,12 @@
-/** What runs in the broker's process, as the server has written it into the page. */
+/** What the console can offer, as the server has written it into the page. */
 
-function metaContent(name: string): string {
-  return document.querySelector<HTMLMetaElement>(`meta[name=${name}]`)?.content ?? '';
-}
+const FEATURES: readonly string[] =
+  document.querySelector<HTMLMetaElement>('meta[name=odradek-features]')?.content.split(' ') ?? [];
 
-const SERVICES: readonly string[] = metaContent('odradek-services').split(' ');
-
+/** Whether the console runs in a broker's process, and so can see that broker's connections. */
+export const HAS_BROKER: boolean = FEATURES.includes('broker');
 /** Whether the broker runs with `--testing`, which enables the Testing page. */
-export const IS_TESTING_ENABLED: boolean = metaContent('odradek-tested') === 'true';
-export const HAS_CONNECT: boolean = SERVICES.includes('connect');
-/** Whether the schema registry runs beside the broker. Without it, the console can read schemas but not change them. */
-export const HAS_REGISTRY: boolean = SERVICES.includes('schema-registry');
+export const IS_TESTING_ENABLED: boolean = FEATURES.includes('testing');
+export const HAS_CONNECT: boolean = FEATURES.includes('connect');
+/** Whether the console knows a schema registry. Without one, it can read schemas but not change them. */
+export const HAS_REGISTRY: boolean = FEATURES.includes('schema-registry');

@@ -1,15 +1,18 @@
 /** The entry point of the console's page. */
 import { type JSX, render } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
-import { HAS_CONNECT, IS_TESTING_ENABLED } from './features.ts';
-import { linkTo, type PageLocation, useLocation } from './location.ts';
+import { ConnectorForm } from './connect/connector-form.tsx';
+import { HealthBanner, HealthContext, useHealthPolling } from './health/health.tsx';
+import { type PageLocation, useLocation } from './location.ts';
+import { Navigation, PAGES } from './navigation.tsx';
 import { ClusterPage } from './pages/cluster-page.tsx';
 import { ConnectPage } from './pages/connect-page.tsx';
 import { ConnectorPage } from './pages/connector-page.tsx';
 import { FlowPage } from './pages/flow-page.tsx';
 import { GroupPage } from './pages/group-page.tsx';
 import { GroupsPage } from './pages/groups-page.tsx';
-import { LoginPage, LogoutButton, useLoginNeeded } from './pages/login-page.tsx';
+import { LoginPage, useLoginNeeded } from './pages/login-page.tsx';
+import { OverviewPage } from './pages/overview-page.tsx';
 import { SchemasPage } from './pages/schemas-page.tsx';
 import { SubjectPage } from './pages/subject-page.tsx';
 import { TestingPage } from './pages/testing-page.tsx';
@@ -17,27 +20,17 @@ import { TopicPage } from './pages/topic-page.tsx';
 import { TopicsPage } from './pages/topics-page.tsx';
 import { WhyPage } from './pages/why-page.tsx';
 
-const PAGES: readonly (readonly [page: string, name: string])[] = [
-  ['topics', 'Topics'],
-  ['groups', 'Groups'],
-  ['schemas', 'Schemas'],
-  ...(HAS_CONNECT ? [['connect', 'Connect'] as const] : []),
-  ['flow', 'Flow'],
-  ['why', 'Why?'],
-  ['cluster', 'Cluster'],
-  ...(IS_TESTING_ENABLED ? [['testing', 'Testing'] as const] : []),
-];
-
-/** Pages that need no login, because their data is open to every client of the admin server. */
-const PAGES_WITHOUT_LOGIN: readonly string[] = ['why', 'testing'];
+/** The page that needs no login, because its data is open to every client of the admin server. */
+const PAGE_WITHOUT_LOGIN = 'testing';
 
 function Console(): JSX.Element {
   const place = useLocation();
-  const current = PAGES.find(([page]) => page === place.page) ?? PAGES[0]!;
-  const isLoginNeeded = useLoginNeeded() && !PAGES_WITHOUT_LOGIN.includes(current[0]);
+  const current = PAGES.find(({ page }) => page === place.page) ?? PAGES[0]!;
+  const isLoginNeeded = useLoginNeeded();
+  const health = useHealthPolling(String(isLoginNeeded));
   const main = useRef<HTMLElement>(null);
   const isFirst = useRef(true);
-  const title = place.name ?? current[1];
+  const title = place.name || current.name;
   // Moving the focus lets a screen reader announce the new page.
   useEffect(() => {
     document.title = `${title} – Odradek`;
@@ -46,22 +39,19 @@ function Console(): JSX.Element {
     isFirst.current = false;
   }, [title]);
   return (
-    <>
-      <nav class="pages" aria-label="Pages">
-        <a class="brand" href={linkTo('topics')}>
-          odradek
-        </a>
-        {PAGES.map(([page, name]) => (
-          <a key={page} href={linkTo(page)} aria-current={page === current[0] ? 'page' : undefined}>
-            {name}
-          </a>
-        ))}
-        <LogoutButton />
-      </nav>
-      <main ref={main} tabIndex={-1} aria-label={title}>
-        {isLoginNeeded ? <LoginPage /> : <CurrentPage {...place} />}
-      </main>
-    </>
+    <HealthContext.Provider value={health}>
+      <Navigation current={current.page} />
+      <div class="content">
+        {!isLoginNeeded && <HealthBanner hasLink={current.page !== 'overview'} />}
+        <main ref={main} tabIndex={-1} aria-label={title}>
+          {isLoginNeeded && current.page !== PAGE_WITHOUT_LOGIN ? (
+            <LoginPage />
+          ) : (
+            <CurrentPage {...place} />
+          )}
+        </main>
+      </div>
+    </HealthContext.Provider>
   );
 }
 
@@ -73,7 +63,13 @@ function CurrentPage({ page, name, tab }: PageLocation): JSX.Element {
     case 'schemas':
       return name === null ? <SchemasPage /> : <SubjectPage key={name} name={name} />;
     case 'connect':
-      return name === null ? <ConnectPage /> : <ConnectorPage key={name} name={name} />;
+      if (name === null) return <ConnectPage />;
+      // The form for a new connector has the empty name, which no connector can have.
+      return tab === 'edit' ? (
+        <ConnectorForm key={name} name={name || null} />
+      ) : (
+        <ConnectorPage key={name} name={name} />
+      );
     case 'flow':
       return <FlowPage />;
     case 'why':
@@ -82,8 +78,10 @@ function CurrentPage({ page, name, tab }: PageLocation): JSX.Element {
       return <TestingPage tab={name ?? ''} />;
     case 'cluster':
       return <ClusterPage tab={name ?? ''} />;
-    default:
+    case 'topics':
       return name === null ? <TopicsPage /> : <TopicPage key={name} name={name} tab={tab} />;
+    default:
+      return <OverviewPage />;
   }
 }
 

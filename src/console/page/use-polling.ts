@@ -38,8 +38,10 @@ export function usePolling<Answer>(
       try {
         const found = document.hidden ? null : await latest.current();
         if (isOver) return;
-        if (found !== null) setAnswer(() => found);
-        setProblem(null);
+        if (found !== null) {
+          setAnswer(() => found);
+          setProblem(null);
+        }
         const answerMs = performance.now() - beganMs;
         pauseMs = nextPollDelayMs(Math.min(answerMs, lastMs), everyMs);
         lastMs = answerMs;

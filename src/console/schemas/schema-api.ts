@@ -6,11 +6,11 @@ import type {
   SchemaCheck,
   SchemaComparison,
   SchemaReference,
+  SchemaSample,
   SubjectList,
   SubjectView,
 } from '../api-types.ts';
-import type { ConsoleContext } from '../console-host.ts';
-import { localService, pathSegment } from '../local-service.ts';
+import { pathSegment } from '../http-services.ts';
 import { bodyOf, nameOf, pageOf } from '../request-fields.ts';
 import type { UserClient } from '../user-client.ts';
 import { encodeBySubject } from './encode.ts';
@@ -20,12 +20,21 @@ const SUBJECTS_DEFAULT = 200;
 
 export async function listSchemas(own: UserClient, { query }: Request): Promise<SubjectList> {
   const search = stringParam('search', query['search']) ?? '';
-  return subjects.findSubjects(await own.readSchemas(), search, pageOf(query, SUBJECTS_DEFAULT));
+  const page = pageOf(query, SUBJECTS_DEFAULT);
+  const view = await own.readSchemas((it) =>
+    subjects.findSubjects(it, search, page).subjects.map(({ subject }) => subject),
+  );
+  return subjects.findSubjects(view, search, page);
 }
 
 export async function describeSubject(own: UserClient, request: Request): Promise<SubjectView> {
   const subject = nameOf(request);
-  return subjects.describeSubject(await own.readSchemas(), subject);
+  return subjects.describeSubject(await own.readSchemas(() => [subject]), subject);
+}
+
+export async function sampleOfSubject(own: UserClient, request: Request): Promise<SchemaSample> {
+  const subject = nameOf(request);
+  return subjects.sampleOfSubject(await own.readSchemas(), subject);
 }
 
 export async function compareVersions(
@@ -41,34 +50,31 @@ export async function compareVersions(
 export async function checkSchema(own: UserClient, request: Request): Promise<SchemaCheck> {
   const subject = nameOf(request);
   const draft = draftOf(request.body);
-  return subjects.checkSchema(await own.readSchemas(), subject, draft);
+  return subjects.checkSchema(await own.readSchemas(() => [subject]), subject, draft);
 }
 
-/** Registers a schema through the registry in the broker's process, which is the only writer of `_schemas`. */
+/** Registers a schema through the registry, which is the only writer of `_schemas`. */
 export async function registerSchema(
   own: UserClient,
   request: Request,
-  { host }: ConsoleContext,
 ): Promise<{ readonly id: number }> {
   const path = `/subjects/${pathSegment(nameOf(request))}/versions`;
   const { type: schemaType, schema, references } = draftOf(request.body);
-  const registry = await localService(host, 'schema-registry', own.login);
+  const registry = await own.service('schema-registry', 'change');
   const response = await registry('POST', path, { schemaType, schema, references });
+  own.remoteSchemas.forget();
   return { id: (JSON.parse(response) as { readonly id: number }).id };
 }
 
 /** Soft-deletes a subject, or one version of it. Records that use the schema can still be decoded. */
-export async function deleteSchema(
-  own: UserClient,
-  request: Request,
-  { host }: ConsoleContext,
-): Promise<void> {
+export async function deleteSchema(own: UserClient, request: Request): Promise<void> {
   const subject = `/subjects/${pathSegment(nameOf(request))}`;
   const { version } = request.query;
   const path =
     version === undefined ? subject : `${subject}/versions/${integerParam('version', version)}`;
-  const registry = await localService(host, 'schema-registry', own.login);
+  const registry = await own.service('schema-registry', 'change');
   await registry('DELETE', path);
+  own.remoteSchemas.forget();
 }
 
 function draftOf(body: unknown): NewSchema {

@@ -1,12 +1,13 @@
 /** Lists subjects and their versions for the console, and checks their compatibility. */
 
 import { BadRequestError, NotFoundError, type Page, paginate } from '../../http/query.ts';
+import { sampleValue } from '../../schema/core/data/sample-value.ts';
 import { InvalidSchemaError } from '../../schema/core/parsed-schema.ts';
 import { incompatibilities, type ParsedSchema } from '../../schema/core/schema.ts';
 import { testCompatibility } from '../../schema-registry/core/compatibility.ts';
 import type { SchemaContents } from '../../schema-registry/core/entities.ts';
 import { findVersion, listSubjects, versionsOf } from '../../schema-registry/core/lookup.ts';
-import { ParsedSchemaCache } from '../../schema-registry/core/parsed-schemas.ts';
+import { ParsedSchemaCache, referencedSchemas } from '../../schema-registry/core/parsed-schemas.ts';
 import { RegistryError } from '../../schema-registry/core/registry-error.ts';
 import type { RegistryView } from '../../schema-registry/core/registry-state.ts';
 import { configInScope } from '../../schema-registry/core/settings.ts';
@@ -15,6 +16,7 @@ import type {
   NewSchema,
   SchemaCheck,
   SchemaComparison,
+  SchemaSample,
   SubjectList,
   SubjectSummary,
   SubjectView,
@@ -60,6 +62,14 @@ export function describeSubject(view: RegistryView, subject: string): SubjectVie
       return { version, id, type: schemaType, schema, references, timestampMs };
     }),
   };
+}
+
+export function sampleOfSubject(view: RegistryView, subject: string): SchemaSample {
+  const latest = findVersion(view, subject, 'latest');
+  if (latest === null) throw new NotFoundError(`there is no subject ${subject}`);
+  return withUserErrors(() => ({
+    json: sampleValue(latest.schemaType, latest.schema, referencedSchemas(view, latest)),
+  }));
 }
 
 /** Checks two versions for compatibility in both directions, whatever the subject's compatibility level is. */

@@ -1,11 +1,13 @@
 /** The console in the broker's process. */
+
+import { adminPolicy } from '../../broker/admin/admin-policy.ts';
+import { CONSOLE_CLIENT_ID } from '../../broker/core/why/console-client.ts';
 import type { ReachableProcess } from '../../broker/inspect/process-view.ts';
 import type { CallerAccess } from '../../client/caller-authorization.ts';
-import { CONSOLE_CLIENT_ID } from '../../console/api-types.ts';
-import type { ConsoleSettings } from '../../console/console-app.ts';
-import type { ConsoleHost, LocalService } from '../../console/console-host.ts';
+import type { ConsoleHost } from '../../console/console-host.ts';
 import { type ConsoleRoutes, consoleRoutes } from '../../console/console-routes.ts';
 import { flowClients } from '../../console/flow-clients.ts';
+import type { ConsoleSettings } from '../../console/user-clients.ts';
 import { BadRequestError } from '../../http/query.ts';
 import { adminCallerAccess, adminService, isMoreExposed } from '../../services/admin-service.ts';
 import { findService } from '../../services/local-services.ts';
@@ -26,10 +28,22 @@ export function embeddedConsole(
     flowClients: async () => flowClients(view.broker!, view.nowMs()),
     findService: async (name) => findService(view.config, name),
   };
+  const registryUrl = view.config.nullableString('odradek.console.registry') ?? '';
   const api = adminService<ConsoleSettings>(view, { name: 'console', host }, async () => ({
     access: await access(),
-    registryUrl: view.config.nullableString('odradek.console.registry') ?? '',
+    services: { 'schema-registry': registryUrl, connect: '' },
+    isStandalone: false,
   }));
-  const hasService = (name: LocalService): boolean => findService(view.config, name) !== null;
-  return consoleRoutes({ view, adminHost, isTested, hasService, access, api });
+  const fixed = {
+    broker: true,
+    testing: isTested,
+    'schema-registry': registryUrl !== '',
+    connect: false,
+  };
+  return consoleRoutes({
+    policy: adminPolicy('local', view, adminHost),
+    hasFeature: (name) => fixed[name] || findService(view.config, name) !== null,
+    access,
+    api,
+  });
 }

@@ -108,10 +108,11 @@ it('says what to do if there is no admin server', async () => {
   );
 });
 
-it("asks the other brokers with the caller's rights only", { timeout: TIMEOUT_MS }, async () => {
+/** Starts a cluster with SASL and ACLs, in which only `root` has any rights. */
+function startSecureCluster() {
   const users =
     'username="root" password="secret" user_root="secret" user_ops="secret" user_app="secret"';
-  await using cluster = await startCluster({
+  return startCluster({
     adminPort: 0,
     config: {
       ...config,
@@ -124,6 +125,10 @@ it("asks the other brokers with the caller's rights only", { timeout: TIMEOUT_MS
       'super.users': 'User:root;User:ANONYMOUS',
     },
   });
+}
+
+it("asks the other brokers with the caller's rights only", { timeout: TIMEOUT_MS }, async () => {
+  await using cluster = await startSecureCluster();
   const { bootstrapServers } = cluster;
   const root = new Client(
     clientOptions({ bootstrapServer: bootstrapServers, user: 'root:secret' }, {}),

@@ -11,6 +11,7 @@ export type Sample = { readonly atMs: number; readonly value: number };
 const SAMPLES_MAX = 300;
 /** The maximum number of groups and partitions whose lag history is kept. */
 const KEYS_MAX = 1000;
+const GAP_MS = 60_000;
 
 export class LagHistory {
   private readonly samplesByKey: RecentItems<Sample[]> = new RecentItems(KEYS_MAX);
@@ -59,8 +60,9 @@ export function lagOfGroup({ progress }: Pick<GroupView, 'progress'>): number | 
 
 /** Returns a group's committed lag, or null if it has committed nothing or its lag in any topic is unknown. */
 export function lagOfTopics(topics: readonly TopicProgress[]): number | null {
-  if (topics.length === 0 || topics.some(({ lag }) => lag === null)) return null;
-  return topics.reduce((sum, { lag }) => sum + lag!, 0);
+  const committed = topics.filter(({ isUncommitted }) => isUncommitted !== true);
+  if (committed.length === 0 || committed.some(({ lag }) => lag === null)) return null;
+  return committed.reduce((sum, { lag }) => sum + lag!, 0);
 }
 
 export function noteGroup(group: GroupView): void {
@@ -69,6 +71,18 @@ export function noteGroup(group: GroupView): void {
   for (const { topic, partition, lag } of group.progress) {
     lagHistory.note(partitionKey(group.groupId, topic, partition), lag, nowMs);
   }
+}
+
+/** Splits samples where none was taken for over a minute, so that a chart draws no line across an outage. */
+export function splitAtGaps(samples: readonly Sample[]): Sample[][] {
+  // A history that has been thinned out has longer steps throughout.
+  const meanMs = ((samples.at(-1)?.atMs ?? 0) - (samples[0]?.atMs ?? 0)) / samples.length;
+  const runs: Sample[][] = [];
+  for (const [i, sample] of samples.entries()) {
+    if (i === 0 || sample.atMs - samples[i - 1]!.atMs > Math.max(GAP_MS, 5 * meanMs)) runs.push([]);
+    runs.at(-1)!.push(sample);
+  }
+  return runs;
 }
 
 /** Returns the top of a y axis: a round number of at least `highest` whose half is an integer. */

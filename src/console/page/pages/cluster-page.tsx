@@ -12,6 +12,7 @@ import { DialogButton } from '../dialog.tsx';
 import { formatDuration, formatNumber, formatSize } from '../format.ts';
 import { linkTo, useParams } from '../location.ts';
 import { usePolling } from '../use-polling.ts';
+import { Brokers, useOverview } from './overview-page.tsx';
 
 const EVERY_MS = 5000;
 const TABS = [
@@ -42,11 +43,19 @@ export function ClusterPage({ tab }: { readonly tab: string }): JSX.Element {
         tabs={TABS}
         linkOf={(it) => linkTo('cluster', it === '' ? null : it)}
       />
-      {tab === 'configs' ? (
-        <BrokerConfigs />
-      ) : (
-        <ClusterTableView key={tab} name={tab === '' ? 'brokers' : tab} />
-      )}
+      {tab === '' && <BrokerList />}
+      {tab === 'configs' && <BrokerConfigs />}
+      {tab !== '' && tab !== 'configs' && <ClusterTableView key={tab} name={tab} />}
+    </>
+  );
+}
+
+function BrokerList(): JSX.Element {
+  const { answer, problem } = useOverview();
+  return (
+    <>
+      <ErrorMessage text={problem} />
+      {answer !== null && <Brokers {...answer} />}
     </>
   );
 }

@@ -1,4 +1,4 @@
-/** The list of the connectors that run beside the broker. */
+/** The list of connectors. */
 import type { JSX } from 'preact';
 import type { ConnectorList, ConnectorSummary } from '../../api-types.ts';
 import { get } from '../api-client.ts';
@@ -30,17 +30,16 @@ export function ConnectPage(): JSX.Element {
   });
   return (
     <>
-      <PageHeader title="Connect" />
+      <PageHeader title="Connect">
+        <a class="button main" href={linkTo('connect', '', 'edit')}>
+          New connector
+        </a>
+      </PageHeader>
       <ListView
         list={list}
         label="Connectors"
         noun="connector"
-        empty={
-          <>
-            No connectors yet. Pass a connector file:{' '}
-            <code>odradek start --connect orders.json</code>
-          </>
-        }
+        empty="No connectors yet."
         row={(it) => (
           <tr key={it.name}>
             <td class="name">
@@ -48,6 +47,7 @@ export function ConnectPage(): JSX.Element {
             </td>
             <td>
               <ConnectState state={overallState(it)} />
+              <RootCause {...it} />
             </td>
             <td class="number">
               {runningCount(it)} of {it.tasks.length}
@@ -58,6 +58,15 @@ export function ConnectPage(): JSX.Element {
         )}
       />
     </>
+  );
+}
+
+function RootCause(connector: ConnectorSummary): JSX.Element | null {
+  const [cause] = [connector, ...connector.tasks].flatMap(({ causes }) => causes);
+  return cause === undefined ? null : (
+    <small class="cause" title={cause}>
+      {cause}
+    </small>
   );
 }
 

@@ -1,9 +1,10 @@
-/** The page of one connector: its errors, tasks and offsets, and the buttons that pause, resume and restart it. */
+/** The page of one connector: its errors, tasks and offsets, and the buttons that control, edit and delete it. */
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { ConnectorAction, ConnectorOffset, ConnectorView } from '../../api-types.ts';
 import { callApi, get, pathOf } from '../api-client.ts';
 import { ErrorMessage, PageHeader, Table } from '../components.tsx';
+import { DialogButton } from '../dialog.tsx';
 import { formatNumber } from '../format.ts';
 import { linkTo } from '../location.ts';
 import { usePolling } from '../use-polling.ts';
@@ -41,6 +42,10 @@ export function ConnectorPage({ name }: { readonly name: string }): JSX.Element 
             <button type="button" onClick={() => act({ action: 'restart' })}>
               Restart
             </button>
+            <a class="button" href={linkTo('connect', name, 'edit')}>
+              Edit
+            </a>
+            <DeleteButton name={name} />
           </>
         )}
       </PageHeader>
@@ -56,23 +61,51 @@ export function ConnectorPage({ name }: { readonly name: string }): JSX.Element 
   );
 }
 
-function Failures({ trace, tasks }: ConnectorView): JSX.Element | null {
+function DeleteButton({ name }: { readonly name: string }): JSX.Element {
+  const leave = (): void => {
+    location.hash = linkTo('connect');
+  };
+  return (
+    <DialogButton
+      name="Delete"
+      title={`Delete ${name}?`}
+      action="Delete the connector"
+      isDangerous
+      work={() => callApi('DELETE', pathOf('connector', name))}
+      whenDone={leave}
+    >
+      <p>
+        This stops the connector and deletes its config. Its offsets are kept, so a new connector
+        with the same name continues from them.
+      </p>
+    </DialogButton>
+  );
+}
+
+function Failures(connector: ConnectorView): JSX.Element | null {
   const all = [
-    { who: 'The connector', trace },
-    ...tasks.map((it) => ({ who: `Task ${it.id}`, trace: it.trace })),
+    { who: 'The connector', ...connector },
+    ...connector.tasks.map((it) => ({ who: `Task ${it.id}`, ...it })),
   ];
   const failures = all.filter((it) => it.trace !== null);
   if (failures.length === 0) return null;
   return (
     <ul class="why" aria-label="Errors">
-      {failures.map(({ who, trace }) => (
+      {failures.map(({ who, trace, causes: [root, ...wrappers] }) => (
         <li key={who} class="failed">
-          <b>{who} failed</b>
-          <p>{trace!.split('\n', 1)[0]}</p>
-          <details>
-            <summary>Stack trace</summary>
-            <pre>{trace}</pre>
-          </details>
+          <b class="subject">{who} failed</b>
+          <div>
+            <p class="root">{root}</p>
+            {wrappers.map((it, i) => (
+              <p key={i} class="dim">
+                Wrapped by: {it}
+              </p>
+            ))}
+            <details>
+              <summary>Stack trace</summary>
+              <pre>{trace}</pre>
+            </details>
+          </div>
         </li>
       ))}
     </ul>

@@ -3,8 +3,10 @@ import type { JSX } from 'preact';
 import type { FlowClient, FlowView } from '../../api-types.ts';
 import { get } from '../api-client.ts';
 import { ErrorMessage, PageHeader, Table } from '../components.tsx';
+import { HAS_BROKER } from '../features.ts';
 import { type Card, type FlowDiagram, type Line, layOutFlow } from '../flow-diagram.ts';
 import { formatNumber } from '../format.ts';
+import { useStuckReasons } from '../health/health.tsx';
 import { linkTo } from '../location.ts';
 import { useRates } from '../rates.ts';
 import { usePolling } from '../use-polling.ts';
@@ -27,14 +29,25 @@ export function FlowPage(): JSX.Element {
     <>
       <PageHeader
         title="Flow"
-        facts="Clients that are currently producing to or consuming from this broker"
+        facts={
+          HAS_BROKER
+            ? 'The groups of the cluster, and the clients of this broker with what they produce to it'
+            : 'The groups of the cluster, and the topics that they consume'
+        }
       />
       <ErrorMessage text={problem} />
       {answer !== null && (
         <>
           <Drawing {...answer.picture} />
           <h2>Clients</h2>
-          <Clients clients={answer.clients} />
+          {HAS_BROKER ? (
+            <Clients clients={answer.clients} />
+          ) : (
+            <p class="note gaps">
+              Kafka's protocol does not list connections, so only the console of an Odradek broker
+              shows producers and clients.
+            </p>
+          )}
         </>
       )}
     </>
@@ -45,9 +58,9 @@ function Drawing({ writers, topics, readers, written, read }: FlowDiagram): JSX.
   if (topics.length === 0) return <p class="empty">No client is producing or consuming.</p>;
   const rows = Math.max(writers.length, topics.length, readers.length);
   return (
-    <div class="flow">
-      <Column name="Producers" cards={writers} />
-      <Lines lines={written} rows={rows} />
+    <div class={HAS_BROKER ? 'flow' : 'flow short'}>
+      {HAS_BROKER && <Column name="Producers" cards={writers} />}
+      {HAS_BROKER && <Lines lines={written} rows={rows} />}
       <Column name="Topics" cards={topics} />
       <Lines lines={read} rows={rows} />
       <Column name="Consumers" cards={readers} />
@@ -62,6 +75,7 @@ function Column({
   readonly name: string;
   readonly cards: readonly Card[];
 }): JSX.Element {
+  const stuckReasonOf = useStuckReasons();
   return (
     <section aria-label={name}>
       <h2>{name}</h2>
@@ -71,8 +85,12 @@ function Column({
             <a href={linkTo(page, title)}>{title}</a>
             <small>
               {rate === null ? '' : `${formatNumber(rate)}/s `}
-              {note}
-              {lag ? <span class="late"> committed lag {formatNumber(lag)}</span> : null}
+              {page === 'groups' && stuckReasonOf(title) !== null ? (
+                <span class="bad">Stuck</span>
+              ) : (
+                note
+              )}
+              {lag ? <span class="late"> lag {formatNumber(lag)}</span> : null}
             </small>
           </li>
         ))}

@@ -2,11 +2,12 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { GroupProgress, GroupView, OffsetReset, ResetView } from '../../api-types.ts';
+import type { InFlightView } from '../../monitor/overview-types.ts';
 import { callApi, get, pathOf } from '../api-client.ts';
 import { ErrorMessage, Field, PageHeader, Select, Table } from '../components.tsx';
 import { DialogButton } from '../dialog.tsx';
 import { formatCount, formatDuration, formatNumber } from '../format.ts';
-import { GroupState, loadDiagnosis } from '../groups/group-state.tsx';
+import { GroupState } from '../groups/group-state.tsx';
 import {
   lagHistory,
   lagOfGroup,
@@ -14,27 +15,28 @@ import {
   noteGroup,
   partitionKey,
 } from '../groups/lag-history.ts';
-import { LargeTrend, SmallTrend } from '../groups/trend.tsx';
+import { Chart, SmallTrend } from '../groups/trend.tsx';
+import { Gaps } from '../health/findings.tsx';
+import { useStuckReasons } from '../health/health.tsx';
 import { linkTo } from '../location.ts';
 import { usePolling } from '../use-polling.ts';
 import { Reasons } from './why-page.tsx';
 
 const EVERY_MS = 2000;
 
-type Group = GroupView & { readonly stuckReason: string | null };
-
 export function GroupPage({ name }: { readonly name: string }): JSX.Element {
   const path = pathOf('group', name);
-  const load = async (): Promise<Group> => {
-    const [group, diagnose] = await Promise.all([get<GroupView>(path), loadDiagnosis()]);
+  const stuckReason = useStuckReasons()(name);
+  const load = async (): Promise<GroupView> => {
+    const group = await get<GroupView>(path);
     noteGroup(group);
-    const done = group.progress.reduce((sum, it) => sum + (it.offset ?? 0), 0);
-    return { ...group, stuckReason: diagnose({ ...group, done, lag: lagOfGroup(group) }) };
+    return group;
   };
   const { answer, problem, reload } = usePolling(path, load, EVERY_MS);
   const facts = answer && (
     <>
-      <GroupState {...answer} /> · {answer.protocol} group · {lagText(answer)}
+      <GroupState state={answer.state} stuckReason={stuckReason} /> · {answer.protocol} group ·{' '}
+      {lagText(answer)}
     </>
   );
   return (
@@ -50,7 +52,11 @@ export function GroupPage({ name }: { readonly name: string }): JSX.Element {
       {answer !== null && (
         <>
           {lagOfGroup(answer) !== null && lagHistory.of(name).length > 0 && (
-            <LargeTrend name="Committed lag" samples={lagHistory.of(name)} />
+            <Chart
+              name="Committed lag"
+              unit="records"
+              series={[{ name: '', colour: 'amber', samples: lagHistory.of(name) }]}
+            />
           )}
           <Progress group={name} progress={answer.progress} />
           <p class="note">
@@ -148,26 +154,19 @@ function Progress({ group, progress }: ProgressProps): JSX.Element {
   );
 }
 
-type SharePartition = {
-  readonly topic: string;
-  readonly partition: number;
-  readonly members: readonly {
-    readonly memberId: string;
-    readonly records: number;
-    readonly heldMs: number;
-  }[];
-};
-
 /** Shows the records that members of a share group have acquired but not yet acknowledged. */
 function InFlight({ group }: { readonly group: string }): JSX.Element {
-  const load = async (): Promise<readonly SharePartition[]> => {
-    type Answer = { readonly sharePartitions: readonly SharePartition[] };
-    return (await get<Answer>('/inspect/share-partitions', { group, limit: 1000 })).sharePartitions;
-  };
-  const { answer, problem } = usePolling(group, load, EVERY_MS);
-  const held = (answer ?? []).flatMap(({ topic, partition, members }) =>
-    members.map((it) => ({ topic, partition, ...it })),
-  );
+  const path = pathOf('group/in-flight', group);
+  const { answer, problem } = usePolling(path, () => get<InFlightView>(path), EVERY_MS);
+  const { held = [], gaps = [] } = answer ?? {};
+  if (held.length === 0 && gaps.length > 0) {
+    return (
+      <>
+        <h2>In flight</h2>
+        <Gaps gaps={gaps} />
+      </>
+    );
+  }
   return (
     <>
       <h2>In flight</h2>

@@ -4,9 +4,10 @@ import type { GroupList, GroupSummary } from '../../api-types.ts';
 import { get } from '../api-client.ts';
 import { PageHeader } from '../components.tsx';
 import { formatNumber } from '../format.ts';
-import { GroupState, loadDiagnosis } from '../groups/group-state.tsx';
+import { GroupState } from '../groups/group-state.tsx';
 import { lagHistory, lagOfTopics } from '../groups/lag-history.ts';
 import { SmallTrend } from '../groups/trend.tsx';
+import { useStuckReasons } from '../health/health.tsx';
 import { type Column, type List, ListView, useList } from '../lists/list.tsx';
 import { linkTo } from '../location.ts';
 import { useRates } from '../rates.ts';
@@ -38,38 +39,47 @@ export function GroupsPage(): JSX.Element {
   );
 }
 
-/** Lists all groups, or those with an offset in `topic`. In that case, the figures cover only that topic. */
+/** Lists all groups, or those that consume `topic`. In that case, the figures cover only that topic. */
 export function Groups({ topic }: { readonly topic: string | null }): JSX.Element {
   const list = useGroups(topic);
+  const stuckReasonOf = useStuckReasons();
   const empty =
     topic === null
       ? 'No groups yet. A group appears when a consumer joins it.'
-      : 'No group has committed an offset for this topic.';
+      : 'No group consumes this topic.';
   return (
     <ListView
       list={list}
       label="Groups"
       noun="group"
       empty={empty}
-      row={(it) => <GroupRow key={it.groupId} hasTrend={topic === null} {...it} />}
+      row={(it) => (
+        <GroupRow
+          key={it.groupId}
+          hasTrend={topic === null}
+          {...it}
+          stuckReason={stuckReasonOf(it.groupId)}
+        />
+      )}
     />
   );
 }
 
 function useGroups(topic: string | null): List<Row> {
   const rates = useRates();
+  const stuckReasonOf = useStuckReasons();
   return useList({
     columns: COLUMNS,
     everyMs: EVERY_MS,
     load: async (query) => {
-      const [{ groups, count }, diagnose] = await Promise.all([
-        get<GroupList>('/console/api/groups', { ...query, ...(topic !== null && { topic }) }),
-        loadDiagnosis(),
-      ]);
+      const { groups, count } = await get<GroupList>('/console/api/groups', {
+        ...query,
+        ...(topic !== null && { topic }),
+      });
       const rows = groups.map((it): Row => {
         const done = it.topics.reduce((sum, progress) => sum + progress.done, 0);
         const lag = lagOfTopics(it.topics);
-        const stuckReason = diagnose({ ...it, done, lag });
+        const stuckReason = stuckReasonOf(it.groupId);
         return { ...it, lag, stuckReason, rate: rates.note(it.groupId, done) };
       });
       return { rows, count };

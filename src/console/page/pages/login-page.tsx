@@ -31,7 +31,7 @@ export function LoginPage(): JSX.Element {
   };
   return (
     <>
-      <PageHeader title="Log in" facts="Use the SASL credentials of one of this broker's users" />
+      <PageHeader title="Log in" facts="Use the SASL credentials of one of this cluster's users" />
       <ToolForm onSend={logIn}>
         <Field label="User" value={user} onChange={setUser} isRequired />
         <Field

@@ -1,4 +1,4 @@
-/** The list of subjects of all schema registries that store their schemas in this cluster. */
+/** The list of subjects of the schema registry. */
 import type { JSX } from 'preact';
 import { SCHEMA_TYPE_NAMES, type SubjectList, type SubjectSummary } from '../../api-types.ts';
 import { get } from '../api-client.ts';
@@ -7,7 +7,7 @@ import { HAS_REGISTRY } from '../features.ts';
 import { formatNumber } from '../format.ts';
 import { type Column, ListView, useList } from '../lists/list.tsx';
 import { linkTo } from '../location.ts';
-import { NewSubjectButton } from '../schemas/schema-forms.tsx';
+import { NewSubjectButton, RegistryAdvice } from '../schemas/schema-forms.tsx';
 
 const EVERY_MS = 5000;
 
@@ -55,8 +55,7 @@ export function SchemasPage(): JSX.Element {
 function FirstSteps(): JSX.Element {
   return (
     <>
-      No schemas are stored in this cluster. To start the built-in schema registry, run{' '}
-      <code>odradek start --schema-registry</code>
+      No schemas are stored in this cluster. To register one, <RegistryAdvice />.
     </>
   );
 }

@@ -3,7 +3,7 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { NewTopic, TopicList, TopicSummary } from '../../api-types.ts';
 import { callApi, get } from '../api-client.ts';
-import { Checkbox, Field, PageHeader, type Pair, PairFields } from '../components.tsx';
+import { Checkbox, Field, PageHeader, type Pair, PairFields, State } from '../components.tsx';
 import { DialogButton } from '../dialog.tsx';
 import { formatNumber, formatSize } from '../format.ts';
 import { type Column, ListView, useList } from '../lists/list.tsx';
@@ -19,6 +19,13 @@ type Row = TopicSummary & {
 
 const COLUMNS: readonly Column<Row>[] = [
   { id: 'name', name: 'Topic', kind: 'text', sortValue: (it) => it.name },
+  // Offline partitions come first, then under-replicated ones.
+  {
+    id: 'state',
+    name: 'State',
+    kind: 'text',
+    sortValue: (it) => (it.offlineCount > 0 ? 0 : it.underReplicatedCount > 0 ? 1 : 2),
+  },
   { id: 'records', name: 'Records', kind: 'number', sortValue: (it) => it.records },
   { id: 'rate', name: 'Records/s', kind: 'number', sortValue: (it) => it.recordsRate },
   { id: 'bytes', name: 'Bytes/s', kind: 'number', sortValue: (it) => it.bytesRate },
@@ -75,6 +82,9 @@ function TopicRow(topic: Row): JSX.Element {
       <td class="name">
         <a href={linkTo('topics', topic.name)}>{topic.name}</a>
       </td>
+      <td>
+        <TopicState {...topic} />
+      </td>
       <td class="number">{formatNumber(topic.records)}</td>
       <td class={recordsRate ? 'number' : 'number dim'}>{formatNumber(recordsRate)}</td>
       <td class={bytesRate ? 'number' : 'number dim'}>{formatSize(bytesRate)}</td>
@@ -83,6 +93,13 @@ function TopicRow(topic: Row): JSX.Element {
       <td class="number">{formatNumber(topic.replicas)}</td>
     </tr>
   );
+}
+
+function TopicState({ offlineCount, underReplicatedCount }: TopicSummary): JSX.Element {
+  if (offlineCount > 0)
+    return <State name={`${formatNumber(offlineCount)} offline`} kind="failed" />;
+  if (underReplicatedCount === 0) return <State name="Healthy" kind="good" />;
+  return <State name={`${formatNumber(underReplicatedCount)} under-replicated`} kind="busy" />;
 }
 
 function FirstSteps(): JSX.Element {

@@ -1,11 +1,26 @@
 /** The form that produces a new record, or an edited copy of an existing one. */
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import type { DisplayBytes, NewRecord, RecordView, SubjectList } from '../../api-types.ts';
-import { callApi, get } from '../api-client.ts';
-import { Checkbox, Field, PairFields, partitionChoices, Select, TextArea } from '../components.tsx';
+import type {
+  DisplayBytes,
+  NewRecord,
+  RecordView,
+  SchemaSample,
+  SubjectList,
+} from '../../api-types.ts';
+import { callApi, get, pathOf } from '../api-client.ts';
+import {
+  Checkbox,
+  ErrorMessage,
+  Field,
+  PairFields,
+  partitionChoices,
+  Select,
+  TextArea,
+} from '../components.tsx';
 import { Dialog } from '../dialog.tsx';
 import { displayValue } from '../display-value.ts';
+import { indentedJson } from '../schemas/schema-text.ts';
 import { usePolling } from '../use-polling.ts';
 
 type Props = {
@@ -72,10 +87,12 @@ function ProduceDialog({ topic, partitions, record, whenDone, onClose }: DialogP
     >
       <Checkbox label="Set a key" isOn={hasKey} onChange={setHasKey} />
       {hasKey && <Field label="Key" value={key} onChange={setKey} />}
-      {hasKey && <SchemaCheck {...keySchema} />}
+      {hasKey && <SchemaCheck {...keySchema} onSample={setKey} />}
       <Checkbox label="Tombstone (null value)" isOn={isTombstone} onChange={setTombstone} />
       {!isTombstone && <TextArea label="Value" rows={8} value={value} onChange={setValue} />}
-      {!isTombstone && <SchemaCheck {...valueSchema} />}
+      {!isTombstone && (
+        <SchemaCheck {...valueSchema} onSample={(json) => setValue(indentedJson(json))} />
+      )}
       {partitions > 1 && (
         <Select
           label="Partition"
@@ -124,9 +141,33 @@ function useSchema(
   return { subject, message: decoded?.message, isUsed, onChange: setChosen };
 }
 
-function SchemaCheck({ subject, isUsed, onChange }: SchemaChoice): JSX.Element | null {
+function SchemaCheck(
+  props: SchemaChoice & { readonly onSample: (json: string) => void },
+): JSX.Element | null {
+  const { subject, message, isUsed, onChange, onSample } = props;
+  const [problem, setProblem] = useState<string | null>(null);
   if (subject === null) return null;
+  const insertSample = (): void => {
+    setProblem(null);
+    get<SchemaSample>(pathOf('schema/sample', subject)).then(
+      ({ json }) => onSample(json),
+      (error: Error) => setProblem(error.message),
+    );
+  };
   return (
-    <Checkbox label={`Serialize with the schema of ${subject}`} isOn={isUsed} onChange={onChange} />
+    <div class="beside">
+      <Checkbox
+        label={`Serialize with the schema of ${subject}`}
+        isOn={isUsed}
+        onChange={onChange}
+      />
+      {/* A sample is of the schema's first message type. */}
+      {isUsed && message === undefined && (
+        <button type="button" class="link" onClick={insertSample}>
+          Insert a sample
+        </button>
+      )}
+      <ErrorMessage text={problem} />
+    </div>
   );
 }

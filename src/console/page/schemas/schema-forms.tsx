@@ -10,10 +10,23 @@ import {
 import { callApi, pathOf } from '../api-client.ts';
 import { ErrorMessage, Field, Select, TextArea } from '../components.tsx';
 import { DialogButton } from '../dialog.tsx';
-import { HAS_REGISTRY } from '../features.ts';
+import { HAS_BROKER, HAS_REGISTRY } from '../features.ts';
 import { linkTo } from '../location.ts';
 import { CompatibilityResult, SchemaDiff } from './schema-components.tsx';
 import { readableSchema } from './schema-text.ts';
+
+/** Says how the console gets a schema registry. */
+export function RegistryAdvice(): JSX.Element {
+  return HAS_BROKER ? (
+    <>
+      start the broker with <code>--schema-registry</code>
+    </>
+  ) : (
+    <>
+      start the console with <code>--schema-registry-url</code>
+    </>
+  );
+}
 
 export function NewSubjectButton(): JSX.Element {
   const [subject, setSubject] = useState('');
@@ -114,7 +127,7 @@ export function NextVersionForm({ subject, latest, whenDone }: NextVersionProps)
       )}
       {!HAS_REGISTRY && (
         <p class="note">
-          To register and delete schemas here, start the broker with <code>--schema-registry</code>.
+          To register and delete schemas here, <RegistryAdvice />.
         </p>
       )}
     </section>

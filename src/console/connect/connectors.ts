@@ -1,7 +1,8 @@
-/** The Connect pages of the console, served from the REST API of the worker in the broker's process. */
-import { isJsonObject, type Json, parseJson, printJson } from '../base/json/lossless-json.ts';
-import type { Request } from '../http/fastify.ts';
-import { BadRequestError } from '../http/query.ts';
+/** The Connect pages of the console, served from the REST API of a worker. */
+import { isJsonObject, type Json, parseJson, printJson } from '../../base/json/lossless-json.ts';
+import { causesRootFirst } from '../../base/text/stack-trace.ts';
+import type { Request } from '../../http/fastify.ts';
+import { BadRequestError, NotFoundError } from '../../http/query.ts';
 import type {
   ConnectorAction,
   ConnectorList,
@@ -9,11 +10,10 @@ import type {
   ConnectorSummary,
   ConnectorView,
   RunState,
-} from './api-types.ts';
-import type { ConsoleContext } from './console-host.ts';
-import { localService, pathSegment, type ServiceCall } from './local-service.ts';
-import { bodyOf, integerOf, nameOf } from './request-fields.ts';
-import type { UserClient } from './user-client.ts';
+} from '../api-types.ts';
+import type { ServiceUser } from '../http-services.ts';
+import { callForJson, pathSegment } from '../http-services.ts';
+import { bodyOf, integerOf, nameOf } from '../request-fields.ts';
 
 type RestState = { readonly state: string; readonly worker_id: string; readonly trace?: string };
 type RestStatus = {
@@ -29,34 +29,27 @@ const REQUESTS: { readonly [action in ConnectorAction['action']]: readonly [stri
   restart: ['POST', 'restart?includeTasks=true'],
 };
 
-function connect({ login }: UserClient, { host }: ConsoleContext): Promise<ServiceCall> {
-  return localService(host, 'connect', login);
-}
-
-export async function listConnectors(
-  own: UserClient,
-  _request: Request,
-  context: ConsoleContext,
-): Promise<ConnectorList> {
-  const call = await connect(own, context);
-  const found = JSON.parse(await call('GET', '/connectors?expand=status&expand=info')) as Record<
-    string,
-    { readonly status?: RestStatus; readonly info?: RestInfo }
-  >;
+export async function listConnectors(own: ServiceUser): Promise<ConnectorList> {
+  type Expanded = Record<string, { readonly status?: RestStatus; readonly info?: RestInfo }>;
+  const call = await own.service('connect', 'read');
+  const found = await callForJson<Expanded>(call, 'GET', '/connectors?expand=status&expand=info');
   const connectors = Object.entries(found).map(([name, it]) => summaryOf(name, it.status, it.info));
   return { connectors };
 }
 
 export async function describeConnector(
-  own: UserClient,
+  own: ServiceUser,
   request: Request,
-  context: ConsoleContext,
 ): Promise<ConnectorView> {
   const name = nameOf(request);
-  const call = await connect(own, context);
+  const call = await own.service('connect', 'read');
   const path = `/connectors/${pathSegment(name)}`;
-  const info = JSON.parse(await call('GET', path)) as RestInfo;
-  const status = JSON.parse(await call('GET', `${path}/status`)) as RestStatus;
+  const info = await callForJson<RestInfo>(call, 'GET', path);
+  const status = await callForJson<RestStatus>(call, 'GET', `${path}/status`).catch((error) => {
+    // A new connector has no status until a worker has started it.
+    if (error instanceof NotFoundError) return undefined;
+    throw error;
+  });
   // The status of a failed connector is still shown if its offsets cannot be read.
   const offsets = await call('GET', `${path}/offsets`).then(
     (text) => ({ offsets: offsetsIn(text), offsetsError: null }),
@@ -65,11 +58,7 @@ export async function describeConnector(
   return { ...summaryOf(name, status, info), ...offsets };
 }
 
-export async function controlConnector(
-  own: UserClient,
-  request: Request,
-  context: ConsoleContext,
-): Promise<void> {
+export async function controlConnector(own: ServiceUser, request: Request): Promise<void> {
   const { action, task } = bodyOf<ConnectorAction>(request.body);
   if (typeof action !== 'string' || !Object.hasOwn(REQUESTS, action)) {
     throw new BadRequestError(`action must be one of ${Object.keys(REQUESTS).join(', ')}`);
@@ -79,7 +68,7 @@ export async function controlConnector(
   }
   const [method, route] = REQUESTS[action];
   const target = task === undefined ? route : `tasks/${integerOf('task', task)}/restart`;
-  const call = await connect(own, context);
+  const call = await own.service('connect', 'change');
   await call(method, `/connectors/${pathSegment(nameOf(request))}/${target}`);
 }
 
@@ -94,6 +83,7 @@ function summaryOf(
       state: it?.state ?? 'UNASSIGNED',
       worker: it?.worker_id ?? '',
       trace: it?.trace ?? null,
+      causes: causesRootFirst(it?.trace ?? ''),
     };
   };
   return {

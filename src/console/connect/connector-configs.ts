@@ -1,0 +1,183 @@
+/** Validates, creates, changes and deletes connectors. The secrets of an existing config stay on the server. */
+import type { Request } from '../../http/fastify.ts';
+import { BadRequestError, NotFoundError, stringParam } from '../../http/query.ts';
+import { callForJson, pathSegment, type ServiceCall } from '../http-services.ts';
+import { bodyOf, nameOf } from '../request-fields.ts';
+import type { UserClient } from '../user-client.ts';
+import {
+  type ConnectorConfig,
+  type ConnectorDraft,
+  HIDDEN_VALUE,
+  type PluginList,
+  type SettingView,
+  type Validation,
+} from './config-types.ts';
+
+type RestDefinition = {
+  readonly name: string;
+  readonly type: string;
+  readonly required: boolean;
+  readonly default_value: string | null;
+  readonly importance: string;
+  readonly documentation: string | null;
+  readonly group: string | null;
+};
+type RestSetting = {
+  readonly definition: RestDefinition | null;
+  readonly value: {
+    readonly name: string;
+    readonly recommended_values: readonly string[];
+    readonly errors: readonly string[];
+    readonly visible: boolean;
+  } | null;
+};
+
+/** Matches the names of secrets that no definition marks as such: those of converters and of client overrides. */
+const SECRET_NAME =
+  /password|secret|token|credentials?$|jaas|user\.info|private\.key|(?:api|access)\.key|keystore\.key/i;
+/** Matches a URL or a connection string with a password. */
+const SECRET_VALUE = /:\/\/[^/@\s]*:[^/@\s]*@|(?:password|pwd)=/i;
+/** Matches a variable of a config provider, which names a secret without revealing it. */
+const VARIABLE = /^\$\{[^}]*\}$/;
+
+export async function listPlugins(own: UserClient): Promise<PluginList> {
+  const call = await own.service('connect', 'read');
+  const found = await callForJson<{ class: string; type: string }[]>(
+    call,
+    'GET',
+    '/connector-plugins',
+  );
+  return { plugins: found.map((it) => ({ className: it.class, type: it.type })) };
+}
+
+export async function readConfig(own: UserClient, request: Request): Promise<ConnectorDraft> {
+  const call = await own.service('connect', 'change');
+  const config = await storedConfig(call, nameOf(request));
+  const secrets = await secretNamesOf(call, config);
+  const shown = Object.entries(config).map(([name, value]) => [
+    name,
+    secrets.has(name) ? HIDDEN_VALUE : value,
+  ]);
+  return { config: Object.fromEntries(shown) };
+}
+
+/** Validates a config. The query parameter `name` names the connector whose secrets it keeps, if there is one. */
+export async function validateConfig(
+  own: UserClient,
+  { query, body }: Request,
+): Promise<Validation> {
+  const draft = configOf(body);
+  const call = await own.service('connect', 'change');
+  const { config, redact } = await withSecrets(call, stringParam('name', query['name']), draft);
+  const path = `/connector-plugins/${pathSegment(config['connector.class'] ?? '')}/config/validate`;
+  const { configs } = await callForJson<{ configs: RestSetting[] }>(
+    call,
+    'PUT',
+    path,
+    config,
+  ).catch(rethrow(redact));
+  return { settings: configs.flatMap((it) => settingOf(it, redact)) };
+}
+
+export async function createConnector(own: UserClient, { body }: Request): Promise<void> {
+  const config = configOf(body);
+  const call = await own.service('connect', 'change');
+  await call('POST', '/connectors', { name: config['name'] ?? '', config });
+}
+
+export async function changeConnector(own: UserClient, request: Request): Promise<void> {
+  const [name, draft] = [nameOf(request), configOf(request.body)];
+  const call = await own.service('connect', 'change');
+  const { config, redact } = await withSecrets(call, name, draft);
+  await call('PUT', `/connectors/${pathSegment(name)}/config`, config).catch(rethrow(redact));
+}
+
+export async function deleteConnector(own: UserClient, request: Request): Promise<void> {
+  const call = await own.service('connect', 'change');
+  await call('DELETE', `/connectors/${pathSegment(nameOf(request))}`);
+}
+
+function configOf(body: unknown): ConnectorConfig {
+  const config = bodyOf<ConnectorConfig>(bodyOf<ConnectorDraft>(body).config);
+  for (const [name, value] of Object.entries(config)) {
+    if (typeof value !== 'string')
+      throw new BadRequestError(`the value of ${name} must be a string`);
+  }
+  return config as ConnectorConfig;
+}
+
+/** Returns a connector's config. A null value, which Connect treats as unset, is omitted. */
+async function storedConfig(call: ServiceCall, name: string): Promise<ConnectorConfig> {
+  const path = `/connectors/${pathSegment(name)}/config`;
+  const config = await callForJson<Record<string, string | null>>(call, 'GET', path);
+  return Object.fromEntries(
+    Object.entries(config).flatMap(([key, it]) => (it === null ? [] : [[key, it]])),
+  );
+}
+
+async function secretNamesOf(call: ServiceCall, config: ConnectorConfig): Promise<Set<string>> {
+  const path = `/connector-plugins/${pathSegment(config['connector.class'] ?? '')}/config`;
+  // Workers before Kafka 3.2 lack this route, and the plug-in may have been removed.
+  const definitions = await callForJson<RestDefinition[]>(call, 'GET', path).catch(
+    (error: Error) => {
+      if (error instanceof NotFoundError || error instanceof BadRequestError) return [];
+      throw error;
+    },
+  );
+  const passwords = new Set(
+    definitions.filter(({ type }) => type === 'PASSWORD').map(({ name }) => name),
+  );
+  const isSecret = ([name, value]: readonly [string, string]): boolean =>
+    value !== '' &&
+    !VARIABLE.test(value) &&
+    (passwords.has(name) || SECRET_NAME.test(name) || SECRET_VALUE.test(value));
+  return new Set(
+    Object.entries(config)
+      .filter(isSecret)
+      .map(([name]) => name),
+  );
+}
+
+type Redact = (message: string) => string;
+
+/** Replaces the placeholders of a draft with the stored secrets. `redact` removes these from an error message. */
+async function withSecrets(
+  call: ServiceCall,
+  name: string | undefined,
+  draft: ConnectorConfig,
+): Promise<{ readonly config: ConnectorConfig; readonly redact: Redact }> {
+  const stored = name === undefined ? {} : await storedConfig(call, name);
+  const kept = Object.entries(stored).filter(
+    ([key, value]) => draft[key] === HIDDEN_VALUE && value !== '',
+  );
+  return {
+    config: { ...draft, ...Object.fromEntries(kept) },
+    redact: (message) =>
+      kept.reduce((text, [, secret]) => text.replaceAll(secret, HIDDEN_VALUE), message),
+  };
+}
+
+function rethrow(redact: Redact): (error: Error) => never {
+  return (error) => {
+    error.message = redact(error.message);
+    throw error;
+  };
+}
+
+function settingOf({ definition, value }: RestSetting, redact: Redact): SettingView[] {
+  const name = definition?.name ?? value?.name;
+  const errors = value?.errors ?? [];
+  if (name === undefined || (value?.visible === false && errors.length === 0)) return [];
+  const setting = {
+    name,
+    type: definition?.type ?? 'STRING',
+    isRequired: definition?.required ?? false,
+    isImportant: definition?.importance === 'HIGH',
+    group: definition?.group ?? '',
+    defaultValue: definition?.default_value ?? null,
+    documentation: definition?.documentation ?? '',
+    choices: value?.recommended_values ?? [],
+    errors: errors.map(redact),
+  };
+  return [setting];
+}

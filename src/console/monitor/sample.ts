@@ -1,0 +1,142 @@
+/**
+ * Reads the state of a cluster once. Everything except the diagnostics uses Kafka's standard APIs, so it works with any
+ * cluster. Only the brokers and topics are essential: any other part that fails leaves a gap, and the rest is kept.
+ */
+import { UserError } from '../../base/user-error.ts';
+import type { ClusterFacts } from '../../broker/core/why/node-facts.ts';
+import type { Admin } from '../../client/admin/admin.ts';
+import type { LogDir, RegisteredBroker } from '../../client/admin/cluster.ts';
+import type { Client } from '../../client/client.ts';
+import { UnavailableError } from '../../client/kafka-error.ts';
+import { partitionsWithLeaders } from '../../client/partition-offsets.ts';
+import { nowMs } from '../../platform/real-time.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import type { MetadataResponseTopic } from '../../protocol/generated/metadata.ts';
+import { LATEST_TIMESTAMP } from '../../protocol/list-offsets-timestamps.ts';
+import { gatherFacts, inTime } from '../../services/cluster-facts.ts';
+import type { ConnectorSummary } from '../api-types.ts';
+import { type GroupPositions, readPositions } from '../group-list.ts';
+
+export type Sample = {
+  /** The time at which the end offsets were read, on the monotonic clock. */
+  readonly atMs: number;
+  readonly brokers: readonly RegisteredBroker[];
+  readonly topics: readonly MetadataResponseTopic[];
+  /** The active controller, `none` if the quorum has no leader, and `unknown` if the user may not ask. */
+  readonly controller: number | 'none' | 'unknown';
+  readonly logDirsByBroker: ReadonlyMap<number, readonly LogDir[]>;
+  /** The end offsets of the available partitions, by `topicPartitionKey`. */
+  readonly ends: ReadonlyMap<string, number>;
+  readonly groups: readonly GroupPositions[] | null;
+  readonly connectors: readonly ConnectorSummary[];
+  readonly facts: ClusterFacts;
+  /** A sentence for each part that could not be read. */
+  readonly gaps: readonly string[];
+};
+
+export type SampleSources = {
+  readonly client: Client;
+  readonly admin: Admin;
+  /** An admin with its own connection, because a broker holds DescribeQuorum for as long as there is no controller. */
+  readonly quorumAdmin: Admin;
+  readonly listConnectors: () => Promise<readonly ConnectorSummary[]>;
+};
+
+/** Rejects if no broker responds. */
+export async function takeSample(sources: SampleSources): Promise<Sample> {
+  const { client, admin } = sources;
+  const brokers = await inTime(admin.cluster.registeredBrokers());
+  const topics = await readTopics(admin);
+  const gaps: string[] = [];
+  const optional = <Result>(what: string, work: Promise<Result>): Promise<Result | null> =>
+    inTime(work).catch((error: Error) => {
+      if (!isExpected(error)) throw error;
+      gaps.push(`${what} could not be read: ${error.message}`);
+      return null;
+    });
+  const readOffsets = async (): Promise<Pick<Sample, 'groups' | 'ends' | 'atMs'>> => {
+    // Committed offsets are read first, so that no lag is negative.
+    const groups = await optional(
+      'the groups',
+      admin.groups.list().then((it) => readPositions(admin, it)),
+    );
+    return { groups, atMs: nowMs(), ends: await readEnds(admin, topics) };
+  };
+  const [facts, controller, logDirsByBroker, offsets, connectors] = await Promise.all([
+    gatherFacts(client, brokers),
+    readController(sources.quorumAdmin),
+    readLogDirs(admin, brokers),
+    readOffsets(),
+    optional('the connectors', sources.listConnectors()),
+  ]);
+  return {
+    brokers,
+    topics,
+    facts,
+    controller,
+    logDirsByBroker,
+    connectors: connectors ?? [],
+    gaps,
+    ...offsets,
+  };
+}
+
+/** Returns whether an error comes from the cluster or a service, and not from a bug. */
+export function isExpected(error: unknown): error is Error {
+  return error instanceof UserError || (error instanceof Error && 'statusCode' in error);
+}
+
+async function readTopics(admin: Admin): Promise<MetadataResponseTopic[]> {
+  const topics: MetadataResponseTopic[] = [];
+  const pages = admin.topics.iterate();
+  for (let it = await inTime(pages.next()); !it.done; it = await inTime(pages.next()))
+    topics.push(it.value);
+  return topics;
+}
+
+async function readController(admin: Admin): Promise<Sample['controller']> {
+  try {
+    const { leaderId } = (await inTime(admin.quorum.describe())).partition;
+    return leaderId < 0 ? 'none' : leaderId;
+  } catch (error) {
+    if (!isExpected(error)) throw error;
+    return error instanceof UnavailableError ? 'none' : 'unknown';
+  }
+}
+
+/** Omits the brokers that do not respond, which `gatherFacts` reports, or that the user may not ask. */
+async function readLogDirs(
+  admin: Admin,
+  brokers: readonly RegisteredBroker[],
+): Promise<Map<number, LogDir[]>> {
+  const byBroker = new Map<number, LogDir[]>();
+  const read = async ({ nodeId }: RegisteredBroker): Promise<void> => {
+    const logDirs = await inTime(admin.cluster.logDirs(nodeId)).catch(ignoreExpected);
+    if (logDirs?.length) byBroker.set(nodeId, logDirs);
+  };
+  await Promise.all(brokers.filter(({ isFenced }) => !isFenced).map(read));
+  return byBroker;
+}
+
+/** Asks each leader separately, so that one that is frozen costs only the offsets of its own partitions. */
+async function readEnds(
+  admin: Admin,
+  topics: readonly MetadataResponseTopic[],
+): Promise<Map<string, number>> {
+  const partitions = topics.flatMap((it) => partitionsWithLeaders(it));
+  const ends = new Map<string, number>();
+  const read = async (leaderId: number): Promise<void> => {
+    const led = partitions.filter((it) => it.leaderId === leaderId);
+    const listed = await inTime(admin.offsets.list(led, LATEST_TIMESTAMP)).catch(ignoreExpected);
+    for (const [key, { offset, errorCode }] of listed ?? []) {
+      if (errorCode === ErrorCode.NONE) ends.set(key, offset);
+    }
+  };
+  await Promise.all([...new Set(partitions.map(({ leaderId }) => leaderId))].map(read));
+  return ends;
+}
+
+export function ignoreExpected(error: unknown): null {
+  if (isExpected(error)) return null;
+  throw error;
+}
