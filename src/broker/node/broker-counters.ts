@@ -3,6 +3,7 @@
  * request, and formatted only on demand (src/broker/admin).
  */
 import { apiName } from '../../protocol/api-keys.ts';
+import { DIAGNOSTICS_API_KEY } from '../../protocol/describe-diagnostics.ts';
 import { errorName } from '../../protocol/error-codes.ts';
 import { errorPathsByApiKey } from '../../protocol/generated/error-paths.ts';
 import { RecentLatencies } from './recent-latencies.ts';
@@ -59,6 +60,8 @@ export class BrokerCounters extends Traffic {
   }
 
   onCompleted(apiKey: number, takenAtMs: number, nowMs: number): void {
+    // The key of the diagnostics API would make the array sparse, and slow for every request.
+    if (apiKey === DIAGNOSTICS_API_KEY) return;
     this.latenciesByApiKey[apiKey] ??= new RecentLatencies();
     this.latenciesByApiKey[apiKey].add(nowMs - takenAtMs, nowMs);
   }
