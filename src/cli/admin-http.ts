@@ -5,15 +5,9 @@ export type AdminResponse = { readonly status: number; readonly text: string };
 
 export class AdminUnreachableError extends UserError {}
 
-/** Sends a GET request to the admin server at the URL `admin`. Throws a `UserError` if the server is unreachable. */
-export async function getFromAdmin(admin: string, path: string): Promise<AdminResponse> {
-  const answer = await fetchFromAdmin(admin, path, {});
-  return { status: answer.status, text: await answer.text() };
-}
-
 /**
- * Sends a request with any method to the admin server at the URL `admin`. Returns the response with its body unread, so
- * that a large body can be streamed.
+ * Sends a request to the admin server at the URL `admin`. Returns the response with its body unread, so that a large
+ * body can be streamed.
  */
 export async function fetchFromAdmin(
   admin: string,

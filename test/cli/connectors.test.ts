@@ -81,12 +81,10 @@ it('shows why a task has failed', async () => {
     `name=out\r\nconnector.class=FileStreamSink\r\ntopics=t\r\nfile=${path}\r\n`,
   );
   await expect(run('apply', file, '--wait')).rejects.toThrow(
-    /^out: task 0 failed:\n.*Couldn't find or create file/,
+    /^out: task 0 failed:\n.*ENOENT.*\n {2}Wrapped by: .*Couldn't find or create file/,
   );
   const status = await run('status', 'out');
-  expect(status).toMatch(
-    /task 0 +FAILED.*\n\ntask 0 failed:\n {2}org.apache.kafka.connect.errors.ConnectException: /,
-  );
+  expect(status).toMatch(/task 0 +FAILED.*\n\ntask 0 failed:\n {2}Error: ENOENT/);
   expect(status).not.toMatch(/\sat .*:\d+/);
   expect(await run('list')).toMatch(/^out +sink +FAILED +1 failed /m);
   await run('delete', 'out');
