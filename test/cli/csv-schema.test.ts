@@ -119,6 +119,9 @@ it('matches columns with fields, applies defaults, and encodes the key with its 
   await expect(produce(schema, 'id,unit_price\n42,3\n')).rejects.toThrow(
     'the schema has no field for column id',
   );
+  expect(await consume(await produce(schema, 'id,unit_price\n42,3\n', '--skip-column', 'id'))).toBe(
+    '{"unit_price":3.00,"n":1}',
+  );
   await expect(produce(schema, 'n\n3\n')).rejects.toThrow('no column has the field unit_price');
 });
 

@@ -110,6 +110,7 @@ it.each<[string | Buffer, string]>([
   [Buffer.from('a,b\nx,\xcc\xee\xf1\xea\xe2\xe0', 'latin1'), '--charset windows-1251'],
   [Buffer.from('a,b\nx,y', 'utf16le'), 'UTF-16 without a byte-order mark'],
   ['id,Order date\n1,46027', "column Order date holds a spreadsheet's serial numbers"],
+  ['id,day\n1,46027', "column day holds a spreadsheet's serial numbers"],
   ['PK\x03\x04', 'the file is a workbook'],
 ])('rejects %j', async (content, message) => {
   await expect(read(content)).rejects.toThrow(message);

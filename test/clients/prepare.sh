@@ -135,6 +135,7 @@ flink() {
 avro() {
   local kept=$CLIENTS_CACHE/avro sources=$here/java/avro
   cat "$sources"/* | cmp -s - "$kept/compiled" && return
+  rm -rf "$kept"
   retry mvn -B -q -f "$sources/pom.xml" dependency:copy-dependencies -DoutputDirectory="$kept" >&2
   javac -Xlint:all,-processing,-classfile,-path -cp "$kept/*" -d "$kept" "$sources/AvroValues.java"
   cat "$sources"/* >"$kept/compiled"

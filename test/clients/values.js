@@ -33,7 +33,7 @@ const AVRO_EXAMPLES = [
   ],
   [record(field('int')), { a: 7 }, record(field(['null', 'string', 'long']))],
   [record(field(['int', 'string'])), { a: 7 }, record(field('double'))],
-  [record(field('long')), { a: 2n ** 62n + 1n }, record(field('double'))],
+  [record(field('long')), { a: 2n ** 53n + 1n }, record(field('double'))],
   [record(field('float')), { a: 0.1 }, record(field('double'))],
   [record(field('string')), { a: 'é' }, record(field('bytes'))],
   [record(field(suit(['A', 'B']))), { a: 'B' }, record(field(suit(['C', 'A'], { default: 'C' })))],
@@ -77,6 +77,8 @@ export async function runValuesSuite(context, java, python) {
 
 async function ask([command, args], jobs) {
   const running = promisify(execFile)(command, args, { maxBuffer: 1 << 26 });
+  // If the program exits early, its own error says why.
+  running.child.stdin.on('error', () => {});
   const payloadsOf = ({ payloads }) => payloads.map((it) => it.toString('base64'));
   running.child.stdin.end(
     JSON.stringify(

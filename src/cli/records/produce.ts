@@ -150,15 +150,13 @@ function isFile(path: string): boolean {
 function checkCsvOptions(options: ProduceOptions): void {
   const given = (...names: readonly (keyof ProduceOptions)[]): string | undefined =>
     names
-      .find(
-        (name) =>
-          options[name] !== undefined && (name !== 'textColumn' || options[name].length > 0),
-      )
+      .find((name) => [options[name] ?? []].flat().length > 0)
       ?.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
   if (options.csv !== true) {
     const idle = given(
       'keyColumn',
       'textColumn',
+      'skipColumn',
       'delimiter',
       'charset',
       'headerLine',

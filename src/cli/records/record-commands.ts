@@ -42,6 +42,12 @@ function csvOptions(command: Command): Command {
       collect,
       [],
     )
+    .option(
+      '--skip-column <name>',
+      'with --csv: leave this column out of the values; may be repeated',
+      collect,
+      [],
+    )
     .option('--delimiter <text>', 'with --csv: the delimiter (default: detected)')
     .option('--charset <name>', 'with --csv: the character encoding (default: detected)')
     .option(

@@ -10,7 +10,7 @@ import sys
 import tempfile
 
 import grpc_tools
-from confluent_kafka.schema_registry import SchemaId
+from confluent_kafka.schema_registry.serde import SchemaId
 from google.protobuf import descriptor_pb2, descriptor_pool, json_format, message_factory
 from grpc_tools import protoc
 

@@ -4,7 +4,7 @@ import { Prng } from '../../../src/base/prng.ts';
 import plugins from '../../../src/connect/connectors/registry-converters/index.ts';
 import { createConverter } from '../../../src/connect/data/plugin.ts';
 import { RegistrySchemas } from '../../../src/rest/schemas/registry-schemas.ts';
-import { unframe } from '../../../src/schema/core/schema-id.ts';
+import { framedPart, unframe } from '../../../src/schema/core/schema-id.ts';
 import { schemaRegistry } from '../../../src/streams/index.ts';
 import { startTestBroker } from '../../../src/testing/index.ts';
 import { runCommand } from '../../cli/run-command.ts';
@@ -33,6 +33,19 @@ async function odradek(words, input = '') {
   const addresses = ['-b', kafka.bootstrapServers, '--schema', '--registry', url];
   const { stdout } = await runCommand([...words, ...addresses], [Buffer.from(input)]);
   return stdout.toString().trimEnd().split('\n');
+}
+
+function openConverter(type) {
+  const settings = {
+    'schema.registry.url': url,
+    'auto.register.schemas': 'false',
+    'use.latest.version': 'true',
+  };
+  return createConverter(
+    plugins.find((it) => it.className.endsWith(CONVERTERS[type])),
+    settings,
+    'value',
+  );
 }
 
 function toCsv(values) {
@@ -121,16 +134,7 @@ it.each(SEEDS.flatMap((seed) => ['AVRO', 'PROTOBUF', 'JSON'].map((type) => [type
     for (const { encoded } of samples)
       await kafka.produce(topic, { value: await rest.encode(selected, toJsonText(encoded)) });
     // Connect reads the first records into its own data types, and writes them again.
-    const settings = {
-      'schema.registry.url': url,
-      'auto.register.schemas': 'false',
-      'use.latest.version': 'true',
-    };
-    const converter = createConverter(
-      plugins.find((it) => it.className.endsWith(CONVERTERS[type])),
-      settings,
-      'value',
-    );
+    const converter = openConverter(type);
     for (const bytes of (await readBytes()).slice(0, VALUE_COUNT)) {
       await kafka.produce(topic, {
         value: await converter.encode(topic, await converter.decode(topic, bytes)),
@@ -158,5 +162,37 @@ it.each(SEEDS.flatMap((seed) => ['AVRO', 'PROTOBUF', 'JSON'].map((type) => [type
       stored.map((bytes) => rest.decode(REST_FORMATS[type], unframe(bytes))),
     );
     expect(byWriter(texts.map(fromJsonText)), 'read by rest').toEqual(expected('encoded'));
+  },
+);
+
+it.each([
+  ['AVRO', '{"type":"record","name":"R","fields":[{"name":"id","type":"int"}]}', '', '0e'],
+  ['PROTOBUF', 'syntax = "proto3"; message R { int32 id = 1; }', '00', '0807'],
+  [
+    'JSON',
+    '{"type":"object","properties":{"id":{"type":"integer"}}}',
+    '',
+    Buffer.from('{"id":7}').toString('hex'),
+  ],
+])(
+  'the products read a %s record whose header has the GUID of its schema',
+  async (type, schema, indexes, payload) => {
+    const topic = `guid_${type}`;
+    await schemaRegistry({ url }).codec(`${topic}-value`, { type, schema });
+    const { guid } = await (await fetch(`${url}/subjects/${topic}-value/versions/1`)).json();
+    const header = Buffer.from(`01${guid.replaceAll('-', '')}${indexes}`, 'hex');
+    const record = {
+      key: null,
+      value: Buffer.from(payload, 'hex'),
+      headers: [{ key: '__value_schema_id', value: header }],
+    };
+    await kafka.produce(topic, { value: record.value, headers: { __value_schema_id: header } });
+    const readers = naturalReaders(topic);
+    for (const name of ['consume', 'testing', 'console']) {
+      expect(comparable(await readers[name]()), name).toEqual(comparable([{ id: 7 }]));
+    }
+    expect(await rest.decode(REST_FORMATS[type], framedPart(record, 'value'))).toBe('{"id":7}');
+    const { value } = await openConverter(type).decode(topic, record.value, record.headers);
+    expect(Number(value.get('id'))).toBe(7);
   },
 );

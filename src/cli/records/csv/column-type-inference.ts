@@ -13,7 +13,7 @@ const CODE = /^(?:(?:0\d|\+\d)[\d ]*|\d+e\d+)$/i;
 
 /** Matches the days since 1900 that spreadsheets store for the dates of 1982 to 2064. */
 const DATE_SERIAL = /^[3-5]\d{4}(?:[.,]\d+)?$/;
-const DATE_NAME = /(?:^|[\W_])(?:date|datum|fecha)(?:$|[\W_])/i;
+const DATE_NAME = /(?:^|[\W_])(?:date|datum|fecha)(?:$|[\W_])|^(?:birth)?day$|[\W_](?:at|on)$/i;
 
 /** How well the cells of a column fit one format. */
 type Fit = {

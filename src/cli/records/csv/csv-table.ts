@@ -17,6 +17,8 @@ export type CsvOptions = {
   readonly keyColumn?: string | undefined;
   /** The columns whose cells stay text. `*` selects all. */
   readonly textColumn?: readonly string[] | undefined;
+  /** The columns that are left out of the values. */
+  readonly skipColumn?: readonly string[] | undefined;
   readonly delimiter?: string | undefined;
   readonly charset?: string | undefined;
   readonly headerLine?: number | undefined;
@@ -94,7 +96,9 @@ async function readColumns(
   const { file, header, names } = sheet;
   const { keyColumn, nullValue } = options;
   const keyAt = keyColumn === undefined ? null : indexOf(names, keyColumn, '--key-column');
-  const matches = types === null ? [] : fieldsOfColumns(names, types.valueType);
+  const skipped = new Set(options.skipColumn?.map((it) => indexOf(names, it, '--skip-column')));
+  const kept = names.map((name, at) => (skipped.has(at) ? null : name));
+  const matches = types === null ? [] : fieldsOfColumns(kept, types.valueType);
   const fieldAt = (at: number): FieldType | null =>
     typeof matches[at] === 'object' ? matches[at] : null;
   const newSurvey = surveyFactory(names, options);
@@ -110,11 +114,11 @@ async function readColumns(
   const open = ({ at, inference }: Survey): CsvColumn =>
     new CsvColumn(at, inference.name, inference.decide(likely), fieldAt(at), nullValue);
   const used = surveys.filter(({ at, inference }) => {
-    if (header.cells[at] === '' && inference.cellCount === 0) return false;
+    if (skipped.has(at) || (header.cells[at] === '' && inference.cellCount === 0)) return false;
     if (matches[at] !== 'unknown') return true;
     if (at === keyAt) return false;
     throw new UserError(
-      `the schema has no field for column ${inference.name}: rename or remove the column`,
+      `the schema has no field for column ${inference.name}: rename it, or leave it out with --skip-column`,
     );
   });
   return {

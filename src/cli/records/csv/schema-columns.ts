@@ -10,17 +10,20 @@ export type ColumnField = FieldType | 'any' | 'unknown';
 
 /**
  * Returns the field of each column. A name that no field has exactly may differ from a field's name in case and in
- * separators, so that the column `Unit Price` is the field `unit_price` or `unitPrice`.
+ * separators, so that the column `Unit Price` is the field `unit_price` or `unitPrice`. A null name is a skipped column.
  */
-export function fieldsOfColumns(names: readonly string[], type: ValueType): ColumnField[] {
+export function fieldsOfColumns(names: readonly (string | null)[], type: ValueType): ColumnField[] {
   if (type.kind === 'map') {
-    return names.map((name) => ({ name, type: type.items(), isNullable: false, isOptional: true }));
+    return names.map((name) =>
+      name === null ? 'any' : { name, type: type.items(), isNullable: false, isOptional: true },
+    );
   }
   if (type.kind !== 'record') return names.map(() => 'any');
   const fields = type.fields();
   const byName = new Map(fields.map((field) => [field.name, field]));
   const unmatched = fields.filter(({ name }) => !names.includes(name));
   const matches = names.map((name): ColumnField => {
+    if (name === null) return 'any';
     const exact = byName.get(name);
     if (exact !== undefined) return exact;
     const alike = unmatched.filter((field) => folded(field.name) === folded(name));
@@ -30,7 +33,7 @@ export function fieldsOfColumns(names: readonly string[], type: ValueType): Colu
   const missing = unmatched.find(({ isOptional }) => !isOptional);
   if (missing === undefined) return matches;
   throw new UserError(
-    `no column has the field ${missing.name}, which the schema requires: the columns are ${names.join(', ')}`,
+    `no column has the field ${missing.name}, which the schema requires: the columns are ${names.filter((it) => it !== null).join(', ')}`,
   );
 }
 

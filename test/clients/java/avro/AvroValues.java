@@ -4,6 +4,9 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -12,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import org.apache.avro.Conversion;
 import org.apache.avro.Conversions;
+import org.apache.avro.LogicalType;
+import org.apache.avro.LogicalTypes;
 import org.apache.avro.Schema;
 import org.apache.avro.data.TimeConversions;
 import org.apache.avro.generic.GenericData;
@@ -19,8 +24,10 @@ import org.apache.avro.generic.GenericDatumReader;
 import org.apache.avro.generic.GenericDatumWriter;
 import org.apache.avro.generic.GenericRecord;
 import org.apache.avro.io.BinaryEncoder;
+import org.apache.avro.io.Decoder;
 import org.apache.avro.io.DecoderFactory;
 import org.apache.avro.io.EncoderFactory;
+import org.apache.avro.util.TimePeriod;
 
 /**
  * Reads Avro payloads with Apache Avro's library and its conversions of logical types. Standard input is a JSON list of
@@ -57,7 +64,8 @@ public final class AvroValues {
     }
 
     private static Map<String, Object> read(Schema writer, Schema reader, byte[] payload) throws IOException {
-        Object value = new GenericDatumReader<>(writer, reader, PLAIN).read(null, DecoderFactory.get().binaryDecoder(payload, null));
+        Decoder decoder = DecoderFactory.get().binaryDecoder(payload, null);
+        Object value = new GenericDatumReader<>(writer, reader, PLAIN).read(null, decoder);
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         // The blocking encoder writes the sizes of arrays and maps, which Odradek's own encoder does not.
         BinaryEncoder encoder = EncoderFactory.get().blockingBinaryEncoder(bytes, null);
@@ -74,7 +82,8 @@ public final class AvroValues {
                 boolean isPlain = value == null || schema.getTypes().size() == 2 && schema.isNullable();
                 return isPlain ? show(branch, value) : Map.of(branch.getFullName(), show(branch, value));
             case RECORD:
-                schema.getFields().forEach(it -> members.put(it.name(), show(it.schema(), ((GenericRecord) value).get(it.pos()))));
+                GenericRecord record = (GenericRecord) value;
+                schema.getFields().forEach(it -> members.put(it.name(), show(it.schema(), record.get(it.pos()))));
                 return members;
             case MAP:
                 ((Map<?, ?>) value).forEach((key, it) -> members.put(key.toString(), show(schema.getValueType(), it)));
@@ -85,8 +94,11 @@ public final class AvroValues {
             case BOOLEAN:
                 return value;
             default:
-                Conversion<?> conversion = LOGICAL.getConversionFor(schema.getLogicalType());
-                return text(conversion == null ? value : Conversions.convertToLogicalType(value, schema, schema.getLogicalType(), conversion));
+                // The library has a conversion for durations, but its schema parser does not know their logical type.
+                boolean isDuration = "duration".equals(schema.getProp("logicalType"));
+                LogicalType type = isDuration ? LogicalTypes.duration() : schema.getLogicalType();
+                Conversion<?> conversion = LOGICAL.getConversionFor(type);
+                return text(conversion == null ? value : Conversions.convertToLogicalType(value, schema, type, conversion));
         }
     }
 
@@ -95,14 +107,14 @@ public final class AvroValues {
             return decimal.toPlainString();
         } else if (value instanceof Float || value instanceof Double) {
             return new BigDecimal(value.toString()).toPlainString();
-        } else if (value instanceof java.time.LocalTime time) {
+        } else if (value instanceof LocalTime time) {
             return DateTimeFormatter.ISO_LOCAL_TIME.format(time);
-        } else if (value instanceof java.time.LocalDateTime time) {
+        } else if (value instanceof LocalDateTime time) {
             return DateTimeFormatter.ISO_LOCAL_DATE_TIME.format(time);
-        } else if (value instanceof org.apache.avro.util.TimePeriod period) {
+        } else if (value instanceof TimePeriod period) {
             return Map.of("months", period.getMonths(), "days", period.getDays(), "milliseconds", period.getMillis());
         } else if (value instanceof ByteBuffer bytes) {
-            return java.nio.charset.StandardCharsets.ISO_8859_1.decode(bytes.duplicate()).toString();
+            return StandardCharsets.ISO_8859_1.decode(bytes.duplicate()).toString();
         }
         return value.toString();
     }

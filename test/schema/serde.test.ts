@@ -1,0 +1,39 @@
+/** How the serde loads and caches the schemas that records name. */
+import { expect, it, vi } from 'vitest';
+import { MemoryRegistry } from '../../src/schema/memory-registry.ts';
+import { RegistryResponseError } from '../../src/schema/schema-source.ts';
+import { Serde } from '../../src/schema/serde.ts';
+
+async function open(...schemas: string[]) {
+  const registry = new MemoryRegistry();
+  for (const schema of schemas) await registry.register('s', { schema });
+  return { serde: new Serde(registry), requests: vi.spyOn(registry, 'schemaOf') };
+}
+
+it('the serde returns a promise only until a schema is cached', async () => {
+  const { serde, requests } = await open('"int"');
+  expect(serde.cachedWriterOf(1)).toBeUndefined();
+  const schema = await serde.writerOf(1);
+  expect(schema).toMatchObject({ id: 1, type: 'AVRO' });
+  expect(serde.writerOf(1)).toBe(schema);
+  expect(requests).toHaveBeenCalledOnce();
+});
+
+it('the serde remembers why a missing or invalid schema cannot be used', async () => {
+  const { serde, requests } = await open('"integer"');
+  const reasons = [await serde.writerOf(1), await serde.writerOf(2), await serde.writerOf(2 ** 31)];
+  expect(reasons).toEqual([
+    expect.stringContaining('integer'),
+    expect.stringContaining('not found'),
+    'no schema has such an id',
+  ]);
+  expect([1, 2, 2 ** 31].map((id) => serde.writerOf(id))).toEqual(reasons);
+  expect(requests).toHaveBeenCalledTimes(2);
+});
+
+it('the serde does not blame a record for a failure of the registry', async () => {
+  const { serde, requests } = await open('"int"');
+  requests.mockRejectedValueOnce(new RegistryResponseError('overloaded', 503, undefined));
+  await expect(serde.writerOf(1)).rejects.toThrow('overloaded');
+  expect(await serde.writerOf(1)).toMatchObject({ id: 1 });
+});
