@@ -191,9 +191,10 @@ def test_topics_are_created_with_only_a_sasl_listener():
         "sasl.enabled.mechanisms": "PLAIN",
         "listener.name.sasl_plaintext.plain.sasl.jaas.config": f'{module} required user_alice="secret";',
     }
-    login = {"sasl.mechanism": "PLAIN", "sasl.username": "alice", "sasl.password": "secret"}
+    protocol = {"security.protocol": "SASL_PLAINTEXT", "sasl.mechanism": "PLAIN"}
+    login = {**protocol, "sasl.username": "alice", "sasl.password": "secret"}
     with odradek.start(config=config, topics={"orders": Topic(partitions=3)}) as kafka:
-        client = Producer({"bootstrap.servers": kafka.bootstrap_servers, "security.protocol": "SASL_PLAINTEXT", **login})
+        client = Producer({"bootstrap.servers": kafka.bootstrap_servers, **login})
         assert len(client.list_topics(timeout=60).topics["orders"].partitions) == 3
 
 
