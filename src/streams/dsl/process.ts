@@ -215,7 +215,7 @@ export function globalUpdate(
     const put = (rowKey: unknown, rowValue: unknown): void =>
       store.restore(
         encodeKey(plan, rowKey),
-        encodeNullable(plan.valueCodec, rowValue ?? null),
+        encodeNullable(store.valueCodec, rowValue ?? null),
         timestamp,
       );
     const writer = {
