@@ -73,9 +73,9 @@ it.each([
   ['records/search', { topic: 'skewed', keyDecoder: 'constructor' }, 'unknown decoder'],
   ['records/export', { topic: 'skewed', format: 'xml' }, 'format must be csv or json'],
   ['records/export', { topic: 'skewed', format: 'csv', filter: 'a =' }, 'column 1'],
-  ['schema?name=a', { type: 'AVRO', schema: '"int"' }, 'start it with --schema-registry'],
+  ['schema?name=a', { type: 'AVRO', schema: '"int"' }, 'start the broker with --schema-registry'],
   ['schema?name=..', { type: 'AVRO', schema: '"int"' }, 'not a valid name'],
-  ['connector/action?name=a', { action: 'pause' }, 'start it with --connect'],
+  ['connector/action?name=a', { action: 'pause' }, 'start the broker with --connect'],
 ])('rejects POST %s with %j', async (path, request, message) => {
   const { status, body } = await callApi<{ error: string }>(broker, 'POST', path, own, request);
   expect(status).toBeOneOf([400, 404]);

@@ -4,7 +4,7 @@ import { startBroker } from '../../src/index.ts';
 import { tokenOf } from './api-client.ts';
 import { startTestingBroker } from './testing-broker.ts';
 
-const TESTED = '<meta name="odradek-tested" content="true" />';
+const TESTED = '<meta name="odradek-features" content="testing broker" />';
 
 it('allows only the console page, and no other web page, to change the clock', async () => {
   const broker = await startTestingBroker();
@@ -36,5 +36,5 @@ it('hides the testing page when testing is disabled', async () => {
   const broker = await startBroker({ port: 0, adminPort: 0, console: true });
   const page = await (await fetch(broker.adminUrl!)).text();
   await broker.stop();
-  expect(page).toContain(TESTED.replace('true', 'false'));
+  expect(page).toContain(TESTED.replace('testing ', ''));
 });

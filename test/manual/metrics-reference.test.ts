@@ -90,21 +90,51 @@ function section(title: string, families: Families, ...listedElsewhere: Families
   return `\n## ${title}\n\n| Metric | Type | Labels | Meaning |\n|---|---|---|---|\n${rows.sort().join('')}`;
 }
 
+const CONNECTORS = [
+  {
+    name: 'orders',
+    'connector.class': 'Datagen',
+    quickstart: 'orders',
+    'kafka.topic': 'orders',
+    iterations: 5,
+    'max.interval': 1,
+  },
+];
+
+async function pageOf({
+  connect,
+  registry,
+  rest,
+  ofStreams,
+}: Record<'connect' | 'registry' | 'rest' | 'ofStreams', Families>): Promise<string> {
+  const scrapeWith = await scrapeBroker();
+  const broker = await scrapeWith();
+  const process = select(broker, (name) => rest.has(name));
+  const http = select(rest, (name) => registry.has(name));
+  return [
+    INTRODUCTION,
+    section('Broker', broker, process),
+    '\nThe `topic` label needs `topics=true`.\n',
+    section('Broker, with partitions=true', await scrapeWith('partitions'), broker),
+    section('Broker, with lag=true', await scrapeWith('lag'), broker),
+    section('Connect', connect, http),
+    section('Schema registry and REST proxy', new Map([...registry, ...rest]), http),
+    section('Requests to Connect, the schema registry and the REST proxy', http, process),
+    section('Every process', process),
+    "\nA service that runs in the broker's process reports that process, but its own heap.\n",
+    section('Streams', ofStreams).replaceAll(
+      / Labels \||(?<=gauge \||counter \||histogram \|) {2}\||(?<=^\|---\|)---\|/gm,
+      '',
+    ),
+    '\n[Running a Streams application](../streams/running.md) describes their labels.\n',
+  ].join('');
+}
+
 it('the reference lists every metric, and the services count what they serve', async () => {
-  const connectors = [
-    {
-      name: 'orders',
-      'connector.class': 'Datagen',
-      quickstart: 'orders',
-      'kafka.topic': 'orders',
-      iterations: 5,
-      'max.interval': 1,
-    },
-  ];
   const kafka = await startTestBroker({
     topics: { in: {}, out: {} },
     schemaRegistry: true,
-    connect: { connectors },
+    connect: { connectors: CONNECTORS },
     timeoutMs: 60_000,
   });
   try {
@@ -158,28 +188,8 @@ it('the reference lists every metric, and the services count what they serve', a
     );
     await running.close();
 
-    const scrapeWith = await scrapeBroker();
-    const broker = await scrapeWith();
-    const process = select(broker, (name) => rest.has(name));
-    const http = select(rest, (name) => registry.has(name));
-    const page = [
-      INTRODUCTION,
-      section('Broker', broker, process),
-      '\nThe `topic` label needs `topics=true`.\n',
-      section('Broker, with partitions=true', await scrapeWith('partitions'), broker),
-      section('Broker, with lag=true', await scrapeWith('lag'), broker),
-      section('Connect', connect, http),
-      section('Schema registry and REST proxy', new Map([...registry, ...rest]), http),
-      section('Requests to Connect, the schema registry and the REST proxy', http, process),
-      section('Every process', process),
-      "\nA service that runs in the broker's process reports that process, but its own heap.\n",
-      section('Streams', ofStreams).replaceAll(
-        / Labels \||(?<=gauge \||counter \||histogram \|) {2}\||(?<=^\|---\|)---\|/gm,
-        '',
-      ),
-      '\n[Running a Streams application](../streams/running.md) describes their labels.\n',
-    ].join('');
-    if (globalThis.process.env['UPDATE'] === '1') writeFileSync(join(root, PAGE), page);
+    const page = await pageOf({ connect, registry, rest, ofStreams });
+    if (process.env['UPDATE'] === '1') writeFileSync(join(root, PAGE), page);
     expect(textOf(PAGE)).toBe(page);
   } finally {
     await kafka.stop();

@@ -107,7 +107,8 @@ describe('what keeps the process alive', () => {
 
   it('without unref, a broker keeps the process alive', async () => {
     const broker = await startBroker({ port: 0 });
-    expect(held()).toEqual(['TCPServerWrap']);
+    // The broker also listens on `::1`, if the machine has it.
+    expect(new Set(held())).toEqual(new Set(['TCPServerWrap']));
     await broker.stop();
   });
 });

@@ -7,7 +7,10 @@ import type { Topic } from './topic.ts';
 
 /** The options of `app.test()`. */
 export type TestOptions = {
-  /** The partition count of all input and output topics, or of each by name. The names also declare the topics that patterns match. Default: 1. */
+  /**
+   * The partition count of all input and output topics, or of each by name. The names also declare the topics that
+   * patterns match. Default: 1.
+   */
   readonly partitions?: number | Readonly<Record<string, number>>;
   /**
    * Whether record caches collapse the updates of a key within one `send()`, as they do between two

@@ -33,7 +33,8 @@ export function fieldsOfColumns(names: readonly (string | null)[], type: ValueTy
   const missing = unmatched.find(({ isOptional }) => !isOptional);
   if (missing === undefined) return matches;
   throw new UserError(
-    `no column has the field ${missing.name}, which the schema requires: the columns are ${names.filter((it) => it !== null).join(', ')}`,
+    `no column has the field ${missing.name}, which the schema requires: ` +
+      `the columns are ${names.filter((it) => it !== null).join(', ')}`,
   );
 }
 

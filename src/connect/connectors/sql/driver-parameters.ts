@@ -74,8 +74,9 @@ export const MYSQL_PARAMETERS: ParameterTable = {
     [ALWAYS_UTF8]: 'characterEncoding characterSetResults useUnicode',
     'The connector reconnects by itself.':
       'autoReconnect* initialTimeout interactiveClient maxReconnects reconnectAtTxEnd',
-    "The connector's own time zone setting decides how times are read, as with the Java connectors.": `connectionTimeZone noDatetimeStringSync preserveInstants serverTimezone useJDBCCompliantTimezoneShift
-      useLegacyDatetimeCode useTimezone`,
+    "The connector's own time zone setting decides how times are read, as with the Java connectors.":
+      'connectionTimeZone noDatetimeStringSync preserveInstants serverTimezone useJDBCCompliantTimezoneShift ' +
+      'useLegacyDatetimeCode useTimezone',
     "Another database's tables are read only if the connector names that database.":
       'nullCatalogMeansCurrent nullDatabaseMeansCurrent',
     'TCP keep-alive is always on.': 'tcpKeepAlive',
