@@ -12,8 +12,8 @@ const here = fileURLToPath(new URL('.', import.meta.url));
 const root = join(here, '..');
 /** Maps Docker platforms to Node architectures. */
 const ARCHITECTURES = { 'linux/amd64': 'x64', 'linux/arm64': 'arm64' };
-/** The peer dependencies that no connector needs. */
-const OTHER_PEERS = ['@duckdb/node-api', 'jest-environment-node', 'vitest'];
+/** The peer dependencies that no connector needs. The image's Node has `node:sqlite`. */
+const OTHER_PEERS = ['@duckdb/node-api', 'better-sqlite3', 'jest-environment-node', 'vitest'];
 
 const args = process.argv.slice(2);
 const givenPackage = takeOption('--package');
