@@ -120,7 +120,8 @@ it("verifies the server's certificate according to database.sslmode", async () =
     return (await postgresSource.validate!(postgresSource.config.parse(raw)))[0]?.message;
   };
   expect(await problemOf('require', '')).toBeUndefined();
-  expect(await problemOf('verify-ca', '')).toMatch(/self.signed/);
+  expect(await problemOf('verify-ca', '')).toContain('needs a file in sslrootcert');
+  expect(await problemOf('verify-full', '')).toMatch(/self.signed/);
   expect(await problemOf('verify-ca', path)).toBeUndefined();
   expect(await problemOf('verify-full', path)).toContain('does not match');
   expect(await problemOf('verify-ca', `${path}.typo`)).toContain('ENOENT');
