@@ -5,15 +5,17 @@
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const here = fileURLToPath(new URL('.', import.meta.url));
 const root = join(here, '..');
 /** Maps Docker platforms to Node architectures. */
 const ARCHITECTURES = { 'linux/amd64': 'x64', 'linux/arm64': 'arm64' };
-/** The peer dependencies that no connector needs. The image's Node has `node:sqlite`. */
-const OTHER_PEERS = ['@duckdb/node-api', 'better-sqlite3', 'jest-environment-node', 'vitest'];
+/** The peer dependencies that no connector needs. */
+const OTHER_PEERS = ['@duckdb/node-api', 'jest-environment-node', 'vitest'];
+/** The repository's oldest Node cannot load this version of the SQLite driver, so it is no development dependency. */
+const IMAGE_VERSIONS = { 'better-sqlite3': '13.2.0' };
 
 const args = process.argv.slice(2);
 const givenPackage = takeOption('--package');
@@ -78,6 +80,8 @@ function install(packed, architecture) {
   // npm's link in bin/ would search the PATH for Node. root/usr/local/bin/odradek uses a fixed path instead.
   const rest = [join(prefix, 'bin'), ...['dist/types', 'node_modules/@bokuweb'].map(inPackage)];
   for (const path of rest) rmSync(path, { recursive: true });
+  trimSqliteDriver(join(prefix, 'lib', 'node_modules', 'better-sqlite3'), architecture);
+  removeTypeDeclarations(join(prefix, 'lib', 'node_modules', '@aws-sdk'));
   const bundle = inPackage('dist/bundle');
   for (const name of readdirSync(bundle)) {
     // The worker threads of the services load ES modules, although the command itself is CommonJS.
@@ -86,13 +90,29 @@ function install(packed, architecture) {
   }
 }
 
+function removeTypeDeclarations(directory) {
+  const paths = readdirSync(directory, { recursive: true }).filter(
+    (path) => basename(path) === 'dist-types',
+  );
+  for (const path of paths) rmSync(join(directory, path), { recursive: true });
+}
+
+/** Removes the driver's C sources, and its binaries for other platforms. */
+function trimSqliteDriver(directory, architecture) {
+  const others = readdirSync(join(directory, 'prebuilds')).filter(
+    (name) => name !== `linux-${architecture}.node`,
+  );
+  for (const path of ['deps', 'src', ...others.map((name) => `prebuilds/${name}`)])
+    rmSync(join(directory, path), { recursive: true });
+}
+
 /** Returns the optional peer dependencies that connectors need, at the versions that the tests use. */
 function connectorLibraries() {
   const { peerDependencies, devDependencies } = JSON.parse(
     readFileSync(join(root, 'package.json'), 'utf8'),
   );
   const names = Object.keys(peerDependencies).filter((name) => !OTHER_PEERS.includes(name));
-  return names.map((name) => `${name}@${devDependencies[name]}`);
+  return names.map((name) => `${name}@${IMAGE_VERSIONS[name] ?? devDependencies[name]}`);
 }
 
 function run(command, commandArgs, options = {}) {

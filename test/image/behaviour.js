@@ -22,6 +22,7 @@ export const behaviourCases = [
   { name: 'two containers, one volume', run: shareVolume },
   { name: 'compiled code', run: useCompiled },
   { name: 'a program that somebody has changed', run: changeProgram },
+  { name: "the SQLite connectors' driver", run: openSqlite },
   { name: 'root', run: () => serve(['--user', '0']) },
   { name: 'any user with group 0', run: () => serve(['--user', '12345:0']) },
   {
@@ -233,9 +234,18 @@ async function useCompiled() {
 }
 
 /** Checks that a modified program is not run from the image's stale compile cache. */
+async function openSqlite() {
+  const script = `const Driver = require('module').createRequire('/usr/local/lib/node_modules/odradek/')('better-sqlite3');
+    console.log('result', new Driver(':memory:').prepare('select 6 * 7 as n').get().n);`;
+  await withContainer([], [], async (container) => {
+    await container.logged(SERVING);
+    expectEqual('the output', (await container.exec('node', '-e', script)).trim(), 'result 42');
+  });
+}
+
 async function changeProgram() {
-  const program = '/usr/local/lib/node_modules/odradek/dist/bundle/broker-*.cjs';
-  const change = `sed -i 's/odradek: serving on/odradek: SERVING on/' ${program}`;
+  const program = '/usr/local/lib/node_modules/odradek/dist/bundle/*.cjs';
+  const change = `sed -i 's/odradek: serving on/odradek: SERVING on/' $(grep -l 'odradek: serving on' ${program})`;
   const command = ['sh', '-c', `${change} && odradek start --container`];
   await withContainer(['--user', '0'], command, async (container) => {
     await container.logged(/serving on/i);
