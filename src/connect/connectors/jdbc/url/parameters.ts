@@ -8,7 +8,7 @@ const SECURITY_NAME = /ssl|tls|cert|trust|encrypt|cipher/i;
 export class Parameters {
   private readonly unread = new Map<string, { name: string; value: string }>();
 
-  /** Of two entries with one name, the later one counts. */
+  /** If two entries have the same name, the later one replaces the earlier one. */
   constructor(entries: Iterable<readonly [name: string, value: string]>) {
     for (const [name, value] of entries) this.unread.set(name.toLowerCase(), { name, value });
   }
