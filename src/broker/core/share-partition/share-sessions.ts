@@ -16,6 +16,8 @@ export type ShareSession = {
   epoch: number;
   /** The session's partitions, keyed by topic id and partition, in the order in which they were added. */
   readonly partitions: Map<string, ShareSessionPartition>;
+  /** The keys of the partitions that the next response lists even without records: new ones, and those that had an error. */
+  readonly unreported: Set<string>;
 };
 
 export class ShareSessions {
@@ -37,7 +39,14 @@ export class ShareSessions {
     const key = keyOf(groupId, memberId);
     this.remove(groupId, memberId);
     if (this.byKey.size >= sessionsMax) return ErrorCode.SHARE_SESSION_LIMIT_REACHED;
-    const session = { groupId, memberId, connectionId, epoch: 1, partitions: new Map() };
+    const session = {
+      groupId,
+      memberId,
+      connectionId,
+      epoch: 1,
+      partitions: new Map(),
+      unreported: new Set<string>(),
+    };
     this.byKey.set(key, session);
     const keys = this.keysByConnection.get(connectionId) ?? new Set();
     this.keysByConnection.set(connectionId, keys.add(key));
@@ -88,12 +97,34 @@ export class ShareSessions {
 }
 
 export function read(
-  { partitions }: ShareSession,
+  { partitions, unreported }: ShareSession,
   added: readonly ShareSessionPartition[],
   forgotten: readonly ShareSessionPartition[],
 ): void {
-  for (const one of added) partitions.set(`${one.topicId}:${one.partition}`, one);
-  for (const { topicId, partition } of forgotten) partitions.delete(`${topicId}:${partition}`);
+  for (const one of added) {
+    const key = partitionKey(one);
+    if (!partitions.has(key)) unreported.add(key);
+    partitions.set(key, one);
+  }
+  for (const one of forgotten) {
+    partitions.delete(partitionKey(one));
+    unreported.delete(partitionKey(one));
+  }
+}
+
+/** Returns the partitions that a response must list even without records, given those for which it has an error. */
+export function takeUnreported(
+  { partitions, unreported }: ShareSession,
+  failed: readonly ShareSessionPartition[],
+): ShareSessionPartition[] {
+  const due = [...unreported].map((key) => partitions.get(key)!);
+  unreported.clear();
+  for (const key of failed.map(partitionKey)) if (partitions.has(key)) unreported.add(key);
+  return due;
+}
+
+function partitionKey({ topicId, partition }: ShareSessionPartition): string {
+  return `${topicId}:${partition}`;
 }
 
 function keyOf(groupId: string, memberId: string): string {

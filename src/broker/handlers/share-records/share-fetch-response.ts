@@ -14,6 +14,10 @@ import type {
   ReadSharePartition,
   ShareFetchPlan,
 } from '../../coordinators/share-partitions/share-fetch-plan.ts';
+import {
+  type ShareSessionPartition,
+  takeUnreported,
+} from '../../core/share-partition/share-sessions.ts';
 import { endpointsFor, leaderOf } from './share-leader-hints.ts';
 import type { ShareRecordPorts } from './share-record-ports.ts';
 
@@ -21,7 +25,7 @@ const NO_RECORDS: Buffer = Buffer.alloc(0);
 
 export function respondToShareFetch(
   broker: ShareRecordPorts,
-  { context, groupId, refused, acknowledged }: ShareFetchPlan,
+  { context, request, groupId, refused, acknowledged }: ShareFetchPlan,
   found: readonly ReadSharePartition[],
 ): void {
   const response = emptyShareFetch(ErrorCode.NONE);
@@ -33,7 +37,11 @@ export function respondToShareFetch(
     const currentLeader = leaderOf(broker, topicId, partitionIndex, errorCode as ErrorCode);
     byTopic.set(topicId, partitions.set(partitionIndex, { ...data, currentLeader }));
   };
-  for (const { topicId, data } of [...found, ...refused]) add(topicId, data);
+  const results = [...found, ...refused];
+  for (const { topicId, partition } of findUnreported(broker, request, results)) {
+    add(topicId, refusedPartition(partition, ErrorCode.NONE));
+  }
+  for (const { topicId, data } of results) add(topicId, data);
   for (const { topicId, partitionIndex, outcome } of acknowledged) {
     if (byTopic.get(topicId)?.has(partitionIndex) !== true) {
       add(topicId, refusedPartition(partitionIndex, ErrorCode.NONE));
@@ -49,6 +57,20 @@ export function respondToShareFetch(
   response.nodeEndpoints = endpointsFor(broker, context, response.responses);
   response.throttleTimeMs = throttle(broker, context.ticket, context.apiVersion, response);
   broker.reply(context.ticket, response);
+}
+
+/** Returns the partitions to list whether or not they have a result. A request that only renews locks reads none. */
+function findUnreported(
+  { sharePartitions }: ShareRecordPorts,
+  { groupId, memberId, isRenewAck }: ShareFetchPlan['request'],
+  results: readonly ReadSharePartition[],
+): ShareSessionPartition[] {
+  const session = sharePartitions.sessions.find(groupId!, memberId!);
+  if (session === undefined || isRenewAck) return [];
+  const failed = results
+    .filter(({ data }) => data.errorCode !== ErrorCode.NONE)
+    .map(({ topicId, data }) => ({ topicId, partition: data.partitionIndex }));
+  return takeUnreported(session, failed);
 }
 
 /** Records the response against the fetch quota, and returns the throttle time. */

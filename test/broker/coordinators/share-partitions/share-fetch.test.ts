@@ -79,7 +79,10 @@ class Member {
     return this.bench.sim.request(this.connection, 'ShareFetch', 2, this.request(said, fields));
   }
 
-  /** Fetches, and returns the acquired ranges as `first-last xCount` with any acknowledgement error. */
+  /**
+   * Fetches, and returns the acquired ranges as `first-last xCount` with any acknowledgement error. The result is
+   * `nothing` if the response omits the partition, and empty if it lists the partition without records.
+   */
   take(said: readonly Said[] = [], fields: object = {}): string {
     const { errorCode, responses } = this.fetch(said, fields);
     expect(errorCode).toBe(NONE);
@@ -182,6 +185,7 @@ describe('a share fetch', () => {
     const { nowMs } = bench.sim.clock;
     const { responses } = a.fetch([], { topics });
     expect(responses).toMatchObject([
+      { topicId: bench.topicId, partitions: [{ errorCode: NONE, acquiredRecords: [] }] },
       { topicId: UNKNOWN_ID, partitions: [{ errorCode: ErrorCode.UNKNOWN_TOPIC_ID }] },
     ]);
     expect(bench.sim.clock.nowMs - nowMs).toBeGreaterThanOrEqual(500);
@@ -191,7 +195,7 @@ describe('a share fetch', () => {
     const bench = new Bench();
     const a = new Member(bench, 'a');
     const { broker, clock } = bench.sim;
-    expect(a.take()).toBe('nothing');
+    expect(a.take()).toBe('');
     const entry = broker.sharePartitions.find(GROUP, broker.partitions.find('t', 0)!)!;
     entry.fail(ErrorCode.COORDINATOR_NOT_AVAILABLE, null);
     const { nowMs } = clock;
@@ -199,14 +203,21 @@ describe('a share fetch', () => {
       { partitions: [{ errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE }] },
     ]);
     expect(clock.nowMs - nowMs).toBeGreaterThanOrEqual(500);
+    // The next response lists the partition once, to show that the error is over.
+    expect([a.take(), a.take()]).toEqual(['', 'nothing']);
     bench.produce('1');
     expect(a.take()).toBe('0-0 x1');
+  });
+
+  it('only the first ShareFetch of a session lists an empty partition', () => {
+    const a = new Member(new Bench(), 'a');
+    expect([a.take(), a.take()]).toEqual(['', 'nothing']);
   });
 
   it('a ShareFetch with maxRecords 0 gets an immediate response', () => {
     const bench = new Bench();
     const { nowMs } = bench.sim.clock;
-    expect(new Member(bench, 'a').take([], { maxRecords: 0 })).toBe('nothing');
+    expect(new Member(bench, 'a').take([], { maxRecords: 0 })).toBe('');
     expect(bench.sim.clock.nowMs - nowMs).toBeLessThan(500);
   });
 
@@ -219,7 +230,7 @@ describe('a share fetch', () => {
     const partition = broker.partitions.find('t', 0)!;
     partition.leaderEpoch++;
     broker.sharePartitions.onMetadataDelta(broker.image);
-    expect(b.take()).toBe('nothing');
+    expect(b.take()).toBe('');
     expect(a.acknowledge([0, 0, 1])).toBe(NONE);
     expect(a.take()).toBe('nothing');
     // Another broker was leader in between, so the cached state may be stale.
