@@ -33,7 +33,10 @@ import { canDowngradeWithout, convertToClassic } from './consumer-migration.ts';
 import { ownedByTopicId, readSubscription, writeAssignment } from './consumer-protocol-codec.ts';
 import { openConsumerWorkingState } from './consumer-working-state.ts';
 
-/** Handles JoinGroup for a consumer group. `newMemberId` is used if the request has no member id. */
+/**
+ * Handles JoinGroup for a consumer group. `newMemberId` is used if the request has no member id. As in Apache Kafka, no
+ * error but MEMBER_ID_REQUIRED carries a member id.
+ */
 export function joinConsumerGroup(d: Decision, command: JoinCommand, newMemberId: string): void {
   const refuse = (memberId: string, errorCode: ErrorCode): void => {
     const response = joinErrorResponse(command.apiVersion, memberId, errorCode);
@@ -44,7 +47,7 @@ export function joinConsumerGroup(d: Decision, command: JoinCommand, newMemberId
   const memberId = isUnknown ? newMemberId : command.memberId;
   const work = openConsumerWorkingState(d, command.groupId);
   if (!consumer.canUpgrade && !consumer.canDowngrade) {
-    refuse(command.memberId, ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
+    refuse('', ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
     return;
   }
   const full = checkGroupSize(d, work.group, memberId);
@@ -52,7 +55,7 @@ export function joinConsumerGroup(d: Decision, command: JoinCommand, newMemberId
   if (full !== null) {
     refuse('', full.errorCode);
   } else if (!supportsProtocols(work.group, command)) {
-    refuse(command.memberId, ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
+    refuse('', ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
   } else if (
     isUnknown &&
     command.groupInstanceId === null &&
@@ -60,7 +63,7 @@ export function joinConsumerGroup(d: Decision, command: JoinCommand, newMemberId
   ) {
     refuse(memberId, ErrorCode.MEMBER_ID_REQUIRED);
   } else if (subscription === undefined) {
-    refuse(command.memberId, ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
+    refuse('', ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
   } else {
     joinAs(d, command, memberId, subscription);
   }
@@ -87,7 +90,7 @@ function joinAs(
     refusal: null,
   });
   if (isRefusal(member)) {
-    const response = joinErrorResponse(apiVersion, command.memberId, member.errorCode);
+    const response = joinErrorResponse(apiVersion, '', member.errorCode);
     d.out.replies.push({ ticket, response });
     return;
   }

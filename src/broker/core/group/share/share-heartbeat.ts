@@ -101,7 +101,9 @@ function joinOrHeartbeat(d: Decision, command: ShareHeartbeatCommand): Heartbeat
   );
   const isSettled = isKnownSettled(work);
   const hasSubscriptionChanged = updateMember(work, before, command);
-  const mustBump = hasSubscriptionChanged || (!isSettled && hasUnassigned(work));
+  // While the assignment interval delays an assignment, that assignment will also cover the unassigned partitions.
+  const isAssigned = work.group.assignmentEpoch >= work.group.groupEpoch;
+  const mustBump = hasSubscriptionChanged || (!isSettled && isAssigned && hasUnassigned(work));
   const hasBumped = updateShareEpoch(work, mustBump);
   updateShareTargets(work, assignmentIntervalMs);
   const member = reconcileShare(work, memberId, hasBumped);
