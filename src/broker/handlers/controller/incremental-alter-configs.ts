@@ -71,7 +71,8 @@ export function preprocessConfigChanges(
     broker.findKeyStoreProblem,
   );
   return resources.map((resource, at): ApiError | null => {
-    const error = errors[at] ?? accessError(broker, requester, resource);
+    // Authorize first. Validation reveals which loggers and key stores exist.
+    const error = accessError(broker, requester, resource) ?? errors[at] ?? null;
     if (error !== null || resource.resourceType !== ConfigResourceType.BROKER_LOGGER) return error;
     if (!isValidateOnly) setLogLevels(broker, resource);
     return NO_ERROR;

@@ -187,6 +187,15 @@ describe('responses to an unauthorized principal', () => {
   const names = (response: Json, list: string, name: string): unknown[] =>
     response[list]!.map((each) => each[name]);
 
+  it('a config change is authorized before it is validated', () => {
+    const configs = [{ name: 'no.such.logger', configOperation: 0, value: 'DEBUG' }];
+    const request = { resources: [{ resourceType: 8, resourceName: '1', configs }] };
+    const change = { apiKey: ApiKey.IncrementalAlterConfigs, request };
+    bench.grant([]);
+    expect(errorCodes(bench.ask(change))).toEqual([ErrorCode.CLUSTER_AUTHORIZATION_FAILED]);
+    expect(errorCodes(bench.asSuperUser(change))).toEqual([ErrorCode.INVALID_CONFIG]);
+  });
+
   it('topic lists omit the topics that the principal may not describe', () => {
     bench.asAdmin(ApiKey.CreateTopics, 7, {
       topics: [{ name: 'hidden', numPartitions: 1, replicationFactor: 1 }],
