@@ -71,6 +71,8 @@ export type BrokerOptions = {
   readonly endPoints: readonly EndPoint[];
   /** The advertised endpoints of this node's controller. */
   readonly controllerEndPoints: readonly EndPoint[];
+  /** The absolute path of each entry of `log.dirs`, by which clients know the directory. Default: the entry itself. */
+  readonly absoluteLogDirs?: ReadonlyMap<string, string> | undefined;
   /** The fault injection hook of a test. Null or absent means no fault injection. */
   readonly faultPort?: FaultPort | null;
 };
@@ -115,6 +117,7 @@ export class NodeParts implements NodeView {
   readonly refusals: RateLimitedWarnings;
   readonly clientRefusals: RecentClientErrors;
   readonly counters: BrokerCounters;
+  readonly absoluteLogDirs: ReadonlyMap<string, string>;
   readonly idleConfigs: IneffectiveConfigs;
   readonly answers: ResponseQueue;
   readonly faultPort: FaultPort | null;
@@ -156,6 +159,7 @@ export class NodeParts implements NodeView {
     this.refusals = new RateLimitedWarnings(logger);
     this.clientRefusals = new RecentClientErrors();
     this.counters = new BrokerCounters();
+    this.absoluteLogDirs = options.absoluteLogDirs ?? new Map();
     this.idleConfigs = new IneffectiveConfigs(logger);
     this.metadata = new MetadataLoader();
     this.answers = new ResponseQueue();

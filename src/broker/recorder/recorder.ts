@@ -35,6 +35,7 @@ export type RecordedStart = DiskTraits & {
   readonly hostName: string;
   readonly endPoints: readonly EndPoint[];
   readonly controllerEndPoints: readonly EndPoint[];
+  readonly absoluteLogDirs?: BrokerOptions['absoluteLogDirs'];
   readonly logLevel: string | null;
   readonly hasFaultPort: boolean;
   /** Undefined in recordings of older releases, which redacted only passwords. */
@@ -191,6 +192,7 @@ export class Recorder {
       hostName: config.hostName,
       endPoints,
       controllerEndPoints,
+      absoluteLogDirs: options.absoluteLogDirs ?? new Map(),
       openFilesMax: disk.openFilesMax,
       caseInsensitiveDirs: [...config.logDirs, config.metadataLogDir].filter((it) =>
         disk.ignoresCase?.(it),

@@ -54,6 +54,7 @@ export function replayedOptions(
     findKeyStoreProblem: () => null,
     endPoints,
     controllerEndPoints,
+    absoluteLogDirs: start.absoluteLogDirs,
     faultPort: start.hasFaultPort ? SILENT_FAULTS : null,
   };
   // Any redaction key works here: the replay only locates secrets, whose values were redacted when they were recorded.

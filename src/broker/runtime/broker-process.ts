@@ -312,6 +312,7 @@ export class BrokerProcess implements RunningBroker, ProcessView {
         this.tls.findProblem(config, name),
       endPoints: this.endPoints(this.config.advertisedListeners),
       controllerEndPoints: this.endPoints(this.config.advertisedControllerListeners),
+      absoluteLogDirs: this.fileDisk === null ? undefined : absolutePaths(this.config.logDirs),
       faultPort: this.newFaultPort?.() ?? null,
     };
     const times = [this.nowMs(), this.wallMs()] as const;
@@ -580,6 +581,10 @@ export class BrokerProcess implements RunningBroker, ProcessView {
       securityProtocol: SecurityProtocol[securityProtocol],
     }));
   }
+}
+
+function absolutePaths(paths: readonly string[]): Map<string, string> {
+  return new Map(paths.map((path) => [path, resolve(path)]));
 }
 
 function allLogDirs(config: KafkaConfig): string[] {

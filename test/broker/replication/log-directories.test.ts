@@ -95,6 +95,10 @@ describe('a broker with several log directories', () => {
     expect(new Set(paths)).toEqual(new Set(['/data-b']));
     const { results } = sim.request(connection, 'DescribeLogDirs', 5, { topics: null });
     expect(results.map(({ isCordoned }) => isCordoned)).toEqual([true, false]);
+    // Metadata version 4.2-IV1 has no cordoned directories.
+    (sim.broker.image.features as Map<string, number>).set('metadata.version', 29);
+    const older = sim.request(connection, 'DescribeLogDirs', 5, { topics: null });
+    expect(older.results.map(({ isCordoned }) => isCordoned)).toEqual([false, false]);
   });
 
   it('starts without a directory whose meta.properties is corrupt', () => {

@@ -2,7 +2,7 @@
 import { existsSync, mkdtempSync, readdirSync, readlinkSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { KafkaConfig } from '../../../src/broker/core/config/kafka-config.ts';
 import { BrokerProcess, StoppedAtStartError } from '../../../src/broker/runtime/broker-process.ts';
@@ -87,6 +87,19 @@ describe('several log directories', () => {
       { logDir: good, errorCode: 0 },
       { logDir: bad, errorCode: 56 },
     ]);
+  });
+
+  it('clients know relative log directories by their absolute paths', async () => {
+    const directory = newDirectory();
+    const paths = ['disk-a', 'disk-b'].map((name) => join(directory, name));
+    const config = { 'log.dirs': paths.map((path) => relative('.', path)).join() };
+    const client = await open(await start({ memory: false, config }));
+    await createTopicOverTcp(client, 't');
+    const { results } = await client.request('DescribeLogDirs', 4, { topics: null });
+    expect(results.map(({ logDir }) => logDir)).toEqual(paths);
+    const dirs = [{ path: paths[1]!, topics: [{ name: 't', partitions: [0] }] }];
+    const moved = await client.request('AlterReplicaLogDirs', 2, { dirs });
+    expect(moved.results).toMatchObject([{ partitions: [{ errorCode: 0 }] }]);
   });
 });
 

@@ -113,7 +113,7 @@ export function describeQuorum(raft: Raft, nowMs: number, wallMs: number): Quoru
   const partition: DescribeQuorumResponsePartitionData = {
     partitionIndex: 0,
     errorCode: ErrorCode.NONE,
-    errorMessage: null,
+    errorMessage: '',
     leaderId: knownLeaderId(raft),
     leaderEpoch: raft.quorumEpoch,
     highWatermark: -1,

@@ -50,16 +50,18 @@ function move(
   partitionIndex: number,
   path: string,
 ): ErrorCode {
-  const { logs } = broker;
+  const { logs, absoluteLogDirs } = broker;
   const nameLength = topic.length + String(partitionIndex).length + FUTURE_SUFFIX_LENGTH;
   if (nameLength > FILE_NAME_LENGTH_MAX) return ErrorCode.INVALID_TOPIC_EXCEPTION;
-  const destination = logs.directories.find((it) => it.path === path && it.isForTopics);
+  const destination = logs.directories.find(
+    (it) => it.isForTopics && (it.path === path || absoluteLogDirs.get(it.path) === path),
+  );
   if (destination === undefined) return ErrorCode.LOG_DIR_NOT_FOUND;
   if (!isWorking(destination)) return ErrorCode.KAFKA_STORAGE_ERROR;
   if (destination.isCordoned) return ErrorCode.INVALID_REPLICA_ASSIGNMENT;
   const partition = broker.partitions.find(topic, partitionIndex);
   if (partition?.hasReplicaHere !== true) {
-    logs.moves.preferDirectory(topic, partitionIndex, path);
+    logs.moves.preferDirectory(topic, partitionIndex, destination.path);
     if (partition === undefined) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
     // This broker has no replica yet, but a reassignment may be adding one. The reassignment tool retries on this
     // error.

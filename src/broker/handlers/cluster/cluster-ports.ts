@@ -15,6 +15,7 @@ import type { HandlerPorts } from '../handler-ports.ts';
 export interface ClusterPorts extends HandlerPorts {
   readonly tickets: TicketOpener<ClusterFollowUp>;
   readonly disk: Disk;
+  readonly absoluteLogDirs: ReadonlyMap<string, string>;
   readonly logs: LogManager;
   readonly quorum: QuorumHost;
   readonly partitions: PartitionTable;

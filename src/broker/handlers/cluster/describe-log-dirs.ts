@@ -8,6 +8,8 @@ import type {
   DescribeLogDirsResponseDescribeLogDirsTopic,
 } from '../../../protocol/generated/describe-log-dirs.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
+import { MetadataVersion } from '../../core/metadata/features.ts';
+import { metadataVersionOf } from '../../core/metadata/image.ts';
 import type { Log } from '../../log/log.ts';
 import type { LogDirectory } from '../../log/log-directory.ts';
 import type { ClusterPorts } from './cluster-ports.ts';
@@ -78,11 +80,12 @@ function describeDirectory(
   }
   return {
     errorCode: isOffline ? ErrorCode.KAFKA_STORAGE_ERROR : ErrorCode.NONE,
-    logDir: path,
+    logDir: broker.absoluteLogDirs.get(path) ?? path,
     topics: isOffline ? [] : describeTopics(broker, logs),
     totalBytes,
     usableBytes,
-    isCordoned: directory.isCordoned,
+    isCordoned:
+      directory.isCordoned && metadataVersionOf(broker.image) >= MetadataVersion.CORDONED_LOG_DIRS,
   };
 }
 

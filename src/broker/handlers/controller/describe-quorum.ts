@@ -30,7 +30,7 @@ function describe(
   const { partition, nodes } = broker.quorum.describe();
   return {
     errorCode: ErrorCode.NONE,
-    errorMessage: null,
+    errorMessage: '',
     topics: [{ topicName: CLUSTER_METADATA_TOPIC_NAME, partitions: [partition] }],
     // A standalone node reports no listeners, because it does not listen on the address in its voter record. That
     // address exists only so that Apache Kafka can start on the same data directory.

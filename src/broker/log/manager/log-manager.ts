@@ -126,7 +126,7 @@ export class LogManager {
     this.store.recoveryWindow = null;
     const firstMs = nowMs + this.initialTaskDelayMs;
     this.retentionDeadlineMs = firstMs;
-    this.producerDeadlineMs = firstMs;
+    this.producerDeadlineMs = Math.min(firstMs, nowMs + this.producerCheckIntervalMs);
     this.checkpointer.start(nowMs, firstMs);
     this.cleaner.start(nowMs);
   }

@@ -112,6 +112,17 @@ describe('producer.id.expiration.ms', () => {
     expect(endTransaction(sim, connection, open, true)).toBe(ErrorCode.NONE);
   });
 
+  it('producer state expires before log.initial.task.delay.ms has passed', () => {
+    const { sim, connection } = newBroker({
+      'log.initial.task.delay.ms': '3600000',
+      'producer.id.expiration.ms': '1000',
+      'producer.id.expiration.check.interval.ms': '500',
+    });
+    expect(produce(sim, connection, { producerId: 5000, producerEpoch: 0 }, 0)).toBe(0);
+    sim.runFor(1500);
+    expect(producersOf(sim, connection)).toEqual([]);
+  });
+
   it('producer.id.expiration.ms can be changed dynamically', () => {
     const { sim, connection } = newBroker({
       ...properties,

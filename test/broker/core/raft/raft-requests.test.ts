@@ -494,6 +494,7 @@ describe('DescribeQuorum', () => {
     const { nodeId } = leader;
     expect(partition).toMatchObject({
       errorCode: 0,
+      errorMessage: '',
       leaderId: nodeId,
       leaderEpoch: 1,
       highWatermark: 3,
