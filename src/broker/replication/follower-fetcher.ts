@@ -7,6 +7,7 @@
  */
 import { unreachable } from '../../base/assert.ts';
 import { DeadlineHeap, newDeadline } from '../../base/collections/deadline-heap.ts';
+import { RateLimitedWarnings } from '../../base/rate-limited-warnings.ts';
 import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
 import type { FetchResponse, FetchResponsePartitionData } from '../../protocol/generated/fetch.ts';
 import type { ListOffsetsResponse } from '../../protocol/generated/list-offsets.ts';
@@ -17,6 +18,7 @@ import {
   type FollowerStep,
   fetchRequestFor,
   onFetchResponse,
+  onLeaderError,
   onLeaderRange,
 } from '../core/replica/follower.ts';
 import type { Log } from '../log/log.ts';
@@ -69,6 +71,7 @@ export class FollowerFetcher {
   /** The replication throttle for the data that this broker fetches. */
   private readonly throttle: ReplicationThrottle;
   private readonly counters: BrokerCounters;
+  private readonly warnings: RateLimitedWarnings;
   private readonly byPartition: Map<Partition, FollowedPartition>;
   private readonly sources: Map<number, Source>;
 
@@ -88,6 +91,7 @@ export class FollowerFetcher {
     this.requests = new FollowerRequests(node, peers);
     this.throttle = throttle;
     this.counters = counters;
+    this.warnings = new RateLimitedWarnings(node.logger);
     this.byPartition = new Map();
     this.sources = new Map();
   }
@@ -157,11 +161,15 @@ export class FollowerFetcher {
     source.isIdle = false;
     const response = outcome.kind === 'replied' ? (outcome.response as FetchResponse) : null;
     if (response === null) {
+      // A leader that is down needs no warning here: the controller fences it.
+      const isDown = outcome.kind === 'failed' && outcome.reason === 'disconnected';
+      if (outcome.kind === 'failed' && !isDown) this.warn({ leaderId, error: outcome.reason });
       source.session.forceFullFetch();
       source.notBeforeMs = this.node.nowMs + this.backoffMs;
     } else if (source.session.onResponse(response.errorCode, response.sessionId)) {
       this.takeAnswers(source, response);
     } else if (!isSessionError(response.errorCode)) {
+      this.warn({ leaderId, error: errorName(response.errorCode) });
       source.notBeforeMs = this.node.nowMs + this.backoffMs;
     }
   }
@@ -188,14 +196,16 @@ export class FollowerFetcher {
     this.mark(following);
     const response = outcome.kind === 'replied' ? (outcome.response as ListOffsetsResponse) : null;
     const answer = response?.topics[0]?.partitions[0];
-    if (answer === undefined || answer.errorCode !== ErrorCode.NONE) {
+    const { log } = following.partition;
+    if (answer === undefined || log === null) {
       this.backOff(following);
+    } else if (answer.errorCode !== ErrorCode.NONE) {
+      this.step(following, log, onLeaderError(answer.errorCode), null);
     } else if (startOffset === null) {
       this.askRange(following, answer.offset);
     } else {
       const range = { startOffset, endOffset: answer.offset };
-      const { log } = following.partition;
-      if (log !== null) this.step(following, log, onLeaderRange(log, range), null);
+      this.step(following, log, onLeaderRange(log, range), null);
     }
   }
 
@@ -251,6 +261,10 @@ export class FollowerFetcher {
 
   private backOff(following: FollowedPartition): void {
     following.notBeforeMs = this.node.nowMs + this.backoffMs;
+  }
+
+  private warn(fields: object): void {
+    this.warnings.warn(this.node.nowMs, 'cannot replicate from the leader', fields);
   }
 
   private fetch(source: Source, nowMs: number): void {
@@ -352,6 +366,14 @@ export class FollowerFetcher {
         log.truncateFullyAndStartAt(step.startOffset, node.wallMs);
         return;
       case 'backOff':
+        this.backOff(following);
+        return;
+      case 'fail':
+        this.warn({
+          partition: `${partition.topic}-${partition.partitionIndex}`,
+          leaderId: following.leaderId,
+          error: errorName(step.errorCode),
+        });
         this.backOff(following);
         return;
       case 'stop':

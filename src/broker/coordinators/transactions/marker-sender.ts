@@ -7,7 +7,7 @@
  * current leader. A duplicate marker is harmless.
  */
 
-import { ErrorCode, errorName } from '../../../protocol/error-codes.ts';
+import { ErrorCode, errorName, isRetriable } from '../../../protocol/error-codes.ts';
 import type {
   WriteTxnMarkersRequest,
   WriteTxnMarkersResponse,
@@ -94,6 +94,13 @@ export class MarkerSender {
         this.ports.markerDone(send, topic, partition, 'fenced');
         return;
       default:
+        // UNKNOWN_SERVER_ERROR also stands for a lost response.
+        if (!isRetriable(errorCode) && errorCode !== ErrorCode.UNKNOWN_SERVER_ERROR) {
+          this.ports.warn(
+            `cannot write the transaction marker of transactional id ${send.transactionalId} to ` +
+              `${topic}-${partition}: ${errorName(errorCode)}; retrying`,
+          );
+        }
         this.ports.retryMarker(send, topic, partition, this.ports.nowMs + RETRY_MS);
     }
   }

@@ -9,6 +9,7 @@
 import { unreachable } from '../../../base/assert.ts';
 import { DeadlineHeap, newDeadline } from '../../../base/collections/deadline-heap.ts';
 import { TRANSACTION_STATE_TOPIC_NAME } from '../../../base/internal-topics.ts';
+import { RateLimitedWarnings } from '../../../base/rate-limited-warnings.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import { TransactionVersion } from '../../../protocol/first-versions.ts';
 import type { AddPartitionsToTxnResponse } from '../../../protocol/generated/add-partitions-to-txn.ts';
@@ -367,6 +368,7 @@ export class TransactionHost implements Coordinator {
 
   private markerPorts(channel: PeerTransactionChannel): MarkerPorts {
     const { node } = this;
+    const warnings = new RateLimitedWarnings(node.logger);
     return {
       nodeId: node.nodeId,
       channel,
@@ -387,7 +389,7 @@ export class TransactionHost implements Coordinator {
       },
       retryMarker: (send, topic, partition, atMs) =>
         this.schedule(atMs, { kind: 'retryMarker', send, topic, partition }),
-      warn: (message) => node.logger.warn(message),
+      warn: (message) => warnings.warn(node.nowMs, message, {}),
     };
   }
 }

@@ -6,6 +6,16 @@
  */
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 
+/** The errors of a normal leader change or topic creation, in which one broker gets the metadata before the other. */
+const STALE_METADATA_ERRORS: ReadonlySet<number> = new Set([
+  ErrorCode.NOT_LEADER_OR_FOLLOWER,
+  ErrorCode.FENCED_LEADER_EPOCH,
+  ErrorCode.UNKNOWN_LEADER_EPOCH,
+  ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+  ErrorCode.UNKNOWN_TOPIC_ID,
+  ErrorCode.INCONSISTENT_TOPIC_ID,
+]);
+
 /** The state of the follower's log at the time when a response is processed. */
 export type FollowerLog = {
   readonly logStartOffset: number;
@@ -53,6 +63,8 @@ export type FollowerStep =
   | { readonly kind: 'restart'; readonly startOffset: number }
   /** Retry after a backoff. */
   | { readonly kind: 'backOff' }
+  /** The leader returned an error that new metadata will not resolve: report it, and retry after a backoff. */
+  | { readonly kind: 'fail'; readonly errorCode: number }
   /** Stop fetching until the partition's metadata changes. */
   | { readonly kind: 'stop' };
 
@@ -88,11 +100,16 @@ export function onFetchResponse(
     case ErrorCode.FENCED_LEADER_EPOCH:
       return { kind: 'stop' };
     default:
-      return { kind: 'backOff' };
+      return onLeaderError(answer.errorCode);
   }
   const { divergingEpoch, highWatermark, logStartOffset } = answer;
   if (divergingEpoch !== null) return { kind: 'truncate', endOffset: truncationEnd(log, answer) };
   return { kind: 'append', highWatermark, logStartOffset };
+}
+
+/** Returns the next step after an error response to any of the follower's requests. */
+export function onLeaderError(errorCode: number): FollowerStep {
+  return STALE_METADATA_ERRORS.has(errorCode) ? { kind: 'backOff' } : { kind: 'fail', errorCode };
 }
 
 /**

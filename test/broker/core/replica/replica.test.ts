@@ -198,6 +198,11 @@ describe('a follower', () => {
       { errorCode: ErrorCode.UNKNOWN_LEADER_EPOCH },
       { kind: 'backOff' },
     ],
+    [
+      'reports an error that it has no handling for',
+      { errorCode: ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE },
+      { kind: 'fail', errorCode: ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE },
+    ],
   ];
   for (const [name, answer, step] of cases) {
     it(name, () => expect(onFetchResponse(LOG, ASKED, { ...ANSWER, ...answer })).toEqual(step));
