@@ -15,6 +15,7 @@ import type { CleanerOptions } from './log/cleaner/log-cleaner.ts';
 import type { Disk } from './log/disk.ts';
 import { CLEAN_SHUTDOWN_FILE } from './log/file-names.ts';
 import type { Log } from './log/log.ts';
+import { unknownLogConfig } from './log/log-config.ts';
 import { LogManager } from './log/manager/log-manager.ts';
 import type { LogManagerOptions } from './log/manager/log-manager-options.ts';
 import { metadataLogConfig, openMetadataLog } from './quorum/metadata-log.ts';
@@ -66,7 +67,7 @@ export function openNode(
   // The clean shutdown markers must be read first, because loading the logs removes them.
   const liveLogDirs = config.logDirs.filter((logDir) => !storage.errorByLogDir.has(logDir));
   const previousBrokerEpoch = readPreviousBrokerEpoch(disk, liveLogDirs);
-  logs.loadAll(nowMs, wallMs);
+  logs.loadAll(nowMs, wallMs, () => unknownLogConfig);
   const metadataDirectory = logs.directories.find(({ path }) => path === storage.metadataLogDir);
   if (metadataDirectory !== undefined && metadataDirectory.error !== null) {
     throw new StorageError(

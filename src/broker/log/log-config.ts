@@ -27,6 +27,8 @@ export type LogConfig = {
   readonly deleteRetentionMs: number;
   /** `max.message.bytes`. The cleaner derives its limit on the decompressed size of a batch from it. */
   readonly maxMessageBytes: number;
+  /** `remote.storage.enable`: the log may have records in the remote tier (KIP-405). */
+  readonly remoteStorageEnable: boolean;
 };
 
 export const NEVER: number = Number.MAX_SAFE_INTEGER;
@@ -50,6 +52,19 @@ export const defaultLogConfig: LogConfig = {
   maxCompactionLagMs: NEVER,
   deleteRetentionMs: 24 * 3600 * 1000,
   maxMessageBytes: 1024 * 1024 + 12,
+  remoteStorageEnable: false,
+};
+
+/**
+ * The config of a log from startup until the broker has the metadata, which takes as long as the controllers are
+ * unavailable. It destroys nothing that the topic's real config may keep: no segment expires, and a log start offset
+ * before the first segment is preserved.
+ */
+export const unknownLogConfig: LogConfig = {
+  ...defaultLogConfig,
+  cleanupDelete: false,
+  retentionMs: -1,
+  remoteStorageEnable: true,
 };
 
 /**

@@ -129,6 +129,15 @@ export class LogState {
     return this.logDirectory.error !== null || this.isDeleted;
   }
 
+  /** The first offset on the local disk. The records from `logStartOffset` up to it exist only in the remote tier. */
+  get localLogStartOffset(): number {
+    return Math.max(this.logStartOffset, this.segments.first.baseOffset);
+  }
+
+  get hasRemoteRecords(): boolean {
+    return this.logStartOffset < this.segments.first.baseOffset;
+  }
+
   get sizeBytes(): number {
     return this.segments.sizeBytes();
   }

@@ -190,6 +190,7 @@ export class Log extends LogState {
   updateConfig(config: LogConfig): void {
     this.config = config;
     if (config.flushMs < NEVER) this.store.hasTimedFlush = true;
+    if (!config.remoteStorageEnable) this.moveLogStartOffset(this.localLogStartOffset);
   }
 
   read(offset: number, sizeBytesMax: number, endOffset: number, atLeastOne: boolean): LogRead {
@@ -245,7 +246,7 @@ export class Log extends LogState {
 
   /** Sets the high watermark, clamped to the log's offset range, and returns the new value. */
   updateHighWatermark(offset: number): number {
-    const bounded = Math.max(this.logStartOffset, Math.min(offset, this.logEndOffset));
+    const bounded = Math.max(this.localLogStartOffset, Math.min(offset, this.logEndOffset));
     this.highWatermark = bounded;
     this.producers.onHighWatermark(bounded);
     return bounded;

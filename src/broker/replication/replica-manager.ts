@@ -5,6 +5,7 @@
  */
 
 import { takeAll } from '../../base/collections/take-all.ts';
+import { HaltError } from '../../base/halt.ts';
 import { CLUSTER_METADATA_TOPIC_NAME, isInternalTopic } from '../../base/internal-topics.ts';
 import type { Uuid } from '../../base/uuid.ts';
 import { ConfigResourceType } from '../../protocol/config/resource-type.ts';
@@ -19,6 +20,7 @@ import {
   type PartitionImage,
   type TopicView,
 } from '../core/metadata/image.ts';
+import type { Log } from '../log/log.ts';
 import type { LogManager } from '../log/manager/log-manager.ts';
 import type { SwappedLog } from '../log/manager/log-moves.ts';
 import { Traffic } from '../node/broker-counters.ts';
@@ -293,6 +295,7 @@ export class ReplicaManager {
     }
     const log = this.logs.openLog(topic, partitionIndex, topicId, config);
     log.updateConfig(config);
+    if (log.hasRemoteRecords) throw unreadableTier(log);
     partition.log = log;
     this.partitions.touch(partition);
   }
@@ -311,4 +314,12 @@ export class ReplicaManager {
 
 function topicConfigOf(image: MetadataImageView, topic: string, config: KafkaConfig): TopicConfig {
   return parseTopicConfig(configsOf(image, ConfigResourceType.TOPIC, topic), config);
+}
+
+/** Serving such a log would hide its remote records from consumers, and from Apache Kafka when it takes over again. */
+function unreadableTier({ topic, partition, logStartOffset, localLogStartOffset }: Log): HaltError {
+  return new HaltError(
+    `offsets ${logStartOffset} to ${localLogStartOffset - 1} of ${topic}-${partition} are in tiered storage, ` +
+      'which Odradek cannot read. Serve this data directory with Apache Kafka.',
+  );
 }

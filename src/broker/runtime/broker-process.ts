@@ -25,6 +25,7 @@ import { Broker } from '../broker.ts';
 import { clientsOf } from '../connection-handover.ts';
 import type { Transport } from '../connections/transport.ts';
 import type { KafkaConfig } from '../core/config/kafka-config.ts';
+import { checkTieredStorage } from '../core/config/tiered-storage-config.ts';
 import type { EndPoint } from '../core/metadata/image.ts';
 import type { AdminServer, ProcessView, StartAdmin } from '../inspect/process-view.ts';
 import type { Intervention } from '../interventions.ts';
@@ -147,6 +148,7 @@ export class BrokerProcess implements RunningBroker, ProcessView {
 
   constructor(options: BrokerProcessOptions) {
     checkAccessConfig(options.config);
+    checkTieredStorage(options.config);
     this.config = options.config;
     this.limitsConfig = options.config;
     this.limitsApplied = Promise.resolve();

@@ -123,14 +123,17 @@ class LogLoader {
       this.addEmpty(request.logStartOffset);
       logEndOffset = request.logStartOffset;
     }
-    const logStartOffset = Math.max(request.logStartOffset, segments.first.baseOffset);
+    const localStartOffset = Math.max(request.logStartOffset, segments.first.baseOffset);
+    // Only the checkpoint knows where a tiered log starts.
+    const { remoteStorageEnable } = request.config;
+    const logStartOffset = remoteStorageEnable ? request.logStartOffset : localStartOffset;
     this.epochs.truncateFromEnd(logEndOffset);
-    if (!request.isClean) this.findOldEpochs(logStartOffset, logEndOffset);
+    if (!request.isClean) this.findOldEpochs(localStartOffset, logEndOffset);
     this.epochs.truncateFromStart(logStartOffset);
     this.snapshots.removeStray(segments.all.map((segment) => segment.baseOffset));
     const producers = this.producersAtEnd(
       recovered?.producers ?? null,
-      logStartOffset,
+      localStartOffset,
       logEndOffset,
     );
     const { snapshots, epochs } = this;
