@@ -114,4 +114,21 @@ export function addSchemas(program: Command): void {
       const { deleteSchema } = await import('./schemas.ts');
       await deleteSchema(subject, version, options);
     });
+  addSchemaTypes(schemas);
+}
+
+function addSchemaTypes(schemas: Command): void {
+  schemas
+    .command('types <file>')
+    .description("Print the TypeScript types of an Avro schema, for Streams' registry codecs.")
+    .option('--import <file>', 'a schema whose named types it uses; may be repeated', collect, [])
+    .addOption(
+      new Option('--times <form>', 'the option "times" of the codec')
+        .choices(['number', 'text'])
+        .default('number'),
+    )
+    .action(async (file, options) => {
+      const { printSchemaTypes } = await import('./schema-types.ts');
+      printSchemaTypes(file, options);
+    });
 }
