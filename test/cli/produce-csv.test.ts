@@ -146,6 +146,24 @@ it('produces the rows of a file or of standard input, and nothing from an invali
   );
 });
 
+it('produces nothing if the topic would refuse one of the rows', async () => {
+  const config = { 'cleanup.policy': 'compact', 'max.message.bytes': '2000' };
+  await using kafka = await startTestBroker({ topics: { t: { config } } });
+  const produce = (rows: string, ...words: string[]) =>
+    runCommand(
+      ['produce', 't', '--csv', '--key-column', 'id', '-b', kafka.bootstrapServers, ...words],
+      [Buffer.from(`id,text\n1,a\n${rows}`)],
+    );
+  const large = `2,${'x'.repeat(2000)}`;
+  await expect(produce(large)).rejects.toThrow(
+    /^standard input: line 3: the row needs \d+ bytes, and max.message.bytes of topic t is 2000/,
+  );
+  await expect(produce(',b')).rejects.toThrow('line 3: the row has no key');
+  expect(await kafka.records('t')).toEqual([]);
+  await produce(large, '--compression', 'gzip');
+  expect(await kafka.records('t')).toHaveLength(2);
+});
+
 it('reports a missing topic argument instead of waiting for standard input', async () => {
   await using kafka = await startTestBroker();
   writeFileSync(path, CLEAN);

@@ -60,18 +60,16 @@ export async function produceRecords(
     timeoutMs: TIMEOUT_MS,
   };
   const open = (): Promise<Producer> => openProducer(client, topicName, producerOptions);
-  const producer = await (options.csv === true ? appendRows : appendValues)(
-    topicName,
-    values,
-    options,
-    open,
-  );
+  const producer = await (options.csv === true
+    ? appendRows(client, topicName, values, options, open)
+    : appendValues(topicName, values, options, open));
   await producer.flush();
   report(producer, topicName, options);
 }
 
 /** With `--csv`, the values are the names of files. */
 async function appendRows(
+  client: Client,
   topic: string,
   paths: readonly string[],
   options: ProduceOptions,
@@ -87,6 +85,7 @@ async function appendRows(
     throw new UserError(`the topic is missing: use odradek produce TOPIC --csv ${topic}`);
   }
   const { produceCsv } = await import('./csv/produce-csv.ts');
+  const { loadTopicRules } = await import('./csv/topic-rules.ts');
   const encoder = await loadEncoder(topic, { ...options, view: 'natural' });
   const common = recordOf(options);
   return produceCsv(options.file === undefined ? paths : [options.file], options, {
@@ -98,6 +97,7 @@ async function appendRows(
     },
     types: encoder,
     openProducer: open,
+    loadRules: () => loadTopicRules(client, topic, parseCompression(options.compression)),
   });
 }
 

@@ -28,12 +28,23 @@ export type CsvOptions = {
   readonly nullValue?: string | undefined;
 };
 
-type CsvRecord = { readonly line: number; readonly key: string | null; readonly json: string };
+export type CsvRecord = {
+  readonly line: number;
+  readonly key: string | null;
+  readonly json: string;
+};
 
-export type CsvTable = {
+type TableSize = {
+  readonly rowCount: number;
+  /** The length of the longest row, together with the names of its columns. */
+  readonly rowCharsMax: number;
+};
+
+export type CsvTable = TableSize & {
   /** What was assumed about the file, for the user to check. */
   readonly notes: readonly string[];
-  readonly rowCount: number;
+  /** Whether there is a key column, and every row has a value in it. */
+  readonly hasAllKeys: boolean;
   records(): AsyncGenerator<CsvRecord>;
 };
 
@@ -41,6 +52,14 @@ export type CsvTable = {
 type Survey = { readonly at: number; readonly inference: ColumnTypeInference };
 
 type Sheet = { readonly file: CsvFile; readonly header: Row; readonly names: readonly string[] };
+
+type Columns = {
+  readonly columns: readonly CsvColumn[];
+  readonly key: CsvColumn | null;
+  readonly description: string;
+  readonly size: TableSize;
+  readonly hasAllKeys: boolean;
+};
 
 const TOTAL_LABEL =
   /^(?:(?:grand |sub)?totals?|sum|summe|gesamt|totale?|totaal|合计|合計|итого):?$/i;
@@ -60,7 +79,7 @@ export async function openCsvTable(
   const header =
     options.headerLine === undefined ? findHeader(sample) : await rowAt(file, options.headerLine);
   const sheet = { file, header, names: columnNames(header) };
-  const { columns, key, description, rowCount } = await readColumns(
+  const { columns, key, description, size, hasAllKeys } = await readColumns(
     sheet,
     options,
     types,
@@ -83,7 +102,7 @@ export async function openCsvTable(
       yield { line: row.line, key: keyText ?? null, json: `{${members.join()}}` };
     }
   }
-  return { notes, rowCount, records };
+  return { ...size, notes, hasAllKeys, records };
 }
 
 /** Reads the whole file to determine the format of each column. */
@@ -92,7 +111,7 @@ async function readColumns(
   options: CsvOptions,
   types: SchemaTypes | null,
   onProgress: (fraction: number) => void,
-): Promise<{ columns: CsvColumn[]; key: CsvColumn | null; description: string; rowCount: number }> {
+): Promise<Columns> {
   const { file, header, names } = sheet;
   const { keyColumn, nullValue } = options;
   const keyAt = keyColumn === undefined ? null : indexOf(names, keyColumn, '--key-column');
@@ -104,7 +123,7 @@ async function readColumns(
   const newSurvey = surveyFactory(names, options);
   const surveys = names.map((_, at) => newSurvey(at, fieldAt(at)?.type));
   const keySurvey = keyAt !== null && types?.keyType ? newSurvey(keyAt, types.keyType) : null;
-  const rowCount = await survey(
+  const size = await survey(
     sheet,
     [...surveys, ...(keySurvey ? [keySurvey] : [])],
     nullValue,
@@ -127,7 +146,8 @@ async function readColumns(
     description: used
       .map(({ inference }) => inference.describe(inference.decide(likely)))
       .join(', '),
-    rowCount,
+    size,
+    hasAllKeys: keyAt !== null && surveys[keyAt]!.inference.cellCount === size.rowCount,
   };
 }
 
@@ -187,16 +207,17 @@ function surveyFactory(
   };
 }
 
-/** Adds every cell to the surveys of its column, and returns the number of rows. */
+/** Adds every cell to the surveys of its column. */
 async function survey(
   { file, header, names }: Sheet,
   surveys: readonly Survey[],
   nullValue: string | undefined,
   onProgress: (fraction: number) => void,
-): Promise<number> {
+): Promise<TableSize> {
   const { size } = statSync(file.path);
   let last: Row | null = null;
   let rowCount = 0;
+  let cellCharsMax = 0;
   for await (const row of readRows(file, (bytes) => onProgress(bytes / size))) {
     if (!isData(row, header)) continue;
     checkWidth(row, header);
@@ -206,13 +227,19 @@ async function survey(
     }
     last = row;
     rowCount++;
+    cellCharsMax = Math.max(cellCharsMax, charCount(row.cells));
   }
   if (last === null) throw new UserError(`there is no row below the header in line ${header.line}`);
   const inferences = surveys.slice(0, names.length).map((it) => it.inference);
   if (await isTotalsRow(file, header, last, inferences)) {
     throw new UserError(`line ${last.line} is a totals row, not a record: remove it`);
   }
-  return rowCount;
+  return { rowCount, rowCharsMax: cellCharsMax + charCount(names) };
+}
+
+/** Counts the characters of cells, and a delimiter after each. */
+function charCount(cells: readonly string[]): number {
+  return cells.reduce((sum, cell) => sum + cell.length + 1, 0);
 }
 
 /** Returns true if `last` has a label such as `Total`, and a number that is the sum of the cells above it. */
