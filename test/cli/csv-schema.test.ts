@@ -79,6 +79,7 @@ it('reads each cell as the type of its Avro field', async () => {
     [logical('long', 'local-timestamp-micros'), '31.01.2026 13:05', '"2026-01-31T13:05:00.000000"'],
     [{ type: 'array', items: 'int' }, '[1, 2]', '[1,2]'],
     [['string', 'long'], '12', '{"long":12}'],
+    [['int', 'long'], '4294967296', '{"long":4294967296}'],
     [['long', 'string'], '007', '{"string":"007"}'],
   ];
   const schema = avro(...columns.map(([type], at) => ({ name: `c${at}`, type })));
@@ -161,4 +162,27 @@ it("gives SQL the schema's types", async () => {
   expect((await odradek('sql', query, '--csv')).split('\n')[1]).toBe(
     '0.30,1,"2026-01-31 13:05:00.000000001","13:05:00","VARCHAR","DOUBLE"',
   );
+});
+
+it('does not round a fraction to a Protobuf integer', async () => {
+  const schema = 'syntax = "proto3"; message R { int32 a = 1; }';
+  await expect(produce({ type: 'PROTOBUF', schema }, 'a\n1.0000000000000001\n')).rejects.toThrow(
+    'a: expected a whole number',
+  );
+});
+
+it('takes the type of a JSON Schema field from its enum or const', async () => {
+  const properties = { a: { enum: [1, 2] }, b: { const: true }, c: { enum: ['x', null] } };
+  expect(
+    await consume(await produce({ type: 'JSON', schema: { properties } }, 'a,b,c\n2,yes,\n')),
+  ).toBe('{"a":2,"b":true,"c":null}');
+});
+
+it.each([
+  [{ type: 'bytes', logicalType: 'decimal', precision: 78 }, `${2n ** 255n + 1n}`],
+  [logical('bytes', 'big-decimal'), '0.30000000000000004'],
+])('does not round %j to a double in SQL', async (type, cell) => {
+  const topic = await produce(withColumn(type), `n,a\n1,${cell}\n`);
+  const query = `select typeof(a) = 'DOUBLE' as rounded, a::varchar as a from ${topic}`;
+  expect(JSON.parse(await odradek('sql', query, '--json'))).toEqual({ rounded: false, a: cell });
 });

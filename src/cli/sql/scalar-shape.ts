@@ -84,15 +84,14 @@ export class ScalarShape {
       /^-?(\d+)\.?(\d*?)0*(?:e(.+))?$/i.exec(number.text) ?? [];
     const scale = Math.max(0, fraction.length - Number(exponent));
     const isInteger = /^-?\d+$/.test(number.text);
-    // A JSON Schema's `number` has the scale 0, and says no more than the JSON itself.
-    const declaredScale = declared?.kind === 'decimal' ? declared.scale : 0;
-    if (declaredScale > 0) this.isDecimal = true;
+    const declaredScale = declared?.kind === 'decimal' ? declared.scale : null;
+    if (declaredScale !== null) this.isDecimal = true;
     else if (!isInteger) {
       const isLong =
         scale > GUESSED_SCALE_MAX || significantDigits(number.text).length > DOUBLE_DIGITS;
       if (isLong && isPrintedDouble(number)) return 'DOUBLE';
     }
-    this.scale = Math.max(this.scale, scale, declaredScale);
+    this.scale = Math.max(this.scale, scale, declaredScale ?? 0);
     this.wholeDigits = Math.max(
       this.wholeDigits,
       (whole === '0' ? 0 : whole.length) + Number(exponent),

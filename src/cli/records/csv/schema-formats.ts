@@ -145,6 +145,9 @@ function unionCell(branches: readonly BranchType[], spellings: readonly CellForm
       const json = convert(cell);
       if (json !== cell && json !== quoted(cell)) continue;
       if (type.kind === 'integer' && !/^-?\d+$/.test(cell)) continue;
+      // Avro's `int` leaves a larger number to a `long` or `double` of the same union.
+      if (name === 'int' && type.kind === 'integer' && (Number(cell) | 0) !== Number(cell))
+        continue;
       return name === null ? json : `{${JSON.stringify(name)}:${json}}`;
     }
     return null;

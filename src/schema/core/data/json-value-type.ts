@@ -2,7 +2,12 @@
  * Describes the values of a JSON Schema. The description guides how text is read, and the validator has the last word, so
  * a keyword that is not understood here only makes a type `any`.
  */
-import { isJsonObject, type Json, type JsonObject } from '../../../base/json/lossless-json.ts';
+import {
+  isJsonObject,
+  type Json,
+  JsonNumber,
+  type JsonObject,
+} from '../../../base/json/lossless-json.ts';
 import type { NamedSchema } from '../parsed-schema.ts';
 import { parseSchemaJson } from '../schema-json.ts';
 import { ANY, type FieldType, type ValueType } from './value-type.ts';
@@ -54,7 +59,7 @@ class Description {
         return { kind: name };
       case 'number':
         // A JSON number has no binary precision: its digits are stored as they are written.
-        return { kind: 'decimal', scale: 0 };
+        return { kind: 'decimal', scale: null };
       case 'string': {
         const strings = places.filter(({ node }) => typeNames(node).includes('string'));
         const format = strings.length === 1 ? having('format')?.node.get('format') : undefined;
@@ -113,10 +118,16 @@ class Description {
   }
 }
 
-/** Returns the names in `type`. An `enum` of strings implies its type. */
+/** Returns the names in `type`, or else the types of the values that `enum` or `const` allows. */
 function typeNames(node: JsonObject): Json[] {
   const type = node.get('type');
   if (type !== undefined) return Array.isArray(type) ? type : [type];
-  const values = node.get('enum');
-  return Array.isArray(values) && values.every((it) => typeof it === 'string') ? ['string'] : [];
+  const values = node.has('const') ? [node.get('const')] : node.get('enum');
+  return Array.isArray(values) ? values.map(typeNameOf) : [];
+}
+
+function typeNameOf(value: Json | undefined): string {
+  if (value === null) return 'null';
+  if (value instanceof JsonNumber) return 'number';
+  return Array.isArray(value) ? 'array' : typeof value;
 }

@@ -47,7 +47,7 @@ export class ProtobufCodec implements DataCodec {
     const { fromJson, toBinary } = loadProtobuf();
     const { registry } = this;
     const { type, indexes } = this.written;
-    const json = withNestingLimit(() => toProtoJson(type, value));
+    const json = withNestingLimit(() => toProtoJson(type, value, registry));
     const out = new ByteWriter();
     writeIndexes(out, indexes);
     out.bytes(asRecordError(type, () => toBinary(type, fromJson(type, json, { registry }))));

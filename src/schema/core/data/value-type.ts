@@ -9,7 +9,8 @@ export type ScalarType =
       /** `any` is JSON that the schema does not restrict, or that has no simpler description. */
       readonly kind: 'any' | 'boolean' | 'integer' | 'float' | 'text' | 'uuid' | 'date' | 'time';
     }
-  | { readonly kind: 'decimal'; readonly scale: number }
+  /** `scale` is the least number of decimals. It is null for a JSON number, which may just as well be a printed double. */
+  | { readonly kind: 'decimal'; readonly scale: number | null }
   /** `epochDigits` is 3, 6 or 9 if the type also accepts a number of milli-, micro- or nanoseconds since 1970. */
   | { readonly kind: 'timestamp'; readonly epochDigits?: number };
 
