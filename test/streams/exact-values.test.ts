@@ -1,5 +1,8 @@
 /** Codecs return the value that they were given, or refuse it. The registry here is the one in memory. */
 import { describe, expect, it } from 'vitest';
+import { z } from 'zod';
+import { DEFAULT_VALUE_CODEC } from '../../src/streams/api/json.ts';
+import { type InternalCodec, storedValueCodec } from '../../src/streams/core/codec.ts';
 import {
   type Codec,
   json,
@@ -27,8 +30,8 @@ const avro = (type: unknown, options: RegistryCodecOptions = {}) =>
 const proto = (type: string) =>
   registry.codec('s', {
     type: 'PROTOBUF',
-    schema: `syntax = "proto3"; ${['timestamp', 'duration', 'wrappers', 'struct'].map((it) => `import "google/protobuf/${it}.proto";`).join('')}
-      message R { ${type} a = 1; }`,
+    schema: `syntax = "proto3"; ${['timestamp', 'duration', 'wrappers', 'struct', 'any'].map((it) => `import "google/protobuf/${it}.proto";`).join('')}
+      message R { ${type} a = 1; } message Id { int64 value = 1; }`,
   });
 const through = (writer: Codec<unknown>, a: unknown, reader = writer) =>
   (reader.decode(Buffer.from(writer.encode({ a }))) as { a: unknown }).a;
@@ -104,6 +107,8 @@ describe('an Avro codec', () => {
 });
 
 describe('a Protobuf codec', () => {
+  const any = (type: string, value: unknown) => ({ '@type': `type.googleapis.com/${type}`, value });
+
   it.each<[string, unknown, unknown]>([
     ['int64', -ID, `-${ID}`],
     ['uint64', 2n ** 64n - 1n, '18446744073709551615'],
@@ -113,6 +118,12 @@ describe('a Protobuf codec', () => {
     ['google.protobuf.Timestamp', new Date(5), '1970-01-01T00:00:00.005Z'],
     ['google.protobuf.Duration', '-1.000000001s', '-1.000000001s'],
     ['google.protobuf.Struct', { b: [1.5, null] }, { b: [1.5, null] }],
+    [
+      'google.protobuf.Any',
+      any('google.protobuf.Int64Value', ID),
+      any('google.protobuf.Int64Value', `${ID}`),
+    ],
+    ['google.protobuf.Any', any('Id', ID), any('Id', `${ID}`)],
     ['double', Number.NaN, 'NaN'],
     ['bytes', Buffer.from([255]), '/w=='],
   ])('reads back a %s', async (type, given, read) => {
@@ -129,9 +140,12 @@ describe('a Protobuf codec', () => {
     ['string', '\ud800'],
     ['google.protobuf.Timestamp', '2026-02-30T00:00:00Z'],
     ['google.protobuf.Value', ID],
+    ['google.protobuf.Duration', '1s500ms'],
+    ['google.protobuf.Any', any('Id', Number(ID))],
+    ['google.protobuf.Any', any('google.protobuf.Timestamp', '2026-02-30T00:00:00Z')],
   ])('refuses for a %s the value %s', async (type, given) => {
     const codec = await proto(type);
-    expect(() => codec.encode({ a: given })).toThrow(/a: |field R\.a/);
+    expect(() => codec.encode({ a: given })).toThrow(/a(?:\.value)?: |field R\.a/);
   });
 });
 
@@ -156,6 +170,40 @@ it('a mock registry is shared by its URL, and resolves references', async () => 
   await expect(schemaRegistry({ url: 'mock://other' }).codec('inner')).rejects.toThrow(
     "Subject 'inner' not found",
   );
+});
+
+it('app.test() reads and stores any version that a mock registry has', async () => {
+  const [amount, note] = [
+    { name: 'amount', type: decimal(9, 2) },
+    { name: 'note', type: 'string', default: '' },
+  ];
+  const open = (...fields: object[]) =>
+    schemaRegistry({ url: 'mock://versions' }).codec('orders-value', {
+      schema: JSON.stringify(record(...fields)),
+    });
+  const [older, newer] = [await open(amount), await open(amount, note)];
+  const app = streams('app');
+  const table = app.table(topic('in', { key: text, value: newer }), { name: 'orders' });
+  table.toStream().to(topic('out', { key: text, value: newer }));
+  const test = app.test();
+  await test.send(topic('in', { key: text, value: older }), [
+    { key: 'a', value: { amount: '19.99' } },
+  ]);
+  await test.crash();
+  expect(test.store(table).get('a')).toEqual({ amount: '19.99', note: '' });
+  expect(test.read(topic('out', { value: older }))[0]!.value).toEqual({ amount: '19.99' });
+});
+
+describe('the default value codec', () => {
+  it('reads a large number that JSON.stringify has written as a number, and any other integer exactly', () => {
+    const stored = Buffer.from(`{"sum":${JSON.stringify(3.5e18)},"id":${ID}}`);
+    expect(DEFAULT_VALUE_CODEC.decode(stored)).toEqual({ sum: 3.5e18, id: ID });
+  });
+
+  it('keeps a bigint and a number with the same digits apart', () => {
+    const a = [3.5e18, 3_500_000_000_000_000_000n];
+    expect(through(DEFAULT_VALUE_CODEC, a)).toEqual(a);
+  });
 });
 
 describe('json()', () => {
@@ -222,7 +270,7 @@ describe('json()', () => {
       expect([...test.store(table).entries()]).toMatchObject([{ key: 1, value: 19.99 }]);
   });
 
-  it('restores the dates of a transform from a store, or refuses to store them', async () => {
+  it('restores the objects of a transform from a store, or refuses to store them', async () => {
     const sale = json(
       schemaOf((it: { at: string; cents: number }) => ({
         at: new Date(it.at),
@@ -237,9 +285,36 @@ describe('json()', () => {
     const epoch = json(
       schemaOf((ms: unknown) => (typeof ms === 'number' ? new Date(ms) : undefined)),
     );
-    await expect(reduced(epoch, ['5'], (first) => first)).rejects.toThrow(
+    expect(await reduced(epoch, ['5', '6'], (first) => first)).toEqual(new Date(5));
+    await expect(reduced(epoch, ['1e99'], (first) => first)).rejects.toThrow(
       'JSON cannot store a Date, and the schema does not restore it',
     );
+    const set = json(schemaOf((items: number[]) => new Set(items)));
+    await expect(reduced(set, ['[1]'], (first) => first)).rejects.toThrow('cannot store a Set');
+  });
+
+  it('stores the dates of a value that the schema would refuse as input', async () => {
+    const sale = json(
+      z.object({
+        times: z.array(z.coerce.date()),
+        total: z
+          .number()
+          .int()
+          .transform((cents) => cents / 100),
+        count: z.number().max(10),
+      }),
+    );
+    const input = '{"times":["2026-01-31T00:00:00Z"],"total":1999,"count":6}';
+    expect(
+      await reduced(sale, [input, input, input], (a, b) => ({ ...a, count: a.count + b.count })),
+    ).toEqual({ times: [new Date('2026-01-31')], total: 19.99, count: 18 });
+  });
+
+  it('reads stored JSON without a mark, and transforms nothing in it again', () => {
+    const schema = z.object({ at: z.coerce.date(), total: z.number().transform((it) => it / 100) });
+    const value = { at: new Date(5), total: 19.99 };
+    const { decode } = storedValueCodec(json(schema) as InternalCodec);
+    expect(decode(Buffer.from(JSON.stringify(value)))).toEqual(value);
   });
 
   it('validates the windowed keys of an input topic', () => {

@@ -19,7 +19,7 @@ export type Replacer = (name: string, value: unknown) => unknown;
 /** Matches text that may contain a number that a double cannot hold: over 15 digits, or a large exponent. */
 export const LONG_NUMBER: RegExp = /[\d.]{16}|\d[eE][+-]?\d{3}/;
 /** Matches text that may contain an integer outside the safe range. */
-const LONG_INTEGER = /(?<![\d."])\d{16,}(?![\d."eE])/;
+export const LONG_INTEGER: RegExp = /(?<![\d."])\d{16,}(?![\d."eE])/;
 const INTEGER = /^-?\d+$/;
 /** The maximum argument of `Number.prototype.toPrecision`. */
 const PRECISION_MAX = 100;
@@ -46,6 +46,19 @@ export function parseExactly(text: string): unknown {
 export function parseWithBigInts(text: string): unknown {
   const rounded: unknown = JSON.parse(text);
   return LONG_INTEGER.test(text) ? parsePlainJson(text, integerOrDouble) : rounded;
+}
+
+/**
+ * Like `parseWithBigInts`, but an integer stays a number if it is written exactly as `JSON.stringify` writes that number.
+ *
+ * @throws If the text is not valid JSON.
+ */
+export function parsePreferringNumbers(text: string): unknown {
+  const rounded: unknown = JSON.parse(text);
+  if (!LONG_INTEGER.test(text)) return rounded;
+  return parsePlainJson(text, (number) =>
+    String(number.value) === number.text ? number.value : integerOrDouble(number),
+  );
 }
 
 /** Like `JSON.stringify`, but writes a `bigint` as a number. */

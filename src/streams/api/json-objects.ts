@@ -3,6 +3,9 @@ import { parseWithBigInts, stringifyExactly } from '../../base/json/exact-json.t
 
 type Members = Record<string, unknown>;
 
+/** The property names that lead from a value to one of its parts. */
+export type Path = readonly string[];
+
 /**
  * Describes the first part of a value that JSON would not return as it is. Returns null if there is none.
  *
@@ -53,6 +56,26 @@ export function restoreObjects(parsed: unknown, output: unknown): unknown {
       restoreObjects(member, (output as Members)[name]),
     ]),
   );
+}
+
+/** Returns the paths of the valid dates in a value. */
+export function findDates(value: unknown, path: Path = []): Path[] {
+  if (value instanceof Date) return Number.isNaN(value.getTime()) ? [] : [path];
+  if (typeof value !== 'object' || value === null) return [];
+  return Object.entries(value).flatMap(([name, member]) => findDates(member, [...path, name]));
+}
+
+/** Replaces the text at a path of parsed JSON with its `Date`, and returns the JSON. */
+export function restoreDate(parsed: unknown, [name, ...rest]: Path): unknown {
+  if (name === undefined) return new Date(parsed as string);
+  const members = parsed as Members;
+  if (Object.hasOwn(members, name)) members[name] = restoreDate(members[name], rest);
+  return parsed;
+}
+
+export function hasBigInt(value: unknown): boolean {
+  if (typeof value !== 'object' || value === null) return typeof value === 'bigint';
+  return Object.values(value).some(hasBigInt);
 }
 
 /** Returns whether JSON keeps a value, apart from its members. */

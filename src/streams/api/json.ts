@@ -1,5 +1,7 @@
 /** JSON codecs. */
 import {
+  LONG_INTEGER,
+  parsePreferringNumbers,
   parseWithBigInts,
   type Replacer,
   stringifyExactly,
@@ -10,7 +12,14 @@ import { utf8Bytes, utf8Text } from '../core/byte-string.ts';
 import type { Codec, InternalCodec } from '../core/codec.ts';
 import { StreamsError, TopologyError } from '../core/errors.ts';
 import { Options } from '../dsl/check-options.ts';
-import { findNonJson, restoreObjects } from './json-objects.ts';
+import {
+  findDates,
+  findNonJson,
+  hasBigInt,
+  type Path,
+  restoreDate,
+  restoreObjects,
+} from './json-objects.ts';
 
 type Issue = {
   readonly message: string;
@@ -40,10 +49,17 @@ export type JsonOptions = {
 type Parse = (source: string) => unknown;
 
 /**
- * Ends the JSON that a codec with a schema writes to a store or an internal topic, if it is the whole value. Any JSON
- * parser ignores it. Without it, the JSON may stand for objects that only the schema can restore, such as dates.
+ * Ends JSON in a store or an internal topic if `parseWithBigInts` returns the value as it was written. Any JSON parser
+ * ignores it. Without it, the JSON may stand for objects that only a schema can restore, such as dates.
  */
 const COMPLETE = ' ';
+/**
+ * Ends the JSON of a `DatedValue`. It is written only if the schema cannot restore a value's dates, because other
+ * readers of an internal topic expect the value itself.
+ */
+const DATED = '\t';
+
+type DatedValue = { readonly value: unknown; readonly dates: readonly Path[] };
 
 /**
  * JSON in UTF-8. With a schema, each record of an input topic is validated once, and has the schema's output type; an
@@ -95,6 +111,10 @@ function uncheckedCodec(parse: Parse): InternalCodec {
 function validatingCodec(schema: StandardSchema<unknown>, parse: Parse): InternalCodec {
   const readStored: Parse = (source) => {
     if (source.endsWith(COMPLETE)) return parse(source);
+    if (source.endsWith(DATED)) {
+      const { value, dates } = parse(source) as DatedValue;
+      return dates.reduce(restoreDate, value);
+    }
     try {
       return restoreObjects(parse(source), validate(schema, parse(source)));
     } catch {
@@ -103,9 +123,11 @@ function validatingCodec(schema: StandardSchema<unknown>, parse: Parse): Interna
   };
   const writeStored = (value: unknown): string => {
     const source = defined(stringifyKeepingTypes(value), value);
-    const nonJson = findNonJson(value);
-    if (nonJson === null) return source + COMPLETE;
+    if (findNonJson(value) === null) return source + COMPLETE;
     if (findNonJson(value, readStored(source)) === null) return source;
+    const dated = `{"value":${source},"dates":${JSON.stringify(findDates(value))}}${DATED}`;
+    const nonJson = findNonJson(value, readStored(dated));
+    if (nonJson === null) return dated;
     throw new TypeError(
       `JSON cannot store ${nonJson}, and the schema does not restore it: pass a codec to this step`,
     );
@@ -160,9 +182,16 @@ function sortProperties(_name: string, value: unknown): unknown {
 const EXACT = uncheckedCodec(parseWithBigInts);
 const ROUNDING = uncheckedCodec(JSON.parse);
 
+/**
+ * The default value codec. Stored state may hold a large number, such as a sum of nanoseconds, in the plain digits that
+ * `JSON.stringify` writes. Such digits are therefore read as a `bigint` only in JSON that is marked as `COMPLETE`.
+ */
 export const DEFAULT_VALUE_CODEC: InternalCodec = jsonCodec(
-  (value) => defined(stringifyKeepingTypes(requireLossless(value)), value),
-  parseWithBigInts,
+  (value) => {
+    const source = defined(stringifyKeepingTypes(requireLossless(value)), value);
+    return LONG_INTEGER.test(source) && hasBigInt(value) ? source + COMPLETE : source;
+  },
+  (source) => (source.endsWith(COMPLETE) ? parseWithBigInts : parsePreferringNumbers)(source),
 );
 
 /** The default key codec: JSON with sorted properties, because keys are compared and partitioned by their bytes. */

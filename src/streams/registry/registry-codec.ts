@@ -15,8 +15,11 @@ import type { InternalCodec } from '../core/codec.ts';
 import { CodecNotReadyError, StreamsError, TopologyError } from '../core/errors.ts';
 import { invalid, Options } from '../dsl/check-options.ts';
 
-/** The registries of `mock://` URLs, which Confluent's serializers use for the same purpose. */
-const mockByUrl: Map<string, MemoryRegistry> = new Map();
+/**
+ * The registries of `mock://` URLs, which Confluent's serializers use for the same purpose. The codecs of one URL share
+ * their cache too, so that a synchronous `test.read()` can decode what any of them has written.
+ */
+const mockByUrl: Map<string, Serde> = new Map();
 
 export function openSerde({
   url,
@@ -28,9 +31,9 @@ export function openSerde({
   if (!url.startsWith('mock://')) {
     return new Serde(new RegistryClient({ url, ca, loginHint: 'put user:password@ into the url' }));
   }
-  const registry = mockByUrl.get(url) ?? new MemoryRegistry();
-  mockByUrl.set(url, registry);
-  return new Serde(registry);
+  const serde = mockByUrl.get(url) ?? new Serde(new MemoryRegistry());
+  mockByUrl.set(url, serde);
+  return serde;
 }
 
 export async function openRegistryCodec(
