@@ -110,22 +110,22 @@ it('merges take several commits, survive a crash in between, and reclaim the spa
   const runCount = (): number => readdirSync(join(path, 'tasks/0_0')).length - 1;
   const rowsFor = (round: number): Rows =>
     new Map(
-      Array.from({ length: 100 }, (_, at) => [`${round % 8}-${at}`, String(round).padEnd(12_000)]),
+      Array.from({ length: 50 }, (_, at) => [`${round % 16}-${at}`, String(round).padEnd(12_000)]),
     );
-  for (let round = 0; round < 8; round++)
+  for (let round = 0; round < 16; round++)
     storage.commit(writesOf(rowsFor(round)), checkpointAt(round));
-  expect(runCount()).toBe(9);
+  expect(runCount()).toBe(17);
 
   const copy = newDirectory();
   cpSync(path, copy, { recursive: true });
   expect(rowsOf(openOnDisk(copy).open('0_0'))).toHaveLength(800);
-  expect(readdirSync(join(copy, 'tasks/0_0'))).toHaveLength(9);
+  expect(readdirSync(join(copy, 'tasks/0_0'))).toHaveLength(17);
 
-  for (let idle = 0; idle < 3; idle++) storage.commit(new Map(), checkpointAt(7));
+  for (let idle = 0; idle < 3; idle++) storage.commit(new Map(), checkpointAt(15));
   expect([runCount(), rowsOf(storage).length]).toEqual([1, 800]);
 
   const inMemory = new MemoryEngine().open('0_0');
-  for (let round = 0; round < 64; round++)
+  for (let round = 0; round < 96; round++)
     inMemory.commit(writesOf(rowsFor(round)), checkpointAt(round));
   expect(inMemory.table('s/rows').sizeBytes).toBeLessThan(3 * 800 * 12_000);
 });

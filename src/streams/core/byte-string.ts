@@ -9,13 +9,22 @@ import { toBuffer } from '../../base/to-buffer.ts';
 export type ByteString = string;
 
 const UINT32_RANGE = 2 ** 32;
+/** Up to this length, a loop copies a string faster than a call of `Buffer.write`. */
+const LOOP_BYTES_MAX = 48;
 
 export function toByteString(bytes: Uint8Array): ByteString {
   return toBuffer(bytes).toString('latin1');
 }
 
 export function fromByteString(bytes: ByteString): Buffer {
-  return Buffer.from(bytes, 'latin1');
+  const buffer = Buffer.allocUnsafe(bytes.length);
+  writeByteString(buffer, 0, bytes);
+  return buffer;
+}
+
+export function writeByteString(buffer: Buffer, position: number, bytes: ByteString): void {
+  if (bytes.length > LOOP_BYTES_MAX) buffer.write(bytes, position, 'latin1');
+  else for (let at = 0; at < bytes.length; at++) buffer[position + at] = bytes.charCodeAt(at);
 }
 
 const NOT_ASCII = /[\u0080-\uffff]/;

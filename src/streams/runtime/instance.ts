@@ -259,7 +259,9 @@ export class Instance {
       nowMs() >= this.dueMs.commit ||
       running.some(({ task }) => task.isCommitRequested)
     ) {
-      await this.commit(isOverBudget || nowMs() >= this.dueMs.checkpoint);
+      // Every commit empties the caches. Writes wait until they fill half of the buffer, because larger runs need fewer merges.
+      const areWritesMany = isOverBudget && 2 * cachedBytes(running) <= bufferedBytes(running);
+      await this.commit(areWritesMany || nowMs() >= this.dueMs.checkpoint);
     }
     const { committer, health } = this;
     if (committer.isBlocked(running))

@@ -26,7 +26,7 @@ type Manifest = {
 
 const FORMAT_VERSION = 1;
 const MIB = 1024 * 1024;
-const ON_DISK: MergePolicy = { fanIn: 8, reclaimAboveBytes: 256 * MIB };
+const ON_DISK: MergePolicy = { fanIn: 16, reclaimAboveBytes: 256 * MIB };
 const IN_MEMORY: MergePolicy = { fanIn: 8, reclaimAboveBytes: 16 * MIB };
 /** A range read must seek in every run, so a task with many of them between two commits keeps fewer runs. */
 const SCANNING = { pagesMin: 100, fanIn: 3 };

@@ -1,6 +1,6 @@
 /** Writes a sorted run, in the format that `run.ts` describes. */
 import { crc32c } from '../../../base/crc32c.ts';
-import type { ByteString } from '../byte-string.ts';
+import { type ByteString, writeByteString } from '../byte-string.ts';
 import { addToFilter, hashKey, newFilter } from './key-filter.ts';
 import type { StoredFile } from './medium.ts';
 import { encodeFooter, type Run, type Section } from './run.ts';
@@ -9,8 +9,6 @@ import { encodeFooter, type Run, type Section } from './run.ts';
 const BLOCK_BYTES = 2048;
 /** Blocks are appended to the file in chunks of about this size. */
 const CHUNK_BYTES = 256 * 1024;
-/** Up to this length, a loop copies a string faster than a call of `Buffer.write`. */
-const LOOP_BYTES_MAX = 48;
 
 export class RunWriter {
   readonly file: StoredFile;
@@ -99,9 +97,7 @@ export class RunWriter {
   }
 
   private write(bytes: ByteString): void {
-    const { chunk, position } = this;
-    if (bytes.length > LOOP_BYTES_MAX) chunk.write(bytes, position, 'latin1');
-    else for (let at = 0; at < bytes.length; at++) chunk[position + at] = bytes.charCodeAt(at);
+    writeByteString(this.chunk, this.position, bytes);
     this.position += bytes.length;
   }
 

@@ -78,6 +78,7 @@ export type Row = {
 };
 
 type CachedUpdate = {
+  readonly changelogKey: ByteString;
   readonly key: unknown;
   readonly oldBytes: ByteString | null;
   readonly downstream: Downstream | null;
@@ -87,6 +88,8 @@ type CachedUpdate = {
   headers: readonly Header[];
   topic: string;
   offset: number;
+  /** Orders the updates by their last write. */
+  sequence: number;
 };
 
 /**
@@ -99,11 +102,9 @@ export abstract class Store {
   readonly valueCodec: InternalCodec;
   protected readonly host: StoreHost;
   private cacheContext: CacheContext | null = null;
-  /**
-   * The deferred updates by changelog key, in the order of each key's last write, so that a window's update is flushed
-   * before the record that closes the window.
-   */
+  /** The deferred updates by changelog key. */
   private cache: Map<ByteString, CachedUpdate> = new Map();
+  private writeCount = 0;
 
   constructor(host: StoreHost) {
     this.host = host;
@@ -200,6 +201,7 @@ export abstract class Store {
     let cached = this.cache.get(changelogKey);
     if (cached === undefined) {
       cached = {
+        changelogKey,
         key: copyKey(update.key),
         oldBytes,
         downstream,
@@ -209,7 +211,9 @@ export abstract class Store {
         headers,
         topic,
         offset,
+        sequence: this.writeCount++,
       };
+      this.cache.set(changelogKey, cached);
       context.cachedBytes +=
         changelogKey.length + (oldBytes?.length ?? 0) + (newBytes?.length ?? 0);
       context.cachedBytes += 2 * ENTRY_OVERHEAD_BYTES;
@@ -222,29 +226,59 @@ export abstract class Store {
       cached.headers = headers;
       cached.topic = topic;
       cached.offset = offset;
-      this.cache.delete(changelogKey);
+      cached.sequence = this.writeCount++;
     }
-    this.cache.set(changelogKey, cached);
   }
 
-  /** Flushes the record cache: writes each deferred update to the changelog and forwards it downstream. */
+  /**
+   * Flushes the record cache: writes each deferred update to the changelog and forwards it downstream. The order is that
+   * of each key's last write, so that a window's update comes before the record that closes the window.
+   */
   flush(): void {
     const { cache, cacheContext: context } = this;
     if (context === null || cache.size === 0) return;
+    const updates = [...cache.values()];
+    if (this.writeCount > updates.length) updates.sort((a, b) => a.sequence - b.sequence);
     this.cache = new Map();
+    this.writeCount = 0;
     const { partition } = context.origin;
-    for (const [changelogKey, cached] of cache) {
-      const { key, oldBytes, newBytes, downstream, topic, offset } = cached;
+    for (const cached of updates) {
+      const { changelogKey, key, oldBytes, newBytes, downstream } = cached;
       if (oldBytes === null && newBytes === null) continue;
       this.host.log(changelogKey, newBytes, cached.logTimeMs);
       if (downstream === null) continue;
-      // The cache does not keep input records, so a dead letter for this update carries the update's key and value.
-      const value = newBytes === null ? null : fromByteString(newBytes);
-      context.origin = { topic, partition, offset, key: fromByteString(changelogKey), value };
+      context.origin = new CachedOrigin(cached, partition);
       const oldValue = downstream.sendsOldValues ? this.decodeValue(oldBytes) : null;
       const { timestamp, headers } = cached;
       downstream.next(newMessage(key, this.decodeValue(newBytes), timestamp, headers, oldValue));
     }
+  }
+}
+
+/**
+ * The origin of a flushed update. The cache does not keep input records, so a dead letter carries the update's key and
+ * value, which become buffers only then.
+ */
+class CachedOrigin implements Origin {
+  readonly topic: string;
+  readonly partition: number;
+  readonly offset: number;
+  private readonly update: CachedUpdate;
+
+  constructor(update: CachedUpdate, partition: number) {
+    this.topic = update.topic;
+    this.partition = partition;
+    this.offset = update.offset;
+    this.update = update;
+  }
+
+  get key(): Buffer {
+    return fromByteString(this.update.changelogKey);
+  }
+
+  get value(): Buffer | null {
+    const { newBytes } = this.update;
+    return newBytes === null ? null : fromByteString(newBytes);
   }
 }
 
