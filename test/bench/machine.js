@@ -37,6 +37,11 @@ export function peakMegabytes(pid) {
   return statusMegabytes(pid, 'VmHWM');
 }
 
+/** Returns what a process has written to files on block devices, including the data that is still in the page cache. */
+export function writtenMegabytes(pid) {
+  return Number(/^write_bytes: (\d+)/m.exec(readFileSync(`/proc/${pid}/io`, 'utf8'))[1]) / 2 ** 20;
+}
+
 /** Returns the CPU time of the thread that runs the event loop. */
 export function loopSeconds(pid) {
   return schedulerSeconds(`/proc/${pid}/task/${pid}`);

@@ -53,6 +53,15 @@ export class BenchRun {
     return join(this.directory, `${kind}-${this.nextDirectory++}`);
   }
 
+  /** Creates a directory on a real disk, for a program whose writes are counted. */
+  newDiskDirectory() {
+    const directory = mkdtempSync(
+      join(this.storage === 'disk' ? this.directory : findDisk(), 'odradek-bench-'),
+    );
+    directories.add(directory);
+    return directory;
+  }
+
   /** Starts a broker, on a new directory unless one is given. */
   async start(kind, { directory = this.newDirectory(kind), ...options } = {}) {
     const launcher = kind === 'other' ? this.options.other.launcher : undefined;
