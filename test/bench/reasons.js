@@ -144,10 +144,10 @@ const REASONS = [
   },
   {
     bench: 'streams',
-    row: /^peak memory$/,
+    row: /peak memory$/,
     reason:
-      "Nearly half of the peak memory is V8's young generation, which Node 24 grows to 128 MB under sustained load, while the live heap is about " +
-      '15 MB. A library cannot limit it for its process, but [a Node option](/docs/streams/running.md#memory) can.',
+      "Record caches and uncommitted writes are on V8's heap, which grows to a multiple of its live size before it is collected. " +
+      'A library cannot limit that for its process, but [an option of Node](/docs/streams/running.md#memory) can.',
   },
   {
     bench: 'embedded',
