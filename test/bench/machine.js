@@ -1,7 +1,7 @@
 // Reads figures from the operating system: a process's CPU time and memory, a directory's size, and the machine's
 // description.
 import { spawnSync } from 'node:child_process';
-import { lstatSync, readdirSync, readFileSync } from 'node:fs';
+import { lstatSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism, cpus, release, totalmem } from 'node:os';
 import { join } from 'node:path';
 
@@ -37,9 +37,14 @@ export function peakMegabytes(pid) {
   return statusMegabytes(pid, 'VmHWM');
 }
 
+/** Lowers the peak that `peakMegabytes` returns to the current resident memory. */
+export function resetPeakMemory(pid) {
+  writeFileSync(`/proc/${pid}/clear_refs`, '5');
+}
+
 /** Returns what a process has written to files on block devices, including the data that is still in the page cache. */
-export function writtenMegabytes(pid) {
-  return Number(/^write_bytes: (\d+)/m.exec(readFileSync(`/proc/${pid}/io`, 'utf8'))[1]) / 2 ** 20;
+export function writtenBytes(pid) {
+  return Number(/^write_bytes: (\d+)/m.exec(readFileSync(`/proc/${pid}/io`, 'utf8'))[1]);
 }
 
 /** Returns the CPU time of the thread that runs the event loop. */

@@ -39,6 +39,7 @@ const WITHOUT_DATA = [
   'stalls',
   'console',
   'connect',
+  'streams',
   'groups-large',
   'checksums',
   'tests',

@@ -24,7 +24,7 @@ export const PLAN = {
   'profile latency': { seconds: [20, 0] },
   'profile produce': { seconds: [12, 0] },
   'profile produce-small': { seconds: [15, 0], megabytes: 1000 },
-  streams: { seconds: [60, 200] },
+  streams: { seconds: [130, 170] },
   compaction: { seconds: [0, 80] },
   transactions: { seconds: [0, 80] },
   metadata: { seconds: [0, 70] },

@@ -1,7 +1,9 @@
 // Compares `odradek/streams` with Java's Kafka Streams on the same Odradek broker. "Apache Kafka" means the library
 // here.
 import { mkdirSync, rmSync } from 'node:fs';
+import { loadavg } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Admin } from '../../../dist/client/admin/admin.js';
 import { Program } from '../../clients/program.js';
 import {
@@ -13,7 +15,9 @@ import {
   TIMEOUT_MS,
 } from '../../streams/suite/cluster.js';
 import { until } from '../../support/until.js';
-import { peakMegabytes, writtenMegabytes } from '../machine.js';
+import { cpuSeconds, peakMegabytes, resetPeakMemory, writtenBytes } from '../machine.js';
+import { median } from '../median.js';
+import { formatNumber } from '../report.js';
 
 const programs = join(import.meta.dirname, '../streams');
 /** The version that Kafka Streams 4.3.1 depends on. The other suites do not download it. */
@@ -22,9 +26,11 @@ const PARTITIONS = 4;
 const PIPELINE_KEYS = 10_000;
 const JAVA_HEAP_MEGABYTES = 256;
 /** Java's store in memory takes about 160 bytes for each of these keys. The rest is room for its garbage collector. */
-const JAVA_HEAP_BYTES_PER_KEY = 250;
-/** The number of updates of random keys that follow the inserts, at most. */
-const UPDATES_MAX = 1_000_000;
+const JAVA_BYTES_PER_KEY = 250;
+/** Odradek saves its state every five seconds, and RocksDB compacts in the background. A round includes both. */
+const SETTLE_MS = 7000;
+/** A higher load average than one application and its broker cause. */
+const OWN_LOAD_MAX = 3;
 
 function* orders(count) {
   for (let id = 0; id < count; id++) {
@@ -41,85 +47,159 @@ function* visits(keyCount, updateCount) {
     yield [`user-${scramble(at < keyCount ? at : scramble(at) % keyCount)}`, 'v', Date.now()];
 }
 
-class Comparison {
-  constructor(bench, report, cluster, classPath) {
-    Object.assign(this, { bench, report, cluster, classPath, runCount: 0 });
+/** A program of `test/bench/streams`, which pauses between its rounds. */
+class Application {
+  constructor(name, command, stateDir) {
+    this.stateDir = stateDir;
+    this.pausedAtMs = null;
+    this.program = new Program(name, command, {}, ([word]) => {
+      if (word === 'paused') this.pausedAtMs = performance.now();
+      return word === 'paused';
+    });
   }
 
-  /**
-   * Runs a program of `test/bench/streams` as a new application, until it has printed its CPU time three times. Returns
-   * those times, its peak memory, and what it has written to disk after the first.
-   */
-  async measure(kind, name, args, javaHeapMegabytes = JAVA_HEAP_MEGABYTES) {
+  untilPaused() {
+    const isPaused = () => this.pausedAtMs !== null || this.program.assertAlive();
+    return until('the end of a round', TIMEOUT_MS, isPaused);
+  }
+
+  /** Processes the input up to the record with this number. */
+  runTo(count) {
+    this.pausedAtMs = null;
+    resetPeakMemory(this.program.child.pid);
+    this.program.command(count);
+    return this.untilPaused();
+  }
+
+  /** Returns the CPU time and the bytes written since the start, and the peak memory of the latest round. */
+  usage() {
+    const { pid } = this.program.child;
+    return { seconds: cpuSeconds(pid), bytes: writtenBytes(pid), megabytes: peakMegabytes(pid) };
+  }
+
+  async settledUsage() {
+    await sleep(Math.max(0, this.pausedAtMs + SETTLE_MS - performance.now()));
+    return this.usage();
+  }
+
+  async stop() {
+    await this.program.kill();
+    rmSync(this.stateDir, { recursive: true });
+  }
+}
+
+class Comparison {
+  constructor(bench, report, cluster, classPath) {
+    Object.assign(this, { bench, report, cluster, classPath, runCount: 0, loads: [] });
+    this.roundCount = bench.rounds(5, 2);
+  }
+
+  /** Starts a program as a new application, and waits for its first record. */
+  async start(kind, name, args = [], javaHeapMegabytes = JAVA_HEAP_MEGABYTES) {
     const { bench, cluster, classPath } = this;
-    const id = `application-${this.runCount++}`;
     const stateDir = bench.newDiskDirectory();
-    const all = [cluster.bootstrapServers, id, ...args.map(String), stateDir];
+    const all = [cluster.bootstrapServers, `application-${this.runCount++}`, stateDir, ...args];
     const command =
       kind === 'kafka'
         ? ['java', [`-Xmx${javaHeapMegabytes}m`, '-cp', classPath, name, ...all]]
         : [process.execPath, [join(programs, `${name.toLowerCase()}.js`), ...all]];
-    const [cpu, written] = [[], []];
-    const program = new Program(name, command, {}, ([word, seconds]) => {
-      if (word !== 'cpu') return false;
-      written.push(writtenMegabytes(program.child.pid));
-      return cpu.push(Number(seconds));
-    });
-    await until('the end of the work', TIMEOUT_MS, () => cpu.length === 3 || program.assertAlive());
-    const megabytes = peakMegabytes(program.child.pid);
-    await program.kill();
-    rmSync(stateDir, { recursive: true });
-    await new Admin(cluster.client).topics.delete([`${id}-counts-changelog`]);
-    return { cpu, megabytes, writtenMegabytes: written[2] - written[0] };
+    const application = new Application(name, command, stateDir);
+    await application.untilPaused();
+    return application;
   }
 
-  async pipeline(count) {
-    const { bench, report, cluster } = this;
+  /**
+   * Runs one process of each kind through rounds with these numbers of records, in turn. Returns a map from each kind
+   * to the cost of its rounds. A round counts until the next one begins, so that no deferred work is missed.
+   */
+  async measure(sizes, ...program) {
+    const runs = [];
+    for (const kind of this.bench.kinds)
+      runs.push({ kind, application: await this.start(kind, ...program), usages: [] });
+    let total = 0;
+    for (const [round, size] of sizes.entries()) {
+      total += size;
+      for (const { kind, application, usages } of runs) {
+        this.bench.progress(`${kind}, round ${round + 1} of ${sizes.length}`);
+        usages.push(round === 0 ? application.usage() : await application.settledUsage());
+        await application.runTo(total);
+        this.loads.push(loadavg()[0]);
+      }
+    }
+    for (const { application, usages } of runs) {
+      usages.push(await application.settledUsage());
+      await application.stop();
+    }
+    const costsOf = (usages) =>
+      usages.slice(1).map(({ seconds, bytes, megabytes }, round) => ({
+        micros: ((seconds - usages[round].seconds) * 1e6) / sizes[round],
+        bytes: (bytes - usages[round].bytes) / sizes[round],
+        megabytes,
+      }));
+    return new Map(runs.map(({ kind, usages }) => [kind, costsOf(usages)]));
+  }
+
+  add(kind, label, unit, values, ratioMax) {
+    for (const value of values) this.report.add(kind, label, unit, value, { goal: { ratioMax } });
+  }
+
+  async pipeline(warmUpCount, roundSize) {
+    const { bench, cluster, roundCount } = this;
     await createTopics(cluster.client, ['orders', 'large'], PARTITIONS);
-    await produce(cluster.client, 'orders', orders(count));
-    await bench.alternate(bench.rounds(5), async (kind) => {
-      const { cpu, megabytes } = await this.measure(kind, 'Pipeline', [count]);
-      const add = (label, unit, value, ratioMax) =>
-        report.add(kind, `pipeline: ${label}`, unit, value, { goal: { ratioMax } });
-      add('CPU to the first record', 's', cpu[0], 0.1);
-      add('CPU per record, warm', 'µs', ((cpu[2] - cpu[1]) * 2e6) / count, 0.6);
-      add('peak memory', 'MB', megabytes, 0.5);
+    await produce(cluster.client, 'orders', orders(warmUpCount + roundCount * roundSize));
+    await bench.alternate(roundCount, async (kind) => {
+      const application = await this.start(kind, 'Pipeline');
+      this.add(kind, 'pipeline: CPU to the first record', 's', [application.usage().seconds], 0.1);
+      await application.stop();
     });
+    const sizes = [warmUpCount, ...Array(roundCount).fill(roundSize)];
+    for (const [kind, [, ...costs]] of await this.measure(sizes, 'Pipeline')) {
+      this.add(kind, 'pipeline: CPU per record, warm', 'µs', pluck(costs, 'micros'), 0.6);
+      this.add(kind, 'pipeline: peak memory', 'MB', pluck(costs, 'megabytes'), 0.5);
+    }
     await new Admin(cluster.client).topics.delete(['orders', 'large']);
   }
 
-  async state(keyCount) {
-    const { bench, report, cluster } = this;
-    const updateCount = Math.min(keyCount, UPDATES_MAX);
+  async state(keyCount, updatesPerRound) {
+    const { report, cluster, roundCount } = this;
     const input = `visits-${keyCount}`;
     await createTopics(cluster.client, [input], PARTITIONS);
-    await produce(cluster.client, input, visits(keyCount, updateCount));
-    for (const [storage, place] of [
-      ['memory', 'in memory'],
-      ['disk', 'on disk'],
-    ]) {
+    await produce(cluster.client, input, visits(keyCount, roundCount * updatesPerRound));
+    const sizes = [Math.floor(keyCount / roundCount), updatesPerRound].flatMap((size) =>
+      Array(roundCount).fill(size),
+    );
+    for (const storage of ['disk', 'memory']) {
       const isOnDisk = storage === 'disk';
-      const heapMegabytes =
-        JAVA_HEAP_MEGABYTES +
-        (isOnDisk ? 0 : Math.ceil((keyCount * JAVA_HEAP_BYTES_PER_KEY) / 2 ** 20));
-      await bench.alternate(bench.rounds(5), async (kind) => {
-        const args = [input, keyCount, keyCount + updateCount, storage];
-        const { cpu, megabytes, writtenMegabytes } = await this.measure(
-          kind,
-          'State',
-          args,
-          heapMegabytes,
-        );
-        const prefix = `${keyCount.toLocaleString('en-US')} keys ${place}`;
-        const add = (label, unit, value, ratioMax) =>
-          report.add(kind, `${prefix}: ${label}`, unit, value, { goal: { ratioMax } });
-        add('CPU per insert', 'µs', ((cpu[1] - cpu[0]) * 1e6) / keyCount, isOnDisk ? 1 : 0.6);
-        add('CPU per update', 'µs', ((cpu[2] - cpu[1]) * 1e6) / updateCount, isOnDisk ? 1 : 0.6);
-        add('peak memory', 'MB', megabytes, 0.5);
-        if (isOnDisk) add('written', 'MB', writtenMegabytes, 2);
-      });
+      const title = `${keyCount / 1e6}M keys ${isOnDisk ? 'on disk' : 'in memory'}`;
+      const storeMegabytes = isOnDisk ? 0 : Math.ceil((keyCount * JAVA_BYTES_PER_KEY) / 2 ** 20);
+      const program = ['State', [input, storage], JAVA_HEAP_MEGABYTES + storeMegabytes];
+      const costsByKind = await this.measure(sizes, ...program);
+      for (const [kind, costs] of costsByKind) {
+        const [insert, update] = [costs.slice(0, roundCount), costs.slice(roundCount)];
+        for (const [name, phase] of Object.entries({ insert, update })) {
+          const micros = pluck(phase, 'micros');
+          this.add(kind, `${title}: CPU per ${name}`, 'µs', micros, isOnDisk ? 1 : 0.6);
+          if (isOnDisk)
+            this.add(kind, `${title}: written per ${name}`, 'B', pluck(phase, 'bytes'), 2);
+        }
+        this.add(kind, `${title}: peak memory`, 'MB', pluck(update, 'megabytes'), 0.5);
+      }
+      if (costsByKind.size === 2)
+        report.note(`${title}: ${totalsText(costsByKind, sizes, isOnDisk)}.`);
     }
   }
+}
+
+const pluck = (costs, field) => costs.map((it) => it[field]);
+
+/** Returns the ratios over all rounds, because a median hides the rounds with a large merge. */
+function totalsText(costsByKind, sizes, isOnDisk) {
+  const ratio = (total) =>
+    formatNumber(total(costsByKind.get('odradek')) / total(costsByKind.get('kafka')));
+  const sum = (field) => (costs) => costs.reduce((all, it, at) => all + it[field] * sizes[at], 0);
+  const memory = ratio((costs) => Math.max(...pluck(costs, 'megabytes')));
+  const written = isOnDisk ? `, written ${ratio(sum('bytes'))}` : '';
+  return `CPU ${ratio(sum('micros'))}, peak memory ${memory}${written}`;
 }
 
 /** Compiles the Java programs, and returns their class path. */
@@ -127,7 +207,7 @@ async function compileJava(directory) {
   const jars = (await runCommand('bash', [kafkaScript, 'jars'])).stdout.trim();
   const copy = ['dependency:copy', `-Dartifact=${ROCKSDB}`, `-DoutputDirectory=${directory}`];
   await runCommand('mvn', ['-B', '-q', ...copy]);
-  const sources = ['Pipeline.java', 'State.java'].map((name) => join(programs, name));
+  const sources = ['Pipeline', 'Rounds', 'State'].map((name) => join(programs, `${name}.java`));
   await runCommand('javac', ['-proc:none', '-nowarn', '-cp', jars, '-d', directory, ...sources]);
   return `${jars}:${directory}:${directory}/*`;
 }
@@ -141,9 +221,16 @@ export async function run(bench) {
   const scale = bench.isQuick ? 0.1 : 1;
   try {
     const comparison = new Comparison(bench, report, cluster, classPath);
-    await comparison.pipeline(3_000_000 * scale);
+    await comparison.pipeline(1_000_000 * scale, 400_000 * scale);
+    if (bench.kinds.length === 2)
+      report.note('The ratios over all rounds of inserts and updates follow.');
     for (const millions of bench.isFull ? [1, 10] : [1])
-      await comparison.state(millions * 1_000_000 * scale);
+      await comparison.state(millions * 1_000_000 * scale, 200_000 * scale);
+    const load = median(comparison.loads);
+    if (load > OWN_LOAD_MAX)
+      report.note(
+        `The machine had other load (a load average of ${Math.round(load)}), so compare only the ratios.`,
+      );
   } finally {
     await cluster.stop();
   }

@@ -2,14 +2,11 @@
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.sun.management.OperatingSystemMXBean;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.management.ManagementFactory;
 import java.util.Properties;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
-import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.kstream.Consumed;
 import org.apache.kafka.streams.kstream.Grouped;
@@ -19,7 +16,6 @@ import org.apache.kafka.streams.state.BuiltInDslStoreSuppliers.InMemoryDslStoreS
 
 public class Pipeline {
   static final ObjectMapper JSON = new ObjectMapper();
-  static long count;
 
   static byte[] write(String topic, JsonNode value) {
     try {
@@ -38,25 +34,17 @@ public class Pipeline {
   }
 
   public static void main(String[] args) {
-    long total = Long.parseLong(args[2]);
-    var system = (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
     Serde<JsonNode> json = Serdes.serdeFrom(Pipeline::write, Pipeline::read);
     var builder = new StreamsBuilder();
     var large = builder.stream("orders", Consumed.with(Serdes.String(), json))
-        .filter((key, order) -> {
-          if (++count == 1 || count == total / 2 || count == total) System.out.println("cpu " + system.getProcessCpuTime() / 1e9);
-          return order.get("amount").asInt() >= 20;
-        })
+        .processValues(Rounds<JsonNode>::new)
+        .filter((key, order) -> order.get("amount").asInt() >= 20)
         .mapValues(order -> (JsonNode) ((ObjectNode) order).put("gross", order.get("amount").asInt() * 1.2));
     large.to("large", Produced.with(Serdes.String(), json));
     large.groupByKey(Grouped.with(Serdes.String(), json)).count(Materialized.as("counts"));
     var config = new Properties();
-    config.put("bootstrap.servers", args[0]);
-    config.put("application.id", args[1]);
-    config.put("state.dir", args[3]);
     config.put("commit.interval.ms", 1000);
-    config.put("producer.batch.size", 256 * 1024);
     config.put("dsl.store.suppliers.class", InMemoryDslStoreSuppliers.class);
-    new KafkaStreams(builder.build(), config).start();
+    Rounds.run(builder, config, args);
   }
 }
