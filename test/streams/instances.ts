@@ -54,6 +54,11 @@ export function wordCount(name = 'words'): { app: Application; words: KTable<str
   return { app, words };
 }
 
+export const loggerInto = (warnings: string[]) => ({
+  info: () => {},
+  warn: (it: string) => void warnings.push(it),
+});
+
 export const lines = (...values: string[]): { key: string; value: string }[] =>
   values.map((value, at) => ({ key: `k${at}`, value }));
 export const metric = (running: RunningApplication, name: string): number =>

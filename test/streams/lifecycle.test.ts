@@ -6,6 +6,7 @@ import {
   input,
   latest,
   lines,
+  loggerInto,
   metric,
   output,
   start,
@@ -13,11 +14,6 @@ import {
   WAIT_OPTIONS,
   wordCount,
 } from './instances.ts';
-
-const loggerInto = (warnings: string[]) => ({
-  info: () => {},
-  warn: (it: string) => void warnings.push(it),
-});
 
 it('tells its listeners about states and restores, and processes nothing while it is paused', async () => {
   const kafka = await startKafka();

@@ -10,7 +10,10 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { Admin } from '../../src/client/admin/admin.ts';
+import { ALL_RECORDS } from '../../src/client/admin/offsets.ts';
+import { Client } from '../../src/client/client.ts';
 import { startBroker } from '../../src/index.ts';
 import { streams, text, topic, tumbling } from '../../src/streams/index.ts';
 import { measureMemory, memoryWarning } from '../../src/streams/runtime/health/memory-warning.ts';
@@ -19,7 +22,9 @@ import {
   input,
   latest,
   lines,
+  loggerInto,
   metric,
+  output,
   start,
   startKafka,
   WAIT_OPTIONS,
@@ -30,6 +35,23 @@ function newDirectory(): string {
   const path = mkdtempSync(join(tmpdir(), 'odradek-streams-'));
   onTestFinished(() => rmSync(path, { recursive: true, force: true }));
   return path;
+}
+
+/** Does what retention does to a topic whose records are all old. */
+async function deleteAllRecords(kafka: { bootstrapServers: string }, name: string): Promise<void> {
+  const client = new Client({ bootstrapServers: kafka.bootstrapServers });
+  onTestFinished(() => client.close());
+  const { topics, offsets } = new Admin(client);
+  const { partitions } = await topics.describeOne(name);
+  const deletions = await offsets.deleteRecords(
+    partitions.map((it) => ({
+      topic: name,
+      partition: it.partitionIndex,
+      leaderId: it.leaderId,
+      beforeOffset: ALL_RECORDS,
+    })),
+  );
+  expect(deletions.some((it) => it.lowWatermark > 0)).toBe(true);
 }
 
 it('restores tasks whose files are truncated, before the start or while they run', async () => {
@@ -45,7 +67,7 @@ it('restores tasks whose files are truncated, before the start or while they run
   const options = {
     stateDir,
     exactlyOnce: true,
-    logger: { info: () => {}, warn: (it: string) => warnings.push(it) },
+    logger: loggerInto(warnings),
   };
   await kafka.produce('input', lines('a b a'));
   const first = await start(app, kafka, options);
@@ -66,32 +88,107 @@ it('restores tasks whose files are truncated, before the start or while they run
   expect(warnings.join()).toMatch(/is damaged \(a block/);
 });
 
-it('restores the state of a release that used LMDB', async () => {
-  const directory = newDirectory();
-  for (const [name, content] of archivedFiles('odradek-streams-connect.tar.gz', '')) {
-    mkdirSync(dirname(join(directory, name)), { recursive: true });
-    writeFileSync(join(directory, name), content);
+describe('the state of a release that used LMDB', () => {
+  async function openReleased() {
+    const directory = newDirectory();
+    for (const [name, content] of archivedFiles('odradek-streams-connect.tar.gz', '')) {
+      mkdirSync(dirname(join(directory, name)), { recursive: true });
+      writeFileSync(join(directory, name), content);
+    }
+    const config = {
+      'log.initial.task.delay.ms': '86400000',
+      'group.initial.rebalance.delay.ms': '0',
+    };
+    const broker = await startBroker({ port: 0, dataDir: join(directory, 'data'), config });
+    onTestFinished(() => broker.stop());
+    const app = streams('released');
+    const byWord = app
+      .stream(topic('lines', { value: text }))
+      .flatMapValues((line) => line.split(' '))
+      .groupBy((word) => word, { name: 'by-word', key: text });
+    const total = byWord.count({ name: 'total' });
+    const hourly = byWord.windowedBy(tumbling('1h')).count({ name: 'hourly' });
+    const warnings: string[] = [];
+    const expectWhole = async (): Promise<void> => {
+      const options = { stateDir: join(directory, 'state'), logger: loggerInto(warnings) };
+      const running = await start(app, broker, options);
+      expect(await running.query(total).entries()).toMatchObject([
+        { key: 'A', value: 3 },
+        { key: 'B', value: 2 },
+      ]);
+      expect(await running.query(hourly).entries()).toMatchObject([{ value: 3 }, { value: 2 }]);
+      await running.close();
+    };
+    return { broker, file: join(directory, 'state/released/data.mdb'), warnings, expectWhole };
   }
-  const config = {
-    'log.initial.task.delay.ms': '86400000',
-    'group.initial.rebalance.delay.ms': '0',
+
+  it('opens whole, also if retention has emptied a changelog', async () => {
+    const { broker, file, warnings, expectWhole } = await openReleased();
+    await deleteAllRecords(broker, 'released-hourly-changelog');
+    await expectWhole();
+    expect([existsSync(file), warnings]).toEqual([false, []]);
+    await expectWhole();
+  });
+
+  it('is restored from the changelogs if its file is truncated', async () => {
+    const { file, warnings, expectWhole } = await openReleased();
+    truncateSync(file, 8192);
+    await expectWhole();
+    expect(warnings).toEqual([expect.stringMatching(/is damaged \(it is truncated at 8192/)]);
+    expect(existsSync(`${file}.damaged`)).toBe(true);
+  });
+});
+
+it('keeps windows on disk after retention has emptied their transactional changelog', async () => {
+  const kafka = await startKafka();
+  const options = { stateDir: newDirectory(), exactlyOnce: true };
+  const app = streams('app');
+  const days = app.stream(input).groupByKey().windowedBy(tumbling('1d')).count({ name: 'days' });
+  await kafka.produce('input', lines('v'));
+  const first = await start(app, kafka, options);
+  await kafka.records('app-days-changelog', { count: 1 });
+  await first.close();
+  await deleteAllRecords(kafka, 'app-days-changelog');
+  const second = await start(app, kafka, options);
+  expect(await second.query(days).entries()).toMatchObject([{ value: 1 }]);
+});
+
+it('a store without a changelog starts empty after a reset or damage, with a warning', async () => {
+  const kafka = await startKafka({ input: { partitions: 1 } });
+  const stateDir = newDirectory();
+  const app = streams('app');
+  const counts = app.stream(input).groupByKey().count({ name: 'counts', changelog: false });
+  await kafka.produce('input', lines('v'));
+  const run = async (): Promise<unknown[]> => {
+    const warnings: string[] = [];
+    const running = await start(app, kafka, { stateDir, logger: loggerInto(warnings) });
+    await kafka.group('app').caughtUp();
+    const count = await running.query(counts).get('k0');
+    await running.close();
+    return [count, ...warnings];
   };
-  const broker = await startBroker({ port: 0, dataDir: join(directory, 'data'), config });
-  onTestFinished(() => broker.stop());
-  const app = streams('released');
-  const byWord = app
-    .stream(topic('lines', { value: text }))
-    .flatMapValues((line) => line.split(' '))
-    .groupBy((word) => word, { name: 'by-word', key: text });
-  const total = byWord.count({ name: 'total' });
-  const hourly = byWord.windowedBy(tumbling('1h')).count({ name: 'hourly' });
-  const running = await start(app, broker, { stateDir: join(directory, 'state') });
-  expect(await running.query(total).entries()).toMatchObject([
-    { key: 'A', value: 3 },
-    { key: 'B', value: 2 },
+  expect([await run(), await run()]).toEqual([[1], [1]]);
+  await app.reset({ bootstrapServers: kafka.bootstrapServers });
+  expect(await run()).toEqual([1, expect.stringMatching(/offsets that have been reset/)]);
+  truncateSync(join(stateDir, 'app/tasks/0_0/manifest'), 3);
+  expect(await run()).toEqual([
+    undefined,
+    expect.stringMatching(/damaged.* start empty: "counts"/),
   ]);
-  expect(await running.query(hourly).entries()).toMatchObject([{ value: 3 }, { value: 2 }]);
-  expect(existsSync(join(directory, 'state/released/data.mdb'))).toBe(false);
+});
+
+it('a global table that is added to a topic with state on disk reads it from the start', async () => {
+  const kafka = await startKafka();
+  const stateDir = newDirectory();
+  await kafka.produce('output', lines('v'));
+  for (const name of ['first', 'second']) {
+    const app = streams('app');
+    const table = app.globalTable(output, { name });
+    app.stream(input).join(table, String);
+    const running = await start(app, kafka, { stateDir });
+    expect(await running.query(table).get('k0')).toBe('v');
+    await running.close();
+  }
 });
 
 it('keeps each store in memory or on disk, with or without a changelog', async () => {
@@ -142,7 +239,7 @@ it('warns if an internal topic exists with other configs than the application se
     .groupByKey()
     .count({ name: 'counts', changelog: { 'segment.ms': 2000 } });
   const warnings: string[] = [];
-  await start(app, kafka, { logger: { info: () => {}, warn: (it) => warnings.push(it) } });
+  await start(app, kafka, { logger: loggerInto(warnings) });
   expect(warnings[0]).toMatch(/"app-counts-changelog" exists with segment.ms=1000 instead of 2000/);
 });
 

@@ -130,6 +130,13 @@ it('merges take several commits, survive a crash in between, and reclaim the spa
   expect(inMemory.table('s/rows').sizeBytes).toBeLessThan(3 * 800 * 12_000);
 });
 
+it("a file manager's file among the tasks is not a task", () => {
+  const path = newDirectory();
+  openOnDisk(path).open('0_0').commit(new Map(), checkpointAt(1));
+  writeFileSync(join(path, 'tasks/.DS_Store'), '');
+  expect(openOnDisk(path).taskIds()).toEqual(['0_0']);
+});
+
 describe('damaged files', () => {
   function written(): { path: string; file: (name: string) => string } {
     const path = newDirectory();

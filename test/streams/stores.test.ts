@@ -1,4 +1,5 @@
 /** Scans, counts and options of stores, global stores, aligned windows, and the types that narrow. */
+import { inspect } from 'node:util';
 import { describe, expect, expectTypeOf, it } from 'vitest';
 import {
   type Codec,
@@ -88,6 +89,10 @@ describe('a scan of a large store in a processor', () => {
           ...kept.map((it) => JSON.parse(JSON.stringify(it)).length),
         ]).toEqual([[], ROWS, ROWS, 300]),
     );
+  });
+
+  it('shows its rows in a log line', async () => {
+    await run((store) => expect(inspect(store.entries())).toContain(`key: '${keyAt(0)}'`));
   });
 
   it('fails if a later callback reads it again after a loop has left it', async () => {

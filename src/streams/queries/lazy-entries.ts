@@ -11,6 +11,8 @@ import type { Row, StoreQuery, StoreSnapshot } from '../core/stores/store.ts';
 /** A loop keeps the entries that it has read up to this size, so that a smaller result can be used again later. */
 const KEPT_BYTES_MAX = 8 * 1024 * 1024;
 
+const INSPECT = Symbol.for('nodejs.util.inspect.custom');
+
 export type Scan<Item> = {
   readonly query: StoreQuery;
   readonly limit: number;
@@ -28,6 +30,8 @@ export class LazyEntries<Item> {
   constructor(snapshot: StoreSnapshot, scan: Scan<Item>) {
     this.snapshot = snapshot;
     this.scan = scan;
+    // `console.log` looks at the proxy's target, which is empty until the rows are loaded.
+    Object.defineProperty(this.items, INSPECT, { value: () => [...this.load()] });
     this.array = new Proxy(this.items, {
       get: (_, name) =>
         name === Symbol.iterator && !this.isLoaded
@@ -83,6 +87,8 @@ export class LazyEntries<Item> {
   private fill(items: readonly Item[]): void {
     for (const item of items) this.items.push(item);
     this.isLoaded = true;
+    // Every write to the store updates each open snapshot.
+    this.snapshot?.release();
   }
 
   private *rows(): Generator<Row> {

@@ -15,6 +15,8 @@ import { SLICE_MS } from './signal.ts';
 
 export type Changelog = TopicPartition & {
   readonly topicId: string;
+  /** For the topic of global tables: the names of their stores. */
+  readonly stores: readonly string[] | undefined;
   /** The codecs that must load schemas before a batch is applied. */
   readonly sources: readonly PreparedTopic[];
   readonly apply: (record: InputRecord) => void;
@@ -139,8 +141,6 @@ export class ChangelogReader extends PollLoop {
 
 function advance({ replica, changelog }: FollowedChangelog, offset: number): void {
   changelog.nextOffset = offset;
-  replica.state.checkpoints.set(topicPartitionKey(changelog), {
-    offset,
-    topicId: changelog.topicId,
-  });
+  const { topicId, stores } = changelog;
+  replica.state.checkpoints.set(topicPartitionKey(changelog), { offset, topicId, stores });
 }

@@ -13,8 +13,9 @@ import {
 } from '../../platform/files/directory-lock.ts';
 import { TIMER_MAX_MS, waitAtMost } from '../../platform/timers.ts';
 import type { RunningApplication } from '../api/running-application.ts';
-import { StreamsError, TopologyError } from '../core/errors.ts';
+import { DamagedStateError, StreamsError, TopologyError } from '../core/errors.ts';
 import { allStores, changelogTopic, type Topology } from '../core/plan/topology.ts';
+import { importLmdb } from '../core/storage/lmdb-import.ts';
 import { LsmEngine } from '../core/storage/lsm-engine.ts';
 import { MemoryEngine } from '../core/storage/memory-engine.ts';
 import { SplitEngine } from '../core/storage/split-engine.ts';
@@ -169,11 +170,22 @@ async function openOnDisk(
   cleanups.push(() => locks.release());
   const files = new StateDirectory(directory);
   cleanups.push(() => files.close());
-  if (files.removeLmdbFiles())
-    logger.warn(
-      `removed the LMDB files in ${directory}: the state is restored from the changelogs`,
-    );
-  return { engine: new LsmEngine(files), locks };
+  const engine = new LsmEngine(files);
+  files.takeLmdbFile((file) => {
+    logger.info(`converting the LMDB file in ${directory}`);
+    try {
+      importLmdb(file, engine);
+      return true;
+    } catch (error) {
+      if (!(error instanceof DamagedStateError)) throw error;
+      logger.warn(
+        `the LMDB file in ${directory} is damaged (${error.message}), and is renamed to data.mdb.damaged. ` +
+          'The state is restored from the changelogs.',
+      );
+      return false;
+    }
+  });
+  return { engine, locks };
 }
 
 export async function reset(

@@ -16,11 +16,12 @@ import {
 import { join } from 'node:path';
 import { messageOf } from '../../base/error-message.ts';
 import { makeDirectories } from '../../platform/files/make-directories.ts';
+import { syncDirectory } from '../../platform/files/sync-directory.ts';
 import { StreamsError } from '../core/errors.ts';
 import type { Folder, Medium, StoredFile } from '../core/storage/medium.ts';
 
 const MANIFEST = 'manifest';
-const LMDB_FILES: readonly string[] = ['data.mdb', 'lock.mdb'];
+const LMDB_FILE = 'data.mdb';
 
 export class StateDirectory implements Medium {
   readonly isDurable = true;
@@ -32,15 +33,32 @@ export class StateDirectory implements Medium {
     guarded(() => makeDirectories(join(path, 'tasks')));
   }
 
-  /** Removes state in LMDB's format, which the changelogs replace. Returns whether there was any. */
-  removeLmdbFiles(): boolean {
-    const paths = LMDB_FILES.map((name) => join(this.path, name)).filter((it) => existsSync(it));
-    for (const path of paths) guarded(() => rmSync(path));
-    return paths.length > 0;
+  /**
+   * Passes the directory's LMDB file, if it has one, to `consume`, and then deletes it. If `consume` returns false, the
+   * file is renamed instead.
+   */
+  takeLmdbFile(consume: (file: StoredFile) => boolean): void {
+    const path = join(this.path, LMDB_FILE);
+    if (!existsSync(path)) return;
+    const file = guarded(() => new DiskFile(path, 'r', new Set()));
+    let isConsumed: boolean;
+    try {
+      isConsumed = consume(file);
+    } finally {
+      file.close();
+    }
+    guarded(() => {
+      // The files that replace it must be durable first.
+      for (const it of [join(this.path, 'tasks'), this.path]) syncDirectory(it);
+      rmSync(join(this.path, 'lock.mdb'), { force: true });
+      if (isConsumed) rmSync(path);
+      else renameSync(path, `${path}.damaged`);
+    });
   }
 
   taskIds(): string[] {
-    return guarded(() => readdirSync(join(this.path, 'tasks')));
+    const entries = guarded(() => readdirSync(join(this.path, 'tasks'), { withFileTypes: true }));
+    return entries.filter((it) => it.isDirectory()).map((it) => it.name);
   }
 
   open(taskId: string): TaskFolder {
@@ -83,6 +101,8 @@ class TaskFolder implements Folder {
       makeDirectories(this.path);
       writeFileSync(`${path}.new`, text, { flush: true });
       renameSync(`${path}.new`, path);
+      // The caller removes the files that only the old manifest lists, which a power failure must not bring back.
+      syncDirectory(this.path);
     });
   }
 

@@ -23,6 +23,7 @@ import { TaskState } from '../core/task/task-state.ts';
 import { AsyncCalls } from './async-calls.ts';
 import { type ChangelogReader, isRestored, lagOf, type Replica } from './changelog-reader.ts';
 import type { InputReader } from './input-reader.ts';
+import { type ChangelogFacts, deletionWarning, findProblem } from './local-state.ts';
 import { fetchLogRanges, type LogRange } from './log-ranges.ts';
 import { inputPartitions, type LocalTasks } from './membership.ts';
 import type { LoopEvents } from './poll-loop.ts';
@@ -268,26 +269,35 @@ export class TaskSet {
     );
   }
 
-  private openReplica(hosted: HostedTask, ranges: ReadonlyMap<string, LogRange>): Replica {
-    const { engine, topology, events } = this.parts;
-    const { id, spec } = hosted;
-    const partitions = this.changelogPartitions(hosted);
-    const isValid = partitions.every((it) => {
-      const { topicId, start, end } = ranges.get(topicPartitionKey(it))!;
-      const checkpoint = engine.open(id).checkpoints.get(topicPartitionKey(it)) ?? {
-        topicId,
-        offset: start,
-      };
-      return (
-        checkpoint.topicId === topicId && checkpoint.offset >= start && checkpoint.offset <= end
-      );
+  /** Returns the partitions that restore a task, each with its range and what the topology needs from it. */
+  private describeChangelogs(
+    hosted: HostedTask,
+    ranges: ReadonlyMap<string, LogRange>,
+  ): (TopicPartition & ChangelogFacts)[] {
+    const { globalTables } = this.parts.topology;
+    return this.changelogPartitions(hosted).map((partition) => {
+      const name = topicPartitionKey(partition);
+      const tables = globalTables.filter((it) => it.source.topic === partition.topic);
+      const stores = hosted.spec === null ? tables.map((it) => it.store.name) : undefined;
+      return { ...partition, ...ranges.get(name)!, name, stores };
     });
-    const { damage } = engine.open(id);
-    if (!isValid || damage !== null) {
-      const problem = damage === null ? 'does not match its changelogs' : `is damaged (${damage})`;
-      events.warn(`the local state of task ${id} ${problem}, and is restored from the start`);
-      engine.delete(id);
-    }
+  }
+
+  private deleteState({ id, spec }: HostedTask, problem: string): void {
+    this.parts.events.warn(deletionWarning(id, problem, spec?.subtopology.stores ?? []));
+    this.parts.engine.delete(id);
+  }
+
+  private openReplica(hosted: HostedTask, ranges: ReadonlyMap<string, LogRange>): Replica {
+    const { engine, topology, settings } = this.parts;
+    const { id, spec } = hosted;
+    const partitions = this.describeChangelogs(hosted, ranges);
+    const problem = findProblem(engine.open(id), {
+      changelogs: partitions,
+      isExactlyOnce: settings.isExactlyOnce,
+      startsOver: startsOver(hosted, ranges),
+    });
+    if (problem !== null) this.deleteState(hosted, problem);
     const { check, drain } = this.parts;
     const output = { check, drain: () => drain(hosted.running!) };
     const state = spec
@@ -301,23 +311,16 @@ export class TaskSet {
     const prepared = spec
       ? preparedChangelogs(changelogsOf(topology, spec.subtopology))
       : topology.globalTables.map((it) => it.source);
-    const changelogs = partitions.map((partition) => {
-      const { topicId, start, stableEnd, end } = ranges.get(topicPartitionKey(partition))!;
-      const nextOffset = state.checkpoints.get(topicPartitionKey(partition))?.offset ?? start;
+    const changelogs = partitions.map((facts) => {
+      const { topic, partition, topicId, stores, start, stableEnd, end } = facts;
+      const nextOffset = Math.max(start, state.checkpoints.get(facts.name)?.offset ?? start);
       // Restore a task up to the high watermark, because open transactions may still commit, and a global table up to
       // the LSO.
       const targetOffset = spec === null ? stableEnd : end;
-      const apply = this.restorer(hosted, state, partition);
-      const sources = prepared.filter((it) => it.topic === partition.topic && needsPreparation(it));
-      return {
-        ...partition,
-        topicId,
-        sources,
-        apply,
-        targetOffset,
-        nextOffset,
-        stableOffset: null,
-      };
+      const apply = this.restorer(hosted, state, facts);
+      const sources = prepared.filter((it) => it.topic === topic && needsPreparation(it));
+      const position = { targetOffset, nextOffset, stableOffset: null };
+      return { topic, partition, topicId, stores, sources, apply, ...position };
     });
     const onInvalid = (reason: string): void => this.restart(hosted, reason);
     return { state, changelogs, onInvalid, startedAtMs: nowMs(), restoredCount: 0 };
@@ -345,15 +348,13 @@ export class TaskSet {
   }
 
   private restart(hosted: HostedTask, reason: string): void {
-    const { engine, events } = this.parts;
     // A global store cannot be rebuilt while running tasks read it, so the instance fails instead.
     if (hosted.role === 'global')
       throw new StreamsError(`a global table is out of date: ${reason}. Restart the instance.`);
-    events.warn(`the local state of task ${hosted.id} is restored from the start: ${reason}`);
     this.close(hosted);
-    engine.delete(hosted.id);
+    this.deleteState(hosted, `cannot be used (${reason})`);
     this.add(hosted.id, hosted.role);
-    events.onProgress();
+    this.parts.events.onProgress();
   }
 }
 
@@ -363,6 +364,18 @@ function isCaughtUp({ role, replica }: HostedTask): boolean {
     replica !== null &&
     lagOf(replica) <= ACCEPTABLE_LAG
   );
+}
+
+/** Returns whether an active task has no committed offset, and reads all its input from the beginning. */
+function startsOver(
+  { role, spec, startOffsets: offsets }: HostedTask,
+  ranges: ReadonlyMap<string, LogRange>,
+): boolean {
+  const inputs = role === 'active' ? inputPartitions(spec!) : [];
+  // `ranges` has only the inputs without a committed offset.
+  const isAtStart = (it: TopicPartition): boolean =>
+    ranges.get(topicPartitionKey(it))?.start === offsets.get(it.topic)!.offset;
+  return inputs.length > 0 && inputs.every(isAtStart);
 }
 
 function startOffsets(

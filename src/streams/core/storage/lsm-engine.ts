@@ -80,6 +80,10 @@ class LsmStorage implements TaskStorage {
     this.unlessDamaged(() => this.load());
   }
 
+  get isEmpty(): boolean {
+    return this.runs.length === 0;
+  }
+
   table(name: string): RunTable {
     let table = this.tableByName.get(name);
     if (table === undefined) {

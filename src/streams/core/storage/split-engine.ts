@@ -52,6 +52,10 @@ class SplitStorage implements TaskStorage {
     return this.disk.damage;
   }
 
+  get isEmpty(): boolean {
+    return this.memory.isEmpty && this.disk.isEmpty;
+  }
+
   table(name: string): StoredTable {
     return (this.placement.isTableInMemory(name) ? this.memory : this.disk).table(name);
   }

@@ -26,6 +26,8 @@ export type Checkpoint = {
   readonly offset: number;
   /** The id of the changelog topic, which shows whether the topic has been deleted and recreated. */
   readonly topicId: string;
+  /** For the topic of global tables: the stores that its records went to. A store that is added later has missed them. */
+  readonly stores?: readonly string[] | undefined;
 };
 
 /** The writes to each table. A null value deletes its key. */
@@ -37,6 +39,8 @@ export interface TaskStorage {
   readonly checkpoints: ReadonlyMap<string, Checkpoint>;
   /** Why the state must be deleted and restored, or null. A damaged storage ignores commits. */
   readonly damage: string | null;
+  /** Whether no table has a committed entry. */
+  readonly isEmpty: boolean;
   /** Returns a table with the committed and the staged writes. */
   table(name: string): StoredTable;
   /** Takes uncommitted writes that are too many for the heap. */

@@ -78,7 +78,7 @@ export class TaskState implements UsageCounter {
 
   addUsage(bytes: number): void {
     this.bufferedBytes += bytes;
-    if (this.bufferedBytes < STAGE_BYTES) return;
+    if (this.bufferedBytes < STAGE_BYTES || this.damage !== null) return;
     this.stagedBytes += this.bufferedBytes;
     this.handOver((writes) => this.storage.stage(writes));
   }
