@@ -51,7 +51,7 @@ async function deleteAllRecords(kafka: { bootstrapServers: string }, name: strin
       beforeOffset: ALL_RECORDS,
     })),
   );
-  expect(deletions.some((it) => it.lowWatermark > 0)).toBe(true);
+  expect(deletions.some((it) => it.firstOffset > 0)).toBe(true);
 }
 
 it('restores tasks whose files are truncated, before the start or while they run', async () => {

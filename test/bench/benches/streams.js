@@ -29,6 +29,8 @@ const JAVA_HEAP_MEGABYTES = 256;
 const JAVA_BYTES_PER_KEY = 250;
 /** Odradek saves its state every five seconds, and RocksDB compacts in the background. A round includes both. */
 const SETTLE_MS = 7000;
+/** In a shorter round, RocksDB may write nothing, so only the total of all rounds is comparable. */
+const FLUSHING_RECORDS_MIN = 2_000_000;
 /** A higher load average than one application and its broker cause. */
 const OWN_LOAD_MAX = 3;
 
@@ -63,7 +65,7 @@ class Application {
     return until('the end of a round', TIMEOUT_MS, isPaused);
   }
 
-  /** Processes the input up to the record with this number. */
+  /** Processes the input up to the record with this number, or shuts the instance down if it is 'close'. */
   runTo(count) {
     this.pausedAtMs = null;
     resetPeakMemory(this.program.child.pid);
@@ -127,7 +129,10 @@ class Comparison {
       }
     }
     for (const { application, usages } of runs) {
-      usages.push(await application.settledUsage());
+      const last = await application.settledUsage();
+      // RocksDB writes its memtables only when they are full, or at shutdown.
+      await application.runTo('close');
+      usages.push({ ...last, bytes: application.usage().bytes });
       await application.stop();
     }
     const costsOf = (usages) =>
@@ -176,12 +181,11 @@ class Comparison {
       const costsByKind = await this.measure(sizes, ...program);
       for (const [kind, costs] of costsByKind) {
         const [insert, update] = [costs.slice(0, roundCount), costs.slice(roundCount)];
-        for (const [name, phase] of Object.entries({ insert, update })) {
-          const micros = pluck(phase, 'micros');
-          this.add(kind, `${title}: CPU per ${name}`, 'µs', micros, isOnDisk ? 1 : 0.6);
-          if (isOnDisk)
-            this.add(kind, `${title}: written per ${name}`, 'B', pluck(phase, 'bytes'), 2);
-        }
+        const cpuGoal = isOnDisk ? 1 : 0.6;
+        this.add(kind, `${title}: CPU per insert`, 'µs', pluck(insert, 'micros'), cpuGoal);
+        this.add(kind, `${title}: CPU per update`, 'µs', pluck(update, 'micros'), cpuGoal);
+        if (isOnDisk && sizes[0] >= FLUSHING_RECORDS_MIN)
+          this.add(kind, `${title}: written per insert`, 'B', pluck(insert, 'bytes'), 2);
         this.add(kind, `${title}: peak memory`, 'MB', pluck(update, 'megabytes'), 0.5);
       }
       if (costsByKind.size === 2)
@@ -221,7 +225,7 @@ export async function run(bench) {
   const scale = bench.isQuick ? 0.1 : 1;
   try {
     const comparison = new Comparison(bench, report, cluster, classPath);
-    await comparison.pipeline(1_000_000 * scale, 400_000 * scale);
+    await comparison.pipeline(1_500_000 * scale, 400_000 * scale);
     if (bench.kinds.length === 2)
       report.note('The ratios over all rounds of inserts and updates follow.');
     for (const millions of bench.isFull ? [1, 10] : [1])

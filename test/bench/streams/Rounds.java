@@ -21,7 +21,7 @@ public class Rounds<V> extends ContextualFixedKeyProcessor<String, V, V> {
     System.out.println("paused");
   }
 
-  /** Runs until the first record. Each line of stdin then names the record count at which the next round ends. */
+  /** Runs until the first record. Each line of stdin then names the record count that ends the next round, or "close". */
   static void run(StreamsBuilder builder, Properties config, String[] args) {
     config.put("bootstrap.servers", args[0]);
     config.put("application.id", args[1]);
@@ -29,9 +29,15 @@ public class Rounds<V> extends ContextualFixedKeyProcessor<String, V, V> {
     config.put("producer.batch.size", 256 * 1024);
     streams = new KafkaStreams(builder.build(), config);
     streams.start();
-    for (var input = new Scanner(System.in); input.hasNextLine(); streams.resume()) {
-      target = Long.parseLong(input.nextLine());
+    for (var input = new Scanner(System.in); input.hasNextLine(); ) {
+      var line = input.nextLine();
+      if (line.equals("close")) {
+        streams.close();
+        System.out.println("paused");
+      } else {
+        target = Long.parseLong(line);
+        streams.resume();
+      }
     }
-    streams.close();
   }
 }

@@ -12,12 +12,16 @@ export function countRecord() {
   console.log('paused');
 }
 
-/** Runs until the first record. Each line of stdin then names the record count at which the next round ends. */
+/** Runs until the first record. Each line of stdin then names the record count that ends the next round, or "close". */
 export async function runInRounds(app, options) {
   running = await app.start(options);
   for await (const line of createInterface({ input: process.stdin })) {
-    target = Number(line);
-    running.resume();
+    if (line === 'close') {
+      await running.close();
+      console.log('paused');
+    } else {
+      target = Number(line);
+      running.resume();
+    }
   }
-  await running.close();
 }
