@@ -54,7 +54,7 @@ export function wordCount(name = 'words'): { app: Application; words: KTable<str
   return { app, words };
 }
 
-export const loggerInto = (warnings: string[]) => ({
+export const loggerInto = (warnings: string[]): NonNullable<StartOptions['logger']> => ({
   info: () => {},
   warn: (it: string) => void warnings.push(it),
 });
