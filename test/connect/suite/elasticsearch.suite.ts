@@ -11,7 +11,6 @@ import {
 } from '../connectors/sinks/sink-harness.ts';
 import type { Json } from '../worker/herder/test-worker.ts';
 import { type HttpServer, startOpenSearch } from './servers/storage-servers.ts';
-import { expectSurvivesFailures, FAILURES_TIMEOUT_MS, RECORD_COUNT } from './sink-failures.ts';
 
 const LOOSE = { 'schema.ignore': 'true' };
 
@@ -31,9 +30,9 @@ async function send(method: string, path: string, body?: object): Promise<Json> 
   ).json();
 }
 
-async function documentsOf(index: string, size = 10): Promise<Record<string, Json>> {
+async function documentsOf(index: string): Promise<Record<string, Json>> {
   await send('POST', `/${index}/_refresh`);
-  const { hits } = await send('GET', `/${index}/_search?size=${size}`);
+  const { hits } = await send('GET', `/${index}/_search`);
   return Object.fromEntries((hits?.hits ?? []).map((hit: Json) => [hit._id, hit._source]));
 }
 
@@ -137,35 +136,25 @@ it('a malformed document fails the task, or is reported', async () => {
 
 it('writes to a data stream', async () => {
   await send('PUT', '/_index_template/logs', { index_patterns: ['logs-*'], data_stream: {} });
-  const { put } = await open('events', {
+  const { put, context } = await open('events', {
     'data.stream.type': 'logs',
     'data.stream.dataset': 'shop',
   });
   await put([0, 'a', schemaless({ n: 1n })], [0, 'a', schemaless({ n: 1n })]);
   expect(await documentsOf('logs-shop-events')).toEqual({ a: { n: 1, '@timestamp': 1000 } });
+  expect(context.warnings).toEqual([expect.stringContaining('has a document with the same id')]);
 });
 
-it(
-  'stores each record exactly once in Elasticsearch while workers are killed and the server is down',
-  async () => {
-    await send('PUT', '/failures', { settings: { max_result_window: 2 * RECORD_COUNT } });
-    await expectSurvivesFailures({
-      topic: 'failures',
-      config: {
-        'connector.class': 'ElasticsearchSink',
-        'connection.url': server.url,
-        'key.ignore': 'true',
-        'batch.size': '50',
-        ...LOOSE,
-      },
-      server,
-      stored: async () =>
-        Object.values(await documentsOf('failures', 2 * RECORD_COUNT)).map(({ n }) => n),
-      progress: async () => {
-        await send('POST', '/failures/_refresh');
-        return (await send('GET', '/failures/_count')).count;
-      },
-    });
-  },
-  FAILURES_TIMEOUT_MS,
-);
+it('writes to a mapped index, and to an existing alias', async () => {
+  await (await open('old', { 'topic.index.map': 'old:renamed' })).put([0, 'a', order()]);
+  await send('PUT', '/behind', { aliases: { front: {} } });
+  const alias = {
+    'external.resource.usage': 'ALIAS_INDEX',
+    'topic.to.external.resource.mapping': 'new:front',
+  };
+  await (await open('new', alias)).put([0, 'b', order()]);
+  expect([
+    Object.keys(await documentsOf('renamed')),
+    Object.keys(await documentsOf('behind')),
+  ]).toEqual([['a'], ['b']]);
+});

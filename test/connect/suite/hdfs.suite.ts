@@ -13,9 +13,7 @@ import {
 } from '../connectors/sinks/sink-harness.ts';
 import { installOracle, runOracle } from './oracle.ts';
 import { type FileServer, startHdfs } from './servers/storage-servers.ts';
-import { expectSurvivesFailures, FAILURES_TIMEOUT_MS, numbersIn } from './sink-failures.ts';
 
-const JSON_FORMAT = { 'format.class': 'io.confluent.connect.hdfs.json.JsonFormat' };
 const BY_NOTE = {
   'partitioner.class': 'io.confluent.connect.storage.partitioner.FieldPartitioner',
   'partition.field.name': 'note',
@@ -104,20 +102,3 @@ it('resumes after existing files if there is no manifest', async () => {
   await (await open('existing', { 'logs.dir': 'other' })).put(0, ...'abcdefghij');
   expect((await open('existing')).resumesAt).toBe(10);
 });
-
-it(
-  'stores each record exactly once in HDFS while workers are killed and the server is down',
-  () =>
-    expectSurvivesFailures({
-      topic: 'failures',
-      config: {
-        'connector.class': 'io.confluent.connect.hdfs.HdfsSinkConnector',
-        'store.url': server.url,
-        'flush.size': '250',
-        ...JSON_FORMAT,
-      },
-      server,
-      stored: async () => numbersIn(await server.files('topics/failures')),
-    }),
-  FAILURES_TIMEOUT_MS,
-);

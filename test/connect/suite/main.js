@@ -2,15 +2,15 @@
 // this folder. test/support/suite.js has the options, besides these:
 //
 //   --suite NAME   run one suite; the option can be repeated. `--case` selects among its tests
-//   --full         put a million rows through the pipeline suites. `--all` includes it
+//   --full         put a million rows through the pipeline suites, and every connector through `faults`. `--all` includes it
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { runVitest } from '../../support/run.js';
 import { parseOptions, runSuite, selectByName } from '../../support/suite.js';
 import { mysqlProgram, postgresPrograms } from './servers/install.js';
 
-/** The short form: change capture, and the JDBC connectors on PostgreSQL and MySQL. */
-const SHORT = ['debezium', 'debezium-pipeline', 'file-stream', 'jdbc'];
+/** The short form: change capture, the JDBC connectors on PostgreSQL and MySQL, and the faults of one sink. */
+const SHORT = ['debezium', 'debezium-pipeline', 'faults', 'file-stream', 'jdbc'];
 const ENDING = '.suite.ts';
 
 const options = parseOptions({
@@ -31,7 +31,7 @@ const suites = readdirSync(import.meta.dirname)
 
 /** Installs the databases ahead of time. Any other server is installed by the one suite that needs it. */
 async function prepare(cases) {
-  if (cases.some(({ name }) => /debezium|jdbc|pipeline/.test(name))) postgresPrograms();
+  if (cases.some(({ name }) => /debezium|faults|jdbc|pipeline/.test(name))) postgresPrograms();
   if (cases.some(({ name }) => name === 'jdbc')) mysqlProgram();
 }
 

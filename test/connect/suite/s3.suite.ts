@@ -1,13 +1,13 @@
 /** The S3 sink against SeaweedFS. fastavro and pyarrow read its files. */
 import { randomBytes } from 'node:crypto';
 import { gunzipSync } from 'node:zlib';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import plugins from '../../../src/connect/connectors/s3/index.ts';
 import type { Data } from '../../../src/connect/data/data.ts';
 import { ORDER_IN_PYTHON, openSink, order, sinkRecord } from '../connectors/sinks/sink-harness.ts';
+import { WorkerProcess } from './faults/worker-process.ts';
 import { installOracle, runOracle } from './oracle.ts';
 import { BUCKET, type FileServer, S3_KEYS, startSeaweedfs } from './servers/storage-servers.ts';
-import { expectSurvivesFailures, numbersIn } from './sink-failures.ts';
 
 const FORMATS = {
   json: 'json.JsonFormat',
@@ -140,13 +140,58 @@ it('fails on a missing bucket and on a wrong key', async () => {
   );
 });
 
-it('stores each record exactly once in S3 while workers are killed and the server is down', () =>
-  expectSurvivesFailures({
-    topic: 'failures',
-    config: configOf('json', {
-      'connector.class': 'io.confluent.connect.s3.S3SinkConnector',
-      'flush.size': '100',
-    }),
-    server,
-    stored: async () => numbersIn(await server.files('topics/failures')),
-  }));
+it.each(['json', 'parquet'] as const)(
+  'keeps %s files of 2,000 records open for 1,000 partitions with a heap of 128 MB',
+  { timeout: 900_000 },
+  async (format) => {
+    const [topic, partitions] = [`many-${format}`, Array.from({ length: 1000 }, (_, at) => at)];
+    const worker = await WorkerProcess.start();
+    onTestFinished(() => worker.close());
+    await worker.createTopic(topic, partitions.length);
+    const valuesOf = (partition: number) =>
+      Array.from({ length: 2001 }, (_, n) => `record ${n} of partition ${partition}`);
+    // Each partition ends with a tombstone, whose dead letter shows that the task holds the records before it.
+    for (const partition of partitions) {
+      const values = [...valuesOf(partition).slice(0, -1), null];
+      await worker.kafka.produce(
+        topic,
+        values.map((value) => ({ value, partition })),
+      );
+    }
+    await worker.configure(
+      'many',
+      configOf(format, {
+        'connector.class': 'io.confluent.connect.s3.S3SinkConnector',
+        topics: topic,
+        'flush.size': '2001',
+        'value.converter': 'StringConverter',
+        'behavior.on.null.values': 'ignore',
+        'errors.deadletterqueue.topic.name': 'ends',
+        transforms: 'wrap',
+        'transforms.wrap.type': 'HoistField$Value',
+        'transforms.wrap.field': 'text',
+        'transforms.wrap.predicate': 'end',
+        'transforms.wrap.negate': 'true',
+        predicates: 'end',
+        'predicates.end.type': 'RecordIsTombstone',
+      }),
+    );
+    await worker.kafka.records('ends', { count: partitions.length });
+    await worker.kafka.produce(
+      topic,
+      partitions.map((partition) => ({ value: valuesOf(partition).at(-1)!, partition })),
+    );
+    await worker.kafka.group('connect-many').caughtUp();
+    expect(worker.output).not.toMatch(/out of memory/i);
+    const files = await server.files(`topics/${topic}`);
+    expect(files.size).toBe(partitions.length);
+    for (const partition of format === 'json' ? partitions : [0, 500, 999]) {
+      const [, bytes] = [...files].find(([key]) => key.startsWith(`partition=${partition}/`))!;
+      const rows =
+        format === 'json'
+          ? JSON.parse(`[${String(bytes).trimEnd().replaceAll('\n', ',')}]`)
+          : (await runOracle('parquet', { hex: bytes.toString('hex') })).rows;
+      expect(rows.map((row: { text: string }) => row.text).join()).toBe(valuesOf(partition).join());
+    }
+  },
+);
