@@ -111,7 +111,7 @@ describe('the state of a release that used LMDB', () => {
     const warnings: string[] = [];
     const expectWhole = async (): Promise<void> => {
       const options = { stateDir: join(directory, 'state'), logger: loggerInto(warnings) };
-      const running = await start(app, broker, options);
+      const running = await start(app, broker, { ...options, exactlyOnce: true });
       expect(await running.query(total).entries()).toMatchObject([
         { key: 'A', value: 3 },
         { key: 'B', value: 2 },
