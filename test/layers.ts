@@ -33,6 +33,7 @@ export const LAYERS: Record<string, readonly string[]> = {
   platform: PURE,
   http: [...PURE, 'platform'],
   client: [...PURE, 'platform'],
+  s3: ['base', 'platform', 'http'],
 
   'schema/core': ['base'],
   schema: ['base', 'platform', 'http', 'schema/core'],
@@ -51,7 +52,7 @@ export const LAYERS: Record<string, readonly string[]> = {
 
   'connect/data': ['base', 'schema/core'],
   'connect/core': ['base', 'connect/data'],
-  'connect/connectors': [...SHARED, ...SCHEMAS, 'connect/data'],
+  'connect/connectors': [...SHARED, ...SCHEMAS, 's3', 'connect/data'],
   connect: [...SHARED, 'connect/data', 'connect/core', 'connect/connectors'],
   'connect/start': [...SHARED, 'services', 'connect/core', 'connect'],
 

@@ -1,13 +1,15 @@
 /** Confluent's S3 sink. */
+
+import { bucketUrlOf, S3Client, type S3Options } from '../../../s3/s3-client.ts';
 import { ConnectConfigError, DataError, RetriableError } from '../../data/errors.ts';
 import type { Plugin, SinkPlugin } from '../../data/plugin.ts';
+import { newConnectError } from '../http-request.ts';
 import { avroFileFormat } from '../storage/avro-file.ts';
 import { bytesFormat, type FileFormat, jsonLinesFormat } from '../storage/file-format.ts';
 import { parquetFormat } from '../storage/parquet-file.ts';
 import type { RotationRules } from '../storage/partition-writer.ts';
 import { partitionerOf } from '../storage/partitioner.ts';
 import { fileNameOf, problemsOf, StorageTask, scheduleOf } from '../storage/storage-task.ts';
-import { S3Client, type S3Options } from './s3-client.ts';
 import { credentialSourceOf } from './s3-credentials.ts';
 import { S3_CONFIG, type S3Config } from './s3-settings.ts';
 import { S3Store } from './s3-store.ts';
@@ -73,14 +75,9 @@ function clientOptionsOf(settings: S3Config): S3Options {
     's3.sse.kms.key.id': keyId,
     's3.acl.canned': acl,
   } = settings;
-  const { protocol, host, pathname } = new URL(
-    settings['store.url'] || `https://s3.${region}.amazonaws.com`,
-  );
-  const path = pathname.replace(/\/+$/, '');
-  const bucketUrl = settings['s3.path.style.access.enabled']
-    ? `${protocol}//${host}${path}/${bucket}`
-    : `${protocol}//${bucket}.${host}${path}`;
-  if (!URL.canParse(bucketUrl))
+  const isPathStyle = settings['s3.path.style.access.enabled'];
+  const bucketUrl = bucketUrlOf(bucket, region, settings['store.url'], isPathStyle);
+  if (bucketUrl === null)
     throw new ConnectConfigError(
       'A store.url with an IP address needs path-style access',
       'store.url',
@@ -98,6 +95,8 @@ function clientOptionsOf(settings: S3Config): S3Options {
     objectHeaders,
     sendsDigest,
     credentials: credentialSourceOf(settings),
+    neededBy: 'the S3 sink connector',
+    newError: newConnectError,
   };
 }
 

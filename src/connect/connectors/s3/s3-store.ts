@@ -1,7 +1,8 @@
 /** Stores the files of a Kafka partition as S3 objects. An object is visible as soon as it is complete. */
+
+import type { S3Client } from '../../../s3/s3-client.ts';
 import type { PendingFile } from '../storage/pending-file.ts';
 import type { PartitionStore } from '../storage/storage-task.ts';
-import type { S3Client } from './s3-client.ts';
 
 /** `hasLastPart`: all parts are uploaded. S3 rejects a part that is sent again after the upload was completed. */
 type Upload = { readonly id: string; readonly etags: string[]; hasLastPart: boolean };

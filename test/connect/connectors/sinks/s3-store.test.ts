@@ -1,8 +1,8 @@
 import { expect, it, vi } from 'vitest';
-import type { S3Client } from '../../../../src/connect/connectors/s3/s3-client.ts';
 import { S3Store } from '../../../../src/connect/connectors/s3/s3-store.ts';
 import type { PendingFile } from '../../../../src/connect/connectors/storage/pending-file.ts';
 import { RetriableError } from '../../../../src/connect/data/errors.ts';
+import type { S3Client } from '../../../../src/s3/s3-client.ts';
 
 it('repeats only the completion of a multipart upload whose response was lost', async () => {
   const client = {

@@ -1,11 +1,15 @@
-/** The five S3 requests that the sink needs. `aws4fetch` signs them; its own client would use `fetch` and retry. */
+/** The S3 requests of the S3 sink and of tiered storage. `aws4fetch` signs them; its own client would use `fetch` and retry. */
 import { createHash } from 'node:crypto';
 import type * as Aws from 'aws4fetch';
-import type { BufferedResponse } from '../../../http/http-request.ts';
-import { loadOptionalPackage } from '../../../platform/optional-package.ts';
-import { wallMs } from '../../../platform/real-time.ts';
-import { ConnectError, RetriableError } from '../../data/errors.ts';
-import { describeResponse, encodePath, sendRequest } from '../http-request.ts';
+import type { BufferedResponse } from '../http/http-request.ts';
+import {
+  describeResponse,
+  encodePath,
+  type NewError,
+  sendStorageRequest,
+} from '../http/storage-request.ts';
+import { loadOptionalPackage } from '../platform/optional-package.ts';
+import { wallMs } from '../platform/real-time.ts';
 import type { CredentialSource } from './s3-credentials.ts';
 
 export type S3Options = {
@@ -17,6 +21,9 @@ export type S3Options = {
   readonly sendsDigest: boolean;
   /** The headers of each new object, such as its encryption and ACL. */
   readonly objectHeaders: Readonly<Record<string, string>>;
+  /** The subject of the error message if `aws4fetch` is not installed, such as `the S3 sink connector`. */
+  readonly neededBy: string;
+  readonly newError: NewError;
 };
 
 type Request = {
@@ -25,7 +32,7 @@ type Request = {
   readonly query?: string;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: Buffer;
-  /** Default: the task's signal. */
+  /** Default: the client's signal. */
   readonly signal?: AbortSignal;
 };
 
@@ -36,19 +43,22 @@ const TEMPORARY_CODE = /<Code>(RequestTimeout|OperationAborted|IncompleteBody)</
 export class S3Client {
   readonly #options: S3Options;
   readonly #signal: AbortSignal | undefined;
-  readonly #aws = loadOptionalPackage<typeof Aws>('aws4fetch', 'the S3 sink connector');
+  readonly #aws: typeof Aws;
+  readonly #newError: NewError;
   readonly #signingKeys = new Map<string, ArrayBuffer>();
 
   constructor(options: S3Options, signal?: AbortSignal) {
     this.#options = options;
     this.#signal = signal;
+    this.#aws = loadOptionalPackage('aws4fetch', options.neededBy);
+    this.#newError = options.newError;
   }
 
   /** Throws if the bucket does not exist. Access is not checked, because a writer may lack the right to list. */
   async checkBucket(): Promise<void> {
     const { status } = await this.#send({ method: 'HEAD', key: '' });
     if (status === 404)
-      throw new ConnectError(`Non-existent S3 bucket: ${this.#options.bucketUrl}`);
+      throw this.#newError(`Non-existent S3 bucket: ${this.#options.bucketUrl}`, false);
   }
 
   async putObject(key: string, body: Buffer): Promise<void> {
@@ -65,7 +75,7 @@ export class S3Client {
     });
     const id = /<UploadId>([^<]+)</.exec(answer.body.toString())?.[1];
     if (id === undefined)
-      throw new ConnectError(`expected an upload id, but ${describeResponse('S3', answer)}`);
+      throw this.#newError(`expected an upload id, but ${describeResponse('S3', answer)}`, false);
     return id;
   }
 
@@ -89,11 +99,12 @@ export class S3Client {
       body,
     });
     // S3 sends the status before it assembles the object, so a failure can arrive with status 200.
-    if (answer.body.includes('<Error>')) throw new RetriableError(describeResponse('S3', answer));
+    if (answer.body.includes('<Error>')) throw this.#newError(describeResponse('S3', answer), true);
     // A response that ends after the status does not say whether the object exists.
     if (!answer.body.includes('<CompleteMultipartUploadResult'))
-      throw new RetriableError(
+      throw this.#newError(
         `expected the result of the upload, but ${describeResponse('S3', answer)}`,
+        true,
       );
   }
 
@@ -111,8 +122,9 @@ export class S3Client {
   async #put(request: Omit<Request, 'method'>): Promise<string> {
     const answer = await this.#expect({ method: 'PUT', ...request });
     if (answer.headers.etag !== undefined) return answer.headers.etag;
-    throw new ConnectError(
+    throw this.#newError(
       `cannot write ${request.key}: expected an ETag, but ${describeResponse('S3', answer)}`,
+      false,
     );
   }
 
@@ -120,9 +132,7 @@ export class S3Client {
     const answer = await this.#send(request);
     if (answer.status < 300) return answer;
     const message = `cannot write ${request.key}: ${describeResponse('S3', answer)}`;
-    throw TEMPORARY_CODE.test(answer.body.toString())
-      ? new RetriableError(message)
-      : new ConnectError(message);
+    throw this.#newError(message, TEMPORARY_CODE.test(answer.body.toString()));
   }
 
   async #send({
@@ -153,11 +163,31 @@ export class S3Client {
       cache: this.#signingKeys,
     });
     const signed = await signer.sign();
-    return sendRequest('S3', signed.url, {
-      method,
-      headers: Object.fromEntries(signed.headers),
-      body,
-      signal: signal ?? this.#signal,
-    });
+    return sendStorageRequest(
+      'S3',
+      signed.url,
+      {
+        method,
+        headers: Object.fromEntries(signed.headers),
+        body,
+        signal: signal ?? this.#signal,
+      },
+      this.#newError,
+    );
   }
+}
+
+/** Returns the URL of a bucket, or null if virtual-hosted addressing is impossible, as with an IP address. */
+export function bucketUrlOf(
+  bucket: string,
+  region: string,
+  endpoint: string | null,
+  isPathStyle: boolean,
+): string | null {
+  const { protocol, host, pathname } = new URL(endpoint || `https://s3.${region}.amazonaws.com`);
+  const path = pathname.replace(/\/+$/, '');
+  const url = isPathStyle
+    ? `${protocol}//${host}${path}/${bucket}`
+    : `${protocol}//${bucket}.${host}${path}`;
+  return URL.canParse(url) ? url : null;
 }
