@@ -1,6 +1,7 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
 import { int64At, int64Bytes } from '../../../src/streams/core/byte-string.ts';
+import { Cursor } from '../../../src/streams/core/storage/cursor.ts';
 import { MemoryEngine } from '../../../src/streams/core/storage/memory-engine.ts';
 import { BufferedTable } from '../../../src/streams/core/stores/buffered-table.ts';
 import { scan } from '../../../src/streams/core/stores/engine.ts';
@@ -45,6 +46,65 @@ describe('a table with uncommitted writes', () => {
       expect(table.count).toBe(model.size);
       expect(table.get(from)).toBe(model.get(from));
     }
+  });
+
+  it.each([1, 2, 3])('a queue and its snapshots read like sorted maps, seed %i', (seed) => {
+    const prng = new Prng(seed);
+    const storage = new MemoryEngine().open('0_0');
+    const table = new BufferedTable(storage.table('t'));
+    const model = new Map<string, string>();
+    const sorted = () => [...model].sort(([a], [b]) => (a < b ? -1 : 1));
+    for (let round = 0; round < 150; round++) {
+      const [snapshot, frozen] = [table.snapshot(), sorted()];
+      for (let step = 0; step < 12; step++) {
+        const to = prng.chance(0.5) ? null : randomKey(prng);
+        const wanted = sorted().find(([key]) => to === null || key < to);
+        expect(table.page('', to, 1, false)[0]).toEqual(wanted);
+        if (wanted !== undefined && prng.chance(0.7)) {
+          table.put(wanted[0], null);
+          model.delete(wanted[0]);
+        } else {
+          const key = randomKey(prng);
+          table.put(key, `${round}.${step}`);
+          model.set(key, `${round}.${step}`);
+        }
+        if (prng.chance(0.3)) expect([...scan(snapshot, '', null)]).toEqual(frozen);
+      }
+      storage.commit(new Map([['t', table.writes]]), new Map());
+      table.rebase(storage.table('t'));
+      expect([...scan(storage.table('t'), '', null)]).toEqual(sorted());
+    }
+  });
+
+  it('a queue steps over the tombstones of its deleted entries only once', () => {
+    const storage = new MemoryEngine().open('0_0');
+    const table = new BufferedTable(storage.table('t'));
+    const move = vi.spyOn(Cursor.prototype, 'move');
+    onTestFinished(() => move.mockRestore());
+    for (let at = 0; at < 1000; at++) table.put(int64Bytes(at), 'v');
+    for (let sweep = 0; sweep < 100; sweep++) {
+      storage.commit(new Map([['t', table.writes]]), new Map());
+      table.rebase(storage.table('t'));
+      move.mockClear();
+      for (const [key] of table.page('', null, 5, false)) table.put(key, null);
+      expect(move.mock.calls.length).toBeLessThan(20);
+    }
+  });
+
+  it('short-lived keys leave no tombstones behind, although an older run exists', () => {
+    const storage = new MemoryEngine().open('0_0');
+    const large = Array.from({ length: 2000 }, (_, at) => [`k${at}`, 'v'.repeat(100)] as const);
+    storage.commit(new Map([['other', new Map(large)]]), new Map());
+    const table = new BufferedTable(storage.table('t'));
+    for (let at = 1; at <= 3000; at++) {
+      table.put(int64Bytes(at - 1), null);
+      table.put(int64Bytes(at), 'session');
+      if (at % 10 !== 0) continue;
+      expect(table.writes.size).toBe(2);
+      storage.commit(new Map([['t', table.writes]]), new Map());
+      table.rebase(storage.table('t'));
+    }
+    expect(storage.table('t').sizeBytes).toBeLessThan(400);
   });
 });
 

@@ -14,7 +14,7 @@ import type { Checkpoint, Engine, TaskStorage, Writes } from '../stores/engine.t
 import { Cursor } from './cursor.ts';
 import type { Folder, Medium } from './medium.ts';
 import { chooseRuns, Merge, type MergePolicy } from './merge.ts';
-import { openRun, type Run, type RunInfo } from './run.ts';
+import { openRun, type Run, type RunInfo, sectionsOf } from './run.ts';
 import { RunTable } from './run-table.ts';
 import { RunWriter } from './run-writer.ts';
 
@@ -87,9 +87,7 @@ class LsmStorage implements TaskStorage {
   table(name: string): RunTable {
     let table = this.tableByName.get(name);
     if (table === undefined) {
-      const sections = [...this.runs, ...this.staged].flatMap((run) =>
-        run.sections.filter((it) => it.table === name),
-      );
+      const sections = sectionsOf([...this.runs, ...this.staged], name);
       table = new RunTable(sections.reverse().map((it) => new Cursor(it, this.onDamage)));
       this.tableByName.set(name, table);
     }
@@ -171,9 +169,8 @@ class LsmStorage implements TaskStorage {
     for (;;) {
       const inputs = chooseRuns(this.runs, new Set(this.merges.flatMap((it) => it.inputs)), policy);
       if (inputs === null) return;
-      this.merges.push(
-        new Merge(inputs, this.newWriter(), inputs[0] !== this.runs[0], this.onDamage),
-      );
+      const older = this.runs.slice(0, this.runs.indexOf(inputs[0]!));
+      this.merges.push(new Merge(inputs, this.newWriter(), older, this.onDamage));
     }
   }
 

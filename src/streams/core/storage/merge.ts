@@ -1,7 +1,9 @@
 /** Chooses sorted runs to merge, and merges them in steps, so that no merge blocks the event loop for long. */
+import type { ByteString } from '../byte-string.ts';
 import type { DamagedStateError } from '../errors.ts';
 import { Cursor, leadingCursor, movePast } from './cursor.ts';
-import type { Run } from './run.ts';
+import { hashKey, mayContain } from './key-filter.ts';
+import { type Run, sectionsOf } from './run.ts';
 import type { RunWriter } from './run-writer.ts';
 
 export type MergePolicy = {
@@ -58,21 +60,23 @@ export class Merge {
   /** The runs to merge, oldest first. */
   readonly inputs: readonly Run[];
   readonly writer: RunWriter;
-  private readonly keepsTombstones: boolean;
+  private readonly older: readonly Run[];
   private readonly onDamage: (error: DamagedStateError) => void;
   private readonly remainingTables: string[];
   private cursors: Cursor[] = [];
+  /** The filters that the older runs have for the current table. */
+  private olderFilters: Int32Array[] = [];
 
-  /** @param keepsTombstones Whether an older run exists, whose entries the tombstones must still hide. */
+  /** @param older The runs before the inputs. A tombstone is kept only if one of them may have its key. */
   constructor(
     inputs: readonly Run[],
     writer: RunWriter,
-    keepsTombstones: boolean,
+    older: readonly Run[],
     onDamage: Merge['onDamage'],
   ) {
     this.inputs = inputs;
     this.writer = writer;
-    this.keepsTombstones = keepsTombstones;
+    this.older = older;
     this.onDamage = onDamage;
     this.remainingTables = [
       ...new Set(inputs.flatMap((run) => run.sections.map((it) => it.table))),
@@ -90,15 +94,21 @@ export class Merge {
       }
       const key = leader.key!;
       const { value } = leader;
-      if (value !== null || this.keepsTombstones) this.writer.add(key, value);
+      if (value !== null || this.mayBeOlder(key)) this.writer.add(key, value);
       leftBytes -= 3 + key.length + (value?.length ?? 0);
       movePast(this.cursors, key, false);
     }
     return false;
   }
 
+  private mayBeOlder(key: ByteString): boolean {
+    const hash = hashKey(key);
+    return this.olderFilters.some((it) => mayContain(it, hash));
+  }
+
   private beginTable(table: string): void {
-    const sections = this.inputs.flatMap((run) => run.sections.filter((it) => it.table === table));
+    const sections = sectionsOf(this.inputs, table);
+    this.olderFilters = sectionsOf(this.older, table).map((it) => it.filter);
     this.cursors = sections.reverse().map((it) => new Cursor(it, this.onDamage));
     for (const cursor of this.cursors) cursor.seek('');
     this.writer.beginTable(

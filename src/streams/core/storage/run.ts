@@ -40,6 +40,10 @@ export type Run = {
   readonly sections: readonly Section[];
 };
 
+export function sectionsOf(runs: readonly Run[], table: string): Section[] {
+  return runs.flatMap((run) => run.sections.filter((it) => it.table === table));
+}
+
 export function bytesOf({ positions }: Section): number {
   return positions.at(-1)! - positions[0]!;
 }

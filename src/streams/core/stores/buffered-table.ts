@@ -15,6 +15,11 @@ export type UsageCounter = { addUsage(bytes: number): void };
 const UNCOUNTED: UsageCounter = { addUsage: () => {} };
 
 export class BufferedTable implements ReadableTable {
+  /**
+   * A lower bound of all keys, or null if the table is known to be empty. Range reads start here, so that a table that
+   * is used as a queue does not step over the same tombstones again and again.
+   */
+  floor: ByteString | null = '';
   private committed: ReadableTable;
   /** The uncommitted writes. A null value marks a deleted key. */
   private pending: SortedMap<ByteString | null> = new SortedMap();
@@ -50,11 +55,16 @@ export class BufferedTable implements ReadableTable {
   put(key: ByteString, value: ByteString | null): void {
     if (this.keyCount !== null || this.snapshots.length > 0) this.noteChange(key, value);
     const before = this.pending.get(key);
+    const beforeBytes = before === undefined ? 0 : bytesOf(key, before);
+    if (value === null && before !== undefined && this.committed.get(key) === undefined) {
+      // A key that was never committed needs no tombstone. Each record of a session window deletes such a key.
+      this.pending.delete(key);
+      this.usage.addUsage(-beforeBytes);
+      return;
+    }
+    if (value !== null && (this.floor === null || key < this.floor)) this.floor = key;
     this.pending.set(key, value);
-    this.usage.addUsage(
-      (value?.length ?? 0) +
-        (before === undefined ? key.length + ENTRY_OVERHEAD_BYTES : -(before?.length ?? 0)),
-    );
+    this.usage.addUsage(bytesOf(key, value) - beforeBytes);
   }
 
   /** Continues on a table of the engine that includes `writes`. */
@@ -69,6 +79,7 @@ export class BufferedTable implements ReadableTable {
     const base = new BufferedTable(this.committed);
     base.pending = this.pending;
     const snapshot = new BufferedTable(base);
+    snapshot.floor = this.floor;
     this.snapshots.push(snapshot);
     return snapshot;
   }
@@ -85,6 +96,19 @@ export class BufferedTable implements ReadableTable {
   }
 
   page(from: ByteString, to: ByteString | null, limit: number, isReverse: boolean): Entry[] {
+    const { floor } = this;
+    if (floor === null || (to !== null && to <= floor)) return [];
+    const page = this.merge(from > floor ? from : floor, to, limit, isReverse);
+    if (!isReverse && from <= floor) this.floor = page[0]?.[0] ?? to;
+    return page;
+  }
+
+  private merge(
+    from: ByteString,
+    to: ByteString | null,
+    limit: number,
+    isReverse: boolean,
+  ): Entry[] {
     if (this.pending.size === 0) return this.committed.page(from, to, limit, isReverse);
     const result: Entry[] = [];
     // Merge committed and pending entries. If deleted keys leave the result short, continue with larger pages.
@@ -108,4 +132,8 @@ export class BufferedTable implements ReadableTable {
       else from = successor(lastKey);
     }
   }
+}
+
+function bytesOf(key: ByteString, value: ByteString | null): number {
+  return key.length + (value?.length ?? 0) + ENTRY_OVERHEAD_BYTES;
 }

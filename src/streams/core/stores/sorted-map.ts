@@ -36,6 +36,15 @@ export class SortedMap<Value extends NonNullable<unknown> | null> implements Rea
     if (chunk.length > CHUNK_KEYS_MAX) chunks.splice(at + 1, 0, chunk.splice(CHUNK_KEYS_MAX / 2));
   }
 
+  delete(key: ByteString): void {
+    const { chunks } = this;
+    if (!this.valueByKey.delete(key) || chunks === null) return;
+    const at = findChunk(chunks, key);
+    const chunk = chunks[at]!;
+    chunk.splice(findKey(chunk, key), 1);
+    if (chunk.length === 0) chunks.splice(at, 1);
+  }
+
   /** The entries, in no particular order. */
   get entries(): ReadonlyMap<ByteString, Value> {
     return this.valueByKey;

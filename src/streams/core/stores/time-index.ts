@@ -3,12 +3,8 @@ import { type ByteString, int64At, int64Bytes } from '../byte-string.ts';
 import type { BufferedTable } from './buffered-table.ts';
 import { type Entry, scan } from './engine.ts';
 
-const EMPTY: ByteString = int64Bytes(Number.MAX_SAFE_INTEGER);
-
 export class TimeIndex {
   private readonly table: BufferedTable;
-  /** A lower bound of all keys in the table. Searches start here, so they skip the range of deleted keys. */
-  private floor: ByteString = int64Bytes(0);
 
   constructor(table: BufferedTable) {
     this.table = table;
@@ -20,27 +16,25 @@ export class TimeIndex {
 
   /** Stores a value. A null value deletes the key. */
   put(key: ByteString, value: ByteString | null): void {
-    if (value !== null && key < this.floor) this.floor = key;
     this.table.put(key, value);
   }
 
   /** Returns the first entry if its time is at most `maxMs`. */
   first(maxMs: number): Entry | undefined {
-    if (this.floor === EMPTY || int64At(this.floor, 0) > maxMs) return undefined;
-    const [entry] = this.table.page(this.floor, null, 1, false);
-    this.floor = entry?.[0] ?? EMPTY;
-    return entry !== undefined && int64At(this.floor, 0) <= maxMs ? entry : undefined;
+    const { floor } = this.table;
+    if (floor === null || (floor !== '' && int64At(floor, 0) > maxMs)) return undefined;
+    const [entry] = this.table.page('', null, 1, false);
+    return entry !== undefined && int64At(entry[0], 0) <= maxMs ? entry : undefined;
   }
 
   last(): Entry | undefined {
-    return this.table.page(this.floor, null, 1, true)[0];
+    return this.table.page('', null, 1, true)[0];
   }
 
   /** Iterates over the entries with `fromMs <= time <= toMs`. */
   between(fromMs: number, toMs: number): Iterable<Entry> {
     if (toMs < Math.max(0, fromMs)) return [];
-    const from = fromMs <= int64At(this.floor, 0) ? this.floor : timeBound(fromMs);
-    return scan(this.table, from, timeBound(toMs + 1));
+    return scan(this.table, fromMs <= 0 ? '' : timeBound(fromMs), timeBound(toMs + 1));
   }
 }
 
