@@ -1,10 +1,20 @@
 /** The findings of `odradek why` without a name, the detection of a retried record, and the pages of a broker's facts. */
 import { expect, it } from 'vitest';
-import { currentFindings, localFacts } from '../../../src/broker/inspect/why.ts';
+import { FIRST_PAGE } from '../../../src/broker/core/why/node-facts.ts';
+import { currentFindings, explainAll, localFacts } from '../../../src/broker/inspect/why.ts';
+import { factsPage } from '../../../src/broker/server/diagnostics/node-facts.ts';
+import { EVERYTHING } from '../../../src/broker/server/diagnostics/visibility.ts';
 import type { SimBroker } from '../../simulator/sim-broker.ts';
 import { FETCH_BY_NAME, fetchRequest } from '../../simulator/topics.ts';
 import { createSimTopic } from '../../support/create-topic.ts';
-import { allExplanations, findCoordinator, NamedClient, start, why } from './named-client.ts';
+import {
+  allExplanations,
+  explanationsFor,
+  findCoordinator,
+  NamedClient,
+  start,
+  why,
+} from './named-client.ts';
 
 const findings = (sim: SimBroker): string[] =>
   currentFindings(allExplanations(sim)).map(
@@ -78,10 +88,41 @@ it('finds a group that has never committed and retries its first record', () => 
   expect(findings(sim)).toEqual([]);
 });
 
+it('does not blame one record if a consumer repeats offsets in several partitions, and lists the oldest first', () => {
+  const { sim, fetch } = startBilling();
+  createSimTopic(sim, sim.connect(), 'refunds');
+  new NamedClient(sim, 'writer').produce('refunds', 0, ['bad']);
+  const second = new NamedClient(sim, 'reader');
+  for (let i = 0; i < 8; i++) {
+    second.request('Fetch', FETCH_BY_NAME, fetchRequest('refunds', 0, 0));
+    if (i < 4) sim.runFor(1000);
+    else fetch(0);
+  }
+  const { reasons } = explanationsFor(sim, 'reader')[0]!;
+  expect(reasons.map(({ record }) => record?.topic)).toEqual(['refunds', 'orders']);
+  for (const { sentence } of reasons)
+    expect(sentence).toMatch(
+      /on that record, or on one in 1 other partition that it also repeats$/,
+    );
+});
+
 it('does not mistake repeated runs of a command for retries', () => {
   const { sim, fetch } = startBilling();
   for (let run = 0; run < 5; run++) fetch(0, new NamedClient(sim, 'kcat'));
   expect(why(sim, 'kcat').cause).toBe(null);
+});
+
+it('does not call a group idle or caught up if the caller may not describe its topic', () => {
+  const { sim, fetch } = startBilling();
+  fetch(0);
+  const visibility = { ...EVERYTHING, topic: (name: string) => name !== 'orders' };
+  const page = factsPage(sim.broker, FIRST_PAGE, sim.clock.nowMs, sim.clock.wallMs, visibility);
+  expect(JSON.stringify(page)).not.toContain('orders');
+  const sentences = explainAll({ nodes: [page], missing: [] }).map((it) => it.sentence);
+  expect(sentences).toContain(
+    'billing has 1 member; its progress in topics that you may not describe is unknown',
+  );
+  expect(sentences).toContain('reader is a consumer and is receiving records');
 });
 
 it('splits the facts into pages that have each partition once', () => {

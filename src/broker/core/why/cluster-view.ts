@@ -3,10 +3,9 @@
  * what these members fetch, and a third broker may coordinate the transaction that blocks them.
  */
 import { javaAddress } from '../../../base/text/java-address.ts';
-import type { GroupStatus } from '../group/group-status.ts';
 import { fetchActivityOf, fetchedPartitionKey } from './fetch-activity.ts';
 import { disconnectedClient, mergeClients } from './merge-clients.ts';
-import type { NodeFacts } from './node-facts.ts';
+import type { GroupFacts, NodeFacts } from './node-facts.ts';
 import type {
   ClientFacts,
   DeliveryFacts,
@@ -19,7 +18,7 @@ import type {
 } from './why-view.ts';
 
 export class ClusterView implements WhyView {
-  readonly groups: readonly GroupStatus[];
+  readonly groups: readonly GroupFacts[];
   readonly clients: readonly ClientFacts[];
   readonly transactions: readonly TransactionFacts[];
   private readonly partitionCountByTopic: Map<string, number> = new Map();

@@ -10,13 +10,18 @@ export type TopicFacts = {
   readonly partitions: readonly PartitionFacts[];
 };
 
+export type GroupFacts = GroupStatus & {
+  /** Set if topics were removed from the status, because the caller may not describe them. */
+  readonly hasHiddenTopics?: true;
+};
+
 export type NodeFacts = {
   readonly nodeId: number;
   /** The path and the error of each failed log directory. */
   readonly directoryErrors: readonly string[];
   readonly clients: readonly ClientFacts[];
   readonly deliveries: readonly DeliveryFacts[];
-  readonly groups: readonly GroupStatus[];
+  readonly groups: readonly GroupFacts[];
   readonly transactions: readonly TransactionFacts[];
   readonly topics: readonly TopicFacts[];
 };

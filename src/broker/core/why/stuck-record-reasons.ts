@@ -4,15 +4,21 @@
  */
 import type { Reason } from './explanation.ts';
 import { fetchedPartitionKey } from './fetch-activity.ts';
-import { durationText, formatAgo, formatName, formatPartition, numberText } from './formatting.ts';
+import {
+  durationText,
+  formatAgo,
+  formatCount,
+  formatName,
+  formatPartition,
+  numberText,
+} from './formatting.ts';
 import type { FetchActivity, RedeliveryFacts, TopicPartition, WhyView } from './why-view.ts';
 
-export type StuckRecord = { readonly clientId: string; readonly reason: Reason };
+export type StuckRecord = TopicPartition & RedeliveryFacts;
 
-/** Returns a reason if a client retries an offset of the partition, and has not fetched beyond it since. */
+/** Returns the offset of the partition that a client retries, if the client has not fetched beyond it since. */
 export function retriedRecord(
   view: WhyView,
-  who: string,
   clientId: string,
   reader: FetchActivity,
   place: TopicPartition,
@@ -21,41 +27,49 @@ export function retriedRecord(
   const found = redeliveriesOf(view, place).find(
     (it) => it.clientId === clientId && it.isRetry && it.isLatest && position <= it.offset,
   );
-  return found === undefined ? null : stuckRecord(who, place, found);
+  return found === undefined ? null : { ...place, ...found };
 }
 
 /**
- * Returns a reason if a client that `mayBeMember` accepts keeps returning to the group's committed offset. It may have
+ * Returns the group's committed offset if a client that `mayBeMember` accepts keeps returning to it. The client may have
  * fetched beyond that offset meanwhile, as Java's consumer does.
  */
 export function uncommittedRecord(
   view: WhyView,
-  who: string,
   committed: TopicPartition & { readonly offset: number },
   mayBeMember: (redelivery: RedeliveryFacts) => boolean,
 ): StuckRecord | null {
   const found = redeliveriesOf(view, committed).find(
     (it) => it.offset === committed.offset && mayBeMember(it),
   );
-  return found === undefined ? null : stuckRecord(who, committed, found);
+  return found === undefined ? null : { ...committed, ...found };
 }
 
 function redeliveriesOf(view: WhyView, place: TopicPartition): readonly RedeliveryFacts[] {
   return view.findPartition(place.topic, place.partition)?.led?.redeliveries ?? [];
 }
 
-function stuckRecord(
-  who: string,
-  { topic, partition }: TopicPartition,
-  { clientId, offset, count, spanMs, agoMs }: RedeliveryFacts,
-): StuckRecord {
-  const client = formatName(clientId);
-  const sentence =
-    `${who} is stuck at offset ${numberText(offset)} of ${formatPartition(topic, partition)}: ` +
-    `${client === who ? 'it' : client} has fetched that offset ${numberText(count)} times in ${durationText(spanMs)}, ` +
-    `last ${formatAgo(agoMs)}, so the application probably fails on that record`;
-  return {
-    clientId,
-    reason: { cause: 'stuckRecord', sentence, record: { topic, partition, offset } },
-  };
+/**
+ * Returns a reason for each record, beginning with the one that has been repeated for longest. A consumer that restarts
+ * or seeks after a failure fetches all its partitions again, so only a client's sole record is named as the cause.
+ */
+export function stuckRecordReasons(who: string, records: readonly StuckRecord[]): Reason[] {
+  const countByClient = new Map<string, number>();
+  for (const { clientId } of records)
+    countByClient.set(clientId, (countByClient.get(clientId) ?? 0) + 1);
+  return records
+    .toSorted((a, b) => b.spanMs - a.spanMs)
+    .map(({ topic, partition, clientId, offset, count, spanMs, agoMs }) => {
+      const client = formatName(clientId);
+      const otherCount = countByClient.get(clientId)! - 1;
+      const others =
+        otherCount === 0
+          ? ''
+          : `, or on one in ${formatCount(otherCount, 'other partition')} that it also repeats`;
+      const sentence =
+        `${who} is stuck at offset ${numberText(offset)} of ${formatPartition(topic, partition)}: ` +
+        `${client === who ? 'it' : client} has fetched that offset ${numberText(count)} times in ${durationText(spanMs)}, ` +
+        `last ${formatAgo(agoMs)}, so the application probably fails on that record${others}`;
+      return { cause: 'stuckRecord', sentence, record: { topic, partition, offset } };
+    });
 }

@@ -8,7 +8,7 @@ import { fetchActivityOf } from './fetch-activity.ts';
 import { durationText, formatAgo, formatCount, formatName } from './formatting.ts';
 import { offlineReason, readReason, replicationReason } from './partition-reasons.ts';
 import { busyReason, quotaReason } from './stalled-consumer-reasons.ts';
-import { retriedRecord } from './stuck-record-reasons.ts';
+import { retriedRecord, stuckRecordReasons } from './stuck-record-reasons.ts';
 import type {
   ClientFacts,
   ClosedConnectionFacts,
@@ -29,9 +29,9 @@ export function whyClient(view: WhyView, client: ClientFacts): Explanation {
   const reader = fetchActivityOf([client]);
   const retried = view
     .redeliveredTo(client.clientId)
-    .flatMap((place) => retriedRecord(view, who, client.clientId, reader, place)?.reason ?? []);
+    .flatMap((place) => retriedRecord(view, client.clientId, reader, place) ?? []);
   const reasons = [
-    ...retried,
+    ...stuckRecordReasons(who, retried),
     ...closings.map((closing) => closedReason(who, client, closing)),
     ...denials.map((denial) => deniedReason(who, client, denial)),
     ...fetches.flatMap((fetch) => fetchReasons(view, who, fetch)),
@@ -43,7 +43,7 @@ export function whyClient(view: WhyView, client: ClientFacts): Explanation {
   const about = [
     ...fetches.flatMap(({ partitions }) => partitions.map(({ topic }) => topic)),
     ...produces.flatMap(({ partitions }) => partitions.map(({ topic }) => topic)),
-    ...retried.map(({ record }) => record!.topic),
+    ...retried.map(({ topic }) => topic),
     ...refusals.flatMap(({ topic }) => topic ?? []),
     ...denials.map(({ resourceName }) => resourceName),
   ].filter((name) => name !== '');
@@ -70,6 +70,8 @@ function statusText(who: string, client: ClientFacts): string {
     const partitions = fetches.reduce((sum, fetch) => sum + fetch.partitions.length, 0);
     const isWaiting = fetches.every((fetch) => fetch.isWaiting);
     const how = isWaiting ? 'is caught up, waiting for new records' : 'is receiving records';
+    // The partitions are missing if the caller may not describe their topics.
+    if (partitions === 0) return `${who} is a consumer and ${how}`;
     return `${who} consumes ${formatCount(partitions, 'partition')} and ${how}`;
   }
   if (produces.length > 0) return `${who} is producing and is not blocked`;

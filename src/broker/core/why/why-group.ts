@@ -21,6 +21,7 @@ import {
   rebalanceReasons,
   unresponsiveReasons,
 } from './member-reasons.ts';
+import type { GroupFacts } from './node-facts.ts';
 import { missingReason, readReason } from './partition-reasons.ts';
 import {
   busyReason,
@@ -29,14 +30,19 @@ import {
   quotaReason,
   STALL_THRESHOLD_MS,
 } from './stalled-consumer-reasons.ts';
-import { retriedRecord, type StuckRecord, uncommittedRecord } from './stuck-record-reasons.ts';
+import {
+  retriedRecord,
+  type StuckRecord,
+  stuckRecordReasons,
+  uncommittedRecord,
+} from './stuck-record-reasons.ts';
 import type { RedeliveryFacts, TopicPartition, WhyView } from './why-view.ts';
 
 /** The tolerance when a group's last leave is compared with a fetch, which another broker has timed. */
 const LEAVE_MS = 1000;
 
-export function whyGroup(view: WhyView, group: GroupStatus): Explanation {
-  const { groupId, offsets } = group;
+export function whyGroup(view: WhyView, group: GroupFacts): Explanation {
+  const { groupId, offsets, hasHiddenTopics = false } = group;
   const members = group.members.map((it): Member => {
     return { ...it, reader: view.fetchActivityOf(it.clientId, it.clientHost) };
   });
@@ -50,9 +56,9 @@ export function whyGroup(view: WhyView, group: GroupStatus): Explanation {
   const subscribed = new Set(members.flatMap(({ subscribedTopics }) => subscribedTopics));
   let partitionCount = 0;
   for (const topic of subscribed) partitionCount += view.partitionCountOf(topic) ?? 0;
-  const stuck = stuckRecordReasons(view, group, members, committed);
+  const stuck = stuckRecordsOf(view, group, members, committed);
   const reasons: Reason[] = [
-    ...stuck.map(({ reason }) => reason),
+    ...stuckRecordReasons(formatName(groupId), stuck),
     ...(stuck.length > 0 ? [] : abandonedReasons(view, group, progress)),
     ...rebalanceReasons(group, members),
     ...unresponsiveReasons(group, members),
@@ -61,10 +67,13 @@ export function whyGroup(view: WhyView, group: GroupStatus): Explanation {
       .filter(({ clientId }) => !stuck.some((it) => it.clientId === clientId))
       .flatMap((member) => stalledConsumerReasons(view, group, member, committed)),
     ...deliveryReasons(view, group),
-    ...idleMemberReasons(group, members, partitionCount),
+    ...(hasHiddenTopics ? [] : idleMemberReasons(group, members, partitionCount)),
   ];
   const about = [...topics, ...[...members, ...stuck].map(({ clientId }) => clientId)];
-  return explanation('group', groupId, reasons, statusText(group, progress), about);
+  const standing = hasHiddenTopics
+    ? partialStatusText(group, progress)
+    : statusText(group, progress);
+  return explanation('group', groupId, reasons, standing, about);
 }
 
 type Progress = {
@@ -111,13 +120,12 @@ function progressOf(
 }
 
 /** Returns the records at which the group is stuck: its committed offsets, or a member's position if it has none. */
-function stuckRecordReasons(
+function stuckRecordsOf(
   view: WhyView,
-  { groupId, offsets, stateMs }: GroupStatus,
+  { offsets, stateMs }: GroupStatus,
   members: readonly Member[],
   committed: ReadonlyMap<string, number>,
 ): StuckRecord[] {
-  const who = formatName(groupId);
   const clientIds = new Set(members.map(({ clientId }) => clientId));
   // A consumer that restarts after each failure leaves the group empty for a moment.
   const mayBeMember = ({ clientId, isRetry, agoMs }: RedeliveryFacts): boolean =>
@@ -125,10 +133,10 @@ function stuckRecordReasons(
   const atPositions = members.flatMap((member) =>
     partitionsOf(member)
       .filter((place) => !committed.has(fetchedPartitionKey(place)))
-      .flatMap((place) => retriedRecord(view, who, member.clientId, member.reader, place) ?? []),
+      .flatMap((place) => retriedRecord(view, member.clientId, member.reader, place) ?? []),
   );
   return [
-    ...offsets.flatMap((it) => uncommittedRecord(view, who, it, mayBeMember) ?? []),
+    ...offsets.flatMap((it) => uncommittedRecord(view, it, mayBeMember) ?? []),
     ...atPositions,
   ];
 }
@@ -153,6 +161,15 @@ function abandonedReasons(
   return [
     { cause: 'noMembers', sentence: `${formatName(groupId)} ${has}: the next member ${next}` },
   ];
+}
+
+/** Describes a group without calling it idle or caught up, which only its hidden topics could confirm. */
+function partialStatusText(group: GroupStatus, progress: Progress): string {
+  const visible =
+    progress.most === null
+      ? `${formatName(group.groupId)} has ${formatCount(group.members.length, 'member')}`
+      : statusText(group, progress);
+  return `${visible}; its progress in topics that you may not describe is unknown`;
 }
 
 function statusText(

@@ -2,7 +2,7 @@
 import { AclOperation } from '../../../protocol/acl.ts';
 import type { Requester } from '../../connections/request-context.ts';
 import type { GroupStatus } from '../../core/group/group-status.ts';
-import type { FactsPage } from '../../core/why/node-facts.ts';
+import type { FactsPage, GroupFacts } from '../../core/why/node-facts.ts';
 import type { ClientFacts, DenialFacts } from '../../core/why/why-view.ts';
 import type { Access } from '../../security/authorization/access.ts';
 
@@ -52,12 +52,18 @@ function inVisibleTopics<Item extends { readonly topic: string }>(
   return items.filter(({ topic }) => visibility.topic(topic));
 }
 
-function visibleGroup(group: GroupStatus, visibility: Visibility): GroupStatus {
-  const seesAll = group.members.every((it) => it.subscribedTopics.every(visibility.topic));
+function visibleGroup(group: GroupStatus, visibility: Visibility): GroupFacts {
+  const topics = new Set([
+    ...group.members.flatMap(({ subscribedTopics }) => subscribedTopics),
+    ...[...group.members.flatMap((it) => it.assignment), ...group.offsets].map((it) => it.topic),
+  ]);
+  // The status message of a streams group names topics of its topology, which are known here only through its members.
+  if ([...topics].every(visibility.topic))
+    return group.members.length > 0 ? group : { ...group, problem: null };
   return {
     ...group,
-    // The status message of a streams group names its topics.
-    problem: seesAll ? group.problem : null,
+    hasHiddenTopics: true,
+    problem: null,
     offsets: inVisibleTopics(group.offsets, visibility),
     members: group.members.map((member) => ({
       ...member,
