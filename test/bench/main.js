@@ -26,6 +26,7 @@ npm run bench -- publish       write the saved results to docs/reference/benchma
   --only odradek|kafka   one kind instead of both in turn
   --against COMMIT       another commit of this repository in place of Apache Kafka; nothing is kept
   --quick                fewer rounds, less data
+  --case PATTERN         stalls: only the cases whose names match
   --full                 add the cases that the default omits
   --rounds N             how often each kind is measured (default and minimum for publishing: 5)
   --megabytes N          how much data, where a bench has a choice
@@ -68,6 +69,7 @@ function parseOptions() {
       against: { type: 'string' },
       quick: { type: 'boolean', default: false },
       full: { type: 'boolean', default: false },
+      case: { type: 'string' },
       rounds: { type: 'string' },
       megabytes: { type: 'string' },
       dir: { type: 'string' },
@@ -80,6 +82,7 @@ function parseOptions() {
     against: values.against,
     isQuick: values.quick,
     isFull: values.full,
+    casePattern: values.case,
     minutes: numberOf(values.minutes),
     rounds: numberOf(values.rounds),
     megabytes: numberOf(values.megabytes),
@@ -142,8 +145,9 @@ function commandOf(name, options) {
   return [`npm run bench -- ${name}`, ...argumentsOf(options)].join(' ');
 }
 
-function argumentsOf({ isFull, rounds, megabytes, directory }) {
+function argumentsOf({ isFull, casePattern, rounds, megabytes, directory }) {
   const args = isFull ? ['--full'] : [];
+  if (casePattern !== undefined) args.push('--case', casePattern);
   if (rounds !== undefined) args.push('--rounds', `${rounds}`);
   if (megabytes !== undefined) args.push('--megabytes', `${megabytes}`);
   if (directory !== undefined) args.push('--dir', directory);
@@ -153,18 +157,19 @@ function argumentsOf({ isFull, rounds, megabytes, directory }) {
 /**
  * Returns whether the results are too incomplete to publish. Some reports cover only Odradek regardless of `--only`.
  */
-function isPartial({ isQuick, kinds }, report) {
-  return isQuick || (kinds.length === 1 && report.kinds === kinds);
+function isPartial({ isQuick, casePattern, kinds }, report) {
+  return isQuick || casePattern !== undefined || (kinds.length === 1 && report.kinds === kinds);
 }
 
 /** Returns the error in the command line, or null if it is valid. */
-function findSlip(names, { kinds, against, minutes }) {
+function findSlip(names, { kinds, against, minutes, casePattern }) {
   const unknown = names.filter(
     (name) => !BENCHES.includes(name) && !/^(profile|guard)\b/.test(name),
   );
   unknown.push(...kinds.filter((kind) => !KINDS.includes(kind)));
   if (unknown.length > 0) return `there is no ${unknown.join(', ')}`;
   if (minutes !== undefined && !(minutes > 0)) return '--minutes takes a number above 0';
+  if (casePattern !== undefined && names.join() !== 'stalls') return '--case is for stalls';
   if (against !== undefined) {
     if (kinds.length === 1) return '--against compares two: it goes without --only';
     if (minutes !== undefined) return '--minutes is for what is kept, --against keeps nothing';

@@ -1,8 +1,8 @@
 // npm run bench -- publish: turns the saved results into test/bench/RESULTS.md, the plots, and the marked sections of
 // docs/reference/benchmarks.md and README.md. These then show the saved results and no others.
 //
-// A published figure comes from at least five rounds, without --quick or --only, of a build without uncommitted
-// changes. Each table names its commit.
+// A published figure comes from at least five rounds, without --quick, --case or --only, of a build without
+// uncommitted changes. Each table names its commit.
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from './commits.js';
@@ -41,7 +41,7 @@ function select(results) {
   const selected = { reports: [], profiles: [], omitted: [] };
   const omit = (what, why) => selected.omitted.push(`Omitted ${what}: ${why}`);
   for (const result of results) {
-    if (result.isPartial) omit(result.name, 'measured with --quick or --only');
+    if (result.isPartial) omit(result.name, 'measured with --quick, --case or --only');
     else if (result.commit === null) omit(result.name, 'the build had uncommitted changes');
     else if (result.rows === undefined) selected.profiles.push(result);
     else {

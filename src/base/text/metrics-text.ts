@@ -10,6 +10,8 @@ export type MetricsFormat = 'prometheus' | 'openmetrics';
 export type Labels = { readonly [name: string]: string | number };
 
 const NO_LABELS: Labels = {};
+/** The characters that need a backslash in a label's value. */
+const ESCAPED = /[\\"\n]/g;
 
 export class MetricsText {
   private readonly format: MetricsFormat;
@@ -95,14 +97,16 @@ export class MetricsText {
 }
 
 function labelsText(labels: Labels): string {
-  const pairs = Object.entries(labels).map(([name, value]) => {
-    const escaped = String(value)
-      .replaceAll('\\', '\\\\')
-      .replaceAll('"', '\\"')
-      .replaceAll('\n', '\\n');
-    return `${name}="${escaped}"`;
-  });
-  return pairs.length === 0 ? '' : `{${pairs.join(',')}}`;
+  let text = '';
+  for (const name in labels) {
+    const value = String(labels[name]).replace(ESCAPED, escapeCharacter);
+    text += `${text === '' ? '{' : ','}${name}="${value}"`;
+  }
+  return text === '' ? '' : `${text}}`;
+}
+
+function escapeCharacter(character: string): string {
+  return character === '\n' ? '\\n' : `\\${character}`;
 }
 
 function numberText(value: number): string {

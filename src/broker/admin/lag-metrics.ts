@@ -16,6 +16,7 @@ const GROUP = 'kafka_consumergroup';
 /** Reads the committed offsets first and the end offsets afterwards, so that a fast consumer has no negative lag. */
 export async function readLagMetrics(view: ProcessView, broker: Parts): Promise<DetailedMetric[]> {
   const { groups, topics } = await readGroups(view, broker);
+  await view.nextTurn();
   await view.refreshEndOffsets([...topics]);
   const lagOf = ({ topic, partition, offset }: Commit): number | undefined => {
     const found = broker.partitions.find(topic, partition);
@@ -72,14 +73,15 @@ async function readGroups(
   for (const groupId of broker.groups.groupIds()) {
     const group = broker.groups.statusOf(groupId, view.nowMs(), view.wallMs());
     if (group === undefined || group.protocol === 'share') continue;
+    itemCount += 1 + group.members.length + group.offsets.length;
+    if (itemCount >= ITEMS_PER_SLICE) {
+      itemCount = 0;
+      await view.nextTurn();
+    }
     // A negative offset is how a client commits "no offset".
     const offsets = group.offsets.filter(({ offset }) => offset >= 0);
     groups.push({ ...group, offsets });
     for (const { topic } of offsets) topics.add(topic);
-    itemCount += 1 + group.members.length + offsets.length;
-    if (itemCount < ITEMS_PER_SLICE) continue;
-    itemCount = 0;
-    await view.nextTurn();
   }
   return { groups, topics };
 }
@@ -97,17 +99,18 @@ function* byPartition(
   }
 }
 
+/** Sums the values of each topic. A group's offsets of one topic are adjacent. */
 function* byTopic(
   groups: readonly Group[],
   read: (commit: Commit) => number | undefined,
 ): Generator<Sample> {
   for (const { groupId, offsets } of groups) {
-    const sums = new Map<string, number>();
-    for (const commit of offsets) {
-      sums.set(commit.topic, (sums.get(commit.topic) ?? 0) + (read(commit) ?? Number.NaN));
-    }
-    for (const [topic, sum] of sums) {
-      if (!Number.isNaN(sum)) yield [sum, { consumergroup: groupId, topic }];
+    let sum = 0;
+    for (const [i, commit] of offsets.entries()) {
+      sum += read(commit) ?? Number.NaN;
+      if (offsets[i + 1]?.topic === commit.topic) continue;
+      if (!Number.isNaN(sum)) yield [sum, { consumergroup: groupId, topic: commit.topic }];
+      sum = 0;
     }
   }
 }

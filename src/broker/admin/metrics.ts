@@ -45,11 +45,17 @@ export async function* metricsSlices(
   writeRuntimeMetrics(text, view);
   const { broker } = view;
   if (broker !== null) {
-    writeTrafficMetrics(text, broker, view.nowMs());
-    writeClusterMetrics(text, broker, view);
-    writeCoordinatorMetrics(text, broker);
-    writePartitionTotals(text, broker);
-    writeClientMetrics(text, broker);
+    // Several of these pass over all partitions or offsets, so each has a turn of the event loop to itself.
+    for (const write of [
+      () => writeTrafficMetrics(text, broker, view.nowMs()),
+      () => writeClusterMetrics(text, broker, view),
+      () => writeCoordinatorMetrics(text, broker),
+      () => writePartitionTotals(text, broker),
+      () => writeClientMetrics(text, broker),
+    ]) {
+      await view.nextTurn();
+      write();
+    }
     yield text.take();
     await view.nextTurn();
     yield* detailedSlices(view, text, [

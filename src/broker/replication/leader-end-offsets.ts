@@ -35,10 +35,12 @@ export class LeaderEndOffsets {
     return this.awaitedLeaders.size === 0;
   }
 
-  /** Asks the leaders of the topics' partitions. It does nothing while an earlier call has not settled. */
+  /**
+   * Asks the leaders of the topics' partitions. It does nothing while an earlier call has not settled. A leader's offsets
+   * are kept until its new response arrives, because the scrape of another Prometheus server may still be reading them.
+   */
   refresh(topics: readonly string[], nowMs: number): void {
     if (!this.isSettled) return;
-    this.offsetsByLeader.clear();
     for (const [leaderId, indexesByTopic] of this.groupByLeader(topics)) {
       const address = findPeer(this.node, leaderId);
       if (address === undefined) continue;
@@ -46,10 +48,14 @@ export class LeaderEndOffsets {
       const tag = { kind: 'leaderEndOffsets', leaderId } as const;
       this.peers.send(latestOffsetsRequest(address, indexesByTopic, TIMEOUT_MS, tag), nowMs);
     }
+    for (const leaderId of this.offsetsByLeader.keys()) {
+      if (!this.awaitedLeaders.has(leaderId)) this.offsetsByLeader.delete(leaderId);
+    }
   }
 
   onOutcome({ leaderId }: LeaderEndOffsetsTag, outcome: PeerOutcome<unknown>): void {
     this.awaitedLeaders.delete(leaderId);
+    this.offsetsByLeader.delete(leaderId);
     if (outcome.kind === 'failed') return;
     const offsets = new Map<Partition, number>();
     for (const { name, partitions } of (outcome.response as ListOffsetsResponse).topics) {

@@ -3,7 +3,7 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { until } from '../../support/until.js';
+import { until, untilSucceeds } from '../../support/until.js';
 import { usualLauncher } from '../broker.js';
 import { peakMegabytes } from '../machine.js';
 import { startServer } from '../server.js';
@@ -82,7 +82,6 @@ async function createManyTopics(kafka) {
 async function produceAndCommitEverywhere(kafka) {
   const names = Array.from({ length: 10_000 }, (_, i) => `t${i}`);
   const batch = buildBatch(1, randomText(10));
-  for (const name of names) check('filling', (await kafka.produce(name, [[0, batch]]))[0]);
   await kafka.request('FindCoordinator', { key: '', keyType: 0, coordinatorKeys: ['g'] });
   const partitions = [
     { partitionIndex: 0, committedOffset: 0, committedLeaderEpoch: -1, committedMetadata: '' },
@@ -95,9 +94,17 @@ async function produceAndCommitEverywhere(kafka) {
     retentionTimeMs: -1,
   };
   for (let i = 0; i < names.length; i += 1000) {
-    const topics = names
+    const ids = names
       .slice(i, i + 1000)
-      .map((name) => ({ name, topicId: kafka.topicIdByName.get(name), partitions }));
+      .map((name) => ({ name, topicId: kafka.topicIdByName.get(name) }));
+    const { responses } = await kafka.request('Produce', {
+      transactionalId: null,
+      acks: -1,
+      timeoutMs: 60_000,
+      topicData: ids.map((it) => ({ ...it, partitionData: [{ index: 0, records: batch }] })),
+    });
+    for (const { partitionResponses } of responses) check('filling', partitionResponses[0]);
+    const topics = ids.map((it) => ({ ...it, partitions }));
     await until(
       'the commit',
       60_000,
@@ -131,6 +138,12 @@ const CASES = {
     const get = await openConsole(admin);
     await createManyTopics(kafka);
     return () => get('topics');
+  },
+  'console: overview of 10,000 topics and a group that reads them': async ({ kafka, admin }) => {
+    const get = await openConsole(admin);
+    await createManyTopics(kafka);
+    await produceAndCommitEverywhere(kafka);
+    return () => untilSucceeds('the first sample', 120_000, () => get('overview'));
   },
   'metrics: all details of 10,000 topics and a group that reads them': async ({ kafka, admin }) => {
     await send('GET', `${admin}/metrics`);
@@ -255,8 +268,11 @@ async function measure(bench, report, kind, launcher, label, prepare) {
 export async function run(bench) {
   const kinds = ['odradek', ...bench.kinds.filter((kind) => kind === 'other')];
   const report = bench.report('stalls', 'heavy requests to the services beside the broker', kinds);
+  const pattern = new RegExp(bench.options.casePattern ?? '');
+  const cases = Object.entries(CASES).filter(([label]) => pattern.test(label));
+  if (cases.length === 0) throw new Error(`no case matches ${pattern}`);
   for (let round = 0; round < bench.rounds(5); round++) {
-    for (const [label, prepare] of Object.entries(CASES)) {
+    for (const [label, prepare] of cases) {
       if (bench.isQuick && SLOW.test(label)) continue;
       bench.progress(label);
       for (const kind of kinds) {

@@ -127,6 +127,21 @@ describe('consumer lag', () => {
       );
     }
 
+    // A second Prometheus server begins its scrape while the response to the first is being written.
+    const view = viewInCluster(cluster, coordinatorId);
+    const overtaken = await scrape(
+      {
+        ...view,
+        refreshEndOffsets: async (topics) => {
+          await view.refreshEndOffsets(topics);
+          view.broker!.intervene({ kind: 'refreshEndOffsets', topics, nowMs: view.nowMs() });
+        },
+      },
+      { lag: true },
+    );
+    expect(Object.entries(overtaken('kafka_consumergroup_lag'))).toEqual(lags);
+    cluster.runUntil(() => view.broker!.leaderEndOffsets.isSettled, 'the second scrape');
+
     const silentId = (coordinatorId % 3) + 1;
     cluster.partition([silentId]);
     const samplesOf = await scrape(viewInCluster(cluster, coordinatorId), { lag: true });

@@ -117,10 +117,15 @@ function ofMembers(
   return { groupId, protocol, state, ...unknown, members };
 }
 
+/** Lists the offsets topic by topic. `forEach` creates no temporary arrays, which matters with 10,000 topics. */
 function offsetsOf(hard: GroupHardView, groupId: string): GroupStatus['offsets'] {
-  return [...(hard.offsetsByGroup.get(groupId) ?? [])].flatMap(([topic, byPartition]) =>
-    [...byPartition].map(([partition, { offset }]) => ({ topic, partition, offset })),
-  );
+  const offsets: GroupStatus['offsets'][number][] = [];
+  hard.offsetsByGroup.get(groupId)?.forEach((byPartition, topic) => {
+    byPartition.forEach(({ offset }, partition) => {
+      offsets.push({ topic, partition, offset });
+    });
+  });
+  return offsets;
 }
 
 function timeLeft(
