@@ -126,7 +126,7 @@ tests:
       - series: 'kafka_consumergroup_members{job="odradek",instance="a",consumergroup="stopped"}'
         values: 0+0x10
       - series: 'kafka_consumergroup_lag{job="odradek",instance="a",consumergroup="done",topic="t",partition="0"}'
-        values: 0+0x10
+        values: 1+0x10 # A transaction's marker.
       - series: 'kafka_consumergroup_current_offset{job="odradek",instance="a",consumergroup="done",topic="t",partition="0"}'
         values: 3+0x10
       - series: 'kafka_consumergroup_members{job="odradek",instance="a",consumergroup="done"}'

@@ -49,8 +49,9 @@ groups:
         annotations:
           summary: "The event loop of {{ $labels.instance }} is {{ $value | humanizePercentage }} busy"
       - alert: OdradekConsumerStuck
+        # The marker of a transaction leaves many consumers with a permanent lag of one.
         expr: |
-          kafka_consumergroup_lag > 0
+          kafka_consumergroup_lag > 1
           and changes(kafka_consumergroup_current_offset[5m]) == 0
           and on (job, consumergroup) kafka_consumergroup_members > 0
         for: 5m
