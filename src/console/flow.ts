@@ -1,6 +1,6 @@
 /**
  * The data of the flow page: which clients use which topics, and the progress of groups. It includes only what the user
- * is authorized to describe.
+ * is authorized to describe, and no internal topics.
  */
 import { Admin } from '../client/admin/admin.ts';
 import { authorizedTopics, isAuthorizedOnCluster } from '../client/caller-authorization.ts';
@@ -9,10 +9,17 @@ import { AclOperation } from '../protocol/acl.ts';
 import type { FlowClient, FlowView } from './api-types.ts';
 import type { ConsoleHost } from './console-host.ts';
 import { listActive } from './group-list.ts';
+import { hasInternalName } from './topics.ts';
 
 export async function readFlow(client: Client, host: ConsoleHost): Promise<FlowView> {
   const { groups } = await listActive(new Admin(client));
-  return { clients: await visibleClients(client, await host.flowClients()), groups };
+  return {
+    clients: await visibleClients(client, await host.flowClients()),
+    groups: groups.map((it) => ({
+      ...it,
+      topics: it.topics.filter(({ topic }) => !hasInternalName(topic)),
+    })),
+  };
 }
 
 /**
@@ -21,7 +28,8 @@ export async function readFlow(client: Client, host: ConsoleHost): Promise<FlowV
  */
 async function visibleClients(client: Client, all: readonly FlowClient[]): Promise<FlowClient[]> {
   const names = all.flatMap(({ reads, writes }) => [...reads, ...writes.map((it) => it.topic)]);
-  const visible = await authorizedTopics(client, AclOperation.DESCRIBE, [...new Set(names)]);
+  const regular = [...new Set(names)].filter((it) => !hasInternalName(it));
+  const visible = await authorizedTopics(client, AclOperation.DESCRIBE, regular);
   const seesAll = await isAuthorizedOnCluster(client, AclOperation.DESCRIBE);
   return all
     .map((it) => ({

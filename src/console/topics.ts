@@ -34,7 +34,11 @@ const SERVICE_TOPIC =
   /^(?:__|_schemas$|_confluent)|(?:^|[-_.])connect[-_.](?:.+[-_.])?(?:configs?|offsets?|status(?:es)?)$/;
 
 export function isInternal({ name, isInternal }: MetadataResponseTopic): boolean {
-  return isInternal || SERVICE_TOPIC.test(name!);
+  return isInternal || hasInternalName(name!);
+}
+
+export function hasInternalName(topic: string): boolean {
+  return SERVICE_TOPIC.test(topic);
 }
 
 export function partitionHealthOf(

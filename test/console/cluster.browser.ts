@@ -95,6 +95,18 @@ it('shows a killed broker on the overview, and on every other page', async () =>
   );
 });
 
+it('says that its data is stale while its server accepts requests but never responds', async () => {
+  const page = await ui.browser.newPage();
+  await page.clock.install();
+  await page.goto(adminUrl);
+  const banner = page.getByRole('status', { name: 'Cluster health' });
+  await banner.getByText('The cluster is unhealthy.').waitFor({ timeout: 90_000 });
+  await new Promise((resolve) => void page.route('**/api/health', resolve));
+  await page.clock.fastForward(20_000);
+  await banner.getByText("The console's server does not respond.").waitFor();
+  await page.close();
+});
+
 it('says that its data is stale when its own broker has died', async () => {
   await ui.open('topics');
   await ui.row(/^orders/).waitFor();

@@ -107,6 +107,9 @@ it('creates a connector with validation, shows the root cause of its failure, ed
     'value.converter': 'org.apache.kafka.connect.converters.IntegerConverter',
     'value.converter.basic.auth.user.info': 'alice:hunter2',
   };
+  await field('Config').fill(JSON.stringify({ ...config, 'api.key': '[hidden]' }));
+  await ui.click('Create');
+  await ui.page.getByText('api.key is the placeholder [hidden]: enter its real value').waitFor();
   await field('Config').fill(JSON.stringify(config));
   await ui.click('Create');
   expect(await ui.page.locator('.why .root').textContent()).not.toContain('Tolerance exceeded');

@@ -196,6 +196,7 @@ it('draws the flow of records', async () => {
   await ui.open('flow');
   await page.locator('path.flowing').nth(1).waitFor({ state: 'attached' });
   await page.getByRole('region', { name: 'Producers' }).getByText('shop').waitFor();
+  expect(await page.locator('main').textContent()).not.toContain('_schemas');
   await ui.show('flow');
   await ui.review('flow');
 });

@@ -1,13 +1,19 @@
-/** The detection of lag that does not move, the banner's text, and the drafts of the connector form. */
+/** Samples, the detection of lag that does not move, the banner's text, and the drafts of the connector form. */
 import { expect, it } from 'vitest';
 import { causesRootFirst } from '../../src/base/text/stack-trace.ts';
+import { Admin } from '../../src/client/admin/admin.ts';
+import { Client } from '../../src/client/client.ts';
 import type { GroupPositions } from '../../src/console/group-list.ts';
+import { takeSample } from '../../src/console/monitor/sample.ts';
 import { StallWatch } from '../../src/console/monitor/stall-watch.ts';
+import { brokersOf, sum } from '../../src/console/monitor/summary.ts';
 import { configOfJson } from '../../src/console/page/connect/config-draft.ts';
 import { splitAtGaps } from '../../src/console/page/groups/lag-history.ts';
 import { noticesOf } from '../../src/console/page/health/notices.ts';
 import { isInternal } from '../../src/console/topics.ts';
+import { startBroker } from '../../src/index.ts';
 import type { MetadataResponseTopic } from '../../src/protocol/generated/metadata.ts';
+import { runCommand } from '../cli/run-command.ts';
 
 const PLACE = { topic: 'orders', partition: 0 };
 
@@ -123,3 +129,26 @@ it('accepts a pasted connector as a config or as a request body, and keeps the d
     'the value of topics must be a string, a number or a boolean',
   );
 });
+
+it('adds up the sizes and end offsets of a broker with more partitions than one request holds', async () => {
+  await using broker = await startBroker({ port: 0 });
+  const run = (words: string) => runCommand([...words.split(' '), '-b', broker.bootstrapServers]);
+  await run('topics create wide -p 1001');
+  for (const partition of [0, 1000]) await run(`produce wide a -p ${partition}`);
+  const client = new Client(broker);
+  const admin = new Admin(client);
+  const sample = await takeSample({
+    client,
+    admin,
+    quorumAdmin: admin,
+    listConnectors: async () => [],
+  });
+  const [whole] = await admin.cluster.logDirs(sample.brokers[0]!.nodeId);
+  await client.close();
+  expect([sample.ends.size, sample.ends.get('wide-0'), sample.ends.get('wide-1000')]).toEqual([
+    1001, 1, 1,
+  ]);
+  const sizes = whole!.topics.flatMap(({ partitions }) => partitions.map((it) => it.partitionSize));
+  expect(sizes.filter((it) => it > 0)).toHaveLength(2);
+  expect(brokersOf(sample)).toMatchObject([{ replicas: 1001, sizeBytes: sum(sizes) }]);
+}, 60_000);

@@ -81,6 +81,7 @@ export async function validateConfig(
 
 export async function createConnector(own: UserClient, { body }: Request): Promise<void> {
   const config = configOf(body);
+  checkNoPlaceholder(config);
   const call = await own.service('connect', 'change');
   await call('POST', '/connectors', { name: config['name'] ?? '', config });
 }
@@ -89,6 +90,7 @@ export async function changeConnector(own: UserClient, request: Request): Promis
   const [name, draft] = [nameOf(request), configOf(request.body)];
   const call = await own.service('connect', 'change');
   const { config, redact } = await withSecrets(call, name, draft);
+  checkNoPlaceholder(config);
   await call('PUT', `/connectors/${pathSegment(name)}/config`, config).catch(rethrow(redact));
 }
 
@@ -104,6 +106,13 @@ function configOf(body: unknown): ConnectorConfig {
       throw new BadRequestError(`the value of ${name} must be a string`);
   }
   return config as ConnectorConfig;
+}
+
+/** Rejects a placeholder that stands for no stored secret, as in a config that was copied from another connector. */
+function checkNoPlaceholder(config: ConnectorConfig): void {
+  const name = Object.keys(config).find((it) => config[it] === HIDDEN_VALUE);
+  if (name !== undefined)
+    throw new BadRequestError(`${name} is the placeholder ${HIDDEN_VALUE}: enter its real value`);
 }
 
 /** Returns a connector's config. A null value, which Connect treats as unset, is omitted. */

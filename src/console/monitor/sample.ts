@@ -8,7 +8,11 @@ import type { Admin } from '../../client/admin/admin.ts';
 import type { LogDir, RegisteredBroker } from '../../client/admin/cluster.ts';
 import type { Client } from '../../client/client.ts';
 import { UnavailableError } from '../../client/kafka-error.ts';
-import { partitionsWithLeaders } from '../../client/partition-offsets.ts';
+import {
+  groupByTopic,
+  partitionsWithLeaders,
+  type TopicPartition,
+} from '../../client/partition-offsets.ts';
 import { nowMs } from '../../platform/real-time.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { MetadataResponseTopic } from '../../protocol/generated/metadata.ts';
@@ -42,6 +46,9 @@ export type SampleSources = {
   readonly listConnectors: () => Promise<readonly ConnectorSummary[]>;
 };
 
+/** The number of partitions in one ListOffsets or DescribeLogDirs request, so that no response stalls a broker. */
+const PARTITIONS_PER_REQUEST = 1000;
+
 /** Rejects if no broker responds. */
 export async function takeSample(sources: SampleSources): Promise<Sample> {
   const { client, admin } = sources;
@@ -65,7 +72,7 @@ export async function takeSample(sources: SampleSources): Promise<Sample> {
   const [facts, controller, logDirsByBroker, offsets, connectors] = await Promise.all([
     gatherFacts(client, brokers),
     readController(sources.quorumAdmin),
-    readLogDirs(admin, brokers),
+    readLogDirs(admin, brokers, topics),
     readOffsets(),
     optional('the connectors', sources.listConnectors()),
   ]);
@@ -108,14 +115,42 @@ async function readController(admin: Admin): Promise<Sample['controller']> {
 async function readLogDirs(
   admin: Admin,
   brokers: readonly RegisteredBroker[],
+  topics: readonly MetadataResponseTopic[],
 ): Promise<Map<number, LogDir[]>> {
   const byBroker = new Map<number, LogDir[]>();
   const read = async ({ nodeId }: RegisteredBroker): Promise<void> => {
-    const logDirs = await inTime(admin.cluster.logDirs(nodeId)).catch(ignoreExpected);
+    const replicas = topics.flatMap(({ name, partitions }) =>
+      partitions
+        .filter(({ replicaNodes }) => replicaNodes.includes(nodeId))
+        .map(({ partitionIndex }) => ({ topic: name!, partition: partitionIndex })),
+    );
+    const logDirs = await logDirsOf(admin, nodeId, replicas).catch(ignoreExpected);
     if (logDirs?.length) byBroker.set(nodeId, logDirs);
   };
   await Promise.all(brokers.filter(({ isFenced }) => !isFenced).map(read));
   return byBroker;
+}
+
+async function logDirsOf(
+  admin: Admin,
+  nodeId: number,
+  replicas: readonly TopicPartition[],
+): Promise<LogDir[]> {
+  // A request without a list also counts the topics that the user may not describe.
+  if (replicas.length <= PARTITIONS_PER_REQUEST) return inTime(admin.cluster.logDirs(nodeId));
+  const byPath = new Map<string, LogDir>();
+  for (const batch of batchesOf(replicas)) {
+    const wanted = Array.from(groupByTopic(batch), ([topic, ofTopic]) => {
+      return { topic, partitions: ofTopic.map(({ partition }) => partition) };
+    });
+    for (const it of await inTime(admin.cluster.logDirs(nodeId, wanted))) {
+      byPath.set(it.logDir, {
+        ...it,
+        topics: [...(byPath.get(it.logDir)?.topics ?? []), ...it.topics],
+      });
+    }
+  }
+  return [...byPath.values()];
 }
 
 /** Asks each leader separately, so that one that is frozen costs only the offsets of its own partitions. */
@@ -127,13 +162,21 @@ async function readEnds(
   const ends = new Map<string, number>();
   const read = async (leaderId: number): Promise<void> => {
     const led = partitions.filter((it) => it.leaderId === leaderId);
-    const listed = await inTime(admin.offsets.list(led, LATEST_TIMESTAMP)).catch(ignoreExpected);
-    for (const [key, { offset, errorCode }] of listed ?? []) {
-      if (errorCode === ErrorCode.NONE) ends.set(key, offset);
+    for (const batch of batchesOf(led)) {
+      const listed = await inTime(admin.offsets.list(batch, LATEST_TIMESTAMP));
+      for (const [key, { offset, errorCode }] of listed) {
+        if (errorCode === ErrorCode.NONE) ends.set(key, offset);
+      }
     }
   };
-  await Promise.all([...new Set(partitions.map(({ leaderId }) => leaderId))].map(read));
+  const leaderIds = [...new Set(partitions.map(({ leaderId }) => leaderId))];
+  await Promise.all(leaderIds.map((it) => read(it).catch(ignoreExpected)));
   return ends;
+}
+
+function* batchesOf<Item>(items: readonly Item[]): Generator<Item[]> {
+  for (let i = 0; i < items.length; i += PARTITIONS_PER_REQUEST)
+    yield items.slice(i, i + PARTITIONS_PER_REQUEST);
 }
 
 export function ignoreExpected(error: unknown): null {

@@ -71,6 +71,19 @@ export function get<Answer>(
   return callApi('GET', text.size === 0 ? path : `${path}?${text}`);
 }
 
+/** Like `get`, but fails if the server accepts the request and never responds, as a frozen process does. */
+export async function getInTime<Answer>(path: string, timeoutMs: number): Promise<Answer> {
+  const controller = new AbortController();
+  const timer = setTimeout(() => controller.abort(), timeoutMs);
+  try {
+    return (await (await send('GET', path, undefined, controller.signal)).json()) as Answer;
+  } catch (error) {
+    throw controller.signal.aborted ? new ApiError("the console's server does not respond") : error;
+  } finally {
+    clearTimeout(timer);
+  }
+}
+
 /** Returns the API URL of a named resource, with the name escaped: `pathOf('topic', 'orders')`. */
 export function pathOf(what: string, name: string): string {
   return `/console/api/${what}?${new URLSearchParams({ name })}`;

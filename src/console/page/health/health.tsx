@@ -2,12 +2,14 @@
 import { type Context, createContext, type JSX } from 'preact';
 import { useContext } from 'preact/hooks';
 import type { Health } from '../../monitor/overview-types.ts';
-import { get } from '../api-client.ts';
+import { getInTime } from '../api-client.ts';
 import { linkTo } from '../location.ts';
 import { usePolling } from '../use-polling.ts';
 import { type HealthState, noticesOf } from './notices.ts';
 
 const EVERY_MS = 2000;
+/** Twice the longest time for which the server itself waits for the cluster. */
+const TIMEOUT_MS = 20_000;
 
 export const HealthContext: Context<HealthState> = createContext<HealthState>({
   health: null,
@@ -18,7 +20,8 @@ export const HealthContext: Context<HealthState> = createContext<HealthState>({
 /** Polls the health. `key` changes when the user logs in. */
 export function useHealthPolling(key: string): HealthState {
   const load = async (): Promise<Omit<HealthState, 'problem'>> => {
-    return { health: await get<Health>('/console/api/health'), receivedAtMs: Date.now() };
+    const health = await getInTime<Health>('/console/api/health', TIMEOUT_MS);
+    return { health, receivedAtMs: Date.now() };
   };
   const { answer, problem } = usePolling(key, load, EVERY_MS);
   return { health: answer?.health ?? null, receivedAtMs: answer?.receivedAtMs ?? 0, problem };

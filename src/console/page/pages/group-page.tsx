@@ -76,7 +76,7 @@ export function GroupPage({ name }: { readonly name: string }): JSX.Element {
                 <td class="name">
                   <a href={linkTo('why', clientId)}>{clientId}</a>
                 </td>
-                <td>{host}</td>
+                <td>{host.replace(/^\//, '')}</td>
                 <td class="dim id">{memberId}</td>
               </tr>
             ))}
@@ -192,6 +192,7 @@ function InFlight({ group }: { readonly group: string }): JSX.Element {
           </tr>
         ))}
       </Table>
+      <Gaps gaps={gaps} />
     </>
   );
 }
