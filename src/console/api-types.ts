@@ -122,7 +122,8 @@ export type TopicView = {
   readonly topicId: string;
   readonly isInternal: boolean;
   readonly partitions: readonly TopicPartitionView[];
-  readonly configs: readonly ConfigView[];
+  /** Null if the user may not describe the topic's configs. */
+  readonly configs: readonly ConfigView[] | null;
 };
 
 export type NewTopic = {

@@ -4,7 +4,7 @@ import type { Admin } from '../client/admin/admin.ts';
 import { topicResource } from '../client/admin/configs.ts';
 import type { OffsetRange } from '../client/admin/offsets.ts';
 import { ALL_RECORDS } from '../client/admin/offsets.ts';
-import { checkResponse, UnavailableError } from '../client/kafka-error.ts';
+import { checkResponse, RefusedError, UnavailableError } from '../client/kafka-error.ts';
 import {
   groupByLeader,
   partitionsWithLeaders,
@@ -150,8 +150,17 @@ export async function describeTopic(admin: Admin, name: string): Promise<TopicVi
       nextOffset: range?.end ?? null,
     };
   });
-  const configs = await describeConfigs(admin, topicResource(name));
+  const configs = await configsOf(admin, name);
   return { name, topicId: topic.topicId, isInternal: isInternal(topic), partitions, configs };
+}
+
+/** Returns null if the user may not describe the configs, which the usual ACLs of a consumer do not allow. */
+function configsOf(admin: Admin, topic: string): Promise<TopicView['configs']> {
+  return describeConfigs(admin, topicResource(topic)).catch((error) => {
+    if (error instanceof RefusedError && error.code === ErrorCode.TOPIC_AUTHORIZATION_FAILED)
+      return null;
+    throw error;
+  });
 }
 
 export async function createTopic(admin: Admin, topic: NewTopic): Promise<void> {

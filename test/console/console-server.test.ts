@@ -97,7 +97,7 @@ it('creates, alters, produces to, truncates and deletes a topic', async () => {
   });
   const { body } = await ask<TopicView>('GET', 'topic?name=t');
   expect(body.partitions.map(({ nextOffset }) => nextOffset)).toEqual([0, 0, 1]);
-  const [first] = body.configs;
+  const [first] = body.configs!;
   expect(first).toEqual({ name: 'retention.ms', value: '1000000', source: 'topic', isOwn: true });
   const { topics } = (await ask<TopicList>('GET', 'topics?search=T')).body;
   expect(topics.find(({ name }) => name === 't')).toMatchObject({

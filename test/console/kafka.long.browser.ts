@@ -96,6 +96,10 @@ it('shows a user only the topics and groups that the ACLs allow', async () => {
     .waitFor();
   await ui.open('topics/orders');
   await ui.page.getByRole('cell', { name: 'bad' }).waitFor();
+  await ui.open('topics/orders/configs');
+  await ui.page.getByText('require the DescribeConfigs permission').waitFor();
+  await ui.open('groups/billing');
+  await ui.row(/^orders 0 3 2 5 /).waitFor();
   await ui.open('topics/salaries');
   await ui.page
     .getByRole('alert')

@@ -119,6 +119,7 @@ it('shows records in flight and explanations only for the groups and topics that
   expect(await inFlight('app')).toEqual([
     expect.stringContaining('requires the Describe permission on the cluster'),
   ]);
+  expect(await get('app', 'topic?name=jobs')).toMatchObject({ name: 'jobs', configs: null });
   const about = (user: string, name: string) => get<FindingList>(user, `findings?name=${name}`);
   expect((await about('root', 'salaries')).count).toBeGreaterThan(0);
   expect((await about('ops', 'salaries')).count).toBe(0);

@@ -46,9 +46,13 @@ export function TopicPage({ name, tab }: Props): JSX.Element {
       )}
       {answer !== null && tab === 'partitions' && <PartitionTable partitions={answer.partitions} />}
       {tab === 'groups' && <Groups topic={name} />}
-      {answer !== null && tab === 'configs' && (
-        <ConfigTable path={path} configs={answer.configs} whenDone={reload} />
-      )}
+      {answer !== null &&
+        tab === 'configs' &&
+        (answer.configs === null ? (
+          <p class="empty">The configs require the DescribeConfigs permission on this topic.</p>
+        ) : (
+          <ConfigTable path={path} configs={answer.configs} whenDone={reload} />
+        ))}
     </>
   );
 }
