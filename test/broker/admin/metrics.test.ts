@@ -134,7 +134,7 @@ describe('consumer lag', () => {
         ...view,
         refreshEndOffsets: async (topics) => {
           await view.refreshEndOffsets(topics);
-          view.broker!.intervene({ kind: 'refreshEndOffsets', topics, nowMs: view.nowMs() });
+          view.broker!.leaderEndOffsets.refresh(topics, view.nowMs());
         },
       },
       { lag: true },
