@@ -1,6 +1,5 @@
 /** Codecs return the value that they were given, or refuse it. The registry here is the one in memory. */
 import { describe, expect, it } from 'vitest';
-import { z } from 'zod';
 import { DEFAULT_VALUE_CODEC } from '../../src/streams/api/json.ts';
 import { type InternalCodec, storedValueCodec } from '../../src/streams/core/codec.ts';
 import {
@@ -295,14 +294,11 @@ describe('json()', () => {
 
   it('stores the dates of a value that the schema would refuse as input', async () => {
     const sale = json(
-      z.object({
-        times: z.array(z.coerce.date()),
-        total: z
-          .number()
-          .int()
-          .transform((cents) => cents / 100),
-        count: z.number().max(10),
-      }),
+      schemaOf(({ times, total, count }: { times: string[]; total: number; count: number }) =>
+        Number.isInteger(total) && count <= 10
+          ? { times: times.map((it) => new Date(it)), total: total / 100, count }
+          : undefined,
+      ),
     );
     const input = '{"times":["2026-01-31T00:00:00Z"],"total":1999,"count":6}';
     expect(
@@ -311,7 +307,10 @@ describe('json()', () => {
   });
 
   it('reads stored JSON without a mark, and transforms nothing in it again', () => {
-    const schema = z.object({ at: z.coerce.date(), total: z.number().transform((it) => it / 100) });
+    const schema = schemaOf((it: { at: string; total: number }) => ({
+      at: new Date(it.at),
+      total: it.total / 100,
+    }));
     const value = { at: new Date(5), total: 19.99 };
     const { decode } = storedValueCodec(json(schema) as InternalCodec);
     expect(decode(Buffer.from(JSON.stringify(value)))).toEqual(value);
