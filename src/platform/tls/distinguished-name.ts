@@ -2,7 +2,7 @@
  * Formats a certificate's subject like Java's X500Principal.getName (RFC 2253), with the last component first:
  * `CN=alice,OU=Tests,O=Odradek`. Principals and `ssl.principal.mapping.rules` use this format.
  */
-import { type DerValue, readDer } from './der.ts';
+import { type DerValue, readDer } from '../../base/der/der.ts';
 
 const KEYWORDS: ReadonlyMap<string, string> = new Map([
   ['2.5.4.3', 'CN'],

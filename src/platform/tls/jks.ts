@@ -5,7 +5,7 @@
  * `jks-js` reads this format too, but it brings `node-forge` (1.8 MB) and `node-rsa` along to replace 100 lines.
  */
 import { createHash, createPrivateKey, type KeyObject } from 'node:crypto';
-import { readDer } from './der.ts';
+import { readDer } from '../../base/der/der.ts';
 import { type KeyEntries, type KeyEntry, KeyStoreError } from './key-entries.ts';
 
 const MAGIC = 0xfeedfeed;

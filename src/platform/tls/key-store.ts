@@ -2,7 +2,7 @@
  * Reads a key store and detects its format from the content: JKS, PKCS #12 or PEM. Java also accepts either of the
  * first two regardless of `ssl.keystore.type`.
  */
-import { DerError } from './der.ts';
+import { DerError } from '../../base/der/der.ts';
 import { isJks, readJks } from './jks.ts';
 import { type KeyEntries, KeyStoreError } from './key-entries.ts';
 import { certificatesOf, pemText, privateKeyOf } from './pem.ts';

@@ -15,9 +15,9 @@ import {
   X509Certificate,
 } from 'node:crypto';
 import { isIP } from 'node:net';
+import { DerTag } from '../../base/der/der.ts';
+import { DerWriterTag, encodeDer, encodeObjectIdentifier } from '../../base/der/der-writer.ts';
 import { addressBytes } from '../../base/text/java-address.ts';
-import { DerTag } from './der.ts';
-import { DerWriterTag, encodeDer, encodeObjectIdentifier } from './der-writer.ts';
 import { pemOf } from './pem.ts';
 
 /** A certificate with its private key and its CA, all PEM-encoded. */

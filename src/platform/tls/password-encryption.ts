@@ -5,7 +5,7 @@
  */
 import * as crypto from 'node:crypto';
 import { createDecipheriv, createHash, pbkdf2Sync } from 'node:crypto';
-import { DerError, DerTag, type DerValue } from './der.ts';
+import { DerError, DerTag, type DerValue } from '../../base/der/der.ts';
 import { decryptRc2 } from './rc2.ts';
 
 const PBES2 = '1.2.840.113549.1.5.13';

@@ -12,7 +12,7 @@ import {
   timingSafeEqual,
   X509Certificate,
 } from 'node:crypto';
-import { DerError, type DerValue, readDer } from './der.ts';
+import { DerError, type DerValue, readDer } from '../../base/der/der.ts';
 import { type KeyEntries, type KeyEntry, KeyStoreError } from './key-entries.ts';
 import { checkIterations, decryptWithPassword, derivePkcs12Key } from './password-encryption.ts';
 

@@ -1,6 +1,6 @@
 /** The names are X500Principal.getEncoded and getName of Java 17. */
 import { expect, it } from 'vitest';
-import { readDer } from '../../../src/platform/tls/der.ts';
+import { readDer } from '../../../src/base/der/der.ts';
 import { nameText } from '../../../src/platform/tls/distinguished-name.ts';
 
 it.each([

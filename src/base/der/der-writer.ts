@@ -1,4 +1,4 @@
-/** Writes DER (X.690) for `local-certificate.ts`, whose header explains why `@peculiar/x509` does not fit. */
+/** Writes DER (X.690) for certificates and Kerberos messages. `der.ts` explains why no library does this. */
 
 /** Tags that only the writer needs, in addition to `DerTag`. */
 export const DerWriterTag = {

@@ -1,5 +1,5 @@
 /**
- * Reads DER (X.690), as far as key stores and names in certificates need it.
+ * Reads DER (X.690), as far as key stores, names in certificates and Kerberos messages need it.
  *
  * `asn1js` would replace only this file, because the libraries built on it do not fit (see `pkcs12.ts`). Node's
  * `X509Certificate.subject` is a display text without the raw values that Java's principal names contain.
