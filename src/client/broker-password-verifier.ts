@@ -7,7 +7,7 @@ import { RecentItems } from '../base/collections/recent-items.ts';
 import { hmac } from '../base/hash.ts';
 import { nowMs } from '../platform/real-time.ts';
 import { jaasConfigText } from '../protocol/sasl/jaas.ts';
-import { OAUTHBEARER, SCRAM_MODULE } from '../protocol/sasl/login-modules.ts';
+import { GSSAPI, OAUTHBEARER, SCRAM_MODULE } from '../protocol/sasl/login-modules.ts';
 import { Client, type ClientOptions } from './client.ts';
 import { UnavailableError } from './kafka-error.ts';
 import { LoginRefusedError } from './secure-connections.ts';
@@ -102,7 +102,8 @@ export function optionsOfUser(
   ]);
   const properties = new Map(options.properties);
   properties.set('sasl.jaas.config', jaasConfigText({ name: SCRAM_MODULE, options: login }));
-  // Do not use OAUTHBEARER: it would authenticate with the service's own token and ignore the password.
-  if (properties.get('sasl.mechanism')?.trim() === OAUTHBEARER) properties.delete('sasl.mechanism');
+  // Do not use OAUTHBEARER or GSSAPI, which have no password. They would authenticate the service instead of its caller.
+  const mechanism = properties.get('sasl.mechanism')?.trim();
+  if (mechanism === OAUTHBEARER || mechanism === GSSAPI) properties.delete('sasl.mechanism');
   return { ...options, properties };
 }

@@ -1,29 +1,44 @@
 /**
  * Opens connections with TLS or SASL, configured by the properties of Java's clients: `security.protocol`,
- * `ssl.*`, `sasl.mechanism` and `sasl.jaas.config`. Without a mechanism, it uses the strongest one that
- * the broker offers and that authenticates the user.
+ * `ssl.*`, `sasl.mechanism` and `sasl.jaas.config`. Without a mechanism, it uses GSSAPI for Kerberos' login module, and
+ * otherwise the strongest one that the broker offers and that authenticates the user.
  */
 import type { Socket } from 'node:net';
+import { UserError } from '../base/user-error.ts';
+import { readJaasFile } from '../platform/config/java-options.ts';
 import {
   type ClientTls,
   clientTlsOf,
   connectTls,
   tlsProblemOf,
 } from '../platform/tls/client-tls.ts';
+import { ClientProperties } from '../protocol/config/client-properties.ts';
 import { ConfigError } from '../protocol/config/config-value.ts';
 import { JaasError, type LoginModule, parseJaasConfig } from '../protocol/sasl/jaas.ts';
-import { OAUTHBEARER } from '../protocol/sasl/login-modules.ts';
+import { GSSAPI, KERBEROS_MODULE, OAUTHBEARER } from '../protocol/sasl/login-modules.ts';
+import type { SaslCredentials } from '../protocol/sasl/sasl-client-authenticator.ts';
+import { readKerberosConfig } from '../protocol/sasl/sasl-work.ts';
 import { fetchBearerToken } from './bearer-token.ts';
 import { Connection, type Dial } from './connection.ts';
 import { KafkaError } from './kafka-error.ts';
-import { authenticateWithSasl, type Credentials } from './sasl-authentication.ts';
+import { authenticateWithSasl } from './sasl-authentication.ts';
 
-/** The mechanisms to try, strongest first. OAUTHBEARER has no password, so it must be requested explicitly. */
+/** The mechanisms to try, strongest first. OAUTHBEARER and GSSAPI have no password, so they are not among them. */
 const MECHANISMS: readonly string[] = ['SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN'];
 const PROTOCOLS: readonly string[] = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'];
 /** The fraction of a SASL session's lifetime after which it is renewed, as in the Java client. */
 const SESSION_RENEWAL_FRACTION = 0.85;
 const LOOPBACK = /^(?:localhost|127\.\d+\.\d+\.\d+|::1)$/;
+
+const CLIENT_CONTEXT = 'KafkaClient';
+
+type Login = {
+  readonly mechanisms: readonly string[];
+  /** Who authenticates, for error messages. */
+  readonly user: string;
+  /** It is called for each authentication, because a token may have expired. */
+  readonly credentialsFor: (mechanism: string) => Promise<SaslCredentials>;
+};
 
 /** The broker rejected the credentials. */
 export class LoginRefusedError extends KafkaError {}
@@ -31,11 +46,8 @@ export class LoginRefusedError extends KafkaError {}
 export class SecureConnections {
   private readonly clientId: string;
   private readonly dial: Dial | null;
-  /**
-   * Returns the SASL credentials; null without SASL. It is called for each authentication, because a token may have
-   * expired.
-   */
-  private readonly getCredentials: (() => Promise<Credentials>) | null;
+  /** Null without SASL. */
+  private readonly login: Login | null;
   /** The mechanisms to try. */
   private mechanisms: readonly string[];
 
@@ -45,13 +57,11 @@ export class SecureConnections {
   constructor(properties: ReadonlyMap<string, string>, clientId: string) {
     this.clientId = clientId;
     const protocol = protocolOf(properties);
-    const mechanism = properties.get('sasl.mechanism')?.trim();
     this.dial = protocol.endsWith('SSL')
       ? dialOf(withUserErrors(() => clientTlsOf(properties)))
       : null;
-    this.mechanisms = mechanism === undefined ? MECHANISMS : [mechanism];
-    const logsIn = protocol.startsWith('SASL_');
-    this.getCredentials = logsIn ? readCredentials(properties, mechanism) : null;
+    this.login = protocol.startsWith('SASL_') ? withUserErrors(() => readLogin(properties)) : null;
+    this.mechanisms = this.login?.mechanisms ?? [];
   }
 
   /**
@@ -63,8 +73,8 @@ export class SecureConnections {
     const open = (): Promise<Connection> => {
       return Connection.open(host, port, dial ?? undefined, clientId, onSocket);
     };
-    if (this.getCredentials === null) return open();
-    const credentials = await this.getCredentials();
+    if (this.login === null) return open();
+    const { user, credentialsFor } = this.login;
     const mayShowPassword = dial !== null || LOOPBACK.test(host) || this.mechanisms.length === 1;
     let refusal = '';
     for (let left = this.mechanisms; left.length > 0; ) {
@@ -73,8 +83,12 @@ export class SecureConnections {
         refusal = `${refusal}; PLAIN would send the password unencrypted: set sasl.mechanism=PLAIN to allow it`;
         break;
       }
+      const credentials = await credentialsFor(mechanism);
       const connection = await open();
-      const result = await authenticateWithSasl(connection, mechanism, credentials);
+      const result = await authenticateWithSasl(connection, host, credentials).catch((error) => {
+        connection.close();
+        throw error;
+      });
       if (result.refusal === null) {
         this.mechanisms = [mechanism];
         connection.expireAfter(result.sessionMs * SESSION_RENEWAL_FRACTION);
@@ -85,7 +99,6 @@ export class SecureConnections {
       if (result.mechanisms.includes(mechanism) || refusal === '') refusal = result.refusal;
       left = others.filter((other) => result.mechanisms.includes(other));
     }
-    const { user } = credentials;
     throw new LoginRefusedError(`cannot authenticate with ${host}:${port} as ${user}: ${refusal}`);
   }
 }
@@ -113,34 +126,59 @@ function resetProblemOf({ code }: NodeJS.ErrnoException): string | null {
   return code === 'ECONNRESET' ? 'the server closed the connection' : null;
 }
 
-function readCredentials(
-  properties: ReadonlyMap<string, string>,
-  mechanism: string | undefined,
-): () => Promise<Credentials> {
-  if (mechanism !== undefined && ![...MECHANISMS, OAUTHBEARER].includes(mechanism)) {
-    const known = [...MECHANISMS, OAUTHBEARER].join(', ');
-    throw new KafkaError(`sasl.mechanism: ${mechanism} is not one of ${known}`);
+function readLogin(properties: ReadonlyMap<string, string>): Login {
+  const chosen = properties.get('sasl.mechanism')?.trim();
+  const known = [...MECHANISMS, OAUTHBEARER, GSSAPI];
+  if (chosen !== undefined && !known.includes(chosen)) {
+    throw new KafkaError(`sasl.mechanism: ${chosen} is not one of ${known.join(', ')}`);
   }
-  const { options } = readLoginModule(properties);
-  if (mechanism === OAUTHBEARER) {
-    return async () => {
-      const password = await fetchBearerToken(properties, options);
-      return { user: 'the principal of the OAuth token', password, isToken: false };
+  const { name, options } = readLoginModule(properties, chosen);
+  if (chosen === GSSAPI || (chosen === undefined && name === KERBEROS_MODULE)) {
+    if (name !== KERBEROS_MODULE) {
+      throw new KafkaError(`sasl.jaas.config: GSSAPI requires ${KERBEROS_MODULE}`);
+    }
+    const kerberos = readKerberosConfig(new ClientProperties(properties), options);
+    const user = options.get('principal') ?? 'the principal of the credential cache';
+    return {
+      mechanisms: [GSSAPI],
+      user,
+      credentialsFor: async () => ({ mechanism: GSSAPI, kerberos }),
     };
   }
-  const user = options.get('username') ?? '';
-  const password = options.get('password') ?? '';
-  if (user === '' || password === '') {
+  if (chosen === OAUTHBEARER) {
+    const credentialsFor = async (mechanism: string): Promise<SaslCredentials> => {
+      const password = await fetchBearerToken(properties, options);
+      return { mechanism, username: '', password, isToken: false };
+    };
+    return { mechanisms: [chosen], user: 'the principal of the OAuth token', credentialsFor };
+  }
+  const [username, password] = [options.get('username'), options.get('password')];
+  if (!username || !password) {
     throw new KafkaError('sasl.jaas.config: the options username and password are required');
   }
   const isToken = options.get('tokenauth')?.toLowerCase() === 'true';
-  return async () => ({ user, password, isToken });
+  return {
+    mechanisms: chosen === undefined ? MECHANISMS : [chosen],
+    user: username,
+    credentialsFor: async (mechanism) => ({ mechanism, username, password, isToken }),
+  };
 }
 
-function readLoginModule(properties: ReadonlyMap<string, string>): LoginModule {
+/** Returns the module of `sasl.jaas.config`. If that is not set, the JAAS file of `KAFKA_OPTS` supplies it. */
+function readLoginModule(
+  properties: ReadonlyMap<string, string>,
+  mechanism: string | undefined,
+): LoginModule {
   const text = properties.get('sasl.jaas.config');
-  if (text === undefined)
+  if (!text) {
+    const file = text === undefined ? readJaasFile(process.env['KAFKA_OPTS']) : null;
+    const modules = file?.get(CLIENT_CONTEXT) ?? [];
+    const fits = ({ name }: LoginModule): boolean =>
+      (name === KERBEROS_MODULE) === (mechanism === GSSAPI);
+    const module = modules.find(fits) ?? modules[0];
+    if (module !== undefined) return module;
     throw new KafkaError('sasl.jaas.config is not set: SASL requires credentials');
+  }
   try {
     return parseJaasConfig(text);
   } catch (error) {
@@ -153,7 +191,9 @@ function withUserErrors<Result>(read: () => Result): Result {
   try {
     return read();
   } catch (error) {
-    if (error instanceof ConfigError) throw new KafkaError(error.message);
+    if (error instanceof KafkaError) throw error;
+    if (error instanceof ConfigError || error instanceof UserError)
+      throw new KafkaError(error.message);
     throw error;
   }
 }

@@ -2,19 +2,21 @@
  * Translates the JAAS file of `KAFKA_OPTS=-Djava.security.auth.login.config=FILE` into the equivalent configs,
  * `listener.name.NAME.MECHANISM.sasl.jaas.config` (JaasContext.loadServerContext).
  */
-import { fileURLToPath } from 'node:url';
-import { UserError } from '../base/user-error.ts';
-import { readUserText } from '../platform/files/user-file.ts';
-import { JaasError, jaasConfigText, parseJaasFile } from '../protocol/sasl/jaas.ts';
-import { BEARER_MODULE, PLAIN_MODULE, SCRAM_MODULE } from '../protocol/sasl/login-modules.ts';
+import { readJaasFile } from '../platform/config/java-options.ts';
+import { jaasConfigText } from '../protocol/sasl/jaas.ts';
+import {
+  BEARER_MODULE,
+  KERBEROS_MODULE,
+  PLAIN_MODULE,
+  SCRAM_MODULE,
+} from '../protocol/sasl/login-modules.ts';
 
 const SERVER_CONTEXT = 'KafkaServer';
-/** Matches the JVM option. Java uses the last occurrence, and `==` means that it reads no other file. */
-const FILE_OPTION = /(?:^|\s)-Djava\.security\.auth\.login\.config==?(\S+)/g;
 const MECHANISMS_BY_MODULE: { readonly [moduleName: string]: readonly string[] } = {
   [PLAIN_MODULE]: ['plain'],
   [SCRAM_MODULE]: ['scram-sha-256', 'scram-sha-512'],
   [BEARER_MODULE]: ['oauthbearer'],
+  [KERBEROS_MODULE]: ['gssapi'],
 };
 
 /**
@@ -26,9 +28,8 @@ export function jaasFileProperties(
   kafkaOpts: string | undefined,
 ): Map<string, string> {
   const added = new Map<string, string>();
-  const path = [...(kafkaOpts ?? '').matchAll(FILE_OPTION)].at(-1)?.[1];
-  if (path === undefined || !asksForSasl(properties)) return added;
-  const contexts = readContexts(path);
+  const contexts = asksForSasl(properties) ? readJaasFile(kafkaOpts) : null;
+  if (contexts === null) return added;
   for (const name of listenerNames(properties)) {
     const context = contexts.get(`${name}.${SERVER_CONTEXT}`) ?? contexts.get(SERVER_CONTEXT) ?? [];
     for (const module of context) {
@@ -39,16 +40,6 @@ export function jaasFileProperties(
     }
   }
   return added;
-}
-
-function readContexts(path: string): ReturnType<typeof parseJaasFile> {
-  const file = path.startsWith('file:') ? fileURLToPath(path) : path;
-  try {
-    return parseJaasFile(readUserText(file));
-  } catch (error) {
-    if (!(error instanceof JaasError || error instanceof UserError)) throw error;
-    throw new UserError(`java.security.auth.login.config (in KAFKA_OPTS): ${error.message}`);
-  }
 }
 
 /** Returns whether any listener uses SASL. If none does, the JAAS file is not read, as in Apache Kafka. */

@@ -9,6 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { areBytesEqual, pbkdf2 } from '../../src/base/hash.ts';
 import { KafkaConfig } from '../../src/broker/core/config/kafka-config.ts';
+import { ListenerConfig } from '../../src/broker/core/config/listener-config.ts';
 import { readTlsConfig } from '../../src/broker/core/config/listener-tls-config.ts';
 import { brokerConfigByTopicConfig } from '../../src/broker/core/config/topic-config.ts';
 import { ConfigOperation } from '../../src/broker/core/controller/configs/alter-configs.ts';
@@ -21,6 +22,7 @@ import {
 } from '../../src/protocol/config/config-definitions.ts';
 import { ConfigResourceType } from '../../src/protocol/config/resource-type.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
+import { readKerberosConfig } from '../../src/protocol/sasl/sasl-work.ts';
 import type { PartialRequest } from '../simulator/messages.ts';
 import { SimBroker } from '../simulator/sim-broker.ts';
 import { SimSaslWorker } from '../simulator/sim-sasl-worker.ts';
@@ -178,9 +180,10 @@ async function exercise(sim: SimBroker, peerLogins: PeerAuthenticator): Promise<
   mechanismsOf(sim);
   // A single simulated broker has no peers and no sockets, so the test calls these readers as `Peers` and
   // `BrokerProcess` do. The tests in runtime/net and runtime/tls change such configs on real sockets.
-  peerLogins.newLogin('broker');
+  peerLogins.newLogin('broker', 'localhost');
   await readConnectionLimits(sim.broker.config, sim.broker.logger);
   readTlsConfig(sim.broker.config, 'SSL');
+  readKerberosConfig(new ListenerConfig(sim.broker.config, 'INNER'), new Map());
 }
 
 function start(): SimBroker {
@@ -268,10 +271,10 @@ describe('a simulated broker', () => {
   it('stops authenticating to its peers if listener.security.protocol.map drops SASL', () => {
     const sim = start();
     const peerLogins = newPeerAuthenticator(sim);
-    expect(peerLogins.newLogin('broker')).not.toBeNull();
+    expect(peerLogins.newLogin('broker', 'localhost')).not.toBeNull();
     const name = 'listener.security.protocol.map';
     expect(alter(sim, '1', { [name]: newValueOf(name) })).toBeNull();
-    expect(peerLogins.newLogin('broker')).toBeNull();
+    expect(peerLogins.newLogin('broker', 'localhost')).toBeNull();
   });
 });
 

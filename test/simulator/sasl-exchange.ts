@@ -1,7 +1,12 @@
 /** The client side of SASL authentication, independent of the transport. It uses Odradek's own SASL clients. */
 import { pbkdf2Sync, randomBytes } from 'node:crypto';
 import type { SaslAuthenticateResponse } from '../../src/protocol/generated/sasl-authenticate.ts';
-import { plainClient, type SaslClient, ScramClient } from '../../src/protocol/sasl/sasl-client.ts';
+import {
+  type ClientStep,
+  plainClient,
+  type SaslClient,
+  ScramClient,
+} from '../../src/protocol/sasl/sasl-client.ts';
 import { findScramMechanism } from '../../src/protocol/sasl/scram-mechanism.ts';
 import type { ApiName, PartialRequest, ResponseOf } from './messages.ts';
 
@@ -12,6 +17,11 @@ export type Credentials = {
   readonly password: string;
   readonly isToken?: boolean;
 };
+
+export function tokenOf(step: ClientStep): Buffer {
+  if (step.kind !== 'send') throw new Error(`expected a token: ${JSON.stringify(step)}`);
+  return step.token;
+}
 
 /** Yields each SASL token to send and receives its response. Returns the last response, whether success or failure. */
 export function* saslTokens({
@@ -25,7 +35,7 @@ export function* saslTokens({
     scram === undefined
       ? plainClient(name, password)
       : new ScramClient(scram, name, randomBytes(16).toString('hex'), isToken);
-  let authBytes = client.first();
+  let authBytes = tokenOf(client.first());
   for (;;) {
     const response = yield authBytes;
     if (response.errorCode !== 0) return response;
@@ -34,7 +44,7 @@ export function* saslTokens({
     if (step.kind !== 'derive') throw new Error(JSON.stringify(step));
     const { salt, iterations } = step;
     const salted = pbkdf2Sync(password, salt, iterations, scram!.keyBytes, scram!.hash);
-    authBytes = client.onSaltedPassword(salted);
+    authBytes = tokenOf(client.onOutcome(salted));
   }
 }
 

@@ -17,7 +17,7 @@ export class SimSaslWorker implements SaslWorker {
   }
 
   start(workId: number, work: SaslWork): void {
-    if (work.kind === 'verifyToken') throw new Error('no issuer of tokens is simulated');
+    if (work.kind !== 'saltPassword') throw new Error(`${work.kind} is not simulated`);
     const { mechanism, password, salt, iterations } = work;
     const { hash, keyBytes } = mechanism;
     this.done.push({ workId, outcome: pbkdf2Sync(password, salt, iterations, keyBytes, hash) });

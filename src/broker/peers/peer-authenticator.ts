@@ -8,7 +8,7 @@ import {
   SaslClientAuthenticator,
   type SaslCredentials,
 } from '../../protocol/sasl/sasl-client-authenticator.ts';
-import type { SaltPassword } from '../../protocol/sasl/sasl-work.ts';
+import type { SaslWork } from '../../protocol/sasl/sasl-work.ts';
 import { SCRAM_NONCE_BYTES } from '../../protocol/sasl/scram-mechanism.ts';
 import { readPeerCredentials } from '../core/authentication/peer-credentials.ts';
 import type { KafkaConfig } from '../core/config/kafka-config.ts';
@@ -36,19 +36,19 @@ export class PeerAuthenticator {
    * Starts an authentication, or returns null if the listener has no SASL. Throws a `ConfigError` if this node has no
    * credentials.
    */
-  newLogin(role: PeerRole): SaslClientAuthenticator | null {
+  newLogin(role: PeerRole, host: string): SaslClientAuthenticator | null {
     const credentials = this.credentialsOf(role);
     if (credentials === null) return null;
     const nonce = this.secrets.randomBytes(SCRAM_NONCE_BYTES).toString('base64url');
-    return new SaslClientAuthenticator(credentials, nonce, this.secrets.areEqual);
+    return new SaslClientAuthenticator(credentials, host, nonce, this.secrets.areEqual);
   }
 
   listenerNameOf(role: PeerRole): string {
     return this.node.config.peerListenerName(role);
   }
 
-  /** Starts hashing a password for a connection. `takeDone` returns the outcome under the connection's id. */
-  start(connectionId: number, work: SaltPassword): void {
+  /** Starts the work for a connection's authentication. `takeDone` returns the outcome under the connection's id. */
+  start(connectionId: number, work: SaslWork): void {
     this.worker.start(connectionId, work);
   }
 

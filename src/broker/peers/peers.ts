@@ -262,7 +262,7 @@ export class Peers<Tag> implements PeerSender<Tag> {
   private logIn(connection: PeerConnection<Tag>): void {
     let login: SaslClientAuthenticator | null;
     try {
-      login = this.logins.newLogin(connection.role);
+      login = this.logins.newLogin(connection.role, connection.address.host);
     } catch (error) {
       if (!(error instanceof ConfigError)) throw error;
       this.refuse(connection, error.message);
@@ -298,12 +298,11 @@ export class Peers<Tag> implements PeerSender<Tag> {
     }
   }
 
-  /** Resumes the authentications whose password hashing has finished. Results for closed connections are dropped. */
+  /** Resumes the authentications whose background work has finished. Results for closed connections are dropped. */
   private resumeLogins(): void {
     for (const { workId, outcome } of this.logins.takeDone()) {
       const connection = this.byId.get(workId);
-      if (connection?.login)
-        this.follow(connection, connection.login.onSaltedPassword(outcome as Buffer));
+      if (connection?.login) this.follow(connection, connection.login.onOutcome(outcome));
     }
   }
 

@@ -158,15 +158,19 @@ class TapedSaslWorker implements SaslWorker {
   }
 
   takeDone(): readonly SaslWorkDone[] {
-    return this.tape.value(PortResult.loginsDone, () => this.worker.takeDone(), withoutSalted);
+    return this.tape.value(PortResult.loginsDone, () => this.worker.takeDone(), withoutSecrets);
   }
 }
 
-function withoutSalted(done: readonly SaslWorkDone[]): readonly SaslWorkDone[] {
-  return done.map(({ workId, outcome }) => ({
-    workId,
-    outcome: Buffer.isBuffer(outcome) ? emptied(outcome) : outcome,
-  }));
+/** Removes salted passwords, Kerberos tokens and the session keys of Kerberos contexts. */
+function withoutSecrets(done: readonly SaslWorkDone[]): readonly SaslWorkDone[] {
+  return done.map(({ workId, outcome }) => {
+    if (Buffer.isBuffer(outcome)) return { workId, outcome: emptied(outcome) };
+    if (!('token' in outcome)) return { workId, outcome };
+    const token = emptied(outcome.token);
+    const hidden = 'context' in outcome ? { token, context: null } : { token };
+    return { workId, outcome: { ...outcome, ...hidden } };
+  });
 }
 
 class TapedFaultPort implements FaultPort {

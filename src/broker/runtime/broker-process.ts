@@ -163,7 +163,7 @@ export class BrokerProcess implements RunningBroker, ProcessView {
     this.server = newServer(options.config, options.logger, this.unref);
     this.client = newClient(options.config, options.logger, this.unref);
     const wake = (): void => this.loop?.wake();
-    this.saslWorker = new ThreadSaslWorker(wake);
+    this.saslWorker = new ThreadSaslWorker(wake, options.logger);
     const isInMemory = options.config.boolean('odradek.memory');
     const isDiskOwn = isInMemory && options.memoryDisk === undefined;
     this.leavesNothing = isDiskOwn && options.config.isAlone;
@@ -268,7 +268,7 @@ export class BrokerProcess implements RunningBroker, ProcessView {
       this.limitsApplied = this.applyLimits(config);
       const findDynamic = () => withLastDynamicConfigs(config, this.disk);
       await this.tls.open(config, findDynamic, this.server, this.client);
-      await this.saslWorker.openVerifiers(config, this.logger);
+      await this.saslWorker.open(config);
       await this.server.bindEphemeral();
       this.recorder = await openRecorder(this.recording, config, this.logger);
       this.checkNotStopped();
@@ -306,7 +306,7 @@ export class BrokerProcess implements RunningBroker, ProcessView {
       transport: this.newTransport(),
       prng: new Prng(seed),
       secrets: systemSecrets,
-      peerLoginWorker: new ThreadSaslWorker(() => this.loop?.wake()),
+      peerLoginWorker: new ThreadSaslWorker(() => this.loop?.wake(), this.logger),
       saslWorker: this.saslWorker,
       logger: this.logger,
       stopwatch: { micros: () => nowMs() * 1000 },

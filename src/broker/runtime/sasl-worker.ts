@@ -5,34 +5,55 @@
 import { pbkdf2 } from 'node:crypto';
 import type { BrokerLogger } from '../../base/logger.ts';
 import type { SaltPassword, SaslOutcome, SaslWork } from '../../protocol/sasl/sasl-work.ts';
+import { readPeerCredentials } from '../core/authentication/peer-credentials.ts';
 import { readSaslConfig } from '../core/authentication/sasl-config.ts';
 import type { KafkaConfig } from '../core/config/kafka-config.ts';
+import { ListenerConfig } from '../core/config/listener-config.ts';
 import type { SaslWorkDone, SaslWorker } from '../security/authentication/sasl-worker.ts';
+import type { KerberosWorker } from './kerberos-worker.ts';
 import type { TokenVerifier } from './oauthbearer/token-verifier.ts';
 
 export class ThreadSaslWorker implements SaslWorker {
   private readonly wake: () => void;
+  private readonly logger: BrokerLogger;
   private readonly toSalt: { readonly workId: number; readonly work: SaltPassword }[] = [];
   private isSalting = false;
   private done: SaslWorkDone[] = [];
   private readonly verifierByListener: Map<string, TokenVerifier> = new Map();
+  private kerberos: KerberosWorker | null = null;
 
   /** Creates the worker. `wake` is called when a result is ready, to schedule a tick. */
-  constructor(wake: () => void) {
+  constructor(wake: () => void, logger: BrokerLogger) {
     this.wake = wake;
+    this.logger = logger;
   }
 
-  /** Creates the token verifiers of the listeners that accept signed tokens. Throws a `ConfigError`. */
-  async openVerifiers(config: KafkaConfig, logger: BrokerLogger): Promise<void> {
+  /** Loads the issuers' keys and the keytabs that the node's SASL configs name. Throws a `ConfigError`. */
+  async open(config: KafkaConfig): Promise<void> {
     for (const { name, securityProtocol } of config.listeners) {
       if (!securityProtocol.startsWith('SASL_')) continue;
-      const { bearerRules } = readSaslConfig(config, name);
+      const { bearerRules, kerberos } = readSaslConfig(config, name);
+      if (kerberos !== null) {
+        (await this.loadKerberos()).checkListener(new ListenerConfig(config, name), kerberos);
+      }
       if (bearerRules?.kind !== 'signed') continue;
       const { TokenVerifier } = await import('./oauthbearer/token-verifier.ts');
-      const verifier = new TokenVerifier(bearerRules, logger);
+      const verifier = new TokenVerifier(bearerRules, this.logger);
       this.verifierByListener.set(name, verifier);
       await verifier.open();
     }
+    for (const role of config.isAlone ? [] : config.peerRoles) {
+      const credentials = readPeerCredentials(config, role);
+      if (credentials === null || !('kerberos' in credentials)) continue;
+      const listener = new ListenerConfig(config, config.peerListenerName(role));
+      (await this.loadKerberos()).checkLogin(listener, credentials.kerberos);
+    }
+  }
+
+  private async loadKerberos(): Promise<KerberosWorker> {
+    const { KerberosWorker } = await import('./kerberos-worker.ts');
+    this.kerberos ??= new KerberosWorker(this.logger);
+    return this.kerberos;
   }
 
   close(): void {
@@ -53,14 +74,17 @@ export class ThreadSaslWorker implements SaslWorker {
   }
 
   start(workId: number, work: SaslWork): void {
-    if (work.kind === 'verifyToken') {
-      const verifier = this.verifierByListener.get(work.listenerName)!;
-      const { done } = this;
-      void verifier.validateToken(work.token).then((verdict) => this.finish(done, workId, verdict));
+    if (work.kind === 'saltPassword') {
+      this.toSalt.push({ workId, work });
+      this.saltNext();
       return;
     }
-    this.toSalt.push({ workId, work });
-    this.saltNext();
+    const { done } = this;
+    const running =
+      work.kind === 'verifyToken'
+        ? this.verifierByListener.get(work.listenerName)!.validateToken(work.token)
+        : this.loadKerberos().then((kerberos) => kerberos.run(work));
+    void running.then((outcome) => this.finish(done, workId, outcome));
   }
 
   takeDone(): readonly SaslWorkDone[] {

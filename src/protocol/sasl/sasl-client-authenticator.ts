@@ -15,13 +15,24 @@ import type {
   SaslHandshakeRequest,
   SaslHandshakeResponse,
 } from '../../protocol/generated/sasl-handshake.ts';
-import { OAUTHBEARER } from './login-modules.ts';
-import { bearerClient, plainClient, type SaslClient, ScramClient } from './sasl-client.ts';
-import type { SaltPassword } from './sasl-work.ts';
+import { type GSSAPI, OAUTHBEARER } from './login-modules.ts';
+import {
+  bearerClient,
+  type ClientStep,
+  GssapiClient,
+  plainClient,
+  type SaslClient,
+  ScramClient,
+} from './sasl-client.ts';
+import type { InitiateGssapi, KerberosConfig, SaltPassword, SaslOutcome } from './sasl-work.ts';
 import { findScramMechanism } from './scram-mechanism.ts';
 
 /** The credentials with which a client authenticates to servers. */
-export type SaslCredentials = {
+export type SaslCredentials = PasswordCredentials | KerberosCredentials;
+
+type KerberosCredentials = { readonly mechanism: typeof GSSAPI; readonly kerberos: KerberosConfig };
+
+type PasswordCredentials = {
   /** PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER. For OAUTHBEARER, `password` holds the token. */
   readonly mechanism: string;
   readonly username: string;
@@ -32,8 +43,8 @@ export type SaslCredentials = {
 
 export type AuthenticationStep =
   | { readonly kind: 'authenticate'; readonly request: SaslAuthenticateRequest }
-  /** The caller must salt the password, which takes milliseconds, and pass the result to `onSaltedPassword`. */
-  | { readonly kind: 'work'; readonly work: SaltPassword }
+  /** The caller must do the work, which takes milliseconds or asks a KDC, and pass the result to `onOutcome`. */
+  | { readonly kind: 'work'; readonly work: SaltPassword | InitiateGssapi }
   /**
    * Authentication succeeded. `sessionMs` is the session lifetime; `Infinity` if it lasts as long as the connection.
    */
@@ -45,12 +56,12 @@ export class SaslClientAuthenticator {
   private readonly client: SaslClient;
 
   /**
-   * Prepares the authentication of one connection. `nonce`, used by SCRAM, must have at least 128 random bits, and be
-   * printable and free of commas.
+   * Prepares the authentication of one connection to `host`. `nonce`, used by SCRAM, must have at least 128 random bits,
+   * and be printable and free of commas.
    */
-  constructor(credentials: SaslCredentials, nonce: string, areEqual?: AreEqual) {
+  constructor(credentials: SaslCredentials, host: string, nonce: string, areEqual?: AreEqual) {
     this.credentials = credentials;
-    this.client = newClient(credentials, nonce, areEqual);
+    this.client = newClient(credentials, host, nonce, areEqual);
   }
 
   /** The SaslHandshake request that starts the authentication. */
@@ -59,7 +70,7 @@ export class SaslClientAuthenticator {
   }
 
   onHandshake({ errorCode, mechanisms }: SaslHandshakeResponse): AuthenticationStep {
-    if (errorCode === ErrorCode.NONE) return authenticateWith(this.client.first());
+    if (errorCode === ErrorCode.NONE) return this.follow(this.client.first(), 0);
     if (errorCode === ErrorCode.UNSUPPORTED_SASL_MECHANISM) {
       const { mechanism } = this.credentials;
       return {
@@ -80,7 +91,14 @@ export class SaslClientAuthenticator {
       const reason = errorMessage || `SaslAuthenticate was refused with error ${errorCode}`;
       return { kind: 'failed', reason };
     }
-    const step = this.client.onToken(authBytes);
+    return this.follow(this.client.onToken(authBytes), sessionLifetimeMs);
+  }
+
+  onOutcome(outcome: SaslOutcome): AuthenticationStep {
+    return this.follow(this.client.onOutcome(outcome), 0);
+  }
+
+  private follow(step: ClientStep, sessionLifetimeMs: number): AuthenticationStep {
     switch (step.kind) {
       case 'send':
         return authenticateWith(step.token);
@@ -91,28 +109,29 @@ export class SaslClientAuthenticator {
           kind: 'completed',
           sessionMs: sessionLifetimeMs > 0 ? sessionLifetimeMs : Infinity,
         };
+      case 'work':
       case 'failed':
         return step;
     }
   }
 
-  onSaltedPassword(saltedPassword: Buffer): AuthenticationStep {
-    return authenticateWith(this.client.onSaltedPassword(saltedPassword));
-  }
-
   private saltingOf(salt: Buffer, iterations: number): SaltPassword {
-    const { mechanism: name, password } = this.credentials;
-    const mechanism = findScramMechanism(name);
-    assert(mechanism !== undefined, 'only SCRAM salts passwords');
+    const { credentials } = this;
+    const mechanism = findScramMechanism(credentials.mechanism);
+    assert(mechanism !== undefined && 'password' in credentials, 'only SCRAM salts passwords');
+    const { password } = credentials;
     return { kind: 'saltPassword', mechanism, password, salt, iterations };
   }
 }
 
 function newClient(
-  { mechanism, username, password, isToken }: SaslCredentials,
+  credentials: SaslCredentials,
+  host: string,
   nonce: string,
   areEqual: AreEqual | undefined,
 ): SaslClient {
+  if ('kerberos' in credentials) return new GssapiClient(credentials.kerberos, host);
+  const { mechanism, username, password, isToken } = credentials;
   if (mechanism === OAUTHBEARER) return bearerClient(password);
   const scram = findScramMechanism(mechanism);
   return scram === undefined

@@ -1,25 +1,28 @@
 /**
- * The client side of PLAIN, SCRAM and OAUTHBEARER, used between nodes and by Odradek's own client (ScramSaslClient,
+ * The client side of PLAIN, SCRAM, OAUTHBEARER and GSSAPI, used between nodes and by Odradek's own client (ScramSaslClient,
  * OAuthBearerSaslClient).
  */
 import { type AreEqual, areBytesEqual, digest, hmac } from '../../base/hash.ts';
+import type { GssapiResult, InitiateGssapi, KerberosConfig, SaslOutcome } from './sasl-work.ts';
 import type { ScramMechanism } from './scram-mechanism.ts';
 import { SCRAM_ITERATIONS_MIN } from './scram-mechanism.ts';
 
 export type ClientStep =
   | { readonly kind: 'send'; readonly token: Buffer }
   /**
-   * The caller must run PBKDF2 on the password, which takes milliseconds, and pass the result to `onSaltedPassword`.
+   * The caller must run PBKDF2 on the password, which takes milliseconds, and pass the result to `onOutcome`.
    */
   | { readonly kind: 'derive'; readonly salt: Buffer; readonly iterations: number }
+  /** The caller must do the work, and pass the result to `onOutcome`. */
+  | { readonly kind: 'work'; readonly work: InitiateGssapi }
   | { readonly kind: 'completed' }
   /** The server failed to prove its identity, rejected the token, or sent an invalid message. */
   | { readonly kind: 'failed'; readonly reason: string };
 
 export interface SaslClient {
-  first(): Buffer;
+  first(): ClientStep;
   onToken(token: Buffer): ClientStep;
-  onSaltedPassword(saltedPassword: Buffer): Buffer;
+  onOutcome(outcome: SaslOutcome): ClientStep;
 }
 
 /** A client that sends a single token: PLAIN, and OAUTHBEARER unless the server sends an error challenge. */
@@ -30,8 +33,8 @@ class OneTokenClient implements SaslClient {
     this.token = token;
   }
 
-  first(): Buffer {
-    return this.token;
+  first(): ClientStep {
+    return { kind: 'send', token: this.token };
   }
 
   onToken(token: Buffer): ClientStep {
@@ -39,8 +42,8 @@ class OneTokenClient implements SaslClient {
     return { kind: 'failed', reason: token.toString('utf8').slice(0, 256) };
   }
 
-  onSaltedPassword(): Buffer {
-    throw new Error('this SASL mechanism does not salt passwords');
+  onOutcome(): never {
+    throw new Error('this SASL mechanism has no pending work');
   }
 }
 
@@ -51,6 +54,38 @@ export function plainClient(name: string, password: string): SaslClient {
 /** Returns an OAUTHBEARER client that presents the token (RFC 7628). */
 export function bearerClient(token: string): SaslClient {
   return new OneTokenClient(Buffer.from(`n,,\x01auth=Bearer ${token}\x01\x01`));
+}
+
+/** A GSSAPI client. Its caller produces every token, with code that is loaded on demand (`platform/kerberos`). */
+export class GssapiClient implements SaslClient {
+  private readonly login: KerberosConfig;
+  private readonly host: string;
+  private context: object | null = null;
+  private hasSentLast = false;
+
+  constructor(login: KerberosConfig, host: string) {
+    this.login = login;
+    this.host = host;
+  }
+
+  first(): ClientStep {
+    return this.onToken(Buffer.alloc(0));
+  }
+
+  onToken(received: Buffer): ClientStep {
+    if (this.hasSentLast) return { kind: 'completed' };
+    const { login, host, context } = this;
+    const token = Buffer.from(received);
+    return { kind: 'work', work: { kind: 'initiateGssapi', login, host, context, token } };
+  }
+
+  onOutcome(outcome: SaslOutcome): ClientStep {
+    const result = outcome as GssapiResult;
+    if (result.status === 'failed') return { kind: 'failed', reason: result.reason };
+    if (result.status === 'completed') this.hasSentLast = true;
+    else this.context = result.context;
+    return { kind: 'send', token: result.token };
+  }
 }
 
 const SERVER_FIRST = /^r=([!-+\--~]+),s=([a-zA-Z0-9/+]+={0,2}),i=([0-9]{1,7})(?:,.*)?$/;
@@ -87,8 +122,8 @@ export class ScramClient implements SaslClient {
     this.serverSignature = null;
   }
 
-  first(): Buffer {
-    return Buffer.from(`n,,${this.bare}`);
+  first(): ClientStep {
+    return { kind: 'send', token: Buffer.from(`n,,${this.bare}`) };
   }
 
   onToken(token: Buffer): ClientStep {
@@ -114,7 +149,8 @@ export class ScramClient implements SaslClient {
     return { kind: 'derive', salt: Buffer.from(salt!, 'base64'), iterations };
   }
 
-  onSaltedPassword(saltedPassword: Buffer): Buffer {
+  onOutcome(outcome: SaslOutcome): ClientStep {
+    const saltedPassword = outcome as Buffer;
     const { hash } = this.mechanism;
     const signed = Buffer.from(this.signed);
     const clientKey = hmac(hash, saltedPassword, Buffer.from('Client Key'));
@@ -125,6 +161,7 @@ export class ScramClient implements SaslClient {
       hmac(hash, saltedPassword, Buffer.from('Server Key')),
       signed,
     );
-    return Buffer.from(`${this.finalWithoutProof},p=${proof.toString('base64')}`);
+    const token = Buffer.from(`${this.finalWithoutProof},p=${proof.toString('base64')}`);
+    return { kind: 'send', token };
   }
 }

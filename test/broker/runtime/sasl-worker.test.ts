@@ -14,7 +14,7 @@ function saltPassword(password: string): SaltPassword {
 }
 
 it('the SASL worker does not deliver results of the previous broker instance, which used the same work ids', async () => {
-  const worker = new ThreadSaslWorker(() => {});
+  const worker = new ThreadSaslWorker(() => {}, { debug() {}, info() {}, warn() {}, error() {} });
   worker.start(1, saltPassword('under way'));
   worker.start(2, saltPassword('not begun'));
   worker.reset();

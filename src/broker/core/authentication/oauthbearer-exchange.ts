@@ -60,7 +60,7 @@ export class OAuthBearerExchange implements SaslExchange {
   }
 
   resume(outcome: SaslOutcome): SaslStep {
-    assert(!Buffer.isBuffer(outcome));
+    assert('isValid' in outcome);
     return this.applyVerdict(outcome);
   }
 

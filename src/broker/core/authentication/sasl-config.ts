@@ -4,7 +4,14 @@
  */
 import { ConfigError, type ConfigValue } from '../../../protocol/config/config-value.ts';
 import { JaasError, type LoginModule, parseJaasConfig } from '../../../protocol/sasl/jaas.ts';
-import { BEARER_MODULE, OAUTHBEARER, PLAIN_MODULE } from '../../../protocol/sasl/login-modules.ts';
+import {
+  BEARER_MODULE,
+  GSSAPI,
+  KERBEROS_MODULE,
+  OAUTHBEARER,
+  PLAIN_MODULE,
+} from '../../../protocol/sasl/login-modules.ts';
+import { type AcceptGssapi, readKerberosConfig } from '../../../protocol/sasl/sasl-work.ts';
 import { findScramMechanism } from '../../../protocol/sasl/scram-mechanism.ts';
 import type { KafkaConfig } from '../config/kafka-config.ts';
 import { ListenerConfig } from '../config/listener-config.ts';
@@ -22,6 +29,8 @@ export type SaslConfig = {
   readonly plainPasswords: ReadonlyMap<string, string>;
   /** The token validation rules; null if OAUTHBEARER is not enabled. */
   readonly bearerRules: BearerRules | null;
+  /** The Kerberos settings; null if GSSAPI is not enabled. */
+  readonly kerberos: AcceptGssapi['listener'] | null;
   /** `connections.max.reauth.ms` by mechanism; `Infinity` if sessions do not expire. */
   readonly sessionMsMaxByMechanism: ReadonlyMap<string, number>;
 };
@@ -30,7 +39,8 @@ const MECHANISMS_KEY = 'sasl.enabled.mechanisms';
 const JAAS_KEY = 'sasl.jaas.config';
 const HANDLER_KEY = 'sasl.server.callback.handler.class';
 const SESSION_KEY = 'connections.max.reauth.ms';
-const SUPPORTED_MECHANISMS = 'PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER';
+const SUPPORTED_MECHANISMS = 'PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER, GSSAPI';
+export const KERBEROS_EXAMPLE: string = `${KERBEROS_MODULE} required useKeyTab=true keyTab="FILE" principal="kafka/HOST@REALM";`;
 
 /** Returns the SASL config of a listener. Throws a `ConfigError` if it is invalid. */
 export function readSaslConfig(config: KafkaConfig, listenerName: string): SaslConfig {
@@ -44,6 +54,7 @@ export function readSaslConfig(config: KafkaConfig, listenerName: string): SaslC
     mechanisms,
     plainPasswords: mechanisms.includes('PLAIN') ? readPlainPasswords(listener) : new Map(),
     bearerRules: mechanisms.includes(OAUTHBEARER) ? readBearer(listener) : null,
+    kerberos: mechanisms.includes(GSSAPI) ? readKerberos(listener) : null,
     sessionMsMaxByMechanism: new Map(
       mechanisms.map((mechanism) => [mechanism, sessionMsMax(listener, mechanism)]),
     ),
@@ -51,13 +62,12 @@ export function readSaslConfig(config: KafkaConfig, listenerName: string): SaslC
 }
 
 function checkMechanism(listener: ListenerConfig, mechanism: string): void {
-  if (mechanism === 'GSSAPI') {
-    // GSSAPI is the default of `sasl.enabled.mechanisms`, so this error also occurs if that config is not set.
-    const why = `Kerberos (GSSAPI) is not supported; ${MECHANISMS_KEY} must name other mechanisms`;
-    throw listener.refuse(MECHANISMS_KEY, why, SUPPORTED_MECHANISMS);
-  }
   if (mechanism === OAUTHBEARER) return;
-  if (mechanism !== 'PLAIN' && findScramMechanism(mechanism) === undefined) {
+  if (
+    mechanism !== 'PLAIN' &&
+    mechanism !== GSSAPI &&
+    findScramMechanism(mechanism) === undefined
+  ) {
     throw listener.refuse(MECHANISMS_KEY, `${mechanism} is not supported`, SUPPORTED_MECHANISMS);
   }
   const handler = listener.findOwn(HANDLER_KEY, mechanism);
@@ -89,6 +99,17 @@ function readPlainPasswords(listener: ListenerConfig): ReadonlyMap<string, strin
     if (option.startsWith('user_')) passwords.set(option.slice('user_'.length), value);
   }
   return passwords;
+}
+
+function readKerberos(listener: ListenerConfig): AcceptGssapi['listener'] {
+  if (listener.findOwn(JAAS_KEY, GSSAPI) === undefined) {
+    // GSSAPI is the default of `sasl.enabled.mechanisms`, so the mistake may be that this config is not set.
+    const why = `GSSAPI (Kerberos) requires ${listener.keyOf(JAAS_KEY, GSSAPI)}: set it, or enable only other mechanisms`;
+    throw listener.refuse(MECHANISMS_KEY, why, SUPPORTED_MECHANISMS);
+  }
+  const { options } = readLoginModule(listener, GSSAPI, KERBEROS_MODULE, KERBEROS_EXAMPLE);
+  const rules = listener.list('sasl.kerberos.principal.to.local.rules');
+  return { ...readKerberosConfig(listener, options), rules };
 }
 
 /** Returns the OAUTHBEARER rules. As in Apache Kafka, the default handler accepts unsigned tokens. */

@@ -30,6 +30,8 @@ export type SaslStep =
       readonly message: string | null;
       /** The reason for the authentication failure, which this node writes to its log. */
       readonly reason: string;
+      /** True to close the connection without a response, so that the client retries instead of giving up. */
+      readonly isRetriable?: boolean;
     };
 
 export interface SaslExchange {

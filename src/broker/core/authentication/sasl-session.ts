@@ -12,6 +12,7 @@ import { ApiKey } from '../../../protocol/api-keys.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { SaslAuthenticateResponse } from '../../../protocol/generated/sasl-authenticate.ts';
 import type { SaslHandshakeResponse } from '../../../protocol/generated/sasl-handshake.ts';
+import { GSSAPI } from '../../../protocol/sasl/login-modules.ts';
 import type { SaslOutcome, SaslWork } from '../../../protocol/sasl/sasl-work.ts';
 import type { Identity, SaslExchange, SaslStep } from './sasl-exchange.ts';
 
@@ -64,9 +65,11 @@ export type SaslResponse<Response> = {
 
 /**
  * The result of processing a client's SASL token: either the response, or an asynchronous job (`work`) that the caller
- * must run. Passing the job's result to `onOutcome` then yields the response.
+ * must run. Passing the job's result to `onOutcome` then yields the response. If `isSilent`, the response is not sent.
  */
-export type SaslTokenResult = SaslResponse<SaslAuthenticateResponse> | { readonly work: SaslWork };
+export type SaslTokenResult =
+  | (SaslResponse<SaslAuthenticateResponse> & { readonly isSilent?: boolean })
+  | { readonly work: SaslWork };
 
 /**
  * The authentication state of a connection, as plain data from which a new `SaslSession` can be constructed. It does
@@ -229,9 +232,12 @@ export class SaslSession {
       case 'continued':
         return respondWith(step.token, 0);
       case 'refused':
-        return this.fail(step);
-      case 'completed':
-        return this.complete(step.identity, step.token, nowMs, wallMs);
+        return step.isRetriable === true ? { isSilent: true, ...this.fail(step) } : this.fail(step);
+      case 'completed': {
+        const result = this.complete(step.identity, step.token, nowMs, wallMs);
+        // GSSAPI ends with a token of the client, and only SaslAuthenticate needs a response to that.
+        return this.isRaw && this.mechanism === GSSAPI ? { isSilent: true, ...result } : result;
+      }
     }
   }
 

@@ -4,7 +4,7 @@
  * (`connection.failed.authentication.delay.ms`).
  */
 import type { RateLimitedWarnings } from '../../../base/rate-limited-warnings.ts';
-import { OAUTHBEARER } from '../../../protocol/sasl/login-modules.ts';
+import { GSSAPI, OAUTHBEARER } from '../../../protocol/sasl/login-modules.ts';
 import type { SaslOutcome, SaslWork } from '../../../protocol/sasl/sasl-work.ts';
 import type { ScramCredentialImage } from '../../../protocol/sasl/scram-mechanism.ts';
 import {
@@ -16,6 +16,7 @@ import type { Connection } from '../../connections/connection.ts';
 import type { Connections } from '../../connections/connections.ts';
 import type { Transport } from '../../connections/transport.ts';
 import type { BearerRules } from '../../core/authentication/bearer-config.ts';
+import { GssapiExchange } from '../../core/authentication/gssapi-exchange.ts';
 import {
   OAuthBearerExchange,
   type ValidateToken,
@@ -159,10 +160,11 @@ export class Authenticator {
       this.transport.onLoggedIn(requester.connectionId);
     }
     const { ticket, isRaw } = asked;
-    const { response, failure } = answer;
+    const { response, failure, isSilent = false } = answer;
     if (failure !== null) {
-      this.fail(connection, { ticket, response: isRaw ? null : response }, failure);
-    } else if (isRaw) this.answers.putFrame(ticket, response.authBytes);
+      this.fail(connection, { ticket, response: isRaw || isSilent ? null : response }, failure);
+    } else if (isSilent) this.answers.putNone(ticket);
+    else if (isRaw) this.answers.putFrame(ticket, response.authBytes);
     else this.answers.put(ticket, response);
   }
 
@@ -251,13 +253,14 @@ export class Authenticator {
 
   private newExchange(
     listenerName: string,
-    { plainPasswords, bearerRules }: SaslConfig,
+    { plainPasswords, bearerRules, kerberos }: SaslConfig,
     mechanism: string,
     plainUsers: ScramUsers,
   ): SaslExchange {
     if (mechanism === OAUTHBEARER) {
       return new OAuthBearerExchange(this.tokenValidator(listenerName, bearerRules!));
     }
+    if (mechanism === GSSAPI) return new GssapiExchange(kerberos!);
     const scram = findScramMechanism(mechanism);
     if (scram === undefined) return new PlainExchange((name) => plainPasswords.get(name));
     return new ScramExchange(scram, this.findScramLogin(scram, plainUsers), {

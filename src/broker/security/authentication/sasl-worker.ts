@@ -1,5 +1,5 @@
 /**
- * The interface for authentication work that takes too long for a tick: password hashing and token verification.
+ * The interface for authentication work that takes too long for a tick: password hashing, token verification and Kerberos.
  * `broker/runtime/sasl-worker.ts` runs the work in Node's thread pool. The outcome always arrives in a later tick, even in
  * the simulator.
  */

@@ -112,6 +112,14 @@ export class ClientSettings {
     const base = bootstrapServers === own.bootstrapServers ? own : { bootstrapServers };
     const security = Object.entries(raw).filter(([name]) => SECURITY.test(name));
     const properties = new Map([...((base as ClientOptions).properties ?? []), ...security]);
+    // An empty JAAS config keeps the client from reading the worker's JAAS file.
+    if (
+      base !== own &&
+      properties.get('security.protocol')?.toUpperCase().includes('SASL') &&
+      !properties.has('sasl.jaas.config')
+    ) {
+      properties.set('sasl.jaas.config', '');
+    }
     const clientId = raw['client.id'] ?? defaultClientId;
     return { ...base, clientId, properties: properties.size === 0 ? undefined : properties };
   }

@@ -6,6 +6,8 @@ import { fileURLToPath } from 'node:url';
 import { UserError } from '../../../base/user-error.ts';
 import { variableResolver } from '../../../platform/config/config-providers.ts';
 import { isWithin, realPathOf } from '../../../platform/files/path-containment.ts';
+import { JaasError, parseJaasConfig } from '../../../protocol/sasl/jaas.ts';
+import { kerberosFilePath } from '../../../protocol/sasl/login-modules.ts';
 import type { Problem } from '../../data/config.ts';
 import { ConnectConfigError } from '../../data/errors.ts';
 import type { ConnectorPlugin, NamedFile } from '../../data/plugin.ts';
@@ -14,6 +16,9 @@ import type { FileRules, Properties, WorkerSettings } from './worker-settings.ts
 /** Kafka's names for key files and token files, which clients, converters and connectors use behind their prefixes. */
 const KEY_STORE = /(?:^|\.)(?:key|trust)store\.location$/;
 const TOKEN_URL = /\.endpoint\.url$/;
+const JAAS_CONFIG = /(?:^|\.)sasl\.jaas\.config$/;
+/** Stands for the default credential cache, whose path depends on the worker's environment. */
+const ANY_FILE = '/';
 
 export class FileAccess {
   /** Resolves `${provider:…}` variables. It throws for a file that a provider must not read. */
@@ -91,6 +96,8 @@ export class FileAccess {
 
 function keyFilesOf(config: Properties): NamedFile[] {
   return [...config].flatMap(([key, value]) => {
+    if (JAAS_CONFIG.test(key))
+      return kerberosFilesOf(value).map((path) => ({ key, path, isSecret: true }));
     const path = KEY_STORE.test(key)
       ? value
       : TOKEN_URL.test(key)
@@ -98,6 +105,18 @@ function keyFilesOf(config: Properties): NamedFile[] {
         : '';
     return path.trim() === '' ? [] : [{ key, path, isSecret: true }];
   });
+}
+
+function kerberosFilesOf(jaasConfig: string): string[] {
+  try {
+    const { options } = parseJaasConfig(jaasConfig);
+    const usesCache = options.get('useTicketCache')?.toLowerCase() === 'true';
+    const names = [options.get('keyTab'), usesCache && (options.get('ticketCache') || ANY_FILE)];
+    return names.flatMap((name) => (name ? [kerberosFilePath(name)] : []));
+  } catch (error) {
+    if (error instanceof JaasError) return [];
+    throw error;
+  }
 }
 
 function pathOfFileUrl(text: string): string {

@@ -14,6 +14,7 @@ import {
   type ScramMechanism,
   scramCredential,
 } from '../../../../src/protocol/sasl/scram-mechanism.ts';
+import { tokenOf } from '../../../simulator/sasl-exchange.ts';
 
 const sha256 = findScramMechanism('SCRAM-SHA-256')!;
 const secrets = {
@@ -55,7 +56,7 @@ function logIn(
   password: string,
 ): SaslStep {
   const client = new ScramClient(mechanism, name, 'rOprNGfwEbeRWgbNEkqO', false);
-  const first = exchange.respond(client.first());
+  const first = exchange.respond(tokenOf(client.first()));
   if (first.kind !== 'continued') return first;
   const step = client.onToken(first.token);
   if (step.kind !== 'derive') throw new Error(JSON.stringify(step));
@@ -66,7 +67,7 @@ function logIn(
     mechanism.keyBytes,
     mechanism.hash,
   );
-  const last = exchange.respond(client.onSaltedPassword(salted));
+  const last = exchange.respond(tokenOf(client.onOutcome(salted)));
   if (last.kind === 'completed') expect(client.onToken(last.token)).toEqual({ kind: 'completed' });
   return last;
 }
@@ -154,11 +155,11 @@ describe('a SCRAM exchange', () => {
   it('the SCRAM server does not accept user credentials as a delegation token', () => {
     const exchange = exchangeFor('alice', 'secret');
     const client = new ScramClient(sha256, 'alice', 'abc', true);
-    const first = exchange.respond(client.first());
+    const first = exchange.respond(tokenOf(client.first()));
     const step = client.onToken('token' in first ? first.token : Buffer.alloc(0));
     if (step.kind !== 'derive') throw new Error(step.kind);
     const salted = pbkdf2Sync('secret', step.salt, step.iterations, 32, 'sha256');
-    expect(exchange.respond(client.onSaltedPassword(salted)).kind).toBe('refused');
+    expect(exchange.respond(tokenOf(client.onOutcome(salted))).kind).toBe('refused');
   });
 });
 
@@ -176,7 +177,7 @@ describe('a SCRAM client', () => {
   it('the SCRAM client rejects a server that does not know the password', () => {
     const client = new ScramClient(sha256, 'alice', 'abc', false);
     client.onToken(Buffer.from('r=abcdef,s=AAAA,i=4096'));
-    client.onSaltedPassword(Buffer.alloc(32));
+    client.onOutcome(Buffer.alloc(32));
     expect(client.onToken(Buffer.from('v=AAAA')).kind).toBe('failed');
   });
 });

@@ -178,7 +178,7 @@ describe('a listener without SASL', () => {
 
 describe('an invalid SASL listener config', () => {
   it.each([
-    [{ 'sasl.enabled.mechanisms': 'GSSAPI' }, 'Kerberos (GSSAPI) is not supported'],
+    [{ 'sasl.enabled.mechanisms': 'GSSAPI' }, 'GSSAPI (Kerberos) requires listener.name.'],
     [{ 'sasl.enabled.mechanisms': 'PLAIN,CRAM-MD5' }, 'CRAM-MD5 is not supported'],
     [{ 'sasl.enabled.mechanisms': '' }, 'No SASL mechanisms are enabled'],
     [

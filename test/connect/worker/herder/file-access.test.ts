@@ -35,6 +35,10 @@ const jdbc = (url: string) => ({
   topics: 't',
   'connection.url': url,
 });
+const withJaas = (options: string) => ({
+  ...sink(''),
+  'consumer.override.sasl.jaas.config': `com.sun.security.auth.module.Krb5LoginModule required ${options};`,
+});
 const propertiesOf = (config: object) => new Map(Object.entries({ name: 'a', ...config }));
 const variable = (text: string) => ({ ...sink(''), topics: `\${${text}}` });
 
@@ -82,6 +86,9 @@ describe('a confined worker', () => {
       'a key store of MySQL',
       jdbc(`jdbc:mysql://db/d?clientCertificateKeyStoreUrl=file://${secret}`),
     ],
+    ['a keytab', withJaas(`useKeyTab=true keyTab="file:${secret}" principal=a`)],
+    ['a credential cache', withJaas(`useTicketCache=true ticketCache="${secret}"`)],
+    ["the worker's credential cache", withJaas('useTicketCache=true')],
     ['a SQLite URI', jdbc(`jdbc:sqlite:file:${secret}`)],
     ['a key in a JDBC URL', jdbc(`jdbc:postgresql://127.0.0.1:1/db?sslkey=${secret}`)],
     [

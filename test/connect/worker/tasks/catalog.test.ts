@@ -80,6 +80,15 @@ describe('client settings', () => {
     });
   });
 
+  it("the worker's JAAS file is not used for another cluster", () => {
+    const overrides = mapOf({
+      'consumer.override.bootstrap.servers': 'other:9092',
+      'consumer.override.security.protocol': 'sasl_plaintext',
+    });
+    const client = new ClientSettings(worker, overrides).client('consumer', 'id');
+    expect(client.properties?.get('sasl.jaas.config')).toBe('');
+  });
+
   it('rejects invalid, unsupported or forbidden client settings, and accepts tuning settings', () => {
     const config = mapOf({
       'producer.override.acks': '2',

@@ -1,0 +1,73 @@
+/** Does the SASL worker's GSSAPI work. Only a node that uses Kerberos imports this file, and with it the protocol. */
+import type { BrokerLogger } from '../../base/logger.ts';
+import { UserError } from '../../base/user-error.ts';
+import { initiateGssapi, KerberosLogin } from '../../platform/kerberos/kerberos-login.ts';
+import { KerberosService } from '../../platform/kerberos/kerberos-service.ts';
+import { failureOf } from '../../platform/kerberos/protocol/kerberos-error.ts';
+import { ReplayCache } from '../../platform/kerberos/protocol/replay-cache.ts';
+import { ConfigError } from '../../protocol/config/config-value.ts';
+import { GSSAPI } from '../../protocol/sasl/login-modules.ts';
+import type {
+  AcceptGssapi,
+  GssapiResult,
+  InitiateGssapi,
+  KerberosConfig,
+} from '../../protocol/sasl/sasl-work.ts';
+import { KERBEROS_EXAMPLE } from '../core/authentication/sasl-config.ts';
+import type { ListenerConfig } from '../core/config/listener-config.ts';
+
+export class KerberosWorker {
+  private readonly logger: BrokerLogger;
+  /** One cache serves all listeners, because they may have the same principal. */
+  private readonly replays: ReplayCache = new ReplayCache();
+  private readonly services: WeakMap<KerberosConfig, KerberosService> = new WeakMap();
+
+  constructor(logger: BrokerLogger) {
+    this.logger = logger;
+  }
+
+  /** Throws a `ConfigError` if the listener could not authenticate any client. */
+  checkListener(listener: ListenerConfig, kerberos: AcceptGssapi['listener']): void {
+    asConfigError(listener, () => this.serviceOf(kerberos));
+  }
+
+  /** Throws a `ConfigError` if this node could not authenticate to its peers. The KDC need not be up. */
+  checkLogin(listener: ListenerConfig, login: KerberosConfig): void {
+    asConfigError(listener, () => KerberosLogin.of(login));
+  }
+
+  async run(work: AcceptGssapi | InitiateGssapi): Promise<GssapiResult> {
+    if (work.kind === 'initiateGssapi') return initiateGssapi(work);
+    try {
+      return this.serviceOf(work.listener).step(work.context, work.token);
+    } catch (error) {
+      return failureOf(error);
+    }
+  }
+
+  private serviceOf(listener: AcceptGssapi['listener']): KerberosService {
+    const service =
+      this.services.get(listener) ?? new KerberosService(listener, this.replays, this.logger);
+    this.services.set(listener, service);
+    return service;
+  }
+}
+
+function asConfigError(listener: ListenerConfig, check: () => void): void {
+  try {
+    check();
+  } catch (error) {
+    if (!(error instanceof UserError)) throw error;
+    const named = /^sasl\.kerberos\.[a-z.]+/.exec(error.message)?.[0];
+    if (named !== undefined) {
+      throw new ConfigError(
+        listener.setKeyOf(named),
+        null,
+        error.message,
+        'a value as for Apache Kafka',
+      );
+    }
+    const key = listener.keyOf('sasl.jaas.config', GSSAPI);
+    throw new ConfigError(key, null, `${key}: ${error.message}`, KERBEROS_EXAMPLE);
+  }
+}

@@ -1,0 +1,137 @@
+/** SASL GSSAPI on a real listener, with tickets that the test issues. Real clients and a KDC are in the client suite. */
+import { randomBytes } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { Replay } from '../../../../src/broker/recorder/replay.ts';
+import { startBroker } from '../../../../src/index.ts';
+import { Initiator } from '../../../../src/platform/kerberos/protocol/initiator.ts';
+import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
+import { KERBEROS_MODULE } from '../../../../src/protocol/sasl/login-modules.ts';
+import {
+  fileWriter,
+  issueTicket,
+  keytabBytes,
+  keytabEntry,
+  principal,
+  type TicketOptions,
+} from '../../../platform/kerberos/test-realm.ts';
+import { framed, TcpClient } from '../../../support/tcp-client.ts';
+
+const JAAS_KEY = 'listener.name.sasl_plaintext.gssapi.sasl.jaas.config';
+const REFUSED =
+  'Authentication failed during authentication due to invalid credentials with SASL mechanism GSSAPI';
+
+function newInitiator(options: TicketOptions = {}): Initiator {
+  return new Initiator(issueTicket(Date.now(), options), Date.now(), randomBytes);
+}
+
+async function start(config: Record<string, string> = {}, isRecorded = false) {
+  const write = fileWriter();
+  vi.stubEnv('KRB5_CONFIG', write('krb5.conf', ''));
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const keytab = write('keytab', keytabBytes(keytabEntry()));
+  const record = `${keytab}.recording`;
+  const broker = await startBroker({
+    logLevel: 'silent',
+    ...(isRecorded && { record }),
+    config: {
+      listeners: 'SASL_PLAINTEXT://127.0.0.1:0',
+      'security.inter.broker.protocol': 'SASL_PLAINTEXT',
+      'connection.failed.authentication.delay.ms': 0,
+      'delegation.token.secret.key': 'secret',
+      [JAAS_KEY]: `${KERBEROS_MODULE} required useKeyTab=true keyTab=${JSON.stringify(keytab)} principal="kafka/localhost@ODRADEK.TEST";`,
+      ...config,
+    },
+  });
+  onTestFinished(() => broker.stop());
+  const open = async (handshakeVersion = 1): Promise<TcpClient> => {
+    const client = await TcpClient.open(broker.listeners[0]!.port);
+    onTestFinished(() => client.close());
+    await client.request('SaslHandshake', handshakeVersion, { mechanism: 'GSSAPI' });
+    return client;
+  };
+  /** Returns the name of the authenticated principal, or else the broker's error message. */
+  const logIn = async (initiator: Initiator): Promise<string | null> => {
+    const client = await open();
+    for (let step = { token: initiator.firstToken, isLast: false }; ; ) {
+      const response = await client.request('SaslAuthenticate', 2, { authBytes: step.token });
+      if (response.errorCode !== ErrorCode.NONE) return response.errorMessage;
+      if (step.isLast) break;
+      step = initiator.next(response.authBytes);
+    }
+    const request = { ownerPrincipalType: null, ownerPrincipalName: null, renewers: [] };
+    return (await client.request('CreateDelegationToken', 3, request)).principalName;
+  };
+  return { broker, write, open, logIn, record };
+}
+
+it("maps the client's principal to a user, and refuses one of another realm", async () => {
+  const { logIn } = await start({
+    'sasl.kerberos.principal.to.local.rules': 'RULE:[2:$2]/U,DEFAULT',
+  });
+  const names = ['alice', 'batch/nightly', 'alice@OTHER.TEST'];
+  const results = await Promise.all(
+    names.map((name) => logIn(newInitiator({ client: principal(name) }))),
+  );
+  expect(results).toEqual(['alice', 'NIGHTLY', REFUSED]);
+});
+
+it('closes the connection of a replay without a response, so that a client retries', async () => {
+  const { logIn } = await start();
+  const initiator = newInitiator();
+  expect(await logIn(initiator)).toBe('alice');
+  await expect(logIn(initiator)).rejects.toThrow('the connection was closed');
+});
+
+it('sends no frame after the last raw token of SaslHandshake version 0', async () => {
+  const [client, initiator] = [await (await start()).open(0), newInitiator()];
+  const empty = initiator.next((await client.exchange(initiator.firstToken))!).token;
+  client.socket.write(framed(initiator.next((await client.exchange(empty))!).token));
+  expect((await client.request('Metadata', 12, { topics: [] })).brokers).toHaveLength(1);
+});
+
+it('follows the keytab as keys are added and removed, and keeps its keys while the file is corrupt', async () => {
+  const { logIn, write } = await start();
+  const keys = [keytabEntry(), keytabEntry('kafka/localhost', 2)];
+  const results = () => Promise.all(keys.map((service) => logIn(newInitiator({ service }))));
+  expect(await results()).toEqual(['alice', REFUSED]);
+  write('keytab', keytabBytes(...keys));
+  expect(await results()).toEqual(['alice', 'alice']);
+  write('keytab', keytabBytes(keys[1]!));
+  expect(await results()).toEqual([REFUSED, 'alice']);
+  write('keytab', 'x');
+  expect(await results()).toEqual([REFUSED, 'alice']);
+});
+
+it('a recording has no ticket or key, and can be replayed', async () => {
+  const { broker, logIn, record } = await start({}, true);
+  const initiator = newInitiator();
+  expect(await logIn(initiator)).toBe('alice');
+  await broker.stop();
+  const { ticket, sessionKey } = initiator.credential;
+  const recording = readFileSync(record);
+  for (const secret of [ticket.subarray(-24), sessionKey.bytes, keytabEntry().key.bytes]) {
+    expect(recording.includes(secret)).toBe(false);
+  }
+  const replay = new Replay(record);
+  while (replay.step());
+  expect(replay.ending).toEqual({ kind: 'end' });
+});
+
+it.each([
+  [
+    { [JAAS_KEY]: `${KERBEROS_MODULE} required useTicketCache=true;` },
+    'a listener requires useKeyTab=true',
+  ],
+  [
+    { [JAAS_KEY]: `${KERBEROS_MODULE} required useKeyTab=true keyTab="/missing" principal="a@B";` },
+    `${JAAS_KEY}: cannot read /missing`,
+  ],
+  [
+    { [JAAS_KEY]: `${KERBEROS_MODULE} required useKeyTab=true keyTab="/missing" principal="a";` },
+    'has no realm',
+  ],
+  [{ 'sasl.kerberos.principal.to.local.rules': 'RULE:[1]' }, 'Invalid rule: RULE:[1]'],
+])('startup fails on %j', async (config, message) => {
+  await expect(start(config)).rejects.toThrow(message);
+});
