@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Installs the suites' dependencies from package registries, into the cache directory and git-ignored folders here.
 #
-#   prepare.sh STEP...    steps: system java python node confluent-javascript go rust examples flink avro protoc shells
+#   prepare.sh STEP...    steps: system kerberos java python node confluent-javascript go rust examples flink avro protoc shells
 #
 # A step returns quickly if its result is already in place.
 set -euo pipefail
@@ -18,6 +18,11 @@ debian() { retry bash "$here/../support/debian.sh" "$@"; }
 system() {
   command -v kcat >/dev/null || debian kcat
   debian zlib1g-dev libssl-dev libzstd-dev
+}
+
+# MIT's KDC and kinit, and the GSSAPI plug-in of the SASL library that kcat uses.
+kerberos() {
+  debian krb5-kdc krb5-admin-server krb5-user libsasl2-modules-gssapi-mit
 }
 
 # The shells of `odradek completion`. Debian has no PowerShell, so it comes from conda-forge.

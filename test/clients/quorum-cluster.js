@@ -150,7 +150,10 @@ export class Node {
         ? this.cluster.javaProgram('kafka.Kafka', this.file)
         : [process.execPath, [launcher, 'start', '--config', this.file]];
     const log = createWriteStream(this.logFile, { flags: 'a' });
-    const child = spawn(command, args, { cwd: import.meta.dirname });
+    const child = spawn(command, args, {
+      cwd: import.meta.dirname,
+      env: { ...process.env, ...this.cluster.environment },
+    });
     child.stdout.pipe(log, { end: false });
     child.stderr.pipe(log, { end: false });
     running.add(child);
@@ -208,10 +211,11 @@ export class Node {
 
 export class QuorumCluster {
   /** With `isStatic`, every node lists the voters in `controller.quorum.voters`. */
-  constructor(directory, javaProgram, { isStatic = false, onLine } = {}) {
+  constructor(directory, javaProgram, { isStatic = false, onLine, environment = {} } = {}) {
     this.directory = directory;
     this.javaProgram = javaProgram;
     this.isStatic = isStatic;
+    this.environment = environment;
     this.nodes = new Map();
     this.tools = new Tools(javaProgram, onLine);
   }

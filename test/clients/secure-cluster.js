@@ -1,9 +1,11 @@
-// Tests three nodes with TLS and SASL between brokers (SCRAM) and controllers (PLAIN), under a continuous producer with
-// acks=all. One node is killed and restarted. Apache Kafka then replaces a second node, using its files and properties,
+// Tests three nodes with TLS and SASL between brokers and controllers, by passwords or by Kerberos, under a continuous
+// producer with acks=all.
+// One node is killed and restarted. Apache Kafka then replaces a second node, using its files and properties,
 // and the third node is killed. At the end, every acknowledged record must be present once and in order.
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { freePort } from '../support/free-port.js';
+import { Kdc, keytabModule, REALM } from '../support/kdc.js';
 import { until } from '../support/until.js';
 import { Producer } from './cluster-kill.js';
 import { runCase, withCluster } from './quorum.js';
@@ -16,7 +18,17 @@ const keyStores = fileURLToPath(new URL('../fixtures/keystores', import.meta.url
 const module = (name) => `org.apache.kafka.common.security.${name}LoginModule required`;
 const LOGIN = 'username="node" password="node-secret"';
 
-async function secureConfigs({ ports }) {
+const PASSWORD_CONFIGS = {
+  'sasl.enabled.mechanisms': 'PLAIN,SCRAM-SHA-512',
+  'sasl.mechanism.inter.broker.protocol': 'SCRAM-SHA-512',
+  'sasl.mechanism.controller.protocol': 'PLAIN',
+  'listener.name.nodes.plain.sasl.jaas.config': `${module('plain.Plain')};`,
+  'listener.name.nodes.scram-sha-512.sasl.jaas.config': `${module('scram.Scram')} ${LOGIN};`,
+  'listener.name.controller.plain.sasl.jaas.config': `${module('plain.Plain')} ${LOGIN} user_node="node-secret";`,
+  'listener.name.controller.scram-sha-512.sasl.jaas.config': `${module('scram.Scram')};`,
+};
+
+async function secureConfigs({ ports }, saslConfigs) {
   const nodesPort = await freePort();
   return {
     listeners: [
@@ -30,13 +42,7 @@ async function secureConfigs({ ports }) {
     'ssl.keystore.password': 'store-secret',
     'ssl.truststore.location': join(keyStores, 'truststore.p12'),
     'ssl.truststore.password': 'store-secret',
-    'sasl.enabled.mechanisms': 'PLAIN,SCRAM-SHA-512',
-    'sasl.mechanism.inter.broker.protocol': 'SCRAM-SHA-512',
-    'sasl.mechanism.controller.protocol': 'PLAIN',
-    'listener.name.nodes.plain.sasl.jaas.config': `${module('plain.Plain')};`,
-    'listener.name.nodes.scram-sha-512.sasl.jaas.config': `${module('scram.Scram')} ${LOGIN};`,
-    'listener.name.controller.plain.sasl.jaas.config': `${module('plain.Plain')} ${LOGIN} user_node="node-secret";`,
-    'listener.name.controller.scram-sha-512.sasl.jaas.config': `${module('scram.Scram')};`,
+    ...saslConfigs,
     // SASL sessions expire during the test, so the nodes have to re-authenticate.
     'connections.max.reauth.ms': '10000',
     'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
@@ -66,8 +72,33 @@ async function killAndRestart(cluster, producer, node) {
   await producer.ackedMore(ACKED_BETWEEN);
 }
 
-export async function runSecureClusterSuite(context, python, javaProgram) {
-  const cluster = new QuorumCluster(context.directory, javaProgram, { isStatic: true });
+export function runSecureClusterSuite(context, python, javaProgram) {
+  return runCluster(context, python, javaProgram, PASSWORD_CONFIGS);
+}
+
+/** GSSAPI is the default mechanism for everything. The tickets expire during the test. */
+export async function runKerberosClusterSuite(context, python, javaProgram) {
+  const kdc = await Kdc.start(join(context.directory, 'kdc'));
+  try {
+    const [principal, keytab] = [`node/localhost@${REALM}`, join(kdc.directory, 'node.keytab')];
+    await kdc.addPrincipal(principal, keytab, '+requires_preauth', '-maxlife', '30s');
+    const configs = {
+      'sasl.kerberos.service.name': 'node',
+      'sasl.kerberos.min.time.before.relogin': '1000',
+      'listener.name.nodes.gssapi.sasl.jaas.config': keytabModule(keytab, principal),
+      'listener.name.controller.gssapi.sasl.jaas.config': keytabModule(keytab, principal),
+    };
+    await runCluster(context, python, javaProgram, configs, kdc.environment);
+  } finally {
+    await kdc.stop();
+  }
+}
+
+async function runCluster(context, python, javaProgram, saslConfigs, environment = {}) {
+  const cluster = new QuorumCluster(context.directory, javaProgram, {
+    isStatic: true,
+    environment,
+  });
   let producer;
   try {
     await withCluster(cluster, async () => {
@@ -75,7 +106,7 @@ export async function runSecureClusterSuite(context, python, javaProgram) {
       for (const id of NODE_IDS) {
         nodes.push(await cluster.addNode(id, 'odradek', 'broker,controller'));
       }
-      for (const node of nodes) node.more = await secureConfigs(node);
+      for (const node of nodes) node.more = await secureConfigs(node, saslConfigs);
       for (const node of nodes) {
         await node.format('--add-scram', 'SCRAM-SHA-512=[name=node,password=node-secret]');
       }

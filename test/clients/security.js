@@ -50,15 +50,15 @@ const configs = {
 };
 
 /** Runs an `odradek` command against `server`, a listener of either kind of broker, and returns its stdout. */
-function odradek(server, ...words) {
+export function odradek(server, ...words) {
   const args = [launcher, ...words, '--bootstrap-server', server];
   const { status, stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' });
   if (status !== 0) throw new Error(`odradek ${words.join(' ')}: ${stderr || stdout}`);
   return stdout;
 }
 
-class Client {
-  constructor(context, name, program, portByProtocol) {
+export class Client {
+  constructor(context, name, program, portByProtocol, moreEnvironment = {}) {
     this.context = context;
     this.name = name;
     this.portByProtocol = portByProtocol;
@@ -68,6 +68,7 @@ class Client {
       CA_FILE: join(keystores, 'ca.pem'),
       TOPIC: topic,
       DIRECTORY: context.directory,
+      ...moreEnvironment,
     };
     this.program = new Program(name, program, environment, ([kind, ...words]) => {
       if (kind === 'outcome') this.outcomes.push(words.join(' '));
@@ -104,7 +105,11 @@ class Client {
   }
 
   async logIn(protocol, mechanism = '', user = '', password = '', seconds = '') {
-    const server = `127.0.0.1:${this.portByProtocol.get(protocol)}`;
+    // A Kerberos client names the listener's service in place of a password, and needs a host name.
+    const server =
+      mechanism === 'GSSAPI'
+        ? `localhost:${this.portByProtocol.get(password)}`
+        : `127.0.0.1:${this.portByProtocol.get(protocol)}`;
     // Outcomes are matched by index, so that a late one is not attributed to the next login.
     const index = this.loginCount++;
     this.program.command([server, protocol, mechanism, user, password, seconds].join('\t'));

@@ -13,6 +13,8 @@ import { runFaultsSuite } from './faults.js';
 import { runFilesSuite, runGoldenSuite } from './files.js';
 import { runGroupSuite } from './group-matrix.js';
 import { runHandoverSuite } from './handover.js';
+import { runKerberosSuite } from './kerberos.js';
+import { runKerberosClientSuite } from './kerberos-client.js';
 import { runKillSuite } from './kill.js';
 import { runLocalClusterSuite } from './local-cluster.js';
 import { runNearReplicaSuite } from './near-replica.js';
@@ -25,7 +27,7 @@ import { runReadySuite } from './ready.js';
 import { runReplicationToolsSuite } from './replication-tools.js';
 import { runRestSuite } from './rest.js';
 import { runSchemaRegistrySuite } from './schema-registry.js';
-import { runSecureClusterSuite } from './secure-cluster.js';
+import { runKerberosClusterSuite, runSecureClusterSuite } from './secure-cluster.js';
 import { runSecuritySuite } from './security.js';
 import { runShareHandoverSuite } from './share-handover.js';
 import { runStreamsSuite } from './streams.js';
@@ -383,6 +385,24 @@ const all = [
     targets: ['odradek'],
     run: (context) => runSecureClusterSuite(context, python(), smallJavaProgram),
   },
+  {
+    name: 'kerberos-cluster',
+    needs: ['kerberos', 'python', 'java'],
+    targets: ['odradek'],
+    run: (context) => runKerberosClusterSuite(context, python(), smallJavaProgram),
+  },
+  {
+    name: 'kerberos',
+    needs: ['kerberos', 'system', 'java', 'go'],
+    waits: true,
+    run: (context) =>
+      runKerberosSuite(context, {
+        java: javaProgram('Login'),
+        kcat: ['bash', ['kcat/login.sh']],
+        sarama: [go('sarama'), ['newest', 'login']],
+      }),
+  },
+  { name: 'kerberos-client', needs: ['kerberos'], waits: true, run: runKerberosClientSuite },
   {
     name: 'security',
     needs: ['system', 'java', 'python', 'node', 'go'],

@@ -170,7 +170,7 @@ class Server {
 export async function startTarget(
   kind,
   dataDir,
-  { port = 0, configs = {}, listeners = new Map() } = {},
+  { port = 0, configs = {}, listeners = new Map(), environment = {} } = {},
 ) {
   mkdirSync(join(dataDir, '..'), { recursive: true });
   const allConfigs = { ...testConfigs, ...configs };
@@ -183,7 +183,11 @@ export async function startTarget(
       : odradekCommand(dataDir, port, allConfigs, listeners, recording);
   const logFile = `${dataDir}.log`;
   const log = createWriteStream(logFile, { flags: 'a' });
-  const child = spawn(command, args, { stdio: ['ignore', 'pipe', 'pipe'], cwd: root });
+  const child = spawn(command, args, {
+    stdio: ['ignore', 'pipe', 'pipe'],
+    cwd: root,
+    env: { ...process.env, ...environment },
+  });
   const server = new Server(kind, dataDir, logFile, child, recording);
   let output = '';
   for (const stream of [child.stdout, child.stderr]) {

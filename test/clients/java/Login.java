@@ -29,7 +29,12 @@ public final class Login {
             configs.put(kind + ".serializer", "org.apache.kafka.common.serialization.ByteArraySerializer");
             configs.put(kind + ".deserializer", "org.apache.kafka.common.serialization.ByteArrayDeserializer");
         }
-        if (!line[2].isEmpty()) {
+        if (line[2].equals("GSSAPI")) {
+            configs.put("sasl.kerberos.service.name", line[4]);
+            configs.put("sasl.jaas.config", String.format(
+                "com.sun.security.auth.module.Krb5LoginModule required useKeyTab=true keyTab=\"%s\" principal=\"%s\";",
+                System.getenv("KEYTAB"), line[3]));
+        } else if (!line[2].isEmpty()) {
             boolean isToken = line[2].equals("TOKEN");
             String user = String.format("username=\"%s\" password=\"%s\"", line[3], line[4]);
             String module = switch (line[2]) {

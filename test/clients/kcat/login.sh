@@ -7,7 +7,13 @@ output=$DIRECTORY/kcat-login.txt
 
 log_in() {
   local flags=(-b "$1" -t "$TOPIC" -p 0 -X security.protocol="$2" -X ssl.ca.location="$CA_FILE")
-  [ -z "$3" ] || flags+=(-X sasl.mechanism="$3" -X sasl.username="$4" -X sasl.password="$5")
+  if [ "$3" = GSSAPI ]; then
+    export KRB5CCNAME=FILE:$DIRECTORY/kcat.ccache
+    kinit -k -t "$KEYTAB" "$4" 2>&1 || return
+    flags+=(-X sasl.mechanism=GSSAPI -X sasl.kerberos.service.name="$5" -X sasl.kerberos.min.time.before.relogin=0)
+  elif [ -n "$3" ]; then
+    flags+=(-X sasl.mechanism="$3" -X sasl.username="$4" -X sasl.password="$5")
+  fi
   # Clear the previous login's output before this one is inspected.
   : >"$output"
   kcat "${flags[@]}" -P -X acks=all -X message.timeout.ms=60000 < <(printf '%s' "$value") >"$output" 2>&1 &

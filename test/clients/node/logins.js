@@ -1,6 +1,7 @@
 // Reads one login per line from stdin, with tab-separated fields: server, security protocol, mechanism, user, password
 // and seconds. The last four may be empty. With the mechanism OAUTHBEARER, the password is the token. The mechanism
-// TOKEN means SCRAM-SHA-512 with a delegation token.
+// TOKEN means SCRAM-SHA-512 with a delegation token. With GSSAPI, the password is the service name, and KEYTAB has the
+// keys.
 //
 // Each login produces records to TOPIC for the given seconds, at least one, and reads the last one back. It then prints
 // `outcome in`, `outcome authentication …`, `outcome authorization …` or `outcome error …`. CA_FILE names the trusted

@@ -3,6 +3,8 @@ package main
 import (
 	"errors"
 	"fmt"
+	"os"
+	"strings"
 
 	"github.com/IBM/sarama"
 	"github.com/xdg-go/scram"
@@ -44,6 +46,16 @@ func loginConfig(l logins.Login) *sarama.Config {
 		sasl := &c.Net.SASL
 		sasl.Enable, sasl.User, sasl.Password = true, l.User, l.Password
 		sasl.Mechanism = sarama.SASLMechanism(l.Mechanism)
+		user, realm, _ := strings.Cut(l.User, "@")
+		sasl.GSSAPI = sarama.GSSAPIConfig{
+			AuthType:           sarama.KRB5_KEYTAB_AUTH,
+			KeyTabPath:         os.Getenv("KEYTAB"),
+			KerberosConfigPath: os.Getenv("KRB5_CONFIG"),
+			ServiceName:        l.Password,
+			Username:           user,
+			Realm:              realm,
+			DisablePAFXFAST:    true,
+		}
 		hash := scram.SHA512
 		if l.Mechanism == "SCRAM-SHA-256" {
 			hash = scram.SHA256
