@@ -11,7 +11,12 @@ import {
   validateSetting,
   withPrefix,
 } from '../data/config.ts';
-import { FOREIGN_SETTING, findRefusedSettings, settingStatus } from '../data/setting-support.ts';
+import {
+  currentName,
+  FOREIGN_SETTING,
+  findRefusedSettings,
+  settingStatus,
+} from '../data/setting-support.ts';
 import { checkRegex } from '../data/transforms/define-transform.ts';
 import type { Settings } from './framework-config.ts';
 
@@ -29,6 +34,8 @@ export type SettingError = { readonly name: string; readonly message: string };
 export class ConfigReport {
   /** The config, with its variables resolved. */
   readonly raw: RawConfig;
+  /** The given former names of settings, each with its current name. */
+  readonly renamed: Map<string, string> = new Map();
   private readonly settingByName: Map<string, ReportedSetting> = new Map();
   /** The given names that a plug-in declares without a type. */
   private readonly otherNames: Set<string> = new Set();
@@ -82,6 +89,9 @@ export class ConfigReport {
         const found = settingStatus(definition, name);
         if (found.status !== 'unknown' && found !== FOREIGN_SETTING)
           this.otherNames.add(prefix + name);
+        const current = currentName(definition.others ?? {}, name);
+        if (current !== name && found.status !== 'unknown')
+          this.renamed.set(prefix + name, prefix + current);
       }
     }
     const refused = findRefusedSettings(definition, raw);

@@ -9,7 +9,7 @@ const STAGE_TYPE = /^(transforms|predicates)\.(.+)\.type$/;
 const CONVERTER_SETTING = /^((?:key|value|header)\.converter)\./;
 const TYPO_CHANGES_MAX = 2;
 
-/** Returns a warning for each unknown name, and for each converter, transform or predicate that is not in use. */
+/** Returns a warning for each unknown or former name, and for each converter, transform or predicate that is not in use. */
 export function findIgnoredSettings(report: ConfigReport): string[] {
   const isGiven = (name: string): boolean => Object.hasOwn(report.raw, name);
   const unset = [...report.settings.keys()].filter((name) => !isGiven(name));
@@ -21,7 +21,7 @@ export function findIgnoredSettings(report: ConfigReport): string[] {
   const unlisted = unknown
     .filter((name) => STAGE_TYPE.test(name) && !isListed(name))
     .map((name) => name.slice(0, -'type'.length));
-  return unknown.flatMap((name) => {
+  const warnings = unknown.flatMap((name) => {
     const [, list, alias] = STAGE_TYPE.exec(name) ?? [];
     if (list !== undefined && !isListed(name))
       return [`${name} has no effect, because ${list} does not list ${alias}`];
@@ -33,4 +33,12 @@ export function findIgnoredSettings(report: ConfigReport): string[] {
     if (nearest === null) return [`${name} is not a known setting, and has no effect`];
     return [`${name} is not a known setting: did you mean ${nearest}?`];
   });
+  for (const [former, name] of report.renamed) {
+    warnings.push(
+      isGiven(name)
+        ? `${former} has no effect, because ${name} replaces it`
+        : `${former} is deprecated: use ${name}`,
+    );
+  }
+  return warnings;
 }

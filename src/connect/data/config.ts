@@ -28,7 +28,12 @@ import {
 import { javaNumberText } from '../../base/text/java-number.ts';
 import { javaTrim } from '../../base/text/java-trim.ts';
 import { ConnectConfigError } from './errors.ts';
-import { findRefusedSettings, type OtherSettings, refusalText } from './setting-support.ts';
+import {
+  findRefusedSettings,
+  type OtherSettings,
+  refusalText,
+  withCurrentNames,
+} from './setting-support.ts';
 
 export { invalidValue, rangeReason };
 
@@ -212,8 +217,9 @@ export function defineConfig<Settings extends Readonly<Record<string, Setting>>>
       const [refused] = findRefusedSettings({ settings, others }, raw);
       if (refused !== undefined) throw new ConnectConfigError(refused.message, refused.key);
       const config: Record<string, unknown> = { originals: raw };
+      const current = withCurrentNames({ settings, others }, raw);
       for (const [name, definition] of Object.entries(settings)) {
-        const { value, errors } = validateSetting(name, definition, raw);
+        const { value, errors } = validateSetting(name, definition, current);
         if (errors[0] !== undefined) throw new ConnectConfigError(errors[0], name);
         config[name] = value;
       }

@@ -10,6 +10,8 @@
 export type OtherSettings = {
   /** The plug-in reads these from `originals`. */
   readonly implemented?: readonly string[];
+  /** Former names, each with its current name. A `*` at the end of both stands for the same text. */
+  readonly renamed?: Readonly<Record<string, string>>;
   /** Accepted without effect. The value says why the setting cannot affect data, security or failures. */
   readonly tuning?: Readonly<Record<string, string>>;
   /** Names that people's files often have, but that the Java class ignores too. They count as tuning, with a warning. */
@@ -37,8 +39,9 @@ export const FOREIGN_SETTING: SettingStatus = {
 
 export function settingStatus(
   { settings, others = {} }: Declarations,
-  name: string,
+  givenName: string,
 ): SettingStatus {
+  const name = currentName(others, givenName);
   if (Object.hasOwn(settings, name)) {
     const { support, reason = '' } = settings[name]!;
     return support === undefined ? { status: 'implemented' } : { status: support, reason };
@@ -56,6 +59,25 @@ export function settingStatus(
   for (const pattern of others.implemented ?? []) consider(pattern, { status: 'implemented' });
   for (const pattern of others.foreign ?? []) consider(pattern, FOREIGN_SETTING);
   return found;
+}
+
+/** Returns the name that has replaced a former one, or else the name itself. */
+export function currentName({ renamed = {} }: OtherSettings, name: string): string {
+  if (Object.hasOwn(renamed, name)) return renamed[name]!;
+  const pattern = Object.keys(renamed).find((it) => it.endsWith('*') && matches(it, name));
+  return pattern === undefined
+    ? name
+    : renamed[pattern]!.slice(0, -1) + name.slice(pattern.length - 1);
+}
+
+/** Adds the values of former names under their current names. A value that has the current name takes precedence. */
+export function withCurrentNames<T>(
+  { others = {} }: Declarations,
+  raw: Readonly<Record<string, T>>,
+): Readonly<Record<string, T>> {
+  if (others.renamed === undefined) return raw;
+  const renamed = Object.entries(raw).map(([name, value]) => [currentName(others, name), value]);
+  return { ...Object.fromEntries(renamed), ...raw };
 }
 
 /** Returns an error for each of the `others.unsupported` that has a value. The value may be a secret, and is omitted. */

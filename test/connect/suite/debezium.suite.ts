@@ -48,7 +48,8 @@ it("produces the bytes of a Java worker's topics and offsets for the same reques
 
   for (const { sql, request, response, wait, topic } of steps) {
     if (sql !== undefined) await server.sql(sql);
-    if (request?.method === 'POST') {
+    // Debezium 3 refuses a config of Debezium 1, which Odradek runs.
+    if (request?.method === 'POST' && 'topic.prefix' in request.json.config) {
       const login = { 'database.port': String(server.port), 'database.password': server.password };
       const body = { ...request.json, config: { ...request.json.config, ...login } };
       expect((await worker.send('POST', request.path, body)).status).toBe(response.status);

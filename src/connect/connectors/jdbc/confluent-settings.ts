@@ -82,7 +82,7 @@ export const CONFLUENT_SETTINGS: {
 };
 
 /** The settings of both classes that have no type. `connection.*` has the status of its URL parameter. */
-export const CONFLUENT_OTHERS: Required<Omit<OtherSettings, 'foreign'>> = {
+export const CONFLUENT_OTHERS: Required<Omit<OtherSettings, 'foreign' | 'renamed'>> = {
   implemented: ['connection.*'],
   tuning: {
     '_*': 'The name marks a comment.',

@@ -13,6 +13,7 @@ import { frameworkConfig } from '../../core/framework-config.ts';
 import { findIgnoredSettings } from '../../core/ignored-settings.ts';
 import { invalidValue } from '../../data/config.ts';
 import type { ConnectorPlugin, SourcePlugin } from '../../data/plugin.ts';
+import { withCurrentNames } from '../../data/setting-support.ts';
 import { type PluginCatalog, UnknownPluginError } from '../plugins/catalog.ts';
 import { checkClientOverrides } from '../settings/client-settings.ts';
 import type { FileAccess } from '../settings/file-access.ts';
@@ -59,7 +60,10 @@ export async function validateConnector(
   else checkTopicCreation(report);
   await validateStages(report, context.plugins);
   const isSupported = report.addOthers(plugin.config);
-  const isParsed = report.add(plugin.config.settings) && isSupported && problems.length === 0;
+  const isParsed =
+    report.add(plugin.config.settings, '', withCurrentNames(plugin.config, resolved)) &&
+    isSupported &&
+    problems.length === 0;
   await validateConverters(report, context);
   for (const { key, message } of checkClientOverrides(
     new Map(Object.entries(resolved)),
@@ -71,9 +75,12 @@ export async function validateConnector(
   if (isParsed) await validateWithPlugin(report, plugin);
   if (plugin.kind === 'source') checkExactlyOnce(report, plugin, context.settings, isParsed);
   const errors = report.errors.map(({ name, message }) => {
+    const given = config.has(name)
+      ? name
+      : ([...report.renamed].find(([, it]) => it === name)?.[0] ?? name);
     return {
       name,
-      message: redactResolvedValues({ name, message }, config.get(name), resolved[name]),
+      message: redactResolvedValues({ name, message }, config.get(given), resolved[given]),
     };
   });
   return { plugin, report, errors, errorCount: errors.length };

@@ -151,7 +151,7 @@ describe('validation', () => {
     ],
     [postgresSource, { ...debezium, 'signal.data.collection': 'a.b' }, 'does not implement'],
     [postgresSource, { ...debezium, 'table.include.list': 'a(' }, 'table.include.list'],
-    [postgresSource, { ...debezium, 'table.whitelist': 'a' }, 'renamed to table.include.list'],
+    [postgresSource, { ...debezium, 'table.whitelist': 'a(' }, 'table.include.list'],
     [postgresSource, { ...debezium, 'skipped.operations': 'c,x' }, 'Expected c, u, d, t or none'],
     [postgresSource, { ...debezium, 'column.mask.hash.ROT13.with.salt.s': 'a' }, 'hash algorithm'],
   ])('reports the validation error of config %#', async (plugin, raw, reason) => {

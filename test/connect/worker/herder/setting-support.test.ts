@@ -18,6 +18,7 @@ const plugin = defineSink({
     },
     {
       implemented: ['mask.*.chars', 'pool.auth.user'],
+      renamed: { 'pools.*': 'pool.*', workers: 'threads' },
       tuning: { 'pool.*': 'A task has one connection.' },
       unsupported: { 'pool.auth.*': 'Use a password.' },
     },
@@ -79,4 +80,15 @@ it('only the settings that nothing declares cause a warning', async () => {
       'transforms.t.type has no effect, because transforms does not list t',
     ],
   ]);
+});
+
+it('a former name has the status and effect of the current one, with one warning', async () => {
+  const config = { 'pools.url': 'former', workers: '2', threads: '3' };
+  expect(plugin.config.parse(config)).toMatchObject({ 'pool.url': 'former', threads: 3 });
+  expect(findIgnoredSettings((await validate(config)).report)).toEqual([
+    'pools.url is deprecated: use pool.url',
+    'workers has no effect, because threads replaces it',
+  ]);
+  const { errors } = await validate({ workers: 'many', 'pools.auth.keytab': 'a' });
+  expect(errors.map(({ name }) => name).sort()).toEqual(['pools.auth.keytab', 'threads']);
 });

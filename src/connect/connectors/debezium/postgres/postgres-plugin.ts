@@ -3,15 +3,10 @@ import type { Problem } from '../../../data/config.ts';
 import { ConnectError } from '../../../data/errors.ts';
 import type { SourcePlugin } from '../../../data/plugin.ts';
 import { PostgresConnection } from '../../sql/postgres-connection.ts';
+import { checkCommonConfig } from '../common/settings.ts';
 import { DEBEZIUM_VERSION } from '../version.ts';
-import { checkColumnMasks } from './events/column-masks.ts';
 import { checkOffset } from './offsets.ts';
-import {
-  addressOf,
-  checkPostgresConfig,
-  type PostgresConfig,
-  postgresConfig,
-} from './postgres-config.ts';
+import { addressOf, type PostgresConfig, postgresConfig } from './postgres-config.ts';
 import { PostgresTask } from './postgres-task.ts';
 
 const VALIDATION_TIMEOUT_MS = 30_000;
@@ -27,7 +22,7 @@ const plugin: SourcePlugin<PostgresConfig> = {
   config: postgresConfig,
   exactlyOnce: () => true,
   async validate(config) {
-    const problems = [...checkPostgresConfig(config), ...checkColumnMasks(config.originals)];
+    const problems = checkCommonConfig(config, ['schema', 'message.prefix']);
     return problems.length > 0 ? problems : checkServer(config);
   },
   async alterOffsets(_config, positions) {

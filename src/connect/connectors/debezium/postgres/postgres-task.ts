@@ -1,84 +1,26 @@
-/** The task of Debezium's PostgreSQL source. After a retriable failure it reconnects, and resumes after its last record. */
-import { randomUUID } from 'node:crypto';
-import { type Backoff, backoffMs } from '../../../../base/backoff.ts';
-import { nowMs, wallMs } from '../../../../platform/real-time.ts';
-import { sleep } from '../../../../platform/timers.ts';
+/** The task of Debezium's PostgreSQL source, which also advances, waits for and drops its replication slot. */
+import { nowMs } from '../../../../platform/real-time.ts';
 import { ConnectError, RetriableError } from '../../../data/errors.ts';
-import type { SourceContext, SourceTask } from '../../../data/plugin.ts';
-import type { Flat, Position, SourceRecord } from '../../../data/record.ts';
-import { RetryLimit } from '../../sql/failures.ts';
+import type { SourceContext } from '../../../data/plugin.ts';
+import type { Flat, Position } from '../../../data/record.ts';
 import { PostgresConnection } from '../../sql/postgres-connection.ts';
-import { ChangeEvents } from './events/change-events.ts';
+import { CaptureTask, environmentOf, type SessionOptions } from '../common/capture-task.ts';
+import { PostgresEvents } from './events/change-events.ts';
 import { checkOffset, commitLsnOf } from './offsets.ts';
 import { addressOf, type PostgresConfig } from './postgres-config.ts';
 import { Session } from './replication/session.ts';
 import { dropSlot, SlotInUseError } from './replication/slot.ts';
 
-const BACKOFF: Backoff = { initialMs: 100, maxMs: 5000 };
 const DROP_SLOT_TIMEOUT_MS = 10_000;
 
-export class PostgresTask implements SourceTask {
+export class PostgresTask extends CaptureTask<PostgresEvents, Session> {
   private readonly config: PostgresConfig;
-  private readonly context: SourceContext;
-  private readonly events: ChangeEvents;
-  private readonly retries: RetryLimit;
   /** When the slot was first found in use, or null if the last attempt did not find that. */
   private slotInUseSinceMs: number | null = null;
-  private session: Session | null = null;
-  private offset: Flat | null = null;
-  private isFirst = true;
 
   constructor(config: PostgresConfig, context: SourceContext) {
+    super(new PostgresEvents(config, environmentOf(context)), context);
     this.config = config;
-    this.context = context;
-    const retries = config['errors.max.retries'];
-    this.retries = new RetryLimit(
-      {
-        setting: 'errors.max.retries',
-        retries: retries < 0 ? Infinity : retries,
-        delayMs: config['retriable.restart.connector.wait.ms'],
-      },
-      context.signal,
-    );
-    const warn = (message: string): void => context.log.warn(message);
-    this.events = new ChangeEvents(config, {
-      taskId: context.taskId,
-      runId: randomUUID(),
-      wallMs,
-      warn,
-    });
-  }
-
-  /** Resolves when changes are being captured. It waits for a database that is down. */
-  async start(): Promise<void> {
-    this.offset = await this.context.offset(this.events.partition);
-    if (this.offset !== null) checkOffset(this.offset);
-    for (let failures = 1; this.session === null; failures++) {
-      try {
-        this.session = await this.openSession().catch((error) => this.judge(error));
-      } catch (error) {
-        if (this.context.signal.aborted) return;
-        if (!(error instanceof RetriableError)) throw error;
-        const delayMs = backoffMs(BACKOFF, failures);
-        this.context.log.warn(`${error.message}; retrying in ${delayMs} ms`);
-        await sleep(delayMs, this.context.signal);
-      }
-    }
-  }
-
-  async poll(): Promise<readonly SourceRecord[]> {
-    try {
-      this.session ??= await this.openSession();
-      const records = await this.session.next();
-      this.offset = records.at(-1)?.position.offset ?? this.offset;
-      this.isFirst &&= records.length === 0;
-      this.retries.reset();
-      return records;
-    } catch (error) {
-      this.closeSession();
-      if (this.context.signal.aborted) return [];
-      return this.judge(error);
-    }
   }
 
   async committed(positions: readonly Position[]): Promise<void> {
@@ -89,8 +31,8 @@ export class PostgresTask implements SourceTask {
     if (lsn !== null) this.session?.confirm(lsn);
   }
 
-  async close(): Promise<void> {
-    this.closeSession();
+  override async close(): Promise<void> {
+    await super.close();
     if (this.slotInUseSinceMs !== null) return;
     if (!this.config['slot.drop.on.stop'] || this.config['snapshot.mode'] === 'initial_only')
       return;
@@ -102,35 +44,29 @@ export class PostgresTask implements SourceTask {
     await dropSlot(connection, this.config['slot.name']).finally(connection.close);
   }
 
-  private async openSession(): Promise<Session> {
-    const { config, context, events, offset, isFirst } = this;
-    const session = new Session({ config, context, events, offset, isFirst });
-    try {
-      await session.open();
-      this.slotInUseSinceMs = null;
-      return session;
-    } catch (error) {
-      session.close();
-      throw error;
-    }
+  protected checkOffset(offset: Flat): void {
+    checkOffset(offset);
   }
 
-  /** Throws the error, or one that fails the task if the settings allow no further attempt. */
-  private async judge(error: unknown): Promise<never> {
-    if (!(error instanceof RetriableError)) throw error;
+  protected newSession(options: SessionOptions<PostgresEvents>): Session {
+    return new Session(options);
+  }
+
+  protected override async openSession(): Promise<Session> {
+    const session = await super.openSession();
+    this.slotInUseSinceMs = null;
+    return session;
+  }
+
+  protected override async judge(error: unknown): Promise<never> {
     if (!(error instanceof SlotInUseError)) {
-      this.slotInUseSinceMs = null;
-      return this.retries.retry(error);
+      if (error instanceof RetriableError) this.slotInUseSinceMs = null;
+      return super.judge(error);
     }
     // A stopped task releases its slot within milliseconds, so the attempts come sooner than in Debezium, for as long.
     const { 'slot.max.retries': retries, 'slot.retry.delay.ms': delayMs } = this.config;
     this.slotInUseSinceMs ??= nowMs();
     if (nowMs() - this.slotInUseSinceMs < retries * delayMs) throw error;
     throw new ConnectError(`${error.message} (slot.max.retries allows no further attempt)`);
-  }
-
-  private closeSession(): void {
-    this.session?.close();
-    this.session = null;
   }
 }

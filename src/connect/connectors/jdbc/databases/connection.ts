@@ -3,12 +3,13 @@ import type { Problem } from '../../../data/config.ts';
 import { ConnectConfigError, RetriableError } from '../../../data/errors.ts';
 import type { TaskContext } from '../../../data/plugin.ts';
 import { RetryLimit, type RetrySettings } from '../../sql/failures.ts';
+import { loadMysqlDriver } from '../../sql/mysql-connection.ts';
 import { loadPostgresDriver } from '../../sql/postgres-connection.ts';
 import { DIALECTS, type Dialect } from '../dialect.ts';
 import { type DatabaseAddress, type JdbcCredentials, parseJdbcUrl } from '../url/jdbc-url.ts';
 import { invalidUrl } from '../url/parameters.ts';
 import type { Database } from './database.ts';
-import { loadMysqlDriver, openMysql } from './mysql.ts';
+import { openMysql } from './mysql.ts';
 import { openPostgres } from './postgres.ts';
 import { loadSqliteDriver, openSqlite } from './sqlite.ts';
 

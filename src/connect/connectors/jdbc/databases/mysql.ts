@@ -1,22 +1,9 @@
-import { once } from 'node:events';
 import type mysql from 'mysql2';
-import { loadOptionalPackage } from '../../../../platform/optional-package.ts';
-import { ConnectError, DataError, RetriableError } from '../../../data/errors.ts';
-import { awaitResponse, ConflictError } from '../../sql/failures.ts';
-import { RowQueue } from '../../sql/row-queue.ts';
+import { DataError } from '../../../data/errors.ts';
+import { MysqlConnection } from '../../sql/mysql-connection.ts';
 import type { Cell, Statement, TableName } from '../dialect.ts';
 import type { MysqlAddress } from '../url/jdbc-url.ts';
 import type { ColumnType, Cursor, Database, ListedTable, ResultColumn, Row } from './database.ts';
-import { tlsOptions, verifyIdentity } from './mysql-tls.ts';
-
-/** Error numbers: too many connections, shutdown, lock timeout, deadlock, read-only after a failover, killed, idle. */
-const RETRIABLE = new Set([1040, 1053, 1205, 1213, 1290, 1317, 1836, 1927, 4031]);
-/** Error numbers that the data causes, although their SQLSTATE does not say so. */
-const CAUSED_BY_DATA = new Set([1054, 1118, 1146, 1265, 1364, 1366, 1369, 1526, 3105, 3819]);
-/** Error numbers: duplicate key, foreign key violations, and a trigger's SIGNAL. */
-const CONFLICTS = new Set([1062, 1216, 1217, 1451, 1452, 1644]);
-const CONNECTION_LOST =
-  /^(PROTOCOL_CONNECTION_LOST|E(CONN|PIPE|TIMEDOUT|HOST|NET|NOTFOUND|AI_|ADDR))/;
 
 /** The protocol's type codes. An integer has a signed and an unsigned type. */
 const TYPES: Readonly<Record<number, readonly [ColumnType, ColumnType?]>> = {
@@ -54,78 +41,27 @@ const LIST_COLUMNS =
  * reader, which stops while Kafka is slow.
  */
 const PREPARE_SESSION = `SET sql_mode = CONCAT_WS(',', NULLIF(@@sql_mode, ''), 'STRICT_ALL_TABLES'), net_write_timeout = 3600`;
-const CONNECT_TIMEOUT_MS = 30_000;
 /** An upper bound for the type and the length that precede a parameter's bytes. */
 const PARAMETER_HEADER_BYTES = 12;
 
-export function loadMysqlDriver(): typeof mysql {
-  return loadOptionalPackage<typeof mysql>('mysql2', 'a connector for MySQL');
-}
-
-export async function openMysql(address: MysqlAddress, signal: AbortSignal): Promise<Database> {
-  const driver = loadMysqlDriver();
-  const attempt = (ssl: mysql.SslOptions | null): Promise<Database> => {
-    signal.throwIfAborted();
-    const connection = driver.createConnection(connectionOptions(address, ssl));
-    return new MysqlDatabase(connection, address, signal).connect();
-  };
-  try {
-    const ssl = address.sslMode === 'disabled' ? null : await tlsOptions(address);
-    return await attempt(ssl).catch((error) => {
-      if (address.sslMode === 'preferred' && error.code === 'HANDSHAKE_NO_SSL_SUPPORT')
-        return attempt(null);
-      throw error;
-    });
-  } catch (error) {
-    throw mysqlError(error, `cannot connect to MySQL at ${address.host}:${address.port}`);
-  }
-}
-
-function connectionOptions(
-  address: MysqlAddress,
-  ssl: mysql.SslOptions | null,
-): mysql.ConnectionOptions {
-  const { host, port, database, user, password, allowPublicKeyRetrieval } = address;
-  return {
-    ...{ host, port, database, user, password, allowPublicKeyRetrieval },
-    ...{ rowsAsArray: true, dateStrings: true, jsonStrings: true, supportBigNumbers: true },
-    ...(ssl === null ? {} : { ssl }),
-    // The driver's own timeout ends with the server's first byte, so `connect` has one for the whole handshake.
-    connectTimeout: 0,
-    keepAliveInitialDelay: 30_000,
-    // Each number of rows in a batch is a statement of its own, and the server limits their total.
-    maxPreparedStatements: 64,
-    charset: 'utf8mb4',
-    flags: ['-LOCAL_FILES'],
-  };
+export function openMysql(address: MysqlAddress, signal: AbortSignal): Promise<Database> {
+  return MysqlConnection.open(address, signal, async (connection) => {
+    if (address.sessionVariables) await connection.run(`SET ${address.sessionVariables}`);
+    await connection.run(PREPARE_SESSION);
+    const [row] = await connection.run<Row[]>('SELECT @@max_allowed_packet');
+    return new MysqlDatabase(connection, address, Number(row![0]));
+  });
 }
 
 class MysqlDatabase implements Database {
-  private readonly connection: mysql.Connection;
+  private readonly connection: MysqlConnection;
   private readonly address: MysqlAddress;
-  private readonly signal: AbortSignal;
-  /** Fails the running operation. The driver does not when the connection is lost under a stream, or is destroyed. */
-  private interrupt: ((error: Error) => void) | null = null;
-  private failure: Error | null = null;
-  private packetBytesMax = Infinity;
+  private readonly packetBytesMax: number;
 
-  constructor(connection: mysql.Connection, address: MysqlAddress, signal: AbortSignal) {
+  constructor(connection: MysqlConnection, address: MysqlAddress, packetBytesMax: number) {
     this.connection = connection;
     this.address = address;
-    this.signal = signal;
-    connection.on('error', (error) => this.fail(error));
-    signal.addEventListener('abort', this.close);
-  }
-
-  async connect(): Promise<Database> {
-    const timeoutMs = this.address.connectTimeoutMs || CONNECT_TIMEOUT_MS;
-    try {
-      await awaitResponse(this.prepareSession(), timeoutMs, this.close);
-      return this;
-    } catch (error) {
-      this.close();
-      throw (error as Error).cause ?? error;
-    }
+    this.packetBytesMax = packetBytesMax;
   }
 
   async execute(statement: Statement): Promise<number> {
@@ -139,21 +75,16 @@ class MysqlDatabase implements Database {
   }
 
   async query({ sql, values }: Statement): Promise<Cursor> {
-    if (this.failure !== null) throw mysqlError(this.failure);
-    const queue = new RowQueue<Cell[]>(this.connection);
-    const query = this.connection.execute(sql, values as mysql.ExecuteValues);
-    query.on('error', (error) => this.fail(error));
-    query.on('result', (row) => Array.isArray(row) && queue.push(row as unknown as Cell[]));
-    query.on('end', () => queue.end());
-    const [fields] = (await this.watch(once(query, 'fields'))) as [mysql.FieldPacket[] | undefined];
-    if (fields === undefined) throw new ConnectError('MySQL: the statement is not a query');
+    const { fields, take } = await this.connection.stream<Cell[]>((driver) =>
+      driver.execute(sql, values as mysql.ExecuteValues),
+    );
     const columns = fields.map((field) => describe(field, this.address));
     const repairs = fields.flatMap((field, index) => {
       const repair = cellConverterOf(field, columns[index]!, this.address);
       return repair === null ? [] : [{ index, repair }];
     });
     const read = async (): Promise<Row[]> => {
-      const rows = await this.watch(queue.take());
+      const rows = await take();
       for (const { index, repair } of repairs)
         for (const row of rows) if (row[index] !== null) row[index] = repair(row[index]!);
       return rows;
@@ -182,46 +113,10 @@ class MysqlDatabase implements Database {
     return async () => {};
   }
 
-  readonly close = (): void => {
-    this.signal.removeEventListener('abort', this.close);
-    this.fail(new Error('the connection is closed'));
-    this.connection.destroy();
-    // The driver only half-closes its socket, which stays open while it is paused or the server is silent.
-    (this.connection as unknown as { stream: { destroy(): void } }).stream.destroy();
-  };
+  readonly close = (): void => this.connection.close();
 
-  private async prepareSession(): Promise<void> {
-    const { sslMode, host, sessionVariables } = this.address;
-    const assertVerified =
-      sslMode === 'verify_identity' ? verifyIdentity(this.connection, host) : null;
-    await this.watch(once(this.connection, 'connect'));
-    assertVerified?.();
-    if (sessionVariables) await this.run({ sql: `SET ${sessionVariables}`, values: [] });
-    await this.run({ sql: PREPARE_SESSION, values: [] });
-    const [row] = await this.run<Row[]>({ sql: 'SELECT @@max_allowed_packet', values: [] });
-    this.packetBytesMax = Number(row![0]);
-  }
-
-  private async run<Result>({ sql, values }: Statement): Promise<Result> {
-    const api = this.connection.promise();
-    // Statements such as BEGIN cannot be prepared.
-    const result =
-      values.length === 0 ? api.query(sql) : api.execute(sql, values as mysql.ExecuteValues);
-    return (await this.watch(result))[0] as Result;
-  }
-
-  private watch<T>(operation: Promise<T>): Promise<T> {
-    const response = new Promise<T>((resolve, reject) => {
-      this.interrupt = (error) => reject(mysqlError(this.failure ?? error));
-      operation.then(resolve, this.interrupt);
-      if (this.failure !== null) this.interrupt(this.failure);
-    });
-    return awaitResponse(response, this.address.responseTimeoutMs, this.close);
-  }
-
-  private fail(error: Error): void {
-    this.failure ??= error;
-    this.interrupt?.(error);
+  private run<Result>({ sql, values }: Statement): Promise<Result> {
+    return this.connection.run(sql, values);
   }
 }
 
@@ -262,18 +157,4 @@ function cellConverterOf(
   if (columnType === Type.year) return (cell) => `${String(cell).padStart(4, '0')}-01-01`;
   if (!address.isZeroDateNull || (type !== 'date' && type !== 'timestamp')) return null;
   return (cell) => (String(cell).startsWith('0000-00-00') ? null : cell);
-}
-
-function mysqlError(cause: unknown, subject: string = 'MySQL'): ConnectError {
-  if (cause instanceof RetriableError) return cause;
-  const { code = '', errno = 0, sqlState = '', message } = cause as mysql.QueryError;
-  const text = `${subject}: ${message || code}`;
-  if (RETRIABLE.has(errno) || CONNECTION_LOST.test(code) || /closed state/.test(message)) {
-    return new RetriableError(text, { cause });
-  }
-  if (CONFLICTS.has(errno) || sqlState.startsWith('45')) return new ConflictError(text, { cause });
-  return new (CAUSED_BY_DATA.has(errno) || /^2[123]/.test(sqlState) ? DataError : ConnectError)(
-    text,
-    { cause },
-  );
 }

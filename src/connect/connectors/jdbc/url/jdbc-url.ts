@@ -6,6 +6,8 @@ import {
   POSTGRES_PARAMETERS,
   SQLITE_PARAMETERS,
 } from '../../sql/driver-parameters.ts';
+import type { MysqlServer } from '../../sql/mysql-connection.ts';
+import type { KeyStore } from '../../sql/mysql-tls.ts';
 import type { PostgresAddress } from '../../sql/postgres-connection.ts';
 import { SSL_MODES } from '../../sql/postgres-tls.ts';
 import { invalidUrl, Parameters } from './parameters.ts';
@@ -18,23 +20,13 @@ type Server = {
   readonly password: string;
 };
 
-export type KeyStore = { readonly path: string; readonly password: string | null };
-
-export type MysqlAddress = Server & {
-  readonly sslMode: (typeof MYSQL_SSL_MODES)[keyof typeof MYSQL_SSL_MODES];
-  readonly trustStore: KeyStore | null;
-  readonly keyStore: KeyStore | null;
-  readonly minTlsVersion: 'TLSv1.2' | 'TLSv1.3';
-  readonly allowPublicKeyRetrieval: boolean;
-  readonly tinyInt1isBit: boolean;
-  readonly isZeroDateNull: boolean;
-  /** Assignments for `SET SESSION`. */
-  readonly sessionVariables: string | null;
-  /** 0 is the default. */
-  readonly connectTimeoutMs: number;
-  /** 0 is no limit. */
-  readonly responseTimeoutMs: number;
-};
+export type MysqlAddress = Server &
+  MysqlServer & {
+    readonly tinyInt1isBit: boolean;
+    readonly isZeroDateNull: boolean;
+    /** Assignments for `SET SESSION`. */
+    readonly sessionVariables: string | null;
+  };
 
 export type SqliteAddress = {
   readonly path: string;

@@ -1,7 +1,7 @@
 /** Translates the default of a column to the default of its schema. */
 import { hasType, type Value } from '../../../../data/data.ts';
+import type { TypeMapping } from '../../common/type-mapping.ts';
 import type { ColumnDefinition } from './table-definition.ts';
-import type { TypeMapping } from './type-mapping.ts';
 
 const LITERAL = /^\(*(?:'((?:[^']|'')*)'|(-?[\d.]+|true|false))\)*(?:::[\w ."(),]+)*$/s;
 const FUNCTION_CALL = /^\(?[\w.]+\(.*\)|^(CURRENT_|LOCAL)/s;

@@ -1,13 +1,20 @@
 /** Maps each PostgreSQL type to the schema and values that Debezium gives it. */
 import { inHashOrderBy, javaHashCode } from '../../../../../base/text/java-hash.ts';
-import { type Schema, Struct, type StructSchema, type Value } from '../../../../data/data.ts';
+import { type Schema, Struct, type Value } from '../../../../data/data.ts';
 import { ConnectError, DataError } from '../../../../data/errors.ts';
-import { arraySchema, mapSchema, primitiveSchema, structSchema } from '../../../../data/schemas.ts';
+import { arraySchema, mapSchema, primitiveSchema } from '../../../../data/schemas.ts';
+import {
+  binaryRepresentation,
+  debeziumSchema,
+  geometrySchema,
+  POINT,
+  type TypeMapping,
+  withSchema,
+} from '../../common/type-mapping.ts';
 import type { PostgresConfig } from '../postgres-config.ts';
 import { mapMoney, mapNumeric } from './decimal-types.ts';
 import type { PgType } from './table-definition.ts';
 import { mapTimeType } from './time-types.ts';
-import { debeziumSchema, type TypeMapping } from './type-mapping.ts';
 
 const STRING = primitiveSchema('string');
 const FLOAT64 = primitiveSchema('float64');
@@ -15,20 +22,8 @@ const NO_BYTES = Buffer.alloc(0);
 const INT32_MAX = 2 ** 31 - 1;
 
 const text = (schema: Schema): TypeMapping => ({ schema, parse: (it) => it, zero: '' });
-const geometry = (name: string, fields: readonly (readonly [string, Schema])[]): StructSchema =>
-  structSchema(fields, {
-    name: `io.debezium.data.geometry.${name}`,
-    version: 1,
-    doc: `Geometry (${name.toUpperCase()})`,
-  });
 
-const POINT = geometry('Point', [
-  ['x', FLOAT64],
-  ['y', FLOAT64],
-  ['wkb', primitiveSchema('bytes', { optional: true })],
-  ['srid', primitiveSchema('int32', { optional: true })],
-]);
-const CIRCLE = geometry('Circle', [
+const CIRCLE = geometrySchema('Circle', 'Geometry (CIRCLE)', [
   ['center', POINT],
   ['radius', FLOAT64],
 ]);
@@ -101,25 +96,6 @@ function mapKnownType(type: PgType, config: PostgresConfig, column: string): Typ
   if (name === 'bit' || name === 'varbit') return mapBits(modifier < 0 ? INT32_MAX : modifier);
   if (name === 'hstore') return mapHstore(config);
   return FIXED.get(name) ?? mapTimeType(name, modifier, config);
-}
-
-/** A struct must carry the very schema of its field, which may be optional. */
-export function withSchema<T>(convert: (input: T) => Value, schema: Schema): (input: T) => Value {
-  if (schema.type !== 'struct') return convert;
-  return (input) => {
-    const value = convert(input);
-    return value instanceof Struct ? new Struct(schema, value.values) : value;
-  };
-}
-
-/** Returns the schema of bytes under `binary.handling.mode`, and the function that converts them. */
-export function binaryRepresentation(
-  config: PostgresConfig,
-): readonly [Schema, (bytes: Buffer) => Value] {
-  const mode = config['binary.handling.mode'];
-  if (mode === 'bytes') return [primitiveSchema('bytes'), (bytes) => bytes];
-  if (mode !== 'base64-url-safe') return [STRING, (bytes) => bytes.toString(mode)];
-  return [STRING, (bytes) => bytes.toString('base64').replaceAll('+', '-').replaceAll('/', '_')];
 }
 
 function mapBinary(config: PostgresConfig, toBytes: (text: string) => Buffer): TypeMapping {

@@ -2,8 +2,8 @@
 import { Struct } from '../../../../data/data.ts';
 import { Decimal } from '../../../../data/decimal.ts';
 import { decimalSchema, primitiveSchema, structSchema } from '../../../../data/schemas.ts';
+import type { TypeMapping } from '../../common/type-mapping.ts';
 import type { PostgresConfig } from '../postgres-config.ts';
-import type { TypeMapping } from './type-mapping.ts';
 
 const VARIABLE_SCALE = structSchema(
   [

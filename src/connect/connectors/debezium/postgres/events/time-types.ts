@@ -1,26 +1,27 @@
 /** Maps PostgreSQL's dates, times and intervals, by `time.precision.mode` and `interval.handling.mode`. */
-import type { Schema, Value } from '../../../../data/data.ts';
+import type { Value } from '../../../../data/data.ts';
 import { DataError } from '../../../../data/errors.ts';
-import { dateOf, dateSchema, timeSchema, timestampSchema } from '../../../../data/schemas.ts';
 import {
   DAY_SECONDS,
-  formatDate,
   formatTime,
   parseDateTime,
   parseTime,
   type SecondsAndMicros,
   type TimeWithOffset,
-  toMicros,
-  toMillis,
 } from '../../../sql/temporal.ts';
+import {
+  dateRepresentation,
+  EPOCH,
+  isoTimestamp,
+  type Representation,
+  TIMESTAMPS,
+  timeRepresentation,
+  unitOf,
+  zonedRepresentation,
+} from '../../common/time-representations.ts';
+import { debeziumSchema, type TypeMapping } from '../../common/type-mapping.ts';
 import type { PostgresConfig } from '../postgres-config.ts';
-import { debeziumSchema, type TypeMapping } from './type-mapping.ts';
 
-type Mode = PostgresConfig['time.precision.mode'];
-type Unit = 'connect' | 'iso' | 'millis' | 'micros' | 'nanos';
-type Representation = readonly [schema: Schema, convert: (moment: SecondsAndMicros) => Value];
-
-const EPOCH: SecondsAndMicros = { seconds: 0, micros: 0 };
 const INT64_BOUNDS = [2n ** 63n - 1n, -(2n ** 63n)] as const;
 /** Debezium's values for `infinity` and `-infinity`. The milliseconds are constants of PostgreSQL's JDBC driver. */
 const INFINITE_MILLIS = [9_223_372_036_825_200_000n, -9_223_372_036_832_400_000n] as const;
@@ -32,34 +33,10 @@ const INTERVAL =
 /** Debezium counts 365.25 / 12 days for a month. */
 const MONTH_SECONDS = 2_629_800;
 
-const toNanos = (moment: SecondsAndMicros): bigint => {
-  const nanos = toMicros(moment) * 1000n;
-  if (BigInt.asIntN(64, nanos) === nanos) return nanos;
-  throw new DataError('the timestamp is out of range for nanoseconds');
-};
-const toDate = (moment: SecondsAndMicros): Date => dateOf(toMillis(moment));
-const isoTimestamp = (moment: SecondsAndMicros, digits: number = 0): string =>
-  `${formatDate(moment)}T${formatTime(moment, digits)}Z`;
 const inUtc = ({ seconds, micros, offsetSeconds }: TimeWithOffset): SecondsAndMicros => ({
   seconds: seconds - (offsetSeconds ?? 0),
   micros,
 });
-
-const TIMES: Readonly<Record<Unit, Representation>> = {
-  connect: [timeSchema(), toDate],
-  iso: [debeziumSchema('string', 'time.IsoTime'), (time) => `${formatTime(time)}Z`],
-  millis: [debeziumSchema('int32', 'time.Time'), toMillis],
-  micros: [debeziumSchema('int64', 'time.MicroTime'), toMicros],
-  nanos: [debeziumSchema('int64', 'time.NanoTime'), toNanos],
-};
-
-const TIMESTAMPS: Readonly<Record<Unit, Representation>> = {
-  connect: [timestampSchema(), toDate],
-  iso: [debeziumSchema('string', 'time.IsoTimestamp'), isoTimestamp],
-  millis: [debeziumSchema('int64', 'time.Timestamp'), (moment) => BigInt(toMillis(moment))],
-  micros: [debeziumSchema('int64', 'time.MicroTimestamp'), toMicros],
-  nanos: [debeziumSchema('int64', 'time.NanoTimestamp'), toNanos],
-};
 
 /** Returns null if the type is not temporal. */
 export function mapTimeType(
@@ -71,17 +48,15 @@ export function mapTimeType(
   const digits = modifier < 0 ? 6 : modifier;
   const unit = unitOf(mode, digits);
   switch (name) {
-    case 'date':
-      return mapDate(unit);
+    case 'date': {
+      const infinities = unit === 'connect' ? null : unit === 'iso' ? INFINITE_TEXT : INFINITE_DAYS;
+      return mapping(dateRepresentation(unit), parseDateTime, infinities);
+    }
     case 'time':
-      return mapping(
-        TIMES[mode === 'adaptive_time_microseconds' ? 'micros' : unit],
-        parseTime,
-        null,
-      );
+      return mapping(timeRepresentation(mode, digits), parseTime, null);
     case 'timetz':
       return mapping(
-        [debeziumSchema('string', 'time.ZonedTime'), TIMES.iso[1]],
+        [debeziumSchema('string', 'time.ZonedTime'), (time) => `${formatTime(time)}Z`],
         (text) => inUtc(parseTime(text)),
         null,
       );
@@ -95,29 +70,20 @@ export function mapTimeType(
       };
       return mapping(TIMESTAMPS[unit], parseDateTime, infinities[unit]);
     }
-    case 'timestamptz': {
-      const zoned: Representation = [
-        debeziumSchema('string', 'time.ZonedTimestamp'),
-        (it) => isoTimestamp(it, digits),
-      ];
+    case 'timestamptz':
       return {
-        ...mapping(zoned, (text) => inUtc(parseDateTime(text)), INFINITE_TEXT),
+        ...mapping(
+          zonedRepresentation(digits),
+          (text) => inUtc(parseDateTime(text)),
+          INFINITE_TEXT,
+        ),
         zero: isoTimestamp(EPOCH),
       };
-    }
     case 'interval':
       return mapInterval(config['interval.handling.mode']);
     default:
       return null;
   }
-}
-
-function unitOf(mode: Mode, digits: number): Unit {
-  if (mode === 'adaptive' || mode === 'adaptive_time_microseconds')
-    return digits <= 3 ? 'millis' : 'micros';
-  return (
-    { connect: 'connect', isostring: 'iso', microseconds: 'micros', nanoseconds: 'nanos' } as const
-  )[mode];
 }
 
 function mapping(
@@ -134,22 +100,6 @@ function mapping(
       return convert(parse(text));
     },
   };
-}
-
-function mapDate(unit: Unit): TypeMapping {
-  if (unit === 'connect') return mapping([dateSchema(), toDate], parseDateTime, null);
-  if (unit === 'iso') {
-    return mapping(
-      [debeziumSchema('string', 'time.IsoDate'), (day) => `${formatDate(day)}Z`],
-      parseDateTime,
-      INFINITE_TEXT,
-    );
-  }
-  return mapping(
-    [debeziumSchema('int32', 'time.Date'), (day) => day.seconds / DAY_SECONDS],
-    parseDateTime,
-    INFINITE_DAYS,
-  );
 }
 
 function mapInterval(mode: PostgresConfig['interval.handling.mode']): TypeMapping {

@@ -10,6 +10,7 @@ import {
 import { yieldToEventLoop } from '../../../../../platform/timers.ts';
 import { RetriableError } from '../../../../data/errors.ts';
 import { type PostgresConnection, postgresError } from '../../../sql/postgres-connection.ts';
+import { queueBytesMax } from '../../common/settings.ts';
 import { formatLsn } from '../offsets.ts';
 import type { PostgresConfig } from '../postgres-config.ts';
 import { decodeMessage, type LogMessage } from './pgoutput.ts';
@@ -20,7 +21,6 @@ export type LogEntry = {
   readonly sizeBytes: number;
 };
 
-const QUEUE_BYTES_MAX = 16 * 1024 * 1024;
 const [XLOG_DATA, KEEPALIVE] = [...'wk'].map((letter) => letter.charCodeAt(0));
 const XLOG_HEADER_BYTES = 25;
 /** A CopyData message with a standby status update: tag, length, tag, three LSNs, a time and a flag. */
@@ -48,7 +48,7 @@ export class ReplicationStream {
   ) {
     this.connection = connection;
     this.queueLengthMax = config['max.queue.size'];
-    this.queueBytesMax = Math.min(config['max.queue.size.in.bytes'] || Infinity, QUEUE_BYTES_MAX);
+    this.queueBytesMax = queueBytesMax(config);
     connection.client.connection.once('replicationStart', () => {
       this.isStarted = true;
       this.notify();

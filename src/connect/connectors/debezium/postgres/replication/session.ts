@@ -3,10 +3,10 @@
 import { nowMs } from '../../../../../platform/real-time.ts';
 import { sleep } from '../../../../../platform/timers.ts';
 import { ConnectError } from '../../../../data/errors.ts';
-import type { TaskContext } from '../../../../data/plugin.ts';
 import type { Flat, SourceRecord } from '../../../../data/record.ts';
 import { PostgresConnection, sqlStateOf } from '../../../sql/postgres-connection.ts';
-import type { ChangeEvents } from '../events/change-events.ts';
+import type { CaptureSession, SessionOptions } from '../../common/capture-task.ts';
+import type { PostgresEvents } from '../events/change-events.ts';
 import { StreamEvents } from '../events/stream-events.ts';
 import {
   commitLsnOf,
@@ -37,26 +37,16 @@ const MESSAGES_SINCE_VERSION = 140_000;
 /** SQLSTATEs: object_in_use, and duplicate_object if another connector has just created the slot. */
 const SLOT_TAKEN = ['55006', '42710'];
 
-export type SessionOptions = {
-  readonly config: PostgresConfig;
-  readonly context: TaskContext;
-  readonly events: ChangeEvents;
-  /** The offset of the last record that was emitted, by this task or an earlier one. */
-  readonly offset: Flat | null;
-  /** Whether the task has emitted no record yet. */
-  readonly isFirst: boolean;
-};
-
-export class Session {
-  private readonly options: SessionOptions;
+export class Session implements CaptureSession {
+  private readonly options: SessionOptions<PostgresEvents> & { readonly config: PostgresConfig };
   private readonly connections: PostgresConnection[] = [];
   private stream: ReplicationStream | null = null;
   /** The highest commit LSN that this session has resumed from or emitted. */
   private reachedLsn = 0n;
   private batches: AsyncGenerator<SourceRecord[]> | null = null;
 
-  constructor(options: SessionOptions) {
-    this.options = options;
+  constructor(options: SessionOptions<PostgresEvents>) {
+    this.options = { ...options, config: options.events.config };
   }
 
   /** When this resolves, the session holds the slot, so every later change will be captured. */
@@ -221,11 +211,10 @@ export class Session {
     const intervalMs = config['heartbeat.interval.ms'] || Infinity;
     let heartbeatMs = intervalMs === Infinity ? Infinity : nowMs();
     while (true) {
-      const records: SourceRecord[] = [];
       const waitMs = Math.max(Math.min(heartbeatMs - nowMs(), IDLE_POLL_MS), 0);
       for (const { lsn, message } of await stream.take(config['max.batch.size'], waitMs)) {
         if (message.type !== 'RELATION') {
-          changes.apply(lsn, message, records);
+          changes.apply(lsn, message);
           continue;
         }
         const { relation } = message;
@@ -234,8 +223,9 @@ export class Session {
           events.captures(relation) ? events.mapTable(await catalog.describe(relation)) : null,
         );
       }
+      const records = changes.records.take();
       if (nowMs() >= heartbeatMs) {
-        records.push(changes.heartbeat(stream.idleLsn));
+        records.push(events.heartbeat(changes.currentPosition(stream.idleLsn)));
         if (config['heartbeat.action.query']) await sql.query(config['heartbeat.action.query']);
         heartbeatMs = nowMs() + intervalMs;
       }

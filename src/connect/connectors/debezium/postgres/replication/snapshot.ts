@@ -1,31 +1,28 @@
 /** Reads the existing rows of the captured tables in one transaction. */
 import { quoteName, quoteText } from '../../../../../base/text/sql-quoting.ts';
 import type { SourceRecord } from '../../../../data/record.ts';
-import { compilePatterns, nameFilter } from '../../../sql/name-patterns.ts';
 import type { PostgresConnection } from '../../../sql/postgres-connection.ts';
-import type { ChangeEvents, SnapshotMarker } from '../events/change-events.ts';
-import type { TableMapping } from '../events/table-mapping.ts';
-import type { SnapshotPoint } from '../offsets.ts';
+import { overrideOf } from '../../common/settings.ts';
+import { chooseTables, snapshotRecords } from '../../common/snapshot-records.ts';
+import type { TableMapping } from '../../common/table-mapping.ts';
+import type { PostgresEvents } from '../events/change-events.ts';
+import { type SnapshotPoint, snapshotOffset } from '../offsets.ts';
 import type { PostgresConfig } from '../postgres-config.ts';
 import type { Catalog, ListedTable } from './catalog.ts';
 import type { Tuple } from './pgoutput.ts';
 import { quoteTable, type Slot } from './slot.ts';
 
-const OVERRIDES = 'snapshot.select.statement.overrides';
-
-type PendingRow = { readonly table: TableMapping; readonly row: Tuple; marker: SnapshotMarker };
-
 export class Snapshot {
   private readonly connection: PostgresConnection;
   private readonly catalog: Catalog;
   private readonly config: PostgresConfig;
-  private readonly events: ChangeEvents;
+  private readonly events: PostgresEvents;
 
   constructor(
     connection: PostgresConnection,
     catalog: Catalog,
     config: PostgresConfig,
-    events: ChangeEvents,
+    events: PostgresEvents,
   ) {
     this.connection = connection;
     this.catalog = catalog;
@@ -51,70 +48,42 @@ export class Snapshot {
   }
 
   async *records(point: SnapshotPoint): AsyncGenerator<SourceRecord[]> {
-    const tables = await this.chooseTables();
+    const tables = chooseTables(this.events, await this.catalog.tables());
     if (this.config['snapshot.locking.mode'] === 'shared' && tables.length > 0) {
       await this.connection.query(
         `SET LOCAL lock_timeout = ${this.config['snapshot.lock.timeout.ms']}`,
       );
       await this.connection.query(`LOCK ${tables.map(quoteTable).join(', ')} IN ACCESS SHARE MODE`);
     }
-    // The latest row is held back until it is known whether it is the last one of its table, or of the snapshot.
-    let held: PendingRow | null = null;
-    const release = ({ table, row, marker }: PendingRow): SourceRecord =>
-      this.events.read(table, row, point, marker);
-    for (const listed of tables) {
-      const table = this.events.mapTable(await this.catalog.describe(listed));
-      let marker: SnapshotMarker = listed === tables[0] ? 'first' : 'first_in_data_collection';
-      for await (const rows of this.rows(listed, table)) {
-        const records: SourceRecord[] = [];
-        for (const row of rows) {
-          if (held !== null) records.push(release(held));
-          held = { table, row, marker };
-          marker = 'true';
-        }
-        yield records;
-      }
-      if (held !== null && held.marker !== 'first') held.marker = 'last_in_data_collection';
-    }
+    yield* snapshotRecords(this.events, tables, {
+      map: async (listed) => this.events.mapTable(await this.catalog.describe(listed)),
+      rows: (listed, table) => this.rows(listed, table),
+      source: (table, marker) => this.events.source(table, point, marker),
+      offset: (isLast) => snapshotOffset(point, isLast),
+    });
     await this.connection.query('COMMIT');
-    if (held !== null) yield [release({ ...held, marker: 'last' })];
   }
 
-  /** The tables are read in the order of `table.include.list`, and otherwise by name. */
-  private async chooseTables(): Promise<ListedTable[]> {
-    const isWanted = nameFilter(this.config['snapshot.include.collection.list'], null);
-    const order = compilePatterns(this.config['table.include.list']);
-    const rank = ({ schema, name }: ListedTable): number =>
-      order.findIndex((it) => it.test(`${schema}.${name}`));
-    return (await this.catalog.tables())
-      .filter((table) => this.events.captures(table) && isWanted(`${table.schema}.${table.name}`))
-      .sort((a, b) => rank(a) - rank(b));
-  }
-
-  private async *rows(listed: ListedTable, table: TableMapping): AsyncGenerator<readonly Tuple[]> {
+  private async *rows(
+    listed: ListedTable,
+    table: TableMapping<string>,
+  ): AsyncGenerator<readonly Tuple[]> {
     const { connection, config } = this;
-    const name = config[OVERRIDES].find((it) => it.replaceAll('"', '') === table.id);
+    const override = overrideOf(config, table.id);
     // A role may lack the privilege for an excluded column.
     const needed = table.columnNames.map(
       (it, index) => `${table.uses(index) ? '' : 'NULL AS '}${quoteName(it)}`,
     );
-    const select =
-      name === undefined
-        ? `SELECT ${needed.join(', ')} FROM ${quoteTable(listed)}`
-        : config.originals[`${OVERRIDES}.${name}`];
+    const select = override ?? `SELECT ${needed.join(', ')} FROM ${quoteTable(listed)}`;
     await connection.query(`DECLARE snapshot NO SCROLL CURSOR FOR ${select}`);
     const { fields } = await connection.query('FETCH 0 FROM snapshot');
     const positions = table.columnNames.map((column) =>
       fields.findIndex((field) => field.name === column),
     );
-    for await (const fetched of connection.fetchAll('snapshot')) {
-      while (fetched.length > 0) {
-        const rows = fetched.splice(0, config['max.batch.size']);
-        yield name === undefined
-          ? rows
-          : rows.map((row) => positions.map((position) => row[position] ?? null));
-      }
-    }
+    for await (const rows of connection.fetchAll('snapshot'))
+      yield override === null
+        ? rows
+        : rows.map((row) => positions.map((position) => row[position] ?? null));
     await connection.query('CLOSE snapshot');
   }
 }

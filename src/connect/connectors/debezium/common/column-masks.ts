@@ -1,9 +1,8 @@
 /** The settings that hide a column's value. Their names contain their arguments, as in `column.mask.with.8.chars`. */
 import { createHash, getHashes } from 'node:crypto';
-import type { Problem, RawConfig } from '../../../../data/config.ts';
-import type { Schema, Value } from '../../../../data/data.ts';
-import { checkPatterns, matchesAny } from '../../../sql/name-patterns.ts';
-import type { PgType } from './table-definition.ts';
+import type { Problem, RawConfig } from '../../../data/config.ts';
+import type { Schema, Value } from '../../../data/data.ts';
+import { checkPatterns, matchesAny } from '../../sql/name-patterns.ts';
 
 export type Mask = { readonly parameters: Record<string, string>; apply(value: Value): Value };
 
@@ -35,8 +34,13 @@ export function checkColumnMasks(raw: RawConfig): Problem[] {
   });
 }
 
-/** Returns the mask of a column, or null. Masks apply to strings, and truncation also to bytes. */
-export function maskOf(raw: RawConfig, column: string, type: PgType, schema: Schema): Mask | null {
+/** Returns the mask of a column, or null. Masks apply to strings, and truncation also to bytes. A hash is cut to `lengthMax`. */
+export function maskOf(
+  raw: RawConfig,
+  column: string,
+  schema: Schema,
+  lengthMax: number | undefined,
+): Mask | null {
   const [key = ''] = maskSettings(raw).find(([, list]) => matchesAny(list)(column)) ?? [];
   const length = TRUNCATE.exec(key)?.[1];
   if (
@@ -54,10 +58,6 @@ export function maskOf(raw: RawConfig, column: string, type: PgType, schema: Sch
   if (starCount !== undefined) return { parameters, apply: () => '*'.repeat(Number(starCount)) };
   const [, isV2, algorithm, salt] = HASH.exec(key) ?? [];
   if (algorithm === undefined) return null;
-  const lengthMax =
-    type.kind === 'scalar' && /char$/.test(type.name) && type.modifier > 4
-      ? type.modifier - 4
-      : undefined;
   const digest = (text: string): string =>
     createHash(hashName(algorithm))
       .update(salt!)

@@ -1,15 +1,23 @@
 /** The TLS modes of MySQL, with the meaning that they have in Connector/J and the `mysql` client. */
 import { checkServerIdentity, type TLSSocket } from 'node:tls';
 import type mysql from 'mysql2';
-import { readStoredIdentity, readTrusted } from '../../sql/tls-files.ts';
-import type { MysqlAddress } from '../url/jdbc-url.ts';
+import { readStoredIdentity, readTrusted } from './tls-files.ts';
+
+export type KeyStore = { readonly path: string; readonly password: string | null };
+
+export type MysqlTls = {
+  readonly sslMode: 'disabled' | 'preferred' | 'required' | 'verify_ca' | 'verify_identity';
+  readonly trustStore: KeyStore | null;
+  readonly keyStore: KeyStore | null;
+  readonly minTlsVersion: 'TLSv1.2' | 'TLSv1.3';
+};
 
 type Upgrading = {
   readonly stream: TLSSocket;
   startTLS(done: (error?: Error) => void): void;
 };
 
-export async function tlsOptions(address: MysqlAddress): Promise<mysql.SslOptions> {
+export async function tlsOptions(address: MysqlTls): Promise<mysql.SslOptions> {
   const { sslMode, trustStore, keyStore, minTlsVersion } = address;
   const verifies = sslMode.startsWith('verify');
   return {
