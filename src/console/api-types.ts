@@ -348,6 +348,8 @@ export type FlowClient = {
 export type FlowView = {
   readonly clients: readonly FlowClient[];
   readonly groups: readonly GroupSummary[];
+  /** The records per second that all brokers receive for the topics in use. Empty until there are two samples. */
+  readonly topicRates: readonly { readonly name: string; readonly rate: number }[];
 };
 
 /** A generic table for the cluster page. */

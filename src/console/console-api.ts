@@ -168,12 +168,8 @@ function targetOf(to: unknown): OffsetReset['to'] {
   return { timeMs: integerOf('timeMs', (to as { readonly timeMs?: unknown }).timeMs) };
 }
 
-function readFlow(
-  { client }: UserClient,
-  _request: Request,
-  { host }: ConsoleContext,
-): Promise<FlowView> {
-  return flow.readFlow(client, host);
+function readFlow(own: UserClient, _request: Request, { host }: ConsoleContext): Promise<FlowView> {
+  return flow.readFlow(own, host);
 }
 
 function readClusterTable({ client }: UserClient, request: Request): Promise<ClusterTable> {

@@ -10,11 +10,24 @@ import type { FlowClient, FlowView } from './api-types.ts';
 import type { ConsoleHost } from './console-host.ts';
 import { listActive } from './group-list.ts';
 import { hasInternalName } from './topics.ts';
+import type { UserClient } from './user-client.ts';
 
-export async function readFlow(client: Client, host: ConsoleHost): Promise<FlowView> {
+export async function readFlow(
+  { client, monitor }: UserClient,
+  host: ConsoleHost,
+): Promise<FlowView> {
   const { groups } = await listActive(new Admin(client));
+  const clients = await visibleClients(client, await host.flowClients());
+  const inUse = new Set([
+    ...clients.flatMap(({ reads }) => reads),
+    ...[...clients.flatMap((it) => it.writes), ...groups.flatMap((it) => it.topics)].map(
+      (it) => it.topic,
+    ),
+  ]);
+  const { history, activity } = await monitor.read();
   return {
-    clients: await visibleClients(client, await host.flowClients()),
+    clients,
+    topicRates: history.length < 2 ? [] : activity.filter(({ name }) => inUse.has(name)),
     groups: groups.map((it) => ({
       ...it,
       topics: it.topics.filter(({ topic }) => !hasInternalName(topic)),

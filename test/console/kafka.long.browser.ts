@@ -213,6 +213,7 @@ it("creates a connector on Java's worker, shows the root cause of its failure, a
   await ui.page.getByLabel('topics', { exact: true }).fill('orders');
   await ui.page.getByLabel('tasks.max', { exact: true }).fill('0');
   await ui.page.getByText('Value must be at least 1').waitFor();
+  await ui.page.getByText('compiled to a java.util.regex.Pattern.').waitFor();
   await ui.review('kafka-connector-form');
   await ui.page.getByLabel('tasks.max', { exact: true }).fill('1');
   await ui.click('Create');

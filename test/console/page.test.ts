@@ -4,6 +4,7 @@ import { csvCell } from '../../src/base/text/csv-cell.ts';
 import type { DisplayBytes, RecordView } from '../../src/console/api-types.ts';
 import { produceCommand } from '../../src/console/page/command.ts';
 import { isWritable } from '../../src/console/page/display-value.ts';
+import { layOutFlow } from '../../src/console/page/flow-diagram.ts';
 import { formatTime } from '../../src/console/page/format.ts';
 import {
   axisTop,
@@ -14,6 +15,7 @@ import {
 } from '../../src/console/page/groups/lag-history.ts';
 import { sortRows } from '../../src/console/page/lists/sort-rows.ts';
 import { nextPollDelayMs } from '../../src/console/page/poll-delay.ts';
+import { Rates } from '../../src/console/page/rates.ts';
 import { hexLines, numberIn } from '../../src/console/page/records/hex.ts';
 import { diffLines } from '../../src/console/page/schemas/line-diff.ts';
 import {
@@ -193,4 +195,32 @@ it('reports an unknown lag as unknown', () => {
 it('sorts unknown values last in both directions', () => {
   expect(sortRows([2, null, 10, 1], (it) => it, false)).toEqual([1, 2, 10, null]);
   expect(sortRows([2, null, 10, 1], (it) => it, true)).toEqual([10, 2, 1, null]);
+});
+
+it("orders the flow so that its lines do not cross, and gives each topic the whole cluster's rate", () => {
+  const writer = (clientId: string, topic: string) => ({
+    ...{ clientId, host: '', software: '', connections: 1, reads: [] },
+    writes: [{ topic, records: 1, bytes: 1, codecs: [] }],
+  });
+  const group = (groupId: string, topic: string, state = 'Stable') => ({
+    ...{ groupId, state, protocol: 'classic' },
+    topics: [{ topic, partitions: 1, done: 0, lag: 0 }],
+  });
+  const { topics, readers } = layOutFlow(
+    {
+      clients: [writer('web', 'views'), writer('shop', 'orders')],
+      groups: [
+        group('archive', 'views', 'Empty'),
+        group('billing', 'orders'),
+        group('stats', 'views'),
+      ],
+      topicRates: [{ name: 'views', rate: 30 }],
+    },
+    new Rates(),
+  );
+  expect(topics.map(({ name, rate }) => [name, rate])).toEqual([
+    ['views', 30],
+    ['orders', null],
+  ]);
+  expect(readers.map(({ name }) => name)).toEqual(['stats', 'billing', 'archive']);
 });

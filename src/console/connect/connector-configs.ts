@@ -39,6 +39,9 @@ const SECRET_NAME =
 const SECRET_VALUE = /:\/\/[^/@\s]*:[^/@\s]*@|(?:password|pwd)=/i;
 /** Matches a variable of a config provider, which names a secret without revealing it. */
 const VARIABLE = /^\$\{[^}]*\}$/;
+/** Match the HTML in the documentation of Java's settings, but not a placeholder such as `<topic>`. */
+const INLINE_TAG = /<\/?(?:code|b|i|em|strong|a(?: href=[^>]*)?)>/g;
+const BLOCK_TAG = /<\/?(?:p|ul|ol|li|br) ?\/?>/g;
 
 export async function listPlugins(own: UserClient): Promise<PluginList> {
   const call = await own.service('connect', 'read');
@@ -184,7 +187,9 @@ function settingOf({ definition, value }: RestSetting, redact: Redact): SettingV
     isImportant: definition?.importance === 'HIGH',
     group: definition?.group ?? '',
     defaultValue: definition?.default_value ?? null,
-    documentation: definition?.documentation ?? '',
+    documentation: (definition?.documentation ?? '')
+      .replace(INLINE_TAG, '')
+      .replace(BLOCK_TAG, ' '),
     choices: value?.recommended_values ?? [],
     errors: errors.map(redact),
   };

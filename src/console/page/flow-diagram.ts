@@ -29,20 +29,23 @@ export type FlowDiagram = {
   readonly read: readonly Line[];
 };
 
-export function layOutFlow({ clients, groups }: FlowView, rates: Rates): FlowDiagram {
+export function layOutFlow({ clients, groups, topicRates }: FlowView, rates: Rates): FlowDiagram {
   const writers = clients.filter(({ writes }) => writes.length > 0);
-  // Groups with active members come first.
-  const reading = groups
-    .filter(({ topics }) => topics.length > 0)
-    .sort((a, b) => Number(a.state === 'Empty') - Number(b.state === 'Empty'));
+  const reading = groups.filter(({ topics }) => topics.length > 0);
   const inGroups = new Set(reading.flatMap(({ topics }) => topics.map(({ topic }) => topic)));
   const alone = clients.filter(({ reads }) => reads.some((it) => !inGroups.has(it)));
   const names = [
-    ...writers.flatMap(({ writes }) => writes.map(({ topic }) => topic)),
-    ...inGroups,
-    ...alone.flatMap(({ reads }) => reads),
+    ...writers.flatMap(({ writes }) => writes.map(({ topic }) => topic).sort()),
+    ...[...inGroups, ...alone.flatMap(({ reads }) => reads)].sort(),
   ];
-  const topics = [...new Set(names)].sort();
+  // Topics follow their producers, and groups their topics, so that few lines cross. Empty groups come last.
+  const topics = [...new Set(names)];
+  const rowOf = (group: GroupSummary): number =>
+    group.topics.reduce((sum, { topic }) => sum + topics.indexOf(topic), 0) / group.topics.length +
+    (group.state === 'Empty' ? topics.length : 0);
+  const rows = new Map(reading.map((it) => [it, rowOf(it)]));
+  reading.sort((a, b) => rows.get(a)! - rows.get(b)!);
+  const rateByTopic = new Map(topicRates.map(({ name, rate }) => [name, rate]));
   const written = writers.flatMap((client, from) =>
     client.writes.map(({ topic, records }) => {
       const rate = rates.note(`${keyOf(client)} writes ${topic}`, records);
@@ -66,12 +69,12 @@ export function layOutFlow({ clients, groups }: FlowView, rates: Rates): FlowDia
     writers: writers.map((it, i) =>
       clientCard(it, sumOf(written.filter(({ from }) => from === i))),
     ),
-    topics: topics.map((name, i) => ({
+    topics: topics.map((name) => ({
       key: name,
       page: 'topics',
       name,
       note: '',
-      rate: sumOf(written.filter(({ to }) => to === i)),
+      rate: rateByTopic.get(name) ?? null,
       lag: null,
     })),
     readers: [

@@ -84,13 +84,13 @@ function Column({
           <li key={key} title={title}>
             <a href={linkTo(page, title)}>{title}</a>
             <small>
-              {rate === null ? '' : `${formatNumber(rate)}/s `}
+              {rate !== null && <span>{formatNumber(rate)}/s</span>}
               {page === 'groups' && stuckReasonOf(title) !== null ? (
                 <span class="bad">Stuck</span>
               ) : (
-                note
+                note !== '' && <span>{note}</span>
               )}
-              {lag ? <span class="late"> lag {formatNumber(lag)}</span> : null}
+              {lag ? <span class="late">lag {formatNumber(lag)}</span> : null}
             </small>
           </li>
         ))}
