@@ -3,10 +3,13 @@ import { expect, it } from 'vitest';
 import type { Explanation } from '../../../src/broker/inspect/why.ts';
 import { clientOptions } from '../../../src/cli/client-options.ts';
 import { Client } from '../../../src/client/client.ts';
+import type { Session } from '../../../src/console/api-types.ts';
+import type { FindingList } from '../../../src/console/monitor/overview-types.ts';
 import { startCluster } from '../../../src/index.ts';
 import { findFreePorts } from '../../../src/platform/net/free-ports.ts';
 import { startTestCluster } from '../../../src/testing/index.ts';
 import { runCommand } from '../../cli/run-command.ts';
+import { callApi, tokenOf } from '../../console/api-client.ts';
 import { startFailingConsumer, startHungConsumer } from '../../console/troubled-clients.ts';
 import { until } from '../../support/until.js';
 
@@ -116,6 +119,7 @@ function startSecureCluster() {
     adminPort: 0,
     config: {
       ...config,
+      'odradek.console': true,
       'listener.security.protocol.map': 'PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT',
       'inter.broker.listener.name': 'PLAINTEXT',
       'sasl.enabled.mechanisms': 'PLAIN',
@@ -127,7 +131,9 @@ function startSecureCluster() {
   });
 }
 
-it("asks the other brokers with the caller's rights only", { timeout: TIMEOUT_MS }, async () => {
+it("asks the other brokers with the caller's rights only", {
+  timeout: 2 * TIMEOUT_MS,
+}, async () => {
   await using cluster = await startSecureCluster();
   const { bootstrapServers } = cluster;
   const root = new Client(
@@ -188,5 +194,24 @@ it("asks the other brokers with the caller's rights only", { timeout: TIMEOUT_MS
   ]);
   expect((await why('payroll-1', '--json', ...asOps)).join()).not.toContain('salaries');
   await expect(why('salaries', ...asOps)).rejects.toThrow('the cluster has no group');
+
+  const page = { 'x-odradek-token': await tokenOf(other) };
+  expect((await callApi(other, 'GET', 'findings', page)).status).toBe(401);
+  for (const [user, groups] of Object.entries({
+    root: ['billing', 'payroll'],
+    ops: ['billing'],
+    app: [],
+  })) {
+    const login = await callApi<Session>(other, 'POST', 'login', page, {
+      user,
+      password: 'secret',
+    });
+    const headers = { ...page, 'x-odradek-session': login.body.session };
+    const stuckGroups = async (): Promise<string[] | undefined> => {
+      const { body } = await callApi<Partial<FindingList>>(other, 'GET', 'findings', headers);
+      return body.findings?.filter(({ kind }) => kind === 'group').map(({ name }) => name);
+    };
+    await expect.poll(stuckGroups, { timeout: 60_000, interval: 500 }).toEqual(groups);
+  }
   await Promise.all(consumers.map((it) => it.stop()));
 });
