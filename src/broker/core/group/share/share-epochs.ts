@@ -63,9 +63,10 @@ export function hasUnassigned({ d, group }: ShareWorkingState): boolean {
 export function updateShareTargets(work: ShareWorkingState, assignmentIntervalMs: number): void {
   const { d, group } = work;
   if (group.groupEpoch <= group.assignmentEpoch) return;
-  // The assignment interval limits partition movement, so it does not delay the first assignment.
+  // The assignment interval limits partition movement, so only in strict mode does it delay the first assignment.
   const hasTargets = [...group.targetByMember.values()].some((target) => target.size > 0);
-  if (hasTargets && isWithinAssignmentInterval(d, group, assignmentIntervalMs)) return;
+  const mayWait = hasTargets || d.soft.config.isStrict;
+  if (mayWait && isWithinAssignmentInterval(d, group, assignmentIntervalMs)) return;
   const memberById: Map<string, AssignorMember> = new Map();
   const assignableByTopic: Map<Uuid, readonly number[]> = new Map();
   for (const [memberId, member] of group.memberById) {

@@ -118,9 +118,10 @@ export function updateTargets(
   }
   if (assignmentEpoch >= epoch.groupEpoch) return last;
   const { assignmentIntervalMs } = groupTimeouts(d, groupId, 'streams');
-  // The assignment interval limits task movement, so it does not delay the first assignment.
+  // The assignment interval limits task movement, so only in strict mode does it delay the first assignment.
   const hasTargets = [...group.targetByMember.values()].some(({ active }) => active.size > 0);
-  if (hasTargets && isWithinAssignmentInterval(d, group, assignmentIntervalMs)) {
+  const mayWait = hasTargets || d.soft.config.isStrict;
+  if (mayWait && isWithinAssignmentInterval(d, group, assignmentIntervalMs)) {
     const remainingMs = group.assignmentTimestampMs + assignmentIntervalMs - d.wallMs;
     return { ...last, status: delayed('assignment interval'), delayMs: remainingMs };
   }
