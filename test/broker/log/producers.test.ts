@@ -1,11 +1,13 @@
 /** Idempotence and transaction checks, with the same results as Apache Kafka's ProducerAppendInfo. */
 import { describe, expect, it } from 'vitest';
+import { Prng } from '../../../src/base/prng.ts';
 import type { Log } from '../../../src/broker/log/log.ts';
 import type { LogManager } from '../../../src/broker/log/manager/log-manager.ts';
 import {
   formatProducerSnapshot,
   parseProducerSnapshot,
 } from '../../../src/broker/log/producers/producer-snapshot.ts';
+import type { AbortedEntry } from '../../../src/broker/log/segments/transaction-index.ts';
 import { MemoryDisk } from '../../../src/broker/runtime/disk/memory-disk.ts';
 import { ErrorCode } from '../../../src/protocol/error-codes.ts';
 import { buildEndTxnMarkerBatch } from '../../../src/protocol/records/control-record.ts';
@@ -365,6 +367,42 @@ describe('snapshots', () => {
       damaged[i]! ^= 1;
       expect(parseProducerSnapshot(damaged)).toBeNull();
       expect(parseProducerSnapshot(content.subarray(0, i))).toBeNull();
+    }
+  });
+});
+
+describe('a follower that appends many batches at once', () => {
+  /** Returns the next batch of one of three producers, which is a marker for half of the open transactions. */
+  function appendRandom(leader: Log, prng: Prng): Buffer {
+    const producerId = prng.below(3);
+    const entry = leader.producers.find(producerId);
+    const isMarker = (entry?.currentTxnFirstOffset ?? -1) >= 0 && prng.chance(0.5);
+    const baseSequence = (entry?.lastSequence ?? -1) + 1;
+    const batch = isMarker
+      ? buildEndTxnMarkerBatch(prng.chance(0.5), 0, producerId, 0, WALL_MS)
+      : batchOf(['v'], { producerId, producerEpoch: 0, baseSequence, isTransactional: true });
+    // The append writes the batch's offset and leader epoch into it.
+    expect(
+      leader.appendAsLeader(batch, 0, WALL_MS, isMarker ? 'coordinator' : 'client').errorCode,
+    ).toBe(0);
+    return batch;
+  }
+
+  function transactionsOf(log: Log): object {
+    const aborted: AbortedEntry[] = [];
+    log.segments.active.txnIndex.collect(0, Infinity, aborted);
+    const { firstUndecidedOffset, firstUnstableOffset } = log.producers;
+    return { firstUndecidedOffset, firstUnstableOffset, aborted };
+  }
+
+  it("has its leader's last stable offset and index of aborted transactions", () => {
+    const prng = new Prng(1);
+    const [leader, follower] = [newLog().log, newLog().log];
+    for (let fetch = 0; fetch < 40; fetch++) {
+      const batches = Array.from({ length: 1 + prng.below(12) }, () => appendRandom(leader, prng));
+      expect(follower.appendAsFollower(Buffer.concat(batches), WALL_MS).errorCode).toBe(0);
+      expect(transactionsOf(follower)).toEqual(transactionsOf(leader));
+      for (const log of [leader, follower]) log.producers.onHighWatermark(log.logEndOffset);
     }
   });
 });

@@ -23,7 +23,7 @@ import {
 } from '../../../protocol/records/record-batch.ts';
 import { readEndTxnMarker } from './end-txn-marker.ts';
 import { type BatchMetadata, ProducerEntry } from './producer-entry.ts';
-import type { CompletedTransaction, ProducerState } from './producer-state.ts';
+import type { CompletedTransaction, ProducerState, TransactionState } from './producer-state.ts';
 import type { ProducerVerification } from './producer-verification.ts';
 
 /**
@@ -37,7 +37,6 @@ type PendingEntry = {
   readonly entry: ProducerEntry;
   /** The producer's entry before this append, or undefined if the producer is unknown. */
   readonly current: ProducerEntry | undefined;
-  startedTxnFirstOffset: number;
   endsVerification: boolean;
 };
 
@@ -49,6 +48,8 @@ export class ProducerAppend {
   private origin: AppendOrigin;
   private transactionVersion: number;
   private readonly pending: PendingEntry[];
+  /** The transactions that this append starts, in offset order. A follower's append can start several for one producer. */
+  private readonly started: TransactionState[];
 
   constructor() {
     this.duplicate = null;
@@ -57,6 +58,7 @@ export class ProducerAppend {
     this.origin = 'client';
     this.transactionVersion = 0;
     this.pending = [];
+    this.started = [];
   }
 
   begin(state: ProducerState, origin: AppendOrigin, transactionVersion: number): void {
@@ -66,6 +68,7 @@ export class ProducerAppend {
     this.origin = origin;
     this.transactionVersion = transactionVersion;
     this.pending.length = 0;
+    this.started.length = 0;
   }
 
   /** Validates one batch. `firstOffset` is the base offset that the batch has or will be assigned. */
@@ -97,10 +100,12 @@ export class ProducerAppend {
    */
   commit(): void {
     for (const pending of this.pending) {
-      this.state!.update(pending.entry, pending.startedTxnFirstOffset);
+      this.state!.update(pending.entry);
       if (pending.endsVerification) this.state!.endVerification(pending.entry.producerId);
     }
+    for (const transaction of this.started) this.state!.startTransaction(transaction);
     this.pending.length = 0;
+    this.started.length = 0;
   }
 
   private pendingFor(id: number): PendingEntry {
@@ -109,7 +114,7 @@ export class ProducerAppend {
     }
     const current = this.state!.find(id);
     const entry = current === undefined ? new ProducerEntry(id) : current.copyWithoutBatches();
-    const pending = { entry, current, startedTxnFirstOffset: -1, endsVerification: false };
+    const pending = { entry, current, endsVerification: false };
     this.pending.push(pending);
     return pending;
   }
@@ -146,7 +151,7 @@ export class ProducerAppend {
     if (transactional) pending.endsVerification = true;
     if (transactional && entry.currentTxnFirstOffset < 0) {
       entry.currentTxnFirstOffset = firstOffset;
-      pending.startedTxnFirstOffset = firstOffset;
+      this.started.push({ producerId: entry.producerId, firstOffset, lastOffset: -1 });
     }
     return ErrorCode.NONE;
   }

@@ -152,28 +152,29 @@ export class ProducerState {
     this.verifications?.delete(producerId);
   }
 
-  /** Merges a producer's changes from a completed append into the state, and tracks a transaction that it started. */
-  update(next: ProducerEntry, startedTxnFirstOffset: number): void {
+  /** Merges a producer's changes from a completed append into the state. */
+  update(next: ProducerEntry): void {
     const current = this.producers.get(next.producerId);
     if (current === undefined) this.producers.set(next.producerId, next);
     else current.update(next);
-    if (startedTxnFirstOffset >= 0) {
-      this.ongoing ??= new Map();
-      this.ongoing.set(startedTxnFirstOffset, {
-        producerId: next.producerId,
-        firstOffset: startedTxnFirstOffset,
-        lastOffset: -1,
-      });
-      this.findFirstUnstable();
-    }
   }
 
-  /** Returns the last stable offset that results from completing this transaction. */
-  lastStableOffsetAfter(completed: CompletedTransaction): number {
-    for (const txn of this.ongoing?.values() ?? []) {
-      if (txn.producerId !== completed.producerId) return txn.firstOffset;
+  /** Tracks an open transaction. Transactions must be started in the order of their first offsets. */
+  startTransaction(transaction: TransactionState): void {
+    this.ongoing ??= new Map();
+    this.ongoing.set(transaction.firstOffset, transaction);
+    this.findFirstUnstable();
+  }
+
+  /**
+   * Returns the last stable offset right after this transaction's marker. Transactions that started later in the same
+   * append do not count, so a follower indexes the same value as its leader.
+   */
+  lastStableOffsetAfter({ firstOffset, lastOffset }: CompletedTransaction): number {
+    for (const openOffset of this.ongoing?.keys() ?? []) {
+      if (openOffset !== firstOffset) return Math.min(openOffset, lastOffset + 1);
     }
-    return completed.lastOffset + 1;
+    return lastOffset + 1;
   }
 
   completeTransaction(completed: CompletedTransaction): void {
