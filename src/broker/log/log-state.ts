@@ -7,6 +7,7 @@
  * `logEndOffset` includes queued appends; reads never go beyond `writtenEndOffset`. The log's owner advances the high
  * watermark.
  */
+import { assert } from '../../base/assert.ts';
 import { CLUSTER_METADATA_TOPIC_NAME } from '../../base/internal-topics.ts';
 import { type Uuid, ZERO_UUID } from '../../base/uuid.ts';
 import { formatEpochs, formatPartitionMetadata } from './checkpoints.ts';
@@ -187,6 +188,7 @@ export class LogState {
   }
 
   onWritten(endOffset: number): void {
+    assert(endOffset <= this.logEndOffset, 'a write ends within the log');
     this.writtenEndOffset = endOffset;
   }
 

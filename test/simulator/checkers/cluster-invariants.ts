@@ -6,6 +6,7 @@
 import type { MetadataImageView } from '../../../src/broker/core/metadata/image.ts';
 import type { Partition } from '../../../src/broker/replication/partition.ts';
 import type { SimCluster, SimNode } from '../sim-cluster.ts';
+import { checkStateInvariants } from './state-invariants.ts';
 
 type Term = { readonly nodeId: number; life: number; highWatermark: number };
 
@@ -23,6 +24,7 @@ export class ClusterInvariants {
     for (const node of this.cluster.nodes) {
       if (!node.isUp) continue;
       const { broker } = node.sim;
+      checkStateInvariants(broker);
       for (const partition of broker.partitions.values()) this.checkPartition(node, partition);
       const { image } = broker;
       if (this.checkedOffsets.get(node) === image.metadataOffset) continue;
@@ -35,9 +37,8 @@ export class ClusterInvariants {
     const { topic, partitionIndex, leaderId, leaderEpoch, log } = partition;
     const { nodeId, life } = node;
     if (log === null) return;
-    const { highWatermark, logEndOffset } = log;
+    const { highWatermark } = log;
     const name = `${topic}-${partitionIndex}`;
-    if (highWatermark > logEndOffset) throw new Error(`${name}: committed beyond the log's end`);
     if (leaderId !== nodeId) return;
     const key = `${name} ${leaderEpoch}`;
     const term = this.terms.get(key);

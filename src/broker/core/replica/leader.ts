@@ -162,6 +162,7 @@ export class PartitionLeader {
     eligibility: Eligibility,
     nowMs: number,
   ): number {
+    assert(ownEndOffset <= leaderEndOffset, 'the stored records end within the log');
     if (this.state.isr.length < Math.min(minIsr, this.state.replicas.length)) {
       return this.highWatermark;
     }
@@ -238,6 +239,7 @@ export class PartitionLeader {
   }
 
   private propose(kind: 'expand' | 'shrink', isr: readonly number[]): ProposedIsr {
+    assert(this.pending === null, 'only one ISR change may be in flight');
     const { leaderEpoch, partitionEpoch } = this.state;
     const members = isr.map((brokerId) => {
       return { brokerId, brokerEpoch: this.followers.get(brokerId)?.brokerEpoch ?? -1 };
