@@ -78,3 +78,18 @@ jobs:
         run: |
           sudo systemctl stop docker.socket docker
           sudo --preserve-env env "PATH=$PATH" .ci/run --stage image ${TIER:+"$TIER"}
+
+  soak:
+    name: simulators with fresh seeds
+    if: contains(fromJSON('["schedule", "workflow_dispatch"]'), github.event_name)
+    runs-on: ubuntu-latest
+    timeout-minutes: 150
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v4
+        with:
+          node-version: "20"
+          cache: npm
+      - run: npm run soak -- --minutes 120

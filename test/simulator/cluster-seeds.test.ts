@@ -1,14 +1,12 @@
 import { describe, it } from 'vitest';
-import { byTier } from '../support/tier.ts';
+import { seedsOf } from '../support/seeds.ts';
 import { ClusterSimulation } from './cluster-simulation.ts';
 
-const SEEDS = Number(process.env['SEEDS'] ?? byTier(1, 6));
-const FIRST = Number(process.env['SEED'] ?? 1);
-
-describe(`${SEEDS} seeds of a cluster with faults and all kinds of clients`, () => {
-  for (let seed = FIRST; seed < FIRST + SEEDS; seed++) {
-    it(`seed ${seed} has no lost records, no duplicates and no hung clients`, () => {
+describe('a cluster with faults and all kinds of clients', () => {
+  it.each(seedsOf(1, 6))(
+    'has no lost records, no duplicates and no hung clients, seed %i',
+    (seed) => {
       new ClusterSimulation(seed).run();
-    });
-  }
+    },
+  );
 });

@@ -2,20 +2,14 @@
  * Seeded simulations of whole metadata quorums. `SEED=n` runs one seed and prints its transcript if it fails. `SEEDS=n`
  * sets the number of seeds.
  */
+
 import { describe, expect, it } from 'vitest';
-import { byTier } from '../support/tier.ts';
+import { IS_SEED_GIVEN, runSeeds, seedsOf } from '../support/seeds.ts';
 import { QUORUM_SCENARIOS, runScenario } from './quorum-scenarios.ts';
 
-const SEEDS = Number(process.env['SEEDS'] ?? byTier(4, 100));
-const ONLY_SEED = process.env['SEED'];
-
 describe('a simulated metadata quorum', () => {
-  it.each(QUORUM_SCENARIOS)('$name', (scenario) => {
-    if (ONLY_SEED !== undefined) {
-      runScenario(scenario, Number(ONLY_SEED), undefined, true);
-      return;
-    }
-    for (let seed = 0; seed < SEEDS; seed++) runScenario(scenario, seed);
+  it.each(QUORUM_SCENARIOS)('$name is safe', (scenario) => {
+    runSeeds(seedsOf(4, 100), (seed) => runScenario(scenario, seed, undefined, IS_SEED_GIVEN));
   });
 
   it.each(QUORUM_SCENARIOS)('$name is deterministic', (scenario) => {

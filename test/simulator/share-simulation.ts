@@ -3,7 +3,9 @@
  * the partition leader and the share coordinator, which are rarely the same broker. The group must reach the end of the
  * partition with a consistent history (`share-history.ts`).
  */
+
 import { ShareStateClient } from '../../src/broker/coordinators/share-state/share-state-client.ts';
+import { checkStateInvariants } from './checkers/state-invariants.ts';
 import { replace, type Undo } from './mutation.ts';
 import { requestNode } from './request-node.ts';
 import { GROUP, initializeGroup, leaderOf, STATE_TOPIC } from './share-groups.ts';
@@ -84,6 +86,7 @@ export class ShareSimulation {
         nextTroubleMs = clock.nowMs + prng.below(isAway ? AWAY_MS_MAX : WHOLE_MS_MAX);
       }
       this.step();
+      for (const { isUp, sim } of cluster.nodes) if (isUp) checkStateInvariants(sim.broker);
     }
     cluster.heal();
     for (const { nodeId, isUp } of cluster.nodes) if (!isUp) cluster.restart(nodeId);

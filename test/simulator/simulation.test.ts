@@ -1,16 +1,14 @@
 /** `SEED=n` runs one seed. `SEEDS=n` sets the number of seeds, and `STEPS=n` the number of steps per seed. */
+
 import { describe, expect, it } from 'vitest';
+import { seedsOf } from '../support/seeds.ts';
 import { byTier } from '../support/tier.ts';
 import { Simulation } from './simulation.ts';
 
-const SEEDS = Number(process.env['SEEDS'] ?? byTier(5, 100));
 const STEPS = Number(process.env['STEPS'] ?? 500);
-const ONLY_SEED = process.env['SEED'];
-
-const seeds = ONLY_SEED === undefined ? Array.from({ length: SEEDS }, (_, i) => i) : [+ONLY_SEED];
 
 describe('a simulated broker with its clients', () => {
-  it.each(seeds)('a simulated broker upholds its guarantees, seed %i', (seed) => {
+  it.each(seedsOf(5, 100))('a simulated broker upholds its guarantees, seed %i', (seed) => {
     new Simulation(seed).run(STEPS);
   });
 

@@ -1,38 +1,32 @@
 /** `SEED=n` runs one seed. `SEEDS=n` sets the number of seeds. */
+
 import { describe, expect, it } from 'vitest';
+import { IS_SEED_GIVEN, runSeeds, seedsOf } from '../support/seeds.ts';
 import { byTier } from '../support/tier.ts';
 import { TRANSACTION_MUTATIONS } from './transaction-mutations.ts';
 import { type TransactionCounts, TransactionSimulation } from './transaction-simulation.ts';
 
-const SEEDS = Number(process.env['SEEDS'] ?? byTier(10, 200));
-const ONLY_SEED = process.env['SEED'];
 const SEEDS_PER_TEST = 50;
 /** Some bugs appear only when the process crashes at a particular moment. */
 const MANY_KILLS_PER_MILLE = 30;
 /** Rare bugs need a crash within one particular tick, and any I/O change alters which seed has it. */
 const MUTATION_SEEDS_MAX = 2000;
 
-const firstSeed = ONLY_SEED === undefined ? 1 : Number(ONLY_SEED);
-const endSeed = ONLY_SEED === undefined ? SEEDS + 1 : firstSeed + 1;
-const groups: (readonly [number, number])[] = [];
-for (let seed = firstSeed; seed < endSeed; seed += SEEDS_PER_TEST) {
-  groups.push([seed, Math.min(seed + SEEDS_PER_TEST, endSeed) - 1]);
-}
+const seeds = seedsOf(10, 200);
+const firstIndexes = [...seeds.keys()].filter((index) => index % SEEDS_PER_TEST === 0);
 
 describe('simulated transactions', () => {
-  it.each(groups)('simulated transactions show no anomaly, seeds %i to %i', (first, last) => {
+  it.each(firstIndexes)('simulated transactions show no anomaly, group %#', (index) => {
     const total: Partial<TransactionCounts> = {};
-    for (let seed = first; seed <= last; seed++) {
+    const group = seeds.slice(index, index + SEEDS_PER_TEST);
+    runSeeds(group, (seed) => {
       const simulation = new TransactionSimulation(seed);
-      expect(simulation.run(), `seed ${seed}`).toEqual([]);
-      for (const [key, count] of Object.entries(simulation.counts) as [
-        keyof TransactionCounts,
-        number,
-      ][]) {
-        total[key] = (total[key] ?? 0) + count;
+      expect(simulation.run()).toEqual([]);
+      for (const key of Object.keys(simulation.counts) as (keyof TransactionCounts)[]) {
+        total[key] = (total[key] ?? 0) + simulation.counts[key];
       }
-    }
-    if (ONLY_SEED === undefined) expectVariety(total, last - first + 1);
+    });
+    if (!IS_SEED_GIVEN) expectVariety(total, group.length);
   });
 });
 

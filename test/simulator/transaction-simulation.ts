@@ -10,6 +10,7 @@
 import { Prng } from '../../src/base/prng.ts';
 import { newMetadataDelta } from '../../src/broker/core/metadata/delta.ts';
 import { createSimTopic } from '../support/create-topic.ts';
+import { checkStateInvariants } from './checkers/state-invariants.ts';
 import { SimBroker } from './sim-broker.ts';
 import { SimDisk } from './sim-disk.ts';
 import type { SimConnection } from './sim-net.ts';
@@ -132,6 +133,7 @@ export class TransactionSimulation {
 
   private tick(): void {
     this.sim.tick();
+    checkStateInvariants(this.sim.broker);
     this.sim.clock.advance(this.prng.below(3));
     // Responses to zombie requests are discarded.
     this.zombie.replies.length = 0;

@@ -1,5 +1,7 @@
-/** `SEED=n` runs one seed and prints its trace. `SEEDS=n` sets the number of seeds for each mode. */
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+/** `SEED=n` runs one seed, and prints its trace if it fails. `SEEDS=n` sets the number of seeds for each mode. */
+
+import { describe, expect, it, onTestFailed, onTestFinished, vi } from 'vitest';
+import { IS_SEED_GIVEN, seedsOf } from '../support/seeds.ts';
 import { byTier, IS_FULL_TIER } from '../support/tier.ts';
 import { STREAMS_MUTATIONS } from './simulation/mutations.ts';
 import { type Mode, StreamsSimulation } from './simulation/simulation.ts';
@@ -11,11 +13,6 @@ vi.mock('../../src/platform/real-time.ts', async () => (await simulated()).time)
 vi.mock('../../src/platform/new-uuid.ts', async () => (await simulated()).uuid);
 vi.mock('node:net', async (original) => ({ ...(await original()), ...(await simulated()).net }));
 
-const ONLY_SEED = process.env['SEED'];
-const seeds =
-  ONLY_SEED === undefined
-    ? Array.from({ length: Number(process.env['SEEDS'] ?? byTier(1, 3)) }, (_, at) => at + 1)
-    : [Number(ONLY_SEED)];
 /** Only about one seed in 40 reveals the rarest bug, and any change to the runtime shifts those seeds. */
 const MUTATION_SEEDS_MAX = 150;
 
@@ -27,11 +24,11 @@ const MODES: readonly Mode[] = [true, false].flatMap((exactlyOnce) => [
 describe.each(byTier(MODES.slice(0, 1), MODES))(
   'a $groupProtocol group with exactlyOnce: $exactlyOnce',
   (mode) => {
-    it.each(seeds)(
+    it.each(seedsOf(1, 3))(
       'keeps its processing guarantee while instances and brokers fail, seed %i',
       async (seed) => {
         const simulation = new StreamsSimulation(seed, mode);
-        if (ONLY_SEED !== undefined) onTestFinished(() => console.log(simulation.trace.join('\n')));
+        if (IS_SEED_GIVEN) onTestFailed(() => console.log(simulation.trace.join('\n')));
         await simulation.run();
         expect(simulation.trace.filter((line) => line.includes('fault:')).length).toBeGreaterThan(
           2,

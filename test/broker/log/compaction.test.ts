@@ -4,17 +4,14 @@
  *
  * `SEED=n` runs one history; `SEEDS=n` runs more of them.
  */
+
 import { describe, expect, it } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
 import { SimDisk } from '../../simulator/sim-disk.ts';
-import { byTier, IS_FULL_TIER } from '../../support/tier.ts';
+import { seedsOf } from '../../support/seeds.ts';
+import { IS_FULL_TIER } from '../../support/tier.ts';
 import { CompactedHistory } from './compaction-model.ts';
 import { settle } from './store.ts';
-
-const only = process.env['SEED'];
-const seeds = Number(process.env['SEEDS'] ?? byTier(10, 60));
-const first = only === undefined ? 1 : Number(only);
-const last = only === undefined ? seeds : first;
 
 function runHistory(seed: number): number {
   const prng = new Prng(seed);
@@ -119,7 +116,8 @@ describe('compaction', () => {
 
   it('compaction keeps the newest record of every key and nothing that was aborted', () => {
     let cleaned = 0;
-    for (let seed = first; seed <= last; seed++) if (runHistory(seed) > 0) cleaned++;
-    expect(cleaned).toBeGreaterThan((last - first) / 2);
+    const seeds = seedsOf(10, 60);
+    for (const seed of seeds) if (runHistory(seed) > 0) cleaned++;
+    expect(cleaned).toBeGreaterThan((seeds.length - 1) / 2);
   });
 });

@@ -5,13 +5,14 @@
  *
  * `SEED=n` runs one history; `SEEDS=n` runs more of them.
  */
+
 import { describe, expect, it } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
 import type { Log } from '../../../src/broker/log/log.ts';
 import type { LogConfig } from '../../../src/broker/log/log-config.ts';
 import type { LogManager } from '../../../src/broker/log/manager/log-manager.ts';
 import { SimDisk } from '../../simulator/sim-disk.ts';
-import { byTier } from '../../support/tier.ts';
+import { seedsOf } from '../../support/seeds.ts';
 import { batchOf, newManager, openLog, readValues, settle, smallConfig, WALL_MS } from './store.ts';
 
 type ModelBatch = {
@@ -264,12 +265,8 @@ class History {
 }
 
 describe('random histories', () => {
-  const only = process.env['SEED'];
-  const seeds = Number(process.env['SEEDS'] ?? byTier(20, 150));
-  const first = only === undefined ? 1 : Number(only);
-  const last = only === undefined ? seeds : first;
   it('random crash histories preserve written and flushed records', () => {
-    for (let seed = first; seed <= last; seed++) {
+    for (const seed of seedsOf(20, 150)) {
       const history = new History(seed);
       try {
         history.run(250);

@@ -6,9 +6,11 @@
  *
  * `SEED=n` runs one history; `SEEDS=n` runs more of them.
  */
+
 import { describe, expect, it } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
 import type { LogConfig } from '../../../src/broker/log/log-config.ts';
+import { IS_SEED_GIVEN, seedsOf } from '../../support/seeds.ts';
 import { byTier } from '../../support/tier.ts';
 import { type CrashState, CrashStates } from './crash/crash-states.ts';
 import { violation } from './crash/expectation.ts';
@@ -115,12 +117,9 @@ class RandomHistory {
 }
 
 describe('random histories against a naive model', () => {
-  const only = process.env['SEED'];
-  const first = Number(only ?? 1);
-  const last = only === undefined ? Number(process.env['SEEDS'] ?? byTier(8, 60)) : first;
   it('random histories satisfy the durability guarantees', () => {
     let steps = 0;
-    for (let seed = first; seed <= last; seed++) {
+    for (const seed of seedsOf(8, 60)) {
       const history = new RandomHistory(seed);
       try {
         for (let life = 0; life < LIVES; life++) history.live();
@@ -130,7 +129,6 @@ describe('random histories against a naive model', () => {
       }
       steps += history.steps;
     }
-    process.stdout.write(`log model: ${steps} steps in ${last - first + 1} histories\n`);
-    if (only === undefined) expect(steps).toBeGreaterThan(byTier(600, 5000));
+    if (!IS_SEED_GIVEN) expect(steps).toBeGreaterThan(byTier(600, 5000));
   });
 });

@@ -2,6 +2,7 @@
  * No well-formed request may throw out of a tick, and each request must get a response or have its connection closed.
  * `SEED=n` runs one seed, and `SEEDS=n` runs n seeds.
  */
+
 import { describe, expect, it } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
 import { servedApis } from '../../../src/broker/server/apis.ts';
@@ -10,16 +11,12 @@ import { hostileRequest, type KnownNames } from '../../simulator/hostile-message
 import { SimBroker } from '../../simulator/sim-broker.ts';
 import type { SimConnection } from '../../simulator/sim-net.ts';
 import { createSimTopic } from '../../support/create-topic.ts';
-import { byTier } from '../../support/tier.ts';
+import { seedsOf } from '../../support/seeds.ts';
 
 const REQUESTS = 400;
 const CONNECTIONS = 4;
-const SEEDS = Number(process.env['SEEDS'] ?? byTier(3, 12));
-const ONLY_SEED = process.env['SEED'];
 /** The heap growth allowed for random requests. The simulated broker keeps everything they create in memory. */
 const HEAP_GROWTH_BYTES_MAX = 400 * 1024 * 1024;
-
-const seeds = ONLY_SEED === undefined ? Array.from({ length: SEEDS }, (_, i) => i) : [+ONLY_SEED];
 
 class HostileRun {
   private readonly prng: Prng;
@@ -107,9 +104,12 @@ class HostileRun {
 }
 
 describe('random requests generated from the schema', () => {
-  it.each(seeds)('random requests end in responses or closed connections, seed %i', (seed) => {
-    new HostileRun(seed).run();
-  });
+  it.each(seedsOf(3, 12))(
+    'random requests end in responses or closed connections, seed %i',
+    (seed) => {
+      new HostileRun(seed).run();
+    },
+  );
 
   it('random requests leave a bounded amount of memory behind', () => {
     globalThis.gc?.();

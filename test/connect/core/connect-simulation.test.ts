@@ -2,31 +2,22 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { ConfigState } from '../../../src/connect/core/config-state.ts';
 import { LocalTasks } from '../../../src/connect/core/local-tasks.ts';
 import { WorkerCore } from '../../../src/connect/core/worker-core.ts';
+import { IS_SEED_GIVEN, runSeeds, seedsOf } from '../../support/seeds.ts';
 import { IS_FULL_TIER } from '../../support/tier.ts';
 import { ConnectSimulation } from './connect-simulation.ts';
 
 const STEPS = 3000;
-const { SEED, SEEDS = '60' } = process.env;
 
-function runSeeds(seeds: number[]): ConnectSimulation['counts'][] {
-  return seeds.map((seed) => {
-    const simulation = new ConnectSimulation(seed);
-    try {
-      simulation.run(STEPS);
-    } catch (cause) {
-      throw new Error(`SEED=${seed}: ${(cause as Error).message}`, { cause });
-    }
-    return simulation.counts;
-  });
+function countsOf(seed: number): ConnectSimulation['counts'] {
+  const simulation = new ConnectSimulation(seed);
+  simulation.run(STEPS);
+  return simulation.counts;
 }
 
-const range = (length: number) => Array.from({ length }, (_, seed) => seed);
-
 it('runs every task exactly once while workers are killed, frozen and added', () => {
-  const counts = runSeeds(SEED === undefined ? range(Number(SEEDS)) : [Number(SEED)]);
-  for (const name of SEED === undefined
-    ? (['starts', 'fencings', 'expulsions', 'staleWrites'] as const)
-    : []) {
+  const counts = runSeeds(seedsOf(60, 60), countsOf);
+  if (IS_SEED_GIVEN) return;
+  for (const name of ['starts', 'fencings', 'expulsions', 'staleWrites'] as const) {
     expect(counts.filter((count) => count[name] > 0).length, name).toBeGreaterThan(0);
   }
 });
@@ -57,7 +48,7 @@ if (IS_FULL_TIER) {
     ])('%s', (_name, mutate, symptom) => {
       const spy = mutate();
       onTestFinished(() => spy.mockRestore());
-      expect(() => runSeeds(range(400))).toThrow(symptom);
+      expect(() => runSeeds([...Array(400).keys()], countsOf)).toThrow(symptom);
     });
   });
 }

@@ -6,6 +6,7 @@
  *
  * SEED=n runs one seed.
  */
+
 import { expect, it } from 'vitest';
 import { hasSameEntries } from '../../../../src/base/collections/maps.ts';
 import { Prng } from '../../../../src/base/prng.ts';
@@ -15,9 +16,9 @@ import type { GroupConfig } from '../../../../src/broker/core/group/group-state.
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import type { ConsumerGroupDescribeResponse } from '../../../../src/protocol/generated/consumer-group-describe.ts';
 import type { ConsumerGroupHeartbeatResponse } from '../../../../src/protocol/generated/consumer-group-heartbeat.ts';
+import { runSeeds, seedsOf } from '../../../support/seeds.ts';
 import { FakeCluster } from './fake-cluster.ts';
 import { compacted, defaultGroupConfig, GroupHarness } from './group-harness.ts';
-import { runSeeds } from './run-seeds.ts';
 
 const GROUP = 'g';
 const STEPS = 140;
@@ -333,5 +334,5 @@ function addOnce(owned: Set<string>, partition: string): void {
 }
 
 it('consumer groups keep their invariants in a seeded simulation', () => {
-  runSeeds(200, (seed) => new Simulation(seed).run());
+  runSeeds(seedsOf(20, 200), (seed) => new Simulation(seed).run());
 });

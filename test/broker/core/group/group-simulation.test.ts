@@ -6,14 +6,15 @@
  * with two owners, that the log rebuilds the hard state, and that after a quiet period all members are in one stable
  * generation that owns every partition.
  */
+
 import { expect, it } from 'vitest';
 import { Prng } from '../../../../src/base/prng.ts';
 import type { GroupRequest } from '../../../../src/broker/core/group/group-command.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import type { JoinGroupResponse } from '../../../../src/protocol/generated/join-group.ts';
 import type { SyncGroupResponse } from '../../../../src/protocol/generated/sync-group.ts';
+import { runSeeds, seedsOf } from '../../../support/seeds.ts';
 import { compacted, defaultGroupConfig, GroupHarness } from './group-harness.ts';
-import { runSeeds } from './run-seeds.ts';
 import { subscription } from './subscription-bytes.ts';
 
 const PARTITIONS = 6;
@@ -328,7 +329,7 @@ class Simulation {
 }
 
 it('classic groups keep their invariants in a seeded simulation', () => {
-  runSeeds(200, (seed) => {
+  runSeeds(seedsOf(20, 200), (seed) => {
     const simulation = new Simulation(seed);
     for (let i = 0; i < 200; i++) simulation.step();
     simulation.settle();

@@ -6,6 +6,7 @@
  *
  * SEED=n runs one seed.
  */
+
 import { expect, it } from 'vitest';
 import { Prng } from '../../../../src/base/prng.ts';
 import type {
@@ -16,9 +17,9 @@ import type {
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import type { DeleteGroupsResponse } from '../../../../src/protocol/generated/delete-groups.ts';
 import type { ShareGroupHeartbeatResponse } from '../../../../src/protocol/generated/share-group-heartbeat.ts';
+import { runSeeds, seedsOf } from '../../../support/seeds.ts';
 import { FakeCluster } from './fake-cluster.ts';
 import { compacted, defaultGroupConfig, GroupHarness } from './group-harness.ts';
-import { runSeeds } from './run-seeds.ts';
 
 const GROUP = 'g';
 const STEPS = 120;
@@ -264,5 +265,5 @@ function hear(client: Client, response: ShareGroupHeartbeatResponse): void {
 }
 
 it('share groups keep their invariants in a seeded simulation', () => {
-  runSeeds(30, (seed) => new Simulation(seed).run());
+  runSeeds(seedsOf(3, 30), (seed) => new Simulation(seed).run());
 });

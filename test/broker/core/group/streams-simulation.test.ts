@@ -7,6 +7,7 @@
  *
  * SEED=n runs one seed.
  */
+
 import { expect, it } from 'vitest';
 import { Prng } from '../../../../src/base/prng.ts';
 import type {
@@ -14,9 +15,9 @@ import type {
   StreamsHeartbeatReply,
 } from '../../../../src/broker/core/group/streams/streams-command.ts';
 import { streamsGroupState } from '../../../../src/broker/core/group/streams/streams-describe.ts';
+import { runSeeds, seedsOf } from '../../../support/seeds.ts';
 import { FakeCluster } from './fake-cluster.ts';
 import { compacted, defaultGroupConfig, GroupHarness } from './group-harness.ts';
-import { runSeeds } from './run-seeds.ts';
 import { StreamsClient } from './streams-client.ts';
 import { EMPTY_HEARTBEAT } from './streams-transcript-requests.ts';
 
@@ -218,5 +219,5 @@ class Held {
 }
 
 it('streams groups keep their invariants in a seeded simulation', () => {
-  runSeeds(40, (seed) => new Simulation(seed).run());
+  runSeeds(seedsOf(4, 40), (seed) => new Simulation(seed).run());
 });
