@@ -1,4 +1,6 @@
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { once } from 'node:events';
+import { type AddressInfo, createServer } from 'node:net';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { confluentJdbcSink } from '../../../src/connect/connectors/jdbc/sink/confluent-sink.ts';
 import { jdbcSource } from '../../../src/connect/connectors/jdbc/source/source-plugin.ts';
 import { RetriableError } from '../../../src/connect/data/errors.ts';
@@ -31,6 +33,23 @@ const OWN_TYPES = {
     payload: { a: 4_294_967_295, b: 'AJY=', c: 1, d: '{"a": 1}', e: 'ok', f: 365, g: 255 },
   },
 };
+
+it.each([
+  ['postgresql', '1'],
+  ['mysql', '50'],
+])('retries a %s server that accepts the connection and stays silent', async (driver, timeout) => {
+  const silent = createServer((socket) => socket.on('error', () => {}).resume()).listen(
+    0,
+    '127.0.0.1',
+  );
+  await once(silent, 'listening');
+  // The server closes only if the connector has closed its sockets.
+  onTestFinished(async () => void (await once(silent.close(), 'close')));
+  const { port } = silent.address() as AddressInfo;
+  const url = `jdbc:${driver}://127.0.0.1:${port}/db?user=u&connectTimeout=${timeout}`;
+  const writer = await startSink(confluentJdbcSink, { 'connection.url': url });
+  expect(writer.warnings).toEqual([expect.stringMatching(/(timeout|did not respond).*will retry/)]);
+});
 
 const OWN_CASES = { postgres: [readsPostgres, writesPostgres], mysql: [readsMysql, writesMysql] };
 
