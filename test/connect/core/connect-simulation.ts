@@ -90,6 +90,8 @@ export class ConnectSimulation {
     }
     this.settle();
     this.checkResult();
+    if (this.workers.some(({ core }) => core.unsettled.connectors.size > 0))
+      throw new Error('an idle worker still examines a connector');
   }
 
   private pick<Item>(items: readonly Item[]): Item {
