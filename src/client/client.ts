@@ -49,6 +49,8 @@ export type ClientOptions = {
   readonly clientId?: string;
   /** Addresses by broker id that override the advertised ones, which may not resolve on the broker's own machine. */
   readonly addressById?: ReadonlyMap<number, Address>;
+  /** `request.timeout.ms`: how long a broker may send nothing while a response is due. Default: 30 seconds. */
+  readonly responseTimeoutMs?: number;
 };
 
 export class Client {
@@ -61,6 +63,7 @@ export class Client {
   private readonly properties: ReadonlyMap<string, string> | undefined;
   private readonly clientId: string;
   private readonly addressById: ReadonlyMap<number, Address>;
+  private readonly responseTimeoutMs: number | undefined;
   private secureConnections: Promise<SecureConnections> | null;
   /**
    * The node to try first for requests that any node can serve, usually the last one reached. Null before the first
@@ -76,7 +79,13 @@ export class Client {
    * active one (KIP-919).
    */
   constructor(
-    { bootstrapServers, properties, clientId = COMMAND_CLIENT_ID, addressById }: ClientOptions,
+    {
+      bootstrapServers,
+      properties,
+      clientId = COMMAND_CLIENT_ID,
+      addressById,
+      responseTimeoutMs,
+    }: ClientOptions,
     endpointType: number = EndpointType.BROKER,
   ) {
     this.bootstrapServers = parseBootstrapServers(bootstrapServers);
@@ -87,6 +96,7 @@ export class Client {
     this.properties = properties;
     this.clientId = clientId;
     this.addressById = addressById ?? new Map();
+    this.responseTimeoutMs = responseTimeoutMs;
     this.secureConnections = null;
     this.lastReached = null;
     this.closedBecause = null;
@@ -415,6 +425,8 @@ export class Client {
     try {
       const connection = await opening;
       if (this.isUnref) connection.unref();
+      if (this.responseTimeoutMs !== undefined)
+        connection.setResponseTimeout(this.responseTimeoutMs);
       return connection;
     } catch (error) {
       this.connectionByAddress.delete(key);

@@ -65,7 +65,7 @@ export class Connection {
   private readonly socket: Socket;
   private readonly address: string;
   private readonly clientId: string;
-  private readonly answerTimeoutMs: number;
+  private answerTimeoutMs: number;
   private readonly waiting: PendingRequest[];
   private readonly rangeByApiKey: Map<number, readonly [number, number]>;
   private readonly levelByFeature: Map<string, number> = new Map();
@@ -115,7 +115,7 @@ export class Connection {
     // The socket timeout detects a large request whose write makes no progress.
     socket.setTimeout(answerTimeoutMs);
     socket.on('timeout', () => {
-      if (socket.writableLength > 0) this.giveUp(answerTimeoutMs);
+      if (socket.writableLength > 0) this.giveUp(this.answerTimeoutMs);
     });
     socket.on('error', (error) => this.onFailure(error));
     socket.on('close', () => {
@@ -124,6 +124,12 @@ export class Connection {
         this.responseCount > 1 ? '' : ': it may require TLS (--tls-ca) or authentication (--user)';
       this.onFailure(new UnavailableError(`${address} closed the connection${why}`));
     });
+  }
+
+  /** Sets how long the broker may send nothing while the response to a later request is due. */
+  setResponseTimeout(timeoutMs: number): void {
+    this.answerTimeoutMs = timeoutMs;
+    this.socket.setTimeout(timeoutMs);
   }
 
   /** Connects and negotiates API versions. Destroying the socket that `onSocket` receives cancels the attempt. */

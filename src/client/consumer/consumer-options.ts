@@ -1,6 +1,7 @@
 import type { CommittedOffset } from '../committed-offsets.ts';
 import type { MemberOptions } from '../group/member.ts';
 import type { PartitionWithLeader, Position } from '../partition-offsets.ts';
+import type { OutOfRangeError } from './consumer-errors.ts';
 import type { FetchOptions } from './fetcher.ts';
 
 export type LogEnd = 'earliest' | 'latest';
@@ -20,6 +21,8 @@ export type ConsumerOptions = FetchOptions &
      * With `none`, the default, `poll` throws in all three cases.
      */
     readonly offsetReset?: LogEnd | 'none';
+    /** Called when `offsetReset` moves a position that is not in the log. Records may then be skipped or repeated. */
+    readonly onOffsetReset?: (cause: OutOfRangeError) => void;
     /**
      * Chooses the positions of newly assigned partitions, in place of the committed offsets and
      * `offsetReset`. `committed` is keyed by `topicPartitionKey`. An omitted partition is passed again later.

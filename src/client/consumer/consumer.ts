@@ -150,6 +150,7 @@ export class Consumer {
     } catch (error) {
       const { offsetReset = 'none' } = this.options;
       if (!(error instanceof OutOfRangeError) || offsetReset === 'none') throw error;
+      this.options.onOffsetReset?.(error);
       const { topic, partition } = error.position;
       if (error instanceof LogTruncationError) {
         this.assigned.seek({ topic, partition, nextOffset: error.divergentOffset });

@@ -8,12 +8,14 @@ import { openConnectApp } from '../../connect/http/connect-app.ts';
 import type { HttpApp } from '../../http/lazy-server.ts';
 import { traceActivities } from '../../platform/process/activity-trace.ts';
 import { classNameOf } from '../core/config-records.ts';
-import { findIgnoredSettings } from '../core/ignored-settings.ts';
 import { validateConnector } from '../worker/herder/validate.ts';
 import { PluginCatalog } from '../worker/plugins/catalog.ts';
 import { loadPluginFiles } from '../worker/plugins/plugin-files.ts';
 import { removeStaleMembers } from '../worker/remove-stale-members.ts';
-import { checkClientSettings } from '../worker/settings/client-settings.ts';
+import {
+  checkClientSettings,
+  findIgnoredClientSettings,
+} from '../worker/settings/client-settings.ts';
 import { FileAccess } from '../worker/settings/file-access.ts';
 import type { Properties, WorkerSettings } from '../worker/settings/worker-settings.ts';
 import { checkWorkerConverters, openTaskRuntime } from '../worker/tasks/open-runtime.ts';
@@ -27,6 +29,7 @@ export async function openConnectService(
 ): Promise<HttpApp> {
   const { connectors, traceMs, ...remembered } = await host.startState();
   if (traceMs > 0) traceActivities(traceMs);
+  for (const warning of findIgnoredClientSettings(worker)) logger.warn(warning);
   const runtime = await openTaskRuntime(worker, logger, await loadPlugins(worker));
   try {
     await allowFiles(ownConnectors, runtime);
@@ -76,9 +79,9 @@ export async function openConnectCheck(
   await allowFiles(connectors, context);
   const check = (config: Properties): Promise<CheckResult> =>
     validateConnector(config, context).then(
-      ({ errors, report }) => ({
+      ({ errors, warnings }) => ({
         errors: errors.map(({ name, message }) => `${name}: ${message}`),
-        warnings: findIgnoredSettings(report),
+        warnings,
       }),
       (error: Error) => ({ errors: [error.message], warnings: [] }),
     );

@@ -15,7 +15,7 @@ import { invalidValue } from '../../data/config.ts';
 import type { ConnectorPlugin, SourcePlugin } from '../../data/plugin.ts';
 import { withCurrentNames } from '../../data/setting-support.ts';
 import { type PluginCatalog, UnknownPluginError } from '../plugins/catalog.ts';
-import { checkClientOverrides } from '../settings/client-settings.ts';
+import { checkClientOverrides, findIgnoredOverrides } from '../settings/client-settings.ts';
 import type { FileAccess } from '../settings/file-access.ts';
 import type { WorkerSettings } from '../settings/worker-settings.ts';
 import { ApiError } from './api-error.ts';
@@ -42,6 +42,8 @@ export type Validation = {
   /** The report's errors. They show variables in place of the values of config providers. */
   readonly errors: readonly SettingError[];
   readonly errorCount: number;
+  /** The settings that have no effect. */
+  readonly warnings: readonly string[];
 };
 
 /** @throws {ApiError} If `connector.class` is missing or unknown. */
@@ -83,7 +85,11 @@ export async function validateConnector(
       message: redactResolvedValues({ name, message }, config.get(given), resolved[given]),
     };
   });
-  return { plugin, report, errors, errorCount: errors.length };
+  const warnings = [
+    ...findIgnoredSettings(report),
+    ...findIgnoredOverrides(new Map(Object.entries(resolved))),
+  ];
+  return { plugin, report, errors, errorCount: errors.length, warnings };
 }
 
 /**
@@ -99,9 +105,8 @@ export async function checkConnector(
   readonly plugin: ConnectorPlugin;
   readonly warnings: readonly string[];
 }> {
-  const { plugin, report, errors } = await validateConnector(config, context);
-  if (errors.length === 0)
-    return { config: config as Properties, plugin, warnings: findIgnoredSettings(report) };
+  const { plugin, errors, warnings } = await validateConnector(config, context);
+  if (errors.length === 0) return { config: config as Properties, plugin, warnings };
   const lines = [
     `Connector configuration is invalid and contains the following ${errors.length} error(s):`,
     ...errors.map(({ message }) => message),

@@ -16,6 +16,7 @@ import {
   unsupported,
   validateSetting,
 } from '../../data/config.ts';
+import { type OtherSettings, settingStatus } from '../../data/setting-support.ts';
 import { type Properties, propertiesWithPrefix, type WorkerSettings } from './worker-settings.ts';
 
 export type ClientKind = 'producer' | 'consumer' | 'admin';
@@ -26,65 +27,92 @@ const METADATA_AGE_MIN_MS = 100;
 const SECURITY = /^(?:security\.protocol$|ssl\.|sasl\.)/;
 const JAVA_CLASS = unsupported(setting.string({ default: null }), 'It cannot load Java classes.');
 
+/** A shorter `request.timeout.ms` would make a task give up every connection to a busy broker. */
+const RESPONSE_TIMEOUT_MIN_MS = 1000;
+
 const commonSettings = {
   'bootstrap.servers': setting.string({ default: null, check: checkServers }),
   'client.id': setting.string({ default: null }),
+  'request.timeout.ms': setting.int({ default: 30_000, check: atLeast(0) }),
 };
 
-/** A setting that is not listed only tunes Java's client, and has no effect here. */
-const producerDefinition = defineConfig({
-  ...commonSettings,
-  acks: setting.choice(['all', '-1', '0', '1'], { default: 'all', ignoreCase: true }),
-  'compression.type': setting.choice(['none', 'gzip', 'snappy', 'lz4', 'zstd'], {
-    default: 'none',
-  }),
-  'enable.idempotence': setting.boolean({ default: true }),
-  'linger.ms': setting.long({ default: 0, check: atLeast(0) }),
-  'batch.size': setting.int({ default: MIB / 2, check: atLeast(0) }),
-  'buffer.memory': setting.long({ default: 4 * MIB, check: atLeast(0) }),
-  'delivery.timeout.ms': setting.int({ default: null, check: atLeast(0) }),
-  'request.timeout.ms': setting.int({ default: 30_000, check: atLeast(0) }),
-  'metadata.max.age.ms': setting.long({ default: 300_000, check: atLeast(0) }),
-  'transaction.timeout.ms': setting.int({ default: null, check: atLeast(1) }),
-  'transactional.id': unsupported(setting.string({ default: null }), 'The worker chooses the id.'),
-  'partitioner.class': JAVA_CLASS,
-  'partitioner.ignore.keys': unsupported(setting.boolean({ default: false })),
-  'interceptor.classes': JAVA_CLASS,
-  'key.serializer': byteArrayClass('Serializer'),
-  'value.serializer': byteArrayClass('Serializer'),
-});
+const COMMON_OTHERS: OtherSettings = {
+  implemented: ['security.protocol', 'ssl.*', 'sasl.*'],
+  tuning: {
+    '*.buffer.bytes': 'The operating system sizes the socket buffers.',
+    '*.backoff.*ms': 'The client has its own delays between attempts.',
+    'metric*': 'The client has no JMX metrics.',
+    'connections.max.idle.ms': 'The client reopens a closed connection.',
+    'max.in.flight.requests.per.connection': 'The producer always keeps the order of records.',
+    'max.request.size': "The producer has no limit of its own, so the broker's limits apply.",
+    'max.block.ms': 'A full buffer pauses the task.',
+    'fetch.min.bytes': 'It only delays small responses.',
+    'max.partition.fetch.bytes':
+      'A larger batch is returned all the same, and fetch.max.bytes bounds the memory.',
+  },
+};
 
-const consumerDefinition = defineConfig({
-  ...commonSettings,
-  'group.id': setting.string({ default: null }),
-  'group.instance.id': setting.string({ default: null }),
-  'group.protocol': setting.choice(['classic', 'consumer'], {
-    default: 'classic',
-    ignoreCase: true,
-  }),
-  'auto.offset.reset': setting.choice(['earliest', 'latest', 'none'], { default: 'earliest' }),
-  'isolation.level': setting.choice(['read_uncommitted', 'read_committed'], {
-    default: 'read_uncommitted',
-  }),
-  'allow.auto.create.topics': setting.boolean({ default: true }),
-  'partition.assignment.strategy': setting.list({ default: [] }),
-  'max.poll.records': setting.int({ default: 500, check: atLeast(1) }),
-  'max.poll.interval.ms': setting.int({ default: 300_000, check: atLeast(1) }),
-  'session.timeout.ms': setting.int({ default: null, check: atLeast(1) }),
-  'heartbeat.interval.ms': setting.int({ default: null, check: atLeast(1) }),
-  'fetch.max.bytes': setting.int({ default: 4 * MIB, check: atLeast(0) }),
-  'fetch.max.wait.ms': setting.int({ default: 500, check: atLeast(0) }),
-  'metadata.max.age.ms': setting.long({ default: null, check: atLeast(0) }),
-  'enable.auto.commit': unsupported(setting.boolean({ default: false })),
-  'interceptor.classes': JAVA_CLASS,
-  'key.deserializer': byteArrayClass('Deserializer'),
-  'value.deserializer': byteArrayClass('Deserializer'),
-});
+const producerDefinition = defineConfig(
+  {
+    ...commonSettings,
+    acks: setting.choice(['all', '-1', '0', '1'], { default: 'all', ignoreCase: true }),
+    'compression.type': setting.choice(['none', 'gzip', 'snappy', 'lz4', 'zstd'], {
+      default: 'none',
+    }),
+    'enable.idempotence': setting.boolean({ default: true }),
+    'linger.ms': setting.long({ default: 0, check: atLeast(0) }),
+    'batch.size': setting.int({ default: MIB / 2, check: atLeast(0) }),
+    'buffer.memory': setting.long({ default: 4 * MIB, check: atLeast(0) }),
+    'delivery.timeout.ms': setting.int({ default: null, check: atLeast(0) }),
+    'metadata.max.age.ms': setting.long({ default: 300_000, check: atLeast(0) }),
+    'transaction.timeout.ms': setting.int({ default: null, check: atLeast(1) }),
+    'transactional.id': unsupported(
+      setting.string({ default: null }),
+      'The worker chooses the id.',
+    ),
+    'partitioner.class': JAVA_CLASS,
+    'partitioner.ignore.keys': unsupported(setting.boolean({ default: false })),
+    'interceptor.classes': JAVA_CLASS,
+    'key.serializer': byteArrayClass('Serializer'),
+    'value.serializer': byteArrayClass('Serializer'),
+  },
+  COMMON_OTHERS,
+);
+
+const consumerDefinition = defineConfig(
+  {
+    ...commonSettings,
+    'group.id': setting.string({ default: null }),
+    'group.instance.id': setting.string({ default: null }),
+    'group.protocol': setting.choice(['classic', 'consumer'], {
+      default: 'classic',
+      ignoreCase: true,
+    }),
+    'auto.offset.reset': setting.choice(['earliest', 'latest', 'none'], { default: 'earliest' }),
+    'isolation.level': setting.choice(['read_uncommitted', 'read_committed'], {
+      default: 'read_uncommitted',
+    }),
+    'allow.auto.create.topics': setting.boolean({ default: true }),
+    'partition.assignment.strategy': setting.list({ default: [] }),
+    'max.poll.records': setting.int({ default: 500, check: atLeast(1) }),
+    'max.poll.interval.ms': setting.int({ default: 300_000, check: atLeast(1) }),
+    'session.timeout.ms': setting.int({ default: null, check: atLeast(1) }),
+    'heartbeat.interval.ms': setting.int({ default: null, check: atLeast(1) }),
+    'fetch.max.bytes': setting.int({ default: 4 * MIB, check: atLeast(0) }),
+    'fetch.max.wait.ms': setting.int({ default: 500, check: atLeast(0) }),
+    'metadata.max.age.ms': setting.long({ default: null, check: atLeast(0) }),
+    'enable.auto.commit': unsupported(setting.boolean({ default: false })),
+    'interceptor.classes': JAVA_CLASS,
+    'key.deserializer': byteArrayClass('Deserializer'),
+    'value.deserializer': byteArrayClass('Deserializer'),
+  },
+  COMMON_OTHERS,
+);
 
 const DEFINITIONS = {
   producer: producerDefinition,
   consumer: consumerDefinition,
-  admin: defineConfig(commonSettings),
+  admin: defineConfig(commonSettings, COMMON_OTHERS),
 };
 const KINDS: readonly ClientKind[] = ['producer', 'consumer', 'admin'];
 
@@ -121,7 +149,13 @@ export class ClientSettings {
       properties.set('sasl.jaas.config', '');
     }
     const clientId = raw['client.id'] ?? defaultClientId;
-    return { ...base, clientId, properties: properties.size === 0 ? undefined : properties };
+    const timeoutMs = raw['request.timeout.ms'];
+    return {
+      ...base,
+      clientId,
+      properties: properties.size === 0 ? undefined : properties,
+      ...(timeoutMs && { responseTimeoutMs: Math.max(Number(timeoutMs), RESPONSE_TIMEOUT_MIN_MS) }),
+    };
   }
 
   producer(): ProducerOptions {
@@ -197,6 +231,26 @@ export function checkClientOverrides(
     const problems = [...forbidden, ...checkClientSettings(kind, overrides)];
     return problems.map(({ key, message }) => ({ key: prefix + key, message }));
   });
+}
+
+/** Returns a warning for each client setting that is neither implemented nor known as tuning. */
+function findIgnored(infix: string, settingsOf: (kind: ClientKind) => Properties): string[] {
+  return KINDS.flatMap((kind) =>
+    [...settingsOf(kind).keys()]
+      .filter((name) => settingStatus(DEFINITIONS[kind], name).status === 'unknown')
+      .map(
+        (name) =>
+          `${kind}.${infix}${name} has no effect: Odradek's client does not have this setting`,
+      ),
+  );
+}
+
+export function findIgnoredOverrides(config: Properties): string[] {
+  return findIgnored('override.', (kind) => propertiesWithPrefix(config, `${kind}.override.`));
+}
+
+export function findIgnoredClientSettings(worker: WorkerSettings): string[] {
+  return findIgnored('', (kind) => worker[kind]);
 }
 
 /** Returns the invalid settings among the properties of one client. */

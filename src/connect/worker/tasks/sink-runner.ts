@@ -64,6 +64,10 @@ export class SinkRunner {
     this.client = control.newClient(clients.client('consumer', this.defaultClientId));
     this.consumer = new Consumer(this.client, {
       ...this.options,
+      onOffsetReset: ({ message }) =>
+        control.log.warn(
+          `${message}, so the task resets its offset and may skip or repeat records`,
+        ),
       listener: {
         onAssigned: (partitions) => this.onAssigned(partitions),
         onRevoked: (partitions, isLost) => this.onRevoked(partitions, isLost),

@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest';
 import { pluginSettingStatus } from '../../../../src/connect/core/framework-config.ts';
-import { findIgnoredSettings } from '../../../../src/connect/core/ignored-settings.ts';
 import { tuning, unsupported } from '../../../../src/connect/data/config.ts';
 import { defineConfig, defineSink, setting } from '../../../../src/connect/index.ts';
 import { validateConnector } from '../../../../src/connect/worker/herder/validate.ts';
@@ -63,7 +62,9 @@ it('validation refuses every unsupported setting that has a value, without showi
 });
 
 it('only the settings that nothing declares cause a warning', async () => {
-  const { report, errors } = await validate({
+  const { warnings, errors } = await validate({
+    'consumer.override.auto.offset.rest': 'latest',
+    'consumer.override.receive.buffer.bytes': '1',
     'pool.size': '3',
     'mask.8.chars': 'a',
     'consumer.override.group.id': 'g',
@@ -72,12 +73,13 @@ it('only the settings that nothing declares cause a warning', async () => {
     'transforms.t.type': 'Flatten$Value',
     'transforms.t.delimiter': '_',
   });
-  expect([errors, findIgnoredSettings(report)]).toEqual([
+  expect([errors, warnings]).toEqual([
     [],
     [
       'query.masked is not a known setting, and has no effect',
       'value.converter.schemas.enable has no effect, because the connector does not set value.converter',
       'transforms.t.type has no effect, because transforms does not list t',
+      "consumer.override.auto.offset.rest has no effect: Odradek's client does not have this setting",
     ],
   ]);
 });
@@ -85,7 +87,7 @@ it('only the settings that nothing declares cause a warning', async () => {
 it('a former name has the status and effect of the current one, with one warning', async () => {
   const config = { 'pools.url': 'former', workers: '2', threads: '3' };
   expect(plugin.config.parse(config)).toMatchObject({ 'pool.url': 'former', threads: 3 });
-  expect(findIgnoredSettings((await validate(config)).report)).toEqual([
+  expect((await validate(config)).warnings).toEqual([
     'pools.url is deprecated: use pool.url',
     'workers has no effect, because threads replaces it',
   ]);

@@ -5,6 +5,7 @@ import { PluginCatalog } from '../../../../src/connect/worker/plugins/catalog.ts
 import {
   ClientSettings,
   checkClientOverrides,
+  findIgnoredClientSettings,
 } from '../../../../src/connect/worker/settings/client-settings.ts';
 import { defaultWorkerSettings } from '../../../../src/connect/worker/settings/worker-settings.ts';
 import { loadOptionalPackage } from '../../../../src/platform/optional-package.ts';
@@ -87,6 +88,13 @@ describe('client settings', () => {
     });
     const client = new ClientSettings(worker, overrides).client('consumer', 'id');
     expect(client.properties?.get('sasl.jaas.config')).toBe('');
+  });
+
+  it("warns of the worker's client settings that are unknown", () => {
+    const producer = mapOf({ acks: '1', ack: '1', 'max.request.size': '9', 'ssl.protocol': 'TLS' });
+    expect(findIgnoredClientSettings({ ...worker, producer })).toEqual([
+      "producer.ack has no effect: Odradek's client does not have this setting",
+    ]);
   });
 
   it('rejects invalid, unsupported or forbidden client settings, and accepts tuning settings', () => {

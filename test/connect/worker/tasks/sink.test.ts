@@ -1,4 +1,5 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { Admin } from '../../../../src/client/admin/admin.ts';
 import { Client } from '../../../../src/client/client.ts';
 import { Producer } from '../../../../src/client/producer/producer.ts';
 import { DataError, RetriableError } from '../../../../src/connect/index.ts';
@@ -201,6 +202,32 @@ describe('a sink task', () => {
     await expect.poll(() => sink.values.length, POLL_OPTIONS).toBe(5);
     first.resume();
     await expect.poll(() => sink.values.toSorted(), POLL_OPTIONS).toEqual(numbered(6));
+  });
+
+  it('logs that it skips the records which were deleted before it could read them', async () => {
+    const kafka = await withRecords(['a']);
+    const sink = listSink();
+    const host = await worker(kafka, [sink.plugin]);
+    const first = host.start(SINK);
+    await expect.poll(() => committed(host), POLL_OPTIONS).toEqual([1]);
+    await first.stop();
+    await kafka.produce('in', [{ value: 'b' }, { value: 'c' }]);
+    const client = new Client({ bootstrapServers: kafka.bootstrapServers });
+    onTestFinished(() => client.close());
+    const target = { topic: 'in', partition: 0, leaderId: 1, beforeOffset: 2 };
+    await new Admin(client).offsets.deleteRecords([target]);
+    host.start(SINK);
+    await expect.poll(() => sink.values, POLL_OPTIONS).toEqual(['a', 'c']);
+    expect(host.log).toEqual([expect.stringContaining('offset 1 of in-0 is not in the log')]);
+  });
+
+  it('gives up a silent connection to the broker after request.timeout.ms', async () => {
+    const kafka = await withRecords(['a']);
+    kafka.faults.add({ api: 'OffsetCommit', connection: 'silent', times: 1 });
+    const host = await worker(kafka, [listSink().plugin]);
+    host.start({ ...SINK, 'consumer.override.request.timeout.ms': '1000' });
+    await expect.poll(() => committed(host), POLL_OPTIONS).toEqual([1]);
+    expect(host.log.join()).toContain('not responded for 1 s');
   });
 
   it('keeps running while the broker drops its connections', async () => {
