@@ -142,7 +142,7 @@ it('writes to a data stream', async () => {
   });
   await put([0, 'a', schemaless({ n: 1n })], [0, 'a', schemaless({ n: 1n })]);
   expect(await documentsOf('logs-shop-events')).toEqual({ a: { n: 1, '@timestamp': 1000 } });
-  expect(context.warnings).toEqual([expect.stringContaining('has a document with the same id')]);
+  expect(context.rejected).toEqual([expect.stringContaining('only the first record of each key')]);
 });
 
 it('writes to a mapped index, and to an existing alias', async () => {

@@ -21,6 +21,8 @@ export type BulkAction = {
   readonly operation: 'index' | 'create' | 'update' | 'delete';
   /** Null if the server generates it. */
   readonly id: string | null;
+  /** Whether other records can have the same id. */
+  readonly isIdFromKey: boolean;
   /** The action's one or two lines, each with its line feed. */
   readonly lines: string;
 };
@@ -73,7 +75,7 @@ export class BulkActions {
     if (hasId && usesKey && !isDataStream(config) && config['write.method'] === 'INSERT') {
       target += `,"version":${this.#versionOf(record)},"version_type":"external"`;
     }
-    const place = { record, index, id: hasId ? id : null };
+    const place = { record, index, id: hasId ? id : null, isIdFromKey: hasId && usesKey };
     if (isTombstone) return { operation: 'delete', lines: `{"delete":{${target}}}\n`, ...place };
     const document = this.#documentOf(record);
     const operation = isUpsert ? 'update' : isDataStream(config) ? 'create' : 'index';

@@ -15,6 +15,8 @@ import { RetryLimits } from './retry-limits.ts';
 const MALFORMED =
   /^(mapper_parsing|document_parsing|strict_dynamic_mapping|illegal_argument|action_request_validation)_exception$/;
 const CONFLICT = 'version_conflict_engine_exception';
+const SHARED_ID_HINT =
+  'A data stream keeps only the first record of each key. To keep all records, set key.ignore=true';
 const TOO_LARGE: BulkResult = {
   status: 413,
   error: {
@@ -135,7 +137,12 @@ export class ElasticsearchTask implements SinkTask {
         if (id !== null && operation !== 'create') unsettledDocuments.add(`${index}/${id}`);
         continue;
       }
-      if (isConflict) outdated.push(action);
+      if (isConflict && operation === 'create' && action.isIdFromKey)
+        await this.#skip(
+          record,
+          new DataError(`${failureText(action, result)}. ${SHARED_ID_HINT}`),
+        );
+      else if (isConflict) outdated.push(action);
       else if (result.status >= 300 && !(result.status === 404 && operation === 'delete'))
         await this.#refuse(action, result);
       this.#settled.add(record);
@@ -162,11 +169,11 @@ function failureText({ record, index }: BulkAction, { status, error }: BulkResul
   return `Cannot write ${describe(record)} to the index ${index}: ${reason}`;
 }
 
-/** A conflict is no dead letter, because it cannot be told from the harmless redelivery of a stored record. */
+/** These conflicts are not dead letters, because their usual cause is the harmless redelivery of a stored record. */
 function conflictText(actions: readonly BulkAction[]): string {
   const cause =
     actions[0]!.operation === 'create'
-      ? 'the data stream has a document with the same id. Unless the records were delivered again, set key.ignore=true'
+      ? 'the data stream has documents with their offsets. Unless the records were delivered again, their topic was recreated'
       : 'the index has the same or a higher version of the document. Unless the records were delivered again, ' +
         'their topic was recreated or their keys have moved to other partitions';
   const places = actions.map(

@@ -191,7 +191,7 @@ describe('the task', () => {
   });
 
   it.each([
-    [STREAM, 'the data stream has a document with the same id'],
+    [{ ...STREAM, 'key.ignore': 'true' }, 'the data stream has documents with their offsets'],
     [{}, 'higher version'],
   ])('logs a version conflict with %j', async (settings, cause) => {
     const { task, context } = await open(settings, () => [
@@ -200,6 +200,15 @@ describe('the task', () => {
     ]);
     await task.put(numbered(...'aa'));
     expect(context.warnings).toEqual([expect.stringMatching(`${cause}.*orders-0@1$`)]);
+  });
+
+  it('reports a record whose key a data stream already has', async () => {
+    const { task, context } = await open(STREAM, () => [
+      CREATED,
+      failure(409, 'version_conflict_engine_exception'),
+    ]);
+    await task.put(numbered(...'aa'));
+    expect(context.rejected).toEqual([expect.stringMatching(/^1: .*set key.ignore=true$/)]);
   });
 
   it('reports an ignored tombstone, and fails on a status that has no error', async () => {
