@@ -125,8 +125,10 @@ function writes(): void {
     await (await sink({ 'pk.mode': 'record_value', 'pk.fields': 'id', 'auto.create': 'true' })).put(
       item(1, 'a'),
     );
-    await (await sink({ ...BY_KEY, 'insert.mode': 'update' })).put(item(1, 'b'), item(2, 'c'));
+    const updater = await sink({ ...BY_KEY, 'insert.mode': 'update' });
+    await updater.put(item(1, 'b'), item(1, 'b'), item(2, 'c'));
     expect(await items()).toEqual(['1 b']);
+    expect(updater.warnings).toEqual([expect.stringMatching(/finds no row .* at offset 2$/)]);
     const config = {
       'insert.mode': 'upsert',
       'pk.mode': 'kafka',
@@ -230,6 +232,14 @@ function takesChangeEvents(): void {
     };
     expect(await sql('select name, at from shop_items')).toEqual([
       { name: 'd', at: at[current.kind] },
+    ]);
+
+    const keeper = await debeziumSink({});
+    await keeper.put(event('d', 2), event('t', 0), event('d', 2));
+    expect(await sql('select name from shop_items')).toEqual([{ name: 'd' }]);
+    expect(keeper.warnings).toEqual([
+      'skipping delete events, because delete.enabled is false',
+      'skipping truncate events, because truncate.enabled is false',
     ]);
   });
 }

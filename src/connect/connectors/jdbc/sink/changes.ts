@@ -58,8 +58,16 @@ export class ChangeMapper {
   private readonly stringRow: Struct['schema'] | null;
   private readonly kafkaKey: Struct['schema'];
   private readonly plans = new Map<string, Plan[]>();
+  private readonly ignoredKinds = new Set<string>();
+  private readonly warn: (message: string) => void;
 
-  constructor(options: SinkOptions, dialect: Dialect, tableNames: TableNames) {
+  constructor(
+    options: SinkOptions,
+    dialect: Dialect,
+    tableNames: TableNames,
+    warn: (message: string) => void,
+  ) {
+    this.warn = warn;
     this.options = options;
     this.dialect = dialect;
     this.names = tableNames;
@@ -83,9 +91,9 @@ export class ChangeMapper {
       options.flavor === 'debezium' && value?.schema.name?.endsWith('.Envelope') ? value : null;
     const row = envelope === null ? value : (envelope.get('after') as Struct | null);
     const kind = envelope?.get('op') === 't' ? 'truncate' : row === null ? 'delete' : 'write';
-    if (kind === 'truncate' && !options.truncates) return null;
+    if (kind === 'truncate' && !options.truncates) return this.ignore(kind);
     if (kind === 'delete' && !options.deletes) {
-      if (options.flavor === 'debezium') return null;
+      if (options.flavor === 'debezium') return this.ignore(kind);
       throw new DataError('The record is a tombstone. Set delete.enabled=true to delete its row.');
     }
     const table = this.names.tableOf(record, envelope);
@@ -110,6 +118,14 @@ export class ChangeMapper {
       return column.bind(field);
     });
     return { kind, shape, cells, unavailable, record };
+  }
+
+  /** The table then keeps rows that the source no longer has, so the first event of each kind is logged. */
+  private ignore(kind: 'delete' | 'truncate'): null {
+    if (!this.ignoredKinds.has(kind))
+      this.warn(`skipping ${kind} events, because ${kind}.enabled is false`);
+    this.ignoredKinds.add(kind);
+    return null;
   }
 
   private structOf({ schema, value }: Data): Struct | null {

@@ -48,7 +48,9 @@ class JdbcSinkTask implements SinkTask {
     this.options = options;
     this.context = context;
     this.names = new TableNames(options, connection.dialect, connection.address);
-    this.mapper = new ChangeMapper(options, connection.dialect, this.names);
+    this.mapper = new ChangeMapper(options, connection.dialect, this.names, (message) =>
+      context.log.warn(message),
+    );
     this.tables = new TableManager(options, connection.dialect);
     this.conflicts = new RetryLimit(options.conflictRetries, context.signal);
     this.outages = new RetryLimit(options.outageRetries, context.signal);
@@ -155,9 +157,17 @@ class JdbcSinkTask implements SinkTask {
           (options.insertMode === 'update' || first.unavailable !== null)
         ) {
           const matched = await database.execute(updateStatement(first, names, connection.dialect));
-          if (matched > 0 || options.insertMode === 'update') continue;
+          if (matched > 0) continue;
+          const table = tableText(first.shape.table);
+          if (options.insertMode === 'update') {
+            const { topic, partition, offset } = first.record.origin;
+            this.context.log.warn(
+              `insert.mode=update finds no row of ${table} for ${topic}-${partition} at offset ${offset}`,
+            );
+            continue;
+          }
           this.context.log.warn(
-            `a new row of ${tableText(first.shape.table)} has Debezium's placeholder instead of a TOAST value; ` +
+            `a new row of ${table} has Debezium's placeholder instead of a TOAST value; ` +
               'give the source table REPLICA IDENTITY FULL',
           );
         }
