@@ -7,8 +7,9 @@ import {
 } from '../../services/client-listener.ts';
 import type { WorkerSettings } from '../worker/settings/worker-settings.ts';
 
+/** A controller listener counts too, because its callers can create users and ACLs. */
 export function findBrokerExposure({ config }: ListeningBroker): string | null {
-  const open = config.brokerListeners.find(
+  const open = config.listeners.find(
     (it) =>
       !isLoopback(it.host) &&
       !it.securityProtocol.startsWith('SASL_') &&

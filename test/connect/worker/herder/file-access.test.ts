@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
-import type { KafkaConfig } from '../../../../src/broker/core/config/kafka-config.ts';
+import { KafkaConfig } from '../../../../src/broker/core/config/kafka-config.ts';
 import {
   findApiExposure,
   findBrokerExposure,
@@ -177,23 +177,31 @@ it.each([['it is a test'], [null]])(
 
 it('a worker is confined if another host can submit a connector without authenticating', () => {
   const listenersAreExposed = (listeners: string) => {
-    const brokerListeners = listeners.split(',').map((it) => {
-      const [name, host] = it.split('://');
-      return { name, securityProtocol: name, host };
-    });
-    return (
-      findBrokerExposure({
-        config: { brokerListeners } as unknown as KafkaConfig,
-        listeners: [],
-      }) !== null
+    const config = new KafkaConfig(
+      new Map(
+        Object.entries({
+          'process.roles': 'broker,controller',
+          'node.id': '1',
+          listeners,
+          'advertised.listeners': listeners.replaceAll(/\/\/[^:]*/g, '//kafka'),
+          'inter.broker.listener.name': 'PLAINTEXT',
+          'controller.listener.names': 'CONTROLLER',
+          'listener.security.protocol.map':
+            'SASL_SSL:SASL_SSL,PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT',
+          'controller.quorum.voters': '1@kafka:3',
+        }),
+      ),
+      'kafka',
     );
+    return findBrokerExposure({ config, listeners: [] }) !== null;
   };
   const listeners = [
-    'PLAINTEXT://',
-    'SASL_SSL://0.0.0.0,PLAINTEXT://10.0.0.1',
-    'SASL_SSL://0.0.0.0,PLAINTEXT://localhost',
+    'PLAINTEXT://:2,CONTROLLER://localhost:3',
+    'SASL_SSL://0.0.0.0:1,PLAINTEXT://10.0.0.1:2,CONTROLLER://localhost:3',
+    'SASL_SSL://0.0.0.0:1,PLAINTEXT://localhost:2,CONTROLLER://:3',
+    'SASL_SSL://0.0.0.0:1,PLAINTEXT://localhost:2,CONTROLLER://localhost:3',
   ];
-  expect(listeners.map(listenersAreExposed)).toEqual([true, true, false]);
+  expect(listeners.map(listenersAreExposed)).toEqual([true, true, true, false]);
   const clusterIsExposed = (bootstrapServers: string, protocol = 'PLAINTEXT') =>
     findClusterExposure(
       defaultWorkerSettings({
