@@ -1,12 +1,11 @@
 /** Connect's child process: what a connector does to it does not reach the broker or the other connectors. */
-import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { CompressionTypes, Kafka, logLevel } from 'kafkajs';
 import { afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
 import { POLL_OPTIONS, restClient } from '../connect/worker/herder/test-worker.ts';
 import { IS_FULL_TIER } from '../support/tier.ts';
-import { accepts, buildProgram, killAll, Program } from './program-process.ts';
+import { accepts, buildProgram, IN_512_MEGABYTES, killAll, Program } from './program-process.ts';
 
 /** A source that misbehaves while the file `armed` exists. Its task listens on a port, which shows that it is alive. */
 const PLUGIN = `
@@ -19,6 +18,7 @@ const FAULTS = {
   reject: () => void Promise.reject(new Error('unhandled')),
   leak: () => { for (;;) kept.push(new Array(10_000).fill(kept.length)); },
   allocate: () => kept.push(JSON.parse('[' + '{},'.repeat(30_000_000) + '1]')),
+  buffers: () => { for (let count = 0; count < 64; count++) kept.push(Buffer.alloc(2 ** 23, 1)); for (;;); },
   spin: () => { writeFileSync('spinning', ''); for (;;); },
 };
 export default ({ defineSource, defineConfig, setting }) => defineSource({
@@ -51,14 +51,14 @@ async function start(workerSetting: string = 'offset.storage.partitions=1') {
   write('worker.properties', `value.converter=StringConverter\n${workerSetting}`);
   const connect = '--connect-port 0 --connect-plugin faulty.mjs --connect-worker worker.properties';
   const line = `start --memory -p 0 --override odradek.service.heap.megabytes=128 ${connect}`;
-  const program = new Program(line.split(' '), { cwd });
-  const [servers] = await program.serving();
+  const program = new Program(line.split(' '), { cwd, env: IN_512_MEGABYTES });
+  await program.serving();
   const announced = /Connect on http:\/\/(\S+)/;
   await expect.poll(() => program.output, POLL_OPTIONS).toMatch(announced);
   const api = restClient(announced.exec(program.output)![1]!);
   const put = async (name: string, config: object) =>
     expect((await api.send('PUT', `/connectors/${name}/config`, config)).status).toBe(201);
-  return { program, servers: servers!, api, put };
+  return { program, api, put };
 }
 
 const STANDALONE = 'offset.storage.file.filename=offsets.json';
@@ -68,6 +68,7 @@ const CRASHES = [
   ['reject', /unhandled/, STANDALONE],
   ['leak', /out of memory/, STANDALONE],
   ['allocate', /out of memory/, undefined],
+  ['buffers', /more than the 341 MB/, STANDALONE],
 ] as const;
 
 it.each(CRASHES.slice(0, IS_FULL_TIER ? undefined : 1))(
@@ -118,18 +119,4 @@ if (IS_FULL_TIER) {
       .toContain('its event loop was blocked');
     await api.waitForStates('faulty', 'RUNNING', 'RUNNING');
   }, 300_000);
-
-  it('writes 1,000 gzip records of 900 kB with a heap of 128 MB', async () => {
-    const { program, servers, put } = await start();
-    const producer = new Kafka({ brokers: [servers], logLevel: logLevel.NOTHING }).producer();
-    await producer.connect();
-    const messages = Array.from({ length: 10 }, () => ({ value: Buffer.alloc(899_999, 'x') }));
-    for (let count = 0; count < 100; count++)
-      await producer.send({ topic: 'lines', compression: CompressionTypes.GZIP, messages });
-    await producer.disconnect();
-    await put('sink', SINK);
-    const size = () => statSync(join(cwd, 'out.txt'), { throwIfNoEntry: false })?.size;
-    await expect.poll(size, { timeout: 240_000 }).toBe(900_000_000);
-    expect(program.output).not.toContain('failed');
-  }, 600_000);
 }

@@ -9,6 +9,12 @@ const IS_WINDOWS = process.platform === 'win32';
 const BRIDGE = IS_WINDOWS ? ['--require', `${root}/test/windows/signal-bridge.cjs`] : [];
 const running: Set<ChildProcess> = new Set();
 
+/** The environment of a program that finds itself in a container with 512 MB. Nothing enforces that limit. */
+export const IN_512_MEGABYTES: NodeJS.ProcessEnv = {
+  ...process.env,
+  NODE_OPTIONS: `--require ${JSON.stringify(`${root}/test/fixtures/connect/container-memory.cjs`)}`,
+};
+
 /**
  * Builds dist/ if it is out of date. It does not install dependencies, because other tests have already loaded them.
  */

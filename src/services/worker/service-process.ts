@@ -5,11 +5,13 @@
  */
 import { type ChildProcess, fork } from 'node:child_process';
 import type { Socket } from 'node:net';
+import { totalmem } from 'node:os';
 import { ACTIVITY_FD, ActivityReader } from '../../platform/process/activity-trace.ts';
 import { waitAtMost } from '../../platform/timers.ts';
 import type { FromSupervisor, RunnerFailure } from './messages.ts';
 import {
   HEAP_CONFIG,
+  type ProcessOptions,
   type Runner,
   type RunnerEvents,
   type RunnerOptions,
@@ -20,6 +22,11 @@ const INHERITED_OPTION =
   /^--(?:(?:max[-_]old[-_]space[-_]size|dns-result-order|tls-cipher-list)=|use-\w+-ca$|tls-m(?:in|ax)-|no-warnings$)/;
 /** Leaves room for other work when writes to a stalled file system or pipe occupy threads. Node's default is 4. */
 const THREAD_POOL_SIZE = '16';
+/** The shares of a container's memory that the service's heap, and its whole process with all buffers, may take. */
+const HEAP_SHARE = 1 / 2;
+const RESIDENT_SHARE = 2 / 3;
+/** Resident memory includes Node's executable, which the processes share, so a smaller limit would end an idle service. */
+const RESIDENT_MEGABYTES_MIN = 192;
 const STDERR_TAIL_BYTES = 16 * 1024;
 /** How long the pipes of an ended process are read. A process that a plug-in has started can keep them open. */
 const DRAIN_TIMEOUT_MS = 1000;
@@ -35,7 +42,7 @@ export function startServiceProcess(options: RunnerOptions, events: RunnerEvents
   // A failure to send means that the process has ended, which `ended` reports.
   const post = (message: object): void => void child.send?.(message, () => {});
   const ended = watch(child, events);
-  post({ ...options, heapMegabytes: fitHeap(options.heapMegabytes) } satisfies RunnerOptions);
+  post({ ...options, ...memoryLimits(options.heapMegabytes) } satisfies ProcessOptions);
   const setReferenced = (isReferenced: boolean): void => {
     for (const handle of [child, child.channel, ...((child.stdio ?? []) as unknown as Socket[])])
       handle?.[isReferenced ? 'ref' : 'unref']?.();
@@ -87,9 +94,18 @@ function exitText(code: number | null, signal: NodeJS.Signals | null): string {
   return `its process was ended by ${signal}${hint}`;
 }
 
-/** Limits the heap to half of a container's memory, so that the service fails before the container is killed. */
-function fitHeap(heapMegabytes: number | undefined): number | undefined {
-  const limitBytes = process.constrainedMemory?.() || Infinity;
-  if (heapMegabytes === undefined) return undefined;
-  return Math.min(heapMegabytes, Math.floor(limitBytes / 2 ** 21));
+/**
+ * Leaves the broker its part of a container's memory. The service must fail before the kernel intervenes, because
+ * Kubernetes has it kill every process of the container. Without `heapMegabytes`, there is no broker to protect.
+ */
+function memoryLimits(
+  heapMegabytes: number | undefined,
+): Pick<ProcessOptions, 'heapMegabytes' | 'residentMegabytesMax'> {
+  const containerBytes = process.constrainedMemory?.() || Infinity;
+  if (heapMegabytes === undefined || containerBytes >= totalmem()) return { heapMegabytes };
+  const megabytes = containerBytes / 2 ** 20;
+  return {
+    heapMegabytes: Math.min(heapMegabytes, Math.floor(megabytes * HEAP_SHARE)),
+    residentMegabytesMax: Math.max(RESIDENT_MEGABYTES_MIN, Math.floor(megabytes * RESIDENT_SHARE)),
+  };
 }

@@ -11,6 +11,12 @@ export type RunnerOptions = WorkerData & {
   readonly heapMegabytes?: number | undefined;
 };
 
+/** The first message to a service's child process. */
+export type ProcessOptions = RunnerOptions & {
+  /** The process fails when its resident memory exceeds this. */
+  readonly residentMegabytesMax?: number;
+};
+
 export type RunnerEvents = {
   onMessage(message: FromWorker): void;
   /** The runner has ended. It may be called several times, and also after `terminate`. */

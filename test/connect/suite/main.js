@@ -31,7 +31,8 @@ const suites = readdirSync(import.meta.dirname)
 
 /** Installs the databases ahead of time. Any other server is installed by the one suite that needs it. */
 async function prepare(cases) {
-  if (cases.some(({ name }) => /debezium|faults|jdbc|pipeline/.test(name))) postgresPrograms();
+  if (cases.some(({ name }) => /debezium|faults|jdbc|memory|pipeline/.test(name)))
+    postgresPrograms();
   if (cases.some(({ name }) => name === 'jdbc')) mysqlProgram();
 }
 

@@ -1,0 +1,179 @@
+/**
+ * The inputs that could exhaust a container with 512 MB. The broker must keep responding through each of them, and its
+ * peak memory and that of its Connect worker must together stay below that limit. The suite reads Linux's `/proc`.
+ */
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { type Admin, CompressionTypes, Kafka, logLevel, type Message } from 'kafkajs';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { IN_512_MEGABYTES, Program } from '../../cli/program-process.ts';
+import { until } from '../../support/until.js';
+import { type RestClient, restClient } from '../worker/herder/test-worker.ts';
+import { connectorConfig } from './debezium/capture.ts';
+import type { DatabaseServer } from './servers/database-server.ts';
+import { startPostgres } from './servers/postgres.ts';
+
+const LIMIT_MEGABYTES = 512;
+const TIMEOUT_MS = 600_000;
+const POLL_MS = 250;
+const SAMPLE_MS = 20;
+const CRASH = /service failed/;
+
+let directory: string;
+let program: Program;
+let kafka: Kafka;
+let admin: Admin;
+let api: RestClient;
+
+beforeEach(async () => {
+  directory = mkdtempSync(join(tmpdir(), 'odradek-memory-'));
+  writeFileSync(
+    join(directory, 'worker.properties'),
+    'key.converter=StringConverter\nvalue.converter=StringConverter\n',
+  );
+  const line =
+    'start -d data -p 0 --with-parent --connect-port 0 --connect-worker worker.properties';
+  program = new Program(line.split(' '), { cwd: directory, env: IN_512_MEGABYTES });
+  kafka = new Kafka({ brokers: await program.serving(), logLevel: logLevel.NOTHING });
+  const announced = /Connect on http:\/\/(\S+)/;
+  await until('Connect', TIMEOUT_MS, () => announced.test(program.output));
+  api = restClient(announced.exec(program.output)![1]!);
+  admin = kafka.admin();
+  await admin.connect();
+});
+
+afterEach(async () => {
+  await admin.disconnect();
+  await program.stop('SIGKILL');
+  rmSync(directory, { recursive: true });
+});
+
+async function create(name: string, config: object): Promise<void> {
+  const { status, text } = await api.send('PUT', `/connectors/${name}/config`, config);
+  expect(status, text).toBe(201);
+}
+
+async function produce(topic: string, messages: Message[]): Promise<void> {
+  const producer = kafka.producer();
+  await producer.connect();
+  await producer.send({ topic, messages, compression: CompressionTypes.GZIP });
+  await producer.disconnect();
+}
+
+async function endOffset(topic: string): Promise<number> {
+  return Number((await admin.fetchTopicOffsets(topic))[0]!.high);
+}
+
+/** Returns the most memory that a process has held, without the mapped files that the kernel can reclaim. */
+function peakMegabytes(pid: number): number {
+  try {
+    const status = readFileSync(`/proc/${pid}/status`, 'utf8');
+    const kilobytes = (name: string) => Number(new RegExp(`${name}:\\s*(\\d+)`).exec(status)![1]);
+    return Math.round((kilobytes('VmHWM') - kilobytes('RssFile')) / 1024);
+  } catch {
+    // The worker has just ended.
+    return 0;
+  }
+}
+
+/** Waits for a condition, during which the broker must keep responding, and checks the peak memory. */
+async function expectFits(condition: () => boolean | Promise<boolean>): Promise<void> {
+  const broker = program.child.pid!;
+  let workerPeak = 0;
+  const sample = () => {
+    const worker = Number(readFileSync(`/proc/${broker}/task/${broker}/children`, 'utf8'));
+    workerPeak = Math.max(workerPeak, peakMegabytes(worker));
+  };
+  const sampler = setInterval(sample, SAMPLE_MS);
+  const holds = () => admin.describeCluster().then(condition);
+  await until('the connector', TIMEOUT_MS, holds, POLL_MS).finally(() => clearInterval(sampler));
+  sample();
+  const peaks = `peak memory: broker ${peakMegabytes(broker)} MB, Connect ${workerPeak} MB`;
+  console.log(peaks);
+  expect(peakMegabytes(broker) + workerPeak, peaks).toBeLessThan(LIMIT_MEGABYTES);
+}
+
+describe('a FileStream sink', { timeout: TIMEOUT_MS }, () => {
+  const SINK = { 'connector.class': 'FileStreamSink', file: 'out', topics: 'lines' };
+
+  it('writes 1,000 gzip records of 900 kB', async () => {
+    // Such a batch is close to the most that the broker decompresses.
+    const count = 50;
+    const messages = Array(count).fill({ value: Buffer.alloc(899_999, 'x') });
+    for (let sent = 0; sent < 1000; sent += count) await produce('lines', messages);
+    await create('sink', SINK);
+    const size = () => statSync(join(directory, 'out'), { throwIfNoEntry: false })?.size;
+    await expectFits(() => size() === 900_000_000);
+    expect(program.output).not.toMatch(CRASH);
+  });
+
+  it('leaves the broker its disk while eight tasks wait for the reader of a named pipe', async () => {
+    execFileSync('mkfifo', [join(directory, 'out')]);
+    await admin.createTopics({ topics: [{ topic: 'lines', numPartitions: 8 }] });
+    await produce(
+      'lines',
+      Array.from({ length: 8 }, (_, partition) => ({ partition, value: 'a' })),
+    );
+    await create('sink', { ...SINK, 'tasks.max': '8' });
+    await expectFits(() => /has no reader/.test(program.output));
+    // Another connector needs the worker's thread pool, and the broker's to create its topic.
+    writeFileSync(join(directory, 'in'), 'a\n');
+    await admin.createTopics({ topics: [{ topic: 'other' }] });
+    await create('source', { 'connector.class': 'FileStreamSource', file: 'in', topic: 'other' });
+    await expectFits(async () => (await endOffset('other')) === 1);
+  });
+});
+
+describe('a table with 30 rows of 30 MB', { timeout: TIMEOUT_MS }, () => {
+  let server: DatabaseServer;
+  beforeAll(async () => {
+    server = await startPostgres();
+    await server.sql(`create table wide (id int primary key, text text);
+      insert into wide select n, repeat('x', 30000000) from generate_series(1, 30) n`);
+  });
+  afterAll(() => server?.close());
+
+  const TOPIC = 'shop.public.wide';
+  const CONFIGS = {
+    "Debezium's snapshot": (name: string) => ({
+      ...connectorConfig(server, 'postgres'),
+      name,
+      'slot.name': name,
+    }),
+    'the JDBC source': () => ({
+      'connector.class': 'io.confluent.connect.jdbc.JdbcSourceConnector',
+      'connection.url': server.jdbcUrl(),
+      'connection.user': server.user,
+      'connection.password': server.password,
+      mode: 'incrementing',
+      'incrementing.column.name': 'id',
+      'topic.prefix': 'shop.public.',
+    }),
+  };
+  const JSON_VALUES = { 'value.converter': 'JsonConverter' };
+
+  const hasFailed = async (name: string) =>
+    (await api.send('GET', `/connectors/${name}/status`)).text.includes('"FAILED"');
+  const traceOf = async (name: string) =>
+    (await api.get(`/connectors/${name}/status`)).tasks[0].trace;
+
+  describe.each(Object.entries(CONFIGS))('%s', (_, configOf) => {
+    it('fails its task if the topic refuses such records', async () => {
+      await create('refused', { ...configOf('refused'), ...JSON_VALUES });
+      await expectFits(() => hasFailed('refused'));
+      expect(await traceOf('refused')).toMatch(/TOO_LARGE/);
+      expect(program.output).not.toMatch(CRASH);
+    });
+
+    it('writes every row, or fails for lack of memory, if the topic takes such records', async () => {
+      const configEntries = [{ name: 'max.message.bytes', value: '40000000' }];
+      await admin.createTopics({ topics: [{ topic: TOPIC, configEntries }] });
+      await create('taken', { ...configOf('taken'), ...JSON_VALUES });
+      const isComplete = async () => (await endOffset(TOPIC)) >= 30;
+      await expectFits(async () => (await isComplete()) || hasFailed('taken'));
+      if (!(await isComplete())) expect(await traceOf('taken')).toContain('out of memory');
+    });
+  });
+});
