@@ -1,6 +1,14 @@
 /** `odradek start --detach`, `status` and `stop`. Each test has its own temporary directory, and so its own brokers. */
 import { execFile } from 'node:child_process';
-import { chmodSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -80,13 +88,18 @@ it('a detached broker that cannot start reports the reason', async () => {
   expect(controlFiles()).toEqual([]);
 });
 
-it('status points to the log of a killed broker, and stop forgets it', async () => {
-  const { pid, bootstrapServers } = await detach(['--memory']);
+it('status points to the log of a killed broker, and stop prints it before removing it', async () => {
+  const { pid, bootstrapServers } = await detach(['--memory', '-o', 'num.partitons=3']);
+  const [{ logFile }] = JSON.parse((await odradek(['status', '--json'])).stdout);
+  await expect.poll(() => readFileSync(logFile, 'utf8'), PATIENT).toContain('num.partitons');
   process.kill(pid, 'SIGKILL');
   await expect.poll(() => accepts(bootstrapServers), PATIENT).toBe(false);
   const { code, stderr } = await odradek(['status']);
   expect([code, stderr]).toEqual([1, expect.stringContaining(`${pid}.log`)]);
-  expect(await odradek(['stop'])).toMatchObject({ code: 0 });
+  expect(await odradek(['stop'])).toMatchObject({
+    code: 0,
+    stderr: expect.stringMatching(/its log ends with:\n.*num\.partitons/),
+  });
   expect(controlFiles()).toEqual([]);
 });
 

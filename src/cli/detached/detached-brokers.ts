@@ -1,5 +1,5 @@
 /** Implements `odradek status` and `odradek stop`, as clients of the control sockets of detached brokers. */
-import { existsSync, rmSync } from 'node:fs';
+import { closeSync, existsSync, fstatSync, openSync, readSync, rmSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import { UserError } from '../../base/user-error.ts';
@@ -28,6 +28,7 @@ type Survey = {
   readonly silent: readonly number[];
 };
 
+const LOG_TAIL_BYTES = 8 * 1024;
 const STATUS_TIMEOUT_MS = 10_000;
 /** Longer than the time after which a broker abandons its own shutdown. */
 const STOP_TIMEOUT_MS = 150_000;
@@ -85,10 +86,26 @@ async function stopOne({ status: { pid, brokers }, socket, closed }: Running): P
   printLine(`odradek: stopped ${bootstrapServersOf(brokers)}`);
 }
 
+/** Removes the files of a crashed broker. The end of its log is printed first, because it is the only evidence. */
 function forget(pid: number): void {
-  printNote(`odradek: process ${pid} had already failed or been killed`);
+  const tail = tailOf(logPath(pid));
+  const evidence = tail === '' ? '' : `, and its log ends with:\n${tail}`;
+  printNote(`odradek: process ${pid} had already failed or been killed${evidence}`);
   rmSync(logPath(pid), { force: true });
   if (process.platform !== 'win32') rmSync(socketPath(pid), { force: true });
+}
+
+/** Returns the last whole lines of a file. */
+function tailOf(path: string): string {
+  const file = openSync(path, 'r');
+  try {
+    const start = Math.max(0, fstatSync(file).size - LOG_TAIL_BYTES);
+    const bytes = Buffer.alloc(LOG_TAIL_BYTES);
+    const text = bytes.toString('utf8', 0, readSync(file, bytes, 0, bytes.length, start));
+    return text.slice(start === 0 ? 0 : text.indexOf('\n') + 1).trimEnd();
+  } finally {
+    closeSync(file);
+  }
 }
 
 /** Connects to every detached broker, and closes the connections after `use`. */
