@@ -37,12 +37,9 @@ type Kafka struct {
 // failed, the recent client requests are logged first.
 func Start(t testing.TB, options ...Option) *Kafka {
 	t.Helper()
-	server, err := NewServer(options...)
+	server, err := newServer(options, t.Log)
 	if err != nil {
 		t.Fatal(err)
-	}
-	for _, warning := range server.warnings {
-		t.Log("odradektest: " + warning)
 	}
 	t.Cleanup(func() {
 		if err := server.Close(); err != nil {

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log"
 	"net/http"
 	"os"
 	"os/exec"
@@ -49,8 +50,12 @@ type Server struct {
 }
 
 // NewServer starts a broker that belongs to no test, for example in TestMain. Tests use it through [Server.For]. It
-// runs until [Server.Close] is called or this process ends.
+// runs until [Server.Close] is called or this process ends. Warnings about its config go to the standard logger.
 func NewServer(options ...Option) (*Server, error) {
+	return newServer(options, log.Print)
+}
+
+func newServer(options []Option, warn func(...any)) (*Server, error) {
 	given := settings{ports: "--port=0", timeout: DefaultTimeout}
 	for _, apply := range options {
 		apply(&given)
@@ -69,6 +74,9 @@ func NewServer(options ...Option) (*Server, error) {
 	}
 	if err := server.launch(); err != nil {
 		return nil, fmt.Errorf("odradektest: cannot start %s: %w", executable, err)
+	}
+	for _, warning := range server.warnings {
+		warn("odradektest: " + warning)
 	}
 	for _, topic := range given.topics {
 		if err := server.createTopic(topic, nil); err != nil {

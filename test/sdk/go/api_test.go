@@ -3,6 +3,7 @@ package orders
 
 import (
 	"fmt"
+	"log"
 	"math"
 	"os"
 	"path/filepath"
@@ -174,6 +175,16 @@ type logRecorder struct {
 }
 
 func (r *logRecorder) Log(args ...any) { r.lines = append(r.lines, fmt.Sprint(args...)) }
+
+func TestNewServerLogsAMisspelledConfig(t *testing.T) {
+	var printed strings.Builder
+	defer log.SetOutput(log.Writer())
+	log.SetOutput(&printed)
+	server, err := odradektest.NewServer(odradektest.WithConfig("num.partitons", "3"))
+	equal(t, err, nil)
+	equal(t, server.Close(), nil)
+	equal(t, strings.Contains(printed.String(), "odradektest: unknown config num.partitons"), true)
+}
 
 func TestStrictClusterWithPortsLogsMistakes(t *testing.T) {
 	recorder := &logRecorder{T: t}
