@@ -21,25 +21,39 @@ export type ClusterDirectories = {
  * Inspects `dataDir` without creating anything. Throws if it belongs to a single broker, or to a cluster of another
  * size.
  */
-export function findClusterDirectories(dataDir: string, brokers: number): ClusterDirectories {
+export function findClusterDirectories(
+  dataDir: string,
+  brokers: number,
+  firstNodeId: number = 1,
+): ClusterDirectories {
   try {
-    return readClusterDirectories(dataDir, brokers);
+    return readClusterDirectories(dataDir, brokers, firstNodeId);
   } catch (error) {
     throw directoryError('log.dirs', [dataDir], error);
   }
 }
 
-function readClusterDirectories(dataDir: string, brokers: number): ClusterDirectories {
-  const dataDirs = Array.from({ length: brokers }, (_, at) => join(dataDir, `broker-${at + 1}`));
+function readClusterDirectories(
+  dataDir: string,
+  brokers: number,
+  firstNodeId: number,
+): ClusterDirectories {
+  const dataDirs = Array.from({ length: brokers }, (_, at) =>
+    join(dataDir, `broker-${firstNodeId + at}`),
+  );
   if (existsSync(join(dataDir, META_PROPERTIES_FILE))) {
     throw new StorageError(
       `${dataDir} is the data directory of a single broker: choose another directory for a cluster`,
     );
   }
   const names = existsSync(dataDir) ? readdirSync(dataDir) : [];
-  const found = names.filter((name) => /^broker-[1-9]\d*$/.test(name)).length;
+  const found = names.filter((name) => /^broker-(?:0|[1-9]\d*)$/.test(name)).length;
   if (found > 0 && found !== brokers) {
     throw new StorageError(`${dataDir} belongs to a cluster of ${found} brokers, not ${brokers}`);
+  }
+  const storedFirstNodeId = names.includes('broker-0') ? 0 : 1;
+  if (found > 0 && storedFirstNodeId !== firstNodeId) {
+    throw new StorageError(`${dataDir} belongs to a cluster with node.id=${storedFirstNodeId}`);
   }
   return { clusterId: findClusterId(dataDirs), dataDirs };
 }

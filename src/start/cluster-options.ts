@@ -24,8 +24,8 @@ export type StartClusterOptions = {
    */
   readonly adminPort?: number;
   /**
-   * Kafka broker configs for all brokers. The cluster itself sets node ids, roles, listeners, the quorum and log
-   * directories.
+   * Kafka broker configs for all brokers. The cluster itself sets roles, listeners, the quorum and log directories.
+   * `node.id` is the id of the first broker: 1 by default, or 0.
    */
   readonly config?: ConfigOptions;
   /**
@@ -50,7 +50,7 @@ export type StartClusterOptions = {
 
 /** One broker of a `Cluster`. It can be stopped, killed and restarted on its own. */
 export type ClusterBroker = {
-  /** The broker's `node.id`. Ids start at 1. */
+  /** The broker's `node.id`. Ids start at 1, unless `config` sets `node.id` to 0. */
   readonly nodeId: number;
   /** The broker's `host:port`. It stays the same across restarts. */
   readonly bootstrapServers: string;

@@ -67,16 +67,25 @@ async function withFreePorts(
   return Array.from({ length: count }, (_, at) => ports[at] || free[at]!);
 }
 
+/** Returns the id of the first broker: 1, or 0 with `node.id=0`, which is how Kafka's own test clusters count. */
+export function firstNodeIdOf(overrides: ReadonlyMap<string, string>): number {
+  const given = overrides.get('node.id')?.trim() ?? '1';
+  if (given === '0' || given === '1') return Number(given);
+  const message = 'in a local cluster, node.id is the id of the first broker and must be 0 or 1';
+  throw new ConfigError('node.id', given, message, '0 or 1');
+}
+
 /** Assigns node ids and ports. `ports` has one port per broker, followed by one per controller. */
 export function layOut(
   host: string | undefined,
   clusterId: string,
   brokers: number,
   ports: readonly number[],
+  firstNodeId: number = 1,
 ): ClusterLayout {
   const controllers = controllerCountOf(brokers);
   const members = Array.from({ length: brokers }, (_, at) => ({
-    nodeId: at + 1,
+    nodeId: firstNodeId + at,
     port: ports[at]!,
     controllerPort: at < controllers ? ports[brokers + at]! : null,
   }));
@@ -89,7 +98,6 @@ export function layOut(
  */
 const LAYOUT_CONFIGS: readonly string[] = [
   'process.roles',
-  'node.id',
   'listeners',
   'advertised.listeners',
   'controller.listener.names',
@@ -138,7 +146,6 @@ export function memberProperties(
   ];
   return new Map([
     ['process.roles', controllerPort === null ? 'broker' : 'broker,controller'],
-    ['node.id', String(nodeId)],
     ['odradek.cluster.id', clusterId],
     ['listeners', listenersAt(host)],
     ['advertised.listeners', listenersAt(reached)],
@@ -156,8 +163,9 @@ export function memberProperties(
     [IPV6_LOOPBACK, String(layout.host === undefined)],
     ...(security?.properties ?? []),
     ...overrides,
+    ['node.id', String(nodeId)],
     ...superUserProperties(overrides, nodePrincipal),
-    ...adminProperties(overrides, nodeId - 1),
+    ...adminProperties(overrides, members.indexOf(member)),
   ]);
 }
 

@@ -19,7 +19,7 @@ import {
   makeClusterDirectories,
 } from './cluster-directories.ts';
 import type { Cluster, ClusterBroker, StartClusterOptions } from './cluster-options.ts';
-import { clusterPorts, layOut, memberProperties } from './cluster-properties.ts';
+import { clusterPorts, firstNodeIdOf, layOut, memberProperties } from './cluster-properties.ts';
 import { BROKERS_MAX, findPortsError } from './cluster-size.ts';
 import { overridesFrom, userProperties } from './node-properties.ts';
 import type { ClusterSecurity } from './node-security.ts';
@@ -67,7 +67,9 @@ export async function launchCluster(
   const { firstPort = 0 } = settings;
   const { dataDir, host = DEFAULT_HOST } = options;
   const brokers = brokerCountOf(options);
-  const directories = dataDir === undefined ? null : findClusterDirectories(dataDir, brokers);
+  const firstNodeId = firstNodeIdOf(overridesFrom(options.config ?? {}));
+  const directories =
+    dataDir === undefined ? null : findClusterDirectories(dataDir, brokers, firstNodeId);
   for (let attempt = 1; ; attempt++) {
     const ports = await clusterPorts(host, options.ports ?? firstPort, brokers);
     const members = layOutMembers(
@@ -121,7 +123,7 @@ function layOutMembers(
   } = options;
   const given = userProperties({ adminPort, strict, overrides: overridesFrom(config) });
   const clusterId = directories?.clusterId ?? newUuid();
-  const layout = layOut(host, clusterId, brokers, ports);
+  const layout = layOut(host, clusterId, brokers, ports, firstNodeIdOf(given));
   const configs = layout.members.map((member, at) => {
     const properties = memberProperties(layout, member, given, security);
     const directory = directories?.dataDirs[at];

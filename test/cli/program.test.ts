@@ -39,7 +39,7 @@ describe('rejects invalid arguments with the reason', () => {
     ['start --port 70000', 'It must be a whole number, 0 to 65535.'],
     ['start --port x', 'It must be a whole number, 0 to 65535.'],
     ['start --brokers 0', 'It must be a whole number, 1 to 100.'],
-    ['start --brokers 3 --memory --override node.id=4', 'sets this config itself for each broker'],
+    ['start --brokers 3 --memory --override node.id=4', 'the first broker and must be 0 or 1'],
     [
       'start --memory --override process.roles=broker --override node.id=4 ' +
         '--override controller.quorum.voters=1@127.0.0.1:1 ' +

@@ -76,7 +76,7 @@ describe('the nodes of a local cluster', () => {
   it('local cluster nodes accept any config override, except for those that define the cluster', () => {
     const [first] = configsOf(3, '127.0.0.1', new Map([['min.insync.replicas', '1']]));
     expect(first!.int('min.insync.replicas')).toBe(1);
-    expect(() => configsOf(3, '127.0.0.1', new Map([['node.id', '7']]))).toThrow(
+    expect(() => configsOf(3, '127.0.0.1', new Map([['process.roles', 'broker']]))).toThrow(
       'a local cluster sets this config itself for each broker',
     );
   });

@@ -1,5 +1,8 @@
 /** The `strict` and `ports` options of the test library and of `odradek start`. */
-import { afterEach, beforeAll, expect, it } from 'vitest';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { findFreePorts } from '../../src/platform/net/free-ports.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
 import { layOut, memberProperties } from '../../src/start/cluster-properties.ts';
@@ -49,6 +52,19 @@ it('a test cluster listens on its ports, where 0 is a free port', async () => {
   );
   expect(await autoCreate(`${HOST}:${third}`)).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
   await expect(startTestCluster({ ports: [0, first!] })).rejects.toThrow(`${first}`);
+});
+
+it('a test cluster counts from 0 with node.id=0, and so do its saved snapshots', async () => {
+  const saved = mkdtempSync(join(tmpdir(), 'odradek-zero-'));
+  onTestFinished(() => rmSync(saved, { recursive: true }));
+  const options = { brokers: 2, timeoutMs: 30_000 };
+  const topics = { orders: { records: [{ value: 'a' }] } };
+  await using kafka = await startTestCluster({ ...options, topics, config: { 'node.id': 0 } });
+  await (await kafka.snapshot()).save(saved);
+  await using copy = await startTestCluster({ ...options, from: saved });
+  expect(copy.brokers.map(({ nodeId }) => nodeId)).toEqual([0, 1]);
+  expect(await copy.records('orders')).toMatchObject([{ value: 'a' }]);
+  await expect(startTestCluster({ ...options, dataDir: saved })).rejects.toThrow('with node.id=0');
 });
 
 it.each([

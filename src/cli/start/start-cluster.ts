@@ -10,7 +10,12 @@ import { exitIfOutputIsStuck } from '../../platform/process/non-blocking-output.
 import { LazyPinoLogger } from '../../platform/process/pino-logger.ts';
 import { DEFAULT_HOST, DEFAULT_PORT, hostAndPortText } from '../../protocol/config/endpoints.ts';
 import { findClusterDirectories, makeClusterDirectories } from '../../start/cluster-directories.ts';
-import { clusterPorts, layOut, memberProperties } from '../../start/cluster-properties.ts';
+import {
+  clusterPorts,
+  firstNodeIdOf,
+  layOut,
+  memberProperties,
+} from '../../start/cluster-properties.ts';
 import { DEFAULT_DATA_DIR, userProperties } from '../../start/node-properties.ts';
 import { ChildCluster } from './child-cluster.ts';
 import { startupWarnings, toUserError } from './node-config.ts';
@@ -93,8 +98,10 @@ async function layOutMembers(
     const { host, port = options.defaultPort ?? DEFAULT_PORT, clusterSecurity } = options;
     const ports = await clusterPorts(host ?? DEFAULT_HOST, options.ports ?? port, brokers);
     const given = userProperties(options);
-    const directories = dataDir === null ? null : findClusterDirectories(dataDir, brokers);
-    const layout = layOut(host, directories?.clusterId ?? newUuid(), brokers, ports);
+    const firstNodeId = firstNodeIdOf(given);
+    const directories =
+      dataDir === null ? null : findClusterDirectories(dataDir, brokers, firstNodeId);
+    const layout = layOut(host, directories?.clusterId ?? newUuid(), brokers, ports, firstNodeId);
     const configs = layout.members.map((member, at) => {
       const properties = memberProperties(layout, member, given, clusterSecurity);
       const directory = directories?.dataDirs[at];

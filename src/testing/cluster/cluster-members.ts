@@ -98,7 +98,7 @@ export class ClusterMembers implements ClockTarget {
   constructor(faults: TestFaults, first: ClusterSnapshot | null) {
     this.faults = faults;
     this.first = first;
-    if (first !== null) this.standstills = first.of(1).pausesUntil(this.clock.nowMs());
+    if (first !== null) this.standstills = first.firstBroker.pausesUntil(this.clock.nowMs());
   }
 
   newProcess(options: BrokerProcessOptions): BrokerProcess {
@@ -203,7 +203,7 @@ export class ClusterMembers implements ClockTarget {
     const remembered = this.remembered();
     await Promise.all(running.map((broker) => broker.kill()));
     for (const change of changes) change();
-    this.standstills = snapshot.of(1).pausesUntil(this.clock.nowMs());
+    this.standstills = snapshot.firstBroker.pausesUntil(this.clock.nowMs());
     this.network.heal();
     await Promise.all(running.map((broker) => broker.restart()));
     await this.untilOwnAddresses();

@@ -19,8 +19,18 @@ export class ClusterSnapshot implements Snapshot {
     return this.byNode.size;
   }
 
+  /** The ids of the brokers, in ascending order. */
+  get nodeIds(): number[] {
+    return [...this.byNode.keys()];
+  }
+
+  /** The snapshot of the first broker. All brokers share its cluster id and its age. */
+  get firstBroker(): MemorySnapshot {
+    return this.of(this.nodeIds[0]!);
+  }
+
   get clusterId(): string {
-    return this.of(1).clusterId;
+    return this.firstBroker.clusterId;
   }
 
   /** Returns the snapshot of one broker. Throws if the cluster had no such broker. */
@@ -48,8 +58,8 @@ export async function findClusterSnapshot(from: Snapshot | string): Promise<Clus
   }
   const byNode = new Map<number, MemorySnapshot>();
   const names: string[] = await readdir(from).catch(() => []);
-  while (names.includes(memberDirectory(byNode.size + 1))) {
-    const nodeId = byNode.size + 1;
+  const firstNodeId = names.includes(memberDirectory(0)) ? 0 : 1;
+  for (let nodeId = firstNodeId; names.includes(memberDirectory(nodeId)); nodeId++) {
     byNode.set(nodeId, await readSnapshot(directoryOf(from, nodeId)));
   }
   if (byNode.size > 0) return new ClusterSnapshot(byNode);

@@ -131,7 +131,7 @@ function optionsFor(
   options: StartClusterOptions,
 ): StartClusterOptions {
   if (snapshot === null) return options;
-  const { brokerCount, clusterId } = snapshot;
+  const { brokerCount, clusterId, nodeIds } = snapshot;
   const { brokers = brokerCount, dataDir, config } = options;
   if (brokers !== brokerCount) {
     throw new RangeError(
@@ -143,5 +143,6 @@ function optionsFor(
       'from cannot be combined with dataDir: a cluster that starts from a snapshot runs in memory',
     );
   }
-  return { ...options, brokers, config: { ...config, 'odradek.cluster.id': clusterId } };
+  const identity = { 'odradek.cluster.id': clusterId, 'node.id': nodeIds[0]! };
+  return { ...options, brokers, config: { ...config, ...identity } };
 }

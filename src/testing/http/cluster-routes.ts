@@ -76,5 +76,6 @@ function brokerOf({ brokers }: ClusterControl, { params }: Request): ClusterBrok
   const nodeId = integerParam('nodeId', params['nodeId']);
   const broker = brokers.find((it) => it.nodeId === nodeId);
   if (broker !== undefined) return broker;
-  throw new NotFoundError(`there is no broker ${nodeId}: valid ids are 1 to ${brokers.length}`);
+  const valid = `${brokers[0]!.nodeId} to ${brokers.at(-1)!.nodeId}`;
+  throw new NotFoundError(`there is no broker ${nodeId}: valid ids are ${valid}`);
 }

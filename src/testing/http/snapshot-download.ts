@@ -18,9 +18,9 @@ export function snapshotDownload(snapshot: Snapshot): SnapshotDownload {
     const single = snapshot as MemorySnapshot;
     return { ...single.age, files: filesOf(single, '') };
   }
-  const nodeIds = Array.from({ length: snapshot.brokerCount }, (_, at) => at + 1);
+  const { nodeIds } = snapshot;
   const files = nodeIds.flatMap((id) => filesOf(snapshot.of(id), `${memberDirectory(id)}/`));
-  return { ...snapshot.of(1).age, files };
+  return { ...snapshot.firstBroker.age, files };
 }
 
 function filesOf(snapshot: MemorySnapshot, prefix: string): DownloadFile[] {

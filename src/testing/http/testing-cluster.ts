@@ -85,7 +85,7 @@ export async function startTestingCluster({
   };
 }
 
-/** Returns a view that has the config of broker 1 and the state of the first broker that is running. */
+/** Returns a view that has the config of the first broker and the state of the first broker that is running. */
 function clusterView(
   { cluster, members }: LaunchedTestCluster,
   properties: ReadonlyMap<string, string>,
