@@ -3,12 +3,15 @@ package checks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
 import java.util.List;
 import java.util.Map;
 import odradek.junit.ActiveFault;
 import odradek.junit.EmbeddedOdradek;
 import odradek.junit.Fault;
 import odradek.junit.TestBroker;
+import odradek.junit.Topic;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.AfterAll;
@@ -33,6 +36,41 @@ class LifecycleTest {
     void portsMustMatchTheBrokers() {
         assertThatThrownBy(TestBroker.options().brokers(3).ports(9092)::start)
             .hasMessage("invalid ports [9092]: expected one for each of the 3 brokers");
+    }
+
+    @Test
+    void aMisspelledConfigAndAMissingTopicCauseWarnings() {
+        PrintStream original = System.err;
+        var printed = new ByteArrayOutputStream();
+        System.setErr(new PrintStream(printed, true));
+        try (TestBroker kafka = TestBroker.options().config("num.partitons", 3).topic(Topic.named("orders")).start()) {
+            assertThat(kafka.records("oders")).isEmpty();
+        } finally {
+            System.setErr(original);
+        }
+        assertThat(printed.toString()).contains(
+            "odradek: unknown config num.partitons is ignored: did you mean num.partitions?",
+            "odradek: topic oders does not exist, so it has no records: did you mean orders?");
+    }
+
+    @Test
+    void topicsAreCreatedWithOnlyASaslListener() throws Exception {
+        String module = "org.apache.kafka.common.security.plain.PlainLoginModule required ";
+        var options = TestBroker.options()
+            .config("listeners", "SASL_PLAINTEXT://127.0.0.1:0")
+            .config("security.inter.broker.protocol", "SASL_PLAINTEXT")
+            .config("sasl.enabled.mechanisms", "PLAIN")
+            .config("listener.name.sasl_plaintext.plain.sasl.jaas.config", module + "user_alice=secret;")
+            .topic(Topic.named("orders").partitions(3));
+        try (TestBroker kafka = options.start();
+            Admin admin = Admin.create(Map.of(
+                "bootstrap.servers", kafka.bootstrapServers(),
+                "security.protocol", "SASL_PLAINTEXT",
+                "sasl.mechanism", "PLAIN",
+                "sasl.jaas.config", module + "username=alice password=secret;"))) {
+            var topics = admin.describeTopics(List.of("orders")).allTopicNames().get();
+            assertThat(topics.get("orders").partitions()).hasSize(3);
+        }
     }
 
     @AfterAll

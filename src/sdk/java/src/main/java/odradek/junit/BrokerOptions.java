@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -23,7 +24,8 @@ public final class BrokerOptions {
     private Duration timeout = Duration.ofSeconds(DEFAULT_TIMEOUT_SECONDS);
     private int count = 1;
     private int[] ports = {};
-    private Consumer<String> logListener = line -> { };
+    /** Null until {@link #onLog} is called. */
+    private Consumer<String> logListener;
 
     BrokerOptions() {
     }
@@ -111,7 +113,10 @@ public final class BrokerOptions {
         return this;
     }
 
-    /** Passes each warning and error that the broker logs to {@code listener}, on another thread. */
+    /**
+     * Passes each warning and error that the broker logs to {@code listener}, on another thread. Without a listener,
+     * warnings about the config go to standard error.
+     */
     public BrokerOptions onLog(Consumer<String> listener) {
         logListener = listener;
         return this;
@@ -127,11 +132,15 @@ public final class BrokerOptions {
         List<String> all = new ArrayList<>(arguments);
         config.forEach((key, value) -> all.add("--override=" + key + "=" + value));
         all.addAll(layoutArguments());
-        BrokerProcess process = new BrokerProcess(all, logListener);
+        topics.stream().map(Topic::argument).filter(Objects::nonNull).forEach(all::add);
+        BrokerProcess process = new BrokerProcess(all, Objects.requireNonNullElse(logListener, line -> { }));
+        if (logListener == null) {
+            Json.list(process.addresses(), "warnings", String.class).forEach(TestBroker::warn);
+        }
         String testingUrl = Json.string(process.addresses(), "adminUrl") + "/testing";
         TestBroker broker = new TestBroker(new Api(process, testingUrl, timeout), null);
         try {
-            topics.forEach(broker.withTimeout(SEED_TIMEOUT)::createTopic);
+            topics.stream().filter(it -> it.argument() == null).forEach(broker.withTimeout(SEED_TIMEOUT)::createTopic);
         } catch (RuntimeException error) {
             broker.close();
             throw error;

@@ -45,6 +45,14 @@ public final class TestBroker implements AutoCloseable {
             .toArray();
     }
 
+    /** Returns the node id of each broker, in the order of {@link #ports()}. */
+    public int[] nodeIds() {
+        return Json.list(api.process().addresses(), "brokers", broker -> Json.string(broker, "nodeId"))
+            .stream()
+            .mapToInt(Integer::parseInt)
+            .toArray();
+    }
+
     /** Returns the URL of the admin server, which serves the HTTP testing API and metrics. */
     public String adminUrl() {
         return Json.string(api.process().addresses(), "adminUrl");
@@ -98,7 +106,10 @@ public final class TestBroker implements AutoCloseable {
         api.await("POST", recordsPath(topic), records.stream().map(NewRecord::body).toList());
     }
 
-    /** Returns the records that a {@code read_committed} consumer can read now, ordered by timestamp. */
+    /**
+     * Returns the records that a {@code read_committed} consumer can read now, ordered by timestamp. A topic that does
+     * not exist counts as empty, and causes a warning on standard error.
+     */
     public List<StoredRecord> records(String topic) {
         return read(recordsPath(topic));
     }
@@ -143,7 +154,7 @@ public final class TestBroker implements AutoCloseable {
         api.call("POST", "power-cut", null);
     }
 
-    /** Returns a broker of the cluster. Node ids start at 1. */
+    /** Returns a broker of the cluster. Node ids start at 1, unless the config {@code node.id} is 0. */
     public ClusterBroker broker(int nodeId) {
         return new ClusterBroker(api, nodeId);
     }
@@ -185,12 +196,20 @@ public final class TestBroker implements AutoCloseable {
         return "Kafka broker " + bootstrapServers();
     }
 
+    static void warn(String warning) {
+        System.err.println("odradek: " + warning);
+    }
+
     private String recordsPath(String topic) {
         return Api.query("records/" + Api.encode(topic), "schema", usesSchemas);
     }
 
     private List<StoredRecord> read(String path) {
         JsonElement response = api.await("GET", path, null);
+        String warning = Json.string(response, "warning");
+        if (warning != null) {
+            warn(warning);
+        }
         return Json.list(response, "items", StoredRecord::new);
     }
 

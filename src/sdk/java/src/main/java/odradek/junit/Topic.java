@@ -50,6 +50,18 @@ public final class Topic {
         return this;
     }
 
+    /**
+     * Returns the option with which the broker creates the topic itself, which is faster than the HTTP API and needs no
+     * credentials. Returns null if the topic has more than a name and a partition count.
+     */
+    String argument() {
+        if (!config.isEmpty() || !records.isEmpty() || body.has("keySchema") || body.has("valueSchema")) {
+            return null;
+        }
+        String partitions = Json.string(body, "partitions");
+        return "--topic=" + Json.string(body, "name") + (partitions == null ? "" : ":" + partitions);
+    }
+
     JsonObject body() {
         return body;
     }
