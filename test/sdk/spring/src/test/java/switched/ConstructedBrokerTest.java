@@ -79,6 +79,32 @@ class ConstructedBrokerTest {
 
     @ParameterizedTest
     @MethodSource("classes")
+    void clientsGetOnlyThePlaintextListener(Class<?> type) throws Exception {
+        String name = isKraft(type) ? "EXTERNAL" : "PLAINTEXT";
+        EmbeddedKafkaBroker broker = create(type, 1).brokerProperties(Map.of(
+            "listeners", "SECURE://localhost:0," + name + "://localhost:0,CONTROLLER://localhost:0",
+            "listener.security.protocol.map", "SECURE:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT," + name + ":PLAINTEXT",
+            "sasl.enabled.mechanisms", "SCRAM-SHA-256"));
+        broker.afterPropertiesSet();
+        assertThat(broker.getBrokersAsString()).doesNotContain(",");
+        broker.addTopics("reachable");
+    }
+
+    @ParameterizedTest
+    @MethodSource("classes")
+    void takesTheListenerNamesOfItsKindOfKafka(Class<?> type) throws Exception {
+        String listeners = isKraft(type) ? "EXTERNAL://localhost:0,CONTROLLER://:0" : "PLAINTEXT://localhost:0";
+        for (int count : new int[] {1, 2}) {
+            EmbeddedKafkaBroker broker = create(type, count).brokerProperties(Map.of("listeners", listeners));
+            broker.afterPropertiesSet();
+            broker.addTopics("reachable");
+        }
+        var secured = create(type, 2).brokerProperties(Map.of("listeners", "SSL://localhost:0"));
+        assertThatThrownBy(secured::afterPropertiesSet).hasMessageContaining("only with a count of 1");
+    }
+
+    @ParameterizedTest
+    @MethodSource("classes")
     void anInvalidPropertyIsNamed(Class<?> type) throws Exception {
         EmbeddedKafkaBroker broker = create(type, 1).brokerProperties(Map.of("num.partitions", "many"));
         assertThatThrownBy(broker::afterPropertiesSet).hasMessageContaining("num.partitions");

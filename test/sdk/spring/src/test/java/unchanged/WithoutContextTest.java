@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.Node;
 import org.junit.jupiter.api.Test;
 import org.springframework.kafka.test.EmbeddedKafkaBroker;
 import org.springframework.kafka.test.context.EmbeddedKafka;
@@ -23,7 +24,9 @@ class WithoutContextTest {
             assertThat(KafkaTestUtils.getSingleRecord(consumer, "orders").value()).isEqualTo("coffee");
         }
         var partitions = Brokers.topic(servers, "orders").partitions();
-        assertThat(partitions).hasSize(2).allSatisfy(it -> assertThat(it.replicas()).hasSize(2));
+        assertThat(partitions).hasSize(2).allSatisfy(it -> assertThat(it.replicas())
+            .extracting(Node::id)
+            .containsExactlyInAnyOrder(0, 1));
         assertThat(Brokers.config(servers, "controlled.shutdown.enable")).isEqualTo("true");
     }
 }

@@ -3,12 +3,15 @@ package odradek.junit.springkafka;
 import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import odradek.junit.ClusterBroker;
 import odradek.junit.TestBroker;
 import org.springframework.cglib.proxy.Callback;
 import org.springframework.cglib.proxy.Enhancer;
@@ -69,12 +72,14 @@ public final class EmbeddedKafkaAdapter {
                 case "afterPropertiesSet" -> adapter.start();
                 case "destroy" -> adapter.stop();
                 case "bounce" -> adapter.bounce(arguments[0]);
-                case "restart" -> adapter.running().broker((int) arguments[0] + 1).restart();
+                case "restart" -> adapter.broker((int) arguments[0]).restart();
                 case "getBrokerAddress" -> {
                     return adapter.addresses().get((int) arguments[0]);
                 }
                 case "getBrokersAsString" -> {
-                    return adapter.running().bootstrapServers().replace("127.0.0.1:", "localhost:");
+                    return Arrays.stream(adapter.running().ports())
+                        .mapToObj(port -> "localhost:" + port)
+                        .collect(Collectors.joining(","));
                 }
                 default -> throw new UnsupportedOperationException(method + "() needs Apache Kafka in this JVM, but "
                     + "the embedded broker is Odradek: run this test with -Dodradek.spring.enabled=false");
@@ -162,7 +167,12 @@ public final class EmbeddedKafkaAdapter {
         if (index < 0) {
             throw new IllegalArgumentException("no broker at " + address + ": expected one of " + addresses());
         }
-        running().broker(index + 1).stop();
+        broker(index).stop();
+    }
+
+    /** Spring counts brokers from 0, whereas the node ids of {@code @EmbeddedOdradek} start at 1. */
+    private ClusterBroker broker(int index) {
+        return running().broker(running().nodeIds()[index]);
     }
 
     private List<Object> addresses() {
