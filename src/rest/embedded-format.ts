@@ -54,7 +54,14 @@ export async function decodeEmbedded(
   if (bytes === null) return 'null';
   if (format === 'binary') return `"${bytes.toString('base64')}"`;
   if (format === 'json') return jsonOf(bytes);
-  return schemasOf(schemas).decode(format, framedPart(record, part));
+  const port = schemasOf(schemas);
+  const framed = framedPart(record, part);
+  if (framed !== null) return port.decode(format, framed);
+  const reason = part === 'key' ? `: the ${format} format applies to keys too` : '';
+  throw new RestError(
+    KAFKA_ERROR,
+    `Kafka error: the ${part} of a record does not begin with a schema id${reason}`,
+  );
 }
 
 export function schemasOf(schemas: SchemaPort | null): SchemaPort {

@@ -36,7 +36,7 @@ export type SchemaPort = {
   /** Serializes a value. `json` is its source text in the request. */
   encode(schema: SelectedSchema, json: string): Promise<Buffer>;
   /** Deserializes a key or value to JSON text. `framed` is null if it has no schema id, which is an error. */
-  decode(format: SchemaFormat, framed: Framed | null): Promise<string>;
+  decode(format: SchemaFormat, framed: Framed): Promise<string>;
 };
 
 /**

@@ -2,7 +2,8 @@
  * Tests Avro, JSON Schema and Protobuf records against a real registry, with the examples of Confluent's API reference.
  */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { SchemaFormat } from '../../src/rest/schema-port.ts';
+import { decodeEmbedded } from '../../src/rest/embedded-format.ts';
+import type { SchemaFormat, SchemaPort } from '../../src/rest/schema-port.ts';
 import { RegistrySchemas } from '../../src/rest/schemas/registry-schemas.ts';
 import { unframe } from '../../src/schema/core/schema-id.ts';
 import { sendRequest } from '../schema-registry/registry-client.ts';
@@ -101,7 +102,7 @@ it('decodes a record after its schema and the referenced schemas were deleted', 
   for (const subject of ['order', 'item']) {
     expect(await sendRequest(registry, `DELETE /subjects/${subject}`)).toMatchObject({ body: [1] });
   }
-  expect(await new RegistrySchemas(registry).decode('avro', unframe(bytes))).toBe(json);
+  expect(await new RegistrySchemas(registry).decode('avro', unframe(bytes)!)).toBe(json);
 });
 
 describe('an error', () => {
@@ -146,7 +147,7 @@ describe('an error', () => {
     await proxy.request('POST', `${instance}/subscription`, { topics: ['plain'] });
     const answer = await proxy.request('GET', `${instance}/records?timeout=20000`);
     expect(answer.body.message).toBe(
-      'Kafka error: a record does not begin with a schema id (plain-0, offset 0)',
+      'Kafka error: the value of a record does not begin with a schema id (plain-0, offset 0)',
     );
   });
 });
@@ -157,4 +158,23 @@ it('writes the built-in Protobuf types of Google and Confluent', async () => {
   const records = [{ value: { sum: { units: 3 }, rate: { value: 'MDk=', scale: 2 } } }];
   const answer = await produce('fees', 'protobuf', { value_schema: schema, records });
   expect(answer).toMatchObject({ status: 200, body: { offsets: [{ offset: 0 }] } });
+});
+
+it('says that it is the key which has no schema id', async () => {
+  const record = { key: Buffer.from('42'), value: null, headers: [] };
+  await expect(decodeEmbedded('avro', record, 'key', {} as SchemaPort)).rejects.toThrow(
+    'the key of a record does not begin with a schema id: the avro format applies to keys too',
+  );
+});
+
+it('refuses the text of an Avro decimal if its bytes exceed the precision', async () => {
+  const value_schema = '{"type": "bytes", "logicalType": "decimal", "precision": 9, "scale": 2}';
+  const send = (value: unknown) => produce('price', 'avro', { value_schema, records: [{ value }] });
+  for (const value of ['19.99', 19.99]) {
+    expect((await send(value)).body.message).toContain(
+      `scale 2 as a string of its bytes, which is Avro's JSON encoding, found ${JSON.stringify(value)}`,
+    );
+  }
+  // These are the bytes of 123.45.
+  expect((await send('09')).status).toBe(200);
 });

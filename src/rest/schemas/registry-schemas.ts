@@ -73,8 +73,7 @@ export class RegistrySchemas implements SchemaPort {
     return converting(CONVERSION_FAILED, () => schema.serialize(json, 'encoded'));
   }
 
-  async decode(format: SchemaFormat, framed: Framed | null): Promise<string> {
-    if (framed === null) throw recordError('a record does not begin with a schema id');
+  async decode(format: SchemaFormat, framed: Framed): Promise<string> {
     const { type, codec } = await this.open(framed.schemaId).catch((error: unknown) => {
       if (!(error instanceof RestError) || error.errorCode !== SERIALIZATION_FAILED) throw error;
       // An unknown schema id is reported as a Kafka error, because the record is at fault, not the consumer's request.

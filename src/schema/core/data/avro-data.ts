@@ -31,7 +31,8 @@ const SINGLE_DIGITS_MAX = 9;
  * Encodes a JSON value as Avro binary. A schema of type `bytes` has no length prefix, as in Confluent's serializers.
  */
 export function encodeAvro(type: AvroType, json: Json): Buffer {
-  if (definitionOf(type).kind === 'bytes') return bytesOf(json, '');
+  const defined = definitionOf(type);
+  if (defined.kind === 'bytes') return binaryOf(defined, json, '');
   const out = new ByteWriter();
   write(type, json, '', out);
   return out.toBuffer();
@@ -73,7 +74,7 @@ function write(type: AvroType, json: Json, path: string, out: ByteWriter): void 
       out.sized(Buffer.from(wellFormed(textOf(json, path), path)));
       return;
     case 'bytes':
-      out.sized(bytesOf(json, path));
+      out.sized(binaryOf(defined, json, path));
       return;
     default:
       writeNested(defined, json, path, out);
@@ -88,7 +89,7 @@ type Nested = Exclude<
 function writeNested(type: Nested, json: Json, path: string, out: ByteWriter): void {
   switch (type.kind) {
     case 'fixed': {
-      const bytes = bytesOf(json, path);
+      const bytes = binaryOf(type, json, path);
       if (bytes.length !== type.sizeBytes) throw unexpected(`${type.sizeBytes} bytes`, json, path);
       out.bytes(bytes);
       return;
@@ -136,6 +137,15 @@ function writeNested(type: Nested, json: Json, path: string, out: ByteWriter): v
       }
     }
   }
+}
+
+/** Returns the bytes of a `bytes` or `fixed` value. */
+function binaryOf(type: AvroDefinition, json: Json, path: string): Buffer {
+  const logical = logicalTypeOf(type);
+  const isMistaken = typeof json === 'string' && logical?.isMistakenText?.(json) === true;
+  if (logical === null || (typeof json === 'string' && !isMistaken)) return bytesOf(json, path);
+  const form = "as a string of its bytes, which is Avro's JSON encoding";
+  throw unexpected(`${logical.expected} ${form}`, json, path);
 }
 
 /** Writes all items as one block, followed by the empty block that ends an array or map. */

@@ -23,6 +23,8 @@ export type LogicalType = {
    * rounded. A date or time may also be a number, but a string is never taken as bytes.
    */
   parse(input: InputNode): Json | undefined;
+  /** Returns whether a string of Avro's JSON encoding spells a value, and cannot be the bytes of a valid one. */
+  isMistakenText?(encoded: string): boolean;
 };
 
 /**
@@ -161,6 +163,9 @@ function findLogicalType(type: Exclude<AvroDefinition, { kind: 'union' }>): Logi
       const parts = decimalParts(input);
       return parts && decimalBytes(parts, precision, scale, sizeBytes)?.toString('latin1');
     },
+    isMistakenText: (encoded) =>
+      DECIMAL.test(encoded) &&
+      (formatDecimal(Buffer.from(encoded, 'latin1'), 0)?.length ?? Infinity) > precision,
   };
 }
 
@@ -244,7 +249,7 @@ function timestamp(digits: number, hasZone: boolean): LogicalType {
   const zone = hasZone ? 'Z' : '';
   return temporal(
     `a timestamp such as "2026-01-31T23:59:00.${'0'.repeat(digits)}${zone}"`,
-    { kind: 'timestamp', epochDigits: digits },
+    { kind: 'timestamp', epochDigits: digits, isLocal: !hasZone },
     (value) => formatDateTime(value, digits)?.concat(zone),
     (text) => parseDateTime(text, digits, hasZone),
   );

@@ -11,8 +11,11 @@ export type ScalarType =
     }
   /** `scale` is the least number of decimals. It is null for a JSON number, which may just as well be a printed double. */
   | { readonly kind: 'decimal'; readonly scale: number | null }
-  /** `epochDigits` is 3, 6 or 9 if the type also accepts a number of milli-, micro- or nanoseconds since 1970. */
-  | { readonly kind: 'timestamp'; readonly epochDigits?: number };
+  /**
+   * `epochDigits` is 3, 6 or 9 if the type also accepts a number of milli-, micro- or nanoseconds since 1970. A local
+   * timestamp has no time zone.
+   */
+  | { readonly kind: 'timestamp'; readonly epochDigits?: number; readonly isLocal?: boolean };
 
 type NestedType =
   | { readonly kind: 'list' | 'map'; items(): ValueType }
