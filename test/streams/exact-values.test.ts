@@ -323,3 +323,22 @@ describe('json()', () => {
     );
   });
 });
+
+describe('the schema of codec()', () => {
+  const schema = record({ name: 'a', type: 'int' });
+
+  it.each([
+    ['parsed JSON', schema],
+    ['the bytes of a file', Buffer.from(JSON.stringify(schema))],
+  ])('may be %s', async (_, given) => {
+    expect(through(await registry.codec('s', { schema: given }), 1)).toBe(1);
+  });
+
+  it.each([
+    ['order.avsc', 'must be the content of a file, not its name'],
+    ['// Orders\nsyntax = "proto3"; message R {}', 'add the option type: "PROTOBUF"'],
+    [Promise.resolve('"int"'), 'but is a promise: add await'],
+  ])('is refused with advice if it is %j', async (given, message) => {
+    await expect(registry.codec('s', { schema: given })).rejects.toThrow(message);
+  });
+});

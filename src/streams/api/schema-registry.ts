@@ -16,8 +16,8 @@ export type RegistryOptions = {
 
 /** The schema that a codec writes. By default it is the subject's latest version. */
 export type RegistryCodecOptions = {
-  /** The text of a schema to register under the subject, if it is not registered yet. */
-  readonly schema?: string;
+  /** A schema to register under the subject, if it is not registered yet: its text, or its parsed JSON. */
+  readonly schema?: string | object;
   /** The type of `schema`. Default: `'AVRO'`. */
   readonly type?: 'AVRO' | 'PROTOBUF' | 'JSON';
   /** The registered schemas that `schema` imports. */

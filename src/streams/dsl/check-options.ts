@@ -15,6 +15,7 @@ function show(value: unknown): string {
   if (typeof value === 'string') return JSON.stringify(value);
   if (typeof value === 'function') return 'a function';
   if (Array.isArray(value)) return 'an array';
+  if (value instanceof Promise) return 'a promise: add await';
   if (value instanceof Date) return 'a Date';
   return value === null || typeof value !== 'object' ? String(value).slice(0, 40) : 'an object';
 }

@@ -52,7 +52,7 @@ export async function openRegistryCodec(
     'times',
   ]);
   const [schema, version, message] = [
-    options.text('schema'),
+    options.read('schema', requireSchemaText),
     options.integer('version', 1),
     options.text('message'),
   ];
@@ -63,6 +63,9 @@ export async function openRegistryCodec(
     throw new TopologyError(
       'codec() takes either "schema" with its "type" and "references", or "version"',
     );
+  }
+  if (schemaType === undefined && /^\s*(?:syntax|edition)\s*=/m.test(schema ?? '')) {
+    throw new TopologyError('the schema of codec() is Protobuf: add the option type: "PROTOBUF"');
   }
   try {
     const serde = serdeOf();
@@ -76,6 +79,16 @@ export async function openRegistryCodec(
   } catch (cause) {
     throw new StreamsError(`cannot load subject "${subject}": ${messageOf(cause)}`, { cause });
   }
+}
+
+function requireSchemaText(what: string, value: unknown): string {
+  if (typeof value === 'string' && /^[^\n{;]+\.(?:avsc|proto|json)$/.test(value))
+    throw invalid(what, 'the content of a file, not its name', value);
+  if (typeof value === 'string' && value !== '') return value;
+  if (value instanceof Uint8Array) return new TextDecoder().decode(value);
+  if (Array.isArray(value) || (value as object | null)?.constructor?.name === 'Object')
+    return JSON.stringify(value);
+  throw invalid(what, 'the text of a schema, or its parsed JSON', value);
 }
 
 function requireReferences(what: string, value: unknown): SchemaReference[] {
