@@ -105,8 +105,10 @@ it.each<[unknown, string, string]>([
   [logical('int', 'date'), '31.02.2026', 'is not a valid date'],
   [logical('int', 'date'), '46053', 'is not a valid date'],
   [logical('int', 'date'), '01/02/2026', 'is ambiguous'],
-  [logical('long', 'timestamp-millis'), '1767225600', 'is not a valid timestamp'],
-  [logical('long', 'timestamp-millis'), '2026-01-31 13:05', 'expected a timestamp such as'],
+  [logical('long', 'timestamp-millis'), '1767225600', 'or milliseconds since 1970'],
+  [logical('long', 'timestamp-millis'), '2026-01-31 13:05', 'it has no time zone: add --time-zone'],
+  [logical('int', 'date'), '1/31/26', 'expected an existing date with a four-digit year'],
+  [PRICE, '3 €', 'expected a number without a currency or unit'],
   [logical('string', 'uuid'), 'abc', 'is not a valid UUID'],
 ])('does not guess what a cell of %j means by %s', async (type, cell, message) => {
   await expect(produce(withColumn(type), `n;a\n1;${cell}\n`)).rejects.toThrow(message);
@@ -185,4 +187,63 @@ it.each([
   const topic = await produce(withColumn(type), `n,a\n1,${cell}\n`);
   const query = `select typeof(a) = 'DOUBLE' as rounded, a::varchar as a from ${topic}`;
   expect(JSON.parse(await odradek('sql', query, '--json'))).toEqual({ rounded: false, a: cell });
+});
+
+const INSTANT = withColumn(logical('long', 'timestamp-micros'));
+
+it.each([
+  ['UTC', '2026-01-31 13:05', '2026-01-31T13:05:00.000000Z'],
+  ['-03:30', '2026-01-31 13:05', '2026-01-31T16:35:00.000000Z'],
+  ['Europe/Berlin', '31.07.2026 13:05:00.000001', '2026-07-31T11:05:00.000001Z'],
+  ['Europe/Berlin', '2026-03-29 01:59', '2026-03-29T00:59:00.000000Z'],
+  ['Europe/Berlin', '2026-03-29 03:00', '2026-03-29T01:00:00.000000Z'],
+  ['Europe/Berlin', '2026-01-31 13:05Z', '2026-01-31T13:05:00.000000Z'],
+])('with --time-zone %s, reads %s as %s', async (zone, cell, instant) => {
+  const topic = await produce(INSTANT, `n,a\n1,${cell}\n`, '--time-zone', zone);
+  expect(JSON.parse(await consume(topic)).a).toBe(instant);
+});
+
+it.each([
+  ['Europe/Berlin', '2026-03-29 02:30', 'skips or repeats that time'],
+  ['Europe/Berlin', '2026-10-25 02:30', 'skips or repeats that time'],
+  ['Berlin', '2026-01-31 13:05', 'unknown --time-zone "Berlin"'],
+])('with --time-zone %s, refuses %s', async (zone, cell, message) => {
+  await expect(produce(INSTANT, `n,a\n1,${cell}\n`, '--time-zone', zone)).rejects.toThrow(message);
+});
+
+it('reads a date as google.type.Date', async () => {
+  const schema =
+    'syntax = "proto3"; import "google/type/date.proto"; message R { google.type.Date a = 1; }';
+  expect(await consume(await produce({ type: 'PROTOBUF', schema }, 'a\n31.01.2026\n'))).toBe(
+    '{"a":{"year":2026,"month":1,"day":31}}',
+  );
+});
+
+it('explains how to register a schema that is missing, or is given as a file', async () => {
+  const file = join(directory, 'order.avsc');
+  writeFileSync(file, '"int"');
+  await expect(odradek('produce', 'new', '1')).rejects.toThrow(
+    'Register its schema with "odradek schemas register new-value FILE"',
+  );
+  await expect(odradek('produce', 'new', '--csv', 'in.csv', '--schema', file)).rejects.toThrow(
+    `--schema takes no file: run "odradek schemas register new-value ${file}"`,
+  );
+});
+
+it('suggests the natural view only for values that it makes readable', async () => {
+  const notes = async (topic: string, ...words: string[]) => {
+    const addresses = ['-b', kafka.bootstrapServers, '--registry', kafka.schemaRegistryUrl];
+    return (await runCommand(['consume', topic, '-x', '--schema', ...addresses, ...words])).stderr;
+  };
+  const prices = await produce(withColumn(PRICE), 'n,a\n1,3\n2,4\n');
+  expect(await notes(prices)).toBe(
+    'odradek: hint: add --view natural to print decimals, dates and times as people write them\n',
+  );
+  expect(await notes(prices, '--view', 'encoded')).toBe('');
+  expect(await notes(await produce(withColumn(['null', 'int']), 'n,a\n1,3\n'))).toBe('');
+});
+
+it("decodes with the schemas if the test library's records() is given a view", async () => {
+  const topic = await produce(withColumn(['null', 'string']), 'n,a\n1,x\n');
+  expect(await kafka.records(topic, { view: 'natural' })).toMatchObject([{ value: { a: 'x' } }]);
 });

@@ -171,3 +171,10 @@ it('reports a missing topic argument instead of waiting for standard input', asy
     runCommand(['produce', '--csv', path, '-b', kafka.bootstrapServers]),
   ).rejects.toThrow('the topic is missing');
 });
+
+it('warns of an id that a spreadsheet has rounded', async () => {
+  writeFileSync(path, 'id,ratio\n7,1.5E+3\n1.21209E+18,2.5E-12\n');
+  expect((await openCsvTable(path, {})).notes.slice(1)).toEqual([
+    expect.stringContaining('line 3: "1.21209E+18" in column id looks like a long number'),
+  ]);
+});

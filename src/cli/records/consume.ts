@@ -85,6 +85,10 @@ export async function consumedPrinter(options: ConsumeOptions): Promise<Consumed
   const parts = (['key', 'value'] as const).filter((part) => options[`${part}Serde`] === undefined);
   const schemas = new SchemaRecords(options, viewOf(options), parts);
   decodeFirst((record) => schemas.decode(record));
+  if ((options.view ?? options.logicalTypes) === undefined) {
+    const hint = 'add --view natural to print decimals, dates and times as people write them';
+    decodeFirst(decodingHinter((record) => (schemas.hasLogicalValue(record) ? hint : null)));
+  }
   return { prepare: (records) => schemas.load(records), print };
 }
 

@@ -12,6 +12,7 @@ import { CompressionType, findCompressionType } from '../../protocol/compression
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { MetadataResponseTopic } from '../../protocol/generated/metadata.ts';
 import type { RecordHeader } from '../../protocol/records/record-cursor.ts';
+import { topicSubject } from '../../schema/core/subject-strategy.ts';
 import { splitKeyValue } from '../key-values.ts';
 import { type OutputOptions, printJson, printNote } from '../output.ts';
 import type { CsvOptions } from './csv/csv-table.ts';
@@ -52,7 +53,7 @@ export async function produceRecords(
   values: readonly string[],
   options: ProduceOptions,
 ): Promise<void> {
-  checkOptions(values, options);
+  checkOptions(topicName, values, options);
   checkCsvOptions(options);
   const producerOptions = {
     acks: parseAcks(options.acks),
@@ -162,6 +163,7 @@ function checkCsvOptions(options: ProduceOptions): void {
       'headerLine',
       'decimal',
       'dateOrder',
+      'timeZone',
     );
     if (idle !== undefined) throw new UserError(`--${idle} requires --csv`);
     return;
@@ -174,7 +176,7 @@ function checkCsvOptions(options: ProduceOptions): void {
   }
 }
 
-function checkOptions(values: readonly string[], options: ProduceOptions): void {
+function checkOptions(topic: string, values: readonly string[], options: ProduceOptions): void {
   const { file, jsonInput, keySeparator, key, nullValue, schema, registry, encoding } = options;
   const { message, keyMessage } = options;
   const refuse = (why: string): never => {
@@ -191,6 +193,14 @@ function checkOptions(values: readonly string[], options: ProduceOptions): void 
     refuse('--json-input cannot be combined with --null-value: use "value": null');
   if (schema !== true && registry !== undefined) refuse('--registry requires --schema');
   if (schema !== true && options.view !== undefined) refuse('--view requires --schema');
+  if (schema !== true && options.timeZone !== undefined) refuse('--time-zone requires --schema');
+  const schemaFile = values.find((it) => /\.(?:avsc|proto)$/.test(it));
+  if (schema === true && schemaFile !== undefined && isFile(schemaFile)) {
+    refuse(
+      `--schema takes no file: run "odradek schemas register ${topicSubject(topic, 'value')} ${schemaFile}", ` +
+        'and then this command without that file',
+    );
+  }
   if (schema !== true && (message ?? keyMessage) !== undefined) {
     refuse('--message and --key-message require --schema');
   }

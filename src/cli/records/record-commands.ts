@@ -66,6 +66,10 @@ function csvOptions(command: Command): Command {
         '--date-order <order>',
         'with --csv: how to read 01/02/2026 (default: detected)',
       ).choices(['day-first', 'month-first']),
+    )
+    .option(
+      '--time-zone <zone>',
+      'with --csv and --schema: the zone of timestamps that have none: UTC, Europe/Berlin or +01:00',
     );
 }
 

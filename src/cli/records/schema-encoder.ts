@@ -42,7 +42,13 @@ export async function openRecordEncoder(
   const { message, keyMessage } = options;
   const serde = new Serde(registryOf(options));
   const view = options.view === 'natural' ? NATURAL : (options.view ?? EITHER_VIEW);
-  const value = await openEncoder(serde, topicSubject(topic, 'value'), message, view);
+  const subject = topicSubject(topic, 'value');
+  const value = await openEncoder(serde, subject, message, view).catch((error: unknown) => {
+    if (!isSubjectMissing(error)) throw error;
+    throw new UserError(
+      `Subject '${subject}' not found. Register its schema with "odradek schemas register ${subject} FILE"`,
+    );
+  });
   const key = await openEncoder(serde, topicSubject(topic, 'key'), keyMessage, view).catch(
     (error: unknown) => {
       // If the topic has no key subject, keys are produced as plain text, as in most topics.

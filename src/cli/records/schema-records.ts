@@ -77,6 +77,20 @@ export class SchemaRecords {
     return bytes;
   }
 
+  /** Returns whether a loaded record has a decimal, date or other logical type that Avro's JSON encoding obscures. */
+  hasLogicalValue(record: FetchedRecord): boolean {
+    const framed = this.parts.includes('value') ? framedPart(record, 'value') : null;
+    const writer = framed && this.writers.get(framed.schemaId)!;
+    if (framed === null || writer === null || typeof writer === 'string') return false;
+    try {
+      const { codec } = writer;
+      return codec.decode(framed.payload) !== codec.decode(framed.payload, { namesBranches: true });
+    } catch (error) {
+      if (error instanceof InvalidRecordError) return false;
+      throw error;
+    }
+  }
+
   private read(record: FetchedRecord, { schemaId, payload }: Framed): Buffer | null {
     const writer = this.writers.get(schemaId)!;
     try {

@@ -34,7 +34,9 @@ export function serdeDecoder(
 }
 
 /** Returns a function that prints one note if a value looks like a format that an option would decode. */
-export function decodingHinter(): (record: FetchedRecord) => FetchedRecord {
+export function decodingHinter(
+  hintFor: (record: FetchedRecord) => string | null = undecodedHint,
+): (record: FetchedRecord) => FetchedRecord {
   let leftCount = HINT_RECORDS_MAX;
   return (record) => {
     const hint = leftCount-- > 0 ? hintFor(record) : null;
@@ -45,7 +47,7 @@ export function decodingHinter(): (record: FetchedRecord) => FetchedRecord {
   };
 }
 
-function hintFor(record: FetchedRecord): string | null {
+function undecodedHint(record: FetchedRecord): string | null {
   const { value } = record;
   const framed = framedPart(record, 'value');
   // A small long begins with five zero bytes, and no schema has the id 0.

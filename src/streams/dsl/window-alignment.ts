@@ -1,4 +1,5 @@
 /** The bounds of tumbling windows with an offset or a time zone. */
+import { zoneOffsets } from '../../base/zone-offsets.ts';
 import { TopologyError } from '../core/errors.ts';
 import type { WindowAlignment } from '../core/operators/time-windows.ts';
 
@@ -23,7 +24,7 @@ export function zoneAlignment(sizeMs: number, offsetMs: number, timeZone: string
       'the option "timeZone" needs a size of whole days: align shorter windows with "offset"',
     );
   }
-  const zoneOffsetMs = zoneOffsets(timeZone);
+  const zoneOffsetMs = requireZone(timeZone);
   /** Returns the first instant at which the clocks show `localMs`. If they skip that time, it counts as before the change. */
   const instantOf = (localMs: number): number => {
     const [early, late] = [-DAY_MS, DAY_MS].map((it) => localMs - zoneOffsetMs(localMs + it)) as [
@@ -52,23 +53,13 @@ export function zoneAlignment(sizeMs: number, offsetMs: number, timeZone: string
   };
 }
 
-/** Returns a function that tells how far a zone's clocks are ahead of UTC at a time. */
-function zoneOffsets(timeZone: string): (timeMs: number) => number {
-  let format: Intl.DateTimeFormat;
+function requireZone(timeZone: string): (timeMs: number) => number {
   try {
-    format = new Intl.DateTimeFormat('en-US', { timeZone, timeZoneName: 'longOffset' });
+    return zoneOffsets(timeZone);
   } catch (cause) {
     throw new TopologyError(
       `unknown time zone "${timeZone}": expected a name such as "Europe/Berlin"`,
       { cause },
     );
   }
-  return (timeMs) => {
-    const [, sign, hours = 0, minutes = 0, seconds = 0] =
-      /GMT([+-])(\d+):(\d+)(?::(\d+))?/.exec(format.format(timeMs)) ?? [];
-    return (
-      (sign === '-' ? -1000 : 1000) *
-      (3600 * Number(hours) + 60 * Number(minutes) + Number(seconds))
-    );
-  };
 }

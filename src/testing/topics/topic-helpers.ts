@@ -103,7 +103,7 @@ export async function read(
   bytesMax: number = Infinity,
 ): Promise<ReadResult> {
   const settings = context.state.withSchema.get(topic);
-  const usesSchema = options.schema ?? settings !== undefined;
+  const usesSchema = options.schema ?? (settings ?? options.view) !== undefined;
   const registry = usesSchema ? await openRegistry(context) : null;
   const decode = async (records: readonly FetchedRecord[]): Promise<ReadRecord[]> => {
     const decoded: ReadRecord[] = [];

@@ -5,6 +5,7 @@
  */
 import { UserError } from '../../../base/user-error.ts';
 import type { CellFormat } from './cell-formats.ts';
+import type { DeclaredType } from './schema-formats.ts';
 
 type Cell = { readonly line: number; readonly text: string };
 
@@ -14,6 +15,9 @@ const CODE = /^(?:(?:0\d|\+\d)[\d ]*|\d+e\d+)$/i;
 /** Matches the days since 1900 that spreadsheets store for the dates of 1982 to 2064. */
 const DATE_SERIAL = /^[3-5]\d{4}(?:[.,]\d+)?$/;
 const DATE_NAME = /(?:^|[\W_])(?:date|datum|fecha)(?:$|[\W_])|^(?:birth)?day$|[\W_](?:at|on)$/i;
+
+/** Matches what Excel saves of a number with 12 digits or more, such as an id: only its first six digits. */
+const ROUNDED = /^\d[.,]\d{1,5}E\+(?:1[1-9]|2\d)$/;
 
 /** How well the cells of a column fit one format. */
 type Fit = {
@@ -31,12 +35,17 @@ export class ColumnTypeInference {
   private readonly fits: readonly Fit[];
   /** The first cell to which two formats give different values. */
   private firstAmbiguous: Cell | null = null;
+  private firstRounded: Cell | null = null;
   private hasCodes = false;
   private hasOnlyDateSerials: boolean;
-  /** The name of the type that a schema gives the column, or null if there is no schema. */
-  private readonly declaredType: string | null;
+  /** The type that a schema gives the column, or null if there is no schema. */
+  private readonly declaredType: DeclaredType | null;
 
-  constructor(name: string, formats: readonly CellFormat[], declaredType: string | null = null) {
+  constructor(
+    name: string,
+    formats: readonly CellFormat[],
+    declaredType: DeclaredType | null = null,
+  ) {
     this.name = name;
     this.declaredType = declaredType;
     this.hasOnlyDateSerials = declaredType === null && DATE_NAME.test(name);
@@ -50,6 +59,7 @@ export class ColumnTypeInference {
 
   add(text: string, line: number): void {
     this.cellCount++;
+    if (this.firstRounded === null && ROUNDED.test(text)) this.firstRounded = { line, text };
     this.hasCodes ||= CODE.test(text);
     this.hasOnlyDateSerials &&= DATE_SERIAL.test(text);
     let previous: string | null = null;
@@ -72,8 +82,8 @@ export class ColumnTypeInference {
         ? ' in the format of the lines above'
         : '';
       throw new UserError(
-        `line ${line}: "${text.slice(0, 100)}" in column ${this.name} is not a valid ${this.declaredType}${hint}: ` +
-          'correct the cell, or name a missing value with --null-value',
+        `line ${line}: "${text.slice(0, 100)}" in column ${this.name} is not a valid ${this.declaredType.name}${hint}: ` +
+          this.declaredType.advise(text),
       );
     }
   }
@@ -119,12 +129,22 @@ export class ColumnTypeInference {
 
   /** Describes the column's type, with an example of how `format` rewrites its cells or of a reading that was assumed. */
   describe(format: CellFormat | null): string {
-    const type = this.declaredType ?? format?.type ?? 'text';
+    const type = this.declaredType?.name ?? format?.type ?? 'text';
     const { ambiguous } = this;
     const example = ambiguous ?? this.fits.find((fit) => fit.format === format)?.firstChange;
     if (format === null || !example) return `${this.name} (${type})`;
     const change = `"${example.text}" becomes ${format.convert(example.text)}`;
     return `${this.name} (${type}: ${change}${ambiguous === null ? '' : `, assuming ${format.option}`})`;
+  }
+
+  /** What the user should know about the column's cells, although they are valid. */
+  get warnings(): string[] {
+    if (this.firstRounded === null) return [];
+    const { line, text } = this.firstRounded;
+    return [
+      `warning: line ${line}: "${text}" in column ${this.name} looks like a long number that a spreadsheet has rounded: ` +
+        'if it is an id, export the column again as text',
+    ];
   }
 
   /** Throws if most cells are numbers. The others are then probably a units row, a totals row or `n/a`. */

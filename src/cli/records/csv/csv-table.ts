@@ -6,12 +6,13 @@ import { statSync } from 'node:fs';
 import { UserError } from '../../../base/user-error.ts';
 import type { FieldType, ValueType } from '../../../schema/core/data/value-type.ts';
 import { CELL_FORMATS, DECIMAL_POINT } from './cell-formats.ts';
+import { openCellZone } from './cell-zone.ts';
 import { ColumnTypeInference } from './column-type-inference.ts';
 import { CsvColumn } from './csv-column.ts';
 import { type CsvFile, openCsvFile, type Row, readRows, sampleRows } from './csv-file.ts';
 import { checkWidth, columnNames, findHeader } from './csv-header.ts';
 import { fieldsOfColumns, type SchemaTypes } from './schema-columns.ts';
-import { formatsOf, TYPE_NAMES } from './schema-formats.ts';
+import { declaredTypeOf, formatsOf } from './schema-formats.ts';
 
 export type CsvOptions = {
   readonly keyColumn?: string | undefined;
@@ -24,6 +25,8 @@ export type CsvOptions = {
   readonly headerLine?: number | undefined;
   readonly decimal?: 'point' | 'comma' | undefined;
   readonly dateOrder?: 'day-first' | 'month-first' | undefined;
+  /** The zone of the timestamps that have none. */
+  readonly timeZone?: string | undefined;
   /** The text that means a missing value, besides an empty cell. */
   readonly nullValue?: string | undefined;
 };
@@ -57,6 +60,7 @@ type Columns = {
   readonly columns: readonly CsvColumn[];
   readonly key: CsvColumn | null;
   readonly description: string;
+  readonly warnings: readonly string[];
   readonly size: TableSize;
   readonly hasAllKeys: boolean;
 };
@@ -79,7 +83,7 @@ export async function openCsvTable(
   const header =
     options.headerLine === undefined ? findHeader(sample) : await rowAt(file, options.headerLine);
   const sheet = { file, header, names: columnNames(header) };
-  const { columns, key, description, size, hasAllKeys } = await readColumns(
+  const { columns, key, description, warnings, size, hasAllKeys } = await readColumns(
     sheet,
     options,
     types,
@@ -93,6 +97,7 @@ export async function openCsvTable(
       ? [`the header is line ${header.line}; the lines above it are skipped`]
       : []),
     `columns: ${description}`,
+    ...warnings,
   ];
   async function* records(): AsyncGenerator<CsvRecord> {
     for await (const row of readRows(file)) {
@@ -146,6 +151,7 @@ async function readColumns(
     description: used
       .map(({ inference }) => inference.describe(inference.decide(likely)))
       .join(', '),
+    warnings: used.flatMap(({ inference }) => inference.warnings),
     size,
     hasAllKeys: keyAt !== null && surveys[keyAt]!.inference.cellCount === size.rowCount,
   };
@@ -187,10 +193,11 @@ function isData({ line, cells }: Row, header: Row): boolean {
 /** Returns a function that starts the survey of a column, whose type is either given or to be inferred. */
 function surveyFactory(
   names: readonly string[],
-  { textColumn = [], decimal, dateOrder }: CsvOptions,
+  { textColumn = [], decimal, dateOrder, timeZone }: CsvOptions,
 ): (at: number, type: ValueType | undefined) => Survey {
   const chosen = { number: decimal, date: dateOrder, boolean: undefined, json: undefined };
   const formats = CELL_FORMATS.filter(({ type, option }) => option.endsWith(chosen[type] ?? ''));
+  const zone = timeZone === undefined ? null : openCellZone(timeZone);
   const text = new Set(
     textColumn.flatMap((it) =>
       it === '*' ? [...names.keys()] : indexOf(names, it, '--text-column'),
@@ -200,9 +207,10 @@ function surveyFactory(
     const name = names[at]!;
     if (text.has(at)) return { at, inference: new ColumnTypeInference(name, []) };
     if (type === undefined) return { at, inference: new ColumnTypeInference(name, formats) };
+    const declared = declaredTypeOf(type, formats, zone);
     return {
       at,
-      inference: new ColumnTypeInference(name, formatsOf(type, formats), TYPE_NAMES[type.kind]),
+      inference: new ColumnTypeInference(name, formatsOf(type, formats, zone), declared),
     };
   };
 }

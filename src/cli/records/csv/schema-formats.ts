@@ -5,8 +5,17 @@
 import type { BranchType, ValueType } from '../../../schema/core/data/value-type.ts';
 import { isUuid } from '../../../schema/core/uuid-text.ts';
 import { type CellFormat, isoTime } from './cell-formats.ts';
+import type { CellZone } from './cell-zone.ts';
 
 type Convert = CellFormat['convert'];
+type TimestampType = Extract<ValueType, { kind: 'timestamp' }>;
+
+/** A type that a schema gives a column. */
+export type DeclaredType = {
+  readonly name: string;
+  /** Says what to do about a cell that does not fit. */
+  advise(cell: string): string;
+};
 
 /** What error messages and notes call each type. */
 export const TYPE_NAMES: { readonly [kind in ValueType['kind']]: string } = {
@@ -26,11 +35,50 @@ export const TYPE_NAMES: { readonly [kind in ValueType['kind']]: string } = {
   union: 'union',
 };
 
+const EXPECTED: { readonly [kind in ValueType['kind']]?: string } = {
+  boolean: 'true or false',
+  integer: 'a number without a currency or unit',
+  float: 'a number without a currency or unit',
+  decimal: 'a number without a currency or unit',
+  date: 'an existing date with a four-digit year, such as 2026-01-31',
+  time: 'a time such as 13:05:00',
+  timestamp: 'a date and time such as 2026-01-31 13:05:00',
+};
+const EPOCH_UNITS: { readonly [digits: number]: string } = { 3: 'milli', 6: 'micro', 9: 'nano' };
+
 const ZONE = / ?(?:Z|UTC|(?<=:\d\d(?:\.\d+)? ?)([+-]\d\d)(?::?(\d\d))?)$/i;
 const TIME = /^\d\d?:\d\d(?::\d\d(?:\.\d+)?)?(?: ?[AP]M)?$/i;
 
-/** @param spellings The formats for numbers and dates that the options allow. */
-export function formatsOf(type: ValueType, spellings: readonly CellFormat[]): CellFormat[] {
+export function declaredTypeOf(
+  type: ValueType,
+  spellings: readonly CellFormat[],
+  zone: CellZone | null,
+): DeclaredType {
+  const advise = (cell: string): string => {
+    const fits = (other: CellZone | null): boolean =>
+      formatsOf(type, spellings, other).some((it) => it.convert(cell) !== null);
+    if (!fits(zone) && fits((local) => local)) {
+      return zone === null
+        ? 'it has no time zone: add --time-zone UTC, or a name such as Europe/Berlin'
+        : 'a change of the clocks skips or repeats that time: add its offset, such as +01:00';
+    }
+    const unit = type.kind === 'timestamp' ? EPOCH_UNITS[type.epochDigits ?? 0] : undefined;
+    const epoch = unit === undefined ? '' : `, or ${unit}seconds since 1970`;
+    const expected = type.kind in EXPECTED ? `expected ${EXPECTED[type.kind]}${epoch}; ` : '';
+    return `${expected}correct the cell, or name a missing value with --null-value`;
+  };
+  return { name: TYPE_NAMES[type.kind], advise };
+}
+
+/**
+ * @param spellings The formats for numbers and dates that the options allow.
+ * @param zone The zone of the timestamps that have none.
+ */
+export function formatsOf(
+  type: ValueType,
+  spellings: readonly CellFormat[],
+  zone: CellZone | null,
+): CellFormat[] {
   const single = (convert: Convert): CellFormat[] => [{ type: 'json', option: '', convert }];
   const each = (kind: CellFormat['type'], adapt: (convert: Convert) => Convert): CellFormat[] =>
     spellings
@@ -47,15 +95,12 @@ export function formatsOf(type: ValueType, spellings: readonly CellFormat[]): Ce
           /^(?:NaN|-?Infinity)$/.test(cell) ? `"${cell}"` : numberCell(convert)(cell),
       );
     case 'date':
-      return each(
-        'date',
-        (convert) => (cell) =>
-          quoted(/^(.{10})(?:.00:00(?::00(?:\.0+)?)?)?$/.exec(convert(cell) ?? '')?.[1]),
-      );
+      return each('date', (convert) => (cell) => quoted(dateCell(cell, convert)));
     case 'timestamp':
       return each(
         'date',
-        (convert) => (cell) => epochCell(cell, type.epochDigits) ?? timestampCell(cell, convert),
+        (convert) => (cell) =>
+          epochCell(cell, type.epochDigits) ?? timestampCell(cell, convert, type, zone),
       );
     case 'time':
       return single((cell) =>
@@ -72,6 +117,11 @@ export function formatsOf(type: ValueType, spellings: readonly CellFormat[]): Ce
     case 'union':
       return single(unionCell(type.branches, spellings));
     default:
+      if (isDateRecord(type))
+        return each(
+          'date',
+          (convert) => (cell) => jsonCell(cell, '{') ?? dateRecordCell(cell, convert),
+        );
       return single((cell) => jsonCell(cell, type.kind === 'list' ? '[' : '{'));
   }
 }
@@ -105,12 +155,35 @@ function epochCell(cell: string, epochDigits: number | undefined): string | null
   return secondsDigits >= 9 && secondsDigits <= 11 && /^[1-9]\d*$/.test(cell) ? cell : null;
 }
 
-function timestampCell(cell: string, convertDate: Convert): string | null {
+/** Returns the ISO date of a cell, which may have the time 00:00. */
+function dateCell(cell: string, convertDate: Convert): string | undefined {
+  return /^(.{10})(?:.00:00(?::00(?:\.0+)?)?)?$/.exec(convertDate(cell) ?? '')?.[1];
+}
+
+/** Recognises Protobuf's `google.type.Date`, and any record of the same shape. */
+function isDateRecord(type: ValueType): boolean {
+  if (type.kind !== 'record') return false;
+  const fields = type.fields().map((field) => `${field.type.kind} ${field.name}`);
+  return fields.join() === 'integer year,integer month,integer day';
+}
+
+function dateRecordCell(cell: string, convertDate: Convert): string | null {
+  const [year, month, day] = dateCell(cell, convertDate)?.split('-').map(Number) ?? [];
+  return year === undefined ? null : JSON.stringify({ year, month, day });
+}
+
+function timestampCell(
+  cell: string,
+  convertDate: Convert,
+  { isLocal }: TimestampType,
+  defaultZone: CellZone | null,
+): string | null {
   const [zone = '', hours, minutes = '00'] = ZONE.exec(cell) ?? [];
   const local = convertDate(cell.slice(0, cell.length - zone.length));
   if (local === null) return null;
   const offset = hours === undefined ? zone && 'Z' : `${hours}:${minutes}`;
-  return `"${local.slice(0, 10)}T${withSeconds(local.slice(11) || '00:00')}${offset}"`;
+  const text = `${local.slice(0, 10)}T${withSeconds(local.slice(11) || '00:00')}${offset}`;
+  return quoted(offset !== '' || isLocal === true ? text : (defaultZone?.(text) ?? undefined));
 }
 
 function withSeconds(time: string | undefined): string | undefined {
@@ -138,7 +211,7 @@ function unionCell(branches: readonly BranchType[], spellings: readonly CellForm
       (a, b) => isText(a) - isText(b) || Number(b.name === 'string') - Number(a.name === 'string'),
     )
     .flatMap(({ name, type }) =>
-      formatsOf(type, spellings).map(({ convert }) => ({ name, type, convert })),
+      formatsOf(type, spellings, null).map(({ convert }) => ({ name, type, convert })),
     );
   return (cell) => {
     for (const { name, type, convert } of candidates) {
