@@ -5,7 +5,7 @@ import { clientOptions } from '../../../src/cli/client-options.ts';
 import { Client } from '../../../src/client/client.ts';
 import type { Session } from '../../../src/console/api-types.ts';
 import type { FindingList } from '../../../src/console/monitor/overview-types.ts';
-import { startCluster } from '../../../src/index.ts';
+import { type Broker, startCluster } from '../../../src/index.ts';
 import { findFreePorts } from '../../../src/platform/net/free-ports.ts';
 import { startTestCluster } from '../../../src/testing/index.ts';
 import { runCommand } from '../../cli/run-command.ts';
@@ -131,6 +131,28 @@ function startSecureCluster() {
   });
 }
 
+/** Expects each user of a broker's console to see only the stuck groups that the user may describe. */
+async function expectConsoleRights(broker: Pick<Broker, 'adminUrl'>): Promise<void> {
+  const page = { 'x-odradek-token': await tokenOf(broker) };
+  expect((await callApi(broker, 'GET', 'findings', page)).status).toBe(401);
+  for (const [user, groups] of Object.entries({
+    root: ['billing', 'payroll'],
+    ops: ['billing'],
+    app: [],
+  })) {
+    const login = await callApi<Session>(broker, 'POST', 'login', page, {
+      user,
+      password: 'secret',
+    });
+    const headers = { ...page, 'x-odradek-session': login.body.session };
+    const stuckGroups = async (): Promise<string[] | undefined> => {
+      const { body } = await callApi<Partial<FindingList>>(broker, 'GET', 'findings', headers);
+      return body.findings?.filter(({ kind }) => kind === 'group').map(({ name }) => name);
+    };
+    await expect.poll(stuckGroups, { timeout: 60_000, interval: 500 }).toEqual(groups);
+  }
+}
+
 it("asks the other brokers with the caller's rights only", {
   timeout: 2 * TIMEOUT_MS,
 }, async () => {
@@ -194,24 +216,6 @@ it("asks the other brokers with the caller's rights only", {
   ]);
   expect((await why('payroll-1', '--json', ...asOps)).join()).not.toContain('salaries');
   await expect(why('salaries', ...asOps)).rejects.toThrow('the cluster has no group');
-
-  const page = { 'x-odradek-token': await tokenOf(other) };
-  expect((await callApi(other, 'GET', 'findings', page)).status).toBe(401);
-  for (const [user, groups] of Object.entries({
-    root: ['billing', 'payroll'],
-    ops: ['billing'],
-    app: [],
-  })) {
-    const login = await callApi<Session>(other, 'POST', 'login', page, {
-      user,
-      password: 'secret',
-    });
-    const headers = { ...page, 'x-odradek-session': login.body.session };
-    const stuckGroups = async (): Promise<string[] | undefined> => {
-      const { body } = await callApi<Partial<FindingList>>(other, 'GET', 'findings', headers);
-      return body.findings?.filter(({ kind }) => kind === 'group').map(({ name }) => name);
-    };
-    await expect.poll(stuckGroups, { timeout: 60_000, interval: 500 }).toEqual(groups);
-  }
+  await expectConsoleRights(other);
   await Promise.all(consumers.map((it) => it.stop()));
 });
