@@ -107,6 +107,10 @@ export class Broker extends Parts implements TransportEvents {
     const isController = this.config.controllerListenerNames.includes(connection.listenerName);
     const session = this.authenticator.newSession(connection.listenerName);
     const opened = this.connections.open(connection, isController, session, this.nowMs);
+    if (!this.authenticator.knowsListener(connection.listenerName)) {
+      this.connections.close(opened);
+      return;
+    }
     this.authenticator.authenticateByCertificate(opened);
     this.admission.onConnected(opened);
   }

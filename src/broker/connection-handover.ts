@@ -51,7 +51,7 @@ export function takeClients(to: Parts, clients: readonly HandoverClient[]): void
   for (const client of clients) {
     const { requester, session, frames, isPaused, isSilent, isUnfinished } = client;
     const { connectionId, isController, listenerName } = requester;
-    if (isUnfinished) {
+    if (isUnfinished || !authenticator.knowsListener(listenerName)) {
       transport.close(connectionId);
       continue;
     }

@@ -138,6 +138,13 @@ function updateDynamicConfig(broker: Parts, image: MetadataImageView): void {
       broker.metadata.applyErrorCount++;
       broker.logger.warn(`ignoring a dynamic broker config: ${message}`);
     });
+    broker.authenticator.update();
+    if (forThis.has('sasl.jaas.config')) {
+      broker.idleConfigs.warnOnce(
+        'sasl.jaas.config',
+        'it needs the prefix listener.name.NAME.MECHANISM.',
+      );
+    }
     broker.admission.update();
     broker.quotas.updateReplication();
     broker.replicas.onBrokerConfig(image);

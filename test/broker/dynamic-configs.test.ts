@@ -9,7 +9,6 @@ import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { areBytesEqual, pbkdf2 } from '../../src/base/hash.ts';
 import { KafkaConfig } from '../../src/broker/core/config/kafka-config.ts';
-import { ListenerConfig } from '../../src/broker/core/config/listener-config.ts';
 import { readTlsConfig } from '../../src/broker/core/config/listener-tls-config.ts';
 import { brokerConfigByTopicConfig } from '../../src/broker/core/config/topic-config.ts';
 import { ConfigOperation } from '../../src/broker/core/controller/configs/alter-configs.ts';
@@ -22,7 +21,6 @@ import {
 } from '../../src/protocol/config/config-definitions.ts';
 import { ConfigResourceType } from '../../src/protocol/config/resource-type.ts';
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
-import { readKerberosConfig } from '../../src/protocol/sasl/sasl-work.ts';
 import type { PartialRequest } from '../simulator/messages.ts';
 import { SimBroker } from '../simulator/sim-broker.ts';
 import { SimSaslWorker } from '../simulator/sim-sasl-worker.ts';
@@ -49,7 +47,7 @@ const ownRows = [...configDefinitions('odradek').values()]
   .map(({ name }): Row => ({ name, dynamic: 'cluster-wide', isApplied: true }));
 
 /** A simulated broker loads no key stores, so it cannot show what becomes of these configs. */
-const NEED_REAL_TLS = ['ssl.client.auth', 'ssl.engine.factory.class'];
+const NEED_REAL_TLS = ['ssl.engine.factory.class'];
 
 function rowsWith(...entries: string[]): Row[] {
   return [...pageRows, ...ownRows].filter(
@@ -60,12 +58,14 @@ function rowsWith(...entries: string[]): Row[] {
 const LOGIN = 'required username="admin" password="secret" user_admin="secret";';
 const PLAIN_LOGIN = `org.apache.kafka.common.security.plain.PlainLoginModule ${LOGIN}`;
 const LISTENERS = 'PLAINTEXT://127.0.0.1:9092,INNER://127.0.0.1:9095,SSL://127.0.0.1:9096';
-const PROTOCOLS = 'PLAINTEXT:PLAINTEXT,SSL:SSL,CONTROLLER:PLAINTEXT';
+const PROTOCOLS = 'PLAINTEXT:PLAINTEXT,SSL:SSL,SPARE:PLAINTEXT,CONTROLLER:PLAINTEXT';
 const PROPERTIES: Configs = {
   listeners: LISTENERS,
   'listener.security.protocol.map': `${PROTOCOLS},INNER:SASL_PLAINTEXT`,
   'inter.broker.listener.name': 'INNER',
-  'sasl.enabled.mechanisms': 'PLAIN,SCRAM-SHA-256',
+  'sasl.enabled.mechanisms': 'PLAIN,SCRAM-SHA-256,GSSAPI',
+  'listener.name.inner.gssapi.sasl.jaas.config':
+    'com.sun.security.auth.module.Krb5LoginModule required;',
   'sasl.mechanism.inter.broker.protocol': 'PLAIN',
   'listener.name.inner.plain.sasl.jaas.config': PLAIN_LOGIN,
   'listener.name.inner.scram-sha-256.sasl.jaas.config': `org.apache.kafka.common.security.scram.ScramLoginModule ${LOGIN}`,
@@ -76,8 +76,8 @@ const VALUES: Configs = {
   'compression.gzip.level': '5',
   'compression.type': 'gzip',
   'cordoned.log.dirs': '/data',
-  'listener.security.protocol.map': `${PROTOCOLS},INNER:PLAINTEXT`,
-  listeners: LISTENERS.replace('9096', '9097'),
+  'listener.security.protocol.map': `${PROTOCOLS},INNER:SASL_PLAINTEXT,NEXT:SSL`,
+  listeners: `${LISTENERS},SPARE://127.0.0.1:9097`,
   'log.cleanup.policy': 'compact',
   'log.message.timestamp.type': 'LogAppendTime',
   'max.connections.per.ip.overrides': '127.0.0.1:5',
@@ -86,6 +86,7 @@ const VALUES: Configs = {
   'sasl.jaas.config': PLAIN_LOGIN,
   'sasl.mechanism.inter.broker.protocol': 'SCRAM-SHA-256',
   'ssl.cipher.suites': 'TLS_AES_128_GCM_SHA256',
+  'ssl.client.auth': 'required',
   'ssl.enabled.protocols': 'TLSv1.2',
   'ssl.endpoint.identification.algorithm': '',
   'ssl.keystore.type': 'PEM',
@@ -183,7 +184,6 @@ async function exercise(sim: SimBroker, peerLogins: PeerAuthenticator): Promise<
   peerLogins.newLogin('broker', 'localhost');
   await readConnectionLimits(sim.broker.config, sim.broker.logger);
   readTlsConfig(sim.broker.config, 'SSL');
-  readKerberosConfig(new ListenerConfig(sim.broker.config, 'INNER'), new Map());
 }
 
 function start(): SimBroker {
@@ -233,7 +233,9 @@ describe('a simulated broker', () => {
       ]);
       onTestFinished(() => expect(alter(sim, brokerId, Object.fromEntries(undo))).toBeNull());
       await exercise(sim, peerLogins);
-      expect([...reads]).toContain(prefix + name);
+      // The config itself parses the listeners, before the broker adopts it.
+      if (name.startsWith('listener')) expect(sim.broker.config.text(name)).toBe(newValueOf(name));
+      else expect([...reads]).toContain(prefix + name);
       if ([...brokerConfigByTopicConfig.values()].includes(name)) {
         expect(sim.broker.partitions.find('t', 0)!.config).not.toEqual(topicConfig);
       }
@@ -264,23 +266,58 @@ describe('a simulated broker', () => {
       await exercise(sim, newPeerAuthenticator(sim));
       expect(sim.broker.config.dynamicForBroker.get(name)).toBe(newValueOf(name));
       expect([...reads]).not.toContain(name);
-      expect(mechanismsOf(sim)).toEqual(['PLAIN', 'SCRAM-SHA-256']);
+      expect(mechanismsOf(sim)).toEqual(['PLAIN', 'SCRAM-SHA-256', 'GSSAPI']);
     },
   );
 
-  it('stops authenticating to its peers if listener.security.protocol.map drops SASL', () => {
-    const sim = start();
-    const peerLogins = newPeerAuthenticator(sim);
-    expect(peerLogins.newLogin('broker', 'localhost')).not.toBeNull();
-    const name = 'listener.security.protocol.map';
-    expect(alter(sim, '1', { [name]: newValueOf(name) })).toBeNull();
-    expect(peerLogins.newLogin('broker', 'localhost')).toBeNull();
+  const MAP = 'listener.security.protocol.map';
+  it.each<[Changes, string]>([
+    [
+      { [MAP]: `${PROTOCOLS},INNER:PLAINTEXT` },
+      'Security protocol cannot be updated for existing listener ListenerName(INNER)',
+    ],
+    [{ listeners: LISTENERS.replace('9096', '9097') }, 'The address cannot be updated'],
+    [{ listeners: LISTENERS.replace(/,INNER[^,]*/, '') }, 'subset'],
+    [{ listeners: `${LISTENERS},UNKNOWN://127.0.0.1:9097` }, 'UNKNOWN'],
+    [{ 'sasl.enabled.mechanisms': 'PLAIN,DIGEST-MD5' }, 'DIGEST-MD5 is not supported'],
+  ])('rejects %j', (changes, message) => {
+    expect(alter(shared.sim, '1', changes)).toContain(message);
   });
+
+  it('offers the new sasl.enabled.mechanisms to new connections', () => {
+    const sim = start();
+    expect(alter(sim, '1', { 'sasl.enabled.mechanisms': 'PLAIN' })).toBeNull();
+    expect(mechanismsOf(sim)).toEqual(['PLAIN']);
+  });
+
+  it('serves no connection that arrives on a listener which the config does not have', () => {
+    const { sim } = shared;
+    expect(() => sim.request(sim.connect('SPARE'), 'Metadata', 12, { topics: null })).toThrow(
+      /clos/,
+    );
+  });
+
+  it.each([`${PROTOCOLS},INNER:PLAINTEXT`, 'SSL:SSL'])(
+    'ignores the committed protocol map %s, but not other configs',
+    (map) => {
+      const committed = new Map([
+        [MAP, map],
+        ['max.connections', '9'],
+      ]);
+      const errors: Error[] = [];
+      const config = shared.sim.broker.config.withUsableDynamic(new Map(), committed, (it) =>
+        errors.push(it),
+      );
+      expect([config.peerProtocol('broker'), config.int('max.connections'), errors.length]).toEqual(
+        ['SASL_PLAINTEXT', 9, 1],
+      );
+    },
+  );
 });
 
-it('a real TLS listener applies ssl.enabled.protocols, ignores ssl.client.auth and rejects ssl.engine.factory.class', async () => {
+it('a real TLS listener applies ssl.enabled.protocols and ssl.client.auth, and rejects ssl.engine.factory.class', async () => {
   const entries = NEED_REAL_TLS.map((name) => pageRows.find((row) => row.name === name)!.dynamic);
-  expect(entries).toEqual(['no effect', 'rejected']);
+  expect(entries).toEqual(['rejected']);
   const stores = new URL('../fixtures/keystores/', import.meta.url);
   const config = {
     listeners: 'SSL://127.0.0.1:0',
@@ -301,8 +338,7 @@ it('a real TLS listener applies ssl.enabled.protocols, ignores ssl.client.auth a
     const response = await client.request('IncrementalAlterConfigs', 1, alterRequest('1', changes));
     return response.responses[0]!.errorMessage;
   };
-  const changes = { 'ssl.client.auth': 'required', 'ssl.enabled.protocols': 'TLSv1.2' };
-  expect(await change(await open(), changes)).toBeNull();
+  expect(await change(await open(), { 'ssl.enabled.protocols': 'TLSv1.2' })).toBeNull();
   const withoutCertificate = await vi.waitFor(async () => {
     const client = await open();
     expect((client.socket as TLSSocket).getProtocol()).toBe('TLSv1.2');
@@ -310,4 +346,8 @@ it('a real TLS listener applies ssl.enabled.protocols, ignores ssl.client.auth a
   }, 60_000);
   const engine = { 'ssl.engine.factory.class': 'com.example.Engine' };
   expect(await change(withoutCertificate, engine)).toMatch('ssl.engine.factory.class');
+  expect(await change(withoutCertificate, { 'ssl.client.auth': 'required' })).toBeNull();
+  await vi.waitFor(() => expect(open()).rejects.toThrow('alert handshake failure'), 60_000);
+  expect(await change(withoutCertificate, { 'ssl.client.auth': null })).toBeNull();
+  await vi.waitFor(open, 60_000);
 });

@@ -160,7 +160,7 @@ const credentialCases = {
 const refusalCases = {
   'a realm without a rule': (it) =>
     it.list(it.connection(keytabModule(it.keytabs.clients, `alice@${OTHER_REALM}`)), {
-      error: /Authentication failed/,
+      error: it.context.target === 'kafka' ? /closed the connection/ : /Authentication failed/,
     }),
   'an unknown service': (it) =>
     it.list(it.connection(it.alice, 'unknown', it.bootstrap()), {

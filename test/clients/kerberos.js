@@ -105,11 +105,14 @@ async function runClient(client) {
   await client.expect('in', 'mapped-by-a-rule', ...as(`Batch/nightly@${REALM}`));
   await client.expect('authorization', 'no-acl', ...as(`bob@${REALM}`));
   await client.expect('in', 'trusted-realm', ...as(`carol@${OTHER_REALM}`));
-  await client.expect(
-    'authentication',
-    'same-name-in-another-realm',
-    ...as(`alice@${OTHER_REALM}`),
-  );
+  // Apache Kafka closes the connection after a successful exchange instead, and its clients retry until they time out.
+  if (client.context.target !== 'kafka') {
+    await client.expect(
+      'authentication',
+      'same-name-in-another-realm',
+      ...as(`alice@${OTHER_REALM}`),
+    );
+  }
   await client.expect('authentication', 'another-service', ...as(alice, 'other'));
   await client.expect('in', 're-authentication', ...as(alice, 'brief'), 7);
 }

@@ -16,6 +16,7 @@ import { runHandoverSuite } from './handover.js';
 import { runKerberosSuite } from './kerberos.js';
 import { runKerberosClientSuite } from './kerberos-client.js';
 import { runKillSuite } from './kill.js';
+import { runListenersSuite } from './listeners.js';
 import { runLocalClusterSuite } from './local-cluster.js';
 import { runNearReplicaSuite } from './near-replica.js';
 import { runOwnClientSuite } from './own-client/suite.js';
@@ -401,6 +402,11 @@ const all = [
         kcat: ['bash', ['kcat/login.sh']],
         sarama: [go('sarama'), ['newest', 'login']],
       }),
+  },
+  {
+    name: 'listeners',
+    needs: ['system', 'java'],
+    run: (context) => runListenersSuite(context, smallJavaProgram),
   },
   { name: 'kerberos-client', needs: ['kerberos'], waits: true, run: runKerberosClientSuite },
   {

@@ -6,6 +6,7 @@
 import { assert } from '../../base/assert.ts';
 import { HaltError } from '../../base/halt.ts';
 import { type Uuid, ZERO_UUID } from '../../base/uuid.ts';
+import { SecurityProtocol } from '../../protocol/config/endpoints.ts';
 import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
 import {
   type BrokerHeartbeatResponse,
@@ -87,6 +88,11 @@ export class BrokerLifecycle {
   private reportedCordoned: string;
   /** The epochs of the other brokers that were seen in controlled shutdown, by broker id. */
   private readonly seenShutdowns: Map<number, number>;
+  /** The endpoints of the registration in flight, and those that the controller has accepted. */
+  private sentEndPoints: readonly EndPoint[];
+  private registeredEndPoints: readonly EndPoint[];
+  /** Whether the last request was a heartbeat. Amended registrations alternate with heartbeats, and cannot starve them. */
+  private hasHeartbeatLast: boolean;
   private registrationFailure: string;
   private heartbeatFailure: string;
 
@@ -116,6 +122,9 @@ export class BrokerLifecycle {
     this.reportedCordoned = '';
     this.seenShutdowns = new Map();
     this.hasGivenUp = false;
+    this.sentEndPoints = identity.endPoints;
+    this.registeredEndPoints = identity.endPoints;
+    this.hasHeartbeatLast = false;
     this.registrationFailure = '';
     this.heartbeatFailure = '';
   }
@@ -183,7 +192,7 @@ export class BrokerLifecycle {
 
   /**
    * Handles a new metadata image. It sends a heartbeat early if this broker can now be unfenced, if its cordoned
-   * directories have changed, or if another broker has entered controlled shutdown.
+   * directories or its listeners have changed, or if another broker has entered controlled shutdown.
    */
   onImage(): void {
     const isWaiting = this.phase === 'fenced' && !this.isInFlight;
@@ -191,7 +200,7 @@ export class BrokerLifecycle {
     if (this.phase !== 'running') return;
     const hasNewCordoned =
       cordonedDirectoryIds(this.logs.directories).join() !== this.reportedCordoned;
-    if (!this.detectNewShutdown() && !hasNewCordoned) return;
+    if (!this.detectNewShutdown() && !hasNewCordoned && !this.hasNewEndPoints) return;
     this.isHeartbeatUrgent = true;
     if (!this.isInFlight) this.act();
   }
@@ -220,6 +229,7 @@ export class BrokerLifecycle {
     const { node } = this;
     if (response?.errorCode === ErrorCode.NONE) {
       this.brokerEpoch = response.brokerEpoch;
+      this.registeredEndPoints = this.sentEndPoints;
       if (this.phase === 'starting') this.phase = 'fenced';
       node.logger.info(`Registered broker ${node.nodeId}`, { brokerEpoch: this.brokerEpoch });
       this.nextActionAtMs = node.nowMs;
@@ -227,7 +237,9 @@ export class BrokerLifecycle {
       return;
     }
     const why = response === null ? 'the request timed out' : errorName(response.errorCode);
-    if (node.nowMs >= this.registerDeadlineMs) {
+    // A request that timed out may still take effect, so the registered endpoints are now unknown.
+    this.registeredEndPoints = [];
+    if (this.phase === 'starting' && node.nowMs >= this.registerDeadlineMs) {
       throw new HaltError(
         `could not register with the controller within initial.broker.registration.timeout.ms: ${why}`,
       );
@@ -288,26 +300,51 @@ export class BrokerLifecycle {
   private act(): void {
     assert(!this.isInFlight, 'a lifecycle request to the controller is already in flight');
     this.isInFlight = true;
-    if (this.phase === 'starting') this.register();
-    else this.sendHeartbeat();
+    const amends = this.phase === 'running' && this.hasHeartbeatLast && this.hasNewEndPoints;
+    this.hasHeartbeatLast = this.phase !== 'starting' && !amends;
+    if (this.hasHeartbeatLast) this.sendHeartbeat();
+    else this.register();
+  }
+
+  /** The static endpoints, and those of the listeners that were added dynamically while `advertised.listeners` is unset. */
+  private get endPoints(): readonly EndPoint[] {
+    const { endPoints } = this.identity;
+    const { config } = this.node;
+    if (!config.dynamicForBroker.has('listeners')) return endPoints;
+    const added = config.advertisedListeners
+      .filter(({ name }) => !endPoints.some((it) => it.name === name))
+      .map((it) => ({ ...it, securityProtocol: SecurityProtocol[it.securityProtocol] }));
+    return added.length === 0 ? endPoints : [...endPoints, ...added];
+  }
+
+  private get hasNewEndPoints(): boolean {
+    const { endPoints, registeredEndPoints } = this;
+    return (
+      endPoints !== registeredEndPoints &&
+      JSON.stringify(endPoints) !== JSON.stringify(registeredEndPoints)
+    );
   }
 
   private register(): void {
     const { node, logs, identity } = this;
+    this.sentEndPoints = this.endPoints;
     const features = [...SUPPORTED_FEATURES];
     if (logs.directories.some((it) => it.ignoresCase)) features.push(CASE_INSENSITIVE_FEATURE);
     const request = {
       brokerId: node.nodeId,
       clusterId: identity.clusterId,
       incarnationId: identity.incarnationId,
-      listeners: identity.endPoints.map((endPoint) => ({ ...endPoint })),
+      listeners: this.sentEndPoints.map((endPoint) => ({ ...endPoint })),
       features: features.map((feature) => ({ ...feature })),
       rack: node.config.nullableString('broker.rack'),
       isMigratingZkBroker: false,
       logDirs: logDirectoryIds(logs.directories),
       previousBrokerEpoch: identity.previousBrokerEpoch,
     };
-    const timeoutMs = Math.max(1, this.registerDeadlineMs - node.nowMs);
+    const timeoutMs =
+      this.phase === 'starting'
+        ? Math.max(1, this.registerDeadlineMs - node.nowMs)
+        : node.config.int('broker.heartbeat.interval.ms');
     const ticket = this.tickets.open(NO_TICKET, { kind: 'brokerRegistered' });
     this.channel.send(ticket, brokerRegistration, request, timeoutMs);
   }

@@ -37,9 +37,9 @@ import { withLastDynamicConfigs } from '../storage/last-dynamic-configs.ts';
 import { DeferringDisk } from './disk/deferring-disk.ts';
 import { FileDisk } from './disk/file-disk.ts';
 import { type DiskFaults, MemoryDisk } from './disk/memory-disk.ts';
+import { DynamicListeners } from './dynamic-listeners.ts';
 import { isUnformatted } from './is-unformatted.ts';
 import { logDirError } from './log-dir-error.ts';
-import { readConnectionLimits } from './net/connection-limits.ts';
 import { newClient, newServer } from './net/node-sockets.ts';
 import { SocketEventRelay } from './net/socket-event-relay.ts';
 import type { TcpClient } from './net/tcp-client.ts';
@@ -111,9 +111,6 @@ export async function startBrokerProcess(options: BrokerProcessOptions): Promise
 export class BrokerProcess implements RunningBroker, ProcessView {
   readonly closed: Promise<void>;
   readonly config: KafkaConfig;
-  /** The config from which the connection limits were read. A dynamic config change replaces `broker.config`. */
-  private limitsConfig: KafkaConfig;
-  private limitsApplied: Promise<void>;
   /** Number of client connections above the limit, as last reported to the broker. */
   private excessCount: number;
   private readonly logger: BrokerLogger;
@@ -121,6 +118,7 @@ export class BrokerProcess implements RunningBroker, ProcessView {
   private readonly tls: NodeTls;
   private readonly client: TcpClient;
   private readonly saslWorker: ThreadSaslWorker;
+  private readonly dynamicListeners: DynamicListeners;
   protected readonly disk: DeferringDisk | MemoryDisk;
   /** The `FileDisk` that `disk` wraps, or null in memory mode. */
   private readonly fileDisk: FileDisk | null = null;
@@ -150,8 +148,6 @@ export class BrokerProcess implements RunningBroker, ProcessView {
     checkAccessConfig(options.config);
     checkTieredStorage(options.config);
     this.config = options.config;
-    this.limitsConfig = options.config;
-    this.limitsApplied = Promise.resolve();
     this.excessCount = 0;
     this.logger = options.logger;
     this.newFaultPort = options.newFaultPort;
@@ -159,11 +155,14 @@ export class BrokerProcess implements RunningBroker, ProcessView {
     this.recording = options;
     this.recorder = null;
     this.turn = null;
-    this.tls = new NodeTls(options.logger);
     this.server = newServer(options.config, options.logger, this.unref);
+    this.tls = new NodeTls(options.logger, this.server);
     this.client = newClient(options.config, options.logger, this.unref);
     const wake = (): void => this.loop?.wake();
     this.saslWorker = new ThreadSaslWorker(wake, options.logger);
+    const { server, tls, saslWorker, logger } = this;
+    const ports = { server, tls, saslWorker, logger, wake };
+    this.dynamicListeners = new DynamicListeners(options.config, ports);
     const isInMemory = options.config.boolean('odradek.memory');
     const isDiskOwn = isInMemory && options.memoryDisk === undefined;
     this.leavesNothing = isDiskOwn && options.config.isAlone;
@@ -265,9 +264,9 @@ export class BrokerProcess implements RunningBroker, ProcessView {
       if (isUnformatted(config)) await checkListenersFree(config.listeners);
       if (!config.boolean('odradek.memory')) await this.lockLogDirs();
       await this.openAdmin();
-      this.limitsApplied = this.applyLimits(config);
+      this.dynamicListeners.applyLimits(config);
       const findDynamic = () => withLastDynamicConfigs(config, this.disk);
-      await this.tls.open(config, findDynamic, this.server, this.client);
+      await this.tls.open(config, findDynamic, this.client);
       await this.saslWorker.open(config);
       await this.server.bindEphemeral();
       this.recorder = await openRecorder(this.recording, config, this.logger);
@@ -280,7 +279,7 @@ export class BrokerProcess implements RunningBroker, ProcessView {
       await this.server.serveControllers(this.relay, this.loop.wake);
       this.loop.wake();
       await this.untilReady();
-      await this.limitsApplied;
+      await this.dynamicListeners.settled();
       await this.server.serve();
       this.checkNotStopped();
       this.recorder?.onReady();
@@ -311,7 +310,7 @@ export class BrokerProcess implements RunningBroker, ProcessView {
       logger: this.logger,
       stopwatch: { micros: () => nowMs() * 1000 },
       findKeyStoreProblem: (config: KafkaConfig, name: string) =>
-        this.tls.findProblem(config, name),
+        this.tls.findProblem(config, name) ?? this.saslWorker.findProblem(config, name),
       endPoints: this.endPoints(this.config.advertisedListeners),
       controllerEndPoints: this.endPoints(this.config.advertisedControllerListeners),
       absoluteLogDirs: this.fileDisk === null ? undefined : absolutePaths(this.config.logDirs),
@@ -378,9 +377,10 @@ export class BrokerProcess implements RunningBroker, ProcessView {
       broker.closeExcess(excessCount);
     }
     const deadlineMs = broker.tick(nowMs, wallMs);
-    if (broker.config !== this.limitsConfig) this.limitsApplied = this.applyLimits(broker.config);
+    this.dynamicListeners.applyLimits(broker.config);
     if (broker.hasSetConfigs) {
       broker.hasSetConfigs = false;
+      if (broker.isReady) this.dynamicListeners.apply(broker.config);
       this.tls.reconfigure(broker.config);
     }
     this.conditions.check();
@@ -429,14 +429,6 @@ export class BrokerProcess implements RunningBroker, ProcessView {
     broker.intervene({ kind: 'removeDeleted' });
     broker.intervene({ kind: 'takeRequests', takesRequests: true });
     this.loop!.wake();
-  }
-
-  private async applyLimits(config: KafkaConfig): Promise<void> {
-    this.limitsConfig = config;
-    const limits = await readConnectionLimits(config, this.logger);
-    if (this.limitsConfig !== config) return;
-    this.server.changeLimits(limits);
-    this.loop?.wake();
   }
 
   stop(stopsWholeCluster: boolean = false): Promise<void> {

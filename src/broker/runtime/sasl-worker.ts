@@ -3,8 +3,16 @@
  * time, so that authentication attempts cannot occupy the threads that disk reads need.
  */
 import { pbkdf2 } from 'node:crypto';
+import { messageOf } from '../../base/error-message.ts';
 import type { BrokerLogger } from '../../base/logger.ts';
-import type { SaltPassword, SaslOutcome, SaslWork } from '../../protocol/sasl/sasl-work.ts';
+import {
+  invalidToken,
+  type KerberosConfig,
+  type SaltPassword,
+  type SaslOutcome,
+  type SaslWork,
+  type VerifyToken,
+} from '../../protocol/sasl/sasl-work.ts';
 import { readPeerCredentials } from '../core/authentication/peer-credentials.ts';
 import { readSaslConfig } from '../core/authentication/sasl-config.ts';
 import type { KafkaConfig } from '../core/config/kafka-config.ts';
@@ -19,7 +27,11 @@ export class ThreadSaslWorker implements SaslWorker {
   private readonly toSalt: { readonly workId: number; readonly work: SaltPassword }[] = [];
   private isSalting = false;
   private done: SaslWorkDone[] = [];
-  private readonly verifierByListener: Map<string, TokenVerifier> = new Map();
+  private readonly verifierByListener: Map<
+    string,
+    { readonly rules: string; readonly verifier: TokenVerifier }
+  > = new Map();
+  private isClosed = false;
   private kerberos: KerberosWorker | null = null;
 
   /** Creates the worker. `wake` is called when a result is ready, to schedule a tick. */
@@ -31,23 +43,54 @@ export class ThreadSaslWorker implements SaslWorker {
   /** Loads the issuers' keys and the keytabs that the node's SASL configs name. Throws a `ConfigError`. */
   async open(config: KafkaConfig): Promise<void> {
     for (const { name, securityProtocol } of config.listeners) {
-      if (!securityProtocol.startsWith('SASL_')) continue;
-      const { bearerRules, kerberos } = readSaslConfig(config, name);
-      if (kerberos !== null) {
-        (await this.loadKerberos()).checkListener(new ListenerConfig(config, name), kerberos);
-      }
-      if (bearerRules?.kind !== 'signed') continue;
-      const { TokenVerifier } = await import('./oauthbearer/token-verifier.ts');
-      const verifier = new TokenVerifier(bearerRules, this.logger);
-      this.verifierByListener.set(name, verifier);
-      await verifier.open();
+      if (securityProtocol.startsWith('SASL_')) await this.openListener(config, name);
     }
-    for (const role of config.isAlone ? [] : config.peerRoles) {
-      const credentials = readPeerCredentials(config, role);
-      if (credentials === null || !('kerberos' in credentials)) continue;
-      const listener = new ListenerConfig(config, config.peerListenerName(role));
-      (await this.loadKerberos()).checkLogin(listener, credentials.kerberos);
+    if (kerberosLoginsOf(config).length > 0) this.checkLogins(config, await this.loadKerberos());
+  }
+
+  /** Prepares a listener for its current config. It can be called again after a change. Throws a `ConfigError`. */
+  async openListener(config: KafkaConfig, name: string): Promise<void> {
+    const { bearerRules, kerberos } = readSaslConfig(config, name);
+    if (kerberos !== null) {
+      (await this.loadKerberos()).checkListener(new ListenerConfig(config, name), kerberos);
     }
+    const rules = JSON.stringify(bearerRules);
+    if (this.verifierByListener.get(name)?.rules === rules) return;
+    this.closeListener(name);
+    if (bearerRules?.kind !== 'signed') return;
+    const { TokenVerifier } = await import('./oauthbearer/token-verifier.ts');
+    if (this.isClosed) return;
+    const verifier = new TokenVerifier(bearerRules, this.logger);
+    this.verifierByListener.set(name, { rules, verifier });
+    await verifier.open().catch((error: unknown) => {
+      this.closeListener(name);
+      throw error;
+    });
+  }
+
+  closeListener(name: string): void {
+    this.verifierByListener.get(name)?.verifier.close();
+    this.verifierByListener.delete(name);
+  }
+
+  /** Returns why a listener could not use its keytab and Kerberos settings in `config`. Null if none is known. */
+  findProblem(config: KafkaConfig, name: string): string | null {
+    const listener = config.listeners.find((it) => it.name === name);
+    if (listener?.securityProtocol.startsWith('SASL_') !== true) return null;
+    try {
+      const { kerberos } = readSaslConfig(config, name);
+      if (kerberos !== null)
+        this.kerberos?.checkListener(new ListenerConfig(config, name), kerberos);
+      if (this.kerberos !== null) this.checkLogins(config, this.kerberos);
+      return null;
+    } catch (error) {
+      return messageOf(error);
+    }
+  }
+
+  private checkLogins(config: KafkaConfig, worker: KerberosWorker): void {
+    for (const { listener, kerberos } of kerberosLoginsOf(config))
+      worker.checkLogin(listener, kerberos);
   }
 
   private async loadKerberos(): Promise<KerberosWorker> {
@@ -57,7 +100,8 @@ export class ThreadSaslWorker implements SaslWorker {
   }
 
   close(): void {
-    for (const verifier of this.verifierByListener.values()) verifier.close();
+    this.isClosed = true;
+    for (const { verifier } of this.verifierByListener.values()) verifier.close();
   }
 
   /**
@@ -82,9 +126,14 @@ export class ThreadSaslWorker implements SaslWorker {
     const { done } = this;
     const running =
       work.kind === 'verifyToken'
-        ? this.verifierByListener.get(work.listenerName)!.validateToken(work.token)
+        ? this.verify(work)
         : this.loadKerberos().then((kerberos) => kerberos.run(work));
     void running.then((outcome) => this.finish(done, workId, outcome));
+  }
+
+  private async verify({ listenerName, token }: VerifyToken): Promise<SaslOutcome> {
+    const verifier = this.verifierByListener.get(listenerName)?.verifier;
+    return verifier?.validateToken(token) ?? invalidToken("the issuer's keys are not loaded");
   }
 
   takeDone(): readonly SaslWorkDone[] {
@@ -112,4 +161,16 @@ export class ThreadSaslWorker implements SaslWorker {
       this.finish(done, next.workId, saltedPassword);
     });
   }
+}
+
+/** Returns the Kerberos settings with which the node authenticates to its peers. */
+function kerberosLoginsOf(
+  config: KafkaConfig,
+): { readonly listener: ListenerConfig; readonly kerberos: KerberosConfig }[] {
+  return (config.isAlone ? [] : config.peerRoles).flatMap((role) => {
+    const credentials = readPeerCredentials(config, role);
+    if (credentials === null || !('kerberos' in credentials)) return [];
+    const listener = new ListenerConfig(config, config.peerListenerName(role));
+    return [{ listener, kerberos: credentials.kerberos }];
+  });
 }

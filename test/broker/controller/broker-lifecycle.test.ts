@@ -19,13 +19,19 @@ class Bench {
   readonly asked: ApiKey[] = [];
   readonly lifecycle: BrokerLifecycle;
   readonly directories: Pick<LogDirectory, 'error' | 'directoryId'>[] = [];
-  readonly node: { nowMs: number };
+  readonly node: { nowMs: number; readonly config: object };
 
   constructor() {
     const node = {
       nowMs: 0,
       nodeId: 1,
-      config: { int: () => 2000, long: () => 30_000, nullableString: () => null },
+      config: {
+        int: () => 2000,
+        long: () => 30_000,
+        nullableString: () => null,
+        dynamicForBroker: new Map(),
+        advertisedListeners: [],
+      },
       image: { brokers: new Map(), metadataOffset: 0 },
       logger: { debug() {}, info() {}, warn() {}, error() {} },
     };
@@ -78,6 +84,26 @@ it.each([true, false])(
     expect(sim.broker.isControlledShutdownDone).toBe(!isEnabled);
   },
 );
+
+it('registers again for an added listener, with a heartbeat between attempts and without a deadline', () => {
+  const bench = new Bench();
+  const { asked, lifecycle, node } = bench;
+  bench.run();
+  Object.assign(node.config, {
+    dynamicForBroker: new Map([['listeners', 'ADDED://host:1']]),
+    advertisedListeners: [{ name: 'ADDED', host: 'host', port: 1, securityProtocol: 'SSL' }],
+  });
+  node.nowMs = 1_000_000;
+  asked.length = 0;
+  for (const reply of [UNFENCED, null, UNFENCED, REGISTERED, UNFENCED]) {
+    if (reply === UNFENCED) lifecycle.onHeartbeat(reply);
+    else lifecycle.onRegistered(reply);
+    lifecycle.onDeadlines(Number.MAX_SAFE_INTEGER);
+  }
+  const attempt = [BrokerRegistration, BrokerHeartbeat];
+  expect(asked).toEqual([...attempt, ...attempt, BrokerHeartbeat]);
+  expect(lifecycle.phase).toBe('running');
+});
 
 describe('a log directory that has failed', () => {
   function failing(): Bench {

@@ -67,6 +67,7 @@ function reportersError(now: KafkaConfig, next: KafkaConfig): string | null {
 function networkThreadsError(now: KafkaConfig, next: KafkaConfig): string | null {
   const name = 'num.network.threads';
   for (const listener of next.brokerListeners) {
+    if (!now.listeners.some((it) => it.name === listener.name)) continue;
     const [before, after] = [now, next].map((config) =>
       new ListenerConfig(config, listener.name).number(name),
     );

@@ -17,6 +17,7 @@ import {
 } from '../../../protocol/config/config-value.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { KafkaConfig } from './kafka-config.ts';
+import { checkKeptListeners } from './listener-change.ts';
 import { topicConfigDefault } from './topic-config.ts';
 
 /**
@@ -294,16 +295,18 @@ export function validateBrokerConfig(
         'Cannot update these configs at default cluster level, broker id must be specified';
       return invalidConfig(`${why}: [${local.join(', ')}]`);
     }
-    const listener = fixedListenerOf(overrides, broker);
+    // `withDynamic` throws if the resulting config is invalid.
+    const next = perBroker
+      ? broker.withDynamic(broker.dynamicDefaults, overrides)
+      : broker.withDynamic(overrides, broker.dynamicForBroker);
+    checkKeptListeners(broker, next);
+    const listener = fixedListenerOf([...names, ...stored.keys()], broker, next);
     if (listener !== undefined) {
       return invalidConfig(
         `Configs cannot be updated dynamically for existing listener ListenerName(${listener}), ` +
           'restart broker or create a new listener for update',
       );
     }
-    // `withDynamic` throws if the resulting config is invalid.
-    if (perBroker) broker.withDynamic(broker.dynamicDefaults, overrides);
-    else broker.withDynamic(overrides, broker.dynamicForBroker);
     return null;
   });
 }
@@ -323,18 +326,21 @@ const RECONFIGURABLE_SECURITY: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Returns the name of a listener for which the overrides change a config that needs a restart, or undefined if there is
- * none. A listener's authentication is set up only at startup.
+ * Returns the name of a listener that stays open although one of its configs among `names`, which is fixed while it is
+ * open, is set or deleted. Returns undefined if there is none.
  */
-function fixedListenerOf(overrides: Overrides, broker: KafkaConfig): string | undefined {
-  for (const [name, text] of overrides) {
+function fixedListenerOf(
+  names: readonly string[],
+  now: KafkaConfig,
+  next: KafkaConfig,
+): string | undefined {
+  const kept = now.listeners.filter(({ name }) => next.listeners.some((it) => it.name === name));
+  for (const name of names) {
     const baseName = listenerConfigBaseName(name);
-    if (baseName === null || broker.textAsSet(name) === text) continue;
+    if (baseName === null || now.textAsSet(name) === next.textAsSet(name)) continue;
     const mayChange =
       RECONFIGURABLE_SECURITY.has(baseName) || CLUSTER_LEVEL_LISTENER_CONFIGS.includes(baseName);
-    const listener = broker.listeners.find((it) =>
-      name.startsWith(`listener.name.${it.name.toLowerCase()}.`),
-    );
+    const listener = kept.find((it) => name.startsWith(`listener.name.${it.name.toLowerCase()}.`));
     if (!mayChange && listener !== undefined) return listener.name;
   }
   return undefined;

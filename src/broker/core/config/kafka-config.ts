@@ -37,6 +37,7 @@ import {
 } from '../../../protocol/config/endpoints.ts';
 import { checkKafkaConfig } from './config-cross-checks.ts';
 import { lockOutError } from './connection-limits.ts';
+import { checkAgainstStatic, LISTENERS_KEY, PROTOCOL_MAP_KEY } from './listener-change.ts';
 
 const NONE: ReadonlyMap<string, string> = new Map();
 
@@ -69,7 +70,7 @@ export class KafkaConfig {
   readonly advertisedControllerListeners: readonly Listener[];
   readonly interBrokerListenerName: string;
   readonly controllerListenerNames: readonly string[];
-  private readonly protocolByListenerName: ReadonlyMap<string, SecurityProtocolName>;
+  readonly protocolByListenerName: ReadonlyMap<string, SecurityProtocolName>;
   readonly quorumVoters: readonly QuorumVoter[];
   readonly quorumBootstrapServers: readonly HostAndPort[];
   /** The address of the admin HTTP server; null if it is disabled. */
@@ -79,6 +80,8 @@ export class KafkaConfig {
   readonly hostName: string;
   /** The most recent result of `withDynamic`, as a cache. */
   private derived: KafkaConfig | null;
+  /** This node's config without dynamic configs. */
+  private base: KafkaConfig;
 
   /**
    * Parses and validates a node's config, or throws a `ConfigError`. `hostName` is advertised for listeners that have
@@ -97,6 +100,7 @@ export class KafkaConfig {
     this.hostName = hostName;
     this.unknownKeys = [...staticProperties.keys()].filter((key) => isUnknownKey(key));
     this.derived = null;
+    this.base = this;
     this.parsed = new Map();
     for (const set of ['broker', 'odradek'] as const) {
       for (const definition of configDefinitions(set).values()) {
@@ -158,13 +162,16 @@ export class KafkaConfig {
       if (known === null || !hasSameEntries(known.dynamicDefaults, dynamicDefaults)) continue;
       if (hasSameEntries(known.dynamicForBroker, dynamicForBroker)) return known;
     }
-    this.derived = new KafkaConfig(
+    const derived = new KafkaConfig(
       this.staticProperties,
       this.hostName,
       new Map(dynamicDefaults),
       new Map(dynamicForBroker),
     );
-    return this.derived;
+    checkAgainstStatic(this.base, derived);
+    derived.base = this.base;
+    this.derived = derived;
+    return derived;
   }
 
   /**
@@ -194,7 +201,12 @@ export class KafkaConfig {
         return this.withDynamic(forAll, forThis);
       } catch (error) {
         if (!(error instanceof ConfigError)) throw error;
-        if (!forThis.delete(error.key) && !forAll.delete(error.key)) throw error;
+        // An error in the listeners may name a static config, such as `advertised.listeners`, that a dynamic one contradicts.
+        const suspects = [
+          error.key,
+          ...(error.key.includes('listener') ? [LISTENERS_KEY, PROTOCOL_MAP_KEY] : []),
+        ];
+        if (!suspects.some((key) => forThis.delete(key) || forAll.delete(key))) throw error;
         onUnusable(error);
       }
     }

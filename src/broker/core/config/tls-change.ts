@@ -6,7 +6,7 @@ import { ConfigError } from '../../../protocol/config/config-value.ts';
 import type { KafkaConfig } from './kafka-config.ts';
 import { readTlsConfig } from './listener-tls-config.ts';
 
-/** Returns the reason why a listener cannot use the key stores in `config`, or null if it can. */
+/** Returns the reason why a listener cannot use the key stores or the keytab in `config`, or null if it can. */
 export type FindKeyStoreProblem = (config: KafkaConfig, listenerName: string) => string | null;
 
 /** Returns the reason why the node cannot switch to the TLS configs of `next`, or null if it can. */
@@ -16,6 +16,9 @@ export function tlsChangeError(
   findKeyStoreProblem: FindKeyStoreProblem,
 ): string | null {
   for (const listenerName of now.tlsListenerNames) {
+    const isIn = ({ listeners }: KafkaConfig): boolean =>
+      listeners.some(({ name }) => name === listenerName);
+    if (isIn(now) && !isIn(next)) continue;
     if (tlsTextOf(now, listenerName) === tlsTextOf(next, listenerName)) continue;
     const problem = findKeyStoreProblem(next, listenerName);
     if (problem === null) continue;

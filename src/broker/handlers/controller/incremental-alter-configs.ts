@@ -15,6 +15,7 @@ import {
 } from '../../core/controller/configs/alter-configs.ts';
 import { configChangeErrors } from '../../core/controller/configs/config-admin.ts';
 import { LOGGER_NAMES, setRootLogLevel } from '../../node/broker-loggers.ts';
+import { securityChangeError } from '../../security/authentication/check-access-config.ts';
 import { configAccessError } from '../../security/authorization/config-access.ts';
 import type { ControllerPorts } from './controller-ports.ts';
 
@@ -63,12 +64,8 @@ export function preprocessConfigChanges(
   isValidateOnly: boolean,
 ): (ApiError | null)[] {
   const { isController } = requester;
-  const errors = configChangeErrors(
-    resources,
-    broker.config,
-    LOGGER_NAMES,
-    !isController,
-    broker.findKeyStoreProblem,
+  const errors = configChangeErrors(resources, broker.config, LOGGER_NAMES, !isController, (next) =>
+    securityChangeError(broker.config, next, broker.findKeyStoreProblem),
   );
   return resources.map((resource, at): ApiError | null => {
     // Authorize first. Validation reveals which loggers and key stores exist.

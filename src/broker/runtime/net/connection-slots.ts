@@ -23,7 +23,7 @@ const NO_LIMITS: ConnectionLimits = {
 export class ConnectionSlots {
   limits: ConnectionLimits;
   /** The listener that is exempt from the broker-wide limit. Null if there is no separate inter-broker listener. */
-  private readonly protectedListener: string | null;
+  protectedListener: string | null;
   private readonly countByIp: Map<string, number> = new Map();
   private readonly countByListener: Map<string, number> = new Map();
   private count = 0;

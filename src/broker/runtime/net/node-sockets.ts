@@ -1,30 +1,41 @@
 /** Creates a node's TCP server and TCP client from its config. */
 import type { BrokerLogger } from '../../../base/logger.ts';
+import type { Listener } from '../../../protocol/config/endpoints.ts';
 import type { KafkaConfig } from '../../core/config/kafka-config.ts';
 import { ListenerConfig } from '../../core/config/listener-config.ts';
 import type { PreAuthLimits } from './server-connection.ts';
 import { TcpClient } from './tcp-client.ts';
-import { TcpServer } from './tcp-server.ts';
+import { type ListenAddress, TcpServer } from './tcp-server.ts';
 
 const LISTEN_BACKLOG = 511;
 
 export function newServer(config: KafkaConfig, logger: BrokerLogger, unref: boolean): TcpServer {
-  const { brokerListeners, interBrokerListenerName } = config;
   return new TcpServer({
-    listeners: config.listeners.map(({ name, host, port, securityProtocol }) => ({
-      name,
-      host,
-      port,
-      isController: config.controllerListenerNames.includes(name),
-      logins: securityProtocol.startsWith('SASL_') ? preAuthLimits(config, name) : null,
-    })),
+    listeners: config.listeners.map((listener) => listenAddressOf(config, listener)),
     frameBytesMax: config.int('socket.request.max.bytes'),
-    protectedListener: brokerListeners.length > 1 ? interBrokerListenerName : null,
+    protectedListener: protectedListenerOf(config),
     backlog: Math.max(LISTEN_BACKLOG, config.int('socket.listen.backlog.size')),
     addsIpv6Loopback: config.boolean('odradek.ipv6.loopback'),
     unref,
     logger,
   });
+}
+
+export function listenAddressOf(
+  config: KafkaConfig,
+  { name, host, port, securityProtocol }: Listener,
+): ListenAddress {
+  return {
+    name,
+    host,
+    port,
+    isController: config.controllerListenerNames.includes(name),
+    logins: securityProtocol.startsWith('SASL_') ? preAuthLimits(config, name) : null,
+  };
+}
+
+export function protectedListenerOf(config: KafkaConfig): string | null {
+  return config.brokerListeners.length > 1 ? config.interBrokerListenerName : null;
 }
 
 function preAuthLimits(config: KafkaConfig, listenerName: string): PreAuthLimits {

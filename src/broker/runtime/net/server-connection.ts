@@ -52,7 +52,7 @@ const CLOSE_TIMEOUT_MS = 10_000;
 export class ServerConnection implements Receiver {
   readonly socket: Socket;
   private readonly connectionId: number;
-  private readonly commons: ListenerContext;
+  readonly commons: ListenerContext;
   private readonly splitter: FrameSplitter;
   /** Tracks unsent large buffers. Created lazily, because most connections never get a large response. */
   private leaving: UnsentChunks | null = null;

@@ -74,6 +74,10 @@ type AcceptedSocket = {
 
 export class TcpServer {
   private readonly options: TcpServerOptions;
+  private listeners: readonly ListenAddress[];
+  /** The listeners that are bound, or being bound. */
+  private readonly bound: WeakSet<ListenAddress> = new WeakSet();
+  private acceptsClients = true;
   private readonly refusals: RateLimitedWarnings;
   private readonly servers: Map<string, readonly Server[]> = new Map();
   private readonly boundPorts: Map<string, number> = new Map();
@@ -94,12 +98,13 @@ export class TcpServer {
   private readonly leavingByMemory: Map<ArrayBufferLike, number> = new Map();
   private nextConnectionId = 1;
   private servesClients = false;
-  private readonly stopped: Set<ListenAddress> = new Set();
+  private readonly stopped: WeakSet<ListenAddress> = new WeakSet();
   private events: TransportEvents | null = null;
   private wake: () => void = () => {};
 
   constructor(options: TcpServerOptions) {
     this.options = options;
+    this.listeners = options.listeners;
     this.refusals = new RateLimitedWarnings(options.logger);
     this.clientSlots = new ConnectionSlots(options.protectedListener);
     this.controllerSlots = new ConnectionSlots(null);
@@ -124,14 +129,43 @@ export class TcpServer {
     return isController ? this.controllerSlots : this.clientSlots;
   }
 
-  /** Enables TLS on a listener. Call it before the listener is opened. */
+  /** Sets how a listener's new connections start TLS. Call it first before the listener is opened. */
   useTls(listenerName: string, handshakes: Handshakes): void {
     this.handshakesByListener.set(listenerName, handshakes);
   }
 
+  /** Opens another client listener. Rejects with a `ListenError`, after which the caller must `remove` it. */
+  async add(listener: ListenAddress): Promise<void> {
+    if (!this.acceptsClients) return;
+    this.listeners = [...this.listeners, listener];
+    await this.listen(listener);
+  }
+
+  /** Closes a client listener and its connections. */
+  remove(listenerName: string): void {
+    const listener = this.listeners.find(({ name }) => name === listenerName);
+    if (listener === undefined) return;
+    this.listeners = this.listeners.filter((it) => it !== listener);
+    this.stopped.add(listener);
+    for (const server of this.servers.get(listenerName) ?? []) server.close();
+    for (const accepted of [...this.held, ...this.handshaking]) {
+      if (accepted.listener === listener) accepted.socket.destroy();
+    }
+    const commons = this.commonsByListener.get(listener);
+    for (const served of this.served.values()) if (served.commons === commons) served.close();
+    this.commonsByListener.delete(listener);
+    for (const byName of [this.servers, this.boundPorts, this.handshakesByListener])
+      byName.delete(listenerName);
+  }
+
+  /** Changes the listener that is exempt from `max.connections`. */
+  protect(listenerName: string | null): void {
+    this.clientSlots.protectedListener = listenerName;
+  }
+
   /** Opens the listeners whose port the system chooses. */
   async bindEphemeral(): Promise<void> {
-    for (const listener of this.options.listeners) {
+    for (const listener of this.listeners) {
       if (listener.port === 0) await this.listen(listener);
     }
   }
@@ -154,7 +188,7 @@ export class TcpServer {
   }
 
   private async listenFixed(isController: boolean): Promise<void> {
-    for (const listener of this.options.listeners) {
+    for (const listener of this.listeners) {
       if (listener.port === 0 || listener.isController !== isController) continue;
       await this.listen(listener);
     }
@@ -164,7 +198,7 @@ export class TcpServer {
   boundPort(listenerName: string): number {
     const port = this.boundPorts.get(listenerName);
     if (port !== undefined) return port;
-    return this.options.listeners.find(({ name }) => name === listenerName)?.port ?? 0;
+    return this.listeners.find(({ name }) => name === listenerName)?.port ?? 0;
   }
 
   /**
@@ -172,7 +206,8 @@ export class TcpServer {
    * over.
    */
   stopAccepting(isController: boolean): void {
-    for (const listener of this.options.listeners) {
+    if (!isController) this.acceptsClients = false;
+    for (const listener of this.listeners) {
       if (listener.isController !== isController) continue;
       this.stopped.add(listener);
       for (const server of this.servers.get(listener.name) ?? []) server.close();
@@ -244,7 +279,8 @@ export class TcpServer {
   }
 
   private async listen(listener: ListenAddress): Promise<void> {
-    if (this.stopped.has(listener)) return;
+    if (this.stopped.has(listener) || this.bound.has(listener)) return;
+    this.bound.add(listener);
     const { name, host, port } = listener;
     const { backlog, unref, logger } = this.options;
     const addsIpv6Loopback = this.options.addsIpv6Loopback === true && !listener.isController;
@@ -255,6 +291,11 @@ export class TcpServer {
     ).catch((error: Error) => {
       throw new ListenError(listener, error);
     });
+    if (this.stopped.has(listener)) {
+      // Shutdown began, or the listener was removed, while its address was being resolved.
+      for (const server of servers) server.close();
+      return;
+    }
     this.servers.set(name, servers);
     this.boundPorts.set(name, portOf(servers[0]));
     for (const server of servers) {
@@ -262,13 +303,15 @@ export class TcpServer {
         logger.error('accepting connections failed', { listener: name, error }),
       );
       if (unref) server.unref();
-      // Close the new server if shutdown began while its address was being resolved.
-      if (this.stopped.has(listener)) server.close();
     }
   }
 
   private accept(socket: Socket, listener: ListenAddress): void {
     socket.on('error', ignoreError);
+    if (this.stopped.has(listener)) {
+      socket.destroy();
+      return;
+    }
     if (this.options.unref) socket.unref();
     const ip = hostAddress(socket.remoteAddress ?? '');
     const slots = this.slotsOf(listener);

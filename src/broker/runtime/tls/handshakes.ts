@@ -32,7 +32,7 @@ type Waiting = {
 
 export class Handshakes {
   private readonly server: Server;
-  private readonly clientAuth: ClientAuth;
+  readonly clientAuth: ClientAuth;
   private readonly waiting: Map<string, Waiting> = new Map();
 
   constructor(

@@ -17,7 +17,8 @@ import { tlsFingerprint } from './tls-fingerprint.ts';
 
 export class ListenerTls {
   readonly listenerName: string;
-  readonly handshakes: Handshakes;
+  /** It is replaced when `ssl.client.auth` changes, so that no earlier TLS session can be resumed. */
+  handshakes: Handshakes;
   /** Fingerprint (`tlsFingerprint`) of the configs and files that were last loaded or rejected. */
   private state: string;
   private options: TlsOptions;
@@ -41,14 +42,15 @@ export class ListenerTls {
     if (problem !== null) throw new Error(problem);
   }
 
-  /** Applies a dynamic config change. Returns true if new handshakes use new stores. Throws if they cannot be used. */
+  /** Applies a dynamic config change. Returns true if new handshakes use new settings. Throws if they cannot be used. */
   reconfigure(config: KafkaConfig): boolean {
     const tls = readTlsConfig(config, this.listenerName);
     const state = tlsFingerprint(tls);
     if (state === this.state) return false;
     this.state = state;
     const options = this.load(config, tls);
-    this.handshakes.renew(options);
+    if (tls.clientAuth === this.handshakes.clientAuth) this.handshakes.renew(options);
+    else this.handshakes = new Handshakes(options, tls.clientAuth);
     this.options = options;
     return true;
   }

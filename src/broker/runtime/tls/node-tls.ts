@@ -8,11 +8,19 @@ import type { PeerTls } from './peer-tls.ts';
 
 export class NodeTls {
   private readonly logger: BrokerLogger;
-  private readonly users: (ListenerTls | PeerTls)[];
+  private readonly server: TcpServer;
+  private readonly ofListeners: Map<string, ListenerTls> = new Map();
+  private readonly ofPeers: PeerTls[] = [];
+  /** Null until the first TLS listener or peer needs the TLS modules. */
+  private listenerClass: typeof ListenerTls | null = null;
 
-  constructor(logger: BrokerLogger) {
+  constructor(logger: BrokerLogger, server: TcpServer) {
     this.logger = logger;
-    this.users = [];
+    this.server = server;
+  }
+
+  private get users(): readonly (ListenerTls | PeerTls)[] {
+    return [...this.ofListeners.values(), ...this.ofPeers];
   }
 
   /**
@@ -22,7 +30,6 @@ export class NodeTls {
   async open(
     config: KafkaConfig,
     findDynamic: () => KafkaConfig,
-    server: TcpServer,
     client: TcpClient,
   ): Promise<void> {
     const listeners = config.listeners.filter((it) => it.securityProtocol.endsWith('SSL'));
@@ -32,6 +39,7 @@ export class NodeTls {
       import('./listener-tls.ts'),
       import('./peer-tls.ts'),
     ]);
+    this.listenerClass = ListenerTls;
     const load = (by: KafkaConfig) => ({
       ofListeners: listeners.map(({ name }) => new ListenerTls(by, name)),
       ofPeers: peerRoles.map((role) => ({ role, tls: new PeerTls(by, role) })),
@@ -44,15 +52,34 @@ export class NodeTls {
       if (dynamic === config) throw error;
       loaded = load(dynamic);
     }
-    for (const tls of loaded.ofListeners) server.useTls(tls.listenerName, tls.handshakes);
+    for (const tls of loaded.ofListeners) this.addListener(tls);
     for (const { role, tls } of loaded.ofPeers) client.useTls(role, tls);
-    this.users.push(...loaded.ofListeners, ...loaded.ofPeers.map(({ tls }) => tls));
+    this.ofPeers.push(...loaded.ofPeers.map(({ tls }) => tls));
+  }
+
+  /** Loads the stores of a listener that is added at run time. Throws a `ConfigError` if they cannot be used. */
+  async load(config: KafkaConfig, listenerName: string): Promise<ListenerTls> {
+    this.listenerClass = (await import('./listener-tls.ts')).ListenerTls;
+    return new this.listenerClass(config, listenerName);
+  }
+
+  addListener(tls: ListenerTls): void {
+    this.ofListeners.set(tls.listenerName, tls);
+    this.server.useTls(tls.listenerName, tls.handshakes);
+  }
+
+  removeListener(listenerName: string): void {
+    this.ofListeners.delete(listenerName);
   }
 
   /** Implements `FindKeyStoreProblem`: returns why a listener cannot use the stores in `config`, or null. */
   findProblem(config: KafkaConfig, listenerName: string): string | null {
     try {
       for (const tls of this.users) if (tls.listenerName === listenerName) tls.check(config);
+      const listener = config.listeners.find(({ name }) => name === listenerName);
+      const isNew =
+        listener?.securityProtocol.endsWith('SSL') && !this.ofListeners.has(listenerName);
+      if (isNew && this.listenerClass !== null) new this.listenerClass(config, listenerName);
       return null;
     } catch (error) {
       return (error as Error).message;
@@ -70,5 +97,6 @@ export class NodeTls {
         this.logger.error(`keeping the old key store: ${why}`, fields);
       }
     }
+    for (const [name, { handshakes }] of this.ofListeners) this.server.useTls(name, handshakes);
   }
 }

@@ -4,6 +4,8 @@
  * (`connection.failed.authentication.delay.ms`).
  */
 import type { RateLimitedWarnings } from '../../../base/rate-limited-warnings.ts';
+import { ConfigError } from '../../../protocol/config/config-value.ts';
+import type { Listener, SecurityProtocolName } from '../../../protocol/config/endpoints.ts';
 import { GSSAPI, OAUTHBEARER } from '../../../protocol/sasl/login-modules.ts';
 import type { SaslOutcome, SaslWork } from '../../../protocol/sasl/sasl-work.ts';
 import type { ScramCredentialImage } from '../../../protocol/sasl/scram-mechanism.ts';
@@ -63,6 +65,15 @@ type PendingWork = {
   readonly work: SaslWork;
 };
 
+/** How a listener determines the principals of its clients. Both parts are null if the clients are anonymous. */
+type ListenerAuthentication = {
+  readonly protocol: SecurityProtocolName;
+  /** The settings from which the parts were made, as text. */
+  readonly settings: string;
+  readonly rules: SaslRules | null;
+  readonly mapper: PrincipalMapper | null;
+};
+
 const UNSECURED_WARNING =
   'OAUTHBEARER accepts unsigned tokens, so a client can claim any principal. Use this only for testing';
 const DECOY_KEY_BYTES = 32;
@@ -80,8 +91,7 @@ export class Authenticator {
   private readonly tokenLogins: DelegationTokenCredentials;
   private readonly workById: Map<number, PendingWork>;
   private lastWorkId: number;
-  private readonly rulesByListener: ReadonlyMap<string, SaslRules>;
-  private readonly mapperByListener: ReadonlyMap<string, PrincipalMapper>;
+  private byListener: ReadonlyMap<string, ListenerAuthentication>;
   private readonly decoyKey: Buffer;
   private readonly failureDelayMs: number;
   /** The failed authentications, in deadline order: all have the same delay. */
@@ -110,19 +120,37 @@ export class Authenticator {
     this.tokenLogins = new DelegationTokenCredentials(node, secrets.randomBytes(DECOY_KEY_BYTES));
     this.workById = new Map();
     this.lastWorkId = 0;
-    const saslListeners = config.listeners.filter(({ securityProtocol }) =>
-      securityProtocol.startsWith('SASL_'),
-    );
-    this.rulesByListener = new Map(
-      saslListeners.map(({ name }) => [name, this.rulesOf(name, readSaslConfig(config, name))]),
-    );
-    const sslListeners = config.listeners.filter((it) => it.securityProtocol === 'SSL');
-    this.mapperByListener = new Map(
-      sslListeners.map(({ name }) => [name, readPrincipalMapper(config, name)]),
-    );
+    this.byListener = new Map(config.listeners.map((it) => [it.name, this.authenticationOf(it)]));
     this.decoyKey = secrets.randomBytes(DECOY_KEY_BYTES);
     this.failureDelayMs = config.int('connection.failed.authentication.delay.ms');
     this.failed = [];
+  }
+
+  /**
+   * Applies a dynamic config change to new connections. If a listener's new settings are invalid, it keeps its old ones,
+   * or admits no client if it has none.
+   */
+  update(): void {
+    const { config, logger } = this.node;
+    const byListener = new Map<string, ListenerAuthentication>();
+    for (const listener of config.listeners) {
+      const { name, securityProtocol } = listener;
+      const found = this.byListener.get(name);
+      const before = found?.protocol === securityProtocol ? found : undefined;
+      try {
+        byListener.set(name, this.authenticationOf(listener, before));
+      } catch (error) {
+        if (!(error instanceof ConfigError)) throw error;
+        logger.warn(`ignoring a dynamic broker config: ${error.message}`);
+        if (before !== undefined) byListener.set(name, before);
+      }
+    }
+    this.byListener = byListener;
+  }
+
+  /** Returns false for a listener that is not in the config. Its connections must be closed, not taken as anonymous. */
+  knowsListener(listenerName: string): boolean {
+    return this.byListener.has(listenerName);
   }
 
   /**
@@ -130,8 +158,8 @@ export class Authenticator {
    * connection that was taken over from another `Broker` instance.
    */
   newSession(listenerName: string, state: SaslSessionState | null = null): SaslSession | null {
-    const rules = this.rulesByListener.get(listenerName);
-    return rules === undefined ? null : new SaslSession(rules, state ?? undefined);
+    const rules = this.byListener.get(listenerName)?.rules ?? null;
+    return rules === null ? null : new SaslSession(rules, state ?? undefined);
   }
 
   /** Handles the next SASL token of a connection and responds to it, immediately or in a later tick. */
@@ -194,8 +222,8 @@ export class Authenticator {
   /** Derives the principal from the client's certificate on an SSL listener (`ssl.principal.mapping.rules`). */
   authenticateByCertificate(connection: Connection): void {
     const { certificateSubject, listenerName } = connection.requester;
-    const mapper = this.mapperByListener.get(listenerName);
-    if (mapper === undefined || certificateSubject === null) return;
+    const mapper = this.byListener.get(listenerName)?.mapper ?? null;
+    if (mapper === null || certificateSubject === null) return;
     const name = mapper.map(certificateSubject);
     if (name === undefined) {
       this.logRejection(
@@ -234,6 +262,24 @@ export class Authenticator {
       this.failed.shift();
       next = this.failed[0];
     }
+  }
+
+  /** Returns `before` if the listener's settings have not changed. Throws a `ConfigError` if they are invalid. */
+  private authenticationOf(
+    { name, securityProtocol: protocol }: Listener,
+    before?: ListenerAuthentication,
+  ): ListenerAuthentication {
+    const { config } = this.node;
+    if (!protocol.startsWith('SASL_')) {
+      const mapper = protocol === 'SSL' ? readPrincipalMapper(config, name) : null;
+      return { protocol, settings: '', rules: null, mapper };
+    }
+    const sasl = readSaslConfig(config, name);
+    const settings = JSON.stringify(sasl, (_, value) =>
+      value instanceof Map ? [...value] : value,
+    );
+    if (settings === before?.settings) return before;
+    return { protocol, settings, rules: this.rulesOf(name, sasl), mapper: null };
   }
 
   private rulesOf(listenerName: string, listener: SaslConfig): SaslRules {

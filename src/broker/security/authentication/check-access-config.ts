@@ -1,15 +1,16 @@
 /**
  * Validates the security configs at startup, before anything is opened. A setting that only Apache Kafka supports fails
- * startup, because ignoring it could give every client access.
+ * startup, because ignoring it could give every client access. A dynamic change must pass the same checks.
  */
 
 import { ConfigError } from '../../../protocol/config/config-value.ts';
-import type { PeerRole } from '../../../protocol/config/endpoints.ts';
+import type { Listener, PeerRole } from '../../../protocol/config/endpoints.ts';
 import { readPeerCredentials } from '../../core/authentication/peer-credentials.ts';
 import { readPrincipalMapper } from '../../core/authentication/principal-mapper.ts';
 import { readSaslConfig } from '../../core/authentication/sasl-config.ts';
 import type { KafkaConfig } from '../../core/config/kafka-config.ts';
 import { readTlsConfig } from '../../core/config/listener-tls-config.ts';
+import { type FindKeyStoreProblem, tlsChangeError } from '../../core/config/tls-change.ts';
 import { newAuthorizer } from '../../core/metadata/authorizer.ts';
 
 /** Throws a `ConfigError` if a security config is invalid or unsupported. */
@@ -23,13 +24,76 @@ export function checkAccessConfig(config: KafkaConfig): void {
       '>= 1',
     );
   }
-  for (const { name, securityProtocol } of config.listeners) {
-    if (securityProtocol === 'PLAINTEXT') continue;
-    if (securityProtocol.startsWith('SASL_')) readSaslConfig(config, name);
-    if (securityProtocol.endsWith('SSL')) readTlsConfig(config, name);
-    if (securityProtocol === 'SSL') readPrincipalMapper(config, name);
-  }
+  for (const listener of config.listeners) checkListener(config, listener);
   for (const role of config.peerRoles) checkPeers(config, role);
+}
+
+/** Throws a `ConfigError` if the listener's security config is invalid or unsupported. */
+export function checkListener(config: KafkaConfig, { name, securityProtocol }: Listener): void {
+  if (securityProtocol.startsWith('SASL_')) readSaslConfig(config, name);
+  if (securityProtocol.endsWith('SSL')) readTlsConfig(config, name);
+  if (securityProtocol === 'SSL') readPrincipalMapper(config, name);
+}
+
+/**
+ * Returns the reason why a running node cannot switch to the security configs of `next`, or null if it can. A problem
+ * that the node already has does not count, so that it blocks no other change.
+ */
+export function securityChangeError(
+  now: KafkaConfig,
+  next: KafkaConfig,
+  findKeyStoreProblem: FindKeyStoreProblem,
+): string | null {
+  const ofTls = tlsChangeError(now, next, findKeyStoreProblem);
+  if (ofTls !== null) return ofTls;
+  const known = problemsOf(now);
+  const [problem] = problemsOf(next).filter((it) => !known.includes(it));
+  if (problem !== undefined) return problem;
+  for (const listener of next.listeners) {
+    const isNew = !now.listeners.some(({ name }) => name === listener.name);
+    if (!isNew && kerberosTextOf(now, listener) === kerberosTextOf(next, listener)) continue;
+    const ofKeys = findKeyStoreProblem(next, listener.name);
+    if (ofKeys !== null) return ofKeys;
+  }
+  return null;
+}
+
+function problemsOf(config: KafkaConfig): string[] {
+  const checks = [
+    ...config.listeners.map((listener) => () => checkListener(config, listener)),
+    ...config.peerRoles.map((role) => () => checkPeers(config, role)),
+    () => checkControllerMechanism(config),
+  ];
+  return checks.flatMap((check) => {
+    const result = orConfigError(check);
+    return result instanceof ConfigError ? [result.message] : [];
+  });
+}
+
+function kerberosTextOf(config: KafkaConfig, { name, securityProtocol }: Listener): string {
+  if (!securityProtocol.startsWith('SASL_')) return '';
+  const sasl = orConfigError(() => readSaslConfig(config, name));
+  return JSON.stringify(sasl instanceof ConfigError ? null : sasl.kerberos);
+}
+
+function orConfigError<Result>(read: () => Result): Result | ConfigError {
+  try {
+    return read();
+  } catch (error) {
+    if (error instanceof ConfigError) return error;
+    throw error;
+  }
+}
+
+/** Checks that this node's controller accepts the mechanism with which nodes like this one authenticate to it. */
+function checkControllerMechanism(config: KafkaConfig): void {
+  if (!config.isController || config.isStandalone) return;
+  if (!config.peerProtocol('controller').startsWith('SASL_')) return;
+  const key = 'sasl.mechanism.controller.protocol';
+  const { mechanisms } = readSaslConfig(config, config.peerListenerName('controller'));
+  if (mechanisms.includes(config.string(key))) return;
+  const message = `${key} must be included in the controller listener's sasl.enabled.mechanisms`;
+  throw new ConfigError(key, config.string(key), message, mechanisms.join(', '));
 }
 
 /**

@@ -289,7 +289,7 @@ describe('validation on the receiving broker', () => {
     [change(BROKER, '1', ['log.cleanup.policy', APPEND, 'compact']), 'ask the controller'],
     [
       change(BROKER, '1', ['listeners', SET, 'PLAINTEXT://:1,CONTROLLER://:2']),
-      '42 Cannot update these configs dynamically: [listeners]',
+      `42 Invalid value ${dynamic}: The address cannot be updated for existing listener ListenerName(PLAINTEXT) for configuration Invalid dynamic configuration`,
     ],
     [change(LOGGER, '1', ['root', SET, 'DEBUG']), 'ask the controller'],
     [change(LOGGER, '1', ['kafka.nope', SET, 'DEBUG']), '40 Logger kafka.nope does not exist!'],

@@ -5,6 +5,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { Replay } from '../../../../src/broker/recorder/replay.ts';
 import { startBroker } from '../../../../src/index.ts';
 import { Initiator } from '../../../../src/platform/kerberos/protocol/initiator.ts';
+import { ConfigResourceType } from '../../../../src/protocol/config/resource-type.ts';
 import { ErrorCode } from '../../../../src/protocol/error-codes.ts';
 import { KERBEROS_MODULE } from '../../../../src/protocol/sasl/login-modules.ts';
 import {
@@ -74,6 +75,23 @@ it("maps the client's principal to a user, and refuses one of another realm", as
     names.map((name) => logIn(newInitiator({ client: principal(name) }))),
   );
   expect(results).toEqual(['alice', 'NIGHTLY', REFUSED]);
+});
+
+it('applies a dynamic change of the rules, and rejects invalid ones', async () => {
+  const { broker, logIn } = await start({
+    listeners: 'SASL_PLAINTEXT://127.0.0.1:0,PLAINTEXT://127.0.0.1:0',
+  });
+  const admin = await TcpClient.open(broker.listeners[1]!.port);
+  onTestFinished(() => admin.close());
+  const alter = async (value: string): Promise<string | null> => {
+    const configs = [{ name: 'sasl.kerberos.principal.to.local.rules', configOperation: 0, value }];
+    const resources = [{ resourceType: ConfigResourceType.BROKER, resourceName: '1', configs }];
+    return (await admin.request('IncrementalAlterConfigs', 1, { resources })).responses[0]!
+      .errorMessage;
+  };
+  expect(await alter('RULE:[1]')).toMatch('Invalid rule');
+  expect(await alter('RULE:[1:$1]/U')).toBeNull();
+  expect(await logIn(newInitiator())).toBe('ALICE');
 });
 
 it('closes the connection of a replay without a response, so that a client retries', async () => {

@@ -10,7 +10,7 @@ import { ErrorCode } from '../../../../protocol/error-codes.ts';
 import { reconfigurationError } from '../../config/config-reconfiguration.ts';
 import { validateBrokerConfig } from '../../config/config-validation.ts';
 import type { KafkaConfig } from '../../config/kafka-config.ts';
-import { type FindKeyStoreProblem, tlsChangeError } from '../../config/tls-change.ts';
+import { invalidDynamicText } from '../../config/listener-change.ts';
 import { configResourceKey } from '../../metadata/image.ts';
 import { type ApiError, apiError, invalidRequest } from '../api-error.ts';
 import {
@@ -20,6 +20,9 @@ import {
   subtracted,
 } from './alter-configs.ts';
 import { isBrokerId, isListConfig } from './config-rules.ts';
+
+/** Returns the reason why the node cannot switch to the TLS and SASL settings of `next`, or null if it can. */
+type FindSecurityError = (next: KafkaConfig) => string | null;
 
 /**
  * Validates config changes before they go to the controller. Returns, in request order, each resource's error, or null
@@ -33,7 +36,7 @@ export function configChangeErrors(
   config: KafkaConfig,
   loggerNames: ReadonlySet<string>,
   isOwnClients: boolean,
-  findKeyStoreProblem: FindKeyStoreProblem,
+  findSecurityError: FindSecurityError,
 ): (ApiError | null)[] {
   const countByResource = new Map<string, number>();
   for (const { resourceType, resourceName } of resources) {
@@ -45,7 +48,7 @@ export function configChangeErrors(
     if (countByResource.get(key) !== 1) {
       return invalidRequest('Each resource must appear at most once.');
     }
-    return resourceError(resource, config, loggerNames, isOwnClients, findKeyStoreProblem);
+    return resourceError(resource, config, loggerNames, isOwnClients, findSecurityError);
   });
 }
 
@@ -54,7 +57,7 @@ function resourceError(
   config: KafkaConfig,
   loggerNames: ReadonlySet<string>,
   isOwnClients: boolean,
-  findKeyStoreProblem: FindKeyStoreProblem,
+  findSecurityError: FindSecurityError,
 ): ApiError | null {
   const names = resource.changes.map(({ name }) => name);
   if (new Set(names).size !== names.length) {
@@ -72,7 +75,7 @@ function resourceError(
     case ConfigResourceType.GROUP:
       return null;
     case ConfigResourceType.BROKER:
-      return isOwnClients ? brokerChangeError(resource, config, findKeyStoreProblem) : null;
+      return isOwnClients ? brokerChangeError(resource, config, findSecurityError) : null;
     case ConfigResourceType.BROKER_LOGGER:
       if (!resource.isReplacement) return loggerChangeError(resource, config, loggerNames);
       break;
@@ -85,7 +88,7 @@ function resourceError(
 function brokerChangeError(
   resource: ConfigResourceChange,
   config: KafkaConfig,
-  findKeyStoreProblem: FindKeyStoreProblem,
+  findSecurityError: FindSecurityError,
 ): ApiError | null {
   const { resourceName } = resource;
   if (resourceName !== '') {
@@ -115,14 +118,14 @@ function brokerChangeError(
       values.set(name, isAppend ? appended(current, value!) : subtracted(current, value!));
     }
   }
-  return brokerValuesError(values, resource, config, findKeyStoreProblem);
+  return brokerValuesError(values, resource, config, findSecurityError);
 }
 
 function brokerValuesError(
   asked: ReadonlyMap<string, string>,
   resource: ConfigResourceChange,
   config: KafkaConfig,
-  findKeyStoreProblem: FindKeyStoreProblem,
+  findSecurityError: FindSecurityError,
 ): ApiError | null {
   // Apache Kafka removes `config.providers*` keys before validation (DynamicBrokerConfig.resolveVariableConfigs).
   const values = new Map([...asked].filter(([name]) => !name.startsWith('config.providers')));
@@ -133,18 +136,9 @@ function brokerValuesError(
   const dynamic = isForOne
     ? config.withDynamic(config.dynamicDefaults, values)
     : config.withDynamic(values, config.dynamicForBroker);
-  // Apache Kafka can add and remove listeners at runtime; this broker cannot.
-  if (dynamic.text(LISTENERS) !== config.text(LISTENERS)) {
-    return invalidRequest(`Cannot update these configs dynamically: [${LISTENERS}]`);
-  }
-  const error =
-    reconfigurationError(config, dynamic) ?? tlsChangeError(config, dynamic, findKeyStoreProblem);
-  if (error === null) return null;
-  const cause = `org.apache.kafka.common.config.ConfigException: ${error}`;
-  return invalidRequest(`Invalid value ${cause} for configuration Invalid dynamic configuration`);
+  const error = reconfigurationError(config, dynamic) ?? findSecurityError(dynamic);
+  return error === null ? null : invalidRequest(invalidDynamicText(error));
 }
-
-const LISTENERS = 'listeners';
 
 export const ROOT_LOGGER = 'root';
 /** The levels that a BROKER_LOGGER config accepts (LogLevelConfig.VALID_LOG_LEVELS). */
