@@ -36,6 +36,8 @@ export class ConfigReport {
   readonly raw: RawConfig;
   /** The given former names of settings, each with its current name. */
   readonly renamed: Map<string, string> = new Map();
+  /** The replacement of each deprecated class, by the setting that names the class. */
+  readonly successors: Map<string, string> = new Map();
   private readonly settingByName: Map<string, ReportedSetting> = new Map();
   /** The given names that a plug-in declares without a type. */
   private readonly otherNames: Set<string> = new Set();
@@ -84,15 +86,16 @@ export class ConfigReport {
   /** Checks the settings that a plug-in declares without a type. Returns whether none of them is refused. */
   addOthers(definition: ConfigDefinition, prefix: string = ''): boolean {
     const raw = withPrefix(this.raw, prefix);
+    const { replaced = {}, successor } = definition.others ?? {};
+    if (successor !== undefined) this.successors.set(`${prefix}type`, successor);
     for (const name of Object.keys(raw)) {
-      {
-        const found = settingStatus(definition, name);
-        if (found.status !== 'unknown' && found !== FOREIGN_SETTING)
-          this.otherNames.add(prefix + name);
-        const current = currentName(definition.others ?? {}, name);
-        if (current !== name && found.status !== 'unknown')
-          this.renamed.set(prefix + name, prefix + current);
-      }
+      if (Object.hasOwn(replaced, name)) this.renamed.set(prefix + name, prefix + replaced[name]);
+      const found = settingStatus(definition, name);
+      if (found.status !== 'unknown' && found !== FOREIGN_SETTING)
+        this.otherNames.add(prefix + name);
+      const current = currentName(definition.others ?? {}, name);
+      if (current !== name && found.status !== 'unknown')
+        this.renamed.set(prefix + name, prefix + current);
     }
     const refused = findRefusedSettings(definition, raw);
     for (const { key, message } of refused) this.addError(prefix + key, message);

@@ -40,5 +40,8 @@ export function findIgnoredSettings(report: ConfigReport): string[] {
         : `${former} is deprecated: use ${name}`,
     );
   }
+  for (const [name, successor] of report.successors) {
+    warnings.push(`${name} names a deprecated class: use ${successor}`);
+  }
   return warnings;
 }

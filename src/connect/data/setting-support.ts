@@ -12,6 +12,10 @@ export type OtherSettings = {
   readonly implemented?: readonly string[];
   /** Former names, each with its current name. A `*` at the end of both stands for the same text. */
   readonly renamed?: Readonly<Record<string, string>>;
+  /** Former settings that are still implemented, each with the setting that replaces it and takes precedence. */
+  readonly replaced?: Readonly<Record<string, string>>;
+  /** The class that has replaced the plug-in's own. */
+  readonly successor?: string;
   /** Accepted without effect. The value says why the setting cannot affect data, security or failures. */
   readonly tuning?: Readonly<Record<string, string>>;
   /** Names that people's files often have, but that the Java class ignores too. They count as tuning, with a warning. */

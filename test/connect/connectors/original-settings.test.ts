@@ -9,6 +9,9 @@ import hdfs from '../../../src/connect/connectors/hdfs/index.ts';
 import jdbc from '../../../src/connect/connectors/jdbc/index.ts';
 import s3 from '../../../src/connect/connectors/s3/index.ts';
 import { pluginSettingStatus } from '../../../src/connect/core/framework-config.ts';
+import { BUILT_IN_DATA_PLUGINS } from '../../../src/connect/data/built-in.ts';
+import { settingStatus } from '../../../src/connect/data/setting-support.ts';
+import { BUILT_IN_MODULES } from '../../../src/connect/worker/plugins/built-in.ts';
 
 /** The settings of converters belong to other plug-ins. */
 const CONVERTER_SETTING = /^(key|value|header)\.converter\./;
@@ -32,3 +35,20 @@ it.each([...s3, ...hdfs, ...elasticsearch, ...file, ...datagen, ...jdbc, postgre
     expect(unexplained).toEqual([]);
   },
 );
+
+it("each setting that people's files use with a built-in transform or predicate has a status", async () => {
+  const modules = await Promise.all(BUILT_IN_MODULES.map(({ load }) => load()));
+  const stages = [...BUILT_IN_DATA_PLUGINS, ...modules.flatMap((it) => it.default)].filter(
+    ({ kind }) => kind === 'transformation' || kind === 'predicate',
+  );
+  const used = stages.flatMap(({ className, config }) =>
+    ROWS.filter(
+      ([name, , setting]) => name === className && setting !== '' && setting !== 'predicate',
+    ).map(([, , setting]) => ({
+      name: `${className} ${setting}`,
+      ...settingStatus(config, setting!),
+    })),
+  );
+  expect(used.length).toBeGreaterThan(60);
+  expect(used.filter(({ status }) => status === 'unknown').map(({ name }) => name)).toEqual([]);
+});

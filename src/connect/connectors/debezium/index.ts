@@ -2,7 +2,17 @@
 import type { Plugin } from '../../data/plugin.ts';
 import { postgresSource } from './postgres/postgres-plugin.ts';
 import { eventRouter } from './transforms/event-router.ts';
-import { extractNewRecordState } from './transforms/extract-new-record-state.ts';
+import {
+  extractNewRecordState,
+  unwrapFromEnvelope,
+} from './transforms/extract-new-record-state.ts';
+import { logicalTableRouter } from './transforms/logical-table-router.ts';
 
-const plugins: readonly Plugin[] = [postgresSource, extractNewRecordState, eventRouter];
+const plugins: readonly Plugin[] = [
+  postgresSource,
+  extractNewRecordState,
+  unwrapFromEnvelope,
+  eventRouter,
+  logicalTableRouter,
+];
 export default plugins;

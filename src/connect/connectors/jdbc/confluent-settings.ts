@@ -82,7 +82,9 @@ export const CONFLUENT_SETTINGS: {
 };
 
 /** The settings of both classes that have no type. `connection.*` has the status of its URL parameter. */
-export const CONFLUENT_OTHERS: Required<Omit<OtherSettings, 'foreign' | 'renamed'>> = {
+export const CONFLUENT_OTHERS: Required<
+  Pick<OtherSettings, 'implemented' | 'tuning' | 'unsupported'>
+> = {
   implemented: ['connection.*'],
   tuning: {
     '_*': 'The name marks a comment.',

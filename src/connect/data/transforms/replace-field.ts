@@ -16,16 +16,19 @@ import {
 
 const PURPOSE = 'field replacement';
 
-const config = defineConfig({
-  exclude: setting.list({
-    default: [],
-    check: checkNames,
-    doc: 'The fields to remove. It overrides include.',
-  }),
-  include: setting.list({ default: [], check: checkNames, doc: 'The only fields to keep.' }),
-  renames: setting.list({ default: [], check: checkRenames, doc: 'A list of old:new pairs.' }),
-  'replace.null.with.default': REPLACE_NULL_WITH_DEFAULT,
-});
+const config = defineConfig(
+  {
+    exclude: setting.list({
+      default: [],
+      check: checkNames,
+      doc: 'The fields to remove. It overrides include.',
+    }),
+    include: setting.list({ default: [], check: checkNames, doc: 'The only fields to keep.' }),
+    renames: setting.list({ default: [], check: checkRenames, doc: 'A list of old:new pairs.' }),
+    'replace.null.with.default': REPLACE_NULL_WITH_DEFAULT,
+  },
+  { renamed: { blacklist: 'exclude', whitelist: 'include' } },
+);
 
 function checkRenames(renames: readonly string[]): string | undefined {
   const invalid = renames.find((rename) => !/^[^:]*:[^:]+$/.test(rename));

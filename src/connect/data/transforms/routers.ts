@@ -3,7 +3,7 @@
  * pattern fails the first record that needs it, and not the validation.
  */
 import { JavaRegex, JavaRegexError } from '../../../base/text/java-regex/java-regex.ts';
-import { type ConfigOf, defineConfig, setting } from '../config.ts';
+import { type ConfigOf, defineConfig, type Setting, setting } from '../config.ts';
 import { DataError } from '../errors.ts';
 import type { Transform, TransformPlugin } from '../plugin.ts';
 import { dateOf } from '../schemas.ts';
@@ -25,31 +25,52 @@ const regexConfig = defineConfig({
   }),
 });
 
-const timestampConfig = defineConfig({
-  'topic.format': setting.string({
-    default: `${TOPIC}-${TIMESTAMP}`,
-    importance: 'HIGH',
-    doc: `The new topic, with the placeholders ${TOPIC} and ${TIMESTAMP}.`,
-  }),
-  'timestamp.format': setting.string({
-    default: 'yyyyMMdd',
-    importance: 'HIGH',
-    doc: "The SimpleDateFormat pattern of the record's timestamp, in UTC.",
-  }),
+export const TOPIC_FORMAT: Setting<string> = setting.string({
+  default: `${TOPIC}-${TIMESTAMP}`,
+  importance: 'HIGH',
+  doc: `The new topic, with the placeholders ${TOPIC} and ${TIMESTAMP}.`,
 });
 
-function regexRouter({ regex, replacement }: ConfigOf<typeof regexConfig>): Transform {
+const timestampConfig = defineConfig(
+  {
+    'topic.format': TOPIC_FORMAT,
+    'timestamp.format': setting.string({
+      default: 'yyyyMMdd',
+      importance: 'HIGH',
+      doc: "The SimpleDateFormat pattern of the record's timestamp, in UTC.",
+    }),
+  },
+  { foreign: ['timestamp.field'] },
+);
+
+/** Returns a function that rewrites a name if the whole name matches the pattern, and otherwise returns null. */
+export function wholeMatchReplacer(
+  regex: string,
+  replacement: string,
+): (name: string) => string | null {
   const pattern = new JavaRegex(regex);
-  let replace: ((topic: string) => string) | undefined;
-  return (record) => {
-    if (!pattern.whole.test(record.topic)) return record;
+  let replace: ((name: string) => string) | undefined;
+  return (name) => {
+    if (!pattern.whole.test(name)) return null;
     try {
       replace ??= pattern.firstReplacer(replacement);
     } catch (cause) {
       if (!(cause instanceof JavaRegexError)) throw cause;
       throw new DataError(`Invalid replacement ${replacement}: ${cause.message}`, { cause });
     }
-    return { ...record, topic: replace(record.topic) };
+    return replace(name);
+  };
+}
+
+export function formatTopic(format: string, topic: string, time: string): string {
+  return format.replaceAll(TOPIC, () => topic).replaceAll(TIMESTAMP, () => time);
+}
+
+function regexRouter({ regex, replacement }: ConfigOf<typeof regexConfig>): Transform {
+  const route = wholeMatchReplacer(regex, replacement);
+  return (record) => {
+    const topic = route(record.topic);
+    return topic === null ? record : { ...record, topic };
   };
 }
 
@@ -60,10 +81,7 @@ function timestampRouter(settings: ConfigOf<typeof timestampConfig>): Transform 
       throw new DataError(`Timestamp missing on a record of the topic ${record.topic}`);
     format ??= new DateFormat(settings['timestamp.format']);
     const time = format.format(dateOf(record.timestamp));
-    const topic = settings['topic.format']
-      .replaceAll(TOPIC, () => record.topic)
-      .replaceAll(TIMESTAMP, () => time);
-    return { ...record, topic };
+    return { ...record, topic: formatTopic(settings['topic.format'], record.topic, time) };
   };
 }
 

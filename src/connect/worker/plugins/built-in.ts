@@ -28,6 +28,14 @@ export const BUILT_IN_MODULES: readonly PluginModule[] = [
     load: () => import('../../connectors/registry-converters/index.ts'),
   },
   {
+    classNames: [
+      'io.confluent.connect.transforms.Filter$Key',
+      'io.confluent.connect.transforms.Filter$Value',
+      'io.confluent.connect.transforms.MessageTimestampRouter',
+    ],
+    load: () => import('../../connectors/confluent-transforms/index.ts'),
+  },
+  {
     classNames: ['io.confluent.connect.s3.S3SinkConnector'],
     load: () => import('../../connectors/s3/index.ts'),
   },
@@ -46,7 +54,9 @@ export const BUILT_IN_MODULES: readonly PluginModule[] = [
     classNames: [
       'io.debezium.connector.postgresql.PostgresConnector',
       'io.debezium.transforms.ExtractNewRecordState',
+      'io.debezium.transforms.UnwrapFromEnvelope',
       'io.debezium.transforms.outbox.EventRouter',
+      'io.debezium.transforms.ByLogicalTableRouter',
     ],
     load: () => import('../../connectors/debezium/index.ts'),
   },

@@ -74,7 +74,7 @@ export function renamedLists(...kinds: readonly string[]): Record<string, string
   );
 }
 
-export const COMMON_OTHERS: Required<OtherSettings> = {
+export const COMMON_OTHERS: Required<Omit<OtherSettings, 'replaced' | 'successor'>> = {
   implemented: [
     'column.mask.hash.*.with.salt.*',
     'column.mask.with.*.chars',

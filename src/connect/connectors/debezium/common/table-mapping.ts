@@ -211,7 +211,7 @@ function schemaAdjustment(config: CommonConfig): Adjustment {
 }
 
 /** Replaces the characters that an Avro name cannot contain. */
-function adjustName(name: string, mode: Adjustment): string {
+export function adjustName(name: string, mode: Adjustment): string {
   if (mode === 'none') return name;
   if (mode === 'avro') return name.replace(/^(?=\d)|\W/g, '_');
   return name.replace(/^\d|[\W_]/g, (it) => `_u${it.charCodeAt(0).toString(16).padStart(4, '0')}`);

@@ -13,75 +13,78 @@ import { expandJson } from './expand-json.ts';
 
 const PLACEMENT = /^([^:]+):(header|envelope|partition)(?::([^:]+))?$/;
 
-const definition = defineConfig({
-  'table.field.event.id': setting.string({
-    default: 'id',
-    doc: 'The column that becomes the header id.',
-  }),
-  'table.field.event.key': setting.string({
-    default: 'aggregateid',
-    doc: 'The column that becomes the key.',
-  }),
-  'table.field.event.type': tuning(setting.string({ default: 'type' })),
-  'table.field.event.payload': setting.string({
-    default: 'payload',
-    doc: 'The column that becomes the value.',
-  }),
-  'table.field.event.timestamp': setting.string({
-    default: null,
-    doc: "The column that becomes the record's timestamp.",
-  }),
-  'table.fields.additional.placement': setting.list({
-    default: null,
-    check: (list) =>
-      list.every((it) => PLACEMENT.test(it))
-        ? undefined
-        : 'Expected column:header|envelope|partition[:alias]',
-    doc: 'Further columns, and where they go.',
-  }),
-  'table.field.additional.missing': setting.choice(['error', 'ignore'], {
-    default: 'error',
-    ignoreCase: true,
-    doc: 'What happens if the table lacks a column of a placement.',
-  }),
-  'table.field.event.schema.version': setting.string({
-    default: null,
-    doc: "The column that becomes the envelope's schema version.",
-  }),
-  'table.op.invalid.behavior': setting.choice(['warn', 'error', 'fatal'], {
-    default: 'warn',
-    ignoreCase: true,
-    doc: 'With fatal, an update of the outbox fails the task. Otherwise it is dropped.',
-  }),
-  'table.expand.json.payload': setting.boolean({
-    default: false,
-    doc: 'Whether a JSON payload becomes a struct.',
-  }),
-  'table.json.payload.null.behavior': setting.choice(['ignore', 'optional_bytes'], {
-    default: 'ignore',
-    ignoreCase: true,
-    doc: 'What becomes of null members of an expanded payload.',
-  }),
-  'table.json.payload.empty.array.behavior': unsupported(setting.string({ default: 'ignore' })),
-  'route.by.field': setting.string({
-    default: 'aggregatetype',
-    doc: 'The column that determines the topic.',
-  }),
-  'route.topic.regex': setting.string({
-    default: '(?<routedByValue>.*)',
-    check: checkRegex,
-    doc: "The pattern of that column's value.",
-  }),
-  'route.topic.replacement': setting.string({
-    // biome-ignore lint/suspicious/noTemplateCurlyInString: this is a group reference in Java's syntax
-    default: 'outbox.event.${routedByValue}',
-    doc: 'The topic.',
-  }),
-  'route.tombstone.on.empty.payload': setting.boolean({
-    default: false,
-    doc: 'Whether an empty payload becomes a tombstone.',
-  }),
-});
+const definition = defineConfig(
+  {
+    'table.field.event.id': setting.string({
+      default: 'id',
+      doc: 'The column that becomes the header id.',
+    }),
+    'table.field.event.key': setting.string({
+      default: 'aggregateid',
+      doc: 'The column that becomes the key.',
+    }),
+    'table.field.event.type': tuning(setting.string({ default: 'type' })),
+    'table.field.event.payload': setting.string({
+      default: 'payload',
+      doc: 'The column that becomes the value.',
+    }),
+    'table.field.event.timestamp': setting.string({
+      default: null,
+      doc: "The column that becomes the record's timestamp.",
+    }),
+    'table.fields.additional.placement': setting.list({
+      default: null,
+      check: (list) =>
+        list.every((it) => PLACEMENT.test(it))
+          ? undefined
+          : 'Expected column:header|envelope|partition[:alias]',
+      doc: 'Further columns, and where they go.',
+    }),
+    'table.field.additional.missing': setting.choice(['error', 'ignore'], {
+      default: 'error',
+      ignoreCase: true,
+      doc: 'What happens if the table lacks a column of a placement.',
+    }),
+    'table.field.event.schema.version': setting.string({
+      default: null,
+      doc: "The column that becomes the envelope's schema version.",
+    }),
+    'table.op.invalid.behavior': setting.choice(['warn', 'error', 'fatal'], {
+      default: 'warn',
+      ignoreCase: true,
+      doc: 'With fatal, an update of the outbox fails the task. Otherwise it is dropped.',
+    }),
+    'table.expand.json.payload': setting.boolean({
+      default: false,
+      doc: 'Whether a JSON payload becomes a struct.',
+    }),
+    'table.json.payload.null.behavior': setting.choice(['ignore', 'optional_bytes'], {
+      default: 'ignore',
+      ignoreCase: true,
+      doc: 'What becomes of null members of an expanded payload.',
+    }),
+    'table.json.payload.empty.array.behavior': unsupported(setting.string({ default: 'ignore' })),
+    'route.by.field': setting.string({
+      default: 'aggregatetype',
+      doc: 'The column that determines the topic.',
+    }),
+    'route.topic.regex': setting.string({
+      default: '(?<routedByValue>.*)',
+      check: checkRegex,
+      doc: "The pattern of that column's value.",
+    }),
+    'route.topic.replacement': setting.string({
+      // biome-ignore lint/suspicious/noTemplateCurlyInString: this is a group reference in Java's syntax
+      default: 'outbox.event.${routedByValue}',
+      doc: 'The topic.',
+    }),
+    'route.tombstone.on.empty.payload': setting.boolean({
+      default: false,
+      doc: 'Whether an empty payload becomes a tombstone.',
+    }),
+  },
+  { renamed: { 'table.field.event.payload.id': 'table.field.event.key' } },
+);
 type Config = ConfigOf<typeof definition>;
 
 type Placement = { readonly place: string; readonly alias: string; readonly data: Data };

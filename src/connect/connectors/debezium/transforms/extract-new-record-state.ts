@@ -1,4 +1,4 @@
-/** Debezium's `ExtractNewRecordState`: replaces a change event with its row. */
+/** Debezium's `ExtractNewRecordState`: replaces a change event with its row. Its first name was `UnwrapFromEnvelope`. */
 import { type ConfigOf, defineConfig, setting, unsupported } from '../../../data/config.ts';
 import {
   type Data,
@@ -13,18 +13,20 @@ import { DataError } from '../../../data/errors.ts';
 import type { Transform, TransformPlugin } from '../../../data/plugin.ts';
 import type { ConnectRecord, Header } from '../../../data/record.ts';
 import { cachedBySchema, primitiveSchema, structSchema } from '../../../data/schemas.ts';
+import type { OtherSettings } from '../../../data/setting-support.ts';
 import { DEBEZIUM_VERSION } from '../version.ts';
 import { envelopeOf } from './envelope.ts';
 
-const REPLACED = 'Debezium 3 replaced it with delete.tombstone.handling.mode.';
+const CLASS_NAME = 'io.debezium.transforms.ExtractNewRecordState';
+const MODE = 'delete.tombstone.handling.mode';
 
 function checkReferences(list: readonly string[]): string | undefined {
   const isValid = list.every((it) => /^[^.:]+(\.[^.:]+)?(:[^:]+)?$/.test(it));
   return isValid ? undefined : 'Expected field or struct.field, optionally followed by :name';
 }
 
-const definition = defineConfig({
-  'delete.tombstone.handling.mode': setting.choice(
+const SETTINGS = {
+  [MODE]: setting.choice(
     ['drop', 'tombstone', 'rewrite', 'rewrite-with-tombstone', 'delete-to-tombstone'],
     {
       default: 'tombstone',
@@ -53,10 +55,46 @@ const definition = defineConfig({
     doc: "Whether null becomes the field's default.",
   }),
   'drop.fields.header.name': unsupported(setting.string({ default: null })),
-  'drop.tombstones': unsupported(setting.string({ default: null }), REPLACED),
-  'delete.handling.mode': unsupported(setting.string({ default: null }), REPLACED),
-});
+  'drop.tombstones': setting.boolean({ default: true, doc: `Deprecated: use ${MODE}.` }),
+  'delete.handling.mode': setting.choice(['drop', 'rewrite', 'none'], {
+    default: 'drop',
+    ignoreCase: true,
+    doc: `Deprecated: use ${MODE}.`,
+  }),
+};
+const OTHERS: OtherSettings = {
+  replaced: { 'drop.tombstones': MODE, 'delete.handling.mode': MODE },
+  unsupported: {
+    'drop.deletes': `Use ${MODE}.`,
+    'operation.header': 'Use add.headers=op, whose header is __op.',
+    'add.source.fields': 'Use add.fields, such as add.fields=table,lsn.',
+  },
+};
+const definition = defineConfig(SETTINGS, OTHERS);
 type Config = ConfigOf<typeof definition>;
+
+/** What becomes of a delete event and of its tombstone. `null-row` is a null value that keeps the row's schema. */
+type DeleteHandling = {
+  readonly event: 'drop' | 'null-row' | 'tombstone' | 'rewrite';
+  readonly keepsTombstone: boolean;
+};
+
+const HANDLING_BY_MODE: Readonly<Record<Config[typeof MODE], DeleteHandling>> = {
+  drop: { event: 'drop', keepsTombstone: false },
+  tombstone: { event: 'null-row', keepsTombstone: false },
+  'delete-to-tombstone': { event: 'tombstone', keepsTombstone: false },
+  rewrite: { event: 'rewrite', keepsTombstone: false },
+  'rewrite-with-tombstone': { event: 'rewrite', keepsTombstone: true },
+};
+
+/** The two settings of Debezium 1 and 2 apply, with their own defaults, to a config that has no current one. */
+function deleteHandlingOf(config: Config, isFormerClass: boolean): DeleteHandling {
+  const isGiven = (name: string): boolean => name in config.originals;
+  const isFormer = isFormerClass || isGiven('drop.tombstones') || isGiven('delete.handling.mode');
+  if (isGiven(MODE) || !isFormer) return HANDLING_BY_MODE[config[MODE]];
+  const mode = config['delete.handling.mode'];
+  return { event: mode === 'none' ? 'null-row' : mode, keepsTombstone: !config['drop.tombstones'] };
+}
 
 /** A field of the envelope, or of one of its structs, and the name under which it is added. */
 type Reference = { readonly struct: string | null; readonly field: string; readonly name: string };
@@ -85,9 +123,8 @@ function schemaOf(envelope: StructSchema, { struct, field }: Reference): Schema 
   return { ...schema, optional: true, default: undefined };
 }
 
-function create(config: Config): Transform {
-  const mode = config['delete.tombstone.handling.mode'];
-  const rewrites = mode.startsWith('rewrite');
+function create(config: Config, { event, keepsTombstone }: DeleteHandling): Transform {
+  const rewrites = event === 'rewrite';
   const fields = config['add.fields'].map((it) => parseReference(it, config['add.fields.prefix']));
   const headers = config['add.headers'].map((it) =>
     parseReference(it, config['add.headers.prefix']),
@@ -111,7 +148,7 @@ function create(config: Config): Transform {
   const flatten = (envelope: Struct, row: Struct, isDelete: boolean): Data => {
     const plan = planOf(envelope.schema);
     if (isDelete && !rewrites)
-      return mode === 'tombstone' ? { schema: plan.row, value: null } : NULL_DATA;
+      return event === 'null-row' ? { schema: plan.row, value: null } : NULL_DATA;
     const values = row.values.map((_, index) => row.at(index, useDefault));
     if (rewrites) values.push(String(isDelete));
     for (const reference of fields) values.push(lookUp(envelope, reference));
@@ -120,7 +157,7 @@ function create(config: Config): Transform {
 
   return <R extends ConnectRecord>(record: R): R | null => {
     if (record.value.value === null) {
-      if (mode !== 'rewrite-with-tombstone') return null;
+      if (!keepsTombstone) return null;
       const operations = headers.filter(({ field }) => field === 'op');
       return {
         ...record,
@@ -134,7 +171,7 @@ function create(config: Config): Transform {
     if (envelope === null) return record;
     const after = envelope.get('after') as Struct | null;
     const row = after ?? (envelope.get('before') as Struct | null);
-    if (envelope.get('op') === 't' || row === null || (after === null && mode === 'drop'))
+    if (envelope.get('op') === 't' || row === null || (after === null && event === 'drop'))
       return null;
     const { headerSchemas } = planOf(envelope.schema);
     const added = headers.map(
@@ -155,12 +192,20 @@ function create(config: Config): Transform {
   };
 }
 
-const plugin: TransformPlugin<Config> = {
+const current: TransformPlugin<Config> = {
   kind: 'transformation',
-  className: 'io.debezium.transforms.ExtractNewRecordState',
+  className: CLASS_NAME,
   version: DEBEZIUM_VERSION,
   config: definition,
-  create,
+  create: (config) => create(config, deleteHandlingOf(config, false)),
 };
 
-export const extractNewRecordState: TransformPlugin = plugin;
+const former: TransformPlugin<Config> = {
+  ...current,
+  className: 'io.debezium.transforms.UnwrapFromEnvelope',
+  config: defineConfig(SETTINGS, { ...OTHERS, successor: CLASS_NAME }),
+  create: (config) => create(config, deleteHandlingOf(config, true)),
+};
+
+export const extractNewRecordState: TransformPlugin = current;
+export const unwrapFromEnvelope: TransformPlugin = former;
