@@ -139,8 +139,8 @@ const REASONS = [
     bench: 'streams',
     row: /warm/,
     reason:
-      'The profile has no single hot spot. Parsing and writing JSON, with its UTF-8 conversion, take about 30 % of the time, and the store and its ' +
-      'record cache 20 %.',
+      'The profile has no single hot spot. JSON takes about 15 % of the time, and garbage collection, the store with its record cache, and ' +
+      'socket writes about 10 % each. Both libraries commit every second, so on a busy machine their caches collapse few updates.',
   },
   {
     bench: 'streams',

@@ -165,7 +165,7 @@ class Comparison {
     await new Admin(cluster.client).topics.delete(['orders', 'large']);
   }
 
-  async state(keyCount, updatesPerRound) {
+  async state(keyCount, updatesPerRound, storages) {
     const { report, cluster, roundCount } = this;
     const input = `visits-${keyCount}`;
     await createTopics(cluster.client, [input], PARTITIONS);
@@ -173,7 +173,7 @@ class Comparison {
     const sizes = [Math.floor(keyCount / roundCount), updatesPerRound].flatMap((size) =>
       Array(roundCount).fill(size),
     );
-    for (const storage of ['disk', 'memory']) {
+    for (const storage of storages) {
       const isOnDisk = storage === 'disk';
       const title = `${keyCount / 1e6}M keys ${isOnDisk ? 'on disk' : 'in memory'}`;
       const storeMegabytes = isOnDisk ? 0 : Math.ceil((keyCount * JAVA_BYTES_PER_KEY) / 2 ** 20);
@@ -228,12 +228,12 @@ export async function run(bench) {
     await comparison.pipeline(1_500_000 * scale, 400_000 * scale);
     if (bench.kinds.length === 2)
       report.note('The ratios over all rounds of inserts and updates follow.');
-    for (const millions of bench.isFull ? [1, 10] : [1])
-      await comparison.state(millions * 1_000_000 * scale, 200_000 * scale);
+    await comparison.state(1_000_000 * scale, 200_000 * scale, ['disk', 'memory']);
+    if (bench.isFull) await comparison.state(10_000_000 * scale, 200_000 * scale, ['disk']);
     const load = median(comparison.loads);
     if (load > OWN_LOAD_MAX)
       report.note(
-        `The machine had other load (a load average of ${Math.round(load)}), so compare only the ratios.`,
+        `The machine had other load (a load average of ${Math.round(load)}), which raises the CPU times of both libraries, and not equally.`,
       );
   } finally {
     await cluster.stop();
