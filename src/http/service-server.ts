@@ -33,7 +33,7 @@ export type ServerSettings = ApiSettings & { readonly port: number };
  */
 export function listenAsService(
   title: string,
-  { host, port, certificate }: ServerSettings,
+  { host, port, certificate }: Pick<ServerSettings, 'host' | 'port' | 'certificate'>,
   options: LazyServerOptions,
   load: () => Promise<HttpApp>,
 ): Promise<LazyServer> {

@@ -8,7 +8,8 @@ import type { ConsoleHost } from '../../console/console-host.ts';
 import { consoleRoutes } from '../../console/console-routes.ts';
 import type { ServiceUrls } from '../../console/http-services.ts';
 import { newApp, type ServerCertificate } from '../../http/fastify.ts';
-import { LazyApp, type LazyServer, listenLazily } from '../../http/lazy-server.ts';
+import { LazyApp, type LazyServer } from '../../http/lazy-server.ts';
+import { listenAsService } from '../../http/service-server.ts';
 
 export type StandaloneConsoleOptions = {
   readonly host: string;
@@ -51,7 +52,7 @@ export async function startStandaloneConsole(
   app.get('/health/live', () => ({ status: 'live' }));
   routes.add(app);
   await app.ready();
-  const server = await listenLazily(host, port, async () => app, { certificate });
+  const server = await listenAsService('console', { host, port, certificate }, {}, async () => app);
   await Promise.all([server.load(), api.open()]).catch(async (error: Error) => {
     await server.close();
     throw error;
