@@ -1,5 +1,6 @@
 // The systemd unit, the Compose files, the Helm chart and the guide to backups.
 import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root, run, temporaryDirectory } from '../support/run.js';
@@ -72,6 +73,10 @@ export const serviceCases = [
     run: () => withNodes(systemdNodes('one-node.properties', 1), backUpAndRestore),
   },
   {
+    name: "the guide's restore script deletes nothing without an archive, or without DATA",
+    run: checkRestoreGuards,
+  },
+  {
     name: 'the guide restores a cluster from its backups',
     isLong: true,
     run: () => withNodes(systemdNodes('three-nodes.properties', 3), backUpAndRestore),
@@ -129,12 +134,30 @@ async function checkChartConfig() {
   );
 }
 
-/** Runs the guide's two scripts on every node. This test stands in for `systemctl`. */
-async function backUpAndRestore(nodes) {
+function backupScripts() {
   const guide = readFileSync(join(root, 'docs/operating/backup.md'), 'utf8');
   const [backUp, restore] = [...guide.matchAll(/^```sh\n([\s\S]*?)^```/gm)].map(
     ([, script]) => script,
   );
+  return { backUp, restore };
+}
+
+/** Runs the script as if it were pasted into a shell. Shell functions replace its commands, so it touches no file. */
+async function checkRestoreGuards() {
+  const deletes = ({ tarStatus, DATA }) => {
+    const stubs = `tar() { return ${tarStatus}; }; find() { echo deleted; }; odradek() { :; }`;
+    const script = `${stubs}\n${backupScripts().restore}`;
+    const env = { PATH: temporaryDirectory('no-commands'), DATA };
+    return spawnSync('/bin/sh', ['-c', script], { env }).stdout.includes('deleted');
+  };
+  assert.equal(deletes({ tarStatus: 0, DATA: 'data' }), true);
+  assert.equal(deletes({ tarStatus: 2, DATA: 'data' }), false);
+  assert.equal(deletes({ tarStatus: 0, DATA: '' }), false);
+}
+
+/** Runs the guide's two scripts on every node. This test stands in for `systemctl`. */
+async function backUpAndRestore(nodes) {
+  const { backUp, restore } = backupScripts();
   const whileStopped = async (script) => {
     await Promise.all(nodes.map((node) => node.stop()));
     for (const { directory, volume } of nodes) {
