@@ -30,7 +30,7 @@ export async function printWhy(name: string | undefined, options: WhyOptions): P
     for (const sentence of unasked) printNote(`odradek: ${sentence}`);
     return;
   }
-  const lines = linesOf(withoutRepeats(explanations), name);
+  const lines = linesOf(withoutRepeats(explanations), name, options);
   if (lines.length === 0) {
     lines.push(
       unasked.length === 0 ? 'nothing is stuck' : 'nothing is stuck on the brokers that were asked',
@@ -45,7 +45,7 @@ export async function printWhy(name: string | undefined, options: WhyOptions): P
 /** Returns a line for each reason why something in the cluster is stuck. */
 export async function findStuck(options: ConnectionOptions): Promise<string[]> {
   const { explanations } = await askBrokers(undefined, options);
-  return [...new Set(linesOf(withoutRepeats(explanations), undefined))];
+  return [...new Set(linesOf(withoutRepeats(explanations), undefined, {}))];
 }
 
 /** Chooses whom to ask. Without any option, it tries the default admin server, and then the default broker. */
@@ -69,17 +69,23 @@ async function ask(name: string | undefined, options: WhyOptions): Promise<WhyAn
  * Returns the lines that `odradek why` prints: one for each reason why something is stuck. If the group, topic, client
  * or transaction called `name` is not stuck, a line gives its current status.
  */
-function linesOf(found: readonly Explanation[], name: string | undefined): string[] {
+function linesOf(
+  found: readonly Explanation[],
+  name: string | undefined,
+  options: ConnectionOptions,
+): string[] {
   const isKnown = found.some((it) => it.name === name);
   const lines = found.flatMap((it) => {
-    if (it.reasons.length > 0) return it.reasons.map(lineOf);
+    if (it.reasons.length > 0) return it.reasons.map((reason) => lineOf(reason, options));
     return it.name === name ? [it.sentence] : [];
   });
   return lines.length > 0 || isKnown ? lines : found.map(({ sentence }) => sentence);
 }
 
-function lineOf({ sentence, record }: Reason): string {
+/** The command that shows a record names the same brokers, or it would read another cluster's record. */
+function lineOf({ sentence, record }: Reason, { bootstrapServer }: ConnectionOptions): string {
   if (record === undefined) return sentence;
   const { topic, partition, offset } = record;
-  return `${sentence}\n  show the record: odradek consume ${topic} -p ${partition} -o ${offset} -n 1`;
+  const brokers = bootstrapServer === undefined ? '' : ` -b ${bootstrapServer}`;
+  return `${sentence}\n  show the record: odradek consume ${topic} -p ${partition} -o ${offset} -n 1${brokers}`;
 }
