@@ -11,11 +11,17 @@ import type { ReachableProcess } from '../broker/inspect/process-view.ts';
 import { otherBrokers } from '../broker/inspect/why.ts';
 import { Admin } from '../client/admin/admin.ts';
 import type { RegisteredBroker } from '../client/admin/cluster.ts';
-import { asCaller, type Login } from '../client/caller-authorization.ts';
+import {
+  asCaller,
+  authorizedTopics,
+  type CallerAccess,
+  type Login,
+} from '../client/caller-authorization.ts';
 import type { Client } from '../client/client.ts';
 import { checkResponse, UnavailableError } from '../client/kafka-error.ts';
 import { BadRequestError } from '../http/query.ts';
 import { waitAtMost } from '../platform/timers.ts';
+import { AclOperation } from '../protocol/acl.ts';
 import { hostAndPortText } from '../protocol/config/endpoints.ts';
 import {
   DIAGNOSTICS_CLIENT_ID,
@@ -24,9 +30,12 @@ import {
 } from '../protocol/describe-diagnostics.ts';
 import { ErrorCode } from '../protocol/error-codes.ts';
 import { adminCallerAccess, isMoreExposed } from './admin-service.ts';
+import { hasAuthorizer } from './client-listener.ts';
 
 /** The time limit for each response. It is short, because a frozen broker must not delay the findings of the others. */
 const RESPONSE_TIMEOUT_MS = 5000;
+/** Keeps each Metadata request short, because the broker serves it on the thread that serves its clients. */
+const TOPICS_PER_REQUEST = 500;
 
 export const NOT_ODRADEK = 'it has no diagnostics API, which only Odradek brokers have';
 
@@ -65,15 +74,7 @@ export async function askOtherBrokers(
 ): Promise<ClusterFacts> {
   const broker = view.broker!;
   try {
-    if (isMoreExposed(view, adminHost)) {
-      throw new UserError('this admin server is reachable from other machines, but no listener is');
-    }
-    const access = await adminCallerAccess(view, adminHost, DIAGNOSTICS_CLIENT_ID)();
-    if (access.authenticates && login === null) {
-      throw new UserError(
-        'it requires authentication: pass --user, or use HTTP Basic authentication',
-      );
-    }
+    const access = await accessOfCaller(view, adminHost, login);
     return await asCaller(access, login, async (client) => {
       const brokers = await inTime(new Admin(client).cluster.registeredBrokers());
       return gatherFacts(
@@ -85,6 +86,53 @@ export async function askOtherBrokers(
     // The failure is on this side, so it says nothing about the health of the other brokers.
     return { nodes: [], missing: otherBrokers(broker, { ...failureOf(error), state: 'refused' }) };
   }
+}
+
+/**
+ * Returns those of `topics` whose end offsets a caller of the admin server could read from the other brokers itself, which
+ * requires Describe on the topic. If the caller's rights cannot be established, it returns none.
+ */
+export async function findDescribableTopics(
+  view: ReachableProcess,
+  adminHost: string,
+  login: Login | null,
+  topics: readonly string[],
+): Promise<Set<string>> {
+  try {
+    const access = await accessOfCaller(view, adminHost, login);
+    if (!access.authenticates && !hasAuthorizer(view.config)) return new Set(topics);
+    return await asCaller(access, login, (client) => inTime(describableTopics(client, topics)));
+  } catch (error) {
+    if (!isRefusal(error)) throw error;
+    return new Set();
+  }
+}
+
+async function describableTopics(client: Client, topics: readonly string[]): Promise<Set<string>> {
+  const allowed = new Set<string>();
+  for (let start = 0; start < topics.length; start += TOPICS_PER_REQUEST) {
+    const page = topics.slice(start, start + TOPICS_PER_REQUEST);
+    for (const it of await authorizedTopics(client, AclOperation.DESCRIBE, page)) allowed.add(it);
+  }
+  return allowed;
+}
+
+/** Returns how to connect as a caller of the admin server. Throws if that caller could not connect as a Kafka client. */
+async function accessOfCaller(
+  view: ReachableProcess,
+  adminHost: string,
+  login: Login | null,
+): Promise<CallerAccess> {
+  if (isMoreExposed(view, adminHost)) {
+    throw new UserError('this admin server is reachable from other machines, but no listener is');
+  }
+  const access = await adminCallerAccess(view, adminHost, DIAGNOSTICS_CLIENT_ID)();
+  if (access.authenticates && login === null) {
+    throw new UserError(
+      'it requires authentication: pass --user, or use HTTP Basic authentication',
+    );
+  }
+  return access;
 }
 
 async function pagesOf(client: Client, nodeId: number): Promise<NodeFacts[]> {
@@ -102,8 +150,12 @@ async function pagesOf(client: Client, nodeId: number): Promise<NodeFacts[]> {
   return pages;
 }
 
+function isRefusal(error: unknown): error is UserError | BadRequestError {
+  return error instanceof UserError || error instanceof BadRequestError;
+}
+
 function failureOf(error: unknown): Pick<MissingBroker, 'state' | 'error'> {
-  if (!(error instanceof UserError || error instanceof BadRequestError)) throw error;
+  if (!isRefusal(error)) throw error;
   return {
     state: error instanceof UnavailableError ? 'unreachable' : 'refused',
     error: error.message,

@@ -1,5 +1,5 @@
 /** Starts the admin server. It listens immediately, and loads its routes at the first request. */
-import type { AskOtherBrokers } from '../broker/admin/inspect-why.ts';
+import type { OtherBrokers } from '../broker/admin/other-brokers.ts';
 import type { ReachableProcess, StartAdmin } from '../broker/inspect/process-view.ts';
 import type { ConsoleRoutes } from '../console/console-routes.ts';
 
@@ -11,11 +11,13 @@ export const startAdmin: StartAdmin = async (view, host, port) => {
   });
 };
 
-/** Returns the function with which `/inspect/why` asks the other brokers. It loads the Kafka client on first use. */
-export function otherBrokersOf(view: ReachableProcess, host: string): AskOtherBrokers {
-  return async (login) => {
-    const { askOtherBrokers } = await import('../services/cluster-facts.ts');
-    return askOtherBrokers(view, host, login);
+/** Returns the admin server's access to the other brokers. It loads the Kafka client on first use. */
+export function otherBrokersOf(view: ReachableProcess, host: string): OtherBrokers {
+  const load = () => import('../services/cluster-facts.ts');
+  return {
+    facts: async (login) => (await load()).askOtherBrokers(view, host, login),
+    describableTopics: async (login, topics) =>
+      (await load()).findDescribableTopics(view, host, login, topics),
   };
 }
 

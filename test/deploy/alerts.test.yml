@@ -160,3 +160,15 @@ tests:
           - exp_labels: { connector: orders, instance: a, job: odradek, severity: critical }
             exp_annotations:
               summary: "A task of the connector orders has failed"
+  - interval: 1m
+    input_series:
+      - series: 'odradek_consumergroup_lag_denied_topics{job="odradek",instance="a"}'
+        values: 0 2x6
+    alert_rule_test:
+      - { alertname: OdradekLagDenied, eval_time: 5m }
+      - alertname: OdradekLagDenied
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: { instance: a, job: odradek, severity: warning }
+            exp_annotations:
+              summary: "a omits the lag of topics that the scraper may not describe"

@@ -60,7 +60,12 @@ async function scrapeBroker(): Promise<(...detail: string[]) => Promise<Families
       lag: asked.includes('lag'),
     };
     let all = '';
-    for await (const slice of metricsSlices(view, new MetricsText('prometheus'), detail))
+    for await (const slice of metricsSlices(
+      view,
+      new MetricsText('prometheus'),
+      detail,
+      async (it) => new Set(it),
+    ))
       all += slice;
     return parseMetrics(all, false);
   };

@@ -59,6 +59,12 @@ groups:
         annotations:
           summary: "{{ $labels.consumergroup }} is stuck in {{ $labels.topic }}-{{ $labels.partition }}"
           description: "`odradek why {{ $labels.consumergroup }}` explains the cause"
+      - alert: OdradekLagDenied
+        expr: odradek_consumergroup_lag_denied_topics > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} omits the lag of topics that the scraper may not describe"
       - alert: OdradekConnectTaskFailed
         expr: kafka_connect_worker_connector_failed_task_count > 0
         for: 1m

@@ -14,9 +14,10 @@ import { inspectConnections } from './inspect-connections.ts';
 import { inspectPartitions } from './inspect-partitions.ts';
 import { inspectDeliveries, inspectSharePartitions } from './inspect-share-partitions.ts';
 import { inspectTicket, inspectTickets } from './inspect-tickets.ts';
-import { type AskOtherBrokers, inspectWhy } from './inspect-why.ts';
+import { inspectWhy } from './inspect-why.ts';
 import { sendErrorsAsJson } from './json-errors.ts';
 import { metricsReply } from './metrics.ts';
+import type { OtherBrokers } from './other-brokers.ts';
 
 const PATHS: readonly string[] = [
   '/health/live',
@@ -51,7 +52,7 @@ export type ExtraRoutes = {
 /** Builds the admin app. It does not listen itself: a server that already listens routes requests to it. */
 export async function newAdminApp(
   view: ProcessView,
-  askOthers: AskOtherBrokers,
+  others: OtherBrokers,
   more: readonly ExtraRoutes[] = [],
 ): Promise<FastifyInstance> {
   const app = newApp();
@@ -75,7 +76,7 @@ export async function newAdminApp(
   const guard = {
     onRequest: async ({ headers }: Pick<Request, 'headers'>) => guardRequest(headers, policy),
   };
-  app.get<Url>('/metrics', guard, (request, reply) => metricsReply(view, request, reply));
+  app.get<Url>('/metrics', guard, (request, reply) => metricsReply(view, others, request, reply));
   const inspections: readonly (readonly [string, Inspect])[] = [
     ['/inspect/tickets', inspectTickets],
     ['/inspect/tickets/:ticket', inspectTicket],
@@ -85,7 +86,7 @@ export async function newAdminApp(
     ['/inspect/share-partitions/deliveries', inspectDeliveries],
     [
       '/inspect/why',
-      (broker, request, _nowMs, reply) => inspectWhy(view, broker, askOthers, request, reply),
+      (broker, request, _nowMs, reply) => inspectWhy(view, broker, others, request, reply),
     ],
   ];
   for (const [path, inspect] of inspections) {

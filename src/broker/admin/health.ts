@@ -22,7 +22,10 @@ export type HealthReport = {
 
 type Check = readonly [name: string, holds: boolean, missing: string];
 
-/** With `in-sync`, the broker must also be in the ISR of all its partitions, so that another broker may be restarted. */
+/**
+ * With `in-sync`, the broker must also be in the ISR of all its partitions, so that another broker may be restarted. Its
+ * view of the ISRs is current only while the controller responds.
+ */
 export function health(view: ProcessView, level: 'ready' | 'in-sync' = 'ready'): HealthReport {
   const { broker } = view;
   if (broker === null) {
@@ -30,7 +33,10 @@ export function health(view: ProcessView, level: 'ready' | 'in-sync' = 'ready'):
     return { status: 'not ready', missing, checks: { started: false } };
   }
   const checks = [...checksOf(broker), ...servingChecks(view)];
-  if (level === 'in-sync') checks.push(inSyncCheck(broker));
+  if (level === 'in-sync') {
+    checks.push(inSyncCheck(broker));
+    checks.push(['quorum', broker.quorum.hasLiveLeader, 'the active controller does not respond']);
+  }
   const missing = checks.filter(([, holds]) => !holds).map(([, , why]) => why);
   return {
     status: missing.length === 0 ? 'ready' : 'not ready',

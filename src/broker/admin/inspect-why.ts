@@ -13,9 +13,10 @@ import {
   whySubjects,
 } from '../../broker/inspect/why.ts';
 import type { Parts } from '../../broker/parts.ts';
-import { type Credentials, parseCredentials } from '../../http/basic-authentication.ts';
+import { parseCredentials } from '../../http/basic-authentication.ts';
 import type { Reply, Request } from '../../http/fastify.ts';
 import { BadRequestError, booleanParam, pageOf, paginate, stringParam } from '../../http/query.ts';
+import type { OtherBrokers } from './other-brokers.ts';
 
 /**
  * The time for which explanations are computed before yielding to the event loop, so that the broker keeps serving
@@ -29,9 +30,6 @@ const SLICE_MS = 3;
 const NAMES_MAX = 100;
 const KINDS: readonly string[] = ['group', 'client', 'transaction', 'topic', 'broker'];
 
-/** Asks the other brokers for their facts, with the rights of the HTTP caller, who may have sent credentials. */
-export type AskOtherBrokers = (login: Credentials | null) => Promise<ClusterFacts>;
-
 /**
  * Lists explanations for the whole cluster. `?name=billing` selects a group, client, topic or transaction and those
  * related to it. `?stuck=true` lists only current problems, and `?kind=group` omits all but groups.
@@ -39,7 +37,7 @@ export type AskOtherBrokers = (login: Credentials | null) => Promise<ClusterFact
 export async function inspectWhy(
   view: ProcessView,
   broker: Parts,
-  askOthers: AskOtherBrokers,
+  others: OtherBrokers,
   request: Request,
   reply: Reply,
 ): Promise<object> {
@@ -53,7 +51,7 @@ export async function inspectWhy(
     );
   }
   const facts = await gatherFacts(view, broker, () =>
-    askOthers(parseCredentials(request.headers.authorization)),
+    others.facts(parseCredentials(request.headers.authorization)),
   );
   const unasked = facts.missing.map(unaskedBroker);
   const all = whySubjects(facts);

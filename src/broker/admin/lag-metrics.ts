@@ -1,26 +1,45 @@
 /**
  * Consumer lag under the names of kafka_exporter. A broker reports the groups that it coordinates and the partitions that
  * it leads, so that the scrapes of all brokers together count everything once.
+ *
+ * The broker reads other leaders' end offsets with its own rights. It therefore reports a lag that is derived from them
+ * only if the scraper may describe the topic.
  */
 import type { ProcessView } from '../../broker/inspect/process-view.ts';
 import type { Parts } from '../../broker/parts.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { DetailedMetric, Sample } from './detailed-metrics.ts';
 
 type Group = NonNullable<ReturnType<Parts['groups']['statusOf']>>;
+type Partition = NonNullable<ReturnType<Parts['partitions']['find']>>;
 type Commit = Group['offsets'][number];
+/** Returns those of `topics` that the scraper may describe. */
+export type TopicFilter = (topics: readonly string[]) => Promise<ReadonlySet<string>>;
 
 /** The number of groups, members and offsets that are read before the event loop runs again. */
 const ITEMS_PER_SLICE = 2000;
 const GROUP = 'kafka_consumergroup';
 
 /** Reads the committed offsets first and the end offsets afterwards, so that a fast consumer has no negative lag. */
-export async function readLagMetrics(view: ProcessView, broker: Parts): Promise<DetailedMetric[]> {
+export async function readLagMetrics(
+  view: ProcessView,
+  broker: Parts,
+  describable: TopicFilter,
+): Promise<DetailedMetric[]> {
   const { groups, topics } = await readGroups(view, broker);
   await view.nextTurn();
-  await view.refreshEndOffsets([...topics]);
+  const isLedHere = (partition: Partition): boolean =>
+    broker.partitions.checkLeader(partition) === ErrorCode.NONE;
+  const remote = [...topics].filter(
+    (it) => broker.partitions.findTopic(it)?.every(isLedHere) === false,
+  );
+  const allowed = remote.length === 0 ? new Set<string>() : await describable(remote);
+  // Overlapping scrapes share one refresh, so it covers all topics, whatever this scraper may see.
+  await view.refreshEndOffsets(remote);
   const lagOf = ({ topic, partition, offset }: Commit): number | undefined => {
     const found = broker.partitions.find(topic, partition);
-    const endOffset = found && broker.leaderEndOffsets.find(found);
+    if (found === undefined || !(isLedHere(found) || allowed.has(topic))) return undefined;
+    const endOffset = broker.leaderEndOffsets.find(found);
     return endOffset === undefined ? undefined : Math.max(0, endOffset - offset);
   };
   const offsetOf = ({ offset }: Commit): number => offset;
@@ -49,6 +68,11 @@ export async function readLagMetrics(view: ProcessView, broker: Parts): Promise<
       name: `${GROUP}_lag_sum`,
       help: "The group's lag in the topic. Absent while the lag of one of its partitions is.",
       samples: byTopic(groups, lagOf),
+    },
+    {
+      name: 'odradek_consumergroup_lag_denied_topics',
+      help: 'Topics whose lag on other brokers is absent, because the scraper may not describe them.',
+      samples: [[remote.length - allowed.size, {}]],
     },
     {
       name: 'kafka_topic_partition_current_offset',

@@ -8,6 +8,7 @@
 import { Readable } from 'node:stream';
 import type { MetricsText } from '../../base/text/metrics-text.ts';
 import type { ProcessView } from '../../broker/inspect/process-view.ts';
+import { parseCredentials } from '../../http/basic-authentication.ts';
 import type { Reply, Request } from '../../http/fastify.ts';
 import { beginMetricsReply, writeProcessMetrics } from '../../http/metrics.ts';
 import { booleanParam } from '../../http/query.ts';
@@ -15,7 +16,8 @@ import { writeClientMetrics } from './client-metrics.ts';
 import { writeClusterMetrics } from './cluster-metrics.ts';
 import { writeCoordinatorMetrics } from './coordinator-metrics.ts';
 import { detailedSlices } from './detailed-metrics.ts';
-import { readLagMetrics } from './lag-metrics.ts';
+import { readLagMetrics, type TopicFilter } from './lag-metrics.ts';
+import type { OtherBrokers } from './other-brokers.ts';
 import { partitionMetrics, writePartitionTotals } from './partition-metrics.ts';
 import { writeRuntimeMetrics } from './runtime-metrics.ts';
 import { topicMetrics, writeTrafficMetrics } from './traffic-metrics.ts';
@@ -26,20 +28,30 @@ export type MetricsDetail = {
   readonly lag: boolean;
 };
 
-export function metricsReply(view: ProcessView, request: Request, reply: Reply): Reply {
+export function metricsReply(
+  view: ProcessView,
+  others: OtherBrokers,
+  request: Request,
+  reply: Reply,
+): Reply {
   const isAsked = (name: keyof MetricsDetail): boolean => booleanParam(name, request.query[name]);
   const detail = {
     topics: isAsked('topics'),
     partitions: isAsked('partitions'),
     lag: isAsked('lag'),
   };
-  return reply.send(Readable.from(metricsSlices(view, beginMetricsReply(reply), detail)));
+  const login = parseCredentials(request.headers.authorization);
+  const describable: TopicFilter = (topics) => others.describableTopics(login, topics);
+  return reply.send(
+    Readable.from(metricsSlices(view, beginMetricsReply(reply), detail, describable)),
+  );
 }
 
 export async function* metricsSlices(
   view: ProcessView,
   text: MetricsText,
   detail: MetricsDetail,
+  describable: TopicFilter,
 ): AsyncGenerator<string> {
   await writeProcessMetrics(text);
   writeRuntimeMetrics(text, view);
@@ -61,7 +73,7 @@ export async function* metricsSlices(
     yield* detailedSlices(view, text, [
       ...topicMetrics(broker, detail.topics),
       ...(detail.partitions ? partitionMetrics(broker) : []),
-      ...(detail.lag ? await readLagMetrics(view, broker) : []),
+      ...(detail.lag ? await readLagMetrics(view, broker, describable) : []),
     ]);
   }
   text.end();

@@ -159,6 +159,12 @@ export class QuorumHost {
     return this.leadership.leaderId;
   }
 
+  /** Whether this node leads, or has fetched from the leader in time. `leaderId` outlasts a lost majority; this does not. */
+  get hasLiveLeader(): boolean {
+    const { role } = this.raft;
+    return role.kind === 'leader' || (role.kind === 'follower' && role.hasFetched);
+  }
+
   /** The epoch in which this node may propose records, or -1 if it is not the leader. */
   get leadingEpoch(): number {
     return leaderEpochOf(this.raft);

@@ -45,7 +45,9 @@ function viewOf(broker: Broker | null, isServing = true, isStopping = false): Pr
 async function scrape(view: ProcessView, detail: Partial<MetricsDetail> = {}) {
   const all = { topics: false, partitions: false, lag: false, ...detail };
   let text = '';
-  for await (const slice of metricsSlices(view, new MetricsText('prometheus'), all)) text += slice;
+  const everyTopic = async (topics: readonly string[]) => new Set(topics);
+  for await (const slice of metricsSlices(view, new MetricsText('prometheus'), all, everyTopic))
+    text += slice;
   const families = parseMetrics(text, false);
   return (name: string) =>
     Object.fromEntries(
@@ -188,6 +190,24 @@ describe('replication health', () => {
     expect(health(restarted, 'in-sync').missing).toEqual(['the broker is not in the ISR of t-0']);
     cluster.runUntil(() => health(restarted, 'in-sync').status === 'ready', 'the ISR to expand');
     expect(partitionOn(4)!.isrCount).toBe(2);
+  });
+
+  it('/health/in-sync fails while the quorum has lost its majority, although the last leader is still known', () => {
+    const cluster = new SimCluster().start();
+    const missingOn = (nodeId: number) => health(viewInCluster(cluster, nodeId), 'in-sync').missing;
+    cluster.runUntil(() => [1, 2, 3].every((it) => missingOn(it).length === 0), 'the startup');
+    const survivor = (cluster.findController()!.nodeId % 3) + 1;
+    const others = [1, 2, 3].filter((it) => it !== survivor);
+    for (const nodeId of others) cluster.kill(nodeId, 'power');
+    cluster.runUntil(() => missingOn(survivor).length > 0, 'the fetch timeout');
+    const { broker } = cluster.node(survivor).sim;
+    const endMs = broker.nowMs + 20_000;
+    cluster.runUntil(() => {
+      expect(missingOn(survivor)).toContain('the active controller does not respond');
+      return broker.nowMs >= endMs;
+    }, 'several failed elections');
+    for (const nodeId of others) cluster.restart(nodeId);
+    cluster.runUntil(() => missingOn(survivor).length === 0, 'the new leader');
   });
 });
 

@@ -94,12 +94,12 @@ it('reports the offset on which a handler fails in every sample, also while its 
     expect(await stuckRecords()).toEqual(expected);
     return billing.failureCount() >= end;
   });
-  const [sentence, hint] = await why('billing', ...admin);
+  const [sentence, hint] = await why('billing', '-b', cluster.bootstrapServers);
   expect(sentence).toMatch(
     /^billing is stuck at offset 2 of orders-0: billing-1 has fetched that offset \d+ times/,
   );
   const command = hint!.split('odradek ')[1]!.split(' ');
-  const { stdout } = await runCommand([...command, '-b', cluster.bootstrapServers]);
+  const { stdout } = await runCommand(command);
   expect(stdout.toString()).toBe('bad\n');
   await Promise.all([billing.stop(), refunds.stop()]);
 });
@@ -218,4 +218,46 @@ it("asks the other brokers with the caller's rights only", {
   await expect(why('salaries', ...asOps)).rejects.toThrow('the cluster has no group');
   await expectConsoleRights(other);
   await Promise.all(consumers.map((it) => it.stop()));
+});
+
+it('reports the lag on other brokers only to a scraper that may describe the topic', {
+  timeout: TIMEOUT_MS,
+}, async () => {
+  await using cluster = await startSecureCluster();
+  const asRoot = ['-b', cluster.bootstrapServers, '--user', 'root:secret'];
+  for (const topic of ['orders', 'salaries']) {
+    await runCommand(['topics', 'create', topic, '--partitions', '3', ...asRoot]);
+    await runCommand([
+      'groups',
+      'reset-offsets',
+      'audit',
+      '--topic',
+      topic,
+      '--to-earliest',
+      '--execute',
+      ...asRoot,
+    ]);
+  }
+  const allow = ['acls', 'add', '--allow-principal', 'User:ops', '--operation', 'describe'];
+  await runCommand([...allow, '--topic', 'orders', ...asRoot]);
+  const seenBy = async (user: string | null) => {
+    const headers = user === null ? {} : { authorization: `Basic ${btoa(user)}` };
+    let text = '';
+    for (const { adminUrl } of cluster.brokers)
+      text += await (await fetch(`${adminUrl}/metrics?lag=true`, { headers })).text();
+    const countOf = (topic: string) =>
+      text.split(`kafka_consumergroup_lag{consumergroup="audit",topic="${topic}"`).length - 1;
+    const denied = [...text.matchAll(/^odradek_consumergroup_lag_denied_topics (\d+)/gm)];
+    return {
+      orders: countOf('orders'),
+      salaries: countOf('salaries'),
+      denied: Math.max(...denied.map(([, count]) => Number(count))),
+    };
+  };
+  const poll = (user: string) => expect.poll(() => seenBy(user), { timeout: 30_000 });
+  await poll('root:secret').toEqual({ orders: 3, salaries: 3, denied: 0 });
+  await poll('ops:secret').toEqual({ orders: 3, salaries: 1, denied: 1 });
+  // The coordinator leads one partition of each topic, and its own state is open to every scraper.
+  for (const user of [null, 'app:secret', 'root:wrong'])
+    expect(await seenBy(user), String(user)).toEqual({ orders: 1, salaries: 1, denied: 2 });
 });
