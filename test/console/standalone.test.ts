@@ -6,8 +6,9 @@ import { runCommand } from '../cli/run-command.ts';
 
 it('reports a port that is in use in one sentence', async () => {
   await using broker = await startBroker({ port: 0 });
-  const { bootstrapServers, port } = broker;
-  const failure = runCommand(['console', '-b', bootstrapServers, '--port', String(port)]);
+  const { bootstrapServers } = broker;
+  const port = bootstrapServers.split(':')[1]!;
+  const failure = runCommand(['console', '-b', bootstrapServers, '--port', port]);
   await expect(failure).rejects.toThrow(UserError);
   await expect(failure).rejects.toThrow(
     `console: cannot listen on 127.0.0.1:${port}: the port is in use`,
