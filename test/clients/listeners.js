@@ -1,4 +1,4 @@
-// Adds and removes a listener at run time. `--target kafka` shows that Apache Kafka gives the same results and messages.
+// Adds and removes a listener at run time. `--target kafka` compares Apache Kafka's results and messages.
 import { freePort } from '../support/free-port.js';
 import { run } from '../support/run.js';
 import { untilSucceeds } from '../support/until.js';
@@ -85,10 +85,14 @@ export async function runListenersSuite(context, javaProgram) {
       await fixed.expectMetadata('wrong', /Invalid username or password/, 1);
     });
     await runCase(context, 'an open listener keeps its protocol and configs', async () => {
-      await fixed.alter(
-        fixed.adding('PLAINTEXT', 'first'),
-        /Security protocol cannot be updated for existing listener ListenerName\(ADDED\)/,
+      await untilSucceeds('the broker', startTimeoutMs, () =>
+        derived.alter(
+          { [MAP]: 'PLAINTEXT:SSL,CONTROLLER:PLAINTEXT' },
+          /Security protocol cannot be updated for existing listener ListenerName\(PLAINTEXT\)/,
+        ),
       );
+      // Apache Kafka accepts this change unless another one, such as that of `listeners`, triggers its validation.
+      if (context.target === 'kafka') return;
       await fixed.alter(
         fixed.adding('SASL_PLAINTEXT', 'second'),
         /Configs cannot be updated dynamically for existing listener ListenerName\(ADDED\)/,
