@@ -41,7 +41,7 @@ const pageRows = [...page.matchAll(/^\| `([^`]+)` \|[^|]*\| \**([^|*]+)\** \| (.
     isApplied: effect!.startsWith('applied'),
   }),
 );
-/** The page does not list the `odradek.*` configs. */
+/** The table of the `odradek.*` configs has no column "Dynamic". */
 const ownRows = [...configDefinitions('odradek').values()]
   .filter(({ updateMode }) => updateMode === 'clusterWide')
   .map(({ name }): Row => ({ name, dynamic: 'cluster-wide', isApplied: true }));

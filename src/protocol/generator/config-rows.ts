@@ -2,6 +2,8 @@
  * Turns `schema/configs.table` into `generated/config-rows.ts` and `docs/reference/configs.md`. Only the table's format
  * is checked here; `protocol/config/config-definitions.ts` interprets the rows.
  */
+import { OWN_CONFIG_EFFECTS } from './own-configs.ts';
+
 export type ConfigTable = {
   /** One row per config: the name of its set, followed by its cells. */
   readonly rows: readonly (readonly string[])[];
@@ -80,8 +82,10 @@ const ABOUT = `# Configs
 This page lists every config of Apache Kafka 4.3.1 and how Odradek handles a non-default value. Most configs are applied.
 An **ignored** config causes one warning at startup, with the reason. A **refused** config fails startup, because ignoring it
 would weaken security.
-\`npm run generate\` generates this page from \`src/protocol/schema/configs.table\`.
-For how to set configs, and for Odradek's own, see [configuration](../operating/configuration.md).
+[Configuration](../operating/configuration.md) explains how to set configs, and lists the defaults that differ on a single node,
+such as that of \`listeners\`.
+
+<!-- Generated from src/protocol/schema/configs.table by \`npm run generate\`. -->
 
 The column "Dynamic" has an entry for each broker config that Apache Kafka can change at run time. It says what a running
 Odradek broker does with a change from \`odradek configs alter\` or \`kafka-configs\`:
@@ -96,7 +100,7 @@ For the last two, change the static config and restart the broker. A change to a
 `;
 
 export function generateConfigPage({ rows, textByReason }: ConfigTable): string {
-  const out = [ABOUT];
+  const out = [ABOUT, ownSection(rows)];
   for (const [set, heading] of HEADINGS) {
     const isBroker = set === 'broker';
     out.push(`## ${heading}`, '');
@@ -105,7 +109,7 @@ export function generateConfigPage({ rows, textByReason }: ConfigTable): string 
     );
     out.push(isBroker ? '|---|---|---|---|' : '|---|---|---|');
     for (const [rowSet, name, , defaultValue, , , flags, effect] of rows) {
-      if (rowSet !== set) continue;
+      if (rowSet !== set || isOwn(name!)) continue;
       const cells = [`\`${name}\``, defaultCell(defaultValue!)];
       if (isBroker) cells.push(runningCell(flags!));
       cells.push(effectCell(effect!, textByReason));
@@ -114,6 +118,27 @@ export function generateConfigPage({ rows, textByReason }: ConfigTable): string 
     out.push('');
   }
   return out.join('\n');
+}
+
+function isOwn(name: string): boolean {
+  return name.startsWith('odradek.');
+}
+
+function ownSection(rows: ConfigTable['rows']): string {
+  const lines = rows
+    .filter(([, name]) => isOwn(name!))
+    .map(([, name, , defaultValue]) => {
+      const effect = OWN_CONFIG_EFFECTS[name!];
+      if (effect === undefined) throw new Error(`describe ${name} in generator/own-configs.ts`);
+      return `| \`${name}\` | ${defaultCell(defaultValue!)} | ${effect} |`;
+    });
+  return [
+    "## Odradek's own configs\n",
+    'The broker reads its configs at startup, except for those marked as dynamic. Clients see only those that were altered.\n',
+    '| Config | Default | Effect |\n|---|---|---|',
+    ...lines,
+    '',
+  ].join('\n');
 }
 
 function defaultCell(text: string): string {
