@@ -1,8 +1,8 @@
-// npm run docs:api: generates docs/reference/api.md from the TSDoc of the package's exports.
+// npm run docs:api: generates docs/reference/api.md and a page for each module from the TSDoc of the package's exports.
 //
 // TypeDoc needs the JavaScript API of the compiler, which TypeScript 7 does not have. The sources use
 // `isolatedDeclarations`, so every signature is written out and a parser is enough.
-import { readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseSync } from 'rolldown/utils';
@@ -14,14 +14,15 @@ import { parseSync } from 'rolldown/utils';
  */
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
-export const API_PAGE = 'docs/reference/api.md';
+const FOLDER = 'docs/reference/api';
+
+const GENERATED =
+  '<!-- Generated from the TSDoc in src by `npm run docs:api`. Edit the comments, not this file. -->';
 
 const INTRODUCTION = `# JavaScript API
 
-This page lists every export of the package. For guides with examples, see [Testing](../testing/README.md) and
-[Streams](../streams/README.md).
-
-<!-- Generated from the TSDoc in src by \`npm run docs:api\`. Edit the comments, not this file. -->`;
+Each module of the package has a page that lists its exports. For guides with examples, see [Testing](../testing/README.md) and
+[Streams](../streams/README.md).`;
 
 /** @type {Map<string, Source>} */
 const sources = new Map();
@@ -193,19 +194,44 @@ function typeNamesIn(node) {
   return [...(own === undefined ? [] : [own]), ...Object.values(node).flatMap(typeNamesIn)];
 }
 
-/** @type {() => string} */
-export function apiReference() {
-  const entries = publicExports();
+/** @type {(entry: string) => string} */
+function fileOf(entry) {
+  return `${entry.replace('odradek/', '').replaceAll('/', '-')}.md`;
+}
+
+/** @type {(declaration: Declaration) => number} */
+function isType({ node }) {
+  return Number(node.type.startsWith('TS'));
+}
+
+/** @type {(entries: [string, Declaration[]][]) => string} */
+function indexPage(entries) {
+  const rows = entries.map(([entry, declarations]) => {
+    const names = declarations.filter((it) => !isType(it)).map(({ name }) => inline(name));
+    return `| [${inline(entry)}](api/${fileOf(entry)}) | ${names.join(', ')} |`;
+  });
+  const table = ['| Module | Functions, classes and constants |', '|---|---|', ...rows].join('\n');
+  return `${joined([INTRODUCTION, GENERATED, table])}\n`;
+}
+
+/**
+ * Returns the text of each page, by its path in the repository.
+ * @type {() => Map<string, string>}
+ */
+export function apiPages() {
+  const entries = [...publicExports()].filter(([, declarations]) => declarations.length > 0);
   /** @type {Map<Node, string>} The entry point under which each declaration is documented. */
   const home = new Map();
   for (const [entry, declarations] of entries) {
     for (const { node } of declarations) if (!home.has(node)) home.set(node, entry);
   }
-  const sections = [...entries].map(([entry, declarations]) => {
-    if (declarations.length === 0) return '';
+  const modules = entries.map(([entry, declarations]) => {
     const own = declarations.filter(({ node }) => home.get(node) === entry);
-    const others = declarations.filter((it) => !own.includes(it)).map(({ name }) => inline(name));
-    const isType = ({ node }) => Number(node.type.startsWith('TS'));
+    const others = declarations
+      .filter((it) => !own.includes(it))
+      .map(
+        ({ name, node }) => `[${inline(name)}](${fileOf(home.get(node))}#${name.toLowerCase()})`,
+      );
     own.sort((a, b) => isType(a) - isType(b));
     // The loop also visits the types that it appends, so it collects indirect references too.
     const all = [...own];
@@ -216,22 +242,29 @@ export function apiReference() {
         all.push(type);
       }
     }
-    const supporting = all.slice(own.length).map(render);
-    return joined([
-      `## ${entry}`,
-      others.length === 0 ? '' : `Also exports ${others.join(', ')}, described above.`,
-      ...own.map(render),
-      supporting.length === 0 ? '' : `## Supporting types of ${entry}`,
-      supporting.length === 0 ? '' : 'These types appear in signatures above but are not exported.',
-      ...supporting,
+    /** @type {(title: string, list: Declaration[], note?: string) => string} */
+    const section = (title, list, note = '') =>
+      list.length === 0 ? '' : joined([`## ${title}`, note, ...list.map(render)]);
+    const note = 'These types appear in the signatures above but are not exported.';
+    const page = joined([
+      `# ${entry}`,
+      GENERATED,
+      others.length === 0 ? '' : `This module also exports ${others.join(', ')}.`,
+      section(
+        'Functions, classes and constants',
+        own.filter((it) => !isType(it)),
+      ),
+      section('Types', own.filter(isType)),
+      section('Supporting types', all.slice(own.length), note),
     ]);
+    return [`${FOLDER}/${fileOf(entry)}`, `${page}\n`];
   });
-  const contents = [...entries]
-    .filter(([, declarations]) => declarations.length > 0)
-    .map(([entry]) => `- [${inline(entry)}](#${entry.replaceAll('/', '')})`);
-  return `${joined([INTRODUCTION, contents.join('\n'), ...sections])}\n`;
+  return new Map([[`${FOLDER}.md`, indexPage(entries)], ...modules]);
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
-  writeFileSync(join(root, API_PAGE), apiReference());
+  const pages = apiPages();
+  rmSync(join(root, FOLDER), { recursive: true, force: true });
+  mkdirSync(join(root, FOLDER));
+  for (const [path, text] of pages) writeFileSync(join(root, path), text);
 }

@@ -60,7 +60,10 @@ export type ClusterBroker = {
   readonly adminUrl: string | null;
   /** Performs a controlled shutdown, as in a rolling restart: leadership moves to other brokers first. */
   stop(): Promise<void>;
-  /** Stops the broker immediately, like SIGKILL. The other brokers notice only when its session times out. */
+  /**
+   * Stops the broker immediately, like SIGKILL. Its connections close, so the controller fences it after
+   * `odradek.broker.disconnect.timeout.ms` (1.5 s), without waiting for its session to time out.
+   */
   kill(): Promise<void>;
   /** Starts the broker again with its existing data, on disk or in memory. A running broker is stopped first. */
   restart(): Promise<void>;
