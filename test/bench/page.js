@@ -55,7 +55,7 @@ function summaryRows(reports) {
   return Object.entries(SUMMARY).flatMap(([title, [name, label]]) => {
     const report = reports.find((it) => it.name === name);
     const row = report?.rows.find((it) => it.label === label);
-    return row === undefined ? [] : [{ title, row, commit: report.commit }];
+    return row === undefined ? [] : [{ title, row }];
   });
 }
 
@@ -65,12 +65,12 @@ export function environment(reports) {
 }
 
 export function summary(reports) {
-  const rows = summaryRows(reports).map(({ title, row, commit }) => {
+  const rows = summaryRows(reports).map(({ title, row }) => {
     const figures = [figureOf(row, 'odradek'), figureOf(row, 'kafka')];
-    return [title, ...figures, formatNumber(row.ratio), row.samples.odradek.length, commit];
+    return [title, ...figures, formatNumber(row.ratio), row.samples.odradek.length];
   });
   if (rows.length === 0) return notPublished('core');
-  const head = ['Measurement', 'Odradek', 'Apache Kafka', 'Ratio', 'Rounds', 'Commit'];
+  const head = ['Measurement', 'Odradek', 'Apache Kafka', 'Ratio', 'Rounds'];
   return `${table(head, rows)}\n${environment(reports)}\n`;
 }
 
@@ -87,7 +87,7 @@ export function headline(reports) {
 }
 
 function provenance(report) {
-  return `Rounds: ${roundsOf(report)}. Commit: ${report.commit}. Command: \`${report.command}\`.`;
+  return `Rounds: ${roundsOf(report)}. Command: \`${report.command}\`.`;
 }
 
 /** Returns whether any other broker is better in this row. Figures whose ratio prints as 1.00 are a tie. */

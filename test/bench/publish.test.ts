@@ -44,10 +44,9 @@ it('publishes rows of five rounds with their range and commit, and no other figu
   const { text } = publish(results, directory);
   expect(text).toContain('Published startup, sql.');
   expect(text).toContain('Omitted 1 of 2 rows of startup: fewer than 5 rounds');
-  expect(read(PAGE)).toContain(
-    '| Idle memory | 3.00 MB (1.00 to 5.00) | 10.0 MB | 0.30 | 5 | aaaaaaa |',
-  );
-  expect(read(PAGE)).toContain('Rounds: 5. Commit: bbbbbbb.');
+  expect(read(PAGE)).toContain('| Idle memory | 3.00 MB (1.00 to 5.00) | 10.0 MB | 0.30 | 5 |');
+  expect(read(PAGE)).toContain('Rounds: 5. Command: `sql`.');
+  expect(read(RESULTS)).toContain('Commit: bbbbbbb.');
   expect(read(PAGE)).toContain('<!-- begin recording -->\n\nNo figures are published.');
   expect(read(RESULTS)).toContain(`| ${IDLE} | MB | 3.00 (1.00 to 5.00) | 10.0 | 0.30 |`);
   expect(read(PAGE) + read(RESULTS)).not.toMatch(/measured rarely|1 KB, 6 partitions/);
