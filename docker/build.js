@@ -78,7 +78,8 @@ function install(packed, architecture) {
   ]);
   const inPackage = (path) => join(prefix, 'lib', 'node_modules', 'odradek', path);
   // npm's link in bin/ would search the PATH for Node. root/usr/local/bin/odradek uses a fixed path instead.
-  const rest = [join(prefix, 'bin'), ...['dist/types', 'node_modules/@bokuweb'].map(inPackage)];
+  const unused = ['dist/types', 'docker', 'docs', 'node_modules/@bokuweb'];
+  const rest = [join(prefix, 'bin'), ...unused.map(inPackage)];
   for (const path of rest) rmSync(path, { recursive: true });
   trimSqliteDriver(join(prefix, 'lib', 'node_modules', 'better-sqlite3'), architecture);
   removeTypeDeclarations(join(prefix, 'lib', 'node_modules', '@aws-sdk'));

@@ -11,7 +11,7 @@ import { hostPlatform, NODE_VERSION, nodeFileName } from './platforms.js';
 /** @typedef {{ platform: Platform, node: Entry, app: Entry[], licenses: Entry }} Runtime */
 
 /** Files that the command never loads: type declarations, documents, and zstd as WebAssembly, which Node 22 has built in. */
-const UNUSED = /\.d\.[cm]?ts$|\.md$|^package-lock\.json$|^node_modules\/(@bokuweb\/|\.)/;
+const UNUSED = /\.d\.[cm]?ts$|\.md$|^docs\/|^package-lock\.json$|^node_modules\/(@bokuweb\/|\.)/;
 
 /**
  * @param {Platform} platform

@@ -71,10 +71,10 @@ async function install({ path, add, start, environment }, isGit, major) {
   else await manage([...start, 'smoke.cjs']);
 }
 
-/** Expects the refusal. The test does not grant the approval; docs/testing/README.md names the setting for users. */
+/** Expects the refusal. The test does not grant the approval; docs/installing.md names the setting for users. */
 async function refuse(manager, refusal, major) {
   const problem = await install(manager, true, major).then(
-    () => 'it is taken now: docs/testing/README.md says otherwise',
+    () => 'it is taken now: docs/installing.md says otherwise',
     (error) => error.message,
   );
   if (!refusal.test(problem)) throw new Error(problem);

@@ -4,7 +4,7 @@
  * run the tutorial and type-check the samples.
  */
 import { existsSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, join, posix } from 'node:path';
 import { type Command, CommanderError } from 'commander';
 import { parseSync } from 'rolldown/utils';
 import { describe, expect, it } from 'vitest';
@@ -32,8 +32,7 @@ const SEARCH_TERMS = [
 ];
 
 const generator = (await import(join(root, 'config/build/api-reference.js'))) as {
-  API_PAGE: string;
-  apiReference(): string;
+  apiPages(): Map<string, string>;
   publicExports(): Map<string, { name: string }[]>;
 };
 const entryPoints = generator.publicExports();
@@ -137,7 +136,8 @@ function findSampleErrors({ language, code, line }: CodeBlock): string[] {
 }
 
 it('the API reference is up to date (npm run docs:api)', () => {
-  expect(textOf(generator.API_PAGE)).toBe(generator.apiReference());
+  const written = pages.filter((page) => page.startsWith('docs/reference/api'));
+  expect(new Map(written.map((page) => [page, textOf(page)]))).toEqual(generator.apiPages());
 });
 
 it.each(SEARCH_TERMS)('a search of the manual finds "%s"', (term) => {
@@ -145,11 +145,41 @@ it.each(SEARCH_TERMS)('a search of the manual finds "%s"', (term) => {
   expect(guides.some((page) => new RegExp(`\\b${term}`, 'i').test(textOf(page)))).toBe(true);
 });
 
-it('the README links to every page', () => {
-  const readme = textOf('README.md');
-  // The first page of the Streams guide links to the others.
-  const listed = pages.filter((page) => !/^README|^docs\/streams\/(?!README)/.test(page));
-  expect(listed.filter((page) => !readme.includes(`](${page})`))).toEqual([]);
+it('the index, docs/README.md, links to every page', () => {
+  const index = textOf('docs/README.md');
+  // docs/reference/api.md links to the page of each module.
+  const listed = pages.filter((page) => !/^(?:docs\/)?README|^docs\/reference\/api\//.test(page));
+  const isLinked = (page: string) => index.includes(`](${posix.relative('docs', page)})`);
+  expect(listed.filter((page) => !isLinked(page))).toEqual([]);
+});
+
+it('the README has at most 700 words, and a page outside the API reference at most 3,000', () => {
+  const isTooLong = (page: string): boolean => {
+    const words = textOf(page)
+      .split(/\s+/)
+      .filter((it) => /[\p{L}\p{N}]/u.test(it));
+    return words.length > (page === 'README.md' ? 700 : 3000);
+  };
+  expect(pages.filter((it) => !it.startsWith('docs/reference/api/') && isTooLong(it))).toEqual([]);
+});
+
+it("the README's links lead to files of the npm package", () => {
+  const { files } = JSON.parse(textOf('package.json')) as { files: string[] };
+  const patterns = ['LICENSE', ...files].map(
+    (it) => new RegExp(`^${it.replaceAll('**/', '(.+/)?').replaceAll('*', '[^/]+')}(/|$)`),
+  );
+  const targets = [...textOf('README.md').matchAll(/\]\((?!https?:)([^)#]+)/g)].map(
+    ([, it]) => it!,
+  );
+  expect(
+    [...targets, ...pages.slice(1)].filter((path) => !patterns.some((it) => it.test(path))),
+  ).toEqual([]);
+});
+
+it("the users' pages describe the present, and name no commit", () => {
+  const history = /\b(?:earlier|earliest) (?:release|build)|\bcommit:? `?[0-9a-f]{7,}\b/i;
+  const forUsers = pages.filter((page) => !page.startsWith('docs/internals/'));
+  expect(forUsers.filter((page) => history.test(textOf(page)))).toEqual([]);
 });
 
 it('the sample check reports syntax errors and unknown imports', () => {
@@ -168,6 +198,15 @@ describe.each([...pages, 'test/bench/README.md', 'test/bench/RESULTS.md'])('%s',
   it('every table column has a heading', () => {
     const headings = textOf(page).match(/^\|.*(?=\n\|[-:| ]+$)/gm) ?? [];
     expect(headings.filter((line) => /\|\s*\|/.test(line))).toEqual([]);
+  });
+
+  it('no section is empty', () => {
+    const text = textOf(page)
+      .replace(/^```[\s\S]*?^```/gm, 'code')
+      .replace(/<!--.*-->/g, '');
+    const bare = [...text.matchAll(/^(#+) (.*)\n\s*(?=(#+) |(?![\s\S]))/gm)];
+    const empty = bare.filter(([, level, , next = '']) => next.length <= level!.length);
+    expect(empty.map(([, , heading]) => heading)).toEqual([]);
   });
 
   it('links resolve', () => {

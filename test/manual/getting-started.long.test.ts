@@ -1,11 +1,11 @@
-/** Runs the commands of docs/getting-started.md in order, and compares their output with the page. */
+/** Runs the commands of docs/getting-started.md in order, and compares their output with the page. Runs the README's test. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
-import { afterAll, expect, it, vi } from 'vitest';
+import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { buildProgram, killAll, Program } from '../cli/program-process.ts';
 import { codeBlocksOf, root, wordsOf } from './pages.ts';
 
@@ -35,15 +35,15 @@ const steps = blocks
     return { command: command!, expected: linesOf(output.join('\n')) };
   });
 
-/** Writes the tutorial's test file, with the packages that it finds in a clone. */
+/** Writes the tutorial's test file into a project as `npm init -y` makes it. */
 function writeProject(): void {
   const modules = join(directory, 'node_modules');
   mkdirSync(modules);
   symlinkSync(root, join(modules, 'odradek'), 'junction');
   symlinkSync(join(root, 'node_modules', 'kafkajs'), join(modules, 'kafkajs'), 'junction');
-  writeFileSync(join(directory, 'package.json'), '{ "type": "module" }');
+  writeFileSync(join(directory, 'package.json'), '{ "type": "commonjs" }');
   const { code } = blocks.find(({ language }) => language === 'js')!;
-  writeFileSync(join(directory, 'first.test.js'), code);
+  writeFileSync(join(directory, 'first.test.mjs'), code);
 }
 
 async function run(command: string, env: NodeJS.ProcessEnv): Promise<string[]> {
@@ -61,9 +61,12 @@ async function run(command: string, env: NodeJS.ProcessEnv): Promise<string[]> {
   return linesOf(output);
 }
 
-it('every command of the tutorial prints what the page shows', async () => {
+beforeAll(() => {
   buildProgram();
   writeProject();
+});
+
+it('every command of the tutorial prints what the page shows', async () => {
   const [start, ...rest] = steps;
   const freePorts = ['--port', '0', '--admin-port', '0', '--log-level', 'silent'];
   const broker = new Program([...wordsOf(start!.command).slice(2), ...freePorts], {
@@ -73,7 +76,7 @@ it('every command of the tutorial prints what the page shows', async () => {
   await vi.waitFor(() => expect(linesOf(broker.output)).toEqual(start!.expected), 60_000);
   const admin = /admin on (\S+)/.exec(broker.output)![1];
   const env = { ...process.env, ODRADEK_BOOTSTRAP_SERVERS: address, ODRADEK_ADMIN: admin };
-  expect(rest.at(-1)!.command).toContain('first.test.js');
+  expect(rest.at(-1)!.command).toContain('first.test.mjs');
   for (const { command, expected } of rest) {
     const lines = await run(command, env);
     // The summary that Node's test runner prints differs between versions, so the page omits it.
@@ -81,4 +84,20 @@ it('every command of the tutorial prints what the page shows', async () => {
     expect(shown, command).toEqual(expected);
   }
   expect(await broker.stop('SIGINT')).toBe(0);
+});
+
+it("the README's test passes", async () => {
+  const { code } = codeBlocksOf('README.md').find(({ language }) => language === 'js')!;
+  writeFileSync(join(directory, 'retry.test.mjs'), code);
+  const lines = await run('node --test --test-reporter=tap retry.test.mjs', process.env);
+  expect(lines).toContain('# pass 1');
+});
+
+it('the Node program of docs/connecting.md produces its record under odradek run', async () => {
+  const { code } = codeBlocksOf('docs/connecting.md').find(({ language }) => language === 'js')!;
+  const check = `
+    const consume = [${JSON.stringify(join(root, 'bin', 'odradek.js'))}, 'consume', 'orders', '--from-beginning', '--exit'];
+    (await import('node:child_process')).execFileSync(process.execPath, consume, { stdio: 'inherit' });`;
+  writeFileSync(join(directory, 'send-order.mjs'), code + check);
+  expect(await run('npx odradek run -- node send-order.mjs', process.env)).toContain('one pizza');
 });
