@@ -38,6 +38,7 @@ const STAGES = [
   suite('deploy', 'test/deploy/main.js'),
   suite('console', 'test/console/main.js'),
   suite('windows', 'test/windows/main.js', { needsRelease: true }),
+  { name: 'site', run: buildSite },
 ];
 
 async function check(totals) {
@@ -53,6 +54,11 @@ async function check(totals) {
 function test(totals) {
   const script = ['run', '--silent', options.all ? 'test:all' : 'test', '--'];
   return countVitest(totals, (reporters) => show('test', totals, 'npm', [...script, ...reporters]));
+}
+
+/** Builds the manual's web site, which fails on a dead link. */
+function buildSite(totals) {
+  return show('site', totals, process.execPath, ['config/site/main.js']);
 }
 
 /** Defines the stage that runs the suite with this main file. */

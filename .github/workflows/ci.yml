@@ -45,7 +45,20 @@ jobs:
       fail-fast: false
       matrix:
         stage:
-          [check, test, clients, sdk, connect, install, streams, image, deploy, console, windows]
+          [
+            check,
+            test,
+            clients,
+            sdk,
+            connect,
+            install,
+            streams,
+            image,
+            deploy,
+            console,
+            windows,
+            site,
+          ]
     env:
       STAGE: ${{ matrix.stage }}
       TIER: ${{ contains(fromJSON('["schedule", "workflow_dispatch"]'), github.event_name) && '--all' || '' }}
