@@ -201,7 +201,7 @@ function fileOf(entry) {
 
 /** @type {(declaration: Declaration) => number} */
 function isType({ node }) {
-  return Number(node.type.startsWith('TS'));
+  return Number(node.type.startsWith('TS') && node.type !== 'TSDeclareFunction');
 }
 
 /** @type {(entries: [string, Declaration[]][]) => string} */

@@ -1,9 +1,7 @@
 /**
- * Turns `schema/configs.table` into `generated/config-rows.ts` and `docs/reference/configs.md`. Only the table's format
+ * Turns `schema/configs.table` into `generated/config-rows.ts` and the reference of configs. Only the table's format
  * is checked here; `protocol/config/config-definitions.ts` interprets the rows.
  */
-import { OWN_CONFIG_EFFECTS } from './own-configs.ts';
-
 export type ConfigTable = {
   /** One row per config: the name of its set, followed by its cells. */
   readonly rows: readonly (readonly string[])[];
@@ -70,22 +68,33 @@ export function generateConfigRows({ rows, textByReason }: ConfigTable): string 
   ].join('\n');
 }
 
-const HEADINGS: readonly (readonly [set: string, heading: string])[] = [
-  ['broker', 'Brokers and controllers'],
+const OTHER_SETS: readonly (readonly [set: string, heading: string])[] = [
   ['topic', 'Topics'],
   ['group', 'Groups'],
   ['client-metrics', 'Client metrics'],
 ];
 
+const GENERATED =
+  '<!-- Generated from the tables in src/protocol/schema by `npm run generate`. -->';
+
+const ABOUT_OTHER_SETS = `# Topic and group configs
+
+These are Apache Kafka 4.3.1's configs of topics, groups and client metrics. \`odradek configs alter\` changes them at run time.
+[Configs](configs.md) explains the effects, and has the configs of brokers and Odradek's own.
+
+${GENERATED}
+`;
+
 const ABOUT = `# Configs
 
-This page lists every config of Apache Kafka 4.3.1 and how Odradek handles a non-default value. Most configs are applied.
+This page lists every broker config of Apache Kafka 4.3.1 and how Odradek handles a non-default value. Most configs are applied.
+[Topics, groups and client metrics](topic-configs.md) have their own page.
 An **ignored** config causes one warning at startup, with the reason. A **refused** config fails startup, because ignoring it
 would weaken security.
 [Configuration](../operating/configuration.md) explains how to set configs, and lists the defaults that differ on a single node,
 such as that of \`listeners\`.
 
-<!-- Generated from src/protocol/schema/configs.table by \`npm run generate\`. -->
+${GENERATED}
 
 The column "Dynamic" has an entry for each broker config that Apache Kafka can change at run time. It says what a running
 Odradek broker does with a change from \`odradek configs alter\` or \`kafka-configs\`:
@@ -99,37 +108,45 @@ Odradek broker does with a change from \`odradek configs alter\` or \`kafka-conf
 For the last two, change the static config and restart the broker. A change to an **ignored** config is ignored too.
 `;
 
-export function generateConfigPage({ rows, textByReason }: ConfigTable): string {
-  const out = [ABOUT, ownSection(rows)];
-  for (const [set, heading] of HEADINGS) {
-    const isBroker = set === 'broker';
-    out.push(`## ${heading}`, '');
-    out.push(
-      isBroker ? '| Config | Default | Dynamic | Effect |' : '| Config | Default | Effect |',
-    );
-    out.push(isBroker ? '|---|---|---|---|' : '|---|---|---|');
-    for (const [rowSet, name, , defaultValue, , , flags, effect] of rows) {
-      if (rowSet !== set || isOwn(name!)) continue;
-      const cells = [`\`${name}\``, defaultCell(defaultValue!)];
-      if (isBroker) cells.push(runningCell(flags!));
-      cells.push(effectCell(effect!, textByReason));
-      out.push(`| ${cells.join(' | ')} |`);
-    }
-    out.push('');
+/** Returns the text of each page, by its path. `ownTable` is the text of `schema/own-configs.table`. */
+export function generateConfigPages(table: ConfigTable, ownTable: string): Map<string, string> {
+  const brokers = [
+    ownSection(table, ownTable),
+    section(table, 'broker', 'Brokers and controllers'),
+  ];
+  const others = OTHER_SETS.map(([set, heading]) => section(table, set, heading));
+  return new Map([
+    ['docs/reference/configs.md', [ABOUT, ...brokers].join('\n')],
+    ['docs/reference/topic-configs.md', [ABOUT_OTHER_SETS, ...others].join('\n')],
+  ]);
+}
+
+function section({ rows, textByReason }: ConfigTable, set: string, heading: string): string {
+  const isBroker = set === 'broker';
+  const out = [`## ${heading}`, ''];
+  out.push(isBroker ? '| Config | Default | Dynamic | Effect |' : '| Config | Default | Effect |');
+  out.push(isBroker ? '|---|---|---|---|' : '|---|---|---|');
+  for (const [rowSet, name, , defaultValue, , , flags, effect] of rows) {
+    if (rowSet !== set || isOwn(name!)) continue;
+    const cells = [`\`${name}\``, defaultCell(defaultValue!)];
+    if (isBroker) cells.push(runningCell(flags!));
+    cells.push(effectCell(effect!, textByReason));
+    out.push(`| ${cells.join(' | ')} |`);
   }
-  return out.join('\n');
+  return `${out.join('\n')}\n`;
 }
 
 function isOwn(name: string): boolean {
   return name.startsWith('odradek.');
 }
 
-function ownSection(rows: ConfigTable['rows']): string {
+function ownSection({ rows }: ConfigTable, ownTable: string): string {
+  const described = [...ownTable.matchAll(/^(\S+) \| (.*)$/gm)];
   const lines = rows
     .filter(([, name]) => isOwn(name!))
     .map(([, name, , defaultValue]) => {
-      const effect = OWN_CONFIG_EFFECTS[name!];
-      if (effect === undefined) throw new Error(`describe ${name} in generator/own-configs.ts`);
+      const effect = described.find((it) => it[1] === name)?.[2];
+      if (effect === undefined) throw new Error(`describe ${name} in own-configs.table`);
       return `| \`${name}\` | ${defaultCell(defaultValue!)} | ${effect} |`;
     });
   return [

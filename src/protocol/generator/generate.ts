@@ -5,7 +5,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { generateConfigPage, generateConfigRows, parseConfigTable } from './config-rows.ts';
+import { generateConfigPages, generateConfigRows, parseConfigTable } from './config-rows.ts';
 import { emitApi, variableOf } from './emit-api.ts';
 import { emitApiShapes } from './emit-api-shapes.ts';
 import { emitErrorPaths } from './emit-error-paths.ts';
@@ -168,7 +168,7 @@ export function generateAll(root: string = packageRoot): Map<string, string> {
   files.set(`${OUTPUT}/coordinator-record-keys.ts`, emitCoordinatorRecordKeys(messagesByFile));
   const configs = parseConfigTable(table('configs.table'));
   files.set(`${OUTPUT}/config-rows.ts`, generateConfigRows(configs));
-  files.set('docs/reference/configs.md', generateConfigPage(configs));
+  for (const page of generateConfigPages(configs, table('own-configs.table'))) files.set(...page);
   const messages = [...messagesByFile.values()].flat();
   files.set(`${OUTPUT}/error-paths.ts`, emitErrorPaths(messages));
   files.set(`${OUTPUT}/api-shapes.ts`, emitApiShapes(messages));
