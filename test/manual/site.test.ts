@@ -1,7 +1,12 @@
 /** Tests how the manual's pages are converted for the site. The CI stage `site` builds it. */
+import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { convertPage, sidebar } from '../../config/site/pages.js';
-import { textOf } from './pages.ts';
+import { root, textOf } from './pages.ts';
+
+const { convertPage, sidebar } = (await import(join(root, 'config/site/pages.js'))) as {
+  convertPage(page: string, text: string, sourceUrl?: string): string;
+  sidebar(): object[];
+};
 
 const PAGE = 'docs/operating/service.md';
 
