@@ -106,6 +106,11 @@ export class Connection {
     socket.on('data', (chunk: Buffer) => {
       this.silentMs = 0;
       try {
+        if (this.responseCount === 0 && chunk.toString('latin1', 0, 7) === 'HTTP/1.') {
+          throw new UnavailableError(
+            `${address} is an HTTP server, not a Kafka broker: check the port`,
+          );
+        }
         splitter.push(chunk);
       } catch (error) {
         this.onFailure(error as Error);
