@@ -115,7 +115,8 @@ export function parseServiceUrl(service: string, text: string): Address {
   throw new UserError(`invalid ${service} URL "${text}": expected http://host:port`);
 }
 
-function authorizationOf({ name, password }: Credentials): string | null {
+/** Returns the `Authorization` header for Basic authentication, or null for empty credentials. */
+export function authorizationOf({ name, password }: Credentials): string | null {
   if (name === '' && password === '') return null;
   return `Basic ${Buffer.from(`${name}:${password}`).toString('base64')}`;
 }

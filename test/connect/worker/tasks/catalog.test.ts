@@ -44,8 +44,8 @@ describe('the plug-in catalog', () => {
   });
 
   it('names the install command of a missing library', () => {
-    expect(() => loadOptionalPackage('@odradek/absent/sub', 'the test', ['pg'])).toThrow(
-      'the test needs the package @odradek/absent: run "npm install @odradek/absent pg"',
+    expect(() => loadOptionalPackage('@odradek/absent/sub', 'the test')).toThrow(
+      'the test needs the package @odradek/absent: run "npm install @odradek/absent"',
     );
   });
 });

@@ -1,0 +1,21 @@
+/** Defines `odradek install`. */
+import { Argument, type Command } from 'commander';
+import { TESTED_VERSIONS } from '../../platform/optional-package.ts';
+
+export function addInstall(program: Command): void {
+  program
+    .command('install')
+    .description('Download optional libraries, such as DuckDB or a database driver.')
+    .addArgument(
+      new Argument('<libraries...>', 'package names').choices([...TESTED_VERSIONS.keys()]),
+    )
+    .addHelpText(
+      'after',
+      "\nThe tested version goes into Odradek's cache directory, after a check of its checksum. The command needs no npm," +
+        '\nbut uses the registry and credentials of NPM_CONFIG_REGISTRY and .npmrc.',
+    )
+    .action(async (libraries: string[]) => {
+      const { installLibraries } = await import('./install-library.ts');
+      await installLibraries(libraries, process.env);
+    });
+}
