@@ -1,5 +1,6 @@
 /** Sends HTTP requests to the admin server of a broker. */
 import { UserError } from '../base/user-error.ts';
+import { httpUrl } from './option-values.ts';
 
 export type AdminResponse = { readonly status: number; readonly text: string };
 
@@ -14,7 +15,8 @@ export async function fetchFromAdmin(
   path: string,
   request: RequestInit,
 ): Promise<Response> {
-  const url = URL.canParse(admin) ? new URL(path, admin) : null;
+  const base = httpUrl(admin);
+  const url = URL.canParse(path, base) ? new URL(path, base) : null;
   if (url === null || !url.protocol.startsWith('http')) {
     throw new UserError(`invalid --admin "${admin}": expected a URL such as http://127.0.0.1:9644`);
   }

@@ -31,16 +31,16 @@ export async function withClient(
   options: ConnectionOptions,
   work: (client: Client) => Promise<void>,
 ): Promise<void> {
-  const { useClient } = await import('./use-client.ts');
-  await useClient(options, work);
+  const { useSuggestingClient } = await import('./use-client.ts');
+  await useSuggestingClient(options, work);
 }
 
 export async function withAdmin(
   options: ConnectionOptions,
   work: (admin: Admin) => Promise<void>,
 ): Promise<void> {
-  const { useAdmin } = await import('./use-admin.ts');
-  await useAdmin(options, work);
+  const { useSuggestingAdmin } = await import('./use-client.ts');
+  await useSuggestingAdmin(options, work);
 }
 
 function bootstrapServerOption(): Option {

@@ -2,9 +2,9 @@
  * Defines the commands and their options. Each command imports its code lazily, so that `start` does not load the
  * client and client commands do not load the broker.
  */
-import { Command, Option } from 'commander';
+import { type AddHelpTextContext, type Command, Option } from 'commander';
 import { VERSION } from '../base/version.ts';
-import { addAdminCommands } from './access/admin-commands.ts';
+import { addAccessCommands, addFeatures } from './access/admin-commands.ts';
 import { clientCommand, collect, collectNumber, wholeNumber, withAdmin } from './client-command.ts';
 import { addQuorum } from './cluster/quorum-commands.ts';
 import { addCompletion } from './completion/completion-command.ts';
@@ -13,6 +13,9 @@ import { addConnectors } from './connect/connectors-command.ts';
 import { addConsole } from './console/console-command.ts';
 import { addStatusAndStop } from './detached/detached-commands.ts';
 import { addGroups } from './groups/group-commands.ts';
+import { examplesOf, GuidingCommand } from './help/guiding-command.ts';
+import { addInstall } from './install/install-command.ts';
+import { duration } from './option-values.ts';
 import { addPartitions } from './partitions/partition-commands.ts';
 import { addConsume, addProduce } from './records/record-commands.ts';
 import { addReplay } from './replay/replay-command.ts';
@@ -28,9 +31,23 @@ import { addWhy } from './why/why-command.ts';
 /** The default of kafka-transactions.sh, which equals the default of `transaction.max.timeout.ms`. */
 const DEFAULT_MAX_TRANSACTION_TIMEOUT_MINUTES = 15;
 
+/** The commands by task, in the order of `--help`. */
+const COMMAND_GROUPS: readonly (readonly [string, ...((program: Command) => void)[]])[] = [
+  ['Run a broker:', addRun, addStatusAndStop],
+  ['Write and read records:', addProduce, addConsume, addSql],
+  ['Manage topics, groups and schemas:', addTopics, addGroups, addConfigs, addSchemas],
+  ['Find problems:', addWhy, addConsole, addTransactions],
+  ['Test applications:', addTesting, addReplay],
+  ['Run services for any Kafka cluster:', addSchemaRegistry, addRest, addConnect, addConnectors],
+  ['Operate a cluster:', addPartitions, addQuorum, addFeatures],
+  ['Control access:', addAccessCommands],
+  ['Work with data directories:', addFormat, addDumpLog, addVerify],
+  ['Set up this tool:', addInstall, addCompletion],
+];
+
 /** Builds the command tree. `name` is the command that is about to run: for `start`, the other commands are omitted. */
 export function newProgram(name?: string): Command {
-  const program = new Command('odradek')
+  const program = new GuidingCommand('odradek')
     .description('A Kafka-compatible broker and its command-line tools.')
     .version(VERSION)
     .showHelpAfterError('(use --help for usage)')
@@ -38,37 +55,22 @@ export function newProgram(name?: string): Command {
       'after',
       "\nApache Kafka's tools are also available, for example: odradek kafka-topics --list",
     )
+    .addHelpText('afterAll', examplesText)
     // Makes commander throw instead of exiting. Subcommands inherit this setting.
     .exitOverride();
-  addStart(program);
+  addStart(program.commandsGroup('Run a broker:'));
   // Defining the hundred other commands takes as long as opening the data directory, so `start` skips them.
   if (name === 'start') return program;
-  addRun(program);
-  addStatusAndStop(program);
-  addFormat(program);
-  addTopics(program);
-  addPartitions(program);
-  addProduce(program);
-  addConsume(program);
-  addSql(program);
-  addConfigs(program);
-  addGroups(program);
-  addQuorum(program);
-  addTransactions(program);
-  addAdminCommands(program);
-  addSchemaRegistry(program);
-  addSchemas(program);
-  addDumpLog(program);
-  addVerify(program);
-  addTesting(program);
-  addWhy(program);
-  addConsole(program);
-  addRest(program);
-  addConnect(program);
-  addConnectors(program);
-  addReplay(program);
-  addCompletion(program);
-  return program;
+  for (const [heading, ...adders] of COMMAND_GROUPS) {
+    program.commandsGroup(heading);
+    for (const add of adders) add(program);
+  }
+  return program.helpCommand(true);
+}
+
+function examplesText({ command }: AddHelpTextContext): string {
+  const lines = examplesOf(command).map((example) => `\n  ${example}`);
+  return lines.length === 0 ? '' : `\nExamples:${lines.join('')}`;
 }
 
 function addFormat(program: Command): void {
@@ -165,9 +167,9 @@ function addTransactions(program: Command): void {
     .option('--state <state>', 'filter by state; may be repeated', collect, [])
     .option('--producer-id <id>', 'filter by producer id; may be repeated', collectNumber, [])
     .option(
-      '--duration-filter <ms>',
+      '--duration-filter <duration>',
       'list only transactions that have run longer than this; -1 lists all',
-      wholeNumber(-1),
+      duration('milliseconds', -1),
     )
     .option('--transactional-id-pattern <re2>', 'filter transactional ids by a regular expression')
     .action(async (options) => {
@@ -214,9 +216,9 @@ function addTransactionRepairs(transactions: Command): void {
     .option('--partition <partition>', 'with --topic: search only this partition', wholeNumber(0))
     .option('--broker-id <id>', 'search only the replicas on this broker', wholeNumber(0))
     .option(
-      '--max-transaction-timeout <minutes>',
-      'ignore transactions that were active more recently than this',
-      wholeNumber(0),
+      '--max-transaction-timeout <duration>',
+      'ignore transactions that were active more recently than this; a number is minutes',
+      duration('minutes', 0),
       DEFAULT_MAX_TRANSACTION_TIMEOUT_MINUTES,
     )
     .action(async (options) => {

@@ -16,11 +16,11 @@ export function parseDatetime(text: string): number {
   return timeMs;
 }
 
-/** Parses an ISO 8601 duration, such as `P7D` or `PT1H30M`, into milliseconds. The largest unit is days. */
+/** Parses a duration such as `1h30m`, or ISO 8601's `PT1H30M` as in Kafka's tools, into milliseconds. */
 export function parseDuration(text: string): number {
-  const durationMs = parseDurationMs(text);
+  const durationMs = tryParseShortDuration(text) ?? parseDurationMs(text);
   if (Number.isNaN(durationMs)) {
-    throw new UserError(`invalid duration "${text}": use P7D, PT1H30M or P1DT12H`);
+    throw new UserError(`invalid duration "${text}": use 90s, 1h30m, 7d or PT1H30M`);
   }
   return durationMs;
 }

@@ -1,8 +1,10 @@
 /** Provides a client for the cluster that the options name, for the duration of a command. */
 import { UserError } from '../base/user-error.ts';
+import { Admin } from '../client/admin/admin.ts';
 import { Client, EndpointType } from '../client/client.ts';
 import { configErrorMessage } from '../platform/config/config-sources.ts';
 import { type ConnectionOptions, clientOptions } from './client-options.ts';
+import { addNameSuggestion } from './help/name-suggestions.ts';
 
 export async function useClient<Result>(
   options: ConnectionOptions,
@@ -17,6 +19,26 @@ export async function useClient<Result>(
   } finally {
     await client.close();
   }
+}
+
+/** Like `useClient`, but an error about a misspelled name suggests the right one. Kafka's tools do not do that. */
+export function useSuggestingClient(
+  options: ConnectionOptions,
+  work: (client: Client) => Promise<void>,
+): Promise<void> {
+  return useClient(options, (client) =>
+    work(client).catch(async (error: unknown) => {
+      await addNameSuggestion(client, error);
+      throw error;
+    }),
+  );
+}
+
+export function useSuggestingAdmin(
+  options: ConnectionOptions,
+  work: (admin: Admin) => Promise<void>,
+): Promise<void> {
+  return useSuggestingClient(options, (client) => work(new Admin(client)));
 }
 
 /**

@@ -12,7 +12,11 @@ const reset = async (group: string, ...more: string[]) => {
 };
 
 beforeAll(async () => {
-  kafka = await startTestBroker({ topics: { orders: {}, offers: {}, bills: {} } });
+  kafka = await startTestBroker({
+    schemaRegistry: true,
+    timeoutMs: 60_000,
+    topics: { orders: { valueSchema: { schema: '"int"' } }, offers: {}, bills: {} },
+  });
   for (const group of ['billing', 'my group', 'my\x1b[2J']) await reset(group, '--execute');
 });
 afterAll(() => kafka.stop());
@@ -37,10 +41,23 @@ it.each([
   ['odradek kafka-reassign-partitions --bootstrap-server HERE --topics-to-move-json-file o', []],
   ['odradek kafka-transactions de', ['describe', 'describe-producers']],
   ['odradek consume -b nonsense:port o', []],
+  ['odradek why -b HERE bi', ['billing', 'bills']],
+  ['odradek schemas show --registry REGISTRY or', ['orders-value']],
+  ['odradek schemas show --registry nonsense or', []],
+  ['odradek topics create a -c retention.', ['retention.bytes=', 'retention.ms=']],
+  ['odradek topics alter a --delete-config retention.m', ['retention.ms']],
+  ['odradek configs alter --topic a --set=cleanup', ['--set=cleanup.policy=']],
+  ['odradek configs alter --group a --set consumer.sess', ['consumer.session.timeout.ms=']],
+  ['odradek configs alter --broker 1 --delete num.io', ['num.io.threads']],
+  ['odradek start --override num.part', ['num.partitions=']],
+  ['odradek produce a --header num', []],
 ])('completes %j', async (line, expected) => {
-  expect(await complete(newProgram(), line.replace('HERE', kafka.bootstrapServers))).toEqual(
-    expected,
-  );
+  expect(
+    await complete(
+      newProgram(),
+      line.replace('HERE', kafka.bootstrapServers).replace('REGISTRY', kafka.schemaRegistryUrl!),
+    ),
+  ).toEqual(expected);
 });
 
 it('warns that resetting the offsets of a misspelled group creates it', async () => {

@@ -316,9 +316,10 @@ describe('the groups commands against one broker', () => {
       expect(parseDatetime('1700000000000')).toBe(1_700_000_000_000);
       expect(() => parseDatetime('yesterday')).toThrow('invalid time');
       expect(parseDuration('P7D')).toBe(7 * 24 * 3_600_000);
+      expect(parseDuration('1h30m')).toBe(5_400_000);
       expect(parseDuration('P1DT2H3M4.5S')).toBe(93_784_500);
       expect(parseDuration('PT90M')).toBe(5_400_000);
-      for (const text of ['P', 'PT', 'P1DT', '1h', 'PT1D', '']) {
+      for (const text of ['P', 'PT', 'P1DT', '1y', 'PT1D', '']) {
         expect(() => parseDuration(text)).toThrow('invalid duration');
       }
       expect(parseOffsetsFile('"t",0,5\r\n\r\nt,1,6\n', ['g'])).toEqual(

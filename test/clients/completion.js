@@ -17,6 +17,7 @@ const CASES = [
   ['consume -b BROKER ord', 'orders'],
   ['kafka-topics --bootstrap-server BROKER --topic=ord', '--topic=orders'],
   ['groups describe -b BROKER my', GROUP],
+  ['topics create a --config retention.m', 'retention.ms='],
   ['start --config serv', 'server.properties'],
 ];
 

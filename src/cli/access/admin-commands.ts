@@ -4,13 +4,13 @@
 import { type Command, Option } from 'commander';
 import { SCRAM_ITERATIONS_MAX, SCRAM_ITERATIONS_MIN } from '../../protocol/sasl/scram-mechanism.ts';
 import { clientCommand, collect, wholeNumber, withAdmin } from '../client-command.ts';
+import { duration } from '../option-values.ts';
 
-export function addAdminCommands(program: Command): void {
+export function addAccessCommands(program: Command): void {
   addAcls(program);
   addQuotas(program);
   addUsers(program);
   addTokens(program);
-  addFeatures(program);
 }
 
 function addAcls(program: Command): void {
@@ -154,9 +154,9 @@ function addTokens(program: Command): void {
     .description('Create, describe, renew and expire delegation tokens.');
   clientCommand(tokens, 'create', 'Create a token for the authenticated user or another owner.')
     .option(
-      '--max-life-time-period <ms>',
+      '--max-life-time-period <duration>',
       'maximum lifetime; -1 uses delegation.token.max.lifetime.ms',
-      wholeNumber(-1),
+      duration('milliseconds', -1),
       -1,
     )
     .option(
@@ -184,9 +184,9 @@ function addTokens(program: Command): void {
   clientCommand(tokens, 'renew', 'Extend the expiry time of a token.')
     .requiredOption('--hmac <hmac>', 'HMAC of the token, as printed by tokens create')
     .option(
-      '--renew-time-period <ms>',
+      '--renew-time-period <duration>',
       'time from now until the token expires; -1 uses delegation.token.expiry.time.ms',
-      wholeNumber(-1),
+      duration('milliseconds', -1),
       -1,
     )
     .action(async (options) => {
@@ -196,9 +196,9 @@ function addTokens(program: Command): void {
   clientCommand(tokens, 'expire', 'Expire a token.')
     .requiredOption('--hmac <hmac>', 'HMAC of the token, as printed by tokens create')
     .option(
-      '--expiry-time-period <ms>',
+      '--expiry-time-period <duration>',
       'time from now until the token expires; -1 expires it immediately',
-      wholeNumber(-1),
+      duration('milliseconds', -1),
       -1,
     )
     .action(async (options) => {
@@ -207,7 +207,7 @@ function addTokens(program: Command): void {
     });
 }
 
-function addFeatures(program: Command): void {
+export function addFeatures(program: Command): void {
   const features = program
     .command('features')
     .description('Describe, upgrade, downgrade and disable cluster features.');

@@ -11,6 +11,7 @@ import { ConfigSource } from '../../protocol/config/config-source.ts';
 import { ConfigResourceType } from '../../protocol/config/resource-type.ts';
 import { splitKeyValue } from '../key-values.ts';
 import { type OutputOptions, printJson, printLine, printNote, printTable } from '../output.ts';
+import { checkTopicExists } from '../topics/topic-selection.ts';
 
 export type ResourceOptions = {
   readonly topic?: string | undefined;
@@ -45,7 +46,9 @@ export async function describeResource(
   admin: Admin,
   options: ResourceOptions & OutputOptions & { readonly all?: boolean | undefined },
 ): Promise<void> {
-  const result = await admin.configs.describeOne(resourceOf(options), { includeSynonyms: true });
+  const resource = resourceOf(options);
+  const result = await admin.configs.describeOne(resource, { includeSynonyms: true });
+  checkTopicExists(resource.name, result.errorCode);
   checkResponse('describing configs', result.errorCode, result.errorMessage);
   const configs = result.configs
     .filter((config) => options.all === true || config.configSource !== ConfigSource.DEFAULT_CONFIG)
@@ -99,6 +102,7 @@ export async function alterConfigs(
   changes: readonly ConfigChange[],
 ): Promise<void> {
   const { errorCode, errorMessage } = await admin.configs.alterOne(resource, changes);
+  checkTopicExists(resource.name, errorCode);
   checkResponse('altering configs', errorCode, errorMessage);
 }
 

@@ -5,7 +5,7 @@ import { isUuid, ZERO_UUID } from '../../base/uuid.ts';
 import { ReadOnlyDisk } from '../../broker/runtime/disk/read-only-disk.ts';
 import type { MetaProperties } from '../../broker/storage/meta-properties.ts';
 import { readMetaProperties } from '../../broker/storage/storage-format.ts';
-import type { Admin } from '../../client/admin/admin.ts';
+import { Admin } from '../../client/admin/admin.ts';
 import type { NewVoter, QuorumState } from '../../client/admin/quorum.ts';
 import { quorumReplicas } from '../../client/admin/quorum.ts';
 import { EndpointType } from '../../client/client.ts';
@@ -17,7 +17,7 @@ import type {
 import type { ConnectionOptions } from '../client-options.ts';
 import { type OutputOptions, printJson, printLine, printTable } from '../output.ts';
 import { readNodeConfig, toUserError } from '../start/node-config.ts';
-import { useAdmin } from '../use-admin.ts';
+import { useClient } from '../use-client.ts';
 
 export type QuorumTarget = ConnectionOptions & {
   readonly bootstrapController?: string | undefined;
@@ -93,7 +93,11 @@ function withQuorum<Result>(
   const bootstrapServer = bootstrapController ?? target.bootstrapServer;
   const endpointType =
     bootstrapController === undefined ? EndpointType.BROKER : EndpointType.CONTROLLER;
-  return useAdmin({ ...target, bootstrapServer }, work, endpointType);
+  return useClient(
+    { ...target, bootstrapServer },
+    (client) => work(new Admin(client)),
+    endpointType,
+  );
 }
 
 export function printStatus(quorum: Quorum): void {

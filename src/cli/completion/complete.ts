@@ -1,15 +1,20 @@
 /** Finds the completions of a command line from the definitions of the commands, and from the cluster that it names. */
 import type { Command } from 'commander';
-import { Admin } from '../../client/admin/admin.ts';
-import { waitAtMost } from '../../platform/timers.ts';
+import { type ConfigSet, configDefinitions } from '../../protocol/config/config-definitions.ts';
+import { listNames, type NameKind } from '../help/name-suggestions.ts';
 import type { KafkaTool } from '../kafka-tools/kafka-tool.ts';
 import { useClient } from '../use-client.ts';
 
-/** A shell waits for its completions, so an unreachable cluster must not take longer than this. */
-const CLUSTER_TIMEOUT_MS = 2000;
+/** A shell waits for its completions, so an unreachable server must not take longer than this. */
+const LOOKUP_TIMEOUT_MS = 2000;
+/** The commands in which `<key>` and `<key=value>` are configs. */
+const CONFIG_COMMANDS = ['topics', 'configs', 'start', 'run'];
 
-/** The values that an argument or option takes: the listed ones, or the names of the cluster's topics or groups. */
-type Values = readonly string[] | 'topics' | 'groups';
+/** The options before the cursor, by flag. */
+type Given = ReadonlyMap<string, string>;
+
+/** The values that an argument or option takes. A lookup that fails returns none, because a completion cannot show an error. */
+type Values = readonly string[] | ((given: Given) => Promise<string[]> | string[]);
 
 /** What completion needs to know about a command. */
 type Syntax = {
@@ -45,7 +50,7 @@ export async function complete(program: Command, line: string): Promise<string[]
   if (flag === null) values = syntax.positional(positionals);
   else if (openFlag !== null || attached !== null) values = syntax.options.get(flag) ?? [];
   else values = [...syntax.options.keys(), '--help'].filter((it) => it.startsWith('--'));
-  const names = typeof values === 'string' ? await queryCluster(values, given) : values;
+  const names = typeof values === 'function' ? await values(given) : values;
   // A control character would break the list into lines, or be executed by the terminal.
   return names
     .map((name) => prefix + name)
@@ -75,7 +80,8 @@ async function programSyntax(program: Command): Promise<Syntax> {
   const own = commandSyntax(program);
   return {
     options: own.options,
-    positional: (index) => (index === 0 ? [...own.positional(0), ...KAFKA_TOOL_NAMES] : []),
+    positional: (index) =>
+      index === 0 ? [...(own.positional(0) as string[]), ...KAFKA_TOOL_NAMES] : [],
     subcommand: (name) =>
       KAFKA_TOOL_NAMES.includes(name) ? loadKafkaTool(name).then(toolSyntax) : own.subcommand(name),
   };
@@ -85,7 +91,7 @@ function commandSyntax(command: Command): Syntax {
   const help = command.createHelp();
   const options = new Map<string, Values | null>();
   for (const { long, short, required, argChoices, flags } of help.visibleOptions(command)) {
-    const values = required ? (argChoices ?? valuesOf(flags)) : null;
+    const values = required ? (argChoices ?? optionValues(command, flags)) : null;
     for (const flag of [long, short])
       if (flag !== undefined && flag !== '--help') options.set(flag, values);
   }
@@ -97,8 +103,9 @@ function commandSyntax(command: Command): Syntax {
       const last = command.registeredArguments.at(-1);
       const argument = command.registeredArguments[index] ?? (last?.variadic ? last : undefined);
       if (argument === undefined) return [];
+      if (command.name() === 'why') return ofCluster('group', 'topic');
       const namesTopics = command.parent?.name() === 'topics' && command.name() !== 'create';
-      return argument.argChoices ?? (namesTopics ? 'topics' : valuesOf(argument.name()));
+      return argument.argChoices ?? valuesOf(namesTopics ? 'topic' : argument.name());
     },
     subcommand(name) {
       const found = command.commands.find(
@@ -120,33 +127,60 @@ function toolSyntax(tool: KafkaTool): Syntax {
   };
 }
 
-/** Recognizes arguments and options that take topics or groups by their name, such as `--input-topic <topic>`. */
+/** Recognizes arguments and options that take topics, groups or subjects by their name, such as `--input-topic <topic>`. */
 function valuesOf(name: string): Values {
-  if (/\btopics?(?![\w-])/.test(name)) return 'topics';
-  return /\bgroups?(?![\w-])/.test(name) ? 'groups' : [];
+  if (/\btopics?(?![\w-])/.test(name)) return ofCluster('topic');
+  if (/\bgroups?(?![\w-])/.test(name)) return ofCluster('group');
+  return name === 'subject' ? subjects : [];
 }
 
-/** Returns no names if the cluster cannot be asked, because a completion has no way to show an error. */
-async function queryCluster(
-  what: 'topics' | 'groups',
-  given: ReadonlyMap<string, string>,
-): Promise<string[]> {
+function optionValues(command: Command, flags: string): Values {
+  const owner = command.parent?.parent ? command.parent.name() : command.name();
+  const [, equals] = /<key(=?)(?:value)?>/.exec(flags) ?? [];
+  if (equals === undefined || !CONFIG_COMMANDS.includes(owner)) return valuesOf(flags);
+  return (given) =>
+    configSetsOf(owner, given).flatMap((set) =>
+      [...configDefinitions(set).keys()].map((name) => name + equals),
+    );
+}
+
+function configSetsOf(command: string, given: Given): ConfigSet[] {
+  if (command === 'topics') return ['topic'];
+  const isBroker = command !== 'configs' || given.has('--broker') || given.has('--broker-defaults');
+  if (isBroker) return ['broker', 'odradek'];
+  return [(['group', 'client-metrics'] as const).find((it) => given.has(`--${it}`)) ?? 'topic'];
+}
+
+function ofCluster(...kinds: readonly NameKind[]): Values {
+  return (given) => {
+    const options = {
+      bootstrapServer: given.get('--bootstrap-server') ?? given.get('-b'),
+      commandConfig: given.get('--command-config'),
+      user: given.get('--user'),
+      tls: given.has('--tls'),
+      tlsCa: given.get('--tls-ca'),
+    };
+    return useClient(options, async (client) => {
+      const lists = kinds.map((kind) => listNames(client, kind, LOOKUP_TIMEOUT_MS));
+      return [...new Set((await Promise.all(lists)).flat())];
+    }).catch(() => []);
+  };
+}
+
+async function subjects(given: Given): Promise<string[]> {
+  const { registryOf } = await import('../schemas/registry-client.ts');
   const options = {
-    bootstrapServer: given.get('--bootstrap-server') ?? given.get('-b'),
-    commandConfig: given.get('--command-config'),
+    registry: given.get('--registry'),
     user: given.get('--user'),
-    tls: given.has('--tls'),
     tlsCa: given.get('--tls-ca'),
   };
-  let names: string[] = [];
-  const list = async ({ topics, groups }: Admin): Promise<void> => {
-    names =
-      what === 'topics'
-        ? await topics.names()
-        : (await groups.list()).map(({ groupId }) => groupId);
-  };
-  await useClient(options, (client) =>
-    waitAtMost(list(new Admin(client)), CLUSTER_TIMEOUT_MS),
-  ).catch(() => {});
-  return names;
+  try {
+    const names = await registryOf(options, LOOKUP_TIMEOUT_MS).request<unknown[]>(
+      'GET',
+      '/subjects',
+    );
+    return names.filter((it) => typeof it === 'string');
+  } catch {
+    return [];
+  }
 }

@@ -4,7 +4,7 @@ import { Argument, type Command } from 'commander';
 export function addCompletion(program: Command): void {
   program
     .command('completion')
-    .description('Print a script that completes commands, options, topics and groups in a shell.')
+    .description('Print a script that completes commands, options and names in a shell.')
     .addArgument(new Argument('<shell>').choices(['bash', 'zsh', 'fish', 'powershell']))
     .addHelpText(
       'after',

@@ -17,6 +17,8 @@ const BASH = `_odradek() {
     [[ $word == [\\'\\"]* && $candidate != *[\\'\\"\\$\\\`\\\\\\!]* ]] || printf -v candidate %q "$candidate"
     COMPREPLY+=("$candidate")
   done < <(ODRADEK_COMPLETION_LINE=$line "$1" __complete 2>/dev/null)
+  # The value of a config follows its name without a space.
+  [[ \${COMPREPLY[0]-} != *= ]] || compopt -o nospace 2>/dev/null
 }
 complete -o default -F _odradek odradek
 `;
@@ -26,7 +28,9 @@ _odradek() {
   local -a candidates
   local typed="\${words[1,CURRENT-1]} $QIPREFIX$PREFIX"
   candidates=(\${(f)"$(ODRADEK_COMPLETION_LINE=$typed \${(Q)words[1]} __complete 2>/dev/null)"})
-  if (( $#candidates )); then compadd -a candidates; else _files; fi
+  if [[ $candidates[1] == *= ]]; then compadd -S '' -a candidates
+  elif (( $#candidates )); then compadd -a candidates
+  else _files; fi
 }
 if [[ $funcstack[1] == _odradek ]]; then
   _odradek "$@"

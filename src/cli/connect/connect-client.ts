@@ -4,6 +4,7 @@ import { ServiceClient, type ServiceResponse } from '../../http/service-client.t
 import { readUserText } from '../../platform/files/user-file.ts';
 import { sleep } from '../../platform/timers.ts';
 import { parseUser } from '../access/user-argument.ts';
+import { httpUrl } from '../option-values.ts';
 import { DEFAULT_CONNECT_PORT } from '../service-ports.ts';
 
 export type WorkerOptions = {
@@ -33,9 +34,9 @@ export class ConnectClient {
     this.service = new ServiceClient(
       { name: 'Connect worker', mediaType: 'application/json' },
       {
-        url:
-          url ??
-          (process.env['KAFKA_CONNECT_URL']?.trim() || `http://127.0.0.1:${DEFAULT_CONNECT_PORT}`),
+        url: httpUrl(
+          url ?? (process.env['KAFKA_CONNECT_URL']?.trim() || `${DEFAULT_CONNECT_PORT}`),
+        ),
         login: user === undefined ? undefined : parseUser(user, process.env),
         loginHint: 'specify --user',
         ca: tlsCa === undefined ? undefined : readUserText(tlsCa),

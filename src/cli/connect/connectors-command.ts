@@ -1,6 +1,7 @@
 /** Defines `odradek connectors` and its options. */
 import { type Command, Option } from 'commander';
 import { wholeNumber } from '../client-command.ts';
+import { duration } from '../option-values.ts';
 import { DEFAULT_CONNECT_PORT } from '../service-ports.ts';
 
 const load = (): Promise<typeof import('./connectors.ts')> => import('./connectors.ts');
@@ -81,8 +82,8 @@ function withWait(command: Command): Command {
   return command
     .option('--wait', 'wait until the change has taken effect; exit with code 1 if a task fails')
     .addOption(
-      new Option('--timeout-ms <ms>', 'how long --wait waits')
-        .argParser(wholeNumber(1))
+      new Option('--timeout-ms <duration>', 'how long --wait waits, in ms or as 90s')
+        .argParser(duration('milliseconds', 1))
         .default(60_000),
     );
 }

@@ -6,6 +6,7 @@ import {
   logLevelOption,
   wholeNumber,
 } from '../client-command.ts';
+import { httpUrl } from '../option-values.ts';
 import { DEFAULT_CONSOLE_PORT } from '../service-ports.ts';
 
 export function addConsole(program: Command): void {
@@ -18,8 +19,12 @@ export function addConsole(program: Command): void {
       '--login',
       "show a login form, and connect to the brokers with each user's SASL credentials",
     )
-    .option('--schema-registry-url <url>', 'schema registry, as http://[user:password@]host:port')
-    .option('--connect-url <url>', 'Kafka Connect, as http://[user:password@]host:port')
+    .option(
+      '--schema-registry-url <url>',
+      'schema registry, as http://[user:password@]host:port',
+      httpUrl,
+    )
+    .option('--connect-url <url>', 'Kafka Connect, as http://[user:password@]host:port', httpUrl)
     .option(
       '-p, --port <port>',
       'port to listen on; 0 picks a free port',

@@ -87,7 +87,7 @@ function addResetOffsets(groups: Command): void {
     .option('--to-current', 'reset to the committed offset, or to the latest if there is none')
     .option('--to-offset <offset>', 'reset to this offset', wholeNumber(0))
     .option('--to-datetime <time>', 'reset to a time, such as 2026-11-20T12:00:00.000')
-    .option('--by-duration <duration>', 'reset to this long ago, such as P1DT2H30M')
+    .option('--by-duration <duration>', 'reset to this long ago, such as 1h30m')
     .option(
       '--shift-by <count>',
       'move offsets by <count>; a negative count moves them back',

@@ -1,6 +1,7 @@
 /** Defines the commands of `odradek partitions`. */
 import { type Command, InvalidArgumentError } from 'commander';
 import { clientCommand, wholeNumber, withAdmin } from '../client-command.ts';
+import { size } from '../option-values.ts';
 
 /** A lower throttle would not let a single fetch of 1 KiB through. It is also the minimum that Kafka's tool documents. */
 const THROTTLE_MIN = 1024;
@@ -76,9 +77,9 @@ function moveOptions(command: Command): Command {
   return command
     .option('--execute', 'move the replicas and wait for them (default: only show the moves)')
     .option(
-      '--throttle <bytes>',
-      'limit the copying to this many bytes per second and broker',
-      wholeNumber(THROTTLE_MIN),
+      '--throttle <size>',
+      'limit the copying to this size per second and broker, such as 10MB',
+      size('bytes', THROTTLE_MIN),
     )
     .option('--no-wait', 'with --execute: exit as soon as the reassignments have started');
 }

@@ -13,6 +13,7 @@ import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { MetadataResponseTopic } from '../../protocol/generated/metadata.ts';
 import type { RecordHeader } from '../../protocol/records/record-cursor.ts';
 import { topicSubject } from '../../schema/core/subject-strategy.ts';
+import { suggestName } from '../help/name-suggestions.ts';
 import { splitKeyValue } from '../key-values.ts';
 import { type OutputOptions, printJson, printNote } from '../output.ts';
 import type { CsvOptions } from './csv/csv-table.ts';
@@ -60,12 +61,29 @@ export async function produceRecords(
     compressionType: parseCompression(options.compression),
     timeoutMs: TIMEOUT_MS,
   };
-  const open = (): Promise<Producer> => openProducer(client, topicName, producerOptions);
+  const open = (): Promise<Producer> =>
+    options.quiet === true
+      ? openProducer(client, topicName, producerOptions)
+      : notingCreation(client, topicName, () => openProducer(client, topicName, producerOptions));
   const producer = await (options.csv === true
     ? appendRows(client, topicName, values, options, open)
     : appendValues(topicName, values, options, open));
   await producer.flush();
   report(producer, topicName, options);
+}
+
+/** Says so if `open` creates the topic, because its name may be misspelled. */
+async function notingCreation(
+  client: Client,
+  topic: string,
+  open: () => Promise<Producer>,
+): Promise<Producer> {
+  const { topics } = await client.fetchMetadata([topic]);
+  if (topics[0]?.errorCode !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return open();
+  const suggestion = await suggestName(client, 'topic', topic);
+  const producer = await open();
+  printNote(`created topic ${topic}${suggestion}`);
+  return producer;
 }
 
 /** With `--csv`, the values are the names of files. */

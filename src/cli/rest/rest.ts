@@ -11,6 +11,7 @@ import {
   restProperties,
 } from '../../rest/start/rest-properties.ts';
 import type { ServiceProperties } from '../../services/settings/service-properties.ts';
+import { httpUrl } from '../option-values.ts';
 import { printLine, printNote } from '../output.ts';
 import { DEFAULT_REST_PORT } from '../service-ports.ts';
 import {
@@ -54,7 +55,7 @@ function schemasOf(
   properties: ServiceProperties,
 ): (() => Promise<SchemaPort>) | null {
   const { url: configured, login } = readRegistryAccess(properties);
-  const url = schemaRegistryUrl ?? configured;
+  const url = schemaRegistryUrl === undefined ? configured : httpUrl(schemaRegistryUrl);
   if (url === undefined) return null;
   if (!/^https?:/i.test(url) || !URL.canParse(url)) {
     const origin =

@@ -5,12 +5,7 @@ import type { Variable } from './run-environment.ts';
 
 const HELP = `
 The command gets the address in KAFKA_BOOTSTRAP_SERVERS, KAFKA_BROKERS, BOOTSTRAP_SERVERS,
-SPRING_KAFKA_BOOTSTRAP_SERVERS and others. KAFKA_* variables do not configure this broker.
-
-Examples:
-  odradek run -- npm test
-  odradek run --port 9092 --topic orders:3 -- go test ./...
-  odradek run --env APP_BROKERS --env 'KAFKA_URL=kafka://{host}:{port}' -- pytest`;
+SPRING_KAFKA_BOOTSTRAP_SERVERS and others. KAFKA_* variables do not configure this broker.`;
 
 export function addRun(program: Command): void {
   const run = program

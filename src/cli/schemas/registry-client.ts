@@ -3,6 +3,7 @@
 import { readUserText } from '../../platform/files/user-file.ts';
 import { RegistryClient } from '../../schema/registry-client.ts';
 import { parseUser } from '../access/user-argument.ts';
+import { httpUrl } from '../option-values.ts';
 
 export type RegistryOptions = {
   readonly registry?: string | undefined;
@@ -16,11 +17,15 @@ const DEFAULT_URL = 'http://127.0.0.1:8081';
  * Returns a client for `--registry`, `$SCHEMA_REGISTRY_URL` or the default URL. Throws a `UserError` for invalid
  * options.
  */
-export function registryOf({ registry, user, tlsCa }: RegistryOptions): RegistryClient {
+export function registryOf(
+  { registry, user, tlsCa }: RegistryOptions,
+  timeoutMs?: number,
+): RegistryClient {
   const address = registry ?? process.env['SCHEMA_REGISTRY_URL']?.trim() ?? '';
   return new RegistryClient({
-    url: address === '' ? DEFAULT_URL : address,
+    url: address === '' ? DEFAULT_URL : httpUrl(address),
     login: user === undefined ? undefined : parseUser(user, process.env),
+    timeoutMs,
     loginHint: 'specify --user',
     ca: tlsCa === undefined ? undefined : readUserText(tlsCa),
   });

@@ -1,6 +1,7 @@
 /** Defines `odradek sql` and its options. */
 import { type Command, Option } from 'commander';
-import { clientCommand, wholeNumber, withClient } from '../client-command.ts';
+import { clientCommand, withClient } from '../client-command.ts';
+import { size } from '../option-values.ts';
 import { encodingOption, registryOption } from '../records/record-commands.ts';
 
 /** DuckDB needs about this much to load a topic. */
@@ -18,16 +19,15 @@ export function addSql(program: Command): void {
     .addOption(registryOption())
     .addOption(encodingOption())
     .option(
-      '--memory-mb <count>',
-      'memory for the query; the rest goes to a temporary directory',
-      wholeNumber(MEMORY_MB_MIN),
+      '--memory-mb <size>',
+      'memory for the query, in MB or as 2GB; the rest goes to a temporary directory',
+      size('megabytes', MEMORY_MB_MIN),
       512,
     )
     .addHelpText(
       'after',
       '\nA topic has the columns key, value, headers, partition, "offset" and timestamp, and one for each field of its' +
-        '\nJSON values. Examples:\n\n  odradek sql "describe orders"' +
-        '\n  odradek sql "select city, sum(total) from orders group by 1"',
+        '\nJSON values.',
     )
     .action(async (query, options) => {
       const { runSql } = await import('./sql.ts');

@@ -2,6 +2,7 @@
 import { type Command, InvalidArgumentError, Option, type OptionValues } from 'commander';
 import { BROKERS_MAX } from '../../start/cluster-size.ts';
 import { collect, embeddedOption, logLevelOption, wholeNumber } from '../client-command.ts';
+import { httpUrl, size } from '../option-values.ts';
 import {
   DEFAULT_CONNECT_PORT,
   DEFAULT_REGISTRY_PORT,
@@ -30,7 +31,7 @@ export function addBrokerOptions(command: Command, isTemporary: boolean): Comman
     .option('--host <host>', 'address to listen on (default: 127.0.0.1 and ::1)')
     .option('--admin-port <port>', 'serve the HTTP admin API (health, metrics) on 127.0.0.1', PORT)
     .option('--console', `serve the web console on the admin port (default: ${portOr(9644)})`)
-    .option('--registry <url>', 'with --console: URL of an external schema registry')
+    .option('--registry <url>', 'with --console: URL of an external schema registry', httpUrl)
     .addOption(
       embeddedOption('--schema-registry', 'schema registry', portOr(DEFAULT_REGISTRY_PORT)),
     )
@@ -75,9 +76,9 @@ export function addBrokerOptions(command: Command, isTemporary: boolean): Comman
     .option('--testing', 'enable the HTTP API for fault injection and request inspection')
     .option('--record <file>', 'record all input of the broker, for odradek replay')
     .option(
-      '--record-megabytes <count>',
-      'with --record: keep only the last <count> MB, in <file> and <file>.before',
-      wholeNumber(1, 1e9),
+      '--record-megabytes <size>',
+      'with --record: keep only the last <size>, in MB or as 2GB, in <file> and <file>.before',
+      size('megabytes', 1),
     );
 }
 

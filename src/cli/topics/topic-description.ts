@@ -1,15 +1,15 @@
 /** `odradek topics describe`: the partitions of topics with their offsets, and config overrides. */
 
-import { UserError } from '../../base/user-error.ts';
 import type { Admin } from '../../client/admin/admin.ts';
 import { topicResource } from '../../client/admin/configs.ts';
 import type { OffsetRange } from '../../client/admin/offsets.ts';
 import { checkResponse } from '../../client/kafka-error.ts';
 import { topicPartitionKey } from '../../client/partition-offsets.ts';
 import { ConfigSource } from '../../protocol/config/config-source.ts';
-import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
+import { errorName } from '../../protocol/error-codes.ts';
 import type { MetadataResponseTopic } from '../../protocol/generated/metadata.ts';
 import { type OutputOptions, printJson, printLine, printTable } from '../output.ts';
+import { checkTopicExists } from './topic-selection.ts';
 
 export async function describeTopics(
   admin: Admin,
@@ -18,8 +18,7 @@ export async function describeTopics(
 ): Promise<void> {
   const topics = await (names.length === 0 ? admin.topics.list() : admin.topics.describe(names));
   for (const { name, errorCode } of topics) {
-    const isMissing = errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
-    if (isMissing) throw new UserError(`topic ${name} does not exist`);
+    checkTopicExists(name!, errorCode);
     checkResponse(`topic ${name}`, errorCode, null);
   }
   const configsByTopic = await fetchOverrides(admin, topics);

@@ -2,6 +2,7 @@
 import { JavaRegex } from '../../base/text/java-regex/java-regex.ts';
 import { UserError } from '../../base/user-error.ts';
 import type { Client } from '../../client/client.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
 
 /** Matches a valid topic name. An argument with any other character is treated as a regular expression. */
 const NAME = /^[a-zA-Z0-9._-]+$/;
@@ -40,4 +41,10 @@ export async function selectTopics(client: Client, selection: TopicSelection): P
     .filter(({ name, isInternal }) => !isInternal && patterns.some((one) => one.test(name!)))
     .map(({ name }) => name!);
   return [...new Set([...names, ...matching])].sort();
+}
+
+/** Throws if a response says that the topic is unknown, in the words for which `withClient` suggests a similar name. */
+export function checkTopicExists(name: string, errorCode: number): void {
+  if (errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
+    throw new UserError(`topic ${name} does not exist`);
 }

@@ -8,6 +8,7 @@ import { ErrorCode } from '../../protocol/error-codes.ts';
 import { alterConfigs, deletions, parseChanges, unknownConfigNotes } from '../cluster/configs.ts';
 import { splitKeyValue } from '../key-values.ts';
 import { type OutputOptions, printJson, printLine, printNote, printTable } from '../output.ts';
+import { checkTopicExists } from './topic-selection.ts';
 
 export type CreateOptions = OutputOptions & {
   readonly partitions: number;
@@ -90,7 +91,7 @@ export async function deleteTopic(
   for (const { name, errorCode, errorMessage } of results) {
     const isMissing = errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
     if (isMissing && options.ifExists === true) continue;
-    if (isMissing) throw new UserError(`topic ${name} does not exist`);
+    checkTopicExists(name, errorCode);
     checkResponse(`deleting topic ${name}`, errorCode, errorMessage);
   }
   const deleted = results.map(({ name, errorCode }) => ({
@@ -120,6 +121,7 @@ export async function alterTopic(admin: Admin, name: string, options: AlterOptio
   const unknown = await unknownConfigNotes(admin, resource, options.deleteConfig);
   if (options.partitions !== undefined) {
     const result = (await admin.topics.addPartitions([{ name, count: options.partitions }]))[0]!;
+    checkTopicExists(name, result.errorCode);
     checkResponse(`partitions of ${name}`, result.errorCode, result.errorMessage);
   }
   if (changes.length > 0) await alterConfigs(admin, resource, changes);
