@@ -23,6 +23,7 @@ const BROKER_CORES: Record<string, readonly string[]> = {
   authentication: ['config', 'metadata'],
   telemetry: ['config', 'metadata'],
   quota: ['config', 'metadata'],
+  tiering: ['config'],
   controller: ['config', 'metadata', 'quota'],
 };
 
@@ -43,7 +44,7 @@ export const LAYERS: Record<string, readonly string[]> = {
   'broker/log': PURE,
   // Broker-side schema validation replays `_schemas` with the registry's core.
   broker: [...PURE, 'broker/core', 'broker/log', 'schema/core', 'schema-registry/core'],
-  'broker/runtime': [...PURE, 'platform', 'broker/core', 'broker/log', 'broker'],
+  'broker/runtime': [...PURE, 'platform', 's3', 'broker/core', 'broker/log', 'broker'],
   'broker/admin': [...PURE, 'http', 'broker'],
   services: [...SHARED, 'broker/core', 'broker'],
 
@@ -103,6 +104,7 @@ const BROKER_MODULES: readonly string[] = [
   'broker/replication',
   'broker/coordinators/shards',
   'broker/schemas',
+  'broker/tiering',
   'broker/coordinators/groups',
   'broker/coordinators/transactions',
   'broker/coordinators/share-state',

@@ -89,6 +89,7 @@ export function intervene(broker: Parts, intervention: Intervention): void {
       return;
     case 'followClock':
       logs.onClockSet(nowMs);
+      broker.tier?.onClockSet();
       groups.onClockSet(nowMs, intervention.wallMs);
       transactions.onClockSet(nowMs, intervention.wallMs);
       return;

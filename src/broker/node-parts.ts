@@ -51,6 +51,7 @@ import type { FaultPort } from './server/fault-port.ts';
 import { RecentClientErrors } from './server/recent-client-errors.ts';
 import type { FollowUp } from './server/request-ports.ts';
 import { readBootstrapRecords, type Storage } from './storage/storage-format.ts';
+import type { NewRemoteTier, TierTag } from './tiering/remote-tier.ts';
 
 export type BrokerOptions = {
   readonly config: KafkaConfig;
@@ -73,6 +74,8 @@ export type BrokerOptions = {
   readonly controllerEndPoints: readonly EndPoint[];
   /** The absolute path of each entry of `log.dirs`, by which clients know the directory. Default: the entry itself. */
   readonly absoluteLogDirs?: ReadonlyMap<string, string> | undefined;
+  /** Creates the part for tiered storage. It is required if the config enables that. */
+  readonly newTier?: NewRemoteTier | null;
   /** The fault injection hook of a test. Null or absent means no fault injection. */
   readonly faultPort?: FaultPort | null;
 };
@@ -89,6 +92,7 @@ export type PeerTag =
   | RaftTag
   | SchemasTag
   | ShareStateTag
+  | TierTag
   | TransactionTag;
 
 export class NodeParts implements NodeView {

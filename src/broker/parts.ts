@@ -5,6 +5,7 @@
  * To add a part, add a field and a constructor line. A new kind of coordinator must also be listed in `coordinators`.
  */
 
+import { assert } from '../base/assert.ts';
 import { GroupHost } from './coordinators/groups/group-host.ts';
 import { StreamsTopics } from './coordinators/groups/streams-topics.ts';
 import type { Coordinator } from './coordinators/shards/coordinator.ts';
@@ -12,6 +13,7 @@ import { SharePartitions } from './coordinators/share-partitions/share-partition
 import { ShareStateClient } from './coordinators/share-state/share-state-client.ts';
 import { ShareStateHost } from './coordinators/share-state/share-state-host.ts';
 import { TransactionHost } from './coordinators/transactions/transaction-host.ts';
+import { usesTieredStorage } from './core/config/tiered-storage-config.ts';
 import type { FindKeyStoreProblem } from './core/config/tls-change.ts';
 import { ClientInstances } from './core/telemetry/client-instances.ts';
 import { ClientMetrics } from './core/telemetry/client-metrics.ts';
@@ -33,6 +35,7 @@ import { RegisteredSchemas } from './schemas/registered-schemas.ts';
 import type { ApiTable } from './server/api-table.ts';
 import { servedApis } from './server/apis.ts';
 import type { RequestPorts } from './server/request-ports.ts';
+import type { RemoteTier } from './tiering/remote-tier.ts';
 
 /** `MIN_INCREMENTAL_FETCH_SESSION_EVICTION_MS` in KafkaBroker, where it is not configurable either. */
 const FETCH_SESSION_EVICTION_MS = 120_000;
@@ -53,6 +56,8 @@ export class Parts extends NodeParts implements RequestPorts {
   readonly lastFetches: LastFetches;
   readonly redeliveries: Redeliveries;
   readonly produceWatch: ProduceCounters;
+  /** Null unless the broker has tiered storage. */
+  readonly tier: RemoteTier | null;
   readonly groups: GroupHost;
   readonly streamsTopics: StreamsTopics;
   readonly transactions: TransactionHost;
@@ -96,6 +101,7 @@ export class Parts extends NodeParts implements RequestPorts {
     this.lastFetches = new LastFetches();
     this.redeliveries = new Redeliveries();
     this.produceWatch = new ProduceCounters();
+    this.tier = newTier(this, options);
 
     this.groups = new GroupHost(this, access, partitions, channel, answers, prng.split());
     this.streamsTopics = new StreamsTopics(this);
@@ -112,10 +118,11 @@ export class Parts extends NodeParts implements RequestPorts {
     this.shareState = new ShareStateHost(this, partitions, channel, answers);
     this.shareStateClient = new ShareStateClient(this, this.shareState, peers, tickets, answers);
     const { shareState, shareStateClient } = this;
-    this.sharePartitions = new SharePartitions(this, shareStateClient, tickets, answers);
+    this.sharePartitions = new SharePartitions(this, shareStateClient, this.tier, tickets, answers);
     this.schemas = new RegisteredSchemas(this, partitions, peers, answers);
-    const { transactions, sharePartitions, schemas } = this;
-    this.coordinators = [groups, transactions, shareState, sharePartitions, schemas];
+    const { transactions, sharePartitions, schemas, tier } = this;
+    const all = [groups, transactions, shareState, tier, sharePartitions, schemas];
+    this.coordinators = all.filter((it) => it !== null);
     this.clientInstances = new ClientInstances(prng.split());
     this.clientMetrics = new ClientMetrics();
   }
@@ -123,4 +130,20 @@ export class Parts extends NodeParts implements RequestPorts {
   reply(ticket: number, response: object): void {
     this.answers.put(ticket, response);
   }
+}
+
+function newTier(node: Parts, options: BrokerOptions): RemoteTier | null {
+  if (!usesTieredStorage(options.config)) return null;
+  assert(options.newTier != null, 'a broker with tiered storage needs an object store');
+  const { partitions, waiting, follower, peers, channel, answers } = node;
+  return options.newTier({
+    node,
+    partitions,
+    waiting,
+    follower,
+    peers,
+    channel,
+    answers,
+    prng: options.prng.split(),
+  });
 }

@@ -82,7 +82,7 @@ function forgetClosed(broker: Parts): void {
   }
 }
 
-/** Handles completed disk operations and peer responses. Returns whether there were any. */
+/** Handles completed disk operations, object store requests and peer responses. Returns whether there were any. */
 function takeCompletions(broker: Parts): boolean {
   const { logs, waiting } = broker;
   forgetClosed(broker);
@@ -93,8 +93,12 @@ function takeCompletions(broker: Parts): boolean {
   const completedReads = logs.takeCompletedReads();
   for (const { readId } of completedReads) waiting.onReadCompleted(readId);
   broker.quorum.onCompletions(completedReads);
+  const hasRemoteCompletions = broker.tier?.takeCompletions() === true;
   const hasCompletions =
-    completions.length > 0 || completedReads.length > 0 || broker.peers.hasOutcomes;
+    hasRemoteCompletions ||
+    completions.length > 0 ||
+    completedReads.length > 0 ||
+    broker.peers.hasOutcomes;
   takeOutcomes(broker);
   broker.authenticator.takeDoneWork();
   deliverDue(broker);
@@ -135,6 +139,9 @@ function takeOutcomes(broker: Parts): void {
         break;
       case 'schemas':
         broker.schemas.onOutcome(outcome);
+        break;
+      case 'tier':
+        broker.tier?.onOutcome(tag, outcome);
         break;
       case 'shareState':
         broker.shareStateClient.onOutcome(tag, outcome);

@@ -1,5 +1,5 @@
 /** The S3 requests of the S3 sink and of tiered storage. `aws4fetch` signs them; its own client would use `fetch` and retry. */
-import { createHash } from 'node:crypto';
+import { createHash, subtle } from 'node:crypto';
 import type * as Aws from 'aws4fetch';
 import type { BufferedResponse } from '../http/http-request.ts';
 import {
@@ -65,6 +65,21 @@ export class S3Client {
     await this.#put({ key, body, headers: this.#options.objectHeaders });
   }
 
+  /** Reads an object, or a range of it that is not empty. */
+  async getObject(
+    key: string,
+    range: { readonly position: number; readonly size: number } | null,
+  ): Promise<Buffer> {
+    const headers =
+      range === null ? {} : { range: `bytes=${range.position}-${range.position + range.size - 1}` };
+    return (await this.#expect({ method: 'GET', key, headers }, 'read')).body;
+  }
+
+  /** S3 also reports success for an object that does not exist. */
+  async deleteObject(key: string): Promise<void> {
+    await this.#expect({ method: 'DELETE', key }, 'delete');
+  }
+
   /** Starts a multipart upload and returns its id. */
   async createUpload(key: string): Promise<string> {
     const answer = await this.#expect({
@@ -128,10 +143,10 @@ export class S3Client {
     );
   }
 
-  async #expect(request: Request): Promise<BufferedResponse> {
+  async #expect(request: Request, action: string = 'write'): Promise<BufferedResponse> {
     const answer = await this.#send(request);
     if (answer.status < 300) return answer;
-    const message = `cannot write ${request.key}: ${describeResponse('S3', answer)}`;
+    const message = `cannot ${action} ${request.key}: ${describeResponse('S3', answer)}`;
     throw this.#newError(message, TEMPORARY_CODE.test(answer.body.toString()));
   }
 
@@ -157,7 +172,8 @@ export class S3Client {
         ...headers,
         ...(sendsDigest &&
           body.length > 0 && { 'content-md5': createHash('md5').update(body).digest('base64') }),
-        'x-amz-content-sha256': createHash('sha256').update(body).digest('hex'),
+        // This digest runs in the thread pool: hashing a large part would block a broker's event loop.
+        'x-amz-content-sha256': Buffer.from(await subtle.digest('SHA-256', body)).toString('hex'),
       },
       datetime: new Date(wallMs()).toISOString().replace(/[:-]|\.\d{3}/g, ''),
       cache: this.#signingKeys,

@@ -23,6 +23,7 @@ import {
   shortHeartbeatConfigs,
 } from './development-defaults.ts';
 import { jaasFileProperties } from './jaas-file.ts';
+import { applyTier } from './tier-properties.ts';
 
 export type NodeOptions = ConfigSources & {
   readonly host?: string | undefined;
@@ -33,6 +34,8 @@ export type NodeOptions = ConfigSources & {
   readonly memory?: boolean | undefined;
   /** Sets `odradek.strict`. */
   readonly strict?: boolean | undefined;
+  /** Sets `odradek.tier`. */
+  readonly tier?: string | undefined;
   /** The port of the admin server, on 127.0.0.1. */
   readonly adminPort?: number | undefined;
   /** Whether the admin server serves the web console. */
@@ -133,6 +136,7 @@ export function userProperties(options: NodeOptions): Map<string, string> {
   const said = [parseProperties(inFile), propertiesFromEnvironment(environment), overrides];
   const given = resolveProviders(new Map(said.flatMap((source) => [...source])), options);
   if (options.strict !== undefined) given.set(STRICT_CONFIG, String(options.strict));
+  applyTier(given, options.tier, environment);
   const key = 'odradek.admin.listener';
   if (options.adminPort !== undefined) given.set(key, `${DEFAULT_HOST}:${options.adminPort}`);
   if (options.console !== undefined) given.set('odradek.console', String(options.console));

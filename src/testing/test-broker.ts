@@ -215,7 +215,8 @@ function launch(
   const adminPort = options.console === true ? { adminPort: 0 } : {};
   return launchBroker({ ...adminPort, ...options, ...freePort(options) }, async (process) => {
     const newFaultPort = (): FaultPort => faults.newPort(process.config.nodeId);
-    const started = new TestProcess({ ...process, newFaultPort, diskFaults: faults.disk, from });
+    const storage = { diskFaults: faults.disk, storeFaults: faults.storeFaults(process.config) };
+    const started = new TestProcess({ ...process, ...storage, newFaultPort, from });
     await started.start();
     return started;
   });

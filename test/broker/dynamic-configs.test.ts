@@ -49,6 +49,11 @@ const ownRows = [...configDefinitions('odradek').values()]
 /** A simulated broker loads no key stores, so it cannot show what becomes of these configs. */
 const NEED_REAL_TLS = ['ssl.engine.factory.class'];
 
+/** Only a broker that is working on a remote tier reads these configs. test/broker/tiering changes the quotas. */
+const NEED_TIER = pageRows
+  .filter(({ name, isApplied }) => isApplied && /^remote\.|\.tiered\./.test(name))
+  .map(({ name }) => name);
+
 function rowsWith(...entries: string[]): Row[] {
   return [...pageRows, ...ownRows].filter(
     ({ name, dynamic }) => entries.includes(dynamic) && !NEED_REAL_TLS.includes(name),
@@ -211,7 +216,7 @@ describe('a simulated broker', () => {
     await exercise(sim, shared.peerLogins);
   });
 
-  it.each(accepted.filter((row) => row.isApplied))(
+  it.each(accepted.filter((row) => row.isApplied && !NEED_TIER.includes(row.name)))(
     'accepts a $dynamic change of $name, and reads the new value',
     async ({ name, dynamic }) => {
       const { sim, peerLogins } = shared;

@@ -5,10 +5,11 @@ import { type Address, Client, parseBootstrapServers } from '../../src/client/cl
 import { fetchCommittedOffsets } from '../../src/client/committed-offsets.ts';
 import { Connection } from '../../src/client/connection.ts';
 import { UnavailableError } from '../../src/client/kafka-error.ts';
-import { murmur2, partitionOfKey } from '../../src/client/producer/partitioner.ts';
+import { partitionOfKey } from '../../src/client/producer/partitioner.ts';
 import { startBroker } from '../../src/index.ts';
 import { createTopics } from '../../src/protocol/generated/create-topics.ts';
 import { listGroups } from '../../src/protocol/generated/list-groups.ts';
+import { murmur2 } from '../../src/protocol/murmur2.ts';
 import { startTestBroker } from '../../src/testing/index.ts';
 
 describe('bootstrap servers', () => {

@@ -11,6 +11,7 @@ import { streams, text, topic } from '../../src/streams/index.ts';
 import { startTestBroker } from '../../src/testing/index.ts';
 import { type Family, parseMetrics } from '../broker/admin/metrics-parser.ts';
 import { SimBroker } from '../simulator/sim-broker.ts';
+import { SimObjectStore, TIERED_BROKER, TIERED_TOPIC } from '../simulator/sim-object-store.ts';
 import { batchOf, produceRequest } from '../simulator/topics.ts';
 import { createSimTopic } from '../support/create-topic.ts';
 import { root, textOf } from './pages.ts';
@@ -27,9 +28,12 @@ const INTRODUCTION = `# Metrics
 
 /** Scrapes a simulated broker, because some of the quorum's metrics exist only for a while after an event. */
 async function scrapeBroker(): Promise<(...detail: string[]) => Promise<Families>> {
-  const sim = new SimBroker({ properties: { 'odradek.client.metrics': 'true' } });
+  const sim = new SimBroker({
+    properties: { ...TIERED_BROKER, 'odradek.client.metrics': 'true' },
+    objectStore: new SimObjectStore(),
+  });
   const connection = sim.connect();
-  createSimTopic(sim, connection, 't');
+  createSimTopic(sim, connection, 't', 1, TIERED_TOPIC);
   sim.request(connection, 'Produce', 12, produceRequest('t', 0, batchOf(['a'])));
   sim.request(connection, 'Produce', 12, produceRequest('missing', 0, batchOf(['a'])));
   sim.request(connection, 'FindCoordinator', 3, { key: 'g' });

@@ -1,6 +1,8 @@
 /**
  * A seeded simulation of a whole cluster under faults. All kinds of clients run while nodes crash, shut down, lose
  * their disks and are partitioned. The faults then stop, all operations must complete, and the results are checked.
+ *
+ * With tiered storage, the logs keep only their newest segment, and the object store is slow or fails as well.
  */
 import { Prng } from '../../src/base/prng.ts';
 import type { Partition } from '../../src/broker/replication/partition.ts';
@@ -8,6 +10,7 @@ import { withPendingChanges } from '../../src/broker/runtime/disk/deferring-disk
 import { ErrorCode } from '../../src/protocol/error-codes.ts';
 import { decodeBatches } from '../../src/protocol/records/decode-batch.ts';
 import { ClusterInvariants } from './checkers/cluster-invariants.ts';
+import { TierInvariants } from './checkers/tier-invariants.ts';
 import {
   type AdminRecord,
   Agent,
@@ -27,6 +30,7 @@ import { drawDiskRules } from './restricted-disk.ts';
 import { SECURE_NODES } from './secure-nodes.ts';
 import { rackOf, SimCluster, type SimNode } from './sim-cluster.ts';
 import { SimDisk } from './sim-disk.ts';
+import { SimObjectStore, TIERED_BROKER, TIERED_TOPIC } from './sim-object-store.ts';
 import {
   type ClientWorld,
   PARTITIONS,
@@ -62,20 +66,27 @@ export class ClusterSimulation {
   private readonly world: ClientWorld & { readonly transactions: HistoryTransaction[] };
   private readonly admin: AdminRecord = { created: 0, alive: new Set() };
   private readonly transactors: Agent[] = [];
+  private readonly tier: {
+    readonly store: SimObjectStore;
+    readonly invariants: TierInvariants;
+  } | null;
   /** True if one replica has lost records that it had acknowledged. */
   private hasLostRecords = false;
 
-  constructor(seed: number) {
+  constructor(seed: number, isTiered = false) {
     this.prng = new Prng(seed);
     const { prng } = this;
     const disk = {
       writeLaterProbability: prng.chance(0.5) ? 0.3 : 0.02,
       readLaterProbability: prng.chance(0.5) ? 0.5 : 0,
       delayMax: 3,
+      losesDirectoryChanges: isTiered,
     };
     const isSnapshotting = prng.chance(0.6);
+    const store = isTiered ? new SimObjectStore(seed) : undefined;
     this.cluster = new SimCluster({
       seed,
+      objectStore: store,
       delayMsMax: [0, 3, 40][prng.below(3)]!,
       lossProbability: prng.chance(0.3) ? 0.002 : 0,
       selectsNearReplicas: true,
@@ -84,6 +95,7 @@ export class ClusterSimulation {
         'offsets.topic.num.partitions': '2',
         'transaction.state.log.num.partitions': '2',
         'transaction.state.log.min.isr': '2',
+        ...(isTiered ? TIERED_BROKER : {}),
         ...(seed % 2 === 0 ? SECURE_NODES : {}),
         ...(isSnapshotting ? { 'metadata.log.max.record.bytes.between.snapshots': '600' } : {}),
       },
@@ -93,6 +105,8 @@ export class ClusterSimulation {
       },
     });
     this.invariants = new ClusterInvariants(this.cluster);
+    this.tier =
+      store === undefined ? null : { store, invariants: new TierInvariants(this.cluster, store) };
     this.world = {
       prng,
       transactions: [],
@@ -118,6 +132,7 @@ export class ClusterSimulation {
       else this.work(() => this.isWhole(), 'three in-sync replicas of everything');
     }
     this.work(() => this.isWhole(), 'three in-sync replicas of everything');
+    this.readFromStart();
     this.demandProgress();
     this.transactors.length = 0;
     // No clients run during this wait, because an abandoned transaction stays open until its timeout.
@@ -144,8 +159,17 @@ export class ClusterSimulation {
         this.hasLostRecords || prng.chance(0.5) ? this.separate(other!) : this.restartSoon(other!),
       );
     }
-    endings.push(() => cluster.heal());
+    endings.push(() => cluster.heal(), this.hurtStore());
     return endings;
+  }
+
+  private hurtStore(): () => void {
+    const { prng, tier } = this;
+    if (tier === null) return () => {};
+    tier.store.delayMsMax = [5, 100, 2000][prng.below(3)]!;
+    tier.store.failureProbability = [0, 0.2, 1][prng.below(3)]!;
+    this.startConsumer('b', 0, rackOf(NODE_IDS[prng.below(NODE_IDS.length)]!));
+    return () => Object.assign(tier.store, { delayMsMax: 5, failureProbability: 0.02 });
   }
 
   private hurt(nodeId: number): () => void {
@@ -250,6 +274,7 @@ export class ClusterSimulation {
     for (const agent of this.agents) agent.act();
     for (const agent of this.transactors) agent.act();
     this.invariants.check();
+    this.tier?.invariants.check();
   }
 
   private work(condition: () => boolean, what: string): void {
@@ -262,6 +287,22 @@ export class ClusterSimulation {
   private workFor(ms: number): void {
     const endMs = this.cluster.clock.nowMs + ms;
     this.work(() => this.cluster.clock.nowMs >= endMs, 'the time');
+  }
+
+  /** Lets new consumers read the remote records of every partition, and checks that they skip none. */
+  private readFromStart(): void {
+    if (this.tier === null) return;
+    this.tier.store.failureProbability = 0;
+    for (const [topic, index] of this.partitions()) {
+      const localStart = (): number => this.findLeader(topic, index)?.log?.localLogStartOffset ?? 0;
+      this.work(() => localStart() > 0, 'the deletion of an uploaded segment');
+      const endOffset = localStart();
+      this.startConsumer(topic, index, '');
+      const consumer = this.consumers.at(-1)!;
+      this.work(() => consumer.nextOffset >= endOffset, 'the remote records');
+      if (consumer.seen.size !== consumer.nextOffset)
+        throw new Error(`${topic}-${index} has a gap`);
+    }
   }
 
   /** Checks that no client hangs: every client must make progress after the faults stop. */
@@ -422,7 +463,10 @@ export class ClusterSimulation {
   private read({ nodeId }: SimNode, topic: string, index: number): Map<number, string> {
     const log = findPartition(this.cluster, nodeId, topic, index)!.log!;
     const values = new Map<number, string>();
-    for (let offset = log.logStartOffset; offset < log.writtenEndOffset; ) {
+    for (const { records } of this.tier?.invariants.remoteBatches(log) ?? []) {
+      for (const record of records) values.set(record.offset, String(record.value));
+    }
+    for (let offset = log.localLogStartOffset; offset < log.writtenEndOffset; ) {
       const read = log.read(offset, 1_000_000, log.writtenEndOffset, true);
       if (read.kind === 'pending') {
         this.cluster.step();
@@ -438,7 +482,10 @@ export class ClusterSimulation {
   }
 
   private createTopic(name: string, numPartitions: number): void {
-    const topics = [{ name, numPartitions, replicationFactor: 3 }];
+    const tiering: Record<string, string> =
+      this.tier === null ? {} : { ...TIERED_TOPIC, 'internal.segment.bytes': '3000' };
+    const configs = Object.entries(tiering).map(([key, value]) => ({ name: key, value }));
+    const topics = [{ name, numPartitions, replicationFactor: 3, configs }];
     const reply = this.ask(1, 'CreateTopics', 7, { topics, timeoutMs: 10_000 });
     const { errorCode, errorMessage } = reply.topics[0]!;
     // The broker may have forwarded the request again after losing a connection.

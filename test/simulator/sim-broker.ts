@@ -16,6 +16,7 @@ import type { ApiName, PartialRequest, ResponseOf } from './messages.ts';
 import { SimClock } from './sim-clock.ts';
 import type { SimDisk } from './sim-disk.ts';
 import { type SimConnection, SimNet } from './sim-net.ts';
+import type { SimObjectStore } from './sim-object-store.ts';
 import { SimSaslWorker } from './sim-sasl-worker.ts';
 
 export type SimBrokerOptions = {
@@ -24,6 +25,8 @@ export type SimBrokerOptions = {
   /** Defaults to a MemoryDisk. */
   readonly disk?: SimDisk;
   readonly faultPort?: FaultPort;
+  /** The store of a broker whose properties enable tiered storage. */
+  readonly objectStore?: SimObjectStore | undefined;
   /** The path of a recording for `Replay`. The file is complete after `endRecording`. */
   readonly record?: string;
   /**
@@ -73,6 +76,7 @@ export class SimBroker {
   private readonly simDisk: SimDisk | null;
   private readonly prng: Prng;
   private readonly faultPort: FaultPort | null;
+  private readonly objectStore: SimObjectStore | undefined;
   private readonly recorder: Recorder | null;
   private properties: Readonly<Record<string, string>>;
 
@@ -83,6 +87,7 @@ export class SimBroker {
     this.disk = options.disk ?? new MemoryDisk();
     this.prng = new Prng(options.seed ?? 1);
     this.faultPort = options.faultPort ?? null;
+    this.objectStore = options.objectStore;
     this.recorder =
       options.record === undefined ? null : new Recorder(options.record, this.newLogger());
     this.properties = options.properties ?? {};
@@ -211,9 +216,11 @@ export class SimBroker {
     // An empty value unsets the property.
     const config = new KafkaConfig(new Map(given.filter(([, value]) => value !== '')));
     const logDirs = [...config.logDirs, config.metadataLogDir];
+    const disk = this.simDisk?.mount(logDirs, this.newLogger()) ?? this.disk;
     const options = {
       config,
-      disk: this.simDisk?.mount(logDirs, this.newLogger()) ?? this.disk,
+      disk,
+      newTier: this.objectStore?.connect(config, disk, clock) ?? null,
       transport: net,
       prng: new Prng(seed),
       peerLoginWorker: new SimSaslWorker(),

@@ -10,6 +10,7 @@ import { SimBroker } from './sim-broker.ts';
 import { SimClock } from './sim-clock.ts';
 import type { SimDisk } from './sim-disk.ts';
 import { SimConnection, type SimNet, type SimPeers } from './sim-net.ts';
+import type { SimObjectStore } from './sim-object-store.ts';
 
 const BROKER_PORT = 9092;
 const CONTROLLER_PORT = 9093;
@@ -31,6 +32,8 @@ export type SimClusterOptions = {
   readonly properties?: Readonly<Record<string, string>>;
   /** Defaults to a MemoryDisk. */
   readonly newDisk?: (nodeId: number) => SimDisk;
+  /** The store of a cluster whose properties enable tiered storage. */
+  readonly objectStore?: SimObjectStore | undefined;
   /** The maximum packet delay. Each direction of a connection preserves order. */
   readonly delayMsMax?: number;
   /** The probability that a packet breaks its connection. */
@@ -118,6 +121,7 @@ export class SimCluster {
   private readonly lossProbability: number;
   private readonly selectsNearReplicas: boolean;
   private readonly hasSaslListener: boolean;
+  private readonly objectStore: SimObjectStore | undefined;
   private readonly links: Set<Link> = new Set();
   private readonly properties: Readonly<Record<string, string>>;
 
@@ -127,6 +131,7 @@ export class SimCluster {
     this.lossProbability = options.lossProbability ?? 0;
     this.selectsNearReplicas = options.selectsNearReplicas === true;
     this.hasSaslListener = options.hasSaslListener === true;
+    this.objectStore = options.objectStore;
     this.prng = new Prng(seed);
     const ids = Array.from({ length: nodes }, (_, i) => i + 1);
     const voters = ids.map((id) => `${id}@${hostOf(id)}:${CONTROLLER_PORT}`).join(',');
@@ -287,6 +292,7 @@ export class SimCluster {
         'listener.security.protocol.map': `PLAINTEXT:PLAINTEXT,NODES:PLAINTEXT,CONTROLLER:PLAINTEXT${saslProtocol}`,
         ...this.properties,
       },
+      objectStore: this.objectStore,
       member: { clock, endPoints, controllerEndPoints },
       ...(disk === undefined ? {} : { disk }),
     });

@@ -31,6 +31,7 @@ const PLACES: { readonly [place in TicketPlace['kind']]: true } = {
   transactionVerification: true,
   transactionMarkers: true,
   schemas: true,
+  remoteTier: true,
   producerIds: true,
   forwarder: true,
   controller: true,

@@ -20,7 +20,7 @@ import { readLagMetrics, type TopicFilter } from './lag-metrics.ts';
 import type { OtherBrokers } from './other-brokers.ts';
 import { partitionMetrics, writePartitionTotals } from './partition-metrics.ts';
 import { writeRuntimeMetrics } from './runtime-metrics.ts';
-import { topicMetrics, writeTrafficMetrics } from './traffic-metrics.ts';
+import { tierMetrics, topicMetrics, writeTrafficMetrics } from './traffic-metrics.ts';
 
 export type MetricsDetail = {
   readonly topics: boolean;
@@ -72,6 +72,7 @@ export async function* metricsSlices(
     await view.nextTurn();
     yield* detailedSlices(view, text, [
       ...topicMetrics(broker, detail.topics),
+      ...tierMetrics(broker, detail.topics),
       ...(detail.partitions ? partitionMetrics(broker) : []),
       ...(detail.lag ? await readLagMetrics(view, broker, describable) : []),
     ]);

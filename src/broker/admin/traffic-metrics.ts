@@ -71,6 +71,16 @@ function writeLatencies(text: MetricsText, { counters }: Parts, nowMs: number): 
 
 const TOPICS = 'kafka_server_brokertopicmetrics';
 
+/** Returns the metrics of tiered storage, if the broker has it. */
+export function tierMetrics({ tier }: Parts, withTopics: boolean): DetailedMetric[] {
+  return (tier?.metrics() ?? []).map(({ name, help, total, byTopic }) => {
+    const ofTopics = withTopics
+      ? [...byTopic].map(([topic, value]): Sample => [value, { topic }])
+      : [];
+    return { name: `${TOPICS}_${name}`, help, samples: [[total, {}], ...ofTopics] };
+  });
+}
+
 const TOPIC_COUNTERS: readonly (readonly [name: string, help: string, field: keyof Traffic])[] = [
   ['messagesin', 'Records produced by clients.', 'producedRecords'],
   ['bytesin', 'Bytes of record batches produced by clients.', 'producedBytes'],

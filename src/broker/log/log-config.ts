@@ -29,6 +29,10 @@ export type LogConfig = {
   readonly maxMessageBytes: number;
   /** `remote.storage.enable`: the log may have records in the remote tier (KIP-405). */
   readonly remoteStorageEnable: boolean;
+  readonly remoteLogCopyDisable: boolean;
+  /** `local.retention.ms` and `local.retention.bytes`: -1 for no limit, and -2 for the limit of the whole log. */
+  readonly localRetentionMs: number;
+  readonly localRetentionBytes: number;
 };
 
 export const NEVER: number = Number.MAX_SAFE_INTEGER;
@@ -53,6 +57,9 @@ export const defaultLogConfig: LogConfig = {
   deleteRetentionMs: 24 * 3600 * 1000,
   maxMessageBytes: 1024 * 1024 + 12,
   remoteStorageEnable: false,
+  remoteLogCopyDisable: false,
+  localRetentionMs: -2,
+  localRetentionBytes: -2,
 };
 
 /**

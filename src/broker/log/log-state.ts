@@ -53,6 +53,8 @@ export class LogState {
   /** The last stable offset as of the last flush: every transaction below it has its marker on disk. */
   flushedStableOffset: number;
   highWatermark: number;
+  /** The offset before which the remote tier has all records, or -1. Local retention deletes nothing beyond it. */
+  uploadedEndOffset: number;
   /** Bytes appended since startup, including bytes that were later truncated. */
   appendedBytes: number;
   /** Wall time of the last flush or load, for `flush.ms`. */
@@ -107,6 +109,7 @@ export class LogState {
     this.recoveryPoint = parts.recoveryPoint;
     this.flushedStableOffset = parts.logStartOffset;
     this.highWatermark = parts.logStartOffset;
+    this.uploadedEndOffset = -1;
     this.appendedBytes = 0;
     this.lastFlushAtMs = 0;
     this.isDeleted = false;
@@ -132,11 +135,12 @@ export class LogState {
 
   /** The first offset on the local disk. The records from `logStartOffset` up to it exist only in the remote tier. */
   get localLogStartOffset(): number {
-    return Math.max(this.logStartOffset, this.segments.first.baseOffset);
+    // A disk failure in the middle of a truncation can leave a log without segments.
+    return Math.max(this.logStartOffset, this.segments.at(0)?.baseOffset ?? 0);
   }
 
   get hasRemoteRecords(): boolean {
-    return this.logStartOffset < this.segments.first.baseOffset;
+    return this.logStartOffset < this.localLogStartOffset;
   }
 
   get sizeBytes(): number {
@@ -155,6 +159,7 @@ export class LogState {
   /** Marks everything from `offset` on as uncompacted and invalidates a cleaning round in progress. */
   onTruncated(offset: number): void {
     this.layoutVersion++;
+    this.uploadedEndOffset = -1;
     if (offset < this.cleanedEndOffset) {
       this.cleanedEndOffset = offset;
       this.store.cleanedOffsetMovedBack = true;
@@ -180,7 +185,9 @@ export class LogState {
     this.ensureDirectory();
     const path = `${this.directory}/${LEADER_EPOCH_FILE}`;
     this.store.attempt(this.logDirectory, `writing ${path}`, () => {
-      this.store.disk.writeFileAtomic(path, formatEpochs(this.epochs.list()), false);
+      // Recovery cannot rebuild the epochs of remote records, so a power loss must not damage the file.
+      const isDurable = this.hasRemoteRecords;
+      this.store.disk.writeFileAtomic(path, formatEpochs(this.epochs.list()), isDurable);
       this.epochs.markSaved();
       this.epochsAreDirty = true;
       this.directoryIsDirty = true;

@@ -4,17 +4,31 @@
  *
  * The in-memory state changes immediately. The file is truncated after the writes that are already queued.
  */
+import { assert } from '../../base/assert.ts';
 import {
   baseOffset,
   batchSizeBytes,
   lastOffset,
   maxTimestamp,
 } from '../../protocol/records/record-batch.ts';
+import { type EpochEntry, formatEpochs } from './checkpoints.ts';
+import { LEADER_EPOCH_FILE } from './file-names.ts';
 import { deleteSegment } from './log-deletion.ts';
 import { addSegment, type WritableLog } from './log-roll.ts';
 import { ProducerAppend } from './producers/producer-append.ts';
 import { rebuildProducers, replayBatch } from './producers/producer-rebuild.ts';
 import { findPositionSync, type Segment } from './segments/segment.ts';
+
+/** What a replica needs to know about the records of a tiered log that it does not copy. */
+export type RemoteLogState = {
+  readonly logStartOffset: number;
+  /** The offset of the first record that the replica copies. */
+  readonly nextOffset: number;
+  /** The leader epochs before `nextOffset`. */
+  readonly epochs: readonly EpochEntry[];
+  /** The content of the producer snapshot file at `nextOffset`. */
+  readonly producerSnapshot: Buffer;
+};
 
 export function truncateLog(log: WritableLog, offset: number, wallMs: number): void {
   if (log.isOffline) return;
@@ -109,6 +123,44 @@ export function truncateFully(log: WritableLog, offset: number, wallMs: number):
     log.writtenEndOffset = offset;
     moveBackRecoveryPoint(log, offset);
     log.highWatermark = offset;
+  });
+}
+
+/**
+ * The new segment is created last. A crash therefore leaves a shorter log, an empty one or the complete new state, but
+ * never a log that continues at `nextOffset` without knowing of the records before it.
+ */
+export function restartAfterRemote(log: WritableLog, state: RemoteLogState, wallMs: number): void {
+  const { store, snapshots } = log;
+  const { logStartOffset, nextOffset } = state;
+  assert(logStartOffset < nextOffset, 'a log without remote records restarts with truncateFully');
+  log.ensureDirectory();
+  if (log.isOffline) return;
+  store.attempt(log.logDirectory, `truncating ${log.directory}`, () => {
+    log.endSwapSync?.();
+    store.coldReads.forget(log);
+    log.flush.truncateTo(0);
+    log.onTruncated(0);
+    log.tail.clear();
+    log.epochs.clear();
+    log.epochs.prepend(state.epochs);
+    log.epochs.truncateFromStart(logStartOffset);
+    for (const segment of [...log.segments.all].reverse()) deleteDurably(log, segment);
+    snapshots.removeOutside(Number.MAX_SAFE_INTEGER, -1);
+    snapshots.adopt(nextOffset, state.producerSnapshot);
+    const epochs = formatEpochs(log.epochs.list());
+    store.disk.writeFileAtomic(`${log.directory}/${LEADER_EPOCH_FILE}`, epochs, true);
+    log.epochs.markSaved();
+    log.logStartOffset = logStartOffset;
+    store.saveLogStarts();
+    if (log.isOffline) return;
+    addSegment(log, nextOffset, wallMs);
+    store.files.use(log.segments.active.file);
+    snapshots.load(log.producers, nextOffset, wallMs);
+    log.logEndOffset = nextOffset;
+    log.writtenEndOffset = nextOffset;
+    moveBackRecoveryPoint(log, nextOffset);
+    log.highWatermark = nextOffset;
   });
 }
 

@@ -28,7 +28,12 @@ import { LogFlush } from './log-flush.ts';
 import { rollAt } from './log-roll.ts';
 import { type LogParts, LogState } from './log-state.ts';
 import type { LogStore } from './log-store.ts';
-import { truncateFully, truncateLog } from './log-truncation.ts';
+import {
+  type RemoteLogState,
+  restartAfterRemote,
+  truncateFully,
+  truncateLog,
+} from './log-truncation.ts';
 import { searchLogForDuplicate } from './producers/duplicate-search.ts';
 import type { AppendOrigin } from './producers/producer-append.ts';
 import { type LogRead, readLog } from './reading/log-read.ts';
@@ -190,7 +195,9 @@ export class Log extends LogState {
   updateConfig(config: LogConfig): void {
     this.config = config;
     if (config.flushMs < NEVER) this.store.hasTimedFlush = true;
-    if (!config.remoteStorageEnable) this.moveLogStartOffset(this.localLogStartOffset);
+    if (config.remoteStorageEnable) return;
+    this.uploadedEndOffset = -1;
+    this.moveLogStartOffset(this.localLogStartOffset);
   }
 
   read(offset: number, sizeBytesMax: number, endOffset: number, atLeastOne: boolean): LogRead {
@@ -277,6 +284,11 @@ export class Log extends LogState {
   /** Deletes all records and restarts the empty log at `offset`. */
   truncateFullyAndStartAt(offset: number, wallMs: number): void {
     truncateFully(this, offset, wallMs);
+  }
+
+  /** Deletes all local records, and continues the log after the records that the remote tier has. */
+  restartAfterRemote(state: RemoteLogState, wallMs: number): void {
+    restartAfterRemote(this, state, wallMs);
   }
 
   /** Requests a flush of everything appended so far. `flushedEndOffset` advances when it completes. */

@@ -4,6 +4,9 @@
  * contains `delete`. Records at or above the high watermark are never deleted. The data after a segment must be flushed
  * before it is deleted, or a power loss could make the log restart at offset 0.
  *
+ * While a log is uploaded to the remote tier, the limits are those of `local.retention.*`. A segment is then deleted only
+ * after its upload is committed, and the log start offset stays.
+ *
  * Retention runs every `log.retention.check.interval.ms`. For compacted logs it also runs whenever the cleaner looks
  * for work, as in Kafka's LogCleaner.
  */
@@ -12,6 +15,9 @@ import type { Log } from './log.ts';
 import { deleteSegment } from './log-deletion.ts';
 import { rollAt } from './log-roll.ts';
 import type { Segment } from './segments/segment.ts';
+
+/** The most uploaded segments of a log that one run deletes, because each can take a synchronous fsync. */
+const UPLOADED_PER_RUN_MAX = 16;
 
 /**
  * Advances the log start offset past the deletable segments and returns them for `deleteDueSegments`. The caller must
@@ -30,24 +36,42 @@ export function findDueSegments(log: Log, wallMs: number): readonly Segment[] {
   if (due.length === log.segments.count) rollAt(log, log.logEndOffset, wallMs);
   // Stop if an I/O error during the roll took the log directory offline.
   if (log.isOffline) return [];
-  log.moveLogStartOffset(log.segments.at(due.length)!.baseOffset);
+  if (!isUploading(log)) log.moveLogStartOffset(log.segments.at(due.length)!.baseOffset);
   return due;
 }
 
 export function deleteDueSegments(log: Log, due: readonly Segment[]): void {
   log.store.attempt(log.logDirectory, `deleting from ${log.directory}`, () => {
-    for (const segment of due) deleteSegment(log, segment, log.config.fileDeleteDelayMs);
+    for (const segment of due) {
+      const isInLog = log.segments.at(1)!.baseOffset > log.logStartOffset;
+      // The log start offset does not hide an uploaded segment that a power loss restores. To leave no gap after such a
+      // segment, each deletion must be durable before the next one.
+      const mayBeUnflushed = log.directoryIsDirty || !log.flush.isIdle;
+      if (isInLog && mayBeUnflushed) log.store.disk.flushDirectorySync(log.directory);
+      deleteSegment(log, segment, log.config.fileDeleteDelayMs);
+      if (isInLog) log.directoryIsDirty = true;
+    }
   });
+}
+
+function isUploading({ config }: Log): boolean {
+  return config.remoteStorageEnable && !config.remoteLogCopyDisable;
+}
+
+/** Returns the limit for the local segments. */
+function limitOf(log: Log, total: number, local: number): number {
+  return isUploading(log) && local !== -2 ? local : total;
 }
 
 function findDue(log: Log, wallMs: number): readonly Segment[] {
   const due: Segment[] = [];
-  if (log.config.cleanupDelete) {
-    addWhile(log, due, 'retention.ms', (segment) => isTooOld(log, segment, wallMs));
-    const { retentionBytes } = log.config;
+  if (log.config.cleanupDelete || isUploading(log)) {
+    const prefix = isUploading(log) ? 'local.' : '';
+    addWhile(log, due, `${prefix}retention.ms`, (segment) => isTooOld(log, segment, wallMs));
+    const retentionBytes = limitOf(log, log.config.retentionBytes, log.config.localRetentionBytes);
     let excessBytes = retentionBytes < 0 ? -1 : log.sizeBytes - retentionBytes;
     for (const segment of due) excessBytes -= segment.sizeBytes;
-    addWhile(log, due, 'retention.bytes', (segment) => {
+    addWhile(log, due, `${prefix}retention.bytes`, (segment) => {
       if (excessBytes < segment.sizeBytes) return false;
       excessBytes -= segment.sizeBytes;
       return true;
@@ -60,7 +84,7 @@ function findDue(log: Log, wallMs: number): readonly Segment[] {
 }
 
 function isTooOld(log: Log, segment: Segment, wallMs: number): boolean {
-  const { retentionMs } = log.config;
+  const retentionMs = limitOf(log, log.config.retentionMs, log.config.localRetentionMs);
   if (retentionMs < 0) return false;
   // As in Kafka, a timestamp in the future retains the segment until `retention.ms` after that time.
   return ageMs(segment.retentionTimestamp, wallMs, log.store.snapshotPeriods) > retentionMs;
@@ -81,6 +105,17 @@ function addWhile(
     const isLastAndEmpty = next === undefined && segment.sizeBytes === 0;
     if (isLastAndEmpty || log.highWatermark < endOffset) break;
     if (!isDue(segment, next?.baseOffset ?? -1)) break;
+    if (isUploading(log) && endOffset > log.logStartOffset) {
+      if (endOffset > log.uploadedEndOffset) {
+        // The active segment must be closed before it can be uploaded.
+        if (next === undefined) log.roll(log.store.wallMs);
+        break;
+      }
+      if (due.length >= UPLOADED_PER_RUN_MAX) {
+        log.store.retentionWaits = true;
+        break;
+      }
+    }
     if (!isRestFlushed(log, endOffset, next)) {
       log.requestFlush();
       log.store.retentionWaits = true;

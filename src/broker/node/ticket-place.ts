@@ -57,6 +57,8 @@ export type TicketPlace =
   | { readonly kind: 'shareState' }
   /** A Produce that waits for `_schemas` to be read, for schema validation. */
   | { readonly kind: 'schemas'; readonly deadlineMs: number }
+  /** A search by timestamp that waits for the object store, or for the metadata of remote segments. */
+  | { readonly kind: 'remoteTier'; readonly deadlineMs: number }
   /** The request waits for the next block of producer ids. */
   | { readonly kind: 'producerIds' }
   /**

@@ -7,6 +7,7 @@
  */
 import { unreachable } from '../../base/assert.ts';
 import { DeadlineHeap, newDeadline } from '../../base/collections/deadline-heap.ts';
+import { takeAll } from '../../base/collections/take-all.ts';
 import { RateLimitedWarnings } from '../../base/rate-limited-warnings.ts';
 import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
 import type { FetchResponse, FetchResponsePartitionData } from '../../protocol/generated/fetch.ts';
@@ -74,6 +75,7 @@ export class FollowerFetcher {
   private readonly warnings: RateLimitedWarnings;
   private readonly byPartition: Map<Partition, FollowedPartition>;
   private readonly sources: Map<number, Source>;
+  private readonly bootstraps: FollowedPartition[] = [];
 
   constructor(
     node: NodeView,
@@ -113,7 +115,7 @@ export class FollowerFetcher {
       leaderEpoch,
       notBeforeMs: 0,
       delay: newDeadline(partition),
-      isAskingRange: false,
+      isRepositioning: false,
       leaderHighWatermark: Infinity,
     };
     this.byPartition.set(partition, following);
@@ -191,7 +193,7 @@ export class FollowerFetcher {
   }
 
   onRange({ following, startOffset }: OffsetRangeRequest, outcome: PeerOutcome<unknown>): void {
-    following.isAskingRange = false;
+    following.isRepositioning = false;
     if (!this.isCurrent(following)) return;
     this.mark(following);
     const response = outcome.kind === 'replied' ? (outcome.response as ListOffsetsResponse) : null;
@@ -207,6 +209,24 @@ export class FollowerFetcher {
       const range = { startOffset, endOffset: answer.offset };
       this.step(following, log, onLeaderRange(log, range), null);
     }
+  }
+
+  /** Returns the partitions whose next records the leader has only in the remote tier. They wait for `resume`. */
+  takeBootstraps(): readonly FollowedPartition[] {
+    return takeAll(this.bootstraps);
+  }
+
+  /** Fetches a partition again after its bootstrap. `error` says why that failed. */
+  resume(following: FollowedPartition, error: string | null): void {
+    following.isRepositioning = false;
+    if (!this.isCurrent(following)) return;
+    if (error !== null) this.fail(following, error);
+    this.mark(following);
+  }
+
+  /** Returns whether the partition is still replicated from the same leader in the same leader epoch. */
+  isCurrent(following: FollowedPartition): boolean {
+    return this.byPartition.get(following.partition) === following;
   }
 
   private get backoffMs(): number {
@@ -255,12 +275,26 @@ export class FollowerFetcher {
     return false;
   }
 
-  private isCurrent(following: FollowedPartition): boolean {
-    return this.byPartition.get(following.partition) === following;
-  }
-
   private backOff(following: FollowedPartition): void {
     following.notBeforeMs = this.node.nowMs + this.backoffMs;
+  }
+
+  private bootstrap(following: FollowedPartition, log: Log): void {
+    if (log.config.remoteStorageEnable) {
+      following.isRepositioning = true;
+      this.bootstraps.push(following);
+    } else {
+      this.fail(
+        following,
+        'OFFSET_MOVED_TO_TIERED_STORAGE, but this broker has no tiered storage for the topic',
+      );
+    }
+  }
+
+  private fail(following: FollowedPartition, error: string): void {
+    const { partition, leaderId } = following;
+    this.warn({ partition: `${partition.topic}-${partition.partitionIndex}`, leaderId, error });
+    this.backOff(following);
   }
 
   private warn(fields: object): void {
@@ -291,12 +325,12 @@ export class FollowerFetcher {
     if (this.isThrottled(following)) {
       following.notBeforeMs = Math.max(following.notBeforeMs, nowMs + this.backoffMs);
     }
-    const { partition, leaderEpoch, notBeforeMs, isAskingRange, delay } = following;
+    const { partition, leaderEpoch, notBeforeMs, isRepositioning, delay } = following;
     const { log } = partition;
     const isDelayed = notBeforeMs > nowMs;
     if (isDelayed && notBeforeMs !== Infinity) delays.schedule(delay, notBeforeMs);
     else delays.cancel(delay);
-    if (log === null || log.isOffline || isDelayed || isAskingRange) session.forget(partition);
+    if (log === null || log.isOffline || isDelayed || isRepositioning) session.forget(partition);
     else session.setPartition(partition, fetchRequestFor(log, leaderEpoch));
   }
 
@@ -357,7 +391,12 @@ export class FollowerFetcher {
           from: step.endOffset,
           to: log.logEndOffset,
         });
-        log.truncateTo(step.endOffset, node.wallMs);
+        // Truncating into the remote part would drop the older leader epochs. An empty log bootstraps them again.
+        if (log.hasRemoteRecords && step.endOffset < log.localLogStartOffset) {
+          log.truncateFullyAndStartAt(log.logStartOffset, node.wallMs);
+        } else {
+          log.truncateTo(step.endOffset, node.wallMs);
+        }
         return;
       case 'askRange':
         this.askRange(following, null);
@@ -369,12 +408,10 @@ export class FollowerFetcher {
         this.backOff(following);
         return;
       case 'fail':
-        this.warn({
-          partition: `${partition.topic}-${partition.partitionIndex}`,
-          leaderId: following.leaderId,
-          error: errorName(step.errorCode),
-        });
-        this.backOff(following);
+        this.fail(following, errorName(step.errorCode));
+        return;
+      case 'bootstrap':
+        this.bootstrap(following, log);
         return;
       case 'stop':
         following.notBeforeMs = Infinity;
@@ -426,7 +463,7 @@ export class FollowerFetcher {
   }
 
   private askRange(following: FollowedPartition, startOffset: number | null): void {
-    if (this.requests.requestOffsetRange(following, startOffset)) following.isAskingRange = true;
+    if (this.requests.requestOffsetRange(following, startOffset)) following.isRepositioning = true;
     else this.backOff(following);
   }
 }

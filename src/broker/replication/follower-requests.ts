@@ -15,6 +15,7 @@ import { EARLIEST_TIMESTAMP, LATEST_TIMESTAMP } from '../../protocol/list-offset
 import type { SessionRequest } from '../core/replica/fetch-session-client.ts';
 import { findPeer } from '../node/metadata-view.ts';
 import type { NodeView } from '../node/node-view.ts';
+import { offsetRequest } from '../peers/log-requests.ts';
 import type { PeerAddress } from '../peers/peer-connection.ts';
 import type { PeerSender } from '../peers/peers.ts';
 import type { Partition } from './partition.ts';
@@ -35,8 +36,8 @@ export type FollowedPartition = {
   notBeforeMs: number;
   /** The timer for `notBeforeMs`, scheduled while that is in the future. */
   readonly delay: Deadline<Partition>;
-  /** Whether a request for the leader's offset range is in flight. */
-  isAskingRange: boolean;
+  /** Whether fetching waits for the leader's offset range, or for the state of a tiered log's remote part. */
+  isRepositioning: boolean;
   /** The leader's last reported high watermark. A follower that has reached it counts as in sync. */
   leaderHighWatermark: number;
 };
@@ -101,18 +102,7 @@ export class FollowerRequests {
     const address = findPeer(node, leaderId);
     if (address === undefined) return false;
     const timestamp = startOffset === null ? EARLIEST_TIMESTAMP : LATEST_TIMESTAMP;
-    const { topic, partitionIndex } = partition;
-    const request = {
-      replicaId: node.nodeId,
-      isolationLevel: 0,
-      topics: [
-        {
-          name: topic,
-          partitions: [{ partitionIndex, currentLeaderEpoch: leaderEpoch, timestamp }],
-        },
-      ],
-      timeoutMs: 0,
-    };
+    const request = offsetRequest(node.nodeId, partition, leaderEpoch, timestamp);
     this.peers.send(
       {
         address,

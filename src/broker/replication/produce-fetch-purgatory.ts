@@ -14,6 +14,7 @@ import type { ParkedProduce, Partition, ProduceWait } from './partition.ts';
 export type ParkedFetch = {
   readonly ticket: number;
   readonly plan: FetchPlan;
+  readonly arrivedAtMs: number;
   readonly deadlineMs: number;
   /** A lower bound of the bytes that must still be appended before the fetch can complete. 0 if it is unknown. */
   missingBytes: number;
@@ -128,6 +129,11 @@ export class ProduceFetchPurgatory {
     }
     for (const ticket of partition.fetchTickets) this.woken.add(ticket);
     for (const ticket of partition.followerTickets) this.woken.add(ticket);
+  }
+
+  /** Wakes the consumer fetches of a partition whose remote records may have become readable. */
+  wakeConsumers(partition: Partition): void {
+    for (const ticket of partition.fetchTickets) this.woken.add(ticket);
   }
 
   /** Wakes every fetch at shutdown, so that it responds with what is available. */

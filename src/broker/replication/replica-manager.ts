@@ -6,11 +6,16 @@
 
 import { takeAll } from '../../base/collections/take-all.ts';
 import { HaltError } from '../../base/halt.ts';
-import { CLUSTER_METADATA_TOPIC_NAME, isInternalTopic } from '../../base/internal-topics.ts';
+import {
+  CLUSTER_METADATA_TOPIC_NAME,
+  isInternalTopic,
+  REMOTE_LOG_METADATA_TOPIC_NAME,
+} from '../../base/internal-topics.ts';
 import type { Uuid } from '../../base/uuid.ts';
 import { ConfigResourceType } from '../../protocol/config/resource-type.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import type { KafkaConfig } from '../core/config/kafka-config.ts';
+import { usesTieredStorage } from '../core/config/tiered-storage-config.ts';
 import { parseTopicConfig, type TopicConfig } from '../core/config/topic-config.ts';
 import type { MetadataDeltaView } from '../core/metadata/delta.ts';
 import {
@@ -293,9 +298,10 @@ export class ReplicaManager {
       this.logs.moves.promote(topic, partitionIndex, topicId, directoryId);
       if (!this.logs.mayCreate(topic, partitionIndex, directoryId)) return;
     }
+    const loaded = this.logs.findLog(topic, partitionIndex);
+    if (loaded?.topicId === topicId) checkRemoteRecords(this.node, loaded);
     const log = this.logs.openLog(topic, partitionIndex, topicId, config);
     log.updateConfig(config);
-    if (log.hasRemoteRecords) throw unreadableTier(log);
     partition.log = log;
     this.partitions.touch(partition);
   }
@@ -312,14 +318,30 @@ export class ReplicaManager {
   }
 }
 
-function topicConfigOf(image: MetadataImageView, topic: string, config: KafkaConfig): TopicConfig {
-  return parseTopicConfig(configsOf(image, ConfigResourceType.TOPIC, topic), config);
+/** Returns the config under which this broker keeps a topic's logs. */
+function topicConfigOf(image: MetadataImageView, topic: string, broker: KafkaConfig): TopicConfig {
+  const config = parseTopicConfig(configsOf(image, ConfigResourceType.TOPIC, topic), broker);
+  // Local segments are deleted on the word of this topic, so a power loss must not undo its committed records.
+  if (topic === REMOTE_LOG_METADATA_TOPIC_NAME)
+    return { ...config, flushMessages: 1, remoteStorageEnable: false };
+  if (!config.remoteStorageEnable) return config;
+  const isTiered = usesTieredStorage(broker) && !config.cleanupCompact && !isInternalTopic(topic);
+  return isTiered ? config : { ...config, remoteStorageEnable: false };
 }
 
-/** Serving such a log would hide its remote records from consumers, and from Apache Kafka when it takes over again. */
-function unreadableTier({ topic, partition, logStartOffset, localLogStartOffset }: Log): HaltError {
-  return new HaltError(
-    `offsets ${logStartOffset} to ${localLogStartOffset - 1} of ${topic}-${partition} are in tiered storage, ` +
-      'which Odradek cannot read. Serve this data directory with Apache Kafka.',
+/**
+ * Halts a broker without tiered storage that has loaded a log with remote records. Serving the log would hide them from
+ * consumers, even after the configuration has been corrected.
+ */
+function checkRemoteRecords({ image, config }: NodeView, log: Log): void {
+  const { topic, partition, logStartOffset, localLogStartOffset } = log;
+  if (!log.hasRemoteRecords || usesTieredStorage(config)) return;
+  if (
+    !parseTopicConfig(configsOf(image, ConfigResourceType.TOPIC, topic), config).remoteStorageEnable
+  )
+    return;
+  throw new HaltError(
+    `offsets ${logStartOffset} to ${localLogStartOffset - 1} of ${topic}-${partition} are in tiered storage, which is ` +
+      'not configured. Pass --tier, or set remote.log.storage.system.enable and the configs of the plug-in.',
   );
 }

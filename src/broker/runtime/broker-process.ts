@@ -25,7 +25,6 @@ import { Broker } from '../broker.ts';
 import { clientsOf } from '../connection-handover.ts';
 import type { Transport } from '../connections/transport.ts';
 import type { KafkaConfig } from '../core/config/kafka-config.ts';
-import { checkTieredStorage } from '../core/config/tiered-storage-config.ts';
 import type { EndPoint } from '../core/metadata/image.ts';
 import type { AdminServer, ProcessView, StartAdmin } from '../inspect/process-view.ts';
 import type { Intervention } from '../interventions.ts';
@@ -49,6 +48,7 @@ import { ThreadSaslWorker } from './sasl-worker.ts';
 import { systemSecrets } from './secrets.ts';
 import { TickConditions } from './tick-conditions.ts';
 import { TickLoop } from './tick-loop.ts';
+import { openTier, type Tier, type TierOptions } from './tiering/open-tier.ts';
 import { NodeTls } from './tls/node-tls.ts';
 
 export type BoundListener = { readonly name: string; readonly host: string; readonly port: number };
@@ -74,19 +74,18 @@ export type RunningBroker = {
   readonly closed: Promise<void>;
 };
 
-export type BrokerProcessOptions = RecordingOptions & {
-  readonly config: KafkaConfig;
-  readonly logger: BrokerLogger;
-  /** With `odradek.memory`: the in-memory disk that an earlier broker left when it was stopped or killed. */
-  readonly memoryDisk?: MemoryDisk;
-  readonly startAdmin: StartAdmin;
-  /** For tests: creates a fault injection port for each broker instance that this process runs. */
-  readonly newFaultPort?: (() => FaultPort) | undefined;
-  /** For tests: faults to inject into the in-memory disk. */
-  readonly diskFaults?: DiskFaults | undefined;
-  /** Lets the process exit while the broker is serving, but not during startup or shutdown. Default: false. */
-  readonly unref?: boolean;
-};
+export type BrokerProcessOptions = RecordingOptions &
+  TierOptions & {
+    /** With `odradek.memory`: the in-memory disk that an earlier broker left when it was stopped or killed. */
+    readonly memoryDisk?: MemoryDisk;
+    readonly startAdmin: StartAdmin;
+    /** For tests: creates a fault injection port for each broker instance that this process runs. */
+    readonly newFaultPort?: (() => FaultPort) | undefined;
+    /** For tests: faults to inject into the in-memory disk. */
+    readonly diskFaults?: DiskFaults | undefined;
+    /** Lets the process exit while the broker is serving, but not during startup or shutdown. Default: false. */
+    readonly unref?: boolean;
+  };
 
 /** How long shutdown waits for in-flight requests before it closes their connections. */
 const STOP_TIMEOUT_MS = 5000;
@@ -94,6 +93,8 @@ const STOP_TIMEOUT_MS = 5000;
 const CONTROLLED_SHUTDOWN_TIMEOUT_MS = 30_000;
 /** How long shutdown waits for flushes. The next startup recovers anything that is still unflushed. */
 const FLUSH_TIMEOUT_MS = 60_000;
+/** How long a lone node delays its clients to find out whether it can read its remote tier. */
+const VERIFY_TIMEOUT_MS = 5000;
 /** The longest delay that Node's timers support. */
 const TIMEOUT_MS_MAX = 2 ** 31 - 1;
 
@@ -127,10 +128,9 @@ export class BrokerProcess implements RunningBroker, ProcessView {
   broker: Broker | null;
   private relay: SocketEventRelay | null;
   isServing: boolean;
-  private readonly startAdmin: StartAdmin;
-  private readonly newFaultPort: (() => FaultPort) | undefined;
   private readonly unref: boolean;
-  private readonly recording: RecordingOptions;
+  private readonly options: BrokerProcessOptions;
+  private tier: Tier | null = null;
   private recorder: Recorder | null;
   /** The pending broker restart that rotates a size-limited `--record` file, or null if no rotation is in progress. */
   private turn: Promise<void> | null;
@@ -146,13 +146,11 @@ export class BrokerProcess implements RunningBroker, ProcessView {
 
   constructor(options: BrokerProcessOptions) {
     checkAccessConfig(options.config);
-    checkTieredStorage(options.config);
     this.config = options.config;
     this.excessCount = 0;
     this.logger = options.logger;
-    this.newFaultPort = options.newFaultPort;
     this.unref = options.unref ?? false;
-    this.recording = options;
+    this.options = options;
     this.recorder = null;
     this.turn = null;
     this.server = newServer(options.config, options.logger, this.unref);
@@ -178,7 +176,6 @@ export class BrokerProcess implements RunningBroker, ProcessView {
     this.broker = null;
     this.relay = null;
     this.isServing = false;
-    this.startAdmin = options.startAdmin;
     this.loopDelay = new LoopDelay();
     this.admin = null;
     this.loop = null;
@@ -269,7 +266,8 @@ export class BrokerProcess implements RunningBroker, ProcessView {
       await this.tls.open(config, findDynamic, this.client);
       await this.saslWorker.open(config);
       await this.server.bindEphemeral();
-      this.recorder = await openRecorder(this.recording, config, this.logger);
+      this.tier = await openTier(this.options, this.disk, () => this.loop?.wake());
+      this.recorder = await openRecorder(this.options, config, this.logger);
       this.checkNotStopped();
       this.broker = this.newBroker();
       this.loop = new TickLoop(this, (error) => this.fail(error), this.unref);
@@ -280,6 +278,8 @@ export class BrokerProcess implements RunningBroker, ProcessView {
       this.loop.wake();
       await this.untilReady();
       await this.dynamicListeners.settled();
+      if (this.tier !== null && config.isAlone)
+        await this.until(() => !this.broker?.tier?.isVerifying, VERIFY_TIMEOUT_MS);
       await this.server.serve();
       this.checkNotStopped();
       this.recorder?.onReady();
@@ -314,7 +314,8 @@ export class BrokerProcess implements RunningBroker, ProcessView {
       endPoints: this.endPoints(this.config.advertisedListeners),
       controllerEndPoints: this.endPoints(this.config.advertisedControllerListeners),
       absoluteLogDirs: this.fileDisk === null ? undefined : absolutePaths(this.config.logDirs),
-      faultPort: this.newFaultPort?.() ?? null,
+      faultPort: this.options.newFaultPort?.() ?? null,
+      newTier: this.tier?.newTier ?? null,
     };
     const times = [this.nowMs(), this.wallMs()] as const;
     return this.recorder?.newBroker(options, seed, ...times) ?? new Broker(options, ...times);
@@ -505,7 +506,7 @@ export class BrokerProcess implements RunningBroker, ProcessView {
     if (adminListener === null) return;
     const { host, port } = adminListener;
     try {
-      this.admin = await this.startAdmin(this, host, port);
+      this.admin = await this.options.startAdmin(this, host, port);
     } catch (error) {
       throw listenError('odradek.admin.listener', hostAndPortText(host, port), error);
     }
@@ -515,11 +516,12 @@ export class BrokerProcess implements RunningBroker, ProcessView {
     this.checkNotStopped();
   }
 
-  /** Closes the recorder and the admin server. */
+  /** Closes the recorder, the admin server and the remote tier. */
   private async closeRecorderAndAdmin(): Promise<void> {
     const { admin } = this;
     this.admin = null;
     this.loopDelay.stop();
+    this.tier?.close();
     await Promise.all([this.recorder?.close(), admin?.close()]);
   }
 

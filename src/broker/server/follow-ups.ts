@@ -13,6 +13,7 @@ import { shareRecordFollowUps } from '../handlers/share-records/share-record-api
 import { shareStateFollowUps } from '../handlers/share-state/share-state-apis.ts';
 import { transactionFollowUps } from '../handlers/transactions/transaction-apis.ts';
 import type { DueFollowUp, FollowUps } from '../node/internal-tickets.ts';
+import type { TimestampSearchResult } from '../tiering/remote-tier.ts';
 import { onForwarded } from './forwarder.ts';
 import type { FollowUp, RequestPorts } from './request-ports.ts';
 
@@ -38,6 +39,8 @@ const followUps: FollowUps<RequestPorts, FollowUp> = {
     shareStateClient.onResponse(asked, result),
   sharePartitionRead: ({ sharePartitions }, { entry }, result: ShareStateResult) =>
     sharePartitions.onRead(entry, result),
+  shareStartFound: ({ sharePartitions }, { entry, state }, result: TimestampSearchResult) =>
+    sharePartitions.onStartFound(entry, state, result),
   sharePartitionWritten: (
     { sharePartitions },
     { entry, transitionId, ticket },

@@ -50,6 +50,7 @@ export function addBrokerOptions(command: Command, isTemporary: boolean): Comman
       [],
     )
     .option('-d, --data-dir <dir>', `data directory (default: ${dataDir})`)
+    .option('--tier <location>', 'move closed segments to s3://bucket/prefix or to a directory')
     .option('--memory', 'keep all data in memory and write nothing to disk')
     .option('--from <dir>', 'load a saved snapshot into memory; the directory is not modified')
     .option(

@@ -167,6 +167,7 @@ function startOptionsOf(
     ports: options['ports'],
     defaultPort: options['defaultPort'],
     strict: options['strict'],
+    tier: options['tier'],
     dataDir: options['dataDir'],
     memory: options['from'] === undefined ? options['memory'] : true,
     adminPort: options['adminPort'],

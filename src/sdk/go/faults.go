@@ -10,7 +10,7 @@ import (
 )
 
 // Fault describes which requests a fault selects, and what happens to them. A request must match every selector that
-// is set. One of Error, Delay, Connection and Disk is required.
+// is set. One of Error, Delay, Connection, Disk and Tier is required.
 type Fault struct {
 	// API selects requests of a Kafka API, such as "Produce".
 	API             string `json:"api,omitempty"`
@@ -40,6 +40,8 @@ type Fault struct {
 	When string `json:"when,omitempty"`
 	// Disk makes the disk of a single broker "full", "failing" or "slow". It takes no request selectors.
 	Disk string `json:"disk,omitempty"`
+	// Tier makes the object store of tiered storage "down", "denied" or "slow". It takes no request selectors.
+	Tier string `json:"tier,omitempty"`
 }
 
 // MarshalJSON returns the fault in the form of the testing API.

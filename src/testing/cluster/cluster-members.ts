@@ -104,7 +104,12 @@ export class ClusterMembers implements ClockTarget {
   newProcess(options: BrokerProcessOptions): BrokerProcess {
     this.checkNotStopped();
     const newFaultPort = (): FaultPort => this.faults.newPort(options.config.nodeId);
-    const process = new MemberProcess({ ...options, newFaultPort }, this.clock, this.network);
+    const storeFaults = this.faults.storeFaults(options.config);
+    const process = new MemberProcess(
+      { ...options, newFaultPort, storeFaults },
+      this.clock,
+      this.network,
+    );
     process.standstills = this.standstills;
     this.lives.set(process.nodeId, process);
     if (this.first !== null && this.brokers.length === 0) {

@@ -62,6 +62,11 @@ export const FAULT_FIELDS: FieldRules = {
     meaning:
       'disk fault instead of a request fault, for an in-memory broker; slow requires delayMs',
   },
+  tier: {
+    kind: ['down', 'denied', 'slow'],
+    meaning:
+      'fault of the object store of tiered storage instead of a request fault; slow requires delayMs',
+  },
   error: {
     kind: Object.keys(ErrorCode).filter((name) => name !== 'NONE'),
     meaning: 'error code to return; requires api',

@@ -15,7 +15,7 @@ import { checkFields, FAULT_FIELDS, FaultError } from './fault-fields.ts';
 import { type ResourceSelector, rolesIn } from './resource-ids.ts';
 import type { FaultOptions } from './types.ts';
 
-const DISK_FAULT_FIELDS: readonly string[] = ['disk', 'delayMs', 'times', 'probability', 'seed'];
+const STORAGE_FAULT_FIELDS: readonly string[] = ['delayMs', 'times', 'probability', 'seed'];
 
 /** Errors that Kafka can return after the request has taken effect. */
 const ERRORS_AFTER_HANDLING: readonly string[] = [
@@ -38,12 +38,12 @@ export function checkFault(options: unknown): FaultOptions {
   if (probability !== undefined && (probability === 0 || probability > 1)) {
     throw new FaultError('probability must be above 0 and at most 1');
   }
-  if (fault.disk !== undefined) {
-    checkDiskFault(fault);
+  if (fault.disk !== undefined || fault.tier !== undefined) {
+    checkStorageFault(fault, fault.disk === undefined ? 'tier' : 'disk');
     return fault;
   }
   if (error === undefined && delayMs === undefined && connection === undefined) {
-    throw new FaultError('a fault requires one of error, delayMs, connection or disk');
+    throw new FaultError('a fault requires one of error, delayMs, connection, disk or tier');
   }
   if (error !== undefined && connection !== undefined) {
     throw new FaultError(
@@ -70,17 +70,17 @@ export function checkFault(options: unknown): FaultOptions {
   return fault;
 }
 
-function checkDiskFault(fault: FaultOptions): void {
-  const others = Object.keys(fault).filter((name) => !DISK_FAULT_FIELDS.includes(name));
-  if (others.length > 0) {
+function checkStorageFault(fault: FaultOptions, kind: 'disk' | 'tier'): void {
+  const fields = [kind, ...STORAGE_FAULT_FIELDS];
+  const other = Object.keys(fault).find((name) => !fields.includes(name));
+  if (other !== undefined) {
     throw new FaultError(
-      `a disk fault does not support ${others[0]}: valid fields are ${DISK_FAULT_FIELDS.join(', ')}`,
+      `a ${kind} fault does not support ${other}: valid fields are ${fields.join(', ')}`,
     );
   }
-  if ((fault.disk === 'slow') !== (fault.delayMs !== undefined)) {
-    throw new FaultError(
-      'delayMs is required for a slow disk, and not allowed for a full or failing disk',
-    );
+  if ((fault[kind] === 'slow') !== (fault.delayMs !== undefined)) {
+    const others = kind === 'disk' ? 'a full or failing disk' : 'one that is down or denied';
+    throw new FaultError(`delayMs is required for a slow ${kind}, and not allowed for ${others}`);
   }
 }
 

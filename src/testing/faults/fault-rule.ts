@@ -63,12 +63,12 @@ export class FaultRule {
   }
 
   /**
-   * Returns whether the fault applies to the request's broker, client id, API and version. Returns false for a disk
-   * fault, and if this API version cannot carry the fault's error. The method `matchesResources` checks topics and groups.
+   * Returns whether the fault applies to the request's broker, client id, API and version. Returns false for a disk or
+   * tier fault, and if this API version cannot carry the fault's error. `matchesResources` checks topics and groups.
    */
   matchesContext(nodeId: number, { apiKey, apiVersion, clientId }: RequestContext): boolean {
-    const { version, broker, clientId: wantedClientId, error, disk } = this.options;
-    if (disk !== undefined) return false;
+    const { version, broker, clientId: wantedClientId, error, disk, tier } = this.options;
+    if (disk !== undefined || tier !== undefined) return false;
     if (this.apiKey !== undefined && apiKey !== this.apiKey) return false;
     if (version !== undefined && apiVersion !== version) return false;
     if (broker !== undefined && nodeId !== broker) return false;

@@ -1,4 +1,7 @@
 /** Implements `kafka.faults` and `kafka.requests`: fault injection and the request log. */
+
+import type { KafkaConfig } from '../../broker/core/config/kafka-config.ts';
+import { usesTieredStorage } from '../../broker/core/config/tiered-storage-config.ts';
 import type { FaultPort } from '../../broker/server/fault-port.ts';
 import { ApiKey } from '../../protocol/api-keys.ts';
 import { checkOptions, type OptionTypes } from '../../start/option-validation.ts';
@@ -10,6 +13,7 @@ import { checkFields, FaultError, REQUEST_FIELDS } from './fault-fields.ts';
 import { checkFault } from './fault-options.ts';
 import { FaultRule } from './fault-rule.ts';
 import { RequestLog } from './request-log.ts';
+import { TierFaultInjector } from './tier-faults.ts';
 import type {
   Fault,
   FaultOptions,
@@ -30,6 +34,8 @@ export type ListedFault = FaultOptions & { readonly id: number; readonly hits: n
 export class TestFaults implements Faults {
   private readonly rules: FaultRule[];
   readonly disk: DiskFaultInjector;
+  private readonly tier: TierFaultInjector;
+  private hasTier = false;
   /** The positions of group members, which the fault ports derive from the requests that they see. */
   readonly positions: PositionTracker = new PositionTracker();
   private readonly isInMemory: boolean;
@@ -46,6 +52,7 @@ export class TestFaults implements Faults {
   constructor(timeoutMs: number = WAIT_TIMEOUT_MS, isInMemory: boolean = false) {
     this.rules = [];
     this.disk = new DiskFaultInjector(this.rules);
+    this.tier = new TierFaultInjector(this.rules);
     this.isInMemory = isInMemory;
     this.sent = new RequestLog();
     this.timeoutMs = timeoutMs;
@@ -59,6 +66,12 @@ export class TestFaults implements Faults {
   newPort(nodeId?: number): FaultPort {
     if (nodeId !== undefined) this.brokers.add(nodeId);
     return new BrokerFaults(this.rules, this.sent, this.positions);
+  }
+
+  /** Returns the hook for the object store of a broker with this config. */
+  storeFaults(config: KafkaConfig): TierFaultInjector {
+    this.hasTier ||= usesTieredStorage(config);
+    return this.tier;
   }
 
   /** Adds a fault and returns its handle. `checkServing` throws when no broker is running that the fault could hit. */
@@ -86,6 +99,9 @@ export class TestFaults implements Faults {
     const rule = new FaultRule(checkFault(options), ++this.lastId);
     if (rule.options.disk !== undefined && !this.isInMemory) {
       throw new FaultError('disk faults require a single in-memory broker');
+    }
+    if (rule.options.tier !== undefined && !this.hasTier) {
+      throw new FaultError('tier faults require tiered storage: set odradek.tier');
     }
     this.checkBroker(rule.options);
     if (this.rules.length >= FAULTS_MAX) this.dropFinished();

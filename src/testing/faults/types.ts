@@ -9,8 +9,8 @@ export type ErrorName = Exclude<keyof typeof ErrorCode, 'NONE'>;
 
 /**
  * Describes a fault: which requests it selects, and what happens to them. A request must match every selector that is
- * set. One of `error`, `delayMs`, `connection` and `disk` is required. If several faults match a request, the oldest
- * applies.
+ * set. One of `error`, `delayMs`, `connection`, `disk` and `tier` is required. If several faults match a request, the
+ * oldest applies.
  */
 export type FaultOptions = {
   /** Selects requests of this Kafka API, such as `Produce`. */
@@ -42,6 +42,11 @@ export type FaultOptions = {
    * `delayMs`.
    */
   readonly disk?: 'full' | 'failing' | 'slow';
+  /**
+   * Makes this a fault of the object store of tiered storage, which takes no request selectors. With `down` its
+   * requests fail as in an outage, and with `denied` permanently. With `slow`, each takes `delayMs`.
+   */
+  readonly tier?: 'down' | 'denied' | 'slow';
 
   /** The error code to return. Requires `api`, and cannot be combined with `connection`. */
   readonly error?: ErrorName;

@@ -21,6 +21,7 @@ export function newTestingProcess(options: TestingProcessOptions): BrokerProcess
     ...options,
     newFaultPort: () => faults.newPort(config.nodeId),
     diskFaults: faults.disk,
+    storeFaults: faults.storeFaults(config),
     startAdmin: (_view, host, port) => listenLazily(host, port, () => newTestingApp(target, host)),
   });
   const target: TestTarget = {

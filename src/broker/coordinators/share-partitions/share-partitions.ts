@@ -20,6 +20,7 @@ import type { NodeView } from '../../node/node-view.ts';
 import { NO_TICKET, type ResponseQueue } from '../../node/response-queue.ts';
 import type { NotePlace } from '../../node/ticket-place.ts';
 import type { Partition } from '../../replication/partition.ts';
+import type { RemoteTier, TimestampSearchResult } from '../../tiering/remote-tier.ts';
 import type { Coordinator } from '../shards/coordinator.ts';
 import type { ShareStateClient } from '../share-state/share-state-client.ts';
 import { type ShareGroupSettings, shareGroupSettings } from './share-config.ts';
@@ -30,6 +31,12 @@ import { errorOf, SharePartitionEntry } from './share-partition-entry.ts';
 export type SharePartitionFollowUp =
   /** Handles the share coordinator's response to a state read. */
   | { readonly kind: 'sharePartitionRead'; readonly entry: SharePartitionEntry }
+  /** Handles the search in the remote tier for the start offset of a new group with `by_duration`. */
+  | {
+      readonly kind: 'shareStartFound';
+      readonly entry: SharePartitionEntry;
+      readonly state: ShareStateResult;
+    }
   /** Handles the result of a state write. `ticket` is the request that waits for it, or NO_TICKET. */
   | {
       readonly kind: 'sharePartitionWritten';
@@ -49,6 +56,7 @@ export class SharePartitions implements Coordinator {
   readonly waiting: ShareFetchPurgatory;
   private readonly node: NodeView;
   private readonly shareState: ShareStateClient;
+  private readonly tier: RemoteTier | null;
   private readonly tickets: TicketOpener<SharePartitionFollowUp>;
   private readonly answers: ResponseQueue;
   private readonly byKey: Map<string, SharePartitionEntry>;
@@ -59,6 +67,7 @@ export class SharePartitions implements Coordinator {
   constructor(
     node: NodeView,
     shareState: ShareStateClient,
+    tier: RemoteTier | null,
     tickets: TicketOpener<SharePartitionFollowUp>,
     answers: ResponseQueue,
   ) {
@@ -66,6 +75,7 @@ export class SharePartitions implements Coordinator {
     this.waiting = new ShareFetchPurgatory();
     this.node = node;
     this.shareState = shareState;
+    this.tier = tier;
     this.tickets = tickets;
     this.answers = answers;
     this.byKey = new Map();
@@ -111,10 +121,32 @@ export class SharePartitions implements Coordinator {
   }
 
   onRead(entry: SharePartitionEntry, result: ShareStateResult): void {
+    const { config, wallMs } = this.node;
     const { log } = entry.partition;
+    const settings = this.settingsOf(entry.groupId);
+    const isNew = result.errorCode === ErrorCode.NONE && result.startOffset < 0;
+    if (isNew && typeof settings.begins === 'object' && log?.hasRemoteRecords === true) {
+      const ticket = this.tickets.open(NO_TICKET, {
+        kind: 'shareStartFound',
+        entry,
+        state: result,
+      });
+      const timeoutMs = config.long('remote.list.offsets.request.timeout.ms');
+      this.tier!.search(ticket, entry.partition, wallMs - settings.begins.ageMs, timeoutMs);
+      return;
+    }
     if (log === null) entry.fail(ErrorCode.KAFKA_STORAGE_ERROR, null);
-    else entry.onRead(result, log, this.settingsOf(entry.groupId), this.node.wallMs);
+    else entry.onRead(result, log, settings, wallMs);
     this.waiting.wake(entry.groupId, entry.partition);
+  }
+
+  onStartFound(
+    entry: SharePartitionEntry,
+    state: ShareStateResult,
+    { errorCode, found }: TimestampSearchResult,
+  ): void {
+    const startOffset = found?.offset ?? entry.partition.highWatermark;
+    this.onRead(entry, { ...state, errorCode, startOffset });
   }
 
   /** Applies a member's acknowledgements. The ticket gets an `AcknowledgeOutcome` when they are persisted. */

@@ -61,6 +61,8 @@ export type FollowerStep =
   | { readonly kind: 'askRange' }
   /** Discard the whole log and restart it at the leader's log start offset. */
   | { readonly kind: 'restart'; readonly startOffset: number }
+  /** The leader has the next records only in the remote tier: continue after them (KIP-405). */
+  | { readonly kind: 'bootstrap' }
   /** Retry after a backoff. */
   | { readonly kind: 'backOff' }
   /** The leader returned an error that new metadata will not resolve: report it, and retry after a backoff. */
@@ -96,6 +98,8 @@ export function onFetchResponse(
       break;
     case ErrorCode.OFFSET_OUT_OF_RANGE:
       return { kind: 'askRange' };
+    case ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE:
+      return { kind: 'bootstrap' };
     // This broker's leader epoch is outdated: wait for the metadata log to deliver the new one.
     case ErrorCode.FENCED_LEADER_EPOCH:
       return { kind: 'stop' };

@@ -60,6 +60,7 @@ export function readPlan(broker: RecordPorts, plan: FetchPlan): PlanRead {
     readableBytes: 0,
     failedCount: 0,
     mustRespond: false,
+    waitsForTier: false,
     isAtEnd: plan.replicaId < 0,
     isReplicaCurrent: isReplicaCurrent(broker, plan),
   };
@@ -144,7 +145,10 @@ function readItem(
   if (fetchOffset < log.logStartOffset || fetchOffset > log.logEndOffset) {
     return failedPartition(index, ErrorCode.OFFSET_OUT_OF_RANGE);
   }
-  if (endOffset !== log.logEndOffset) result.isAtEnd = false;
+  const isRemote = fetchOffset < log.localLogStartOffset;
+  if (isRemote && plan.replicaId >= 0)
+    return failedPartition(index, ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE);
+  if (isRemote || endOffset !== log.logEndOffset) result.isAtEnd = false;
   if (fetchOffset >= endOffset) return withoutRecords(plan, item.asked, partition);
   if (plan.replicaId >= 0 && isThrottled(broker, plan.replicaId, partition)) {
     return withoutRecords(plan, item.asked, partition);
@@ -154,7 +158,46 @@ function readItem(
     result.isAtEnd = false;
     return withoutRecords(plan, item.asked, partition);
   }
-  return readRecords(plan, item, partition, log, endOffset, bytesLeft, result);
+  const sizeBytesMax = Math.min(item.partitionMaxBytes, bytesLeft);
+  const remote = isRemote
+    ? readRemote(broker, plan, item, partition, endOffset, sizeBytesMax, result)
+    : undefined;
+  return remote === undefined
+    ? readRecords(plan, item, partition, log, endOffset, sizeBytesMax, result)
+    : remote;
+}
+
+/** Reads a partition from the remote tier. Returns undefined if its next records are local after all. */
+function readRemote(
+  { tier }: RecordPorts,
+  plan: FetchPlan,
+  { asked, fetchOffset: offset }: FetchItem,
+  partition: Partition,
+  endOffset: number,
+  sizeBytesMax: number,
+  result: PlanRead,
+): FetchResponsePartitionData | null | undefined {
+  const { isReadCommitted } = plan;
+  const atLeastOne = result.sizeBytes === 0;
+  const read = tier!.read(partition, {
+    offset,
+    endOffset,
+    sizeBytesMax,
+    atLeastOne,
+    isReadCommitted,
+  });
+  if (read.kind === 'local') return undefined;
+  if (read.kind === 'failed') return failedPartition(asked.partitionIndex, read.errorCode);
+  if (read.kind === 'pending') result.waitsForTier = true;
+  if (read.kind === 'pending' || read.sizeBytes === 0)
+    return withoutRecords(plan, asked, partition);
+  const data = readablePartition(asked.partitionIndex, partition);
+  if (isReadCommitted) data.abortedTransactions = read.aborted;
+  data.records = read.chunks;
+  result.sizeBytes += read.sizeBytes;
+  // As in Kafka, a fetch with remote records does not wait for `minBytes`.
+  result.mustRespond = true;
+  return data;
 }
 
 /** Reads a partition that has records between the fetch offset and `endOffset`. */
@@ -164,12 +207,11 @@ function readRecords(
   partition: Partition,
   log: Log,
   endOffset: number,
-  bytesLeft: number,
+  sizeBytesMax: number,
   result: PlanRead,
 ): FetchResponsePartitionData | null {
-  const { fetchOffset } = item;
+  const fetchOffset = Math.max(item.fetchOffset, log.localLogStartOffset);
   const index = item.asked.partitionIndex;
-  const sizeBytesMax = Math.min(item.partitionMaxBytes, bytesLeft);
   const isFirst = result.sizeBytes === 0;
   const fromDisk = result.sizeBytes < plan.fromDiskBytes;
   const read = log.readToSend(fetchOffset, sizeBytesMax, endOffset, isFirst, fromDisk);

@@ -46,6 +46,8 @@ export type PlanRead = {
    * response.
    */
   mustRespond: boolean;
+  /** Whether a partition's records are in the remote tier, and not in memory yet. */
+  waitsForTier: boolean;
   /**
    * Whether the fetcher is a consumer that has received everything up to the log end offset of every partition. It is
    * always false for a follower.

@@ -30,7 +30,7 @@ export function handleFetch(
   if (plan.replicaId >= 0) updateFollowerFetchState(broker, plan);
   else broker.lastFetches.note(requester.connectionId, ticket, plan, broker.nowMs);
   const deadlineMs = broker.nowMs + Math.max(0, request.maxWaitMs);
-  serveFetch(broker, { ticket, plan, deadlineMs, missingBytes: 0 });
+  serveFetch(broker, { ticket, plan, arrivedAtMs: broker.nowMs, deadlineMs, missingBytes: 0 });
 }
 
 /**
@@ -40,6 +40,15 @@ export function handleFetch(
 export function serveFetch(broker: RecordPorts, fetch: ParkedFetch): void {
   const { plan, ticket } = fetch;
   const result = readPlan(broker, plan);
+  if (result.waitsForTier && result.sizeBytes === 0 && !result.mustRespond && !broker.isStopping) {
+    // A fetch without records waits for the remote tier even if it has no `maxWaitMs` or `minBytes`.
+    const remoteDeadlineMs = fetch.arrivedAtMs + broker.config.int('remote.fetch.max.wait.ms');
+    const deadlineMs = Math.max(fetch.deadlineMs, remoteDeadlineMs);
+    if (broker.nowMs < deadlineMs) {
+      broker.waiting.parkFetch({ ...fetch, deadlineMs, missingBytes: 0 }, result.pendingReadIds);
+      return;
+    }
+  }
   const isOver =
     result.mustRespond ||
     result.sizeBytes >= plan.minBytes ||

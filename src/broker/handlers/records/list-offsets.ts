@@ -22,10 +22,12 @@ import {
 import { ProtocolError } from '../../../protocol/protocol-error.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
 import type { Log } from '../../log/log.ts';
+import type { FollowUpOf } from '../../node/internal-tickets.ts';
 import { hasDuplicatePartition } from '../../replication/duplicate-partitions.ts';
 import type { Partition } from '../../replication/partition.ts';
+import type { TimestampSearchResult } from '../../tiering/remote-tier.ts';
 import { isIsolationLevel, READ_COMMITTED } from './isolation-level.ts';
-import type { RecordPorts } from './record-ports.ts';
+import type { RecordFollowUp, RecordPorts, RemoteSearch } from './record-ports.ts';
 
 /** The first API version that supports each special timestamp. */
 const FIRST_VERSION_BY_TIMESTAMP: ReadonlyMap<number, number> = new Map([
@@ -70,6 +72,7 @@ export function handleListOffsets(
     broker.reply(context.ticket, response);
     return;
   }
+  const searches: RemoteSearch[] = [];
   const seen = new Set<string>();
   const duplicates = new Set<string>();
   for (const topic of request.topics) {
@@ -96,9 +99,47 @@ export function handleListOffsets(
         if (!isTimestampSupported(timestamp, context.apiVersion)) {
           return failed(partitionIndex, ErrorCode.UNSUPPORTED_VERSION);
         }
-        return listOne(broker, context, request, topic.name, asked);
+        return listOne(broker, context, request, topic.name, asked, searches);
       }),
     });
+  }
+  if (searches.length === 0) broker.reply(context.ticket, response);
+  else searchRemotely(broker, { kind: 'remoteOffsets', context, request, response, searches });
+}
+
+type RemoteOffsets = FollowUpOf<RecordFollowUp, 'remoteOffsets'>;
+
+function searchRemotely({ tickets, tier, config }: RecordPorts, followUp: RemoteOffsets): void {
+  const { context, request, searches } = followUp;
+  const timeoutMs =
+    request.timeoutMs > 0
+      ? request.timeoutMs
+      : config.long('remote.list.offsets.request.timeout.ms');
+  const opened = tickets.openAll(searches.length, context.ticket, followUp);
+  for (const [i, { partition, timestamp }] of searches.entries())
+    tier!.search(opened[i]!, partition, timestamp, timeoutMs);
+}
+
+export function onRemoteOffsets(
+  broker: RecordPorts,
+  { context, request, response, searches }: RemoteOffsets,
+  results: readonly TimestampSearchResult[],
+): void {
+  for (const [i, { partition, timestamp, answer }] of searches.entries()) {
+    const { errorCode, found } = results[i]!;
+    const error = errorCode || checkReplica(broker, partition, request.replicaId);
+    if (error !== ErrorCode.NONE) answer.errorCode = error;
+    else
+      Object.assign(
+        answer,
+        answerOf(
+          context,
+          request,
+          partition,
+          timestamp,
+          bounded(found, lastOffsetFor(request, partition.log!)),
+        ),
+      );
   }
   broker.reply(context.ticket, response);
 }
@@ -121,6 +162,7 @@ function listOne(
   request: ListOffsetsRequest,
   topic: string,
   asked: ListOffsetsRequest['topics'][number]['partitions'][number],
+  searches: RemoteSearch[],
 ): ListOffsetsResponseListOffsetsPartitionResponse {
   const { partitionIndex } = asked;
   const partition = broker.partitions.find(topic, partitionIndex);
@@ -130,6 +172,11 @@ function listOne(
     checkReplica(broker, partition, request.replicaId);
   const { log } = partition;
   if (errorCode !== ErrorCode.NONE || log === null) return failed(partitionIndex, errorCode);
+  if (asked.timestamp >= 0 && log.hasRemoteRecords) {
+    const answer = failed(partitionIndex, ErrorCode.NONE);
+    searches.push({ partition, timestamp: asked.timestamp, answer });
+    return answer;
+  }
   const lastFetchableOffset = lastOffsetFor(request, log);
   let found: FoundOffset;
   try {
@@ -140,10 +187,21 @@ function listOne(
     throw error;
   }
   if (log.isOffline) return failed(partitionIndex, ErrorCode.KAFKA_STORAGE_ERROR);
-  const isBounded = asked.timestamp >= MAX_TIMESTAMP;
+  return answerOf(context, request, partition, asked.timestamp, found);
+}
+
+function answerOf(
+  context: RequestContext,
+  request: ListOffsetsRequest,
+  partition: Partition,
+  timestamp: number,
+  found: FoundOffset,
+): ListOffsetsResponseListOffsetsPartitionResponse {
+  const { partitionIndex } = partition;
+  const isBounded = timestamp >= MAX_TIMESTAMP;
   const isUnsure =
     isBounded && request.replicaId === CONSUMER_ID && isHighWatermarkBelowEpochStart(partition);
-  if (isUnsure && (asked.timestamp === LATEST_TIMESTAMP || found.offset < 0)) {
+  if (isUnsure && (timestamp === LATEST_TIMESTAMP || found.offset < 0)) {
     const isKnown = context.apiVersion >= FIRST_VERSION_WITH_NOT_AVAILABLE;
     const { OFFSET_NOT_AVAILABLE, LEADER_NOT_AVAILABLE } = ErrorCode;
     return failed(partitionIndex, isKnown ? OFFSET_NOT_AVAILABLE : LEADER_NOT_AVAILABLE);
@@ -188,19 +246,27 @@ function find(
     case LATEST_TIMESTAMP:
       return { timestamp: -1, offset: lastFetchableOffset, leaderEpoch };
     case EARLIEST_TIMESTAMP:
-    case EARLIEST_LOCAL_TIMESTAMP: {
-      const offset = log.logStartOffset;
-      return { timestamp: -1, offset, leaderEpoch: log.epochForOffset(offset) };
-    }
+      return withEpoch(log, log.logStartOffset);
+    case EARLIEST_LOCAL_TIMESTAMP:
+      return withEpoch(log, log.localLogStartOffset);
     case LATEST_TIERED_TIMESTAMP:
-    case EARLIEST_PENDING_UPLOAD_TIMESTAMP:
-      // Tiered storage is not supported.
-      return NOTHING;
+      return log.uploadedEndOffset < 0 ? NOTHING : withEpoch(log, log.uploadedEndOffset - 1);
+    case EARLIEST_PENDING_UPLOAD_TIMESTAMP: {
+      const isKnown =
+        log.config.remoteStorageEnable && (log.uploadedEndOffset >= 0 || !log.hasRemoteRecords);
+      return isKnown
+        ? withEpoch(log, Math.max(log.uploadedEndOffset, log.logStartOffset))
+        : NOTHING;
+    }
     case MAX_TIMESTAMP:
       return bounded(log.findOffsetOfMaxTimestamp(), lastFetchableOffset);
     default:
       return bounded(log.findOffsetByTimestamp(timestamp), lastFetchableOffset);
   }
+}
+
+function withEpoch(log: Log, offset: number): FoundOffset {
+  return { timestamp: -1, offset, leaderEpoch: log.epochForOffset(offset) };
 }
 
 function bounded(found: FoundOffset | null, lastFetchableOffset: number): FoundOffset {

@@ -14,7 +14,7 @@ import { onlyOn, type ServedApi, serve } from '../served-api.ts';
 import { handleDeleteRecords } from './delete-records.ts';
 import { handleDescribeProducers } from './describe-producers.ts';
 import { handleFetch } from './fetch.ts';
-import { handleListOffsets } from './list-offsets.ts';
+import { handleListOffsets, onRemoteOffsets } from './list-offsets.ts';
 import { handleOffsetForLeaderEpoch } from './offset-for-leader-epoch.ts';
 import { handleProduce, produceVerified, produceWithSchemas } from './produce.ts';
 import type { RecordFollowUp, RecordPorts } from './record-ports.ts';
@@ -31,4 +31,5 @@ export const recordApis: readonly ServedApi<RecordPorts>[] = [
 export const recordFollowUps: FollowUps<RecordPorts, RecordFollowUp> = {
   produce: produceVerified,
   schemas: produceWithSchemas,
+  remoteOffsets: onRemoteOffsets,
 };

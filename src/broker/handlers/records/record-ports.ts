@@ -1,5 +1,9 @@
 /** The dependencies of the record handlers: the partitions and the requests that are parked on them. */
 import type { RateLimitedWarnings } from '../../../base/rate-limited-warnings.ts';
+import type {
+  ListOffsetsRequest,
+  ListOffsetsResponse,
+} from '../../../protocol/generated/list-offsets.ts';
 import type { ProduceRequest } from '../../../protocol/generated/produce.ts';
 import type { Connections } from '../../connections/connections.ts';
 import type { RequestContext } from '../../connections/request-context.ts';
@@ -13,12 +17,14 @@ import type { QuotaHost } from '../../quotas/quota-host.ts';
 import type { DeleteRecordsPurgatory } from '../../replication/delete-records-purgatory.ts';
 import type { FetchSessions } from '../../replication/fetch-session.ts';
 import type { LastFetches } from '../../replication/last-fetches.ts';
+import type { Partition } from '../../replication/partition.ts';
 import type { PartitionTable } from '../../replication/partition-table.ts';
 import type { ProduceCounters } from '../../replication/produce-counters.ts';
 import type { ProduceFetchPurgatory } from '../../replication/produce-fetch-purgatory.ts';
 import type { Redeliveries } from '../../replication/redeliveries.ts';
 import type { Replication } from '../../replication/replication.ts';
 import type { RegisteredSchemas } from '../../schemas/registered-schemas.ts';
+import type { RemoteTier } from '../../tiering/remote-tier.ts';
 import type { HandlerPorts } from '../handler-ports.ts';
 
 export interface RecordPorts extends HandlerPorts {
@@ -41,9 +47,27 @@ export interface RecordPorts extends HandlerPorts {
   /** The registered schemas, for topics with schema validation. */
   readonly schemas: RegisteredSchemas;
   readonly answers: ResponseQueue;
+  /** Null unless the broker has tiered storage. */
+  readonly tier: RemoteTier | null;
 }
 
+/** A partition of a ListOffsets request whose search by timestamp must include the remote tier. */
+export type RemoteSearch = {
+  readonly partition: Partition;
+  readonly timestamp: number;
+  /** The partition's entry in the response, to be overwritten with the result. */
+  readonly answer: ListOffsetsResponse['topics'][number]['partitions'][number];
+};
+
 export type RecordFollowUp =
+  /** Completes a ListOffsets response with the results of its searches in the remote tier. */
+  | {
+      readonly kind: 'remoteOffsets';
+      readonly context: RequestContext;
+      readonly request: ListOffsetsRequest;
+      readonly response: ListOffsetsResponse;
+      readonly searches: readonly RemoteSearch[];
+    }
   /** Resumes a Produce request after its transaction has been verified or rejected. */
   | {
       readonly kind: 'produce';

@@ -23,6 +23,7 @@ import { fetchOffset } from '../../core/share-partition/share-partition.ts';
 import type { Log } from '../../log/log.ts';
 import type { AbortedTransaction } from '../../log/segments/transaction-index.ts';
 import type { Partition } from '../../replication/partition.ts';
+import type { RemoteRead, RemoteReadRequest } from '../../tiering/remote-tier.ts';
 import { emptyShareFetch, refusedPartition, respondToShareFetch } from './share-fetch-response.ts';
 import type { ShareRecordPorts } from './share-record-ports.ts';
 
@@ -143,39 +144,46 @@ function readPartition(
   const offset = fetchOffset(entry.state, settings);
   const endOffset = settings.isReadCommitted ? log.lastStableOffset : log.highWatermark;
   if (offset === null || offset >= endOffset) return;
-  readLog(log, offset, endOffset, bytesMax, settings.isReadCommitted, entry, result);
-}
-
-function readLog(
-  log: Log,
-  offset: number,
-  endOffset: number,
-  bytesMax: number,
-  isReadCommitted: boolean,
-  entry: SharePartitionEntry,
-  result: ShareRead,
-): void {
-  const fail = (errorCode: ErrorCode): void => {
-    const data = refusedPartition(entry.partition.partitionIndex, errorCode);
-    result.failed.push({ topicId: entry.topicId, data });
-  };
+  const { isReadCommitted } = settings;
   // Only the first partition with data may exceed the size limit to return a whole batch. The partition order rotates
   // between requests.
-  const read = log.read(offset, bytesMax, endOffset, result.sizeBytes === 0);
+  const request = {
+    offset,
+    endOffset,
+    sizeBytesMax: bytesMax,
+    atLeastOne: result.sizeBytes === 0,
+    isReadCommitted,
+  };
+  const remote = offset < log.localLogStartOffset ? broker.tier!.read(partition, request) : null;
+  const read = remote === null || remote.kind === 'local' ? readLocal(log, request) : remote;
   if (read.kind === 'pending') {
     result.isReading = true;
   } else if (read.kind === 'failed') {
-    fail(read.errorCode);
+    result.failed.push({ topicId, data: refusedPartition(partitionIndex, read.errorCode) });
   } else if (read.kind === 'data' && read.sizeBytes > 0) {
-    const aborted = isReadCommitted ? log.findAbortedTransactions(offset, read.nextOffset) : [];
-    if (aborted === null) {
-      fail(ErrorCode.KAFKA_STORAGE_ERROR);
-      return;
-    }
-    result.readable.push({ entry, fetchOffset: offset, chunks: read.chunks, aborted });
+    result.readable.push({
+      entry,
+      fetchOffset: offset,
+      chunks: read.chunks,
+      aborted: read.aborted,
+    });
     result.sizeBytes += read.sizeBytes;
     if (read.nextOffset < endOffset) result.hasMore = true;
   }
+}
+
+function readLocal(
+  log: Log,
+  request: RemoteReadRequest,
+): RemoteRead | { readonly kind: 'outOfRange' } {
+  const offset = Math.max(request.offset, log.localLogStartOffset);
+  const read = log.read(offset, request.sizeBytesMax, request.endOffset, request.atLeastOne);
+  if (read.kind !== 'data') return read;
+  const { chunks, sizeBytes, nextOffset } = read;
+  const aborted =
+    request.isReadCommitted && sizeBytes > 0 ? log.findAbortedTransactions(offset, nextOffset) : [];
+  if (aborted === null) return { kind: 'failed', errorCode: ErrorCode.KAFKA_STORAGE_ERROR };
+  return { kind: 'data', chunks, sizeBytes, nextOffset, aborted };
 }
 
 function acquireRecords(

@@ -12,6 +12,7 @@ import type { BrokerCounters } from '../../node/broker-counters.ts';
 import type { TicketOpener } from '../../node/internal-tickets.ts';
 import type { QuotaHost } from '../../quotas/quota-host.ts';
 import type { PartitionTable } from '../../replication/partition-table.ts';
+import type { RemoteTier } from '../../tiering/remote-tier.ts';
 import type { HandlerPorts } from '../handler-ports.ts';
 
 export interface ShareRecordPorts extends HandlerPorts {
@@ -21,6 +22,7 @@ export interface ShareRecordPorts extends HandlerPorts {
   readonly quotas: QuotaHost;
   readonly partitions: PartitionTable;
   readonly sharePartitions: SharePartitions;
+  readonly tier: RemoteTier | null;
 }
 
 /** The acknowledgement status of one partition. `outcome` is null while the share partition is processing it. */

@@ -20,6 +20,7 @@ import { PARTITION_METADATA_FILE } from '../file-names.ts';
 import type { Log } from '../log.ts';
 import type { LogDirectory } from '../log-directory.ts';
 import type { LogStore } from '../log-store.ts';
+import { producerSnapshotAt } from '../producers/producer-rebuild.ts';
 import type { CaseVariants } from './case-variants.ts';
 import { makeEmptyLog } from './log-creation.ts';
 import { markedPath, removeLogDirectory } from './log-removal.ts';
@@ -320,15 +321,30 @@ export class LogMoves {
   private align(move: LogMove): void {
     const { log, future } = move;
     const isOther = move.layoutVersion !== log.layoutVersion;
-    if (isOther || future.logEndOffset < log.logStartOffset) {
+    if (isOther || future.logEndOffset < log.localLogStartOffset) {
       move.layoutVersion = log.layoutVersion;
       move.flushOffset = -1;
-      future.truncateFullyAndStartAt(log.logStartOffset, this.store.wallMs);
+      this.restart(move);
     }
     if (future.logEndOffset > log.logEndOffset) {
       future.truncateTo(log.logEndOffset, this.store.wallMs);
     }
     if (future.logStartOffset < log.logStartOffset) future.moveLogStartOffset(log.logStartOffset);
+  }
+
+  /** Empties the future log. Of a tiered log, only the local segments are copied. */
+  private restart({ log, future }: LogMove): void {
+    const { wallMs } = this.store;
+    const { logStartOffset, localLogStartOffset: nextOffset } = log;
+    if (!log.hasRemoteRecords) {
+      future.truncateFullyAndStartAt(logStartOffset, wallMs);
+      return;
+    }
+    this.store.attempt(log.logDirectory, `reading ${log.directory}`, () => {
+      const epochs = log.epochs.list().filter(({ startOffset }) => startOffset < nextOffset);
+      const producerSnapshot = producerSnapshotAt(log, nextOffset, wallMs);
+      future.restartAfterRemote({ logStartOffset, nextOffset, epochs, producerSnapshot }, wallMs);
+    });
   }
 
   private copy(move: LogMove): 'more' | 'waits' {

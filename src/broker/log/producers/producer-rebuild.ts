@@ -13,10 +13,11 @@ import {
 import type { LogStore } from '../log-store.ts';
 import type { Segment } from '../segments/segment.ts';
 import { findPositionSync } from '../segments/segment.ts';
-import type { Segments } from '../segments/segments.ts';
+import { Segments } from '../segments/segments.ts';
 import { ProducerAppend } from './producer-append.ts';
-import type { ProducerSnapshots } from './producer-snapshots.ts';
-import type { ProducerState } from './producer-state.ts';
+import { formatProducerSnapshot, parseProducerSnapshot } from './producer-snapshot.ts';
+import { ProducerSnapshots } from './producer-snapshots.ts';
+import { ProducerState } from './producer-state.ts';
 
 export type ProducerRebuild = {
   readonly store: LogStore;
@@ -54,6 +55,34 @@ export function rebuildProducers(
   }
   producers.mapEndOffset = endOffset;
   snapshots.take(producers);
+}
+
+type StoredLog = Omit<ProducerRebuild, 'producers'>;
+
+/** Returns the producer state at the base offset of a segment. */
+export function producersAt(log: StoredLog, baseOffset: number, wallMs: number): ProducerState {
+  const { store, segments, snapshots } = log;
+  const producers = new ProducerState(store.options.producerIdExpirationMs);
+  const older = new Segments();
+  for (const segment of segments.all) {
+    if (segment.baseOffset < baseOffset) older.add(segment);
+  }
+  const usable = snapshots.offsets.filter((offset) => offset <= baseOffset);
+  const own = new ProducerSnapshots(store.disk, snapshots.directory, usable);
+  // Ignore producer snapshots below the log start offset, because the batches that follow them may have been deleted.
+  const firstOffset = older.count === 0 ? baseOffset : older.first.baseOffset;
+  const logStartOffset = Math.max(log.logStartOffset, firstOffset);
+  const rebuild = { store, segments: older, snapshots: own, producers, logStartOffset };
+  rebuildProducers(rebuild, baseOffset, false, wallMs);
+  snapshots.offsets.splice(0, usable.length, ...own.offsets);
+  return producers;
+}
+
+/** Returns the content of the producer snapshot at a segment's base offset, and rebuilds one that is missing or corrupt. */
+export function producerSnapshotAt(log: StoredLog, baseOffset: number, wallMs: number): Buffer {
+  const content = log.store.disk.readFile(log.snapshots.pathOf(baseOffset));
+  if (content !== null && parseProducerSnapshot(content) !== null) return content;
+  return formatProducerSnapshot(producersAt(log, baseOffset, wallMs).activeProducers());
 }
 
 /**

@@ -42,6 +42,12 @@ export class ProducerSnapshots {
     state.lastSnapshotOffset = offset;
   }
 
+  /** Durably stores a snapshot that another log has written. It must be the newest. */
+  adopt(offset: number, content: Buffer): void {
+    this.disk.writeFileAtomic(this.pathOf(offset), content, true);
+    this.offsets.push(offset);
+  }
+
   /** Loads the latest valid snapshot into `state` and deletes corrupt ones. Resets `state` if there is none. */
   load(state: ProducerState, logStartOffset: number, wallMs: number): void {
     for (;;) {

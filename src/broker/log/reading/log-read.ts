@@ -50,7 +50,7 @@ export function readLog(
   purpose: ReadPurpose,
 ): LogRead {
   if (log.isOffline) return { kind: 'failed', errorCode: ErrorCode.KAFKA_STORAGE_ERROR };
-  if (offset < log.logStartOffset || offset > log.logEndOffset) return { kind: 'outOfRange' };
+  if (offset < log.localLogStartOffset || offset > log.logEndOffset) return { kind: 'outOfRange' };
   const end = Math.min(endOffset, log.writtenEndOffset);
   if (offset >= end) return emptyRead(offset);
   const isToSend = purpose !== 'keep';

@@ -37,7 +37,7 @@ import type { LogConfig } from '../log-config.ts';
 import { jitterMs } from '../log-roll.ts';
 import type { LogParts } from '../log-state.ts';
 import type { LogStore } from '../log-store.ts';
-import { rebuildProducers } from '../producers/producer-rebuild.ts';
+import { producersAt, rebuildProducers } from '../producers/producer-rebuild.ts';
 import { ProducerSnapshots } from '../producers/producer-snapshots.ts';
 import { ProducerState } from '../producers/producer-state.ts';
 import { OFFSET_ENTRY_BYTES } from '../segments/offset-index.ts';
@@ -407,21 +407,9 @@ class LogLoader {
 
   /** Returns the producer state at the base offset of a segment. */
   private producersAt(baseOffset: number): ProducerState {
-    const producers = new ProducerState(this.store.options.producerIdExpirationMs);
-    const { store, segments, snapshots, request } = this;
-    const older = new Segments();
-    for (const segment of segments.all) {
-      if (segment.baseOffset < baseOffset) older.add(segment);
-    }
-    const usable = snapshots.offsets.filter((offset) => offset <= baseOffset);
-    const own = new ProducerSnapshots(store.disk, request.directory, usable);
-    // Ignore producer snapshots below the log start offset, because the batches that follow them may have been deleted.
-    const firstOffset = older.count === 0 ? baseOffset : older.first.baseOffset;
-    const logStartOffset = Math.max(request.logStartOffset, firstOffset);
-    const rebuild = { store, segments: older, snapshots: own, producers, logStartOffset };
-    rebuildProducers(rebuild, baseOffset, false, request.wallMs);
-    snapshots.offsets.splice(0, usable.length, ...own.offsets);
-    return producers;
+    const { store, segments, snapshots } = this;
+    const { logStartOffset, wallMs } = this.request;
+    return producersAt({ store, segments, snapshots, logStartOffset }, baseOffset, wallMs);
   }
 
   /** Returns the log end offset, or -1 if there is no segment. */

@@ -61,11 +61,17 @@ export class TransactionIndex {
 
   /**
    * Adds the entries that overlap [startOffset, endOffset) to `out`. Returns true if no later entry can overlap, so the
-   * caller can skip the remaining segments.
+   * caller can skip the remaining segments. Markers from `markerEndOffset` on are ignored.
    */
-  collect(startOffset: number, endOffset: number, out: AbortedEntry[]): boolean {
+  collect(
+    startOffset: number,
+    endOffset: number,
+    out: AbortedEntry[],
+    markerEndOffset: number = Infinity,
+  ): boolean {
     for (let i = this.ceilingEntry(startOffset); i < this.count; i++) {
       const entry = this.entryAt(i);
+      if (entry.lastOffset >= markerEndOffset) break;
       if (entry.firstOffset < endOffset) out.push(entry);
       if (entry.lastStableOffset >= endOffset) return true;
     }

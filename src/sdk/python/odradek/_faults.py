@@ -52,10 +52,12 @@ class Faults:
         connection: Literal["close", "cut", "silent"] | None = None,
         when: Literal["before", "after"] | None = None,
         disk: Literal["full", "failing", "slow"] | None = None,
+        tier: Literal["down", "denied", "slow"] | None = None,
     ) -> Fault:
         """Adds a fault for the requests that match all of the arguments from `api` to `client_id`.
 
-        One of `error`, `delay_ms`, `connection` and `disk` is required. An invalid fault raises `OdradekError`.
+        One of `error`, `delay_ms`, `connection`, `disk` and `tier` is required.
+        An invalid fault raises `OdradekError`.
 
         >>> kafka.faults.add(api="Produce", topic="orders", error="NOT_LEADER_OR_FOLLOWER", times=2)
         """
@@ -77,6 +79,7 @@ class Faults:
             connection=connection,
             when=when,
             disk=disk,
+            tier=tier,
         )
         return Fault(self._api, self._api.call("POST", "faults", body)["id"])
 

@@ -200,8 +200,13 @@ describe('a follower', () => {
     ],
     [
       'reports an error that it has no handling for',
+      { errorCode: ErrorCode.CORRUPT_MESSAGE },
+      { kind: 'fail', errorCode: ErrorCode.CORRUPT_MESSAGE },
+    ],
+    [
+      'skips the records that the leader has only in the remote tier',
       { errorCode: ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE },
-      { kind: 'fail', errorCode: ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE },
+      { kind: 'bootstrap' },
     ],
   ];
   for (const [name, answer, step] of cases) {

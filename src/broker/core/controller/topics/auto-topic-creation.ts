@@ -9,17 +9,20 @@
  */
 import {
   GROUP_METADATA_TOPIC_NAME,
+  REMOTE_LOG_METADATA_TOPIC_NAME,
   SHARE_GROUP_STATE_TOPIC_NAME,
   TRANSACTION_STATE_TOPIC_NAME,
 } from '../../../../base/internal-topics.ts';
 import type { AlterPartitionReassignmentsRequest } from '../../../../protocol/generated/alter-partition-reassignments.ts';
 import type { CreateTopicsRequestCreatableTopic } from '../../../../protocol/generated/create-topics.ts';
 import type { KafkaConfig } from '../../config/kafka-config.ts';
+import { metadataTopicSettings, usesTieredStorage } from '../../config/tiered-storage-config.ts';
 import type { TopicView } from '../../metadata/image.ts';
 
 type Reassignment = AlterPartitionReassignmentsRequest['topics'][number];
 type Configs = CreateTopicsRequestCreatableTopic['configs'];
 
+const REMOTE_METADATA_REPLICAS = 3;
 const REPLICATION_FACTORS: ReadonlyMap<string, string> = new Map([
   [GROUP_METADATA_TOPIC_NAME, 'offsets.topic.replication.factor'],
   [TRANSACTION_STATE_TOPIC_NAME, 'transaction.state.log.replication.factor'],
@@ -37,9 +40,7 @@ export function missingReplicas(
   config: KafkaConfig,
   brokerIds: readonly number[],
 ): Reassignment | null {
-  const key = REPLICATION_FACTORS.get(topic.name);
-  if (key === undefined || isExact(config, key)) return null;
-  const factor = Math.min(config.int(key), brokerIds.length);
+  const factor = Math.min(growingFactor(topic.name, config), brokerIds.length);
   const partitions = topic.partitions.flatMap(({ replicas }, partitionIndex) => {
     if (replicas.length >= factor) return [];
     const others = brokerIds.filter((id) => !replicas.includes(id));
@@ -50,6 +51,17 @@ export function missingReplicas(
     return [{ partitionIndex, replicas: [...all.slice(leader), ...all.slice(0, leader)] }];
   });
   return partitions.length === 0 ? null : { name: topic.name, partitions };
+}
+
+/** Returns the replication factor up to which replicas are added to a topic, or 0 if none are. */
+function growingFactor(topic: string, config: KafkaConfig): number {
+  if (topic === REMOTE_LOG_METADATA_TOPIC_NAME) {
+    return config.isStrict || metadataTopicSettings(config).replicationFactor !== null
+      ? 0
+      : REMOTE_METADATA_REPLICAS;
+  }
+  const key = REPLICATION_FACTORS.get(topic);
+  return key === undefined || isExact(config, key) ? 0 : config.int(key);
 }
 
 /** Returns whether any partition of the topic is being reassigned. */
@@ -93,6 +105,8 @@ export function autoTopic(
       ]);
     }
     default:
+      if (name === REMOTE_LOG_METADATA_TOPIC_NAME && usesTieredStorage(config))
+        return remoteMetadataTopic(config, brokerCount);
       // Values that this broker does not set are sent as -1, so that the controller applies its own defaults.
       return {
         name,
@@ -102,6 +116,30 @@ export function autoTopic(
         configs: [],
       };
   }
+}
+
+function remoteMetadataTopic(
+  config: KafkaConfig,
+  brokerCount: number,
+): CreateTopicsRequestCreatableTopic {
+  const settings = metadataTopicSettings(config);
+  const available = config.isStrict ? Infinity : Math.max(1, brokerCount);
+  return {
+    name: REMOTE_LOG_METADATA_TOPIC_NAME,
+    numPartitions: settings.numPartitions,
+    replicationFactor: settings.replicationFactor ?? Math.min(REMOTE_METADATA_REPLICAS, available),
+    assignments: [],
+    configs: [
+      { name: 'cleanup.policy', value: 'delete' },
+      { name: 'retention.ms', value: String(settings.retentionMs) },
+      { name: 'retention.bytes', value: '-1' },
+      {
+        name: 'min.insync.replicas',
+        value: String(settings.minIsr ?? (config.isStandalone ? 1 : 2)),
+      },
+      { name: 'remote.storage.enable', value: 'false' },
+    ],
+  };
 }
 
 function valueIfSet(config: KafkaConfig, name: string): number {

@@ -17,6 +17,7 @@ import type {
   CreateTopicsResponseCreatableTopicResult,
 } from '../../../../protocol/generated/create-topics.ts';
 import type { KafkaConfig } from '../../config/kafka-config.ts';
+import { parseTopicConfig } from '../../config/topic-config.ts';
 import type { MetadataImageView } from '../../metadata/image.ts';
 import type { MetadataRecord } from '../../metadata/metadata-record.ts';
 import { type MutationQuota, takeMutations } from '../../quota/mutation-quota.ts';
@@ -106,6 +107,20 @@ function isDescribable(access: CreateTopicsAccess | null, name: string): boolean
   return access === null || access.describable.has(name);
 }
 
+/** With `odradek.tier`, new topics are tiered. The topic's config records that, so that Apache Kafka can take over. */
+function isTieredByDefault(
+  config: KafkaConfig,
+  name: string,
+  values: ReadonlyMap<string, string>,
+): boolean {
+  if (!config.isSet('odradek.tier') || values.has('remote.storage.enable') || name.startsWith('__'))
+    return false;
+  return (
+    config.boolean('remote.log.storage.system.enable') &&
+    !parseTopicConfig(values, config).cleanupCompact
+  );
+}
+
 function withoutConfigs(
   result: CreateTopicsResponseCreatableTopicResult,
 ): CreateTopicsResponseCreatableTopicResult {
@@ -143,6 +158,7 @@ function createTopic(
   }
   // When a config is named twice, the last value counts.
   const values = new Map(topic.configs.map((it) => [it.name, it.value!]));
+  if (isTieredByDefault(config, name, values)) values.set('remote.storage.enable', 'true');
   const configError = configResourceError(config, ConfigResourceType.TOPIC, name, values);
   if (configError !== null) return failedResult(name, configError);
   const placement = decideReplicas(image, soft.prng, config, topic);

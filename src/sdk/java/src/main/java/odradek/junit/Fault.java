@@ -46,6 +46,21 @@ public final class Fault {
         return new Fault().with("disk", "failing");
     }
 
+    /** Fails the requests of tiered storage to its object store, as in an outage. */
+    public static Fault downTier() {
+        return new Fault().with("tier", "down");
+    }
+
+    /** Fails the requests of tiered storage to its object store permanently, as with a revoked key. */
+    public static Fault deniedTier() {
+        return new Fault().with("tier", "denied");
+    }
+
+    /** Delays every request of tiered storage to its object store. */
+    public static Fault slowTier(Duration delay) {
+        return new Fault().with("tier", "slow").delay(delay);
+    }
+
     /** Selects requests with this API version. */
     public Fault version(int version) {
         return with("version", version);

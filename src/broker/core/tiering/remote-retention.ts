@@ -1,0 +1,80 @@
+/**
+ * Decides where a tiered log starts, and which remote segments to delete (Kafka's RLMExpirationTask).
+ *
+ * A broker's view of the metadata topic can be stale, so no decision here rests on the mere absence of a segment.
+ */
+import { assert } from '../../../base/assert.ts';
+import type { Lineage } from './lineage.ts';
+import type { RemoteSegments } from './remote-segments.ts';
+import { type RemoteSegment, SegmentState } from './segment-event.ts';
+
+export type TieredLogView = Lineage & {
+  readonly startOffset: number;
+  readonly localStartOffset: number;
+};
+
+export type Retention = {
+  /** `retention.bytes`, or -1 for no limit. */
+  readonly bytesMax: number;
+  /** The size of the local segments that are not uploaded. */
+  readonly localOnlyBytes: number;
+  /** Returns whether a segment with this largest timestamp is past `retention.ms`. */
+  readonly isExpired: (timestamp: number) => boolean;
+};
+
+/**
+ * The age from which another broker's unfinished upload counts as abandoned. Deleting it at once would race with its
+ * COPY_FINISHED event, after which replicas delete their local copies.
+ */
+const ABANDONED_AFTER_MS = 15 * 60_000;
+
+/**
+ * Returns the log start offset after the records that are known to be deleted. A replica's own value lags if the
+ * previous leader deleted segments just before it failed, or if a crash lost the checkpoint.
+ */
+export function survivingStartOffset(segments: RemoteSegments, log: TieredLogView): number {
+  const deletedEnd = Math.max(segments.deletedEndOffset, log.epochs[0]?.startOffset ?? 0);
+  const available = Math.min(segments.firstOffsetFrom(log.startOffset, log), log.localStartOffset);
+  return Math.max(log.startOffset, Math.min(deletedEnd, available));
+}
+
+/** Returns the log start offset after retention. Segments that overlap count once towards `retention.bytes`. */
+export function retainedStartOffset(
+  segments: RemoteSegments,
+  log: TieredLogView,
+  { bytesMax, localOnlyBytes, isExpired }: Retention,
+): number {
+  const chain = [];
+  let sizeBytes = localOnlyBytes;
+  for (let offset = log.startOffset; ; ) {
+    const next = segments.find(segments.firstOffsetFrom(offset, log), log);
+    if (next === undefined) break;
+    chain.push(next);
+    sizeBytes += next.segment.sizeBytes;
+    offset = next.endOffset;
+  }
+  let startOffset = log.startOffset;
+  for (const { segment, endOffset } of chain) {
+    // Local records that were not uploaded have an age of their own, so retention must not pass over them.
+    if (segment.startOffset > Math.max(startOffset, log.localStartOffset)) break;
+    sizeBytes -= segment.sizeBytes;
+    if (!isExpired(segment.maxTimestamp) && (bytesMax < 0 || sizeBytes < bytesMax)) break;
+    startOffset = endOffset;
+  }
+  assert(startOffset <= log.endOffset, 'retention must not pass the log end offset');
+  return startOffset;
+}
+
+/** Returns the segments that the leader deletes. None of them is the only copy of a record in the log. */
+export function findObsoleteSegments(
+  segments: RemoteSegments,
+  log: TieredLogView,
+  wallMs: number,
+): RemoteSegment[] {
+  return [...segments.all()].filter(({ state, startOffset, endOffset, startedAtMs }) => {
+    if (state === SegmentState.DELETE_STARTED || endOffset <= log.startOffset) return true;
+    if (state !== SegmentState.COPY_STARTED || wallMs - startedAtMs < ABANDONED_AFTER_MS)
+      return false;
+    return segments.uploadedEndOffset(Math.max(startOffset, log.startOffset), log) >= endOffset;
+  });
+}

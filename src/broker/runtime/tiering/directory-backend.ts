@@ -1,0 +1,98 @@
+/**
+ * An object store in a directory, where each key is a path, as with the plug-in's FileSystemStorage.
+ *
+ * One read and one change run at a time. Node's thread pool has four threads and also serves the log directories, so a
+ * network file system that hangs must not be able to occupy all of them.
+ */
+import { access, constants, mkdir, open, rm, rmdir, stat } from 'node:fs/promises';
+import { dirname, resolve } from 'node:path';
+import { isWithin } from '../../../platform/files/path-containment.ts';
+import { SerialQueue } from '../../../platform/serial-queue.ts';
+import type { ByteRange } from '../../core/tiering/object-layout.ts';
+import { type Content, partsOf, type StoreBackend, StoreError } from './store-backend.ts';
+
+const PART_BYTES = 4 * 1024 * 1024;
+
+export class DirectoryBackend implements StoreBackend {
+  private readonly root: string;
+  private readonly createsRoot: boolean;
+  private readonly signal: AbortSignal;
+  private readonly reads: SerialQueue = new SerialQueue();
+  private readonly changes: SerialQueue = new SerialQueue();
+
+  constructor(root: string, createsRoot: boolean, signal: AbortSignal) {
+    this.root = resolve(root);
+    this.createsRoot = createsRoot;
+    this.signal = signal;
+  }
+
+  async check(): Promise<void> {
+    if (this.createsRoot) await mkdir(this.root, { recursive: true });
+    if (!(await stat(this.root)).isDirectory())
+      throw new StoreError(`${this.root} is not a directory`, false);
+    await access(this.root, constants.W_OK);
+  }
+
+  get(key: string, range: ByteRange | null): Promise<Buffer> {
+    return this.reads.run(async () => {
+      const file = await open(this.pathOf(key));
+      try {
+        if (range === null) return await file.readFile();
+        const target = Buffer.allocUnsafe(range.size);
+        const { bytesRead } = await file.read(target, 0, range.size, range.position);
+        return target.subarray(0, bytesRead);
+      } finally {
+        await file.close();
+      }
+    });
+  }
+
+  put(key: string, content: Content): Promise<void> {
+    return this.changes.run(async () => {
+      const path = this.pathOf(key);
+      // A missing root is an unmounted volume, and must not be created again on the disk below it.
+      await stat(this.root);
+      await mkdir(dirname(path), { recursive: true });
+      const file = await open(path, 'w');
+      try {
+        for await (const part of partsOf(content, PART_BYTES))
+          await file.writeFile(part, { signal: this.signal });
+        await file.datasync();
+      } finally {
+        await file.close();
+      }
+      for (const directory of [...this.parentsOf(path), this.root]) await flushDirectory(directory);
+    });
+  }
+
+  delete(key: string): Promise<void> {
+    return this.changes.run(async () => {
+      const path = this.pathOf(key);
+      await stat(this.root);
+      await rm(path, { force: true });
+      // This fails for a directory that still has objects.
+      for (const directory of this.parentsOf(path)) await rmdir(directory).catch(() => {});
+    });
+  }
+
+  /** A key comes from the metadata topic, which clients may be able to write. */
+  private pathOf(key: string): string {
+    this.signal.throwIfAborted();
+    const path = resolve(this.root, key);
+    if (path !== this.root && isWithin(this.root, path)) return path;
+    throw new StoreError(`the key ${key} lies outside ${this.root}`, false);
+  }
+
+  /** Returns the directories between a file and the root, innermost first. */
+  private parentsOf(path: string): string[] {
+    const parent = dirname(path);
+    return parent === this.root ? [] : [parent, ...this.parentsOf(parent)];
+  }
+}
+
+async function flushDirectory(path: string): Promise<void> {
+  // Windows cannot fsync a directory.
+  if (process.platform === 'win32') return;
+  const directory = await open(path);
+  await directory.sync().finally(() => directory.close());
+}

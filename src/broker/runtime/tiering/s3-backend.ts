@@ -1,0 +1,103 @@
+/** An object store in an S3 bucket. A large object is uploaded in parts, of which one is in memory at a time. */
+import { setMaxListeners } from 'node:events';
+import { UserError } from '../../../base/user-error.ts';
+import { bucketUrlOf, S3Client, type S3Options } from '../../../s3/s3-client.ts';
+import { findCredentialSource } from '../../../s3/s3-credentials.ts';
+import type { ByteRange } from '../../core/tiering/object-layout.ts';
+import type { S3Settings } from '../../core/tiering/tier-settings.ts';
+import {
+  type Content,
+  failureOf,
+  partsOf,
+  type StoreBackend,
+  StoreError,
+} from './store-backend.ts';
+
+const NEEDED_BY = 'tiered storage on S3';
+const PART_ATTEMPTS_MAX = 3;
+
+export class S3Backend implements StoreBackend {
+  private readonly client: S3Client;
+  private readonly partBytes: number;
+
+  /** Throws a `UserError` if a package or the credentials are missing. */
+  constructor(settings: S3Settings, signal: AbortSignal) {
+    const { bucket, region, endpoint, isPathStyle, storageClass, provider, keys } = settings;
+    const newError = (message: string, isTemporary: boolean, options?: ErrorOptions): Error =>
+      new StoreError(message, isTemporary, options);
+    const bucketUrl = bucketUrlOf(bucket, region, endpoint, isPathStyle);
+    if (bucketUrl === null)
+      throw new UserError(`the S3 endpoint ${endpoint} needs path-style access`);
+    const advice =
+      'Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or give the broker an AWS profile or role';
+    const credentials = findCredentialSource({
+      provider,
+      keys,
+      role: null,
+      region,
+      neededBy: NEEDED_BY,
+      advice,
+      newError,
+    });
+    if (credentials === null) throw new UserError(`${NEEDED_BY} has no credentials. ${advice}`);
+    const objectHeaders = storageClass === null ? {} : { 'x-amz-storage-class': storageClass };
+    const options: S3Options = {
+      bucketUrl,
+      region,
+      credentials,
+      sendsDigest: false,
+      objectHeaders,
+      neededBy: NEEDED_BY,
+      newError,
+    };
+    // Every request in flight listens to the signal.
+    setMaxListeners(0, signal);
+    this.client = new S3Client(options, signal);
+    this.partBytes = settings.partBytes;
+  }
+
+  check(): Promise<void> {
+    return this.client.checkBucket();
+  }
+
+  get(key: string, range: ByteRange | null): Promise<Buffer> {
+    return this.client.getObject(key, range);
+  }
+
+  async put(key: string, content: Content): Promise<void> {
+    const { client, partBytes } = this;
+    if (content.sizeBytes <= partBytes)
+      return client.putObject(key, await content.read(0, content.sizeBytes));
+    const uploadId = await client.createUpload(key);
+    try {
+      const etags: string[] = [];
+      for await (const part of partsOf(content, partBytes)) {
+        etags.push(await this.uploadPart(key, uploadId, etags.length + 1, part));
+      }
+      await client.completeUpload(key, uploadId, etags);
+    } catch (error) {
+      await client.abortUpload(key, uploadId).catch(() => {});
+      throw error;
+    }
+  }
+
+  delete(key: string): Promise<void> {
+    return this.client.deleteObject(key);
+  }
+
+  /** Repeats a part, because the broker would repeat the whole segment. */
+  private async uploadPart(
+    key: string,
+    uploadId: string,
+    number: number,
+    part: Buffer,
+  ): Promise<string> {
+    for (let attempt = 1; ; attempt++) {
+      try {
+        return await this.client.uploadPart(key, uploadId, number, part);
+      } catch (error) {
+        if (attempt === PART_ATTEMPTS_MAX || !failureOf(error).isTemporary) throw error;
+      }
+    }
+  }
+}

@@ -1,0 +1,200 @@
+/**
+ * Keeps decoded parts of remote objects in memory. A lookup never waits: on a miss it starts the read and returns
+ * `PENDING`, and the caller repeats its whole operation when `takeWoken` has returned its log.
+ *
+ * Memory is bounded by the two caches, plus `remote.log.reader.threads` reads in flight.
+ */
+import { ByteBoundedCache } from '../../base/byte-bounded-cache.ts';
+import { messageOf } from '../../base/error-message.ts';
+import type { RateLimitedWarnings } from '../../base/rate-limited-warnings.ts';
+import type { ByteRange } from '../core/tiering/object-layout.ts';
+import type { NodeView } from '../node/node-view.ts';
+import type { ObjectCompletion, ObjectStore, StoreFailure } from './object-store.ts';
+import type { RemoteLog } from './remote-log.ts';
+import type { TierCounters } from './tier-metrics.ts';
+
+/** The result of a lookup without a value. `error` describes a permanent failure, and is null if it is worth waiting. */
+export class Unavailable {
+  readonly error: string | null;
+
+  constructor(error: string | null) {
+    this.error = error;
+  }
+}
+
+export const PENDING: Unavailable = new Unavailable(null);
+
+/** A part of an object. `decode` throws if the bytes are malformed. */
+export type ObjectPart<Value> = {
+  readonly key: string;
+  readonly range: ByteRange | null;
+  readonly decode: (bytes: Buffer) => Value;
+};
+
+/** Records and indexes have a cache each, so that a long read does not evict the indexes that it needs. */
+export type Shelf = 'records' | 'indexes';
+
+type Load = {
+  readonly id: string;
+  readonly shelf: Shelf;
+  readonly remote: RemoteLog;
+  readonly part: ObjectPart<object>;
+};
+
+type Failure = StoreFailure & { readonly retryAtMs: number; isReported: boolean };
+
+const INDEX_BYTES_MAX = 32 * 1024 * 1024;
+/** The memory that an entry takes besides its bytes. */
+const ENTRY_BYTES = 256;
+const RETRY_MS = 500;
+
+export class ObjectCache {
+  readonly recordBytesMax: number;
+  /** The number of reads that have failed temporarily. */
+  outageCount = 0;
+  private readonly node: NodeView;
+  private readonly store: ObjectStore;
+  private readonly counters: TierCounters;
+  private readonly warnings: RateLimitedWarnings;
+  private readonly shelves: Record<Shelf, ByteBoundedCache<string, object>>;
+  private readonly loads: Map<number, Load> = new Map();
+  private readonly loadingIds: Set<string> = new Set();
+  /** The parts that are not read again yet, oldest first. */
+  private readonly failures: Map<string, Failure> = new Map();
+  private readonly waiting: Set<RemoteLog> = new Set();
+  private hasChanged = false;
+
+  constructor(
+    node: NodeView,
+    store: ObjectStore,
+    recordBytesMax: number,
+    counters: TierCounters,
+    warnings: RateLimitedWarnings,
+  ) {
+    this.node = node;
+    this.store = store;
+    this.recordBytesMax = recordBytesMax;
+    this.counters = counters;
+    this.warnings = warnings;
+    this.shelves = {
+      records: new ByteBoundedCache(recordBytesMax),
+      indexes: new ByteBoundedCache(INDEX_BYTES_MAX),
+    };
+  }
+
+  /** How many more reads may start. */
+  get freeSlots(): number {
+    return this.node.config.int('remote.log.reader.threads') - this.loads.size;
+  }
+
+  /** Returns the part with this id. `describe` is called on a miss. */
+  get<Value extends object>(
+    remote: RemoteLog,
+    shelf: Shelf,
+    id: string,
+    describe: () => ObjectPart<Value>,
+  ): Value | Unavailable {
+    const value = this.peek(remote, shelf, id, describe);
+    return value ?? this.missing(remote, id);
+  }
+
+  /** Like `get`, but for reading ahead: nothing is woken, and a failure is left for the reader that needs the part. */
+  peek<Value extends object>(
+    remote: RemoteLog,
+    shelf: Shelf,
+    id: string,
+    describe: () => ObjectPart<Value>,
+  ): Value | undefined {
+    const value = this.shelves[shelf].get(id);
+    if (value !== undefined) return value as Value;
+    if (this.loadingIds.has(id) || this.failures.has(id) || this.freeSlots <= 0) return undefined;
+    const part = describe();
+    if (part.range?.size === 0) return part.decode(Buffer.alloc(0));
+    this.loadingIds.add(id);
+    this.loads.set(this.store.start({ kind: 'get', key: part.key, range: part.range }), {
+      id,
+      shelf,
+      remote,
+      part,
+    });
+    this.counters.add('fetchRequests', remote, 1);
+    return undefined;
+  }
+
+  /** Reports a permanent failure that the caller has found, with the same backoff as for a failed read. */
+  reject(remote: RemoteLog, id: string, message: string): Unavailable {
+    if (!this.failures.has(id)) this.fail(remote, id, { message, isTemporary: false });
+    return this.missing(remote, id);
+  }
+
+  /** Returns whether the completion belonged to this cache. */
+  onCompleted({ requestId, result }: ObjectCompletion): boolean {
+    const load = this.loads.get(requestId);
+    if (load === undefined) return false;
+    this.loads.delete(requestId);
+    this.loadingIds.delete(load.id);
+    this.hasChanged = true;
+    if (Buffer.isBuffer(result)) this.keep(load, result);
+    else this.fail(load.remote, load.id, result);
+    return true;
+  }
+
+  /** Returns the logs whose lookups may now have another result. */
+  takeWoken(): readonly RemoteLog[] {
+    for (const [id, { retryAtMs }] of this.failures) {
+      if (retryAtMs > this.node.nowMs) break;
+      this.failures.delete(id);
+      this.hasChanged = true;
+    }
+    if (!this.hasChanged) return NO_LOGS;
+    this.hasChanged = false;
+    const woken = [...this.waiting];
+    this.waiting.clear();
+    return woken;
+  }
+
+  nextDeadlineMs(): number {
+    return this.failures.values().next().value?.retryAtMs ?? Infinity;
+  }
+
+  /** A failure is returned once per attempt. Returning it to every fetch would make a consumer spin. */
+  private missing(remote: RemoteLog, id: string): Unavailable {
+    const failure = this.failures.get(id);
+    this.waiting.add(remote);
+    if (failure === undefined || failure.isTemporary || failure.isReported) return PENDING;
+    failure.isReported = true;
+    return new Unavailable(failure.message);
+  }
+
+  private keep({ id, shelf, remote, part }: Load, bytes: Buffer): void {
+    this.counters.add('fetchBytes', remote, bytes.length);
+    try {
+      if (part.range !== null && bytes.length !== part.range.size)
+        throw new Error('it is shorter than its manifest says');
+      const value = part.decode(bytes);
+      const sizeBytes = ENTRY_BYTES + (Buffer.isBuffer(value) ? value.length : bytes.length);
+      // One operation needs up to three indexes at once, so each must fit however large it is.
+      this.shelves[shelf].set(
+        id,
+        value,
+        shelf === 'indexes' ? Math.min(sizeBytes, INDEX_BYTES_MAX / 4) : sizeBytes,
+      );
+    } catch (error) {
+      this.fail(remote, id, { message: `${part.key}: ${messageOf(error)}`, isTemporary: false });
+    }
+  }
+
+  private fail(remote: RemoteLog, id: string, { message, isTemporary }: StoreFailure): void {
+    const { nowMs } = this.node;
+    this.failures.delete(id);
+    this.failures.set(id, { message, isTemporary, retryAtMs: nowMs + RETRY_MS, isReported: false });
+    if (isTemporary) this.outageCount++;
+    this.counters.add('fetchErrors', remote, 1);
+    this.warnings.warn(nowMs, 'cannot read from the remote tier', {
+      partition: remote.name,
+      error: message,
+    });
+  }
+}
+
+const NO_LOGS: readonly RemoteLog[] = [];

@@ -1,0 +1,174 @@
+/**
+ * Reads batches from the remote tier (Kafka's RemoteLogManager.read). A read uses only what `ObjectCache` has in memory,
+ * and stays within one segment. It loads the following blocks in the background, so that a consumer that catches up
+ * rarely waits for the store.
+ */
+import {
+  batchSizeBytes,
+  isTransactional,
+  lastOffset,
+} from '../../protocol/records/record-batch.ts';
+import type { SharedSegment } from '../core/tiering/remote-segments.ts';
+import type { Log } from '../log/log.ts';
+import type { AbortedEntry, AbortedTransaction } from '../log/segments/transaction-index.ts';
+import type { MetadataReader } from './metadata-reader.ts';
+import { PENDING, Unavailable } from './object-cache.ts';
+import { type RemoteLog, viewOf } from './remote-log.ts';
+import type { RemoteRead, RemoteReadRequest } from './remote-tier.ts';
+import { openSegment, type SegmentAccess, type SegmentObjects } from './segment-objects.ts';
+
+export type RemoteBatches = Extract<RemoteRead, { kind: 'data' }>;
+
+type Scan = {
+  readonly chunks: Buffer[];
+  sizeBytes: number;
+  nextOffset: number;
+  /** The file position after the last batch that was taken or skipped. */
+  position: number;
+  hasTransactions: boolean;
+};
+
+export class RemoteReader {
+  readonly access: SegmentAccess;
+  private readonly metadata: MetadataReader;
+
+  constructor(access: SegmentAccess, metadata: MetadataReader) {
+    this.access = access;
+    this.metadata = metadata;
+  }
+
+  /** Returns null if the remote tier has no batch between the offset and the local log start offset. */
+  read(
+    remote: RemoteLog,
+    log: Log,
+    request: RemoteReadRequest,
+    aheadBytes: number,
+  ): RemoteBatches | Unavailable | null {
+    for (let { offset } = request; offset < log.localLogStartOffset; ) {
+      const shared = this.locate(remote, log, offset);
+      if (shared instanceof Unavailable) return shared;
+      const objects = openSegment(this.access, remote, shared.segment);
+      if (objects instanceof Unavailable) return objects;
+      const scan = scanBatches(
+        objects,
+        offset,
+        Math.min(request.endOffset, shared.endOffset),
+        request,
+      );
+      if (scan instanceof Unavailable) return scan;
+      const { chunks, sizeBytes, nextOffset, position } = scan;
+      // Compaction may have removed the end of the segment before the topic was tiered.
+      if (sizeBytes === 0 && position >= objects.sizeBytes) {
+        offset = shared.endOffset;
+        continue;
+      }
+      const needsAborted = request.isReadCommitted && scan.hasTransactions;
+      const aborted = needsAborted ? this.findAborted(remote, log, offset, nextOffset) : [];
+      if (aborted instanceof Unavailable) return aborted;
+      if (sizeBytes > 0)
+        this.readAhead(remote, log, shared, objects.readAhead(position, aheadBytes));
+      return { kind: 'data', chunks, sizeBytes, nextOffset, aborted };
+    }
+    return null;
+  }
+
+  /** Returns the segment with the log's record at this offset. A gap is an error, so that no consumer skips it unnoticed. */
+  locate(remote: RemoteLog, log: Log, offset: number): SharedSegment | Unavailable {
+    if (!this.metadata.isLoaded(remote)) return PENDING;
+    const shared = remote.segments.find(offset, viewOf(log));
+    if (shared !== undefined) return shared;
+    return this.access.cache.reject(
+      remote,
+      `${remote.name}@${offset}`,
+      `no remote segment has offset ${offset}`,
+    );
+  }
+
+  /** Continues reading ahead at the start of the segment after `current`. */
+  private readAhead(remote: RemoteLog, log: Log, current: SharedSegment, aheadBytes: number): void {
+    const lineage = viewOf(log);
+    for (
+      let [{ endOffset }, left] = [current, aheadBytes];
+      left > 0 && endOffset < log.localLogStartOffset;
+    ) {
+      const next = remote.segments.find(endOffset, lineage);
+      if (next === undefined || this.access.cache.freeSlots <= 1) return;
+      const objects = openSegment(this.access, remote, next.segment);
+      if (objects instanceof Unavailable) return;
+      objects.offsetIndex();
+      left = objects.readAhead(0, left);
+      endOffset = next.endOffset;
+    }
+  }
+
+  /** Returns the aborted transactions that overlap the range. Their markers may be in any later segment, remote or local. */
+  private findAborted(
+    remote: RemoteLog,
+    log: Log,
+    startOffset: number,
+    endOffset: number,
+  ): AbortedTransaction[] | Unavailable {
+    const found: AbortedEntry[] = [];
+    let isComplete = false;
+    let offset = startOffset;
+    while (!isComplete && offset < log.localLogStartOffset) {
+      const shared = this.locate(remote, log, offset);
+      if (shared instanceof Unavailable) return shared;
+      if (!shared.segment.isTxnIndexEmpty) {
+        const objects = openSegment(this.access, remote, shared.segment);
+        const index = objects instanceof Unavailable ? objects : objects.txnIndex();
+        if (index instanceof Unavailable) return index;
+        isComplete = index.collect(offset, endOffset, found, shared.endOffset);
+      }
+      offset = shared.endOffset;
+    }
+    const local = isComplete ? [] : log.findAbortedTransactions(offset, endOffset);
+    if (local === null) return new Unavailable('the log directory is offline');
+    return [...found.map(({ producerId, firstOffset }) => ({ producerId, firstOffset })), ...local];
+  }
+}
+
+/** Takes whole batches from the one that contains `offset`, as far as they are in memory. */
+function scanBatches(
+  objects: SegmentObjects,
+  offset: number,
+  endOffset: number,
+  { sizeBytesMax, atLeastOne }: RemoteReadRequest,
+): Scan | Unavailable {
+  const index = objects.offsetIndex();
+  if (index instanceof Unavailable) return index;
+  const scan: Scan = {
+    chunks: [],
+    sizeBytes: 0,
+    nextOffset: offset,
+    position: index.lookUp(offset),
+    hasTransactions: false,
+  };
+  // Adjacent batches in one buffer form one chunk.
+  const runs: { readonly buffer: Buffer; readonly start: number; end: number }[] = [];
+  let unavailable: Unavailable | null = null;
+  while (scan.position < objects.sizeBytes) {
+    unavailable = objects.seek(scan.position);
+    if (unavailable !== null) break;
+    const last = lastOffset(objects.buffer, objects.at);
+    const sizeBytes = batchSizeBytes(objects.buffer, objects.at);
+    if (last >= offset) {
+      const fits =
+        scan.sizeBytes + sizeBytes <= sizeBytesMax || (atLeastOne && scan.sizeBytes === 0);
+      if (last >= endOffset || !fits) break;
+      unavailable = objects.view(scan.position, sizeBytes);
+      if (unavailable !== null) break;
+      const { buffer, at } = objects;
+      const run = runs.at(-1);
+      if (run?.buffer === buffer && run.end === at) run.end += sizeBytes;
+      else runs.push({ buffer, start: at, end: at + sizeBytes });
+      scan.sizeBytes += sizeBytes;
+      scan.nextOffset = last + 1;
+      scan.hasTransactions ||= isTransactional(buffer, at);
+    }
+    scan.position += sizeBytes;
+  }
+  if (unavailable !== null && scan.sizeBytes === 0) return unavailable;
+  for (const { buffer, start, end } of runs) scan.chunks.push(buffer.subarray(start, end));
+  return scan;
+}

@@ -1,0 +1,201 @@
+/**
+ * Access to the objects of one remote segment through the cache. The segment file is read in blocks: the chunks of a
+ * compressed segment, and otherwise ranges of a fixed size.
+ */
+import { decompressZstd } from '../../protocol/compression/zstd.ts';
+import {
+  batchSizeBytes,
+  HEADER_SIZE_BYTES,
+  MAGIC_V2,
+  magic,
+} from '../../protocol/records/record-batch.ts';
+import {
+  type IndexName,
+  type Manifest,
+  objectKeyOf,
+  parseManifest,
+} from '../core/tiering/object-layout.ts';
+import type { RemoteSegment } from '../core/tiering/segment-event.ts';
+import { OFFSET_ENTRY_BYTES, OffsetIndex } from '../log/segments/offset-index.ts';
+import { TIME_ENTRY_BYTES, TimeIndex } from '../log/segments/time-index.ts';
+import { ABORTED_ENTRY_BYTES, TransactionIndex } from '../log/segments/transaction-index.ts';
+import { type ObjectCache, type ObjectPart, Unavailable } from './object-cache.ts';
+import type { RemoteLog } from './remote-log.ts';
+
+const BLOCK_BYTES = 1024 * 1024;
+
+export type SegmentAccess = { readonly cache: ObjectCache; readonly keyPrefix: string };
+
+/** Returns the segment once its manifest is in memory. */
+export function openSegment(
+  access: SegmentAccess,
+  remote: RemoteLog,
+  segment: RemoteSegment,
+): SegmentObjects | Unavailable {
+  const manifest = access.cache.get(remote, 'indexes', segment.id, () => {
+    return {
+      key: objectKeyOf(segment, access.keyPrefix, 'rsm-manifest'),
+      range: null,
+      decode: parseManifest,
+    };
+  });
+  return manifest instanceof Unavailable
+    ? manifest
+    : new SegmentObjects(access, remote, segment, manifest);
+}
+
+export class SegmentObjects {
+  readonly sizeBytes: number;
+  /** The bytes that contain the batch that `seek` has found, and the batch's position in them. */
+  buffer: Buffer = Buffer.alloc(0);
+  at = 0;
+  private bufferPosition = 0;
+  private readonly access: SegmentAccess;
+  private readonly remote: RemoteLog;
+  private readonly segment: RemoteSegment;
+  private readonly manifest: Manifest;
+  private readonly blockBytes: number;
+
+  constructor(
+    access: SegmentAccess,
+    remote: RemoteLog,
+    segment: RemoteSegment,
+    manifest: Manifest,
+  ) {
+    this.access = access;
+    this.remote = remote;
+    this.segment = segment;
+    this.manifest = manifest;
+    this.sizeBytes = manifest.fileBytes;
+    this.blockBytes = manifest.chunkPositions === null ? BLOCK_BYTES : manifest.chunkBytes;
+  }
+
+  index<Value extends object>(
+    name: IndexName,
+    decode: (bytes: Buffer) => Value,
+  ): Value | Unavailable {
+    const { segment, access } = this;
+    return access.cache.get(this.remote, 'indexes', `${segment.id}.${name}`, () => {
+      return {
+        key: objectKeyOf(segment, access.keyPrefix, 'indexes'),
+        range: this.manifest.indexes[name],
+        decode,
+      };
+    });
+  }
+
+  offsetIndex(): OffsetIndex | Unavailable {
+    const { sizeBytes, segment } = this;
+    return this.index('offset', (bytes) => {
+      const index = new OffsetIndex(segment.startOffset, wholeEntries(bytes, OFFSET_ENTRY_BYTES));
+      index.entries.truncate(index.orderedCount(sizeBytes));
+      return index;
+    });
+  }
+
+  timeIndex(): TimeIndex | Unavailable {
+    const { startOffset } = this.segment;
+    return this.index('timestamp', (bytes) => {
+      const index = new TimeIndex(startOffset, wholeEntries(bytes, TIME_ENTRY_BYTES));
+      index.entries.truncate(index.orderedCount());
+      return index;
+    });
+  }
+
+  txnIndex(): TransactionIndex | Unavailable {
+    const { startOffset } = this.segment;
+    return this.index('transaction', (bytes) => {
+      const index = new TransactionIndex(wholeEntries(bytes, ABORTED_ENTRY_BYTES));
+      if (!index.isSane(startOffset)) throw new Error('the transaction index is corrupt');
+      return index;
+    });
+  }
+
+  /** Makes the header of the batch at this file position available in `buffer`. Returns null on success. */
+  seek(position: number): Unavailable | null {
+    if (position + HEADER_SIZE_BYTES > this.sizeBytes) return this.corrupt(position);
+    const unavailable = this.view(position, HEADER_SIZE_BYTES);
+    if (unavailable !== null) return unavailable;
+    const sizeBytes = batchSizeBytes(this.buffer, this.at);
+    const isBatch = magic(this.buffer, this.at) === MAGIC_V2 && sizeBytes >= HEADER_SIZE_BYTES;
+    return isBatch && position + sizeBytes <= this.sizeBytes ? null : this.corrupt(position);
+  }
+
+  /** Makes a range of the file available in `buffer`. Only a range that spans blocks is copied. Returns null on success. */
+  view(position: number, sizeBytes: number): Unavailable | null {
+    this.at = position - this.bufferPosition;
+    if (this.at >= 0 && this.at + sizeBytes <= this.buffer.length) return null;
+    const { blockBytes, remote } = this;
+    const { cache } = this.access;
+    const first = Math.floor(position / blockBytes);
+    const count = Math.ceil((position + sizeBytes) / blockBytes) - first;
+    if (Math.min(count * blockBytes, this.sizeBytes) > cache.recordBytesMax * 0.9) {
+      const message = `a batch or chunk of segment ${this.segment.id} does not fit in rsm.config.fetch.chunk.cache.size`;
+      return cache.reject(remote, `${this.segment.id}@${position}`, message);
+    }
+    const found = Array.from({ length: count }, (_, i) => {
+      return cache.get(remote, 'records', this.blockId(first + i), () =>
+        this.describeBlock(first + i),
+      );
+    });
+    const missing = found.filter((it) => it instanceof Unavailable);
+    if (missing.length > 0) return missing.find(({ error }) => error !== null) ?? missing[0]!;
+    const [block, ...more] = found as [Buffer, ...Buffer[]];
+    const skipped = position - first * blockBytes;
+    this.buffer =
+      count === 1 ? block : Buffer.concat([block.subarray(skipped), ...more], sizeBytes);
+    this.at = count === 1 ? skipped : 0;
+    this.bufferPosition = position - this.at;
+    return null;
+  }
+
+  /** Starts loading up to `sizeBytes` from this position. Returns how many of them lie beyond the end of the segment. */
+  readAhead(position: number, sizeBytes: number): number {
+    const { cache } = this.access;
+    const end = Math.min(position + sizeBytes, this.sizeBytes);
+    // One slot stays free for a read that a consumer is waiting for.
+    for (
+      let i = Math.floor(position / this.blockBytes);
+      i * this.blockBytes < end && cache.freeSlots > 1;
+      i++
+    ) {
+      cache.peek(this.remote, 'records', this.blockId(i), () => this.describeBlock(i));
+    }
+    return position + sizeBytes - end;
+  }
+
+  private blockId(block: number): string {
+    return `${this.segment.id}#${block}`;
+  }
+
+  private describeBlock(block: number): ObjectPart<Buffer> {
+    const key = objectKeyOf(this.segment, this.access.keyPrefix, 'log');
+    const position = block * this.blockBytes;
+    const size = Math.min(this.blockBytes, this.sizeBytes - position);
+    const { chunkPositions } = this.manifest;
+    if (chunkPositions === null)
+      return { key, range: { position, size }, decode: (bytes) => bytes };
+    const range = {
+      position: chunkPositions[block]!,
+      size: chunkPositions[block + 1]! - chunkPositions[block]!,
+    };
+    return { key, range, decode: (bytes) => decompressChunk(bytes, size) };
+  }
+
+  private corrupt(position: number): Unavailable {
+    const { segment, access } = this;
+    const message = `${objectKeyOf(segment, access.keyPrefix, 'log')} has no valid batch at byte ${position}`;
+    return access.cache.reject(this.remote, `${segment.id}@${position}`, message);
+  }
+}
+
+function decompressChunk(bytes: Buffer, sizeBytes: number): Buffer {
+  const chunk = decompressZstd(bytes, sizeBytes);
+  if (chunk.length === sizeBytes) return chunk;
+  throw new Error(`a chunk has ${chunk.length} bytes instead of ${sizeBytes}`);
+}
+
+function wholeEntries(bytes: Buffer, entryBytes: number): Buffer {
+  if (bytes.length % entryBytes === 0) return bytes;
+  throw new Error('an index ends in the middle of an entry');
+}

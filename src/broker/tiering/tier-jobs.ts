@@ -1,0 +1,225 @@
+/**
+ * Runs uploads and deletions step by step. A failed step is repeated after a backoff. A job that keeps failing is given
+ * up, so that it does not block other partitions; the next periodic pass plans it again.
+ *
+ * An upload that cannot finish turns into the deletion of its own objects. Once it has sent COPY_FINISHED it never does,
+ * because a replica may have seen that event and deleted its local copy.
+ */
+import { assert } from '../../base/assert.ts';
+import { backoffMs } from '../../base/backoff.ts';
+import { takeAll } from '../../base/collections/take-all.ts';
+import type { RateLimitedWarnings } from '../../base/rate-limited-warnings.ts';
+import { type RemoteSegment, SegmentState } from '../core/tiering/segment-event.ts';
+import type { PeerOutcome } from '../peers/peers.ts';
+import { isUnchanged, type JobStep, planDeletion, type Upload } from './job-steps.ts';
+import type { MetadataReader } from './metadata-reader.ts';
+import { PUBLISH_TIMEOUT_MS, publish, publishErrorOf } from './metadata-writer.ts';
+import type { ObjectCompletion, ObjectStore } from './object-store.ts';
+import type { RemoteLog } from './remote-log.ts';
+import type { TierHost } from './remote-tier.ts';
+import type { TierCounters } from './tier-metrics.ts';
+
+export type JobKind = 'upload' | 'deletion';
+
+type Job = {
+  readonly kind: JobKind;
+  readonly remote: RemoteLog;
+  /** Null for a deletion, and for an upload that has turned into one. */
+  upload: Upload | null;
+  steps: JobStep[];
+  /** The id of the current step's request, or null if the step waits for `dueAtMs` before it is sent. */
+  requestId: number | null;
+  /** Whether the current step was sent at least once. */
+  wasSent: boolean;
+  /** The end of the backoff, or the time by which published events must have been read back. */
+  dueAtMs: number;
+  failures: number;
+  isSuccessful: boolean;
+};
+
+export type EndedJob = Pick<Job, 'kind' | 'remote' | 'isSuccessful'>;
+
+export type JobContext = {
+  readonly host: TierHost;
+  readonly store: ObjectStore;
+  readonly metadata: MetadataReader;
+  readonly counters: TierCounters;
+  readonly warnings: RateLimitedWarnings;
+  readonly keyPrefix: string;
+};
+
+/** With the default backoff, a job is given up after about two minutes. */
+const FAILURES_MAX = 10;
+
+export class TierJobs {
+  private readonly context: JobContext;
+  private readonly running: Record<JobKind, Map<RemoteLog, Job>> = {
+    upload: new Map(),
+    deletion: new Map(),
+  };
+  private readonly ended: EndedJob[] = [];
+  /** Publications count down, so that their ids differ from those of the store. */
+  private lastPublishId = 0;
+
+  constructor(context: JobContext) {
+    this.context = context;
+  }
+
+  count(kind: JobKind): number {
+    return this.running[kind].size;
+  }
+
+  has(kind: JobKind, remote: RemoteLog): boolean {
+    return this.running[kind].has(remote);
+  }
+
+  startUpload(remote: RemoteLog, upload: Upload): void {
+    this.context.counters.add('copyRequests', remote, 1);
+    this.start('upload', remote, upload, upload.steps);
+  }
+
+  startDeletion(remote: RemoteLog, segments: readonly RemoteSegment[]): void {
+    this.context.counters.add('deleteRequests', remote, segments.length);
+    this.start('deletion', remote, null, planDeletion(segments, this.context.keyPrefix));
+  }
+
+  takeEnded(): readonly EndedJob[] {
+    return takeAll(this.ended);
+  }
+
+  nextDeadlineMs(): number {
+    let deadlineMs = Infinity;
+    for (const { dueAtMs } of this.jobs()) deadlineMs = Math.min(deadlineMs, dueAtMs);
+    return deadlineMs;
+  }
+
+  advance(): void {
+    for (const job of this.jobs()) this.run(job);
+  }
+
+  onCompleted({ requestId, result }: ObjectCompletion): void {
+    const job = this.jobs().find((it) => it.requestId === requestId);
+    if (job === undefined) return;
+    if (Buffer.isBuffer(result)) this.endStep(job);
+    else this.fail(job, result.message);
+  }
+
+  onPublished(id: number, outcome: PeerOutcome<unknown>): void {
+    const job = this.jobs().find((it) => it.requestId === id);
+    const error = publishErrorOf(outcome);
+    if (job !== undefined && error !== null) this.fail(job, `writing its metadata: ${error}`);
+  }
+
+  private jobs(): Job[] {
+    return [...this.running.upload.values(), ...this.running.deletion.values()];
+  }
+
+  private start(kind: JobKind, remote: RemoteLog, upload: Upload | null, steps: JobStep[]): void {
+    assert(!this.has(kind, remote), 'a partition has one job of each kind at a time');
+    const job = {
+      kind,
+      remote,
+      upload,
+      steps,
+      requestId: null,
+      wasSent: false,
+      dueAtMs: 0,
+      failures: 0,
+      isSuccessful: true,
+    };
+    this.running[kind].set(remote, job);
+    this.run(job);
+  }
+
+  private run(job: Job): void {
+    const { nowMs } = this.context.host.node;
+    for (let step = job.steps[0]; step !== undefined; step = job.steps[0]) {
+      if (
+        step.kind === 'publish' &&
+        step.events.every((it) => job.remote.segments.hasReached(it))
+      ) {
+        this.endStep(job);
+      } else if (job.requestId === null && this.mustAbandon(job)) {
+        this.abandon(job);
+      } else if (job.dueAtMs > nowMs) {
+        return;
+      } else if (job.requestId !== null) {
+        this.fail(job, 'its metadata was not read back in time');
+      } else if (job.failures >= FAILURES_MAX) {
+        job.isSuccessful = false;
+        break;
+      } else {
+        this.send(job, step);
+      }
+    }
+    this.running[job.kind].delete(job.remote);
+    this.ended.push(job);
+  }
+
+  private send(job: Job, step: JobStep): void {
+    const { host, store, metadata } = this.context;
+    job.wasSent = true;
+    if (step.kind !== 'publish') {
+      job.requestId = store.start(step);
+      job.dueAtMs = Infinity;
+      return;
+    }
+    job.requestId = --this.lastPublishId;
+    job.dueAtMs = host.node.nowMs + PUBLISH_TIMEOUT_MS;
+    const error = publish(host, metadata.sourceOf(job.remote), step.events, job.requestId);
+    if (error !== null) this.fail(job, `writing its metadata: ${error}`);
+  }
+
+  private endStep(job: Job): void {
+    job.steps.shift();
+    this.resetStep(job);
+    const { upload, remote, steps } = job;
+    if (upload === null || steps.length > 0) return;
+    const { id, startOffset, endOffset, sizeBytes } = upload.segment;
+    // Retention may have deleted the segment while its objects were still being written.
+    if (remote.segments.stateOf(id) !== SegmentState.COPY_FINISHED) {
+      this.abandon(job);
+      return;
+    }
+    this.context.counters.add('copyBytes', remote, sizeBytes);
+    const fields = { partition: remote.name, startOffset, endOffset, sizeBytes };
+    this.context.host.node.logger.info('uploaded a segment to the remote tier', fields);
+  }
+
+  private resetStep(job: Job): void {
+    job.requestId = null;
+    job.wasSent = false;
+    job.dueAtMs = 0;
+    job.failures = 0;
+  }
+
+  private mustAbandon({ upload, remote, steps, wasSent, failures }: Job): boolean {
+    if (upload === null || (steps.length === 1 && wasSent)) return false;
+    const { log, partition } = remote;
+    const isLeader = partition?.leaderId === this.context.host.node.nodeId;
+    const isWanted = isLeader && log === upload.source.log && !log.config.remoteLogCopyDisable;
+    return !isWanted || !isUnchanged(upload.source) || failures >= FAILURES_MAX;
+  }
+
+  private abandon(job: Job): void {
+    job.steps = planDeletion([job.upload!.segment], this.context.keyPrefix);
+    job.upload = null;
+    job.isSuccessful = false;
+    this.resetStep(job);
+  }
+
+  private fail(job: Job, error: string): void {
+    const { host, counters, warnings } = this.context;
+    const { config, nowMs } = host.node;
+    const initialMs = config.long('remote.log.manager.task.retry.backoff.ms');
+    const maxMs = config.long('remote.log.manager.task.retry.backoff.max.ms');
+    job.requestId = null;
+    job.dueAtMs = nowMs + backoffMs({ initialMs, maxMs }, ++job.failures);
+    const isUpload = job.upload !== null;
+    counters.add(isUpload ? 'copyErrors' : 'deleteErrors', job.remote, 1);
+    const message = isUpload
+      ? 'cannot upload a segment to the remote tier'
+      : 'cannot delete a remote segment';
+    warnings.warn(nowMs, message, { partition: job.remote.name, error });
+  }
+}

@@ -1,0 +1,136 @@
+/** The formats of tiered storage, checked against bytes that Apache Kafka 4.3.1 and Aiven's plug-in 1.0.0 wrote. */
+import { describe, expect, it } from 'vitest';
+import { KafkaConfig } from '../../../../src/broker/core/config/kafka-config.ts';
+import { sharedEndOffset } from '../../../../src/broker/core/tiering/lineage.ts';
+import { objectKeyOf } from '../../../../src/broker/core/tiering/object-layout.ts';
+import { RemoteSegments } from '../../../../src/broker/core/tiering/remote-segments.ts';
+import {
+  decodeSegmentEvent,
+  encodeSegmentEvent,
+  metadataPartitionOf,
+  type RemoteSegment,
+  SegmentState,
+} from '../../../../src/broker/core/tiering/segment-event.ts';
+import { readTierSettings } from '../../../../src/broker/core/tiering/tier-settings.ts';
+import { ProtocolError } from '../../../../src/protocol/protocol-error.ts';
+import { nodeProperties } from '../../../../src/start/node-properties.ts';
+
+const RECORD = Buffer.from(
+  '010000027487b618aa95a94045a29bd6224bfd0aee0000000000ce244391d3234cf1a92623f7d336611200000000000000000000000000000003e7' +
+    '00000001000001a2b3be23d3000001a2b3be42d50200000000000000000000000000000f6941000001000101',
+  'hex',
+);
+const segment = decodeSegmentEvent(RECORD) as RemoteSegment & { state: 0 };
+const epochsOf = (...pairs: number[][]) =>
+  pairs.map(([leaderEpoch, startOffset]) => ({
+    leaderEpoch: leaderEpoch!,
+    startOffset: startOffset!,
+  }));
+
+describe('a record of the metadata topic', () => {
+  it('has the bytes and the partition that Apache Kafka gives it', () => {
+    const owner = { name: 't', id: 'h7YYqpWpQEWim9YiS_0K7g', partition: 0 };
+    expect(segment).toMatchObject({
+      owner,
+      startOffset: 0,
+      endOffset: 1000,
+      isTxnIndexEmpty: true,
+    });
+    expect(encodeSegmentEvent(segment, 1, 0)).toEqual(RECORD);
+    expect(metadataPartitionOf(owner, 7)).toBe(5);
+  });
+
+  it('is rejected wherever it is cut off', () => {
+    for (let end = 0; end < RECORD.length; end++) {
+      expect(() => decodeSegmentEvent(RECORD.subarray(0, end))).toThrow(ProtocolError);
+    }
+  });
+
+  it('can override the prefix of its objects', () => {
+    const name = 't-h7YYqpWpQEWim9YiS_0K7g/0/00000000000000000000-ziRDkdMjTPGpJiP30zZhEg.log';
+    expect(objectKeyOf(segment, 'new/', 'log')).toBe(`new/${name}`);
+    const customMetadata = Buffer.from([2, 0, 1, 8, 1, 5, 5, ...Buffer.from('old/')]);
+    expect(objectKeyOf({ ...segment, customMetadata }, 'new/', 'log')).toBe(`old/${name}`);
+  });
+
+  it('cannot make a segment readable again, however late it arrives', () => {
+    const segments = new RemoteSegments();
+    const { COPY_STARTED, COPY_FINISHED, DELETE_STARTED } = SegmentState;
+    const isReadableAfter = (
+      [COPY_STARTED, COPY_FINISHED, COPY_STARTED, DELETE_STARTED, COPY_FINISHED] as const
+    ).map((state) => {
+      segments.apply({ ...segment, state });
+      return segments.find(5, { epochs: epochsOf([0, 0]), endOffset: 2000 }) !== undefined;
+    });
+    expect(isReadableAfter).toEqual([false, true, true, false, false]);
+  });
+});
+
+it.each([
+  ['the same epochs', epochsOf([0, 0], [2, 150]), 300, 200],
+  ['a later log start', epochsOf([2, 170]), 300, 200],
+  ['an election inside the last epoch', epochsOf([0, 0], [2, 150], [3, 180]), 300, 180],
+  ['an election inside the first epoch', epochsOf([0, 0], [1, 120]), 300, 120],
+  ['an election before the segment', epochsOf([0, 0], [1, 90]), 300, 100],
+  ['a follower that lags', epochsOf([0, 0]), 130, 130],
+])(
+  'a remote segment belongs to a log as far as their epochs agree: %s',
+  (_, epochs, endOffset, shared) => {
+    const remote = {
+      ...segment,
+      startOffset: 100,
+      endOffset: 200,
+      epochs: epochsOf([0, 100], [2, 150]),
+    };
+    expect(sharedEndOffset(remote, { epochs, endOffset })).toBe(shared);
+  },
+);
+
+describe('the settings of tiered storage', () => {
+  const settingsOf = (tier: string, properties = {}, environment = {}) => {
+    const overrides = new Map<string, string>(Object.entries(properties));
+    return readTierSettings(new KafkaConfig(nodeProperties({ tier, overrides, environment })));
+  };
+
+  it('follow from --tier and the environment', () => {
+    const environment = { AWS_REGION: 'eu-west-1', AWS_ENDPOINT_URL: 'http://127.0.0.1:1' };
+    expect(settingsOf('s3://bucket/a/b/', {}, environment)).toMatchObject({
+      keyPrefix: 'a/b/',
+      store: {
+        bucket: 'bucket',
+        region: 'eu-west-1',
+        endpoint: 'http://127.0.0.1:1',
+        isPathStyle: true,
+      },
+    });
+    expect(settingsOf('s3://bucket')).toMatchObject({
+      keyPrefix: '',
+      store: { endpoint: null, isPathStyle: false },
+    });
+    for (const location of ['gs://bucket', 's3://', ''])
+      expect(() => settingsOf(location)).toThrow('invalid remote tier');
+  });
+
+  it.each([
+    ['rsm.config.encryption.enabled', 'true'],
+    ['rsm.config.segment.format', 'iceberg'],
+    ['rsm.config.storage.backend.class', 'io.aiven.kafka.tieredstorage.storage.gcs.GcsStorage'],
+    ['rsm.config.storage.aws.credentials.provider.class', 'com.example.Vault'],
+    ['rsm.config.storage.aws.certificate.check.enabled', 'false'],
+    ['rsm.config.storage.s3.endpoint.url', 'minio:9000'],
+    ['rsm.config.chunk.size', '4MB'],
+    ['rlmm.config.remote.log.metadata.topic.num.partitions', '0'],
+    ['remote.log.metadata.manager.class.name', 'com.example.Metadata'],
+  ])('reject %s=%s by name', (key, value) => {
+    expect(() => settingsOf('s3://bucket', { [key]: value })).toThrow(key);
+  });
+
+  it('list what has no effect', () => {
+    const properties = {
+      'rsm.config.compression.enabled': 'true',
+      'rsm.config.key.prefix.mask': 'false',
+      'rsm.config.chunk.size': '5',
+    };
+    expect(settingsOf('tier', properties).ignoredKeys).toEqual(['rsm.config.compression.enabled']);
+  });
+});

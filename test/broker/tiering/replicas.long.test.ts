@@ -1,0 +1,179 @@
+/** Followers and leader changes of a tiered partition. */
+import { expect, it } from 'vitest';
+import { ErrorCode } from '../../../src/protocol/error-codes.ts';
+import { requestNode } from '../../simulator/request-node.ts';
+import { SimCluster } from '../../simulator/sim-cluster.ts';
+import { SimObjectStore, TIERED_BROKER, TIERED_TOPIC } from '../../simulator/sim-object-store.ts';
+import {
+  batchesOf,
+  batchOf,
+  FETCH_BY_NAME,
+  fetchRequest,
+  PRODUCE_BY_NAME,
+  produceRequest,
+  valuesOf,
+} from '../../simulator/topics.ts';
+import { createSimClusterTopic } from '../../support/create-topic.ts';
+
+class Bench {
+  readonly store = new SimObjectStore();
+  readonly cluster: SimCluster;
+
+  constructor(replicas: number[], topic = {}, broker = {}) {
+    const properties = { ...TIERED_BROKER, ...broker };
+    this.cluster = new SimCluster({ objectStore: this.store, properties }).start();
+    createSimClusterTopic(this.cluster, 1, 't', {
+      replicas: [replicas],
+      configs: { ...TIERED_TOPIC, ...topic },
+    });
+    this.cluster.runFor(500);
+  }
+
+  partition(nodeId: number) {
+    return this.cluster.node(nodeId).sim.broker.partitions.find('t', 0);
+  }
+
+  log(nodeId: number) {
+    return this.partition(nodeId)!.log!;
+  }
+
+  produce(nodeId: number, batch: Buffer) {
+    const { responses } = requestNode(
+      this.cluster,
+      nodeId,
+      'Produce',
+      PRODUCE_BY_NAME,
+      produceRequest('t', 0, batch),
+    );
+    return responses[0]!.partitionResponses[0]!;
+  }
+
+  /** Starts a new segment on the leader for each value. */
+  append(nodeId: number, ...values: string[]): void {
+    for (const value of values) {
+      this.log(nodeId).roll(this.cluster.clock.wallMs);
+      expect(this.produce(nodeId, batchOf([value])).errorCode).toBe(ErrorCode.NONE);
+    }
+  }
+
+  until(what: string, condition: () => boolean): void {
+    this.cluster.runUntil(condition, what);
+  }
+
+  reassign(replicas: number[]): void {
+    const topics = [{ name: 't', partitions: [{ partitionIndex: 0, replicas }] }];
+    requestNode(this.cluster, 1, 'AlterPartitionReassignments', 0, { timeoutMs: 1000, topics });
+  }
+
+  values(nodeId: number): string[] {
+    const values: string[] = [];
+    for (let offset = 0; offset < this.log(nodeId).highWatermark; ) {
+      const request = fetchRequest('t', 0, offset, { maxWaitMs: 5000 });
+      const answer = requestNode(this.cluster, nodeId, 'Fetch', FETCH_BY_NAME, request)
+        .responses[0]!.partitions[0]!;
+      expect(answer.errorCode).toBe(ErrorCode.NONE);
+      values.push(...valuesOf(answer));
+      offset = batchesOf(answer).at(-1)!.lastOffset + 1;
+    }
+    return values;
+  }
+}
+
+it('a new replica copies only local records, and knows the producers and records of the remote ones', () => {
+  const bench = new Bench([1]);
+  const idempotent = () => batchOf(['a'], { producerId: 7, producerEpoch: 0, baseSequence: 0 });
+  bench.produce(1, idempotent());
+  bench.append(1, 'b', 'c');
+  bench.until('local retention', () => bench.log(1).localLogStartOffset === 2);
+  bench.reassign([2]);
+  bench.until('the new leader', () => bench.partition(2)?.leaderId === 2);
+  expect(bench.log(2)).toMatchObject({
+    logStartOffset: 0,
+    localLogStartOffset: 2,
+    logEndOffset: 3,
+  });
+  expect(bench.produce(2, idempotent()), 'a retry').toMatchObject({
+    errorCode: ErrorCode.NONE,
+    baseOffset: 0,
+  });
+  expect(bench.values(2)).toEqual(['a', 'b', 'c']);
+});
+
+it('a new replica that starts inside a transaction records where that began when it is aborted', () => {
+  const bench = new Bench([1], {}, { 'transaction.partition.verification.enable': 'false' });
+  const producer = { producerId: 7, producerEpoch: 0, isTransactional: true };
+  const records = batchOf(['aborted'], { ...producer, baseSequence: 0 });
+  requestNode(bench.cluster, 1, 'Produce', 9, {
+    ...produceRequest('t', 0, records),
+    transactionalId: 'x',
+  });
+  bench.append(1, 'a');
+  const marker = { producerId: 7, producerEpoch: 0, coordinatorEpoch: 0, transactionResult: false };
+  const markers = [{ ...marker, topics: [{ name: 't', partitionIndexes: [0] }] }];
+  requestNode(bench.cluster, 1, 'WriteTxnMarkers', 1, { markers });
+  bench.until('local retention', () => bench.log(1).localLogStartOffset === 1);
+  bench.reassign([1, 2]);
+  bench.until('the ISR', () => bench.partition(1)!.isrCount === 2);
+  expect(bench.log(2).findAbortedTransactions(1, 3)).toEqual([{ producerId: 7, firstOffset: 0 }]);
+});
+
+it('with follower.fetch.last.tiered.offset.enable, a new replica also skips uploaded local records', () => {
+  const bench = new Bench(
+    [1],
+    { 'local.retention.bytes': '200' },
+    { 'follower.fetch.last.tiered.offset.enable': 'true' },
+  );
+  bench.append(1, 'a', 'b', 'c', 'd', 'e');
+  bench.until(
+    'the uploads',
+    () => bench.log(1).uploadedEndOffset === 4 && bench.log(1).localLogStartOffset === 2,
+  );
+  bench.reassign([1, 2]);
+  bench.until('the ISR', () => bench.partition(1)!.isrCount === 2);
+  expect(bench.log(2)).toMatchObject({ logStartOffset: 0, localLogStartOffset: 4 });
+});
+
+it('a follower without tiered storage says why it stays out of the ISR', () => {
+  const bench = new Bench([1]);
+  bench.append(1, 'a', 'b');
+  bench.until('local retention', () => bench.log(1).localLogStartOffset === 1);
+  bench.cluster.restart(2, { 'remote.log.storage.system.enable': 'false' });
+  bench.cluster.start();
+  bench.reassign([1, 2]);
+  const warnings = () => bench.cluster.node(2).sim.linesWith('cannot replicate');
+  bench.until('the warning', () => warnings().length > 0);
+  expect(warnings()[0]!.fields).toMatchObject({
+    error: expect.stringContaining('OFFSET_MOVED_TO_TIERED_STORAGE'),
+  });
+});
+
+it('a leader that loses its partition during an upload deletes what it has uploaded', () => {
+  const bench = new Bench([1]);
+  const { store } = bench;
+  store.holds = ({ key }) => key.endsWith('.indexes');
+  bench.append(1, 'a', 'b');
+  bench.until('half an upload', () => store.objects.size === 2);
+  bench.reassign([2]);
+  bench.until('the new leader', () => bench.partition(2)?.leaderId === 2);
+  store.holds = () => false;
+  bench.until('the cleanup', () => store.objects.size === 0);
+  expect(bench.values(2)).toEqual(['a', 'b']);
+});
+
+it('after an unclean election, no replica serves the remote records of the lost history', () => {
+  const bench = new Bench([1, 2], { 'unclean.leader.election.enable': 'true' });
+  const { cluster } = bench;
+  bench.append(1, 'a', 'b');
+  cluster.stopCleanly(2);
+  bench.append(1, 'lost', 'lost', 'lost');
+  bench.until('local retention', () => bench.log(1).localLogStartOffset === 4);
+  cluster.stopCleanly(1);
+  cluster.restart(2);
+  bench.until('the unclean election', () => bench.partition(2)?.leaderId === 2);
+  bench.append(2, 'c', 'd', 'e', 'f');
+  cluster.restart(1);
+  bench.until('local retention', () => bench.log(2).localLogStartOffset === 5);
+  bench.until('the ISR', () => bench.partition(2)!.isrCount === 2);
+  expect(bench.values(2)).toEqual([...'abcdef']);
+  expect(bench.values(1)).toEqual([...'abcdef']);
+});

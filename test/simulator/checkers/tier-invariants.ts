@@ -1,0 +1,55 @@
+/**
+ * The invariant of tiered storage, checked on the store's objects alone: every record that a replica has deleted locally
+ * is in a complete object. It also reads those records, without the broker's code for remote reads.
+ */
+import type { Log } from '../../../src/broker/log/log.ts';
+import { type DecodedBatch, decodeBatches } from '../../../src/protocol/records/decode-batch.ts';
+import type { SimCluster } from '../sim-cluster.ts';
+import type { SimObjectStore } from '../sim-object-store.ts';
+
+export class TierInvariants {
+  private readonly cluster: SimCluster;
+  private readonly store: SimObjectStore;
+  private readonly checkedOffsets: WeakMap<Log, number> = new WeakMap();
+
+  constructor(cluster: SimCluster, store: SimObjectStore) {
+    this.cluster = cluster;
+    this.store = store;
+  }
+
+  check(): void {
+    for (const { isUp, sim } of this.cluster.nodes) {
+      for (const { log } of isUp ? sim.broker.partitions.values() : []) {
+        if (log === null || !log.config.remoteStorageEnable) continue;
+        if (log.logStartOffset > 0)
+          throw new Error(`${log.directory} starts at ${log.logStartOffset}`);
+        const checked = this.checkedOffsets.get(log) ?? 0;
+        if (log.localLogStartOffset > checked) this.remoteBatches(log, checked);
+        this.checkedOffsets.set(log, log.localLogStartOffset);
+      }
+    }
+  }
+
+  /** Returns the batches from this offset up to the log's local start. Throws if the store lacks one. */
+  remoteBatches(log: Log, fromOffset = 0): DecodedBatch[] {
+    const { objects } = this.store;
+    const batches: DecodedBatch[] = [];
+    let offset = fromOffset;
+    for (const key of this.store.keysWith(`${log.topicId}/${log.partition}/`)) {
+      const manifest = objects.get(key)!.toString();
+      if (!key.endsWith('.rsm-manifest') || !manifest.startsWith('{')) continue;
+      if (JSON.parse(manifest).remoteLogSegmentMetadata.endOffset < offset) continue;
+      for (const batch of decodeBatches(objects.get(key.replace('.rsm-manifest', '.log'))!)) {
+        if (batch.baseOffset !== offset || offset >= log.localLogStartOffset) continue;
+        if (batch.partitionLeaderEpoch !== log.epochForOffset(offset)) {
+          throw new Error(`${log.directory} has another leader epoch at ${offset} than ${key}`);
+        }
+        batches.push(batch);
+        offset = batch.lastOffset + 1;
+      }
+    }
+    if (offset < log.localLogStartOffset)
+      throw new Error(`offset ${offset} of ${log.directory} is nowhere`);
+    return batches;
+  }
+}

@@ -1,0 +1,87 @@
+/** A test broker with a remote tier in a directory, and the faults of that store. */
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join, resolve } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { DirectoryBackend } from '../../src/broker/runtime/tiering/directory-backend.ts';
+import { startTestBroker } from '../../src/testing/index.ts';
+import { until } from '../support/until.js';
+
+function newDirectory(): string {
+  const directory = mkdtempSync(join(tmpdir(), 'odradek-tier-'));
+  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  return directory;
+}
+
+const configOf = (tier: string) => ({
+  'odradek.tier': tier,
+  'rlmm.config.remote.log.metadata.topic.num.partitions': 1,
+  'remote.log.manager.task.interval.ms': 20,
+  'remote.log.manager.task.retry.backoff.ms': 10,
+  'log.retention.check.interval.ms': 20,
+  'log.initial.task.delay.ms': 0,
+});
+
+it('odradek.tier moves the segments of a new topic to a directory, through an outage', async () => {
+  const tier = join(newDirectory(), 'tier');
+  const topics = {
+    orders: { config: { 'internal.segment.bytes': 100 } },
+    table: { config: { 'cleanup.policy': 'compact' } },
+  };
+  await using kafka = await startTestBroker({
+    config: configOf(tier),
+    topics,
+    adminPort: 0,
+    timeoutMs: 60_000,
+  });
+  const down = kafka.faults.add({ tier: 'down' });
+  for (const value of 'abc') await kafka.produce('orders', { value });
+  await down.hit();
+  expect(readdirSync(tier)).toEqual([]);
+  down.remove();
+  await until('a read from the remote tier', 60_000, async () => {
+    expect((await kafka.records('orders')).map(({ value }) => value)).toEqual([...'abc']);
+    const metrics = await (await fetch(`${kafka.adminUrl}/metrics?topics=true`)).text();
+    return /_remotefetchbytes_total\{topic="orders"\} [1-9]/.test(metrics);
+  });
+});
+
+it('startup fails on a store that cannot be used, and on a recording', async () => {
+  const file = join(newDirectory(), 'file');
+  writeFileSync(file, '');
+  await expect(startTestBroker({ config: configOf(file) })).rejects.toThrow(
+    'cannot use the remote tier',
+  );
+  await expect(startTestBroker({ config: configOf(dirname(file)), record: file })).rejects.toThrow(
+    'cannot be recorded',
+  );
+});
+
+it('a tier fault needs tiered storage', async () => {
+  await using kafka = await startTestBroker();
+  expect(() => kafka.faults.add({ tier: 'down' })).toThrow('tier faults require tiered storage');
+  expect(() => kafka.faults.add({ tier: 'slow' })).toThrow('delayMs is required for a slow tier');
+});
+
+it('a key cannot leave the directory of the store', async () => {
+  const directory = newDirectory();
+  writeFileSync(join(directory, 'outside.log'), '');
+  const backend = new DirectoryBackend(join(directory, 'tier'), true, new AbortController().signal);
+  await backend.check();
+  await expect(backend.delete('../outside.log')).rejects.toThrow('lies outside');
+  expect(readdirSync(directory).sort()).toEqual(['outside.log', 'tier']);
+});
+
+it('a broker without tiered storage loads none of its code', () => {
+  const reached = new Set([resolve(import.meta.dirname, '../../src/index.ts')]);
+  for (const path of reached) {
+    const imports = readFileSync(path, 'utf8').matchAll(
+      /^(?:import|export) (?!type )[^;]*? from '(\.[^']+\.ts)'/gm,
+    );
+    for (const [, name] of imports) reached.add(resolve(dirname(path), name!));
+  }
+  const names = [...reached].flatMap(
+    (path) => /[\\/](?:tiering|s3)[\\/](.*)/.exec(path)?.[1] ?? [],
+  );
+  expect(names).toEqual(['open-tier.ts']);
+});
