@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Installs the suites' dependencies from package registries, into the cache directory and git-ignored folders here.
 #
-#   prepare.sh STEP...    steps: system kerberos java python node confluent-javascript go rust examples flink avro protoc shells
+#   prepare.sh STEP...    steps: system kerberos java python node confluent-javascript go rust examples flink avro protoc shells aiven
 #
 # A step returns quickly if its result is already in place.
 set -euo pipefail
@@ -41,6 +41,19 @@ java() {
     javac -Xlint:all,-processing,-classfile,-path -cp "$libs" -d "$classes" "$here"/java/*.java
     cat "$here"/java/*.java >"$classes/compiled"
   fi
+}
+
+# Aiven's plug-in for tiered storage, with its backend for a directory.
+aiven() {
+  local kept=$CLIENTS_CACHE/aiven-tiered-storage artifact
+  local artifacts=(io.aiven:tiered-storage-for-apache-kafka-{core,commons,storage-core,storage-filesystem}:1.0.0
+    org.bouncycastle:bcprov-jdk18on:1.80 commons-io:commons-io:2.16.1 com.bucket4j:bucket4j_jdk11-core:8.14.0)
+  echo "${artifacts[*]}" | cmp -s - "$kept/installed" && return
+  rm -rf "$kept"
+  for artifact in "${artifacts[@]}"; do
+    retry mvn -B -q dependency:copy -Dartifact="$artifact" -DoutputDirectory="$kept" >&2
+  done
+  echo "${artifacts[*]}" >"$kept/installed"
 }
 
 python() {

@@ -34,6 +34,7 @@ import { runShareHandoverSuite } from './share-handover.js';
 import { runStreamsSuite } from './streams.js';
 import { runStreamsGroupsSuite } from './streams-groups.js';
 import { runTestingSuite } from './testing.js';
+import { runTieredHandoverSuite, runTieredMixedSuite } from './tiered.js';
 import { runValuesSuite } from './values.js';
 
 const cache = (...path) => join(process.env['CLIENTS_CACHE'], ...path);
@@ -218,6 +219,16 @@ const quorumSuites = [
   mixedSuite('all-theirs', ['kafka', 'kafka', 'kafka'], false, ['kafka']),
 ];
 
+const tieredSuites = Object.entries({
+  handover: runTieredHandoverSuite,
+  mixed: runTieredMixedSuite,
+}).map(([name, run]) => ({
+  name: `tiered-${name}`,
+  needs: ['java', 'aiven'],
+  targets: ['odradek'],
+  run: (context) => run(context, smallJavaProgram),
+}));
+
 const all = [
   {
     name: 'files',
@@ -234,6 +245,7 @@ const all = [
     needs: ['java'],
     run: (context) => runGoldenSuite(context, javaProgram),
   },
+  ...tieredSuites,
   ...quorumSuites,
   {
     name: 'cluster-kill',

@@ -196,7 +196,8 @@ export async function startTarget(
       if (output.length < 100_000) output += chunk;
     });
   }
-  const findPort = () => kafkaPort || Number(/127\.0\.0\.1:([1-9]\d*)/.exec(output)?.[1] ?? 0);
+  const findPort = () =>
+    kafkaPort || Number(/serving on .*?127\.0\.0\.1:([1-9]\d*)/.exec(output)?.[1] ?? 0);
   try {
     await until('the broker to serve', startTimeoutMs, async () => {
       if (!server.isRunning) throw new Error(`the broker ended (${server.exitCode})`);
