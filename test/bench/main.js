@@ -53,7 +53,7 @@ const ON_DISK = ['disk'];
 /** These benchmarks compare Odradek with Apache Kafka and with no other broker. */
 const OF_TWO = [
   ...['startup', 'produce', 'consume', 'latency', 'restart', 'memory', 'groups', 'compaction'],
-  ...['cluster', 'transactions', 'metadata', 'disk', 'tls', 'share'],
+  ...['cluster', 'transactions', 'metadata', 'disk', 'tls', 'share', 'tiered'],
 ];
 /** These benchmarks can compare two Odradek builds. */
 const OF_TWO_BUILDS = [...OF_TWO, 'beside', 'stalls'];

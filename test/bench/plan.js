@@ -34,6 +34,7 @@ export const PLAN = {
   cores: { seconds: [0, 45], megabytes: 500 },
   tls: { seconds: [0, 40], megabytes: 500 },
   share: { seconds: [0, 60], megabytes: 200 },
+  tiered: { seconds: [60, 10], megabytes: 500 },
   recording: { seconds: [0, 30], megabytes: 500 },
   beside: { seconds: [0, 13] },
   client: { seconds: [10, 40] },
