@@ -2,6 +2,10 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import datagen from '../../../src/connect/connectors/datagen/index.ts';
+import {
+  mariadbSource,
+  mysqlSource,
+} from '../../../src/connect/connectors/debezium/mysql/mysql-plugin.ts';
 import { postgresSource } from '../../../src/connect/connectors/debezium/postgres/postgres-plugin.ts';
 import elasticsearch from '../../../src/connect/connectors/elasticsearch/index.ts';
 import file from '../../../src/connect/connectors/file/index.ts';
@@ -21,20 +25,27 @@ const ROWS = ['original-settings.tsv', 'usage.tsv']
   .flatMap((name) => readFileSync(`test/fixtures/connect/${name}`, 'utf8').split('\n'))
   .map((line) => line.split('\t'));
 
-it.each([...s3, ...hdfs, ...elasticsearch, ...file, ...datagen, ...jdbc, postgresSource])(
-  'each setting of $className is implemented, or refused or ignored with a reason',
-  (plugin) => {
-    const names = ROWS.filter(([className]) => className === plugin.className)
-      .map((row) => row[2]!)
-      .filter((name) => !CONVERTER_SETTING.test(name));
-    expect(names.length).toBeGreaterThan(5);
-    const unexplained = names.filter((name) => {
-      const found = pluginSettingStatus(plugin, name);
-      return found.status !== 'implemented' && !('reason' in found && found.reason !== '');
-    });
-    expect(unexplained).toEqual([]);
-  },
-);
+it.each([
+  ...s3,
+  ...hdfs,
+  ...elasticsearch,
+  ...file,
+  ...datagen,
+  ...jdbc,
+  postgresSource,
+  mysqlSource,
+  mariadbSource,
+])('each setting of $className is implemented, or refused or ignored with a reason', (plugin) => {
+  const names = ROWS.filter(([className]) => className === plugin.className)
+    .map((row) => row[2]!)
+    .filter((name) => !CONVERTER_SETTING.test(name));
+  expect(names.length).toBeGreaterThan(5);
+  const unexplained = names.filter((name) => {
+    const found = pluginSettingStatus(plugin, name);
+    return found.status !== 'implemented' && !('reason' in found && found.reason !== '');
+  });
+  expect(unexplained).toEqual([]);
+});
 
 it("each setting that people's files use with a built-in transform or predicate has a status", async () => {
   const modules = await Promise.all(BUILT_IN_MODULES.map(({ load }) => load()));

@@ -10,7 +10,7 @@ import { parseOptions, runSuite, selectByName } from '../../support/suite.js';
 import { mysqlProgram, postgresPrograms } from './servers/install.js';
 
 /** The short form: change capture, the JDBC connectors on PostgreSQL and MySQL, and the faults of one sink. */
-const SHORT = ['debezium', 'debezium-pipeline', 'faults', 'file-stream', 'jdbc'];
+const SHORT = ['debezium', 'debezium-mysql', 'debezium-pipeline', 'faults', 'file-stream', 'jdbc'];
 const ENDING = '.suite.ts';
 
 const options = parseOptions({
@@ -33,7 +33,7 @@ const suites = readdirSync(import.meta.dirname)
 async function prepare(cases) {
   if (cases.some(({ name }) => /debezium|faults|jdbc|memory|pipeline/.test(name)))
     postgresPrograms();
-  if (cases.some(({ name }) => name === 'jdbc')) mysqlProgram();
+  if (cases.some(({ name }) => /mysql|jdbc$/.test(name))) mysqlProgram();
 }
 
 await runSuite({ cases: selectByName(suites, options.suite, options), prepare }, options);

@@ -1,5 +1,6 @@
-/** Debezium's PostgreSQL source, and its transforms. */
+/** Debezium's sources, and its transforms. */
 import type { Plugin } from '../../data/plugin.ts';
+import { mariadbSource, mysqlSource } from './mysql/mysql-plugin.ts';
 import { postgresSource } from './postgres/postgres-plugin.ts';
 import { eventRouter } from './transforms/event-router.ts';
 import {
@@ -10,6 +11,8 @@ import { logicalTableRouter } from './transforms/logical-table-router.ts';
 
 const plugins: readonly Plugin[] = [
   postgresSource,
+  mysqlSource,
+  mariadbSource,
   extractNewRecordState,
   unwrapFromEnvelope,
   eventRouter,

@@ -53,6 +53,8 @@ export const BUILT_IN_MODULES: readonly PluginModule[] = [
   {
     classNames: [
       'io.debezium.connector.postgresql.PostgresConnector',
+      'io.debezium.connector.mysql.MySqlConnector',
+      'io.debezium.connector.mariadb.MariaDbConnector',
       'io.debezium.transforms.ExtractNewRecordState',
       'io.debezium.transforms.UnwrapFromEnvelope',
       'io.debezium.transforms.outbox.EventRouter',

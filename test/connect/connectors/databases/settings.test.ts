@@ -149,7 +149,7 @@ describe('validation', () => {
       { ...debezium, 'offset.mismatch.strategy': 'trust_offset' },
       'does not implement',
     ],
-    [postgresSource, { ...debezium, 'signal.data.collection': 'a.b' }, 'does not implement'],
+    [postgresSource, { ...debezium, 'signal.enabled.channels': 'jmx' }, 'source and kafka'],
     [postgresSource, { ...debezium, 'table.include.list': 'a(' }, 'table.include.list'],
     [postgresSource, { ...debezium, 'table.whitelist': 'a(' }, 'table.include.list'],
     [postgresSource, { ...debezium, 'skipped.operations': 'c,x' }, 'Expected c, u, d, t or none'],

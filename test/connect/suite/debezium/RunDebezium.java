@@ -1,5 +1,4 @@
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.debezium.connector.postgresql.PostgresConnectorTask;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
@@ -15,12 +14,13 @@ import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.header.Header;
 import org.apache.kafka.connect.json.JsonConverter;
 import org.apache.kafka.connect.source.SourceRecord;
+import org.apache.kafka.connect.source.SourceTask;
 import org.apache.kafka.connect.source.SourceTaskContext;
 import org.apache.kafka.connect.storage.OffsetStorageReader;
 import org.apache.kafka.connect.transforms.Transformation;
 
 /**
- * Runs Debezium's PostgreSQL task without a worker. A line {config, offset} on standard input starts a task, and the
+ * Runs the task of a Debezium connector without a worker. A line {config, offset} on standard input starts a task, and the
  * next line stops it. Each record is printed as a line of JSON, and so are {error} and {stopped}.
  */
 @SuppressWarnings("unchecked")
@@ -51,9 +51,10 @@ public class RunDebezium {
       Map<String, Object> offset = (Map<String, Object>) request.get("offset");
       // A worker reads every integer of an offset as a Long.
       if (offset != null) offset.replaceAll((key, it) -> it instanceof Integer n ? (Object) n.longValue() : it);
-      PostgresConnectorTask task = new PostgresConnectorTask();
+      Map<String, String> config = (Map<String, String>) request.get("config");
+      var task = (SourceTask) Class.forName(config.get("connector.class") + "Task").getConstructor().newInstance();
       try {
-        run(task, (Map<String, String>) request.get("config"), offset);
+        run(task, config, offset);
       } catch (Throwable error) {
         error.printStackTrace();
         print(Map.of("error", error + " " + error.getCause()));
@@ -65,7 +66,7 @@ public class RunDebezium {
     System.exit(0);
   }
 
-  static void run(PostgresConnectorTask task, Map<String, String> config, Map<String, Object> offset)
+  static void run(SourceTask task, Map<String, String> config, Map<String, Object> offset)
       throws Exception {
     Transformation<SourceRecord> transform = transformOf(config);
     task.initialize(new Context(config, offset));

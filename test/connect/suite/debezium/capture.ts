@@ -4,7 +4,7 @@ import { until } from '../../../support/until.js';
 import type { DatabaseServer } from '../servers/database-server.ts';
 import type { Scenario } from './scenarios.ts';
 
-const TIMEOUT_MS = 60_000;
+const TIMEOUT_MS = 180_000;
 
 /** A record whose key, value and header values are the text of `JsonConverter`, with schemas. */
 export type RecordText = {

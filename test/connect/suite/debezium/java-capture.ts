@@ -12,7 +12,7 @@ const here = (name: string): string => fileURLToPath(new URL(name, import.meta.u
 
 /** Downloads Debezium and Connect's runtime, unless an earlier run did, and returns the directory of the jars. */
 export function installDebezium(): string {
-  const jars = join(cacheDirectory, 'debezium-3.7.1');
+  const jars = join(cacheDirectory, 'debezium-connectors-3.7.1');
   if (!existsSync(join(jars, '.complete'))) {
     const goal = ['dependency:copy-dependencies', `-DoutputDirectory=${jars}`];
     execFileSync('mvn', ['-B', '-q', '-f', here('pom.xml'), ...goal], { stdio: 'inherit' });

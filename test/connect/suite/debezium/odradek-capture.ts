@@ -1,8 +1,7 @@
 /** Runs Odradek's connector as `RunDebezium.java` runs Debezium's. */
 import plugins from '../../../../src/connect/connectors/debezium/index.ts';
-import { postgresSource } from '../../../../src/connect/connectors/debezium/postgres/postgres-plugin.ts';
 import { withPrefix } from '../../../../src/connect/data/config.ts';
-import type { Transform } from '../../../../src/connect/data/plugin.ts';
+import type { SourcePlugin, Transform } from '../../../../src/connect/data/plugin.ts';
 import type { SourceRecord } from '../../../../src/connect/data/record.ts';
 import { jsonText, startSource } from '../../connectors/databases/tasks.ts';
 import type { Captured, RecordText, StartCapture } from './capture.ts';
@@ -12,7 +11,8 @@ export const startOdradekCapture: StartCapture = async (config, offset) => {
   const plugin = plugins.find(({ className }) => className === settings['type']);
   const transform: Transform =
     plugin?.kind === 'transformation' ? plugin.create(plugin.config.parse(settings)) : (it) => it;
-  const source = await startSource(postgresSource, config, () => offset);
+  const connector = plugins.find(({ className }) => className === config['connector.class']);
+  const source = await startSource(connector as SourcePlugin, config, () => offset);
   let isStopped = false;
   const stop = async (): Promise<void> => {
     isStopped = true;

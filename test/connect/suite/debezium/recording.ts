@@ -5,16 +5,18 @@ import type { RecordText } from './capture.ts';
 
 export type Recording = Record<string, readonly RecordText[]>;
 
-const PATH = new URL('../../../fixtures/connect/debezium-scenarios.json.gz', import.meta.url);
 /** A record timestamp after this one is the time of processing, not a column's value. */
 const SCENARIO_TIMES_END = Date.parse('2025-01-01');
 
-export function readRecording(): Recording {
-  return JSON.parse(gunzipSync(readFileSync(PATH)).toString());
+const pathOf = (name: string): URL =>
+  new URL(`../../../fixtures/connect/${name}.json.gz`, import.meta.url);
+
+export function readRecording(name: string = 'debezium-scenarios'): Recording {
+  return JSON.parse(gunzipSync(readFileSync(pathOf(name))).toString());
 }
 
-export function writeRecording(recording: Recording): void {
-  writeFileSync(PATH, gzipSync(JSON.stringify(recording), { level: 9 }));
+export function writeRecording(recording: Recording, name: string = 'debezium-scenarios'): void {
+  writeFileSync(pathOf(name), gzipSync(JSON.stringify(recording), { level: 9 }));
 }
 
 /** Replaces the digits of log positions, transaction IDs and times. All other bytes stay. */

@@ -5,3 +5,4 @@ export function installFromDebian(...packages: readonly string[]): boolean;
 export function postgresPrograms(): string;
 export function mysqlProgram(): string;
 export function sqliteDriverProject(): string;
+export function mariadbPrograms(): { server: string; initializer: string };

@@ -59,6 +59,17 @@ export function mysqlProgram() {
   return findMysql() ?? join(installFromCondaForge('mysql-server=9.6'), 'bin', 'mysqld');
 }
 
+/** Returns the paths of MariaDB's server and of its initialization script, and installs them if necessary. */
+export function mariadbPrograms() {
+  const find = (name) =>
+    findProgram(name) ?? [join('/usr/sbin', name)].find((path) => existsSync(path));
+  if (find('mariadbd') === undefined)
+    installFromDebian('mariadb-server-core', 'mariadb-client-core');
+  const [server, initializer] = ['mariadbd', 'mariadb-install-db'].map(find);
+  if (server !== undefined && initializer !== undefined) return { server, initializer };
+  throw new Error('cannot install MariaDB: put mariadbd and mariadb-install-db on the PATH');
+}
+
 /**
  * Returns a project that has better-sqlite3, and installs it if necessary. It is no dependency of the repository,
  * because npm compiles it wherever its prebuilt binary cannot be downloaded.

@@ -3,35 +3,52 @@ import { join } from 'node:path';
 import mysql from 'mysql2/promise';
 import { freePort } from '../../../support/free-port.js';
 import type { DatabaseServer } from './database-server.ts';
-import { isRoot, mysqlProgram } from './install.js';
+import { isRoot, mariadbPrograms, mysqlProgram } from './install.js';
 import { ServerProcess } from './server-process.ts';
 
-/** Starts MySQL, with the default database `test`. */
-export async function startMysql(): Promise<DatabaseServer> {
-  const mysqld = mysqlProgram();
+export type MysqlOptions = {
+  readonly isMariadb?: boolean;
+  /** Server options, read at each start. Default: no binlog. */
+  readonly args?: readonly string[];
+};
+
+/** Starts MySQL or MariaDB, with the default database `test`. */
+export async function startMysql({
+  isMariadb = false,
+  args = ['--skip-log-bin'],
+}: MysqlOptions = {}): Promise<DatabaseServer> {
+  const mysqld = isMariadb ? mariadbPrograms().server : mysqlProgram();
   const server = new ServerProcess('mysql');
   const login = { port: await freePort(), user: 'root', password: 'test-password' };
   const inDirectory = (name: string): string => join(server.directory, name);
   const common = [
     ...['--no-defaults', `--datadir=${inDirectory('data')}`, ...(isRoot ? ['--user=root'] : [])],
-    ...['--skip-log-bin', '--performance-schema=OFF', '--innodb-doublewrite=OFF'],
+    ...['--performance-schema=OFF', '--innodb-doublewrite=OFF'],
   ];
+  const script = inDirectory('init.sql');
   writeFileSync(
-    inDirectory('init.sql'),
-    `alter user root@localhost identified by '${login.password}';\ncreate database test;\n`,
+    script,
+    `flush privileges;\nalter user root@localhost identified by '${login.password}';\ncreate database test;\n`,
   );
-  server.run(mysqld, [
-    ...common,
-    '--initialize-insecure',
-    `--init-file=${inDirectory('init.sql')}`,
-  ]);
+  if (isMariadb) {
+    const options = ['--skip-test-db', '--auth-root-authentication-method=normal'];
+    server.run(mariadbPrograms().initializer, [...common, ...options, `--extra-file=${script}`]);
+  } else {
+    server.run(mysqld, [
+      ...common,
+      '--skip-log-bin',
+      '--initialize-insecure',
+      `--init-file=${script}`,
+    ]);
+  }
   const sql: DatabaseServer['sql'] = async (text, database = 'test') => {
     const connection = await mysql.createConnection({
       ...login,
       host: '127.0.0.1',
       database,
       multipleStatements: true,
-      ssl: { rejectUnauthorized: false },
+      charset: 'utf8mb4',
+      ...(isMariadb ? {} : { ssl: { rejectUnauthorized: false } }),
       typeCast: (field) => field.string('utf8'),
     });
     try {
@@ -53,7 +70,12 @@ export async function startMysql(): Promise<DatabaseServer> {
           `--port=${login.port}`,
           `--socket=${inDirectory('socket')}`,
         ],
-        ...['--mysqlx=OFF', '--default-time-zone=+00:00', '--innodb-flush-log-at-trx-commit=2'],
+        ...[
+          '--loose-mysqlx=OFF',
+          '--default-time-zone=+00:00',
+          '--innodb-flush-log-at-trx-commit=2',
+        ],
+        ...args,
       ],
       probe: () => sql('select 1'),
     });

@@ -13,6 +13,8 @@ const BACKOFF: Backoff = { initialMs: 100, maxMs: 5000 };
 
 /** One run of a connector, from connecting until the first failure. */
 export type CaptureSession = {
+  /** Where to resume after the latest batch, if the session knows that even when a batch has no record. */
+  readonly offset?: Flat | null;
   /** When this resolves, every later change will be captured. */
   open(): Promise<void>;
   next(): Promise<SourceRecord[]>;
@@ -62,7 +64,7 @@ export abstract class CaptureTask<Events extends ChangeEvents, Session extends C
     if (this.offset !== null) this.checkOffset(this.offset);
     for (let failures = 1; this.session === null; failures++) {
       try {
-        this.session = await this.openSession().catch((error) => this.judge(error));
+        this.session = await this.openSession().catch((error) => this.retryOrFail(error));
       } catch (error) {
         if (this.context.signal.aborted) return;
         if (!(error instanceof RetriableError)) throw error;
@@ -77,14 +79,15 @@ export abstract class CaptureTask<Events extends ChangeEvents, Session extends C
     try {
       this.session ??= await this.openSession();
       const records = await this.session.next();
-      this.offset = records.at(-1)?.position.offset ?? this.offset;
-      this.isFirst &&= records.length === 0;
+      const offset = this.session.offset ?? records.at(-1)?.position.offset;
+      this.offset = offset ?? this.offset;
+      this.isFirst &&= !offset;
       this.retries.reset();
       return records;
     } catch (error) {
       this.closeSession();
       if (this.context.signal.aborted) return [];
-      return this.judge(error);
+      return this.retryOrFail(error);
     }
   }
 
@@ -110,7 +113,7 @@ export abstract class CaptureTask<Events extends ChangeEvents, Session extends C
   }
 
   /** Throws the error, or one that fails the task if the settings allow no further attempt. */
-  protected async judge(error: unknown): Promise<never> {
+  protected async retryOrFail(error: unknown): Promise<never> {
     if (!(error instanceof RetriableError)) throw error;
     return this.retries.retry(error);
   }

@@ -42,6 +42,7 @@ export class ChangeEvents<Config extends CommonConfig = CommonConfig> {
   readonly config: Config;
   readonly environment: Environment;
   readonly capturesSchema: NameFilter;
+  readonly signalTable: TableName | null;
   private readonly capturesTable: NameFilter;
   private now = { ms: 0, fields: [0n, 0n, 0n] };
 
@@ -56,6 +57,9 @@ export class ChangeEvents<Config extends CommonConfig = CommonConfig> {
     this.partition = { server: config['topic.prefix'] };
     this.capturesSchema = capturesSchema;
     this.capturesTable = nameFilter(config['table.include.list'], config['table.exclude.list']);
+    const [, schema, name] =
+      /^(.+?)\.(.+)$/.exec(config['signal.data.collection']?.replace(/["`]/g, '') ?? '') ?? [];
+    this.signalTable = name === undefined ? null : { schema: schema!, name };
     const context = {
       connectorLogicalName: config['topic.prefix'],
       taskId: String(environment.taskId),
@@ -67,8 +71,22 @@ export class ChangeEvents<Config extends CommonConfig = CommonConfig> {
     );
   }
 
-  captures({ schema, name }: TableName): boolean {
-    return this.capturesSchema(schema) && this.capturesTable(`${schema}.${name}`);
+  /** The signal table is captured whatever the filters say, as in Debezium. */
+  captures(table: TableName): boolean {
+    const { schema, name } = table;
+    return (
+      (this.capturesSchema(schema) && this.capturesTable(`${schema}.${name}`)) ||
+      this.isSignalTable(table)
+    );
+  }
+
+  isSignalTable({ schema, name }: TableName): boolean {
+    const { signalTable } = this;
+    return (
+      signalTable !== null &&
+      signalTable.name.toLowerCase() === name.toLowerCase() &&
+      signalTable.schema.toLowerCase() === schema.toLowerCase()
+    );
   }
 
   topicOf(suffix: string): string {
@@ -101,7 +119,7 @@ export class ChangeEvents<Config extends CommonConfig = CommonConfig> {
     ].join(config['topic.delimiter']);
     const value = structData(HEARTBEAT_VALUE, [BigInt(this.environment.wallMs())]);
     const key = structData(HEARTBEAT_KEY, [prefix]);
-    return { ...sourceRecord(topic, key, value, NO_HEADERS, position), partition: 0 };
+    return sourceRecord(topic, key, value, NO_HEADERS, position, 0);
   }
 
   envelope<Cell>(
@@ -132,6 +150,7 @@ export function sourceRecord(
   value: Data,
   headers: readonly Header[],
   position: Position,
+  partition: number | null = null,
 ): SourceRecord {
-  return { topic, partition: null, timestamp: null, key, value, headers, position };
+  return { topic, partition, timestamp: null, key, value, headers, position };
 }

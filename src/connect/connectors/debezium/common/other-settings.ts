@@ -3,9 +3,9 @@ import { type Setting, setting, tuning, unsupported } from '../../../data/config
 import type { OtherSettings } from '../../../data/setting-support.ts';
 import { namesOf } from '../../sql/driver-parameters.ts';
 import { sameReason } from '../../sql/same-reason.ts';
+import { securitySettings } from './kafka-client.ts';
 
 export const NEEDS_JAVA = "Run the connector in Java's Kafka Connect.";
-const NEEDS_SIGNALS = 'Signals and incremental snapshots need the Java connector.';
 export const ONE_READER =
   'A snapshot reads its tables in turn, in batches that are bounded in bytes.';
 
@@ -26,8 +26,6 @@ export const COMMON_UNIMPLEMENTED: Readonly<Record<string, Setting>> = {
   'snapshot.fetch.size': tuning(setting.int({ default: null }), ONE_READER),
   'snapshot.max.threads': tuning(setting.int({ default: 1 }), ONE_READER),
 
-  'signal.data.collection': absent(NEEDS_SIGNALS),
-  'signal.enabled.channels': unsupported(setting.list({ default: ['source'] }), NEEDS_SIGNALS),
   'notification.enabled.channels': absent(NEEDS_JAVA),
   converters: absent(NEEDS_JAVA),
   'post.processors': absent(NEEDS_JAVA),
@@ -76,6 +74,7 @@ export function renamedLists(...kinds: readonly string[]): Record<string, string
 
 export const COMMON_OTHERS: Required<Omit<OtherSettings, 'replaced' | 'successor'>> = {
   implemented: [
+    ...securitySettings('signal.consumer.'),
     'column.mask.hash.*.with.salt.*',
     'column.mask.with.*.chars',
     'column.truncate.to.*.chars',
@@ -85,12 +84,18 @@ export const COMMON_OTHERS: Required<Omit<OtherSettings, 'replaced' | 'successor
   tuning: {
     '_*': 'The name marks a comment.',
     ...sameReason(
+      "It tunes Debezium's handling of signals. Odradek retries without a limit of its own.",
+      'internal.signal.* signal.consumer.* signal.emit.failure.* signal.kafka.poll.timeout.ms signal.file',
+    ),
+    'incremental.snapshot.allow.schema.changes':
+      'A chunk is always read again if its table is altered.',
+    ...sameReason(
       ONE_READER,
       'legacy.snapshot.max.threads query.fetch.size snapshot.max.threads.*',
     ),
     ...sameReason(
       'It applies only to a feature or mode that is refused.',
-      `guardrail.collections.max incremental.snapshot.* internal.signal.* notification.* openlineage.integration.* signal.*
+      `guardrail.collections.max notification.* openlineage.integration.*
         snapshot.locking.mode.custom.name snapshot.mode.configuration.based.* snapshot.mode.custom.name
         snapshot.query.mode.custom.name`,
     ),

@@ -10,6 +10,7 @@ import {
 import { checkPatterns, patternsSetting } from '../../sql/name-patterns.ts';
 import { PLACEHOLDER_SETTING } from '../../sql/unavailable-value.ts';
 import { checkColumnMasks } from './column-masks.ts';
+import { checkServers } from './kafka-client.ts';
 
 export const TIME_MODES = [
   'adaptive',
@@ -29,11 +30,13 @@ type Optional =
   | 'snapshot.include.collection.list'
   | 'message.key.columns'
   | 'heartbeat.action.query'
+  | `signal.${'data.collection' | 'kafka.topic' | 'kafka.bootstrap.servers'}`
   | 'topic.heartbeat.prefix';
 type Text =
   | `database.${'hostname' | 'user'}`
   | `topic.${'prefix' | 'delimiter' | 'transaction'}`
   | 'unavailable.value.placeholder'
+  | 'signal.kafka.groupId'
   | 'heartbeat.topics.prefix';
 type Count =
   | `database.${'port' | 'query.timeout.ms'}`
@@ -42,6 +45,8 @@ type Count =
   | `snapshot.${'delay.ms' | 'lock.timeout.ms'}`
   | 'streaming.delay.ms'
   | 'errors.max.retries'
+  | 'signal.poll.interval.ms'
+  | 'incremental.snapshot.chunk.size'
   | 'retriable.restart.connector.wait.ms';
 type Flag =
   | 'tombstones.on.delete'
@@ -57,6 +62,8 @@ export type CommonConfig = Readonly<
     Record<Flag, boolean>
 > & {
   readonly 'snapshot.select.statement.overrides': readonly string[];
+  readonly 'signal.enabled.channels': readonly string[];
+  readonly 'incremental.snapshot.watermarking.strategy': 'insert_insert' | 'insert_delete';
   readonly 'skipped.operations': readonly string[];
   readonly 'decimal.handling.mode': 'precise' | 'double' | 'string';
   readonly 'time.precision.mode': (typeof TIME_MODES)[number];
@@ -207,6 +214,48 @@ export const COMMON_SETTINGS: {
     'Lowers the 16 MiB of buffered changes at which reading pauses.',
   ),
 
+  'signal.data.collection': setting.string({
+    default: null,
+    check: matching(/^([^,]+\.[^,]+)?$/, 'Expected one table, as schema.table'),
+    doc: 'The table whose inserted rows are signals.',
+  }),
+  'signal.enabled.channels': setting.list({
+    default: ['source'],
+    check: (list) =>
+      matching(
+        /^((source|kafka)(,|$))*$/,
+        'Odradek implements the channels source and kafka',
+      )(list.join()),
+    doc: 'Where signals come from: source is the signal table, and kafka the signal topic.',
+  }),
+  'signal.kafka.topic': optional(
+    'The topic of signals. The default is topic.prefix followed by -signal.',
+  ),
+  'signal.kafka.bootstrap.servers': setting.string({
+    default: null,
+    check: checkServers,
+    doc: 'The cluster of the signal topic.',
+  }),
+  'signal.kafka.groupId': setting.string({
+    default: 'kafka-signal',
+    check: nonEmpty,
+    doc: 'The group at whose committed offset the connector first starts to read signals.',
+  }),
+  'signal.poll.interval.ms': setting.long({
+    default: 5000,
+    check: atLeast(1),
+    doc: 'The pause after a batch of signals from the topic, or after a failure to read it.',
+  }),
+  'incremental.snapshot.chunk.size': setting.int({
+    default: 1024,
+    check: atLeast(1),
+    doc: 'The most rows that an incremental snapshot reads at once.',
+  }),
+  'incremental.snapshot.watermarking.strategy': mode(
+    ['insert_insert', 'insert_delete'],
+    'Whether the connector deletes its own rows from the signal table. It writes some only for MySQL without GTIDs.',
+  ),
+
   'database.query.timeout.ms': amount(
     600_000,
     'How long the server may take to respond. 0 is no limit.',
@@ -252,5 +301,8 @@ export function checkCommonConfig<Kind extends string>(
     if (!config.originals[`${OVERRIDES}.${table}`])
       problems.push({ key: OVERRIDES, message: `${OVERRIDES}.${table} is missing` });
   }
+  const servers = 'signal.kafka.bootstrap.servers';
+  if (config['signal.enabled.channels'].includes('kafka') && config[servers] === null)
+    problems.push({ key: servers, message: `The signal channel kafka needs ${servers}` });
   return problems;
 }

@@ -11,6 +11,8 @@ export type SnapshotReader<Table, Cell> = {
   rows(table: Table, mapping: TableMapping<Cell>): AsyncIterable<readonly Row<Cell>[]>;
   source(table: TableName, marker: SnapshotMarker): Struct;
   offset(isLast: boolean): Flat;
+  /** Ends the transaction, whose locks must not wait for Kafka to take the last record. */
+  end(): Promise<unknown>;
 };
 
 type PendingRow<Cell> = {
@@ -67,5 +69,6 @@ export async function* snapshotRecords<Table, Cell>(
     }
     if (held !== null && held.marker !== 'first') held.marker = 'last_in_data_collection';
   }
+  await reader.end();
   if (held !== null) yield [release({ ...held, marker: 'last' })];
 }

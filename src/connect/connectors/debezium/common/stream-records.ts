@@ -20,10 +20,19 @@ import type { Row, TableMapping, TableName } from './table-mapping.ts';
 /** Describes the log entry that is being processed. */
 export type Origin = {
   source(table: TableName): Struct;
-  transactionId(): string;
+  /** Null outside of a transaction. */
+  transactionId(): string | null;
+};
+
+export type RowObserver<Cell> = {
+  /** Called for every inserted row, even if `skipped.operations` omits its event. */
+  inserted(table: TableMapping<Cell>, row: Row<Cell>): void;
+  /** Called for every change event. A null row stands for all rows of the table. */
+  emitted(table: TableMapping<Cell>, row: Row<Cell> | null): void;
 };
 
 export class StreamRecords<Cell> {
+  observer: RowObserver<Cell> | null = null;
   /** The position after the last log entry whose records are complete. */
   position: Position;
   private readonly events: ChangeEvents;
@@ -72,8 +81,14 @@ export class StreamRecords<Cell> {
     return output;
   }
 
-  add(topic: string, key: Data, value: Data, headers: readonly Header[] = NO_HEADERS): void {
-    this.output.push(sourceRecord(topic, key, value, headers, this.position));
+  add(
+    topic: string,
+    key: Data,
+    value: Data,
+    headers: readonly Header[] = NO_HEADERS,
+    partition: number | null = null,
+  ): void {
+    this.output.push(sourceRecord(topic, key, value, headers, this.position, partition));
   }
 
   /** `before` is null for an insert, and for an update whose old row the log lacks. */
@@ -85,6 +100,7 @@ export class StreamRecords<Cell> {
   ): void {
     const { headers } = this.events;
     const key = table.key(row);
+    if (op === 'c') this.observer?.inserted(table, row);
     if (before !== null && table.hasKeyChanged(before, row)) {
       this.addDelete(table, before, [['__debezium.newkey', key], ...headers]);
       this.addEvent(table, key, 'c', null, row, [
@@ -140,6 +156,7 @@ export class StreamRecords<Cell> {
     headers: readonly Header[],
   ): void {
     if (this.config['skipped.operations'].includes(op)) return;
+    this.observer?.emitted(table, after ?? before);
     const source = this.origin.source(table.definition);
     const transaction = this.countEvent(table.id);
     const value = this.events.envelope(table, { op, before, after, source, transaction });
@@ -149,8 +166,10 @@ export class StreamRecords<Cell> {
   /** Returns the event's `transaction` block, or null without `provide.transaction.metadata`. */
   private countEvent(tableId: string): Struct | null {
     if (!this.config['provide.transaction.metadata']) return null;
+    const id = this.origin.transactionId();
+    if (id === null) return null;
     const inTable = (this.eventCounts.get(tableId) ?? 0n) + 1n;
     this.eventCounts.set(tableId, inTable);
-    return new Struct(TRANSACTION_BLOCK, [this.origin.transactionId(), ++this.eventCount, inTable]);
+    return new Struct(TRANSACTION_BLOCK, [id, ++this.eventCount, inTable]);
   }
 }

@@ -17,6 +17,7 @@ export class PostgresTask extends CaptureTask<PostgresEvents, Session> {
   private readonly config: PostgresConfig;
   /** When the slot was first found in use, or null if the last attempt did not find that. */
   private slotInUseSinceMs: number | null = null;
+  private ownsSlot = false;
 
   constructor(config: PostgresConfig, context: SourceContext) {
     super(new PostgresEvents(config, environmentOf(context)), context);
@@ -33,7 +34,7 @@ export class PostgresTask extends CaptureTask<PostgresEvents, Session> {
 
   override async close(): Promise<void> {
     await super.close();
-    if (this.slotInUseSinceMs !== null) return;
+    if (!this.ownsSlot) return;
     if (!this.config['slot.drop.on.stop'] || this.config['snapshot.mode'] === 'initial_only')
       return;
     const connection = await PostgresConnection.open(
@@ -55,14 +56,16 @@ export class PostgresTask extends CaptureTask<PostgresEvents, Session> {
   protected override async openSession(): Promise<Session> {
     const session = await super.openSession();
     this.slotInUseSinceMs = null;
+    this.ownsSlot = true;
     return session;
   }
 
-  protected override async judge(error: unknown): Promise<never> {
+  protected override async retryOrFail(error: unknown): Promise<never> {
     if (!(error instanceof SlotInUseError)) {
       if (error instanceof RetriableError) this.slotInUseSinceMs = null;
-      return super.judge(error);
+      return super.retryOrFail(error);
     }
+    this.ownsSlot = false;
     // A stopped task releases its slot within milliseconds, so the attempts come sooner than in Debezium, for as long.
     const { 'slot.max.retries': retries, 'slot.retry.delay.ms': delayMs } = this.config;
     this.slotInUseSinceMs ??= nowMs();

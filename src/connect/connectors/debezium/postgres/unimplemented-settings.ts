@@ -64,6 +64,7 @@ export const OTHER_SETTINGS: OtherSettings = {
     ),
     'internal.log.position.check.enable': CHECKS_SLOT,
     'lsn.flush.timeout.*': 'Confirming an LSN does not wait for the server.',
+    'read.only': 'Incremental snapshots never write to PostgreSQL.',
     'schema.refresh.mode': 'The server describes a table whenever it has changed.',
   },
   foreign: [

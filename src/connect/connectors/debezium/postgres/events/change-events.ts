@@ -44,14 +44,20 @@ export class PostgresEvents extends ChangeEvents<PostgresConfig> {
     return new TableMapping(definition, { config, sourceSchema: SOURCE, warn, mapColumn });
   }
 
+  /** The rows of an incremental snapshot have no place in the log. */
+  incrementalSource(table: TableName): Struct {
+    const timeMicros = BigInt(this.environment.wallMs()) * 1000n;
+    return this.source(table, { lsn: null, txId: null, timeMicros }, 'incremental');
+  }
+
   source(
     { schema, name }: TableName,
-    at: EventSourceInfo,
+    at: Omit<EventSourceInfo, 'lsn'> & { readonly lsn: bigint | null },
     marker: SnapshotMarker | null = null,
   ): Struct {
     const { 'topic.prefix': prefix, 'database.dbname': database } = this.config;
     const { timeMicros, previousLsn, lsn, origin } = at;
-    const sequence = `[${previousLsn == null ? 'null' : `"${previousLsn}"`},"${lsn}"]`;
+    const sequence = `[${previousLsn == null ? 'null' : `"${previousLsn}"`},${lsn === null ? 'null' : `"${lsn}"`}]`;
     // biome-ignore format: the values of related fields share a line
     return new Struct(SOURCE, [
       DEBEZIUM_VERSION, 'postgresql', prefix, timeMicros / 1000n, marker, database, sequence,

@@ -20,8 +20,12 @@ import { MESSAGE_KEY, messageSchemas } from './event-schemas.ts';
 
 type Mutable<T> = { -readonly [Key in keyof T]: T[Key] };
 
+const RECENT_TRANSACTIONS = 10_000;
+
 export class StreamEvents {
   readonly records: StreamRecords<string>;
+  /** The latest transactions of the stream. Queries may not see one yet, if it waits for a synchronous standby. */
+  readonly recentTxIds: bigint[] = [];
   private readonly events: PostgresEvents;
   private readonly config: PostgresConfig;
   private readonly capturesPrefix: NameFilter;
@@ -99,6 +103,11 @@ export class StreamEvents {
     return records.position;
   }
 
+  /** Returns whether the stream is between transactions, and has all that committed before `lsn`. */
+  hasPassed(lsn: bigint, idleLsn: bigint | null): boolean {
+    return !this.isInTransaction && ((this.at.commitLsn ?? 0n) >= lsn || (idleLsn ?? 0n) >= lsn);
+  }
+
   private advance(lsn: bigint, message: LogMessage): void {
     const { at } = this;
     // Only changes count: a BEGIN shares its LSN with its first change, and often with the previous COMMIT.
@@ -112,6 +121,11 @@ export class StreamEvents {
       at.timeMicros = message.timeMicros;
       at.origin = null;
       this.isInTransaction = true;
+      if (
+        this.records.observer !== null &&
+        this.recentTxIds.push(message.txId) > 2 * RECENT_TRANSACTIONS
+      )
+        this.recentTxIds.splice(0, RECENT_TRANSACTIONS);
     } else if (message.type === 'COMMIT') {
       at.commitLsn = message.endLsn;
       at.previousLsn = message.endLsn;

@@ -36,6 +36,7 @@ export class ReplicationStream {
   /** The server has sent every transaction that committed before this LSN. */
   private sentLsn = 0n;
   private isStarted = false;
+  private awaitsKeepalive = false;
   private failure: Error | null = null;
   private wake: (() => void) | null = null;
 
@@ -101,6 +102,12 @@ export class ReplicationStream {
     this.sendStatus(lsn);
   }
 
+  /** Asks the server how far it has read the log, which updates `idleLsn` and ends a pending `take`. */
+  requestKeepalive(): void {
+    if (!this.awaitsKeepalive) this.sendStatus(0n, true);
+    this.awaitsKeepalive = true;
+  }
+
   close(): void {
     clearInterval(this.statusTimer);
   }
@@ -115,6 +122,8 @@ export class ReplicationStream {
       if (chunk[0] === KEEPALIVE) {
         this.sentLsn = chunk.readBigUInt64BE(1);
         if (chunk[17] === 1) this.sendStatus(0n);
+        if (this.awaitsKeepalive) this.notify();
+        this.awaitsKeepalive = false;
       } else if (chunk[0] === XLOG_DATA) {
         const message = decodeMessage(chunk, XLOG_HEADER_BYTES);
         if (message === null) return;
@@ -148,11 +157,12 @@ export class ReplicationStream {
    * A `flushLsn` of 0 leaves the slot where it is. The server then goes by the written LSN when it shuts down;
    * otherwise its shutdown would wait for a confirmation that only a new record could bring.
    */
-  private sendStatus(flushLsn: bigint): void {
+  private sendStatus(flushLsn: bigint, wantsReply: boolean = false): void {
     const status = Buffer.alloc(STATUS.bytes);
     status.write('d\0\0\0\x26r', 'latin1');
     status.writeBigUInt64BE(flushLsn > this.sentLsn ? flushLsn : this.sentLsn, STATUS.writeLsnAt);
     status.writeBigUInt64BE(flushLsn, STATUS.flushLsnAt);
+    status[STATUS.bytes - 1] = Number(wantsReply);
     const { stream } = this.connection.client.connection;
     if (stream.writable) stream.write(status);
   }

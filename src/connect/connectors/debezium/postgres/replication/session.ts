@@ -1,11 +1,13 @@
 /** One run of the connector, from connecting until the first failure: the snapshot if one is due, then the stream. */
 
-import { nowMs } from '../../../../../platform/real-time.ts';
 import { sleep } from '../../../../../platform/timers.ts';
 import { ConnectError } from '../../../../data/errors.ts';
 import type { Flat, SourceRecord } from '../../../../data/record.ts';
 import { PostgresConnection, sqlStateOf } from '../../../sql/postgres-connection.ts';
 import type { CaptureSession, SessionOptions } from '../../common/capture-task.ts';
+import { type ChangeStream, IDLE_POLL_MS, streamBatches } from '../../common/stream-batches.ts';
+import { IncrementalSnapshots } from '../../signals/incremental-snapshots.ts';
+import { withoutProgress } from '../../signals/progress.ts';
 import type { PostgresEvents } from '../events/change-events.ts';
 import { StreamEvents } from '../events/stream-events.ts';
 import {
@@ -18,6 +20,7 @@ import {
 } from '../offsets.ts';
 import { addressOf, type PostgresConfig } from '../postgres-config.ts';
 import { Catalog } from './catalog.ts';
+import { chunkSource } from './chunk-source.ts';
 import { ReplicationStream } from './replication-stream.ts';
 import {
   createSlot,
@@ -31,7 +34,6 @@ import {
 } from './slot.ts';
 import { Snapshot } from './snapshot.ts';
 
-const IDLE_POLL_MS = 1000;
 /** pgoutput sends logical decoding messages since PostgreSQL 14. */
 const MESSAGES_SINCE_VERSION = 140_000;
 /** SQLSTATEs: object_in_use, and duplicate_object if another connector has just created the slot. */
@@ -43,6 +45,7 @@ export class Session implements CaptureSession {
   private stream: ReplicationStream | null = null;
   /** The highest commit LSN that this session has resumed from or emitted. */
   private reachedLsn = 0n;
+  private snapshots: IncrementalSnapshots<string> | null = null;
   private batches: AsyncGenerator<SourceRecord[]> | null = null;
 
   constructor(options: SessionOptions<PostgresEvents>) {
@@ -58,17 +61,17 @@ export class Session implements CaptureSession {
       await sql.query(config['database.initial.statements']);
     const catalog = new Catalog(sql);
     const snapshot = new Snapshot(sql, catalog, config, events);
-    const startsAnew =
+    const isFreshStart =
       offset === null || isSnapshotIncomplete(offset) || (mode === 'always' && isFirst);
     if (mode === 'initial_only') {
-      const point = startsAnew ? await snapshot.begin({ lsn: 0n, snapshotName: null }) : null;
+      const point = isFreshStart ? await snapshot.begin({ lsn: 0n, snapshotName: null }) : null;
       this.batches = this.run({ sql, catalog, snapshot, point, changes: null });
       return;
     }
     try {
       const replication = await this.connect(true);
-      const { slot, hasGap } = await this.prepareSlot(sql, replication, catalog, startsAnew);
-      const isSnapshotDue = (startsAnew || hasGap) && mode !== 'no_data' && mode !== 'never';
+      const { slot, hasGap } = await this.prepareSlot(sql, replication, catalog, isFreshStart);
+      const isSnapshotDue = (isFreshStart || hasGap) && mode !== 'no_data' && mode !== 'never';
       const point = isSnapshotDue ? await snapshot.begin(slot) : null;
       const isResuming = point === null && offset !== null && slot.snapshotName === null;
       const start = isResuming
@@ -76,7 +79,7 @@ export class Session implements CaptureSession {
         : snapshotOffset(point ?? { lsn: slot.lsn, txId: 0n, timeMicros: 0n }, true);
       // The stream starts ahead of the snapshot, so that no other connector can take the slot meanwhile.
       await this.startStream(sql, replication, start);
-      const changes = new StreamEvents(events, config, start);
+      const changes = new StreamEvents(events, config, withoutProgress(start));
       this.batches = this.run({ sql, catalog, snapshot, point, changes });
     } catch (error) {
       throw SLOT_TAKEN.includes(sqlStateOf(error)!)
@@ -100,6 +103,7 @@ export class Session implements CaptureSession {
 
   close(): void {
     this.stream?.close();
+    this.snapshots?.close();
     for (const connection of this.connections.splice(0)) connection.close();
   }
 
@@ -108,12 +112,12 @@ export class Session implements CaptureSession {
     sql: PostgresConnection,
     replication: PostgresConnection,
     catalog: Catalog,
-    startsAnew: boolean,
+    isFreshStart: boolean,
   ): Promise<{ readonly slot: Slot; readonly hasGap: boolean }> {
     const { config, events } = this.options;
     const name = config['slot.name'];
     const found = await findSlot(sql, name);
-    const loss = this.findLoss(found, await findLogEnd(replication), startsAnew);
+    const loss = this.findLoss(found, await findLogEnd(replication), isFreshStart);
     const recovers =
       config['snapshot.mode'] === 'when_needed' || config['snapshot.mode'] === 'always';
     if (loss !== null && !recovers) {
@@ -122,7 +126,7 @@ export class Session implements CaptureSession {
         `${loss}. To take a new snapshot, set snapshot.mode=when_needed, or ${reset} the connector's offsets.`,
       );
     }
-    const hasGap = loss !== null || (!startsAnew && this.isSlotPastOffset(found, recovers));
+    const hasGap = loss !== null || (!isFreshStart && this.isSlotPastOffset(found, recovers));
     const captured = (await catalog.tables()).filter((table) => events.captures(table));
     await ensurePublication(sql, config, captured);
     if (found !== null && loss === null) return { slot: found, hasGap };
@@ -132,11 +136,11 @@ export class Session implements CaptureSession {
   }
 
   /** Returns why the stream cannot continue, or null. */
-  private findLoss(slot: FoundSlot | null, logEnd: bigint, startsAnew: boolean): string | null {
+  private findLoss(slot: FoundSlot | null, logEnd: bigint, isFreshStart: boolean): string | null {
     const { config, offset } = this.options;
     const subject = `The replication slot ${config['slot.name']}`;
     if (slot?.isInvalidated) return `${subject} has been invalidated, so changes are lost`;
-    if (startsAnew || (slot === null && config['slot.drop.on.stop'])) return null;
+    if (isFreshStart || (slot === null && config['slot.drop.on.stop'])) return null;
     if (slot === null)
       return `${subject} no longer exists, so the changes since the stored offset are lost`;
     const lsn = commitLsnOf(offset!) ?? BigInt(offset!['lsn']!);
@@ -198,39 +202,43 @@ export class Session implements CaptureSession {
       if (changes !== null) await sleep(config['streaming.delay.ms'], context.signal);
     }
     if (changes === null) return this.close();
-    yield* this.changes(this.stream!, changes, sql, catalog);
+    const { events } = this.options;
+    const stream = this.stream!;
+    const parts = { sql, catalog, events, changes, stream };
+    const offset = point === null ? (this.options.offset ?? {}) : {};
+    this.snapshots = IncrementalSnapshots.open(
+      events,
+      () => chunkSource(parts),
+      offset,
+      context.log,
+    );
+    changes.records.observer = this.snapshots;
+    const source: ChangeStream = {
+      read: (waitMs) => this.read(changes, catalog, waitMs),
+      position: () => changes.currentPosition(stream.idleLsn),
+      execute: (text) => sql.query(text),
+    };
+    yield* streamBatches(events, source, this.snapshots);
   }
 
-  private async *changes(
-    stream: ReplicationStream,
+  private async read(
     changes: StreamEvents,
-    sql: PostgresConnection,
     catalog: Catalog,
-  ): AsyncGenerator<SourceRecord[]> {
+    waitMs: number,
+  ): Promise<SourceRecord[]> {
     const { config, events } = this.options;
-    const intervalMs = config['heartbeat.interval.ms'] || Infinity;
-    let heartbeatMs = intervalMs === Infinity ? Infinity : nowMs();
-    while (true) {
-      const waitMs = Math.max(Math.min(heartbeatMs - nowMs(), IDLE_POLL_MS), 0);
-      for (const { lsn, message } of await stream.take(config['max.batch.size'], waitMs)) {
-        if (message.type !== 'RELATION') {
-          changes.apply(lsn, message);
-          continue;
-        }
-        const { relation } = message;
-        changes.define(
-          relation.id,
-          events.captures(relation) ? events.mapTable(await catalog.describe(relation)) : null,
-        );
+    for (const { lsn, message } of await this.stream!.take(config['max.batch.size'], waitMs)) {
+      if (message.type !== 'RELATION') {
+        changes.apply(lsn, message);
+        continue;
       }
-      const records = changes.records.take();
-      if (nowMs() >= heartbeatMs) {
-        records.push(events.heartbeat(changes.currentPosition(stream.idleLsn)));
-        if (config['heartbeat.action.query']) await sql.query(config['heartbeat.action.query']);
-        heartbeatMs = nowMs() + intervalMs;
-      }
-      yield records;
+      const { relation } = message;
+      changes.define(
+        relation.id,
+        events.captures(relation) ? events.mapTable(await catalog.describe(relation)) : null,
+      );
     }
+    return changes.records.take();
   }
 }
 

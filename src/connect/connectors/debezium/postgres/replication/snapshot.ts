@@ -1,16 +1,28 @@
 /** Reads the existing rows of the captured tables in one transaction. */
 import { quoteName, quoteText } from '../../../../../base/text/sql-quoting.ts';
+import { ConnectError } from '../../../../data/errors.ts';
 import type { SourceRecord } from '../../../../data/record.ts';
-import type { PostgresConnection } from '../../../sql/postgres-connection.ts';
+import { type PostgresConnection, sqlStateOf } from '../../../sql/postgres-connection.ts';
 import { overrideOf } from '../../common/settings.ts';
 import { chooseTables, snapshotRecords } from '../../common/snapshot-records.ts';
 import type { TableMapping } from '../../common/table-mapping.ts';
 import type { PostgresEvents } from '../events/change-events.ts';
 import { type SnapshotPoint, snapshotOffset } from '../offsets.ts';
 import type { PostgresConfig } from '../postgres-config.ts';
-import type { Catalog, ListedTable } from './catalog.ts';
+import type { Catalog } from './catalog.ts';
 import type { Tuple } from './pgoutput.ts';
 import { quoteTable, type Slot } from './slot.ts';
+
+const LOCK_NOT_AVAILABLE = '55P03';
+
+/** Returns the SELECT of the columns that records need, and then of `keyColumns`. A role may lack the privilege for others. */
+export function selectOf(table: TableMapping<string>, keyColumns: readonly string[] = []): string {
+  const columns = table.columnNames.map(
+    (name, index) =>
+      `${table.uses(index) || keyColumns.includes(name) ? '' : 'NULL AS '}${quoteName(name)}`,
+  );
+  return `SELECT ${[...columns, ...keyColumns.map(quoteName)].join(', ')} FROM ${quoteTable(table.definition)}`;
+}
 
 export class Snapshot {
   private readonly connection: PostgresConnection;
@@ -53,28 +65,29 @@ export class Snapshot {
       await this.connection.query(
         `SET LOCAL lock_timeout = ${this.config['snapshot.lock.timeout.ms']}`,
       );
-      await this.connection.query(`LOCK ${tables.map(quoteTable).join(', ')} IN ACCESS SHARE MODE`);
+      await this.connection
+        .query(`LOCK ${tables.map(quoteTable).join(', ')} IN ACCESS SHARE MODE`)
+        .catch((cause) => {
+          if (sqlStateOf(cause) !== LOCK_NOT_AVAILABLE) throw cause;
+          throw new ConnectError(
+            'Cannot lock the tables for the snapshot within snapshot.lock.timeout.ms',
+            { cause },
+          );
+        });
     }
     yield* snapshotRecords(this.events, tables, {
       map: async (listed) => this.events.mapTable(await this.catalog.describe(listed)),
-      rows: (listed, table) => this.rows(listed, table),
+      rows: (_, table) => this.rows(table),
       source: (table, marker) => this.events.source(table, point, marker),
       offset: (isLast) => snapshotOffset(point, isLast),
+      end: () => this.connection.query('COMMIT'),
     });
-    await this.connection.query('COMMIT');
   }
 
-  private async *rows(
-    listed: ListedTable,
-    table: TableMapping<string>,
-  ): AsyncGenerator<readonly Tuple[]> {
+  private async *rows(table: TableMapping<string>): AsyncGenerator<readonly Tuple[]> {
     const { connection, config } = this;
     const override = overrideOf(config, table.id);
-    // A role may lack the privilege for an excluded column.
-    const needed = table.columnNames.map(
-      (it, index) => `${table.uses(index) ? '' : 'NULL AS '}${quoteName(it)}`,
-    );
-    const select = override ?? `SELECT ${needed.join(', ')} FROM ${quoteTable(listed)}`;
+    const select = override ?? selectOf(table);
     await connection.query(`DECLARE snapshot NO SCROLL CURSOR FOR ${select}`);
     const { fields } = await connection.query('FETCH 0 FROM snapshot');
     const positions = table.columnNames.map((column) =>

@@ -1,0 +1,242 @@
+/** Turns the events of the binlog into records, and keeps the tables' definitions in step with it. It does no I/O. */
+import { ConnectError } from '../../../../data/errors.ts';
+import type { Flat, Position } from '../../../../data/record.ts';
+import { type Origin, StreamRecords } from '../../common/stream-records.ts';
+import type { TableMapping } from '../../common/table-mapping.ts';
+import { TypeCode } from '../binlog/column-codes.ts';
+import type { BinlogEvent, Query, Rows, TableMap } from '../binlog/events.ts';
+import { Reader } from '../binlog/reader.ts';
+import { RowDecoder } from '../binlog/row-decoder.ts';
+import type { Charsets } from '../charsets.ts';
+import type { HistoryRecord } from '../schema/history.ts';
+import type { Outcome, SchemaChange, ServerSchema } from '../schema/server-schema.ts';
+import type { Table } from '../schema/table.ts';
+import type { BinlogPosition } from './binlog-position.ts';
+import type { Cell } from './cells.ts';
+import type { MysqlEvents } from './mysql-events.ts';
+
+type MappedTable = { readonly decoder: RowDecoder; readonly mapping: TableMapping<Cell> };
+
+const { LONGLONG, TINY } = TypeCode;
+/** MariaDB logs a sequence as a table with these columns. */
+const SEQUENCE_TYPES = Buffer.of(...new Array(6).fill(LONGLONG), TINY, LONGLONG);
+const QUOTED_LENGTH_MAX = 2000;
+
+export class BinlogEvents {
+  readonly records: StreamRecords<Cell>;
+  readonly at: BinlogPosition;
+  readonly schema: ServerSchema;
+  /** The new records of the schema history. They must be written before `records` are emitted. */
+  readonly history: HistoryRecord[] = [];
+  private readonly events: MysqlEvents;
+  readonly charsets: Charsets;
+  /** The tables of the current transaction by their numbers. Null stands for one that is not captured. */
+  private readonly tables = new Map<number, MappedTable | null>();
+  private readonly decoders = new WeakMap<Table, MappedTable>();
+  private readonly isCaptured = new Map<string, boolean>();
+  private isHalted = false;
+
+  constructor(
+    events: MysqlEvents,
+    schema: ServerSchema,
+    charsets: Charsets,
+    at: BinlogPosition,
+    start: Flat,
+  ) {
+    this.events = events;
+    this.schema = schema;
+    this.charsets = charsets;
+    this.at = at;
+    const origin: Origin = {
+      source: (table) => events.source(table, at.place),
+      transactionId: () => at.transactionId,
+    };
+    this.records = new StreamRecords(events, origin, start);
+  }
+
+  /** Returns a character set that must be added to `charsets` before an event is applied. */
+  findMissingCharset({ body }: BinlogEvent): string | undefined {
+    const { charsets } = this;
+    const isMissing = (name: string | null | undefined): name is string =>
+      name != null && !charsets.has(name);
+    if (body.type === 'QUERY') return [charsets.ofCollation(body.clientCollation)].find(isMissing);
+    const table =
+      body.type === 'TABLE_MAP' && this.captures(body) ? this.schema.find(body) : undefined;
+    if (typeof table !== 'object' || this.decoders.has(table)) return undefined;
+    return table.columns.map((column) => column.charsetName).find(isMissing);
+  }
+
+  apply(event: BinlogEvent): void {
+    const { body } = event;
+    this.at.advance(event);
+    if (body.type === 'ROWS') this.addRows(body);
+    else if (body.type === 'TABLE_MAP') this.tables.set(body.tableId, this.mapTable(body));
+    else if (body.type === 'QUERY') this.addQuery(body);
+    else if (body.type === 'COMMIT') this.commit();
+    else if (body.type === 'GTID' && body.begins) this.begin(null);
+    else if (body.type === 'STATEMENT_TEXT' && this.events.config['include.query'])
+      this.at.place.query = body.sql;
+  }
+
+  /** Keeps `currentPosition` from passing an event that has failed. */
+  halt(): void {
+    this.isHalted = true;
+  }
+
+  /** Returns the position for a record that no event has caused. */
+  currentPosition(): Position {
+    if (this.at.isSettled && !this.isHalted) this.records.complete(this.at.offset());
+    return this.records.position;
+  }
+
+  private begin(threadId: number | null): void {
+    this.at.begin(threadId);
+    this.records.addBoundary('BEGIN', this.at.place.timeMicros);
+    this.finishEvent();
+  }
+
+  private commit(): void {
+    const { at, records } = this;
+    if (at.isInTransaction) records.addBoundary('END', at.place.timeMicros);
+    at.commit();
+    this.tables.clear();
+    this.finishEvent();
+  }
+
+  private finishEvent(): void {
+    const { at, records } = this;
+    if (at.wasEmitted()) records.discard();
+    else if (records.hasPending) records.complete(at.offset());
+  }
+
+  private captures(map: TableMap): boolean {
+    const id = `${map.schema}.${map.name}`;
+    if (!this.isCaptured.has(id)) this.isCaptured.set(id, this.events.captures(map));
+    return this.isCaptured.get(id)!;
+  }
+
+  private mapTable(map: TableMap): MappedTable | null {
+    if (!this.captures(map)) return null;
+    const table = this.schema.find(map);
+    if (table === undefined && map.columnTypes.equals(SEQUENCE_TYPES)) return null;
+    if (typeof table !== 'object') {
+      throw new ConnectError(
+        `The definition of ${map.schema}.${map.name} is unknown, because ${table ?? 'the schema history lacks it'}. ` +
+          "Exclude the table, or reset the connector's offsets to take a new snapshot.",
+      );
+    }
+    const known = this.decoders.get(table);
+    if (known?.decoder.fits(map)) return known;
+    const mapped = {
+      decoder: new RowDecoder(table, map, this.charsets),
+      mapping: this.events.mapTable(table),
+    };
+    this.decoders.set(table, mapped);
+    return mapped;
+  }
+
+  private addRows({ op, tableId, present, rows }: Rows): void {
+    const { at, records } = this;
+    const table = this.tables.get(tableId);
+    if (table === null) return;
+    if (table === undefined)
+      throw new ConnectError(
+        `The offset ${at.place.file}:${at.place.pos} is not at the start of a transaction`,
+      );
+    const { decoder, mapping } = table;
+    if (op === 'partial')
+      throw new ConnectError(
+        `An update of ${mapping.id} has only parts of its JSON values, because of binlog_row_value_options`,
+      );
+    const counts = present.map((bitmap) => decoder.countPresent(bitmap));
+    const reader = new Reader(rows);
+    for (let index = 0; reader.hasMore; index++) {
+      at.place.row = index;
+      const row = decoder.read(reader, present[0]!, counts[0]!);
+      if (op === 'c') records.addWrite(mapping, op, null, row);
+      else if (op === 'd') records.addDelete(mapping, row);
+      else records.addWrite(mapping, op, row, decoder.read(reader, present[1]!, counts[1]!));
+      if (at.wasEmitted(index)) records.discard();
+      else if (records.hasPending) records.complete(at.offset(index + 1));
+    }
+  }
+
+  private addQuery(query: Query): void {
+    const { at, charsets } = this;
+    const decode = charsets.decoder(charsets.ofCollation(query.clientCollation) ?? 'utf8mb4');
+    const sql = decode(query.sql, 0, query.sql.length).trim();
+    if (sql === 'BEGIN' || sql.startsWith('XA START')) {
+      this.begin(query.threadId);
+      return;
+    }
+    if (/^(XA )?ROLLBACK/.test(sql))
+      this.events.environment.warn(
+        `the binlog has "${sql}" at ${at.place.file}:${at.place.pos}; changes that it undoes have been emitted`,
+      );
+    else if (sql !== 'COMMIT' && !sql.startsWith('XA ')) this.addStatement(sql, query);
+    if (sql === 'COMMIT' || sql === 'ROLLBACK' || !at.isInTransaction) this.commit();
+    else this.finishEvent();
+  }
+
+  private addStatement(sql: string, query: Query): void {
+    const { at, events, records, schema } = this;
+    const position = at.offset();
+    // Debezium gives the time of a statement in whole milliseconds.
+    const { timeMicros } = at.place;
+    at.place.timeMicros -= timeMicros % 1000n;
+    this.isCaptured.clear();
+    this.adoptSession(query, position);
+    const { changes, failure } = schema.apply(sql, query.database);
+    if (failure !== undefined) this.reportFailure(sql, query.database, failure, position);
+    for (const change of changes) {
+      if (change.type === 'TRUNCATE') {
+        const table = schema.find(change.id);
+        if (typeof table === 'object' && events.captures(table))
+          records.addTruncation(events.mapTable(table));
+      } else if (events.records(change)) {
+        this.history.push(events.historyRecord(change, position));
+        if (!events.config['include.schema.changes']) continue;
+        const [key, value] = events.schemaChange(change, changes, at.place, null);
+        records.add(events.config['topic.prefix'], key, value, events.headers, 0);
+      }
+    }
+    at.place.timeMicros = timeMicros;
+  }
+
+  /** The history gets a SET statement for each property of a session that changes the meaning of the next statement. */
+  private adoptSession({ serverCollation, hasBackslashEscapes }: Query, position: Flat): void {
+    const { session } = this.schema;
+    const charset = this.charsets.ofCollation(serverCollation) ?? session.charset;
+    const assignments = [
+      ...(charset === session.charset ? [] : [`character_set_server=${charset}`]),
+      ...(hasBackslashEscapes === session.hasBackslashEscapes
+        ? []
+        : [`sql_mode='${hasBackslashEscapes ? '' : 'NO_BACKSLASH_ESCAPES'}'`]),
+    ];
+    if (assignments.length === 0) return;
+    const { changes } = this.schema.apply(`SET ${assignments.join(', ')}`, '');
+    this.history.push(this.events.historyRecord(changes[0]!, position));
+  }
+
+  /** A statement about another table is recorded, so that the table's definition is unknown after a restart too. */
+  private reportFailure(
+    sql: string,
+    database: string,
+    failure: NonNullable<Outcome['failure']>,
+    position: Flat,
+  ): void {
+    const { events } = this;
+    const { file, pos } = this.at.place;
+    const { reason, tables, changesRows } = failure;
+    if (tables === null || tables.some((table) => events.captures(table))) {
+      const quoted = sql.length > QUOTED_LENGTH_MAX ? `${sql.slice(0, QUOTED_LENGTH_MAX)}...` : sql;
+      const message = `Cannot interpret the statement at ${file}:${pos}, because ${reason}: ${quoted}`;
+      if (!events.config['schema.history.internal.skip.unparseable.ddl'])
+        throw new ConnectError(message);
+      events.environment.warn(message);
+    }
+    const change: SchemaChange = { type: 'DATABASE', database, ddl: sql };
+    if (!changesRows && tables?.some((table) => events.recordsTable(table)))
+      this.history.push(events.historyRecord(change, position));
+  }
+}

@@ -1,0 +1,158 @@
+/** Connects to MySQL or MariaDB, and finds out how the server is set up. */
+import { ConnectError } from '../../../data/errors.ts';
+import type { Flat } from '../../../data/record.ts';
+import { errnoOf, MysqlConnection } from '../../sql/mysql-connection.ts';
+import { Charsets, type CodeTable } from './charsets.ts';
+import { type MysqlConfig, serverOf } from './mysql-config.ts';
+import type { FilePosition } from './offsets.ts';
+import type { Dialect, NameCase } from './schema/server-schema.ts';
+import { quoteIdentifier } from './schema/tokens.ts';
+
+export type ServerFacts = Dialect & {
+  /** MariaDB has none. */
+  readonly uuid: string | null;
+  readonly hasGtids: boolean;
+  readonly collation: string;
+  /** Why changes cannot be captured, or null. */
+  readonly binlogProblem: string | null;
+};
+
+export type LogEnd = FilePosition & { readonly gtids: string | null };
+
+export type TextRows = readonly (readonly string[])[];
+
+/** The formats that the connector parses, whatever the server's defaults are. The server must also wait while Kafka is slow. */
+const PREPARE_SESSION = `SET time_zone = '+00:00', sql_mode = '', sql_quote_show_create = 1, character_set_results = utf8mb4,
+  autocommit = 1, net_write_timeout = 86400, wait_timeout = 2147483`;
+const VARIABLES = `SHOW GLOBAL VARIABLES WHERE variable_name IN ('version', 'server_uuid', 'gtid_mode', 'lower_case_table_names',
+  'character_set_server', 'collation_server', 'log_bin', 'binlog_format', 'binlog_row_image', 'binlog_row_value_options')`;
+const SYNTAX_ERROR = 1064;
+
+export function connect(
+  config: MysqlConfig,
+  signal: AbortSignal,
+  statements: readonly string[] = [],
+): Promise<MysqlConnection> {
+  return MysqlConnection.open(serverOf(config), signal, async (connection) => {
+    for (const sql of [...statements, PREPARE_SESSION]) await connection.run(sql);
+    return connection;
+  });
+}
+
+/** Splits `database.initial.statements`, in which `;;` stands for a semicolon. */
+export function initialStatements(config: MysqlConfig): string[] {
+  const statements = config['database.initial.statements']?.match(/(?:;;|[^;])+/g) ?? [];
+  return statements.map((sql) => sql.replaceAll(';;', ';').trim()).filter((sql) => sql !== '');
+}
+
+export async function textRows(connection: MysqlConnection, sql: string): Promise<TextRows> {
+  return (await connection.run<unknown[][]>(sql)).map((row) =>
+    row.map((cell) => String(cell ?? '')),
+  );
+}
+
+export async function describeServer(connection: MysqlConnection): Promise<ServerFacts> {
+  const variables = new Map((await textRows(connection, VARIABLES)) as [string, string][]);
+  const isMariadb = /mariadb/i.test(variables.get('version')!);
+  const requirements = {
+    log_bin: ['ON'],
+    binlog_format: ['ROW'],
+    binlog_row_image: ['FULL', 'NOBLOB'],
+    binlog_row_value_options: [''],
+  };
+  const [name, allowed] =
+    Object.entries(requirements).find(
+      ([key, values]) => !values.includes(variables.get(key) ?? values[0]!),
+    ) ?? [];
+  return {
+    isMariadb,
+    uuid: variables.get('server_uuid') ?? null,
+    hasGtids: isMariadb || variables.get('gtid_mode') === 'ON',
+    nameCase: Number(variables.get('lower_case_table_names')) as NameCase,
+    charset: variables.get('character_set_server')!,
+    collation: variables.get('collation_server')!,
+    binlogProblem:
+      name === undefined
+        ? null
+        : `The server has ${name}=${variables.get(name)}, but change capture needs ${name}=${allowed![0] || "''"}`,
+  };
+}
+
+export async function readCharsets(connection: MysqlConnection): Promise<Charsets> {
+  const collations = await textRows(
+    connection,
+    'SELECT id, character_set_name FROM information_schema.collations WHERE id IS NOT NULL',
+  );
+  return new Charsets(new Map(collations.map(([id, name]) => [Number(id), name!])));
+}
+
+/** Has the server convert each sequence of bytes that is one character of a set. */
+export async function readCodeTable(
+  connection: MysqlConnection,
+  charset: string,
+): Promise<CodeTable> {
+  const name = quoteIdentifier(charset);
+  const numbers = (values: readonly number[]): string =>
+    `(${values.map((it) => `SELECT ${it} n`).join(' UNION ALL ')})`;
+  const bytes = Array.from({ length: 256 }, (_, byte) => byte);
+  const [row] = await connection.run<unknown[][]>(
+    'SELECT maxlen FROM information_schema.character_sets WHERE character_set_name = ?',
+    [charset],
+  );
+  const length = Number(row?.[0] ?? 1);
+  // Only the Japanese EUC sets have characters of three bytes, whose first is 0x8f.
+  const leads = length > 1 ? bytes.slice(0x81) : [];
+  const prefixes = [0, ...leads, ...(length > 2 ? leads.map((it) => 0x8f00 + it) : [])];
+  const rows = await textRows(
+    connection,
+    `SELECT code, CONVERT(text USING utf8mb4) FROM (SELECT p.n * 256 + b.n code, CHAR(p.n * 256 + b.n USING ${name}) text
+      FROM ${numbers(prefixes)} p, ${numbers(bytes)} b) codes
+      WHERE CHAR_LENGTH(text) = 1 AND LENGTH(text) = CEIL(LENGTH(HEX(code)) / 2)`,
+  );
+  // Some sets count an incomplete sequence as a character, which then converts to nothing.
+  return new Map(
+    rows
+      .filter(([, character]) => character !== '')
+      .map(([code, character]) => [Number(code), character!]),
+  );
+}
+
+export async function findLogEnd(connection: MysqlConnection, facts: ServerFacts): Promise<LogEnd> {
+  // MySQL 8.2 introduced the first spelling, and 8.4 removed the second.
+  const [row] = await textRows(
+    connection,
+    facts.isMariadb ? 'SHOW MASTER STATUS' : 'SHOW BINARY LOG STATUS',
+  ).catch((error) => {
+    if (errnoOf(error) !== SYNTAX_ERROR) throw error;
+    return textRows(connection, 'SHOW MASTER STATUS');
+  });
+  if (row === undefined) throw new ConnectError('The server has no binlog');
+  const gtids = facts.isMariadb
+    ? (await textRows(connection, 'SELECT @@gtid_binlog_pos'))[0]![0]!
+    : row[4]!;
+  return {
+    file: row[0]!,
+    pos: Number(row[1]),
+    gtids: facts.hasGtids ? gtids.replace(/\s/g, '') : null,
+  };
+}
+
+/** Returns the position up to which MariaDB's current transaction, or else a new query, sees the changes. */
+export async function findVisiblePosition(connection: MysqlConnection): Promise<FilePosition> {
+  const status = new Map(
+    (await textRows(connection, "SHOW STATUS LIKE 'binlog_snapshot_%'")) as [string, string][],
+  );
+  return {
+    file: status.get('Binlog_snapshot_file')!,
+    pos: Number(status.get('Binlog_snapshot_position')),
+  };
+}
+
+export function offsetAt({ file, pos, gtids }: LogEnd, { uuid }: ServerFacts): Flat {
+  return {
+    file,
+    pos,
+    ...(gtids !== null && { gtids }),
+    ...(uuid !== null && { server_uuid: uuid }),
+  };
+}

@@ -1,0 +1,220 @@
+/** Reads the definitions of the tables, their rows and the matching position in the binlog, all as of one moment. */
+import { ConnectError, RetriableError } from '../../../data/errors.ts';
+import type { Flat, SourceRecord } from '../../../data/record.ts';
+import { errnoOf, type MysqlConnection } from '../../sql/mysql-connection.ts';
+import { type SnapshotMarker, sourceRecord } from '../common/change-events.ts';
+import { overrideOf } from '../common/settings.ts';
+import { chooseTables, snapshotRecords } from '../common/snapshot-records.ts';
+import type { Row, TableMapping, TableName } from '../common/table-mapping.ts';
+import type { Cell } from './events/cells.ts';
+import { type EventPlace, type MysqlEvents, SYSTEM_DATABASES } from './events/mysql-events.ts';
+import { filePositionOf } from './offsets.ts';
+import type { HistoryRecord } from './schema/history.ts';
+import { quoteTable, type SchemaChange, ServerSchema } from './schema/server-schema.ts';
+import type { Table } from './schema/table.ts';
+import { quoteIdentifier } from './schema/tokens.ts';
+import {
+  findLogEnd,
+  findVisiblePosition,
+  type LogEnd,
+  type ServerFacts,
+  textRows,
+} from './server.ts';
+import { readRows, selectOf } from './table-reader.ts';
+
+const NOT_SYSTEM = `NOT IN (${SYSTEM_DATABASES.map((name) => `'${name}'`).join(', ')})`;
+const TABLES = `SELECT table_schema, table_name FROM information_schema.tables
+  WHERE table_type IN ('BASE TABLE', 'SYSTEM VERSIONED') AND table_schema ${NOT_SYSTEM}`;
+const DATABASES = `SELECT schema_name, default_character_set_name, default_collation_name FROM information_schema.schemata
+  WHERE schema_name ${NOT_SYSTEM}`;
+/** Error numbers: access denied, to a database, to a table, or for lack of a privilege. */
+const DENIED = [1044, 1045, 1142, 1227];
+/** Error numbers: an unknown column, an unknown table, and a table that was rebuilt after the transaction began. */
+const ALTERED = [1054, 1146, 1412];
+const LOCK_TIMEOUT = 1205;
+
+export class Snapshot {
+  readonly schema: ServerSchema;
+  private readonly sql: MysqlConnection;
+  private readonly facts: ServerFacts;
+  private readonly events: MysqlEvents;
+  /** The statements that recreate the definitions. Only the history gets those of databases without tables. */
+  private readonly changes: { readonly change: SchemaChange; readonly isEvent: boolean }[] = [];
+  private lock: MysqlConnection | null = null;
+
+  constructor(sql: MysqlConnection, facts: ServerFacts, events: MysqlEvents) {
+    this.sql = sql;
+    this.facts = facts;
+    this.events = events;
+    this.schema = new ServerSchema(facts);
+  }
+
+  /** Starts the transaction, reads the definitions, and returns the position from which the binlog continues them. */
+  async begin(connect: () => Promise<MysqlConnection>): Promise<LogEnd> {
+    const { sql, facts } = this;
+    const mode = this.events.config['snapshot.locking.mode'];
+    if (mode !== 'none') this.lock = await this.blockWrites(await connect());
+    // Without a lock, a change between these two steps is both in the snapshot and in the stream.
+    let end =
+      facts.binlogProblem === null
+        ? await findLogEnd(sql, facts)
+        : { file: '', pos: 0, gtids: null };
+    await sql.run('SET TRANSACTION ISOLATION LEVEL REPEATABLE READ');
+    await sql.run('START TRANSACTION WITH CONSISTENT SNAPSHOT');
+    if (facts.isMariadb && facts.binlogProblem === null) {
+      const { file, pos } = await findVisiblePosition(sql);
+      const [row] = await sql.run<unknown[][]>('SELECT BINLOG_GTID_POS(?, ?)', [file, pos]);
+      end = { file, pos, gtids: String(row![0] ?? '') };
+    }
+    await this.readDefinitions();
+    if (mode !== 'extended') this.lock?.close();
+    return end;
+  }
+
+  historyRecords(start: Flat): HistoryRecord[] {
+    return this.changes.map(({ change }) =>
+      this.events.historyRecord(change, { ...start, snapshot: 'INITIAL' }),
+    );
+  }
+
+  /** Only the last record has an offset that marks the snapshot as complete. */
+  async *records(start: Flat, hasRows: boolean): AsyncGenerator<SourceRecord[]> {
+    const { events } = this;
+    const { config, partition } = events;
+    const nowMs = events.environment.wallMs();
+    const at: EventPlace = { ...filePositionOf(start), timeMicros: BigInt(nowMs) * 1000n };
+    const offset = (isLast: boolean): Flat => ({
+      ts_sec: Math.floor(nowMs / 1000),
+      ...start,
+      ...(!isLast && { snapshot: 'INITIAL' }),
+    });
+    const recordOf = (change: SchemaChange, marker: SnapshotMarker): SourceRecord => {
+      const [key, value] = events.schemaChange(change, [change], at, marker);
+      const position = { partition, offset: offset(marker === 'last') };
+      return sourceRecord(config['topic.prefix'], key, value, events.headers, position, 0);
+    };
+    const changes = config['include.schema.changes']
+      ? this.changes.filter((it) => it.isEvent).map((it) => it.change)
+      : [];
+    let last = changes.pop();
+    while (changes.length > 0)
+      yield changes.splice(0, config['max.batch.size']).map((it) => recordOf(it, 'true'));
+    const batches = snapshotRecords(
+      events,
+      hasRows ? chooseTables(events, this.schema.tables) : [],
+      {
+        map: (table) => events.mapTable(table),
+        rows: (table, mapping) => this.rows(table, mapping),
+        source: (table, marker) => events.source(table, at, marker),
+        offset,
+        end: () => this.end(),
+      },
+    );
+    for await (const records of batches) {
+      if (last !== undefined) yield [recordOf(last, 'true')];
+      last = undefined;
+      yield records;
+    }
+    if (last !== undefined) yield [recordOf(last, 'last')];
+  }
+
+  async end(): Promise<void> {
+    this.lock?.close();
+    await this.sql.run('COMMIT');
+  }
+
+  /** The lock has a connection of its own, so that releasing it leaves the snapshot's transaction open. */
+  private async blockWrites(lock: MysqlConnection): Promise<MysqlConnection> {
+    const { events } = this;
+    const seconds = Math.max(Math.ceil(events.config['snapshot.lock.timeout.ms'] / 1000), 1);
+    await lock.run(`SET lock_wait_timeout = ${seconds}`);
+    try {
+      await lock.run('FLUSH TABLES WITH READ LOCK').catch(async (error) => {
+        // Hosted databases allow no global lock.
+        if (!DENIED.includes(errnoOf(error)!)) throw error;
+        const tables = (await this.listTables()).filter((table) => events.captures(table));
+        if (tables.length > 0)
+          await lock.run(`LOCK TABLES ${tables.map((it) => `${quoteTable(it)} READ`).join(', ')}`);
+      });
+      return lock;
+    } catch (cause) {
+      const isDenied = DENIED.includes(errnoOf(cause)!);
+      if (!isDenied && errnoOf(cause) !== LOCK_TIMEOUT) throw cause;
+      // Waiting for the lock again and again would block the application's writes each time.
+      const reason = isDenied
+        ? 'the user has neither RELOAD nor LOCK TABLES'
+        : 'snapshot.lock.timeout.ms has passed';
+      throw new ConnectError(
+        `Cannot lock the tables for the snapshot: ${reason}. See snapshot.locking.mode.`,
+        { cause },
+      );
+    }
+  }
+
+  private async listTables(): Promise<TableName[]> {
+    const tables = (await textRows(this.sql, TABLES)).map(([schema, name]) => ({
+      schema: schema!,
+      name: name!,
+    }));
+    return tables.sort((a, b) => (`${a.schema}.${a.name}` < `${b.schema}.${b.name}` ? -1 : 1));
+  }
+
+  private async readDefinitions(): Promise<void> {
+    const { sql, events, facts } = this;
+    const tables = (await this.listTables()).filter((table) => events.recordsTable(table));
+    this.apply(
+      `SET character_set_server=${facts.charset}, collation_server=${facts.collation}`,
+      '',
+    );
+    for (const table of tables)
+      this.apply(`DROP TABLE IF EXISTS ${quoteTable(table)}`, table.schema);
+    const databases = (await textRows(sql, DATABASES)).filter(([name]) =>
+      events.recordsDatabase(name!),
+    );
+    for (const [name = '', charset, collation] of databases.sort(([a], [b]) =>
+      a! < b! ? -1 : 1,
+    )) {
+      const own = tables.filter((table) => table.schema === name);
+      const quoted = quoteIdentifier(name);
+      for (const ddl of [
+        `DROP DATABASE IF EXISTS ${quoted}`,
+        `CREATE DATABASE ${quoted} CHARSET ${charset} COLLATE ${collation}`,
+        `USE ${quoted}`,
+      ])
+        this.apply(ddl, name, own.length > 0);
+      for (const table of own) {
+        const rows = await textRows(sql, `SHOW CREATE TABLE ${quoteTable(table)}`).catch(
+          (error) => {
+            if (error instanceof RetriableError || events.captures(table)) throw error;
+            return [];
+          },
+        );
+        for (const [, ddl] of rows) this.apply(ddl!, name);
+      }
+    }
+  }
+
+  private apply(ddl: string, database: string, isEvent: boolean = true): void {
+    const { changes, failure } = this.schema.apply(ddl, database);
+    for (const change of changes) this.changes.push({ change, isEvent });
+    if (failure === undefined) return;
+    if (failure.tables?.some((table) => this.events.captures(table)) !== false)
+      throw new ConnectError(
+        `Cannot interpret the definition of a captured table, because ${failure.reason}: ${ddl}`,
+      );
+    this.changes.push({ change: { type: 'DATABASE', database, ddl }, isEvent: false });
+  }
+
+  private async *rows(table: Table, mapping: TableMapping<Cell>): AsyncGenerator<Row<Cell>[]> {
+    const override = overrideOf(this.events.config, mapping.id);
+    try {
+      yield* readRows(this.sql, table, override ?? selectOf(table, mapping));
+    } catch (cause) {
+      if (override !== null || !ALTERED.includes(errnoOf(cause)!)) throw cause;
+      throw new RetriableError(
+        `${mapping.id} was altered during the snapshot, which starts again`,
+        { cause },
+      );
+    }
+  }
+}
