@@ -20,6 +20,9 @@ import { POLL_MS, WireClient } from '../wire.js';
 register('../../support/typescript-hooks.js', import.meta.url);
 const { installDebezium } = await import('../../connect/suite/debezium/java-capture.ts');
 const { startPostgres } = await import('../../connect/suite/servers/postgres.ts');
+const { mysqlConfig, startBinlogServer } = await import(
+  '../../connect/suite/debezium/mysql-capture.ts'
+);
 
 /** The JVM options of connect-standalone.sh. */
 const JVM_OPTIONS = [
@@ -76,11 +79,7 @@ async function debezium(postgres, pluginPath, count) {
     label: 'Debezium',
     topic,
     count,
-    worker: {
-      'key.converter.schemas.enable': false,
-      'value.converter.schemas.enable': false,
-      'plugin.path': pluginPath,
-    },
+    worker: debeziumWorker(pluginPath),
     connectors: [
       {
         name: 'shop',
@@ -95,14 +94,52 @@ async function debezium(postgres, pluginPath, count) {
       },
     ],
     add(first) {
-      const starts = Array.from(
-        { length: count / ROWS_PER_TRANSACTION },
-        (_, at) => first + at * ROWS_PER_TRANSACTION,
-      );
+      const starts = transactionStarts(first, count);
       return postgres.sql(starts.map((it) => insert(it, it + ROWS_PER_TRANSACTION - 1)).join(''));
     },
     isDelivered: async (total, client) => (await endOffset(client, topic)) >= total,
   };
+}
+
+/** The same inserts go from MySQL's binlog into a topic. */
+async function debeziumMysql(server, broker, pluginPath, count) {
+  await server.sql(`drop table if exists orders; create table orders (id bigint primary key, customer varchar(32),
+    amount decimal(9, 2), placed_at timestamp(6), note text); insert into orders (id) values (0)`);
+  const insert = (
+    first,
+  ) => `insert into orders with recursive ids (id) as (select ${first} union all select id + 1
+    from ids where id < ${first + ROWS_PER_TRANSACTION - 1}) select id, concat('customer-', id % 10000),
+    id % 10000 / 100, now(6), repeat('n', 32) from ids;`;
+  const topic = 'db.test.orders';
+  const { 'poll.interval.ms': _, ...connector } = mysqlConfig({
+    flavor: 'mysql',
+    server,
+    bootstrapServers: broker.bootstrap,
+  });
+  return {
+    label: 'Debezium MySQL',
+    topic,
+    count,
+    worker: debeziumWorker(pluginPath),
+    connectors: [connector],
+    add: (first) => server.sql(transactionStarts(first, count).map(insert).join('')),
+    isDelivered: async (total, client) => (await endOffset(client, topic)) >= total,
+  };
+}
+
+function debeziumWorker(pluginPath) {
+  return {
+    'key.converter.schemas.enable': false,
+    'value.converter.schemas.enable': false,
+    'plugin.path': pluginPath,
+  };
+}
+
+function transactionStarts(first, count) {
+  return Array.from(
+    { length: count / ROWS_PER_TRANSACTION },
+    (_, at) => first + at * ROWS_PER_TRANSACTION,
+  );
 }
 
 /** Returns a `plugin.path` with the jars of Debezium's plug-in archive. */
@@ -111,7 +148,7 @@ function linkPlugin(directory) {
   const plugin = join(directory, 'debezium');
   mkdirSync(plugin, { recursive: true });
   for (const name of readdirSync(jars)) {
-    if (/^(debezium|postgresql|protobuf|sketches)-/.test(name))
+    if (/^(debezium|postgresql|mysql|antlr4|protobuf|sketches)-/.test(name))
       symlinkSync(join(jars, name), join(plugin, name));
   }
   return directory;
@@ -193,9 +230,11 @@ export async function run(bench) {
   const [lines, rows] = bench.isQuick ? [5000, 2000] : bench.isFull ? [1e6, 1e6] : [1e5, 25_000];
   const pluginPath = bench.kinds.includes('kafka') ? linkPlugin(bench.newDirectory('plugins')) : '';
   const postgres = await startPostgres();
+  const mysql = await startBinlogServer('mysql');
   const workloads = [
     (broker) => fileStream(broker.directory, lines),
     () => debezium(postgres, pluginPath, rows),
+    (broker) => debeziumMysql(mysql, broker, pluginPath, rows),
   ];
   try {
     for (const prepare of workloads) {
@@ -209,12 +248,12 @@ export async function run(bench) {
       });
     }
   } finally {
-    await postgres.close();
+    await Promise.all([postgres.close(), mysql.close()]);
   }
   report.note(
     'Standalone workers with JsonConverter. Java has the JVM options of `connect-standalone.sh`, and starts faster than by default ' +
       'because of `plugin.discovery=service_load`. The first record is timed from the launch of the worker until the record is in its topic. ' +
-      `FileStream copies lines of 100 bytes with a source and a sink. Debezium streams inserts of five columns, ${ROWS_PER_TRANSACTION} ` +
+      `FileStream copies lines of 100 bytes with a source and a sink. Debezium streams inserts of five columns from PostgreSQL or MySQL, ${ROWS_PER_TRANSACTION} ` +
       `in a transaction, without schemas in the JSON. CPU time is scaled from ${lines} lines or ${rows} rows, after as many for warm-up.`,
   );
   if (!bench.isFull)
