@@ -144,6 +144,12 @@ const REASONS = [
   },
   {
     bench: 'streams',
+    row: /written/,
+    reason:
+      'Odradek writes a sorted run every five seconds and merges these runs, while RocksDB writes only when a memtable is full.',
+  },
+  {
+    bench: 'streams',
     row: /peak memory$/,
     reason:
       "Record caches and uncommitted writes are on V8's heap, which grows to a multiple of its live size before it is collected. " +
