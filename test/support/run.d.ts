@@ -1,2 +1,8 @@
 export const root: string;
 export function findProgram(name: string): string | undefined;
+
+/** Creates a directory that is removed when this process exits. */
+export function temporaryDirectory(name?: string): string;
+
+/** Installs those of the Debian packages that are missing. */
+export function installDebianPackages(...packages: string[]): Promise<string>;

@@ -1,7 +1,15 @@
 /** Confluent's HDFS sinks, over WebHDFS. */
 import { userInfo } from 'node:os';
 import { posix } from 'node:path';
-import { type ConfigOf, defineConfig, setting, tuning, unsupported } from '../../data/config.ts';
+import { kerberosFilePath } from '../../../protocol/sasl/login-modules.ts';
+import {
+  atLeast,
+  type ConfigOf,
+  defineConfig,
+  setting,
+  tuning,
+  unsupported,
+} from '../../data/config.ts';
 import { ConnectConfigError, ConnectError, DataError } from '../../data/errors.ts';
 import type { Plugin, SinkPlugin } from '../../data/plugin.ts';
 import type { TopicPartition } from '../../data/record.ts';
@@ -14,7 +22,7 @@ import { partitionerOf } from '../storage/partitioner.ts';
 import { STORAGE_SETTINGS, STORAGE_TUNING } from '../storage/storage-settings.ts';
 import { fileNameOf, problemsOf, StorageTask, scheduleOf } from '../storage/storage-task.ts';
 import { type HdfsLayout, HdfsStore } from './hdfs-store.ts';
-import { WebHdfsClient } from './webhdfs-client.ts';
+import { type HdfsLogin, WebHdfsClient } from './webhdfs-client.ts';
 
 const PACKAGES = ['io.confluent.connect.hdfs', 'io.confluent.connect.hdfs3'];
 const FORMATS = PACKAGES.flatMap((name) =>
@@ -26,7 +34,6 @@ const PART_BYTES = 16 << 20;
 const SEGMENT_BYTES_MAX = 255;
 const TOPIC = `\${topic}`;
 const OFF = setting.boolean({ default: false });
-const NO_KERBEROS = 'It applies only with hdfs.authentication.kerberos, which is refused.';
 
 function httpUrlOf(url: string): string {
   return url.replace(/^webhdfs:/, 'http:').replace(/^swebhdfs:/, 'https:');
@@ -75,7 +82,23 @@ const config = defineConfig(
       OFF,
       'Create an external table over the directory of the topic.',
     ),
-    'hdfs.authentication.kerberos': unsupported(OFF, 'The sink uses simple authentication.'),
+    'hdfs.authentication.kerberos': setting.boolean({
+      default: false,
+      doc: 'Whether HDFS requires Kerberos.',
+    }),
+    'connect.hdfs.principal': setting.string({
+      default: '',
+      doc: "The sink's Kerberos principal. _HOST stands for the worker's host.",
+    }),
+    'connect.hdfs.keytab': setting.string({
+      default: '',
+      doc: "The keytab with the principal's keys.",
+    }),
+    'kerberos.ticket.renew.period.ms': setting.long({
+      default: 3_600_000,
+      check: atLeast(1),
+      doc: 'How often the sink gets a new delegation token.',
+    }),
     'topic.capture.groups.regex': unsupported(
       setting.string({ default: null }),
       'Use a connector for each directory.',
@@ -97,10 +120,7 @@ const config = defineConfig(
     tuning: {
       ...STORAGE_TUNING,
       'hive.*': 'It applies only with hive.integration, which is refused.',
-      'connect.hdfs.principal': NO_KERBEROS,
-      'connect.hdfs.keytab': NO_KERBEROS,
-      'hdfs.namenode.principal': NO_KERBEROS,
-      'kerberos.ticket.renew.period.ms': NO_KERBEROS,
+      'hdfs.namenode.principal': "WebHDFS uses the principal HTTP/HOST of the NameNode's host.",
     },
   },
 );
@@ -113,6 +133,27 @@ function urlOf(settings: Config): URL {
     url === '' ? 'Set store.url to the NameNode, as webhdfs://host:9870' : checkUrl(url);
   if (problem !== undefined) throw new ConnectConfigError(problem, key);
   return new URL(httpUrlOf(url));
+}
+
+/** Returns the principal and its keytab, or null for simple authentication. */
+function kerberosOf(settings: Config): readonly [principal: string, keytab: string] | null {
+  if (!settings['hdfs.authentication.kerberos']) return null;
+  for (const key of ['connect.hdfs.principal', 'connect.hdfs.keytab'] as const) {
+    if (settings[key] === '')
+      throw new ConnectConfigError(`hdfs.authentication.kerberos=true requires ${key}`, key);
+  }
+  return [settings['connect.hdfs.principal'], settings['connect.hdfs.keytab']];
+}
+
+async function loginOf(settings: Config): Promise<HdfsLogin> {
+  const kerberos = kerberosOf(settings);
+  if (kerberos === null) return { user: process.env['HADOOP_USER_NAME'] || userInfo().username };
+  const { newNegotiator } = await import('./spnego.ts');
+  const host = urlOf(settings).hostname.replace(/^\[|\]$/g, '');
+  return {
+    negotiator: newNegotiator(...kerberos, host),
+    tokenMs: settings['kerberos.ticket.renew.period.ms'],
+  };
 }
 
 function formatOf(settings: Config): FileFormat {
@@ -184,7 +225,12 @@ function hdfsSink(className: string): SinkPlugin<Config> {
     validate: async (settings) => [
       ...problemsOf(() => urlOf(settings)),
       ...problemsOf(() => rulesOf(settings)),
+      ...problemsOf(() => kerberosOf(settings)),
     ],
+    files: ({ 'hdfs.authentication.kerberos': isOn, 'connect.hdfs.keytab': keytab }) =>
+      isOn && keytab
+        ? [{ key: 'connect.hdfs.keytab', path: kerberosFilePath(keytab), isSecret: true }]
+        : [],
     async alterOffsets(_settings, positions) {
       if (positions.every(({ offset }) => offset === null)) return;
       throw new ConnectError(
@@ -193,8 +239,11 @@ function hdfsSink(className: string): SinkPlugin<Config> {
     },
     async create(settings, context) {
       const rules = rulesOf(settings);
-      const user = process.env['HADOOP_USER_NAME'] || userInfo().username;
-      const client = new WebHdfsClient(urlOf(settings).origin, user, context.signal);
+      const client = new WebHdfsClient(
+        urlOf(settings).origin,
+        await loginOf(settings),
+        context.signal,
+      );
       const openPartition = (partition: TopicPartition): Promise<HdfsStore> => {
         return HdfsStore.open(client, layoutOf(settings, rules.format.extension, partition));
       };

@@ -1,6 +1,7 @@
-/** A client of Hadoop's WebHDFS REST API, with simple authentication. */
+/** A client of Hadoop's WebHDFS REST API, with simple authentication or Kerberos. */
 
 import type { BufferedResponse } from '../../../http/http-request.ts';
+import { nowMs } from '../../../platform/real-time.ts';
 import { ConnectError, RetriableError } from '../../data/errors.ts';
 import { describeResponse, encodePath, jsonOf, sendRequest } from '../http-request.ts';
 
@@ -29,17 +30,31 @@ const TEMPORARY = [
   'startup mode',
 ];
 
+/** Proves the client's Kerberos identity to the NameNode. */
+export type Negotiator = {
+  /** Returns an `Authorization` header, which is valid for one request. */
+  authorization(): Promise<string>;
+  /** Notes that the NameNode has accepted such a header. */
+  confirm(): void;
+};
+
+/** With Kerberos, the client gets a delegation token for its requests, and replaces it every `tokenMs`. */
+export type HdfsLogin =
+  | { readonly user: string }
+  | { readonly negotiator: Negotiator; readonly tokenMs: number };
+
 /** A path, or the parent of a new file, does not exist. */
 export class NotFoundError extends ConnectError {}
 
 export class WebHdfsClient {
   readonly #origin: string;
-  readonly #user: string;
+  readonly #login: HdfsLogin;
   readonly #signal: AbortSignal;
+  #token: { readonly text: Promise<string>; readonly dueMs: number } | null = null;
 
-  constructor(origin: string, user: string, signal: AbortSignal) {
+  constructor(origin: string, login: HdfsLogin, signal: AbortSignal) {
     this.#origin = origin;
-    this.#user = user;
+    this.#login = login;
     this.#signal = signal;
   }
 
@@ -114,6 +129,40 @@ export class WebHdfsClient {
     if (!isSuccess(answer) && (await this.exists(path))) throw refusal('DELETE', path);
   }
 
+  /**
+   * Returns the query parameter that identifies the caller. One token serves many requests: for a request with SPNEGO,
+   * the NameNode would create and store a new token for each file.
+   */
+  async #identity(): Promise<Parameters> {
+    const login = this.#login;
+    if ('user' in login) return { 'user.name': login.user };
+    if (this.#token === null || nowMs() >= this.#token.dueMs) {
+      const text = this.#fetchToken(login.negotiator).catch((error) => {
+        this.#token = null;
+        throw error;
+      });
+      this.#token = { text, dueMs: nowMs() + login.tokenMs };
+    }
+    return { delegation: await this.#token.text };
+  }
+
+  async #fetchToken(negotiator: Negotiator): Promise<string> {
+    const url = new URL(`${this.#origin}/webhdfs/v1/?op=GETDELEGATIONTOKEN`);
+    const headers = { authorization: await negotiator.authorization() };
+    const answer = await sendRequest('HDFS', url, {
+      method: 'GET',
+      headers,
+      body: null,
+      signal: this.#signal,
+    });
+    if (answer.status >= 300) throw failure('GETDELEGATIONTOKEN', answer);
+    negotiator.confirm();
+    const text = jsonOf<{ Token?: { urlString?: unknown } | null } | null>('HDFS', answer)?.Token
+      ?.urlString;
+    if (typeof text === 'string') return text;
+    throw new ConnectError('HDFS returned no delegation token: check that it uses Kerberos');
+  }
+
   /** The NameNode redirects a request for a file's content to a DataNode, which alone receives the body. */
   async #send(
     method: string,
@@ -121,7 +170,7 @@ export class WebHdfsClient {
     parameters: Parameters,
     body: Buffer | null = null,
   ): Promise<BufferedResponse> {
-    const query = Object.entries({ ...parameters, 'user.name': this.#user }).map(
+    const query = Object.entries({ ...parameters, ...(await this.#identity()) }).map(
       ([name, value]) => `${name}=${encodeURIComponent(value)}`,
     );
     const url = new URL(`${this.#origin}/webhdfs/v1${encodePath(path)}?${query.join('&')}`);
@@ -139,12 +188,26 @@ export class WebHdfsClient {
       answer = await sendRequest('an HDFS DataNode', dataNode, { ...request, body });
     } else if (body !== null && answer.status < 300) throw unexpected('a redirect', answer);
     if (answer.status < 300) return answer;
-    const message = `${parameters['op']} ${path} failed: ${describeResponse('HDFS', answer)}`;
-    if (answer.body.includes('FileNotFoundException')) throw new NotFoundError(message);
-    throw TEMPORARY.some((text) => answer.body.includes(text))
-      ? new RetriableError(message)
-      : new ConnectError(message);
+    const what = `${parameters['op']} ${path}`;
+    if ('user' in this.#login) {
+      if (answer.status !== 401) throw failure(what, answer);
+      throw new ConnectError(
+        `${what} failed: HDFS requires authentication: set hdfs.authentication.kerberos=true`,
+      );
+    }
+    if (!answer.body.includes('InvalidToken')) throw failure(what, answer);
+    // The token has expired or was cancelled, or the NameNode has lost it. The retry gets a new one.
+    this.#token = null;
+    throw new RetriableError(`${what} failed: HDFS no longer accepts the delegation token`);
   }
+}
+
+function failure(what: string, answer: BufferedResponse): Error {
+  const message = `${what} failed: ${describeResponse('HDFS', answer)}`;
+  if (answer.body.includes('FileNotFoundException')) return new NotFoundError(message);
+  return TEMPORARY.some((text) => answer.body.includes(text))
+    ? new RetriableError(message)
+    : new ConnectError(message);
 }
 
 /** Some operations report a failure as `{"boolean":false}` with status 200. Others have no body when they succeed. */

@@ -18,7 +18,7 @@ async function clientOf(
     const answer = others[/op=(\w+)/.exec(request.url!)![1]!] ?? [status, body];
     response.writeHead(answer[0]).end(JSON.stringify(answer[1]));
   });
-  return new WebHdfsClient(url, 'user', new AbortController().signal);
+  return new WebHdfsClient(url, { user: 'user' }, new AbortController().signal);
 }
 
 const OPERATIONS: Record<string, (client: WebHdfsClient) => Promise<unknown>> = {

@@ -1,6 +1,6 @@
 /** The servers of the S3, HDFS and Elasticsearch suites. */
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { AwsClient } from 'aws4fetch';
@@ -106,8 +106,8 @@ export async function startSeaweedfs(): Promise<FileServer> {
   return { ...(await launch(server, port, { command, args, probe })), files };
 }
 
-/** Starts Hadoop's minicluster. It needs Java 17 or newer, and Maven. */
-export async function startHdfs(): Promise<FileServer> {
+/** Installs Hadoop's minicluster, and returns the arguments that run it. It needs Java 17 or newer, and Maven. */
+function hdfsArguments(port: number): string[] {
   const source = fileURLToPath(new URL('hdfs', import.meta.url));
   const jars = join(cacheDirectory, 'hadoop-3.5.0');
   if (!existsSync(join(jars, '.complete'))) {
@@ -121,6 +121,25 @@ export async function startHdfs(): Promise<FileServer> {
     ]);
     writeFileSync(join(jars, '.complete'), '');
   }
+  return [...JVM_OPTIONS, '-cp', join(jars, '*'), join(source, 'MiniCluster.java'), String(port)];
+}
+
+/** Starts an HDFS that requires Kerberos. The keytab has the keys of `hdfs/localhost` and `HTTP/localhost`. */
+export async function startSecureHdfs(
+  keytab: string,
+  env: Record<string, string>,
+): Promise<HttpServer> {
+  const [server, port] = [new ServerProcess('hdfs'), await freePort()];
+  const probe = async () => statSync(join(server.directory, 'ready'));
+  return launch(server, port, {
+    command: 'java',
+    args: [...hdfsArguments(port), keytab],
+    env,
+    probe,
+  });
+}
+
+export async function startHdfs(): Promise<FileServer> {
   const port = await freePort();
   const get = (path: string, op: string) =>
     fetch(
@@ -140,13 +159,7 @@ export async function startHdfs(): Promise<FileServer> {
     }
     return found;
   };
-  const args = [
-    ...JVM_OPTIONS,
-    '-cp',
-    join(jars, '*'),
-    join(source, 'MiniCluster.java'),
-    String(port),
-  ];
+  const args = hdfsArguments(port);
   const probe = () => succeeded(get('ready', 'OPEN'));
   return {
     ...(await launch(new ServerProcess('hdfs'), port, { command: 'java', args, probe })),

@@ -89,6 +89,18 @@ describe('a confined worker', () => {
     ['a keytab', withJaas(`useKeyTab=true keyTab="file:${secret}" principal=a`)],
     ['a credential cache', withJaas(`useTicketCache=true ticketCache="${secret}"`)],
     ["the worker's credential cache", withJaas('useTicketCache=true')],
+    [
+      "the HDFS sink's keytab",
+      {
+        'connector.class': 'io.confluent.connect.hdfs.HdfsSinkConnector',
+        topics: 't',
+        'store.url': 'webhdfs://127.0.0.1:1',
+        'flush.size': '1',
+        'hdfs.authentication.kerberos': 'true',
+        'connect.hdfs.principal': 'a@B',
+        'connect.hdfs.keytab': secret,
+      },
+    ],
     ['a SQLite URI', jdbc(`jdbc:sqlite:file:${secret}`)],
     ['a key in a JDBC URL', jdbc(`jdbc:postgresql://127.0.0.1:1/db?sslkey=${secret}`)],
     [
