@@ -65,6 +65,8 @@ export class BrokerLifecycle {
   brokerEpoch: number;
   /** Whether controlled shutdown timed out. In that case the node exits without waiting for a new quorum leader. */
   hasGivenUp: boolean;
+  /** Whether the last heartbeat timed out. An election alone does not last that long. */
+  isControllerSilent: boolean;
   private readonly node: NodeView;
   private readonly logs: LogManager;
   private readonly channel: ControllerChannel;
@@ -122,6 +124,7 @@ export class BrokerLifecycle {
     this.reportedCordoned = '';
     this.seenShutdowns = new Map();
     this.hasGivenUp = false;
+    this.isControllerSilent = false;
     this.sentEndPoints = identity.endPoints;
     this.registeredEndPoints = identity.endPoints;
     this.hasHeartbeatLast = false;
@@ -257,6 +260,7 @@ export class BrokerLifecycle {
     if (this.phase === 'stopped') return;
     const { node } = this;
     const response = reply as BrokerHeartbeatResponse | null;
+    this.isControllerSilent = response === null;
     if (response === null || response.errorCode !== ErrorCode.NONE) {
       const why = response === null ? 'the request timed out' : errorName(response.errorCode);
       // An unregistered broker gets the same error until it restarts, so each reason is logged only once.

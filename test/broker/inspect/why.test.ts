@@ -186,6 +186,28 @@ it('explains a replica that is not in sync', () => {
   });
 });
 
+it('explains a quorum without a majority, but not an election', () => {
+  const cluster = new SimCluster().start();
+  const first = cluster.findController()!.nodeId;
+  const survivor = (first % 3) + 1;
+  const { sim } = cluster.node(survivor);
+  const causes = () =>
+    explanationsFor(sim, String(survivor)).map(({ reasons }) => reasons[0]?.cause);
+  cluster.kill(first);
+  cluster.runUntil(() => {
+    expect(causes()).toEqual([]);
+    return ![undefined, first].includes(cluster.findController()?.nodeId);
+  }, 'the election');
+  cluster.kill(6 - first - survivor);
+  cluster.runUntil(() => causes().length > 0, 'the heartbeat to time out');
+  expect(why(sim, String(survivor))).toEqual({
+    cause: 'noController',
+    sentence: expect.stringContaining(`broker ${survivor} gets no response from a controller`),
+  });
+  cluster.restart(first);
+  cluster.runUntil(() => causes().length === 0, 'a new controller');
+});
+
 it('explains a deleted topic', () => {
   const sim = start();
   createSimTopic(sim, sim.connect(), 'orders');

@@ -30,6 +30,7 @@ export type Cause =
   /** Causes that concern a transaction. */
   | 'markersUnderWay'
   /** Causes that concern a broker. */
+  | 'noController'
   | 'brokerDown'
   | 'brokerUnreachable';
 

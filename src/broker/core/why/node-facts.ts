@@ -19,6 +19,8 @@ export type NodeFacts = {
   readonly nodeId: number;
   /** The path and the error of each failed log directory. */
   readonly directoryErrors: readonly string[];
+  /** Present if the broker's last heartbeat to the controller timed out. */
+  readonly isControllerSilent?: true;
   readonly clients: readonly ClientFacts[];
   readonly deliveries: readonly DeliveryFacts[];
   readonly groups: readonly GroupFacts[];

@@ -1,4 +1,4 @@
-/** Explains the brokers that are down, that could not be asked, or that have lost a log directory. */
+/** Explains the brokers that are down, that could not be asked, or that have lost the controller or a log directory. */
 import { type Explanation, explanation, type Reason } from './explanation.ts';
 import { escapeControlCharacters } from './formatting.ts';
 import type { ClusterFacts, MissingBroker } from './node-facts.ts';
@@ -25,14 +25,25 @@ export function whyBrokers({ nodes, missing }: ClusterFacts): Explanation[] {
     const cause = it.state === 'down' ? 'brokerDown' : 'brokerUnreachable';
     return of(it.nodeId, [{ cause, sentence: unaskedBroker(it).sentence }]);
   });
-  const damaged = nodes.flatMap(({ nodeId, directoryErrors }) =>
-    of(
-      nodeId,
-      directoryErrors.map((error) => ({
-        cause: 'logDirectoryFailed',
-        sentence: `a log directory of broker ${nodeId} is offline until the broker is restarted: ${error}`,
-      })),
-    ),
+  const damaged = nodes.flatMap(({ nodeId, directoryErrors, isControllerSilent }) =>
+    of(nodeId, [
+      ...(isControllerSilent ? [noController(nodeId)] : []),
+      ...directoryErrors.map(
+        (error): Reason => ({
+          cause: 'logDirectoryFailed',
+          sentence: `a log directory of broker ${nodeId} is offline until the broker is restarted: ${error}`,
+        }),
+      ),
+    ]),
   );
   return [...absent, ...damaged];
+}
+
+function noController(nodeId: number): Reason {
+  return {
+    cause: 'noController',
+    sentence:
+      `broker ${nodeId} gets no response from a controller: ` +
+      'until a majority of the voters is reachable, no leader is elected and no topic can be created',
+  };
 }

@@ -68,6 +68,7 @@ export function factsPage(
   const facts = {
     nodeId: broker.nodeId,
     directoryErrors: failed.map(({ path, error }) => `${path}: ${error}`),
+    ...(isFirst && broker.lifecycle?.isControllerSilent && { isControllerSilent: true as const }),
     clients: isFirst ? findClients(broker, nowMs) : [],
     deliveries: isFirst ? deliveryFacts(broker, nowMs) : [],
     groups,
