@@ -29,7 +29,7 @@ export function findIgnoredSettings(report: ConfigReport): string[] {
     const [, converter] = CONVERTER_SETTING.exec(name) ?? [];
     if (converter !== undefined && !isGiven(converter))
       return [`${name} has no effect, because the connector does not set ${converter}`];
-    const nearest = nearestWord(name, unset, TYPO_CHANGES_MAX);
+    const nearest = nearestWord(name, unset, TYPO_CHANGES_MAX) ?? completionOf(name, unset);
     if (nearest === null) return [`${name} is not a known setting, and has no effect`];
     return [`${name} is not a known setting: did you mean ${nearest}?`];
   });
@@ -44,4 +44,10 @@ export function findIgnoredSettings(report: ConfigReport): string[] {
     warnings.push(`${name} names a deprecated class: use ${successor}`);
   }
   return warnings;
+}
+
+/** Returns the only setting that is `name` with one more part, such as `.name`, or null. */
+function completionOf(name: string, settings: readonly string[]): string | null {
+  const longer = settings.filter((it) => it.replace(/\.[^.]*$/, '') === name);
+  return longer.length === 1 ? longer[0]! : null;
 }

@@ -75,7 +75,7 @@ export class FileAccess {
         this.refusalOf(file, false) ?? this.refusalOf({ ...file, path: file.path.trim() }, false);
       return refusal === null
         ? []
-        : [{ key: file.key, message: `The file that ${file.key} names ${refusal}` }];
+        : [{ key: file.key, message: `The path in the setting "${file.key}" ${refusal}` }];
     });
   }
 

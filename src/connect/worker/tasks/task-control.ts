@@ -99,9 +99,9 @@ export class TaskControl implements TaskHandle {
       return;
     }
     this.failure = { error };
-    const cause =
-      error instanceof Error && error.cause instanceof Error ? `: ${error.cause.message}` : '';
-    this.log.error(`the task has failed: ${messageOf(error)}${cause}`);
+    const message = messageOf(error);
+    const cause = error instanceof Error && error.cause instanceof Error ? error.cause.message : '';
+    this.log.error(`the task has failed: ${message}${message.includes(cause) ? '' : `: ${cause}`}`);
     this.beginStop();
   }
 

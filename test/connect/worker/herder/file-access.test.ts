@@ -149,7 +149,9 @@ describe('a confined worker', () => {
 
   if (process.platform !== 'win32') {
     it('resolves a link before the .. that follows it', async () => {
-      expect(await errorsOf(sink(at('open/link/../new')))).toContain('is not allowed');
+      expect(await errorsOf(sink(at('open/link/../new')))).toContain(
+        'The path in the setting "file" is not allowed',
+      );
     });
   }
 

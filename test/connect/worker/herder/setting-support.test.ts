@@ -69,6 +69,7 @@ it('only the settings that nothing declares cause a warning', async () => {
     'mask.8.chars': 'a',
     'consumer.override.group.id': 'g',
     'query.masked': 'select 1',
+    'errors.log': 'true',
     'value.converter.schemas.enable': 'false',
     'transforms.t.type': 'Flatten$Value',
     'transforms.t.delimiter': '_',
@@ -77,6 +78,7 @@ it('only the settings that nothing declares cause a warning', async () => {
     [],
     [
       'query.masked is not a known setting, and has no effect',
+      'errors.log is not a known setting: did you mean errors.log.enable?',
       'value.converter.schemas.enable has no effect, because the connector does not set value.converter',
       'transforms.t.type has no effect, because transforms does not list t',
       "consumer.override.auto.offset.rest has no effect: Odradek's client does not have this setting",
