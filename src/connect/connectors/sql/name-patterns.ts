@@ -20,10 +20,13 @@ export function checkPatterns(list: string): string | undefined {
   }
 }
 
-export function compilePatterns(list: string | null): RegExp[] {
+export function splitPatterns(list: string | null): string[] {
   // A comma in a repetition such as {1,3}, or after a backslash, does not end a pattern.
-  const sources = list?.match(/(?:\\.|\{[\d,]*\}|[^,])+/g) ?? [];
-  return sources.map((source) => new JavaRegex(`(?i)${source.trim()}`).whole);
+  return (list?.match(/(?:\\.|\{[\d,]*\}|[^,])+/g) ?? []).map((source) => source.trim());
+}
+
+export function compilePatterns(list: string | null): RegExp[] {
+  return splitPatterns(list).map((source) => new JavaRegex(`(?i)${source}`).whole);
 }
 
 export function matchesAny(list: string | null): NameFilter {

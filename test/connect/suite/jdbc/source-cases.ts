@@ -43,6 +43,19 @@ export function selects(): void {
     expect(reader.warnings).toEqual([expect.stringContaining('itmes')]);
   });
 
+  it.each([
+    ['table.blacklist', 'secrets,secerts', 'secerts'],
+    ['table.exclude.list', '.*secrets,.*secerts', '.*secerts'],
+    ['table.include.list', '.*items,.*itmes', '.*itmes'],
+  ])('warns of an entry of %s that matches no table', async (setting, list, entry) => {
+    await sql(
+      'create table items (id int); insert into items values (1); create table secrets (id int)',
+    );
+    const reader = await source({ mode: 'bulk', [setting]: list });
+    await reader.take(1);
+    expect(reader.warnings).toEqual([`${setting} has ${entry}, which matches no table yet`]);
+  });
+
   it('finds the auto-increment column, and takes columns from the mappings', async () => {
     const id = { postgres: 'serial', mysql: 'int auto_increment', sqlite: 'integer' }[current.kind];
     await sql(`create table items (n int not null, id ${id} primary key); insert into items (n) values (9), (8);

@@ -134,7 +134,8 @@ export class JdbcSourceTask implements SourceTask {
   private async findTables(database: Database): Promise<QuerySource[]> {
     const { taskId, log } = this.context;
     const selection = new TableSelection(this.config, this.connection.address);
-    const tables = selection.choose(await database.tables());
+    const all = await database.tables();
+    const tables = selection.choose(all);
     const isFirst = this.discoveryDueMs === 0;
     if (tables.length === 0) {
       const message = "No table matches the connector's settings";
@@ -145,8 +146,8 @@ export class JdbcSourceTask implements SourceTask {
       log.warn(message);
     }
     if (isFirst && taskId === 0) {
-      for (const name of selection.unmatched(tables))
-        log.warn(`table.whitelist has ${name}, which matches no table yet`);
+      for (const [setting, entry] of selection.unmatched(all, tables))
+        log.warn(`${setting} has ${entry}, which matches no table yet`);
     }
     return tables
       .filter((it) => selection.isOfTask(it, taskId))

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { ConnectError } from '../../../data/errors.ts';
 import type { Flat } from '../../../data/record.ts';
-import { compilePatterns, matchesAny } from '../../sql/name-patterns.ts';
+import { compilePatterns, matchesAny, splitPatterns } from '../../sql/name-patterns.ts';
 import type { ListedTable } from '../databases/database.ts';
 import { DIALECTS, quoteTable, type TableName, tableText } from '../dialect.ts';
 import type { DatabaseAddress } from '../url/jdbc-url.ts';
@@ -75,10 +75,32 @@ export class TableSelection {
     return chosen;
   }
 
-  /** Returns the entries of `table.whitelist` that name none of the chosen tables. */
-  unmatched(chosen: readonly ListedTable[]): string[] {
-    const names = new Set(chosen.flatMap((table) => this.spellingsOf(table)));
-    return this.config['table.whitelist'].filter((it) => !names.has(it));
+  /** Returns each entry of a table list that has no effect, with its setting. It may be misspelled. */
+  unmatched(
+    all: readonly ListedTable[],
+    chosen: readonly ListedTable[],
+  ): [setting: string, entry: string][] {
+    const unknownNames = (
+      setting: 'table.whitelist' | 'table.blacklist',
+      tables: readonly ListedTable[],
+    ): [string, string][] => {
+      const names = new Set(tables.flatMap((table) => this.spellingsOf(table)));
+      return this.config[setting].filter((it) => !names.has(it)).map((it) => [setting, it]);
+    };
+    const unusedPatterns = (
+      setting: 'table.include.list' | 'table.exclude.list',
+    ): [string, string][] => {
+      const names = all.flatMap((table) => this.namesOf(table));
+      return splitPatterns(this.config[setting])
+        .filter((it) => !names.some(matchesAny(it)))
+        .map((it) => [setting, it]);
+    };
+    return [
+      ...unknownNames('table.whitelist', chosen),
+      ...unknownNames('table.blacklist', all),
+      ...unusedPatterns('table.include.list'),
+      ...unusedPatterns('table.exclude.list'),
+    ];
   }
 
   isOfTask(table: ListedTable, taskId: number): boolean {
