@@ -93,6 +93,11 @@ export type SinkContext = TaskContext & {
    * and writes it to the dead letter queue if there is one. `errors.tolerance` does not apply.
    */
   skip(record: SinkRecord, error: Error): Promise<void>;
+  /**
+   * Reports records that the sink does not write and that are no dead letters, such as outdated ones. The worker counts
+   * them as skipped, and logs one line with their offsets and `reason`, which must not quote their contents.
+   */
+  omit(records: readonly SinkRecord[], reason: string): void;
 };
 
 /** The worker never calls two methods of a sink task concurrently. */

@@ -17,7 +17,7 @@ const TASK_COUNTERS: readonly (readonly [name: string, help: string, field: keyo
     ],
     [
       'odradek_connect_task_skipped_records_total',
-      'Records that a task skipped after an error, including those in the dead letter queue.',
+      'Records that a task skipped, including those in the dead letter queue.',
       'skippedRecords',
     ],
   ];

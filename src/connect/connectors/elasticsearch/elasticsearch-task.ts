@@ -148,7 +148,12 @@ export class ElasticsearchTask implements SinkTask {
       this.#settled.add(record);
       this.#limits.reset();
     }
-    if (outdated.length > 0) this.#context.log.warn(conflictText(outdated));
+    if (outdated[0] !== undefined) {
+      this.#context.omit(
+        outdated.map(({ record }) => record),
+        conflictText(outdated[0]),
+      );
+    }
     if (retry !== null) throw retry;
   }
 
@@ -170,16 +175,12 @@ function failureText({ record, index }: BulkAction, { status, error }: BulkResul
 }
 
 /** These conflicts are not dead letters, because their usual cause is the harmless redelivery of a stored record. */
-function conflictText(actions: readonly BulkAction[]): string {
-  const cause =
-    actions[0]!.operation === 'create'
-      ? 'the data stream has documents with their offsets. Unless the records were delivered again, their topic was recreated'
-      : 'the index has the same or a higher version of the document. Unless the records were delivered again, ' +
-        'their topic was recreated or their keys have moved to other partitions';
-  const places = actions.map(
-    ({ record: { origin } }) => `${origin.topic}-${origin.partition}@${origin.offset}`,
-  );
-  return `version conflict: ${actions.length} record(s) were not written, because ${cause}: ${places.join(' ')}`;
+function conflictText({ operation }: BulkAction): string {
+  return operation === 'create'
+    ? 'version conflict: the data stream has documents with their offsets. Unless the records were delivered again, ' +
+        'their topic was recreated'
+    : 'version conflict: the index has the same or a higher version of the document. Unless the records were ' +
+        'delivered again, their topic was recreated or their keys have moved to other partitions';
 }
 
 function describe({ origin }: SinkRecord): string {

@@ -133,3 +133,6 @@ export function quoteTable(dialect: Dialect, { schema, name }: TableName): strin
 export function tableText({ schema, name }: TableName): string {
   return schema === null ? name : `${schema}.${name}`;
 }
+
+/** The scale that the Java source gives a NUMERIC which declares none. */
+export const UNDECLARED_SCALE = 127;

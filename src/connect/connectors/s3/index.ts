@@ -135,7 +135,7 @@ const s3Sink: SinkPlugin<S3Config> = {
             ? 'reject'
             : settings['report.null.values.to.dlq']
               ? 'skip'
-              : 'ignore',
+              : 'omit',
         openPartition: async (partition) =>
           new S3Store(
             client,

@@ -166,7 +166,7 @@ export const S3_CONFIG: ConfigDefinition<S3Config> = defineConfig(
     }),
     'report.null.values.to.dlq': setting.boolean({
       default: true,
-      doc: 'Whether an ignored tombstone is reported as a skipped record.',
+      doc: 'Whether an ignored tombstone goes to the dead letter queue.',
     }),
     's3.compression.type': setting.choice(['none', 'gzip'], {
       default: 'none',

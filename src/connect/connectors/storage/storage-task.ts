@@ -33,8 +33,8 @@ export type StorageOptions = {
   readonly rules: RotationRules;
   /** An open file is uploaded in parts of at least this size. */
   readonly partBytes: number;
-  /** The method of the context to which a tombstone is reported, or `ignore`. */
-  readonly onTombstone: 'reject' | 'skip' | 'ignore';
+  /** The method of the context to which a tombstone is reported. */
+  readonly onTombstone: 'reject' | 'skip' | 'omit';
   /** Default: the budget that all tasks of the process share. */
   readonly budget?: MemoryBudget;
   openPartition(partition: TopicPartition): Promise<PartitionStore>;
@@ -106,6 +106,10 @@ export class StorageTask implements SinkTask {
       if (this.#area.isOverBudget) await this.#area.spill();
     }
     for (const assigned of this.#partitions.values()) assigned.takenOffset = -1;
+    if (this.#options.onTombstone === 'omit') {
+      const tombstones = records.filter(({ value }) => value.value === null);
+      this.#context.omit(tombstones, 'behavior.on.null.values is ignore');
+    }
   }
 
   /** Commits no offset of a record in an open file, so that another task writes that file from its start. */
@@ -129,7 +133,8 @@ export class StorageTask implements SinkTask {
 
   async #reportTombstone(record: SinkRecord): Promise<void> {
     const { onTombstone } = this.#options;
-    if (onTombstone === 'ignore') return;
+    // `put` reports these together.
+    if (onTombstone === 'omit') return;
     const message =
       onTombstone === 'skip'
         ? 'Skipping null value record.'

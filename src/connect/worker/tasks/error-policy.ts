@@ -6,7 +6,7 @@ import type { FetchedRecord } from '../../../client/consumer/fetched-batch.ts';
 import { KafkaError } from '../../../client/kafka-error.ts';
 import { nowMs } from '../../../platform/real-time.ts';
 import { ConnectError, RetriableError } from '../../data/errors.ts';
-import type { ConnectRecord, TopicPartitionOffset } from '../../data/record.ts';
+import type { ConnectRecord, SinkRecord, TopicPartitionOffset } from '../../data/record.ts';
 import type { ErrorSettings } from '../settings/task-settings.ts';
 import type { DeadLetterQueue } from './dead-letter-queue.ts';
 import { errorClassName } from './error-trace.ts';
@@ -94,6 +94,16 @@ export class ErrorPolicy {
       control.log.warn(
         `${summary}: ${errorClassName(error)} (errors.log.enable=true logs the message)`,
       );
+  }
+
+  /** Counts the records that a sink has omitted, and logs them in one line. */
+  noteOmitted(records: readonly SinkRecord[], reason: string): void {
+    if (records.length === 0) return;
+    this.control.metrics.skippedRecords += records.length;
+    const places = records.map(
+      ({ origin }) => `${origin.topic}-${origin.partition}@${origin.offset}`,
+    );
+    this.control.log.warn(`skipped ${records.length} record(s): ${reason}: ${places.join(' ')}`);
   }
 
   private async fail(error: unknown, stage: Stage, culprit: FailedRecord): Promise<never> {

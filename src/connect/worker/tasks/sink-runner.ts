@@ -122,6 +122,7 @@ export class SinkRunner {
           throw failure;
         }),
       skip: (record, error) => this.errors.skip(error, stage, culpritOf(record)),
+      omit: (records, reason) => this.errors.noteOmitted(records, reason),
     };
   }
 

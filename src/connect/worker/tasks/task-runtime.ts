@@ -48,7 +48,7 @@ export type TaskListener = {
 export type TaskMetrics = {
   /** The records that a source has polled, or that a sink has accepted. */
   readonly records: number;
-  /** The records that were skipped after an error, including those in the dead letter queue. */
+  /** The records that were skipped, including those in the dead letter queue. */
   readonly skippedRecords: number;
 };
 

@@ -29,6 +29,8 @@ export type RunningSink = {
   put(...records: readonly Partial<SinkRecord>[]): Promise<void>;
   /** The offsets and error messages of the rejected records. */
   readonly rejected: readonly (readonly [number, string])[];
+  /** The offsets and reasons of the omitted records. */
+  readonly omitted: readonly (readonly [number, string])[];
 };
 
 function contextOf(controller: AbortController, warnings: string[]): TaskContext {
@@ -85,10 +87,14 @@ export async function startSink(
   tolerates: boolean = false,
 ): Promise<RunningSink> {
   const rejected: [number, string][] = [];
+  const omitted: [number, string][] = [];
   const warnings: string[] = [];
   const task = await plugin.create(plugin.config.parse(config), {
     ...contextOf(new AbortController(), warnings),
     seek() {},
+    omit(records, reason) {
+      for (const { origin } of records) omitted.push([origin.offset, reason]);
+    },
     skip: async (record, error) => void rejected.push([record.origin.offset, error.message]),
     async reject(record, error) {
       if (!tolerates) throw error;
@@ -111,7 +117,13 @@ export async function startSink(
       ...record,
     };
   };
-  return { task, warnings, rejected, put: (...records) => task.put(records.map(complete)) };
+  return {
+    task,
+    warnings,
+    rejected,
+    omitted,
+    put: (...records) => task.put(records.map(complete)),
+  };
 }
 
 const converter = createConverter(

@@ -193,13 +193,13 @@ describe('the task', () => {
   it.each([
     [{ ...STREAM, 'key.ignore': 'true' }, 'the data stream has documents with their offsets'],
     [{}, 'higher version'],
-  ])('logs a version conflict with %j', async (settings, cause) => {
+  ])('reports a version conflict with %j', async (settings, cause) => {
     const { task, context } = await open(settings, () => [
       CREATED,
       failure(409, 'version_conflict_engine_exception'),
     ]);
     await task.put(numbered(...'aa'));
-    expect(context.warnings).toEqual([expect.stringMatching(`${cause}.*orders-0@1$`)]);
+    expect(context.omitted).toEqual([expect.stringMatching(`^1: version conflict.*${cause}`)]);
   });
 
   it('reports a record whose key a data stream already has', async () => {

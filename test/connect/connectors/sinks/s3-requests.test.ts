@@ -239,4 +239,5 @@ it.each([
   });
   await put(NULL_DATA);
   expect(context.rejected).toEqual(expected);
+  expect(context.omitted).toHaveLength(1 - expected.length);
 });

@@ -131,11 +131,12 @@ export function sinkRecord(
 
 export type TestContext = SinkContext & {
   rejected: string[];
+  omitted: string[];
   warnings: string[];
   seeks: TopicPartitionOffset[];
 };
 
-/** `rejected` has `offset: message` for each record that the task reports. */
+/** `rejected` and `omitted` have `offset: message` for each record that the task reports. */
 export function testContext(): TestContext {
   const context: TestContext = {
     ...{
@@ -143,6 +144,7 @@ export function testContext(): TestContext {
       taskId: 0,
       signal: new AbortController().signal,
       rejected: [],
+      omitted: [],
       warnings: [],
       seeks: [],
     },
@@ -154,6 +156,8 @@ export function testContext(): TestContext {
     },
     reconfigure() {},
     seek: (next) => void context.seeks.push(next),
+    omit: (records, reason) =>
+      void context.omitted.push(...records.map(({ origin }) => `${origin.offset}: ${reason}`)),
     skip: (record, error) => context.reject(record, error),
     reject: async ({ origin }, error) =>
       void context.rejected.push(`${origin.offset}: ${error.message}`),

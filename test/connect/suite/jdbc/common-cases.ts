@@ -128,7 +128,7 @@ function writes(): void {
     const updater = await sink({ ...BY_KEY, 'insert.mode': 'update' });
     await updater.put(item(1, 'b'), item(1, 'b'), item(2, 'c'));
     expect(await items()).toEqual(['1 b']);
-    expect(updater.warnings).toEqual([expect.stringMatching(/finds no row .* at offset 2$/)]);
+    expect(updater.omitted).toEqual([[2, 'insert.mode=update finds no row of items']]);
     const config = {
       'insert.mode': 'upsert',
       'pk.mode': 'kafka',
@@ -237,9 +237,10 @@ function takesChangeEvents(): void {
     const keeper = await debeziumSink({});
     await keeper.put(event('d', 2), event('t', 0), event('d', 2));
     expect(await sql('select name from shop_items')).toEqual([{ name: 'd' }]);
-    expect(keeper.warnings).toEqual([
-      'skipping delete events, because delete.enabled is false',
-      'skipping truncate events, because truncate.enabled is false',
+    expect(keeper.omitted).toEqual([
+      [0, 'delete.enabled is false'],
+      [2, 'delete.enabled is false'],
+      [1, 'truncate.enabled is false'],
     ]);
   });
 }

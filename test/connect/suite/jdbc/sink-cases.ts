@@ -1,7 +1,8 @@
 /** How the JDBC sinks treat conflicts and odd values, on every database. */
 import { expect, it } from 'vitest';
+import { Decimal } from '../../../../src/connect/data/decimal.ts';
 import { RetriableError } from '../../../../src/connect/data/errors.ts';
-import { primitiveSchema } from '../../../../src/connect/data/schemas.ts';
+import { decimalSchema, primitiveSchema } from '../../../../src/connect/data/schemas.ts';
 import {
   BY_KEY,
   current,
@@ -82,6 +83,16 @@ export function isolatesRefusals(): void {
     expect(writer.rejected.map(([offset]) => offset)).toEqual(defers ? [1, 4] : [0, 1, 4]);
   });
 
+  it('reports an update without a row once, although a refusal makes the sink repeat it', async () => {
+    await sql(`create table items (id int primary key, name varchar(9) not null);
+      insert into items values (1, 'a'), (3, 'c')`);
+    const writer = await sink({ ...BY_KEY, 'insert.mode': 'update' }, true);
+    await writer.put(item(2, 'missing'), item(1, null), item(3, 'd'));
+    expect(await items()).toEqual(['1 a', '3 d']);
+    expect(writer.rejected.map(([offset]) => offset)).toEqual([1]);
+    expect(writer.omitted).toEqual([[0, 'insert.mode=update finds no row of items']]);
+  });
+
   it("keeps the database's message out of errors with trim.sensitive.log", async () => {
     await sql('create table items (id int primary key, name text)');
     const writer = await sink({ 'trim.sensitive.log': 'true' }, true);
@@ -110,6 +121,37 @@ export function keepsValues(): void {
     });
     await (await sink({})).put({ value });
     expect((await sql('select price from items'))[0]!['price']).toMatch(/^19\.990*$/);
+  });
+
+  it('writes a decimal of undeclared scale without its padding, also into an integer column', async () => {
+    await sql('create table items (whole int, zero int, price varchar(9))');
+    const padded = (cents: bigint) =>
+      [decimalSchema(127), new Decimal(cents * 10n ** 125n, 127)] as const;
+    const value = struct({ whole: padded(10000n), zero: padded(0n), price: padded(1990n) });
+    await (await sink({})).put({ value });
+    expect(await sql('select * from items')).toEqual([{ whole: '100', zero: '0', price: '19.9' }]);
+  });
+
+  it.each([
+    ['fields.whitelist', () => sink({ ...BY_KEY, 'fields.whitelist': 'id,nmae' })],
+    [
+      'field.include.list',
+      () =>
+        debeziumSink({
+          'primary.key.fields': 'id',
+          'field.include.list': 'name,items:nmae,other:x',
+        }),
+    ],
+    [
+      'field.exclude.list',
+      () => debeziumSink({ 'primary.key.fields': 'id', 'field.exclude.list': 'nmae' }),
+    ],
+  ])('warns once of a name in %s that is not a field', async (setting, start) => {
+    const writer = await start();
+    await writer.put(item(1, 'a'), { ...item(2), value: struct({ name: [TEXT, 'b'] }) });
+    expect(writer.warnings).toEqual([
+      `${setting} has nmae, but a record of items has no such field`,
+    ]);
   });
 
   it('stores NaN or refuses it, but never writes null for it', async () => {

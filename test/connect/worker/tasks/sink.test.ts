@@ -264,6 +264,7 @@ describe('a record that the target refuses', () => {
       /in-0 at offset 0: too long.* errors.deadletterqueue.topic.name/,
     );
     expect([await committed(host), task.metrics.skippedRecords]).toEqual([[], 0]);
+    expect(host.log.join().match(/too long/g)).toHaveLength(1);
   });
 
   it.each([
@@ -285,6 +286,25 @@ describe('a record that the target refuses', () => {
     expect([host.log, task.metrics.skippedRecords]).toEqual([[expect.stringMatching(line)], 1]);
     expect(host.log[0]).toContain('in-0 at offset 1');
   });
+});
+
+it('the records that a sink omits are logged and counted, and are no dead letters', async () => {
+  const kafka = await withRecords(['a', 'b', 'c']);
+  const sink = listSink((context) => ({
+    put: async (batch) =>
+      context.omit(
+        batch.filter((it) => it.value.value !== 'b'),
+        'outdated',
+      ),
+  }));
+  const host = await worker(kafka, [sink.plugin]);
+  const task = host.start({ ...SINK, ...DEAD_LETTERS });
+  await expect.poll(() => committed(host), POLL_OPTIONS).toEqual([3]);
+  expect([host.log, task.metrics.skippedRecords]).toEqual([
+    [expect.stringMatching(/skipped 2 record\(s\): outdated: in-0@0 in-0@2$/)],
+    2,
+  ]);
+  expect(await kafka.records('dead')).toEqual([]);
 });
 
 it('a record that a converter refuses is logged without its contents, and counted', async () => {

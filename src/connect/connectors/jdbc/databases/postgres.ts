@@ -1,6 +1,6 @@
 import type pg from 'pg';
 import { type PostgresAddress, PostgresConnection } from '../../sql/postgres-connection.ts';
-import { type Cell, DIALECTS, quoteTable } from '../dialect.ts';
+import { type Cell, DIALECTS, quoteTable, UNDECLARED_SCALE } from '../dialect.ts';
 import type { ColumnType, Cursor, Database, ListedTable, ResultColumn } from './database.ts';
 
 /** Enums are strings too. The Java connector skips all other types, such as arrays and intervals. */
@@ -40,8 +40,6 @@ const FIND_AUTO_INCREMENT = `
   WHERE attrelid = to_regclass($1) AND NOT attisdropped AND (attidentity <> '' OR pg_get_expr(adbin, adrelid) LIKE 'nextval(%')
   ORDER BY attnum`;
 
-/** The scale that the Java connector gives a NUMERIC which declares none. */
-const UNDECLARED_SCALE = 127;
 const TypeId = { bytea: 17, money: 790, bit: 1560 } as const;
 
 export async function openPostgres(

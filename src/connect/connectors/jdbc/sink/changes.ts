@@ -37,6 +37,9 @@ export type Change = {
   readonly record: SinkRecord;
 };
 
+/** Why the settings leave a record unwritten. */
+export type Omission = { readonly kind: 'omit'; readonly reason: string };
+
 /** A column, and the position of its field in the key or the value. */
 type Origin = { readonly column: SinkColumn; readonly isInKey: boolean; readonly index: number };
 type Plan = {
@@ -58,7 +61,7 @@ export class ChangeMapper {
   private readonly stringRow: Struct['schema'] | null;
   private readonly kafkaKey: Struct['schema'];
   private readonly plans = new Map<string, Plan[]>();
-  private readonly ignoredKinds = new Set<string>();
+  private readonly warnings = new Set<string>();
   private readonly warn: (message: string) => void;
 
   constructor(
@@ -83,21 +86,23 @@ export class ChangeMapper {
     );
   }
 
-  /** Returns null for a record that the settings skip. Throws `DataError` for one that cannot be written. */
-  map(record: SinkRecord): Change | null {
+  /** Throws `DataError` for a record that cannot be written. */
+  map(record: SinkRecord): Change | Omission {
     const { options } = this;
     const value = this.structOf(record.value);
     const envelope =
       options.flavor === 'debezium' && value?.schema.name?.endsWith('.Envelope') ? value : null;
     const row = envelope === null ? value : (envelope.get('after') as Struct | null);
     const kind = envelope?.get('op') === 't' ? 'truncate' : row === null ? 'delete' : 'write';
-    if (kind === 'truncate' && !options.truncates) return this.ignore(kind);
+    if (kind === 'truncate' && !options.truncates)
+      return { kind: 'omit', reason: 'truncate.enabled is false' };
     if (kind === 'delete' && !options.deletes) {
-      if (options.flavor === 'debezium') return this.ignore(kind);
+      if (options.flavor === 'debezium') return { kind: 'omit', reason: 'delete.enabled is false' };
       throw new DataError('The record is a tombstone. Set delete.enabled=true to delete its row.');
     }
     const table = this.names.tableOf(record, envelope);
-    if (table === null && value === null) return null;
+    if (table === null && value === null)
+      return { kind: 'omit', reason: 'a tombstone has no source block to name its table' };
     if (table === null)
       throw new DataError('The table name needs the source block of a change event');
     const key = kind === 'truncate' ? null : this.keyOf(record);
@@ -118,14 +123,6 @@ export class ChangeMapper {
       return column.bind(field);
     });
     return { kind, shape, cells, unavailable, record };
-  }
-
-  /** The table then keeps rows that the source no longer has, so the first event of each kind is logged. */
-  private ignore(kind: 'delete' | 'truncate'): null {
-    if (!this.ignoredKinds.has(kind))
-      this.warn(`skipping ${kind} events, because ${kind}.enabled is false`);
-    this.ignoredKinds.add(kind);
-    return null;
   }
 
   private structOf({ schema, value }: Data): Struct | null {
@@ -220,9 +217,23 @@ export class ChangeMapper {
         continue;
       origins.push({ column: this.columnOf(field, false), isInKey: false, index });
     }
+    if (row !== null) this.warnOfUnknownFields(topic, [...row.fields, ...keys.map(([it]) => it)]);
     if (origins.length === 0 && row !== null)
       throw new DataError('The record has no field to write');
     return origins;
+  }
+
+  /** A misspelled name would otherwise drop a column, or write one that was meant to be excluded, without a message. */
+  private warnOfUnknownFields(topic: string, fields: readonly Field[]): void {
+    const known = new Set(fields.map(({ name }) => name));
+    for (const [setting, names] of Object.entries(this.options.fieldListsOf(topic))) {
+      for (const name of names) {
+        const message = `${setting} has ${name}, but a record of ${topic} has no such field`;
+        if (known.has(name) || this.warnings.has(message)) continue;
+        this.warnings.add(message);
+        this.warn(message);
+      }
+    }
   }
 
   private columnOf({ name, schema }: Field, isKey: boolean): SinkColumn {

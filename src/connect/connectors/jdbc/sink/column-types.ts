@@ -20,7 +20,7 @@ import {
   type SecondsAndMicros,
 } from '../../sql/temporal.ts';
 import { TimeZone } from '../../time-zone.ts';
-import type { Cell, Dialect } from '../dialect.ts';
+import { type Cell, type Dialect, UNDECLARED_SCALE } from '../dialect.ts';
 import type { SinkOptions } from './sink-options.ts';
 
 export type ColumnMapping = { readonly type: string; bind(value: NonNullable<Value>): Cell };
@@ -177,7 +177,13 @@ function mapDecimal(schema: Schema, keepsPrecision: boolean, dialect: Dialect): 
   const exact =
     keepsPrecision && precision >= Math.max(scale, 1) ? `DECIMAL(${precision},${scale})` : null;
   const names: TypeNames = [exact ?? 'DECIMAL', exact ?? `DECIMAL(65,${scale})`, 'NUMERIC'];
-  return { type: pick(names, dialect), bind: (value) => (value as Decimal).toPlainString() };
+  return { type: pick(names, dialect), bind: (value) => decimalText(value as Decimal) };
+}
+
+/** The zeros of an undeclared scale are only padding, which an integer column would refuse and a NUMERIC would store. */
+function decimalText(decimal: Decimal): string {
+  const text = decimal.toPlainString();
+  return decimal.scale === UNDECLARED_SCALE ? text.replace(/\.?0+$/, '') : text;
 }
 
 function mapArray(element: ColumnMapping): ColumnMapping {

@@ -154,6 +154,7 @@ function optionsOf(config: Config): SinkOptions {
     hidesMessages: config['trim.sensitive.log'],
     connectRetries: connectRetriesOf(config),
     includesField: (_topic, field) => whitelist.length === 0 || whitelist.includes(field),
+    fieldListsOf: () => ({ 'fields.whitelist': whitelist }),
   };
 }
 

@@ -179,6 +179,14 @@ function credentialsOf(config: Config): JdbcCredentials {
   return { user: config['connection.username'], password: config['connection.password'] };
 }
 
+/** An entry of a field list is `FIELD` for every topic, or `TOPIC:FIELD`. */
+function fieldsOfTopic(list: readonly string[], topic: string): string[] {
+  return list.flatMap((entry) => {
+    if (entry.startsWith(`${topic}:`)) return [entry.slice(topic.length + 1)];
+    return entry.includes(':') ? [] : [entry];
+  });
+}
+
 function optionsOf(config: Config): SinkOptions {
   const lists = (list: readonly string[], topic: string, field: string): boolean =>
     list.includes(field) || list.includes(`${topic}:${field}`);
@@ -213,6 +221,10 @@ function optionsOf(config: Config): SinkOptions {
     includesField: (topic, field) =>
       (!appliesTo(topic) || lists(included, topic, field)) &&
       !lists(config['field.exclude.list'], topic, field),
+    fieldListsOf: (topic) => ({
+      'field.include.list': fieldsOfTopic(included, topic),
+      'field.exclude.list': fieldsOfTopic(config['field.exclude.list'], topic),
+    }),
   };
 }
 

@@ -43,6 +43,8 @@ export type SinkOptions = {
   /** False if a pattern selects the topics, and other tasks may have some that this one never sees. */
   readonly knowsAllTopics: boolean;
   includesField(topic: string, field: string): boolean;
+  /** Returns the fields of a topic that each include or exclude list names, by the name of the setting. */
+  fieldListsOf(topic: string): Readonly<Record<string, readonly string[]>>;
 };
 
 /** Returns the options that both sinks derive in the same way. The default of `retries` does not limit an outage. */

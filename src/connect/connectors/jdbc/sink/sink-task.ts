@@ -16,10 +16,15 @@ import { Transaction, type Writer } from './transaction.ts';
 
 type Rejection = readonly [SinkRecord, DataError];
 
+/** The reason for each record that is neither written nor refused. */
+type Omissions = Map<SinkRecord, string>;
+
 /** The changes whose tables are ready, and the records that cannot be written. */
 type Prepared = {
   readonly changes: readonly Change[];
   readonly rejections: readonly Rejection[];
+  /** The writer adds to them, so they are final only when the transaction has committed. */
+  readonly omissions: Omissions;
   readonly writer: Writer;
 };
 
@@ -89,19 +94,20 @@ class JdbcSinkTask implements SinkTask {
   }
 
   private async writeAll(database: Database, records: readonly SinkRecord[]): Promise<void> {
-    const { changes, rejections, writer } = await this.prepare(database, records);
+    const { changes, rejections, omissions, writer } = await this.prepare(database, records);
     if (rejections[0] !== undefined) throw rejections[0][1];
     const transaction = new Transaction(database, writer);
     await transaction.run('BEGIN');
     await writer.apply(groupByTable(changes));
     await transaction.run('COMMIT');
+    this.report(omissions);
   }
 
   private async writeAccepted(
     database: Database,
     records: readonly SinkRecord[],
   ): Promise<ConflictError | null> {
-    const { changes, rejections, writer } = await this.prepare(database, records);
+    const { changes, rejections, omissions, writer } = await this.prepare(database, records);
     const transaction = new Transaction(database, writer);
     const refusals = await transaction.beginWithAccepted(changes);
     const conflict = refusals.find(([, error]) => error instanceof ConflictError);
@@ -116,21 +122,35 @@ class JdbcSinkTask implements SinkTask {
     // If errors are not tolerated, `reject` throws, and no record of this put is written.
     for (const record of records) {
       const error = errors.get(record);
-      if (error !== undefined) await this.context.reject(record, this.shown(error));
+      if (error === undefined) continue;
+      omissions.delete(record);
+      await this.context.reject(record, this.shown(error));
     }
     await transaction.run('COMMIT');
+    this.report(omissions);
     return null;
+  }
+
+  private report(omissions: Omissions): void {
+    const byReason = new Map<string, SinkRecord[]>();
+    for (const [record, reason] of omissions)
+      (byReason.get(reason) ?? byReason.set(reason, []).get(reason)!).push(record);
+    for (const [reason, records] of byReason) this.context.omit(records, reason);
   }
 
   /** Runs the DDL ahead of the transaction, because MySQL would commit the transaction before it. */
   private async prepare(database: Database, records: readonly SinkRecord[]): Promise<Prepared> {
     const changes: Change[] = [];
     const rejections: Rejection[] = [];
+    const omissions: Omissions = new Map();
     const namesByShape = new Map<TableShape, readonly string[]>();
     for (const record of records) {
       try {
         const change = this.mapper.map(record);
-        if (change === null) continue;
+        if (change.kind === 'omit') {
+          omissions.set(record, change.reason);
+          continue;
+        }
         const { shape, kind } = change;
         const names =
           namesByShape.get(shape) ?? (await this.tables.prepare(database, shape, kind === 'write'));
@@ -142,10 +162,19 @@ class JdbcSinkTask implements SinkTask {
         rejections.push([record, error]);
       }
     }
-    return { changes, rejections, writer: this.writerOf(database, namesByShape) };
+    return {
+      changes,
+      rejections,
+      omissions,
+      writer: this.writerOf(database, namesByShape, omissions),
+    };
   }
 
-  private writerOf(database: Database, namesByShape: Map<TableShape, readonly string[]>): Writer {
+  private writerOf(
+    database: Database,
+    namesByShape: Map<TableShape, readonly string[]>,
+    omissions: Omissions,
+  ): Writer {
     const { options, connection } = this;
     const batches: Writer['batches'] = (changes) => batchChanges(changes, options);
     const apply = async (changes: readonly Change[]): Promise<void> => {
@@ -157,13 +186,12 @@ class JdbcSinkTask implements SinkTask {
           (options.insertMode === 'update' || first.unavailable !== null)
         ) {
           const matched = await database.execute(updateStatement(first, names, connection.dialect));
+          // An earlier attempt that was rolled back may have had another result.
+          omissions.delete(first.record);
           if (matched > 0) continue;
           const table = tableText(first.shape.table);
           if (options.insertMode === 'update') {
-            const { topic, partition, offset } = first.record.origin;
-            this.context.log.warn(
-              `insert.mode=update finds no row of ${table} for ${topic}-${partition} at offset ${offset}`,
-            );
+            omissions.set(first.record, `insert.mode=update finds no row of ${table}`);
             continue;
           }
           this.context.log.warn(
