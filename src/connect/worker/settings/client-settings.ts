@@ -118,6 +118,7 @@ const KINDS: readonly ClientKind[] = ['producer', 'consumer', 'admin'];
 
 export type SinkConsumerOptions = ConsumerOptions & {
   readonly groupId: string;
+  readonly sessionTimeoutMs: number;
   /** `max.poll.records`: the most records in one `put`. */
   readonly recordsPerPut: number;
 };

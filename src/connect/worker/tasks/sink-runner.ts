@@ -29,8 +29,6 @@ import type { TaskDependencies } from './task-dependencies.ts';
 
 /** How often an idle task calls `put` without records, and a paused task checks for a rebalance. */
 const IDLE_MS = 1000;
-/** An idle task's fetch spans several of its waits. The broker responds as soon as it has a record. */
-const WAITS_PER_FETCH = 3;
 
 export class SinkRunner {
   private readonly parts: TaskDependencies<SinkPlugin>;
@@ -189,7 +187,7 @@ export class SinkRunner {
       this.busyAtMs,
       Math.max(0, Math.min(this.commitDueAtMs - nowMs(), IDLE_MS)),
     );
-    const fetchWaitMs = Math.ceil(WAITS_PER_FETCH * pace.delayMs(this.busyAtMs, 0));
+    const fetchWaitMs = pace.fetchWaitMs(this.busyAtMs, this.options.sessionTimeoutMs);
     const timer = setTimeout(() => this.consumer.wakeup(), waitMs);
     try {
       return await this.consumer.poll(Math.max(fetchWaitMs, this.options.maxWaitMs ?? 0));

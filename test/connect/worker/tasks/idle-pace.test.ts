@@ -12,3 +12,11 @@ it('only the idle tasks of a large worker wait longer', () => {
     expect(delayOf(taskCount, -Infinity)).toBeLessThanOrEqual(3251);
   }
 });
+
+it("an idle sink's fetch is long only in a large worker, and ends within its session timeout", () => {
+  const waitOf = (taskCount: number, sessionTimeoutMs: number) =>
+    Object.assign(new IdlePace(), { taskCount }).fetchWaitMs(-Infinity, sessionTimeoutMs);
+  expect([waitOf(50, 45_000), waitOf(500, 45_000), waitOf(500, 10_000)]).toEqual([
+    900, 27_000, 10_000,
+  ]);
+});
