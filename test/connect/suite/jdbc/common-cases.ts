@@ -27,14 +27,20 @@ import {
   timestampType,
   useDatabase,
 } from './fixture.ts';
-import { isolatesRefusals, keepsValues, namesTables, resolvesConflicts } from './sink-cases.ts';
+import {
+  checksFieldLists,
+  isolatesRefusals,
+  keepsValues,
+  namesTables,
+  resolvesConflicts,
+} from './sink-cases.ts';
 import { bindsPlaceholders, scales, selects } from './source-cases.ts';
 
 export function describeJdbc(name: string, target: TestDatabase): void {
   for (const [subject, tests] of Object.entries({
     sink: [
       ...[keepsTypes, writes, evolves, refuses, takesChangeEvents],
-      ...[resolvesConflicts, isolatesRefusals, keepsValues, namesTables],
+      ...[resolvesConflicts, isolatesRefusals, keepsValues, checksFieldLists, namesTables],
     ],
     source: [reads, tracksTime, selects, bindsPlaceholders, scales],
   })) {

@@ -132,28 +132,6 @@ export function keepsValues(): void {
     expect(await sql('select * from items')).toEqual([{ whole: '100', zero: '0', price: '19.9' }]);
   });
 
-  it.each([
-    ['fields.whitelist', () => sink({ ...BY_KEY, 'fields.whitelist': 'id,nmae' })],
-    [
-      'field.include.list',
-      () =>
-        debeziumSink({
-          'primary.key.fields': 'id',
-          'field.include.list': 'name,items:nmae,other:x',
-        }),
-    ],
-    [
-      'field.exclude.list',
-      () => debeziumSink({ 'primary.key.fields': 'id', 'field.exclude.list': 'nmae' }),
-    ],
-  ])('warns once of a name in %s that is not a field', async (setting, start) => {
-    const writer = await start();
-    await writer.put(item(1, 'a'), { ...item(2), value: struct({ name: [TEXT, 'b'] }) });
-    expect(writer.warnings).toEqual([
-      `${setting} has nmae, but a record of items has no such field`,
-    ]);
-  });
-
   it('stores NaN or refuses it, but never writes null for it', async () => {
     const writer = await sink({ 'auto.create': 'true' }, true);
     const double = primitiveSchema('float64', { optional: true });
@@ -192,6 +170,30 @@ export function keepsValues(): void {
     await writer.put(item(1, '__debezium_unavailable_value'));
     expect(await items()).toEqual(['1 __debezium_unavailable_value']);
     expect(writer.warnings).toEqual([expect.stringContaining('REPLICA IDENTITY FULL')]);
+  });
+}
+
+export function checksFieldLists(): void {
+  it.each([
+    ['fields.whitelist', () => sink({ ...BY_KEY, 'fields.whitelist': 'id,nmae' })],
+    [
+      'field.include.list',
+      () =>
+        debeziumSink({
+          'primary.key.fields': 'id',
+          'field.include.list': 'name,items:nmae,other:x',
+        }),
+    ],
+    [
+      'field.exclude.list',
+      () => debeziumSink({ 'primary.key.fields': 'id', 'field.exclude.list': 'nmae' }),
+    ],
+  ])('warns once of a name in %s that is not a field', async (setting, start) => {
+    const writer = await start();
+    await writer.put(item(1, 'a'), { ...item(2), value: struct({ name: [TEXT, 'b'] }) });
+    expect(writer.warnings).toEqual([
+      `${setting} has nmae, but a record of items has no such field`,
+    ]);
   });
 }
 
