@@ -45,7 +45,7 @@ const COMMAND_GROUPS: readonly (readonly [string, ...((program: Command) => void
   ['Set up this tool:', addInstall, addCompletion],
 ];
 
-/** Builds the command tree. `name` is the command that is about to run: for `start`, the other commands are omitted. */
+/** Builds the command tree. `name` is the command that is about to run: `start` and `run` omit the other commands. */
 export function newProgram(name?: string): Command {
   const program = new GuidingCommand('odradek')
     .description('A Kafka-compatible broker and its command-line tools.')
@@ -58,6 +58,11 @@ export function newProgram(name?: string): Command {
     .addHelpText('afterAll', examplesText)
     // Makes commander throw instead of exiting. Subcommands inherit this setting.
     .exitOverride();
+  if (name === 'run') {
+    // Every word after the name of the user's command belongs to that command, even `--version` and `--help`.
+    addRun(program.enablePositionalOptions()).passThroughOptions();
+    return program;
+  }
   addStart(program.commandsGroup('Run a broker:'));
   // Defining the hundred other commands takes as long as opening the data directory, so `start` skips them.
   if (name === 'start') return program;

@@ -88,6 +88,15 @@ it('a detached broker that cannot start reports the reason', async () => {
   expect(controlFiles()).toEqual([]);
 });
 
+it('-d, mistaken for --detach, does not take the next option as the data directory', async () => {
+  const { code, stderr } = await odradek([...DETACH, '-d', '--memory']);
+  expect([code, stderr]).toEqual([
+    1,
+    expect.stringContaining("option '-d, --data-dir <dir>' argument missing before '--memory'"),
+  ]);
+  expect(readdirSync(directory)).toEqual([]);
+});
+
 it('status points to the log of a killed broker, and stop prints it before removing it', async () => {
   const { pid, bootstrapServers } = await detach(['--memory', '-o', 'num.partitons=3']);
   const [{ logFile }] = JSON.parse((await odradek(['status', '--json'])).stdout);

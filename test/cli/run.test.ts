@@ -1,10 +1,10 @@
 /** `odradek run`, with Node scripts and a shell as its command. */
 import { once } from 'node:events';
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { IS_FULL_TIER } from '../support/tier.ts';
 import { accepts, buildProgram, killAll, Program } from './program-process.ts';
 
@@ -134,8 +134,18 @@ if (IS_FULL_TIER) {
   });
 }
 
+it('without --, the options after the name of the command belong to the command', async () => {
+  const words = ['--version', '-V', '--help', '-n', '2', '--', '--strict'];
+  const script = join(cwd, 'print-arguments.js');
+  writeFileSync(script, 'console.log(...process.argv.slice(2))');
+  onTestFinished(() => rmSync(script));
+  const run = new Run(['--topic', 'orders', process.execPath, script, ...words]);
+  expect([await run.closed, run.output]).toEqual([0, `${words.join(' ')}\n`]);
+});
+
 const FAILURES: [string[], number, string][] = [
-  [['pytest', '-n', '2'], 1, 'put -- before the command'],
+  [['--topic', '--', 'a'], 1, "option '--topic <name[:partitions]>' argument missing before '--'"],
+  [['--', 'npm test'], 127, 'command not found\nThe command does not run in a shell'],
   [['--', 'no-such-command'], 127, 'cannot run no-such-command: command not found'],
   [['-o', 'num.partitions=0', '--', 'no-such-command'], 1, 'Value must be at least 1'],
   [['--env', 'A={hots}', '--', 'a'], 1, 'It has {hots}: use {servers}, {host} or {port}'],

@@ -25,6 +25,10 @@ export const TERMINATION_SIGNALS: readonly ExitStatus[] = [
 /** The exit codes of a shell for a command that it cannot execute or find. */
 const EXIT_CODE_NOT_EXECUTABLE = 126;
 const EXIT_CODE_NOT_FOUND = 127;
+/** Matches a whole command line in one argument, or an assignment such as `CI=1`. */
+const SHELL_SYNTAX = /\s|^\w+=/;
+const SHELL_ADVICE =
+  'The command does not run in a shell: pass each word as its own argument, and set variables with --env NAME=TEXT';
 
 export async function runInForeground(
   [name = '', ...args]: readonly string[],
@@ -46,6 +50,7 @@ export async function runInForeground(
     const { code, message } = error as NodeJS.ErrnoException;
     const reason = { ENOENT: 'command not found', EACCES: 'permission denied' }[code ?? ''];
     printNote(`odradek: cannot run ${name}: ${reason ?? message}`);
+    if (code === 'ENOENT' && SHELL_SYNTAX.test(name)) printNote(SHELL_ADVICE);
     return code === 'ENOENT' ? EXIT_CODE_NOT_FOUND : EXIT_CODE_NOT_EXECUTABLE;
   } finally {
     stopForwarding();

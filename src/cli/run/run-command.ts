@@ -1,13 +1,17 @@
 /** Defines `odradek run` and its options. */
 import { type Command, InvalidArgumentError } from 'commander';
-import { addBrokerOptions, parsedOptionsOf } from '../start/broker-options.ts';
+import {
+  addBrokerOptions,
+  parsedOptionsOf,
+  refuseOptionsAsValues,
+} from '../start/broker-options.ts';
 import type { Variable } from './run-environment.ts';
 
 const HELP = `
 The command gets the address in KAFKA_BOOTSTRAP_SERVERS, KAFKA_BROKERS, BOOTSTRAP_SERVERS,
 SPRING_KAFKA_BOOTSTRAP_SERVERS and others. KAFKA_* variables do not configure this broker.`;
 
-export function addRun(program: Command): void {
+export function addRun(program: Command): Command {
   const run = program
     .command('run')
     .description('Run a command, such as a test suite, with a temporary broker.')
@@ -18,7 +22,7 @@ export function addRun(program: Command): void {
       'also set this variable to the address, or to a text with {servers}, {host} or {port}; may be repeated',
       collectVariable,
     );
-  addBrokerOptions(run, true)
+  return refuseOptionsAsValues(addBrokerOptions(run, true))
     .addHelpText('after', HELP)
     .action(async (command: string[]) => {
       const { env: variables = [], ...options } = parsedOptionsOf(run);

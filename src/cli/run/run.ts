@@ -1,7 +1,6 @@
 /** `odradek run`: starts a broker, runs a command against it, stops the broker, and exits as the command did. */
 import type { OptionValues } from 'commander';
 import { messageOf } from '../../base/error-message.ts';
-import { UserError } from '../../base/user-error.ts';
 import { waitAtMost } from '../../platform/timers.ts';
 import { printNote } from '../output.ts';
 import { type Announcement, bootstrapServersOf } from '../start/announce.ts';
@@ -23,7 +22,6 @@ export async function runWithBroker(
   command: readonly string[],
   { options, variables, showsLog }: RunSettings,
 ): Promise<void> {
-  checkIsLast(command);
   const broker = new TemporaryBroker(options, showsLog);
   const announcement = await broker.ready();
   if (!showsLog) for (const warning of announcement.warnings) printNote(`odradek: ${warning}`);
@@ -39,13 +37,6 @@ export async function runWithBroker(
     printNote(`odradek: the broker's log ends with:\n${broker.log.trimEnd()}`);
   }
   exitLike(status);
-}
-
-/** Throws if an option followed the command's name without `--`: in `run pytest -n 2`, `-n` would start two brokers. */
-function checkIsLast(command: readonly string[]): void {
-  const last = process.argv.slice(-command.length);
-  if (command.every((word, at) => word === last[at])) return;
-  throw new UserError(`put -- before the command, as in: odradek run -- ${command[0]} …`);
 }
 
 /** Prints what `odradek why` finds. It never rejects, so that the command's own failure stays the result. */

@@ -84,6 +84,22 @@ export function addBrokerOptions(command: Command, isTemporary: boolean): Comman
 }
 
 /**
+ * Makes the options that `command` has so far refuse another option, or `--`, as their value. Commander takes any word,
+ * so `start -d --memory` would write to a directory named `--memory`.
+ */
+export function refuseOptionsAsValues(command: Command): Command {
+  const isOption = (word: string): boolean =>
+    word === '--' || command.options.some((it) => [it.short, it.long].includes(word.split('=')[0]));
+  for (const option of command.options.filter((it) => it.required)) {
+    command.on(`option:${option.name()}`, (value: string) => {
+      if (!isOption(value)) return;
+      command.error(`error: option '${option.flags}' argument missing before '${value}'`);
+    });
+  }
+  return command;
+}
+
+/**
  * Returns the parsed options with `startupLogLevel`. A local start logs only warnings until it is ready, so that its
  * address comes first. A properties file, a container and an explicit `--log-level` keep the whole log.
  */

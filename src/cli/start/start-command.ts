@@ -5,7 +5,12 @@ import { UserError } from '../../base/user-error.ts';
 import { BROKERS_MAX, findPortsError } from '../../start/cluster-size.ts';
 import type { NodeOptions } from '../../start/node-properties.ts';
 import { type Announcer, printAnnouncement } from './announce.ts';
-import { addBrokerOptions, parsedOptionsOf, runsConnect } from './broker-options.ts';
+import {
+  addBrokerOptions,
+  parsedOptionsOf,
+  refuseOptionsAsValues,
+  runsConnect,
+} from './broker-options.ts';
 import type { LoadedSnapshot } from './from-snapshot.ts';
 import type { ServiceStarter } from './service-group.ts';
 import { announceToParent, takeInheritedOptions } from './spawn-start.ts';
@@ -16,7 +21,7 @@ export function addStart(program: Command): void {
   const start = program
     .command('start')
     .description('Start a broker. Without --config, it runs as a single-node cluster.');
-  addBrokerOptions(start, false)
+  refuseOptionsAsValues(addBrokerOptions(start, false))
     .addOption(
       new Option('--member <log>', 'run as a child of --brokers')
         .choices(['pretty', 'json'])
