@@ -171,7 +171,9 @@ export class TopicLog {
     this.isStale = false;
     this.topic = topic;
     this.producer.setTopic(topic);
-    for (const [partition, start] of await this.findOffsets(topic, EARLIEST_TIMESTAMP)) {
+    // The metadata can name the leader of a new topic before that broker has opened the partition.
+    const findStarts = (): Promise<Offsets> => this.findOffsets(topic, EARLIEST_TIMESTAMP);
+    for (const [partition, start] of await withRetries(client, findStarts, this.options.retryMs)) {
       nextOffsets.set(partition, Math.max(start, nextOffsets.get(partition) ?? 0));
     }
     const consumer = new Consumer(client, { maxWaitMs: FETCH_WAIT_MS, ...this.options.fetch });

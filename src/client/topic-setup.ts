@@ -4,7 +4,8 @@ import { ErrorCode } from '../protocol/error-codes.ts';
 import { ConfigAdmin, topicResource } from './admin/configs.ts';
 import { TopicAdmin } from './admin/topics.ts';
 import type { Client } from './client.ts';
-import { checkResponse } from './kafka-error.ts';
+import { checkResponse, UnavailableError } from './kafka-error.ts';
+import { withRetries } from './retries.ts';
 
 /** A topic, and how to create it if it is missing. A count of -1 selects the broker's default. */
 export type TopicSpec = {
@@ -26,9 +27,21 @@ export async function createMissingTopic(client: Client, topic: TopicSpec): Prom
   const created = { name, partitions, replicationFactor, configs };
   const { errorCode, errorMessage } = await new TopicAdmin(client).createOne(created);
   // Another instance may have created the topic in the meantime.
-  if (errorCode === ErrorCode.TOPIC_ALREADY_EXISTS) return false;
-  checkResponse(`creating topic ${name}`, errorCode, errorMessage);
-  return true;
+  const isNew = errorCode !== ErrorCode.TOPIC_ALREADY_EXISTS;
+  if (isNew) checkResponse(`creating topic ${name}`, errorCode, errorMessage);
+  await waitForPartitions(client, name, 1);
+  return isNew;
+}
+
+/** Resolves when the metadata lists that many partitions. The controller confirms a change before the brokers know it. */
+export function waitForPartitions(client: Client, name: string, count: number): Promise<void> {
+  return withRetries(client, async () => {
+    const { errorCode, partitions } = (await client.fetchMetadata([name])).topics[0]!;
+    if (errorCode !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
+      checkResponse(`topic ${name}`, errorCode);
+    if (partitions.length < count)
+      throw new UnavailableError(`the new partitions of topic ${name} have not appeared`);
+  });
 }
 
 /** Throws a `UserError` if the topic's `cleanup.policy` deletes records. `contents` names what would be lost. */
