@@ -74,7 +74,9 @@ export const LAYERS: Record<string, readonly string[]> = {
   cli: [
     ...[...SHARED, ...SCHEMAS, ...BROKER, 'services', 'start', 'testing'],
     ...[
+      'connect/data',
       'connect/core',
+      'connect/connectors',
       'connect',
       'connect/start',
       'schema-registry/start',

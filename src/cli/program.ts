@@ -15,6 +15,7 @@ import { addStatusAndStop } from './detached/detached-commands.ts';
 import { addGroups } from './groups/group-commands.ts';
 import { examplesOf, GuidingCommand } from './help/guiding-command.ts';
 import { addInstall } from './install/install-command.ts';
+import { addMirror } from './mirror/mirror-command.ts';
 import { duration } from './option-values.ts';
 import { addPartitions } from './partitions/partition-commands.ts';
 import { addConsume, addProduce } from './records/record-commands.ts';
@@ -34,7 +35,7 @@ const DEFAULT_MAX_TRANSACTION_TIMEOUT_MINUTES = 15;
 /** The commands by task, in the order of `--help`. */
 const COMMAND_GROUPS: readonly (readonly [string, ...((program: Command) => void)[]])[] = [
   ['Run a broker:', addRun, addStatusAndStop],
-  ['Write and read records:', addProduce, addConsume, addSql],
+  ['Write and read records:', addProduce, addConsume, addSql, addMirror],
   ['Manage topics, groups and schemas:', addTopics, addGroups, addConfigs, addSchemas],
   ['Find problems:', addWhy, addConsole, addTransactions],
   ['Test applications:', addTesting, addReplay],

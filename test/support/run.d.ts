@@ -6,3 +6,4 @@ export function temporaryDirectory(name?: string): string;
 
 /** Installs those of the Debian packages that are missing. */
 export function installDebianPackages(...packages: string[]): Promise<string>;
+export function run(command: string, args: readonly string[]): Promise<string>;

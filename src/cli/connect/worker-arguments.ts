@@ -22,6 +22,8 @@ import {
 export type ConnectArguments = ServiceArguments & {
   readonly files: readonly string[];
   readonly worker?: string | undefined;
+  /** Worker properties that override the file's. */
+  readonly properties?: ReadonlyMap<string, string>;
   readonly groupId?: string | undefined;
   readonly plugin?: readonly string[] | undefined;
   /** Set by `connect-standalone` and `connect-distributed`. */
@@ -39,7 +41,11 @@ export function readWorkerArguments(
   args: ConnectArguments,
   environment: Environment,
 ): WorkerArguments {
-  const properties = connectProperties({ environment, configFile: args.worker });
+  const properties = connectProperties({
+    environment,
+    configFile: args.worker,
+    given: args.properties ?? new Map(),
+  });
   // Kafka 3.0 removed these two settings, but Confluent's image still accepts them.
   const legacyHost = properties.text('rest.host.name');
   const legacyPort = properties.integer('rest.port', 0, 65_535);

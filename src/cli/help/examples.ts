@@ -34,6 +34,7 @@ export const EXAMPLES: { readonly [command: string]: readonly string[] } = {
     'odradek sql "describe orders"',
     'odradek sql "select city, sum(total) from orders group by 1"',
   ],
+  mirror: ['odradek mirror audit-log --from prod:9092 --since 2h'],
   'topics create': [
     'odradek topics create invoices --partitions 6',
     'odradek topics create customers --config cleanup.policy=compact',

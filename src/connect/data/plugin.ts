@@ -69,6 +69,8 @@ export type SourceContext = TaskContext & {
 export type SourceTask = {
   /** Waits for the next records. It may return none. */
   poll(): Promise<readonly SourceRecord[]>;
+  /** Called when the broker has acknowledged a record, in the order of its partition. Its transaction may still abort. */
+  acknowledged?(record: SourceRecord, offset: number): void;
   /** Called after the worker has stored these offsets. */
   committed?(positions: readonly Position[]): Promise<void>;
   close(): Promise<void>;

@@ -11,6 +11,7 @@ import elasticsearch from '../../../src/connect/connectors/elasticsearch/index.t
 import file from '../../../src/connect/connectors/file/index.ts';
 import hdfs from '../../../src/connect/connectors/hdfs/index.ts';
 import jdbc from '../../../src/connect/connectors/jdbc/index.ts';
+import mirror from '../../../src/connect/connectors/mirror/index.ts';
 import s3 from '../../../src/connect/connectors/s3/index.ts';
 import { pluginSettingStatus } from '../../../src/connect/core/framework-config.ts';
 import { BUILT_IN_DATA_PLUGINS } from '../../../src/connect/data/built-in.ts';
@@ -32,6 +33,7 @@ it.each([
   ...file,
   ...datagen,
   ...jdbc,
+  mirror[0]!,
   postgresSource,
   mysqlSource,
   mariadbSource,

@@ -122,7 +122,9 @@ it('has an entry for each built-in connector', async () => {
     .filter(({ kind }) => kind === 'source' || kind === 'sink')
     .map(({ className }) => className)
     // This class is another name of the HDFS sink.
-    .filter((className) => !className.endsWith('.Hdfs3SinkConnector'));
+    .filter((className) => !className.endsWith('.Hdfs3SinkConnector'))
+    // Their peer is another Kafka cluster, which mirror.suite.ts sets up.
+    .filter((className) => !className.includes('.mirror.'));
   expect(new Set(SUBJECTS.map(({ connector }) => connector))).toEqual(new Set(connectors));
 });
 

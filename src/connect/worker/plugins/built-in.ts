@@ -36,6 +36,12 @@ export const BUILT_IN_MODULES: readonly PluginModule[] = [
     load: () => import('../../connectors/confluent-transforms/index.ts'),
   },
   {
+    classNames: ['Source', 'Checkpoint', 'Heartbeat'].map(
+      (name) => `org.apache.kafka.connect.mirror.Mirror${name}Connector`,
+    ),
+    load: () => import('../../connectors/mirror/index.ts'),
+  },
+  {
     classNames: ['io.confluent.connect.s3.S3SinkConnector'],
     load: () => import('../../connectors/s3/index.ts'),
   },

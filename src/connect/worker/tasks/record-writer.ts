@@ -2,12 +2,21 @@
 import type { Client } from '../../../client/client.ts';
 import { KafkaError } from '../../../client/kafka-error.ts';
 import { Producer } from '../../../client/producer/producer.ts';
-import type { ProducerOptions, ProducerRecord } from '../../../client/producer/producer-types.ts';
+import type {
+  ProducerOptions,
+  ProducerRecord,
+  SentRecord,
+} from '../../../client/producer/producer-types.ts';
 import { createMissingTopic } from '../../../client/topic-setup.ts';
 import { ErrorCode } from '../../../protocol/error-codes.ts';
 import type { ClientSettings } from '../settings/client-settings.ts';
 import type { StorageTopic } from '../settings/worker-settings.ts';
 import { isRetriable, type TaskControl } from './task-control.ts';
+
+type SendListener = {
+  readonly onAcknowledged?: (sent: SentRecord) => void;
+  readonly onRejected: ((error: unknown) => void) | null;
+};
 
 export class RecordWriter {
   readonly producer: Producer;
@@ -52,12 +61,12 @@ export class RecordWriter {
   }
 
   /**
-   * Sends a record that may be skipped, and calls `onRejected` if the broker rejects it. An outage that outlasts
-   * `delivery.timeout.ms` says nothing about the record, so it fails the task instead.
+   * Sends a record and reports its outcome. Without `onRejected`, a rejection fails the task. So does an outage that
+   * outlasts `delivery.timeout.ms`, because it says nothing about the record.
    */
-  sendOrSkip(topic: string, record: ProducerRecord, onRejected: (error: unknown) => void): void {
-    this.producer.sendBuffered(topic, record).catch((error: unknown) => {
-      if (isRetriable(error) || this.control.isFinished) this.fail(error);
+  send(topic: string, record: ProducerRecord, { onAcknowledged, onRejected }: SendListener): void {
+    this.producer.sendBuffered(topic, record).then(onAcknowledged, (error: unknown) => {
+      if (!onRejected || isRetriable(error) || this.control.isFinished) this.fail(error);
       else onRejected(error);
     });
   }

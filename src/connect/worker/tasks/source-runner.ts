@@ -88,7 +88,7 @@ export class SourceRunner {
       } else {
         this.busyAtMs = nowMs();
         control.metrics.records += records.length;
-        await delivery.write(records, (onWritten) => this.writeBatch(records, onWritten));
+        await delivery.write(records, (onWritten) => this.writeBatch(task, records, onWritten));
         await (delivery.commitIntervalMs === null ? this.commit(task) : yieldToEventLoop());
       }
       await control.untilResumed();
@@ -133,6 +133,7 @@ export class SourceRunner {
   }
 
   private async writeBatch(
+    task: SourceTask,
     records: readonly SourceRecord[],
     onWritten: (count: number) => void,
   ): Promise<void> {
@@ -160,7 +161,7 @@ export class SourceRunner {
           this.control.recordActiveTopic(topic);
           lastTopic = topic;
         }
-        if (this.skipsRejected) this.sendOrSkip(record, source);
+        if (this.skipsRejected || task.acknowledged !== undefined) this.send(task, record, source);
         else writer.producer.append(topic, record);
         if (writer.producer.isFull) await writer.waitForBufferSpace();
       }
@@ -169,10 +170,14 @@ export class SourceRunner {
     }
   }
 
-  private sendOrSkip(record: OutgoingRecord, source: SourceRecord): void {
-    this.delivery.writer.sendOrSkip(record.topic, record, (error) =>
-      this.errors.noteSkipped(error, PRODUCE_STAGE, { source }),
-    );
+  /** Sends a record whose outcome matters by itself, which costs a promise. */
+  private send(task: SourceTask, record: OutgoingRecord, source: SourceRecord): void {
+    const onRejected = (error: unknown): void =>
+      this.errors.noteSkipped(error, PRODUCE_STAGE, { source });
+    this.delivery.writer.send(record.topic, record, {
+      onAcknowledged: ({ offset }) => task.acknowledged?.(source, offset),
+      onRejected: this.skipsRejected ? onRejected : null,
+    });
   }
 }
 

@@ -1,0 +1,50 @@
+/** Defines `odradek mirror` and its drop-in form. */
+import type { Command } from 'commander';
+import { commandConfigOption, connectionOptions, logLevelOption } from '../client-command.ts';
+
+const CLUSTERS_HELP = 'run only the flows into these clusters of the file';
+
+export function addMirror(program: Command): void {
+  const command = program
+    .command('mirror')
+    .description('Copy topics from another cluster, or run MirrorMaker 2 with a properties file.')
+    .argument(
+      '<topics-or-file...>',
+      'with --from, the topics to copy; otherwise a file such as mm2.properties',
+    );
+  connectionOptions(command)
+    .addOption(commandConfigOption())
+    .option(
+      '--from <servers>',
+      'copy the topics once, from this cluster into yours; it is only read',
+    )
+    .option('--from-config <file>', 'Java client properties file for that cluster')
+    .option(
+      '-s, --since <time>',
+      'with --from: copy the records from this time on, such as 2h or 2026-01-31T08:00',
+    )
+    .option(
+      '--from-registry <url>',
+      "with --from: also copy the records' schemas from this schema registry",
+    )
+    .option(
+      '--registry <url>',
+      'your schema registry (default: $SCHEMA_REGISTRY_URL, then http://127.0.0.1:8081)',
+    )
+    .option('--clusters <aliases...>', CLUSTERS_HELP)
+    .addOption(logLevelOption())
+    .action(async (names, options) => {
+      if (options.from !== undefined)
+        await (await import('./copy-topics.ts')).copyTopics(names, options);
+      else await (await import('./mirror-maker.ts')).runMirrorMaker(names, options, process.env);
+    });
+  program
+    .command('connect-mirror-maker', { hidden: true })
+    .aliases(['connect-mirror-maker.sh', 'connect-mirror-maker.bat'])
+    .description("Run MirrorMaker 2, as Apache Kafka's connect-mirror-maker.sh does.")
+    .argument('<file>', 'mm2.properties')
+    .option('--clusters <aliases...>', CLUSTERS_HELP)
+    .action(async (file, options) => {
+      await (await import('./mirror-maker.ts')).runMirrorMaker([file], options, process.env);
+    });
+}

@@ -1,0 +1,77 @@
+/** The connections to the source and the target cluster. */
+import { messageOf } from '../../../base/error-message.ts';
+import { type ClientOptions, parseBootstrapServers } from '../../../client/client.ts';
+import type { TopicSpec } from '../../../client/topic-setup.ts';
+import type { Problem } from '../../data/config.ts';
+import type { MirrorConfig } from './mirror-config.ts';
+
+export type Side = 'source' | 'target';
+type Role = 'consumer' | 'producer' | 'admin';
+
+const SECURITY = /^(?:security\.protocol$|ssl\.|sasl\.)/;
+
+/** Returns a client's properties: `SIDE.cluster.*`, overridden by `ROLE.*`, overridden by `SIDE.ROLE.*`. */
+export function clientPropertiesOf(
+  { originals }: MirrorConfig,
+  side: Side,
+  role: Role,
+): Map<string, string> {
+  const properties = new Map<string, string>();
+  for (const prefix of [`${side}.cluster.`, `${role}.`, `${side}.${role}.`]) {
+    for (const [name, value] of Object.entries(originals)) {
+      if (value !== null && name.startsWith(prefix))
+        properties.set(name.slice(prefix.length), value.trim());
+    }
+  }
+  return properties;
+}
+
+export function clientOptionsOf(config: MirrorConfig, side: Side, role: Role): ClientOptions {
+  const all = clientPropertiesOf(config, side, role);
+  const properties = new Map([...all].filter(([name]) => SECURITY.test(name)));
+  // An empty JAAS config keeps the client from sending the credentials in the worker's JAAS file to another cluster.
+  const usesSasl = properties.get('security.protocol')?.toUpperCase().includes('SASL');
+  if (usesSasl && !properties.has('sasl.jaas.config')) properties.set('sasl.jaas.config', '');
+  return {
+    bootstrapServers: all.get('bootstrap.servers') ?? '',
+    clientId:
+      all.get('client.id') ??
+      `${config['source.cluster.alias']}->${config['target.cluster.alias']}|${role}`,
+    properties: properties.size === 0 ? undefined : properties,
+  };
+}
+
+export function checkClusters(config: MirrorConfig, sides: readonly Side[]): Problem[] {
+  const problems = sides.flatMap((side): Problem[] => {
+    const key = `${side}.cluster.bootstrap.servers`;
+    const { bootstrapServers } = clientOptionsOf(config, side, 'admin');
+    if (bootstrapServers === '')
+      return [{ key, message: `Missing required configuration "${key}"` }];
+    try {
+      parseBootstrapServers(bootstrapServers);
+      return [];
+    } catch (error) {
+      return [{ key, message: messageOf(error) }];
+    }
+  });
+  const consumer = clientPropertiesOf(config, 'source', 'consumer');
+  for (const [name, values] of Object.entries(CONSUMER_CHOICES)) {
+    if (values.includes(consumer.get(name)?.toLowerCase() ?? values[0]!)) continue;
+    problems.push({
+      key: `source.consumer.${name}`,
+      message: `${name} must be one of ${values.join(', ')}`,
+    });
+  }
+  return problems;
+}
+
+const CONSUMER_CHOICES: Readonly<Record<string, readonly string[]>> = {
+  'isolation.level': ['read_uncommitted', 'read_committed'],
+  'auto.offset.reset': ['earliest', 'latest', 'none'],
+};
+
+/** Returns one of MirrorMaker's internal topics, which are compacted and have one partition. */
+export function internalTopic(name: string, replicationFactor: number | null): TopicSpec {
+  const configs = new Map([['cleanup.policy', 'compact']]);
+  return { name, partitions: 1, replicationFactor: replicationFactor ?? undefined, configs };
+}

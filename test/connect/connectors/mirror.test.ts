@@ -1,0 +1,244 @@
+/** Tests MirrorMaker between two Odradek brokers. test/connect/suite/mirror.suite.ts tests it with Apache Kafka. */
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { Prng } from '../../../src/base/prng.ts';
+import { findUnknownSettings, readFlows } from '../../../src/cli/mirror/mirror-flows.ts';
+import { Admin } from '../../../src/client/admin/admin.ts';
+import { topicResource } from '../../../src/client/admin/configs.ts';
+import { Client } from '../../../src/client/client.ts';
+import { readTopicConfig } from '../../../src/client/topic-setup.ts';
+import {
+  IDENTITY_POLICY,
+  MIRROR_CONFIG,
+} from '../../../src/connect/connectors/mirror/mirror-config.ts';
+import {
+  OffsetSyncQueue,
+  OffsetSyncStore,
+} from '../../../src/connect/connectors/mirror/offset-translation.ts';
+import { ReplicationPolicy } from '../../../src/connect/connectors/mirror/replication-policy.ts';
+import { startTestBroker } from '../../../src/testing/index.ts';
+import { POLL_OPTIONS, startWorker } from '../worker/herder/test-worker.ts';
+
+const BYTES = 'org.apache.kafka.connect.converters.ByteArrayConverter';
+const PARTITION = { topic: 't', partition: 0 };
+
+async function startCluster() {
+  const kafka = await startTestBroker({ timeoutMs: POLL_OPTIONS.timeout });
+  const client = new Client({ bootstrapServers: kafka.bootstrapServers });
+  onTestFinished(() => client.close().then(() => kafka.stop()));
+  return { kafka, client, admin: new Admin(client) };
+}
+
+async function startMirror(source: string, target: string) {
+  const worker = await startWorker(target, {
+    settings: { offsetFlushIntervalMs: 50 },
+  });
+  onTestFinished(() => worker.close());
+  const config = {
+    ...Object.fromEntries(['key', 'value', 'header'].map((role) => [`${role}.converter`, BYTES])),
+    ...Object.fromEntries(
+      [
+        'refresh.topics',
+        'sync.topic.configs',
+        'refresh.groups',
+        'emit.checkpoints',
+        'sync.group.offsets',
+      ].map((job) => [`${job}.interval.seconds`, 1]),
+    ),
+    'source.cluster.alias': 'A',
+    'source.cluster.bootstrap.servers': source,
+    'target.cluster.bootstrap.servers': target,
+    'sync.group.offsets.enabled': true,
+    'tasks.max': 2,
+  };
+  for (const name of ['MirrorSource', 'MirrorCheckpoint', 'MirrorHeartbeat']) {
+    expect(
+      (
+        await worker.send('PUT', `/connectors/${name}/config`, {
+          ...config,
+          'connector.class': name,
+        })
+      ).status,
+    ).toBe(201);
+  }
+  return worker;
+}
+
+it('replicates records, partitions, configs and the offsets of a group', async () => {
+  const [source, target] = [await startCluster(), await startCluster()];
+  await source.admin.topics.createOne({
+    name: 'orders',
+    partitions: 2,
+    configs: [['retention.ms', '123456789']],
+  });
+  const send = (partition: number, ...values: (string | null)[]) =>
+    source.kafka.produce(
+      'orders',
+      values.map((value) => ({ partition, key: 'k', value, headers: { h: 'v' } })),
+    );
+  await send(1, 'deleted', 'a', null, 'b');
+  const [topic] = await source.admin.topics.allWithLeaders(['orders']);
+  await source.admin.offsets.deleteRecords([
+    { topic: 'orders', partition: 1, leaderId: topic!.partitions[0]!.leaderId, beforeOffset: 1 },
+  ]);
+  const worker = await startMirror(source.kafka.bootstrapServers, target.kafka.bootstrapServers);
+  const contentOf = (
+    records: {
+      partition: number;
+      key: unknown;
+      value: unknown;
+      headers: unknown;
+      timestamp: unknown;
+    }[],
+  ) =>
+    records.map(({ partition, key, value, headers, timestamp }) => ({
+      partition,
+      key,
+      value,
+      headers,
+      timestamp,
+    }));
+  expect(contentOf(await target.kafka.records('A.orders', { count: 3 }))).toEqual(
+    contentOf(await source.kafka.records('orders')),
+  );
+  expect(await readTopicConfig(target.client, 'A.orders', 'retention.ms')).toBe('123456789');
+
+  await source.admin.topics.addPartitions([{ name: 'orders', count: 3 }]);
+  await source.admin.configs.alterOne(topicResource('orders'), [
+    { name: 'retention.ms', operation: 'delete' },
+  ]);
+  await source.admin.groups.alterOffsets('billing', [{ topic: 'orders', partition: 1, offset: 4 }]);
+  await send(2, 'c');
+  expect(await target.kafka.records('A.orders', { count: 4 })).toHaveLength(4);
+  await expect
+    .poll(() => readTopicConfig(target.client, 'A.orders', 'retention.ms'), POLL_OPTIONS)
+    .toBe('604800000');
+  await expect
+    .poll(() => target.admin.groups.offsets('billing'), POLL_OPTIONS)
+    .toMatchObject([{ topic: 'A.orders', partition: 1, offset: 3 }]);
+  await target.kafka.records('heartbeats', { count: 1 });
+  expect(worker.log).toEqual([]);
+});
+
+it('never translates an offset beyond the next record, whatever is skipped or repeated', () => {
+  const prng = new Prng(1);
+  const [queue, store] = [new OffsetSyncQueue(3), new OffsetSyncStore()];
+  const source = [...Array(5000).keys()].filter(() => prng.chance(0.9));
+  /** The source offset of each record in the target, or -1 for a transaction marker. */
+  const target: number[] = [];
+  let translatedCount = 0;
+  for (let index = 0; index < source.length; index++) {
+    if (prng.chance(0.001)) index = Math.max(0, index - 20);
+    if (prng.chance(0.05)) target.push(-1);
+    queue.add({
+      ...PARTITION,
+      upstream: source[index]!,
+      downstream: target.push(source[index]!) - 1,
+    });
+    for (const sync of queue.take()) store.add(sync);
+    const next = source[index - prng.below(Math.min(index + 1, 300))]!;
+    const translated = store.translate(PARTITION, next);
+    if (translated === null) continue;
+    translatedCount++;
+    expect(translated).toBeLessThanOrEqual(target.lastIndexOf(next));
+  }
+  expect(translatedCount).toBeGreaterThan(1000);
+});
+
+it('keeps old offsets translatable with a bounded number of syncs', () => {
+  const store = new OffsetSyncStore();
+  for (let at = 0; at <= 1e7; at += 100) store.add({ ...PARTITION, upstream: at, downstream: at });
+  for (const lag of [0, 1000, 1e5, 5e6])
+    expect(store.translate(PARTITION, 1e7 - lag)).toBeGreaterThanOrEqual(1e7 - 2 * lag);
+  expect(store.translate(PARTITION, 0)).toBe(0);
+});
+
+describe('the replication policy', () => {
+  const policyOf = (more = {}) =>
+    new ReplicationPolicy(
+      MIRROR_CONFIG.parse({ 'source.cluster.alias': 'A', 'target.cluster.alias': 'B', ...more }),
+    );
+
+  it('leaves out internal topics and those that came from the target', () => {
+    const names = [
+      'orders',
+      'C.orders',
+      'B.orders',
+      'C.B.orders',
+      'B.checkpoints.internal',
+      'mm2-configs.B.internal',
+      '__x',
+      'B',
+    ];
+    expect(names.filter((name) => policyOf().isReplicated(name))).toEqual([
+      'orders',
+      'C.orders',
+      'B',
+    ]);
+    expect(['orders', 'B.orders'].map((name) => policyOf().checkpointName(name))).toEqual([
+      'A.orders',
+      'orders',
+    ]);
+  });
+
+  it('renames only heartbeats with IdentityReplicationPolicy, and replicates them whatever the topics are', () => {
+    const policy = policyOf({ 'replication.policy.class': IDENTITY_POLICY, topics: 'B.orders' });
+    expect(
+      ['B.orders', 'heartbeats', 'other'].map(
+        (name) => policy.isReplicated(name) && policy.remoteName(name),
+      ),
+    ).toEqual(['B.orders', 'A.heartbeats', false]);
+  });
+});
+
+describe('mm2.properties', () => {
+  const fileOf = (more: Record<string, string>) =>
+    new Map(
+      Object.entries({
+        clusters: 'A, B',
+        'A.bootstrap.servers': 'a:1',
+        'B.bootstrap.servers': 'b:1',
+        ...more,
+      }),
+    );
+
+  it("gives each flow its clusters' credentials and its own settings", () => {
+    const file = fileOf({
+      'A->B.enabled': 'true',
+      'A->B.topics': 'x',
+      topics: 'y',
+      'A.sasl.mechanism': 'PLAIN',
+      topcis: 'z',
+    });
+    const [forward, back] = readFlows(file, undefined);
+    expect(Object.fromEntries(forward!.worker)).toMatchObject({
+      'bootstrap.servers': 'b:1',
+      'group.id': 'A-mm2',
+      'offset.storage.topic': 'mm2-offsets.A.internal',
+    });
+    expect(forward!.worker.has('sasl.mechanism')).toBe(false);
+    expect(Object.fromEntries(forward!.connectors[0]!)).toMatchObject({
+      enabled: 'true',
+      topics: 'x',
+      'source.cluster.sasl.mechanism': 'PLAIN',
+    });
+    expect(Object.fromEntries(back!.connectors[0]!)).toMatchObject({
+      enabled: 'false',
+      topics: 'y',
+      'target.cluster.sasl.mechanism': 'PLAIN',
+    });
+    expect(findUnknownSettings(file)).toEqual(['topcis']);
+  });
+
+  it.each([
+    [{ clusters: 'A' }, undefined, 'clusters must list at least two aliases'],
+    [{ clusters: 'A,C' }, undefined, 'C.bootstrap.servers is not set'],
+    [
+      { 'emit.heartbeats.enabled': 'false' },
+      undefined,
+      'no flow is enabled: set, for example, A->B.enabled=true',
+    ],
+    [{}, ['C'], '--clusters: C is not one of the clusters A, B'],
+  ])('is refused with %o', (more, targets, message) => {
+    expect(() => readFlows(fileOf(more), targets)).toThrow(message);
+  });
+});
