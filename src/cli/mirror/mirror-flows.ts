@@ -117,6 +117,7 @@ function flowOf(file: Properties, source: string, target: string): Flow {
     ...clusterProperties(file, target),
     ...pick(file, (setting) => WORKER_SETTING.test(setting)),
   ]);
+  const own = propertiesWithPrefix(file, `${name}.`);
   const connections = Object.entries({ source, target }).flatMap(([side, alias]) => {
     const properties = clusterProperties(file, alias);
     // The target's consumer and producer settings tune the worker, which has them already.
@@ -127,6 +128,12 @@ function flowOf(file: Properties, source: string, target: string): Flow {
       ...pick(properties, (it) => CLIENT_SETTING.test(it)).map(
         ([it, value]) => [`${side}.cluster.${it}`, value] as const,
       ),
+      // A flow's `producer.*`, `consumer.*` and `admin.*` apply to both clusters, but never replace a cluster's credentials.
+      ...pick(own, (it) => ROLE_SETTING.test(it)).flatMap(([it]) => {
+        const setting = it.replace(ROLE_SETTING, '');
+        const value = CLIENT_SETTING.test(setting) ? properties.get(setting) : undefined;
+        return value === undefined ? [] : [[`${side}.${it}`, value] as const];
+      }),
       ...pick(properties, (it) => ROLE_SETTING.test(it) && isOwn(it)).map(
         ([it, value]) => [`${side}.${it}`, value] as const,
       ),
@@ -144,7 +151,7 @@ function flowOf(file: Properties, source: string, target: string): Flow {
         ['enabled', 'false'],
         ...pick(file, isConnectorSetting),
         ...connections,
-        ...propertiesWithPrefix(file, `${name}.`),
+        ...own,
       ]),
   );
   return { name, worker, connectors };

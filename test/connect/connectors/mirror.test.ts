@@ -6,6 +6,7 @@ import { Admin } from '../../../src/client/admin/admin.ts';
 import { topicResource } from '../../../src/client/admin/configs.ts';
 import { Client } from '../../../src/client/client.ts';
 import { readTopicConfig } from '../../../src/client/topic-setup.ts';
+import { clientPropertiesOf } from '../../../src/connect/connectors/mirror/clusters.ts';
 import {
   IDENTITY_POLICY,
   MIRROR_CONFIG,
@@ -227,6 +228,14 @@ describe('mm2.properties', () => {
       'target.cluster.sasl.mechanism': 'PLAIN',
     });
     expect(findUnknownSettings(file)).toEqual(['topcis']);
+  });
+
+  it("does not replace a cluster's credentials with those of a flow's producer", () => {
+    const file = fileOf({ 'A.sasl.jaas.config': 'of A', 'A->B.producer.sasl.jaas.config': 'of B' });
+    const config = MIRROR_CONFIG.parse(
+      Object.fromEntries(readFlows(file, ['B'])[0]!.connectors[0]!),
+    );
+    expect(clientPropertiesOf(config, 'source', 'producer').get('sasl.jaas.config')).toBe('of A');
   });
 
   it.each([
