@@ -1,5 +1,6 @@
 /** Tests `odradek mirror TOPIC --from`. */
 import { expect, it, onTestFinished } from 'vitest';
+import { SchemaCopier } from '../../src/cli/mirror/schema-copier.ts';
 import { registryOf } from '../../src/cli/schemas/registry-client.ts';
 import { Admin } from '../../src/client/admin/admin.ts';
 import { Client } from '../../src/client/client.ts';
@@ -19,9 +20,13 @@ async function startCluster(schemaRegistry = false) {
 
 type Cluster = Awaited<ReturnType<typeof startCluster>>;
 
-async function copy(source: Cluster, target: Cluster, ...words: string[]): Promise<string> {
+function run(source: Cluster, target: Cluster, ...words: string[]) {
   const servers = ['--from', source.kafka.bootstrapServers, '-b', target.kafka.bootstrapServers];
-  return String((await runCommand(['mirror', ...words, ...servers])).stdout);
+  return runCommand(['mirror', ...words, ...servers]);
+}
+
+async function copy(source: Cluster, target: Cluster, ...words: string[]): Promise<string> {
+  return String((await run(source, target, ...words)).stdout);
 }
 
 function recordOf(value: Buffer, timestampMs = Date.now(), key: Buffer | null = null) {
@@ -57,6 +62,33 @@ it('copies the committed records since a time, with the partitions and configs o
   expect(await new Admin(source.client).topics.names()).not.toContain('missing');
 });
 
+it('continues after a lost connection, and never mistakes the source or an unreadable topic for its target', async () => {
+  const [source, target] = [await startCluster(), await startCluster()];
+  await source.kafka.produce('orders', [{ value: 'a' }]);
+  await expect(copy(source, source, 'orders')).rejects.toThrow('the same id in both clusters');
+
+  const fault = source.kafka.faults.add({ api: 'Fetch', connection: 'close', times: 2 });
+  expect(await copy(source, target, 'orders')).toBe('copied 1 record of orders\n');
+  expect(fault.hits).toBe(2);
+
+  target.kafka.faults.add({ api: 'ListOffsets', error: 'UNKNOWN_SERVER_ERROR' });
+  await expect(copy(source, target, 'orders')).rejects.toThrow('offsets of orders-0');
+});
+
+it('finishes listing the schemas of a registry that ignores the offset of a page', async () => {
+  let count = 0;
+  const registry = {
+    async request() {
+      expect(++count).toBeLessThan(5);
+      return [{ id: 1 }];
+    },
+  } as never;
+  const record = { key: null, value: withSchemaId(2, Buffer.of(0)), headers: [] };
+  expect(await new SchemaCopier(registry, registry).translate('t', record, 'value')).toBe(
+    record.value,
+  );
+});
+
 it("gives schemas the target's ids, and leaves a key that only looks like an id", async () => {
   const [source, target] = [await startCluster(true), await startCluster(true)];
   const [fromUrl, url] = [source.kafka.schemaRegistryUrl!, target.kafka.schemaRegistryUrl!];
@@ -79,9 +111,9 @@ it("gives schemas the target's ids, and leaves a key that only looks like an id"
     recordOf(withSchemaId(id, Buffer.of(2)), Date.now(), numberKey),
   );
 
-  expect(
-    await copy(source, target, 'orders', '--from-registry', fromUrl, '--registry', url),
-  ).toContain('copied 1 schema\n');
+  const output = await run(source, target, 'orders', '--from-registry', fromUrl, '--registry', url);
+  expect(String(output.stdout)).toContain('copied 1 schema\n');
+  expect(output.stderr).toContain(`warning: keys of orders begin like schema id ${id},`);
   const copied = await to.versionOf('orders-value', 'latest');
   expect(copied).toMatchObject({ id: 4, references: [{ subject: 'unit', version: 2 }] });
   const reader = newTopicReader(target.client, await target.client.getTopic('orders', false));

@@ -1,5 +1,6 @@
 /** `odradek mirror TOPIC... --from`: copies what the topics contain now. It sends only read requests to their cluster. */
 import { UserError } from '../../base/user-error.ts';
+import { ZERO_UUID } from '../../base/uuid.ts';
 import { Admin } from '../../client/admin/admin.ts';
 import type { Client } from '../../client/client.ts';
 import { Consumer } from '../../client/consumer/consumer.ts';
@@ -7,6 +8,7 @@ import type { FetchedRecord } from '../../client/consumer/fetched-batch.ts';
 import type { Position } from '../../client/partition-offsets.ts';
 import { Producer } from '../../client/producer/producer.ts';
 import type { ProducerRecord } from '../../client/producer/producer-types.ts';
+import { withRetries } from '../../client/retries.ts';
 import { MIRROR_CONFIG } from '../../connect/connectors/mirror/mirror-config.ts';
 import { RemoteTopics } from '../../connect/connectors/mirror/remote-topics.ts';
 import { ReplicationPolicy } from '../../connect/connectors/mirror/replication-policy.ts';
@@ -14,7 +16,7 @@ import type { MetadataResponseTopic } from '../../protocol/generated/metadata.ts
 import { EARLIEST_TIMESTAMP, LATEST_TIMESTAMP } from '../../protocol/list-offsets-timestamps.ts';
 import { RegistryClient } from '../../schema/registry-client.ts';
 import type { ConnectionOptions } from '../client-options.ts';
-import { printLine } from '../output.ts';
+import { printLine, printNote } from '../output.ts';
 import { Progress } from '../progress.ts';
 import { type RegistryOptions, registryOf } from '../schemas/registry-client.ts';
 import { parseSince } from '../times.ts';
@@ -66,7 +68,7 @@ export function copyTopics(names: readonly string[], options: CopyOptions): Prom
   return useClient({ bootstrapServer: options.from, commandConfig: options.fromConfig }, (source) =>
     useClient(options, async (target) => {
       const topics = await new Admin(source).topics.allWithLeaders([...new Set(names)]);
-      for (const { name } of topics) await checkIsEmpty(target, name!);
+      for (const topic of topics) await checkTarget(target, topic);
       const policy = new ReplicationPolicy(COPY_CONFIG);
       const remoteTopics = new RemoteTopics(COPY_CONFIG, policy, source, target);
       for (const topic of topics) {
@@ -79,19 +81,26 @@ export function copyTopics(names: readonly string[], options: CopyOptions): Prom
         );
         printLine(`copied ${count} record${count === 1 ? '' : 's'} of ${topic.name}`);
       }
-      if (schemas !== null)
-        printLine(`copied ${schemas.count} schema${schemas.count === 1 ? '' : 's'}`);
+      if (schemas === null) return;
+      printLine(`copied ${schemas.count} schema${schemas.count === 1 ? '' : 's'}`);
+      for (const warning of schemas.warnings) printNote(`warning: ${warning}`);
     }),
   );
 }
 
-/** A second copy would repeat every record. */
-async function checkIsEmpty(target: Client, name: string): Promise<void> {
-  const existing = (await target.fetchMetadata([name])).topics.filter(
-    ({ partitions }) => partitions.length > 0,
-  );
-  const ranges = await new Admin(target).offsets.ranges(existing);
-  if ([...ranges.values()].every(({ start, end }) => start === end)) return;
+/** Throws if the target's topic is the original itself, or has records: a second copy would repeat every record. */
+async function checkTarget(target: Client, original: MetadataResponseTopic): Promise<void> {
+  const name = original.name!;
+  const existing = (await target.fetchMetadata([name])).topics[0]!;
+  if (existing.partitions.length === 0) return;
+  if (existing.topicId !== ZERO_UUID && existing.topicId === original.topicId) {
+    throw new UserError(
+      `topic ${name} has the same id in both clusters, so --from seems to be the target too: name the target with -b`,
+    );
+  }
+  const partitions = existing.partitions.map(({ partitionIndex }) => partitionIndex);
+  const { start, end } = await new Admin(target).offsets.bounds(existing, partitions);
+  if (partitions.every((partition) => start.get(partition) === end.get(partition))) return;
   throw new UserError(
     `your topic ${name} already has records: to replace them, first run odradek topics delete ${name}`,
   );
@@ -144,7 +153,7 @@ async function copyRanges(
       open = open.filter((range) => remainingOf(range) > 0)
     ) {
       consumer.assign(open.map((range) => ({ ...range })));
-      for (const record of await consumer.pollRecords()) {
+      for (const record of await withRetries(source, () => consumer.pollRecords())) {
         if (record.offset >= endOffsets.get(record.partition)!) continue;
         producer.append(
           topic,

@@ -1,4 +1,5 @@
 /** Registers the schemas of copied records in the target's registry, and gives the records the ids that they have there. */
+import { isDeepStrictEqual } from 'node:util';
 import type { SchemaReference, StoredSchema } from '../../schema/core/registered-schema.ts';
 import {
   framedPart,
@@ -10,6 +11,8 @@ import {
 import type { RegistryClient } from '../../schema/registry-client.ts';
 
 export class SchemaCopier {
+  /** Describes the ids that were left as they are, although the source's registry has them. */
+  readonly warnings: string[] = [];
   private readonly source: RegistryClient;
   private readonly target: RegistryClient;
   /** The target's id for each `subject/id` of the source, or null if that id is no schema of the subject. */
@@ -47,12 +50,15 @@ export class SchemaCopier {
 
   private async listIds(): Promise<Set<number>> {
     const ids = new Set<number>();
+    let previous: unknown = null;
     for (let offset = 0; ; ) {
       const page = await this.source.request<{ id: number }[]>(
         'GET',
         `/schemas?deleted=true&offset=${offset}&limit=1000`,
       );
-      if (page.length === 0) return ids;
+      // A registry that ignores `offset` returns the same page every time.
+      if (page.length === 0 || isDeepStrictEqual(page, previous)) return ids;
+      previous = page;
       for (const { id } of page) ids.add(id);
       offset += page.length;
     }
@@ -61,9 +67,16 @@ export class SchemaCopier {
   private async copy(topic: string, part: RecordPart, id: SchemaId): Promise<number | null> {
     const subject =
       typeof id === 'string' ? `${topic}-${part}` : await this.subjectOf(topic, part, id);
-    return subject === undefined
-      ? null
-      : this.target.register(subject, await this.withOwnReferences(await this.source.schemaOf(id)));
+    if (subject !== undefined)
+      return this.target.register(
+        subject,
+        await this.withOwnReferences(await this.source.schemaOf(id)),
+      );
+    this.warnings.push(
+      `${part}s of ${topic} begin like schema id ${id}, which does not belong to ${topic}-${part}. ` +
+        'They are unchanged, so your registry may resolve that id to another schema',
+    );
+    return null;
   }
 
   /**
