@@ -28,6 +28,7 @@ it.each([
   ['RULE:[1:$1]s/a/$1/g', 'alice', 'no group 1'],
   ['RULE:[1:$1]([)', 'alice', 'Invalid rule'],
   ['RULE:[1:$1]x', 'alice', 'Invalid rule'],
+  ['DEFAULT/L', 'Alice', 'Invalid rule'],
 ])('%s refuses %s: %s', (rules, name, message) => {
   expect(() => map(rules, name)).toThrow(message);
 });

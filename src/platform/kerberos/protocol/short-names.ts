@@ -14,7 +14,6 @@ import { type Principal, principalText } from './principal.ts';
 type Rule = (principal: Principal) => string | null;
 
 const RULE = /^RULE:\[(\d+):([^\]]*)\](?:\(([^)]*)\))?(?:s\/([^/]*)\/([^/]*)\/(g)?)?\/?([LU])?$/;
-const DEFAULT_RULE = /^DEFAULT\/?[LU]?$/;
 const PARAMETER = /\$(\d*)/g;
 /** Apache Kafka reads a name as `primary/instance`, and cannot parse a longer one. */
 const COMPONENTS_MAX = 2;
@@ -26,7 +25,7 @@ export class ShortNames {
   constructor(rules: readonly string[], defaultRealm: string) {
     const byDefault: Rule = ({ components, realm }) =>
       realm === defaultRealm ? components[0]! : null;
-    this.rules = rules.map((text) => (DEFAULT_RULE.test(text) ? byDefault : parseRule(text)));
+    this.rules = rules.map((text) => (text === 'DEFAULT' ? byDefault : parseRule(text)));
   }
 
   /** Throws a `KerberosError` if no rule matches, or if the result is not a valid user name. */
