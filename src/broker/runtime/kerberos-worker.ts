@@ -20,15 +20,15 @@ export class KerberosWorker {
   private readonly logger: BrokerLogger;
   /** One cache serves all listeners, because they may have the same principal. */
   private readonly replays: ReplayCache = new ReplayCache();
-  private readonly services: WeakMap<KerberosConfig, KerberosService> = new WeakMap();
+  private readonly servicesBySettings: Map<string, KerberosService> = new Map();
 
   constructor(logger: BrokerLogger) {
     this.logger = logger;
   }
 
-  /** Throws a `ConfigError` if the listener could not authenticate any client. */
+  /** Loads the listener's keytab. Throws a `ConfigError` if the listener could not authenticate any client. */
   checkListener(listener: ListenerConfig, kerberos: AcceptGssapi['listener']): void {
-    asConfigError(listener, () => this.serviceOf(kerberos));
+    asConfigError(listener, () => this.loadService(kerberos));
   }
 
   /** Throws a `ConfigError` if this node could not authenticate to its peers. The KDC need not be up. */
@@ -39,18 +39,24 @@ export class KerberosWorker {
   async run(work: AcceptGssapi | InitiateGssapi): Promise<GssapiResult> {
     if (work.kind === 'initiateGssapi') return initiateGssapi(work);
     try {
-      return this.serviceOf(work.listener).step(work.context, work.token);
+      const { listener, context, token } = work;
+      const loaded = this.servicesBySettings.get(settingsOf(listener));
+      return (loaded ?? this.loadService(listener)).step(context, token);
     } catch (error) {
       return failureOf(error);
     }
   }
 
-  private serviceOf(listener: AcceptGssapi['listener']): KerberosService {
-    const service =
-      this.services.get(listener) ?? new KerberosService(listener, this.replays, this.logger);
-    this.services.set(listener, service);
+  private loadService(listener: AcceptGssapi['listener']): KerberosService {
+    const service = new KerberosService(listener, this.replays, this.logger);
+    this.servicesBySettings.set(settingsOf(listener), service);
     return service;
   }
+}
+
+/** Returns the settings that a `KerberosService` reads, as text. The object itself is new each time the config is read. */
+function settingsOf({ options, rules }: AcceptGssapi['listener']): string {
+  return JSON.stringify([[...options], rules]);
 }
 
 function asConfigError(listener: ListenerConfig, check: () => void): void {

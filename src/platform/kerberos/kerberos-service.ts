@@ -20,6 +20,8 @@ export class KerberosService {
   private service: Service;
   /** Identifies the content of the keytab that was last read. */
   private fingerprint: string;
+  /** Identifies the content of the keytab whose failure was last logged. */
+  private failedFingerprint: string | null = null;
 
   /** Reads `krb5.conf` and the keytab. Throws a `UserError` if they or the listener's settings are unusable. */
   constructor(listener: AcceptGssapi['listener'], replays: ReplayCache, logger: BrokerLogger) {
@@ -48,16 +50,22 @@ export class KerberosService {
     return { status: 'completed', token: Buffer.alloc(0), name: this.shortNames.map(step.client) };
   }
 
-  /** Reads the keytab again if it has changed, so that added keys work and removed keys stop working at once. */
+  /**
+   * Reads the keytab again if it has changed, so that added keys work and removed keys stop working at once. A read that
+   * fails is repeated for the next client, because its cause may be temporary, such as a lack of file descriptors.
+   */
   private followRotation(): void {
     const { path } = this.keytab;
     const fingerprint = fingerprintOf(path);
     if (fingerprint === this.fingerprint) return;
-    this.fingerprint = fingerprint;
     try {
       this.service = { ...this.service, keys: readKeys(this.keytab) };
+      this.fingerprint = fingerprint;
+      this.failedFingerprint = null;
       this.logger.info('loaded a new keytab', { path });
     } catch (error) {
+      if (fingerprint === this.failedFingerprint) return;
+      this.failedFingerprint = fingerprint;
       this.logger.error(`keeping the old Kerberos keys: ${messageOf(error)}`);
     }
   }

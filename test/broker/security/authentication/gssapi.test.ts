@@ -1,6 +1,7 @@
 /** SASL GSSAPI on a real listener, with tickets that the test issues. Real clients and a KDC are in the client suite. */
 import { randomBytes } from 'node:crypto';
-import { readFileSync } from 'node:fs';
+import fs, { readFileSync } from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { Replay } from '../../../../src/broker/recorder/replay.ts';
 import { startBroker } from '../../../../src/index.ts';
@@ -119,6 +120,31 @@ it('follows the keytab as keys are added and removed, and keeps its keys while t
   expect(await results()).toEqual([REFUSED, 'alice']);
   write('keytab', 'x');
   expect(await results()).toEqual([REFUSED, 'alice']);
+});
+
+it('keeps the keys from startup if the keytab is corrupt before the first client arrives', async () => {
+  const { logIn, write } = await start();
+  write('keytab', 'x');
+  expect(await logIn(newInitiator())).toBe('alice');
+});
+
+it('reads a rotated keytab again after a read has failed', async () => {
+  const { logIn, write } = await start();
+  expect(await logIn(newInitiator())).toBe('alice');
+  const service = keytabEntry('kafka/localhost', 2);
+  write('keytab', keytabBytes(service));
+  const read = vi.spyOn(fs, 'readFileSync').mockImplementation(() => {
+    throw new Error('EMFILE: too many open files');
+  });
+  syncBuiltinESMExports();
+  try {
+    expect(await logIn(newInitiator({ service }))).toBe(REFUSED);
+  } finally {
+    read.mockRestore();
+    syncBuiltinESMExports();
+  }
+  expect(await logIn(newInitiator({ service }))).toBe('alice');
+  expect(await logIn(newInitiator())).toBe(REFUSED);
 });
 
 it('a recording has no ticket or key, and can be replayed', async () => {
