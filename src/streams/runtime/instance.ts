@@ -75,7 +75,7 @@ export class Instance {
   phase: Phase = 'rebalancing';
   lastError: string | null = null;
   isPaused = false;
-  /** When the last commit ended, including one that had nothing to commit. */
+  /** When the last commit ended, including one that had nothing to commit, unless that was during an outage. */
   committedAtMs: number = nowMs();
   private readonly settings: Settings;
   private readonly inputs: InputReader;
@@ -346,16 +346,16 @@ export class Instance {
     const running = this.tasks.running;
     const startMs = nowMs();
     await this.flush(running);
-    if (
-      await this.health.outages.watch(
-        'a commit',
-        this.committer!.commit(running, this.membership.member),
-      )
-    ) {
+    const { outages } = this.health;
+    const hasCommitted = await outages.watch(
+      'a commit',
+      this.committer!.commit(running, this.membership.member),
+    );
+    if (hasCommitted) {
       this.counters.commits++;
       this.counters.commitMs += nowMs() - startMs;
     }
-    this.committedAtMs = nowMs();
+    if (hasCommitted || outages.outage === null) this.committedAtMs = nowMs();
     for (const it of running) {
       // A rollback cannot restore a store without a changelog, so its writes are saved with every commit.
       if (checkpoints || !it.task.spec.subtopology.stores.every(hasChangelog))

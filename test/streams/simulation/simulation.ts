@@ -7,6 +7,7 @@
  * complete, both on those instances and on a new one that restores it from the changelogs. The broker refuses
  * some outputs, which must reach the dead letter topic. Every instance must report an outage of the whole cluster.
  */
+
 import { Admin } from '../../../src/client/admin/admin.ts';
 import { Client } from '../../../src/client/client.ts';
 import { Consumer } from '../../../src/client/consumer/consumer.ts';
@@ -35,6 +36,9 @@ const FAULT_COUNT = 8;
 const SESSION_TIMEOUT_MS = 1500;
 /** An instance without tasks probes every two seconds, and an outage is reported after five more. */
 const OUTAGE_NOTICED_MS = 8000;
+/** The outage outlasts the session timeout, after which the instances give up their tasks and stop fetching. */
+const OUTAGE_WATCHED_MS = 15_000;
+const OUTAGE_SAMPLE_MS = 500;
 const RETRY_MS = 120_000;
 
 const PROPERTIES = {
@@ -166,8 +170,18 @@ export class StreamsSimulation {
           return () => cluster.restart(nodeId);
         });
     await this.world.runFor(OUTAGE_NOTICED_MS);
-    if (states().some((it) => it !== 'recovering'))
-      throw new Error(`the states in an outage are ${states()}`);
+    const noticedAtMs = this.world.nowMs;
+    for (let elapsedMs = 0; elapsedMs <= OUTAGE_WATCHED_MS; elapsedMs += OUTAGE_SAMPLE_MS) {
+      if (states().some((it) => it !== 'recovering'))
+        throw new Error(`the states in an outage are ${states()}`);
+      for (const { instance } of hosts) {
+        if (instance!.health.outages.fetchedAtMs > noticedAtMs)
+          throw new Error('the age of the last fetch was reset in an outage');
+        if (instance!.committedAtMs > noticedAtMs)
+          throw new Error('the age of the last commit was reset in an outage');
+      }
+      await this.world.runFor(OUTAGE_SAMPLE_MS);
+    }
     for (const end of ends) end();
     await this.until('every instance to run after the outage', areRunning);
   }

@@ -110,9 +110,9 @@ export class Health {
     const { outages, settings } = this;
     const hadOutage = outages.outage !== null;
     outages.check(this.instance.fetchProgress());
-    if (!outages.isWatching && nowMs() >= this.probeDueMs) {
+    if (outages.needsProbe && nowMs() >= this.probeDueMs) {
       this.probeDueMs = nowMs() + PROBE_INTERVAL_MS;
-      outages.watch('a metadata request', this.instance.probe()).catch(() => {});
+      void outages.probe(this.instance.probe());
     }
     if (outages.outage !== null && !hadOutage) settings.logger.warn(outages.outage);
     if (outages.outage === null && hadOutage) settings.logger.info('the cluster responds again');

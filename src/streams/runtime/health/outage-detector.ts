@@ -1,6 +1,8 @@
 /**
  * Notices that the cluster does not respond. The client retries for half a minute before it reports a failure, and a
  * silent broker causes no error at all, so this class measures how long fetches and other requests take.
+ *
+ * Only a response ends an outage. A rollback also ends the overdue fetches, although the cluster is still down.
  */
 import { type TopicPartition, topicPartitionKey } from '../../../client/partition-offsets.ts';
 import { nowMs } from '../../../platform/real-time.ts';
@@ -30,10 +32,24 @@ export class OutageDetector {
   private readonly waits: Set<{ readonly what: string; readonly sinceMs: number }> = new Set();
   private checkedAtMs: number = nowMs();
   private stalledAtMs = -Infinity;
+  /** The time of the last check that found an overdue fetch or request. */
+  private overdueAtMs = -Infinity;
+  private probedAtMs = -Infinity;
+  private isProbing = false;
 
-  /** Whether a fetch or a request is being watched. Otherwise an outage would go unnoticed. */
-  get isWatching(): boolean {
-    return this.wantedSinceMs.size + this.waits.size > 0;
+  /** Whether the start or the end of an outage would go unnoticed without a probe. */
+  get needsProbe(): boolean {
+    if (this.isProbing) return false;
+    const isUnconfirmed = this.outage !== null && this.overdueAtMs < this.checkedAtMs;
+    return isUnconfirmed || this.wantedSinceMs.size + this.waits.size === 0;
+  }
+
+  /** Watches a request that is retried until a broker responds. An error is a response too. */
+  async probe(request: Promise<unknown>): Promise<void> {
+    this.isProbing = true;
+    await this.watch('a metadata request', request).catch(() => {});
+    this.isProbing = false;
+    this.probedAtMs = nowMs();
   }
 
   /** Returns `work`, and reports an outage while it takes too long. */
@@ -54,9 +70,13 @@ export class OutageDetector {
       now - Math.max(sinceMs, graceEndMs) >= OUTAGE_MS;
     const seconds = (sinceMs: number): number => Math.round((now - sinceMs) / 1000);
 
+    const partitions = consumers.flatMap((it) => it.partitions);
+    const hasResponded =
+      this.probedAtMs >= this.overdueAtMs ||
+      partitions.some((it) => (it.fetchedAtMs ?? -Infinity) >= this.overdueAtMs);
+    if (this.outage === null || hasResponded) this.fetchedAtMs = now;
     const wanted = new Map<string, number>();
-    this.fetchedAtMs = now;
-    for (const partition of consumers.flatMap((it) => it.partitions)) {
+    for (const partition of partitions) {
       const name = topicPartitionKey(partition);
       const sinceMs = Math.max(this.wantedSinceMs.get(name) ?? now, partition.fetchedAtMs ?? 0);
       wanted.set(name, sinceMs);
@@ -67,6 +87,7 @@ export class OutageDetector {
     this.silentPartitions = new Set(silent);
 
     const wait = [...this.waits].find((it) => isOverdue(it.sinceMs));
+    if (silent.length > 0 || wait) this.overdueAtMs = now;
     if (silent.length > 0) {
       const more = silent.length - LISTED_PARTITIONS_MAX;
       const names =
@@ -74,9 +95,10 @@ export class OutageDetector {
       const cause =
         consumers.find((it) => it.error !== null)?.error ?? 'the leader does not respond';
       this.outage = `no fetch of ${names} has succeeded for ${seconds(this.fetchedAtMs)} s: ${cause}`;
-    } else
-      this.outage = wait
-        ? `${wait.what} has waited for the cluster for ${seconds(wait.sinceMs)} s`
-        : null;
+    } else if (wait) {
+      this.outage = `${wait.what} has waited for the cluster for ${seconds(wait.sinceMs)} s`;
+    } else if (hasResponded) {
+      this.outage = null;
+    }
   }
 }
