@@ -6,6 +6,7 @@ import {
   int32,
   int64,
   json,
+  keyValueStore,
   session,
   sliding,
   streams,
@@ -126,5 +127,41 @@ it('an error handler that throws or returns no action stops the application', as
     .mapValues((it) => JSON.parse(it));
   await expect(app.test().send(input, at(1))).rejects.toThrow(
     /must be 'fail', 'skip' or .* because step .* offset 0/,
+  );
+});
+
+it.each([[['k', 'v']], [[['k', 'v']]], [[{ amount: 1 }]], [[]]])(
+  'forward() fails for the arguments %j instead of sending a null record',
+  async (args) => {
+    const app = streams('app');
+    app.stream(input).process((context) => () => context.forward(...(args as [never])));
+    await expect(app.test().send(input, at(1))).rejects.toThrow(
+      'forward() expects one argument: { key, value }',
+    );
+  },
+);
+
+it('the error for a processor that returns no handler says what to return', async () => {
+  const app = streams('app');
+  app.stream(input).process(() => undefined as never);
+  await expect(async () => app.test().send(input, at(1))).rejects.toThrow(
+    /result of the processor .* must be a record handler or \{ process, close \}, but is undefined/,
+  );
+});
+
+it('the errors for an invalid dead letter topic name the mistake', () => {
+  const withTopic = (deadLetter: unknown) => () =>
+    streams('app', { onError: { deadLetter } as never });
+  expect(withTopic(late)).toThrow(/"deadLetter" in .* must be a topic's name, but is an object/);
+  expect(withTopic('a b')).toThrow(/the name of the dead letter topic in the option "onError"/);
+});
+
+it('the error for a prefix that is a number does not blame the store', () => {
+  const app = streams('app');
+  const store = keyValueStore('rows', { key: text, value: text });
+  app.stream(input).process(() => () => {}, { stores: [store] });
+  const reader = app.test().store(store);
+  expect(() => reader.entries({ prefix: 1 as never })).toThrow(
+    'the option "prefix" must be a string or a Buffer',
   );
 });

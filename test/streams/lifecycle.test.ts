@@ -94,6 +94,37 @@ it('close() with a timeout gives up an async call that hangs, and closes the pro
   expect([signals[0]!.aborted, closed.sort()]).toEqual([true, ['0_0', '0_1', '0_2', '0_3']]);
 });
 
+it('close() warns about a timeout in the wrong form, but not about the arguments of a listener', async () => {
+  const warnings: string[] = [];
+  const running = await start(wordCount().app, await startKafka(), {
+    logger: loggerInto(warnings),
+  });
+  await running.close();
+  const warns = async (argument: unknown) => {
+    warnings.length = 0;
+    await running.close(argument as never);
+    return warnings.some((it) => it.includes('close() ignores its argument'));
+  };
+  for (const it of [5000, '5s', { timeoutMs: 5000 }]) expect(await warns(it)).toBe(true);
+  for (const it of ['SIGTERM', 0, null, new Event('abort'), { timeout: undefined }])
+    expect(await warns(it)).toBe(false);
+});
+
+it('warns about a dead letter topic that feeds the steps whose records it receives', async () => {
+  const kafka = await startKafka();
+  const app = streams('app', { onError: { deadLetter: 'input' } });
+  const source = app.stream(input);
+  source.foreach(() => {});
+  // Another sub-topology may read a dead letter topic, for example to raise alerts.
+  source.foreach(() => {}, { onError: { deadLetter: 'output' } });
+  app.stream(output).foreach(() => {});
+  const warnings: string[] = [];
+  await start(app, kafka, { logger: loggerInto(warnings) });
+  expect(warnings.filter((it) => it.includes('dead letter'))).toEqual([
+    expect.stringMatching(/"input" is also an input/),
+  ]);
+});
+
 it('warns once about late records, and names a timestamp in the future as their cause', async () => {
   const kafka = await startKafka();
   const app = streams('app');

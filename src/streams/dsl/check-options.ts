@@ -156,7 +156,9 @@ function errorAction(what: string, value: unknown): ErrorAction {
   if (value === 'fail' || value === 'skip') return value;
   if (typeof value !== 'object') throw invalid(what, "'fail', 'skip' or { deadLetter }", value);
   const action = new Options(what, value, ['deadLetter']);
-  return { deadLetter: action.required('deadLetter', action.name('deadLetter')) };
+  const name = action.required('deadLetter', action.raw('deadLetter'));
+  if (typeof name !== 'string') throw invalid(`"deadLetter" in ${what}`, "a topic's name", name);
+  return { deadLetter: requireName(`the dead letter topic in ${what}`, name) };
 }
 
 export function requireInteger(what: string, value: unknown, min: number, max: number): number {

@@ -45,6 +45,10 @@ export function processOperator(processor: AnyProcessor, accessOf: AccessOf): Op
     const created = context.scanning(() => processor(context));
     const methods =
       typeof created === 'object' && created !== null ? created : { process: created };
+    if (typeof methods.process !== 'function') {
+      const expected = 'a record handler or { process, close }';
+      throw invalid(`the result of the processor of step ${step}`, expected, created);
+    }
     const handle = syncCallback(`the processor of step ${step}`, methods.process).bind(methods);
     if (methods.close !== undefined)
       task.onClose(syncCallback(`close() of step ${step}`, methods.close).bind(methods));
@@ -131,6 +135,8 @@ class Context implements ProcessorContext<unknown, unknown> {
 
   readonly forward = (record: Partial<ProcessorRecord<unknown, unknown>>): void => {
     const current = this.#requireCurrent('forward()');
+    if (typeof record !== 'object' || record === null || !('key' in record || 'value' in record))
+      throw new TypeError('forward() expects one argument: { key, value }');
     const timestamp = requireTimestamp(record.timestamp ?? current.timestamp);
     const headers = record.headers ?? current.headers;
     if (headers !== current.headers && !headers.every(isHeader)) {

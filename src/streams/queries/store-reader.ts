@@ -47,14 +47,17 @@ function encodePrefix(plan: StorePlan, prefix: unknown): string {
       plan,
       Buffer.isBuffer(prefix) ? Buffer.concat([prefix, Buffer.from(tail)]) : `${prefix}${tail}`,
     );
-  if (typeof prefix === 'string' || Buffer.isBuffer(prefix)) {
-    const [a, b] = [extend('a'), extend('b')];
-    const shared = a.slice(
-      0,
-      [...a].findIndex((byte, at) => byte !== b[at]),
+  if (typeof prefix !== 'string' && !Buffer.isBuffer(prefix)) {
+    throw new StreamsError(
+      'the option "prefix" must be a string or a Buffer, and needs keys that are strings or bytes',
     );
-    if (extend('ab').startsWith(`${shared}a`)) return shared;
   }
+  const [a, b] = [extend('a'), extend('b')];
+  const shared = a.slice(
+    0,
+    [...a].findIndex((byte, at) => byte !== b[at]),
+  );
+  if (extend('ab').startsWith(`${shared}a`)) return shared;
   throw new StreamsError(
     `the option "prefix" needs keys that are strings or bytes without a length in front, unlike those of store "${plan.name}"`,
   );

@@ -4,6 +4,8 @@
  */
 import { join } from 'node:path';
 import { messageOf } from '../../base/error-message.ts';
+import { isObject } from '../../base/json/is-object.ts';
+import { tryParseShortDuration } from '../../base/text/short-duration.ts';
 import { Admin } from '../../client/admin/admin.ts';
 import { Client } from '../../client/client.ts';
 import {
@@ -14,7 +16,12 @@ import {
 import { TIMER_MAX_MS, waitAtMost } from '../../platform/timers.ts';
 import type { RunningApplication } from '../api/running-application.ts';
 import { DamagedStateError, StreamsError, TopologyError } from '../core/errors.ts';
-import { allStores, changelogTopic, type Topology } from '../core/plan/topology.ts';
+import {
+  allStores,
+  changelogTopic,
+  loopingDeadLetterTopics,
+  type Topology,
+} from '../core/plan/topology.ts';
 import { importLmdb } from '../core/storage/lmdb-import.ts';
 import { LsmEngine } from '../core/storage/lsm-engine.ts';
 import { MemoryEngine } from '../core/storage/memory-engine.ts';
@@ -62,7 +69,12 @@ async function assemble(
   cleanUp: () => Promise<void>,
 ): Promise<RunningApplication> {
   const settings = readSettings(topology, options);
-  const { stateDir, queries } = settings;
+  const { stateDir, queries, logger } = settings;
+  for (const topic of loopingDeadLetterTopics(topology)) {
+    logger.warn(
+      `dead letter topic "${topic}" is also an input, so a record that always fails is processed in an endless loop`,
+    );
+  }
   const disk =
     stateDir === undefined
       ? null
@@ -87,10 +99,8 @@ async function assemble(
     ended.catch(reject);
   });
   const router = new QueryRouter(instance, topology, layout, transport);
-  // `close` is often passed as a signal listener, so any argument without `timeout` is ignored.
-  const close = (given?: { readonly timeout?: unknown }): Promise<boolean | undefined> => {
-    const timeoutMs =
-      given?.timeout === undefined ? null : toMs('the option "timeout" of close()', given.timeout);
+  const close = (given?: unknown): Promise<boolean | undefined> => {
+    const timeoutMs = closeTimeoutMs(given, settings);
     const done = ended.then(
       () => undefined,
       () => undefined,
@@ -118,6 +128,21 @@ async function assemble(
     status: () => statusOf(instance),
     metrics: () => metricsOf(instance, topology.applicationId),
   };
+}
+
+/**
+ * Returns the timeout in the argument of `close`, or null. `close` is often passed as a listener, so no other argument
+ * is an error, but one that looks like a timeout causes a warning.
+ */
+function closeTimeoutMs(given: unknown, { logger }: Settings): number | null {
+  if (isObject(given) && given.timeout !== undefined)
+    return toMs('the option "timeout" of close()', given.timeout);
+  const looksLikeTimeout = isObject(given)
+    ? Object.keys(given).some((name) => name !== 'timeout' && /timeout/i.test(name))
+    : Number(typeof given === 'string' ? tryParseShortDuration(given) : given) > 0;
+  if (looksLikeTimeout)
+    logger.warn("close() ignores its argument: pass a timeout as close({ timeout: '20s' })");
+  return null;
 }
 
 /** Returns the engine that keeps each store where its option `storage` says. */

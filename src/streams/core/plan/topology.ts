@@ -141,6 +141,16 @@ export function buildTopology(graph: Graph): Topology {
   };
 }
 
+/** Returns the dead letter topics that are read by a sub-topology whose failed records go to them. */
+export function loopingDeadLetterTopics({ graph, subtopologies }: Topology): string[] {
+  const topics = subtopologies.flatMap(({ nodes, sources }) =>
+    nodes
+      .flatMap((node) => deadLetterTopic(node.onError ?? graph.options.onError) ?? [])
+      .filter((name) => sources.some((it) => it.topic === name)),
+  );
+  return [...new Set(topics)];
+}
+
 function deadLetterTopic(policy: OnError | undefined): string | undefined {
   return typeof policy === 'object' ? policy.deadLetter : undefined;
 }
