@@ -36,8 +36,8 @@ const FAULT_COUNT = 8;
 const SESSION_TIMEOUT_MS = 1500;
 /** An instance without tasks probes every two seconds, and an outage is reported after five more. */
 const OUTAGE_NOTICED_MS = 8000;
-/** The outage outlasts the session timeout, after which the instances give up their tasks and stop fetching. */
-const OUTAGE_WATCHED_MS = 15_000;
+/** For this long after that, no retry or rollback may end the outage or reset the ages in the metrics. */
+const OUTAGE_WATCHED_MS = 5000;
 const OUTAGE_SAMPLE_MS = 500;
 const RETRY_MS = 120_000;
 
