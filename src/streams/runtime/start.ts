@@ -135,8 +135,8 @@ async function assemble(
  * is an error, but one that looks like a timeout causes a warning.
  */
 function closeTimeoutMs(given: unknown, { logger }: Settings): number | null {
-  if (isObject(given) && given.timeout !== undefined)
-    return toMs('the option "timeout" of close()', given.timeout);
+  if (isObject(given) && given['timeout'] !== undefined)
+    return toMs('the option "timeout" of close()', given['timeout']);
   const looksLikeTimeout = isObject(given)
     ? Object.keys(given).some((name) => name !== 'timeout' && /timeout/i.test(name))
     : Number(typeof given === 'string' ? tryParseShortDuration(given) : given) > 0;
