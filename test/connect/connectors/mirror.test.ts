@@ -7,6 +7,7 @@ import { topicResource } from '../../../src/client/admin/configs.ts';
 import { Client } from '../../../src/client/client.ts';
 import { readTopicConfig } from '../../../src/client/topic-setup.ts';
 import { clientPropertiesOf } from '../../../src/connect/connectors/mirror/clusters.ts';
+import mirror from '../../../src/connect/connectors/mirror/index.ts';
 import {
   IDENTITY_POLICY,
   MIRROR_CONFIG,
@@ -16,6 +17,7 @@ import {
   OffsetSyncStore,
 } from '../../../src/connect/connectors/mirror/offset-translation.ts';
 import { ReplicationPolicy } from '../../../src/connect/connectors/mirror/replication-policy.ts';
+import type { SourcePlugin } from '../../../src/connect/data/plugin.ts';
 import { startTestBroker } from '../../../src/testing/index.ts';
 import { POLL_OPTIONS, startWorker } from '../worker/herder/test-worker.ts';
 
@@ -151,6 +153,21 @@ it('keeps old offsets translatable with a bounded number of syncs', () => {
   for (const lag of [0, 1000, 1e5, 5e6])
     expect(store.translate(PARTITION, 1e7 - lag)).toBeGreaterThanOrEqual(1e7 - 2 * lag);
   expect(store.translate(PARTITION, 0)).toBe(0);
+});
+
+it('refuses to commit translated offsets without checkpoints', async () => {
+  const checkpoints = mirror.find(({ className }) =>
+    className.includes('Checkpoint'),
+  ) as SourcePlugin;
+  const config = MIRROR_CONFIG.parse({
+    'source.cluster.bootstrap.servers': 'a:1',
+    'target.cluster.bootstrap.servers': 'b:1',
+    'sync.group.offsets.enabled': 'true',
+    'emit.checkpoints.enabled': 'false',
+  });
+  expect(await checkpoints.validate!(config)).toMatchObject([
+    { message: 'sync.group.offsets.enabled=true needs emit.checkpoints.enabled=true' },
+  ]);
 });
 
 describe('the replication policy', () => {

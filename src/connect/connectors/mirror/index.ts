@@ -1,4 +1,5 @@
 /** MirrorMaker 2 (KIP-382): the three connectors, with Apache Kafka's topic names, record formats and source offsets. */
+import type { Problem } from '../../data/config.ts';
 import { ConnectError } from '../../data/errors.ts';
 import { CONNECT_VERSION, type Plugin, type SourcePlugin } from '../../data/plugin.ts';
 import type { Flat } from '../../data/record.ts';
@@ -24,8 +25,10 @@ function connector(
     taskClassName: `${PACKAGE}.Mirror${name}Task`,
     version: CONNECT_VERSION,
     config: MIRROR_CONFIG,
-    validate: async (config) =>
-      checkClusters(config, name === 'Heartbeat' ? ['target'] : ['source', 'target']),
+    validate: async (config) => [
+      ...checkClusters(config, name === 'Heartbeat' ? ['target'] : ['source', 'target']),
+      ...(name === 'Checkpoint' ? checkOffsetCommits(config) : []),
+    ],
     async taskConfigs(config, maxTasks): Promise<Flat[]> {
       const count = taskCountOf(config, maxTasks);
       return Array.from({ length: count }, (_, index) => ({
@@ -36,6 +39,14 @@ function connector(
     ...parts,
   };
   return plugin;
+}
+
+/** Translated offsets come from checkpoints, and checkpoints from offset syncs. */
+function checkOffsetCommits(config: MirrorConfig): Problem[] {
+  const key = 'sync.group.offsets.enabled';
+  return (['emit.checkpoints.enabled', 'emit.offset-syncs.enabled'] as const)
+    .filter((needed) => config.enabled && config[key] && !config[needed])
+    .map((needed) => ({ key, message: `${key}=true needs ${needed}=true` }));
 }
 
 const plugins: readonly Plugin[] = [
