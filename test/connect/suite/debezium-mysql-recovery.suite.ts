@@ -40,6 +40,7 @@ const TRICKY_DDL = [
   'alter table t remove partitioning',
   'create table if not exists t (other int)',
   'create table _t_gho like t; alter table _t_gho add l int default 9 after id; rename table t to _t_del, _t_gho to t',
+  'rename table t to away; alter table away add o int default 2 first; rename table away to t',
   'alter table t add (m int default 1, n int as (m + 1), index (m)), alter column l set default -4',
 ];
 
@@ -362,7 +363,7 @@ describe.each<Flavor>(['mysql', 'mysql-files', 'mariadb'])('%s', (flavor) => {
     const settings = {
       'database.port': String(link.port),
       'connect.keep.alive.interval.ms': '2000',
-      'snapshot.mode': 'no_data',
+      'snapshot.mode': 'schema_only',
     };
     const source = await startChanges(configOf({ ...settings, 'table.include.list': 'test.t' }));
     expect((await source.take(1))[0]!.topic).toBe('__debezium-heartbeat.db');
@@ -372,6 +373,7 @@ describe.each<Flavor>(['mysql', 'mysql-files', 'mariadb'])('%s', (flavor) => {
     await expect.poll(link.isFelt).toBe(true);
     link.restore();
     expect(rowsOf(await source.take(1))).toEqual([{ id: 2 }]);
+    expect(source.warnings[0]).toBe('snapshot.mode=schema_only is deprecated: use no_data');
     expect(source.warnings.join()).toContain('has sent nothing for 2000 ms');
   });
 

@@ -10,6 +10,11 @@ import { RetryLimit } from '../../sql/failures.ts';
 import type { ChangeEvents, Environment } from './change-events.ts';
 
 const BACKOFF: Backoff = { initialMs: 100, maxMs: 5000 };
+const FORMER_MODES = new Map([
+  ['schema_only', 'no_data'],
+  ['schema_only_recovery', 'recovery'],
+  ['exported', 'initial'],
+]);
 
 /** One run of a connector, from connecting until the first failure. */
 export type CaptureSession = {
@@ -60,6 +65,9 @@ export abstract class CaptureTask<Events extends ChangeEvents, Session extends C
 
   /** Resolves when changes are being captured. It waits for a database that is down. */
   async start(): Promise<void> {
+    const mode = this.events.config.originals['snapshot.mode']?.trim().toLowerCase() ?? '';
+    if (FORMER_MODES.has(mode))
+      this.context.log.warn(`snapshot.mode=${mode} is deprecated: use ${FORMER_MODES.get(mode)}`);
     this.offset = await this.context.offset(this.events.partition);
     if (this.offset !== null) this.checkOffset(this.offset);
     for (let failures = 1; this.session === null; failures++) {

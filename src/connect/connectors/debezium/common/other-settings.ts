@@ -72,7 +72,7 @@ export function renamedLists(...kinds: readonly string[]): Record<string, string
   );
 }
 
-export const COMMON_OTHERS: Required<Omit<OtherSettings, 'replaced' | 'successor'>> = {
+export const COMMON_OTHERS: Required<Omit<OtherSettings, 'successor'>> = {
   implemented: [
     ...securitySettings('signal.consumer.'),
     'column.mask.hash.*.with.salt.*',
@@ -80,6 +80,7 @@ export const COMMON_OTHERS: Required<Omit<OtherSettings, 'replaced' | 'successor
     'column.truncate.to.*.chars',
     'snapshot.select.statement.overrides.*',
   ],
+  replaced: { 'sanitize.field.names': 'field.name.adjustment.mode' },
   renamed: { 'database.server.name': 'topic.prefix', ...renamedLists('table', 'column') },
   tuning: {
     '_*': 'The name marks a comment.',

@@ -200,8 +200,12 @@ function mapField<Cell>(
     mask === null
       ? withSchema(convert, schema)
       : (cell: Row<Cell>[number]) => mask.apply(convert(cell));
-  const adjustment = config['sanitize.field.names'] ? 'avro' : config['field.name.adjustment.mode'];
-  return { name: adjustName(name, adjustment), schema, read };
+  return { name: adjustName(name, fieldAdjustment(config)), schema, read };
+}
+
+function fieldAdjustment(config: CommonConfig): Adjustment {
+  const key = 'field.name.adjustment.mode';
+  return config['sanitize.field.names'] && !(key in config.originals) ? 'avro' : config[key];
 }
 
 /** Debezium 1, whose configs have no `topic.prefix`, made schema names valid for Avro by default. */

@@ -179,7 +179,7 @@ export class Session implements CaptureSession {
       else if (recorded.has(key)) return;
       else recorded.add(key);
       if (!precedes(record.position, start, gtids, facts.isMariadb)) return;
-      replay(schema, record);
+      replay(schema, record, (table) => this.options.events.recordsTable(table));
       isEmpty = false;
     });
     return isEmpty ? null : schema;

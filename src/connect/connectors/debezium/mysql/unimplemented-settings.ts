@@ -61,6 +61,7 @@ export const OTHER_SETTINGS: OtherSettings = {
     ...COMMON_OTHERS.implemented,
     ...['producer', 'consumer'].flatMap((kind) => securitySettings(`${HISTORY}.${kind}.`)),
   ],
+  replaced: COMMON_OTHERS.replaced,
   renamed: {
     ...COMMON_OTHERS.renamed,
     ...renamedLists('database'),

@@ -48,6 +48,7 @@ const REFUSED_PARAMETERS = `${Object.values(POSTGRES_PARAMETERS.refused).join(' 
 
 export const OTHER_SETTINGS: OtherSettings = {
   implemented: COMMON_OTHERS.implemented,
+  replaced: COMMON_OTHERS.replaced,
   renamed: {
     ...COMMON_OTHERS.renamed,
     ...renamedLists('schema', 'message.prefix'),

@@ -80,9 +80,11 @@ export function statementKey({ position, ddl }: HistoryRecord, hasGtids: boolean
   return `${(hasGtids && position['gtids']) || `${position['file']}:${position['pos']}`} ${ddl}`;
 }
 
+/** `isRecorded` says whether the history has all statements about a table. Any other table's definition would go stale. */
 export function replay(
   schema: ServerSchema,
   { ddl, databaseName, tableChanges = [] }: HistoryRecord,
+  isRecorded: (table: TableName) => boolean,
 ): void {
   schema.apply(ddl, databaseName ?? '');
   // A history of only the captured tables lacks the statements of a table that was renamed or copied into one.
@@ -93,7 +95,8 @@ export function replay(
     const { defaultCharsetName: charsetName, primaryKeyColumnNames: keyNames, columns } = table;
     const isComplete = columns.every((column) => column.enumValues && typeOf(column));
     const definition: Table = { ...tableName, charsetName, keyNames, columns };
-    if (isComplete && typeof schema.find(tableName) !== 'object')
+    if (!isRecorded(tableName)) schema.define(tableName, undefined);
+    else if (isComplete && typeof schema.find(tableName) !== 'object')
       schema.define(tableName, definition);
   }
 }
