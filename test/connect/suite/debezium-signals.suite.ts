@@ -312,9 +312,9 @@ describe.each(['postgres', 'mysql', 'mysql-files', 'mariadb'] as const)('%s', (f
           }),
         );
         const theirs = await run(java.start, first!, null);
+        expect(await run(startOdradekCapture, first!, theirs[12]!.offset)).toHaveLength(25);
         const ours = await run(startOdradekCapture, second!, null);
         expect(textsOf(ours)).toEqual(textsOf(theirs));
-        expect(await run(startOdradekCapture, first!, theirs[12]!.offset)).toHaveLength(25);
         const stored = Object.entries(ours[12]!.offset).map(([key, it]) => [
           key,
           typeof it === 'bigint' ? Number(it) : it,
