@@ -25,10 +25,11 @@ export async function startMysql({
     ...['--no-defaults', `--datadir=${inDirectory('data')}`, ...(isRoot ? ['--user=root'] : [])],
     ...['--performance-schema=OFF', '--innodb-doublewrite=OFF'],
   ];
+  const charset = isMariadb ? ' charset utf8mb4' : '';
   const script = inDirectory('init.sql');
   writeFileSync(
     script,
-    `flush privileges;\nalter user root@localhost identified by '${login.password}';\ncreate database test;\n`,
+    `flush privileges;\nalter user root@localhost identified by '${login.password}';\ncreate database test${charset};\n`,
   );
   if (isMariadb) {
     const options = ['--skip-test-db', '--auth-root-authentication-method=normal'];
