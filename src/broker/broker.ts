@@ -107,7 +107,8 @@ export class Broker extends Parts implements TransportEvents {
     const isController = this.config.controllerListenerNames.includes(connection.listenerName);
     const session = this.authenticator.newSession(connection.listenerName);
     const opened = this.connections.open(connection, isController, session, this.nowMs);
-    if (!this.authenticator.knowsListener(connection.listenerName)) {
+    // A client listener can be removed while its connection is being accepted. A controller listener cannot.
+    if (!isController && !this.authenticator.knowsListener(connection.listenerName)) {
       this.connections.close(opened);
       return;
     }

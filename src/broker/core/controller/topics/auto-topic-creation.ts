@@ -41,6 +41,7 @@ export function missingReplicas(
   brokerIds: readonly number[],
 ): Reassignment | null {
   const factor = Math.min(growingFactor(topic.name, config), brokerIds.length);
+  if (factor === 0) return null;
   const partitions = topic.partitions.flatMap(({ replicas }, partitionIndex) => {
     if (replicas.length >= factor) return [];
     const others = brokerIds.filter((id) => !replicas.includes(id));
