@@ -43,7 +43,7 @@ function latency(): Report {
 
 it('summarizes a row with its median, range, ratio and number of runs', () => {
   expect(summary([kept(latency())])).toContain(
-    '| End-to-end latency at 1,000 records/s, p50 | 2.00 ms (1.00 to 3.00) | 3.00 ms | 0.67 | 2 | abc1234 |',
+    '| End-to-end latency at 1,000 records/s, p50 | 2.00 ms (1.00 to 3.00) | 3.00 ms | 0.67 | 2 |',
   );
 });
 
